@@ -1,5 +1,13 @@
 import { JOINED_FILE, parseJoined } from '../consensus/joined.js';
-import type { ClientRequest, ClientResponse, Effect, Input, PersistEffect, Protocol } from '../consensus/protocol.js';
+import type {
+  ClientRequest,
+  ClientResponse,
+  DurableRecord,
+  Effect,
+  Input,
+  PersistEffect,
+  Protocol,
+} from '../consensus/protocol.js';
 import type { Operation } from '../history/events.js';
 import type { TraceStep } from '../history/trace.js';
 import { messageOf, unreachable } from '../kernel/errors.js';
@@ -59,6 +67,12 @@ export class Host {
   private covered = 0;
   private syncing = false;
   private syncs = 0;
+  private replacing = false;
+  /**
+   * The content of the next replacement, while an earlier one is in progress. Only the latest is written: a node may take
+   * snapshots faster than a slow disk stores them, and their queue would grow without end.
+   */
+  private nextReplacement: DurableRecord[] | undefined;
   private state: 'new' | 'running' | 'stopping' | 'ended' = 'new';
   /** Why the node serves nobody: its log cannot be read. */
   private refusal: string | undefined;
@@ -270,19 +284,31 @@ export class Host {
 
   private persist(effect: PersistEffect<unknown>): void {
     this.undurable.push(effect);
-    const upTo = ++this.asked;
-    if (effect.mode === 'append') {
-      this.wal.append(effect.records);
-      return;
-    }
+    this.asked++;
+    const { mode, records } = effect;
+    if (mode === 'append') {
+      if (this.nextReplacement) this.nextReplacement.push(...records);
+      else this.wal.append(records);
+    } else if (this.replacing) this.nextReplacement = [...records];
+    else this.replace(records);
+  }
+
+  private replace(records: readonly DurableRecord[]): void {
+    const upTo = this.asked;
     // The disk keeps the order, so a durable replacement covers all earlier requests.
     this.covered = upTo;
-    this.wal.replace(effect.records, (error) => this.madeDurable(upTo, error));
+    this.replacing = true;
+    this.nextReplacement = undefined;
+    this.wal.replace(records, (error) => {
+      this.replacing = false;
+      this.madeDurable(upTo, error);
+    });
   }
 
   /** Group commit: appends made during a sync share the next one. */
   private flush(): void {
-    if (this.syncing || this.covered === this.asked) return;
+    if (this.nextReplacement && !this.replacing) this.replace(this.nextReplacement);
+    if (this.nextReplacement || this.syncing || this.covered === this.asked) return;
     const upTo = this.asked;
     this.covered = upTo;
     this.syncing = true;

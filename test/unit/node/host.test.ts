@@ -167,6 +167,20 @@ describe('the node host', () => {
     expect(bench.take()).toEqual(['send n2 3']);
   });
 
+  it('writes only the latest of the replacements that wait for a slow disk, with the records after it', () => {
+    const bench = new Bench((input) => {
+      if (input.kind !== 'receive') return [];
+      const number = Number(input.message);
+      return [persist(number, [send('n2', `${number}`)], number % 2 === 1 ? 'replace' : 'append')];
+    }).booted();
+    for (const number of [1, 3, 4, 5, 6]) bench.receive('n2', number);
+    expect(bench.take()).toEqual(['replace {"number":1}']);
+    bench.syncs[0]?.();
+    expect(bench.take()).toEqual(['send n2 1', expect.stringMatching(/^replace \{"number":5\}.*\{"number":6\}$/s)]);
+    bench.syncs[1]?.();
+    expect(bench.take()).toEqual(['send n2 3', 'send n2 4', 'send n2 5', 'send n2 6']);
+  });
+
   it('ends after a failed sync and never retries it', () => {
     const bench = new Bench((input) =>
       input.kind === 'receive' ? [persist(1, [send('n2', 'durable')])] : [],
