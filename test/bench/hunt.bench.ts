@@ -3,8 +3,8 @@ import { availableParallelism, tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { hunt } from '../../src/runner/hunt/hunt.js';
 import type { HuntedRun } from '../../src/runner/hunt/hunted-run.js';
-import { RunPool } from '../../src/runner/hunt/run-pool.js';
 import { type Catalogue, find, loadCatalogue } from '../../src/runner/plugins/catalogue.js';
+import { RunPool } from '../../src/runner/pool/run-pool.js';
 import { runOptions } from '../../src/runner/run/defaults.js';
 import { ResultsStore } from '../../src/store/results.js';
 

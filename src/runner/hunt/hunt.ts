@@ -6,12 +6,12 @@ import { type ResultsStore, type RunFolder, timeStamp } from '../../store/result
 import type { RunOptions } from '../../store/run-record.js';
 import { type Catalogue, find } from '../plugins/catalogue.js';
 import { asWritten } from '../plugins/parse-options.js';
+import type { RunPool } from '../pool/run-pool.js';
 import { replayCommand } from '../replay-command.js';
 import { executeRun } from '../run/execute-run.js';
 import { type Quarry, RunDrawer } from './draw-run.js';
 import { HUNT_FILE, type HuntFailure, type HuntRecord } from './hunt-record.js';
 import { type HuntedRun, isSameFailure, type Violation } from './hunted-run.js';
-import type { RunPool } from './run-pool.js';
 import { type FailingRun, shrink } from './shrink.js';
 
 export interface HuntOptions extends Quarry {

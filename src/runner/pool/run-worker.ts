@@ -1,6 +1,6 @@
 import { parentPort, workerData } from 'node:worker_threads';
+import { performHunted } from '../hunt/hunted-run.js';
 import { loadCatalogue } from '../plugins/catalogue.js';
-import { performHunted } from './hunted-run.js';
 import type { RunRequest, RunWorkerSettings } from './run-pool.js';
 
 const { folder } = workerData as RunWorkerSettings;

@@ -1,6 +1,6 @@
 import { Worker } from 'node:worker_threads';
 import type { RunOptions } from '../../store/run-record.js';
-import { type HuntedRun, notPerformed } from './hunted-run.js';
+import { type HuntedRun, notPerformed } from '../hunt/hunted-run.js';
 
 /** Sent to a worker. */
 export interface RunRequest {
