@@ -47,7 +47,7 @@ export async function runCommandLine(args: readonly string[]): Promise<ExitCode>
     const shortcoming = nodeShortcoming(process.versions.node);
     if (shortcoming && words[0] !== 'doctor') throw shortcoming;
     program = await buildProgram(words[0], session);
-    await program.parseAsync(words, { from: 'user' });
+    await program.parseAsync(await withSystemFlags(program, words, session), { from: 'user' });
   } catch (error) {
     if (!(error instanceof CommanderError)) session.fail(error);
     else if (error.exitCode !== 0) session.fail(asAssayError(error, commandOf(program, words)));
@@ -67,13 +67,21 @@ async function buildProgram(name: string | undefined, session: Session): Promise
     .configureOutput({ outputError: () => {} });
   const command = COMMANDS.get(name ?? '');
   for (const load of command ? [command] : COMMANDS.values()) (await load())(program, session);
-  program.hook('preSubcommand', async (_, subcommand) => {
-    if (!TAKES_SYSTEM_FLAGS.has(subcommand.name())) return;
-    const { loadCatalogue } = await import('../runner/plugins/catalogue.js');
-    const { addSystemFlags } = await import('./flags/system-flags.js');
-    addSystemFlags(subcommand, (await loadCatalogue(session.folder)).systems.values());
-  });
   return program;
+}
+
+/** Gives the command the flags of systems, if it takes them. Returns the words to parse. */
+async function withSystemFlags(
+  program: Command,
+  words: readonly string[],
+  session: Session,
+): Promise<readonly string[]> {
+  const [name = '', ...rest] = words;
+  const command = program.commands.find((each) => each.name() === name);
+  if (command === undefined || !TAKES_SYSTEM_FLAGS.has(name)) return words;
+  const { loadCatalogue } = await import('../runner/plugins/catalogue.js');
+  const { addSystemFlags } = await import('./flags/system-flags.js');
+  return [name, ...addSystemFlags(command, (await loadCatalogue(session.folder)).systems.values(), rest)];
 }
 
 /** Turns `assay help run` into `assay run --help`, and `assay` alone into `assay --help`. */

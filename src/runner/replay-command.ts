@@ -1,3 +1,4 @@
+import type { System } from '../contracts/system.js';
 import type { RunOptions } from '../store/run-record.js';
 import type { CertifyOptions } from './certification/certify.js';
 
@@ -20,9 +21,9 @@ export function replayCommand(options: RunOptions): string {
 }
 
 /** The command that repeats the campaign, with every option. */
-export function certifyCommand(options: CertifyOptions): string {
+export function certifyCommand(options: CertifyOptions, system?: Pick<System, 'options'>): string {
   return commandLine('certify', options, [
-    ['profile', options.profile],
+    [ownFlagName('profile', system), options.profile],
     ['backend', options.backends.join(',')],
     ...(options.nodes === undefined ? [] : [['nodes', String(options.nodes)] satisfies Flag]),
     ['concurrency', String(options.concurrency)],
@@ -55,6 +56,15 @@ export function withOptions(name: string, options: Readonly<Record<string, unkno
 /** Name of the flag for a system's option: `preVote` → `pre-vote`. */
 export function flagName(optionName: string): string {
   return optionName.replace(/[A-Z]/g, (letter) => `-${letter.toLowerCase()}`);
+}
+
+/** With this prefix, a flag is the command's own, whatever options the system has: `--assay-budget`. */
+export const OWN_FLAG_PREFIX = 'assay-';
+
+/** How to write a flag of a command for this system: `budget`, or `assay-budget` if the system has such an option. */
+export function ownFlagName(name: string, system: Pick<System, 'options'> | undefined): string {
+  const isTaken = Object.keys(system?.options.shape ?? {}).some((option) => flagName(option) === name);
+  return isTaken ? OWN_FLAG_PREFIX + name : name;
 }
 
 function quote(text: string): string {

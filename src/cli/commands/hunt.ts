@@ -9,6 +9,7 @@ import type { HuntFailure, HuntRecord } from '../../runner/hunt/hunt-record.js';
 import { find, loadCatalogue } from '../../runner/plugins/catalogue.js';
 import { DURATION_HELP } from '../../runner/plugins/parse-options.js';
 import { RunPool } from '../../runner/pool/run-pool.js';
+import { ownFlagName } from '../../runner/replay-command.js';
 import { ResultsStore } from '../../store/results.js';
 import { exitCodeOfRun } from '../exit-codes.js';
 import { randomSeed, seedFlag } from '../flags/load-flags.js';
@@ -94,7 +95,7 @@ export function addHunt(program: Command, session: Session): void {
             },
           ),
         );
-        printHunt(record, folder, store, session);
+        printHunt(record, folder, store, session, ownFlagName('resume', system));
         session.printJson(record);
         session.exitCode = exitCodeOfRun({ verdict: record.verdict, error: record.finished ? undefined : 'stopped' });
       } finally {
@@ -110,7 +111,13 @@ function describeProgress({ runs, failures, reached, wallMs }: HuntRecord): stri
   return `${count(done, 'run')} in ${time} · ${found} · ${count(reached.length, 'situation')} reached`;
 }
 
-function printHunt(record: HuntRecord, folder: string, store: ResultsStore, session: Session): void {
+function printHunt(
+  record: HuntRecord,
+  folder: string,
+  store: ResultsStore,
+  session: Session,
+  resumeFlag: string,
+): void {
   const { runs, failures, error } = record;
   const done = runs.valid + runs.invalid + runs.unknown;
   const time = formatDuration(usFromMs(record.wallMs));
@@ -137,7 +144,7 @@ function printHunt(record: HuntRecord, folder: string, store: ResultsStore, sess
   }
   session.print(
     pc.dim(
-      `\nContinue: npx assay hunt ${record.system} --resume ${shortPath(folder)}\nRecord: ${shortPath(`${folder}/hunt.json`)}`,
+      `\nContinue: npx assay hunt ${record.system} --${resumeFlag} ${shortPath(folder)}\nRecord: ${shortPath(`${folder}/hunt.json`)}`,
     ),
   );
 }

@@ -2,7 +2,7 @@ import { type Command, Help, Option } from 'commander';
 import type { System } from '../../contracts/system.js';
 import { AssayError } from '../../kernel/errors.js';
 import { didYouMean } from '../../runner/did-you-mean.js';
-import { flagName } from '../../runner/replay-command.js';
+import { flagName, OWN_FLAG_PREFIX } from '../../runner/replay-command.js';
 import { describeOptions, MANY_CHOICES, type OptionDescription } from '../describe-options.js';
 
 /**
@@ -11,13 +11,18 @@ import { describeOptions, MANY_CHOICES, type OptionDescription } from '../descri
  */
 class SystemFlag extends Option {
   constructor(
-    name: string,
+    readonly optionName: string,
     /** The option as each system describes it, by the system's name. */
     readonly descriptions: ReadonlyMap<string, OptionDescription>,
+    /** Whether the command has a flag of the same name. The parser then knows this one by another. */
+    isShared: boolean,
   ) {
     const types = new Set([...descriptions.values()].map(({ type }) => type));
     const [type] = types;
-    super(`--${flagName(name)} ${types.size === 1 && type !== undefined ? PLACEHOLDERS[type] : '<value>'}`);
+    const value = types.size === 1 && type !== undefined ? PLACEHOLDERS[type] : '<value>';
+    super(`--${isShared ? 'of-the-system:' : ''}${flagName(optionName)} ${value}`);
+    // Only the parser's messages use this text.
+    this.flags = `${flagOf(optionName)} ${value}`;
     this.preset('true').hideHelp();
   }
 
@@ -25,37 +30,104 @@ class SystemFlag extends Option {
   shownFor(system: string): Option | undefined {
     const option = this.descriptions.get(system);
     if (option === undefined) return undefined;
-    return new Option(`${this.long} ${PLACEHOLDERS[option.type]}`, explain(option)).helpGroup(`Options of ${system}:`);
+    return new Option(`${flagOf(this.optionName)} ${PLACEHOLDERS[option.type]}`, explain(option)).helpGroup(
+      `Options of ${system}:`,
+    );
   }
 }
 
 /**
- * Adds the options of every system as flags, since the command line is parsed before the system is known. Values stay
- * texts, which the chosen system's schema parses later. `--help` shows the flags of the system on the command line, or
- * how to see them if there is none.
- *
- * @throws AssayError `plugin` if a system's option has the name of one of the command's own flags
+ * Names that no system's option may have, because the commands in stored results use them. This list must never grow: any
+ * other flag gives way to a system's option, so that a new flag breaks no adapter.
  */
-export function addSystemFlags(command: Command, systems: Iterable<System>): void {
-  const reserved = new Set(command.options.map((option) => option.attributeName()));
-  const names: string[] = [];
-  const flags = new Map<string, Map<string, OptionDescription>>();
-  for (const system of systems) {
-    names.push(system.name);
-    for (const option of describeOptions(system.options)) {
-      if (reserved.has(option.name)) {
-        throw new AssayError(
-          'plugin',
-          `system ${system.name} has an option "${option.name}", which is a flag of \`assay ${command.name()}\` itself`,
-          'Give the option another name.',
-        );
-      }
-      const descriptions = flags.get(option.name) ?? new Map<string, OptionDescription>();
-      flags.set(option.name, descriptions.set(system.name, option));
+const RESERVED: ReadonlySet<string> = new Set([
+  '--backend',
+  '--nodes',
+  '--workload',
+  '--nemesis',
+  '--time-limit',
+  '--recovery',
+  '--concurrency',
+  '--rate',
+  '--operation-timeout',
+  '--check-budget',
+  '--seed',
+  '--results',
+  '--json',
+]);
+
+/**
+ * Adds the options of every system as flags. Values stay texts, which the chosen system's schema parses later. `--help`
+ * shows the flags of the system on the command line, or how to see them if there is none.
+ *
+ * If the chosen system and the command both have `--budget`, it is the system's. The command's is always `--assay-budget`, too.
+ *
+ * @param words what follows the command's name on the command line
+ * @returns the words to parse in their place
+ * @throws AssayError `plugin` if an option of the chosen system has a reserved name
+ */
+export function addSystemFlags(command: Command, systems: Iterable<System>, words: readonly string[]): string[] {
+  const own = [...command.options, ...(command.parent?.options ?? [])];
+  const isOwn = (flag: string) => own.some(({ long }) => long === flag);
+  const all = [...systems].map(({ name, options }) => ({ name, options: describeOptions(options) }));
+  const chosen = chosenSystem(all, own, words);
+  const described = new Map<string, Map<string, OptionDescription>>();
+  for (const system of all) {
+    for (const option of system.options) {
+      if (system !== chosen && isOwn(flagOf(option.name))) continue;
+      const descriptions = described.get(option.name) ?? new Map<string, OptionDescription>();
+      described.set(option.name, descriptions.set(system.name, option));
     }
   }
-  for (const [name, descriptions] of flags) command.addOption(new SystemFlag(name, descriptions));
-  showFlagsOfChosenSystem(command, names);
+  const parsedAs = new Map(own.map((flag) => [prefixed(flag.long ?? ''), flag.long]));
+  for (const [name, descriptions] of described) {
+    const written = flagOf(name);
+    if (isOwn(written) && RESERVED.has(written)) {
+      throw new AssayError(
+        'plugin',
+        `system ${chosen?.name} has an option "${name}", which is a flag of \`assay ${command.name()}\` itself`,
+        'Give the option another name.',
+      );
+    }
+    const flag = new SystemFlag(name, descriptions, isOwn(written));
+    command.addOption(flag);
+    parsedAs.set(written, flag.long);
+    for (const each of own) if (each.long === written) each.flags = prefixed(each.flags);
+  }
+  showFlagsOfChosenSystem(
+    command,
+    all.map(({ name }) => name),
+  );
+  return words.map((word) => word.replace(/^--[^=]+/, (flag) => parsedAs.get(flag) ?? flag));
+}
+
+interface DescribedSystem {
+  readonly name: string;
+  readonly options: readonly OptionDescription[];
+}
+
+/** The first system that the words name, other than as the value of a flag: `--results raft`. */
+function chosenSystem(
+  systems: readonly DescribedSystem[],
+  own: readonly Option[],
+  words: readonly string[],
+): DescribedSystem | undefined {
+  const takingValues = own.flatMap(({ long, required }) => (long && required ? [long, prefixed(long)] : []));
+  const named = words.flatMap((word, index) => {
+    const before = words[index - 1] ?? '';
+    const system = systems.find(({ name }) => name === word);
+    return system && !takingValues.includes(before) ? [{ system, before }] : [];
+  });
+  const ofSystems = named.flatMap(({ system }) => system.options.map(({ name }) => flagOf(name)));
+  return named.find(({ before }) => !ofSystems.includes(before))?.system;
+}
+
+function flagOf(optionName: string): string {
+  return `--${flagName(optionName)}`;
+}
+
+function prefixed(flag: string): string {
+  return flag.replace('--', `--${OWN_FLAG_PREFIX}`);
 }
 
 function showFlagsOfChosenSystem(command: Command, systems: readonly string[]): void {
@@ -107,18 +179,14 @@ export function givenSystemOptions(command: Command, system: System): Record<str
   for (const option of command.options) {
     const name = option.attributeName();
     if (!(option instanceof SystemFlag) || command.getOptionValueSource(name) !== 'cli') continue;
-    if (!own.includes(name)) {
+    if (!own.includes(option.optionName)) {
       throw new AssayError(
         'bad-option',
         `system ${system.name} has no option ${option.long}`,
-        didYouMean(
-          option.long ?? name,
-          own.map((each) => `--${flagName(each)}`),
-          `assay run ${system.name} --help`,
-        ),
+        didYouMean(option.long ?? name, own.map(flagOf), `assay run ${system.name} --help`),
       );
     }
-    given[name] = String(command.getOptionValue(name));
+    given[option.optionName] = String(command.getOptionValue(name));
   }
   return given;
 }

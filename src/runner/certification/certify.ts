@@ -16,7 +16,6 @@ import {
 import { ResultsStore, type RunFolder, timeStamp } from '../../store/results.js';
 import type { RunRecord } from '../../store/run-record.js';
 import type { Catalogue } from '../plugins/catalogue.js';
-import { certifyCommand } from '../replay-command.js';
 import { executeRun } from '../run/execute-run.js';
 import type { Progress } from '../run/progress.js';
 import { CampaignCoverage } from './campaign-coverage.js';
@@ -136,7 +135,7 @@ export async function resumeCampaign(name: string, environment: CertifyEnvironme
   });
 }
 
-function frameOf({ options, words, steps, faults, leftOut }: PlannedCampaign) {
+function frameOf({ options, command, words, steps, faults, leftOut }: PlannedCampaign) {
   return {
     system: options.system,
     ...(words && { words }),
@@ -147,7 +146,7 @@ function frameOf({ options, words, steps, faults, leftOut }: PlannedCampaign) {
       faults,
     }),
     leftOut: [...leftOut],
-    command: certifyCommand(options),
+    command,
   };
 }
 

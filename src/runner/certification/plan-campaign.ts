@@ -6,7 +6,7 @@ import type { CampaignPlan } from '../../store/campaign-record.js';
 import type { RunOptions } from '../../store/run-record.js';
 import { type Catalogue, find } from '../plugins/catalogue.js';
 import { asWritten, parseOptions } from '../plugins/parse-options.js';
-import { withOptions } from '../replay-command.js';
+import { certifyCommand, withOptions } from '../replay-command.js';
 import { validateRunOptions } from '../run/validate-run-options.js';
 import type { CertifyOptions } from './certify.js';
 import { matrixOf, type PlannedRun } from './run-matrix.js';
@@ -23,6 +23,8 @@ export interface CampaignStep {
 export interface PlannedCampaign {
   /** The options as the command line takes them. */
   readonly options: CertifyOptions;
+  /** The command that repeats the campaign. */
+  readonly command: string;
   readonly words: System['words'];
   readonly steps: readonly CampaignStep[];
   readonly faults: CampaignPlan['faults'];
@@ -57,7 +59,7 @@ export async function planCampaign(given: CertifyOptions, catalogue: Catalogue):
     leftOut.push(...matrix.leftOut);
   }
   for (const step of steps) validateRunOptions(system, systemOptions, step.options);
-  return { options, words: system.words, steps, faults, leftOut };
+  return { options, command: certifyCommand(options, system), words: system.words, steps, faults, leftOut };
 }
 
 function optionsOf(

@@ -1,10 +1,13 @@
 import { Command } from 'commander';
 import { describe, expect, it } from 'vitest';
 import { z } from 'zod';
+import { addCertify } from '../../../../src/cli/commands/certify.js';
 import { addSystemFlags, givenSystemOptions } from '../../../../src/cli/flags/system-flags.js';
+import { Session } from '../../../../src/cli/session.js';
 import type { OptionsSchema } from '../../../../src/contracts/options.js';
 import { flag } from '../../../../src/contracts/options.js';
 import type { System } from '../../../../src/contracts/system.js';
+import { ownFlagName } from '../../../../src/runner/replay-command.js';
 
 const left = system('left', z.object({ reads: z.enum(['log', 'follower']).default('log'), preVote: flag(true) }));
 const right = system('right', z.object({ reads: z.string().optional(), maxBatch: z.coerce.number().default(8) }));
@@ -32,8 +35,7 @@ function system(name: string, options: OptionsSchema): System {
 
 function given(chosen: System, ...args: string[]): Record<string, string> {
   const command = new Command('run').argument('[system]').option('--seed <number>').exitOverride();
-  addSystemFlags(command, [left, right]);
-  command.parse(args, { from: 'user' });
+  command.parse(addSystemFlags(command, [left, right], args), { from: 'user' });
   return givenSystemOptions(command, chosen);
 }
 
@@ -48,7 +50,7 @@ function help(...args: string[]): string {
         text += part;
       },
     });
-  addSystemFlags(command, [left, right]);
+  addSystemFlags(command, [left, right], args);
   expect(() => command.parse(args, { from: 'user' })).toThrow(/outputHelp/);
   return text;
 }
@@ -90,9 +92,47 @@ describe("flags of a system's options", () => {
     expect(general).toMatch(/`assay run left --help` shows[\s\S]*Systems: left, right/);
   });
 
-  it('must not have the name of a flag of the command', () => {
+  it('must not have a reserved name, which stops no other system', () => {
     const clash = system('clash', z.object({ seed: z.string().optional() }));
     const command = new Command('run').option('--seed <number>');
-    expect(() => addSystemFlags(command, [clash])).toThrow(/system clash has an option "seed"/);
+    expect(() => addSystemFlags(command, [clash], ['clash'])).toThrow(/system clash has an option "seed"/);
+    expect(addSystemFlags(command, [clash, left], ['left', '--seed', '1'])).toEqual(['left', '--seed', '1']);
+  });
+});
+
+describe('an option with the name of a flag of the command', () => {
+  const names = ['budget', 'shard', 'resume', 'signKey', 'jobs', 'profile', 'version', 'addedLater'];
+  const mine = system('mine', z.object(Object.fromEntries(names.map((name) => [name, z.string().optional()]))));
+  const session = new Session(false);
+
+  function certify(line: string): Command {
+    const program = new Command('assay').version('1').exitOverride();
+    addCertify(program, session);
+    const command = (program.commands[0] as Command).option('--added-later').action(() => {});
+    program.parse(['certify', ...addSystemFlags(command, [left, mine], line.split(' '))], { from: 'user' });
+    return command;
+  }
+
+  it("is the system's", () => {
+    const command = certify(
+      '--budget x mine --shard=x --resume x --sign-key x --jobs x --profile x --version x --added-later x',
+    );
+    expect(givenSystemOptions(command, mine)).toEqual(Object.fromEntries(names.map((name) => [name, 'x'])));
+    expect(names.flatMap((name) => command.getOptionValue(name) ?? [])).toEqual(['quick']);
+  });
+
+  it("leaves the command's flag its longer name, which the help and printed commands use", () => {
+    const command = certify(`mine --budget 7 --${ownFlagName('budget', mine)} 2s`);
+    expect([givenSystemOptions(command, mine), command.opts().budget]).toEqual([{ budget: '7' }, 2000]);
+    expect(command.helpInformation()).toMatch(/--assay-budget <duration>.*Options of mine:\s+--budget <text>/s);
+  });
+
+  it.each([
+    'left --budget 2s',
+    'left --assay-budget 2s',
+    '--results mine left --budget 2s',
+    '--resume mine --budget 2s',
+  ])('changes nothing unless its system is chosen: %s', (line) => {
+    expect(certify(line).opts().budget).toBe(2000);
   });
 });
