@@ -76,6 +76,17 @@ export class RunFolder {
 
 const LIST_RUNS = '`assay serve` lists all runs.';
 
+/** What a folder of the store can hold: a run, a campaign, a hunt. */
+export interface ResultKind {
+  readonly noun: string;
+  /** The file that every such folder has. */
+  readonly file: string;
+  /** The command that makes one. */
+  readonly command: string;
+}
+
+const RUNS: ResultKind = { noun: 'run', file: RUN_RECORD_FILE, command: 'run' };
+
 /** The folder of all results: a sub-folder for each run and campaign, and `latest`, a link to the newest. */
 export class ResultsStore {
   readonly path: string;
@@ -115,31 +126,33 @@ export class ResultsStore {
   }
 
   /**
-   * A run by its id, a unique beginning of its id, its path, or `latest`.
+   * A run, or a result of another kind, by its id, a unique beginning of its id, its path, or `latest`.
    *
-   * @throws AssayError `not-found`, with names of existing runs
+   * @throws AssayError `not-found`, with names of existing results
    */
-  open(name: string): RunFolder {
+  open(name: string, kind: ResultKind = RUNS): RunFolder {
     const asPath = resolve(name);
-    if (existsSync(join(asPath, RUN_RECORD_FILE))) return new RunFolder(asPath);
-    if (existsSync(asPath) && existsSync(join(dirname(asPath), RUN_RECORD_FILE))) return new RunFolder(dirname(asPath));
-    const found = this.named(name);
+    if (existsSync(join(asPath, kind.file))) return new RunFolder(asPath);
+    if (existsSync(asPath) && existsSync(join(dirname(asPath), kind.file))) return new RunFolder(dirname(asPath));
+    const found = this.named(name, kind);
     const [only] = found;
     if (only !== undefined && (found.length === 1 || only === name)) return new RunFolder(join(this.path, only));
-    const choice = found.length > 1 ? found : this.runs().slice(-5);
+    const choice = (found.length > 1 ? found : this.all(kind)).slice(-5);
     throw new AssayError(
       'not-found',
       found.length > 1
-        ? `"${name}" is the beginning of ${found.length} runs`
-        : `there is no run "${name}" in ${this.path}`,
-      choice.length > 0 ? `Try one of: ${choice.join(', ')}` : 'Start a run with `assay run raft`.',
+        ? `"${name}" is the beginning of ${found.length} ${kind.noun}s`
+        : `there is no ${kind.noun} "${name}" in ${this.path}`,
+      choice.length > 0
+        ? `Try one of: ${choice.join(', ')}`
+        : `Start a ${kind.noun} with \`assay ${kind.command} raft\`.`,
     );
   }
 
-  /** The runs whose ids begin with `name`, oldest first. For `latest`, only the newest run. */
-  named(name: string): string[] {
-    const runs = this.runs();
-    return name === 'latest' ? runs.slice(-1) : runs.filter((each) => each.startsWith(name));
+  /** The results whose ids begin with `name`, oldest first. For `latest`, only the newest. */
+  named(name: string, kind: ResultKind = RUNS): string[] {
+    const all = this.all(kind);
+    return name === 'latest' ? all.slice(-1) : all.filter((each) => each.startsWith(name));
   }
 
   /** Name of the folder that the link `latest` points to. */
@@ -151,8 +164,8 @@ export class ResultsStore {
     }
   }
 
-  private runs(): string[] {
-    return this.names().filter((each) => existsSync(join(this.path, each, RUN_RECORD_FILE)));
+  private all({ file }: ResultKind): string[] {
+    return this.names().filter((each) => existsSync(join(this.path, each, file)));
   }
 
   private linkLatest(path: string): void {

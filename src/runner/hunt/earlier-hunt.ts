@@ -1,5 +1,4 @@
-import { existsSync, readFileSync } from 'node:fs';
-import { join, resolve } from 'node:path';
+import { readFileSync } from 'node:fs';
 import { AssayError, messageOf } from '../../kernel/errors.js';
 import type { ResultsStore } from '../../store/results.js';
 import { HUNT_FILE, type HuntRecord, huntRecordSchema } from './hunt-record.js';
@@ -20,7 +19,7 @@ export function earlierHunt(
     readonly seed?: number | undefined;
   },
 ): HuntRecord {
-  const file = fileOf(store, name);
+  const file = store.open(name, { noun: 'hunt', file: HUNT_FILE, command: 'hunt' }).file(HUNT_FILE);
   let record: HuntRecord;
   try {
     record = huntRecordSchema.parse(JSON.parse(readFileSync(file, 'utf8')));
@@ -42,21 +41,5 @@ export function earlierHunt(
     'bad-argument',
     `the hunt ${record.id} had another value for ${changed.join(', ')}`,
     'Leave these options out to continue it, or leave out --resume to start a new hunt.',
-  );
-}
-
-function fileOf(store: ResultsStore, name: string): string {
-  const asPath = join(resolve(name), HUNT_FILE);
-  if (name !== 'latest' && existsSync(asPath)) return asPath;
-  const hunts = store.names().filter((each) => existsSync(join(store.path, each, HUNT_FILE)));
-  const found = name === 'latest' ? hunts.slice(-1) : hunts.filter((each) => each.startsWith(name));
-  const only = found.length === 1 ? found[0] : found.find((each) => each === name);
-  if (only !== undefined) return join(store.path, only, HUNT_FILE);
-  throw new AssayError(
-    'not-found',
-    found.length > 1
-      ? `"${name}" is the beginning of ${found.length} hunts`
-      : `there is no hunt "${name}" in ${store.path}`,
-    hunts.length > 0 ? `Try one of: ${hunts.slice(-5).join(', ')}` : 'Start a hunt with `assay hunt raft`.',
   );
 }
