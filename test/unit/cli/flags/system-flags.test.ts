@@ -101,7 +101,7 @@ describe("flags of a system's options", () => {
 });
 
 describe('an option with the name of a flag of the command', () => {
-  const names = ['budget', 'shard', 'resume', 'signKey', 'jobs', 'profile', 'version', 'addedLater'];
+  const names = ['budget', 'shard', 'resume', 'signKey', 'profile', 'version', 'addedLater'];
   const mine = system('mine', z.object(Object.fromEntries(names.map((name) => [name, z.string().optional()]))));
   const session = new Session(false);
 
@@ -115,7 +115,7 @@ describe('an option with the name of a flag of the command', () => {
 
   it("is the system's", () => {
     const command = certify(
-      '--budget x mine --shard=x --resume x --sign-key x --jobs x --profile x --version x --added-later x',
+      '--budget x mine --shard=x --resume x --sign-key x --profile x --version x --added-later x',
     );
     expect(givenSystemOptions(command, mine)).toEqual(Object.fromEntries(names.map((name) => [name, 'x'])));
     expect(names.flatMap((name) => command.getOptionValue(name) ?? [])).toEqual(['quick']);
