@@ -42,6 +42,8 @@ export class ServerProcess {
    * down.
    */
   mayEnd = false;
+  /** Number of holds that have been released. Whoever sees it change knows that a restart may be on its way. */
+  releases = 0;
   /** Holds of the faults in force. The server runs again when the last one is released. */
   private readonly holds = new Map<symbol, Hold>();
   private changes: Promise<unknown> = Promise.resolve();
@@ -88,6 +90,7 @@ export class ServerProcess {
 
   async release(token: symbol): Promise<void> {
     this.holds.delete(token);
+    this.releases++;
     await this.reachWantedState();
   }
 

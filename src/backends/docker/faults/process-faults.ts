@@ -105,13 +105,16 @@ export class ProcessFaults {
         continue;
       }
       const hadOthers = this.options.isAnyFaultInForce();
+      const { releases } = node.process;
       const serving = await this.options.untilServing(id);
       const tookMs = Math.round(performance.now() - beganMs);
       const detail = `${id} ${serving ? 'answers' : 'does not answer'} after ${tookMs} ms`;
       // Under other faults even a correct node may serve nobody, for example without a quorum.
-      const isExcused = (hadOthers || this.options.isAnyFaultInForce()) && tookMs < SERVING_AMONG_FAULTS_MS;
+      const wasHeld = () => node.isHeld('down') || node.process.releases > releases;
+      const isExcused =
+        (hadOthers || wasHeld() || this.options.isAnyFaultInForce()) && tookMs < SERVING_AMONG_FAULTS_MS;
       if (serving || !isExcused) return { confirmed: serving, detail };
-      if ((await node.process.examine()) === 'stopped' && !node.isHeld('down')) {
+      if ((await node.process.examine()) === 'stopped' && !wasHeld()) {
         return node.process.mayEnd
           ? { confirmed: true, detail: `${id} has ended, because it is no member of the cluster` }
           : { confirmed: false, detail };

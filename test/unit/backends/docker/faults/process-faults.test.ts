@@ -33,6 +33,29 @@ describe('faults of processes in Docker', () => {
     expect(await pause.undo()).toEqual({ confirmed: true, detail: 'n1 is stopped: another fault still holds it' });
   });
 
+  it('confirms a heal although another fault restarts the node while the probe waits for it', async () => {
+    const { container, node } = await started();
+    const answers = async () => container.state.Running;
+    let restart: symbol | undefined;
+    const probing = new ProcessFaults({
+      ...{ nodes: new Map([['n1', node]]), dataDir: '/data', random: new Random(1), onDown: () => undefined },
+      answers,
+      isAnyFaultInForce: () => true,
+      async untilServing() {
+        if (restart) return answers();
+        const hold = await node.hold('down');
+        restart = hold;
+        // The other fault releases the node just while the engine says that it is stopped.
+        container.before = async () => {
+          container.before = async () => undefined;
+          void node.release(hold);
+        };
+        return false;
+      },
+    });
+    expect(await probing.probeReleased('n1')).toMatchObject({ confirmed: true });
+  });
+
   it('confirms a pause once another fault has restarted the node', async () => {
     const { node, faults } = await started();
     const restart = await node.hold('down');
