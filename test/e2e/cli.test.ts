@@ -17,7 +17,7 @@ import { readRecorded } from '../support/read-recorded.js';
 
 const SHORT = ['--nodes', '3', '--time-limit', '10s', '--seed', '1'];
 /** About 24 runs of a minute each. */
-const CERTIFY = ['certify', 'raft', '--backend', 'sim', '--seed', '7'];
+const CERTIFY = ['certify', 'raft', '--backend', 'sim', '--seed', '7', '--jobs', '2'];
 
 /** Waits until a campaign has recorded its first run. */
 async function untilFirstRun(results: string): Promise<void> {

@@ -4,6 +4,7 @@ import { join } from 'node:path';
 import { onTestFinished } from 'vitest';
 import type { CertifyEnvironment, CertifyOptions } from '../../src/runner/certification/certify.js';
 import { type Catalogue, loadCatalogue } from '../../src/runner/plugins/catalogue.js';
+import type { CampaignRecord } from '../../src/store/campaign-record.js';
 import { ResultsStore } from '../../src/store/results.js';
 
 /** A campaign of four short runs: without faults, with `kill`, with `pause`, and with both. */
@@ -41,5 +42,16 @@ export async function smallEnvironment(overrides: Partial<CertifyEnvironment> = 
     onProgress: () => {},
     onRun: () => {},
     ...overrides,
+  };
+}
+
+/** What two campaigns have in common if they performed the same runs: all but names of folders and real time. */
+export function outcomeOf({ runs, verdict, evidence, reach, finished }: CampaignRecord) {
+  return {
+    verdict,
+    evidence,
+    finished,
+    runs: runs.map(({ runId: _, wallMs: __, ...run }) => run),
+    reach: reach?.classes.map(({ example: _, ...each }) => each),
   };
 }

@@ -12,6 +12,7 @@ import { PROFILES, type ProfileName } from '../../runner/certification/profiles.
 import { didYouMean } from '../../runner/did-you-mean.js';
 import { type Catalogue, find, loadCatalogue } from '../../runner/plugins/catalogue.js';
 import { DURATION_HELP } from '../../runner/plugins/parse-options.js';
+import { defaultJobs } from '../../runner/pool/default-jobs.js';
 import { whyNotRunnable } from '../../runner/run/unsupported-faults.js';
 import type { Shard } from '../../store/campaign-record.js';
 import { ResultsStore } from '../../store/results.js';
@@ -28,7 +29,7 @@ import {
 } from '../flags/load-flags.js';
 import { resultsFlag } from '../flags/results-flag.js';
 import { givenSystemOptions } from '../flags/system-flags.js';
-import { badValue, choiceFlag, durationFlag } from '../flags/typed-flags.js';
+import { badValue, choiceFlag, durationFlag, integerFlag } from '../flags/typed-flags.js';
 import { printCampaign } from '../output/print-campaign.js';
 import { withProgress } from '../output/with-progress.js';
 import type { Session } from '../session.js';
@@ -41,6 +42,7 @@ interface CertifyFlags extends LoadFlags {
   readonly checkBudget: number;
   readonly seed?: number;
   readonly budget?: number;
+  readonly jobs?: number;
   readonly shard?: Shard;
   readonly resume?: string;
   readonly signKey?: KeyObject;
@@ -65,6 +67,9 @@ export function addCertify(program: Command, session: Session): void {
     .addOption(recoveryFlag())
     .optionsGroup('Time and machines:')
     .addOption(durationFlag('budget', 'start no run that would end later than this; the report names those left out'))
+    .addOption(
+      integerFlag('jobs', 'number of simulated runs at a time (default: the number of cores)', { min: 1, max: 256 }),
+    )
     .addOption(shardFlag())
     .option('--resume <campaign>', 'continue a campaign (its id, its folder or latest) with its own options')
     .optionsGroup('Verdict and results:')
@@ -90,6 +95,7 @@ export function addCertify(program: Command, session: Session): void {
           signal,
           shard: flags.shard,
           budgetMs: flags.budget,
+          jobs: flags.jobs ?? defaultJobs(),
           signKey: flags.signKey,
           onProgress: (progress, { number, of, title }) => view.update(progress, `${number} of ${of} ${title} · `),
           onRun: (run, title) => {
@@ -157,7 +163,7 @@ async function optionsOf(
 }
 
 /** Flags that a resumed campaign may have. Its record has all others. */
-const WITH_RESUME: ReadonlySet<string> = new Set(['resume', 'budget', 'signKey', 'results', 'json']);
+const WITH_RESUME: ReadonlySet<string> = new Set(['resume', 'budget', 'jobs', 'signKey', 'results', 'json']);
 
 function refuseOtherFlags(command: Command, system: string | undefined): void {
   const other = command.options.find((option) => {

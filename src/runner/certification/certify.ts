@@ -1,10 +1,9 @@
 import type { KeyObject } from 'node:crypto';
-import { dirname } from 'node:path';
+import { dirname, join } from 'node:path';
 import { AssayError } from '../../kernel/errors.js';
 import { hash32 } from '../../kernel/hash.js';
 import { renderCampaignHtml } from '../../report/campaign-html.js';
 import { changesSince } from '../../report/causes.js';
-import { causeNameOf } from '../../report/findings.js';
 import { campaignJunit } from '../../report/junit.js';
 import {
   CAMPAIGN_FILES,
@@ -13,10 +12,9 @@ import {
   campaignPlanSchema,
   type Shard,
 } from '../../store/campaign-record.js';
-import { ResultsStore, type RunFolder, timeStamp } from '../../store/results.js';
+import { ResultsStore, RunFolder, TRACE_FILE, timeStamp } from '../../store/results.js';
 import type { RunRecord } from '../../store/run-record.js';
 import type { Catalogue } from '../plugins/catalogue.js';
-import { executeRun } from '../run/execute-run.js';
 import type { Progress } from '../run/progress.js';
 import { CampaignCoverage } from './campaign-coverage.js';
 import { issueCertificate } from './certificate/issue-certificate.js';
@@ -25,6 +23,7 @@ import { earlierCampaign } from './earlier-campaign.js';
 import { openCampaign } from './open-campaign.js';
 import { type CampaignStep, type PlannedCampaign, planCampaign } from './plan-campaign.js';
 import type { ProfileName } from './profiles.js';
+import { RunQueue } from './run-queue.js';
 import { cellOf, summaryOfRun } from './summary-of-run.js';
 import { TimeBudget } from './time-budget.js';
 
@@ -52,6 +51,11 @@ export interface CertifyEnvironment {
   readonly shard?: Shard | undefined;
   /** Real time after which no further run begins. */
   readonly budgetMs?: number | undefined;
+  /**
+   * Number of simulated runs at a time. Default: 1, on the calling thread. Other threads load plugins from their files; a
+   * run with a plugin that has no file stays on the calling thread.
+   */
+  readonly jobs?: number | undefined;
   /** Ed25519 private key that signs the certificate. */
   readonly signKey?: KeyObject | undefined;
   /** Default: the machine's clock. */
@@ -76,6 +80,7 @@ export interface Campaign {
  */
 export async function certify(given: CertifyOptions, environment: CertifyEnvironment): Promise<Campaign> {
   const { catalogue, store, shard } = environment;
+  requireJobs(environment);
   const startedAt = new Date();
   // Before the campaign's folder is created, so that a wrong option leaves no empty folder.
   const planned = await planCampaign(given, catalogue);
@@ -102,6 +107,7 @@ export async function certify(given: CertifyOptions, environment: CertifyEnviron
  * @throws AssayError if there is no such campaign, if nothing is left to do, or if the plugins have changed since
  */
 export async function resumeCampaign(name: string, environment: CertifyEnvironment): Promise<Campaign> {
+  requireJobs(environment);
   const { folder, record } = await openCampaign(environment.store, name);
   const { plan } = record;
   if (plan === undefined) {
@@ -135,6 +141,11 @@ export async function resumeCampaign(name: string, environment: CertifyEnvironme
   });
 }
 
+function requireJobs({ jobs = 1 }: CertifyEnvironment): void {
+  if (Number.isInteger(jobs) && jobs >= 1) return;
+  throw new AssayError('bad-argument', `jobs cannot be ${jobs}`, 'Give a whole number of at least 1.');
+}
+
 function frameOf({ options, command, words, steps, faults, leftOut }: PlannedCampaign) {
   return {
     system: options.system,
@@ -160,7 +171,7 @@ interface Work {
 }
 
 async function perform({ folder, frame, steps, environment, before }: Work): Promise<Campaign> {
-  const { catalogue, store, signal, budgetMs, nowMs = () => performance.now() } = environment;
+  const { store, signal, budgetMs, nowMs = () => performance.now() } = environment;
   const startMs = nowMs();
   const own = runsOfShard(steps, frame.shard);
   const runs: CampaignRun[] = [...(before?.runs ?? [])];
@@ -178,34 +189,35 @@ async function perform({ folder, frame, steps, environment, before }: Work): Pro
     });
     return writeCampaign(folder, current, store);
   };
-  const made = new Set(runs.map(({ title }) => title));
-  for (const { title, options } of budget ? broadFirst(own, frame.plan.options.seed) : own) {
-    if (signal.aborted) break;
-    if (made.has(title)) continue;
-    if (budget?.hasTimeFor(options) === false) {
-      noTime.push(title);
-      continue;
-    }
-    const position = { number: runs.length + 1, of: own.length, title };
-    const run = await executeRun(options, {
-      catalogue,
-      store,
-      signal,
-      // The first run with a violation keeps its trace. Later runs with the same violation add nothing that a replay
-      // could not restore.
-      dropReplayableTrace: (record) =>
-        record.verdict === 'valid' ||
-        runs.some(({ verdict, cause }) => verdict === record.verdict && cause === causeNameOf(record)),
-      onProgress: (progress) => environment.onProgress(progress, position),
-    });
-    budget?.took(options.backend, run.wallMs);
+  const keep = (run: RunRecord, title: string): void => {
+    budget?.took(run.options.backend, run.wallMs);
     const summary = summaryOfRun(run, title, signal.aborted);
+    // The first run with a violation keeps its trace. Later runs with the same violation add nothing that a replay
+    // could not restore.
+    const isKnown = runs.some(({ verdict, cause }) => verdict === summary.verdict && cause === summary.cause);
+    if (isKnown && summary.backend === 'sim') new RunFolder(join(store.path, run.id)).remove(TRACE_FILE);
     runs.push(summary);
     // A run that will be repeated must not count twice.
     if (!isRepeatedByResume(summary)) coverage.add(run);
     environment.onRun(run, title);
     write();
+  };
+  const made = new Set(runs.map(({ title }) => title));
+  const queue = new RunQueue(environment);
+  for (const { title, options } of budget ? broadFirst(own, frame.plan.options.seed) : own) {
+    if (made.has(title)) continue;
+    await queue.add({
+      options,
+      mayBegin: () => {
+        const hasTime = budget?.hasTimeFor(options) ?? true;
+        if (!hasTime) noTime.push(title);
+        return hasTime;
+      },
+      onProgress: (progress) => environment.onProgress(progress, { number: runs.length + 1, of: own.length, title }),
+      onEnd: (run) => keep(run, title),
+    });
   }
+  await queue.finish();
   const record = write();
   await issueCertificate(folder, record, store.path, environment.signKey);
   return { record, folder: folder.path };

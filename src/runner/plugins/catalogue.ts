@@ -9,6 +9,7 @@ import type { Nemesis } from '../../contracts/nemesis.js';
 import type { System } from '../../contracts/system.js';
 import type { Workload } from '../../contracts/workload.js';
 import { AssayError, messageOf } from '../../kernel/errors.js';
+import type { RunOptions } from '../../store/run-record.js';
 import { didYouMean } from '../did-you-mean.js';
 import { resolveAssayImports } from './resolve-assay.js';
 
@@ -37,14 +38,54 @@ const OWN_FOLDERS: Readonly<Record<PluginKind, string>> = {
  * @throws AssayError `plugin`, naming the file, if it does not load or its default export is no such plugin
  */
 export async function loadCatalogue(folder: string): Promise<Catalogue> {
-  const plugins = { systems: new Map(), workloads: new Map(), nemeses: new Map() };
-  for (const kind of PLUGIN_KINDS) {
+  const filesOf = (kind: PluginKind): string[] => {
     const own = pluginFiles(OWN_FOLDERS[kind]);
     const ownNames = new Set(own.map(stem));
     // In a checkout of Assay, `folder` holds the sources of the plugins that `own` lists from the build.
     const isCheckout = resolve(folder) === packageFolder();
-    const users = pluginFiles(resolve(folder, kind)).filter((file) => !(isCheckout && ownNames.has(stem(file))));
-    for (const file of [...own, ...users]) {
+    return [...own, ...pluginFiles(resolve(folder, kind)).filter((file) => !(isCheckout && ownNames.has(stem(file))))];
+  };
+  return loadPluginFiles({ systems: filesOf('systems'), workloads: filesOf('workloads'), nemeses: filesOf('nemeses') });
+}
+
+/** Paths of plugins, by their kind. */
+export type PluginFiles = Readonly<Record<PluginKind, readonly string[]>>;
+
+/** The file of each loaded plugin. One that a program made or copied has none. */
+const sources = new WeakMap<object, string>();
+
+/**
+ * The files from which another thread can load all that a run needs. Undefined if the run is not for Assay's own simulator,
+ * or if one of its plugins exists only in memory.
+ */
+export function pluginFilesOf(options: RunOptions, catalogue: Catalogue): PluginFiles | undefined {
+  if (catalogue.backends.get(options.backend) !== simBackend) return undefined;
+  const names = {
+    systems: [options.system],
+    workloads: [options.workload],
+    nemeses: options.nemeses.map(({ name }) => name),
+  };
+  const files: Record<PluginKind, string[]> = { systems: [], workloads: [], nemeses: [] };
+  for (const kind of PLUGIN_KINDS) {
+    for (const name of new Set(names[kind])) {
+      const plugin = catalogue[kind].get(name);
+      const file = plugin && sources.get(plugin);
+      if (file === undefined) return undefined;
+      files[kind].push(file);
+    }
+  }
+  return files;
+}
+
+/**
+ * A catalogue of these plugins alone.
+ *
+ * @throws AssayError `plugin`, as {@link loadCatalogue} does
+ */
+export async function loadPluginFiles(files: PluginFiles): Promise<Catalogue> {
+  const plugins = { systems: new Map(), workloads: new Map(), nemeses: new Map() };
+  for (const kind of PLUGIN_KINDS) {
+    for (const file of files[kind]) {
       const plugin = await loadPlugin(file, kind);
       if (plugins[kind].has(plugin.name)) {
         throw new AssayError(
@@ -54,6 +95,7 @@ export async function loadCatalogue(folder: string): Promise<Catalogue> {
         );
       }
       plugins[kind].set(plugin.name, plugin);
+      sources.set(plugin, file);
     }
   }
   return {

@@ -1,12 +1,44 @@
-import { parentPort, workerData } from 'node:worker_threads';
+import { parentPort } from 'node:worker_threads';
+import { AssayError } from '../../kernel/errors.js';
+import { ResultsStore } from '../../store/results.js';
 import { performHunted } from '../hunt/hunted-run.js';
-import { loadCatalogue } from '../plugins/catalogue.js';
-import type { RunRequest, RunWorkerSettings } from './run-pool.js';
+import { type Catalogue, loadCatalogue, loadPluginFiles } from '../plugins/catalogue.js';
+import { executeRun } from '../run/execute-run.js';
+import type { FromWorker, HuntedJob, ResultOf, StoredJob, ToWorker } from './jobs.js';
 
-const { folder } = workerData as RunWorkerSettings;
-// Not awaited here, because a message that arrives before there is a listener would be lost.
-const loading = loadCatalogue(folder);
+const catalogues = new Map<string, Catalogue>();
+let running: AbortController | undefined;
 
-parentPort?.on('message', async ({ options }: RunRequest) => {
-  parentPort?.postMessage(await performHunted(options, await loading));
+parentPort?.on('message', async (message: ToWorker) => {
+  if (message.kind === 'abort') running?.abort();
+  else send({ kind: 'done', result: await (message.kind === 'hunted' ? hunted(message) : stored(message)) });
 });
+
+function send(message: FromWorker): void {
+  parentPort?.postMessage(message);
+}
+
+async function hunted({ options, folder }: HuntedJob): Promise<ResultOf['hunted']> {
+  const catalogue = catalogues.get(folder) ?? (await loadCatalogue(folder));
+  catalogues.set(folder, catalogue);
+  return performHunted(options, catalogue);
+}
+
+async function stored({ options, plugins, results }: StoredJob): Promise<ResultOf['stored']> {
+  running = new AbortController();
+  const { signal } = running;
+  try {
+    const record = await executeRun(options, {
+      catalogue: await loadPluginFiles(plugins),
+      store: new ResultsStore(results),
+      signal,
+      dropReplayableTrace: true,
+      onProgress: (progress) => send({ kind: 'progress', progress }),
+    });
+    // As in run.json. The result of a plugin's checker may hold what cannot pass between threads, such as a function.
+    return JSON.parse(JSON.stringify(record));
+  } catch (error) {
+    if (error instanceof AssayError) return undefined;
+    throw error;
+  }
+}

@@ -2,19 +2,7 @@ import { cpSync } from 'node:fs';
 import { describe, expect, it } from 'vitest';
 import { certify, resumeCampaign } from '../../../src/runner/certification/certify.js';
 import { mergeShards } from '../../../src/runner/certification/merge-shards.js';
-import type { CampaignRecord } from '../../../src/store/campaign-record.js';
-import { SMALL, smallEnvironment } from '../../support/small-campaign.js';
-
-/** What two campaigns have in common if they performed the same runs: all but names of folders and real time. */
-function outcomeOf({ runs, verdict, evidence, reach, finished }: CampaignRecord) {
-  return {
-    verdict,
-    evidence,
-    finished,
-    runs: runs.map(({ runId: _, wallMs: __, ...run }) => run),
-    reach: reach?.classes.map(({ example: _, ...each }) => each),
-  };
-}
+import { outcomeOf, SMALL, smallEnvironment } from '../../support/small-campaign.js';
 
 describe('a campaign in parts', () => {
   it('has the same outcome in one piece, continued after an interruption, and merged from shards', async () => {
