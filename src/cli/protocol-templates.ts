@@ -170,6 +170,8 @@ export default defineSystem({
   options: z.object({}),
   offers: ['read', 'write'],
   defaultNodes: 3,
+  // No options or numbers of nodes make any fault intolerable, so a certification may vary them.
+  intolerable: () => [],
   // Remove this if your nodes elect a leader.
   leaderless: true,
   node: { kind: 'hosted', create: (context) => new Node(context) },

@@ -18,6 +18,8 @@ export interface CoverageClass {
   readonly rarity?: Rarity | undefined;
   /** Nemeses that lead to this behaviour, for the report. */
   readonly by?: string | undefined;
+  /** Whether this is a lie that honest nodes must reject. A certification names those that no traitor told. */
+  readonly guard?: boolean | undefined;
 }
 
 /** A class, and how often a run reached it. */

@@ -312,7 +312,8 @@ export interface System<Schema extends OptionsSchema = OptionsSchema> {
   /**
    * Kinds of faults under which even a correct cluster with these options breaks its promises: leases, for example, need
    * clocks that run at about the same rate. `any` if it breaks them without faults, too. `assay hunt` draws options and faults
-   * at random, and avoids these combinations. Default: none.
+   * at random, and avoids these combinations. Default: none. `assay certify` varies options and the number of nodes only
+   * for a system that has this function.
    */
   intolerable?(options: z.output<Schema>): readonly FaultKind[] | 'any';
   /**

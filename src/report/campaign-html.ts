@@ -52,7 +52,7 @@ ${noTime.length === 0 ? undefined : html`<details${noTime.length > 20 ? undefine
 }
 
 /** What all runs together reached. */
-function reachSection({ reach, runs }: CampaignRecord): Markup | undefined {
+function reachSection({ reach, runs, varied = [] }: CampaignRecord): Markup | undefined {
   if (reach === undefined) return undefined;
   const rows = reach.classes.map(({ runs: reachedBy, example, ...reached }) => ({
     ...reached,
@@ -61,8 +61,8 @@ function reachSection({ reach, runs }: CampaignRecord): Markup | undefined {
         ? html`${grouped(reachedBy)}`
         : html`<a href="${reportOf({ runId: example })}" title="Opens the first of these runs">${grouped(reachedBy)}</a>`,
   }));
-  const traced =
-    reach.runs === runs.length ? `all ${grouped(reach.runs)} runs` : `${reach.runs} of ${runs.length} runs`;
+  const made = runs.length + varied.length;
+  const traced = reach.runs === made ? `all ${grouped(reach.runs)} runs` : `${reach.runs} of ${made} runs`;
   return html`<section id="reach"><h2>What the runs reached</h2>
 <p class="lede">Counted in the nodes’ traces of ${traced}. The campaign did not test what no run reached.</p>
 ${reachTables(rows, { open: true, where: 'Runs' })}</section>`;
@@ -117,7 +117,10 @@ function narrative({ runs, verdict, finished, progress, evidence }: CampaignReco
 }
 
 /** A row for each nemesis, a column for each workload on each backend. */
-function matrix({ runs }: CampaignRecord): Markup {
+function matrix({ runs: all, plan }: CampaignRecord): Markup {
+  // Each varied run would need a row and a column of its own.
+  const varied = new Set(plan?.runs.filter((run) => run.varied).map(({ title }) => title));
+  const runs = all.filter(({ title }) => !varied.has(title));
   const columns = [...new Set(runs.map(columnOf))];
   const nemeses = [...new Set(runs.map(({ nemesis }) => nemesis))];
   if (runs.length === 0) return html`<p class="muted">No run has ended yet.</p>`;

@@ -1,6 +1,7 @@
 import type { System } from '../contracts/system.js';
 import type { RunOptions } from '../store/run-record.js';
 import type { CertifyOptions } from './certification/certify.js';
+import { VARIED_RUNS } from './certification/profiles.js';
 
 /** The command that repeats the run, with every option, so that changed defaults make no difference. */
 export function replayCommand(options: RunOptions): string {
@@ -20,16 +21,21 @@ export function replayCommand(options: RunOptions): string {
   return commandLine('run', options, flags);
 }
 
-/** The command that repeats the campaign, with every option. */
+/** The command that repeats the campaign. It has no flag for what varied runs draw, because the flag would fix it. */
 export function certifyCommand(options: CertifyOptions, system?: Pick<System, 'options'>): string {
+  const { drawnLoad = [], plugins = [], profile, variedRuns = VARIED_RUNS[profile] } = options;
+  const flag = (isGiven: boolean, name: string, value: unknown): Flag[] =>
+    isGiven ? [[ownFlagName(name, system), String(value)]] : [];
   return commandLine('certify', options, [
-    [ownFlagName('profile', system), options.profile],
+    [ownFlagName('profile', system), profile],
     ['backend', options.backends.join(',')],
-    ...(options.nodes === undefined ? [] : [['nodes', String(options.nodes)] satisfies Flag]),
-    ['concurrency', String(options.concurrency)],
-    ['rate', String(options.rate)],
-    ['recovery', `${options.recoveryMs}ms`],
-    ['operation-timeout', `${options.operationTimeoutMs}ms`],
+    ...flag(options.nodes !== undefined, 'nodes', options.nodes),
+    ...flag(plugins.length > 0, 'plugins', plugins.join(',')),
+    ...flag(variedRuns !== VARIED_RUNS[profile], 'varied-runs', variedRuns),
+    ...flag(!drawnLoad.includes('concurrency'), 'concurrency', options.concurrency),
+    ...flag(!drawnLoad.includes('rate'), 'rate', options.rate),
+    ...flag(!drawnLoad.includes('recoveryMs'), 'recovery', `${options.recoveryMs}ms`),
+    ...flag(!drawnLoad.includes('operationTimeoutMs'), 'operation-timeout', `${options.operationTimeoutMs}ms`),
     ['check-budget', `${options.checkBudgetMs}ms`],
     ['seed', String(options.seed)],
   ]);

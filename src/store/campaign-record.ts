@@ -1,6 +1,6 @@
 import { z } from 'zod';
 import { FAULT_KINDS } from '../ports/faults.js';
-import { nodeWordsSchema, reachedSchema, runRecordSchema } from './run-record.js';
+import { nodeWordsSchema, reachedSchema, runOptionsSchema, runRecordSchema } from './run-record.js';
 
 /** The files of a campaign's folder. */
 export const CAMPAIGN_FILES = { json: 'campaign.json', html: 'campaign.html', junit: 'junit.xml' } as const;
@@ -42,6 +42,16 @@ const campaignRunSchema = z.object({
   stoppedBy: z.enum(['user', 'harness']).optional(),
 });
 
+/** A varied run that found nothing. It has no folder, and its verdict is not part of the campaign's. */
+const variedRunSchema = z.object({
+  title: z.string(),
+  verdict: z.enum(['valid', 'unknown']),
+  options: runOptionsSchema,
+});
+
+/** Options of the clients that varied runs draw, unless the user chose them. */
+export const LOAD_OPTIONS = ['concurrency', 'rate', 'operationTimeoutMs', 'recoveryMs'] as const;
+
 /** Options of `assay certify`. They and the installed plugins determine every run of a campaign. */
 const certifyOptionsSchema = z.object({
   system: z.string(),
@@ -55,13 +65,21 @@ const certifyOptionsSchema = z.object({
   operationTimeoutMs: z.number(),
   recoveryMs: z.number(),
   checkBudgetMs: z.number(),
+  /** Absent in records of older versions, in which all plugins joined and no run was varied. */
+  plugins: z.array(z.string()).optional(),
+  variedRuns: z.number().int().optional(),
+  drawnLoad: z.array(z.enum(LOAD_OPTIONS)).optional(),
 });
 
 /** What a campaign set out to do. `--resume` and `assay merge` continue from it. */
 export const campaignPlanSchema = z.object({
   options: certifyOptionsSchema,
   /** All runs of the campaign in their order, also those of other shards. */
-  runs: z.array(campaignRunSchema.pick({ title: true, workload: true, nemesis: true, backend: true, seed: true })),
+  runs: z.array(
+    campaignRunSchema
+      .pick({ title: true, workload: true, nemesis: true, backend: true, seed: true })
+      .extend({ varied: z.boolean().optional() }),
+  ),
   /** Kinds of fault that the runs on each backend inject. */
   faults: z.array(z.object({ backend: z.string(), kinds: z.array(z.enum(FAULT_KINDS)) })),
 });
@@ -77,7 +95,7 @@ const reachSchema = z.object({
     reachedSchema.extend({
       /** Number of runs that reached the class. */
       runs: z.number().int().nonnegative(),
-      /** Folder of the first run that reached the class. Absent if none did. */
+      /** Folder of the first run that reached the class. Absent if none with a folder did. */
       example: z.string().optional(),
     }),
   ),
@@ -107,6 +125,8 @@ export const campaignRecordSchema = z.object({
   /** The worst verdict among the runs and the evidence. */
   verdict: verdictSchema,
   runs: z.array(campaignRunSchema),
+  /** Varied runs that failed are in `runs` instead. */
+  varied: z.array(variedRunSchema).optional(),
   /** Absent if no run left a trace, and in records of older versions. */
   reach: reachSchema.optional(),
   /** Absent until the campaign is finished. */
@@ -132,4 +152,6 @@ export type CampaignReach = NonNullable<CampaignRecord['reach']>;
 export type CampaignEvidence = NonNullable<CampaignRecord['evidence']>;
 export type CampaignRun = CampaignRecord['runs'][number];
 export type CampaignPlan = NonNullable<CampaignRecord['plan']>;
+export type VariedRun = z.infer<typeof variedRunSchema>;
+export type LoadOption = (typeof LOAD_OPTIONS)[number];
 export type Shard = NonNullable<CampaignRecord['shard']>;

@@ -37,6 +37,7 @@ const coverageClassSchema = z.object({
   source: z.string(),
   rarity: z.enum(['common', 'uncommon', 'rare']).optional(),
   by: z.string().optional(),
+  guard: z.boolean().optional(),
 });
 
 /** A class of steps, outcomes or states, and how often the run reached it. */

@@ -65,6 +65,7 @@ export default defineSystem({
     if (heartbeatMs < 1) return { option: 'heartbeatMs', reason: 'a leader would do nothing but send heartbeats' };
     return electionTimeoutUnfit('electionTimeoutMs', electionTimeoutMs, run);
   },
+  intolerable: () => [],
   steadiness: raftSteadiness,
   traceCheckers: ({ nodes, options: { lookBehind } }) => {
     const reader = new ParallelRaftReader(nodes);

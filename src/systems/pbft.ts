@@ -108,6 +108,7 @@ export default defineSystem({
     return new PbftClient({ ...context, identities }, pbftBugs(context.options.mutant));
   },
   status: hostedStatus,
+  intolerable: () => [],
   mutants: PBFT_MUTANTS,
   traceSpecification: pbftTraceSpecification,
   steadiness({ viewChangeTimeoutMs }, nodes) {

@@ -17,7 +17,7 @@ import { readRecorded } from '../support/read-recorded.js';
 
 const SHORT = ['--nodes', '3', '--time-limit', '10s', '--seed', '1'];
 /** About 24 runs of a minute each. */
-const CERTIFY = ['certify', 'raft', '--backend', 'sim', '--seed', '7', '--jobs', '2'];
+const CERTIFY = ['certify', 'raft', '--backend', 'sim', '--seed', '7', '--jobs', '2', '--varied-runs', '4'];
 
 /** Waits until a campaign has recorded its first run. */
 async function untilFirstRun(results: string): Promise<void> {
@@ -388,6 +388,7 @@ describe('assay certify', () => {
     const { exitCode, stdout } = await assay(folder, [...CERTIFY, '--rate', '25']);
     expect(stdout).toMatch(/valid: (\d+) of \1 runs of raft were valid \(sim; profile quick, seed 7\)/);
     expect(stdout).toMatch(/^The runs reached \d+ of \d+ actions, outcomes and states/m);
+    expect(stdout).toContain('4 short varied runs found nothing');
     const report = /^Report: (.*)$/m.exec(stdout)?.[1] ?? 'no report';
     for (const file of ['campaign.html', 'campaign.json', 'junit.xml']) {
       expect(existsSync(join(folder, dirname(report), file)), file).toBe(true);
@@ -415,7 +416,7 @@ describe('assay certify', () => {
   );
 
   it('exits with 1 if a run found a violation, and prints that run and its replay command', async () => {
-    const args = [...CERTIFY, '--nodes', '3', '--rate', '10', '--reads', 'follower'];
+    const args = [...CERTIFY, '--nodes', '3', '--rate', '10', '--reads', 'follower', '--shard', '1/6'];
     const { exitCode, stdout } = await assay(temporaryFolder(), args);
     expect(stdout).toMatch(/Replay: npx assay run raft .*--reads follower/);
     expect(exitCode).toBe(1);

@@ -14,6 +14,7 @@ export const SMALL: CertifyOptions = {
   profile: 'quick',
   backends: ['sim'],
   seed: 7,
+  variedRuns: 0,
   nodes: 3,
   concurrency: 3,
   rate: 10,
@@ -46,9 +47,10 @@ export async function smallEnvironment(overrides: Partial<CertifyEnvironment> = 
 }
 
 /** What two campaigns have in common if they performed the same runs: all but names of folders and real time. */
-export function outcomeOf({ runs, verdict, evidence, reach, finished }: CampaignRecord) {
+export function outcomeOf({ runs, varied, verdict, evidence, reach, finished }: CampaignRecord) {
   return {
     verdict,
+    varied,
     evidence,
     finished,
     runs: runs.map(({ runId: _, wallMs: __, ...run }) => run),

@@ -14,7 +14,7 @@ import { type Catalogue, find, loadCatalogue } from '../../runner/plugins/catalo
 import { DURATION_HELP } from '../../runner/plugins/parse-options.js';
 import { defaultJobs } from '../../runner/pool/default-jobs.js';
 import { whyNotRunnable } from '../../runner/run/unsupported-faults.js';
-import type { Shard } from '../../store/campaign-record.js';
+import { LOAD_OPTIONS, type Shard } from '../../store/campaign-record.js';
 import { ResultsStore } from '../../store/results.js';
 import { exitCodeOfRun } from '../exit-codes.js';
 import { signKeyFlag } from '../flags/key-flags.js';
@@ -38,6 +38,8 @@ interface CertifyFlags extends LoadFlags {
   readonly profile: ProfileName;
   readonly backend?: string;
   readonly nodes?: number;
+  readonly plugins?: string;
+  readonly variedRuns?: number;
   readonly recovery: number;
   readonly checkBudget: number;
   readonly seed?: number;
@@ -61,6 +63,14 @@ export function addCertify(program: Command, session: Session): void {
     .optionsGroup('Runs:')
     .addOption(choiceFlag('profile', 'how many runs, and what they must reach', PROFILES).default('quick'))
     .option('--backend <names>', 'sim, docker or sim,docker (default: every backend that is usable here)')
+    .option('--plugins <names>', 'workloads and nemeses of the working folder that join, separated by commas')
+    .addOption(
+      integerFlag(
+        'varied-runs',
+        "number of short simulated runs with drawn options, clients and faults (default: the profile's)",
+        { min: 0, max: 20_000 },
+      ),
+    )
     .addOption(nodesFlag());
   for (const flag of loadFlags()) command.addOption(flag);
   command
@@ -157,6 +167,11 @@ async function optionsOf(
     operationTimeoutMs: flags.operationTimeout,
     recoveryMs: flags.recovery,
     checkBudgetMs: flags.checkBudget,
+    plugins: flags.plugins?.split(',').map((name) => name.trim()),
+    variedRuns: flags.variedRuns,
+    drawnLoad: LOAD_OPTIONS.filter(
+      (name) => backends.includes('sim') && command.getOptionValueSource(name.replace(/Ms$/, '')) === 'default',
+    ),
   };
   session.note(`Certifying ${system.name} in ${backends.join(' and ')}, profile ${flags.profile}, seed ${seed}`);
   return options;

@@ -6,14 +6,19 @@ export class CampaignCoverage {
   private runs = 0;
   private readonly classes = new Map<string, CampaignReach['classes'][number]>();
 
-  add({ id, checks }: Pick<RunRecord, 'id' | 'checks'>): void {
+  /**
+   * @param run without an id if it has no folder
+   * @param isVaried whether its options were drawn. What they make possible is then not required of the campaign.
+   */
+  add({ id, checks }: Pick<RunRecord, 'checks'> & { readonly id?: string }, isVaried = false): void {
     const reached = checks.flatMap(({ coverage }) => coverage ?? []);
     if (reached.length > 0) this.runs++;
-    for (const coverageClass of reached) {
+    for (const { rarity, ...coverageClass } of reached) {
       this.addClass({
         ...coverageClass,
+        ...(rarity !== undefined && !isVaried && { rarity }),
         runs: coverageClass.times > 0 ? 1 : 0,
-        ...(coverageClass.times > 0 && { example: id }),
+        ...(coverageClass.times > 0 && id !== undefined && { example: id }),
       });
     }
   }
@@ -38,6 +43,7 @@ export class CampaignCoverage {
     }
     before.times += added.times;
     before.runs += added.runs;
+    if (added.rarity !== undefined) before.rarity ??= added.rarity;
     const example = before.example ?? added.example;
     if (example !== undefined) before.example = example;
   }

@@ -10,7 +10,9 @@ import {
   type CampaignRecord,
   type CampaignRun,
   campaignPlanSchema,
+  type LoadOption,
   type Shard,
+  type VariedRun,
 } from '../../store/campaign-record.js';
 import { ResultsStore, RunFolder, TRACE_FILE, timeStamp } from '../../store/results.js';
 import type { RunRecord } from '../../store/run-record.js';
@@ -18,6 +20,7 @@ import type { Catalogue } from '../plugins/catalogue.js';
 import type { Progress } from '../run/progress.js';
 import { CampaignCoverage } from './campaign-coverage.js';
 import { issueCertificate } from './certificate/issue-certificate.js';
+import { usersPluginsIn } from './chosen-plugins.js';
 import { type CampaignFrame, concludeCampaign, isRepeatedByResume, runsOfShard } from './conclude-campaign.js';
 import { earlierCampaign } from './earlier-campaign.js';
 import { openCampaign } from './open-campaign.js';
@@ -41,6 +44,12 @@ export interface CertifyOptions {
   readonly operationTimeoutMs: number;
   readonly recoveryMs: number;
   readonly checkBudgetMs: number;
+  /** Names of the workloads and nemeses from the user's folder that join. Plugins that a program made always do. */
+  readonly plugins?: readonly string[] | undefined;
+  /** Number of short simulated runs with drawn options, clients and faults. Default: the profile's. */
+  readonly variedRuns?: number | undefined;
+  /** Which of the values above are mere defaults, so that varied runs draw their own. Default: none. */
+  readonly drawnLoad?: readonly LoadOption[] | undefined;
 }
 
 export interface CertifyEnvironment {
@@ -64,6 +73,7 @@ export interface CertifyEnvironment {
     progress: Progress,
     position: { readonly number: number; readonly of: number; readonly title: string },
   ) => void;
+  /** Called for each run that has a folder. A varied run has one only if it failed. */
   readonly onRun: (record: RunRecord, title: string) => void;
 }
 
@@ -117,8 +127,11 @@ export async function resumeCampaign(name: string, environment: CertifyEnvironme
       `Repeat it: ${record.command}`,
     );
   }
-  const planned = await planCampaign(plan.options, environment.catalogue);
-  if (JSON.stringify(frameOf(planned).plan) !== JSON.stringify(plan)) {
+  const { catalogue } = environment;
+  // Records of older versions have neither option.
+  const { plugins = usersPluginsIn(plan, catalogue), variedRuns = 0 } = plan.options;
+  const planned = await planCampaign({ ...plan.options, plugins, variedRuns }, catalogue);
+  if (JSON.stringify({ ...frameOf(planned).plan, options: plan.options }) !== JSON.stringify(plan)) {
     throw new AssayError(
       'unsupported',
       `${folder.id} cannot continue: Assay or its plugins have changed, and would plan other runs`,
@@ -126,11 +139,11 @@ export async function resumeCampaign(name: string, environment: CertifyEnvironme
     );
   }
   const earlier = record.runs.filter((run) => !isRepeatedByResume(run));
-  if (earlier.length === runsOfShard(planned.steps, record.shard).length) {
+  if (earlier.length + (record.varied?.length ?? 0) === runsOfShard(planned.steps, record.shard).length) {
     throw new AssayError('bad-argument', `${folder.id} is complete`, `Repeat it: ${record.command}`);
   }
   const { id, startedAt, shard } = record;
-  const frame = { ...frameOf(planned), id, startedAt, ...(shard && { shard }) };
+  const frame = { ...frameOf(planned), plan, id, startedAt, ...(shard && { shard }) };
   return perform({
     folder,
     frame,
@@ -153,13 +166,16 @@ function frameOf({ options, command, words, steps, faults, leftOut }: PlannedCam
     // Parsed, so that a plan that is read from a file equals the same plan made anew.
     plan: campaignPlanSchema.parse({
       options,
-      runs: steps.map((step) => cellOf(step.options, step.title)),
+      runs: steps.map((step) => ({ ...cellOf(step.options, step.title), ...(step.trial && { varied: true }) })),
       faults,
     }),
     leftOut: [...leftOut],
     command,
   };
 }
+
+/** Writing the campaign's files takes longer than a varied run. */
+const VARIED_PER_WRITE = 50;
 
 interface Work {
   readonly folder: RunFolder;
@@ -175,6 +191,7 @@ async function perform({ folder, frame, steps, environment, before }: Work): Pro
   const startMs = nowMs();
   const own = runsOfShard(steps, frame.shard);
   const runs: CampaignRun[] = [...(before?.runs ?? [])];
+  const varied: VariedRun[] = [...(before?.varied ?? [])];
   const coverage = new CampaignCoverage();
   if (before?.reach) coverage.addAll(before.reach);
   const budget = budgetMs === undefined ? undefined : new TimeBudget(budgetMs, nowMs);
@@ -183,13 +200,14 @@ async function perform({ folder, frame, steps, environment, before }: Work): Pro
     const wallMs = (before?.wallMs ?? 0) + nowMs() - startMs;
     const current = concludeCampaign(frame, {
       runs,
+      varied,
       reach: coverage.summary(),
       wallMs: Math.round(wallMs),
       ...(budget && { budget: { limitMs: budget.limitMs, leftOut: noTime } }),
     });
     return writeCampaign(folder, current, store);
   };
-  const keep = (run: RunRecord, title: string): void => {
+  const keep = (run: RunRecord, { title, trial }: CampaignStep): void => {
     budget?.took(run.options.backend, run.wallMs);
     const summary = summaryOfRun(run, title, signal.aborted);
     // The first run with a violation keeps its trace. Later runs with the same violation add nothing that a replay
@@ -198,23 +216,33 @@ async function perform({ folder, frame, steps, environment, before }: Work): Pro
     if (isKnown && summary.backend === 'sim') new RunFolder(join(store.path, run.id)).remove(TRACE_FILE);
     runs.push(summary);
     // A run that will be repeated must not count twice.
-    if (!isRepeatedByResume(summary)) coverage.add(run);
+    if (!isRepeatedByResume(summary)) coverage.add(run, trial !== undefined);
     environment.onRun(run, title);
     write();
   };
-  const made = new Set(runs.map(({ title }) => title));
+  const note = ({ error, verdict, options, checks }: RunRecord, { title }: CampaignStep): void => {
+    // It was interrupted, so `--resume` repeats it.
+    if (error) return;
+    varied.push({ title, verdict: verdict === 'valid' ? 'valid' : 'unknown', options });
+    coverage.add({ checks }, true);
+    if (varied.length % VARIED_PER_WRITE === 0) write();
+  };
+  const made = new Set([...runs, ...varied].map(({ title }) => title));
   const queue = new RunQueue(environment);
-  for (const { title, options } of budget ? broadFirst(own, frame.plan.options.seed) : own) {
+  for (const step of budget ? broadFirst(own, frame.plan.options.seed) : own) {
+    const { title, options, trial } = step;
     if (made.has(title)) continue;
     await queue.add({
       options,
+      trial,
       mayBegin: () => {
         const hasTime = budget?.hasTimeFor(options) ?? true;
         if (!hasTime) noTime.push(title);
         return hasTime;
       },
-      onProgress: (progress) => environment.onProgress(progress, { number: runs.length + 1, of: own.length, title }),
-      onEnd: (run) => keep(run, title),
+      onProgress: (progress) =>
+        environment.onProgress(progress, { number: runs.length + varied.length + 1, of: own.length, title }),
+      onEnd: ({ record: run, isStored }) => (isStored ? keep(run, step) : note(run, step)),
     });
   }
   await queue.finish();

@@ -1,9 +1,16 @@
 import { worstVerdict } from '../../contracts/checker.js';
 import { count, grouped } from '../../kernel/count.js';
 import { formatDuration, usFromMs } from '../../kernel/units.js';
-import type { CampaignEvidence, CampaignReach, CampaignRecord, CampaignRun } from '../../store/campaign-record.js';
+import type {
+  CampaignEvidence,
+  CampaignReach,
+  CampaignRecord,
+  CampaignRun,
+  VariedRun,
+} from '../../store/campaign-record.js';
 import { tooFewOperationsUnderFaults } from './operations-under-faults.js';
 import { campaignEvidence } from './profile-requirements.js';
+import { describeVariedRuns } from './varied-runs.js';
 
 /** What is known of a certification before its first run. */
 export type CampaignFrame = Pick<
@@ -13,26 +20,35 @@ export type CampaignFrame = Pick<
 
 export interface CampaignState {
   readonly runs: readonly CampaignRun[];
+  readonly varied?: readonly VariedRun[];
   readonly reach: CampaignReach | undefined;
   readonly wallMs: number;
   readonly budget?: CampaignRecord['budget'];
 }
 
 /** The record of a certification with the runs so far. It is finished if every planned run was made or had no time. */
-export function concludeCampaign(frame: CampaignFrame, { runs, reach, wallMs, budget }: CampaignState): CampaignRecord {
+export function concludeCampaign(
+  frame: CampaignFrame,
+  { runs, varied = [], reach, wallMs, budget }: CampaignState,
+): CampaignRecord {
   const { plan, shard, words } = frame;
   const { options } = plan;
   const made = new Set(
-    runs.filter((run) => run.stoppedBy !== 'user' || !isRepeatedByResume(run)).map(({ title }) => title),
+    [...runs.filter((run) => run.stoppedBy !== 'user' || !isRepeatedByResume(run)), ...varied].map(
+      ({ title }) => title,
+    ),
   );
   const own = runsOfShard(plan.runs, shard);
   const noTime = new Set(budget?.leftOut);
   const finished = own.every(({ title }) => made.has(title) || noTime.has(title));
   const order = new Map(plan.runs.map(({ title }, index) => [title, index]));
+  const asPlanned = (left: { title: string }, right: { title: string }): number =>
+    (order.get(left.title) ?? 0) - (order.get(right.title) ?? 0);
   const evidence =
     finished && plan.runs.length > 0 && shard === undefined ? judgeTogether(plan, runs, reach, budget) : undefined;
+  if (evidence && varied.length > 0) evidence.summary += ` ${describeVariedRuns(varied)}`;
   // The runs that an unfinished campaign did not make could have found a violation. A shard has no evidence of its own.
-  const together = evidence?.verdict ?? (finished && runs.length > 0 ? 'valid' : 'unknown');
+  const together = evidence?.verdict ?? (finished && made.size > 0 ? 'valid' : 'unknown');
   return {
     format: 1,
     id: frame.id,
@@ -46,7 +62,8 @@ export function concludeCampaign(frame: CampaignFrame, { runs, reach, wallMs, bu
     progress: { done: made.size, of: own.length },
     wallMs,
     verdict: worstVerdict([...runs.map(({ verdict }) => verdict), together]),
-    runs: runs.toSorted((left, right) => (order.get(left.title) ?? 0) - (order.get(right.title) ?? 0)),
+    runs: runs.toSorted(asPlanned),
+    ...(varied.length > 0 && { varied: varied.toSorted(asPlanned) }),
     ...(reach && { reach }),
     ...(evidence && { evidence }),
     plan,
@@ -78,10 +95,15 @@ function judgeTogether(
   const { limitMs, leftOut } = budget;
   const share = `The budget of ${formatDuration(usFromMs(limitMs))} left out ${grouped(leftOut.length)} of ${count(plan.runs.length, 'run')}`;
   const tested = new Set(runs.map(combinationOf));
-  const untested = [...new Set(plan.runs.map(combinationOf))].filter((combination) => !tested.has(combination));
+  const untested = [...new Set(plan.runs.filter(({ varied }) => !varied).map(combinationOf))].filter(
+    (combination) => !tested.has(combination),
+  );
   if (untested.length === 0) {
     const evidence = judged();
-    return { ...evidence, summary: `${evidence.summary} ${share}, which repeat others with more seeds.` };
+    return {
+      ...evidence,
+      summary: `${evidence.summary} ${share}, which repeat others with more seeds or other options.`,
+    };
   }
   const more = untested.length > MAX_NAMES ? ` and ${grouped(untested.length - MAX_NAMES)} more` : '';
   return {

@@ -77,6 +77,7 @@ export async function mergeShards(
     },
     {
       runs,
+      varied: shards.flatMap(({ campaign }) => campaign.varied ?? []),
       reach: coverage.summary(),
       wallMs: endMs - startMs,
       ...(budgets.length > 0 && {

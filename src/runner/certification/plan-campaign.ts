@@ -7,9 +7,14 @@ import type { RunOptions } from '../../store/run-record.js';
 import { type Catalogue, find } from '../plugins/catalogue.js';
 import { asWritten, parseOptions } from '../plugins/parse-options.js';
 import { certifyCommand, withOptions } from '../replay-command.js';
+import { planRun } from '../run/plan-run.js';
 import { validateRunOptions } from '../run/validate-run-options.js';
+import type { Trial } from './campaign-run.js';
 import type { CertifyOptions } from './certify.js';
+import { choosePlugins } from './chosen-plugins.js';
+import { VARIED_RUNS } from './profiles.js';
 import { matrixOf, type PlannedRun } from './run-matrix.js';
+import { planVariedRuns } from './varied-runs.js';
 
 /** A run that a campaign will perform. */
 export interface CampaignStep {
@@ -18,6 +23,8 @@ export interface CampaignStep {
   readonly options: RunOptions;
   /** Index among the runs that differ by their seeds alone. */
   readonly repetition: number;
+  /** Only in a varied run. */
+  readonly trial?: Trial;
 }
 
 export interface PlannedCampaign {
@@ -28,7 +35,7 @@ export interface PlannedCampaign {
   readonly words: System['words'];
   readonly steps: readonly CampaignStep[];
   readonly faults: CampaignPlan['faults'];
-  /** Faults that cannot be injected, each with the reason. */
+  /** What is not tested, each with the reason. */
   readonly leftOut: readonly string[];
 }
 
@@ -37,13 +44,17 @@ export interface PlannedCampaign {
  *
  * @throws AssayError for unknown names, bad options or an unusable backend
  */
-export async function planCampaign(given: CertifyOptions, catalogue: Catalogue): Promise<PlannedCampaign> {
-  const system = find('system', given.system, catalogue.systems);
-  const options = { ...given, systemOptions: asWritten(system.options, given.systemOptions) };
+export async function planCampaign(given: CertifyOptions, all: Catalogue): Promise<PlannedCampaign> {
+  const system = find('system', given.system, all.systems);
+  const { plugins = [], variedRuns = VARIED_RUNS[given.profile] } = given;
+  if (!Number.isInteger(variedRuns) || variedRuns < 0) {
+    throw new AssayError('bad-argument', `variedRuns cannot be ${variedRuns}`, 'Give a whole number, or 0 for none.');
+  }
+  const { catalogue, leftOut } = choosePlugins(all, system, plugins);
+  const options = { ...given, plugins, variedRuns, systemOptions: asWritten(system.options, given.systemOptions) };
   const systemOptions = parseOptions(`system ${system.name}`, system.options, options.systemOptions);
   const steps: CampaignStep[] = [];
   const faults: CampaignPlan['faults'] = [];
-  const leftOut: string[] = [];
   for (const name of options.backends) {
     const backend = find('backend', name, catalogue.backends);
     const unavailable = await backend.unavailable();
@@ -53,12 +64,21 @@ export async function planCampaign(given: CertifyOptions, catalogue: Catalogue):
     for (const planned of matrix.runs) {
       const title = titleOf(name, planned);
       const { repetition } = planned;
-      steps.push({ title, repetition, options: optionsOf(options, name, planned, title, system) });
+      const run = optionsOf(options, name, planned, title, system);
+      validateRunOptions(system, systemOptions, run);
+      steps.push({ title, repetition, options: run });
+    }
+    const first = steps.find((step) => step.options.backend === name);
+    if (name === 'sim' && first) {
+      // If not even this run is possible, the reason is thrown now, not after all drawings have failed.
+      await planRun(first.options, catalogue);
+      const varied = await planVariedRuns(options, system, catalogue);
+      steps.push(...varied.steps);
+      leftOut.push(...varied.leftOut);
     }
     faults.push({ backend: name, kinds: [...matrix.kinds] });
     leftOut.push(...matrix.leftOut);
   }
-  for (const step of steps) validateRunOptions(system, systemOptions, step.options);
   return { options, command: certifyCommand(options, system), words: system.words, steps, faults, leftOut };
 }
 

@@ -17,9 +17,17 @@ const RANK: Readonly<Record<Rarity, number>> = { common: 0, uncommon: 1, rare: 2
 /**
  * Checks whether the runs of a campaign together reached every situation that the profile requires. If not, the
  * campaign is `unknown`, even if every run was valid, because a situation that no run reached was not tested. The
- * summary also names situations that only a longer profile requires. They do not change the verdict.
+ * summary also names situations that only a longer profile requires, and guards that no traitor reached. They
+ * do not change the verdict.
  */
 export function campaignEvidence(profile: ProfileName, reach: CampaignReach | undefined): CampaignEvidence {
+  const evidence = judgeReach(profile, reach);
+  const guards = reach?.classes.filter(({ guard, times }) => guard && times === 0).map(({ name }) => name) ?? [];
+  if (guards.length === 0) return evidence;
+  return { ...evidence, summary: `${evidence.summary} Guards that no traitor reached: ${guards.join(', ')}.` };
+}
+
+function judgeReach(profile: ProfileName, reach: CampaignReach | undefined): CampaignEvidence {
   if (reach === undefined) {
     return {
       verdict: 'valid',

@@ -28,3 +28,6 @@ export const EFFORTS: Readonly<Record<ProfileName, { readonly virtual: Effort; r
     real: { timeLimitMs: 120_000, seeds: 2, nemeses: 'each and all', workloads: 'all' },
   },
 };
+
+/** Number of short simulated runs with drawn options, clients and faults. */
+export const VARIED_RUNS: Readonly<Record<ProfileName, number>> = { quick: 100, standard: 600, thorough: 3000 };

@@ -1,20 +1,21 @@
 import { AssayError } from '../../kernel/errors.js';
-import type { RunOptions, RunRecord } from '../../store/run-record.js';
+import type { RunOptions } from '../../store/run-record.js';
 import { type PluginFiles, pluginFilesOf } from '../plugins/catalogue.js';
 import { ThreadPool } from '../pool/thread-pool.js';
 import { replayCommand } from '../replay-command.js';
-import { executeRun } from '../run/execute-run.js';
 import type { Progress } from '../run/progress.js';
+import { type EndedRun, performCampaignRun, type Trial } from './campaign-run.js';
 import type { CertifyEnvironment } from './certify.js';
 
 export interface QueuedRun {
   readonly options: RunOptions;
+  readonly trial?: Trial | undefined;
   /** Asked at the moment when the run would begin. */
   readonly mayBegin: () => boolean;
   /** Called only while all earlier runs have ended. */
   readonly onProgress: (progress: Progress) => void;
   /** Called in the order in which the runs were added, whichever ended first. */
-  readonly onEnd: (record: RunRecord) => void;
+  readonly onEnd: (ended: EndedRun) => void;
 }
 
 /**
@@ -27,8 +28,8 @@ export class RunQueue {
   private readonly running = new Set<Promise<void>>();
   /** Runs whose `onEnd` was not called yet, oldest first. */
   private readonly begun: QueuedRun[] = [];
-  /** The records of those that have ended; undefined if there is none. */
-  private readonly ended = new Map<QueuedRun, RunRecord | undefined>();
+  /** The results of those that have ended; undefined if there is none. */
+  private readonly ended = new Map<QueuedRun, EndedRun | undefined>();
   private readonly errors: unknown[] = [];
 
   constructor(private readonly environment: Pick<CertifyEnvironment, 'catalogue' | 'store' | 'signal' | 'jobs'>) {
@@ -49,7 +50,7 @@ export class RunQueue {
     const keep = (error: unknown): undefined => void this.errors.push(error);
     const running: Promise<void> = this.perform(run, plugins)
       .catch(keep)
-      .then((record) => this.end(run, record))
+      .then((result) => this.end(run, result))
       .catch(keep)
       .finally(() => this.running.delete(running));
     this.running.add(running);
@@ -72,9 +73,9 @@ export class RunQueue {
     this.pool = undefined;
   }
 
-  private async perform(run: QueuedRun, plugins: PluginFiles | undefined): Promise<RunRecord> {
+  private async perform(run: QueuedRun, plugins: PluginFiles | undefined): Promise<EndedRun> {
     const { catalogue, store } = this.environment;
-    const { options } = run;
+    const { options, trial } = run;
     // Node warns if one signal has more than ten listeners.
     const signal = AbortSignal.any([this.environment.signal]);
     const onProgress = (progress: Progress): void => {
@@ -82,7 +83,7 @@ export class RunQueue {
     };
     if (plugins) {
       this.pool ??= new ThreadPool(this.jobs);
-      const job = { kind: 'stored', options, plugins, results: store.path } as const;
+      const job = { kind: 'campaign', options, trial, plugins, results: store.path } as const;
       const outcome = await this.pool.perform(job, { signal, onProgress });
       if (outcome.kind === 'lost') {
         throw new AssayError(
@@ -94,12 +95,12 @@ export class RunQueue {
       if (outcome.kind === 'done' && outcome.result) return outcome.result;
       // A plugin may load on the main thread only. Any other reason why the run could not start is thrown here again.
     }
-    return executeRun(options, { catalogue, store, signal, dropReplayableTrace: true, onProgress });
+    return performCampaignRun(run, { catalogue, store, signal, onProgress });
   }
 
-  private end(run: QueuedRun, record: RunRecord | undefined): void {
+  private end(run: QueuedRun, result: EndedRun | undefined): void {
     const { begun, ended } = this;
-    ended.set(run, record);
+    ended.set(run, result);
     for (let oldest = begun[0]; oldest && ended.has(oldest); oldest = begun[0]) {
       const own = ended.get(oldest);
       begun.shift();

@@ -66,13 +66,15 @@ async function failureOfCampaign(store: ResultsStore, name: string): Promise<See
   const optionsOf = async ({ runId }: CampaignRun) =>
     (await new RunFolder(join(dirname(folder.path), runId)).readRecord()).options;
   const failed = await Promise.all(causes.map(({ shortest }) => optionsOf(shortest)));
+  const varied = backends.has('sim') ? (record.varied ?? []).filter(({ verdict }) => verdict === 'valid') : [];
+  const population = [...(await Promise.all(drawn.map(optionsOf))), ...varied.map(({ options }) => options)];
   const rarest = Math.min(...causes.map(({ runs }) => runs.filter(isDrawn).length));
   return {
     id: record.id,
     causes: causes.map((cause) => cause.name),
-    seen: rarest > 0 && drawn.length > 1 ? { failed: rarest, runs: drawn.length } : undefined,
+    seen: rarest > 0 && population.length > 1 ? { failed: rarest, runs: population.length } : undefined,
     failed,
-    population: drawn.length > 0 ? await Promise.all(drawn.map(optionsOf)) : failed,
+    population: population.length > 0 ? population : failed,
   };
 }
 

@@ -54,6 +54,22 @@ export type PluginFiles = Readonly<Record<PluginKind, readonly string[]>>;
 /** The file of each loaded plugin. One that a program made or copied has none. */
 const sources = new WeakMap<object, string>();
 
+/** Whether a plugin is Assay's own, was found in the user's folder, or was made by a program. */
+export function originOf(plugin: object): 'assay' | 'folder' | 'memory' {
+  const file = sources.get(plugin);
+  if (file === undefined) return 'memory';
+  return Object.values(OWN_FOLDERS).includes(dirname(file)) ? 'assay' : 'folder';
+}
+
+/** The catalogue with only some of its workloads and nemeses. */
+export function withPlugins(catalogue: Catalogue, keeps: (plugin: Workload | Nemesis) => boolean): Catalogue {
+  return {
+    ...catalogue,
+    workloads: new Map([...catalogue.workloads].filter(([, plugin]) => keeps(plugin))),
+    nemeses: new Map([...catalogue.nemeses].filter(([, plugin]) => keeps(plugin))),
+  };
+}
+
 /**
  * The files from which another thread can load all that a run needs. Undefined if the run is not for Assay's own simulator,
  * or if one of its plugins exists only in memory.

@@ -1,9 +1,10 @@
-import type { RunOptions, RunRecord } from '../../store/run-record.js';
+import type { RunOptions } from '../../store/run-record.js';
+import type { EndedRun, Trial } from '../certification/campaign-run.js';
 import type { HuntedRun } from '../hunt/hunted-run.js';
 import type { PluginFiles } from '../plugins/catalogue.js';
 import type { Progress } from '../run/progress.js';
 
-/** A run that leaves no files. */
+/** A run of a hunt. It leaves no files. */
 export interface HuntedJob {
   readonly kind: 'hunted';
   readonly options: RunOptions;
@@ -11,22 +12,23 @@ export interface HuntedJob {
   readonly folder: string;
 }
 
-/** A run with a folder and a report. If it is valid, its trace is deleted. */
-export interface StoredJob {
-  readonly kind: 'stored';
+/** A run of a campaign. */
+export interface CampaignJob {
+  readonly kind: 'campaign';
   readonly options: RunOptions;
+  readonly trial: Trial | undefined;
   readonly plugins: PluginFiles;
   /** The folder of all results. */
   readonly results: string;
 }
 
 /** What a thread can be asked to do. */
-export type Job = HuntedJob | StoredJob;
+export type Job = HuntedJob | CampaignJob;
 
 export interface ResultOf {
   readonly hunted: HuntedRun;
   /** Undefined if the run could not start on the thread. */
-  readonly stored: RunRecord | undefined;
+  readonly campaign: EndedRun | undefined;
 }
 
 export type ToWorker = Job | { readonly kind: 'abort' };

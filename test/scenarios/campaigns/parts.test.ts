@@ -1,19 +1,21 @@
-import { cpSync } from 'node:fs';
+import { cpSync, writeFileSync } from 'node:fs';
 import { describe, expect, it } from 'vitest';
 import { certify, resumeCampaign } from '../../../src/runner/certification/certify.js';
 import { mergeShards } from '../../../src/runner/certification/merge-shards.js';
 import { outcomeOf, SMALL, smallEnvironment } from '../../support/small-campaign.js';
 
+const VARIED = { ...SMALL, variedRuns: 3 };
+
 describe('a campaign in parts', () => {
   it('has the same outcome in one piece, continued after an interruption, and merged from shards', async () => {
-    const whole = await certify(SMALL, await smallEnvironment());
+    const whole = await certify(VARIED, await smallEnvironment());
     expect(whole.record.runs).toHaveLength(4);
     expect(whole.record.finished).toBe(true);
 
     const stop = new AbortController();
     const first = await smallEnvironment({ signal: stop.signal, onRun: () => stop.abort() });
-    const stopped = await certify(SMALL, first);
-    expect(stopped.record).toMatchObject({ finished: false, verdict: 'unknown', progress: { done: 1, of: 4 } });
+    const stopped = await certify(VARIED, first);
+    expect(stopped.record).toMatchObject({ finished: false, verdict: 'unknown', progress: { done: 1, of: 7 } });
     const rest: string[] = [];
     // By its folder, from a place with other results.
     const elsewhere = await smallEnvironment({ onRun: (_, title) => rest.push(title) });
@@ -27,7 +29,7 @@ describe('a campaign in parts', () => {
     const shards = await Promise.all(
       [2, 1].map(async (index) => {
         const environment = await smallEnvironment({ shard: { index, of: 2 } });
-        await certify(SMALL, environment);
+        await certify(VARIED, environment);
         return environment.store.path;
       }),
     );
@@ -43,6 +45,19 @@ describe('a campaign in parts', () => {
     cpSync(shards[0] ?? '', copy, { recursive: true });
     await expect(mergeShards([...shards, copy], store)).rejects.toThrow(/shard 2 is there twice/);
   }, 300_000);
+
+  it('of an earlier version continues without varied runs', async () => {
+    const stopped = await certify(
+      SMALL,
+      await smallEnvironment({ signal: AbortSignal.abort(), shard: { index: 1, of: 4 } }),
+    );
+    const older = JSON.stringify(stopped.record, (name, value) =>
+      ['plugins', 'variedRuns'].includes(name) ? undefined : value,
+    );
+    writeFileSync(`${stopped.folder}/campaign.json`, older);
+    const { record } = await resumeCampaign(stopped.folder, await smallEnvironment());
+    expect(record).toMatchObject({ finished: true, progress: { done: 1, of: 1 } });
+  });
 
   it('is unknown if the budget leaves out a combination, and says which', async () => {
     // Each reading of this clock is a minute later.

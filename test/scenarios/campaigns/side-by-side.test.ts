@@ -37,7 +37,7 @@ async function perform(runs: readonly Partial<RunOptions>[], catalogue: Catalogu
       options: runOptions({ system: 'raft', nodes: 3, rate: 20, timeLimitMs: 1000, seed, ...given }),
       mayBegin: () => events.push(`begin ${seed}`) > 0,
       onProgress: () => {},
-      onEnd: (record) => {
+      onEnd: ({ record }) => {
         events.push(`end ${seed}`);
         records.push({ ...record, id: '', startedAt: '', wallMs: 0 });
       },

@@ -9,6 +9,11 @@ function outcome(
   return { kind: 'outcome', name, statement, source, ...extra };
 }
 
+/** A lie that reaches an honest replica, which must reject it. */
+function guard(name: string, source: string, statement: string): CoverageClass {
+  return { ...outcome(name, source, statement), by: 'byzantine', guard: true };
+}
+
 function action(name: string, source: string, statement: string): CoverageClass {
   return { kind: 'action', name, statement, source };
 }
@@ -23,10 +28,35 @@ export const CLASSES = {
     '§4.4',
     'A new view begins with another digest, or the null request, where a replica had accepted a digest.',
   ),
-  equivocationSeen: outcome(
+  equivocationSeen: guard(
     'two proposals for one sequence number',
     '§4.2',
     'A backup receives a second, different pre-prepare from the primary for the same view and sequence number.',
+  ),
+  backupProposed: guard(
+    'proposal of a backup',
+    '§4.2',
+    'A replica receives a pre-prepare whose author is not the primary of its view.',
+  ),
+  otherVote: guard(
+    'vote for another digest',
+    '§4.2',
+    "A replica receives a traitor's PREPARE or COMMIT for another digest than it accepted in that view.",
+  ),
+  otherCheckpoint: guard(
+    'checkpoint of another state',
+    '§4.3',
+    "A replica receives a traitor's CHECKPOINT with another digest than its own.",
+  ),
+  backupBeganView: guard(
+    'NEW-VIEW of a backup',
+    '§4.4',
+    'A replica receives a NEW-VIEW whose author is not the primary of that view.',
+  ),
+  newViewInvalid: guard(
+    'invalid NEW-VIEW',
+    '§4.4',
+    'A replica receives a NEW-VIEW for a view that it could enter, but its VIEW-CHANGEs do not justify it.',
   ),
   batchMissing: outcome(
     'new view proposes an unknown batch',
@@ -45,7 +75,7 @@ export const CLASSES = {
     'A new view begins with the null request at a sequence number for which nothing had prepared.',
   ),
   nullExecuted: outcome('null request executed', '§4.4', 'A replica executes the null request, which has no effect.'),
-  viewChangeInvalid: outcome(
+  viewChangeInvalid: guard(
     'invalid VIEW-CHANGE',
     '§4.4',
     'A replica receives a VIEW-CHANGE whose certificates do not prove its content.',

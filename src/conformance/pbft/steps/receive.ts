@@ -6,7 +6,7 @@ import { NO_VIEW } from './decisions.js';
 import { demand } from './demands.js';
 import { statementDigest, voteDigest } from './digest-set.js';
 import { contentOf } from './heard-view-changes.js';
-import { changeProblem } from './new-views.js';
+import { beginningProblem, changeProblem } from './new-views.js';
 import type { StepReplica } from './replica.js';
 import { RULES } from './rules.js';
 import { CHECKPOINT, COMMIT, DECISION, PREPARE, PROPOSAL } from './sends.js';
@@ -33,6 +33,7 @@ export function receive(context: StepContext, replica: StepReplica, reader: Pbft
       const counts = view >= replica.view && isWithin(context, replica, sequence);
       (type === 'Prepare' ? slot.prepares : slot.commits).add(author, view, digest, counts);
       if (counts) replica.touch(slot);
+      if (counts && context.at(author)?.turned && slot.otherAccepted(view, digest)) context.coverage.times.otherVote++;
       break;
     }
     case 'PrePrepare':
@@ -52,6 +53,8 @@ export function receive(context: StepContext, replica: StepReplica, reader: Pbft
       receipts.said(replica, author, voteDigest(author, CHECKPOINT, 0, sequence, digest), type);
       if (sequence > replica.stable + context.options.window) context.coverage.times.behind++;
       if (sequence > replica.stable) {
+        const own = replica.checkpoints.get(sequence) ?? digest;
+        if (own !== digest && context.at(author)?.turned) context.coverage.times.otherCheckpoint++;
         replica.checkpointVotes.add(sequence, digest, author, true);
         countCheckpoint(context, replica, author, sequence, digest, timeUs);
       }
@@ -101,7 +104,10 @@ function hearDecision(context: StepContext, replica: StepReplica, { author, sequ
 function demandAccept(context: StepContext, replica: StepReplica, reader: PbftReader): void {
   const { view, sequence, digest, author, timeUs } = reader;
   const primary = context.primaryOf(view);
-  if (author !== primary.place) return;
+  if (author !== primary.place) {
+    context.coverage.times.backupProposed++;
+    return;
+  }
   const slot = replica.slot(sequence);
   const other = slot.otherAccepted(view, digest);
   if (other !== undefined) context.coverage.times.equivocationSeen++;
@@ -142,7 +148,13 @@ function hearNewView(context: StepContext, replica: StepReplica, reader: PbftRea
   const { view, proposals, viewChanges } = newView;
   receipts.said(replica, author, statementDigest(author, 'NewView', [view, proposals]), 'NewView');
   for (const { proof } of viewChanges) hearProof(context, replica, proof);
-  if (author !== context.primaryOf(view).place) return;
+  const primary = context.primaryOf(view);
+  if (author !== primary.place) {
+    context.coverage.times.backupBeganView++;
+    return;
+  }
+  const isAhead = view > replica.view || (view === replica.view && !replica.active);
+  if (primary.turned && isAhead && beginningProblem(context, newView)) context.coverage.times.newViewInvalid++;
   replica.hearsNewView(newView);
   demandEntering(context, replica, view, timeUs);
 }

@@ -1128,6 +1128,23 @@ describe('coverage', () => {
     });
   });
 
+  const changes = BACKUPS.map((node) => viewChange(node, 1, 2, []));
+  it.each([
+    ['proposal of a backup', prePrepare(0, 4, 'x', 'n2'), prePrepare(1, 4, 'x', 'n2')],
+    ['vote for another digest', prepare('n2', 0, 4, 'x'), prepare('n2', 0, 4)],
+    ['checkpoint of another state', checkpoint('n2', 4, 'x'), checkpoint('n2', 4)],
+    ['NEW-VIEW of a backup', newView(2, changes, [], 'n2'), newView(1, changes, [])],
+    ['invalid NEW-VIEW', newView(1, changes.slice(1), []), newView(1, changes, [])],
+  ])('counts the guard "%s" only if the traitor lies', async (guard, lie, truth) => {
+    const told = (message: object) =>
+      reached(
+        [...orders(4), takes('n3', 4), turns('n2'), receive('n3', 'n2', message)].filter(
+          ([, { name }]) => name !== 'StabilizeCheckpoint',
+        ),
+      );
+    expect([(await told(lie))[guard], (await told(truth))[guard]]).toEqual([1, undefined]);
+  });
+
   it('counts the situations at the beginning of a view', async () => {
     const proposals = [...THIRD, { sequence: 4, digest: 'null' }, { sequence: 5, digest: 'd5' }];
     const v = BACKUPS.map((node) => viewChange(node, 1, 2, [claim(3, 0), claim(5, 0)]));

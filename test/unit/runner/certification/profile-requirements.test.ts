@@ -24,6 +24,14 @@ function reachOf(...runs: Reached[][]): CampaignReach | undefined {
 }
 
 describe('the coverage of a campaign', () => {
+  it('names the guards that no traitor reached, without a change of the verdict', () => {
+    const guards = [reached('told', 1), reached('never told', 0)].map((each) => ({ ...each, guard: true }));
+    expect(campaignEvidence('quick', reachOf([...guards, reached('no guard', 0)]))).toEqual({
+      verdict: 'valid',
+      summary: expect.stringMatching(/ Guards that no traitor reached: never told\.$/),
+    });
+  });
+
   it('counts how often and in how many runs a state was reached, and names the first run', () => {
     const reach = reachOf(
       [reached('split vote', 0, 'rare'), reached('leader change', 2, 'common')],

@@ -1,0 +1,67 @@
+import { describe, expect, it } from 'vitest';
+import { performCampaignRun } from '../../../src/runner/certification/campaign-run.js';
+import { certify } from '../../../src/runner/certification/certify.js';
+import { find } from '../../../src/runner/plugins/catalogue.js';
+import { runOptions } from '../../../src/runner/run/defaults.js';
+import { LOAD_OPTIONS } from '../../../src/store/campaign-record.js';
+import { SMALL, smallCatalogue, smallEnvironment } from '../../support/small-campaign.js';
+
+const catalogue = await smallCatalogue();
+const raft = find('system', 'raft', catalogue.systems);
+
+/** Raft with a checker of this name, which finds a violation whenever `isBroken` says so. */
+function brokenWhen(name: string, isBroken: (nodes: number) => boolean) {
+  const traceCheckers: typeof raft.traceCheckers = ({ nodes }) => {
+    const verdict = isBroken(nodes.length) ? 'invalid' : 'valid';
+    return [
+      {
+        name,
+        reads: 'trace',
+        observe: () => {},
+        conclude: () => ({ checker: name, verdict, summary: '', anomalies: [], facts: {} }),
+      },
+    ];
+  };
+  return smallEnvironment({
+    catalogue: { ...catalogue, nemeses: new Map(), systems: new Map([['raft', { ...raft, traceCheckers }]]) },
+  });
+}
+
+describe('a varied run', () => {
+  it('makes a campaign invalid whose matrix is valid, and only then has a folder', async () => {
+    const environment = await brokenWhen('sizes', (nodes) => nodes !== raft.defaultNodes);
+    const { record } = await certify(
+      { ...SMALL, nodes: undefined, variedRuns: 4, drawnLoad: LOAD_OPTIONS },
+      environment,
+    );
+    expect([record.verdict, record.runs[0]?.verdict]).toEqual(['invalid', 'valid']);
+    expect(record.runs[1]).toMatchObject({ title: expect.stringMatching(/^varied run/), verdict: 'invalid' });
+    expect(environment.store.named('')).toEqual(record.runs.map(({ runId }) => runId).sort());
+  });
+
+  it('with too little evidence leaves the campaign valid', async () => {
+    const { record } = await certify({ ...SMALL, rate: 0.5, variedRuns: 3 }, await brokenWhen('none', () => false));
+    expect(record.varied?.map(({ verdict }) => verdict)).toContain('unknown');
+    expect(record).toMatchObject({ verdict: 'valid', finished: true, progress: { done: 4, of: 4 } });
+    expect(record.evidence?.summary).toContain('3 short varied runs found nothing');
+  });
+
+  const options = runOptions({ system: 'raft', nodes: 3, timeLimitMs: 1000, rate: 30 });
+
+  it.each([true, false])('fails by slow service only if it judges that: %s', async (judgesService) => {
+    const environment = { ...(await brokenWhen('availability', () => true)), onProgress: () => {} };
+    expect(await performCampaignRun({ options, trial: { judgesService } }, environment)).toMatchObject({
+      isStored: judgesService,
+    });
+  });
+
+  it('is not valid if its violation does not occur again', async () => {
+    let runs = 0;
+    const environment = { ...(await brokenWhen('once', () => ++runs === 1)), onProgress: () => {} };
+    const { record } = await performCampaignRun({ options, trial: { judgesService: true } }, environment);
+    expect(record).toMatchObject({
+      verdict: 'unknown',
+      error: { message: expect.stringContaining('did not occur again') },
+    });
+  });
+});

@@ -1,0 +1,97 @@
+import { mkdirSync, writeFileSync } from 'node:fs';
+import { join } from 'node:path';
+import { describe, expect, it } from 'vitest';
+import type { CertifyOptions } from '../../../../src/runner/certification/certify.js';
+import { planCampaign } from '../../../../src/runner/certification/plan-campaign.js';
+import { type Catalogue, find, loadCatalogue } from '../../../../src/runner/plugins/catalogue.js';
+import { LOAD_OPTIONS } from '../../../../src/store/campaign-record.js';
+import { PACKAGE_ROOT, temporaryFolder } from '../../../support/program.js';
+import { SMALL } from '../../../support/small-campaign.js';
+
+const own = await loadCatalogue(process.cwd());
+const NOTHING_CHOSEN = { nodes: undefined, variedRuns: undefined, drawnLoad: LOAD_OPTIONS };
+
+async function plan(given: Partial<CertifyOptions>, catalogue = own) {
+  const planned = await planCampaign({ ...SMALL, ...given }, catalogue);
+  const varied = planned.steps.filter(({ trial }) => trial).map(({ options, trial }) => ({ ...options, ...trial }));
+  return { ...planned, varied, titles: planned.steps.map(({ title }) => title).join('\n') };
+}
+
+describe('the varied runs of a campaign', () => {
+  it('cover leases, small snapshots, even clusters, and few and many clients, but nothing that the system does not tolerate', async () => {
+    const { varied, command } = await plan(NOTHING_CHOSEN);
+    const reads = varied.map(({ systemOptions }) => systemOptions.reads);
+    expect(reads).toEqual(expect.arrayContaining(['lease', 'log']));
+    expect(reads).not.toContain('follower');
+    expect(varied.some(({ systemOptions }) => Number(systemOptions.snapshotEntries) < 20)).toBe(true);
+    expect(varied.map(({ nodes }) => nodes)).toEqual(expect.arrayContaining([2, 3, 4, 5]));
+    expect(new Set(varied.map(({ concurrency }) => concurrency)).size).toBeGreaterThan(10);
+    expect(varied.every(({ judgesService }) => judgesService)).toBe(true);
+    expect(command).not.toMatch(/--rate|--concurrency|--recovery|--operation-timeout|--varied-runs/);
+  });
+
+  it('keep all that the user chose', async () => {
+    const chosen = {
+      systemOptions: { reads: 'log' },
+      nodes: 4,
+      concurrency: 7,
+      rate: 33,
+      recoveryMs: 9000,
+      operationTimeoutMs: 900,
+    };
+    const { varied, command } = await plan({ ...chosen, variedRuns: 20 });
+    expect(varied).toMatchObject(Array(20).fill({ ...chosen, judgesService: false }));
+    expect(command).toContain('--varied-runs 20');
+  });
+
+  it('keep the options and nodes of a system that does not say what it tolerates', async () => {
+    const { intolerable: _, ...silent } = find('system', 'raft', own.systems);
+    const { varied, leftOut } = await plan(
+      { ...NOTHING_CHOSEN, variedRuns: 20 },
+      { ...own, systems: new Map([['raft', silent]]) },
+    );
+    expect(varied.map(({ nodes, systemOptions }) => [nodes, systemOptions])).toEqual(Array(20).fill([5, {}]));
+    expect(leftOut[0]).toContain('add `intolerable: () => []`');
+  });
+});
+
+describe('a plugin of the working folder', () => {
+  function withCopies(): Promise<Catalogue> {
+    const folder = temporaryFolder();
+    for (const [kind, name] of Object.entries({ nemeses: 'kill', workloads: 'register' })) {
+      mkdirSync(join(folder, kind));
+      const source = `import own from '${join(PACKAGE_ROOT, kind, name)}.ts'; export default { ...own, name: 'my-${name}' };`;
+      writeFileSync(join(folder, kind, 'mine.mjs'), source);
+    }
+    return loadCatalogue(folder);
+  }
+
+  it('changes no run unless it is named, and the campaign says how to name it', async () => {
+    const { steps, leftOut } = await plan({ variedRuns: 10 }, await withCopies());
+    expect(steps).toEqual((await plan({ variedRuns: 10 })).steps);
+    expect(leftOut[0]).toMatch(/^my-register, my-kill of the working folder .*--plugins my-register,my-kill/);
+  });
+
+  it('joins if it is named', async () => {
+    const { titles, command } = await plan({ plugins: ['my-kill'] }, await withCopies());
+    expect(titles).toContain('register × my-kill');
+    expect(titles).not.toContain('my-register');
+    expect(command).toContain('--plugins my-kill');
+  });
+
+  it('is suggested if it is misspelt, or if no other workload is left', async () => {
+    const all = await withCopies();
+    await expect(plan({ plugins: ['my-kil'] }, all)).rejects.toMatchObject({
+      wayOut: expect.stringContaining('my-kill'),
+    });
+    const workloads = new Map([...all.workloads].filter(([name]) => name === 'my-register'));
+    await expect(plan({}, { ...all, workloads })).rejects.toMatchObject({
+      wayOut: expect.stringContaining('--plugins my-register'),
+    });
+  });
+
+  it('differs from one that a program adds, which needs no naming', async () => {
+    const nemeses = new Map([['made', { ...find('nemesis', 'kill', own.nemeses), name: 'made' }]]);
+    expect((await plan({}, { ...own, nemeses })).titles).toContain('register × made');
+  });
+});
