@@ -13,6 +13,9 @@ export class OneContainer {
   /** Called before the engine carries out one of these requests, for which it may take its time. */
   before: (request: 'kill' | 'unpause') => Promise<void> = async () => undefined;
 
+  /** Called when the engine is asked for the container's state. */
+  onInspect: () => void = () => undefined;
+
   /** The process crashes. */
   die(exitCode: number): void {
     if (this.state.Running) this.state = { ...this.state, Running: false, Paused: false, ExitCode: exitCode };
@@ -27,7 +30,10 @@ export class OneContainer {
   } as unknown as Engine;
 
   private readonly container = {
-    inspect: async () => ({ State: this.state }),
+    inspect: async () => {
+      this.onInspect();
+      return { State: this.state };
+    },
     start: async () => {
       this.starts++;
       this.state = { ...this.state, Running: true, Paused: false, ExitCode: 0, StartedAt: `start ${this.starts}` };

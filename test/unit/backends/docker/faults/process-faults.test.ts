@@ -46,8 +46,8 @@ describe('faults of processes in Docker', () => {
         const hold = await node.hold('down');
         restart = hold;
         // The other fault releases the node just while the engine says that it is stopped.
-        container.before = async () => {
-          container.before = async () => undefined;
+        container.onInspect = () => {
+          container.onInspect = () => undefined;
           void node.release(hold);
         };
         return false;
