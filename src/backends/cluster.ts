@@ -7,7 +7,7 @@ import type { NodeId } from '../kernel/ids.js';
 import type { Random } from '../kernel/random.js';
 import type { Micros } from '../kernel/units.js';
 import type { Clock } from '../ports/clock.js';
-import type { FaultKind, Faults } from '../ports/faults.js';
+import type { FaultKind, Faults, Link } from '../ports/faults.js';
 import type { Identities } from '../ports/keys.js';
 import type { AddressOf, Requests } from '../ports/requests.js';
 
@@ -45,6 +45,8 @@ export interface ClusterOptions {
    * Receives the nodes' trace, each node's events in order: during the run or, at the latest, while the cluster stops.
    */
   readonly onTrace?: (event: TraceEvent) => void;
+  /** Called for each message between nodes, whether they record a trace or not. Only in the simulator. */
+  readonly onSend?: ((timeUs: Micros, link: Link, message: unknown) => void) | undefined;
   /** Receives the log of each server in a container, while the cluster stops. */
   readonly onLog?: (node: NodeId, log: ServerLog) => void;
   /** Receives the data files that the system's adapter reads, while the cluster stops. */

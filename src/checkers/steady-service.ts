@@ -2,7 +2,7 @@ import type { Anomaly, Checker, CheckResult } from '../contracts/checker.js';
 import { LEADER_WORDS, type NodeWords } from '../contracts/node-words.js';
 import type { Steadiness } from '../contracts/steadiness.js';
 import type { RunEvent, StatusEvent } from '../history/events.js';
-import { count } from '../kernel/count.js';
+import { count, enumerated } from '../kernel/count.js';
 import type { NodeId } from '../kernel/ids.js';
 import { formatDuration, type Micros, msFromUs, showTime, usFromMs } from '../kernel/units.js';
 import { type Service, serviceOf } from './availability.js';
@@ -215,7 +215,7 @@ class SteadyServiceChecker implements Checker {
     if (waitUs <= this.outageUs) return;
     this.anomalies.push({
       kind: 'outage',
-      title: `no ${service} succeeded from ${showTime(sinceUs)} to ${showTime(untilUs)}, although ${describe(period.quorum)} were healthy and connected`,
+      title: `no ${service} succeeded from ${showTime(sinceUs)} to ${showTime(untilUs)}, although ${enumerated(period.quorum)} were healthy and connected`,
       story: [
         this.calmSince(period),
         `${showTime(sinceUs)}: a client invoked the first ${service} that was not served.`,
@@ -247,7 +247,7 @@ class SteadyServiceChecker implements Checker {
     const { words } = this;
     return {
       kind: 'needless-leader-change',
-      title: `${leader} became ${words.leader} at ${showTime(timeUs)} without need: ${describe(period.quorum)} were healthy and connected, and served clients`,
+      title: `${leader} became ${words.leader} at ${showTime(timeUs)} without need: ${enumerated(period.quorum)} were healthy and connected, and served clients`,
       story: [
         this.calmSince(period),
         `${showTime(servedFromUs)} to ${showTime(period.servedUs)}: clients were served without a pause, so there was a working ${words.leader}.`,
@@ -264,7 +264,7 @@ class SteadyServiceChecker implements Checker {
     const { words } = this;
     return {
       kind: 'leader-churn',
-      title: `${count(period.changes.length, words.change)} from ${showTime(period.fromUs)} to ${showTime(timeUs)}, although ${describe(period.quorum)} were healthy and connected`,
+      title: `${count(period.changes.length, words.change)} from ${showTime(period.fromUs)} to ${showTime(timeUs)}, although ${enumerated(period.quorum)} were healthy and connected`,
       story: [
         this.calmSince(period),
         ...period.changes.map(
@@ -279,11 +279,6 @@ class SteadyServiceChecker implements Checker {
   }
 
   private calmSince({ fromUs, quorum }: CalmPeriod): string {
-    return `From ${showTime(fromUs)} on, ${describe(quorum)} were healthy and connected, and no fault began or ended.`;
+    return `From ${showTime(fromUs)} on, ${enumerated(quorum)} were healthy and connected, and no fault began or ended.`;
   }
-}
-
-/** "n1, n2 and n4" */
-function describe(nodes: readonly NodeId[]): string {
-  return nodes.length < 2 ? nodes.join() : `${nodes.slice(0, -1).join(', ')} and ${nodes.at(-1)}`;
 }

@@ -34,7 +34,10 @@ export async function performRun(
   return record;
 }
 
-function announcement({ system, backend, nodes, workload, nemeses, seed }: RunOptions): string {
-  const faults = nemeses.length === 0 ? 'no faults' : `faults ${nemeses.map(({ name }) => name).join(', ')}`;
+function announcement({ system, backend, nodes, workload, nemeses, schedule, seed }: RunOptions): string {
+  const names = schedule
+    ? [...new Set(schedule.faults.map(({ fault }) => fault.kind))]
+    : nemeses.map(({ name }) => name);
+  const faults = names.length === 0 ? 'no faults' : `faults ${names.join(', ')}`;
   return `Running ${system} in ${backend}: ${nodes} nodes, workload ${workload}, ${faults}, seed ${seed}`;
 }

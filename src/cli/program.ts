@@ -16,6 +16,8 @@ const COMMANDS: ReadonlyMap<string, () => Promise<AddCommand>> = new Map([
   ['certify', async () => (await import('./commands/certify.js')).addCertify],
   ['merge', async () => (await import('./commands/merge.js')).addMerge],
   ['hunt', async () => (await import('./commands/hunt.js')).addHunt],
+  ['explore', async () => (await import('./commands/explore.js')).addExplore],
+  ['shrink', async () => (await import('./commands/shrink.js')).addShrink],
   ['verify', async () => (await import('./commands/verify.js')).addVerify],
   ['check', async () => (await import('./commands/check.js')).addCheck],
   ['prove-fix', async () => (await import('./commands/prove-fix.js')).addProveFix],
@@ -30,7 +32,7 @@ const COMMANDS: ReadonlyMap<string, () => Promise<AddCommand>> = new Map([
 ]);
 
 /** Commands that take the options of the chosen system as flags. */
-const TAKES_SYSTEM_FLAGS: ReadonlySet<string> = new Set(['run', 'certify', 'hunt']);
+const TAKES_SYSTEM_FLAGS: ReadonlySet<string> = new Set(['run', 'certify', 'hunt', 'explore']);
 
 /** Executes one command line and returns its exit code. Never throws. */
 export async function runCommandLine(args: readonly string[]): Promise<ExitCode> {

@@ -12,3 +12,8 @@ export function count(number: number, noun: string, plural = pluralOf(noun)): st
 export function pluralOf(noun: string): string {
   return /[^aeiou]y$/.test(noun) ? `${noun.slice(0, -1)}ies` : `${noun}s`;
 }
+
+/** "n1, n2 and n4" */
+export function enumerated(items: readonly string[]): string {
+  return items.length < 2 ? items.join() : `${items.slice(0, -1).join(', ')} and ${items.at(-1)}`;
+}

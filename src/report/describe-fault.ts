@@ -41,13 +41,12 @@ export function describeFault(fault: Fault): string {
 }
 
 /** "all links", "n1 | n2 n3" for two groups, "n1 → n2 n3" for one direction, else the single links. */
-function describeLinks(links: readonly Link[]): string {
-  const has = new Set(links.map(({ from, to }) => `${from} ${to}`));
-  const nodes = [...new Set(links.flatMap(({ from, to }) => [from, to]))].sort(byNumber);
+export function describeLinks(links: readonly Link[]): string {
+  const { has, nodes } = graphOf(links);
   if (links.length === nodes.length * (nodes.length - 1)) return 'all links';
   const symmetric = links.every(({ from, to }) => has.has(`${to} ${from}`));
   if (symmetric) {
-    const groups = twoGroups(nodes, has);
+    const groups = sidesOf(links);
     if (groups) return groups.map((group) => group.join(' ')).join(' | ');
     const pairs = links.filter(({ from, to }) => byNumber(from, to) < 0);
     return pairs.map(({ from, to }) => `${from}–${to}`).join(', ');
@@ -59,14 +58,20 @@ function describeLinks(links: readonly Link[]): string {
 }
 
 /** The two sides of a complete cut between two groups, the smaller first. Undefined for other sets of links. */
-function twoGroups(nodes: readonly string[], has: ReadonlySet<string>): string[][] | undefined {
+export function sidesOf(links: readonly Link[]): [string[], string[]] | undefined {
+  const { has, nodes } = graphOf(links);
   const [first] = nodes;
   if (first === undefined) return undefined;
   const other = nodes.filter((node) => has.has(`${first} ${node}`));
   const own = nodes.filter((node) => !other.includes(node));
-  const complete = own.every((a) => other.every((b) => has.has(`${a} ${b}`)));
+  const complete = own.every((a) => other.every((b) => has.has(`${a} ${b}`) && has.has(`${b} ${a}`)));
   if (!complete || has.size !== own.length * other.length * 2) return undefined;
   return own.length <= other.length ? [own, other] : [other, own];
+}
+
+function graphOf(links: readonly Link[]): { has: ReadonlySet<string>; nodes: string[] } {
+  const has = new Set(links.map(({ from, to }) => `${from} ${to}`));
+  return { has, nodes: [...new Set(links.flatMap(({ from, to }) => [from, to]))].sort(byNumber) };
 }
 
 /** Orders node names by their numbers: "n10" after "n9". */

@@ -11,9 +11,17 @@ export function withOptions(name: string, options: Readonly<Record<string, unkno
 
 /** "register under partition, kill" */
 export function scenarioOf(run: Pick<RunRecord, 'options'>): string {
-  const { workload, nemeses } = run.options;
-  const names = nemeses.map(({ name }) => name);
-  return `${workload} ${names.length === 0 ? 'without faults' : `under ${names.join(', ')}`}`;
+  const names = faultSources(run.options);
+  return `${run.options.workload} ${names.length === 0 ? 'without faults' : `under ${names.join(', ')}`}`;
+}
+
+/** Where a run's faults come from: its nemeses, or "a schedule of 3 faults". */
+export function faultSources(
+  { nemeses, schedule }: RunRecord['options'],
+  describe: typeof withOptions = (name) => name,
+): string[] {
+  if (schedule?.faults.length) return [`a schedule of ${count(schedule.faults.length, 'fault')}`];
+  return nemeses.map(({ name, options }) => describe(name, options));
 }
 
 /** "raft (reads=follower) in sim, 5 nodes: register under partition, kill for 60 s, seed 3" */

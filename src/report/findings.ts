@@ -69,7 +69,7 @@ function effectOf(cause: Finding, later: readonly Finding[], checks: readonly Ch
 }
 
 /** Rules of a specification are named like `CommitQuorum`, other kinds of anomalies like `stale-read`. */
-function brokenRule({ kind }: Anomaly): string {
+export function brokenRule({ kind }: Anomaly): string {
   return /^[A-Z]/.test(kind) ? `, which breaks ${kind}` : '';
 }
 
@@ -88,6 +88,11 @@ function timeBetween(cause: Anomaly, effect: Anomaly): string {
 /** An operation shows a violation when it returns, a node's step when it is taken. */
 export function shownAtUs({ operations, fromUs, toUs }: Anomaly): Micros | undefined {
   return operations.length > 0 ? (toUs ?? fromUs) : fromUs;
+}
+
+/** When everything has happened that proves the violation. Infinity if that is known only at the end of the run. */
+export function provenAtUs({ fromUs, toUs }: Anomaly): Micros {
+  return toUs ?? fromUs ?? Number.POSITIVE_INFINITY;
 }
 
 /** Anomalies without a time come last. */

@@ -10,6 +10,7 @@ import { phasesSection } from './page/phases-section.js';
 import { reachSection } from './page/reach-section.js';
 import { runFactsSection } from './page/run-facts-section.js';
 import { renderPage } from './page/shell.js';
+import { storySection } from './page/story-section.js';
 import { timelineSection } from './page/timeline-section.js';
 import { traitorsSection } from './page/traitors-section.js';
 import { VERDICT_WORDS } from './page/verdict-badge.js';
@@ -21,6 +22,7 @@ import type { RunView } from './run-view/run-view.js';
 
 /** The sections of a report, from top to bottom. A section that has nothing to say of a run returns undefined. */
 const SECTIONS: readonly ((view: RunView) => Markup | undefined)[] = [
+  storySection,
   anomalySection,
   timelineSection,
   traitorsSection,

@@ -33,7 +33,7 @@ export function renderVerdict(run: RunRecord, style: TerminalStyle = {}): string
   const [cause] = findingsOf(run.checks);
   if (cause) {
     const { brief, story } = cause.anomaly;
-    lines.push('', ...(brief ?? story).map((step, index) => hanging(`${`${index + 1}.`.padStart(4)} `, step, columns)));
+    lines.push('', renderStory(run.story ?? brief ?? story, columns));
     const others = run.checks.reduce((sum, { anomalies }) => sum + anomalies.length, 0) - 1;
     if (others > 0) lines.push(colors.dim(`     The report shows ${count(others, 'more anomaly', 'more anomalies')}.`));
   } else {
@@ -54,6 +54,11 @@ export function renderVerdict(run: RunRecord, style: TerminalStyle = {}): string
     lines.push(hanging(head, summary, columns).replace(SIGNS[verdict], paint[verdict](SIGNS[verdict])));
   }
   return lines.join('\n');
+}
+
+/** The events of a story as a numbered list. */
+export function renderStory(story: readonly string[], columns = 100): string {
+  return story.map((step, index) => hanging(`${`${index + 1}.`.padStart(4)} `, step, columns)).join('\n');
 }
 
 /** Text after a head. Further lines are indented, so that they begin below the text. */

@@ -1,3 +1,4 @@
+import { relative } from 'node:path';
 import type { System } from '../contracts/system.js';
 import type { RunOptions } from '../store/run-record.js';
 import type { CertifyOptions } from './certification/certify.js';
@@ -22,6 +23,13 @@ export function replayCommand(options: RunOptions): string {
 }
 
 /** The command that repeats the campaign. It has no flag for what varied runs draw, because the flag would fix it. */
+/** The command that repeats a run with a schedule, which does not fit on a command line. */
+export function replayFileCommand(file: string): string {
+  const near = relative('', file);
+  return `npx assay replay ${quote(near.startsWith('..') ? file : near)}`;
+}
+
+/** The command that repeats the campaign, with every option. */
 export function certifyCommand(options: CertifyOptions, system?: Pick<System, 'options'>): string {
   const { drawnLoad = [], plugins = [], profile, variedRuns = VARIED_RUNS[profile] } = options;
   const flag = (isGiven: boolean, name: string, value: unknown): Flag[] =>

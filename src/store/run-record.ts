@@ -1,5 +1,6 @@
 import { z } from 'zod';
 import { BEHAVIOURS } from '../ports/traitors.js';
+import { scheduleSchema } from './schedule.js';
 
 /**
  * `results/<id>/run.json`: everything about a run except its events. It is written at the start, with the verdict
@@ -91,6 +92,8 @@ export const runOptionsSchema = z.object({
       ifPossible: z.boolean().optional(),
     }),
   ),
+  /** Faults and operations at fixed times, instead of nemeses. */
+  schedule: scheduleSchema.optional(),
   timeLimitMs: z.number().positive(),
   /** Time within which the cluster must serve again after all faults are healed. */
   recoveryMs: z.number().positive(),
@@ -119,6 +122,8 @@ export const runRecordSchema = z.object({
   verdict: verdictSchema,
   /** The reasons for the verdict, one sentence an item. */
   narrative: z.array(z.string()),
+  /** What led to the violation, one event an item. Only of a run whose schedule is to show one. */
+  story: z.array(z.string()).optional(),
   checks: z.array(checkResultSchema),
   /** `shed`: operations that were due while every process was busy, and so were dropped. */
   counts: z.object({

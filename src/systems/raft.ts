@@ -39,6 +39,9 @@ const options = z
     trailingEntries: numberOption(defaults.trailingEntries, { min: 0 }).describe(
       'entries that a snapshot covers and the log keeps',
     ),
+    maxEntriesPerMessage: wholeNumber(defaults.maxEntriesPerMessage, { min: 1 }).describe(
+      'most entries in one AppendEntries',
+    ),
     membershipChanges: z
       .enum(MEMBERSHIP_CHANGES)
       .default(defaults.membershipChanges)

@@ -6,7 +6,7 @@ import { AssayError } from '../../kernel/errors.js';
 import type { NodeId } from '../../kernel/ids.js';
 import { RunKeys } from '../../node/keys/run-keys.js';
 import type { Clock } from '../../ports/clock.js';
-import type { Faults } from '../../ports/faults.js';
+import type { Faults, Link } from '../../ports/faults.js';
 import type { Identities } from '../../ports/keys.js';
 import type { AddressOf, Requests } from '../../ports/requests.js';
 import type { Backend, Cluster, ClusterOptions } from '../cluster.js';
@@ -72,6 +72,7 @@ class SimCluster implements Cluster {
     const events = {
       trace: (id: NodeId, step: TraceStep) => options.onTrace?.(traceEvent(world.nowUs, id, step)),
       crash: (id: NodeId, error: Error) => options.onCrash?.(crashEvent(world.nowUs, id, error)),
+      send: (link: Link, message: unknown) => options.onSend?.(world.nowUs, link, message),
       note: options.onNote,
     };
     const keys = node.keys ? new RunKeys(random.fork('keys'), nodes) : undefined;

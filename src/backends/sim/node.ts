@@ -4,6 +4,7 @@ import type { TraceStep } from '../../history/trace.js';
 import type { NodeId } from '../../kernel/ids.js';
 import type { Random } from '../../kernel/random.js';
 import { Host, type HostRequest, type Respond } from '../../node/host.js';
+import type { Link } from '../../ports/faults.js';
 import type { Network } from '../../ports/network.js';
 import type { TraitorPlan } from '../../ports/traitors.js';
 import { NodeClock } from './clocks.js';
@@ -16,6 +17,7 @@ export interface NodeEvents {
   trace(node: NodeId, step: TraceStep): void;
   /** The process threw an error and ended. */
   crash(node: NodeId, error: Error): void;
+  send?(link: Link, message: unknown): void;
   note(text: string): void;
 }
 
@@ -180,7 +182,9 @@ export class SimNode {
     return {
       send: (id, message) => {
         const route = routes.get(id);
-        route?.link.transmit(new Message(route, message));
+        if (route === undefined) return;
+        this.events.send?.(route.link.link, message);
+        route.link.transmit(new Message(route, message));
       },
       onReceive: (receive) => {
         this.receive = receive;

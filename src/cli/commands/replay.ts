@@ -1,8 +1,11 @@
+import { existsSync, statSync } from 'node:fs';
+import { basename, dirname, join } from 'node:path';
 import type { Command } from 'commander';
 import pc from 'picocolors';
 import { loadCatalogue } from '../../runner/plugins/catalogue.js';
-import { ResultsStore } from '../../store/results.js';
+import { ResultsStore, RUN_RECORD_FILE } from '../../store/results.js';
 import type { RunRecord } from '../../store/run-record.js';
+import { readScheduleFile, SCHEDULE_FILE } from '../../store/schedule-file.js';
 import { resultsFlag } from '../flags/results-flag.js';
 import { performRun } from '../perform-run.js';
 import type { Session } from '../session.js';
@@ -11,14 +14,20 @@ import type { Session } from '../session.js';
 export function addReplay(program: Command, session: Session): void {
   program
     .command('replay <run>')
-    .description('repeat a run (its id, its folder or latest) with the same options and seed')
+    .description('repeat a run (its id, its folder or latest) with the same options and seed, or play a schedule file')
     .addOption(resultsFlag())
     .option('--json', "print the new run's record as JSON")
     .action(async (run: string, flags: { results: string }) => {
       const store = new ResultsStore(flags.results);
+      if (isScheduleFile(run)) {
+        const options = await readScheduleFile(run);
+        noteMissingViolation(await performRun(options, await loadCatalogue(session.folder), store, session), session);
+        return;
+      }
       const earlier = await store.open(run).readRecord();
       session.note(`Replaying ${earlier.id}: ${earlier.replay}`);
       const again = await performRun(earlier.options, await loadCatalogue(session.folder), store, session);
+      noteMissingViolation(again, session);
       if (earlier.streamHash === undefined || again.streamHash === undefined) {
         session.print(pc.dim('The options and the seed are the same, but in real time no run repeats exactly.'));
         return;
@@ -29,6 +38,18 @@ export function addReplay(program: Command, session: Session): void {
           : pc.yellow(`The events differ from ${earlier.id}: ${whatChanged(earlier, again)}.`),
       );
     });
+}
+
+/** Any other file in a run's folder names that run. */
+function isScheduleFile(name: string): boolean {
+  if (!existsSync(name) || !statSync(name).isFile()) return false;
+  return basename(name) === SCHEDULE_FILE || !existsSync(join(dirname(name), RUN_RECORD_FILE));
+}
+
+function noteMissingViolation({ options, story, error }: RunRecord, session: Session): void {
+  const rule = options.schedule?.shows?.rule;
+  if (rule === undefined || story !== undefined || error) return;
+  session.print(`This schedule did not lead to ${rule}. Other timing still may: search again to confirm a fix.`);
 }
 
 /** Why the same seed gave other events. */

@@ -1,6 +1,6 @@
 import { count, grouped } from '../../kernel/count.js';
 import { formatDuration, usFromMs } from '../../kernel/units.js';
-import { withOptions } from '../describe-run.js';
+import { faultSources, withOptions } from '../describe-run.js';
 import type { RunView } from '../run-view/run-view.js';
 import { html, type Markup } from './markup.js';
 import { spaced } from './spaced.js';
@@ -14,7 +14,7 @@ export function runFactsSection({ run }: RunView): Markup {
     ['System', withOptions(options.system, options.systemOptions)],
     ['Backend', `${options.backend}, ${count(options.nodes, 'node')}`],
     ['Workload', withOptions(options.workload, options.workloadOptions)],
-    ['Nemeses', options.nemeses.map((each) => withOptions(each.name, each.options)).join(', ') || 'none'],
+    ['Nemeses', faultSources(options, withOptions).join(', ') || 'none'],
     [
       'Load',
       `${count(options.concurrency, 'client process', 'client processes')}, ${grouped(options.rate)} operations a second for ${durationOf(options.timeLimitMs)}, timeout ${durationOf(options.operationTimeoutMs)}`,

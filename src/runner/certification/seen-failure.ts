@@ -44,6 +44,13 @@ function isRun(store: ResultsStore, name: string): boolean {
 async function failureOfRun(store: ResultsStore, name: string): Promise<SeenFailure> {
   const run = await store.open(name).readRecord();
   if (run.verdict !== 'invalid') throw noViolation(run.id);
+  if (run.options.schedule) {
+    throw new AssayError(
+      'bad-argument',
+      `${run.id} follows a schedule that fits its own seed only, so clean runs with other seeds would prove nothing`,
+      'Name the run from which it was shrunk, or repeat the search that found it.',
+    );
+  }
   const options = [run.options];
   return {
     id: run.id,

@@ -1,5 +1,5 @@
 import type { Answer, Client } from '../../contracts/system.js';
-import { Arrivals } from '../../generator/arrivals.js';
+import { Arrivals, type FixedArrivals } from '../../generator/arrivals.js';
 import type { CompletionEvent, InvokeEvent, Operation, ProcessId } from '../../history/events.js';
 import { messageOf } from '../../kernel/errors.js';
 import type { Random } from '../../kernel/random.js';
@@ -64,9 +64,14 @@ export class ClientLoad {
   }
 
   /** Invokes operations on an open-loop schedule until {@link stop}. */
-  start(options: { ratePerSecond: number; random: Random; nextOperation: () => Operation }): void {
+  start(options: {
+    ratePerSecond: number;
+    random: Random;
+    fixed?: FixedArrivals;
+    nextOperation: () => Operation;
+  }): void {
     const { clock } = this.context;
-    const arrivals = new Arrivals(options.random, options.ratePerSecond, clock.nowUs());
+    const arrivals = new Arrivals(options.random, options.ratePerSecond, clock.nowUs(), options.fixed);
     this.nextOperation = options.nextOperation;
     const arrive = (due: Micros) => {
       if (!this.nextOperation) return;

@@ -1,16 +1,17 @@
-import type { Cluster, ServerLog } from '../../backends/cluster.js';
+import type { Cluster, ClusterOptions, ServerLog } from '../../backends/cluster.js';
 import { causesFirst } from '../../checkers/crashes.js';
 import { RunCounts } from '../../checkers/evidence/run-counts.js';
 import type { CheckResult } from '../../contracts/checker.js';
 import { LEADER_WORDS } from '../../contracts/node-words.js';
 import type { DataFile } from '../../contracts/server-logs.js';
 import type { WorkloadRun } from '../../contracts/workload.js';
-import type { Phase } from '../../history/events.js';
+import type { Phase, RunEvent } from '../../history/events.js';
 import { AssayError, messageOf } from '../../kernel/errors.js';
 import { type NodeId, nodeIds } from '../../kernel/ids.js';
 import { Random } from '../../kernel/random.js';
 import { type Micros, usFromMs } from '../../kernel/units.js';
 import { renderHtml } from '../../report/run-html.js';
+import { Storyteller, storyText } from '../../report/story/storyteller.js';
 import { compress } from '../../store/compress.js';
 import {
   HISTORY_FILE,
@@ -21,13 +22,15 @@ import {
   timeStamp,
 } from '../../store/results.js';
 import type { RunOptions, RunRecord } from '../../store/run-record.js';
+import { SCHEDULE_FILE, STORY_FILE, scheduleText } from '../../store/schedule-file.js';
 import { checkServerLogs } from '../check-server-logs.js';
 import type { Catalogue } from '../plugins/catalogue.js';
-import { replayCommand } from '../replay-command.js';
+import { replayCommand, replayFileCommand } from '../replay-command.js';
 import { harnessFacts } from '../versions.js';
 import type { IsolatedChecker } from './isolated-checker.js';
 import { narrate } from './narrative.js';
 import { planRun, type RunPlan } from './plan-run.js';
+import { scheduledFaults } from './plan-schedule.js';
 import type { Progress } from './progress.js';
 import { Recorder } from './recorder.js';
 import { createWorkloadAndCheckers } from './run-checkers.js';
@@ -40,6 +43,9 @@ export interface RunEnvironment {
   readonly store?: ResultsStore;
   readonly signal: AbortSignal;
   readonly onProgress: (progress: Progress) => void;
+  /** Receives every event of the history and the trace. */
+  readonly onEvent?: (event: RunEvent) => void;
+  readonly onSend?: ClusterOptions['onSend'];
   /** Whether to hash the event stream of a simulated run that is not stored; a stored one is always hashed. */
   readonly hashed?: boolean;
   /**
@@ -75,6 +81,7 @@ class Run {
   private readonly checkers: readonly IsolatedChecker[];
   private readonly folder: RunFolder | undefined;
   private readonly recorder: Recorder;
+  private readonly storyteller: Storyteller | undefined;
   private readonly runCounts = new RunCounts();
   private readonly facts: Record<string, string> = harnessFacts();
   /** The nodes' logs, if the system's adapter reads them. */
@@ -108,7 +115,14 @@ class Run {
     this.checkers = checkers;
     // Created last, so that a plugin that throws leaves no empty folder.
     this.folder = environment.store?.create(runName(options, startedAt));
+    const { schedule } = options;
+    if (schedule) this.folder?.write(SCHEDULE_FILE, scheduleText({ ...options, schedule }));
+    this.storyteller = schedule?.shows && new Storyteller(schedule.shows, system.words);
     this.recorder = new Recorder({
+      onEvent: (event) => {
+        this.storyteller?.observe(event);
+        environment.onEvent?.(event);
+      },
       folder: this.folder,
       hashed: plan.backend.name === 'sim' && (environment.hashed === true || this.folder !== undefined),
       checkers,
@@ -140,15 +154,21 @@ class Run {
     const { plan, environment, random, folder, recorder, workload } = this;
     const { signal } = environment;
     this.reportProgress();
+    const scheduled = scheduledFaults(plan.options);
+    const timing = plan.options.schedule?.timing;
     const cluster = await plan.backend.start({
       system: plan.system,
       systemOptions: plan.systemOptions,
-      upgrades: plan.nemeses.flatMap(({ upgrade }) => (upgrade === undefined ? [] : [upgrade])),
+      upgrades: [
+        ...plan.nemeses.flatMap(({ upgrade }) => (upgrade === undefined ? [] : [upgrade])),
+        ...scheduled.flatMap((fault) => (fault.kind === 'upgrade' ? [fault.options] : [])),
+      ],
       nodes: nodeIds(plan.options.nodes),
-      random: random.fork('cluster'),
-      kinds: plan.nemeses.flatMap(({ kinds }) => kinds),
+      random: random.fork(timing ? `cluster ${timing}` : 'cluster'),
+      kinds: [...plan.nemeses.flatMap(({ kinds }) => kinds), ...scheduled.map(({ kind }) => kind)],
       ...(folder && { folder: folder.path }),
       onTrace: recorder.recordTrace,
+      onSend: environment.onSend,
       ...(plan.system.logSteps && { onLog: (node: NodeId, log: ServerLog) => this.logs.set(node, log) }),
       ...(plan.system.dataFiles && {
         onDataFiles: (node: NodeId, files: readonly DataFile[]) => this.files.set(node, files),
@@ -211,6 +231,7 @@ class Run {
     const { folder } = this;
     if (!folder) return;
     folder.writeRecord(record);
+    if (record.story) folder.write(STORY_FILE, storyText(record.story));
     const dropsTrace = this.plan.backend.name === 'sim' && this.isTraceDropped(record);
     const kept = dropsTrace ? [HISTORY_FILE] : [HISTORY_FILE, TRACE_FILE];
     // The report is rendered meanwhile, from the original files.
@@ -251,6 +272,7 @@ class Run {
     const { options, system } = this.plan;
     const verdict = verdictOf(checks, this.error);
     const counts = this.counts();
+    const story = this.storyteller?.tell(checks);
     const streamHash = finished ? this.recorder.digest() : undefined;
     return {
       format: 1,
@@ -265,10 +287,13 @@ class Run {
       narrative: finished
         ? narrate({ options, verdict, checks, counts, error: this.error }, this.servedUs())
         : ['This run has not ended: it is still going on, or its harness was killed.'],
+      ...(story && { story }),
       checks,
       counts,
       facts: this.facts,
-      replay: replayCommand(options),
+      replay: options.schedule
+        ? replayFileCommand(this.folder?.file(SCHEDULE_FILE) ?? SCHEDULE_FILE)
+        : replayCommand(options),
       ...(streamHash !== undefined && { streamHash }),
       ...(this.error && { error: this.error }),
     };

@@ -1,6 +1,7 @@
 import { grouped } from '../../kernel/count.js';
 import { formatDuration, type Micros, usFromMs } from '../../kernel/units.js';
 import { describeBugEffects } from '../../report/describe-bug-effects.js';
+import { faultSources } from '../../report/describe-run.js';
 import { describeTraitors } from '../../report/describe-traitors.js';
 import { leadOf } from '../../report/findings.js';
 import type { RunOptions, RunRecord } from '../../store/run-record.js';
@@ -43,7 +44,7 @@ function describeRun(options: RunOptions, counts: RunRecord['counts'], servedUs:
   const wanted = `${options.timeLimitMs / 1000} s`;
   const length = servedUs < usFromMs(options.timeLimitMs) ? `${formatDuration(servedUs)} instead of ${wanted}` : wanted;
   const total = counts.ok + counts.fail + counts.info;
-  const nemeses = options.nemeses.map(({ name, options: own }) => withOptions(name, own));
+  const nemeses = faultSources(options, withOptions);
   const under = nemeses.length > 0 ? `under ${nemeses.join(', ')}` : 'without faults';
   const outcomes = `${grouped(counts.ok)} ok, ${grouped(counts.fail)} failed, ${grouped(counts.info)} unknown`;
   const dropped = counts.shed > 0 ? `; ${grouped(counts.shed)} more were dropped because every client was busy` : '';

@@ -1,51 +1,23 @@
 import type { Episode, NemesisContext } from '../../contracts/nemesis.js';
-import type { FaultEvent } from '../../history/events.js';
 import { AssayError } from '../../kernel/errors.js';
 import type { NodeId } from '../../kernel/ids.js';
 import type { Random } from '../../kernel/random.js';
 import { type Micros, usFromMs } from '../../kernel/units.js';
 import { type Clock, sleep } from '../../ports/clock.js';
-import { type Fault, type FaultKind, type Faults, type InjectedFault, nodesOf } from '../../ports/faults.js';
+import type { Fault, FaultKind } from '../../ports/faults.js';
+import { type ActiveFault, type FaultInjector, TAKES_AWAY } from './fault-injector.js';
 import type { PlannedNemesis } from './plan-nemesis.js';
 import { drawDurationMs } from './round-options.js';
 
 interface RoundsContext {
   readonly clock: Clock;
-  readonly faults: Faults;
   readonly nodes: readonly NodeId[];
   readonly random: Random;
   readonly leader: () => NodeId | undefined;
   readonly leaderless?: boolean;
-  readonly record: (event: FaultEvent) => void;
   readonly note: (text: string) => void;
   readonly signal: AbortSignal;
 }
-
-/**
- * Whether a fault of the kind takes its nodes out of the cluster: they have no running process, or are no members. Nemeses
- * do not inject a second such fault into the same node.
- */
-const TAKES_AWAY: Readonly<Record<FaultKind, boolean>> = {
-  cut: false,
-  kill: true,
-  pause: true,
-  power: true,
-  // Its nodes stop at their next write.
-  'disk-full': true,
-  'disk-slow': false,
-  'disk-unreadable': true,
-  'bit-flip': true,
-  'clock-jump': false,
-  'clock-rate': false,
-  'transfer-leadership': false,
-  'remove-member': true,
-  upgrade: false,
-  byzantine: false,
-  delay: false,
-  loss: false,
-  duplicate: false,
-  reorder: false,
-};
 
 /** Faults that a leader carries out. */
 const NEEDS_LEADER: ReadonlySet<FaultKind> = new Set(['transfer-leadership', 'remove-member']);
@@ -62,33 +34,18 @@ const COURTESY_MS = 30_000;
 /** Number of rounds in a row that the backend cannot inject, after which the nemesis counts as having no target. */
 const MAX_DRAWS = 100;
 
-interface ActiveFault {
-  readonly id: number;
-  readonly nemesis: string;
-  readonly fault: Fault;
-  readonly injected: InjectedFault;
-}
-
 /**
  * Runs all nemeses of a run side by side. Each repeats its round: inject faults, hold them for `duration`, heal them,
  * pause for about `interval`. Each draws from its own fork of the run's seed.
  */
 export class NemesisRounds {
-  private readonly active = new Map<number, ActiveFault>();
-  /** Ids of faults that stay in force to the end of the run. */
-  private readonly lasting = new Set<number>();
-  /** Nodes that a fault has taken out of the cluster. */
-  private readonly away = new Set<NodeId>();
   /** Nemeses that have not played a round yet because no node was left, by the time since when. */
   private readonly starving = new Map<PlannedNemesis, Micros>();
-  private lastId = 0;
 
-  constructor(private readonly context: RoundsContext) {}
-
-  /** Descriptions of the faults in force. */
-  inForce(): string[] {
-    return [...this.active.values()].map(({ nemesis, fault }) => `${nemesis} ${describeTargets(fault)}`);
-  }
+  constructor(
+    private readonly context: RoundsContext,
+    private readonly injector: FaultInjector,
+  ) {}
 
   /**
    * Runs the nemeses until `untilUs` and heals their last rounds. Then each nemesis that `lasts` begins one more round,
@@ -99,11 +56,6 @@ export class NemesisRounds {
     for (const [index, planned] of nemeses.entries()) {
       if (planned.nemesis.lasts?.(planned.options)) await this.injectLasting(planned, drawNext[index]?.());
     }
-  }
-
-  /** Heals the faults that are left if a nemesis failed in the middle of a round. Lasting faults stay in force. */
-  async healEverything(): Promise<void> {
-    await this.healAll([...this.active.values()].filter(({ id }) => !this.lasting.has(id)));
   }
 
   /** @returns a function that draws the nemesis's last round, which is needed if the nemesis `lasts` */
@@ -123,7 +75,7 @@ export class NemesisRounds {
       random: own,
       nodes,
       round,
-      available: () => nodes.filter((node) => !this.away.has(node)),
+      available: () => nodes.filter((node) => !this.injector.isAway(node)),
       leader,
       leaderless,
       isLast,
@@ -176,8 +128,7 @@ export class NemesisRounds {
     if (!episode || this.context.signal.aborted) return;
     for (const fault of episode.faults) {
       requireDeclared(planned, fault);
-      const { id } = await this.inject(planned.nemesis.name, fault);
-      this.lasting.add(id);
+      await this.injector.injectLasting(planned.nemesis.name, fault);
     }
   }
 
@@ -186,13 +137,13 @@ export class NemesisRounds {
     try {
       for (const fault of episode.faults) {
         requireDeclared(planned, fault);
-        const injection = this.inject(planned.nemesis.name, fault);
+        const injection = this.injector.inject(planned.nemesis.name, fault);
         if (NEEDS_LEADER.has(fault.kind)) await this.healWhileWaiting(injection, injected, holdUs);
         injected.push(await injection);
       }
       await sleep(this.context.clock, holdUs);
     } finally {
-      await this.healAll(injected);
+      await this.injector.healAll(injected);
     }
   }
 
@@ -204,38 +155,7 @@ export class NemesisRounds {
     if (others.length === 0) return;
     const isDone = injection.then(() => true);
     if (await Promise.race([isDone, sleep(this.context.clock, holdUs).then(() => false)])) return;
-    await this.healAll(others.splice(0));
-  }
-
-  /** Heals the latest fault first, but adds members only when all others are healed: that needs a leader. */
-  private async healAll(faults: readonly ActiveFault[]): Promise<void> {
-    const isRemoval = ({ fault }: ActiveFault) => fault.kind === 'remove-member';
-    const latestFirst = [...faults].reverse();
-    for (const active of latestFirst.filter((each) => !isRemoval(each))) await this.heal(active);
-    for (const active of latestFirst.filter(isRemoval)) await this.heal(active);
-  }
-
-  private async inject(nemesis: string, fault: Fault): Promise<ActiveFault> {
-    const { faults, clock, record } = this.context;
-    const id = ++this.lastId;
-    // Marked before the injection, because another nemesis must not choose the same node while the injection goes on.
-    if (TAKES_AWAY[fault.kind]) for (const node of nodesOf(fault)) this.away.add(node);
-    const beganUs = clock.nowUs();
-    const injected = await faults.inject(fault);
-    const active = { id, nemesis, fault, injected };
-    this.active.set(id, active);
-    const { probe } = injected;
-    record({ kind: 'fault', timeUs: clock.nowUs(), beganUs, id, nemesis, phase: 'inject', fault, probe });
-    return active;
-  }
-
-  private async heal({ id, nemesis, fault, injected }: ActiveFault): Promise<void> {
-    const { clock, record } = this.context;
-    if (!this.active.delete(id)) return;
-    const beganUs = clock.nowUs();
-    const probe = await injected.undo();
-    if (TAKES_AWAY[fault.kind]) for (const node of nodesOf(fault)) this.away.delete(node);
-    record({ kind: 'fault', timeUs: clock.nowUs(), beganUs, id, nemesis, phase: 'heal', fault, probe });
+    await this.injector.healAll(others.splice(0));
   }
 }
 
@@ -256,11 +176,4 @@ function requireDeclared({ nemesis, kinds }: PlannedNemesis, fault: Fault): void
 
 function finite(number: number | undefined): number | undefined {
   return number !== undefined && Number.isFinite(number) ? Math.max(0, number) : undefined;
-}
-
-/** "n1 n3", "n2→n1 n2→n3" or "12 links": short enough for the progress line. */
-function describeTargets(fault: Fault): string {
-  if ('nodes' in fault) return fault.nodes.join(' ');
-  if (fault.links.length > 3) return `${fault.links.length} links`;
-  return fault.links.map(({ from, to }) => `${from}→${to}`).join(' ');
 }

@@ -6,6 +6,7 @@ import type { RunOptions } from '../../store/run-record.js';
 import { type Catalogue, find } from '../plugins/catalogue.js';
 import { asWritten, parseOptions } from '../plugins/parse-options.js';
 import { type LeftOut, leftOutOf, type PlannedNemesis, planNemesis } from './plan-nemesis.js';
+import { requirePlayable, scheduledFaults } from './plan-schedule.js';
 import { whyNotRunnable } from './unsupported-faults.js';
 import { validateRunOptions } from './validate-run-options.js';
 
@@ -48,7 +49,9 @@ export async function planRun(options: RunOptions, catalogue: Catalogue): Promis
       }),
     );
   const wanted = planWith(abilities).flatMap(({ kinds }) => kinds);
-  const planned = planWith(await backend.abilities(system, wanted));
+  const tried = await backend.abilities(system, [...wanted, ...scheduledFaults(options).map(({ kind }) => kind)]);
+  requirePlayable(options, tried);
+  const planned = planWith(tried);
   const nemeses = planned.filter(({ kinds, leftOut }) => kinds.length > 0 || leftOut.length === 0);
   const unavailable = await backend.unavailable();
   if (unavailable) throw new AssayError('no-engine', unavailable.reason, unavailable.wayOut);

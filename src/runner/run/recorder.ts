@@ -13,6 +13,7 @@ export class Recorder {
   private readonly historyCheckers: readonly Checker[];
   private readonly traceCheckers: readonly Checker[];
   private readonly observer: Pick<Checker, 'observe'>;
+  private readonly onEvent: ((event: RunEvent) => void) | undefined;
   private closed = false;
   traceEvents = 0;
 
@@ -21,7 +22,10 @@ export class Recorder {
     hashed: boolean;
     checkers: readonly Checker[];
     observer: Pick<Checker, 'observe'>;
+    /** Receives every event, also those of the trace. */
+    onEvent?: ((event: RunEvent) => void) | undefined;
   }) {
+    this.onEvent = options.onEvent;
     this.observer = options.observer;
     if (options.folder) {
       this.history = new LineWriter(options.folder.file(HISTORY_FILE), 'immediate');
@@ -60,6 +64,7 @@ export class Recorder {
   }
 
   private write(event: RunEvent, file: LineWriter | undefined): void {
+    this.onEvent?.(event);
     if (!file && !this.hash) return;
     const line = encodeEvent(event);
     this.hash?.update(line);

@@ -57,7 +57,8 @@ export function createWorkloadAndCheckers(
       leftOut,
       expectLeaderChange: !system.leaderless && nemeses.some(({ nemesis }) => nemesis.disturbsLeader),
       words: system.words,
-      ratePerSecond: options.rate,
+      // A schedule may have very few operations. Its run shows only whether this schedule leads to a violation.
+      ...(options.schedule ? { minOk: 1 } : { ratePerSecond: options.rate }),
     }),
   ];
   return { workload: created.run, checkers: checkers.map((checker) => new IsolatedChecker(checker)) };

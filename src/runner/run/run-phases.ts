@@ -8,8 +8,10 @@ import type { Random } from '../../kernel/random.js';
 import { type Micros, usFromMs } from '../../kernel/units.js';
 import { sleep } from '../../ports/clock.js';
 import { ClientLoad } from './client-load.js';
+import { FaultInjector } from './fault-injector.js';
 import { NemesisRounds } from './nemesis-rounds.js';
 import type { RunPlan } from './plan-run.js';
+import { listedOperations, playFaults } from './play-schedule.js';
 import type { Recorder } from './recorder.js';
 import { RecoveryWatch } from './recovery-watch.js';
 import { StatusPoller } from './status-poller.js';
@@ -38,6 +40,7 @@ interface PhasesContext {
  * `heal`, `recovery` (wait until the cluster serves again), `final` (the workload's last reads), `end`.
  */
 export class RunPhases {
+  private readonly injector: FaultInjector;
   private readonly nemeses: NemesisRounds;
   private readonly poller: StatusPoller;
   private load: ClientLoad | undefined;
@@ -54,17 +57,19 @@ export class RunPhases {
       clock,
       onStatus: (node, status) => recorder.record({ kind: 'status', timeUs: clock.nowUs(), node, status }),
     });
-    this.nemeses = new NemesisRounds({
-      clock,
-      faults,
-      nodes,
-      random: random.fork('nemesis'),
-      leader: () => this.poller.leader(),
-      leaderless: plan.system.leaderless === true,
-      record: (event) => recorder.record(event),
-      note,
-      signal,
-    });
+    this.injector = new FaultInjector({ clock, faults, record: (event) => recorder.record(event) });
+    this.nemeses = new NemesisRounds(
+      {
+        clock,
+        nodes,
+        random: random.fork('nemesis'),
+        leader: () => this.poller.leader(),
+        leaderless: plan.system.leaderless === true,
+        note,
+        signal,
+      },
+      this.injector,
+    );
   }
 
   leader(): NodeId | undefined {
@@ -73,7 +78,7 @@ export class RunPhases {
 
   /** Descriptions of the faults in force. */
   faultsInForce(): string[] {
-    return this.nemeses.inForce();
+    return this.injector.inForce();
   }
 
   /** Operations that were due but never invoked, because every client was busy. */
@@ -82,9 +87,9 @@ export class RunPhases {
   }
 
   async run(): Promise<void> {
-    const { plan, cluster, workload, enter, note } = this.context;
+    const { plan, cluster, workload, enter, note, signal } = this.context;
     const { clock } = cluster;
-    const { timeLimitMs, recoveryMs } = plan.options;
+    const { timeLimitMs, recoveryMs, schedule } = plan.options;
 
     enter('setup');
     void this.poller.watch().catch((error) => note(`the nodes' status is no longer polled: ${messageOf(error)}`));
@@ -96,10 +101,13 @@ export class RunPhases {
     const loadStartUs = clock.nowUs();
     this.loadStartUs = loadStartUs;
     const loadEndUs = loadStartUs + usFromMs(timeLimitMs);
-    await Promise.all([this.nemeses.run(plan.nemeses, loadEndUs), sleep(clock, loadEndUs - clock.nowUs())]);
+    const faults = schedule
+      ? playFaults(schedule.faults, { clock, injector: this.injector, signal })
+      : this.nemeses.run(plan.nemeses, loadEndUs);
+    await Promise.all([faults, sleep(clock, loadEndUs - clock.nowUs())]);
 
     enter('heal');
-    await this.nemeses.healEverything();
+    await this.injector.healEverything();
 
     enter('recovery');
     const recoveryDeadlineUs = clock.nowUs() + usFromMs(recoveryMs);
@@ -172,11 +180,16 @@ export class RunPhases {
       if (!this.isOver) clock.setTimer(EXPIRY_INTERVAL_US, expire);
     };
     clock.setTimer(EXPIRY_INTERVAL_US, expire);
+    const listed = options.schedule?.operations;
+    const draw = listedOperations(workload, listed, (skipped) =>
+      this.tellWorkload(skipped, { type: 'fail', error: 'not in the schedule' }),
+    );
     load.start({
+      ...(listed && { fixed: { afterUs: listed.map(({ atUs }) => atUs), forUs: usFromMs(options.timeLimitMs) } }),
       ratePerSecond: options.rate,
       random: random.fork('arrivals'),
       nextOperation: () => {
-        const operation = workload.next();
+        const operation = draw();
         recovery.onInvoke(operation);
         return operation;
       },

@@ -1,0 +1,114 @@
+import { LEADER_WORDS, type NodeWords } from '../../contracts/node-words.js';
+import type { CompletionEvent, FaultEvent, InvokeEvent, RunEvent, StatusEvent } from '../../history/events.js';
+import type { TraceEvent } from '../../history/trace.js';
+import type { NodeId } from '../../kernel/ids.js';
+import { showTime } from '../../kernel/units.js';
+import type { RunRecord } from '../../store/run-record.js';
+import type { BrokenRule } from '../../store/schedule.js';
+import { operationText } from '../describe-operation.js';
+import { brokenRule, type Finding, findingsOf, provenAtUs } from '../findings.js';
+import { faultEvents } from './fault-events.js';
+import { pbftEvents } from './pbft-events.js';
+import { raftEvents } from './raft-events.js';
+import type { StoryEvent } from './story-event.js';
+
+/** Each picks the steps of its protocol from a trace. */
+const PROTOCOLS = [raftEvents, pbftEvents];
+
+/** The finding of this rule, if the run broke it. */
+export function findingOf(checks: RunRecord['checks'], { rule, checker }: BrokenRule): Finding | undefined {
+  return findingsOf(checks).find((finding) => finding.checker === checker && finding.anomaly.kind === rule);
+}
+
+/** A story as a numbered list. */
+export function storyText(story: readonly string[]): string {
+  return story.map((event, index) => `${String(index + 1).padStart(2)}. ${event}\n`).join('');
+}
+
+/**
+ * Tells in sentences what led to a violation: faults, leaders, how far entries came, and the operations that prove it. It keeps
+ * the run's events in memory, except for messages, so it is for short runs.
+ */
+export class Storyteller {
+  private readonly trace: TraceEvent[] = [];
+  private readonly faults: FaultEvent[] = [];
+  private readonly operations: (InvokeEvent | CompletionEvent)[] = [];
+  /** For systems whose trace tells nothing: when a node first reported that it leads. */
+  private readonly reportedLeaders: StoryEvent[] = [];
+  private readonly leading = new Map<NodeId, string>();
+
+  constructor(
+    private readonly shows: BrokenRule,
+    private readonly words: NodeWords = LEADER_WORDS,
+  ) {}
+
+  observe(event: RunEvent): void {
+    if (event.kind === 'trace') {
+      if (event.name !== 'Send' && event.name !== 'Receive') this.trace.push(event);
+    } else if (event.kind === 'fault') this.faults.push(event);
+    else if (event.kind === 'status') this.observeStatus(event);
+    else if ('process' in event) this.operations.push(event);
+  }
+
+  /** Undefined if the run did not break the rule. */
+  tell(checks: RunRecord['checks']): string[] | undefined {
+    const end = findingOf(checks, this.shows);
+    if (end === undefined) return undefined;
+    const ending = violationEvent(end);
+    const until = <Event extends { timeUs: number }>(events: readonly Event[]) =>
+      events.filter(({ timeUs }) => timeUs <= ending.timeUs).sort((left, right) => left.timeUs - right.timeUs);
+    const trace = until(this.trace);
+    const steps = PROTOCOLS.flatMap((eventsOf) => eventsOf(trace));
+    const [cause = end] = findingsOf(checks);
+    const events = until([
+      ...faultEvents(this.faults),
+      ...(steps.length > 0 ? steps : this.reportedLeaders),
+      ...this.operationEvents(end),
+      ...[violationEvent(cause)].filter(({ timeUs }) => timeUs < ending.timeUs),
+    ]);
+    return [...together(events), ending].map(({ timeUs, text }) =>
+      Number.isFinite(timeUs) ? `${showTime(timeUs)}: ${text}.` : `In the end, ${text}.`,
+    );
+  }
+
+  private observeStatus({ node, timeUs, status }: StatusEvent): void {
+    if (!status.up) return;
+    const term = status.term === undefined ? '' : ` of ${this.words.term} ${status.term}`;
+    const text = status.role === 'leader' ? `${node} reports that it is the ${this.words.leader}${term}` : '';
+    if (text !== '' && text !== this.leading.get(node)) this.reportedLeaders.push({ timeUs, text });
+    this.leading.set(node, text);
+  }
+
+  private operationEvents({ anomaly }: Finding): StoryEvent[] {
+    return anomaly.operations.flatMap(({ process, invokeUs }) => {
+      const own = this.operations.filter((event) => event.process === process);
+      const place = own.findIndex(({ kind, timeUs }) => kind === 'invoke' && timeUs === invokeUs);
+      const [invoked, ended] = [own[place], own[place + 1]];
+      if (invoked === undefined || ended?.kind === 'invoke') return [];
+      const operation = operationText({
+        f: invoked.f,
+        key: invoked.key ?? '',
+        argument: JSON.stringify(invoked.value) ?? '',
+        result: (ended?.kind === 'ok' ? JSON.stringify(ended.value) : ended?.error) ?? '',
+        outcome: ended?.kind ?? 'pending',
+      });
+      const answer =
+        ended?.kind === 'ok' ? `, answered ${ended.node ? `by ${ended.node} ` : ''}at ${showTime(ended.timeUs)}` : '';
+      return [{ timeUs: invokeUs, text: `process ${process} invokes ${operation}${answer}` }];
+    });
+  }
+}
+
+function violationEvent({ anomaly }: Finding): StoryEvent {
+  return { timeUs: provenAtUs(anomaly), text: anomaly.title + brokenRule(anomaly) };
+}
+
+/** Joins what happens in the same microsecond, such as an election and the leader's first entry. */
+function together(events: readonly StoryEvent[]): StoryEvent[] {
+  const joined: StoryEvent[] = [];
+  for (const { timeUs, text } of events) {
+    const before = joined.at(-1)?.timeUs === timeUs ? joined.pop() : undefined;
+    joined.push({ timeUs, text: before ? `${before.text}; ${text}` : text });
+  }
+  return joined;
+}

@@ -1,0 +1,37 @@
+import type { RunEvent } from '../../history/events.js';
+import { type Micros, usFromMs } from '../../kernel/units.js';
+import type { RunOptions } from '../../store/run-record.js';
+import type { BrokenRule, Schedule, ScheduledFault } from '../../store/schedule.js';
+import type { ScheduledRun } from '../../store/schedule-file.js';
+
+/** Turns a run's history into a schedule with the same faults and operations at the same times. */
+export class ScheduleRecorder {
+  /** Start of the load, from which the times of a schedule count. */
+  startUs: Micros = 0;
+  private readonly faults = new Map<number, ScheduledFault>();
+  private readonly invokedUs: Micros[] = [];
+
+  readonly observe = (event: RunEvent): void => {
+    if (event.kind === 'phase' && event.phase === 'load') this.startUs = event.timeUs;
+    if (event.kind === 'invoke') this.invokedUs.push(Math.max(0, event.timeUs - this.startUs));
+    if (event.kind !== 'fault') return;
+    const { id, nemesis, fault, timeUs, beganUs = timeUs } = event;
+    const atUs = Math.max(0, beganUs - this.startUs);
+    const injected = this.faults.get(id);
+    this.faults.set(id, injected ? { ...injected, untilUs: atUs } : { fromUs: atUs, untilUs: null, nemesis, fault });
+  };
+
+  /** Number of operations that were invoked up to this time of the schedule. */
+  operationsUntil(untilUs: Micros): number {
+    return this.invokedUs.filter((atUs) => atUs <= untilUs).length;
+  }
+
+  /** The observed run with a schedule in the place of its nemeses. What its own schedule lists stays as it is. */
+  scheduled(options: RunOptions, shows: BrokenRule): ScheduledRun {
+    const faults = [...this.faults].sort(([left], [right]) => left - right).map(([, fault]) => fault);
+    const loadUs = usFromMs(options.timeLimitMs);
+    const operations = this.invokedUs.flatMap((atUs, number) => (atUs < loadUs ? [{ atUs, number }] : []));
+    const schedule: Schedule = { shows, faults, operations };
+    return { ...options, nemeses: [], schedule: { ...schedule, ...options.schedule, shows } };
+  }
+}

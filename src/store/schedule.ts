@@ -1,0 +1,56 @@
+import { z } from 'zod';
+import type { Fault } from '../ports/faults.js';
+import { BEHAVIOURS } from '../ports/traitors.js';
+
+const nodes = z.array(z.string()).min(1).readonly();
+const links = z.array(z.strictObject({ from: z.string(), to: z.string() })).readonly();
+const probability = z.number().min(0).max(1);
+const milliseconds = z.number().nonnegative();
+const timeUs = z.number().int().nonnegative();
+
+const faultSchema: z.ZodType<Fault> = z.discriminatedUnion('kind', [
+  z.object({ kind: z.enum(['kill', 'pause', 'power', 'disk-full', 'disk-unreadable', 'bit-flip']), nodes }),
+  z.object({ kind: z.literal('disk-slow'), nodes, byMs: milliseconds }),
+  z.object({ kind: z.literal('clock-jump'), nodes, byMs: z.number() }),
+  z.object({ kind: z.literal('clock-rate'), nodes, rate: z.number().positive() }),
+  z.object({ kind: z.literal('transfer-leadership'), nodes: z.tuple([z.string()]) }),
+  z.object({ kind: z.literal('remove-member'), nodes, wipe: z.boolean() }),
+  z.object({ kind: z.literal('upgrade'), nodes, options: z.record(z.string(), z.unknown()) }),
+  z.object({ kind: z.literal('byzantine'), nodes, behaviour: z.enum(BEHAVIOURS), against: z.array(z.string()) }),
+  z.object({ kind: z.literal('cut'), links }),
+  z.object({ kind: z.literal('delay'), links, meanMs: milliseconds, jitterMs: milliseconds }),
+  z.object({ kind: z.enum(['loss', 'duplicate']), links, probability }),
+  z.object({ kind: z.literal('reorder'), links, probability, byMs: milliseconds }),
+]);
+
+const scheduledFaultSchema = z
+  .strictObject({
+    fromUs: timeUs,
+    /** When the fault is healed, at the earliest when its probe has ended. Null: it lasts to the end of the run. */
+    untilUs: timeUs.nullable(),
+    /** The nemesis that chose the fault. Only a label. */
+    nemesis: z.string(),
+    fault: faultSchema,
+  })
+  .refine(({ fromUs, untilUs }) => untilUs === null || untilUs >= fromUs, {
+    path: ['untilUs'],
+    message: 'must not be before fromUs',
+  });
+
+/** Faults and operations at fixed times, which count from the start of the load. It takes the place of a run's nemeses. */
+export const scheduleSchema = z.strictObject({
+  /** The violation that the schedule is to show. The run's story ends with it. */
+  shows: z.strictObject({ rule: z.string(), checker: z.string() }).optional(),
+  faults: z.array(scheduledFaultSchema),
+  /**
+   * The operations of the load, each by its place among those that the workload draws, from 0. The workload learns that the
+   * others failed. Absent: all, at the run's rate.
+   */
+  operations: z.array(z.strictObject({ atUs: timeUs, number: z.number().int().min(0).max(10_000_000) })).optional(),
+  /** Another number gives the cluster other timeouts and delays, and leaves the operations as they are. */
+  timing: z.number().int().nonnegative().optional(),
+});
+
+export type Schedule = z.infer<typeof scheduleSchema>;
+export type ScheduledFault = Schedule['faults'][number];
+export type BrokenRule = NonNullable<Schedule['shows']>;
