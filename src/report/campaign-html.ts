@@ -52,7 +52,7 @@ ${noTime.length === 0 ? undefined : html`<details${noTime.length > 20 ? undefine
 }
 
 /** What all runs together reached. */
-function reachSection({ reach, runs, varied = [] }: CampaignRecord): Markup | undefined {
+function reachSection({ reach, runs, replaced = [], varied = [] }: CampaignRecord): Markup | undefined {
   if (reach === undefined) return undefined;
   const rows = reach.classes.map(({ runs: reachedBy, example, ...reached }) => ({
     ...reached,
@@ -61,7 +61,7 @@ function reachSection({ reach, runs, varied = [] }: CampaignRecord): Markup | un
         ? html`${grouped(reachedBy)}`
         : html`<a href="${reportOf({ runId: example })}" title="Opens the first of these runs">${grouped(reachedBy)}</a>`,
   }));
-  const made = runs.length + varied.length;
+  const made = runs.length + replaced.length + varied.length;
   const traced = reach.runs === made ? `all ${grouped(reach.runs)} runs` : `${reach.runs} of ${made} runs`;
   return html`<section id="reach"><h2>What the runs reached</h2>
 <p class="lede">Counted in the nodes’ traces of ${traced}. The campaign did not test what no run reached.</p>

@@ -125,6 +125,8 @@ export const campaignRecordSchema = z.object({
   /** The worst verdict among the runs and the evidence. */
   verdict: verdictSchema,
   runs: z.array(campaignRunSchema),
+  /** Runs in real time that found nothing and tested too little. A repetition has taken the place of each in `runs`. */
+  replaced: z.array(campaignRunSchema).optional(),
   /** Varied runs that failed are in `runs` instead. */
   varied: z.array(variedRunSchema).optional(),
   /** Absent if no run left a trace, and in records of older versions. */

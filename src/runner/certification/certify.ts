@@ -23,6 +23,7 @@ import { issueCertificate } from './certificate/issue-certificate.js';
 import { usersPluginsIn } from './chosen-plugins.js';
 import { type CampaignFrame, concludeCampaign, isRepeatedByResume, runsOfShard } from './conclude-campaign.js';
 import { earlierCampaign } from './earlier-campaign.js';
+import { nextForEvidence } from './more-evidence.js';
 import { openCampaign } from './open-campaign.js';
 import { type CampaignStep, type PlannedCampaign, planCampaign } from './plan-campaign.js';
 import type { ProfileName } from './profiles.js';
@@ -139,7 +140,15 @@ export async function resumeCampaign(name: string, environment: CertifyEnvironme
     );
   }
   const earlier = record.runs.filter((run) => !isRepeatedByResume(run));
-  if (earlier.length + (record.varied?.length ?? 0) === runsOfShard(planned.steps, record.shard).length) {
+  const own = runsOfShard(planned.steps, record.shard);
+  const made = new Set([...earlier, ...(record.varied ?? [])].map(({ title }) => title));
+  const more = nextForEvidence(
+    own,
+    record.shard ? [] : plan.faults,
+    { runs: earlier, replaced: record.replaced ?? [] },
+    catalogue,
+  );
+  if (more === undefined && earlier.length === record.runs.length && own.every(({ title }) => made.has(title))) {
     throw new AssayError('bad-argument', `${folder.id} is complete`, `Repeat it: ${record.command}`);
   }
   const { id, startedAt, shard } = record;
@@ -191,6 +200,7 @@ async function perform({ folder, frame, steps, environment, before }: Work): Pro
   const startMs = nowMs();
   const own = runsOfShard(steps, frame.shard);
   const runs: CampaignRun[] = [...(before?.runs ?? [])];
+  const replaced: CampaignRun[] = [...(before?.replaced ?? [])];
   const varied: VariedRun[] = [...(before?.varied ?? [])];
   const coverage = new CampaignCoverage();
   if (before?.reach) coverage.addAll(before.reach);
@@ -200,6 +210,7 @@ async function perform({ folder, frame, steps, environment, before }: Work): Pro
     const wallMs = (before?.wallMs ?? 0) + nowMs() - startMs;
     const current = concludeCampaign(frame, {
       runs,
+      replaced,
       varied,
       reach: coverage.summary(),
       wallMs: Math.round(wallMs),
@@ -214,6 +225,8 @@ async function perform({ folder, frame, steps, environment, before }: Work): Pro
     // could not restore.
     const isKnown = runs.some(({ verdict, cause }) => verdict === summary.verdict && cause === summary.cause);
     if (isKnown && summary.backend === 'sim') new RunFolder(join(store.path, run.id)).remove(TRACE_FILE);
+    const earlier = runs.findIndex((each) => each.title === title);
+    if (earlier >= 0) replaced.push(...runs.splice(earlier, 1));
     runs.push(summary);
     // A run that will be repeated must not count twice.
     if (!isRepeatedByResume(summary)) coverage.add(run, trial !== undefined);
@@ -246,6 +259,18 @@ async function perform({ folder, frame, steps, environment, before }: Work): Pro
     });
   }
   await queue.finish();
+  while (!signal.aborted && noTime.length === 0) {
+    const step = nextForEvidence(own, frame.shard ? [] : frame.plan.faults, { runs, replaced }, environment.catalogue);
+    if (step === undefined || budget?.hasTimeFor(step.options) === false) break;
+    const number = runs.length + varied.length + replaced.length + 1;
+    await queue.add({
+      options: step.options,
+      mayBegin: () => true,
+      onProgress: (progress) => environment.onProgress(progress, { number, of: number, title: step.title }),
+      onEnd: ({ record: run }) => keep(run, step),
+    });
+    await queue.finish();
+  }
   const record = write();
   await issueCertificate(folder, record, store.path, environment.signKey);
   return { record, folder: folder.path };

@@ -8,6 +8,7 @@ import type {
   CampaignRun,
   VariedRun,
 } from '../../store/campaign-record.js';
+import { describeReplaced } from './more-evidence.js';
 import { tooFewOperationsUnderFaults } from './operations-under-faults.js';
 import { campaignEvidence } from './profile-requirements.js';
 import { describeVariedRuns } from './varied-runs.js';
@@ -20,6 +21,7 @@ export type CampaignFrame = Pick<
 
 export interface CampaignState {
   readonly runs: readonly CampaignRun[];
+  readonly replaced?: readonly CampaignRun[];
   readonly varied?: readonly VariedRun[];
   readonly reach: CampaignReach | undefined;
   readonly wallMs: number;
@@ -29,7 +31,7 @@ export interface CampaignState {
 /** The record of a certification with the runs so far. It is finished if every planned run was made or had no time. */
 export function concludeCampaign(
   frame: CampaignFrame,
-  { runs, varied = [], reach, wallMs, budget }: CampaignState,
+  { runs, replaced = [], varied = [], reach, wallMs, budget }: CampaignState,
 ): CampaignRecord {
   const { plan, shard, words } = frame;
   const { options } = plan;
@@ -43,10 +45,11 @@ export function concludeCampaign(
   const finished = own.every(({ title }) => made.has(title) || noTime.has(title));
   const order = new Map(plan.runs.map(({ title }, index) => [title, index]));
   const asPlanned = (left: { title: string }, right: { title: string }): number =>
-    (order.get(left.title) ?? 0) - (order.get(right.title) ?? 0);
+    (order.get(left.title) ?? order.size) - (order.get(right.title) ?? order.size);
   const evidence =
     finished && plan.runs.length > 0 && shard === undefined ? judgeTogether(plan, runs, reach, budget) : undefined;
   if (evidence && varied.length > 0) evidence.summary += ` ${describeVariedRuns(varied)}`;
+  if (evidence && replaced.length > 0) evidence.summary += ` ${describeReplaced(replaced)}`;
   // The runs that an unfinished campaign did not make could have found a violation. A shard has no evidence of its own.
   const together = evidence?.verdict ?? (finished && made.size > 0 ? 'valid' : 'unknown');
   return {
@@ -59,10 +62,11 @@ export function concludeCampaign(
     seed: options.seed,
     startedAt: frame.startedAt,
     finished,
-    progress: { done: made.size, of: own.length },
+    progress: { done: own.filter(({ title }) => made.has(title)).length, of: own.length },
     wallMs,
     verdict: worstVerdict([...runs.map(({ verdict }) => verdict), together]),
     runs: runs.toSorted(asPlanned),
+    ...(replaced.length > 0 && { replaced: [...replaced] }),
     ...(varied.length > 0 && { varied: varied.toSorted(asPlanned) }),
     ...(reach && { reach }),
     ...(evidence && { evidence }),

@@ -63,7 +63,9 @@ export async function mergeShards(
   const startedAt = new Date(startMs);
   const { profile, seed } = plan.options;
   // Before the campaign's folder is created, so that a run that is refused leaves no empty folder.
-  for (const { results, campaign } of shards) for (const { runId } of campaign.runs) copyRun(results, runId, store);
+  for (const { results, campaign } of shards) {
+    for (const { runId } of [...campaign.runs, ...(campaign.replaced ?? [])]) copyRun(results, runId, store);
+  }
   const folder = store.create(`${timeStamp(startedAt)}-certify-${system}-${profile}-${seed}`);
   const record = concludeCampaign(
     {
@@ -77,6 +79,7 @@ export async function mergeShards(
     },
     {
       runs,
+      replaced: shards.flatMap(({ campaign }) => campaign.replaced ?? []),
       varied: shards.flatMap(({ campaign }) => campaign.varied ?? []),
       reach: coverage.summary(),
       wallMs: endMs - startMs,

@@ -21,12 +21,8 @@ export function tooFewOperationsUnderFaults(
   backends: readonly FaultsOfBackend[],
   runs: readonly Pick<CampaignRun, 'backend' | 'counts'>[],
 ): CampaignEvidence | undefined {
-  const tooFew = backends.flatMap(({ backend, kinds }) =>
-    kinds.flatMap((kind) => {
-      const counts = runs.flatMap((run) => (run.backend === backend ? (run.counts.faults[kind] ?? []) : []));
-      const acknowledged = counts.reduce((sum, { ok = 0 }) => sum + ok, 0);
-      return acknowledged < MIN_ACKNOWLEDGED ? [`${count(acknowledged, 'operation')} under ${kind} in ${backend}`] : [];
-    }),
+  const tooFew = hardlyTested(backends, runs).map(
+    ({ backend, kind, acknowledged }) => `${count(acknowledged, 'operation')} under ${kind} in ${backend}`,
   );
   if (tooFew.length === 0) return undefined;
   return {
@@ -34,4 +30,18 @@ export function tooFewOperationsUnderFaults(
     summary: `Inconclusive. At least ${MIN_ACKNOWLEDGED} operations must be acknowledged under each kind of fault, but there were only ${tooFew.join(', ')}.`,
     wayOut: 'Certify again with a longer profile, or on a machine that is less busy.',
   };
+}
+
+/** The kinds of fault under which too few operations were acknowledged. */
+export function hardlyTested(
+  backends: readonly FaultsOfBackend[],
+  runs: readonly Pick<CampaignRun, 'backend' | 'counts'>[],
+): { backend: string; kind: FaultKind; acknowledged: number }[] {
+  return backends.flatMap(({ backend, kinds }) =>
+    kinds.flatMap((kind) => {
+      const counts = runs.flatMap((run) => (run.backend === backend ? (run.counts.faults[kind] ?? []) : []));
+      const acknowledged = counts.reduce((sum, { ok = 0 }) => sum + ok, 0);
+      return acknowledged < MIN_ACKNOWLEDGED ? [{ backend, kind, acknowledged }] : [];
+    }),
+  );
 }

@@ -29,12 +29,16 @@ export function unsupportedFaults(
  * such option.
  */
 export function supportedKinds(nemesis: Nemesis, abilities: Abilities): string[] {
+  return kindChoices(nemesis).filter(
+    (kind) => unsupportedFaults(nemesis, nemesis.options.parse({ kind }), abilities).length === 0,
+  );
+}
+
+/** Values of the nemesis's `kind` option. Empty if it has none. */
+export function kindChoices(nemesis: Nemesis): string[] {
   const option = nemesis.options.shape.kind;
   const choices = option instanceof z.ZodDefault ? option.unwrap() : option;
-  if (!(choices instanceof z.ZodEnum)) return [];
-  return choices.options
-    .map(String)
-    .filter((kind) => unsupportedFaults(nemesis, nemesis.options.parse({ kind }), abilities).length === 0);
+  return choices instanceof z.ZodEnum ? choices.options.map(String) : [];
 }
 
 /** Why the backend cannot run the system at all. In that case it gives the same reason for every kind of fault. */
