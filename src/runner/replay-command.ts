@@ -22,14 +22,13 @@ export function replayCommand(options: RunOptions): string {
   return commandLine('run', options, flags);
 }
 
-/** The command that repeats the campaign. It has no flag for what varied runs draw, because the flag would fix it. */
 /** The command that repeats a run with a schedule, which does not fit on a command line. */
 export function replayFileCommand(file: string): string {
   const near = relative('', file);
   return `npx assay replay ${quote(near.startsWith('..') ? file : near)}`;
 }
 
-/** The command that repeats the campaign, with every option. */
+/** The command that repeats the campaign. It has no flag for what varied runs draw, because the flag would fix it. */
 export function certifyCommand(options: CertifyOptions, system?: Pick<System, 'options'>): string {
   const { drawnLoad = [], plugins = [], profile, variedRuns = VARIED_RUNS[profile] } = options;
   const flag = (isGiven: boolean, name: string, value: unknown): Flag[] =>

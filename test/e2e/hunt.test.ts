@@ -23,6 +23,9 @@ it('a hunt stores a run that shows the bug, and its replay has the same events',
   const replayed = await assay(folder, ['replay', runId]);
   expect(replayed.exitCode).toBe(1);
   expect(replayed.stdout).toContain(`The events are the same as in ${runId}, to the byte.`);
+  const { story, rule } = failures[0] ?? {};
+  expect(story?.events.at(-1)).toContain(rule);
+  expect((await assay(folder, story?.replay.split(' ').slice(2) ?? [])).exitCode).toBe(1);
 });
 
 it('a hunt continues where an earlier one ended', async () => {

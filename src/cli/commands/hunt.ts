@@ -3,6 +3,7 @@ import { type Command, Option } from 'commander';
 import pc from 'picocolors';
 import { count, grouped } from '../../kernel/count.js';
 import { formatDuration, usFromMs } from '../../kernel/units.js';
+import { renderStory } from '../../report/terminal.js';
 import { earlierHunt } from '../../runner/hunt/earlier-hunt.js';
 import { hunt } from '../../runner/hunt/hunt.js';
 import type { HuntFailure, HuntRecord } from '../../runner/hunt/hunt-record.js';
@@ -85,6 +86,7 @@ export function addHunt(program: Command, session: Session): void {
               catalogue,
               store,
               pool,
+              tellsStories: true,
               signal,
               ...(earlier && { earlier }),
               onProgress: (current) => view.show(describeProgress(current)),
@@ -150,13 +152,14 @@ function printHunt(
 }
 
 function printFailure(
-  { rule, checker, headline, runs, firstRun, smallest }: HuntFailure,
+  { rule, checker, headline, runs, firstRun, smallest, story }: HuntFailure,
   store: ResultsStore,
   session: Session,
 ): void {
   session.print(`\n${pc.bold(rule)} (${checker}) in ${count(runs, 'run')}, first in run ${grouped(firstRun)}`);
-  session.print(`  ${headline}`);
-  if (smallest?.runId !== undefined)
-    session.print(`  Report: ${shortPath(`${store.path}/${smallest.runId}/report.html`)}`);
-  if (smallest) session.print(`  Replay: ${smallest.replay}`);
+  session.print(story ? renderStory(story.events) : `  ${headline}`);
+  const shown = story ?? smallest;
+  if (shown?.runId !== undefined) session.print(`  Report: ${shortPath(`${store.path}/${shown.runId}/report.html`)}`);
+  if (shown) session.print(`  Replay: ${shown.replay}`);
+  if (story && smallest) session.print(`  Shrunk from: ${smallest.runId}`);
 }

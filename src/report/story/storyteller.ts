@@ -100,7 +100,10 @@ export class Storyteller {
 }
 
 function violationEvent({ anomaly }: Finding): StoryEvent {
-  return { timeUs: provenAtUs(anomaly), text: anomaly.title + brokenRule(anomaly) };
+  // "FollowerCommit (Figure 2): If leaderCommit > commitIndex, …"
+  const quoted = anomaly.story.find((sentence) => sentence.startsWith(`${anomaly.kind} (`));
+  const rule = quoted === undefined ? brokenRule(anomaly) : `, which breaks ${quoted.replace(/\.$/, '')}`;
+  return { timeUs: provenAtUs(anomaly), text: anomaly.title + rule };
 }
 
 /** Joins what happens in the same microsecond, such as an election and the leader's first entry. */

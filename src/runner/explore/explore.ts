@@ -5,7 +5,7 @@ import { hash32 } from '../../kernel/hash.js';
 import { nodeIds } from '../../kernel/ids.js';
 import { Random } from '../../kernel/random.js';
 import { usFromMs } from '../../kernel/units.js';
-import { findingsOf } from '../../report/findings.js';
+import { findingsOf, provenAtUs } from '../../report/findings.js';
 import type { RunOptions, RunRecord } from '../../store/run-record.js';
 import type { BrokenRule } from '../../store/schedule.js';
 import type { ScheduledRun } from '../../store/schedule-file.js';
@@ -130,7 +130,9 @@ class Explorer {
     let next = search.next();
     return async () => {
       if (next.done || !this.mayContinue()) return false;
-      next = search.next(await this.perform(next.value));
+      const moments = await this.perform(next.value);
+      // An interrupted run must not complete the search.
+      if (!this.environment.signal.aborted) next = search.next(moments);
       return true;
     };
   }
@@ -155,7 +157,8 @@ class Explorer {
     const { result } = this;
     const { catalogue, signal, onProgress, onViolation } = this.environment;
     const afterUs = (run.schedule.faults.at(-1)?.fromUs ?? 0) + 1;
-    const { all, onEvent, onSend } = new Moments(nodeIds(run.nodes), afterUs, usFromMs(run.timeLimitMs));
+    const moments = new Moments(nodeIds(run.nodes), afterUs, usFromMs(run.timeLimitMs));
+    const { onEvent, onSend } = moments;
     const record = await performTrial(run, { catalogue, signal, onEvent, onSend });
     if (signal.aborted) return [];
     this.performed++;
@@ -169,7 +172,9 @@ class Explorer {
       this.untilMs += performance.now() - beganMs;
     }
     onProgress?.(result);
-    return all;
+    const cause = findingsOf(record.checks)[0]?.anomaly;
+    if (cause?.nodes?.[0] !== undefined) moments.addViolation(provenAtUs(cause), cause.nodes[0]);
+    return moments.all;
   }
 }
 

@@ -16,6 +16,9 @@ export interface Moment {
   readonly isLeader: boolean;
 }
 
+/** Name of the moment at which a node broke a rule. */
+export const VIOLATION = 'violation';
+
 /** How often the same step of a node, or the same type of message on a link, is a moment. Later ones mostly repeat these. */
 const OCCURRENCES = 2;
 
@@ -44,6 +47,11 @@ export class Moments {
     const { type, kind } = (message ?? {}) as { type?: unknown; kind?: unknown };
     this.add(timeUs, from, String(type ?? kind ?? 'message'), to);
   };
+
+  /** Adds the moment at which a node broke a rule. A fault right then may keep the cluster from repairing the damage. */
+  addViolation(timeUs: Micros, node: NodeId): void {
+    this.add(timeUs, node, VIOLATION);
+  }
 
   private setRole(node: NodeId, role: string | undefined): void {
     if (role === 'leader') this.leaders.add(node);

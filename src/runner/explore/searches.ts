@@ -1,6 +1,6 @@
 import type { Random } from '../../kernel/random.js';
 import type { ScheduledRun } from '../../store/schedule-file.js';
-import type { Moment } from './moments.js';
+import { type Moment, VIOLATION } from './moments.js';
 import { extended, type Move } from './moves.js';
 
 /** Yields runs to perform, and gets the moments of each back. */
@@ -69,7 +69,9 @@ export function* dive(start: Start, random: Random): Search {
     const heals = random.chance(healing);
     const possible = moments.filter((moment) => extended(run, { moment, move, heals }, start.horizonMs));
     const ofLeaders = possible.filter(({ isLeader }) => isLeader);
-    const moment = pickMoment(random.chance(atLeaders) && ofLeaders.length > 0 ? ofLeaders : possible, random);
+    const violation = random.chance(0.8) ? possible.find(({ name }) => name === VIOLATION) : undefined;
+    const moment =
+      violation ?? pickMoment(random.chance(atLeaders) && ofLeaders.length > 0 ? ofLeaders : possible, random);
     const next = moment && extended(run, { moment, move, heals }, start.horizonMs);
     if (next === undefined) return;
     run = next;

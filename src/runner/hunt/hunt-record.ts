@@ -17,6 +17,8 @@ const failureSchema = z.object({
   afterMs: z.number(),
   /** The smallest run with this violation that was found. */
   smallest: z.object({ options: runOptionsSchema, runId: z.string().optional(), replay: z.string() }).optional(),
+  /** That run as a schedule, shrunk further, and what happens in it. */
+  story: z.object({ runId: z.string(), replay: z.string(), events: z.array(z.string()) }).optional(),
 });
 
 /** `results/<id>/hunt.json`: what a hunt found, and what it needs to go on. It is written again and again. */

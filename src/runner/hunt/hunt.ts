@@ -9,6 +9,7 @@ import { asWritten } from '../plugins/parse-options.js';
 import type { RunPool } from '../pool/run-pool.js';
 import { replayCommand } from '../replay-command.js';
 import { executeRun } from '../run/execute-run.js';
+import { shrinkSimulated } from '../schedules/shrink-run.js';
 import { type Quarry, RunDrawer } from './draw-run.js';
 import { HUNT_FILE, type HuntFailure, type HuntRecord } from './hunt-record.js';
 import { type HuntedRun, isSameFailure, type Violation } from './hunted-run.js';
@@ -28,6 +29,8 @@ export interface HuntEnvironment {
   readonly signal: AbortSignal;
   /** An earlier hunt to continue. Its system, options and seed must be those of this one. */
   readonly earlier?: HuntRecord;
+  /** Whether the first violations also get a schedule and its story. Default: false. */
+  readonly tellsStories?: boolean;
   readonly onProgress: (record: HuntRecord) => void;
   /** Called once for each new violation, when its smallest run is stored. */
   readonly onFailure: (failure: HuntFailure) => void;
@@ -47,6 +50,9 @@ const SHRINKING = { attempts: 200, ms: 30_000 } as const;
 
 /** Later violations are mostly consequences of the first ones, so their runs are stored as they are. */
 const MOST_SHRUNK = 8;
+
+/** How many violations get a story, and the most runs for each. These runs use the main thread. */
+const STORIES = { violations: 3, runs: 1000 } as const;
 
 /** How long the hunt waits at its end for runs that have begun. */
 const LATE_MS = 10_000;
@@ -238,12 +244,22 @@ class Hunt {
     try {
       const stored = await executeRun(options, { catalogue, store, signal, onProgress: () => {} });
       failure.smallest = { options: stored.options, runId: stored.id, replay: stored.replay };
+      await this.tellStory(failure, options);
     } catch (error) {
-      failure.smallest = { options, replay: replayCommand(options) };
+      failure.smallest ??= { options, replay: replayCommand(options) };
       this.record.error ??= { runs: 1, message: messageOf(error), replay: replayCommand(options) };
     }
     this.write();
     this.environment.onFailure(failure);
+  }
+
+  private async tellStory(failure: HuntFailure, options: RunOptions): Promise<void> {
+    const { catalogue, store, signal, tellsStories = false } = this.environment;
+    if (!tellsStories || this.record.failures.indexOf(failure) >= STORIES.violations) return;
+    const { rule, checker } = failure;
+    const limits = { mostRuns: STORIES.runs, leastNodes: this.options.nodes };
+    const run = await shrinkSimulated(options, { rule, checker }, { catalogue, store, signal, ...limits });
+    if (run?.story) failure.story = { runId: run.id, replay: run.replay, events: run.story };
   }
 
   private shrink(failure: HuntFailure, found: FailingRun): Promise<FailingRun> {

@@ -25,6 +25,6 @@ export class RecoveryWatch {
   }
 
   get isDone(): boolean {
-    return this.served.size === this.requested.size;
+    return this.served.size > 0 && this.served.size === this.requested.size;
   }
 }

@@ -23,7 +23,7 @@ export interface ShrinkEnvironment {
   readonly mostRuns?: number;
   /** Options of the system that may get their defaults. Default: none. */
   readonly drawnOptions?: readonly string[];
-  /** Smallest cluster to try. Default: the smallest that the system allows. */
+  /** Smallest cluster to try. Default: three nodes, because a story of fewer shows no majority, or what the system needs. */
   readonly leastNodes?: number | undefined;
   readonly onStep?: (step: ShrinkStep) => void;
 }
@@ -67,7 +67,9 @@ export async function shrinkRun(found: ScheduledRun, environment: ShrinkEnvironm
   const { catalogue, store } = environment;
   const { node, leastNodes = 1 } = find('system', found.system, catalogue.systems);
   const simulated =
-    node.kind === 'hosted' ? await inSimulator(found, environment.leastNodes ?? leastNodes, environment) : undefined;
+    node.kind === 'hosted'
+      ? await inSimulator(found, environment.leastNodes ?? Math.max(3, leastNodes), environment)
+      : undefined;
   if (simulated === undefined) return found.backend === 'sim' ? undefined : inRealTime(found, environment);
   // Stored also after Ctrl-C, so that the work is not lost.
   const { signal } = new AbortController();

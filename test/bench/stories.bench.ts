@@ -1,0 +1,60 @@
+import { storyText } from '../../src/report/story/storyteller.js';
+import { RunDrawer } from '../../src/runner/hunt/draw-run.js';
+import { performHunted } from '../../src/runner/hunt/hunted-run.js';
+import { type Catalogue, find, loadCatalogue } from '../../src/runner/plugins/catalogue.js';
+import { shrinkSimulated } from '../../src/runner/schedules/shrink-run.js';
+import { performTrial } from '../../src/runner/schedules/trial.js';
+import { cpuSeconds } from './cpu-seconds.js';
+
+/** A bug that does not show in so many drawn runs is left out. */
+const SEARCH_RUNS = 100;
+const REPLAYS = 100;
+
+/**
+ * Shrinks the first failing run of known bugs and prints their stories. Each schedule must give the same events again and
+ * again, and must not make the correct system fail.
+ *
+ * `npm run bench -- stories [system] [take every nth bug]`
+ */
+export default async function stories([system = 'raft', nth = '1']: readonly string[]): Promise<void> {
+  const catalogue = await loadCatalogue(process.cwd());
+  const environment = { catalogue, signal: new AbortController().signal };
+  const bugs = (find('system', system, catalogue.systems).mutants ?? []).filter((_, at) => at % Number(nth) === 0);
+  const told: { events: number; seconds: number }[] = [];
+  for (const { name } of bugs) {
+    const found = await firstFailure(system, name, catalogue);
+    const began = cpuSeconds();
+    const run = found && (await shrinkSimulated(found.options, found.broken, { ...environment, mostRuns: 1000 }));
+    const seconds = cpuSeconds() - began;
+    if (run?.story === undefined) {
+      console.log(`${name}: ${found ? 'its schedule does not repeat it' : `not found in ${SEARCH_RUNS} runs`}\n`);
+      continue;
+    }
+    const replays = new Set<string>();
+    for (let number = 0; number < REPLAYS; number++) {
+      const { streamHash, story } = await performTrial(run.options, { ...environment, hashed: true });
+      replays.add(JSON.stringify([streamHash, story]));
+    }
+    const { mutant: _, ...systemOptions } = run.options.systemOptions;
+    const { verdict, narrative } = await performTrial({ ...run.options, systemOptions }, environment);
+    if (replays.size > 1 || verdict === 'invalid') process.exitCode = 1;
+    told.push({ events: run.story.length, seconds });
+    const checked = `${REPLAYS} replays ${replays.size === 1 ? 'agree' : 'DIFFER'}; without the bug: ${verdict === 'valid' ? verdict : narrative[1]}`;
+    console.log(`${name}: ${run.story.length} events, ${seconds.toFixed(1)} s; ${checked}\n${storyText(run.story)}`);
+  }
+  const median = (field: 'events' | 'seconds') =>
+    told.map((each) => each[field]).sort((left, right) => left - right)[Math.floor(told.length / 2)];
+  console.log(
+    `${told.length} of ${bugs.length} bugs told. Median: ${median('events')} events, ${median('seconds')?.toFixed(1)} s of processor time.`,
+  );
+}
+
+async function firstFailure(system: string, mutant: string, catalogue: Catalogue) {
+  const drawer = new RunDrawer({ system, systemOptions: { mutant } }, catalogue);
+  for (let seed = 1; seed <= SEARCH_RUNS; seed++) {
+    const options = await drawer.draw(seed);
+    const { violation } = await performHunted(options, catalogue);
+    if (violation) return { options, broken: { rule: violation.rule, checker: violation.checker } };
+  }
+  return undefined;
+}

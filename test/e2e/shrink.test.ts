@@ -1,0 +1,56 @@
+import { readFileSync, writeFileSync } from 'node:fs';
+import { join } from 'node:path';
+import { expect, it } from 'vitest';
+import { runRecordSchema } from '../../src/store/run-record.js';
+import { assay, PACKAGE_ROOT, temporaryFolder } from '../support/program.js';
+
+const FIGURE_8 = readFileSync(join(PACKAGE_ROOT, 'test/scenarios/stories/figure_8.json'), 'utf8');
+
+function replayed(content: string | Buffer) {
+  const folder = temporaryFolder();
+  writeFileSync(join(folder, 'bug.json'), content);
+  return assay(folder, ['replay', 'bug.json']);
+}
+
+it('a failed run shrinks to a story, a report and a file that repeats it anywhere', async () => {
+  const folder = temporaryFolder();
+  await assay(folder, 'run raft --nodes 3 --time-limit 2s --seed 1 --reads follower'.split(' '));
+  const { stdout, exitCode } = await assay(folder, ['shrink', 'latest', '--budget', '1s', '--json']);
+  expect(exitCode).toBe(1);
+  const { id, story } = runRecordSchema.parse(JSON.parse(stdout).smallest);
+  const file = (name: string) => readFileSync(join(folder, 'results', id, name), 'utf8');
+  expect(story?.join('\n')).toMatch(/becomes leader.*invokes read/s);
+  expect(file('story.txt')).toContain(story?.at(-1));
+  expect(file('report.html')).toContain('How it happened');
+  expect(await replayed(file('schedule.json'))).toMatchObject({ exitCode: 1 });
+  expect((await assay(folder, ['prove-fix', id])).stderr).toContain('follows a schedule');
+});
+
+it('a schedule that Windows saved is played, and says so if its violation is gone', async () => {
+  const fixed = FIGURE_8.replace(/"mutant": ?"[^"]+"/, '"retries": "true"').replaceAll('\n', '\r\n');
+  const { stdout, exitCode } = await replayed(Buffer.from(`\ufeff${fixed}`, 'utf16le'));
+  expect(stdout).toContain('This schedule did not lead to StateMachineSafety');
+  expect(exitCode).toBe(0);
+});
+
+it.each([
+  ['"fromUs"', '"from"', 'bug.json is not a schedule: schedule.faults.0.fromUs'],
+  ['"n1"', '"n9"', 'fault 1 of the schedule (cut) names the node n9'],
+  ['"format"', 'format', 'bug.json is not JSON'],
+])('a schedule with %s changed to %s is refused', async (right, wrong, message) => {
+  const { stderr, exitCode } = await replayed(FIGURE_8.replace(right, wrong));
+  expect(stderr).toContain(message);
+  expect(exitCode).toBe(254);
+});
+
+it('an exploration prints the story of each violation, with a command that repeats it', async () => {
+  const folder = temporaryFolder();
+  const { stdout, exitCode } = await assay(
+    folder,
+    'explore raft --mutant persist-nothing --faults 1 --runs 4 --seed 1'.split(' '),
+  );
+  expect(stdout).toMatch(/asks for votes.*before the vote was durable/s);
+  expect(exitCode).toBe(1);
+  const [, command = ''] = /Replay: npx assay (.*)/.exec(stdout) ?? [];
+  expect((await assay(folder, command.split(' '))).exitCode).toBe(1);
+});

@@ -1,0 +1,71 @@
+import { describe, expect, it } from 'vitest';
+import { simBackend } from '../../../src/backends/sim/backend.js';
+import type { RunEvent } from '../../../src/history/events.js';
+import { FAULT_KINDS } from '../../../src/ports/faults.js';
+import { loadCatalogue } from '../../../src/runner/plugins/catalogue.js';
+import { runOptions } from '../../../src/runner/run/defaults.js';
+import { ScheduleRecorder } from '../../../src/runner/schedules/schedule-recorder.js';
+import { scheduleOfStored, shrinkRun } from '../../../src/runner/schedules/shrink-run.js';
+import { performTrial } from '../../../src/runner/schedules/trial.js';
+import { ResultsStore } from '../../../src/store/results.js';
+import { scheduleSchema } from '../../../src/store/schedule.js';
+import { temporaryFolder } from '../../support/program.js';
+
+const catalogue = await loadCatalogue('.');
+const environment = { catalogue, signal: new AbortController().signal };
+const briefly = (...names: string[]) => names.map((name) => ({ name, options: { duration: '1s', interval: '1s' } }));
+
+describe('the schedule of a simulated run', () => {
+  it('repeats its faults and the steps of its nodes, and can be stored, for every kind of fault', async () => {
+    const kinds = new Set<string>();
+    for (const name of catalogue.nemeses.keys()) {
+      const cluster = name === 'byzantine' ? { system: 'pbft', nodes: 4 } : { system: 'raft', nodes: 3 };
+      const options = runOptions({ ...cluster, nemeses: briefly(name), timeLimitMs: 12_000, rate: 5, concurrency: 40 });
+      const [original, repeated]: [RunEvent[], RunEvent[]] = [[], []];
+      await performTrial(options, { ...environment, onEvent: (event) => original.push(event) });
+      const recorder = new ScheduleRecorder();
+      original.forEach(recorder.observe);
+      const scheduled = recorder.scheduled(options, { rule: 'none', checker: 'none' });
+      const schedule = scheduleSchema.parse(JSON.parse(JSON.stringify(scheduled.schedule)));
+      await performTrial({ ...scheduled, schedule }, { ...environment, onEvent: (event) => repeated.push(event) });
+      const steps = (events: RunEvent[]) =>
+        events
+          .filter(({ timeUs }) => timeUs < 12_000_000)
+          .flatMap((event) => {
+            if (event.kind === 'fault') return `${event.beganUs} ${event.phase} ${event.fault.kind}`;
+            return event.kind === 'trace' ? `${event.timeUs} ${event.node} ${event.name}` : [];
+          });
+      // These faults begin in the same microsecond as other events, and a schedule does not keep the order within one.
+      if (name !== 'transfer') expect.soft(steps(repeated), name).toEqual(steps(original));
+      for (const { fault } of schedule.faults) kinds.add(fault.kind);
+    }
+    expect([...kinds].sort()).toEqual([...FAULT_KINDS].sort());
+  });
+});
+
+describe('shrinking', () => {
+  it('moves a failure of another backend to the simulator, and leaves only what the violation needs', async () => {
+    const backends = new Map([...catalogue.backends, ['other', { ...simBackend, name: 'other' }]]);
+    const store = new ResultsStore(temporaryFolder());
+    const stored = { ...environment, catalogue: { ...catalogue, backends }, store };
+    const failing = runOptions({
+      ...{ system: 'raft', backend: 'other', systemOptions: { mutant: 'persist-ignores-failed-write' } },
+      ...{ nemeses: briefly('partition', 'disk', 'clock'), timeLimitMs: 9000, rate: 20 },
+    });
+    const found = await scheduleOfStored(store.open((await performTrial(failing, stored)).id), 'LogSurvivesRestart');
+    expect(found.schedule.faults.length).toBeGreaterThan(5);
+    const smallest = await shrinkRun(found, { ...stored, mostRuns: 150, budgetMs: Number.POSITIVE_INFINITY });
+    expect(smallest?.options).toMatchObject({
+      ...{ backend: 'sim', nodes: 3 },
+      schedule: { faults: [{ fault: { kind: 'disk-full' } }] },
+    });
+    expect(smallest?.options.schedule?.operations?.length).toBeLessThan(10);
+    expect(smallest?.story?.join('\n')).toMatch(/becomes leader.* out of disk space.* restart.*LogSurvivesRestart\.$/s);
+  });
+
+  it('gives nothing for a schedule that does not break its rule', async () => {
+    const schedule = { faults: [], shows: { rule: 'VoteOnce', checker: 'raft-safety' } };
+    const options = runOptions({ system: 'raft', systemOptions: { reads: 'follower' }, timeLimitMs: 500 });
+    expect(await shrinkRun({ ...options, schedule }, { ...environment, mostRuns: 4 })).toBeUndefined();
+  });
+});

@@ -1,0 +1,27 @@
+import { readdirSync, readFileSync, writeFileSync } from 'node:fs';
+import { fileURLToPath } from 'node:url';
+import { describe, expect, it } from 'vitest';
+import { storyText } from '../../../src/report/story/storyteller.js';
+import { loadCatalogue } from '../../../src/runner/plugins/catalogue.js';
+import { performTrial } from '../../../src/runner/schedules/trial.js';
+import { readScheduleFile } from '../../../src/store/schedule-file.js';
+
+const environment = { catalogue: await loadCatalogue('.'), signal: new AbortController().signal };
+const folder = fileURLToPath(new URL('.', import.meta.url));
+
+describe.each(readdirSync(folder).filter((name) => name.endsWith('.json')))('the schedule %s', (name) => {
+  it('leads to the story beside it', async () => {
+    const { story = [], verdict } = await performTrial(await readScheduleFile(folder + name), environment);
+    expect(verdict).toBe('invalid');
+    const transcript = folder + name.replace(/json$/, 'txt');
+    if (process.env.UPDATE === '1') writeFileSync(transcript, storyText(story));
+    expect(storyText(story)).toBe(readFileSync(transcript, 'utf8'));
+  });
+
+  it('does no harm without the bug', async () => {
+    const options = await readScheduleFile(folder + name);
+    const { mutant: _, ...systemOptions } = options.systemOptions;
+    const { story, verdict } = await performTrial({ ...options, systemOptions }, environment);
+    expect({ story, verdict }).toEqual({ story: undefined, verdict: 'valid' });
+  });
+});
