@@ -21,6 +21,22 @@ export function partitionHistory<State, Input, Output>(
   chosen: Int32Array,
   pulse: Pulse = unhurried,
 ): PartitionHistory<Input, Output> {
+  return ranked(timedHistory(model, operations, chosen, pulse), pulse);
+}
+
+/** A partition with its times as recorded. An operation that never returned has an infinite return. */
+export interface TimedHistory<Input, Output> extends Omit<PartitionHistory<Input, Output>, 'callRank' | 'returnRank'> {
+  readonly calls: Float64Array;
+  readonly returns: Float64Array;
+}
+
+/** The first half of {@link partitionHistory}: chooses the operations. */
+export function timedHistory<State, Input, Output>(
+  model: Model<State, Input, Output>,
+  operations: readonly Operation<Input, Output>[],
+  chosen: Int32Array,
+  pulse: Pulse,
+): TimedHistory<Input, Output> {
   let size = 0;
   const sources = new Int32Array(chosen.length);
   const calls = new Float64Array(chosen.length);
@@ -56,16 +72,16 @@ export function partitionHistory<State, Input, Output>(
     sources: sources.subarray(0, size),
     inputs,
     outputs,
-    ...rank(calls.subarray(0, size), returns.subarray(0, size), pulse),
+    calls: calls.subarray(0, size),
+    returns: returns.subarray(0, size),
   };
 }
 
-function rank(
-  calls: Float64Array,
-  returns: Float64Array,
+/** The second half of {@link partitionHistory}: replaces times by ranks. */
+export function ranked<Input, Output>(
+  { size, sources, inputs, outputs, calls, returns }: TimedHistory<Input, Output>,
   pulse: Pulse,
-): { callRank: Int32Array; returnRank: Int32Array } {
-  const size = calls.length;
+): PartitionHistory<Input, Output> {
   const byCall = inOrderOf(calls, pulse);
   const byReturn = inOrderOf(returns, pulse);
   const callRank = new Int32Array(size);
@@ -82,11 +98,11 @@ function rank(
     }
     if (returnedAt !== Number.POSITIVE_INFINITY) returnRank[op] = next++;
   }
-  return { callRank, returnRank };
+  return { size, sources, inputs, outputs, callRank, returnRank };
 }
 
 /** Sorts indices by their keys, and equal keys by index. Recorded times are already nearly sorted. */
-function inOrderOf(keys: Float64Array, pulse: Pulse): Int32Array {
+export function inOrderOf(keys: Float64Array, pulse: Pulse): Int32Array {
   const order = new Int32Array(keys.length);
   const patience = 64 * keys.length;
   let moves = 0;

@@ -2,19 +2,23 @@ import { LOOK, type Pulse, unhurried } from './budget/deadline.js';
 import { type Model, NEVER } from './model.js';
 import type { PartitionHistory } from './partition-history.js';
 
+/** If all operations have returned, their times serve as well as ranks. */
+type Replayed<Input, Output> = Pick<PartitionHistory<Input, Output>, 'size' | 'inputs' | 'outputs'> &
+  Readonly<Record<'callRank' | 'returnRank', ArrayLike<number>>>;
+
 /**
  * Confirms a linearization by replaying it: every operation that returned occurs once, no operation comes after one
  * that was called after its return, and the model returns the recorded results. Every `legal` verdict passes this test.
  */
 export function isLinearization<State, Input, Output>(
   model: Model<State, Input, Output>,
-  history: PartitionHistory<Input, Output>,
-  order: readonly number[],
+  history: Replayed<Input, Output>,
+  order: ArrayLike<number>,
   pulse: Pulse = unhurried,
 ): boolean {
   const present = new Uint8Array(history.size);
   let state = model.init;
-  let latestCall = -1;
+  let latestCall = Number.NEGATIVE_INFINITY;
   for (let index = 0; index < order.length; index++) {
     if ((index & LOOK) === 0) pulse();
     const op = order[index] as number;

@@ -3,13 +3,17 @@ import { MemoryBudget } from './budget/memory-budget.js';
 import { OutOfBudget } from './budget/out-of-budget.js';
 import type { CheckOptions, CheckResult, PartitionResult, Verdict, Violation } from './check.js';
 import { type Explanation, explain } from './explanation/explain.js';
+import { GREEDY, greedyOrder } from './greedy-order.js';
 import type { Model, Operation } from './model.js';
 import { partitioned } from './partition-by-key.js';
 import { type Decision, PartitionDecider } from './partition-decider.js';
-import { type PartitionHistory, partitionHistory } from './partition-history.js';
+import { type PartitionHistory, ranked, timedHistory } from './partition-history.js';
 
 /** The share of the remaining time that one explanation may use. */
 const EXPLAIN_SHARE = 0.5;
+
+/** Number of operations from which a guess saves time. Only for registers, whose steps and states are cheap. */
+const GUESS_FROM = 5000;
 
 interface Partition<State, Input, Output> {
   /** Its index in the result. */
@@ -21,6 +25,7 @@ interface Partition<State, Input, Output> {
   decision: Decision | undefined;
   /** If legal: the linearization, as the caller's indices. */
   order: readonly number[] | undefined;
+  isGuessed: boolean;
   /** Its part of the memory limit. */
   readonly memory: MemoryBudget;
   /** Number of configurations that released deciders visited. */
@@ -45,6 +50,8 @@ export class ResumableCheck<State, Input, Output> {
   private readonly deadline: Deadline;
   private readonly partitions: readonly Partition<State, Input, Output>[];
   private undecidedPartitions: Partition<State, Input, Output>[];
+  /** Guessing ends when it has failed for more partitions than it has decided. */
+  private guesses: number;
   private violated = false;
 
   constructor(
@@ -62,10 +69,12 @@ export class ResumableCheck<State, Input, Output> {
       decider: undefined,
       decision: undefined,
       order: undefined,
+      isGuessed: false,
       memory: new MemoryBudget(undefined, memory),
       states: 0,
       linearizablePrefix: 0,
     }));
+    this.guesses = model.register && operations.length >= GUESS_FROM ? 2 : 0;
     this.undecidedPartitions = complete ? [...this.partitions] : [];
   }
 
@@ -137,14 +146,19 @@ export class ResumableCheck<State, Input, Output> {
     }
   }
 
-  /** Returns `undefined` if time is up. */
-  private deciderOf({
-    members,
-    memory,
-  }: Partition<State, Input, Output>): PartitionDecider<State, Input, Output> | undefined {
+  /** Returns `undefined` if time is up, or if a guess has decided the partition. */
+  private deciderOf(partition: Partition<State, Input, Output>): PartitionDecider<State, Input, Output> | undefined {
+    const { model } = this;
+    const { pulse } = this.deadline;
     try {
-      const history = partitionHistory(this.model, this.operations, members, this.deadline.pulse);
-      return new PartitionDecider(this.model, history, memory);
+      const history = timedHistory(model, this.operations, partition.members, pulse);
+      const guessed = this.guesses > 0 ? greedyOrder(model, history, pulse) : undefined;
+      this.guesses += guessed ? 1 : -1;
+      if (guessed === undefined) return new PartitionDecider(model, ranked(history, pulse), partition.memory);
+      partition.order = inCallerIndices(guessed, history.sources);
+      partition.decision = { verdict: 'legal', order: partition.order };
+      partition.isGuessed = true;
+      return undefined;
     } catch (error) {
       if (error instanceof OutOfBudget) return undefined;
       throw error;
@@ -162,6 +176,7 @@ export class ResumableCheck<State, Input, Output> {
         algorithm: decider?.algorithm ?? 'none',
         states: states + (decider?.states ?? 0),
       };
+      if (partition.isGuessed) return { ...base, algorithm: GREEDY, verdict: 'legal', order: partition.order ?? [] };
       if (decision === undefined || decider === undefined) {
         const reason = this.violated ? 'settled' : (decider?.exhausted ?? 'time');
         const linearizablePrefix = Math.max(partition.linearizablePrefix, decider ? countReturnedBefore(decider) : 0);
@@ -197,7 +212,13 @@ function overall(results: readonly PartitionResult[]): Verdict {
 /** Replaces indices by the caller's. With only one key, they are usually the same. */
 function toCallerIndices(order: readonly number[], sources: Int32Array): readonly number[] {
   if (sources.length > 0 && sources[sources.length - 1] === sources.length - 1) return order;
-  return order.map((op) => sources[op] as number);
+  return inCallerIndices(order, sources);
+}
+
+function inCallerIndices(order: ArrayLike<number>, sources: Int32Array): number[] {
+  const indices = new Array<number>(order.length);
+  for (let index = 0; index < order.length; index++) indices[index] = sources[order[index] as number] as number;
+  return indices;
 }
 
 function countReturnedBefore<State, Input, Output>({

@@ -13,9 +13,9 @@ const QUICK =
  * Each row runs in its own process with a heap of 2 GB. It measures only `check`, after a warm-up on small histories of
  * the same family, first without and then with the explanation of a violation. The memory is the peak of the whole
  * process, including the history. Exits with 1 if a verdict is wrong or the checker crashes. `--quick` takes rows of
- * medium size and allows 5 s for each.
+ * medium size and allows 5 s for each. `--cold` leaves out the warm-up, as a check from the command line does.
  *
- * `npm run bench -- checker [ROW-PATTERN…] [--seed N] [--quick] [--timeout SECONDS]`
+ * `npm run bench -- checker [ROW-PATTERN…] [--seed N] [--quick] [--cold] [--timeout SECONDS]`
  */
 export default async function checkerBench(args: readonly string[]): Promise<void> {
   const { values, positionals } = parseArgs({
@@ -24,6 +24,7 @@ export default async function checkerBench(args: readonly string[]): Promise<voi
     options: {
       seed: { type: 'string', default: '1' },
       timeout: { type: 'string' },
+      cold: { type: 'boolean', default: false },
       quick: { type: 'boolean', default: false },
     },
   });
@@ -36,7 +37,7 @@ export default async function checkerBench(args: readonly string[]): Promise<voi
   const settings = {
     seed: Number(values.seed),
     timeoutMs: Number(values.timeout ?? (values.quick ? 5 : 60)) * 1000,
-    warmUpMs: values.quick ? 200 : 700,
+    warmUpMs: values.cold ? 0 : values.quick ? 200 : 700,
   };
   console.log(
     `seed ${settings.seed}, ${chosen.length} histories, each warmed up for ${settings.warmUpMs} ms\n${HEADER}`,

@@ -63,15 +63,19 @@ function alone(): Operation<{ readonly f: 'write'; readonly value: number }, nul
   }));
 }
 
+const { register: _, ...unguessedMutex } = mutex();
+
 const PATHS: Readonly<Record<string, Path>> = {
-  'a register with unique values': checked(registers, casRegister(), { values: 'unique' }, 16),
-  'a register with few values': checked(registers, casRegister(), { values: 'few' }, 37),
+  'a register whose order is guessed': checked(registers, casRegister(), { values: 'few' }, 7),
+  // With a crashed operation, no order is guessed.
+  'a register with unique values': checked(registers, casRegister(), { values: 'unique', crashed: 1 }, 16),
+  'a register with few values': checked(registers, casRegister(), { values: 'few', crashed: 1 }, 37),
   'a queue': checked(queues, fifoQueue(), {}, 22),
   'a stack': checked(stacks, stack(), {}, 22),
   'a set': checked(sets, set(), {}, 16),
   'a counter': checked(counters, counter(), {}, 32),
-  'a mutex': checked(mutexes, mutex(), {}, 16),
-  'many keys': checked(keyValues, keyValue(), { values: 'unique', keys: 200 }, 715),
+  'a mutex': checked(mutexes, unguessedMutex, {}, 16),
+  'many keys': checked(keyValues, keyValue(), { values: 'unique', keys: 200, crashed: 1000 }, 715),
   'append lists': checked(lists, appendList(), { keys: 20 }, 1065),
   'weaker models': {
     passes: 34,

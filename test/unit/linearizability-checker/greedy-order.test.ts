@@ -1,0 +1,52 @@
+import { describe, expect, it } from 'vitest';
+import { Random } from '../../../src/kernel/random.js';
+import { unhurried } from '../../../src/linearizability-checker/budget/deadline.js';
+import { GREEDY, greedyOrder } from '../../../src/linearizability-checker/greedy-order.js';
+import { casRegister, check, keyValue } from '../../../src/linearizability-checker/index.js';
+import { timedHistory } from '../../../src/linearizability-checker/partition-history.js';
+import { keyValues, registers } from '../../support/history-families/cells.js';
+import { generate } from '../../support/history-families/generate.js';
+
+describe('the greedy order', () => {
+  it('exists for exactly the legal ones among short histories, also unsorted and with equal or negative times', () => {
+    const model = casRegister();
+    const seen = { legal: 0, illegal: 0, unknown: 0 };
+    for (let seed = 0; seed < 2000; seed++) {
+      const random = new Random(seed);
+      const legal = generate(registers, { operations: 7, clients: 3, overlap: 'heavy', values: 'few' }, seed);
+      const history = random.shuffle(
+        legal.map((operation, index) => {
+          const call = index - random.int(0, 4);
+          return { ...operation, call, return: call + random.int(0, 2) };
+        }),
+      );
+      const { verdict } = check(model, history, { explain: 0 });
+      const order = greedyOrder(
+        model,
+        timedHistory(model, history, Int32Array.from(history.keys()), unhurried),
+        unhurried,
+      );
+      expect(order ? 'legal' : 'illegal', `seed ${seed}`).toBe(verdict);
+      seen[verdict]++;
+    }
+    expect(Math.min(seen.legal, seen.illegal)).toBeGreaterThan(200);
+  });
+
+  it("decides the legal keys of a long history, with the caller's indices, and leaves the illegal one to be explained", () => {
+    const shape = {
+      operations: 6000,
+      clients: 20,
+      keys: 50,
+      overlap: 'heavy',
+      values: 'unique',
+      fault: 'dead',
+    } as const;
+    const history = generate(keyValues, shape, 1);
+    const { partitions, effort } = check(keyValue(), history);
+    expect(effort.algorithms[GREEDY]).toBe(49);
+    expect(partitions.filter(({ violation }) => violation)).toHaveLength(1);
+    for (const { key, order, operations } of partitions.filter(({ verdict }) => verdict === 'legal')) {
+      expect(order?.map((op) => history[op]?.input.key)).toEqual(Array(operations).fill(key));
+    }
+  });
+});
