@@ -96,6 +96,7 @@ export function decodeEvent(text: string, place: LinePlace): RunEvent {
   } catch (error) {
     throw malformed(place, `is not JSON (${messageOf(error)})`, error);
   }
+  if (isFrequentEvent(json)) return json;
   const parsed = eventSchema.safeParse(json);
   if (!parsed.success) {
     const issue = parsed.error.issues[0];
@@ -105,6 +106,36 @@ export function decodeEvent(text: string, place: LinePlace): RunEvent {
   // Not `parsed.data`: that copy lacks fields with the name "__proto__", which a value may have. The schema is looser than
   // the type only in fields that decide nothing: the details of a fault or of a trace step.
   return json as RunEvent;
+}
+
+/** Accepts steps and operations as their schemas do, in a fraction of the time. The schemas decide about all the rest. */
+function isFrequentEvent(json: unknown): json is RunEvent {
+  if (typeof json !== 'object' || json === null) return false;
+  const event = json as Readonly<Record<string, unknown>>;
+  const { kind } = event;
+  if (!isCount(event.timeUs)) return false;
+  if (kind === 'trace') return typeof event.node === 'string' && typeof event.name === 'string';
+  if (!isCount(event.process) || typeof event.f !== 'string' || !isOptionalText(event.key)) return false;
+  if (!hasFiniteNumbers(event.value)) return false;
+  if (kind === 'invoke') return event.dueUs === undefined || isCount(event.dueUs);
+  return (
+    (kind === 'ok' || kind === 'fail' || kind === 'info') && isOptionalText(event.error) && isOptionalText(event.node)
+  );
+}
+
+function isCount(value: unknown): boolean {
+  return Number.isSafeInteger(value) && (value as number) >= 0;
+}
+
+function isOptionalText(value: unknown): boolean {
+  return value === undefined || typeof value === 'string';
+}
+
+/** Of all that JSON can express, only a number such as 1e999 is no value. */
+function hasFiniteNumbers(value: unknown): boolean {
+  if (typeof value === 'number') return Number.isFinite(value);
+  if (typeof value !== 'object' || value === null) return true;
+  return (Array.isArray(value) ? value : Object.values(value)).every(hasFiniteNumbers);
 }
 
 function malformed(place: LinePlace, what: string, cause: unknown): AssayError {

@@ -15,14 +15,16 @@ export interface Line {
  * @throws AssayError `not-found` or `bad-file`
  */
 export async function* readLines(file: string): AsyncGenerator<Line> {
+  for await (const lines of readLineBatches(file)) for (const line of lines) yield line;
+}
+
+/** Like {@link readLines}, but many lines at a time. Awaiting each line takes longer than reading it. */
+export async function* readLineBatches(file: string): AsyncGenerator<readonly Line[]> {
   const lines = new LineSplitter(file);
   let number = 0;
-  for await (const text of decoded(readBytes(file))) {
-    for (const line of lines.push(text)) {
-      number++;
-      yield { text: line, number, open: false };
-    }
+  for await (const piece of decoded(readBytes(file))) {
+    yield lines.push(piece).map((text) => ({ text, number: ++number, open: false }));
   }
   const rest = lines.rest();
-  if (rest !== '') yield { text: rest, number: number + 1, open: true };
+  if (rest !== '') yield [{ text: rest, number: number + 1, open: true }];
 }

@@ -1,4 +1,5 @@
 import { createReadStream } from 'node:fs';
+import { StringDecoder } from 'node:string_decoder';
 import { unpacked } from './sources/decompress.js';
 import { unreadable } from './sources/read-error.js';
 
@@ -20,11 +21,15 @@ export async function* readBytes(file: string): AsyncGenerator<Uint8Array> {
 
 /** Decodes bytes that come in pieces. Invalid UTF-8 becomes U+FFFD. */
 export async function* decoded(bytes: AsyncIterable<Uint8Array>): AsyncGenerator<string> {
-  const decoder = new TextDecoder();
+  // Several times as fast as a TextDecoder that streams, but it keeps a byte order mark.
+  const decoder = new StringDecoder('utf8');
+  let isFirst = true;
   for await (const piece of bytes) {
-    const text = decoder.decode(piece, { stream: true });
+    const whole = decoder.write(piece);
+    const text = isFirst ? whole.replace(/^\uFEFF/, '') : whole;
+    isFirst &&= whole === '';
     if (text !== '') yield text;
   }
-  const rest = decoder.decode();
+  const rest = decoder.end();
   if (rest !== '') yield rest;
 }

@@ -1,7 +1,7 @@
 import { decodeEvent } from '../../history/codec.js';
 import type { RunEvent } from '../../history/events.js';
 import { messageOf } from '../../kernel/errors.js';
-import { readLines } from '../../store/line-reader.js';
+import { readLineBatches } from '../../store/line-reader.js';
 
 /**
  * The name of the step on a raw line of a trace. Most lines are messages; their name saves decoding them. For a step in a Raft
@@ -37,17 +37,19 @@ export async function* eventLines(
   wanted: (line: string) => boolean = () => true,
 ): AsyncGenerator<RunEvent> {
   try {
-    for await (const { text, number: line } of readLines(file)) {
-      if (text === '' || !wanted(text)) continue;
-      let event: RunEvent;
-      try {
-        event = decodeEvent(text, { file, line });
-      } catch (error) {
-        damage.lines++;
-        damage.first ??= messageOf(error);
-        continue;
+    for await (const lines of readLineBatches(file)) {
+      for (const { text, number: line } of lines) {
+        if (text === '' || !wanted(text)) continue;
+        let event: RunEvent;
+        try {
+          event = decodeEvent(text, { file, line });
+        } catch (error) {
+          damage.lines++;
+          damage.first ??= messageOf(error);
+          continue;
+        }
+        yield event;
       }
-      yield event;
     }
   } catch (error) {
     damage.first ??= messageOf(error);

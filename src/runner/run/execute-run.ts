@@ -125,6 +125,8 @@ class Run {
       },
       folder: this.folder,
       hashed: plan.backend.name === 'sim' && (environment.hashed === true || this.folder !== undefined),
+      // A caller that relies on a replay for the trace can do so for the end of the history.
+      buffered: plan.backend.name === 'sim' && environment.dropReplayableTrace === true,
       checkers,
       observer: this.runCounts,
     });

@@ -20,6 +20,8 @@ export class Recorder {
   constructor(options: {
     folder?: RunFolder | undefined;
     hashed: boolean;
+    /** Whether the history is written in pieces, so that a killed harness may lose its end. */
+    buffered?: boolean;
     checkers: readonly Checker[];
     observer: Pick<Checker, 'observe'>;
     /** Receives every event, also those of the trace. */
@@ -28,7 +30,7 @@ export class Recorder {
     this.onEvent = options.onEvent;
     this.observer = options.observer;
     if (options.folder) {
-      this.history = new LineWriter(options.folder.file(HISTORY_FILE), 'immediate');
+      this.history = new LineWriter(options.folder.file(HISTORY_FILE), options.buffered ? 'buffered' : 'immediate');
       this.trace = new LineWriter(options.folder.file(TRACE_FILE), 'buffered');
     }
     if (options.hashed) this.hash = new StreamHash();

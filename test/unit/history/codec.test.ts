@@ -82,3 +82,11 @@ describe('the event codec', () => {
     expect(sent).not.toContain('bulky');
   });
 });
+
+it.each([
+  ...['"timeUs":-1', '"process":0.5', '"f":1', '"key":null', '"value":[{"a":1e999}]', '"error":1', '"node":1'],
+  ...['"kind":"invoke","dueUs":"1"', '"kind":"trace","node":"n1"', '"kind":"trace","name":"Send"', '"kind":"note"'],
+])('an operation with %s is no event', (fields) => {
+  const line = `{"kind":"ok","timeUs":1,"process":0,"f":"read",${fields}}`;
+  expect(() => decodeEvent(line, { file: 'history', line: 1 })).toThrow(/is not an event/);
+});
