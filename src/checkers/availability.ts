@@ -2,6 +2,7 @@ import type { Anomaly, Checker, CheckResult, OperationRef } from '../contracts/c
 import type { CompletionEvent, InvokeEvent, Phase, ProcessId, RunEvent } from '../history/events.js';
 import { count } from '../kernel/count.js';
 import { formatDuration, type Micros, msFromUs, showTime, usFromMs } from '../kernel/units.js';
+import { leavesLinksUnhealed } from './unhealed-links.js';
 
 export interface AvailabilityOptions {
   /** Time within which the cluster must serve clients again after all faults are healed, in milliseconds. */
@@ -26,6 +27,7 @@ class AvailabilityChecker implements Checker {
   private readonly outstanding = new Map<ProcessId, InvokeEvent>();
   /** Time at which each phase began. */
   private readonly phases = new Map<Phase, Micros>();
+  private hasUnhealedLinks = false;
   private lastUs: Micros = 0;
   private readonly load = { ended: 0, ok: 0, lastOkUs: 0, outageUs: 0, outageEndUs: 0 };
   /** Kinds of operations that clients invoked before the final reads. */
@@ -66,6 +68,9 @@ class AvailabilityChecker implements Checker {
       case 'info':
         this.complete(event);
         break;
+      case 'fault':
+        this.hasUnhealedLinks ||= leavesLinksUnhealed(event);
+        return;
       default:
         return;
     }
@@ -110,6 +115,10 @@ class AvailabilityChecker implements Checker {
       ...(missing.length > 0 ? [this.notRecovered(missing, recoveryAt)] : []),
       ...(this.phases.has('end') ? this.lostFinalReads() : []),
     ];
+    if (anomalies.length > 0 && this.hasUnhealedLinks) {
+      const summary = 'The cluster did not recover, but no probe confirmed that its network was healed.';
+      return { ...base, verdict: 'unknown', summary, anomalies: [] };
+    }
     if (anomalies.length > 0) {
       return { ...base, verdict: 'invalid', summary: `${anomalies[0]?.title}.`, anomalies };
     }

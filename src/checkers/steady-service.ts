@@ -8,6 +8,7 @@ import { formatDuration, type Micros, msFromUs, showTime, usFromMs } from '../ke
 import { type Service, serviceOf } from './availability.js';
 import { LeaderChanges } from './evidence/leader-changes.js';
 import { HealthyQuorum } from './healthy-quorum.js';
+import { leavesLinksUnhealed } from './unhealed-links.js';
 
 export interface SteadyServiceOptions extends Steadiness {
   readonly nodes: readonly NodeId[];
@@ -112,6 +113,7 @@ class SteadyServiceChecker implements Checker {
       case 'fault':
         // Histories of older versions do not say when the fault began, so what was before it does not count.
         this.endPeriod(event.beganUs ?? 0);
+        if (leavesLinksUnhealed(event)) this.judging = false;
         this.forgetSince(event.beganUs ?? 0);
         this.healthy.observe(event);
         this.beginPeriod(event.timeUs, event.beganUs);

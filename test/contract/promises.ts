@@ -29,54 +29,11 @@ export function describePromises(backend: Backend, witness: System): void {
 
     beforeAll(async () => {
       abilities = await backend.abilities(witness);
-      cluster = await backend.start({
-        system: witness,
-        systemOptions: {},
-        nodes: nodeIds(3),
-        random: new Random(3),
-        onNote: () => {},
-        onProgress: () => {},
-        signal: new AbortController().signal,
-      });
+      cluster = await startWitnesses(backend, witness);
     }, 300_000);
     afterAll(async () => {
       await cluster?.[Symbol.asyncDispose]();
     });
-
-    /** Asks a node for its testimony, repeatedly, because it may still be starting. */
-    async function testify(node: NodeId): Promise<Testimony> {
-      const client = witness.client({
-        options: {},
-        nodes: [node],
-        requests: cluster.requests,
-        address: cluster.address,
-        clock: cluster.clock,
-        random: new Random(1),
-        id: node,
-        timeoutMs: 2000,
-      });
-      const untilUs = cluster.clock.nowUs() + 20 * SECOND_US;
-      for (;;) {
-        const answer = await client.invoke({ f: 'read' });
-        if (answer.type === 'ok') return answer.value as unknown as Testimony;
-        if (cluster.clock.nowUs() > untilUs) throw new Error(`${node} does not answer: ${answer.error}`);
-        await sleep(cluster.clock, SECOND_US / 20);
-      }
-    }
-
-    /** Waits until a new message has arrived over each of these links, for at most 20 s of the cluster's time. */
-    async function untilHeard(links: readonly Link[]): Promise<void> {
-      const heard = async () =>
-        await Promise.all(links.map(async ({ from, to }) => (await testify(to)).heard[from] ?? 0));
-      const before = await heard();
-      const untilUs = cluster.clock.nowUs() + 20 * SECOND_US;
-      for (;;) {
-        const silent = (await heard()).flatMap((count, index) => (count > (before[index] ?? 0) ? [] : [links[index]]));
-        if (silent.length === 0) return;
-        if (cluster.clock.nowUs() > untilUs) throw new Error(`nothing passes ${JSON.stringify(silent)}`);
-        await sleep(cluster.clock, SECOND_US / 20);
-      }
-    }
 
     for (const kind of FAULT_KINDS) {
       // These act on the protocol, not on its environment.
@@ -85,33 +42,98 @@ export function describePromises(backend: Backend, witness: System): void {
         expect(PROMISES.get(kind)).toBeDefined();
         const ability = abilities[kind];
         if (!ability.able) return context.skip(`${backend.name} declares: ${ability.reason}`);
-        const fault: Fault = EXAMPLES[kind];
-        const restarted = RESTARTS.includes(fault.kind) ? nodesOf(fault) : [];
-        await cluster.run(async () => {
-          const all = allLinks(cluster.nodes);
-          await untilHeard(all);
-          const before = new Map(
-            await Promise.all(cluster.nodes.map(async (node) => [node, await testify(node)] as const)),
-          );
-          const injected = await cluster.faults.inject(fault);
-          await sleep(cluster.clock, SECOND_US / 2);
-          await untilHeard(all.filter((link) => !silences(fault, link)));
-          await sleep(cluster.clock, SECOND_US / 2);
-          await injected.undo();
-          await untilHeard(all);
-          for (const node of cluster.nodes) {
-            const { wrong, starts, synced, ticks } = await testify(node);
-            const earlier = before.get(node);
-            if (earlier === undefined) throw new Error(`${node} did not answer`);
-            expect(wrong, node).toEqual([]);
-            expect(synced, node).toBeGreaterThanOrEqual(earlier.synced);
-            expect(starts, node).toBe(earlier.starts + (restarted.includes(node) ? 1 : 0));
-            if (!restarted.includes(node)) expect(ticks, node).toBeGreaterThan(earlier.ticks);
-          }
-        });
+        await expectPromisesKept(cluster, witness, EXAMPLES[kind]);
       }, 120_000);
     }
   });
+}
+
+export function startWitnesses(backend: Backend, witness: System): Promise<Cluster> {
+  return backend.start({
+    system: witness,
+    systemOptions: {},
+    nodes: nodeIds(3),
+    random: new Random(3),
+    onNote: () => {},
+    onProgress: () => {},
+    signal: new AbortController().signal,
+  });
+}
+
+/** Injects and undoes the fault. Judges by what the nodes have noticed, whatever the backend's own probes say. */
+export async function expectPromisesKept(cluster: Cluster, witness: System, fault: Fault): Promise<void> {
+  /** Asks a node for its testimony, repeatedly, because it may still be starting. */
+  async function testify(node: NodeId): Promise<Testimony> {
+    const client = witness.client({
+      options: {},
+      nodes: [node],
+      requests: cluster.requests,
+      address: cluster.address,
+      clock: cluster.clock,
+      random: new Random(1),
+      id: node,
+      timeoutMs: 2000,
+    });
+    const untilUs = cluster.clock.nowUs() + 20 * SECOND_US;
+    for (;;) {
+      const answer = await client.invoke({ f: 'read' });
+      if (answer.type === 'ok') return answer.value as unknown as Testimony;
+      if (cluster.clock.nowUs() > untilUs) throw new Error(`${node} does not answer: ${answer.error}`);
+      await sleep(cluster.clock, SECOND_US / 20);
+    }
+  }
+
+  function heardOver(links: readonly Link[]): Promise<number[]> {
+    return Promise.all(links.map(async ({ from, to }) => (await testify(to)).heard[from] ?? 0));
+  }
+
+  /** Waits until a new message has arrived over each of these links, for at most 20 s of the cluster's time. */
+  async function untilHeard(links: readonly Link[]): Promise<void> {
+    const before = await heardOver(links);
+    const untilUs = cluster.clock.nowUs() + 20 * SECOND_US;
+    for (;;) {
+      const silent = (await heardOver(links)).flatMap((count, index) =>
+        count > (before[index] ?? 0) ? [] : [links[index]],
+      );
+      if (silent.length === 0) return;
+      if (cluster.clock.nowUs() > untilUs) throw new Error(`nothing passes ${JSON.stringify(silent)}`);
+      await sleep(cluster.clock, SECOND_US / 20);
+    }
+  }
+
+  const restarted = RESTARTS.includes(fault.kind) ? nodesOf(fault) : [];
+  await cluster.run(async () => {
+    const all = allLinks(cluster.nodes);
+    // In real time, a busy node may read a message long after it has arrived.
+    const mute = witness.node.kind === 'hosted' ? mutedBy(fault, all) : [];
+    await untilHeard(all);
+    const before = new Map(await Promise.all(cluster.nodes.map(async (node) => [node, await testify(node)] as const)));
+    const injected = await cluster.faults.inject(fault);
+    await sleep(cluster.clock, SECOND_US / 2);
+    const heardAtFirst = await heardOver(mute);
+    await untilHeard(all.filter((link) => !silences(fault, link)));
+    await sleep(cluster.clock, SECOND_US / 2);
+    expect(await heardOver(mute), 'messages that passed the fault').toEqual(heardAtFirst);
+    await injected.undo();
+    await untilHeard(all);
+    for (const node of cluster.nodes) {
+      const { wrong, starts, synced, ticks, overtaken = 0 } = await testify(node);
+      const earlier = before.get(node);
+      if (earlier === undefined) throw new Error(`${node} did not answer`);
+      expect(wrong, node).toEqual([]);
+      if (fault.kind === 'cut') expect(overtaken, 'messages out of order').toBe(earlier.overtaken ?? 0);
+      expect(synced, node).toBeGreaterThanOrEqual(earlier.synced);
+      expect(starts, node).toBe(earlier.starts + (restarted.includes(node) ? 1 : 0));
+      if (!restarted.includes(node)) expect(ticks, node).toBeGreaterThan(earlier.ticks);
+    }
+  });
+}
+
+/** Links over which nothing may arrive under the fault, and whose receivers can say so. */
+function mutedBy(fault: Fault, all: readonly Link[]): readonly Link[] {
+  if (fault.kind === 'cut') return fault.links;
+  if (fault.kind !== 'kill' && fault.kind !== 'pause' && fault.kind !== 'power') return [];
+  return all.filter(({ from, to }) => fault.nodes.includes(from) && !fault.nodes.includes(to));
 }
 
 /** Whether the fault may silence this link. A cut in one direction may silence both, because TCP needs both. */

@@ -18,6 +18,8 @@ export class WitnessProtocol implements Protocol<Message> {
   private latestUs: Micros = 0;
   private dueUs: Micros = 0;
   private readonly heard = new Map<NodeId, number>();
+  private readonly lastSerial = new Map<NodeId, number>();
+  private overtaken = 0;
   private readonly wrong: string[] = [];
 
   constructor(
@@ -42,6 +44,8 @@ export class WitnessProtocol implements Protocol<Message> {
       case 'receive': {
         const { serial, text } = input.message;
         if (text !== this.textOf(input.from, serial)) this.wrong.push(`${input.from} never sent ${text}`);
+        if (serial < (this.lastSerial.get(input.from) ?? 0)) this.overtaken++;
+        this.lastSerial.set(input.from, serial);
         this.heard.set(input.from, (this.heard.get(input.from) ?? 0) + 1);
         return [];
       }
@@ -49,8 +53,8 @@ export class WitnessProtocol implements Protocol<Message> {
         this.synced = input.token;
         return [];
       case 'request': {
-        const { starts, synced, ticks, wrong } = this;
-        const value = { starts, synced, ticks, heard: Object.fromEntries(this.heard), wrong: [...wrong] };
+        const { starts, synced, ticks, overtaken, wrong } = this;
+        const value = { starts, synced, ticks, overtaken, heard: Object.fromEntries(this.heard), wrong: [...wrong] };
         return [{ kind: 'reply', id: input.id, response: { type: 'ok', value } }];
       }
       case 'timer': {

@@ -10,6 +10,8 @@ export interface Testimony {
   readonly ticks: number;
   /** Number of messages or chunks received from each peer since the start. */
   readonly heard: Readonly<Record<NodeId, number>>;
+  /** Number of messages that arrived after a later one of the same peer. A server reports disorder in a stream as `wrong`. */
+  readonly overtaken?: number;
   /** Violations that no correct server could cope with. */
   readonly wrong: readonly string[];
 }

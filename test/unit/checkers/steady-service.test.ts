@@ -63,6 +63,16 @@ it.each<[string, Fault]>([
   expect(result.facts.judgedMs).toBe(0);
 });
 
+it.each([
+  [true, 'invalid'],
+  [false, 'valid'],
+])('what follows the heal of a link is judged only if its probe confirmed it: %s', async (confirmed, verdict) => {
+  const cut: Fault = { kind: 'cut', links: [{ from: 'n1', to: 'n3' }] };
+  const heal = { ...fault(900, 1000, 'heal', cut), probe: { confirmed, detail: '' } };
+  const result = await judge(...RUN, fault(0, 0, 'inject', cut), heal, ...served(0, 30_000), leads(19_000, 'n2', 2));
+  expect(result.verdict).toBe(verdict);
+});
+
 it('a change does not count if another fault had begun by then, although its probe was later', async () => {
   const next = fault(3700, 4000, 'inject', { kind: 'kill', nodes: ['n1'] }, 2);
   const events = [...RUN, fault(900, 1000, 'inject', PAUSE), ...served(0, 30_000), leads(3800, 'n2', 2)];

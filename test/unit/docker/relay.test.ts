@@ -1,12 +1,15 @@
 import { createHash, randomBytes } from 'node:crypto';
 import { once } from 'node:events';
+import { readFileSync, writeFileSync } from 'node:fs';
 import { type AddressInfo, connect, createServer, type Server, type Socket } from 'node:net';
+import { join } from 'node:path';
 import { setTimeout as wait } from 'node:timers/promises';
 import fc from 'fast-check';
-import { afterAll, beforeAll, describe, expect, it } from 'vitest';
+import { afterAll, beforeAll, describe, expect, it, onTestFinished } from 'vitest';
 import { Relay } from '../../../docker/relay.mjs';
 import { HEARING, hear, type Part, speak, speech } from '../../support/conversation.js';
 import { freePort, until } from '../../support/net.js';
+import { temporaryFolder } from '../../support/program.js';
 
 type Delay = { meanMs: number; jitterMs: number };
 const NONE: Delay = { meanMs: 0, jitterMs: 0 };
@@ -17,8 +20,8 @@ interface Way {
   readonly server: Server;
 }
 
-const relay = new Relay();
-const ways: Way[] = [];
+let relay = new Relay();
+let ways: Way[] = [];
 
 beforeAll(async () => {
   for (let index = 0; index < 4; index++) {
@@ -57,7 +60,9 @@ describe('the relay', () => {
   const part: fc.Arbitrary<Part> = fc.record({ steps, closing: fc.constantFrom('end', 'end', 'end', 'reset') });
   const changes = fc.array(fc.record({ out: delay, back: delay, afterMs: fc.nat(15) }), { minLength: 1, maxLength: 6 });
 
-  it('never changes a stream, whatever the delay, its changes, the chunks and the way of closing are', async () => {
+  async function expectStreamsUnchanged(
+    parameters: Pick<fc.Parameters<unknown>, 'numRuns' | 'endOnFailure'>,
+  ): Promise<void> {
     await fc.assert(
       fc.asyncProperty(
         changes,
@@ -94,8 +99,30 @@ describe('the relay', () => {
         },
       ),
       // Limits shrinking, so that the counterexample is reported before the test times out.
-      { numRuns: 60, interruptAfterTimeLimit: 45_000 },
+      { ...parameters, interruptAfterTimeLimit: 45_000 },
     );
+  }
+
+  it('never changes a stream, whatever the delay, its changes, the chunks and the way of closing are', () =>
+    expectStreamsUnchanged({ numRuns: 60 }));
+
+  it('fails that test if a chunk may overtake another', async () => {
+    const source = readFileSync('docker/relay.mjs', 'utf8');
+    const overtaking = 'this.#underWay.splice(bytes && this.#underWay.at(-1)?.bytes ? -1 : Infinity, 0, ';
+    const file = join(temporaryFolder(), 'relay.mjs');
+    expect(source).toContain('this.#underWay.push(');
+    writeFileSync(file, source.replace('this.#underWay.push(', overtaking));
+    const correct = { relay, ways };
+    onTestFinished(() => {
+      ({ relay, ways } = correct);
+    });
+    relay = new (await import(file)).Relay();
+    ways = [];
+    for (const { server } of correct.ways) ways.push({ server, listenPort: await freePort() });
+    await slowDown(NONE, NONE);
+    await expect(expectStreamsUnchanged({ numRuns: 500, endOnFailure: true })).rejects.toMatchObject({
+      cause: { name: 'AssertionError' },
+    });
   });
 
   it('relays 100 MB unchanged while its delay changes', async () => {

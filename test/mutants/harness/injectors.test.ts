@@ -1,0 +1,135 @@
+import { type RunRecord, run } from 'assay';
+import { afterEach, describe, expect, it, vi } from 'vitest';
+import { simBackend } from '../../../src/backends/sim/backend.js';
+import { NodeClock } from '../../../src/backends/sim/clocks.js';
+import { SimDisk } from '../../../src/backends/sim/disk.js';
+import { SimFaults } from '../../../src/backends/sim/faults/faults.js';
+import { type LinkFaults, SimLink } from '../../../src/backends/sim/network.js';
+import { SimNode } from '../../../src/backends/sim/node.js';
+import { parsePluginSpecs } from '../../../src/cli/flags/parse-plugins.js';
+import type { FaultKind } from '../../../src/ports/faults.js';
+import { EXAMPLES } from '../../contract/examples.js';
+import { expectPromisesKept, startWitnesses } from '../../contract/promises.js';
+import { hostedWitness } from '../../contract/witness/systems.js';
+
+afterEach(() => vi.restoreAllMocks());
+
+type Mutation = () => unknown;
+
+/** Makes a method do nothing. */
+function idle<Name extends string>(
+  { prototype }: { readonly prototype: Record<NoInfer<Name>, unknown> },
+  method: Name,
+): Mutation {
+  return () => vi.spyOn(prototype as Record<string, () => void>, method as string).mockImplementation(() => {});
+}
+
+/** Spoils the faults of a link after each of their changes. */
+function onLinks(spoil: (faults: LinkFaults) => unknown): Mutation {
+  const { changed } = SimLink.prototype;
+  return () =>
+    vi.spyOn(SimLink.prototype, 'changed').mockImplementation(function (this: SimLink) {
+      spoil(this.faults);
+      changed.call(this);
+    });
+}
+
+/** Links that were changed once drop every packet from then on. */
+const neverHeals: Mutation = () =>
+  vi.spyOn(SimLink.prototype, 'changed').mockImplementation(function (this: SimLink) {
+    this.transmit = () => {};
+  });
+
+/** Injects nothing, and says that it was confirmed. */
+const pretends: Mutation = () => {
+  const probe = { confirmed: true, detail: '' };
+  vi.spyOn(SimFaults.prototype, 'inject').mockResolvedValue({ probe, undo: async () => probe });
+};
+
+describe('the evidence of a run notices', () => {
+  const NO_EFFECT = /did not confirm .* took effect/;
+  const NOT_HEALED = /did not confirm .* was healed/;
+
+  function runUnder(nemesis: string): Promise<RunRecord> {
+    const nemeses = parsePluginSpecs('nemesis', nemesis).map(({ name, options }) => ({
+      name,
+      options: { ...options, interval: '500ms', duration: '2s' },
+    }));
+    const cluster = nemesis.startsWith('byzantine') ? { system: 'pbft', nodes: 4 } : { system: 'raft', nodes: 3 };
+    return run({ ...cluster, nemeses, timeLimitMs: 5000, recoveryMs: 8000, rate: 20, seed: 1 });
+  }
+
+  it.each<[string, string, Mutation, RegExp]>([
+    [
+      'a partition that cuts nothing',
+      'partition:shape=isolate-leader',
+      onLinks((faults) => Object.assign(faults, { cuts: 0 })),
+      NO_EFFECT,
+    ],
+    ['a heal that does not heal', 'partition:shape=isolate-leader', neverHeals, NOT_HEALED],
+    ['a partition that only pretends', 'partition:shape=isolate-leader', pretends, /no leader change was seen/],
+    ['a delay that delays nothing', 'packet:kind=delay', onLinks(({ delays }) => delays.pop()), NO_EFFECT],
+    ['a loss that loses nothing', 'packet:kind=loss', onLinks(({ losses }) => losses.pop()), NO_EFFECT],
+    [
+      'a duplication without copies',
+      'packet:kind=duplicate',
+      onLinks(({ duplications }) => duplications.pop()),
+      NO_EFFECT,
+    ],
+    [
+      'a reordering that keeps the order',
+      'packet:kind=reorder',
+      onLinks(({ reorderings }) => reorderings.pop()),
+      NO_EFFECT,
+    ],
+    ['a kill that kills nothing', 'kill:target=leader', idle(SimNode, 'kill'), NO_EFFECT],
+    ['a power failure that stops nothing', 'power:target=leader', idle(SimNode, 'losePower'), NO_EFFECT],
+    ['a pause that pauses nothing', 'pause:target=leader', idle(SimNode, 'pause'), NO_EFFECT],
+    ['a pause that never ends', 'pause:target=leader', idle(SimNode, 'resume'), NOT_HEALED],
+    ['a clock that does not jump', 'clock:kind=jump', idle(NodeClock, 'jumpWall'), NO_EFFECT],
+    ['a clock that keeps its rate', 'clock:kind=rate', idle(NodeClock, 'setRate'), NO_EFFECT],
+    ['a traitor that stays honest', 'byzantine:behaviour=wrong-digest,nodes=n2', idle(SimNode, 'turn'), NO_EFFECT],
+  ])('%s', async (_, nemesis, mutate, doubt) => {
+    const correct = await runUnder(nemesis);
+    expect(correct.verdict, correct.narrative.join(' ')).toBe('valid');
+    mutate();
+    const { verdict, checks, narrative } = await runUnder(nemesis);
+    expect(checks.find(({ checker }) => checker === 'evidence')?.summary).toMatch(doubt);
+    // Not invalid: the system is not to blame.
+    expect(verdict, narrative.join(' ')).toBe('unknown');
+  });
+});
+
+describe('the contract of backends notices', () => {
+  const { transmit } = SimLink.prototype;
+  const disorder: Mutation = () =>
+    vi.spyOn(SimLink.prototype, 'transmit').mockImplementation(function (this: SimLink, packet) {
+      this.faults.reorderings[0] = { probability: 0.1, byUs: 50_000 };
+      this.changed();
+      transmit.call(this, packet);
+    });
+  const losesAll: Mutation = () =>
+    vi.spyOn(SimDisk.prototype, 'losePower').mockImplementation(function (this: SimDisk) {
+      this.empty();
+      return 0;
+    });
+
+  async function contract(kind: FaultKind): Promise<void> {
+    await using cluster = await startWitnesses(simBackend, hostedWitness);
+    await expectPromisesKept(cluster, hostedWitness, EXAMPLES[kind]);
+  }
+
+  it.each<[string, FaultKind, Mutation, RegExp]>([
+    ['a cut that only pretends', 'cut', pretends, /messages that passed/],
+    ['a pause that only pretends', 'pause', pretends, /messages that passed/],
+    ['a kill that only pretends', 'kill', pretends, /messages that passed/],
+    ['a heal that does not heal', 'cut', neverHeals, /nothing passes/],
+    ['a cut that stays on the books', 'cut', onLinks((faults) => Object.assign(faults, { cuts: 1 })), /nothing passes/],
+    ['a link that reorders by itself', 'cut', disorder, /messages out of order/],
+    ['a power failure that loses what was synced', 'power', losesAll, /^n3: expected/],
+  ])('%s', async (_, kind, mutate, complaint) => {
+    await contract(kind);
+    mutate();
+    await expect(contract(kind)).rejects.toThrow(complaint);
+  });
+});
