@@ -52,7 +52,7 @@ export interface Exploration {
 }
 
 /** How long a run goes on after its last fault: in elections, and for a system that does not say how long they take. */
-const HORIZON = { elections: 2.5, ms: 2500, leastMs: 500 } as const;
+const HORIZON = { elections: 2.5, ms: 2500, leastMs: 500, mostMs: 60_000 } as const;
 
 /** Operations within one horizon. Few, so that logs differ by single entries. */
 const OPERATIONS = 8;
@@ -140,12 +140,10 @@ class Explorer {
   private startOf(options: RunOptions): Start {
     const { system } = this;
     const parsed = parseOptions(`system ${system.name}`, system.options, options.systemOptions);
-    const electionMs = system.steadiness?.(parsed, options.nodes)?.electionMs;
-    const horizonMs = Math.max(HORIZON.leastMs, Math.round(electionMs ? HORIZON.elections * electionMs : HORIZON.ms));
+    const horizonMs = horizonOf(system, parsed, options);
     const intolerable = system.intolerable?.(parsed) ?? [];
     const rate = Math.ceil((1000 * OPERATIONS) / horizonMs);
-    // So few operations may need long to include a read and an update, which both must succeed after the faults.
-    const load = { rate, concurrency: 3, workloadOptions: {}, recoveryMs: Math.max(60_000, 30 * horizonMs) };
+    const load = { rate, concurrency: 3, workloadOptions: {}, recoveryMs: recoveryAfter(horizonMs) };
     return {
       run: { ...options, ...load, timeLimitMs: horizonMs, nemeses: [], schedule: { faults: [] } },
       moves: MOVES.filter(({ kind }) => intolerable === 'any' || !intolerable.includes(kind)),
@@ -176,6 +174,25 @@ class Explorer {
     if (cause?.nodes?.[0] !== undefined) moments.addViolation(provenAtUs(cause), cause.nodes[0]);
     return moments.all;
   }
+}
+
+function horizonOf(system: System, parsed: Record<string, unknown>, { nodes, operationTimeoutMs }: RunOptions): number {
+  const electionMs = system.steadiness?.(parsed, nodes)?.electionMs;
+  const isTooShort = (timeLimitMs: number) =>
+    system.unfit?.(parsed, {
+      timeLimitMs,
+      recoveryMs: recoveryAfter(timeLimitMs),
+      operationTimeoutMs,
+      place: 'simulated',
+    });
+  let ms = Math.max(HORIZON.leastMs, Math.round(electionMs ? HORIZON.elections * electionMs : HORIZON.ms));
+  while (ms < HORIZON.mostMs && isTooShort(ms / HORIZON.elections)) ms *= 2;
+  return ms;
+}
+
+/** So few operations may need long to include a read and an update, which both must succeed after the faults. */
+function recoveryAfter(horizonMs: number): number {
+  return Math.max(60_000, 30 * horizonMs);
 }
 
 /** The rule that was broken first, the worst that its checker saw later, and what clients saw. */

@@ -27,11 +27,16 @@ export function earlierEnd(marginMs: number): Simplification {
   return {
     name: 'an earlier end',
     candidates({ options, atUs }) {
-      const timeLimitMs = Math.max(1, Math.ceil(msFromUs(atUs)) + marginMs);
-      if (!(timeLimitMs < options.timeLimitMs)) return [];
-      const endUs = usFromMs(timeLimitMs);
-      const faults = options.schedule.faults.filter(({ fromUs }) => fromUs < endUs);
-      return [withoutTime(withSchedule(options, { faults }), endUs, Number.POSITIVE_INFINITY)];
+      const neededMs = Math.max(1, Math.ceil(msFromUs(atUs)) + marginMs);
+      // A system may refuse the shortest run, because it would end within its election timeout.
+      const limitsMs = new Set([neededMs, Math.max(neededMs, Math.round(options.timeLimitMs / 2))]);
+      return [...limitsMs]
+        .filter((ms) => ms < options.timeLimitMs)
+        .map(usFromMs)
+        .map((endUs) => {
+          const faults = options.schedule.faults.filter(({ fromUs }) => fromUs < endUs);
+          return withoutTime(withSchedule(options, { faults }), endUs, Number.POSITIVE_INFINITY);
+        });
     },
   };
 }

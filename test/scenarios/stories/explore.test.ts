@@ -42,6 +42,11 @@ describe('an exploration', () => {
     expect(moves?.length).toBeGreaterThanOrEqual(3);
   }, 300_000);
 
+  it('makes its runs long enough for slow elections', async () => {
+    const systemOptions = { electionTimeoutMs: '3s', checkQuorum: 'false' };
+    expect((await explored({ systemOptions, faults: 1, runs: 2 })).runs.valid).toBe(2);
+  });
+
   it('refuses a server that runs only in containers', async () => {
     await expect(explored({ system: 'etcd' })).rejects.toThrow('etcd does not run in the simulator');
   });

@@ -8,7 +8,7 @@ import { ScheduleRecorder } from '../../../src/runner/schedules/schedule-recorde
 import { scheduleOfStored, shrinkRun } from '../../../src/runner/schedules/shrink-run.js';
 import { performTrial } from '../../../src/runner/schedules/trial.js';
 import { ResultsStore } from '../../../src/store/results.js';
-import { scheduleSchema } from '../../../src/store/schedule.js';
+import { type ScheduledFault, scheduleSchema } from '../../../src/store/schedule.js';
 import { temporaryFolder } from '../../support/program.js';
 
 const catalogue = await loadCatalogue('.');
@@ -61,6 +61,30 @@ describe('shrinking', () => {
     });
     expect(smallest?.options.schedule?.operations?.length).toBeLessThan(10);
     expect(smallest?.story?.join('\n')).toMatch(/becomes leader.* out of disk space.* restart.*LogSurvivesRestart\.$/s);
+  });
+
+  it('stays on the other backend if the simulator shows nothing, and counts the runs of each step', async () => {
+    const start: typeof simBackend.start = (options) =>
+      simBackend.start({ ...options, systemOptions: { mutant: 'persist-ignores-failed-write' } });
+    const backends = new Map([...catalogue.backends, ['other', { ...simBackend, name: 'other', start }]]);
+    const faults: ScheduledFault[] = [
+      { fromUs: 0, untilUs: 100_000, nemesis: 'pause', fault: { kind: 'pause', nodes: ['n2'] } },
+      { fromUs: 1_000_000, untilUs: 2_000_000, nemesis: 'disk', fault: { kind: 'disk-full', nodes: ['n1'] } },
+    ];
+    const schedule = { faults, shows: { rule: 'LogSurvivesRestart', checker: 'raft-safety' } };
+    const options = runOptions({ system: 'raft', backend: 'other', nodes: 3, timeLimitMs: 3000, rate: 20 });
+    const steps: string[] = [];
+    const smallest = await shrinkRun(
+      { ...options, schedule },
+      {
+        ...environment,
+        catalogue: { ...catalogue, backends },
+        mostRuns: 6,
+        onStep: ({ name, runs }) => steps.push(`${name}: ${runs}`),
+      },
+    );
+    expect(smallest?.options).toMatchObject({ backend: 'other', schedule: { faults: [{ nemesis: 'disk' }] } });
+    expect(steps).toEqual(['repeated in other: 1', 'fewer nemeses: 2']);
   });
 
   it('gives nothing for a schedule that does not break its rule', async () => {
