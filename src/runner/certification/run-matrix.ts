@@ -69,7 +69,7 @@ export function matrixOf(
 function supportOf(nemesis: Nemesis, abilities: Abilities) {
   const options = nemesis.options.parse({});
   const unsupported = unsupportedFaults(nemesis, options, abilities);
-  const kinds = nemesis.needs(options).filter((kind) => abilities[kind].able);
+  const kinds = nemesis.needs(options).filter((kind) => unsupported.every((fault) => fault.kind !== kind));
   return { name: nemesis.name, kinds, unsupported };
 }
 

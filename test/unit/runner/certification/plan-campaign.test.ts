@@ -4,6 +4,7 @@ import { describe, expect, it } from 'vitest';
 import type { CertifyOptions } from '../../../../src/runner/certification/certify.js';
 import { planCampaign } from '../../../../src/runner/certification/plan-campaign.js';
 import { type Catalogue, find, loadCatalogue } from '../../../../src/runner/plugins/catalogue.js';
+import { planRun } from '../../../../src/runner/run/plan-run.js';
 import { LOAD_OPTIONS } from '../../../../src/store/campaign-record.js';
 import { PACKAGE_ROOT, temporaryFolder } from '../../../support/program.js';
 import { SMALL } from '../../../support/small-campaign.js';
@@ -16,6 +17,14 @@ async function plan(given: Partial<CertifyOptions>, catalogue = own) {
   const varied = planned.steps.filter(({ trial }) => trial).map(({ options, trial }) => ({ ...options, ...trial }));
   return { ...planned, varied, titles: planned.steps.map(({ title }) => title).join('\n') };
 }
+
+it.each([...own.systems.values()].filter(({ node }) => node.kind === 'hosted'))(
+  'every run that is planned for $name can start',
+  async ({ name }) => {
+    const { steps } = await plan({ system: name, nodes: undefined });
+    for (const { options } of steps) await expect(planRun(options, own)).resolves.toBeDefined();
+  },
+);
 
 describe('the varied runs of a campaign', () => {
   it('cover leases, small snapshots, even clusters, and few and many clients, but nothing that the system does not tolerate', async () => {
