@@ -1,5 +1,5 @@
 import type { Operation, Outcome } from '../../history/events.js';
-import type { Configuration, RaftStep, ReadHow } from '../../history/trace.js';
+import type { Configuration, RaftStep } from '../../history/trace.js';
 import { unreachable } from '../../kernel/errors.js';
 import type { NodeId } from '../../kernel/ids.js';
 import type { Random } from '../../kernel/random.js';
@@ -18,17 +18,11 @@ import type {
   Protocol,
   ProtocolStatus,
 } from '../protocol.js';
+import { Ballot } from './ballot.js';
 import { type BugName, NO_BUGS } from './bugs.js';
-import {
-  afterJoint,
-  configurationDigest,
-  type Electorate,
-  electoratesOf,
-  hasMade,
-  membersOf,
-  votersOf,
-} from './configuration.js';
+import { afterJoint, configurationDigest, hasMade, membersOf, votersOf } from './configuration.js';
 import { hasHint, indexWithoutHint, MESSAGE_VERSIONS, NO_HINT } from './conflict-hint.js';
+import { IncomingSnapshot } from './incoming-snapshot.js';
 import { RaftLog } from './log.js';
 import { MembershipRequests } from './membership-requests.js';
 import {
@@ -48,7 +42,8 @@ import {
 import type { RaftOptions } from './options.js';
 import { Persistence } from './persistence.js';
 import { Progress, type SnapshotTransfer } from './progress.js';
-import { reachedBy } from './quorum.js';
+import { Quorum } from './quorum.js';
+import { Reads } from './reads.js';
 import { NO_SNAPSHOT, type RaftRecord, type Snapshot } from './records.js';
 
 export interface RaftContext {
@@ -64,14 +59,6 @@ export interface RaftContext {
 
 type Role = 'follower' | 'pre-candidate' | 'candidate' | 'leader';
 
-/** A read that waits until a majority has echoed its round and `readIndex` has been applied (thesis §6.4). */
-interface PendingRead {
-  readonly id: number;
-  readonly operation: Operation;
-  readonly readIndex: number;
-  readonly round: number;
-}
-
 /** A transfer of the leadership that has begun (thesis §3.10). */
 interface Transfer {
   /** The request that asked for it. */
@@ -80,19 +67,10 @@ interface Transfer {
   readonly term: number;
 }
 
-/** A snapshot of which the first chunks have arrived. */
-interface IncomingSnapshot {
-  readonly index: number;
-  readonly term: number;
-  readonly leaderTerm: number;
-  data: string;
-}
-
 const ELECTION_TIMER = 'election';
 const HEARTBEAT_TIMER = 'heartbeat';
 const TRANSFER_TIMER = 'transfer';
 const NOTHING: readonly Entry[] = [];
-const NOBODY: ReadonlySet<NodeId> = new Set();
 const NO_OP_DIGEST = 0;
 const NOT_TRANSFERRED: ClientResponse = { type: 'info', error: 'not-transferred' };
 
@@ -118,10 +96,10 @@ export class Raft implements Protocol<RaftMessage> {
   private lastApplied = 0;
   private machine: ReplicatedMachine;
   private readonly restore: (snapshot: string) => ReplicatedMachine;
-  private incoming: IncomingSnapshot | undefined;
+  private readonly incoming = new IncomingSnapshot();
   /** The latest configuration in the log, committed or not (thesis §4.1), and what follows from it. */
   private configuration: Configuration;
-  private electorates: readonly Electorate[] = [];
+  private readonly quorum: Quorum;
   /** The voters other than this node. */
   private peers: readonly NodeId[] = [];
   /** The node does not vote before its log has this entry: see {@link JoinedRecord}. */
@@ -131,11 +109,7 @@ export class Raft implements Protocol<RaftMessage> {
   private electionTimeoutUs: Micros = 0;
   private electionDeadlineUs: Micros = 0;
   private heardFromLeaderUs: Micros = Number.NEGATIVE_INFINITY;
-  private readonly votes = new Set<NodeId>();
-  /** Voters whose vote was granted for an earlier term. Only a mutant counts them. */
-  private readonly staleVotes = new Set<NodeId>();
-  /** Number of repeated votes. Only a mutant counts them. */
-  private duplicateVotes = 0;
+  private readonly ballot: Ballot;
 
   // Volatile state on leaders.
   private readonly progress = new Map<NodeId, Progress>();
@@ -144,20 +118,10 @@ export class Raft implements Protocol<RaftMessage> {
   private noOpIndex = 0;
   /** Clients that wait for their command to be applied, by the index of its log entry. */
   private readonly waiting = new Map<number, { readonly id: number; readonly term: number }>();
-  private reads: PendingRead[] = [];
-  /** Number of the current round of confirmation: see {@link LeaderStamp}. */
-  private round = 0;
-  /** Whether a message has carried the current round. If so, the next read needs a new round. */
-  private roundSent = false;
-  /** The newest round that was broadcast to confirm reads. */
-  private broadcastRound = 0;
-  /** The newest round that a majority has echoed. */
-  private confirmedRound = 0;
+  private readonly reads: Reads;
   /** While it is set, the leader takes no requests. */
   private transfer: Transfer | undefined;
   private readonly membershipRequests = new MembershipRequests();
-  /** Whether this leader has told another node to campaign. From then on it serves no reads by lease. */
-  private leaseGivenUp = false;
 
   // Valid during one step.
   private nowUs: Micros = 0;
@@ -178,9 +142,6 @@ export class Raft implements Protocol<RaftMessage> {
   private readonly bugs: BugSwitches<BugName>;
   private readonly minElectionTimeoutUs: Micros;
   private readonly heartbeatUs: Micros;
-  private readonly leaseUs: Micros;
-  /** One number per node: a buffer of {@link reachedBy}, reused because every response of a follower needs it. */
-  private readonly scratch: number[] = [];
   private readonly counters = {
     termChanges: 0,
     elections: 0,
@@ -199,7 +160,22 @@ export class Raft implements Protocol<RaftMessage> {
     this.random = random;
     this.minElectionTimeoutUs = usFromMs(options.electionTimeoutMs);
     this.heartbeatUs = usFromMs(options.heartbeatMs);
-    this.leaseUs = Math.floor(this.minElectionTimeoutUs / options.clockDriftBound);
+    this.quorum = new Quorum(id, this.bugs);
+    this.ballot = new Ballot(id, this.quorum, this.bugs);
+    this.reads = new Reads(
+      {
+        term: () => this.currentTerm,
+        lastApplied: () => this.lastApplied,
+        answer: (read, { key = '' }) => this.reply(read, this.machine.answerRead(key)),
+        sendHeartbeats: () => {
+          for (const progress of this.progress.values()) this.sendHeartbeat(progress);
+        },
+        trace: (step) => this.trace(step),
+      },
+      this.quorum,
+      this.bugs,
+      options,
+    );
     this.persistence = new Persistence(this.bugs);
     const machineOptions = {
       maxSessions: options.maxSessions,
@@ -371,8 +347,7 @@ export class Raft implements Protocol<RaftMessage> {
     this.progress.clear();
     this.endTransfer();
     for (const id of this.membershipRequests.takeAll()) this.reply(id, { type: 'info', error: 'leadership-lost' });
-    for (const { id } of this.reads) this.reply(id, { type: 'redirect', leader: this.leader });
-    this.reads = [];
+    for (const id of this.reads.endLeadership()) this.reply(id, { type: 'redirect', leader: this.leader });
     if (this.bugs.on.answersByIndexOnly) return;
     for (const { id } of this.waiting.values()) {
       this.reply(
@@ -419,7 +394,7 @@ export class Raft implements Protocol<RaftMessage> {
   private becomePreCandidate(): void {
     this.role = 'pre-candidate';
     this.leader = null;
-    this.votes.clear();
+    this.ballot.clear();
     this.trace({ name: 'BecomePreCandidate', term: this.currentTerm });
     this.restartElectionTimer();
     const message = this.requestVote(this.currentTerm + 1, true);
@@ -431,9 +406,7 @@ export class Raft implements Protocol<RaftMessage> {
   private becomeCandidate(transfer = false): void {
     this.role = 'candidate';
     this.leader = null;
-    this.votes.clear();
-    this.staleVotes.clear();
-    this.duplicateVotes = 0;
+    this.ballot.clear();
     this.currentTerm++;
     this.votedFor = this.id;
     this.counters.termChanges++;
@@ -544,70 +517,32 @@ export class Raft implements Protocol<RaftMessage> {
       return;
     }
     if (term > this.currentTerm && !this.bugs.strikes('ignoresHigherTermInResponse')) this.becomeFollower(term, null);
-    else if (granted && term === this.currentTerm) this.countVote(from);
-    else if (granted && this.bugs.on.countsStaleVotes) this.countStaleVote(from);
+    else if (granted && (term === this.currentTerm || this.bugs.on.countsStaleVotes)) this.countVote(from, term);
   }
 
   private countPreVote(voter: NodeId): void {
-    this.votes.add(voter);
-    if (this.hasVotes(this.votes)) this.becomeCandidate();
+    this.ballot.add(voter);
+    if (this.ballot.hasMajority) this.becomeCandidate();
   }
 
-  private countVote(voter: NodeId): void {
+  private countVote(voter: NodeId, term = this.currentTerm): void {
     if (this.role !== 'candidate') return;
-    if (this.bugs.on.countsDuplicateVotes && voter !== this.id && this.votes.has(voter)) this.duplicateVotes++;
-    this.staleVotes.delete(voter);
-    this.votes.add(voter);
-    this.leadWithMajority();
-  }
-
-  private countStaleVote(voter: NodeId): void {
-    if (this.role !== 'candidate') return;
-    if (!this.votes.has(voter)) this.staleVotes.add(voter);
-    this.votes.add(voter);
-    this.leadWithMajority();
-  }
-
-  private leadWithMajority(): void {
-    const { votes, staleVotes, bugs } = this;
-    const isElected = this.hasVotes(votes, staleVotes);
-    if (!isElected && !this.isMistakenlyElected()) return;
-    if (!isElected) bugs.tookEffect();
-    this.becomeLeader();
-  }
-
-  private isMistakenlyElected(): boolean {
-    const { electionQuorumOfPeers, countsDuplicateVotes, countsStaleVotes } = this.bugs.on;
-    if (!(electionQuorumOfPeers || countsDuplicateVotes || countsStaleVotes)) return false;
-    const voters = this.peers.length + 1;
-    const needed = Math.floor((electionQuorumOfPeers ? voters - 1 : voters) / 2) + 1;
-    return this.votes.size + this.duplicateVotes >= needed;
-  }
-
-  /** Whether a majority has voted; in joint consensus, a majority of both lists. */
-  private hasVotes(votes: ReadonlySet<NodeId>, except: ReadonlySet<NodeId> = NOBODY): boolean {
-    return this.electorates.every(({ voters, majority }) => {
-      let granted = 0;
-      for (const voter of voters) if (votes.has(voter) && !except.has(voter)) granted++;
-      return granted >= majority;
-    });
+    if (term === this.currentTerm) this.ballot.add(voter);
+    else this.ballot.addStale(voter);
+    if (this.ballot.isWon(this.peers.length)) this.becomeLeader();
   }
 
   private becomeLeader(): void {
     this.role = 'leader';
     this.leader = this.id;
-    this.trace({ name: 'BecomeLeader', term: this.currentTerm, voters: [...this.votes] });
+    this.trace({ name: 'BecomeLeader', term: this.currentTerm, voters: this.ballot.voters });
     this.emit({ kind: 'clear-timer', timer: ELECTION_TIMER });
     this.emit({ kind: 'set-timer', timer: HEARTBEAT_TIMER, afterUs: this.heartbeatUs });
     this.progress.clear();
     this.trueMatch.clear();
     this.followMembers();
-    this.countVoters();
-    this.confirmedRound = this.round;
-    this.broadcastRound = this.round;
-    this.round++;
-    this.roundSent = false;
-    this.leaseGivenUp = false;
+    this.quorum.count(this.configuration, this.progress);
+    this.reads.beginLeadership();
     // §8: a new leader knows which entries are committed only after it has committed an entry of its own term.
     this.noOpIndex = this.log.lastIndex + 1;
     this.appendAsLeader({ term: this.currentTerm, digest: NO_OP_DIGEST, command: null });
@@ -669,14 +604,13 @@ export class Raft implements Protocol<RaftMessage> {
       prevLogTerm,
       entries: this.log.slice(progress.nextIndex, end),
       leaderCommit: this.commitIndex,
-      round: this.round,
+      round: this.reads.roundToSend(),
       sentAtUs: this.nowUs,
     });
   }
 
   private sendAsLeader(progress: Progress, message: AppendEntries | InstallSnapshot): void {
     progress.sentSinceHeartbeat = true;
-    this.roundSent = true;
     this.send(progress.id, message);
   }
 
@@ -694,7 +628,7 @@ export class Raft implements Protocol<RaftMessage> {
         prevLogTerm: 0,
         entries: NOTHING,
         leaderCommit: 0,
-        round: this.round,
+        round: this.reads.roundToSend(),
         sentAtUs: this.nowUs,
       });
     } else if (progress.nextIndex <= this.log.lastIndex && this.bugs.strikes('heartbeatFromLeaderEnd')) {
@@ -705,7 +639,7 @@ export class Raft implements Protocol<RaftMessage> {
         prevLogTerm: this.log.lastTerm,
         entries: NOTHING,
         leaderCommit: this.commitIndex,
-        round: this.round,
+        round: this.reads.roundToSend(),
         sentAtUs: this.nowUs,
       });
     } else {
@@ -741,7 +675,7 @@ export class Raft implements Protocol<RaftMessage> {
 
   /** CheckQuorum: a leader without a majority steps down, so that its clients need not wait in vain (thesis §6.2). */
   private hearsFromMajority(): boolean {
-    return this.nowUs - this.agreed(this.nowUs, lastContactUsOf) < this.minElectionTimeoutUs;
+    return this.nowUs - this.quorum.agreed(this.nowUs, lastContactUsOf) < this.minElectionTimeoutUs;
   }
 
   private handleAppendEntriesResponse(from: NodeId, message: AppendEntriesResponse): void {
@@ -769,7 +703,7 @@ export class Raft implements Protocol<RaftMessage> {
         }
       }
     }
-    this.confirmReads();
+    this.reads.confirm();
   }
 
   /**
@@ -791,11 +725,9 @@ export class Raft implements Protocol<RaftMessage> {
     return progress !== undefined && sentAtUs >= progress.sinceUs ? progress : undefined;
   }
 
-  private recordResponse(progress: Progress, { round, sentAtUs }: LeaderStamp): void {
+  private recordResponse(progress: Progress, stamp: LeaderStamp): void {
     progress.lastContactUs = this.nowUs;
-    if (round === NO_ROUND) return;
-    const confirmsLaterRead = round < (this.reads.at(-1)?.round ?? 0) && this.bugs.strikes('acceptsOldRounds');
-    progress.recordEcho(confirmsLaterRead ? this.round : round, sentAtUs);
+    this.reads.recordEcho(progress, stamp);
   }
 
   private understandsHint(message: AppendEntriesRejected): boolean {
@@ -949,24 +881,24 @@ export class Raft implements Protocol<RaftMessage> {
    */
   private advanceLeaderCommit(): void {
     const own = this.persistence.lastDurableIndex;
-    const agreed = this.agreed(own, matchIndexOf);
+    const agreed = this.quorum.agreed(own, matchIndexOf);
     const index = this.mistakenlyAgreed(own) ?? agreed;
     if (index <= this.commitIndex) return;
     if (this.log.termAt(index) !== this.currentTerm && !this.bugs.strikes('commitsOldTermByCounting')) return;
     if (index > agreed || index > this.trulyAgreed(own)) this.bugs.tookEffect();
     this.advanceCommit(index);
-    this.serveReads();
+    this.reads.serve();
     this.configurationCommitted();
   }
 
   private trulyAgreed(own: number): number {
     if (this.trueMatch.size === 0) return Number.POSITIVE_INFINITY;
-    return this.agreed(own, ({ id, matchIndex }) => this.trueMatch.get(id) ?? matchIndex);
+    return this.quorum.agreed(own, ({ id, matchIndex }) => this.trueMatch.get(id) ?? matchIndex);
   }
 
   private mistakenlyAgreed(own: number): number | undefined {
-    if (this.bugs.on.countsUnsyncedSelf) return this.agreed(this.log.lastIndex, matchIndexOf);
-    if (this.bugs.on.commitsWithMinority) return this.agreed(own, matchIndexOf, 1);
+    if (this.bugs.on.countsUnsyncedSelf) return this.quorum.agreed(this.log.lastIndex, matchIndexOf);
+    if (this.bugs.on.commitsWithMinority) return this.quorum.agreed(own, matchIndexOf, 1);
     return undefined;
   }
 
@@ -1047,13 +979,13 @@ export class Raft implements Protocol<RaftMessage> {
       offset,
       data: snapshot.data.slice(offset, end),
       done: end >= snapshot.data.length,
-      round: this.round,
+      round: this.reads.roundToSend(),
       sentAtUs: this.nowUs,
     });
   }
 
   private handleInstallSnapshot(from: NodeId, message: InstallSnapshot): void {
-    const { lastIncludedIndex: index, lastIncludedTerm: term, configuration, offset, data } = message;
+    const { lastIncludedIndex: index, offset, data } = message;
     if (!this.followIfLeader(from, message.term)) {
       this.answerSnapshot(from, message, 0, false);
       return;
@@ -1063,22 +995,9 @@ export class Raft implements Protocol<RaftMessage> {
       this.answerSnapshot(from, message, offset + data.length, true);
       return;
     }
-    let { incoming } = this;
-    if (incoming?.index !== index || incoming.term !== term || incoming.leaderTerm !== message.term) {
-      incoming = { index, term, leaderTerm: message.term, data: '' };
-      this.incoming = incoming;
-    }
-    // The chunk is a duplicate, or an earlier chunk is missing: tell the leader which one is next.
-    if (offset !== incoming.data.length) {
-      this.answerSnapshot(from, message, incoming.data.length, false);
-      return;
-    }
-    incoming.data += data;
-    if (message.done) {
-      this.incoming = undefined;
-      this.installSnapshot({ index, term, data: incoming.data, ...(configuration && { configuration }) });
-    }
-    this.answerSnapshot(from, message, incoming.data.length, message.done);
+    const { nextOffset, snapshot } = this.incoming.add(message);
+    if (snapshot) this.installSnapshot(snapshot);
+    this.answerSnapshot(from, message, nextOffset, snapshot !== undefined);
   }
 
   /**
@@ -1137,7 +1056,7 @@ export class Raft implements Protocol<RaftMessage> {
       transfer.offset = message.nextOffset;
       this.sendSnapshotChunk(progress, transfer);
     }
-    this.confirmReads();
+    this.reads.confirm();
   }
 
   // ---------------------------------------------------------------- thesis §3.10 leadership transfer
@@ -1173,7 +1092,7 @@ export class Raft implements Protocol<RaftMessage> {
   private sendTimeoutNow(progress: Progress): void {
     if (this.transfer?.target !== progress.id) return;
     if (progress.matchIndex < this.log.lastIndex && !this.bugs.strikes('transfersToBehind')) return;
-    this.leaseGivenUp = true;
+    this.reads.giveUpLease();
     this.send(progress.id, { type: 'TimeoutNow', term: this.currentTerm });
   }
 
@@ -1232,12 +1151,12 @@ export class Raft implements Protocol<RaftMessage> {
   private useConfiguration(): void {
     const latest = this.log.configuration ?? this.initialConfiguration;
     const configuration = this.bugs.on.usesCommittedConfiguration ? this.committedConfiguration(latest) : latest;
-    if (configuration === this.configuration && this.electorates.length > 0) return;
+    if (configuration === this.configuration && this.quorum.isCounted) return;
     this.configuration = configuration;
     const voters = this.bugs.on.learnersDecide ? membersOf(configuration) : votersOf(configuration);
     this.peers = voters.filter((voter) => voter !== this.id);
     if (this.role === 'leader') this.followMembers();
-    this.countVoters();
+    this.quorum.count(this.configuration, this.progress);
   }
 
   private committedConfiguration(latest: Configuration): Configuration {
@@ -1255,12 +1174,6 @@ export class Raft implements Protocol<RaftMessage> {
       if (member === this.id || progress.has(member)) continue;
       progress.set(member, new Progress(member, this.log.lastIndex + 1, this.nowUs));
     }
-  }
-
-  private countVoters(): void {
-    const { configuration, id, progress } = this;
-    this.electorates = electoratesOf(configuration, id, progress, this.bugs.on.learnersDecide);
-    if (configuration.learners !== undefined && this.bugs.on.learnersDecide) this.bugs.tookEffect();
   }
 
   /**
@@ -1300,7 +1213,7 @@ export class Raft implements Protocol<RaftMessage> {
       configuration: next,
     });
     // The majority may be smaller now.
-    this.confirmReads();
+    this.reads.confirm();
   }
 
   /** Called after each advance of a leader's commit index. A leader that has committed its own removal steps down. */
@@ -1309,7 +1222,7 @@ export class Raft implements Protocol<RaftMessage> {
       this.reply(id, { type: 'ok', value: index });
     }
     const isCommitted = this.log.configurationIndex <= this.commitIndex;
-    if (isCommitted && this.electorates.every(({ hasSelf }) => !hasSelf)) this.becomeFollower(this.currentTerm, null);
+    if (isCommitted && !this.quorum.hasSelf) this.becomeFollower(this.currentTerm, null);
     else this.changeConfiguration();
   }
 
@@ -1334,115 +1247,22 @@ export class Raft implements Protocol<RaftMessage> {
     this.emit({ kind: 'reply', id, response });
   }
 
-  private replyRead(id: number, { key = '' }: Operation): void {
-    this.reply(id, this.machine.answerRead(key));
-  }
-
   /**
    * Answers a read without a log entry (thesis §6.4). Except with `follower`, the read sees every write that was
    * acknowledged before the read arrived.
    */
   private read(id: number, operation: Operation): void {
-    if (this.options.reads === 'follower') {
-      this.traceServedReads('follower', [id]);
-      this.replyRead(id, operation);
-      return;
+    const { reads, options, bugs } = this;
+    if (options.reads === 'follower') reads.serveAtOnce('follower', id, operation);
+    else if (this.role !== 'leader') this.reply(id, { type: 'redirect', leader: this.leader });
+    else if (options.reads === 'lease' && this.lastApplied >= this.noOpIndex && reads.holdsLease(this.nowUs)) {
+      reads.serveAtOnce('lease', id, operation);
+    } else if (bugs.strikes('readsLeaderLocally')) reads.serveAtOnce('read-index', id, operation);
+    else {
+      // Thesis §6.4, steps 1 and 2: a new leader's commitIndex may be too low until its no-op is committed.
+      const current = this.commitIndex >= this.noOpIndex || bugs.strikes('readsBeforeTermCommit');
+      reads.add(id, operation, current ? this.commitIndex : this.noOpIndex);
     }
-    if (this.role !== 'leader') {
-      this.reply(id, { type: 'redirect', leader: this.leader });
-      return;
-    }
-    const leased = this.options.reads === 'lease' && this.lastApplied >= this.noOpIndex && this.holdsLease();
-    if (leased || this.bugs.strikes('readsLeaderLocally')) {
-      this.traceServedReads(leased ? 'lease' : 'read-index', [id]);
-      this.replyRead(id, operation);
-      return;
-    }
-    if (this.roundSent) {
-      this.round++;
-      this.roundSent = false;
-    }
-    // Thesis §6.4, steps 1 and 2: a new leader's commitIndex may be too low until its no-op is committed.
-    const current = this.commitIndex >= this.noOpIndex || this.bugs.strikes('readsBeforeTermCommit');
-    const readIndex = current ? this.commitIndex : this.noOpIndex;
-    this.reads.push({ id, operation, readIndex, round: this.round });
-    this.trace({ name: 'ReadRequest', term: this.currentTerm, read: id, readIndex, round: this.round });
-    this.broadcastForReads();
-    this.confirmReads();
-  }
-
-  /** Thesis §6.4, step 3. Reads that arrive during a round are confirmed together by the next one. */
-  private broadcastForReads(): void {
-    const newest = this.reads.at(-1)?.round ?? 0;
-    if (newest <= this.broadcastRound || this.broadcastRound > this.confirmedRound) return;
-    this.broadcastRound = newest;
-    for (const progress of this.progress.values()) this.sendHeartbeat(progress);
-  }
-
-  private confirmReads(): void {
-    if (this.reads.length === 0 || this.role !== 'leader') return;
-    this.confirmedRound = Math.max(this.confirmedRound, this.agreed(this.round, echoedRoundOf));
-    this.serveReads();
-    this.broadcastForReads();
-  }
-
-  /** Thesis §6.4, step 4: answers the confirmed reads whose `readIndex` has been applied. */
-  private serveReads(): void {
-    let ready = 0;
-    for (const { readIndex, round } of this.reads) {
-      if (round > this.confirmedRound) break;
-      if (readIndex > this.lastApplied && !this.bugs.strikes('servesBeforeApplied')) break;
-      ready++;
-    }
-    if (ready === 0) return;
-    const served = this.reads.splice(0, ready);
-    this.traceServedReads(
-      'read-index',
-      served.map(({ id }) => id),
-    );
-    for (const { id, operation } of served) this.replyRead(id, operation);
-  }
-
-  private traceServedReads(how: ReadHow, reads: readonly number[]): void {
-    this.trace({ name: 'ServeRead', term: this.currentTerm, how, reads, index: this.lastApplied });
-  }
-
-  /**
-   * Thesis §6.4.1: a majority followed this leader at `start`. By the clocks of these nodes, they elect no other leader
-   * for a minimum election timeout after that. By the leader's clock, this time is at least the timeout divided by
-   * `clockDriftBound`.
-   */
-  private holdsLease(): boolean {
-    const start = this.agreed(this.nowUs, echoedSentAtUsOf);
-    const elapsedUs = this.nowUs - start;
-    if (elapsedUs < this.leaseUs) return !this.leaseGivenUp || this.bugs.strikes('keepsLeaseInTransfer');
-    if (this.leaseGivenUp) return false;
-    return elapsedUs < 2 * this.minElectionTimeoutUs && this.bugs.strikes('leaseWithoutDriftBound');
-  }
-
-  /**
-   * The largest value that a majority has reached. The leader has reached `own`, a follower `of(progress)`.
-   *
-   * @param fewer by how many nodes the majority is too small; only a mutant uses it
-   */
-  private agreed(own: number, of: (progress: Progress) => number, fewer = 0): number {
-    let agreed = Number.POSITIVE_INFINITY;
-    for (const electorate of this.electorates) agreed = Math.min(agreed, this.agreedBy(electorate, own, of, fewer));
-    return agreed;
-  }
-
-  private agreedBy(
-    { majority, hasSelf, progress }: Electorate,
-    own: number,
-    of: (progress: Progress) => number,
-    fewer: number,
-  ): number {
-    const { scratch } = this;
-    let filled = 0;
-    if (hasSelf || this.bugs.strikes('removedLeaderCountsItself')) scratch[filled++] = own;
-    for (const voter of progress) scratch[filled++] = of(voter);
-    if (scratch.length !== filled) scratch.length = filled;
-    return reachedBy(Math.max(1, majority - fewer), scratch);
   }
 
   // ---------------------------------------------------------------- effects and status
@@ -1486,7 +1306,7 @@ export class Raft implements Protocol<RaftMessage> {
       raft_voters: votersOf(this.configuration).length,
       raft_client_sessions: this.machine.sessionCount,
       raft_pending_commands: this.waiting.size,
-      raft_pending_reads: this.reads.length,
+      raft_pending_reads: this.reads.size,
       raft_leader_suspected: role !== 'leader' && this.isSilentSince(this.heardFromLeaderUs) ? 1 : 0,
     };
     for (const [peer, progress] of this.progress) {
@@ -1517,5 +1337,3 @@ export class Raft implements Protocol<RaftMessage> {
 
 const matchIndexOf = (progress: Progress) => progress.matchIndex;
 const lastContactUsOf = (progress: Progress) => progress.lastContactUs;
-const echoedRoundOf = (progress: Progress) => progress.echoedRound;
-const echoedSentAtUsOf = (progress: Progress) => progress.echoedSentAtUs;

@@ -1,0 +1,158 @@
+import type { Operation } from '../../history/events.js';
+import type { RaftStep, ReadHow } from '../../history/trace.js';
+import { type Micros, usFromMs } from '../../kernel/units.js';
+import type { BugSwitches } from '../bug-switches.js';
+import type { BugName } from './bugs.js';
+import { type LeaderStamp, NO_ROUND } from './messages.js';
+import type { RaftOptions } from './options.js';
+import type { Progress } from './progress.js';
+import type { Quorum } from './quorum.js';
+
+/** A read that waits until a majority has echoed its round and `readIndex` has been applied. */
+interface PendingRead {
+  readonly id: number;
+  readonly operation: Operation;
+  readonly readIndex: number;
+  readonly round: number;
+}
+
+/** What reads need of their node. */
+export interface ReadingNode {
+  term(): number;
+  lastApplied(): number;
+  /** Sends the client what the state machine holds now. */
+  answer(id: number, operation: Operation): void;
+  sendHeartbeats(): void;
+  trace(step: RaftStep): void;
+}
+
+/** Reads without a log entry: by ReadIndex (thesis §6.4) or by lease (thesis §6.4.1). */
+export class Reads {
+  private pending: PendingRead[] = [];
+  /** Number of the current round of confirmation: see {@link LeaderStamp}. */
+  private round = 0;
+  /** Whether a message has carried the current round. If so, the next read needs a new round. */
+  private roundSent = false;
+  /** The newest round that was broadcast to confirm reads. */
+  private broadcastRound = 0;
+  /** The newest round that a majority has echoed. */
+  private confirmedRound = 0;
+  private leaseGivenUp = false;
+  private readonly electionTimeoutUs: Micros;
+  private readonly leaseUs: Micros;
+
+  constructor(
+    private readonly node: ReadingNode,
+    private readonly quorum: Quorum,
+    private readonly bugs: BugSwitches<BugName>,
+    options: RaftOptions,
+  ) {
+    this.electionTimeoutUs = usFromMs(options.electionTimeoutMs);
+    this.leaseUs = Math.floor(this.electionTimeoutUs / options.clockDriftBound);
+  }
+
+  get size(): number {
+    return this.pending.length;
+  }
+
+  beginLeadership(): void {
+    this.confirmedRound = this.round;
+    this.broadcastRound = this.round;
+    this.round++;
+    this.roundSent = false;
+    this.leaseGivenUp = false;
+  }
+
+  /** Returns the requests that this node will not serve any more. */
+  endLeadership(): readonly number[] {
+    return this.pending.splice(0).map(({ id }) => id);
+  }
+
+  /** The round for a message that the leader sends now. */
+  roundToSend(): number {
+    this.roundSent = true;
+    return this.round;
+  }
+
+  recordEcho(progress: Progress, { round, sentAtUs }: LeaderStamp): void {
+    if (round === NO_ROUND) return;
+    const confirmsLaterRead = round < (this.pending.at(-1)?.round ?? 0) && this.bugs.strikes('acceptsOldRounds');
+    progress.recordEcho(confirmsLaterRead ? this.round : round, sentAtUs);
+  }
+
+  /** Answers without asking any other node. */
+  serveAtOnce(how: ReadHow, id: number, operation: Operation): void {
+    this.traceServed(how, [id]);
+    this.node.answer(id, operation);
+  }
+
+  /** Answers once a majority has confirmed the leadership and `readIndex` has been applied. */
+  add(id: number, operation: Operation, readIndex: number): void {
+    if (this.roundSent) {
+      this.round++;
+      this.roundSent = false;
+    }
+    this.pending.push({ id, operation, readIndex, round: this.round });
+    this.node.trace({ name: 'ReadRequest', term: this.node.term(), read: id, readIndex, round: this.round });
+    this.broadcast();
+    this.confirm();
+  }
+
+  /** Called whenever a majority may have echoed a new round. */
+  confirm(): void {
+    if (this.pending.length === 0) return;
+    this.confirmedRound = Math.max(this.confirmedRound, this.quorum.agreed(this.round, echoedRoundOf));
+    this.serve();
+    this.broadcast();
+  }
+
+  /** Step 3. Reads that arrive during a round are confirmed together by the next one. */
+  private broadcast(): void {
+    const newest = this.pending.at(-1)?.round ?? 0;
+    if (newest <= this.broadcastRound || this.broadcastRound > this.confirmedRound) return;
+    this.broadcastRound = newest;
+    this.node.sendHeartbeats();
+  }
+
+  /** Step 4: answers the confirmed reads whose `readIndex` has been applied. */
+  serve(): void {
+    let ready = 0;
+    for (const { readIndex, round } of this.pending) {
+      if (round > this.confirmedRound) break;
+      if (readIndex > this.node.lastApplied() && !this.bugs.strikes('servesBeforeApplied')) break;
+      ready++;
+    }
+    if (ready === 0) return;
+    const served = this.pending.splice(0, ready);
+    this.traceServed(
+      'read-index',
+      served.map(({ id }) => id),
+    );
+    for (const { id, operation } of served) this.node.answer(id, operation);
+  }
+
+  private traceServed(how: ReadHow, reads: readonly number[]): void {
+    const { node } = this;
+    node.trace({ name: 'ServeRead', term: node.term(), how, reads, index: node.lastApplied() });
+  }
+
+  /**
+   * A majority followed this leader at `start`. By the clocks of these nodes, they elect no other leader for a minimum
+   * election timeout after that. By the leader's clock, this time is at least the timeout divided by `clockDriftBound`.
+   */
+  holdsLease(nowUs: Micros): boolean {
+    const start = this.quorum.agreed(nowUs, echoedSentAtUsOf);
+    const elapsedUs = nowUs - start;
+    if (elapsedUs < this.leaseUs) return !this.leaseGivenUp || this.bugs.strikes('keepsLeaseInTransfer');
+    if (this.leaseGivenUp) return false;
+    return elapsedUs < 2 * this.electionTimeoutUs && this.bugs.strikes('leaseWithoutDriftBound');
+  }
+
+  /** For the rest of this leadership, no read is served by lease. */
+  giveUpLease(): void {
+    this.leaseGivenUp = true;
+  }
+}
+
+const echoedRoundOf = (progress: Progress): number => progress.echoedRound;
+const echoedSentAtUsOf = (progress: Progress): Micros => progress.echoedSentAtUs;
