@@ -43,6 +43,13 @@ export class CheckpointVotes {
     return this.overflowed || this.heard.get(sequence)?.get(digest)?.has(author) === true;
   }
 
+  /** After a restart, the replica may still have earlier CHECKPOINTs, but only inside a proof that it had written to disk. */
+  restart(): void {
+    for (const digests of this.heard.values()) {
+      for (const authors of digests.values()) for (const author of authors.keys()) authors.set(author, false);
+    }
+  }
+
   /** Forgets checkpoints before the stable one. */
   forget(stable: number): void {
     for (const sequence of this.heard.keys()) if (sequence < stable) this.heard.delete(sequence);

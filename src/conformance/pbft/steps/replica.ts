@@ -63,7 +63,7 @@ export class StepReplica {
   /** Digests of its checkpoints, by sequence number: since its latest start, and before. */
   readonly checkpoints = new Map<number, string>();
   readonly earlierCheckpoints = new Map<number, string>();
-  checkpointVotes: CheckpointVotes;
+  readonly checkpointVotes: CheckpointVotes;
   /** The latest checkpoint that it could prove to be stable before its latest start. */
   private provedBefore = 0;
   /** CHECKPOINTs that it must count: by sequence number, then by the sender's place, the digest. */
@@ -90,7 +90,7 @@ export class StepReplica {
   constructor(
     readonly id: NodeId,
     readonly place: number,
-    private readonly quorum: number,
+    quorum: number,
   ) {
     this.checkpointVotes = new CheckpointVotes(quorum);
   }
@@ -191,7 +191,7 @@ export class StepReplica {
     this.checkpoints.clear();
     this.countedCheckpoints.clear();
     this.provedBefore = this.proved;
-    this.checkpointVotes = new CheckpointVotes(this.quorum);
+    this.checkpointVotes.restart();
     this.viewChanges = [];
     this.newViews = [];
     this.ownViewChanges = [];
