@@ -75,7 +75,7 @@ function mutantTable(system: string, mutants: readonly Mutant[]): string {
 }
 
 function stepVerdict(steps: StepVerdict): string {
-  if ('rule' in steps) return `\`${steps.rule}\``;
+  if ('rule' in steps) return `\`${steps.rule}\`${steps.onlyIf ? `, if ${steps.onlyIf}` : ''}`;
   return `blind: ${steps.blind}${steps.safety ? ` (\`${steps.safety}\`)` : ''}`;
 }
 
@@ -86,6 +86,7 @@ function noticedBy(system: string, { noticedBy, notYet }: KillHint): string {
     trace: `\`${system}-safety\``,
     steps: `\`${system}-steps\``,
     availability: '`availability`',
+    'steady-service': '`steady-service`',
   };
   return checkers[noticedBy];
 }

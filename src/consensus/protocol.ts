@@ -37,6 +37,10 @@ export interface Protocol<Message> {
   changeMembership?(id: number, change: MembershipChange, nowUs: Micros): Effect<Message>[];
   /** Whether the host shall have this known bug. The host asks where the bug has an effect. Absent: it has none. */
   hasDiskBug?(bug: DiskBug): boolean;
+  /** For a known bug: what the node does after a failed write. Undefined or absent: it ends, as a correct node does. */
+  surviveFailedWrite?(nowUs: Micros): Effect<Message>[] | undefined;
+  /** For a known bug: `nowUs` follows the wall clock, which may jump. */
+  readonly readsWallClock?: boolean;
 }
 
 /** A known bug in how a node uses its disk, which is the host's task. */
@@ -44,7 +48,9 @@ export type DiskBug =
   /** After a failed write the node goes on as if it had succeeded. */
   | 'ignoresFailedWrites'
   /** A damaged record counts as the end of the log. */
-  | 'cutsDamagedLog';
+  | 'cutsDamagedLog'
+  /** A damaged record is used as it is. */
+  | 'skipsChecksums';
 
 export type Input<Message> =
   | { readonly kind: 'receive'; readonly from: NodeId; readonly message: Message }

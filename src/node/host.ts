@@ -2,6 +2,7 @@ import { JOINED_FILE, parseJoined } from '../consensus/joined.js';
 import type {
   ClientRequest,
   ClientResponse,
+  DiskBug,
   DurableRecord,
   Effect,
   Input,
@@ -97,7 +98,7 @@ export class Host {
     try {
       const { records, tornBytes } = recovered;
       if (tornBytes > 0) this.ports.note?.(`cut ${tornBytes} bytes of an unfinished write off the log's end`);
-      this.carryOut(this.protocol.start(records, this.ports.clock.nowUs()));
+      this.carryOut(this.protocol.start(records, this.nowUs()));
       this.flush();
     } catch (error) {
       this.die(error);
@@ -107,8 +108,8 @@ export class Host {
   private recover(): ReturnType<WriteAheadLog['recover']> | undefined {
     try {
       const joined = this.ports.disk.read(JOINED_FILE);
-      const cutsDamagedLog = () => this.protocol.hasDiskBug?.('cutsDamagedLog') === true;
-      const { records, tornBytes } = this.wal.recover(cutsDamagedLog);
+      const has = (bug: DiskBug) => () => this.protocol.hasDiskBug?.(bug) === true;
+      const { records, tornBytes } = this.wal.recover(has('cutsDamagedLog'), has('skipsChecksums'));
       return { records: joined ? [parseJoined(Buffer.from(joined).toString()), ...records] : records, tornBytes };
     } catch (error) {
       this.state = 'ended';
@@ -222,7 +223,7 @@ export class Host {
   private input(input: Input<unknown>): void {
     if (this.state !== 'running') return;
     try {
-      this.carryOut(this.protocol.step(input, this.ports.clock.nowUs()));
+      this.carryOut(this.protocol.step(input, this.nowUs()));
       this.flush();
     } catch (error) {
       this.die(error);
@@ -232,11 +233,16 @@ export class Host {
   private act(effects: (nowUs: Micros) => readonly Effect<unknown>[]): void {
     if (this.state !== 'running') return;
     try {
-      this.carryOut(effects(this.ports.clock.nowUs()));
+      this.carryOut(effects(this.nowUs()));
       this.flush();
     } catch (error) {
       this.die(error);
     }
+  }
+
+  private nowUs(): Micros {
+    const { clock } = this.ports;
+    return this.protocol.readsWallClock ? Math.round(clock.wallMs() * 1000) : clock.nowUs();
   }
 
   private carryOut(effects: readonly Effect<unknown>[]): void {
@@ -321,11 +327,12 @@ export class Host {
 
   private madeDurable(upTo: number, error: Error | undefined): void {
     if (this.state === 'ended') return;
-    if (error && !this.protocol.hasDiskBug?.('ignoresFailedWrites')) {
-      this.die(error);
-      return;
-    }
     try {
+      if (error && !this.protocol.hasDiskBug?.('ignoresFailedWrites')) {
+        const effects = this.protocol.surviveFailedWrite?.(this.nowUs());
+        if (effects === undefined) throw error;
+        this.carryOut(effects);
+      }
       while (this.durable < upTo) {
         const effect = this.undurable.shift();
         if (effect === undefined) break;
@@ -333,7 +340,7 @@ export class Host {
         if (this.state !== 'running') continue;
         this.carryOut(effect.then);
         if (effect.token !== undefined) {
-          this.carryOut(this.protocol.step({ kind: 'persisted', token: effect.token }, this.ports.clock.nowUs()));
+          this.carryOut(this.protocol.step({ kind: 'persisted', token: effect.token }, this.nowUs()));
         }
       }
       if (this.state === 'running') this.flush();

@@ -35,16 +35,20 @@ export class WriteAheadLog {
    * Reads all records. Call it once, at boot. A torn tail is cut off the file.
    *
    * @param isDamageTheEnd called for a damaged record: true has the known bug to cut off this record and all later ones
+   * @param isDamageUsed called for a damaged record: true has the known bug to use it as it is
    * @throws AssayError `bad-file` if a record was damaged after it had been written: acknowledged records must be
    * neither guessed nor silently dropped
    */
-  recover(isDamageTheEnd: () => boolean = () => false): Pick<RecoveredLog, 'records' | 'tornBytes'> {
+  recover(
+    isDamageTheEnd: () => boolean = () => false,
+    isDamageUsed: () => boolean = () => false,
+  ): Pick<RecoveredLog, 'records' | 'tornBytes'> {
     const writes = this.disk.readWrites?.(this.file);
     const known = writes && recordsOf(writes);
     if (known) return { records: known, tornBytes: 0 };
     const bytes = this.disk.read(this.file);
     if (bytes === undefined) return { records: [], tornBytes: 0 };
-    const recovered = decodeRecords(bytes, this.file, isDamageTheEnd);
+    const recovered = decodeRecords(bytes, this.file, isDamageTheEnd, isDamageUsed);
     if (recovered.tornBytes > 0) this.disk.truncate(this.file, recovered.validBytes);
     return recovered;
   }
@@ -117,6 +121,7 @@ export function decodeRecords(
   bytes: Uint8Array,
   file: string,
   isDamageTheEnd: () => boolean = () => false,
+  isDamageUsed: () => boolean = () => false,
 ): RecoveredLog {
   const buffer = Buffer.from(bytes.buffer, bytes.byteOffset, bytes.byteLength);
   const records: DurableRecord[] = [];
@@ -136,7 +141,7 @@ export function decodeRecords(
     if (crc32(payload) !== buffer.readUInt32LE(offset + 4)) {
       if (end === buffer.length && hasZeroSector(buffer, start, end)) return torn();
       if (isDamageTheEnd()) return torn();
-      throw damaged(file, offset, records.length, 'its content does not match its checksum');
+      if (!isDamageUsed()) throw damaged(file, offset, records.length, 'its content does not match its checksum');
     }
     const record: unknown = JSON.parse(payload.toString());
     if (typeof record !== 'object' || record === null) {

@@ -16,6 +16,7 @@ export const BEHAVIOURS = [
   'bad-new-view',
   'collude',
   'twin',
+  'usurp',
 ] as const;
 export type Behaviour = (typeof BEHAVIOURS)[number];
 

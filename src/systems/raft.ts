@@ -39,8 +39,11 @@ const options = z
     trailingEntries: numberOption(defaults.trailingEntries, { min: 0 }).describe(
       'entries that a snapshot covers and the log keeps',
     ),
+    snapshotChunkCharacters: wholeNumber(defaults.snapshotChunkCharacters, { min: 128 }).describe(
+      'size of the chunks in which a snapshot is sent',
+    ),
     maxEntriesPerMessage: wholeNumber(defaults.maxEntriesPerMessage, { min: 1 }).describe(
-      'most entries in one AppendEntries',
+      'the most entries in one AppendEntries',
     ),
     membershipChanges: z
       .enum(MEMBERSHIP_CHANGES)

@@ -56,7 +56,7 @@ class Row {
     this.tookEffect++;
     for (const checker of violated(record)) increment(this.rejected, checker);
     for (const rule of new Set([...named, ...rulesBroken(record, SAFETY)])) increment(this.rules, rule);
-    if ('rule' in steps && !named.includes(steps.rule)) this.unseen.push(seed);
+    if ('rule' in steps && !steps.onlyIf && !named.includes(steps.rule)) this.unseen.push(seed);
   }
 
   get holds(): boolean {

@@ -13,7 +13,7 @@ describe('known bugs of MultiRaft in the simulator', () => {
   it.for(MULTI_RAFT_MUTANTS)('$name is noticed by the $kill.noticedBy', { timeout: TIMEOUT_MS }, async (mutant) => {
     const checker = checkerOf('multiraft', mutant.kill.noticedBy);
     const found = new Set<string>();
-    for (let seed = 1; seed <= SEEDS && !found.has(checker); seed++) {
+    for (let seed = 1; seed <= (mutant.kill.seeds ?? SEEDS) && !found.has(checker); seed++) {
       const record = await runHint(catalogue, 'multiraft', mutant, seed);
       expect(record.error).toBeUndefined();
       for (const each of violated(record)) found.add(each);

@@ -23,6 +23,7 @@ function expectSteps({ kill: { steps } }: RaftMutant, record: RunRecord): void {
   const { seed } = record.options;
   const tookEffect = effectsOf(record) > 0;
   const rules = rulesBroken(record, 'raft-steps');
+  if ('onlyIf' in steps && rules.length === 0) return;
   if ('rule' in steps && tookEffect) expect(rules, `seed ${seed}`).toContain(steps.rule);
   else expect({ seed, rules }).toEqual({ seed, rules: [] });
   if ('safety' in steps && tookEffect)

@@ -12,7 +12,8 @@ export function checkerOf(system: string, noticedBy: KillHint['noticedBy']): str
     case 'steps':
       return `${system}-steps`;
     case 'availability':
-      return 'availability';
+    case 'steady-service':
+      return noticedBy;
   }
 }
 

@@ -9,6 +9,7 @@ export const NO_BUGS = {
   takesTwice: false,
   ignoresMovedSessions: false,
   finishesBeforeTaken: false,
+  quiescesForEver: false,
 };
 
 export type BugName = keyof typeof NO_BUGS;

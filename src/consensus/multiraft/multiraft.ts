@@ -166,7 +166,10 @@ export class MultiRaft implements Protocol<Bundle> {
     else if (timer === REBALANCE_TIMER) this.rebalance();
     else {
       const slash = timer.indexOf('/');
-      this.feed(this.anyGroup(timer.slice(0, slash)), { kind: 'timer', timer: timer.slice(slash + 1) });
+      const group = this.anyGroup(timer.slice(0, slash));
+      const isQuiet = !group.isLeader && group.leader !== null && this.nowUs - group.wroteUs > IDLE_AFTER_US;
+      if (isQuiet && this.bugs.strikes('quiescesForEver')) return;
+      this.feed(group, { kind: 'timer', timer: timer.slice(slash + 1) });
     }
   }
 
@@ -238,6 +241,7 @@ export class MultiRaft implements Protocol<Bundle> {
           this.outbox.add(effect.to, id, effect.message, this.isCalm);
           break;
         case 'persist':
+          group.wroteUs = this.nowUs;
           this.log.write(id, effect);
           break;
         case 'set-timer':

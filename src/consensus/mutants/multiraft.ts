@@ -68,6 +68,22 @@ export const MULTI_RAFT_MUTANTS: readonly Mutant<BugName>[] = [
     'consensus guide, MultiRaft: moves of a range',
     { nemesis: 'none', options: RESTLESS, load: SHORT, noticedBy: 'trace' },
   ),
+  multiraft(
+    'multi-quiesced-group-never-wakes',
+    'quiescesForEver',
+    'the followers of an idle group stop their election timers, and nothing starts them again when the leader fails',
+    'analog: tikv/raft-rs issue #325',
+    {
+      // After a quiet second, a leader loses entries that its followers have. Only they could be elected.
+      nemesis:
+        'pause:target=all,duration=1200ms,interval=100ms,rounds=1,disk:kind=slow,target=all,delay=50ms,duration=10s,interval=1ms,power:target=one,duration=50ms,interval=3s',
+      nodes: 3,
+      options: { groups: 3, rebalanceMs: 0 },
+      load: { timeLimitMs: 3000, rate: 60, recoveryMs: 5000 },
+      seeds: 30,
+      noticedBy: 'availability',
+    },
+  ),
 ];
 
 /** The switches of the core, with the one of the named mutant on. Without a name, all are off. */

@@ -1,9 +1,12 @@
 /**
  * What step conformance (`raft-steps`) finds in a run in which the bug took effect. `rule` is a rule that the run
  * violates; it may violate others too. `blind` tells why the specification allows every step in spite of the bug;
- * `safety` is then the rule of `raft-safety` that the run violates, if there is one.
+ * `safety` is then the rule of `raft-safety` that the run violates, if there is one. `onlyIf` is what must
+ * follow the effect before the rule is violated.
  */
-export type StepVerdict = { readonly rule: string } | { readonly blind: string; readonly safety?: string };
+export type StepVerdict =
+  | { readonly rule: string; readonly onlyIf?: string }
+  | { readonly blind: string; readonly safety?: string };
 
 /** How to run a mutant so that its bug shows. */
 export interface KillHint {
@@ -28,9 +31,10 @@ export interface KillHint {
   readonly seeds?: number;
   /**
    * The check that notices the bug; others may notice it as well. `history`: the clients' operations; `trace`: the safety
-   * properties over the nodes' traces; `steps`: step conformance; `availability`: recovery and availability.
+   * properties over the nodes' traces; `steps`: step conformance; `availability`: recovery and availability;
+   * `steady-service`: service while a minority is down.
    */
-  readonly noticedBy: 'history' | 'trace' | 'steps' | 'availability';
+  readonly noticedBy: 'history' | 'trace' | 'steps' | 'availability' | 'steady-service';
   /** Why random faults do not show the bug. Tests then do not expect that it is noticed. */
   readonly notYet?: string;
   readonly steps?: StepVerdict;

@@ -13,6 +13,8 @@ const pbft = (name: string, bug: BugName, summary: string, origin: string, kill:
 const SHORT = { timeLimitMs: 12_000 } as const;
 /** The same with more concurrent operations. */
 const BUSY = { timeLimitMs: 12_000, rate: 400, concurrency: 20 } as const;
+/** For faults that begin at once. */
+const BRIEF = { timeLimitMs: 2000, rate: 50, recoveryMs: 5000 } as const;
 
 export const PBFT_MUTANTS: readonly Mutant<BugName>[] = [
   // Normal case
@@ -155,6 +157,13 @@ export const PBFT_MUTANTS: readonly Mutant<BugName>[] = [
     'a replica executes a batch as soon as it is prepared, without waiting for COMMITs',
     'neo-project/neo PR #320/#422 (commit phase added to dBFT after fork analysis)',
     { nemesis: 'partition', load: SHORT, noticedBy: 'steps' },
+  ),
+  pbft(
+    'pbft-backup-proposes',
+    'acceptsProposalsOfBackups',
+    'a replica accepts a pre-prepare of a replica that is not the primary',
+    'Castro & Liskov 4.2',
+    { nemesis: 'byzantine:behaviour=usurp,nodes=n3,interval=200ms', load: BRIEF, noticedBy: 'steps' },
   ),
   // Authentication
   pbft(
@@ -411,6 +420,18 @@ export const PBFT_MUTANTS: readonly Mutant<BugName>[] = [
     'backups reject a batch that a new view proposes again, because it is too old',
     'hyperledger-indy/indy-plenum issue #1488 (pause 2 of 4 nodes for 30 min -> perpetual view change)',
     { nemesis: 'pause', load: SHORT, noticedBy: 'steps' },
+  ),
+  pbft(
+    'pbft-vc-certificate-unverified',
+    'trustsPreparedClaims',
+    'replicas do not verify the prepared certificates in a VIEW-CHANGE',
+    'Castro & Liskov 4.4',
+    {
+      nemesis: 'byzantine:behaviour=usurp,nodes=n3,interval=200ms,kill:target=leader,duration=600ms,interval=500ms',
+      options: { viewChangeTimeoutMs: 100, retryMs: 100 },
+      load: BRIEF,
+      noticedBy: 'steps',
+    },
   ),
   // Checkpoints
   pbft(

@@ -11,6 +11,17 @@ const raft = (name: string, bug: BugName, summary: string, origin: string, kill:
   kill,
 });
 
+/** Short timeouts, with which three seconds hold many elections. */
+const FAST = { electionTimeoutMs: 100, heartbeatMs: 30 } as const;
+const BRIEF = { nodes: 3, options: FAST, load: { timeLimitMs: 3000, rate: 60, recoveryMs: 3000 } } as const;
+
+const SLOW_LINKS = 'packet:kind=delay,delay=15ms,links=all,duration=10s,interval=1ms';
+const SLOW_DISKS = 'disk:kind=slow,target=all,delay=20ms,duration=10s,interval=1ms';
+const RESTARTS = 'kill:target=one,duration=150ms,interval=60ms';
+const LONELY_LEADERS = 'partition:shape=isolate-leader,duration=400ms,interval=300ms';
+const LOSSY_JOINS =
+  'membership:change=replace,duration=50ms,interval=50ms,packet:kind=loss,links=all,probability=0.6,duration=300ms,interval=200ms';
+
 export const RAFT_MUTANTS: readonly RaftMutant[] = [
   // Election
   raft(
@@ -164,6 +175,34 @@ export const RAFT_MUTANTS: readonly RaftMutant[] = [
     'nats-io/nats-server PR #5975; RedisLabs/raft commit 699e87d',
     { nemesis: 'partition:shape=isolate-leader', noticedBy: 'trace', steps: { rule: 'UpdateTerm' } },
   ),
+  raft(
+    'elect-vote-zero-sentinel',
+    'firstNodeIsNoVote',
+    'a vote for the first node is stored as 0, which also means "no vote"',
+    'willemt/raft commit fe60545',
+    {
+      ...BRIEF,
+      nemesis: `${SLOW_LINKS},kill:target=leader,duration=300ms,interval=200ms`,
+      nodes: 5,
+      options: { ...FAST, preVote: false },
+      noticedBy: 'trace',
+      steps: { rule: 'HandleRequestVoteRequest' },
+    },
+  ),
+  raft(
+    'elect-vote-denied-same-candidate-retry',
+    'deniesRepeatedRequest',
+    'a node refuses the candidate that it has voted for, if the request arrives again',
+    'vesoft-inc/nebula PR #2419',
+    {
+      ...BRIEF,
+      nemesis:
+        'packet:kind=duplicate,probability=1,links=all,interval=1ms,kill:target=leader,duration=300ms,interval=200ms',
+      options: { ...FAST, checkQuorum: false },
+      noticedBy: 'steps',
+      steps: { rule: 'HandleRequestVoteRequest', onlyIf: 'voters do not stick to their leader' },
+    },
+  ),
   // Persistence
   raft(
     'persist-nothing',
@@ -224,6 +263,45 @@ export const RAFT_MUTANTS: readonly RaftMutant[] = [
         blind: 'a node may restart with any log; raft-safety compares this log with what was durable before',
         safety: 'LogSurvivesRestart',
       },
+    },
+  ),
+  raft(
+    'storage-no-checksum',
+    'skipsChecksums',
+    'a node uses a record that does not match its checksum',
+    'nats-io/nats-server issue #7549',
+    {
+      ...BRIEF,
+      nemesis: 'disk:kind=bit-flip,duration=300ms,interval=200ms',
+      noticedBy: 'trace',
+      steps: { blind: 'a node may restart with any log and state; raft-safety compares them with what it had before' },
+    },
+  ),
+  raft(
+    'storage-wal-resurrects-truncated',
+    'replayKeepsTail',
+    'after a restart, entries that had been cut off are back behind those that replaced them',
+    'analog: etcd-io/etcd issue #22442',
+    {
+      ...BRIEF,
+      nemesis: `partition:shape=isolate-leader,duration=200ms,interval=300ms,kill:target=one,duration=10ms,interval=100ms,${SLOW_LINKS}`,
+      options: { ...FAST, checkQuorum: false, reads: 'log', retries: false, maxEntriesPerMessage: 1 },
+      seeds: 10,
+      noticedBy: 'trace',
+      steps: { blind: 'a node may restart with any log and state; raft-safety compares them with what it had before' },
+    },
+  ),
+  raft(
+    'persist-applied-index-before-apply',
+    'savesIndexBeforeState',
+    'a node writes the applied index first and the state second: after a crash in between, it skips entries',
+    'etcd-io/etcd issue #13766',
+    {
+      ...BRIEF,
+      nemesis: `${SLOW_DISKS},${RESTARTS}`,
+      options: { ...FAST, snapshotEntries: 5, trailingEntries: 0 },
+      noticedBy: 'trace',
+      steps: { blind: 'a node may restart with any log and state; raft-safety compares them with what it had before' },
     },
   ),
   // Replication
@@ -330,6 +408,51 @@ export const RAFT_MUTANTS: readonly RaftMutant[] = [
     'microsoft/CCF issue #5674; vesoft-inc/nebula PR #1303',
     { nemesis: 'kill:target=leader', noticedBy: 'trace', steps: { rule: 'AcceptAppendEntriesRequest' } },
   ),
+  raft(
+    'repl-replace-whole-log',
+    'replacesWholeLog',
+    'on a conflict, a follower replaces its whole log by the entries of the message',
+    'analog: Hoverbear/old-raft-rs PR #113',
+    {
+      ...BRIEF,
+      nemesis: LONELY_LEADERS,
+      seeds: 10,
+      noticedBy: 'trace',
+      steps: { rule: 'AcceptAppendEntriesRequest', onlyIf: 'the node does not crash in the same step' },
+    },
+  ),
+  raft(
+    'repl-leader-reuses-index-after-failed-disk-write',
+    'reusesIndexAfterFailedWrite',
+    'a leader whose write failed drops entries that it has sent, and uses their indexes again in the same term',
+    'canonical/raft issue #320',
+    {
+      ...BRIEF,
+      nemesis: 'disk:kind=full,target=leader,duration=300ms,interval=200ms',
+      noticedBy: 'history',
+      steps: { rule: 'ClientRequest' },
+    },
+  ),
+  raft(
+    'transport-broadcast-aborts-on-error',
+    'stopsAtUnreachablePeer',
+    'a leader sends nothing to the peers after one that it cannot reach',
+    'RedisLabs/raft commit 02fda63',
+    {
+      ...BRIEF,
+      nemesis: 'kill:target=one,duration=3s,interval=100ms',
+      seeds: 15,
+      noticedBy: 'steady-service',
+      steps: { blind: 'messages may be lost, so sending none is no wrong step' },
+    },
+  ),
+  raft(
+    'transport-response-correlation-by-peer',
+    'matchesResponsesByPeer',
+    'a leader takes any acknowledgement for that of its latest message to the follower',
+    'analog: willemt/raft commit b754309',
+    { ...BRIEF, nemesis: SLOW_LINKS, noticedBy: 'trace', steps: { rule: 'AdvanceCommitIndex' } },
+  ),
   // Commit
   raft(
     'repl-follower-commit-unverified-suffix',
@@ -351,6 +474,32 @@ export const RAFT_MUTANTS: readonly RaftMutant[] = [
     'an entry commits with one copy less than a majority',
     'willemt/raft commit 05608a3',
     { nemesis: 'partition:shape=isolate-leader', noticedBy: 'trace', steps: { rule: 'AdvanceCommitIndex' } },
+  ),
+  raft(
+    'commit-quorum-peers-half',
+    'commitQuorumOfPeers',
+    'in a cluster of even size, an entry commits with copies on half of the nodes',
+    'hashicorp/raft commit 163a55f',
+    { ...BRIEF, nemesis: 'none', nodes: 4, noticedBy: 'trace', steps: { rule: 'AdvanceCommitIndex' } },
+  ),
+  raft(
+    'commit-without-voters-replication',
+    'commitsAloneWhileGrowing',
+    'the only voter commits alone, even the entry that adds a second one',
+    'openraft change-log beb0302b; databendlabs/openraft PR #364',
+    {
+      ...BRIEF,
+      nemesis: 'membership:change=shrink,duration=300ms,interval=200ms',
+      noticedBy: 'trace',
+      steps: { rule: 'AdvanceCommitIndex' },
+    },
+  ),
+  raft(
+    'commit-apply-cache-across-leader-change',
+    'appliesOverwrittenEntries',
+    'a node applies entries from a cache, although a later leader has overwritten them',
+    'cockroachdb/cockroach PR #63302',
+    { ...BRIEF, nemesis: LONELY_LEADERS, noticedBy: 'trace', steps: { rule: 'Apply' } },
   ),
   // Snapshots
   raft(
@@ -423,6 +572,49 @@ export const RAFT_MUTANTS: readonly RaftMutant[] = [
       },
     },
   ),
+  raft(
+    'snap-nonatomic-install-crash',
+    'dropsLogBeforeSnapshot',
+    "a follower deletes its log before the leader's snapshot is on its disk",
+    'RedisLabs/redisraft issues #43, #654',
+    {
+      ...BRIEF,
+      nemesis: `${SLOW_DISKS},${RESTARTS}`,
+      options: { ...FAST, snapshotEntries: 5, trailingEntries: 0 },
+      seeds: 10,
+      noticedBy: 'trace',
+      steps: { blind: 'a node may restart with any log and state; raft-safety compares them with what it had before' },
+    },
+  ),
+  raft(
+    'snap-prev0-append-after-compaction',
+    'appendsFirstEntriesAgain',
+    'after a compaction, a late message with prevLogIndex 0 is appended at the end of the log',
+    'willemt/raft PR #118',
+    {
+      ...BRIEF,
+      nemesis:
+        'membership:change=replace,duration=50ms,interval=50ms,packet:kind=reorder,delay=800ms,links=all,interval=1ms',
+      options: { ...FAST, snapshotEntries: 5, trailingEntries: 30 },
+      seeds: 40,
+      noticedBy: 'trace',
+      steps: { rule: 'AcceptAppendEntriesRequest' },
+    },
+  ),
+  raft(
+    'snap-chunk-offset-restart',
+    'takesChunksAfterGap',
+    'after a follower has restarted, the transfer of a snapshot goes on at the old offset',
+    'logcabin issue #174',
+    {
+      ...BRIEF,
+      nemesis: `${SLOW_LINKS},${RESTARTS}`,
+      options: { ...FAST, snapshotEntries: 5, trailingEntries: 0, snapshotChunkCharacters: 128 },
+      seeds: 10,
+      noticedBy: 'steps',
+      steps: { rule: 'InstallSnapshot', onlyIf: 'the node answers a chunk before it crashes' },
+    },
+  ),
   // Clients
   raft(
     'client-ack-by-index-only',
@@ -465,6 +657,20 @@ export const RAFT_MUTANTS: readonly RaftMutant[] = [
         blind: 'all nodes apply the same entries; the safety rule compares the resulting states',
         safety: 'StateHash',
       },
+    },
+  ),
+  raft(
+    'session-expiry-local-clock',
+    'expiresSessionsLocally',
+    'each node forgets a session after an election timeout on its own clock, and then executes a retry again',
+    'Raft thesis §6.3; apache/ratis PR #915',
+    {
+      ...BRIEF,
+      nemesis: `${SLOW_LINKS},pause:target=leader,duration=300ms,interval=200ms`,
+      workload: 'append',
+      seeds: 15,
+      noticedBy: 'trace',
+      steps: { blind: 'all nodes apply the same entries; their states differ if only some have forgotten the session' },
     },
   ),
   // Reads
@@ -580,6 +786,44 @@ export const RAFT_MUTANTS: readonly RaftMutant[] = [
       notYet:
         'needs a voter that a rejection moves to a later term, and that is asked for its vote there within one election timeout, while its former leader is cut off; test/unit/consensus/raft/reads.test.ts constructs it',
       steps: { blind: 'steps have no durations, so they do not show that the voter had just heard from its leader' },
+    },
+  ),
+  raft(
+    'persist-commit-index-regress-read',
+    'trustsRecoveredCommit',
+    'a node that leads after its restart serves reads at the commit index that it found on its disk',
+    'etcd-io/raft PR #105',
+    {
+      ...BRIEF,
+      nemesis: `${SLOW_LINKS},kill:target=all,duration=50ms,interval=600ms`,
+      noticedBy: 'history',
+      steps: { rule: 'ReadIndex' },
+    },
+  ),
+  raft(
+    'read-dirty-applied-at-append',
+    'readsUncommitted',
+    'reads see commands that are appended but not committed',
+    'Redis-Raft Jepsen report (aborted reads)',
+    {
+      ...BRIEF,
+      nemesis: LONELY_LEADERS,
+      options: { ...FAST, reads: 'lease', retries: false },
+      noticedBy: 'history',
+      steps: { blind: 'traces do not contain answers to clients' },
+    },
+  ),
+  raft(
+    'lease-wall-clock',
+    'usesWallClock',
+    'leases and the time since the last contact follow the wall clock, which may jump',
+    'sofastack/sofa-jraft issue #24; tikv/tikv issue #964',
+    {
+      ...BRIEF,
+      nemesis: `clock:kind=jump,target=all,duration=300ms,interval=200ms,${LONELY_LEADERS}`,
+      options: { ...FAST, reads: 'lease' },
+      noticedBy: 'availability',
+      steps: { blind: 'steps have no durations' },
     },
   ),
   // Leadership transfer
@@ -706,6 +950,129 @@ export const RAFT_MUTANTS: readonly RaftMutant[] = [
       noticedBy: 'trace',
       steps: { rule: 'AdvanceCommitIndex' },
     },
+  ),
+  raft(
+    'storage-wiped-node-votes',
+    'votesWithEmptyDisk',
+    'a node that returns with an empty disk votes and campaigns at once',
+    'nats-io/nats-server PR #7038; camunda/camunda PR #30290',
+    {
+      ...BRIEF,
+      nemesis: LOSSY_JOINS,
+      noticedBy: 'steps',
+      steps: { rule: 'LearnersFollow', onlyIf: 'the node then votes or campaigns' },
+    },
+  ),
+  raft(
+    'member-direct-swap',
+    'skipsJointConsensus',
+    'several voters change in one entry, without joint consensus',
+    'Raft thesis §4.1, §4.3',
+    {
+      ...BRIEF,
+      nemesis: 'membership:change=shrink,duration=300ms,interval=200ms',
+      nodes: 5,
+      options: { ...FAST, membershipChanges: 'joint' },
+      noticedBy: 'steps',
+      steps: { rule: 'ChangeConfiguration', onlyIf: 'more than one voter changes' },
+    },
+  ),
+  raft(
+    'member-joint-union-quorum',
+    'jointQuorumOfUnion',
+    'in joint consensus, one majority of all old and new voters decides',
+    'microsoft/CCF issue #3948',
+    {
+      ...BRIEF,
+      nemesis: 'membership:change=shrink,duration=300ms,interval=200ms',
+      nodes: 5,
+      options: { ...FAST, membershipChanges: 'joint' },
+      noticedBy: 'trace',
+      steps: { rule: 'AdvanceCommitIndex', onlyIf: 'one of the two lists lacks its majority' },
+    },
+  ),
+  raft(
+    'member-config-not-rolled-back',
+    'keepsTruncatedConfiguration',
+    'a node goes on with a configuration whose entry was overwritten',
+    'canonical/raft issue #250',
+    {
+      ...BRIEF,
+      nemesis: `membership:change=two,duration=50ms,interval=50ms,partition:shape=leader-minority,duration=250ms,interval=50ms,${SLOW_LINKS}`,
+      nodes: 5,
+      seeds: 30,
+      noticedBy: 'steps',
+      steps: { rule: 'LearnersFollow', onlyIf: 'the node campaigns before the next configuration arrives' },
+    },
+  ),
+  raft(
+    'member-new-leader-ignores-uncommitted-config',
+    'leadsByCommittedConfiguration',
+    'a new leader ignores the uncommitted configuration in its log',
+    'eBay/NuRaft PR #67',
+    {
+      ...BRIEF,
+      nemesis: 'membership:change=leader,duration=300ms,interval=200ms',
+      noticedBy: 'trace',
+      steps: { rule: 'AdvanceCommitIndex', onlyIf: 'the latest configuration lacks its majority' },
+    },
+  ),
+  raft(
+    'member-removed-leader-never-steps-down',
+    'removedLeaderStays',
+    'a leader whose removal is committed refuses clients, but goes on sending heartbeats',
+    'etcd-io/etcd issue #11038',
+    {
+      ...BRIEF,
+      nemesis: 'membership:change=leader,duration=300ms,interval=200ms',
+      noticedBy: 'availability',
+      steps: { rule: 'RemovedLeaderStepsDown' },
+    },
+  ),
+  raft(
+    'member-remove-deletes-raft-state',
+    'erasesStateOnRemoval',
+    'a node that learns of its removal erases its term, vote and log',
+    'Jepsen on RethinkDB 2.2.3',
+    {
+      ...BRIEF,
+      nemesis: 'membership:change=leader,duration=300ms,interval=200ms',
+      noticedBy: 'trace',
+      steps: { rule: 'UpdateTerm' },
+    },
+  ),
+  raft(
+    'member-promote-lagging-learner',
+    'promotesLaggingLearner',
+    'a learner becomes a voter before it has caught up',
+    'Raft thesis §4.2.1',
+    {
+      ...BRIEF,
+      nemesis: LOSSY_JOINS,
+      seeds: 15,
+      noticedBy: 'availability',
+      steps: { blind: 'the specification allows a promotion at any time' },
+    },
+  ),
+  raft(
+    'member-partition-kill-remove-combo',
+    'addsAsVoter',
+    'a node that returns to the cluster is a voter at once, without any data',
+    'analog: nats-io/nats-server issue #7545',
+    {
+      ...BRIEF,
+      nemesis: LOSSY_JOINS,
+      seeds: 10,
+      noticedBy: 'steps',
+      steps: { rule: 'LearnersFollow', onlyIf: 'the node votes or campaigns before it has caught up' },
+    },
+  ),
+  raft(
+    'member-learner-campaigns',
+    'learnersCampaign',
+    'a learner campaigns when it hears no leader',
+    'hashicorp/raft commit 656e6c0; etcd-io/raft commit db54973',
+    { ...BRIEF, nemesis: LOSSY_JOINS, noticedBy: 'steps', steps: { rule: 'LearnersFollow' } },
   ),
   // Mixed versions
   raft(

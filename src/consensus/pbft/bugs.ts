@@ -20,6 +20,7 @@ export const NO_BUGS = {
   quorumOfTwoFaultyAndOne: false,
   quorumOfMajority: false,
   executesPrepared: false,
+  acceptsProposalsOfBackups: false,
   // Clients
   clientAcceptsFirstReply: false,
   clientReadsWithWeakQuorum: false,
@@ -49,6 +50,7 @@ export const NO_BUGS = {
   locksForEver: false,
   rejectsOldProposals: false,
   countsWatermarksOfSome: false,
+  trustsPreparedClaims: false,
   // Checkpoints
   stableAlone: false,
   forgetsDuringViewChange: false,

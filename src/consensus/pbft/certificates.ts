@@ -49,7 +49,8 @@ export class Certificates {
     let last = stable;
     for (const claim of prepared) {
       if (claim.sequence <= last || claim.sequence > stable + logWindow || claim.view >= view) return false;
-      if (authentication === 'signatures' && !this.isPrepared(claim)) return false;
+      if (authentication === 'signatures' && !this.isPrepared(claim) && !this.bugs.strikes('trustsPreparedClaims'))
+        return false;
       last = claim.sequence;
     }
     return prePrepared.every((claim) => {

@@ -466,7 +466,8 @@ export class Pbft implements Protocol<PbftMessage> {
 
   private handlePrePrepare(proposal: Proposal): void {
     const { view, sequence, digest, replica, requests } = proposal;
-    if (replica !== this.certificates.primaryOf(view) || !this.isInWindow(sequence)) return;
+    if (replica !== this.certificates.primaryOf(view) && !this.bugs.strikes('acceptsProposalsOfBackups')) return;
+    if (!this.isInWindow(sequence)) return;
     if (view > this.view || (view === this.view && !this.active)) {
       // This pre-prepare overtook its NEW-VIEW. Keep only the one of the latest view for each sequence number.
       const slot = this.slot(sequence);

@@ -38,12 +38,16 @@ export class Persistence {
   private writing: { readonly token: number; readonly hardState: boolean; readonly step: DurableStep } | undefined;
   /** Effects that wait for the next write. */
   private waiting: Effect<RaftMessage>[] = [];
+  /** The snapshot of the latest write, and whether a newer one came from a leader. */
+  private stored = NO_SNAPSHOT;
+  private isInstalled = false;
   private tokens = 0;
 
   constructor(private readonly bugs: BugSwitches<BugName>) {}
 
   /** The log was recovered from disk up to `lastIndex`, so that part is durable. */
-  recovered(lastIndex: number): void {
+  recovered(lastIndex: number, snapshot = NO_SNAPSHOT): void {
+    this.stored = snapshot;
     this.durableIndex = lastIndex;
     this.unwrittenFrom = lastIndex + 1;
   }
@@ -63,6 +67,12 @@ export class Persistence {
   snapshotChanged(unchangedTo: number): void {
     this.replaceAll = true;
     this.logChanged(unchangedTo + 1);
+  }
+
+  /** The same for a snapshot that a leader sent. */
+  snapshotInstalled(unchangedTo: number): void {
+    this.isInstalled = true;
+    this.snapshotChanged(unchangedTo);
   }
 
   /** Index up to which the current log survives a power failure. */
@@ -115,6 +125,10 @@ export class Persistence {
       votedFor: state.votedFor,
       lastIndex: state.log.lastIndex,
     };
+    const half = this.replaceAll ? this.halfOf(records) : undefined;
+    if (half) emit({ kind: 'persist', mode: 'replace', records: half, then: [] });
+    this.stored = state.snapshot;
+    this.isInstalled = false;
     const token = ++this.tokens;
     this.writing = { token, hardState: this.hardStateUnwritten, step };
     emit({
@@ -128,6 +142,15 @@ export class Persistence {
     this.hardStateUnwritten = false;
     this.replaceAll = false;
     this.unwrittenFrom = state.log.lastIndex + 1;
+  }
+
+  /** What is on disk between the two writes of a mutant that does not store a snapshot atomically. */
+  private halfOf(records: readonly RaftRecord[]): readonly RaftRecord[] | undefined {
+    if (this.isInstalled && this.bugs.strikes('dropsLogBeforeSnapshot'))
+      return records.filter(({ kind }) => kind === 'hard-state');
+    if (!this.bugs.strikes('savesIndexBeforeState')) return undefined;
+    const { data } = this.stored;
+    return records.map((each) => (each.kind === 'snapshot' ? { ...each, snapshot: { ...each.snapshot, data } } : each));
   }
 
   private takeRecords({ currentTerm, votedFor, log, snapshot }: PersistentState): RaftRecord[] {

@@ -2,7 +2,7 @@ import type { Configuration } from '../../history/trace.js';
 import type { NodeId } from '../../kernel/ids.js';
 import type { BugSwitches } from '../bug-switches.js';
 import type { BugName } from './bugs.js';
-import { type Electorate, electoratesOf } from './configuration.js';
+import { type Electorate, electoratesOf, votersOf } from './configuration.js';
 import type { Progress } from './progress.js';
 
 const NOBODY: ReadonlySet<NodeId> = new Set();
@@ -30,7 +30,9 @@ export class Quorum {
   /** Called whenever the configuration or a leader's followers have changed. */
   count(configuration: Configuration, progress: ReadonlyMap<NodeId, Progress>): void {
     const withLearners = configuration.learners !== undefined && this.bugs.strikes('learnersDecide');
-    this.electorates = electoratesOf(configuration, this.self, progress, withLearners);
+    const isUnited = configuration.next !== undefined && this.bugs.strikes('jointQuorumOfUnion');
+    const counted = isUnited ? { voters: votersOf(configuration) } : configuration;
+    this.electorates = electoratesOf(counted, this.self, progress, withLearners);
   }
 
   hasVotes(votes: ReadonlySet<NodeId>, except: ReadonlySet<NodeId> = NOBODY): boolean {

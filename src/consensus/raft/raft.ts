@@ -22,6 +22,7 @@ import { Ballot } from './ballot.js';
 import { type BugName, NO_BUGS } from './bugs.js';
 import { afterJoint, configurationDigest, hasMade, membersOf, votersOf } from './configuration.js';
 import { hasHint, indexWithoutHint, MESSAGE_VERSIONS, NO_HINT } from './conflict-hint.js';
+import { FaultyApply } from './faulty-apply.js';
 import { IncomingSnapshot } from './incoming-snapshot.js';
 import { RaftLog } from './log.js';
 import { MembershipRequests } from './membership-requests.js';
@@ -96,7 +97,10 @@ export class Raft implements Protocol<RaftMessage> {
   private lastApplied = 0;
   private machine: ReplicatedMachine;
   private readonly restore: (snapshot: string) => ReplicatedMachine;
-  private readonly incoming = new IncomingSnapshot();
+  private readonly incoming: IncomingSnapshot;
+  private readonly faultyApply: FaultyApply | undefined;
+  /** The commit index that the node recovered from its disk. */
+  private recoveredCommit: number | undefined;
   /** The latest configuration in the log, committed or not (thesis §4.1), and what follows from it. */
   private configuration: Configuration;
   private readonly quorum: Quorum;
@@ -113,7 +117,7 @@ export class Raft implements Protocol<RaftMessage> {
 
   // Volatile state on leaders.
   private readonly progress = new Map<NodeId, Progress>();
-  /** The true `matchIndex` of followers whose rejections were counted as acknowledgements. Only a mutant does that. */
+  /** The true `matchIndex` of followers that were credited with more than they acknowledged. Only a mutant does that. */
   private readonly trueMatch = new Map<NodeId, number>();
   private noOpIndex = 0;
   /** Clients that wait for their command to be applied, by the index of its log entry. */
@@ -121,7 +125,7 @@ export class Raft implements Protocol<RaftMessage> {
   private readonly reads: Reads;
   /** While it is set, the leader takes no requests. */
   private transfer: Transfer | undefined;
-  private readonly membershipRequests = new MembershipRequests();
+  private readonly membershipRequests: MembershipRequests;
 
   // Valid during one step.
   private nowUs: Micros = 0;
@@ -135,6 +139,7 @@ export class Raft implements Protocol<RaftMessage> {
     this.effects[this.emitted++] = effect;
   };
 
+  readonly readsWallClock: boolean;
   private readonly id: NodeId;
   private readonly initialConfiguration: Configuration;
   private readonly random: Random;
@@ -160,13 +165,17 @@ export class Raft implements Protocol<RaftMessage> {
     this.random = random;
     this.minElectionTimeoutUs = usFromMs(options.electionTimeoutMs);
     this.heartbeatUs = usFromMs(options.heartbeatMs);
+    this.incoming = new IncomingSnapshot(this.bugs);
+    this.membershipRequests = new MembershipRequests(this.bugs);
+    this.faultyApply = FaultyApply.ifNeeded(this.bugs, this.log, this.minElectionTimeoutUs);
+    this.readsWallClock = options.bugs.usesWallClock;
     this.quorum = new Quorum(id, this.bugs);
     this.ballot = new Ballot(id, this.quorum, this.bugs);
     this.reads = new Reads(
       {
         term: () => this.currentTerm,
         lastApplied: () => this.lastApplied,
-        answer: (read, { key = '' }) => this.reply(read, this.machine.answerRead(key)),
+        answer: (read, { key = '' }) => this.answerRead(read, key),
         sendHeartbeats: () => {
           for (const progress of this.progress.values()) this.sendHeartbeat(progress);
         },
@@ -193,9 +202,10 @@ export class Raft implements Protocol<RaftMessage> {
   start(recovered: readonly DurableRecord[], nowUs: Micros): Effect<RaftMessage>[] {
     this.begin(nowUs);
     for (const record of recovered as readonly RaftRecord[]) this.recover(record);
-    this.persistence.recovered(this.log.lastIndex);
+    this.persistence.recovered(this.log.lastIndex, this.snapshot);
     this.machine = this.restore(this.snapshot.data);
     this.commitIndex = this.snapshot.index;
+    if (recovered.length > 0) this.recoveredCommit = this.commitIndex;
     this.lastApplied = this.snapshot.index;
     this.useConfiguration();
     this.trace({
@@ -241,6 +251,7 @@ export class Raft implements Protocol<RaftMessage> {
   }
 
   private begin(nowUs: Micros): void {
+    if (this.readsWallClock && nowUs < this.nowUs) this.bugs.tookEffect();
     this.nowUs = nowUs;
     this.emitted = 0;
   }
@@ -261,10 +272,12 @@ export class Raft implements Protocol<RaftMessage> {
         this.currentTerm = record.term;
         this.votedFor = record.votedFor;
         break;
-      case 'entries':
+      case 'entries': {
+        const entries = this.withStaleTail(record.from, record.entries, 'replayKeepsTail');
         this.log.truncate(record.from);
-        for (const entry of record.entries) this.log.append(entry);
+        for (const entry of entries) this.log.append(entry);
         break;
+      }
       case 'snapshot':
         this.snapshot = record.snapshot;
         this.log.reset(record.snapshot.index, record.snapshot.term);
@@ -429,12 +442,17 @@ export class Raft implements Protocol<RaftMessage> {
     if (!this.hasJoined()) return false;
     const { configuration, id } = this;
     if (votersOf(configuration).includes(id)) return true;
-    return !membersOf(configuration).includes(id) && this.log.configurationIndex > this.commitIndex;
+    if (membersOf(configuration).includes(id)) return this.bugs.strikes('learnersCampaign');
+    return this.log.configurationIndex > this.commitIndex;
   }
 
   /** False while a node that lost its disk lacks the entry that added it again. */
   private hasJoined(): boolean {
-    return this.log.lastIndex >= this.joinedIndex;
+    return (
+      this.log.lastIndex >= this.joinedIndex ||
+      this.bugs.strikes('votesWithEmptyDisk') ||
+      this.bugs.strikes('addsAsVoter')
+    );
   }
 
   private requestVote(term: number, preVote: boolean): RequestVote {
@@ -472,7 +490,11 @@ export class Raft implements Protocol<RaftMessage> {
     // A response can move this node to the candidate's term soon after the node has heard from the leader of an earlier
     // term. It must not vote then either.
     const sticks = !transfer && this.votedFor !== from && this.ignoresCandidates();
-    const may = (free || this.bugs.on.doubleVote) && (!sticks || this.bugs.on.sticksOnlyAgainstLaterTerms);
+    const forgets =
+      this.bugs.on.doubleVote ||
+      (this.bugs.on.firstNodeIsNoVote && this.votedFor === this.initialConfiguration.voters[0]);
+    const denies = term === this.currentTerm && this.votedFor === from && this.bugs.strikes('deniesRepeatedRequest');
+    const may = (free || forgets) && !denies && (!sticks || this.bugs.on.sticksOnlyAgainstLaterTerms);
     const granted = term === this.currentTerm && may && this.hasJoined() && this.isUpToDate(message);
     if (granted && (!free || sticks)) this.bugs.tookEffect();
     if (granted && this.votedFor !== from) {
@@ -540,6 +562,7 @@ export class Raft implements Protocol<RaftMessage> {
     this.emit({ kind: 'set-timer', timer: HEARTBEAT_TIMER, afterUs: this.heartbeatUs });
     this.progress.clear();
     this.trueMatch.clear();
+    if (this.bugs.on.leadsByCommittedConfiguration) this.useConfiguration();
     this.followMembers();
     this.quorum.count(this.configuration, this.progress);
     this.reads.beginLeadership();
@@ -611,7 +634,13 @@ export class Raft implements Protocol<RaftMessage> {
 
   private sendAsLeader(progress: Progress, message: AppendEntries | InstallSnapshot): void {
     progress.sentSinceHeartbeat = true;
-    this.send(progress.id, message);
+    if (this.bugs.on.stopsAtUnreachablePeer && this.followsSilentPeer(progress)) this.bugs.tookEffect();
+    else this.send(progress.id, message);
+  }
+
+  private followsSilentPeer(progress: Progress): boolean {
+    const peers = [...this.progress.values()];
+    return peers.slice(0, peers.indexOf(progress)).some(({ lastContactUs }) => this.isSilentSince(lastContactUs));
   }
 
   /**
@@ -684,8 +713,9 @@ export class Raft implements Protocol<RaftMessage> {
     this.recordResponse(progress, message);
     if (message.success) {
       const { commitIndex } = this;
-      if (this.trueMatch.has(from)) this.trueMatch.set(from, message.matchIndex);
-      this.recordMatch(progress, message.matchIndex);
+      const byPeer = this.bugs.on.matchesResponsesByPeer;
+      if (byPeer || this.trueMatch.has(from)) this.trueMatch.set(from, message.matchIndex);
+      this.recordMatch(progress, (byPeer && progress.inflight.at(-1)) || message.matchIndex);
       // The terms differ only with the bug `countsRepliesToOldLeadership`, which takes effect if an entry is committed.
       if (message.term !== this.currentTerm && this.commitIndex > commitIndex) this.bugs.tookEffect();
     } else if (!this.understandsHint(message) && this.bugs.on.countsRejectionsWithoutHint) {
@@ -775,6 +805,8 @@ export class Raft implements Protocol<RaftMessage> {
         return;
       }
       this.appendAsFollower(prevLogIndex, entries);
+    } else if (prevLogIndex === 0 && entries.length > 0 && this.bugs.strikes('appendsFirstEntriesAgain')) {
+      this.replaceLogFrom(this.log.lastIndex + 1, entries);
     } else {
       // Compacted entries are committed, so the leader's log has them too.
       this.appendAsFollower(snapshotIndex, entries.slice(snapshotIndex - prevLogIndex));
@@ -851,16 +883,21 @@ export class Raft implements Protocol<RaftMessage> {
     if (known === entries.length) return;
     const from = prevLogIndex + known + 1;
     const added = known === 0 ? entries : entries.slice(known);
-    const tailFrom = from + added.length;
-    if (tailFrom <= this.log.lastIndex && this.bugs.strikes('keepsStaleTail')) {
-      this.replaceLogFrom(from, [...added, ...this.log.slice(tailFrom, this.log.lastIndex)]);
-    } else {
-      this.replaceLogFrom(from, added);
-    }
+    if (from <= this.log.lastIndex && prevLogIndex > this.log.snapshotIndex && this.bugs.strikes('replacesWholeLog')) {
+      this.replaceLogFrom(this.log.snapshotIndex + 1, entries);
+    } else this.replaceLogFrom(from, this.withStaleTail(from, added, 'keepsStaleTail'));
+  }
+
+  /** The entries that replace the log from this index on. With `bug`, the old entries after them stay. */
+  private withStaleTail(from: number, entries: readonly Entry[], bug: BugName): readonly Entry[] {
+    const tailFrom = from + entries.length;
+    if (tailFrom > this.log.lastIndex || !this.bugs.strikes(bug)) return entries;
+    return [...entries, ...this.log.slice(tailFrom, this.log.lastIndex)];
   }
 
   private replaceLogFrom(from: number, entries: readonly Entry[]): void {
     if (from <= this.log.lastIndex) {
+      this.faultyApply?.truncating(from);
       this.log.truncate(from);
       if (this.log.lastTerm !== this.currentTerm && this.bugs.strikes('termRevertsOnTruncate')) {
         this.currentTerm = this.log.lastTerm;
@@ -870,7 +907,10 @@ export class Raft implements Protocol<RaftMessage> {
     for (const entry of entries) this.log.append(entry);
     this.persistence.logChanged(from);
     this.trace({ name: 'Append', term: this.currentTerm, from, entries });
-    this.useConfiguration();
+    const isRolledBack =
+      this.configuration !== (this.log.configuration ?? this.initialConfiguration) &&
+      this.log.configurationIndex < from;
+    if (!(isRolledBack && this.bugs.strikes('keepsTruncatedConfiguration'))) this.useConfiguration();
   }
 
   // ---------------------------------------------------------------- §5.3, §5.4.2 commit and apply
@@ -898,7 +938,11 @@ export class Raft implements Protocol<RaftMessage> {
 
   private mistakenlyAgreed(own: number): number | undefined {
     if (this.bugs.on.countsUnsyncedSelf) return this.quorum.agreed(this.log.lastIndex, matchIndexOf);
-    if (this.bugs.on.commitsWithMinority) return this.quorum.agreed(own, matchIndexOf, 1);
+    const isEven = this.configuration.voters.length % 2 === 0;
+    if (this.bugs.on.commitsWithMinority || (isEven && this.bugs.on.commitQuorumOfPeers))
+      return this.quorum.agreed(own, matchIndexOf, 1);
+    if (this.bugs.on.commitsAloneWhileGrowing && this.log.configurationAt(this.commitIndex)?.voters.length === 1)
+      return own;
     return undefined;
   }
 
@@ -909,13 +953,14 @@ export class Raft implements Protocol<RaftMessage> {
     const snapshotIsDue = index - this.snapshot.index >= this.options.snapshotEntries;
     const tooEarly = snapshotIsDue && this.bugs.on.snapshotLabelledLater ? this.machine.encode() : undefined;
     this.applyCommitted();
-    if (this.bugs.on.usesCommittedConfiguration) this.useConfiguration();
+    if (this.bugs.on.usesCommittedConfiguration || this.bugs.on.leadsByCommittedConfiguration) this.useConfiguration();
     if (snapshotIsDue) this.takeSnapshot(tooEarly ?? this.machine.encode());
   }
 
   private applyCommitted(): void {
     const from = this.lastApplied + 1;
-    const entries = this.log.slice(from, this.commitIndex);
+    const committed = this.log.slice(from, this.commitIndex);
+    const entries = this.faultyApply?.entries(from, committed, this.nowUs) ?? committed;
     this.lastApplied = this.commitIndex;
     // The trace has `Apply` before the replies, but the hash is known only after the loop. It can still be set then,
     // because the host carries out the effects only after this input has been handled.
@@ -1017,7 +1062,7 @@ export class Raft implements Protocol<RaftMessage> {
     this.commitIndex = index;
     this.lastApplied = index;
     this.counters.snapshotsInstalled++;
-    this.persistence.snapshotChanged(durableTo);
+    this.persistence.snapshotInstalled(durableTo);
     this.trace({
       name: 'InstallSnapshot',
       index,
@@ -1150,7 +1195,10 @@ export class Raft implements Protocol<RaftMessage> {
   /** Called whenever the log has changed: a node uses the latest configuration in it, committed or not. */
   private useConfiguration(): void {
     const latest = this.log.configuration ?? this.initialConfiguration;
-    const configuration = this.bugs.on.usesCommittedConfiguration ? this.committedConfiguration(latest) : latest;
+    const isInherited = this.role === 'leader' && this.log.termAt(this.log.configurationIndex) !== this.currentTerm;
+    const waits =
+      this.bugs.on.usesCommittedConfiguration || (isInherited && this.bugs.on.leadsByCommittedConfiguration);
+    const configuration = waits ? this.committedConfiguration(latest) : latest;
     if (configuration === this.configuration && this.quorum.isCounted) return;
     this.configuration = configuration;
     const voters = this.bugs.on.learnersDecide ? membersOf(configuration) : votersOf(configuration);
@@ -1222,8 +1270,19 @@ export class Raft implements Protocol<RaftMessage> {
       this.reply(id, { type: 'ok', value: index });
     }
     const isCommitted = this.log.configurationIndex <= this.commitIndex;
-    if (isCommitted && !this.quorum.hasSelf) this.becomeFollower(this.currentTerm, null);
-    else this.changeConfiguration();
+    if (!isCommitted || this.quorum.hasSelf) this.changeConfiguration();
+    else if (!this.bugs.strikes('removedLeaderStays')) {
+      this.becomeFollower(this.currentTerm, null);
+      if (this.bugs.strikes('erasesStateOnRemoval')) this.erase();
+    }
+  }
+
+  /** Forgets the term, the vote, the log and the state. Only a mutant does that. */
+  private erase(): void {
+    this.currentTerm = 0;
+    this.votedFor = null;
+    this.installSnapshot(NO_SNAPSHOT);
+    this.replaceLogFrom(1, NOTHING);
   }
 
   // ---------------------------------------------------------------- §8 clients
@@ -1233,7 +1292,9 @@ export class Raft implements Protocol<RaftMessage> {
     const { reads } = this.options;
     const isRead = operation.f === 'read' && reads !== 'log';
     const needsLeader = !isRead || reads !== 'follower';
-    if (this.transfer !== undefined && needsLeader && !this.bugs.strikes('servesWhileTransferring')) {
+    const isRemoved =
+      this.bugs.on.removedLeaderStays && !this.quorum.hasSelf && this.log.configurationIndex <= this.commitIndex;
+    if (isRemoved || (this.transfer !== undefined && needsLeader && !this.bugs.strikes('servesWhileTransferring'))) {
       this.reply(id, { type: 'redirect', leader: null });
     } else if (isRead) this.read(id, operation);
     else if (this.role !== 'leader') this.reply(id, { type: 'redirect', leader: this.leader });
@@ -1245,6 +1306,11 @@ export class Raft implements Protocol<RaftMessage> {
 
   private reply(id: number, response: ClientResponse): void {
     this.emit({ kind: 'reply', id, response });
+  }
+
+  private answerRead(id: number, key: string): void {
+    const dirty = this.faultyApply?.dirtyRead(key, this.lastApplied, () => this.restore(this.machine.encode().data));
+    this.reply(id, dirty ?? this.machine.answerRead(key));
   }
 
   /**
@@ -1260,7 +1326,10 @@ export class Raft implements Protocol<RaftMessage> {
     } else if (bugs.strikes('readsLeaderLocally')) reads.serveAtOnce('read-index', id, operation);
     else {
       // Thesis §6.4, steps 1 and 2: a new leader's commitIndex may be too low until its no-op is committed.
-      const current = this.commitIndex >= this.noOpIndex || bugs.strikes('readsBeforeTermCommit');
+      const current =
+        this.commitIndex >= this.noOpIndex ||
+        bugs.strikes('readsBeforeTermCommit') ||
+        (this.commitIndex === this.recoveredCommit && bugs.strikes('trustsRecoveredCommit'));
       reads.add(id, operation, current ? this.commitIndex : this.noOpIndex);
     }
   }
@@ -1327,6 +1396,15 @@ export class Raft implements Protocol<RaftMessage> {
 
   hasDiskBug(bug: DiskBug): boolean {
     return this.bugs.strikes(bug);
+  }
+
+  surviveFailedWrite(nowUs: Micros): Effect<RaftMessage>[] | undefined {
+    if (this.role !== 'leader' || !this.bugs.strikes('reusesIndexAfterFailedWrite')) return undefined;
+    this.begin(nowUs);
+    const from = Math.max(this.commitIndex, this.persistence.lastDurableIndex) + 1;
+    this.replaceLogFrom(from, NOTHING);
+    for (const progress of this.progress.values()) progress.probeFrom(Math.min(from, progress.nextIndex));
+    return this.end();
   }
 
   /** Whether a peer is suspected to be down or partitioned, because its last message is an election timeout old. */

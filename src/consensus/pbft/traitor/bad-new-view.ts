@@ -1,8 +1,8 @@
 import type { NodeId } from '../../../kernel/ids.js';
 import { NULL_DIGEST } from '../authentication.js';
-import type { NewView, PbftMessage, PrePrepare, Prepare, PreparedClaim, ViewChange } from '../messages.js';
-import { primaryOf, quorumsOf } from '../quorums.js';
+import type { NewView, PbftMessage, PrePrepare, ViewChange } from '../messages.js';
 import { BoundedMap } from './bounded-map.js';
+import { withFalseClaim } from './false-claims.js';
 import type { Hooks } from './hooks.js';
 import { Memo } from './memo.js';
 import type { TraitorTools } from './tools.js';
@@ -31,7 +31,11 @@ export function badNewView(tools: TraitorTools): Hooks {
           return [
             tools.sendFalse(
               to,
-              falseMessages.of(message, () => falseViewChange(tools, message, heard.values())),
+              falseMessages.of(message, () =>
+                tools.random.chance(0.5)
+                  ? tools.alter(message, { prepared: [], prePrepared: [] })
+                  : withFalseClaim(tools, message, heard.values()),
+              ),
             ),
           ];
         case 'NewView':
@@ -46,65 +50,6 @@ export function badNewView(tools: TraitorTools): Hooks {
       }
     },
   };
-}
-
-function falseViewChange(tools: TraitorTools, message: ViewChange, heard: readonly PrePrepare[]): ViewChange {
-  if (tools.random.chance(0.5)) return tools.alter(message, { prepared: [], prePrepared: [] });
-  const claim = falseClaim(tools, message, heard);
-  const { sequence, view, digest } = claim;
-  const others = message.prepared.filter((prepared) => prepared.sequence !== sequence);
-  const prepared = [...others, claim].sort((a, b) => a.sequence - b.sequence);
-  if (tools.options.authentication === 'signatures') return tools.alter(message, { prepared });
-  const rest = message.prePrepared.filter((prePrepared) => prePrepared.sequence !== sequence);
-  const prePrepared = [...rest, { sequence, view, digest }].sort((a, b) => a.sequence - b.sequence);
-  return tools.alter(message, { prepared, prePrepared });
-}
-
-/** A false claim that a batch prepared: one that nobody proposed, or one that only this replica voted for. */
-function falseClaim(
-  tools: TraitorTools,
-  { stable, view: next }: ViewChange,
-  heard: readonly PrePrepare[],
-): PreparedClaim {
-  const { logWindow } = tools.options;
-  const real = heard.filter(({ sequence, view, auth }) => {
-    return sequence > stable && sequence <= stable + logWindow && view < next && 'signature' in auth;
-  });
-  if (real.length > 0 && tools.random.chance(0.5)) {
-    const prePrepare = tools.random.pick(real);
-    const { sequence, view, digest } = prePrepare;
-    const prepares = ownPrepares(tools, prePrepare, quorumsOf(tools.context.nodes.length).quorum - 1);
-    return { sequence, view, digest, proof: { prePrepare, prepares } };
-  }
-  const sequence = stable + tools.random.int(1, logWindow);
-  const digest = tools.falseDigest(String(sequence));
-  const view = next - 1;
-  return { sequence, view, digest, proof: falseProof(tools, view, sequence, digest) };
-}
-
-/** The traitor's own PREPARE, repeated `count` times. */
-function ownPrepares(
-  { authenticator, id }: TraitorTools,
-  { view, sequence, digest }: PrePrepare,
-  count: number,
-): Prepare[] {
-  const prepare = authenticator.sign<Prepare>({ type: 'Prepare', view, sequence, digest, replica: id });
-  return Array.from({ length: count }, () => prepare);
-}
-
-/** A certificate made with one replica's keys: its own PREPARE several times, or forged ones of others. */
-function falseProof(tools: TraitorTools, view: number, sequence: number, digest: string): PreparedClaim['proof'] {
-  if (tools.options.authentication === 'macs') return null;
-  const { authenticator, context, random } = tools;
-  const votes = quorumsOf(context.nodes.length).quorum - 1;
-  const primary = primaryOf(view, context.nodes);
-  const prePrepare = authenticator.sign<PrePrepare>({ type: 'PrePrepare', view, sequence, digest, replica: primary });
-  const backups = context.nodes.filter((node) => node !== primary);
-  const names = random.chance(0.5) ? backups.slice(0, votes) : Array.from({ length: votes }, () => tools.id);
-  const prepares = names.map((replica) =>
-    authenticator.sign<Prepare>({ type: 'Prepare', view, sequence, digest, replica }),
-  );
-  return { prePrepare, prepares };
 }
 
 function falseNewView(tools: TraitorTools, message: NewView): NewView {

@@ -14,6 +14,7 @@ import { silent } from './silent.js';
 import { tamperRequest } from './tamper-request.js';
 import type { TraitorTools } from './tools.js';
 import { twin } from './twin.js';
+import { usurp } from './usurp.js';
 import { wrongDigest } from './wrong-digest.js';
 
 const BEHAVIOURS: Readonly<Record<Behaviour, (tools: TraitorTools) => Hooks>> = {
@@ -31,6 +32,7 @@ const BEHAVIOURS: Readonly<Record<Behaviour, (tools: TraitorTools) => Hooks>> = 
   'bad-new-view': badNewView,
   collude,
   twin,
+  usurp,
 };
 
 export function hooksOf(behaviour: Behaviour, tools: TraitorTools): Hooks {
