@@ -30,12 +30,13 @@ it('a hunt stores a run that shows the bug, and its replay has the same events',
 
 it('a hunt continues where an earlier one ended', async () => {
   const folder = temporaryFolder();
-  const first = await assay(folder, [...HUNT, '--runs', '3', '--seed', '2', '--nodes', '3']);
+  const first = await assay(folder, [...HUNT, '--runs', '3', '--seed', '2', '--nodes', '3', '--without-traces']);
   // Three short runs may be too little evidence.
   expect([0, 2]).toContain(first.exitCode);
   const { stdout } = await assay(folder, [...HUNT, '--runs', '2', '--resume', 'latest']);
-  const { runs, seed, nodes } = huntRecordSchema.parse(JSON.parse(stdout));
+  const { runs, seed, nodes, traces } = huntRecordSchema.parse(JSON.parse(stdout));
   expect({ runs: runs.valid + runs.invalid + runs.unknown, seed, nodes }).toEqual({ runs: 5, seed: 2, nodes: 3 });
+  expect(traces).toBe(false);
   const other = await assay(folder, ['hunt', 'raft', '--runs', '1', '--resume', 'latest', '--seed', '3']);
   expect(other.stderr).toContain('had another value for --seed');
   expect(other.exitCode).toBe(254);

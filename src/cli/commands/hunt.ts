@@ -33,6 +33,7 @@ interface HuntFlags {
   readonly jobs?: number;
   readonly nodes?: number;
   readonly seed?: number;
+  readonly withoutTraces?: boolean;
   readonly resume?: string;
   readonly results: string;
 }
@@ -49,6 +50,7 @@ export function addHunt(program: Command, session: Session): void {
     .optionsGroup('Runs:')
     .addOption(integerFlag('nodes', 'number of nodes (default: different in each run)', { min: 1, max: 99 }))
     .addOption(seedFlag())
+    .option('--without-traces', 'judge runs as if the nodes recorded no traces')
     .optionsGroup('Results:')
     .option('--resume <hunt>', 'continue an earlier hunt: its id, its folder or latest')
     .addOption(resultsFlag())
@@ -62,9 +64,14 @@ export function addHunt(program: Command, session: Session): void {
       const catalogue = await loadCatalogue(session.folder);
       const system = find('system', systemName, catalogue.systems);
       const store = new ResultsStore(flags.results);
-      const given = { systemOptions: givenSystemOptions(command, system), nodes: flags.nodes, seed: flags.seed };
+      const given = {
+        systemOptions: givenSystemOptions(command, system),
+        nodes: flags.nodes,
+        seed: flags.seed,
+        traces: !flags.withoutTraces,
+      };
       const earlier = flags.resume === undefined ? undefined : earlierHunt(store, flags.resume, system.name, given);
-      const { systemOptions, nodes, seed = randomSeed() } = earlier ?? given;
+      const { systemOptions, nodes, seed = randomSeed(), traces = true } = earlier ?? given;
       const budgetMs = flags.budget ?? (flags.runs === undefined ? DEFAULT_BUDGET_MS : undefined);
       const jobs = flags.jobs ?? availableParallelism();
       session.note(
@@ -78,6 +85,7 @@ export function addHunt(program: Command, session: Session): void {
               system: system.name,
               systemOptions,
               seed,
+              traces,
               ...(nodes !== undefined && { nodes }),
               ...(flags.runs !== undefined && { runs: flags.runs }),
               ...(budgetMs !== undefined && { budgetMs }),

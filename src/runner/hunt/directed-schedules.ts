@@ -1,3 +1,5 @@
+import { BEHAVIOURS } from '../../ports/traitors.js';
+
 /**
  * A nemesis of a directed schedule. Durations are drawn from their range, log-uniform, in milliseconds. They suit an
  * election timeout of 500 ms, and become shorter with the system's timeouts.
@@ -9,6 +11,12 @@ interface DirectedNemesis {
   readonly lastsMs: Range;
   /** Mean pause between rounds. */
   readonly pausesMs: Range;
+  /** The run lasts for this many rounds. Default: a drawn time. */
+  readonly rounds?: number;
+  /** Whether rounds do not become shorter with the timeouts: an outage counts only once clients give up. */
+  readonly isWaitedOut?: true;
+  /** Whether the victim shall miss more than the others keep. The system then gets tiny limits. */
+  readonly outrunsLog?: true;
   /** Options of the nemesis that are durations, too. */
   readonly durationsMs?: Readonly<Record<string, Range>>;
   /** Options of the nemesis that are probabilities. */
@@ -19,14 +27,15 @@ type Range = readonly [from: number, to: number];
 
 /**
  * Faults that belong together, and that independent drawings would rarely combine. They are the known ways to break a
- * promise of a consensus protocol, and name no protocol. A nemesis that the system does not support is left out.
+ * promise of a consensus protocol, and name no protocol. A system that does not support the first nemesis of a schedule
+ * never gets that schedule; later ones are left out.
  */
 export const DIRECTED_SCHEDULES: readonly (readonly DirectedNemesis[])[] = [
   // Each leader is cut off with entries that only a minority has. It returns while the next one is cut off (Raft, figure 8).
-  [{ name: 'partition', options: { shape: 'leader-minority' }, lastsMs: [300, 3000], pausesMs: [1, 300] }],
+  [{ name: 'partition', options: { shape: 'leader-minority' }, lastsMs: [700, 3000], pausesMs: [1, 300], rounds: 6 }],
   // A leader that was cut off meets the others just when they lose their own leader.
   [
-    { name: 'partition', options: { shape: 'leader-minority' }, lastsMs: [500, 3000], pausesMs: [50, 1000] },
+    { name: 'partition', options: { shape: 'leader-minority' }, lastsMs: [500, 3000], pausesMs: [50, 1000], rounds: 4 },
     { name: 'kill', options: { target: 'leader' }, lastsMs: [50, 1000], pausesMs: [200, 2000] },
   ],
   // Nodes return within an election timeout. A voter that forgot its promise breaks it.
@@ -60,7 +69,7 @@ export const DIRECTED_SCHEDULES: readonly (readonly DirectedNemesis[])[] = [
     { name: 'kill', options: { target: 'leader' }, lastsMs: [50, 1000], pausesMs: [300, 2000] },
   ],
   // A leader sleeps through an election, and then goes on as if no time had passed.
-  [{ name: 'pause', options: { target: 'leader' }, lastsMs: [200, 3000], pausesMs: [50, 1000] }],
+  [{ name: 'pause', options: { target: 'leader' }, lastsMs: [500, 2000], pausesMs: [200, 1000], rounds: 6 }],
   // The power fails while writes wait for a slow disk.
   [
     {
@@ -81,7 +90,189 @@ export const DIRECTED_SCHEDULES: readonly (readonly DirectedNemesis[])[] = [
   ],
   // One node misses so much that the others have dropped what it needs.
   [
-    { name: 'partition', options: { shape: 'isolate-one' }, lastsMs: [1000, 6000], pausesMs: [50, 1000] },
+    {
+      name: 'partition',
+      options: { shape: 'isolate-one' },
+      lastsMs: [1000, 6000],
+      pausesMs: [50, 1000],
+      outrunsLog: true,
+    },
     { name: 'power', options: { target: 'one' }, lastsMs: [50, 500], pausesMs: [200, 2000] },
+  ],
+  // A fault lasts so long that the others must serve without its victims.
+  [{ name: 'partition', options: {}, lastsMs: [5000, 9000], pausesMs: [200, 3000], rounds: 1, isWaitedOut: true }],
+  [{ name: 'kill', options: {}, lastsMs: [5000, 9000], pausesMs: [200, 3000], rounds: 1, isWaitedOut: true }],
+  [{ name: 'membership', options: {}, lastsMs: [5000, 9000], pausesMs: [200, 1000], rounds: 1, isWaitedOut: true }],
+  // Leaders are cut off in the middle of a change of the members.
+  [
+    { name: 'membership', options: {}, lastsMs: [50, 1000], pausesMs: [20, 300] },
+    {
+      name: 'partition',
+      options: { shape: 'leader-minority' },
+      lastsMs: [500, 2000],
+      pausesMs: [100, 1000],
+      rounds: 4,
+    },
+  ],
+  // Nodes that join are slow to learn what they have missed.
+  [
+    { name: 'membership', options: {}, lastsMs: [50, 1000], pausesMs: [20, 300] },
+    {
+      name: 'packet',
+      options: {},
+      lastsMs: [1000, 5000],
+      pausesMs: [20, 300],
+      durationsMs: { delay: [30, 1000] },
+      shares: { probability: [0.2, 0.7] },
+    },
+  ],
+  // A leader that is cut off has a wrong idea of the time.
+  [
+    { name: 'clock', options: { target: 'all' }, lastsMs: [200, 2000], pausesMs: [100, 1000] },
+    { name: 'partition', options: { shape: 'isolate-leader' }, lastsMs: [1000, 3000], pausesMs: [200, 1000] },
+  ],
+  // Nodes restart while their logs are being repaired.
+  [
+    {
+      name: 'partition',
+      options: { shape: 'leader-minority' },
+      lastsMs: [700, 2000],
+      pausesMs: [100, 1000],
+      rounds: 4,
+    },
+    { name: 'kill', options: { target: 'one' }, lastsMs: [10, 100], pausesMs: [200, 800] },
+    {
+      name: 'packet',
+      options: { kind: 'delay', links: 'all' },
+      lastsMs: [5000, 10_000],
+      pausesMs: [1, 50],
+      durationsMs: { delay: [30, 100] },
+    },
+  ],
+  // Nodes restart while they catch up over a slow network.
+  [
+    { name: 'kill', options: { target: 'one' }, lastsMs: [100, 1500], pausesMs: [20, 500], outrunsLog: true },
+    {
+      name: 'packet',
+      options: { kind: 'delay', links: 'all' },
+      lastsMs: [3000, 10_000],
+      pausesMs: [1, 50],
+      durationsMs: { delay: [20, 150] },
+    },
+  ],
+  // So many messages are lost that each node knows another part, and one election fails after the other.
+  [
+    {
+      name: 'packet',
+      options: { kind: 'loss', links: 'all' },
+      lastsMs: [2000, 10_000],
+      pausesMs: [20, 300],
+      shares: { probability: [0.2, 0.6] },
+    },
+    { name: 'partition', options: {}, lastsMs: [200, 2000], pausesMs: [50, 1000] },
+  ],
+  // Disks fail in one way after the other.
+  [{ name: 'disk', options: {}, lastsMs: [50, 500], pausesMs: [50, 500] }],
+  // A leader is alone with its clients until the others have a new one.
+  [
+    {
+      name: 'partition',
+      options: { shape: 'isolate-leader' },
+      lastsMs: [1000, 3000],
+      pausesMs: [100, 1000],
+      rounds: 4,
+    },
+  ],
+  // Transfers fail in one way after the other.
+  [{ name: 'transfer', options: {}, lastsMs: [500, 1500], pausesMs: [200, 1000], rounds: 4 }],
+  // Disks are so slow that most crashes fall between two writes.
+  [
+    {
+      name: 'disk',
+      options: { kind: 'slow', target: 'all' },
+      lastsMs: [5000, 10_000],
+      pausesMs: [1, 50],
+      durationsMs: { delay: [60, 200] },
+    },
+    { name: 'kill', options: { target: 'one' }, lastsMs: [300, 1500], pausesMs: [100, 400], rounds: 8 },
+  ],
+];
+
+/** The first leader lies from the start. It is soon deposed, so a long run would show no more. */
+const FIRST_LEADER_LIES: readonly DirectedNemesis[] = [
+  { name: 'byzantine', options: { nodes: 'n1' }, lastsMs: [100, 300], pausesMs: [1, 20], rounds: 3 },
+];
+
+/** Schedules for systems that tolerate traitors, each as often as it is drawn. */
+export const TRAITOR_SCHEDULES: readonly (readonly DirectedNemesis[])[] = [
+  FIRST_LEADER_LIES,
+  FIRST_LEADER_LIES,
+  FIRST_LEADER_LIES,
+  // Traitors go through all their behaviours in one run.
+  [{ name: 'byzantine', options: {}, lastsMs: [100, 400], pausesMs: [1, 20], rounds: BEHAVIOURS.length }],
+  // Traitors take part in elections, where certificates count.
+  [
+    {
+      name: 'byzantine',
+      options: { behaviour: 'bad-new-view+usurp+replay-old-view+twin' },
+      lastsMs: [500, 3000],
+      pausesMs: [1, 50],
+    },
+    {
+      name: 'partition',
+      options: { shape: 'isolate-leader' },
+      lastsMs: [1000, 3000],
+      pausesMs: [200, 1000],
+      rounds: 3,
+    },
+  ],
+  // Traitors are asked by a node that has fallen behind.
+  [
+    {
+      name: 'byzantine',
+      options: { behaviour: 'lying-checkpoint+wrong-digest+tamper-request' },
+      lastsMs: [500, 3000],
+      pausesMs: [1, 50],
+    },
+    {
+      name: 'partition',
+      options: { shape: 'isolate-one' },
+      lastsMs: [700, 2000],
+      pausesMs: [700, 1500],
+      rounds: 3,
+      outrunsLog: true,
+    },
+  ],
+  // Traitors stay, so that the cluster needs every honest node, also one that has missed something.
+  [
+    { name: 'byzantine', options: { stay: 'true' }, lastsMs: [1000, 5000], pausesMs: [1, 500] },
+    { name: 'partition', options: {}, lastsMs: [500, 4000], pausesMs: [50, 1000] },
+  ],
+  [
+    {
+      name: 'byzantine',
+      options: { stay: 'true', behaviour: 'silent+selectively-silent' },
+      lastsMs: [1000, 5000],
+      pausesMs: [50, 5000],
+    },
+    {
+      name: 'packet',
+      options: { kind: 'loss' },
+      lastsMs: [1000, 5000],
+      pausesMs: [50, 500],
+      shares: { probability: [0.3, 1] },
+    },
+  ],
+  // A node falls behind, and just when it is back, a traitor falls silent for good.
+  [
+    { name: 'byzantine', options: { stay: 'true', behaviour: 'silent' }, lastsMs: [1, 2], pausesMs: [5000, 10_000] },
+    {
+      name: 'partition',
+      options: { shape: 'isolate-one' },
+      lastsMs: [1000, 4000],
+      pausesMs: [1, 300],
+      outrunsLog: true,
+      rounds: 1,
+    },
   ],
 ];

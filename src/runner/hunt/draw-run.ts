@@ -5,10 +5,10 @@ import { Random } from '../../kernel/random.js';
 import type { RunOptions } from '../../store/run-record.js';
 import { type Catalogue, find } from '../plugins/catalogue.js';
 import { parseOptions } from '../plugins/parse-options.js';
-import { RUN_DEFAULTS } from '../run/defaults.js';
+import { RUN_DEFAULTS, runOptions } from '../run/defaults.js';
 import { planRun } from '../run/plan-run.js';
-import { DIRECTED_SCHEDULES } from './directed-schedules.js';
-import { drawOptions, type Spread, scaled } from './option-space.js';
+import { DIRECTED_SCHEDULES, TRAITOR_SCHEDULES } from './directed-schedules.js';
+import { asMs, drawOptions, type Spread, scaled } from './option-space.js';
 
 /** What all runs of a hunt have in common. */
 export interface Quarry {
@@ -20,6 +20,13 @@ export interface Quarry {
 }
 
 type NemesisSpec = RunOptions['nemeses'][number];
+
+/** The nemeses of a run, and the time that they need. */
+interface Schedule {
+  readonly nemeses: NemesisSpec[];
+  readonly lastsMs: number;
+  readonly outrunsLog: boolean;
+}
 
 /** Sizes of clusters, each as often as it is drawn. Three nodes are the cheapest in which a majority can disagree. */
 const SIZES = [3, 3, 3, 3, 5, 5, 5, 4, 4, 2, 6, 7, 1];
@@ -33,6 +40,9 @@ const SYSTEM_DURATIONS: Spread = { shorter: 2, longer: 1 };
 /** Numbers of a system, such as limits of logs and batches. Small ones are reached soonest. */
 const SYSTEM_NUMBERS: Spread = { shorter: 8, longer: 2.5 };
 
+/** Share of the runs in which all these numbers are tiny at once. */
+const TINY_LIMITS = 0.3;
+
 /** Options of workloads. Extreme ones could keep every operation from succeeding, whatever the system does. */
 const NEAR_DEFAULT: Spread = { shorter: 2.3, longer: 1 };
 
@@ -40,11 +50,21 @@ const NEAR_DEFAULT: Spread = { shorter: 2.3, longer: 1 };
 const FAULT_DURATIONS: Spread = { shorter: 3, longer: 5 };
 
 /** Share of the runs with a directed schedule. The others draw each nemesis and its options by themselves. */
-const DIRECTED = 0.4;
+const DIRECTED = 0.7;
+
+/** Share of the directed schedules with traitors, if the system claims to tolerate them. */
+const TREASON = 0.7;
 
 /** Shortest and longest time for which faults last, and the pauses between them. */
 const FAULTS_MS = { from: 50, to: 10_000 } as const;
 const PAUSES_MS = { from: 50, to: 4000 } as const;
+
+/** The shortest and the longest time limit of a run. */
+const SHORTEST_MS = 600;
+const LONGEST_MS = 12_000;
+
+/** Operations a second. */
+const RATES = { from: 12, to: 400 } as const;
 
 /** The most operations that the clients of a run invoke. More runs find more than longer ones. */
 const MOST_OPERATIONS = 400;
@@ -68,6 +88,8 @@ const MAX_DRAWINGS = 20;
 export class RunDrawer {
   private readonly system: System;
   private readonly workloads: readonly Workload[];
+  /** Names of the nemeses that have no fault for this system. Known before the first drawing. */
+  private unsupported: ReadonlySet<string> | undefined;
 
   constructor(
     private readonly quarry: Quarry,
@@ -103,9 +125,9 @@ export class RunDrawer {
       { systemOptions },
       { workload, workloadOptions },
       { nemeses },
-      { nemeses },
-      { timeLimitMs },
-      { concurrency, rate },
+      { nemeses, timeLimitMs, rate },
+      { timeLimitMs, rate },
+      { concurrency },
     ]);
   }
 
@@ -114,6 +136,7 @@ export class RunDrawer {
     seed: number,
     drawing: (random: Random, isLast: boolean) => RunOptions,
   ): Promise<RunOptions> {
+    this.unsupported ??= await this.findUnsupported();
     for (let attempt = 1; ; attempt++) {
       const options = { ...drawing(new Random(seed).fork(`drawing ${attempt}`), attempt === MAX_DRAWINGS), seed };
       const tolerable = await this.withoutIntolerable(options);
@@ -124,6 +147,24 @@ export class RunDrawer {
         throw new AssayError('bad-option', `no run of ${this.system.name} is possible with these options`);
       }
     }
+  }
+
+  private async findUnsupported(): Promise<ReadonlySet<string>> {
+    const { system, systemOptions, nodes = this.system.defaultNodes } = this.quarry;
+    const workload = this.workloads[0]?.name ?? RUN_DEFAULTS.workload;
+    const unsupported = new Set<string>();
+    for (const name of this.catalogue.nemeses.keys()) {
+      const nemeses = [{ name, options: {}, ifPossible: true }];
+      const options = runOptions({ system, systemOptions, nodes, workload, nemeses, backend: 'sim', seed: 0 });
+      // A run that is impossible for another reason says nothing about the nemesis; the drawing reports that reason.
+      const plan = await planRun(options, this.catalogue).catch(() => undefined);
+      if (plan?.nemeses.length === 0) unsupported.add(name);
+    }
+    return unsupported;
+  }
+
+  private supports(nemesis: string): boolean {
+    return this.catalogue.nemeses.has(nemesis) && !this.unsupported?.has(nemesis);
   }
 
   /** Leaves out nemeses whose faults a correct system with these options does not tolerate. Undefined if no run is possible. */
@@ -151,10 +192,13 @@ export class RunDrawer {
     const { system, quarry } = this;
     const { leastNodes = 1 } = system;
     const load = random.fork('load');
-    const rate = Math.round(between(load, { from: 12, to: 400 }));
+    const wishedRate = Math.round(between(load, RATES));
     const tempo = withDefaults ? 1 : drawTempo(random.fork('tempo'));
-    const wishedMs = tempo * between(random.fork('time'), { from: 1500, to: 12_000 });
-    const timeLimitMs = Math.round(Math.max(600, Math.min(wishedMs, (1000 * MOST_OPERATIONS) / rate)));
+    const wishedMs = tempo * between(random.fork('time'), { from: 1500, to: LONGEST_MS });
+    const usualMs = Math.max(SHORTEST_MS, Math.min(wishedMs, (1000 * MOST_OPERATIONS) / wishedRate));
+    const { nemeses, lastsMs, outrunsLog } = this.drawSchedule(random.fork('nemeses'), tempo, usualMs);
+    const timeLimitMs = Math.round(lastsMs);
+    const rate = Math.max(RATES.from, Math.round(wishedRate * Math.min(1, usualMs / timeLimitMs)));
     // Register workloads find most bugs, and their histories are checked fastest.
     const own = random.fork('workload');
     const register = this.workloads.find(({ name }) => name === RUN_DEFAULTS.workload);
@@ -164,7 +208,8 @@ export class RunDrawer {
       systemOptions: {
         ...(!withDefaults &&
           drawOptions(system.options, random.fork('system'), {
-            share: random.fork('share').pick([0, 0.3, 0.6, 0.9]),
+            share: random.fork('share').pick([0, 0.3, 0.6, 0.9, 0.9]),
+            isTiny: outrunsLog || random.fork('tiny').chance(TINY_LIMITS),
             durations: SYSTEM_DURATIONS,
             numbers: SYSTEM_NUMBERS,
             least: 0.15,
@@ -180,7 +225,7 @@ export class RunDrawer {
         durations: NEAR_DEFAULT,
         numbers: NEAR_DEFAULT,
       }),
-      nemeses: this.drawNemeses(random.fork('nemeses'), tempo),
+      nemeses,
       timeLimitMs,
       recoveryMs: RECOVERY_MS,
       concurrency: Math.round(between(load, { from: 2, to: 50 })),
@@ -191,31 +236,36 @@ export class RunDrawer {
     };
   }
 
-  private directed(random: Random, tempo: number): NemesisSpec[] {
+  private directed(random: Random, tempo: number, usualMs: number): Schedule {
     const range = ([from, to]: readonly [number, number]) => between(random, { from, to });
-    const durations = (ranges: Readonly<Record<string, readonly [number, number]>>) =>
-      Object.entries(ranges).map(([name, each]) => [name, `${Math.max(1, Math.round(tempo * range(each)))}ms`]);
-    return random
-      .pick(DIRECTED_SCHEDULES)
-      .filter(({ name }) => this.catalogue.nemeses.has(name))
-      .map(({ name, options, lastsMs, pausesMs, durationsMs = {}, shares = {} }) => ({
-        name,
-        options: {
-          ...options,
-          ...Object.fromEntries(durations({ ...durationsMs, duration: lastsMs, interval: pausesMs })),
-          ...Object.fromEntries(Object.entries(shares).map(([share, each]) => [share, range(each).toFixed(2)])),
-        },
-        ifPossible: true,
-      }));
+    const family = this.supports('byzantine') && random.chance(TREASON) ? TRAITOR_SCHEDULES : DIRECTED_SCHEDULES;
+    const possible = family.filter(([first]) => first && this.supports(first.name));
+    const chosen = possible.length === 0 ? [] : random.pick(possible).filter(({ name }) => this.supports(name));
+    let runMs = usualMs;
+    const nemeses = chosen.map(
+      ({ name, options, lastsMs, pausesMs, isWaitedOut, rounds, durationsMs = {}, shares = {} }) => {
+        const durationMs = range(lastsMs) * (isWaitedOut ? 1 : tempo);
+        const intervalMs = range(pausesMs) * tempo;
+        if (rounds !== undefined) runMs = Math.max(SHORTEST_MS, rounds * (intervalMs + durationMs));
+        const drawn = [
+          ...Object.entries(durationsMs).map(([option, each]) => [option, asMs(tempo * range(each))]),
+          ...Object.entries(shares).map(([option, each]) => [option, range(each).toFixed(2)]),
+        ];
+        const pace = { duration: asMs(durationMs), interval: asMs(intervalMs) };
+        return { name, options: { ...options, ...Object.fromEntries(drawn), ...pace }, ifPossible: true };
+      },
+    );
+    return { nemeses, lastsMs: Math.min(LONGEST_MS, runMs), outrunsLog: chosen.some((each) => each.outrunsLog) };
   }
 
-  private drawNemeses(random: Random, tempo: number): NemesisSpec[] {
-    if (random.chance(DIRECTED)) return this.directed(random.fork('directed'), tempo);
-    const all = random.shuffle([...this.catalogue.nemeses.values()]);
-    return all.slice(0, random.pick([1, 1, 2, 2, 3, 4])).map(({ name, options }): NemesisSpec => {
+  private drawSchedule(random: Random, tempo: number, timeLimitMs: number): Schedule {
+    if (random.chance(DIRECTED)) return this.directed(random.fork('directed'), tempo, timeLimitMs);
+    const all = random.shuffle([...this.catalogue.nemeses.values()].filter(({ name }) => this.supports(name)));
+    const nemeses = all.slice(0, random.pick([1, 1, 2, 2, 3, 4])).map(({ name, options }): NemesisSpec => {
       const own = random.fork(name);
-      const duration = Math.round(between(own, FAULTS_MS));
-      const interval = Math.round(between(own, PAUSES_MS));
+      // The first fault must begin before the run ends, and most must end before it too.
+      const duration = Math.round(between(own, { ...FAULTS_MS, to: Math.min(FAULTS_MS.to, timeLimitMs) }));
+      const interval = Math.round(between(own, { ...PAUSES_MS, to: Math.min(PAUSES_MS.to, timeLimitMs / 2) }));
       const drawn = drawOptions(options, own, {
         share: 0.4,
         durations: FAULT_DURATIONS,
@@ -223,6 +273,7 @@ export class RunDrawer {
       });
       return { name, options: { ...drawn, duration: `${duration}ms`, interval: `${interval}ms` }, ifPossible: true };
     });
+    return { nemeses, lastsMs: timeLimitMs, outrunsLog: false };
   }
 }
 

@@ -16,6 +16,7 @@ export function earlierHunt(
   given: {
     readonly systemOptions: Readonly<Record<string, unknown>>;
     readonly nodes?: number | undefined;
+    readonly traces?: boolean | undefined;
     readonly seed?: number | undefined;
   },
 ): HuntRecord {
@@ -35,6 +36,7 @@ export function earlierHunt(
     ),
     ...(given.nodes === undefined || given.nodes === record.nodes ? [] : ['--nodes']),
     ...(given.seed === undefined || given.seed === record.seed ? [] : ['--seed']),
+    ...(given.traces === false && record.traces !== false ? ['--without-traces'] : []),
   ];
   if (changed.length === 0) return record;
   throw new AssayError(

@@ -28,6 +28,8 @@ export const huntRecordSchema = z.object({
   system: z.string(),
   systemOptions: z.record(z.string(), z.unknown()),
   nodes: z.number().int().optional(),
+  /** False if no checker read the nodes' traces. */
+  traces: z.boolean().optional(),
   seed: z.number().int().nonnegative(),
   startedAt: z.string(),
   /** Whether the budget was used up. False while the hunt goes on, and after it was stopped. */

@@ -12,7 +12,7 @@ import { executeRun } from '../run/execute-run.js';
 import { shrinkSimulated } from '../schedules/shrink-run.js';
 import { type Quarry, RunDrawer } from './draw-run.js';
 import { HUNT_FILE, type HuntFailure, type HuntRecord } from './hunt-record.js';
-import { type HuntedRun, isSameFailure, type Violation } from './hunted-run.js';
+import { type HuntedOptions, type HuntedRun, isSameFailure, type Violation } from './hunted-run.js';
 import { type FailingRun, shrink } from './shrink.js';
 
 export interface HuntOptions extends Quarry {
@@ -20,6 +20,8 @@ export interface HuntOptions extends Quarry {
   /** The hunt ends after this many runs, or after this time. At least one of both is needed. */
   readonly runs?: number;
   readonly budgetMs?: number;
+  /** False: runs are judged as if the system recorded no traces. Default: true. */
+  readonly traces?: boolean;
 }
 
 export interface HuntEnvironment {
@@ -94,7 +96,7 @@ class Hunt {
     private readonly environment: HuntEnvironment,
     private readonly drawer: RunDrawer,
   ) {
-    const { system, systemOptions, nodes, seed } = options;
+    const { system, systemOptions, nodes, seed, traces = true } = options;
     const { earlier, store } = environment;
     this.folder = store.create(`${timeStamp(this.startedAt)}-hunt-${system}-${seed}`);
     this.record = {
@@ -102,6 +104,7 @@ class Hunt {
       system,
       systemOptions: { ...systemOptions },
       ...(nodes !== undefined && { nodes }),
+      ...(!traces && { traces }),
       seed,
       verdict: 'unknown',
       runs: { valid: 0, invalid: 0, unknown: 0 },
@@ -122,7 +125,6 @@ class Hunt {
 
   async run(): Promise<{ record: HuntRecord; folder: string }> {
     const { runs: most = Number.POSITIVE_INFINITY } = this.options;
-    const { pool } = this.environment;
     const first = this.performed + 1;
     const last = first + most - 1;
     const pending: { number: number; options: RunOptions; run: Promise<HuntedRun | undefined> }[] = [];
@@ -132,7 +134,7 @@ class Hunt {
       for (let number = first; ; number++) {
         if (number <= last && !this.isOver) {
           const options = await this.draw(number);
-          pending.push({ number, options, run: pool.run(options) });
+          pending.push({ number, options, run: this.perform(options) });
           if (pending.length < AHEAD) continue;
         }
         const oldest = pending.shift();
@@ -149,6 +151,11 @@ class Hunt {
     this.record.finished = !this.environment.signal.aborted;
     this.write();
     return { record: this.record, folder: this.folder.path };
+  }
+
+  private perform(options: RunOptions, urgent = false): Promise<HuntedRun | undefined> {
+    const hunted: HuntedOptions = this.record.traces === false ? { ...options, traces: false } : options;
+    return this.environment.pool.run(hunted, urgent);
   }
 
   private get performed(): number {
@@ -263,7 +270,7 @@ class Hunt {
   }
 
   private shrink(failure: HuntFailure, found: FailingRun): Promise<FailingRun> {
-    const { pool, signal, catalogue } = this.environment;
+    const { signal, catalogue } = this.environment;
     const { system, systemOptions, nodes } = this.options;
     const startedMs = Date.now();
     let attempts = 0;
@@ -273,7 +280,7 @@ class Hunt {
     return shrink(found, {
       attempt: async (options) => {
         attempts++;
-        const run = await Promise.race([pool.run(options, true), stopped]);
+        const run = await Promise.race([this.perform(options, true), stopped]);
         if (run?.violation === undefined || !isSameFailure(failure, run.violation)) return undefined;
         failure.headline = run.violation.headline;
         return { options, atUs: run.violation.atUs };

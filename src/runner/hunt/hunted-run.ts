@@ -6,6 +6,9 @@ import type { RunOptions, RunRecord } from '../../store/run-record.js';
 import type { Catalogue } from '../plugins/catalogue.js';
 import { executeRun } from '../run/execute-run.js';
 
+/** A run of a hunt. With `traces: false`, no checker reads the nodes' traces. */
+export type HuntedOptions = RunOptions & { readonly traces?: false };
+
 /** Which rule a run broke first, and which checker noticed it. */
 export interface Violation {
   /** The broken rule or other kind of anomaly: `CommitQuorum`, `stale-read`. */
@@ -29,13 +32,22 @@ export interface HuntedRun {
 }
 
 /** Performs a run in memory. It leaves no files. Never rejects: a run that cannot be performed has an `error`. */
-export async function performHunted(options: RunOptions, catalogue: Catalogue): Promise<HuntedRun> {
+export async function performHunted(given: HuntedOptions, all: Catalogue): Promise<HuntedRun> {
+  const { traces = true, ...options } = given;
+  const catalogue = traces ? all : withoutTraceCheckers(all);
   const { signal } = new AbortController();
   try {
     return summaryOf(await executeRun(options, { catalogue, signal, onProgress: () => {} }));
   } catch (error) {
     return notPerformed(messageOf(error));
   }
+}
+
+function withoutTraceCheckers(catalogue: Catalogue): Catalogue {
+  const systems = [...catalogue.systems].map(
+    ([name, system]) => [name, { ...system, traceCheckers: () => [] }] as const,
+  );
+  return { ...catalogue, systems: new Map(systems) };
 }
 
 export function notPerformed(error: string): HuntedRun {

@@ -28,9 +28,14 @@ export interface Variety {
   readonly numbers: Spread;
   /** Share of the drawn numbers that are the least possible: no entries left in the log, one request in a batch. */
   readonly least?: number;
+  /** Whether all numbers are drawn, and are so small that a short run reaches every limit. */
+  readonly isTiny?: boolean;
   /** Factor for all durations, also for those that otherwise keep their default. Default: 1 */
   readonly tempo?: number;
 }
+
+/** From the least value to 16 times as much. */
+const TINY: Spread = { shorter: 0, longer: 4 };
 
 const spaces = new WeakMap<OptionsSchema, ReadonlyMap<string, Range>>();
 
@@ -50,19 +55,19 @@ export function drawOptions(schema: OptionsSchema, random: Random, variety: Vari
       const usualMs = range.defaultMs * tempo;
       if (isDrawn) drawn[name] = asMs(scaled(usualMs, own, durations));
       else if (tempo !== 1) drawn[name] = asMs(usualMs);
-    } else if (isDrawn) drawn[name] = drawValue(range, own, variety);
+    } else if (isDrawn || (variety.isTiny && range.kind === 'number')) drawn[name] = drawValue(range, own, variety);
   }
   return drawn;
 }
 
-function asMs(milliseconds: number): string {
+export function asMs(milliseconds: number): string {
   return `${Math.max(1, Math.round(milliseconds))}ms`;
 }
 
 function drawValue(
   range: Exclude<Range, { readonly kind: 'duration' }>,
   random: Random,
-  { numbers, least = 0 }: Variety,
+  { numbers, least = 0, isTiny = false }: Variety,
 ): string {
   switch (range.kind) {
     case 'choice':
@@ -74,7 +79,12 @@ function drawValue(
       const { defaultValue, min, max } = range;
       const room = min > 0 ? Math.log2(defaultValue / min) : numbers.shorter;
       const spread = { shorter: Math.min(numbers.shorter, room), longer: numbers.longer };
-      const value = random.chance(least) ? min : scaled(defaultValue, random, spread);
+      const isCount = isTiny && Number.isInteger(defaultValue);
+      const value = random.chance(least)
+        ? min
+        : isCount
+          ? scaled(Math.max(1, min), random, TINY)
+          : scaled(defaultValue, random, spread);
       const rounded = Number.isInteger(defaultValue) ? Math.round(value) : Number(value.toFixed(2));
       return String(Math.min(max, Math.max(min, rounded)));
     }

@@ -30,7 +30,7 @@ export async function shrink(found: FailingRun, settings: ShrinkSettings): Promi
   let best = found;
   for (let improved = true; improved; ) {
     improved = false;
-    for (const simpler of simplerRuns(settings)) {
+    for (const simpler of simplerRuns(best.options, settings)) {
       // The same kind of change may succeed several times, for example half the time again.
       for (let next = simpler(best); next !== undefined; next = simpler(best)) {
         const failing = await firstFailing(next, settings);
@@ -57,14 +57,14 @@ async function firstFailing(options: RunOptions, settings: ShrinkSettings): Prom
 type Simplification = (run: FailingRun) => RunOptions | undefined;
 
 /** Those first that save most time in all later attempts. */
-function simplerRuns({ keptOptions, leastNodes }: ShrinkSettings): Simplification[] {
+function simplerRuns(options: RunOptions, { keptOptions, leastNodes }: ShrinkSettings): Simplification[] {
   return [
     endAtViolation,
     ...[3, 2, 1, 0].map(withoutNemesis),
     halved('timeLimitMs', 250),
     fewerNodes(leastNodes),
-    defaultsOf('workloadOptions', []),
-    defaultsOf('systemOptions', keptOptions),
+    ...defaultsOf(options, 'workloadOptions', []),
+    ...defaultsOf(options, 'systemOptions', keptOptions),
     halved('concurrency', 1),
     halved('rate', 5),
     oneRound,
@@ -98,16 +98,17 @@ function fewerNodes(least: number): Simplification {
   };
 }
 
-/** Sets one option after the other to its default, until one is left that the violation needs. */
-function defaultsOf(field: 'systemOptions' | 'workloadOptions', kept: readonly string[]): Simplification {
-  const tried = new Set(kept);
-  return ({ options }) => {
-    const name = Object.keys(options[field]).find((each) => !tried.has(each));
-    if (name === undefined) return undefined;
-    tried.add(name);
-    const { [name]: _, ...others } = options[field];
-    return { ...options, [field]: others };
-  };
+/** Sets each option to its default by itself, so that one that the violation needs does not keep the others. */
+function defaultsOf(
+  start: RunOptions,
+  field: 'systemOptions' | 'workloadOptions',
+  kept: readonly string[],
+): Simplification[] {
+  const names = Object.keys(start[field]).filter((name) => !kept.includes(name));
+  return names.map((name) => ({ options }) => {
+    const { [name]: value, ...others } = options[field];
+    return value === undefined ? undefined : { ...options, [field]: others };
+  });
 }
 
 /** Each nemesis injects its faults once. */

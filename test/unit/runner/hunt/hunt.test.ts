@@ -69,6 +69,12 @@ describe('the runs of a hunt', () => {
     expect(new Set(runs.flatMap(({ nemeses }) => nemeses.map(({ name }) => name))).size).toBeGreaterThan(5);
   });
 
+  it('often have traitors if the system tolerates them', async () => {
+    const drawer = new RunDrawer({ system: 'pbft', systemOptions: {} }, catalogue);
+    const runs = await Promise.all(Array.from({ length: 60 }, (_, seed) => drawer.draw(seed)));
+    expect(runs.filter(({ nemeses }) => nemeses.some(({ name }) => name === 'byzantine')).length).toBeGreaterThan(24);
+  });
+
   it('never combine what a correct system does not tolerate: leases and clocks of different speeds', async () => {
     const drawer = new RunDrawer(
       { system: 'raft', systemOptions: { reads: 'lease', clockDriftBound: 1.1 } },
