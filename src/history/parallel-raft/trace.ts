@@ -29,7 +29,12 @@ export const parallelRaftTrace: ProtocolTrace = {
 function shortMessage(message: unknown): object | undefined {
   if (typeof message !== 'object' || message === null || !('placed' in message)) return undefined;
   const { placed } = message as { readonly placed: readonly PlacedEntryRef[] };
-  const short = { ...message, placed: placed.map(refOf) };
+  // `AcceptEntries` of sender and receiver has the conflicts. Repeated in each message, they were a third of the trace.
+  const isReplication = 'type' in message && message.type === 'SendEntries';
+  const short = {
+    ...message,
+    placed: placed.map(isReplication ? ({ index, term, digest }) => ({ index, term, digest }) : refOf),
+  };
   if (!('snapshot' in message) || message.snapshot === null) return short;
   const { index, data } = message.snapshot as { readonly index: number; readonly data: string };
   return { ...short, snapshot: { index, data: `${data.length} characters` } };
