@@ -216,6 +216,7 @@ describe.skipIf(await lacksDocker())('the docker backend', () => {
       endUs = cluster.clock.nowUs();
       await cluster[Symbol.asyncDispose]();
       expect(readFileSync(join(folder, 'nodes', 'n3.log'), 'utf8')).toContain('ready');
+      expect(readFileSync(join(folder, 'nodes', 'n3.times'), 'utf8')).toMatch(/^(-?\d+\n)+$/);
     } finally {
       rmSync(folder, { recursive: true });
     }

@@ -243,14 +243,16 @@ export class DockerCluster implements Cluster {
     this.crashes.examine(node.id, log, stoppingUs);
     const stoppingMs = this.clock.wallMs() - (this.clock.nowUs() - stoppingUs) / 1000 + this.parts.engineAheadMs;
     const { folder, onLog, onNote } = this.options;
-    onLog?.(node.id, {
-      lines: log.map(({ text, wallMs }) => ({ text, timeUs: Math.round(stoppingUs + 1000 * (wallMs - stoppingMs)) })),
-      isCutOff: !isSameLine(log[0], this.firstLines.get(node.id)),
-    });
+    const lines = log.map(({ text, wallMs }) => ({
+      text,
+      timeUs: Math.round(stoppingUs + 1000 * (wallMs - stoppingMs)),
+    }));
+    onLog?.(node.id, { lines, isCutOff: !isSameLine(log[0], this.firstLines.get(node.id)) });
     for (const end of endedHelpers(log, stoppingMs)) onNote(`${node.id}: ${end}; the server went on`);
     if (folder === undefined) return;
     mkdirSync(join(folder, 'nodes'), { recursive: true });
     writeFileSync(join(folder, 'nodes', `${node.id}.log`), log.map(({ text }) => `${text}\n`).join(''));
+    writeFileSync(join(folder, 'nodes', `${node.id}.times`), lines.map(({ timeUs }) => `${timeUs}\n`).join(''));
   }
 
   /** Reads the data files that the system's adapter needs, and saves them in the run's folder. */
