@@ -1,9 +1,9 @@
-import { grouped } from '../kernel/count.js';
+import { count, grouped } from '../kernel/count.js';
 import { formatDuration } from '../kernel/units.js';
 import { CAMPAIGN_FILES } from '../store/campaign-record.js';
-import { HISTORY_FILE, REPORT_FILE, RUN_RECORD_FILE } from '../store/results.js';
+import { HISTORY_FILE, HUNT_FILE, REPORT_FILE, RUN_RECORD_FILE } from '../store/results.js';
 import { scenarioOf, withOptions } from './describe-run.js';
-import { type ListEntry, startedAt, verdictOf } from './list-results.js';
+import { type ListEntry, recordOf, startedAt, verdictOf } from './list-results.js';
 import { html, type Markup } from './page/markup.js';
 import { renderPage } from './page/shell.js';
 import { verdictBadge } from './page/verdict-badge.js';
@@ -19,29 +19,42 @@ export function renderListPage(folder: string, entries: readonly ListEntry[], sc
 ${entries.length === 0 ? html`<p class="lede">There are no results yet. Start a run: <code>npx assay run raft</code></p>` : list(entries)}
 </main>`,
     script,
+    asksServer: true,
   });
 }
 
 function list(entries: readonly ListEntry[]): Markup {
+  const parts = new Set(entries.flatMap(runsOf));
   return html`<div class="toolbar"><label>Filter <input type="search" placeholder="invalid docker partition" aria-label="Show only rows that contain these words" autofocus></label><span class="muted"><span id="count">${entries.length}</span> shown</span></div>
 <table class="stack rows"><thead><tr><th scope="col">Verdict</th><th scope="col">What</th><th scope="col" class="number">Seed</th><th scope="col">Started</th><th scope="col" class="number">Size</th><th scope="col">Files</th></tr></thead>
-<tbody>${entries.map((entry) => row(entry))}</tbody></table>`;
+<tbody>${entries.map((entry) => row(entry, parts.has(entry.id)))}</tbody></table>`;
 }
 
-function row(entry: ListEntry): Markup {
+/** The ids of the stored runs of a campaign or hunt. */
+function runsOf(entry: ListEntry): string[] {
+  if (entry.kind === 'campaign') return entry.campaign.runs.map(({ runId }) => runId);
+  return entry.kind === 'hunt' ? entry.hunt.failures.flatMap(({ smallest }) => smallest?.runId ?? []) : [];
+}
+
+function deleteButton(entry: ListEntry): Markup {
+  const { length } = runsOf(entry);
+  return html`<button type="button" class="small" data-delete="${entry.id}" aria-label="Delete ${entry.id}${length > 0 ? ` and its ${count(length, 'run')}` : ''}">Delete</button>`;
+}
+
+function row(entry: ListEntry, isPart: boolean): Markup {
   const href = (file: string) => `${encodeURIComponent(entry.id)}/${file}`;
-  return html`<tr data-row>
+  return html`<tr data-row="${entry.id}">
 <td class="nowrap">${badge(entry)}</td>
 <th scope="row">${what(entry, href)}</th>
 <td class="number" data-label="seed">${seedOf(entry)}</td>
 <td class="nowrap" data-label="started">${readableTime(startedAt(entry))}${lengthOf(entry)}</td>
 <td class="number" data-label="size">${sizeOf(entry.bytes)}</td>
-<td>${files(entry, href)}</td></tr>`;
+<td>${files(entry, href)} ${isPart || entry.kind === 'broken' ? undefined : deleteButton(entry)}</td></tr>`;
 }
 
 function badge(entry: ListEntry): Markup {
   if (entry.kind === 'broken') return verdictBadge('unknown', 'Broken');
-  const finished = entry.kind === 'run' ? entry.run.finished : entry.campaign.finished;
+  const { finished } = recordOf(entry);
   // A campaign that was stopped may still have found a violation.
   return finished || verdictOf(entry) === 'invalid'
     ? verdictBadge(verdictOf(entry))
@@ -62,6 +75,14 @@ function what(entry: ListEntry, href: (file: string) => string): Markup {
       return html`<a href="${href(CAMPAIGN_FILES.html)}">Campaign: ${campaign.system} on ${campaign.backends.join(' and ')}, profile ${campaign.profile}</a>
 <div class="checkfacts">${grouped(campaign.runs.length)} runs, ${bad === 0 ? 'all valid' : `${grouped(bad)} not valid`} · ${entry.id}</div>`;
     }
+    case 'hunt': {
+      const found = entry.hunt.failures.map(({ rule, smallest }) =>
+        smallest?.runId === undefined
+          ? html`${rule} · `
+          : html`<a href="${encodeURIComponent(smallest.runId)}/${REPORT_FILE}">${rule}</a> · `,
+      );
+      return html`Hunt: ${entry.hunt.system}<div class="checkfacts">${found}${entry.id}</div>`;
+    }
     case 'broken':
       return html`${entry.id}<div class="checkfacts">${entry.reason}</div>`;
   }
@@ -72,7 +93,9 @@ function files(entry: ListEntry, href: (file: string) => string): Markup | undef
     case 'run':
       return html`<a href="${href(RUN_RECORD_FILE)}" download="${entry.id}.json">record</a> <a href="${href(HISTORY_FILE)}" download="${entry.id}.ndjson">history</a>`;
     case 'campaign':
-      return html`<a href="${href(CAMPAIGN_FILES.json)}" download="${entry.id}.json">record</a> <a href="${href(CAMPAIGN_FILES.junit)}" download="${entry.id}.xml">JUnit</a>`;
+      return html`<a href="${href(CAMPAIGN_FILES.json)}" download="${entry.id}.json">record</a> <a href="${href(CAMPAIGN_FILES.junit)}" download="${entry.id}.xml">JUnit</a>${entry.hasCertificate ? html` <a href="${href('certificate.html')}">certificate</a>` : undefined}`;
+    case 'hunt':
+      return html`<a href="${href(HUNT_FILE)}" download="${entry.id}.json">record</a>`;
     case 'broken':
       return undefined;
   }
@@ -80,6 +103,7 @@ function files(entry: ListEntry, href: (file: string) => string): Markup | undef
 
 function seedOf(entry: ListEntry): string {
   if (entry.kind === 'run') return String(entry.run.options.seed);
+  if (entry.kind === 'hunt') return String(entry.hunt.seed);
   return entry.kind === 'campaign' ? String(entry.campaign.seed) : '';
 }
 
@@ -87,8 +111,8 @@ function lengthOf(entry: ListEntry): Markup | undefined {
   if (entry.kind === 'run' && entry.run.finished) {
     return html`<div class="checkfacts">${formatDuration(entry.run.durationUs)}</div>`;
   }
-  return entry.kind === 'campaign'
-    ? html`<div class="checkfacts">${formatDuration(entry.campaign.wallMs * 1000)}</div>`
+  return entry.kind === 'campaign' || entry.kind === 'hunt'
+    ? html`<div class="checkfacts">${formatDuration(recordOf(entry).wallMs * 1000)}</div>`
     : undefined;
 }
 

@@ -1,22 +1,37 @@
 import { existsSync } from 'node:fs';
 import { readdir, readFile, stat } from 'node:fs/promises';
 import { join } from 'node:path';
+import { z } from 'zod';
 import type { Verdict } from '../contracts/checker.js';
 import { messageOf } from '../kernel/errors.js';
 import { CAMPAIGN_FILES, type CampaignRecord, campaignRecordSchema } from '../store/campaign-record.js';
-import { type ResultsStore, RUN_RECORD_FILE, RunFolder } from '../store/results.js';
+import { HUNT_FILE, type ResultsStore, RUN_RECORD_FILE, RunFolder } from '../store/results.js';
 import type { RunRecord } from '../store/run-record.js';
+
+/** What the list shows of a hunt's record. */
+const listedHuntSchema = z.object({
+  system: z.string(),
+  seed: z.number(),
+  startedAt: z.string(),
+  finished: z.boolean(),
+  wallMs: z.number(),
+  verdict: campaignRecordSchema.shape.verdict,
+  failures: z.array(z.object({ rule: z.string(), smallest: z.object({ runId: z.string().optional() }).optional() })),
+});
+
+type ListedHunt = z.infer<typeof listedHuntSchema>;
 
 /** One folder of the results. */
 export type ListEntry = { readonly id: string; readonly bytes: number; readonly changedAt: Date } & (
   | { readonly kind: 'run'; readonly run: RunRecord }
-  | { readonly kind: 'campaign'; readonly campaign: CampaignRecord }
+  | { readonly kind: 'campaign'; readonly campaign: CampaignRecord; readonly hasCertificate: boolean }
+  | { readonly kind: 'hunt'; readonly hunt: ListedHunt }
   /** A folder whose record cannot be read, and why. */
   | { readonly kind: 'broken'; readonly reason: string }
 );
 
 /**
- * All runs and campaigns, newest first. Folders without a readable record are listed as broken, empty ones not at all.
+ * All runs, campaigns and hunts, newest first. Folders without a readable record are listed as broken, empty ones not at all.
  */
 export async function listResults(store: ResultsStore): Promise<ListEntry[]> {
   const entries: ListEntry[] = [];
@@ -30,13 +45,16 @@ export async function listResults(store: ResultsStore): Promise<ListEntry[]> {
 
 /** ISO time at which the run or campaign started. For a broken folder, the time of its last change. */
 export function startedAt(entry: ListEntry): string {
-  if (entry.kind === 'run') return entry.run.startedAt;
-  return entry.kind === 'campaign' ? entry.campaign.startedAt : entry.changedAt.toISOString();
+  return entry.kind === 'broken' ? entry.changedAt.toISOString() : recordOf(entry).startedAt;
 }
 
 export function verdictOf(entry: ListEntry): Verdict {
-  if (entry.kind === 'run') return entry.run.verdict;
-  return entry.kind === 'campaign' ? entry.campaign.verdict : 'unknown';
+  return entry.kind === 'broken' ? 'unknown' : recordOf(entry).verdict;
+}
+
+export function recordOf(entry: Exclude<ListEntry, { kind: 'broken' }>): RunRecord | CampaignRecord | ListedHunt {
+  if (entry.kind === 'run') return entry.run;
+  return entry.kind === 'campaign' ? entry.campaign : entry.hunt;
 }
 
 async function readEntry(path: string, id: string): Promise<ListEntry | undefined> {
@@ -45,7 +63,16 @@ async function readEntry(path: string, id: string): Promise<ListEntry | undefine
     common = { id, ...(await measure(path)) };
     if (existsSync(join(path, CAMPAIGN_FILES.json))) {
       const text = await readFile(join(path, CAMPAIGN_FILES.json), 'utf8');
-      return { ...common, kind: 'campaign', campaign: campaignRecordSchema.parse(JSON.parse(text)) };
+      return {
+        ...common,
+        kind: 'campaign',
+        campaign: campaignRecordSchema.parse(JSON.parse(text)),
+        hasCertificate: existsSync(join(path, 'certificate.html')),
+      };
+    }
+    if (existsSync(join(path, HUNT_FILE))) {
+      const text = await readFile(join(path, HUNT_FILE), 'utf8');
+      return { ...common, kind: 'hunt', hunt: listedHuntSchema.parse(JSON.parse(text)) };
     }
     if (existsSync(join(path, RUN_RECORD_FILE))) {
       return { ...common, kind: 'run', run: await new RunFolder(path).readRecord() };

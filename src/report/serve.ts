@@ -7,11 +7,20 @@ import { pipeline } from 'node:stream/promises';
 import { createGunzip } from 'node:zlib';
 import { AssayError, messageOf } from '../kernel/errors.js';
 import { CAMPAIGN_FILES } from '../store/campaign-record.js';
+import { deleteWithRuns } from '../store/clean-results.js';
 import { COMPRESSED, recordedFile } from '../store/recorded-file.js';
-import { HISTORY_FILE, REPORT_FILE, type ResultsStore, RUN_RECORD_FILE, TRACE_FILE } from '../store/results.js';
+import {
+  HISTORY_FILE,
+  HUNT_FILE,
+  REPORT_FILE,
+  type ResultsStore,
+  RUN_RECORD_FILE,
+  TRACE_FILE,
+} from '../store/results.js';
 import { appScript } from './app-bundle.js';
 import { renderListPage } from './list-html.js';
 import { listResults } from './list-results.js';
+import { isFromOwnPage } from './own-page.js';
 import { renderHtml } from './run-html.js';
 
 export interface ServeOptions {
@@ -37,11 +46,15 @@ const SERVED: Readonly<Record<string, string>> = {
   [CAMPAIGN_FILES.html]: 'text/html; charset=utf-8',
   [CAMPAIGN_FILES.json]: 'application/json; charset=utf-8',
   [CAMPAIGN_FILES.junit]: 'application/xml; charset=utf-8',
+  [HUNT_FILE]: 'application/json; charset=utf-8',
+  'certificate.html': 'text/html; charset=utf-8',
+  'certificate.json': 'application/json; charset=utf-8',
 };
 
 /**
  * Serves a results folder: a list of runs and campaigns at `/`, and their files at `/<id>/<file>`. Files have the same
- * relative paths as on disk, so that the links of a campaign's page work in both places.
+ * relative paths as on disk, so that the links of a campaign's page work in both places. `DELETE /<id>` from the
+ * list deletes a result.
  *
  * @throws AssayError `port-taken` or `bad-argument`
  */
@@ -63,13 +76,16 @@ export async function serveResults(options: ServeOptions): Promise<ResultsServer
 }
 
 async function answer(store: ResultsStore, request: IncomingMessage, response: ServerResponse): Promise<void> {
+  if (request.method === 'DELETE') return answerDelete(store, request, response);
   if (request.method !== 'GET' && request.method !== 'HEAD') {
-    return send(response, 405, 'text/plain; charset=utf-8', 'Only GET.\n');
+    return send(response, 405, 'text/plain; charset=utf-8', 'Only GET and DELETE.\n');
   }
   const segments = pathSegments(request.url ?? '/');
   const [id, file, ...rest] = segments ?? [];
   if (segments?.length === 0) {
     const page = renderListPage(store.path, await listResults(store), await appScript('list'));
+    // In a frame, another site could lure the reader into clicking Delete.
+    response.setHeader('x-frame-options', 'DENY');
     return send(response, 200, 'text/html; charset=utf-8', page);
   }
   // Only names from the list of folders are valid, so that no request can leave the results folder.
@@ -92,6 +108,20 @@ async function answer(store: ResultsStore, request: IncomingMessage, response: S
     return send(response, 200, type, await renderHtml(join(store.path, id)));
   }
   return send(response, 404, 'text/plain; charset=utf-8', `${id} has no ${file}.\n`);
+}
+
+function answerDelete(store: ResultsStore, request: IncomingMessage, response: ServerResponse): void {
+  if (!isFromOwnPage(request)) {
+    send(
+      response,
+      403,
+      'text/plain; charset=utf-8',
+      'Only the list at 127.0.0.1 or localhost may delete. Or use `assay clean --results`.\n',
+    );
+    return;
+  }
+  const deleted = deleteWithRuns(store, pathSegments(request.url ?? '/')?.join('/') ?? '', Date.now());
+  send(response, 200, 'application/json; charset=utf-8', JSON.stringify({ deleted }));
 }
 
 /** Sends a file. A compressed one is decompressed by the browser, or here for a client that cannot do so. */
@@ -148,12 +178,12 @@ function fail(response: ServerResponse, error: unknown): void {
     return;
   }
   const wayOut = error instanceof AssayError && error.wayOut !== undefined ? `\n${error.wayOut}` : '';
-  send(
-    response,
-    error instanceof AssayError ? 404 : 500,
-    'text/plain; charset=utf-8',
-    `${messageOf(error)}${wayOut}\n`,
-  );
+  send(response, statusOf(error), 'text/plain; charset=utf-8', `${messageOf(error)}${wayOut}\n`);
+}
+
+function statusOf(error: unknown): number {
+  if (!(error instanceof AssayError)) return 500;
+  return error.code === 'bad-argument' ? 409 : 404;
 }
 
 function listen(server: Server, port: number, host: string): Promise<void> {

@@ -1,7 +1,8 @@
 import { readdirSync, readFileSync, rmSync, statSync } from 'node:fs';
 import { join } from 'node:path';
+import { AssayError } from '../kernel/errors.js';
 import { CAMPAIGN_FILES } from './campaign-record.js';
-import { type ResultsStore, RUN_RECORD_FILE } from './results.js';
+import { HISTORY_FILE, HUNT_FILE, REPORT_FILE, type ResultsStore, RUN_RECORD_FILE } from './results.js';
 
 /** A run, or a campaign or hunt with its runs, in the results folder. */
 export interface StoredResult {
@@ -37,10 +38,10 @@ export function resultsToDelete(store: ResultsStore, keep: Keep, nowMs: number):
     [
       ...(keep.newest === undefined ? [] : alone.slice(Math.max(0, alone.length - keep.newest))),
       ...results.filter(
-        ({ id, changedMs, finished }) =>
-          id === latest ||
-          (keep.sinceMs !== undefined && changedMs >= keep.sinceMs) ||
-          (!finished && changedMs > nowMs - IN_PROGRESS_MS),
+        (result) =>
+          result.id === latest ||
+          (keep.sinceMs !== undefined && result.changedMs >= keep.sinceMs) ||
+          mayBeInProgress(result, nowMs),
       ),
     ].map(({ id }) => id),
   );
@@ -51,8 +52,48 @@ export function resultsToDelete(store: ResultsStore, keep: Keep, nowMs: number):
   return results.filter(({ id }) => !kept.has(id));
 }
 
+/**
+ * Deletes a run, or a campaign or hunt with the runs that no other one needs. Returns the ids of what it deleted.
+ *
+ * @throws AssayError `not-found` if `id` is no result of Assay; `bad-argument` if it may still be written, or if it is a
+ * part of a campaign or hunt
+ */
+export function deleteWithRuns(store: ResultsStore, id: string, nowMs: number): string[] {
+  const results = store.names().flatMap((each) => resultIn(store, each) ?? []);
+  const chosen = results.find((each) => each.id === id);
+  if (!chosen) {
+    throw new AssayError(
+      'not-found',
+      `${id} is no result that Assay wrote under this name`,
+      'If the folder exists, delete it yourself.',
+    );
+  }
+  const ownerOf = (runId: string) => results.find((each) => each !== chosen && each.runs.includes(runId));
+  const owner = ownerOf(id);
+  if (owner) throw new AssayError('bad-argument', `${id} is a part of ${owner.id}`, 'Delete that, with all its runs.');
+  // The campaign goes last, so that an interrupted deletion can be repeated.
+  const whole = [
+    ...results.filter((each) => each !== chosen && chosen.runs.includes(each.id) && !ownerOf(each.id)),
+    chosen,
+  ];
+  const busy = whole.find((each) => mayBeInProgress(each, nowMs));
+  if (busy) {
+    throw new AssayError(
+      'bad-argument',
+      `${busy.id} may still be running`,
+      'Wait until it ends. If it was stopped, wait an hour or delete its folder yourself.',
+    );
+  }
+  for (const each of whole) deleteResult(store, each.id);
+  return whole.map((each) => each.id);
+}
+
+function mayBeInProgress({ finished, changedMs }: StoredResult, nowMs: number): boolean {
+  return !finished && changedMs > nowMs - IN_PROGRESS_MS;
+}
+
 /** Records that describe a result, and the record of a run. */
-const RECORDS = [CAMPAIGN_FILES.json, 'hunt.json', RUN_RECORD_FILE];
+const RECORDS = [CAMPAIGN_FILES.json, HUNT_FILE, RUN_RECORD_FILE];
 
 /** Deletes a result. Its record goes last, so that an interrupted deletion can be repeated. */
 export function deleteResult(store: ResultsStore, id: string): void {
@@ -61,6 +102,7 @@ export function deleteResult(store: ResultsStore, id: string): void {
     if (!RECORDS.includes(name)) rmSync(join(folder, name), { recursive: true });
   }
   rmSync(folder, { recursive: true });
+  if (store.latest() === id) store.relinkLatest();
 }
 
 function resultIn(store: ResultsStore, id: string): StoredResult | undefined {
@@ -75,8 +117,14 @@ function resultIn(store: ResultsStore, id: string): StoredResult | undefined {
       ...(Array.isArray(record.runs) ? record.runs.map(({ runId }) => runId) : []),
       ...(record.failures ?? []).flatMap(({ smallest }) => smallest?.runId ?? []),
     ],
-    finished: record.finished === true,
+    finished: record.finished === true && !isBeingReported(folder),
   };
+}
+
+/** A run has its verdict before it writes its report and compresses its events, each into a temporary file. */
+function isBeingReported(folder: string): boolean {
+  const names = readdirSync(folder);
+  return names.some((name) => name.endsWith('.tmp')) || (names.includes(HISTORY_FILE) && !names.includes(REPORT_FILE));
 }
 
 interface AnyRecord {
@@ -99,7 +147,10 @@ function recordIn(file: string): AnyRecord | undefined {
 
 function measure(folder: string): { bytes: number; changedMs: number } {
   const files = readdirSync(folder, { recursive: true, withFileTypes: true }).filter((entry) => entry.isFile());
-  const stats = files.map(({ parentPath, name }) => statSync(join(parentPath, name)));
+  // A run in progress renames its files.
+  const stats = files.flatMap(
+    ({ parentPath, name }) => statSync(join(parentPath, name), { throwIfNoEntry: false }) ?? [],
+  );
   return {
     bytes: stats.reduce((sum, { size }) => sum + size, 0),
     changedMs: stats.reduce((latest, { mtimeMs }) => Math.max(latest, mtimeMs), 0),

@@ -20,6 +20,7 @@ import { type RunRecord, runRecordSchema } from './run-record.js';
 export const RUN_RECORD_FILE = 'run.json';
 export const HISTORY_FILE = 'history.ndjson';
 export const TRACE_FILE = 'trace.ndjson';
+export const HUNT_FILE = 'hunt.json';
 export const REPORT_FILE = 'report.html';
 
 /** `20261123T140501`: the beginning of every folder's name, so that folders sort by time. */
@@ -166,6 +167,13 @@ export class ResultsStore {
 
   private all({ file }: ResultKind): string[] {
     return this.names().filter((each) => existsSync(join(this.path, each, file)));
+  }
+
+  /** Points `latest` to the newest folder, after its target was deleted. */
+  relinkLatest(): void {
+    const newest = this.names().findLast((name) => /^\d{8}T\d{6}-/.test(name));
+    if (newest === undefined) rmSync(join(this.path, 'latest'), { force: true });
+    else this.linkLatest(join(this.path, newest));
   }
 
   private linkLatest(path: string): void {

@@ -7,10 +7,17 @@ import { STYLE } from './style.js';
  * A whole page in one file. Its content security policy lets it load nothing and run only `script`, so that answers of
  * a hostile server, which the page quotes, can do no harm.
  */
-export function renderPage(page: { title: string; body: Fragment; data?: object; script?: string }): string {
+export function renderPage(page: {
+  title: string;
+  body: Fragment;
+  data?: object;
+  script?: string;
+  /** Whether the script may send requests to the page's own server. */
+  asksServer?: boolean;
+}): string {
   const scripts =
     page.script === undefined ? "'none'" : `'sha256-${createHash('sha256').update(page.script).digest('base64')}'`;
-  const policy = `default-src 'none'; style-src 'unsafe-inline'; script-src ${scripts}; img-src data:; base-uri 'none'; form-action 'none'`;
+  const policy = `default-src 'none'; style-src 'unsafe-inline'; script-src ${scripts}; img-src data:; base-uri 'none'; form-action 'none'${page.asksServer ? "; connect-src 'self'" : ''}`;
   // Compressed, because the data makes up most of a report, and campaigns write hundreds of reports.
   const data =
     page.data &&

@@ -1,8 +1,7 @@
 import { z } from 'zod';
 import { runOptionsSchema } from '../../store/run-record.js';
 
-/** The file of a hunt's folder. */
-export const HUNT_FILE = 'hunt.json';
+export { HUNT_FILE } from '../../store/results.js';
 
 const failureSchema = z.object({
   /** The rule that was broken first, and the checker that noticed it. */

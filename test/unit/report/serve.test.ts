@@ -3,7 +3,7 @@ import { request } from 'node:http';
 import { createServer } from 'node:net';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
-import { afterAll, beforeAll, describe, expect, it } from 'vitest';
+import { afterAll, beforeAll, describe, expect, it, onTestFinished } from 'vitest';
 import { AssayError } from '../../../src/kernel/errors.js';
 import { renderCampaignHtml } from '../../../src/report/campaign-html.js';
 import { type ResultsServer, serveResults } from '../../../src/report/serve.js';
@@ -181,5 +181,55 @@ describe('assay serve', () => {
     const text = await (await fetch(empty.url)).text();
     await empty.close();
     expect(text).toContain('npx assay run raft');
+  });
+});
+
+describe('a hunt in the results', () => {
+  const id = '20261123T160000-hunt';
+
+  function writeHunt(finished: boolean): void {
+    mkdirSync(join(store.path, id));
+    onTestFinished(() => rmSync(join(store.path, id), { recursive: true, force: true }));
+    const failures = [{ rule: 'VoteOnce', smallest: { runId: 'smallest' } }];
+    const hunt = { format: 1, id, system: 'raft', seed: 1, startedAt: '2026-11-23', finished, wallMs: 1, failures };
+    writeFileSync(join(store.path, id, 'hunt.json'), JSON.stringify({ ...hunt, verdict: 'invalid' }));
+  }
+
+  const remove = (headers: Record<string, string>, name = id) =>
+    new Promise<number | undefined>((resolve, reject) => {
+      request(`${server.url}${name}`, { method: 'DELETE', headers }, (response) =>
+        resolve(response.resume().statusCode),
+      )
+        .on('error', reject)
+        .end();
+    });
+
+  it('is listed with links to its violations', async () => {
+    writeHunt(true);
+    expect((await get('/')).text).toContain('<a href="smallest/report.html">VoteOnce</a>');
+  });
+
+  it('is deleted by the list, and by no other page', async () => {
+    writeHunt(true);
+    const { origin } = new URL(server.url);
+    for (const headers of [
+      {},
+      { origin: 'null' },
+      { origin: 'http://127.0.0.1:1' },
+      { origin: 'http://other.example', host: 'other.example' },
+    ]) {
+      expect(await remove(headers)).toBe(403);
+    }
+    for (const name of ['', '..%2Fresults', 'latest', `${id}/hunt.json`])
+      expect(await remove({ origin }, name)).toBe(404);
+    expect(store.names()).toContain(id);
+    expect(await remove({ origin })).toBe(200);
+    expect(store.names()).not.toContain(id);
+  });
+
+  it('is not deleted while it runs', async () => {
+    writeHunt(false);
+    expect(await remove({ origin: new URL(server.url).origin })).toBe(409);
+    expect(store.names()).toContain(id);
   });
 });

@@ -2,7 +2,7 @@ import { existsSync, mkdirSync, mkdtempSync, rmSync, symlinkSync, utimesSync, wr
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { afterEach, beforeEach, describe, expect, it } from 'vitest';
-import { deleteResult, resultsToDelete } from '../../../src/store/clean-results.js';
+import { deleteResult, deleteWithRuns, resultsToDelete } from '../../../src/store/clean-results.js';
 import { ResultsStore } from '../../../src/store/results.js';
 
 const DAY_MS = 86_400_000;
@@ -63,5 +63,35 @@ describe('results to delete', () => {
     deleteResult(store, '1-run');
     expect(existsSync(join(folder, '1-run'))).toBe(false);
     expect(store.names()).toContain('6-run');
+  });
+});
+
+describe('deleting one result', () => {
+  it('takes the runs of a campaign with it, except those that another needs', () => {
+    write('7-merged', 'campaign.json', 1, {
+      runs: [{ runId: '3-of-campaign' }, { runId: '6-run' }, { runId: '../x' }],
+    });
+    expect(deleteWithRuns(store, '7-merged', NOW_MS)).toEqual(['6-run', '7-merged']);
+    expect(store.names()).toEqual(['0-mine', '1-run', '2-campaign', '3-of-campaign', '4-hunt', '5-of-hunt']);
+  });
+
+  it('refuses parts, foreign folders, and what is still being written', () => {
+    write('7-running', 'run.json', 0, { finished: false });
+    write('8-reporting', 'run.json', 0);
+    writeFileSync(join(folder, '8-reporting', 'history.ndjson'), '');
+    const before = store.names();
+    expect(() => deleteWithRuns(store, '5-of-hunt', NOW_MS)).toThrow('is a part of 4-hunt');
+    expect(() => deleteWithRuns(store, '0-mine', NOW_MS)).toThrow('is no result');
+    expect(() => deleteWithRuns(store, '7-running', NOW_MS)).toThrow('may still be running');
+    expect(() => deleteWithRuns(store, '8-reporting', NOW_MS)).toThrow('may still be running');
+    expect(store.names()).toEqual(before);
+    expect(deleteWithRuns(store, '7-running', NOW_MS + DAY_MS)).toEqual(['7-running']);
+  });
+
+  it('moves `latest` to the newest that is left', () => {
+    for (const id of ['20261201T000000-a', '20261202T000000-b']) write(id, 'run.json', 1);
+    symlinkSync('20261202T000000-b', join(folder, 'latest'));
+    deleteWithRuns(store, '20261202T000000-b', NOW_MS);
+    expect(store.latest()).toBe('20261201T000000-a');
   });
 });
