@@ -5,7 +5,7 @@ export interface Cause {
   readonly name: string;
   readonly verdict: CampaignRun['verdict'];
   readonly runs: readonly CampaignRun[];
-  /** The run that is repeated fastest. */
+  /** The run that is easiest to repeat and to read. */
   readonly shortest: CampaignRun;
 }
 
@@ -17,11 +17,25 @@ export function causesOf(runs: readonly CampaignRun[]): Cause[] {
     byName.set(key, [...(byName.get(key) ?? []), run]);
   }
   const causes = [...byName.values()].map((alike): Cause => {
-    const shortest = alike.reduce((best, run) => (run.wallMs < best.wallMs ? run : best));
+    const shortest = alike.reduce((best, run) => (bySimplicity(run, best) < 0 ? run : best));
     return { name: causeOf(shortest), verdict: shortest.verdict, runs: alike, shortest };
   });
   const rank = ({ verdict }: Cause) => (verdict === 'invalid' ? 0 : 1);
   return causes.sort((left, right) => rank(left) - rank(right) || right.runs.length - left.runs.length);
+}
+
+/**
+ * Simulated runs first, because their seeds repeat them exactly; then the fewest faults, then the shortest time. Real time
+ * would prefer the run with the most faults, whose cluster does the least work, and would differ between machines.
+ */
+function bySimplicity(left: CampaignRun, right: CampaignRun): number {
+  const faultsOf = ({ counts }: CampaignRun) =>
+    Object.values(counts.faults).reduce((sum, { injected }) => sum + injected, 0);
+  return (
+    Number(right.backend === 'sim') - Number(left.backend === 'sim') ||
+    faultsOf(left) - faultsOf(right) ||
+    left.durationUs - right.durationUs
+  );
 }
 
 /** Older records do not name the cause. Then it is the checker that decided. */

@@ -37,6 +37,15 @@ describe('the causes of a campaign', () => {
     ]);
   });
 
+  it('are shown by the simulated run with the fewest faults, however long it took', () => {
+    const runs = campaignOf('VoteOnce', 'VoteOnce', 'VoteOnce').runs.map((run, index) => ({
+      ...run,
+      backend: index === 2 ? 'docker' : 'sim',
+      counts: { ...run.counts, faults: { kill: { injected: 9 - index, confirmed: 1 } } },
+    }));
+    expect(causesOf(runs)[0]?.shortest.runId).toBe('run-1');
+  });
+
   it('are named by the checker in records that older versions wrote', () => {
     expect(causesOf(campaignOf(undefined).runs).map(({ name }) => name)).toEqual(['linearizability']);
   });
