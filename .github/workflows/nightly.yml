@@ -159,7 +159,7 @@ jobs:
             echo '```'
             cat certify.txt
             echo '```'
-            echo 'The reports are in the artifact `results-${{ matrix.system }}`: open `campaign.html`.'
+            echo 'The reports are in the artifact results-${{ matrix.system }}: open campaign.html.'
           } >> "$GITHUB_STEP_SUMMARY"
       - if: always()
         uses: actions/upload-artifact@v7
