@@ -4,6 +4,8 @@ import { formatDuration } from '../kernel/units.js';
 import type { CampaignRecord, CampaignRun } from '../store/campaign-record.js';
 import { REPORT_FILE } from '../store/results.js';
 import { causesOf, describeChanges } from './causes.js';
+import { withOptions } from './describe-run.js';
+import { commandWords } from './page/command-words.js';
 import { html, type Markup } from './page/markup.js';
 import { reachTables } from './page/reach-tables.js';
 import { renderPage } from './page/shell.js';
@@ -34,7 +36,7 @@ function causesSection({ runs, since }: CampaignRecord): Markup | undefined {
   if (causes.length === 0 && changes === undefined) return undefined;
   const rows = causes.map(
     ({ name, verdict, runs: alike, shortest }) => html`<tr><td class="nowrap">${verdictBadge(verdict)}</td>
-<th scope="row"><a href="${reportOf(shortest)}">${name}</a><div class="checkfacts">${shortest.headline}</div><code class="pick">${shortest.replay}</code></th>
+<th scope="row"><a href="${reportOf(shortest)}">${name}</a><div class="checkfacts">${shortest.headline}</div><code class="pick">${commandWords(shortest.replay)}</code></th>
 <td class="number" data-label="runs">${grouped(alike.length)}</td></tr>`,
   );
   return html`<section id="causes"><h2>Causes</h2>
@@ -88,15 +90,15 @@ function banner(campaign: CampaignRecord, word: string): Markup {
   return html`<header class="verdict ${campaign.verdict}"><div class="column">
 <p class="eyebrow"><span><b>Assay</b> campaign report</span><time datetime="${campaign.startedAt}">${readableTime(campaign.startedAt)}</time></p>
 <h1>${verdictSign(campaign.verdict)}<span>${word}</span></h1>
-<p class="subject"><b>${campaign.system}</b> on ${campaign.backends.join(' and ')}: profile ${campaign.profile}, seed ${campaign.seed}${campaign.shard ? `, shard ${campaign.shard.index} of ${campaign.shard.of}` : ''}, ${formatDuration(campaign.wallMs * 1000)} of real time</p>
+<p class="subject"><b>${withOptions(campaign.system, campaign.plan?.options.systemOptions ?? {})}</b> on ${campaign.backends.join(' and ')}: profile ${campaign.profile}, seed ${campaign.seed}${campaign.shard ? `, shard ${campaign.shard.index} of ${campaign.shard.of}` : ''}, ${formatDuration(campaign.wallMs * 1000)} of real time</p>
 <p class="lead">${narrative(campaign)}</p>
 <dl class="figures">${figures.map(([label, value]) => html`<div><dt>${label}</dt><dd>${value}</dd></div>`)}</dl>
-<div class="replay"><code tabindex="0" role="group" aria-label="Command that repeats the campaign">${campaign.command}</code></div>
+<div class="replay"><code tabindex="0" role="group" aria-label="Command that repeats the campaign">${commandWords(campaign.command)}</code></div>
 </div></header>`;
 }
 
 /** The campaign's verdict in a few sentences, which name the first run that decided it. */
-function narrative({ runs, verdict, finished, progress, evidence }: CampaignRecord): string {
+function narrative({ runs, verdict, finished, progress, evidence }: CampaignRecord): Markup | string {
   const made = progress ? `${grouped(progress.done)} of ${grouped(progress.of)}` : grouped(runs.length);
   const unfinished = finished ? '' : ` The campaign was stopped after ${made} runs.`;
   const together = evidence === undefined ? '' : ` ${evidence.summary}`;
@@ -113,6 +115,7 @@ function narrative({ runs, verdict, finished, progress, evidence }: CampaignReco
     verdict === 'invalid'
       ? `${share} found a violation`
       : `No violation was found, but ${share} gave too little evidence to exclude one`;
+  if (verdict === 'invalid') return html`<b>${first.headline}</b> ${words}. The first: ${first.title}.${unfinished}`;
   return `${words}. The first: ${first.title}. ${first.headline}${unfinished}${together}`;
 }
 

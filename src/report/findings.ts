@@ -11,11 +11,13 @@ export interface Finding {
   readonly anomaly: Anomaly;
   /** The others, in the order of time. */
   readonly others: readonly Anomaly[];
+  /** How often it happened. A checker of traces describes only the first few, and counts all in its facts. */
+  readonly times: number;
 }
 
 /** What a run found, the cause before its effects: a node breaks a rule before clients see the result. */
 export function findingsOf(checks: readonly Check[]): Finding[] {
-  const findings = checks.flatMap(({ checker, anomalies }) => {
+  const findings = checks.flatMap(({ checker, anomalies, facts }) => {
     const kinds = new Map<string, Anomaly[]>();
     for (const anomaly of anomalies) {
       const alike = kinds.get(anomaly.kind);
@@ -24,7 +26,8 @@ export function findingsOf(checks: readonly Check[]): Finding[] {
     }
     return [...kinds.values()].map((alike): Finding => {
       const [anomaly, ...others] = inTime(alike, (each) => each) as [Anomaly, ...Anomaly[]];
-      return { checker, anomaly, others };
+      const counted = isRule(anomaly.kind) ? facts[anomaly.kind] : undefined;
+      return { checker, anomaly, others, times: Math.max(alike.length, typeof counted === 'number' ? counted : 0) };
     });
   });
   return inTime(findings, ({ anomaly }) => anomaly);
@@ -69,8 +72,12 @@ function effectOf(cause: Finding, later: readonly Finding[], checks: readonly Ch
 }
 
 /** Rules of a specification are named like `CommitQuorum`, other kinds of anomalies like `stale-read`. */
+function isRule(kind: string): boolean {
+  return /^[A-Z]/.test(kind);
+}
+
 export function brokenRule({ kind }: Anomaly): string {
-  return /^[A-Z]/.test(kind) ? `, which breaks ${kind}` : '';
+  return isRule(kind) ? `, which breaks ${kind}` : '';
 }
 
 /** The title with its time. Titles of what clients saw contain times already. */
@@ -101,7 +108,7 @@ function orderOf(anomaly: Anomaly): number {
 }
 
 /** In the order of time. Of simultaneous items, the first stays first. */
-function inTime<Item>(items: readonly Item[], anomalyOf: (item: Item) => Anomaly): Item[] {
+export function inTime<Item>(items: readonly Item[], anomalyOf: (item: Item) => Anomaly): Item[] {
   const timed = items.map((item) => ({ item, atUs: orderOf(anomalyOf(item)) }));
   // Infinity minus Infinity is no number.
   return timed.sort((left, right) => (left.atUs === right.atUs ? 0 : left.atUs - right.atUs)).map(({ item }) => item);

@@ -5,6 +5,7 @@ import { pathToFileURL } from 'node:url';
 import { chromium } from 'playwright-core';
 import { renderHtml } from '../../src/report/run-html.js';
 import { findChromium } from '../support/requirements.js';
+import { addMessages } from '../unit/report/sample-messages.js';
 import { writeSampleRun } from '../unit/report/sample-run.js';
 
 const OPERATIONS = 150_000;
@@ -12,9 +13,9 @@ const RATE = 2500;
 const AT_MOST = { megabytes: 15, readyMs: 2000, frameMs: 50 };
 
 /**
- * Measures the report of a run with 150,000 operations in Chromium: its size, the time until the timeline answers, the
- * slowest frame while the reader moves, zooms and filters, and whether every operation is there. Times are processor time
- * of the page, because other programs use the machine too.
+ * Measures the report of a run with 150,000 operations and 3,000 messages in Chromium: its size, the time until the
+ * timeline answers, the slowest frame while the reader moves, zooms and filters, and whether every operation is there.
+ * Times are processor time of the page, because other programs use the machine too.
  *
  * `npm run bench -- report`
  */
@@ -24,8 +25,10 @@ export default async function reportBench(): Promise<void> {
   const folder = mkdtempSync(join(tmpdir(), 'assay-report-'));
   const browser = await chromium.launch({ executablePath, args: ['--no-sandbox'] });
   try {
-    const seconds = Math.ceil((OPERATIONS * 1.05) / RATE);
+    // While faults keep the clients busy, operations are dropped.
+    const seconds = Math.ceil((OPERATIONS * 1.2) / RATE);
     const { invoked } = writeSampleRun(folder, { verdict: 'invalid', seconds, rate: RATE, concurrency: 50 });
+    addMessages(folder, seconds);
     const file = join(folder, 'report.html');
     writeFileSync(file, await renderHtml(folder));
     const page = await browser.newPage({ viewport: { width: 1440, height: 900 } });
@@ -52,7 +55,7 @@ export default async function reportBench(): Promise<void> {
       }
       report(`slowest frame: ${name}`, slowest, AT_MOST.frameMs, 'ms');
     }
-    if (shown !== `${invoked.toLocaleString('en')} operations`) process.exitCode = 1;
+    if (invoked < OPERATIONS || shown !== `${invoked.toLocaleString('en')} operations`) process.exitCode = 1;
   } finally {
     await browser.close();
     rmSync(folder, { recursive: true, force: true });
@@ -69,6 +72,7 @@ const ACTIONS = {
   'the whole run': `press('0')`,
   zoom: `press('+')`,
   move: `press('ArrowRight')`,
+  'all messages': `press('a'); for (let step = 0; step < 7; step++) press('-')`,
   filter: `press('0'); outcome.selectedIndex = 1 - outcome.selectedIndex; outcome.dispatchEvent(new Event('input', { bubbles: true }))`,
 };
 

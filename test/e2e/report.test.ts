@@ -1,16 +1,18 @@
-import { mkdirSync, mkdtempSync, rmSync, writeFileSync } from 'node:fs';
+import { existsSync, mkdirSync, mkdtempSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { pathToFileURL } from 'node:url';
 import axe from 'axe-core';
 import { type Browser, type BrowserContextOptions, chromium, type Locator, type Page } from 'playwright-core';
-import { afterAll, beforeAll, describe, expect, it } from 'vitest';
+import { afterAll, afterEach, beforeAll, describe, expect, it } from 'vitest';
 import { renderCampaignHtml } from '../../src/report/campaign-html.js';
 import { renderHtml } from '../../src/report/run-html.js';
 import { serveResults } from '../../src/report/serve.js';
 import { ResultsStore } from '../../src/store/results.js';
 import { findChromium } from '../support/requirements.js';
 import { sampleCampaign } from '../unit/report/sample-campaign.js';
+import { addLog } from '../unit/report/sample-logs.js';
+import { addMessages } from '../unit/report/sample-messages.js';
 import { writePbftRun } from '../unit/report/sample-pbft-run.js';
 import { type SampleOptions, writeSampleRun } from '../unit/report/sample-run.js';
 
@@ -44,6 +46,9 @@ describe.skipIf(executablePath === undefined)('a report in a browser', () => {
   beforeAll(async () => {
     root = mkdtempSync(join(tmpdir(), 'assay-browser-'));
     browser = await chromium.launch({ ...(executablePath !== undefined && { executablePath }), args: QUIET });
+  });
+  afterEach(async () => {
+    for (const context of browser.contexts()) await context.close();
   });
   afterAll(async () => {
     await browser?.close();
@@ -216,6 +221,52 @@ describe.skipIf(executablePath === undefined)('a report in a browser', () => {
     expect(content).toBeLessThanOrEqual(screen ?? 0);
   });
 
+  it('shows messages on the timeline, and beside it the logs of the same time', async () => {
+    const text = '<img src=x onerror=alert(1)>';
+    const { folder } = writeSampleRun(mkdtempSync(join(root, 'run-')), { verdict: 'invalid', seconds: 4 });
+    addMessages(folder, 4, text);
+    addLog(
+      folder,
+      'n2',
+      Array.from({ length: 400 }, (_, index) => `tick ${index} ${text}`),
+      10_000,
+    );
+    const file = join(folder, 'report.html');
+    writeFileSync(file, await renderHtml(folder));
+    const { page, complaints } = await openUrl(pathToFileURL(file).href, { reducedMotion: 'reduce' });
+    const logs = page.getByRole('group', { name: 'Logs' });
+    // 2.2 s is where the sample's stale read stands.
+    await logs.locator('.visible', { hasText: `tick 221 ${text}` }).waitFor();
+    await page.getByRole('button', { name: 'Explore the messages' }).click();
+    await findOnTimeline(page, /Ping<img.* from n1 to n5.*arrivedno.*"round"/);
+    await logs.getByRole('searchbox').fill('TICK 30 ');
+    await logs.getByRole('button', { name: '0.300 s' }).click();
+    await logs.locator('.visible', { hasText: 'tick 30 ' }).waitFor();
+    expect((await shown(timelineOf(page))).toUs).toBeLessThan(400_000);
+    expect(await page.locator('img').count()).toBe(0);
+    expect(complaints).toEqual([]);
+  });
+
+  it('is deleted from the list only after the reader agrees', async () => {
+    const results = join(root, 'deleted');
+    const { folder, record } = writeSampleRun(join(results, 'old'), { verdict: 'valid', seconds: 1 });
+    writeFileSync(join(folder, 'run.json'), JSON.stringify({ ...record, id: 'old' }));
+    writeFileSync(join(folder, 'report.html'), '');
+    const server = await serveResults({ store: new ResultsStore(results), port: 0 });
+    try {
+      const { page, complaints, requests } = await openUrl(server.url);
+      await page.getByRole('button', { name: 'Delete old' }).click();
+      expect(complaints).toEqual(['dialog: Delete old? This cannot be undone.']);
+      page.removeAllListeners('dialog').on('dialog', (dialog) => void dialog.accept());
+      await page.getByRole('button', { name: 'Delete old' }).click();
+      await page.locator('#count', { hasText: '0' }).waitFor();
+      expect(existsSync(folder)).toBe(false);
+      expect(requests.filter((url) => url.endsWith('/old'))).toHaveLength(1);
+    } finally {
+      await server.close();
+    }
+  });
+
   it('steps through operations by keyboard', async () => {
     const { page } = await openRun({ verdict: 'valid', seconds: 10 });
     await timelineOf(page).focus();
@@ -254,6 +305,8 @@ describe.skipIf(executablePath === undefined)('a report in a browser', () => {
     const results = join(root, 'accessible');
     const { record } = writeSampleRun(join(results, 'valid'), { verdict: 'valid', seconds: 3 });
     writeSampleRun(join(results, 'invalid'), { verdict: 'invalid', seconds: 3 });
+    addMessages(join(results, 'invalid'), 3);
+    addLog(join(results, 'invalid'), 'n1', ['ready', 'elected'], 1_650_000);
     writeSampleRun(join(results, 'unknown'), { verdict: 'unknown', seconds: 3 });
     writePbftRun(join(results, 'pbft'));
     mkdirSync(join(results, 'campaign'));

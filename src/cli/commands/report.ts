@@ -24,7 +24,7 @@ export function addReport(program: Command, session: Session): void {
     .command('report <run>')
     .description('print the verdict of a run (its id, its folder or latest) and write its report again')
     .option('--junit <file>', 'also write JUnit XML to this file')
-    .addOption(durationFlag('around', 'also show the messages around this time of the run, such as 12.5s'))
+    .addOption(durationFlag('around', 'also show all operations, messages and logs around this time, such as 12.5s'))
     .addOption(resultsFlag())
     .option('--json', "print the run's record as JSON")
     .action(async (run: string, flags: ReportFlags) => {

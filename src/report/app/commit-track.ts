@@ -29,7 +29,8 @@ export class CommitTrack implements Track {
       // The track's title occupies the space above.
       if (y(mark) > 24) context.fillText(mark.toLocaleString('en'), left - 8, y(mark) + 4);
     }
-    context.lineWidth = 1.5;
+    // A line of one pixel is drawn several times faster, which matters when it has many corners.
+    context.lineWidth = high - low > 50 ? 1 : 1.5;
     for (const [number, node] of this.view.nodes.entries()) {
       const { timeUs, index } = node.commit;
       context.strokeStyle = palette.color(nodeColour(number));
@@ -40,6 +41,8 @@ export class CommitTrack implements Track {
         if (time < fromUs) continue;
         if (time > toUs) break;
         const value = index[step] ?? 0;
+        // Steps of less than a pixel are invisible, and thousands of them make the line slow to draw.
+        if (last !== undefined && Math.abs(y(value) - y(last)) < 1) continue;
         if (last === undefined) context.moveTo(x(time), y(value));
         else context.lineTo(x(time), y(last));
         context.lineTo(x(time), y(value));

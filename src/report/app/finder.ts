@@ -65,8 +65,10 @@ export class Finder {
       if (this.fields[name].value !== filter[name]) this.fields[name].value = filter[name];
     }
     const shown = this.operations.process.length;
-    const found = matches?.reduce((sum, fits) => sum + (fits ? 1 : 0), 0);
-    this.found.textContent = found === undefined ? count(shown, 'operation') : `${grouped(found)} of ${grouped(shown)}`;
+    let found = 0;
+    for (let row = 0; matches && row < shown; row++) if (matches[row]) found++;
+    this.found.textContent =
+      matches === undefined ? count(shown, 'operation') : `${grouped(found)} of ${grouped(shown)}`;
   }
 
   private get filter(): OperationFilter {

@@ -1,6 +1,7 @@
 import { formatDuration } from '../../kernel/units.js';
-import { type OperationColumns, OUTCOMES, type RunView } from '../run-view/run-view.js';
+import type { OperationColumns, RunView } from '../run-view/run-view.js';
 import { firstFrom, operationHit } from './operation-details.js';
+import { OutcomeMarks } from './outcome-marks.js';
 import { type Frame, type Hit, SMALL_FONT, type Track } from './track.js';
 
 const TOP = 10;
@@ -11,9 +12,9 @@ export class LatencyTrack implements Track {
   readonly title = 'latency';
   readonly height = 150;
   private readonly operations: OperationColumns;
-  private readonly byOutcome: readonly number[][];
-  /** Decimal logarithm of each operation's latency. */
-  private readonly powers: Float32Array;
+  private readonly marks = new OutcomeMarks();
+  /** Each operation's place on the scale. */
+  private readonly ys: Float32Array;
   private readonly low: number;
   private readonly high: number;
 
@@ -26,14 +27,13 @@ export class LatencyTrack implements Track {
       low = Math.min(low, latency);
       high = Math.max(high, latency);
     }
-    this.byOutcome = OUTCOMES.map(() => []);
-    for (const [row, code] of view.operations.outcome.entries()) this.byOutcome[code]?.push(row);
-    this.powers = Float32Array.from(view.operations.process, (_, row) => Math.log10(this.latency(row)));
     this.low = Math.log10(Math.max(1, Math.min(low, high / 10)));
     this.high = Math.log10(high) + 0.05;
+    this.ys = Float32Array.from(view.operations.process, (_, row) => this.yAt(Math.log10(this.latency(row))));
   }
 
-  draw({ context, palette, scene, left, right, x }: Frame): void {
+  draw(frame: Frame): void {
+    const { context, palette, scene, left, right, x } = frame;
     const { operations } = this;
     context.font = SMALL_FONT;
     context.textAlign = 'right';
@@ -45,49 +45,7 @@ export class LatencyTrack implements Track {
       context.fillText(roundDuration(10 ** power), left - 8, y + 4);
     }
     const { fromUs, toUs } = scene.viewport;
-    const [begin, end] = [firstFrom(operations, fromUs), firstFrom(operations, toUs + 1)];
-    // Calling `x` for each of 150,000 operations would be slow.
-    const start = x(fromUs);
-    const perUs = (x(toUs) - start) / (toUs - fromUs);
-    // Acknowledged operations first, so that the few others are drawn over them.
-    for (const [code, wanted] of OUTCOMES.entries()) {
-      context.fillStyle = context.strokeStyle = palette.color(wanted);
-      // Of several operations with the same look at the same spot, only one is drawn.
-      const taken = new Uint8Array((Math.ceil(right) + 2) * this.height);
-      const rows = this.byOutcome[code] ?? [];
-      for (let index = 0; index < rows.length; index++) {
-        const row = rows[index] ?? 0;
-        if (row < begin) continue;
-        if (row >= end) break;
-        const dim = scene.matches?.[row] === false;
-        const px = start + ((operations.invokeUs[row] ?? 0) - fromUs) * perUs;
-        const py = this.yOf(row);
-        // Marks are more than two pixels wide.
-        const spot = 2 * ((px >> 1) * this.height + Math.round(py)) + (dim ? 1 : 0);
-        if (taken[spot] === 1) continue;
-        taken[spot] = 1;
-        context.globalAlpha = dim ? 0.1 : wanted === 'ok' ? 0.6 : 0.9;
-        if (wanted === 'ok') {
-          context.fillRect(px - 1.2, py - 1.2, 2.4, 2.4);
-        } else {
-          context.beginPath();
-          if (wanted === 'fail') {
-            context.moveTo(px - 2.5, py - 2.5);
-            context.lineTo(px + 2.5, py + 2.5);
-            context.moveTo(px + 2.5, py - 2.5);
-            context.lineTo(px - 2.5, py + 2.5);
-            context.stroke();
-          } else {
-            context.moveTo(px, py - 3.5);
-            context.lineTo(px + 3.5, py + 3);
-            context.lineTo(px - 3.5, py + 3);
-            context.closePath();
-            context.fill();
-          }
-        }
-      }
-    }
-    context.globalAlpha = 1;
+    this.drawMarks(frame);
     context.strokeStyle = palette.color('anomaly');
     context.lineWidth = 2;
     for (const row of scene.forcing) {
@@ -98,6 +56,20 @@ export class LatencyTrack implements Track {
       context.stroke();
     }
     context.lineWidth = 1;
+  }
+
+  private drawMarks({ context, palette, scene, left, right }: Frame): void {
+    const { operations, marks } = this;
+    const { viewport, matches } = scene;
+    marks.clear(Math.ceil(right) + 2, this.height);
+    const { fromUs, toUs } = viewport;
+    const perUs = (right - left) / (toUs - fromUs);
+    const end = firstFrom(operations, toUs + 1);
+    for (let row = firstFrom(operations, fromUs); row < end; row++) {
+      const x = left + ((operations.invokeUs[row] ?? 0) - fromUs) * perUs;
+      marks.add(x, this.yOf(row), operations.outcome[row] ?? 0, matches?.[row] === false);
+    }
+    marks.draw(context, palette);
   }
 
   hit(x: number, y: number, frame: Pick<Frame, 'scene' | 'x'>, timeAt: (x: number) => number): Hit | undefined {
@@ -122,7 +94,7 @@ export class LatencyTrack implements Track {
   }
 
   private yOf(row: number): number {
-    return this.yAt(this.powers[row] ?? 0);
+    return this.ys[row] ?? 0;
   }
 
   /** @param power the latency's decimal logarithm */

@@ -1,5 +1,6 @@
 import { OUTCOME_MEANINGS } from '../describe-operation.js';
 import { FAULT_COLOUR_MEANINGS, faultColour } from '../fault-colours.js';
+import { messageColours } from '../messages/message-colours.js';
 import { type NodeState, OUTCOMES, type OutcomeName, type RunView } from '../run-view/run-view.js';
 import { element } from './dom.js';
 
@@ -28,7 +29,7 @@ export function legend(view: RunView): HTMLElement {
   return line;
 }
 
-function marksOf({ words, traitors, faults, nodes, operations, anomalyOperations }: RunView): Mark[] {
+function marksOf({ words, traitors, faults, nodes, operations, anomalyOperations, traffic }: RunView): Mark[] {
   const outcomes = new Set(operations.outcome);
   const states = new Set(nodes.flatMap(({ spans }) => spans.map(({ state }) => state)));
   const stateMeanings: Readonly<Record<NodeState, string>> = {
@@ -60,6 +61,13 @@ function marksOf({ words, traitors, faults, nodes, operations, anomalyOperations
       shape: `<rect width="16" height="10" fill="var(--${colour})" fill-opacity=".26"/><rect width="2" height="10" fill="var(--${colour})"/>`,
       meaning: `fault: ${FAULT_COLOUR_MEANINGS[colour]}`,
     })),
+    ...[...messageColours(traffic.messages)].map(([type, colour]) => ({
+      shape: `<path d="M0 5h15m-5-3l5 3l-5 3" fill="none" stroke="var(--${colour})" stroke-width="1.5"/>`,
+      meaning: type,
+    })),
+    ...(traffic.messages.some(({ receivedUs }) => receivedUs === undefined)
+      ? [{ shape: `<path d="M4 1l8 8m0-8l-8 8" stroke="var(--ink)" stroke-width="1.5"/>`, meaning: 'lost message' }]
+      : []),
     {
       shape: `<path d="M0 5h16" stroke="var(--muted)" stroke-width="1.5" stroke-dasharray="2 3"/>`,
       meaning: 'scheduled rate',

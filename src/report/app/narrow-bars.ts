@@ -6,23 +6,25 @@ const GAP = 0.5;
  * Bars arrive in the order of their starts.
  */
 export class NarrowBars {
-  private readonly open = new Map<number, { from: number; to: number }>();
-
-  constructor(private readonly draw: (look: number, from: number, width: number) => void) {}
+  /** By look: the ends of its joined bars so far, from and to by turns. */
+  private readonly ends: number[][] = [];
 
   add(look: number, from: number, width: number): void {
-    const last = this.open.get(look);
-    if (last && from <= last.to + GAP) {
-      last.to = Math.max(last.to, from + width);
-      return;
-    }
-    if (last) this.draw(look, last.from, last.to - last.from);
-    this.open.set(look, { from, to: from + width });
+    while (this.ends.length <= look) this.ends.push([]);
+    const ends = this.ends[look] as number[];
+    const last = ends.length - 1;
+    if (last > 0 && from <= (ends[last] as number) + GAP) ends[last] = Math.max(ends[last] as number, from + width);
+    else ends.push(from, from + width);
   }
 
-  /** Draws what is left, acknowledged operations first. */
-  end(): void {
-    for (const [look, { from, to }] of [...this.open].sort(([a], [b]) => a - b)) this.draw(look, from, to - from);
-    this.open.clear();
+  /** Draws the bars look by look, because a change of colour costs more than a bar. */
+  draw(setLook: (look: number) => void, drawBar: (from: number, width: number) => void): void {
+    for (const [look, ends] of this.ends.entries()) {
+      if (ends.length > 0) setLook(look);
+      for (let index = 0; index < ends.length; index += 2) {
+        const from = ends[index] as number;
+        drawBar(from, (ends[index + 1] as number) - from);
+      }
+    }
   }
 }

@@ -1,26 +1,9 @@
 import { formatDuration } from '../../kernel/units.js';
 import { formatTime } from '../axis.js';
-import { OUTCOME_MEANINGS, operationText } from '../describe-operation.js';
-import { type OperationColumns, OUTCOMES, type OutcomeName } from '../run-view/run-view.js';
+import { OUTCOME_MEANINGS } from '../describe-operation.js';
+import { outcomeOf, textOf, wordOf } from '../run-view/operation-rows.js';
+import type { OperationColumns } from '../run-view/run-view.js';
 import type { Hit, Scene } from './track.js';
-
-export function outcomeOf(operations: OperationColumns, row: number): OutcomeName {
-  return OUTCOMES[operations.outcome[row] ?? 0] ?? 'ok';
-}
-
-export function wordOf(operations: OperationColumns, column: 'f' | 'key' | 'node', row: number): string {
-  return operations.words[operations[column][row] ?? 0] ?? '';
-}
-
-export function textOf(operations: OperationColumns, row: number): string {
-  return operationText({
-    f: wordOf(operations, 'f', row),
-    key: wordOf(operations, 'key', row),
-    argument: operations.argument[row] ?? '',
-    result: operations.result[row] ?? '',
-    outcome: outcomeOf(operations, row),
-  });
-}
 
 /** The row of the operation whose details are pinned. */
 export function pinnedOperation({ pinned }: Pick<Scene, 'pinned'>): number | undefined {

@@ -17,14 +17,19 @@ export function matching(operations: OperationColumns, filter: OperationFilter):
   const { key, process, f, outcome, value } = filter;
   const { words } = operations;
   if (Object.values(filter).every((text) => text === '')) return undefined;
-  return operations.process.map(
-    (number, row) =>
-      (process === '' || String(number) === process) &&
-      (key === '' || words[operations.key[row] ?? 0] === key) &&
-      (f === '' || words[operations.f[row] ?? 0] === f) &&
-      (outcome === '' || OUTCOMES[operations.outcome[row] ?? 0] === outcome) &&
-      (value === '' || hasWord(operations.argument[row] ?? '', value) || hasWord(operations.result[row] ?? '', value)),
-  );
+  const matches = new Array<boolean>(operations.process.length).fill(true);
+  if (process !== '') keepEqual(matches, operations.process, Number(process));
+  if (key !== '') keepEqual(matches, operations.key, words.indexOf(key));
+  if (f !== '') keepEqual(matches, operations.f, words.indexOf(f));
+  if (outcome !== '') keepEqual(matches, operations.outcome, (OUTCOMES as readonly string[]).indexOf(outcome));
+  for (let row = 0; value !== '' && row < matches.length; row++) {
+    matches[row] &&= hasWord(operations.argument[row] ?? '', value) || hasWord(operations.result[row] ?? '', value);
+  }
+  return matches;
+}
+
+function keepEqual(matches: boolean[], column: readonly number[], wanted: number): void {
+  for (let row = 0; row < matches.length; row++) if (column[row] !== wanted) matches[row] = false;
 }
 
 function hasWord(text: string, word: string): boolean {

@@ -1,14 +1,13 @@
 import type { ColourName } from '../page/colours.js';
+import { outcomeOf, textOf } from '../run-view/operation-rows.js';
 import { type OperationColumns, OUTCOMES, type RunView } from '../run-view/run-view.js';
-import { NarrowBars } from './narrow-bars.js';
-import { operationHit, outcomeOf, pinnedOperation, textOf } from './operation-details.js';
+import { Lane, NARROW } from './lane.js';
+import { operationHit, pinnedOperation } from './operation-details.js';
 import type { Palette } from './palette.js';
 import { type Frame, fitText, type Hit, SMALL_FONT, type Track } from './track.js';
 
 const PLOT_HEIGHT = 260;
 const DIMMED = 0.13;
-/** Bars of at most so many pixels show their outcome by their colour alone. */
-const NARROW = 5;
 
 /** Operations by client. Processes that replace each other after an unknown outcome share a lane. */
 export class OperationTrack implements Track {
@@ -16,101 +15,90 @@ export class OperationTrack implements Track {
   readonly title = '';
   readonly height: number;
   private readonly lane: number;
-  /** Rows of the operations on each lane, in order of invocation. */
-  private readonly byLane: readonly number[][];
+  /** Height of a bar. */
+  private readonly thick: number;
+  private readonly byLane: readonly Lane[];
   private readonly operations: OperationColumns;
 
   constructor(view: RunView) {
     this.operations = view.operations;
     this.lane = Math.max(4, Math.min(20, PLOT_HEIGHT / view.lanes));
+    this.thick = Math.round(this.lane - Math.min(4, this.lane * 0.3));
     this.height = this.lane * view.lanes + 10;
-    this.byLane = Array.from({ length: view.lanes }, () => []);
-    for (const [row, process] of view.operations.process.entries()) this.byLane[process % view.lanes]?.push(row);
+    const rows = Array.from({ length: view.lanes }, (): number[] => []);
+    for (const [row, process] of view.operations.process.entries()) rows[process % view.lanes]?.push(row);
+    this.byLane = rows.map((each) => new Lane(each, view.operations));
   }
 
-  draw({ context, palette, scene, left, right, x }: Frame): void {
-    const { operations, lane } = this;
-    const { fromUs, toUs } = scene.viewport;
-    const pinnedRow = pinnedOperation(scene);
-    const thick = Math.max(2, lane - Math.min(4, lane * 0.3));
+  draw(frame: Frame): void {
+    const { context, palette, scene } = frame;
     context.font = SMALL_FONT;
     context.textAlign = 'left';
-    const emphasized: (() => void)[] = [];
-    // Calling `x` for each of 150,000 operations would be slow.
-    const start = x(fromUs);
-    const perUs = (x(toUs) - start) / (toUs - fromUs);
-    const labelled = Math.ceil(12 / lane);
-    for (const [index, rows] of this.byLane.entries()) {
-      const top = 5 + index * lane;
-      // A look is the outcome's number, doubled, plus 1 if the operation is dimmed.
-      const narrow = new NarrowBars((look, from, width) => {
+    for (const [index, lane] of this.byLane.entries()) this.drawLane(frame, lane, index);
+    // Drawn last, so that neighbours do not cover them.
+    const pinned = pinnedOperation(scene);
+    for (const row of [...scene.forcing, ...(pinned === undefined ? [] : [pinned])]) {
+      const { invokeUs, endUs } = this.operations;
+      if ((endUs[row] ?? 0) < scene.viewport.fromUs || (invokeUs[row] ?? 0) > scene.viewport.toUs) continue;
+      const { from, top, width } = this.barOf(frame, row);
+      context.clearRect(from, top, width, this.thick);
+      this.drawBar(frame, row, scene.forcing.has(row) ? 'anomaly' : outcomeOf(this.operations, row));
+      context.strokeStyle = palette.color(row === pinned ? 'ink' : 'anomaly');
+      context.lineWidth = 2;
+      context.strokeRect(from - 1.5, top - 1.5, Math.max(3, width) + 3, this.thick + 3);
+      context.lineWidth = 1;
+    }
+  }
+
+  private drawLane(frame: Frame, lane: Lane, index: number): void {
+    const { context, palette, scene, left, right } = frame;
+    const top = 5 + index * this.lane;
+    const { wide, narrow } = lane.bars(scene.viewport, right - left, scene.matches);
+    for (const row of wide) this.drawBar(frame, row, outcomeOf(this.operations, row));
+    narrow.draw(
+      (look) => {
         context.globalAlpha = look % 2 === 1 ? DIMMED : 1;
         context.fillStyle = palette.color(OUTCOMES[look >> 1] ?? 'ok');
-        context.fillRect(from, top, width, thick);
-      });
-      let before = operations.process[rows[0] ?? -1];
-      let first: number | undefined;
-      let last: number | undefined;
-      for (const row of rows) {
-        const begin = operations.invokeUs[row] ?? 0;
-        const end = operations.endUs[row] ?? 0;
-        if (end < fromUs) {
-          before = operations.process[row];
-          continue;
-        }
-        if (begin > toUs) break;
-        const from = Math.max(left, start + (begin - fromUs) * perUs);
-        const to = Math.min(right, start + (end - fromUs) * perUs);
-        const width = Math.max(1, to - from - ((end - begin) * perUs > 4 ? 1 : 0));
-        const dim = scene.matches?.[row] === false;
-        last = operations.process[row];
-        first ??= last;
-        const pinned = row === pinnedRow;
-        const isMarked = scene.forcing.has(row) || pinned;
-        if (width <= NARROW && !isMarked) {
-          narrow.add(2 * (operations.outcome[row] ?? 0) + (dim ? 1 : 0), from, width);
-          continue;
-        }
-        const outcome = outcomeOf(operations, row);
-        const draw = (colour: ColourName) => {
-          context.globalAlpha = dim ? DIMMED : 1;
-          context.fillStyle = context.strokeStyle = palette.color(colour);
-          if (outcome === 'fail' && width > NARROW) {
-            context.strokeRect(from + 0.5, top + 0.5, width - 1, thick - 1);
-            context.globalAlpha *= 0.25;
-          } else if ((outcome === 'info' || outcome === 'pending') && width > NARROW) {
-            context.fillRect(from, top, 3, thick);
-            context.globalAlpha *= 0.45;
-          }
-          context.fillRect(from, top, width, thick);
-          context.globalAlpha = 1;
-          if (width > 40 && lane >= 13 && !dim) {
-            context.fillStyle = outcome === 'ok' ? palette.color('panel') : palette.color('ink');
-            context.fillText(fitText(context, textOf(operations, row), width - 8), from + 5, top + thick / 2 + 4);
-          }
-        };
-        if (isMarked) {
-          // Drawn last, so that neighbours do not cover them.
-          emphasized.push(() => {
-            draw(scene.forcing.has(row) ? 'anomaly' : outcome);
-            context.strokeStyle = palette.color(pinned ? 'ink' : 'anomaly');
-            context.lineWidth = 2;
-            context.strokeRect(from - 1.5, top - 1.5, Math.max(3, width) + 3, thick + 3);
-            context.lineWidth = 1;
-          });
-        } else {
-          draw(outcome);
-        }
-      }
-      narrow.end();
-      context.globalAlpha = 1;
-      const from = first ?? before;
-      const to = last ?? from;
-      if (index % labelled === 0 && from !== undefined) {
-        this.label(context, palette, left, top + thick / 2 + 4, from === to ? `${from}` : `${from} … ${to}`);
-      }
+      },
+      (from, width) => context.fillRect(Math.round(left + from), Math.round(top), Math.round(width), this.thick),
+    );
+    context.globalAlpha = 1;
+    if (index % Math.ceil(12 / this.lane) !== 0) return;
+    const [from, to] = lane.ends(scene.viewport).map((row) => this.operations.process[row ?? -1]);
+    if (from !== undefined) {
+      this.label(context, palette, left, top + this.thick / 2 + 4, from === to ? `${from}` : `${from} … ${to}`);
     }
-    for (const draw of emphasized) draw();
+  }
+
+  private barOf({ left, right, x }: Frame, row: number): { from: number; top: number; width: number } {
+    const { invokeUs, endUs, process } = this.operations;
+    // Whole pixels are sharper, and faster to fill.
+    const from = Math.round(Math.max(left, x(invokeUs[row] ?? 0)));
+    const width = Math.max(1, Math.round(Math.min(right, x(endUs[row] ?? 0))) - from - 1);
+    return { from, width, top: 5 + Math.round(((process[row] ?? 0) % this.byLane.length) * this.lane) };
+  }
+
+  private drawBar(frame: Frame, row: number, colour: ColourName): void {
+    const { context, palette, scene } = frame;
+    const { operations, thick } = this;
+    const { from, top, width } = this.barOf(frame, row);
+    const outcome = outcomeOf(operations, row);
+    const dim = scene.matches?.[row] === false;
+    context.globalAlpha = dim ? DIMMED : 1;
+    context.fillStyle = context.strokeStyle = palette.color(colour);
+    if (outcome === 'fail' && width > NARROW && thick > NARROW) {
+      context.strokeRect(from + 0.5, top + 0.5, width - 1, thick - 1);
+      context.globalAlpha *= 0.25;
+    } else if ((outcome === 'info' || outcome === 'pending') && width > NARROW) {
+      context.fillRect(from, top, 3, thick);
+      context.globalAlpha *= 0.45;
+    }
+    context.fillRect(from, top, width, thick);
+    context.globalAlpha = 1;
+    if (width > 40 && this.lane >= 13 && !dim) {
+      context.fillStyle = outcome === 'ok' ? palette.color('panel') : palette.color('ink');
+      context.fillText(fitText(context, textOf(operations, row), width - 8), from + 5, top + thick / 2 + 4);
+    }
   }
 
   /** Names the process of a lane, or the first and the last if several replaced each other. */
@@ -130,7 +118,7 @@ export class OperationTrack implements Track {
     const index = Math.floor((y - 5) / this.lane);
     let best: number | undefined;
     let nearest = 5;
-    for (const row of this.byLane[index] ?? []) {
+    for (const row of this.byLane[index]?.rows ?? []) {
       const from = frame.x(this.operations.invokeUs[row] ?? 0);
       const to = frame.x(this.operations.endUs[row] ?? 0);
       // An operation that proves an anomaly wins over neighbours that share its pixel.

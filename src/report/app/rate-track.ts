@@ -53,7 +53,7 @@ export class RateTrack implements Track {
     for (const name of SERIES) {
       context.strokeStyle = context.fillStyle = palette.color(name);
       trace(rate[name]);
-      context.lineWidth = 1.5;
+      context.lineWidth = last - first > 100 ? 1 : 1.5;
       context.stroke();
       if (name === 'ok') {
         context.lineTo(Math.min(right, x(last * rate.binUs)), y(0));

@@ -1,3 +1,4 @@
+import { unpackTraffic } from '../messages/packed-traffic.js';
 import { type StoredView, unpackOperations } from '../run-view/packed-operations.js';
 import { wireCopyButtons } from './dom.js';
 import { Timeline } from './timeline.js';
@@ -9,12 +10,15 @@ if (root && data) {
   void unpacked(data.textContent ?? '').then((stored) => {
     const view = stored as StoredView;
     const operations = unpackOperations(view.operations);
-    new Timeline(root, { ...view, operations, batchPhases: undefined, exchange: undefined }).mount();
+    new Timeline(root, { ...view, operations, traffic: unpackTraffic(view.traffic), batchPhases: undefined }).mount();
   });
 }
 
 /** Reads JSON that is compressed with gzip and written in base64. */
 async function unpacked(base64: string): Promise<unknown> {
-  const bytes = Uint8Array.from(atob(base64), (letter) => letter.charCodeAt(0));
+  const letters = atob(base64);
+  // `Uint8Array.from` would first make a list of millions of letters.
+  const bytes = new Uint8Array(letters.length);
+  for (let index = 0; index < bytes.length; index++) bytes[index] = letters.charCodeAt(index);
   return new Response(new Blob([bytes]).stream().pipeThrough(new DecompressionStream('gzip'))).json();
 }

@@ -1,9 +1,11 @@
+import { inTime } from '../findings.js';
 import { anomalyMoments, anomalySpan, type Span } from '../run-view/anomaly-span.js';
 import type { RunView } from '../run-view/run-view.js';
 import { fragmentOf, placeOf } from './address.js';
 import { button, element } from './dom.js';
 import { Finder } from './finder.js';
 import { legend } from './legend.js';
+import { LogPanel } from './log-panel.js';
 import { firstFrom, operationHit, pinnedOperation } from './operation-details.js';
 import { matching, NO_FILTER, type OperationFilter } from './operation-filter.js';
 import { Overview } from './overview.js';
@@ -20,6 +22,7 @@ export class Timeline {
   private readonly tracks: TrackCanvas;
   private readonly overview: Overview;
   private readonly finder: Finder;
+  private readonly logs: LogPanel | undefined;
   private readonly tooltip = new Tooltip();
   private readonly pinned = element('div', { class: 'pinned', 'aria-live': 'polite' });
   private readonly anomalies: readonly Span[];
@@ -27,7 +30,7 @@ export class Timeline {
   private scheduled = false;
   /** The place that the page's address names, or would name if the reader had moved the timeline. */
   private fragment = '';
-  private addressTimer: ReturnType<typeof setTimeout> | undefined;
+  private pauseTimer: ReturnType<typeof setTimeout> | undefined;
 
   constructor(
     private readonly root: HTMLElement,
@@ -36,7 +39,10 @@ export class Timeline {
     const anomalies = view.run.checks.flatMap((check, c) =>
       check.anomalies.map((anomaly, a) => ({ anomaly, rows: view.anomalyOperations[c]?.[a] ?? [] })),
     );
-    this.anomalies = anomalies.flatMap(({ anomaly, rows }) => anomalySpan(view, anomaly, rows) ?? []);
+    // In the order of the page, which tells the cause first.
+    this.anomalies = inTime(anomalies, ({ anomaly }) => anomaly).flatMap(
+      ({ anomaly, rows }) => anomalySpan(view, anomaly, rows) ?? [],
+    );
     this.scene = {
       view,
       viewport: new Viewport(view.endUs),
@@ -52,9 +58,11 @@ export class Timeline {
       find: (filter) => this.find(filter),
       step: (by) => this.stepOperation(by),
     });
+    const hasLines = view.logs.length + view.notes.length > 0;
+    this.logs = hasLines ? new LogPanel(view, this.scene.viewport, (timeUs) => this.goTo(timeUs)) : undefined;
   }
 
-  /** Puts the timeline into its place in the page. It starts at the first anomaly, if there is one. */
+  /** Puts the timeline into its place in the page. It starts at the chosen time, or else at the first anomaly. */
   mount(): void {
     const stage = element(
       'div',
@@ -70,13 +78,25 @@ export class Timeline {
       showNextAnomaly: () => this.showNextAnomaly(),
       redraw: () => this.redraw(),
     });
-    this.root.replaceChildren(bar, this.finder.element, stage, controlsHelp());
+    // A few notes alone do not earn a part of the timeline's width.
+    const desk = element(
+      'div',
+      { class: this.view.logs.length > 0 ? 'desk beside' : 'desk' },
+      stage,
+      this.logs?.element ?? '',
+    );
+    this.root.replaceChildren(bar, this.finder.element, desk, controlsHelp());
     this.showPinned(undefined);
+    // The first drawing of the whole run is slow, because the browser compiles its loops. That belongs to loading.
+    this.draw();
     this.find(NO_FILTER);
     this.listen();
-    if (this.anomalies.length > 0) this.showNextAnomaly();
+    if (this.view.aroundUs !== undefined) this.goTo(this.view.aroundUs);
+    else if (this.anomalies.length > 0) this.showNextAnomaly();
     if (this.openAddress()) this.root.scrollIntoView({ behavior: 'instant' });
     this.fragment = this.currentFragment();
+    this.draw();
+    this.logs?.follow();
   }
 
   private find(filter: OperationFilter): void {
@@ -111,10 +131,11 @@ export class Timeline {
     });
   }
 
-  /** Browsers limit how often a page may change its address, so this waits until the reader pauses. */
-  private keepAddress(): void {
-    clearTimeout(this.addressTimer);
-    this.addressTimer = setTimeout(() => {
+  /** The address and the logs follow when the reader pauses: browsers limit how often a page may change its address. */
+  private followLater(): void {
+    clearTimeout(this.pauseTimer);
+    this.pauseTimer = setTimeout(() => {
+      this.logs?.follow();
       const fragment = this.currentFragment();
       if (fragment === this.fragment) return;
       this.fragment = fragment;
@@ -126,6 +147,13 @@ export class Timeline {
   private show(fromUs: number, toUs: number): void {
     const margin = Math.max(toUs - fromUs, 20_000) * 0.6;
     this.scene.viewport.show(fromUs - margin, toUs + margin);
+    this.redraw();
+  }
+
+  /** Puts a time into the middle, and shows at most a second. */
+  private goTo(timeUs: number): void {
+    const halfUs = Math.min(this.scene.viewport.spanUs, 1_000_000) / 2;
+    this.scene.viewport.show(timeUs - halfUs, timeUs + halfUs);
     this.redraw();
   }
 
@@ -260,7 +288,7 @@ export class Timeline {
     requestAnimationFrame(() => {
       this.scheduled = false;
       this.draw();
-      this.keepAddress();
+      this.followLater();
     });
   }
 

@@ -34,12 +34,17 @@ export function toolbar(scene: Scene, { anomalies, showNextAnomaly, redraw }: To
     bar.append(button(text, text, showNextAnomaly));
   }
   // A server of results writes the page again for another time. A file can only say how.
-  const canLoad = location.protocol !== 'file:' && view.operations.total > view.operations.process.length;
-  if (canLoad) {
+  const isSampled = view.operations.total > view.operations.process.length;
+  const hasTrace = view.run.counts.traceEvents > 0 && !view.traceMissing;
+  if (location.protocol !== 'file:' && (isSampled || hasTrace || view.omissions.length > 0)) {
     bar.append(
-      button('Load all operations here', 'Load all operations of the time in the middle of the timeline', () => {
-        location.assign(`?around=${(middle() / 1e6).toFixed(3)}${location.hash}`);
-      }),
+      button(
+        'Load everything here',
+        'Load everything here: operations, messages and logs in the middle of the timeline',
+        () => {
+          location.assign(`?around=${(middle() / 1e6).toFixed(3)}${location.hash}`);
+        },
+      ),
     );
   }
   return bar;

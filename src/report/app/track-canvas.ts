@@ -4,6 +4,7 @@ import { CommitTrack } from './commit-track.js';
 import { element } from './dom.js';
 import { FaultTrack } from './fault-track.js';
 import { LatencyTrack } from './latency-track.js';
+import { MessageTrack } from './message-track.js';
 import { NodeTrack } from './node-track.js';
 import { OperationTrack } from './operation-track.js';
 import { Palette } from './palette.js';
@@ -21,6 +22,7 @@ function tracksOf(view: RunView): Track[] {
     new FaultTrack(view),
     ...view.nodes.map((node, index) => new NodeTrack(node, index, view)),
     ...(hasProgress ? [new CommitTrack(view)] : []),
+    ...(view.traffic.messages.length > 0 ? [new MessageTrack(view)] : []),
     new OperationTrack(view),
     new LatencyTrack(view),
     new RateTrack(view),

@@ -10,7 +10,7 @@ export interface Message {
   readonly receivedUs: Micros | undefined;
   /** "AppendEntries" */
   readonly type: string;
-  /** The message as JSON. */
+  /** The message as JSON, cut if it is long. */
   readonly content: string;
 }
 
@@ -20,7 +20,7 @@ export interface LocalStep {
   readonly timeUs: Micros;
   /** "BecomeLeader" */
   readonly name: string;
-  /** The step as JSON. */
+  /** The step as JSON, cut if it is long. */
   readonly content: string;
 }
 
@@ -29,4 +29,25 @@ export interface Exchange {
   readonly momentUs: Micros;
   readonly messages: readonly Message[];
   readonly steps: readonly LocalStep[];
+}
+
+/** The nodes' messages and steps around several moments, in the order of time. */
+export interface Traffic extends Pick<Exchange, 'messages' | 'steps'> {
+  /** The times whose messages were read. They may overlap. */
+  readonly spans: readonly { readonly fromUs: Micros; readonly toUs: Micros }[];
+}
+
+/** An operation of a client, as a figure of messages shows it. */
+export interface ClientCall {
+  /** "process 3" */
+  readonly client: string;
+  /** The node that answered. Empty if the history does not name it. */
+  readonly node: NodeId;
+  readonly invokeUs: Micros;
+  readonly endUs: Micros;
+  readonly isAnswered: boolean;
+  /** "read k2 → 41" */
+  readonly text: string;
+  /** Whether it is one of the operations that prove the anomaly. */
+  readonly proves: boolean;
 }

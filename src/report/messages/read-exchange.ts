@@ -1,68 +1,111 @@
-import type { NodeId } from '../../kernel/ids.js';
 import type { Micros } from '../../kernel/units.js';
-import { eventLines } from '../run-view/event-lines.js';
-import type { Exchange, LocalStep, Message } from './messages.js';
+import { Nearest } from '../run-view/nearest.js';
+import { closeUp, FIGURE_MESSAGES, SHARE_BEFORE } from './close-up.js';
+import type { Exchange, LocalStep, Message, Traffic } from './messages.js';
+import { pairArrivals } from './pair-arrivals.js';
+import { messageOn, stepOn, type TraceLine, visitTrace } from './trace-lines.js';
 
-/** How much of the trace to read around the moment. Messages that need longer count as lost. */
-const BEFORE_US = 2_000_000;
-const AFTER_US = 1_000_000;
-/** How many messages to show before and after the moment. */
-const MOST_BEFORE = 32;
-const MOST_AFTER = 8;
+/** Messages that are sent further from a moment than this are not shown with it. */
+const NEAR_US = 10_000_000;
+/** A message that needs longer counts as lost. One to a paused node waits until the pause ends. */
+const LONGEST_FLIGHT_US = 30_000_000;
+/** Longer contents are cut: a message may hold a whole log. */
+const MAX_CONTENT = 600;
 
-interface Sent {
-  readonly from: NodeId;
-  readonly to: NodeId;
-  readonly sentUs: Micros;
-  readonly message: unknown;
-  readonly content: string;
+/** A time, and how many messages around it to read. */
+export interface Focus {
+  readonly momentUs: Micros;
+  readonly messages: number;
+}
+
+/** All sendings and arrivals of one content on one link. */
+interface Copies {
+  readonly message: Omit<Message, 'sentUs' | 'receivedUs'>;
+  readonly sent: Pick<TraceLine, 'number' | 'timeUs'>[];
+  readonly arrivalsUs: Micros[];
+}
+
+/** Reads the messages of one figure around `momentUs`. Undefined if the trace has none there. */
+export async function readExchange(traceFile: string, momentUs: Micros): Promise<Exchange | undefined> {
+  return closeUp(await readTraffic(traceFile, [{ momentUs, messages: FIGURE_MESSAGES }]), momentUs);
 }
 
 /**
- * Reads which messages the nodes exchanged around `momentUs`. Undefined if the trace has none there.
- *
- * A trace records the sending and the arrival of a message apart. An arrival belongs to the earliest message with the same
- * content on the same link that has not arrived yet.
+ * Reads the messages and steps around several moments, in bounded memory. It reads the trace twice, because the events of
+ * different nodes may be anywhere in the file: an arrival may stand before its sending.
  */
-export async function readExchange(traceFile: string, momentUs: Micros): Promise<Exchange | undefined> {
-  const sent: Sent[] = [];
-  const arrivals = new Map<string, Micros[]>();
-  const steps: LocalStep[] = [];
-  const isNear = (line: string) => {
-    const timeUs = Number(/"timeUs":(\d+)/.exec(line)?.[1]);
-    return timeUs >= momentUs - BEFORE_US && timeUs <= momentUs + AFTER_US;
-  };
-  for await (const event of eventLines(traceFile, { lines: 0 }, isNear)) {
-    if (event.kind !== 'trace') continue;
-    const { kind: _, timeUs, node, name, ...rest } = event;
-    if (event.name === 'Send') {
-      const { to, message } = event;
-      sent.push({ from: node, to, sentUs: timeUs, message, content: JSON.stringify(message) });
-    } else if (event.name === 'Receive') {
-      const key = `${event.from} ${node} ${JSON.stringify(event.message)}`;
-      arrivals.set(key, [...(arrivals.get(key) ?? []), timeUs]);
-    } else {
-      steps.push({ node, timeUs, name, content: JSON.stringify(rest) });
-    }
+export async function readTraffic(traceFile: string, foci: readonly Focus[]): Promise<Traffic> {
+  const { sendings, spans } = await chooseSendings(traceFile, foci);
+  if (spans.length === 0) return { spans, messages: [], steps: [] };
+  const copies = new Map<string, Copies>();
+  for (const line of sendings.values()) {
+    const message = messageOn(line);
+    if (message) copies.set(keyOf(message), { message, sent: [], arrivalsUs: [] });
   }
-  // Each node's events are in order, but those of different nodes may be anywhere in the file.
-  sent.sort((left, right) => left.sentUs - right.sentUs);
-  for (const times of arrivals.values()) times.sort((left, right) => left - right);
-  const messages = sent.map(({ message, ...each }): Message => {
-    const times = arrivals.get(`${each.from} ${each.to} ${each.content}`);
-    return { ...each, receivedUs: times?.shift(), type: typeOf(message) };
+  const steps: LocalStep[] = [];
+  await visitTrace(traceFile, (line) => {
+    const { name, number, timeUs } = line;
+    const isMessage = name === 'Send' || name === 'Receive';
+    const afterUs = isMessage ? LONGEST_FLIGHT_US : 0;
+    if (!spans.some(({ fromUs, toUs }) => timeUs >= fromUs && timeUs <= toUs + afterUs)) return;
+    if (isMessage) {
+      const message = messageOn(line);
+      const equal = message && copies.get(keyOf(message));
+      if (name === 'Send') equal?.sent.push({ number, timeUs });
+      else equal?.arrivalsUs.push(timeUs);
+    } else {
+      const step = stepOn(line);
+      if (step) steps.push(clipped(step));
+    }
   });
-  const next = messages.findIndex(({ sentUs }) => sentUs > momentUs);
-  const split = next < 0 ? messages.length : next;
-  const shown = messages.slice(Math.max(0, split - MOST_BEFORE), split + MOST_AFTER);
-  const [first] = shown;
-  const last = shown.at(-1);
-  if (first === undefined || last === undefined) return undefined;
-  const isShown = ({ timeUs }: LocalStep) => timeUs >= first.sentUs && timeUs <= Math.max(last.sentUs, momentUs);
-  return { momentUs, messages: shown, steps: steps.filter(isShown).sort((left, right) => left.timeUs - right.timeUs) };
+  const messages = [...copies.values()].flatMap(({ message, sent, arrivalsUs }) => {
+    const received = pairArrivals(
+      sent.map(({ timeUs }) => timeUs),
+      arrivalsUs,
+    );
+    return sent.flatMap(({ number, timeUs }, index): Message[] =>
+      sendings.has(number) ? [{ ...clipped(message), sentUs: timeUs, receivedUs: received[index] }] : [],
+    );
+  });
+  return {
+    spans,
+    messages: messages.sort((left, right) => left.sentUs - right.sentUs),
+    steps: steps.sort((left, right) => left.timeUs - right.timeUs),
+  };
 }
 
-function typeOf(message: unknown): string {
-  const { type } = (message ?? {}) as { type?: unknown };
-  return typeof type === 'string' ? type : 'message';
+/** The lines that send the messages to show, by their numbers, and the times that they cover. */
+async function chooseSendings(
+  traceFile: string,
+  foci: readonly Focus[],
+): Promise<{ sendings: Map<number, TraceLine>; spans: Traffic['spans'] }> {
+  const sendings = new Map<number, TraceLine>();
+  if (foci.length === 0) return { sendings, spans: [] };
+  const sides = foci.map(({ momentUs, messages }) => ({
+    momentUs,
+    before: new Nearest<TraceLine>(Math.round(messages * SHARE_BEFORE)),
+    after: new Nearest<TraceLine>(Math.round(messages * (1 - SHARE_BEFORE))),
+  }));
+  await visitTrace(traceFile, (line) => {
+    if (line.name !== 'Send') return;
+    for (const { momentUs, before, after } of sides) {
+      const distanceUs = Math.abs(line.timeUs - momentUs);
+      if (distanceUs <= NEAR_US) (line.timeUs > momentUs ? after : before).add(distanceUs, line);
+    }
+  });
+  const spans = sides.flatMap(({ momentUs, before, after }) => {
+    const lines = [...before.items(), ...after.items()];
+    for (const line of lines) sendings.set(line.number, line);
+    const times = [momentUs, ...lines.map(({ timeUs }) => timeUs)];
+    return lines.length === 0 ? [] : [{ fromUs: Math.min(...times), toUs: Math.max(...times) }];
+  });
+  return { sendings, spans };
+}
+
+function keyOf({ from, to, content }: Copies['message']): string {
+  return `${from} ${to} ${content}`;
+}
+
+function clipped<Item extends { readonly content: string }>(item: Item): Item {
+  return item.content.length > MAX_CONTENT ? { ...item, content: `${item.content.slice(0, MAX_CONTENT)} …` } : item;
 }

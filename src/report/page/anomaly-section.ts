@@ -1,5 +1,8 @@
 import { count } from '../../kernel/count.js';
-import { type Finding, findingsOf } from '../findings.js';
+import { type Finding, findingsOf, shownAtUs } from '../findings.js';
+import { clientCalls } from '../messages/client-calls.js';
+import { closeUp } from '../messages/close-up.js';
+import { messageColours } from '../messages/message-colours.js';
 import { anomalySpan } from '../run-view/anomaly-span.js';
 import type { RunView } from '../run-view/run-view.js';
 import { html, type Markup } from './markup.js';
@@ -8,6 +11,8 @@ import { miniTimeline } from './mini-timeline.js';
 
 /** The most findings below the first, and the most further anomalies of one finding, that the page lists. */
 const MAX_MORE = 40;
+/** The timeline shows this much before a further anomaly: a few round trips. */
+const CLOSE_US = 40_000;
 
 type Anomaly = RunView['run']['checks'][number]['anomalies'][number];
 
@@ -22,8 +27,9 @@ export function anomalySection(view: RunView): Markup | undefined {
       ]),
     ),
   );
-  const body = ({ anomaly, others }: Finding) => html`${anomalyBody(view, anomaly, rowsOf.get(anomaly) ?? [])}
-${othersOf(others)}`;
+  const body = ({ anomaly, others, times }: Finding) => html`${anomalyBody(view, anomaly, rowsOf.get(anomaly) ?? [])}
+${messagesAround(view, anomaly, rowsOf.get(anomaly) ?? [])}
+${othersOf(others, times - 1)}`;
   const [first, ...later] = findingsOf(checks);
   if (!first) return undefined;
   const more = later.slice(0, MAX_MORE).map(
@@ -34,24 +40,39 @@ ${body(finding)}</details>`,
   return html`<section id="anomaly" aria-labelledby="anomaly-heading">
 <h2 id="anomaly-heading">${later.length === 0 ? 'The anomaly' : 'The first anomaly'} ${kindOf(first)}</h2>
 ${body(first)}
-${view.exchange && html`<h3>Messages between the nodes</h3>${messagesFigure(view.exchange, view)}`}
 ${more.length > 0 ? html`<h3>What else was found</h3>${more}` : undefined}
 ${unlisted > 0 ? html`<p class="muted">run.json lists ${unlisted} more.</p>` : undefined}
 </section>`;
 }
 
 /** "raft-safety / VoteOnce, 2 times" */
-function kindOf({ checker, anomaly, others }: Finding): Markup {
-  const times = others.length > 0 ? `, ${others.length + 1} times` : '';
-  return html`<span class="kind">${checker} / ${anomaly.kind}${times}</span>`;
+function kindOf({ checker, anomaly, times }: Finding): Markup {
+  return html`<span class="kind">${checker} / ${anomaly.kind}${times > 1 ? `, ${count(times, 'time')}` : ''}</span>`;
 }
 
 /** Anomalies of a kind whose first one is told in full. */
-function othersOf(others: readonly Anomaly[]): Markup | undefined {
+function othersOf(others: readonly Anomaly[], times: number): Markup | undefined {
   if (others.length === 0) return undefined;
   const listed = others.slice(0, MAX_MORE);
-  return html`<p>The same happened ${count(others.length, 'more time')}:</p>
-<ul>${listed.map(({ title }) => html`<li>${title}</li>`)}</ul>`;
+  return html`<p>The same happened ${count(times, 'more time')}${times > listed.length ? ', first' : ''}:</p>
+<ul>${listed.map((anomaly) => html`<li>${anomaly.title} ${showButton(anomaly)}</li>`)}</ul>`;
+}
+
+function showButton(anomaly: Anomaly): Markup | undefined {
+  const atUs = shownAtUs(anomaly);
+  if (atUs === undefined) return undefined;
+  return html`<button type="button" class="small" data-jump="${atUs - CLOSE_US},${atUs}">Show</button>`;
+}
+
+/** The space-time diagram of an anomaly. Undefined if the trace has no messages at its time. */
+function messagesAround(view: RunView, anomaly: Anomaly, rows: readonly number[]): Markup | undefined {
+  const momentUs = shownAtUs(anomaly);
+  const exchange = momentUs === undefined ? undefined : closeUp(view.traffic, momentUs);
+  if (!exchange) return undefined;
+  const { messages } = exchange;
+  return html`<h3>Messages between the nodes</h3>
+${messagesFigure(exchange, view, { calls: clientCalls(view.operations, rows, exchange), colours: messageColours(view.traffic.messages) })}
+<p class="mini-actions"><button type="button" data-jump="${messages[0]?.sentUs},${messages.at(-1)?.sentUs}">Explore the messages on the timeline</button></p>`;
 }
 
 function anomalyBody(view: RunView, anomaly: Anomaly, rows: readonly number[]): Markup {

@@ -48,13 +48,15 @@ code, .mono { font-family: var(--mono); font-size: 0.88em; }
 .figures dt { color: var(--muted); font-size: 12.5px; }
 .figures dd { margin: 0; font: 600 21px/1.25 var(--sans); }
 .replay { display: flex; align-items: stretch; max-width: 100%; width: fit-content; border: 1px solid var(--line); border-radius: 6px; background: var(--panel); overflow: hidden; }
-.replay code { padding: 8px 12px; overflow-x: auto; white-space: pre; font-size: 13px; }
+.replay code { padding: 8px 12px; overflow-x: auto; white-space: pre-wrap; overflow-wrap: anywhere; user-select: all; font-size: 13px; }
 .replay button { border: 0; border-left: 1px solid var(--line); border-radius: 0; min-width: 76px; }
 
 button, select, input[type="search"], input[type="text"], .button {
   font: 500 13px/1.2 var(--sans); color: var(--ink); background: var(--panel); border: 1px solid var(--line); border-radius: 6px; padding: 7px 11px; min-height: 34px;
 }
 button { cursor: pointer; }
+button:disabled { cursor: default; opacity: 0.45; }
+button.small { min-height: 24px; padding: 2px 8px; font-size: 12px; }
 button:hover { background: var(--faint); }
 .button { text-decoration: none; display: inline-flex; align-items: center; }
 
@@ -97,6 +99,20 @@ details.more > summary { cursor: pointer; padding: 4px 0; overflow-wrap: anywher
 .toolbar .group button:first-child { border-radius: 6px 0 0 6px; margin-left: 0; }
 .toolbar .group button:last-child { border-radius: 0 6px 6px 0; }
 .toolbar label { display: inline-flex; gap: 6px; align-items: center; font-size: 13px; color: var(--muted); }
+.desk { display: grid; grid-template-columns: minmax(0, 1fr); gap: 10px; margin: 0 0 8px; }
+.logs { display: flex; flex-direction: column; max-height: 420px; font-size: 12.5px; overflow: hidden; }
+.logs .toolbar { margin: 10px 12px 6px; flex-wrap: nowrap; font-size: 15px; }
+.logs input { flex: 1; min-width: 0; }
+.logs p { margin: 0 12px 8px; }
+.logs ol { position: relative; margin: 0; padding: 0; list-style: none; overflow-y: auto; outline-offset: -2px; }
+.logs li { padding: 2px 12px 6px; border-top: 1px solid var(--line); color: var(--muted); }
+.logs li.visible { color: var(--ink); box-shadow: inset 3px 0 0 var(--accent); }
+.logs li button { min-height: 24px; margin-right: 10px; padding: 0; border: 0; color: var(--accent); text-decoration: underline; }
+.logs code { display: block; font-size: 11.5px; white-space: pre-wrap; overflow-wrap: anywhere; }
+@media screen and (min-width: 1100px) {
+  .beside { grid-template-columns: minmax(0, 1fr) 360px; }
+  .beside .logs { contain: size; max-height: none; }
+}
 .instrument { position: relative; overflow: hidden; }
 .instrument canvas { display: block; width: 100%; touch-action: pan-y; cursor: crosshair; }
 .instrument canvas.overview { border-bottom: 1px solid var(--line); cursor: ew-resize; touch-action: none; }
@@ -116,7 +132,7 @@ th { text-align: left; font-weight: 600; color: var(--muted); font-size: 12.5px;
 th, td { padding: 8px 14px 8px 0; border-bottom: 1px solid var(--line); vertical-align: top; }
 td { overflow-wrap: anywhere; }
 td.number, th.number { text-align: right; white-space: nowrap; }
-td.nowrap { white-space: nowrap; }
+td.nowrap, span.nowrap { white-space: nowrap; }
 tbody tr:last-child td, tbody tr:last-child th { border-bottom: 0; }
 tbody th { color: var(--ink); font-size: 13.5px; }
 .badge { display: inline-flex; align-items: center; gap: 6px; font-weight: 600; color: var(--tone); white-space: nowrap; }
@@ -149,7 +165,7 @@ table.phases tr:hover > th { color: var(--accent); }
 .list h1 { font: 600 30px/1.2 var(--serif); margin: 0 0 14px; letter-spacing: -0.01em; }
 .list input { min-width: min(340px, 60vw); font-weight: 400; }
 .rows td:last-child { white-space: nowrap; }
-.rows td:last-child a + a { margin-left: 10px; }
+.rows td:last-child a + * { margin-left: 10px; }
 tbody tr[data-row]:hover > * { background: var(--faint); }
 .pick { user-select: all; display: block; white-space: pre-wrap; font-weight: 400; padding: 4px 0; overflow-wrap: anywhere; }
 .cell { text-decoration: none; }
@@ -162,6 +178,8 @@ footer { color: var(--muted); font-size: 12.5px; padding: 26px 0 40px; }
   .verdict h1 { font-size: 34px; }
   .verdict h1 svg { width: 32px; height: 32px; }
   .lead { font-size: 17px; }
+  .replay code { white-space: pre; }
+  .kind { display: block; margin: 6px 0; white-space: normal; overflow-wrap: anywhere; }
   .figures { display: grid; grid-template-columns: 1fr 1fr; gap: 10px 18px; }
   .figures dd { font-size: 18px; }
   .facts { grid-template-columns: 1fr; gap: 0; }

@@ -4,6 +4,7 @@ import { scenarioOf, withOptions } from '../describe-run.js';
 import { leadOf } from '../findings.js';
 import { headFigures } from '../head-figures.js';
 import type { RunView } from '../run-view/run-view.js';
+import { commandWords } from './command-words.js';
 import { html, type Markup } from './markup.js';
 import { VERDICT_WORDS, verdictSign } from './verdict-badge.js';
 
@@ -25,7 +26,7 @@ ${replayCommand(run.replay)}
 
 /** The command that repeats a run, with a button that copies it. */
 export function replayCommand(command: string): Markup {
-  return html`<div class="replay"><code tabindex="0" role="group" aria-label="Command that repeats the run">${command}</code><button type="button" data-copy="${command}" aria-live="polite">Copy</button></div>`;
+  return html`<div class="replay"><code tabindex="0" role="group" aria-label="Command that repeats the run">${commandWords(command)}</code><button type="button" data-copy="${command}" aria-live="polite">Copy</button></div>`;
 }
 
 /** "2026-11-23 14:05 UTC" */

@@ -7,14 +7,15 @@ import { nodeIds } from '../../kernel/ids.js';
 import { recordedFile } from '../../store/recorded-file.js';
 import { HISTORY_FILE, RunFolder, TRACE_FILE } from '../../store/results.js';
 import { idleTreasons } from '../fault-effect.js';
-import { findingsOf, shownAtUs } from '../findings.js';
-import { readExchange } from '../messages/read-exchange.js';
+import { readTraffic } from '../messages/read-exchange.js';
 import { isSurveyed } from '../phases/phase-steps.js';
 import { PhaseSurvey } from '../phases/phase-survey.js';
 import { momentsOf, readPhases } from '../phases/read-phases.js';
 import { type Damage, eventLines, stepName } from './event-lines.js';
+import { fociOf } from './foci.js';
 import { GroupSurvey } from './group-survey.js';
 import { HistorySummary } from './history-summary.js';
+import { readNodeLogs } from './node-logs.js';
 import { NodeTracks } from './node-tracks.js';
 import { OperationSample } from './operation-sample.js';
 import type { RunView } from './run-view.js';
@@ -22,7 +23,7 @@ import type { RunView } from './run-view.js';
 export interface ViewLimits {
   /** The page shows every operation of a run that has at most so many. Default 200,000. */
   readonly maxWhole?: number;
-  /** A time of which the page shows all operations and phases of batches, in addition to those that it chooses itself. */
+  /** A time of which the page shows all operations, messages, logs and phases of batches, besides its own choice. */
   readonly aroundUs?: number;
 }
 
@@ -68,8 +69,9 @@ export async function buildRunView(folder: string, limits: ViewLimits = {}): Pro
   for await (const event of eventLines(historyFile, { lines: 0 })) sample.observe(event);
   const { columns, forcing } = sample.finish(run.checks, endUs);
 
-  const [cause] = findingsOf(run.checks);
-  const momentUs = cause && shownAtUs(cause.anomaly);
+  const foci = fociOf(run, limits.aroundUs);
+  const traffic = await readTraffic(traceFile, foci);
+  const logs = await readNodeLogs(folder, nodes, foci.length > 0 ? foci.map(({ momentUs }) => momentUs) : [endUs]);
   const isTraced = run.counts.traceEvents > 0;
   const traceMissing = isTraced && !existsSync(traceFile);
   return {
@@ -83,17 +85,25 @@ export async function buildRunView(folder: string, limits: ViewLimits = {}): Pro
     traitors,
     traceMissing,
     batchPhases: await readPhases(traceFile, nodes, phaseSurvey),
-    exchange: momentUs === undefined ? undefined : await readExchange(traceFile, momentUs),
+    traffic,
+    aroundUs: limits.aroundUs,
     operations: columns,
     lanes: run.options.concurrency,
     rate: history.load.rate(),
     latency: history.load.latency(),
     anomalyOperations: forcing,
     notes: history.notes,
+    logs: logs.lines,
     omissions: [
       ...sample.omissions(),
       ...history.omissions(),
       ...tracks.omissions(),
+      ...logs.omissions,
+      ...(traffic.messages.length > 0
+        ? [
+            `messages far from ${limits.aroundUs === undefined ? 'an anomaly' : 'the chosen time'}. To see those of a certain time, such as 12.5 s: npx assay report ${run.id} --around 12.5s`,
+          ]
+        : []),
       ...describeDamage(HISTORY_FILE, historyDamage),
       ...(traceMissing
         ? [`everything that only ${TRACE_FILE} records, because that file is gone: see “Without the trace”`]

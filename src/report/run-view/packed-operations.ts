@@ -1,3 +1,4 @@
+import { type PackedTraffic, packTraffic } from '../messages/packed-traffic.js';
 import type { OperationColumns, RunView } from './run-view.js';
 
 /** The operations as the page stores them: with differences instead of times, which takes half the space. */
@@ -32,11 +33,12 @@ export function unpackOperations({ afterUs, waitUs, lastedUs, ...others }: Packe
   };
 }
 
-/** The part of a run's view that the page stores for the timeline, which draws neither phases of batches nor messages. */
-export type StoredView = Omit<RunView, 'operations' | 'batchPhases' | 'exchange'> & {
+/** The part of a run's view that the page stores for the timeline, which draws no phases of batches. */
+export type StoredView = Omit<RunView, 'operations' | 'batchPhases' | 'traffic'> & {
   readonly operations: PackedOperations;
+  readonly traffic: PackedTraffic;
 };
 
-export function storedView({ batchPhases: _, exchange: __, operations, ...view }: RunView): StoredView {
-  return { ...view, operations: packOperations(operations) };
+export function storedView({ batchPhases: _, operations, traffic, ...view }: RunView): StoredView {
+  return { ...view, operations: packOperations(operations), traffic: packTraffic(traffic) };
 }

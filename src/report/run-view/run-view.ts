@@ -3,7 +3,7 @@ import type { Phase } from '../../history/events.js';
 import type { TraitorPeriod } from '../../history/traitors.js';
 import type { FaultKind } from '../../ports/faults.js';
 import type { RunRecord } from '../../store/run-record.js';
-import type { Exchange } from '../messages/messages.js';
+import type { Traffic } from '../messages/messages.js';
 import type { PhasesView } from '../phases/view.js';
 
 /**
@@ -26,8 +26,10 @@ export interface RunView {
   readonly traceMissing: boolean;
   /** Undefined if the protocol has no batches and views, or left no trace. */
   readonly batchPhases: PhasesView | undefined;
-  /** The nodes' messages around the first anomaly. Undefined without an anomaly or a trace. */
-  readonly exchange: Exchange | undefined;
+  /** The nodes' messages around the anomalies and the chosen time. */
+  readonly traffic: Traffic;
+  /** The time that the reader chose, at which the timeline opens. */
+  readonly aroundUs: number | undefined;
   readonly operations: OperationColumns;
   /** Number of rows of the operations plot. Client process `p` is on row `p mod lanes`. */
   readonly lanes: number;
@@ -36,6 +38,8 @@ export interface RunView {
   /** For each check, for each of its anomalies: the rows of `operations` that prove the anomaly. */
   readonly anomalyOperations: readonly (readonly (readonly number[])[])[];
   readonly notes: readonly Note[];
+  /** The nodes' logs, in the order of time. Simulated nodes have none. */
+  readonly logs: readonly LogLine[];
   /** What the page leaves out, and why, each without a final full stop. Empty if the page shows everything. */
   readonly omissions: readonly string[];
 }
@@ -143,4 +147,11 @@ export interface LatencySummary {
 export interface Note {
   readonly timeUs: number;
   readonly text: string;
+}
+
+/** A line of a node's log. */
+export interface LogLine extends Note {
+  readonly node: string;
+  /** Its place in the log's file, from 1. */
+  readonly number: number;
 }

@@ -41,3 +41,36 @@ it('shows the last messages before the moment and the first after it, with the s
 it('has nothing to show without messages near the moment', async () => {
   expect(await exchangeAt(60_000_000, [send(1000)])).toBeUndefined();
 });
+
+const timesOf = async (momentUs: number, events: readonly object[]) =>
+  (await exchangeAt(momentUs, events))?.messages.map(({ sentUs, receivedUs }) => [sentUs, receivedUs]);
+
+it('takes the retransmission for the message that arrived', async () => {
+  expect(await timesOf(1000, [send(1000), send(301_000), receive(302_000)])).toEqual([
+    [1000, undefined],
+    [301_000, 302_000],
+  ]);
+});
+
+it('lets no message arrive before it was sent', async () => {
+  expect(await timesOf(0, [receive(500), send(1000)])).toEqual([[1000, undefined]]);
+});
+
+it('does not call a message lost that waited for a paused node', async () => {
+  expect(await timesOf(1000, [send(1000), receive(8_000_000)])).toEqual([[1000, 8_000_000]]);
+});
+
+it('reads the messages of Raft groups, and keeps the groups apart', async () => {
+  const inGroup = (group: string, { timeUs, node, ...step }: { timeUs: number; node: string }) => ({
+    timeUs,
+    node,
+    name: 'GroupStep',
+    group,
+    step,
+  });
+  const events = [inGroup('g1', send(1000)), inGroup('g2', send(1100)), inGroup('g2', receive(1200))];
+  expect(await timesOf(2000, events)).toEqual([
+    [1000, undefined],
+    [1100, 1200],
+  ]);
+});

@@ -1,0 +1,58 @@
+import type { Span } from '../run-view/anomaly-span.js';
+import type { OperationColumns } from '../run-view/run-view.js';
+import { NarrowBars } from './narrow-bars.js';
+
+/** Bars of at most so many pixels show their outcome by their colour alone. */
+export const NARROW = 5;
+
+/** The operations of one lane. Their times lie side by side in memory, because each frame reads all of them. */
+export class Lane {
+  private readonly invokeUs: Float64Array;
+  private readonly endUs: Float64Array;
+  private readonly outcome: Uint8Array;
+
+  /** @param rows in the order of their invocations */
+  constructor(
+    readonly rows: readonly number[],
+    { invokeUs, endUs, outcome }: OperationColumns,
+  ) {
+    this.invokeUs = new Float64Array(rows.map((row) => invokeUs[row] ?? 0));
+    this.endUs = new Float64Array(rows.map((row) => endUs[row] ?? 0));
+    this.outcome = new Uint8Array(rows.map((row) => outcome[row] ?? 0));
+  }
+
+  /** The rows of the first and the last operation of a time. If there is none, both are the one before. */
+  ends({ fromUs, toUs }: Span): [first: number | undefined, last: number | undefined] {
+    const last = Math.max(
+      0,
+      this.invokeUs.findLastIndex((timeUs) => timeUs <= toUs),
+    );
+    const first = this.endUs.findIndex((timeUs) => timeUs >= fromUs);
+    return [this.rows[first < 0 ? last : Math.min(first, last)], this.rows[last]];
+  }
+
+  /**
+   * The operations of a time: the rows of the wide ones, and the others as joined bars. A bar's look is the outcome's number,
+   * doubled, plus 1 if the operation is dimmed.
+   */
+  bars(
+    { fromUs, toUs }: Span,
+    pixels: number,
+    matches: readonly boolean[] | undefined,
+  ): { wide: number[]; narrow: NarrowBars } {
+    const { rows, invokeUs, endUs, outcome } = this;
+    const perUs = pixels / (toUs - fromUs);
+    const wide: number[] = [];
+    const narrow = new NarrowBars();
+    for (let index = 0; index < rows.length; index++) {
+      const from = ((invokeUs[index] ?? 0) - fromUs) * perUs;
+      const to = ((endUs[index] ?? 0) - fromUs) * perUs;
+      if (from > pixels) break;
+      if (to < 0) continue;
+      const row = rows[index] ?? 0;
+      if (to - from > NARROW || from < 0) wide.push(row);
+      else narrow.add(2 * (outcome[index] ?? 0) + (matches?.[row] === false ? 1 : 0), from, Math.max(1, to - from));
+    }
+    return { wide, narrow };
+  }
+}

@@ -1,0 +1,35 @@
+import { outcomeOf, textOf, wordOf } from '../run-view/operation-rows.js';
+import type { OperationColumns } from '../run-view/run-view.js';
+import type { ClientCall, Exchange } from './messages.js';
+
+/** The most operations in one figure, and the most of them if none proves the anomaly. */
+const MAX_PROVING = 6;
+const MAX_OTHERS = 2;
+
+/**
+ * The operations to draw with an exchange: those of its time that prove the anomaly. If a node's step is the anomaly, the
+ * last ones that began before it.
+ */
+export function clientCalls(
+  operations: OperationColumns,
+  proving: readonly number[],
+  { momentUs, messages }: Exchange,
+): ClientCall[] {
+  const { invokeUs, endUs, process } = operations;
+  const fromUs = Math.min(momentUs, messages[0]?.sentUs ?? momentUs);
+  const overlaps = (row: number) => (invokeUs[row] ?? 0) <= momentUs && (endUs[row] ?? 0) >= fromUs;
+  const proves = proving.length > 0;
+  const rows = proves ? [...proving].sort((left, right) => left - right) : [...process.keys()];
+  return rows
+    .filter(overlaps)
+    .slice(proves ? -MAX_PROVING : -MAX_OTHERS)
+    .map((row) => ({
+      client: `process ${process[row]}`,
+      node: wordOf(operations, 'node', row),
+      invokeUs: invokeUs[row] ?? 0,
+      endUs: endUs[row] ?? 0,
+      isAnswered: ['ok', 'fail'].includes(outcomeOf(operations, row)),
+      text: textOf(operations, row),
+      proves,
+    }));
+}

@@ -1,0 +1,8 @@
+import { type Fragment, html } from './markup.js';
+
+/** A command that breaks between its words, and not after the dashes of an option. */
+export function commandWords(command: string): Fragment {
+  return command
+    .split(/(--[\w-]+)/)
+    .map((part, index) => (index % 2 === 1 ? html`<span class="nowrap">${part}</span>` : part));
+}

@@ -1,0 +1,21 @@
+/** Keeps the items of a stream that have the smallest distances, in bounded memory. Of equals, the first stays. */
+export class Nearest<Item> {
+  private readonly kept: { readonly distance: number; readonly item: Item }[] = [];
+
+  constructor(private readonly capacity: number) {}
+
+  add(distance: number, item: Item): void {
+    this.kept.push({ distance, item });
+    if (this.kept.length > 2 * this.capacity) this.trim();
+  }
+
+  /** The nearest first. */
+  items(): Item[] {
+    this.trim();
+    return this.kept.map(({ item }) => item);
+  }
+
+  private trim(): void {
+    this.kept.sort((left, right) => left.distance - right.distance).splice(this.capacity);
+  }
+}

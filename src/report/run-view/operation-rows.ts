@@ -1,0 +1,20 @@
+import { operationText } from '../describe-operation.js';
+import { type OperationColumns, OUTCOMES, type OutcomeName } from './run-view.js';
+
+export function outcomeOf(operations: OperationColumns, row: number): OutcomeName {
+  return OUTCOMES[operations.outcome[row] ?? 0] ?? 'ok';
+}
+
+export function wordOf(operations: OperationColumns, column: 'f' | 'key' | 'node', row: number): string {
+  return operations.words[operations[column][row] ?? 0] ?? '';
+}
+
+export function textOf(operations: OperationColumns, row: number): string {
+  return operationText({
+    f: wordOf(operations, 'f', row),
+    key: wordOf(operations, 'key', row),
+    argument: operations.argument[row] ?? '',
+    result: operations.result[row] ?? '',
+    outcome: outcomeOf(operations, row),
+  });
+}
