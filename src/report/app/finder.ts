@@ -60,15 +60,12 @@ export class Finder {
   }
 
   /** Shows a filter that did not come from the fields, and how many operations fit it. */
-  show(filter: OperationFilter, matches: readonly boolean[] | undefined): void {
+  show(filter: OperationFilter, found: number | undefined): void {
     for (const name of Object.keys(this.fields) as (keyof OperationFilter)[]) {
       if (this.fields[name].value !== filter[name]) this.fields[name].value = filter[name];
     }
     const shown = this.operations.process.length;
-    let found = 0;
-    for (let row = 0; matches && row < shown; row++) if (matches[row]) found++;
-    this.found.textContent =
-      matches === undefined ? count(shown, 'operation') : `${grouped(found)} of ${grouped(shown)}`;
+    this.found.textContent = found === undefined ? count(shown, 'operation') : `${grouped(found)} of ${grouped(shown)}`;
   }
 
   private get filter(): OperationFilter {

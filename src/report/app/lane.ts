@@ -35,11 +35,7 @@ export class Lane {
    * The operations of a time: the rows of the wide ones, and the others as joined bars. A bar's look is the outcome's number,
    * doubled, plus 1 if the operation is dimmed.
    */
-  bars(
-    { fromUs, toUs }: Span,
-    pixels: number,
-    matches: readonly boolean[] | undefined,
-  ): { wide: number[]; narrow: NarrowBars } {
+  bars({ fromUs, toUs }: Span, pixels: number, dimmed: Uint8Array): { wide: number[]; narrow: NarrowBars } {
     const { rows, invokeUs, endUs, outcome } = this;
     const perUs = pixels / (toUs - fromUs);
     const wide: number[] = [];
@@ -51,7 +47,7 @@ export class Lane {
       if (to < 0) continue;
       const row = rows[index] ?? 0;
       if (to - from > NARROW || from < 0) wide.push(row);
-      else narrow.add(2 * (outcome[index] ?? 0) + (matches?.[row] === false ? 1 : 0), from, Math.max(1, to - from));
+      else narrow.add(2 * (outcome[index] ?? 0) + (dimmed[row] ?? 0), from, Math.max(1, to - from));
     }
     return { wide, narrow };
   }

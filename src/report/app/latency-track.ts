@@ -60,14 +60,14 @@ export class LatencyTrack implements Track {
 
   private drawMarks({ context, palette, scene, left, right }: Frame): void {
     const { operations, marks } = this;
-    const { viewport, matches } = scene;
+    const { viewport, dimmed } = scene;
     marks.clear(Math.ceil(right) + 2, this.height);
     const { fromUs, toUs } = viewport;
     const perUs = (right - left) / (toUs - fromUs);
     const end = firstFrom(operations, toUs + 1);
     for (let row = firstFrom(operations, fromUs); row < end; row++) {
       const x = left + ((operations.invokeUs[row] ?? 0) - fromUs) * perUs;
-      marks.add(x, this.yOf(row), operations.outcome[row] ?? 0, matches?.[row] === false);
+      marks.add(x, this.yOf(row), operations.outcome[row] ?? 0, dimmed[row] === 1);
     }
     marks.draw(context, palette);
   }

@@ -28,8 +28,18 @@ export function matching(operations: OperationColumns, filter: OperationFilter):
   return matches;
 }
 
+/** Marks the operations that do not match, and returns the number of those that do. */
+export function dimOthers(matches: readonly boolean[], dimmed: Uint8Array): number {
+  let found = matches.length;
+  for (let row = matches.indexOf(false); row >= 0; row = matches.indexOf(false, row + 1)) {
+    dimmed[row] = 1;
+    found--;
+  }
+  return found;
+}
+
 function keepEqual(matches: boolean[], column: readonly number[], wanted: number): void {
-  for (let row = 0; row < matches.length; row++) if (column[row] !== wanted) matches[row] = false;
+  for (let row = 0; row < matches.length; row++) matches[row] &&= column[row] === wanted;
 }
 
 function hasWord(text: string, word: string): boolean {

@@ -53,7 +53,7 @@ export class OperationTrack implements Track {
   private drawLane(frame: Frame, lane: Lane, index: number): void {
     const { context, palette, scene, left, right } = frame;
     const top = 5 + index * this.lane;
-    const { wide, narrow } = lane.bars(scene.viewport, right - left, scene.matches);
+    const { wide, narrow } = lane.bars(scene.viewport, right - left, scene.dimmed);
     for (const row of wide) this.drawBar(frame, row, outcomeOf(this.operations, row));
     narrow.draw(
       (look) => {
@@ -83,7 +83,7 @@ export class OperationTrack implements Track {
     const { operations, thick } = this;
     const { from, top, width } = this.barOf(frame, row);
     const outcome = outcomeOf(operations, row);
-    const dim = scene.matches?.[row] === false;
+    const dim = scene.dimmed[row] === 1;
     context.globalAlpha = dim ? DIMMED : 1;
     context.fillStyle = context.strokeStyle = palette.color(colour);
     if (outcome === 'fail' && width > NARROW && thick > NARROW) {

@@ -7,7 +7,7 @@ import { Finder } from './finder.js';
 import { legend } from './legend.js';
 import { LogPanel } from './log-panel.js';
 import { firstFrom, operationHit, pinnedOperation } from './operation-details.js';
-import { matching, NO_FILTER, type OperationFilter } from './operation-filter.js';
+import { dimOthers, matching, NO_FILTER, type OperationFilter } from './operation-filter.js';
 import { Overview } from './overview.js';
 import { wirePointer } from './pointer.js';
 import { controlsHelp, toolbar } from './toolbar.js';
@@ -49,7 +49,7 @@ export class Timeline {
       forcing: new Set(view.anomalyOperations.flat(2)),
       moments: anomalies.flatMap(({ anomaly, rows }) => anomalyMoments(anomaly, rows)),
       filter: NO_FILTER,
-      matches: undefined,
+      dimmed: new Uint8Array(view.operations.process.length),
       pinned: undefined,
     };
     this.tracks = new TrackCanvas(this.scene);
@@ -101,8 +101,10 @@ export class Timeline {
 
   private find(filter: OperationFilter): void {
     this.scene.filter = filter;
-    this.scene.matches = matching(this.view.operations, filter);
-    this.finder.show(filter, this.scene.matches);
+    const { dimmed } = this.scene;
+    const matches = matching(this.view.operations, filter);
+    dimmed.fill(0);
+    this.finder.show(filter, matches && dimOthers(matches, dimmed));
     this.redraw();
   }
 
@@ -165,11 +167,11 @@ export class Timeline {
 
   private stepOperation(by: 1 | -1): void {
     const { operations } = this.view;
-    const { viewport, forcing, matches } = this.scene;
+    const { viewport, forcing, dimmed } = this.scene;
     const current = pinnedOperation(this.scene);
     const start = firstFrom(operations, viewport.fromUs);
     let row = current !== undefined ? current + by : by === 1 ? start : start - 1;
-    while (matches?.[row] === false) row += by;
+    while (dimmed[row] === 1) row += by;
     const invokeUs = operations.invokeUs[row];
     if (invokeUs === undefined) return;
     if (invokeUs < viewport.fromUs || invokeUs > viewport.toUs) {

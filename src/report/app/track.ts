@@ -22,8 +22,8 @@ export interface Scene {
   /** Times of anomalies that have no operations. */
   readonly moments: readonly number[];
   filter: OperationFilter;
-  /** For each operation whether it fits the filter; the others are dimmed. Undefined without a filter. */
-  matches: readonly boolean[] | undefined;
+  /** For each operation 1 if it does not fit the filter. Always there, so that a first search needs no new compilation. */
+  readonly dimmed: Uint8Array;
   pinned: Hit | undefined;
 }
 
