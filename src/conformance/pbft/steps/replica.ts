@@ -6,6 +6,9 @@ import { type NewViewRef, NULL_DIGEST, type PreparedRef, type ViewChangeRef } fr
 import { HeardViewChanges } from './heard-view-changes.js';
 import { StepSlot } from './slot.js';
 
+/** Number of dropped checkpoints whose digests are remembered. */
+const EARLIER_CHECKPOINTS = 1024;
+
 /** Number of its own VIEW-CHANGEs, and of received NEW-VIEWs, that are kept. */
 const REMEMBERED = 16;
 
@@ -60,7 +63,7 @@ export class StepReplica {
   readonly slots = new Map<number, StepSlot>();
   /** Batches by digest, also from before a restart. */
   private readonly batches = new Map<string, KnownBatch>();
-  /** Digests of its checkpoints, by sequence number: since its latest start, and before. */
+  /** Digests of its checkpoints, by sequence number: those that it holds, and those that it lost in a restart or dropped. */
   readonly checkpoints = new Map<number, string>();
   readonly earlierCheckpoints = new Map<number, string>();
   readonly checkpointVotes: CheckpointVotes;
@@ -141,8 +144,16 @@ export class StepReplica {
     this.stableDigest = digest;
     this.lastSequence = Math.max(this.lastSequence, sequence);
     for (const known of this.slots.keys()) if (known <= sequence) this.slots.delete(known);
-    for (const known of this.checkpoints.keys()) if (known < sequence) this.checkpoints.delete(known);
-    for (const known of this.earlierCheckpoints.keys()) if (known < sequence) this.earlierCheckpoints.delete(known);
+    // Until this checkpoint is on its disk, a restart takes the replica back, and it may repeat its votes for those in between.
+    for (const [known, own] of this.checkpoints) {
+      if (known >= sequence) continue;
+      this.checkpoints.delete(known);
+      this.earlierCheckpoints.set(known, own);
+    }
+    for (const oldest of this.earlierCheckpoints.keys()) {
+      if (this.earlierCheckpoints.size <= EARLIER_CHECKPOINTS) break;
+      if (oldest < sequence) this.earlierCheckpoints.delete(oldest);
+    }
     for (const known of this.countedCheckpoints.keys()) if (known <= sequence) this.countedCheckpoints.delete(known);
     for (const [known, batch] of this.batches) if (batch.sequence <= sequence) this.batches.delete(known);
     this.checkpointVotes.forget(sequence);

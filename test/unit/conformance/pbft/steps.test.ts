@@ -65,6 +65,14 @@ const proposes = (sequence: number, to: readonly string[] = BACKUPS) => [
 describe('pbft-steps', () => {
   it('accepts the normal case', () => steps([]));
 
+  it('accepts a repeated CHECKPOINT after a restart that has lost a later stable checkpoint, but no other digest', async () => {
+    const slots = [3, 4, 5, 6].map((sequence) => slot(sequence, 0, { view: 0, digest: digestOf(sequence) }));
+    const lines = [...[4, 5, 6].flatMap((sequence) => orders(sequence)), init('n2', { ...OVER, slots })];
+    expect(lines.filter(isOf('n2', 'StabilizeCheckpoint'))).toHaveLength(2);
+    await steps([...lines, send('n2', 'n3', checkpoint('n2', 4))]);
+    await diverges('Execute', [...lines, send('n2', 'n3', checkpoint('n2', 4, 'x'))], 'only digest');
+  });
+
   it('accepts view changes that carry prepared batches into the next view', async () => {
     await steps([
       ...IN_VIEW_1,
