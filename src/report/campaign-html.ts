@@ -41,7 +41,7 @@ function causesSection({ runs, since }: CampaignRecord): Markup | undefined {
   );
   return html`<section id="causes"><h2>Causes</h2>
 ${changes === undefined ? undefined : html`<p>${changes}</p>`}
-${rows.length === 0 ? undefined : html`<table class="stack"><thead><tr><th scope="col">Verdict</th><th scope="col">Cause, and the shortest run that shows it</th><th scope="col" class="number">Runs</th></tr></thead><tbody>${rows}</tbody></table>`}</section>`;
+${rows.length === 0 ? undefined : html`<table class="stack"><thead><tr><th scope="col">Verdict</th><th scope="col">Cause, and the simplest run that shows it</th><th scope="col" class="number">Runs</th></tr></thead><tbody>${rows}</tbody></table>`}</section>`;
 }
 
 /** What cannot be tested, and the runs for which there was no time. */

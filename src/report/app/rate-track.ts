@@ -38,7 +38,8 @@ export class RateTrack implements Track {
       context.fillStyle = palette.color('line');
       context.fillRect(left, Math.round(y(mark)), right - left, 1);
       context.fillStyle = palette.color('muted');
-      context.fillText(mark.toLocaleString('en'), left - 8, y(mark) + 4);
+      // The track's title occupies the space above.
+      if (y(mark) > 24) context.fillText(mark.toLocaleString('en'), left - 8, y(mark) + 4);
     }
     const trace = (series: readonly number[]) => {
       context.beginPath();

@@ -97,7 +97,9 @@ export class TrackCanvas {
       context.fillStyle = palette.color('muted');
       context.font = FONT;
       context.textAlign = 'left';
-      if (track.title !== '') context.fillText(track.title, 10, track instanceof NodeTrack ? 14 : 16, left - 18);
+      // On a phone, only the first word of a long title has room.
+      const title = context.measureText(track.title).width > left ? track.title.replace(/,? .*/, '') : track.title;
+      context.fillText(title, 10, track instanceof NodeTrack ? 14 : 16, left - 13);
       context.beginPath();
       context.rect(0, 0, right + 2, track.height);
       context.clip();

@@ -172,6 +172,9 @@ tbody tr[data-row]:hover > * { background: var(--faint); }
 footer { color: var(--muted); font-size: 12.5px; padding: 26px 0 40px; }
 .error { border: 1px solid var(--line); border-left: 4px solid var(--unknown); background: var(--panel); padding: 10px 14px; border-radius: 6px; margin: 0 0 18px; max-width: 82ch; overflow-wrap: anywhere; white-space: pre-line; }
 
+@media screen and (max-width: 820px) {
+  .mini .scroll::before { content: "Scroll sideways to see it all →"; display: block; padding: 8px 14px 2px; color: var(--accent); font-size: 12.5px; }
+}
 @media (max-width: 720px) {
   .column { padding: 0 16px; }
   .verdict { padding: 18px 0; }
