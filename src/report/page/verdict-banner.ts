@@ -9,7 +9,7 @@ import { html, type Markup } from './markup.js';
 import { VERDICT_WORDS, verdictSign } from './verdict-badge.js';
 
 /** The head of a report: the verdict with its cause, the figures behind it, and the command that repeats the run. */
-export function verdictBanner({ run }: RunView): Markup {
+export function verdictBanner({ run }: Pick<RunView, 'run'>, { hasScript = true } = {}): Markup {
   const { options } = run;
   return html`<header class="verdict ${run.verdict}"><div class="column">
 <p class="eyebrow"><span><b>Assay</b> run report</span><time datetime="${run.startedAt}">${readableTime(run.startedAt)}</time></p>
@@ -20,13 +20,13 @@ ${run.error ? html`<p class="error"><b>${run.error.code}:</b> ${run.error.messag
 ${run.finished ? html`<p class="lead">${leadOf(run).map((sentence, index) => (index === 0 ? html`<b>${sentence}</b>` : html` ${sentence}`))}</p>` : undefined}
 <dl class="figures">${headFigures(run).map(({ label, value }) => html`<div><dt>${label}</dt><dd>${value}</dd></div>`)}</dl>
 ${run.counts.bugEffects ? html`<p>${describeBugEffects(run.counts.bugEffects)}</p>` : undefined}
-${replayCommand(run.replay)}
+${replayCommand(run.replay, { hasScript })}
 </div></header>`;
 }
 
-/** The command that repeats a run, with a button that copies it. */
-export function replayCommand(command: string): Markup {
-  return html`<div class="replay"><code tabindex="0" role="group" aria-label="Command that repeats the run">${commandWords(command)}</code><button type="button" data-copy="${command}" aria-live="polite">Copy</button></div>`;
+/** The command that repeats a run, with a button that copies it if the page has a script. */
+export function replayCommand(command: string, { hasScript = true } = {}): Markup {
+  return html`<div class="replay"><code tabindex="0" role="group" aria-label="Command that repeats the run">${commandWords(command)}</code>${hasScript ? html`<button type="button" data-copy="${command}" aria-live="polite">Copy</button>` : undefined}</div>`;
 }
 
 /** "2026-11-23 14:05 UTC" */

@@ -2,8 +2,9 @@ import type { KeyObject } from 'node:crypto';
 import { dirname, join } from 'node:path';
 import { AssayError } from '../../kernel/errors.js';
 import { hash32 } from '../../kernel/hash.js';
+import { renderBriefHtml } from '../../report/brief-html.js';
 import { renderCampaignHtml } from '../../report/campaign-html.js';
-import { changesSince } from '../../report/causes.js';
+import { causesOf, changesSince } from '../../report/causes.js';
 import { campaignJunit } from '../../report/junit.js';
 import {
   CAMPAIGN_FILES,
@@ -14,7 +15,7 @@ import {
   type Shard,
   type VariedRun,
 } from '../../store/campaign-record.js';
-import { ResultsStore, RunFolder, TRACE_FILE, timeStamp } from '../../store/results.js';
+import { REPORT_FILE, ResultsStore, RunFolder, TRACE_FILE, timeStamp } from '../../store/results.js';
 import type { RunRecord } from '../../store/run-record.js';
 import type { Catalogue } from '../plugins/catalogue.js';
 import type { Progress } from '../run/progress.js';
@@ -228,6 +229,10 @@ async function perform({ folder, frame, steps, environment, before }: Work): Pro
     const earlier = runs.findIndex((each) => each.title === title);
     if (earlier >= 0) replaced.push(...runs.splice(earlier, 1));
     runs.push(summary);
+    // A common bug fails most varied runs. The page of the campaign links to the simplest, which keeps its full report.
+    if (isKnown && trial && run.verdict === 'invalid' && !causesOf(runs).some(({ shortest }) => shortest === summary)) {
+      new RunFolder(join(store.path, run.id)).write(REPORT_FILE, renderBriefHtml(run));
+    }
     // A run that will be repeated must not count twice.
     if (!isRepeatedByResume(summary)) coverage.add(run, trial !== undefined);
     environment.onRun(run, title);
