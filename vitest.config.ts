@@ -17,6 +17,8 @@ const DOCKER = ['test/e2e/**/*docker.test.ts', 'test/contract/**/*docker.test.ts
 /** For each project, because projects inherit no options. On a busy machine, the default of 5 s is too short. */
 const patience = { testTimeout: 60_000, hookTimeout: 60_000 };
 const muchPatience = { testTimeout: 300_000, hookTimeout: 300_000 };
+/** Test files share the modules of their worker. Loading and compiling them for each file would take a third of the time. */
+const sharedModules = { isolate: false, unstubEnvs: true };
 const globalSetup = ['test/support/build.ts'];
 
 export default defineConfig({
@@ -27,12 +29,13 @@ export default defineConfig({
     projects: [
       {
         resolve: { alias },
-        test: { ...patience, name: 'unit', include: ['test/unit/**/*.test.ts'] },
+        test: { ...patience, ...sharedModules, name: 'unit', include: ['test/unit/**/*.test.ts'] },
       },
       {
         resolve: { alias },
         test: {
           ...patience,
+          ...sharedModules,
           name: 'simulated',
           include: ['test/**/*.test.ts'],
           exclude: ['test/unit/**', 'test/e2e/**', ...DOCKER],
