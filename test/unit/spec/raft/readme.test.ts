@@ -5,7 +5,7 @@ import { raft } from '../../../../spec/raft/raft.js';
 
 const root = new URL('../../../../', import.meta.url);
 const read = (path: string) => readFileSync(new URL(path, root), 'utf8');
-const core = read('src/consensus/raft/raft.ts');
+const core = ['raft', 'reads', 'quorum', 'ballot'].map((name) => read(`src/consensus/raft/${name}.ts`)).join('');
 const raftPart =
   read('spec/README.md')
     .split(/^## /m)
@@ -54,9 +54,9 @@ describe("the specification's README", () => {
     }
   });
 
-  it('names existing functions of `raft.ts`', () => {
+  it('names existing functions of the core', () => {
     const functions = new Set([plain, ...byFeature].flatMap(rows).flatMap((row) => row.functions));
     expect(functions.size).toBeGreaterThan(35);
-    for (const name of functions) expect(core).toMatch(new RegExp(`^  (private )?${name}\\(`, 'm'));
+    expect([...functions].filter((name) => !new RegExp(`^  (private )?${name}\\(`, 'm').test(core))).toEqual([]);
   });
 });
