@@ -32,8 +32,10 @@ function list(entries: readonly ListEntry[]): Markup {
 
 /** The ids of the stored runs of a campaign or hunt. */
 function runsOf(entry: ListEntry): string[] {
-  if (entry.kind === 'campaign') return entry.campaign.runs.map(({ runId }) => runId);
-  return entry.kind === 'hunt' ? entry.hunt.failures.flatMap(({ smallest }) => smallest?.runId ?? []) : [];
+  if (entry.kind === 'campaign')
+    return [...entry.campaign.runs, ...(entry.campaign.replaced ?? [])].map(({ runId }) => runId);
+  const stored = entry.kind === 'hunt' ? entry.hunt.failures.flatMap(({ smallest, story }) => [smallest, story]) : [];
+  return stored.flatMap((run) => run?.runId ?? []);
 }
 
 function deleteButton(entry: ListEntry): Markup {
@@ -76,10 +78,10 @@ function what(entry: ListEntry, href: (file: string) => string): Markup {
 <div class="checkfacts">${grouped(campaign.runs.length)} runs, ${bad === 0 ? 'all valid' : `${grouped(bad)} not valid`} · ${entry.id}</div>`;
     }
     case 'hunt': {
-      const found = entry.hunt.failures.map(({ rule, smallest }) =>
-        smallest?.runId === undefined
+      const found = entry.hunt.failures.map(({ rule, smallest, story: shown = smallest }) =>
+        shown?.runId === undefined
           ? html`${rule} · `
-          : html`<a href="${encodeURIComponent(smallest.runId)}/${REPORT_FILE}">${rule}</a> · `,
+          : html`<a href="${encodeURIComponent(shown.runId)}/${REPORT_FILE}">${rule}</a> · `,
       );
       return html`Hunt: ${entry.hunt.system}<div class="checkfacts">${found}${entry.id}</div>`;
     }

@@ -16,7 +16,13 @@ const listedHuntSchema = z.object({
   finished: z.boolean(),
   wallMs: z.number(),
   verdict: campaignRecordSchema.shape.verdict,
-  failures: z.array(z.object({ rule: z.string(), smallest: z.object({ runId: z.string().optional() }).optional() })),
+  failures: z.array(
+    z.object({
+      rule: z.string(),
+      smallest: z.object({ runId: z.string().optional() }).optional(),
+      story: z.object({ runId: z.string() }).optional(),
+    }),
+  ),
 });
 
 type ListedHunt = z.infer<typeof listedHuntSchema>;

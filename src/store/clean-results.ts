@@ -115,7 +115,8 @@ function resultIn(store: ResultsStore, id: string): StoredResult | undefined {
     ...measure(folder),
     runs: [
       ...(Array.isArray(record.runs) ? record.runs.map(({ runId }) => runId) : []),
-      ...(record.failures ?? []).flatMap(({ smallest }) => smallest?.runId ?? []),
+      ...(record.failures ?? []).flatMap(({ smallest, story }) => [smallest, story]).flatMap((run) => run?.runId ?? []),
+      ...(record.replaced ?? []).map(({ runId }) => runId),
     ],
     finished: record.finished === true && !isBeingReported(folder),
   };
@@ -133,8 +134,9 @@ interface AnyRecord {
   readonly finished?: unknown;
   /** Of a campaign. A hunt has other data here. */
   readonly runs?: unknown;
+  readonly replaced?: readonly { readonly runId: string }[];
   /** Of a hunt. */
-  readonly failures?: readonly { readonly smallest?: { readonly runId?: string } }[];
+  readonly failures?: readonly Partial<Record<'smallest' | 'story', { readonly runId?: string }>>[];
 }
 
 function recordIn(file: string): AnyRecord | undefined {

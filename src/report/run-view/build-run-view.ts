@@ -7,7 +7,7 @@ import { nodeIds } from '../../kernel/ids.js';
 import { recordedFile } from '../../store/recorded-file.js';
 import { HISTORY_FILE, RunFolder, TRACE_FILE } from '../../store/results.js';
 import { idleTreasons } from '../fault-effect.js';
-import { readTraffic } from '../messages/read-exchange.js';
+import { readTraffic } from '../messages/read-traffic.js';
 import { isSurveyed } from '../phases/phase-steps.js';
 import { PhaseSurvey } from '../phases/phase-survey.js';
 import { momentsOf, readPhases } from '../phases/read-phases.js';

@@ -75,6 +75,13 @@ describe('deleting one result', () => {
     expect(store.names()).toEqual(['0-mine', '1-run', '2-campaign', '3-of-campaign', '4-hunt', '5-of-hunt']);
   });
 
+  it('takes the stories of a hunt and the replaced runs of a campaign with them', () => {
+    write('7-hunt', 'hunt.json', 1, { failures: [{ story: { runId: '6-run' } }] });
+    write('8-campaign', 'campaign.json', 1, { runs: [], replaced: [{ runId: '1-run' }] });
+    expect(deleteWithRuns(store, '7-hunt', NOW_MS)).toContain('6-run');
+    expect(deleteWithRuns(store, '8-campaign', NOW_MS)).toContain('1-run');
+  });
+
   it('refuses parts, foreign folders, and what is still being written', () => {
     write('7-running', 'run.json', 0, { finished: false });
     write('8-reporting', 'run.json', 0);

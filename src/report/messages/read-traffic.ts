@@ -1,7 +1,7 @@
 import type { Micros } from '../../kernel/units.js';
 import { Nearest } from '../run-view/nearest.js';
-import { closeUp, FIGURE_MESSAGES, SHARE_BEFORE } from './close-up.js';
-import type { Exchange, LocalStep, Message, Traffic } from './messages.js';
+import { SHARE_BEFORE } from './close-up.js';
+import type { LocalStep, Message, Traffic } from './messages.js';
 import { pairArrivals } from './pair-arrivals.js';
 import { messageOn, stepOn, type TraceLine, visitTrace } from './trace-lines.js';
 
@@ -23,11 +23,6 @@ interface Copies {
   readonly message: Omit<Message, 'sentUs' | 'receivedUs'>;
   readonly sent: Pick<TraceLine, 'number' | 'timeUs'>[];
   readonly arrivalsUs: Micros[];
-}
-
-/** Reads the messages of one figure around `momentUs`. Undefined if the trace has none there. */
-export async function readExchange(traceFile: string, momentUs: Micros): Promise<Exchange | undefined> {
-  return closeUp(await readTraffic(traceFile, [{ momentUs, messages: FIGURE_MESSAGES }]), momentUs);
 }
 
 /**

@@ -2,7 +2,8 @@ import { mkdtempSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { expect, it, onTestFinished } from 'vitest';
-import { readExchange } from '../../../../src/report/messages/read-exchange.js';
+import { closeUp, FIGURE_MESSAGES } from '../../../../src/report/messages/close-up.js';
+import { readTraffic } from '../../../../src/report/messages/read-traffic.js';
 
 /** Writes a trace and reads the messages around a time. */
 async function exchangeAt(momentUs: number, events: readonly object[]) {
@@ -10,7 +11,7 @@ async function exchangeAt(momentUs: number, events: readonly object[]) {
   onTestFinished(() => rmSync(folder, { recursive: true }));
   const file = join(folder, 'trace.ndjson');
   writeFileSync(file, events.map((event) => `${JSON.stringify({ kind: 'trace', ...event })}\n`).join(''));
-  return await readExchange(file, momentUs);
+  return closeUp(await readTraffic(file, [{ momentUs, messages: FIGURE_MESSAGES }]), momentUs);
 }
 
 const message = { type: 'TimeoutNow', term: 1 };
