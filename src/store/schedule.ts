@@ -46,7 +46,16 @@ export const scheduleSchema = z.strictObject({
    * The operations of the load, each by its place among those that the workload draws, from 0. The workload learns that the
    * others failed. Absent: all, at the run's rate.
    */
-  operations: z.array(z.strictObject({ atUs: timeUs, number: z.number().int().min(0).max(10_000_000) })).optional(),
+  operations: z
+    .array(z.strictObject({ atUs: timeUs, number: z.number().int().min(0).max(10_000_000) }))
+    .refine(
+      (all) =>
+        all
+          .slice(1)
+          .every(({ atUs, number }, before) => atUs >= (all[before]?.atUs ?? 0) && number > (all[before]?.number ?? 0)),
+      'must be in the order of time, with rising numbers',
+    )
+    .optional(),
   /** Another number gives the cluster other timeouts and delays, and leaves the operations as they are. */
   timing: z.number().int().nonnegative().optional(),
 });

@@ -75,7 +75,7 @@ export function addExplore(program: Command, session: Session): void {
               const limits = { drawnOptions, leastNodes: nodes, mostRuns: SHRINKING_RUNS };
               const record =
                 (await shrinkSimulated(run, broken, { catalogue, store, signal, ...limits })) ??
-                (await performTrial(run, { catalogue, store, signal }));
+                (await performTrial(run, { catalogue, store, signal: new AbortController().signal }));
               stored.push(record);
               view.clear();
               session.print(`${pc.bold(broken.rule)} (${broken.checker})`);

@@ -1,5 +1,6 @@
 import type { Command } from 'commander';
 import { count } from '../../kernel/count.js';
+import { AssayError } from '../../kernel/errors.js';
 import { formatDuration, usFromMs } from '../../kernel/units.js';
 import { loadCatalogue } from '../../runner/plugins/catalogue.js';
 import { SHRINK_BUDGET_MS, scheduleOfStored, shrinkRun } from '../../runner/schedules/shrink-run.js';
@@ -51,6 +52,10 @@ export function addShrink(program: Command, session: Session): void {
             if (options.backend === 'sim' && steps.length > 1) view.show(line);
             else session.note(line);
           },
+        }).then((record) => {
+          if (record === undefined && signal.aborted)
+            throw new AssayError('harness', 'interrupted before anything was shrunk');
+          return record;
         }),
       );
       if (smallest) printRun(smallest, store.open(smallest.id), session);

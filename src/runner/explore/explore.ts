@@ -10,7 +10,7 @@ import type { RunOptions, RunRecord } from '../../store/run-record.js';
 import type { BrokenRule } from '../../store/schedule.js';
 import type { ScheduledRun } from '../../store/schedule-file.js';
 import { RunDrawer } from '../hunt/draw-run.js';
-import { type Catalogue, find } from '../plugins/catalogue.js';
+import { type Catalogue, find, originOf, withPlugins } from '../plugins/catalogue.js';
 import { asWritten, parseOptions } from '../plugins/parse-options.js';
 import { RUN_DEFAULTS, runOptions } from '../run/defaults.js';
 import { performTrial } from '../schedules/trial.js';
@@ -57,6 +57,9 @@ const HORIZON = { elections: 2.5, ms: 2500, leastMs: 500, mostMs: 60_000 } as co
 /** Operations within one horizon. Few, so that logs differ by single entries. */
 const OPERATIONS = 8;
 
+/** Faults that overlap spoil a probe now and then. With more undecided runs, the search has tested too little. */
+const VALID_PER_UNKNOWN = 20;
+
 /** Systematic runs for each dive, which has about six. */
 const SYSTEMATIC_RUNS = 2;
 
@@ -95,7 +98,9 @@ class Explorer {
     const { seed, faults } = this.options;
     const systemOptions = asWritten(system.options, this.options.systemOptions);
     const quarry = { system: system.name, systemOptions, nodes: result.nodes };
-    const drawer = new RunDrawer(quarry, this.environment.catalogue);
+    const drawer = new RunDrawer(quarry, withOwnWorkloads(this.environment.catalogue, system));
+    // Only an adapter with `intolerable` has said which options are safe.
+    const kept = system.intolerable ? {} : { systemOptions };
     const plain = runOptions({ ...quarry, seed, workload: await this.plainWorkload(drawer) });
     const nextInOrder = this.stepsOf(
       systematic(this.startOf(plain), faults, (depth, schedules) => {
@@ -106,11 +111,14 @@ class Explorer {
     for (let number = 1; faults === undefined && this.mayContinue(); number++) {
       for (let runs = 0; runs < SYSTEMATIC_RUNS; runs++) await nextInOrder();
       const drawn = await drawer.draw(hash32(`dive ${number}`, seed));
-      const nextDeeper = this.stepsOf(dive(this.startOf(drawn), new Random(drawn.seed).fork('dive')));
+      const nextDeeper = this.stepsOf(dive(this.startOf({ ...drawn, ...kept }), new Random(drawn.seed).fork('dive')));
       while (await nextDeeper());
     }
     // Without a complete search, nothing can be said about what was tried.
-    const isEnough = result.runs.valid > 0 && !result.error && (result.complete?.faults ?? 0) >= (faults ?? 1);
+    const isEnough =
+      result.runs.valid > VALID_PER_UNKNOWN * result.runs.unknown &&
+      !result.error &&
+      (result.complete?.faults ?? 0) >= (faults ?? 1);
     result.verdict = result.runs.invalid > 0 ? 'invalid' : isEnough ? 'valid' : 'unknown';
     return result;
   }
@@ -174,6 +182,12 @@ class Explorer {
     if (cause?.nodes?.[0] !== undefined) moments.addViolation(provenAtUs(cause), cause.nodes[0]);
     return moments.all;
   }
+}
+
+/** Leaves out the plugins of the working folder, which may be experiments, unless the system can run no other workload. */
+function withOwnWorkloads(all: Catalogue, { offers }: System): Catalogue {
+  const own = withPlugins(all, (plugin) => originOf(plugin) !== 'folder');
+  return [...own.workloads.values()].some(({ needs }) => needs.every((f) => offers.includes(f))) ? own : all;
 }
 
 function horizonOf(system: System, parsed: Record<string, unknown>, { nodes, operationTimeoutMs }: RunOptions): number {

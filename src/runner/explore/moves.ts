@@ -16,7 +16,7 @@ export interface Move {
 }
 
 /** Longer than a round trip with a sync, so that the answers of other nodes come first. */
-const OVERTAKEN_MS = 30;
+const OVERTAKEN_MS = 40;
 
 export const MOVES: readonly Move[] = [
   // A cut loses the messages in flight, so nobody learns of the node's last step.
@@ -36,10 +36,10 @@ export const MOVES: readonly Move[] = [
     stays: false,
     fault: ({ node, to }) => (to ? { kind: 'cut', links: [{ from: node, to }] } : undefined),
   },
-  { name: 'overtake', kind: 'delay', stays: false, fault: (moment) => late(moment, OVERTAKEN_MS) },
+  { name: 'overtake', kind: 'reorder', stays: false, fault: (moment) => late(moment, OVERTAKEN_MS) },
   {
     name: 'hold',
-    kind: 'delay',
+    kind: 'reorder',
     stays: false,
     fault: (moment, _, horizonMs) => late(moment, Math.round(horizonMs / 2)),
   },
@@ -65,7 +65,7 @@ export function extended(
   const fault = move.fault(moment, nodeIds(run.nodes), horizonMs);
   if (fault === undefined) return undefined;
   // A delay must be in force when the message leaves. All other faults follow the step.
-  const fromUs = moment.atUs + (fault.kind === 'delay' ? -1 : 1);
+  const fromUs = moment.atUs + (fault.kind === 'reorder' ? -1 : 1);
   const timeLimitMs = Math.ceil(msFromUs(fromUs)) + horizonMs;
   const endUs = usFromMs(timeLimitMs);
   const earlier = run.schedule.faults.map((each) =>
@@ -80,6 +80,7 @@ function cutOff(side: readonly NodeId[], nodes: readonly NodeId[]): Fault | unde
   return others.length > 0 ? { kind: 'cut', links: linksBetween(side, others) } : undefined;
 }
 
-function late({ node, to }: Moment, meanMs: number): Fault | undefined {
-  return to ? { kind: 'delay', links: [{ from: node, to }], meanMs, jitterMs: 0 } : undefined;
+/** Not the fault `delay`: that measures the link first, and the message would be gone. */
+function late({ node, to }: Moment, byMs: number): Fault | undefined {
+  return to ? { kind: 'reorder', links: [{ from: node, to }], probability: 1, byMs } : undefined;
 }

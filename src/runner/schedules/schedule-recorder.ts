@@ -8,11 +8,15 @@ import type { ScheduledRun } from '../../store/schedule-file.js';
 export class ScheduleRecorder {
   /** Start of the load, from which the times of a schedule count. */
   startUs: Micros = 0;
+  private lastUs: Micros = 0;
+  private hasHealed = false;
   private readonly faults = new Map<number, ScheduledFault>();
   private readonly invokedUs: Micros[] = [];
 
   readonly observe = (event: RunEvent): void => {
     if (event.kind === 'phase' && event.phase === 'load') this.startUs = event.timeUs;
+    if (event.kind === 'phase' && event.phase === 'recovery') this.hasHealed = true;
+    this.lastUs = Math.max(this.lastUs, event.timeUs);
     if (event.kind === 'invoke') this.invokedUs.push(Math.max(0, event.timeUs - this.startUs));
     if (event.kind !== 'fault') return;
     const { id, nemesis, fault, timeUs, beganUs = timeUs } = event;
@@ -28,7 +32,11 @@ export class ScheduleRecorder {
 
   /** The observed run with a schedule in the place of its nemeses. What its own schedule lists stays as it is. */
   scheduled(options: RunOptions, shows: BrokenRule): ScheduledRun {
-    const faults = [...this.faults].sort(([left], [right]) => left - right).map(([, fault]) => fault);
+    // The faults of an interrupted run were not meant to last.
+    const endUs = this.hasHealed ? null : this.lastUs - this.startUs;
+    const faults = [...this.faults]
+      .sort(([left], [right]) => left - right)
+      .map(([, fault]) => ({ ...fault, untilUs: fault.untilUs ?? endUs }));
     const loadUs = usFromMs(options.timeLimitMs);
     const operations = this.invokedUs.flatMap((atUs, number) => (atUs < loadUs ? [{ atUs, number }] : []));
     const schedule: Schedule = { shows, faults, operations };

@@ -7,6 +7,7 @@ import type { RunOptions, RunRecord } from '../../store/run-record.js';
 import type { BrokenRule } from '../../store/schedule.js';
 import type { ScheduledRun } from '../../store/schedule-file.js';
 import { type Catalogue, find } from '../plugins/catalogue.js';
+import { planRun } from '../run/plan-run.js';
 import { ScheduleRecorder } from './schedule-recorder.js';
 import { Shrinker, type ShrinkStep } from './shrinker.js';
 import * as simpler from './simplifications.js';
@@ -70,7 +71,11 @@ export async function shrinkRun(found: ScheduledRun, environment: ShrinkEnvironm
     node.kind === 'hosted'
       ? await inSimulator(found, environment.leastNodes ?? Math.max(3, leastNodes), environment)
       : undefined;
-  if (simulated === undefined) return found.backend === 'sim' ? undefined : inRealTime(found, environment);
+  if (simulated === undefined) {
+    // Throws the reason if the run is not possible at all.
+    await planRun(found, catalogue);
+    return found.backend === 'sim' ? undefined : inRealTime(found, environment);
+  }
   // Stored also after Ctrl-C, so that the work is not lost.
   const { signal } = new AbortController();
   return store ? performTrial(simulated.options, { catalogue, store, signal }) : simulated.record;

@@ -8,9 +8,9 @@ import { executeRun, type RunEnvironment } from '../run/execute-run.js';
 import { ScheduleRecorder } from './schedule-recorder.js';
 
 /** Real time after which a simulated run is given up: faulty nodes may exchange messages without end. */
-const LONGEST_SIMULATION_MS = 120_000;
+const LONGEST_SIMULATION_MS = 300_000;
 
-export type TrialEnvironment = Omit<RunEnvironment, 'onProgress'>;
+export type TrialEnvironment = Omit<RunEnvironment, 'onProgress'> & Partial<Pick<RunEnvironment, 'onProgress'>>;
 
 /** A run that broke the rule which its schedule is to show. */
 export interface FailingSchedule {
@@ -22,14 +22,15 @@ export interface FailingSchedule {
   readonly operations: number;
 }
 
-/** Performs a run on this thread, without progress. */
+/** Performs a run on this thread. A simulated one that does not end is interrupted. */
 export async function performTrial(options: RunOptions, environment: TrialEnvironment): Promise<RunRecord> {
   const own = new AbortController();
   const stop = () => own.abort();
   const timer = options.backend === 'sim' ? setTimeout(stop, LONGEST_SIMULATION_MS) : undefined;
+  if (environment.signal.aborted) stop();
   environment.signal.addEventListener('abort', stop);
   try {
-    return await executeRun(options, { ...environment, signal: own.signal, onProgress: () => {} });
+    return await executeRun(options, { onProgress: () => {}, ...environment, signal: own.signal });
   } finally {
     clearTimeout(timer);
     environment.signal.removeEventListener('abort', stop);

@@ -1,6 +1,11 @@
-import { describe, expect, it } from 'vitest';
+import { assert, describe, expect, it } from 'vitest';
+import type { RunEvent } from '../../../src/history/events.js';
 import { type ExploreOptions, explore } from '../../../src/runner/explore/explore.js';
-import { loadCatalogue } from '../../../src/runner/plugins/catalogue.js';
+import { Moments } from '../../../src/runner/explore/moments.js';
+import { extended, MOVES } from '../../../src/runner/explore/moves.js';
+import { find, loadCatalogue } from '../../../src/runner/plugins/catalogue.js';
+import { runOptions } from '../../../src/runner/run/defaults.js';
+import { performTrial } from '../../../src/runner/schedules/trial.js';
 import type { ScheduledRun } from '../../../src/store/schedule-file.js';
 
 const catalogue = await loadCatalogue('.');
@@ -24,6 +29,30 @@ async function explored(options: Partial<ExploreOptions>, rule?: string) {
   return { ...result, moves: found?.schedule.faults.map(({ nemesis }) => nemesis) };
 }
 
+it.each(['isolate', 'lose', 'overtake', 'hold'])('the move %s hits the very message of its moment', async (name) => {
+  const environment = { catalogue, signal: new AbortController().signal };
+  const run = { ...runOptions({ system: 'raft', nodes: 3, timeLimitMs: 1000, rate: 2 }), schedule: { faults: [] } };
+  const { all, onEvent, onSend } = new Moments(['n1', 'n2', 'n3'], 1, 1_000_000);
+  await performTrial(run, { ...environment, onEvent, onSend });
+  const moment = all.find(({ to }) => to !== undefined);
+  const move = MOVES.find((each) => each.name === name);
+  assert(moment && move);
+  const arrivesInTime = async (options: ScheduledRun) => {
+    const events: RunEvent[] = [];
+    await performTrial(options, { ...environment, onEvent: (event) => events.push(event) });
+    const sentUs =
+      moment.atUs + (events.find((event) => event.kind === 'phase' && event.phase === 'load')?.timeUs ?? 0);
+    return events
+      .filter(({ timeUs }) => timeUs > sentUs && timeUs < sentUs + 11_000)
+      .some(
+        (event) =>
+          event.kind === 'trace' && event.name === 'Receive' && event.node === moment.to && event.from === moment.node,
+      );
+  };
+  expect(await arrivesInTime(run)).toBe(true);
+  expect(await arrivesInTime(extended(run, { moment, move, heals: false }, 1000) ?? run)).toBe(false);
+});
+
 describe('an exploration', () => {
   it('finds nothing in the correct Raft with any one fault', async () => {
     const { verdict, complete, runs } = await explored({ faults: 1 });
@@ -45,6 +74,21 @@ describe('an exploration', () => {
   it('makes its runs long enough for slow elections', async () => {
     const systemOptions = { electionTimeoutMs: '3s', checkQuorum: 'false' };
     expect((await explored({ systemOptions, faults: 1, runs: 2 })).runs.valid).toBe(2);
+  });
+
+  it('keeps the options of a system that does not say which are safe', async () => {
+    const { intolerable: _, ...raft } = find('system', 'raft', catalogue.systems);
+    const seen = new Set<string>();
+    const client: typeof raft.client = (context) => {
+      seen.add(JSON.stringify(context.options));
+      return raft.client(context);
+    };
+    const systems = new Map([['raft', { ...raft, client }]]);
+    await explore(
+      { system: 'raft', systemOptions: {}, seed: 1, runs: 30 },
+      { catalogue: { ...catalogue, systems }, signal: new AbortController().signal, onViolation() {} },
+    );
+    expect(seen.size).toBe(1);
   });
 
   it('refuses a server that runs only in containers', async () => {

@@ -43,6 +43,23 @@ describe('the schedule of a simulated run', () => {
   });
 });
 
+it('the schedule of an interrupted run heals the faults that were in force', () => {
+  const recorder = new ScheduleRecorder();
+  const probe = { confirmed: true, detail: '' };
+  recorder.observe({
+    kind: 'fault',
+    timeUs: 5,
+    id: 1,
+    nemesis: 'kill',
+    phase: 'inject',
+    fault: { kind: 'kill', nodes: ['n1'] },
+    probe,
+  });
+  recorder.observe({ kind: 'note', timeUs: 9, text: 'the last event' });
+  const { schedule } = recorder.scheduled(runOptions({ system: 'raft' }), { rule: 'any', checker: 'any' });
+  expect(schedule.faults).toMatchObject([{ fromUs: 5, untilUs: 9 }]);
+});
+
 describe('shrinking', () => {
   it('moves a failure of another backend to the simulator, and leaves only what the violation needs', async () => {
     const backends = new Map([...catalogue.backends, ['other', { ...simBackend, name: 'other' }]]);
@@ -89,7 +106,7 @@ describe('shrinking', () => {
 
   it('gives nothing for a schedule that does not break its rule', async () => {
     const schedule = { faults: [], shows: { rule: 'VoteOnce', checker: 'raft-safety' } };
-    const options = runOptions({ system: 'raft', systemOptions: { reads: 'follower' }, timeLimitMs: 500 });
+    const options = runOptions({ system: 'raft', systemOptions: { reads: 'follower' }, timeLimitMs: 1500 });
     expect(await shrinkRun({ ...options, schedule }, { ...environment, mostRuns: 4 })).toBeUndefined();
   });
 });
