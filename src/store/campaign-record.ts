@@ -38,6 +38,8 @@ const campaignRunSchema = z.object({
   durationUs: z.number(),
   wallMs: z.number(),
   counts: runRecordSchema.shape.counts,
+  /** Whether a node was not back in service after its fault was healed. */
+  nodesNotBack: z.boolean().optional(),
   /** What ended the run early: the user, or a failure of the harness. `assay certify --resume` repeats such a run, unless it found a violation. */
   stoppedBy: z.enum(['user', 'harness']).optional(),
 });

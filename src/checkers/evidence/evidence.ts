@@ -26,6 +26,9 @@ export interface EvidenceOptions {
 /** The share of the intended operations that must be acknowledged. With fewer, the cluster was hardly tested. */
 const LEAST_SHARE = 0.05;
 
+/** Faults of nodes whose probes measure time. If such a probe fails, the machine was busy; it says nothing about the node. */
+const MEASURED_IN_TIME: readonly FaultKind[] = ['clock-jump', 'clock-rate', 'disk-slow'];
+
 /**
  * Checks that the run was a real test. The verdict is `unknown` if too few operations succeeded, if a fault did not take
  * effect, or if the faults should have caused a leader change and none happened. It is never `invalid`.
@@ -141,6 +144,10 @@ class EvidenceChecker implements Checker {
       [`${this.words.change.replace(/ (.)/g, (_, first: string) => first.toUpperCase())}s`]: leaders.changes,
       failedProbes: this.unconfirmed.length,
     };
+    const notBack = this.unconfirmed.filter(
+      ({ phase, fault }) => phase === 'heal' && 'nodes' in fault && !MEASURED_IN_TIME.includes(fault.kind),
+    );
+    if (notBack.length > 0) facts.nodesNotBack = notBack.length;
     for (const [kind, { injected, confirmed }] of faults) facts[kind] = `${confirmed} of ${injected} confirmed`;
     const wanted = new Set(this.options.nemeses.flatMap(({ kinds }) => kinds));
     const never = [...wanted].filter((kind) => !faults.has(kind));

@@ -1,7 +1,9 @@
 import { leadOf } from '../../report/findings.js';
-import type { ResultsStore } from '../../store/results.js';
+import { renderHtml } from '../../report/run-html.js';
+import { REPORT_FILE, type ResultsStore } from '../../store/results.js';
 import type { RunOptions, RunRecord } from '../../store/run-record.js';
 import { executeRun, type RunEnvironment } from '../run/execute-run.js';
+import { performTrial } from '../schedules/trial.js';
 
 /** Marks a run that is tried in memory, and gets a folder only if it fails. A report costs more than a short run. */
 export interface Trial {
@@ -28,14 +30,14 @@ export async function performCampaignRun(
 ): Promise<EndedRun> {
   const storing = { ...environment, store, dropReplayableTrace: true };
   if (trial === undefined) return { record: await executeRun(options, storing), isStored: true };
-  const tried = await executeRun(options, environment);
+  const tried = await performTrial(options, environment);
   const isViolated = tried.checks.some(
     ({ checker, verdict }) => verdict === 'invalid' && (trial.judgesService || !SERVICE_CHECKERS.includes(checker)),
   );
   if (!isViolated && (tried.error === undefined || environment.signal.aborted))
     return { record: tried, isStored: false };
   // Has a signal of its own: what was found is also stored when the user stops the campaign.
-  const again = await executeRun(options, { ...storing, signal: new AbortController().signal });
+  const again = await performTrial(options, { ...storing, signal: new AbortController().signal });
   if (!isViolated || again.verdict === 'invalid') return { record: again, isStored: true };
   const message = `A violation did not occur again with the same seed: ${leadOf(tried).join(' ')}`;
   const wayOut = 'Nodes and clients must take time and chance from their context alone.';
@@ -43,8 +45,14 @@ export async function performCampaignRun(
     ...again,
     verdict: 'unknown',
     narrative: [message],
-    error: { code: 'plugin', message, wayOut },
+    // A check and not an error, because `--resume` repeats runs with errors and would forget the violation.
+    checks: [
+      { checker: 'determinism', verdict: 'unknown', summary: `${message} ${wayOut}`, anomalies: [], facts: {} },
+      ...again.checks,
+    ],
   };
-  store.open(record.id).writeRecord(record);
+  const folder = store.open(record.id);
+  folder.writeRecord(record);
+  folder.write(REPORT_FILE, await renderHtml(folder.path));
   return { record, isStored: true };
 }

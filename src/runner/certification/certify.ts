@@ -242,7 +242,9 @@ async function perform({ folder, frame, steps, environment, before }: Work): Pro
     // It was interrupted, so `--resume` repeats it.
     if (error) return;
     varied.push({ title, verdict: verdict === 'valid' ? 'valid' : 'unknown', options });
-    coverage.add({ checks }, true);
+    // What a run reached was tested only if all its checkers decided.
+    if (checks.every((check) => check.verdict === 'valid' || check.checker === 'evidence'))
+      coverage.add({ checks }, true);
     if (varied.length % VARIED_PER_WRITE === 0) write();
   };
   const made = new Set([...runs, ...varied].map(({ title }) => title));

@@ -54,10 +54,10 @@ export function describeReplaced(replaced: readonly CampaignRun[]): string {
   return `${count(replaced.length, 'run')} tested too little and ${replaced.length === 1 ? 'was' : 'were'} repeated with another seed: ${ids}.`;
 }
 
-/** A checker that could not decide may have missed a violation, so a repetition must not replace its run. */
-function lacksOnlyEvidence({ backend, stoppedBy, checks }: CampaignRun): boolean {
+/** A repetition must not hide what may be a bug: a checker that could not decide, or a node that did not come back. */
+function lacksOnlyEvidence({ backend, stoppedBy, checks, nodesNotBack }: CampaignRun): boolean {
   const isDecided = checks.every(({ checker, verdict }) => verdict === 'valid' || checker === 'evidence');
-  return backend !== 'sim' && stoppedBy === undefined && isDecided;
+  return backend !== 'sim' && stoppedBy === undefined && isDecided && !nodesNotBack;
 }
 
 /** Runs with the one nemesis of the campaign that injects this kind of fault and the fewest others. */

@@ -22,6 +22,7 @@ export function summaryOfRun(run: RunRecord, title: string, stopped: boolean): C
     durationUs: run.durationUs,
     wallMs: run.wallMs,
     counts: run.counts,
+    ...(run.checks.some(({ facts }) => 'nodesNotBack' in facts) && { nodesNotBack: true }),
     ...(run.error && { stoppedBy: stopped ? 'user' : 'harness' }),
   };
 }

@@ -9,7 +9,7 @@ import { SMALL, smallEnvironment } from '../../support/small-campaign.js';
 const packet = find('nemesis', 'packet', (await loadCatalogue('.')).nemeses);
 
 /** The simulator under another name, so that it counts as real time. The probes of some runs fail. */
-function unreliable(isSpoilt: (run: number) => boolean): Backend {
+function unreliable(isSpoilt: (run: number) => boolean, which: 'probe' | 'undo' = 'probe'): Backend {
   let runs = 0;
   return {
     ...simBackend,
@@ -18,7 +18,13 @@ function unreliable(isSpoilt: (run: number) => boolean): Backend {
       const cluster = await simBackend.start(options);
       const inject = cluster.faults.inject.bind(cluster.faults);
       const probe = { confirmed: false, detail: 'the machine was busy' };
-      if (isSpoilt(++runs)) cluster.faults.inject = async (fault) => ({ ...(await inject(fault)), probe });
+      if (isSpoilt(++runs))
+        cluster.faults.inject = async (fault) => {
+          const injected = await inject(fault);
+          return which === 'probe'
+            ? { ...injected, probe }
+            : { ...injected, undo: () => injected.undo().then(() => probe) };
+        };
       return cluster;
     },
   };
@@ -47,6 +53,11 @@ describe('a campaign in real time', () => {
   it('gives up after two repetitions', async () => {
     const { record } = await certified(unreliable((run) => run >= 4));
     expect(record).toMatchObject({ verdict: 'unknown', replaced: { length: 2 } });
+  });
+
+  it('keeps a run in which a node did not come back', async () => {
+    const { record } = await certified(unreliable((run) => run === 1, 'undo'));
+    expect([record.verdict, record.replaced]).toEqual(['unknown', undefined]);
   });
 
   it('repeats nothing after a violation', async () => {

@@ -61,7 +61,9 @@ describe('a varied run', () => {
     const { record } = await performCampaignRun({ options, trial: { judgesService: true } }, environment);
     expect(record).toMatchObject({
       verdict: 'unknown',
-      error: { message: expect.stringContaining('did not occur again') },
+      narrative: [expect.stringContaining('did not occur again')],
     });
+    // With an error, `--resume` would drop the run.
+    expect(record.error).toBeUndefined();
   });
 });
