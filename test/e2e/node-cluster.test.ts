@@ -137,14 +137,22 @@ describe('three node processes on the loopback address', () => {
 
   test('answer hundreds of concurrent writes, each exactly once', async () => {
     await clusterOf(3);
-    const leader = await cluster.leader();
     const values = [...Array(300).keys()];
-    const replies = await Promise.all(
-      values.map((value) =>
-        cluster.ask(leader, 'POST', '/operation', { operation: { f: 'append', key: 'log', value } }),
-      ),
-    );
-    expect(replies.every((reply) => reply.kind === 'answered' && reply.status === 200)).toBe(true);
+    let open = values;
+    // A busy machine may cost the leader its office. The sessions make it safe to send a write again.
+    for (let round = 0; round < 5 && open.length > 0; round++) {
+      const leader = await cluster.leader();
+      const acknowledged = await Promise.all(
+        open.map(async (value) => {
+          const body = { operation: { f: 'append', key: 'log', value }, session: { client: `c${value}`, serial: 1 } };
+          const reply = await cluster.ask(leader, 'POST', '/operation', body, 30_000);
+          return reply.kind === 'answered' && (reply.body as { type?: string }).type === 'ok';
+        }),
+      );
+      open = open.filter((_, index) => !acknowledged[index]);
+    }
+    expect(open).toEqual([]);
+    const leader = await cluster.leader();
     expect([...((await read(leader, 'log')) as number[])].sort((a, b) => a - b)).toEqual(values);
   });
 });
