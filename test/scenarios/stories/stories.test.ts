@@ -25,3 +25,8 @@ describe.each(readdirSync(folder).filter((name) => name.endsWith('.json')))('the
     expect({ story, verdict }).toEqual({ story: undefined, verdict: 'valid' });
   });
 });
+
+it('a leader that has just heard from its successor may refuse a vote', async () => {
+  const options = await readScheduleFile(`${folder}valid/deposed_leader_refuses_vote.json`);
+  expect((await performTrial(options, environment)).verdict).toBe('valid');
+});

@@ -76,7 +76,8 @@ export function receive(
 
 function receiveFromLeader(node: RaftNode, leader: RaftNode, term: number, timeUs: Micros): void {
   learnTerm(node, leader, term, timeUs);
-  if (term >= node.term && !node.leading) node.heardFromLeaderUs = timeUs;
+  // The message that deposes a leader counts, too.
+  if (term > node.term || (term === node.term && !node.leading)) node.heardFromLeaderUs = timeUs;
 }
 
 /**
