@@ -7,8 +7,9 @@ import { type Catalogue, find } from '../plugins/catalogue.js';
 import { parseOptions } from '../plugins/parse-options.js';
 import { RUN_DEFAULTS, runOptions } from '../run/defaults.js';
 import { planRun } from '../run/plan-run.js';
-import { DIRECTED_SCHEDULES, TRAITOR_SCHEDULES } from './directed-schedules.js';
+import { DIRECTED_SCHEDULES } from './directed-schedules.js';
 import { asMs, drawOptions, type Spread, scaled } from './option-space.js';
+import { TRAITOR_SCHEDULES } from './traitor-schedules.js';
 
 /** What all runs of a hunt have in common. */
 export interface Quarry {
