@@ -48,13 +48,13 @@ const AHEAD = 64;
 const VARIED = 0.5;
 
 /** Limits of the search for a smaller run with the same violation. */
-const SHRINKING = { attempts: 200, ms: 30_000 } as const;
+export const SHRINKING = { attempts: 200, ms: 30_000 } as const;
 
 /** Later violations are mostly consequences of the first ones, so their runs are stored as they are. */
 const MOST_SHRUNK = 8;
 
 /** How many violations get a story, and the most runs for each. These runs use the main thread. */
-const STORIES = { violations: 3, runs: 1000 } as const;
+export const STORIES = { violations: 3, runs: 1000 } as const;
 
 /** How long the hunt waits at its end for runs that have begun. */
 const LATE_MS = 10_000;

@@ -1,12 +1,14 @@
 import { mkdtempSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
-import { hunt } from '../../../src/runner/hunt/hunt.js';
-import type { HuntedOptions, HuntedRun } from '../../../src/runner/hunt/hunted-run.js';
-import type { Catalogue } from '../../../src/runner/plugins/catalogue.js';
+import { hunt, SHRINKING, STORIES } from '../../../src/runner/hunt/hunt.js';
+import { type HuntedOptions, type HuntedRun, isSameFailure } from '../../../src/runner/hunt/hunted-run.js';
+import { type FailingRun, shrink } from '../../../src/runner/hunt/shrink.js';
+import { type Catalogue, find } from '../../../src/runner/plugins/catalogue.js';
 import { RunPool } from '../../../src/runner/pool/run-pool.js';
 import { replayCommand } from '../../../src/runner/replay-command.js';
 import { runOptions } from '../../../src/runner/run/defaults.js';
+import { shrinkSimulated } from '../../../src/runner/schedules/shrink-run.js';
 import { ResultsStore } from '../../../src/store/results.js';
 import type { RunOptions } from '../../../src/store/run-record.js';
 import type { Simulated } from './rows.js';
@@ -28,6 +30,15 @@ export interface Kill {
   readonly showsWithoutTraces: boolean;
   /** Whether the same run is invalid without the bug, too. */
   readonly isFalseAlarm: boolean;
+  /** Absent in older journals, whose kills get no story. */
+  readonly run?: FailingRun;
+}
+
+/** What shrinking a kill gave, and what it took. */
+export interface Story {
+  /** Absent if no schedule repeated the violation in time. */
+  readonly events?: number;
+  readonly cpuS: number;
 }
 
 export interface Effort {
@@ -40,6 +51,9 @@ export interface Effort {
 
 /** CPU time beyond the budget after which a run that has not ended is given up. */
 const OVERTIME_S = 10;
+
+/** CPU time for a story. The search for simpler options may use half of it, and the schedule gets the rest. */
+const STORY_S = 30;
 
 /** Makes the runs of `assay hunt`, one at a time, until the first violation. Counts the CPU time of the whole process. */
 export class Hunter {
@@ -71,8 +85,9 @@ export class Hunter {
         cpuS: cpuSeconds() - beganS,
       };
       if (run?.violation === undefined) return run;
-      const { checker, rule } = run.violation;
-      effort = { ...effort, kill: { checker, rule, ...(await this.examine(drawn, Object.keys(options))) } };
+      const { checker, rule, atUs } = run.violation;
+      const examined = await this.examine(drawn, Object.keys(options));
+      effort = { ...effort, kill: { checker, rule, run: { options: drawn, atUs }, ...examined } };
       return undefined;
     };
     let last: Promise<HuntedRun | undefined> = Promise.resolve(undefined);
@@ -97,6 +112,34 @@ export class Hunter {
       rmSync(folder, { recursive: true, force: true });
     }
     return effort;
+  }
+
+  /** Shrinks a kill as `assay hunt` does: first its options, then its schedule. */
+  async tell({ system, options }: Search, { rule, checker }: Kill, found: FailingRun): Promise<Story> {
+    const { catalogue } = this;
+    await this.warmUp(system);
+    const beganS = cpuSeconds();
+    const halfTimeS = beganS + STORY_S / 2;
+    let attempts = 0;
+    const smallest = await shrink(found, {
+      attempt: async (simpler) => {
+        attempts++;
+        const violation = (await this.runUntil(halfTimeS, simpler))?.violation;
+        return isSameFailure({ rule, checker }, violation) ? { options: simpler, atUs: violation?.atUs } : undefined;
+      },
+      keptOptions: Object.keys(options),
+      leastNodes: find('system', system, catalogue.systems).leastNodes ?? 1,
+      mayContinue: () => attempts < SHRINKING.attempts && cpuSeconds() < halfTimeS,
+    });
+    const late = new AbortController();
+    const watch = setInterval(() => cpuSeconds() > beganS + STORY_S && late.abort(), 50);
+    const limits = { signal: late.signal, mostRuns: STORIES.runs, budgetMs: Number.POSITIVE_INFINITY };
+    try {
+      const run = await shrinkSimulated(smallest.options, { rule, checker }, { catalogue, ...limits });
+      return { ...(run?.story && { events: run.story.length }), cpuS: cpuSeconds() - beganS };
+    } finally {
+      clearInterval(watch);
+    }
   }
 
   close(): Promise<void> {

@@ -1,17 +1,19 @@
 import { appendFileSync, existsSync, readFileSync } from 'node:fs';
-import type { Effort, Search } from './hunter.js';
+import type { Effort, Search, Story } from './hunter.js';
+import type { ServerEffort, ServerSearch } from './servers.js';
 
-export type Entry = Search & Effort;
+export type Entry = Search & Effort & { readonly story?: Story };
+export type ServerEntry = ServerSearch & ServerEffort;
 
 /** The searches that have ended. With a file, a later call goes on where an earlier one stopped. */
 export class Journal {
   private readonly entries = new Map<string, Entry>();
+  private readonly servers = new Map<string, ServerEntry>();
 
   constructor(private readonly file?: string) {
     if (file === undefined || !existsSync(file)) return;
     for (const line of readFileSync(file, 'utf8').split('\n').filter(Boolean)) {
-      const entry = JSON.parse(line) as Entry;
-      this.entries.set(keyOf(entry), entry);
+      this.keep(JSON.parse(line) as Entry | ServerEntry);
     }
   }
 
@@ -26,8 +28,13 @@ export class Journal {
     );
   }
 
-  add(entry: Entry): void {
-    this.entries.set(keyOf(entry), entry);
+  settlesServer({ row, seed, mostRuns }: ServerSearch): boolean {
+    return this.ofServer(row).some((known) => known.seed === seed && (known.kill || known.runs >= mostRuns));
+  }
+
+  /** Replaces an earlier entry of the same search. */
+  add(entry: Entry | ServerEntry): void {
+    this.keep(entry);
     if (this.file !== undefined) appendFileSync(this.file, `${JSON.stringify(entry)}\n`);
   }
 
@@ -38,6 +45,19 @@ export class Journal {
   /** One entry for each seed. */
   of({ system, options }: Pick<Search, 'system' | 'options'>, traces: boolean): Entry[] {
     return this.all().filter((entry) => keyOf(entry) === keyOf({ system, options, traces, seed: entry.seed }));
+  }
+
+  ofServer(row: string): ServerEntry[] {
+    return [...this.servers.values()].filter((entry) => entry.row === row);
+  }
+
+  hasFalseAlarm(): boolean {
+    return [...this.all(), ...this.servers.values()].some(({ kill }) => kill?.isFalseAlarm);
+  }
+
+  private keep(entry: Entry | ServerEntry): void {
+    if ('row' in entry) this.servers.set(`${entry.row} ${entry.seed}`, entry);
+    else this.entries.set(keyOf(entry), entry);
   }
 }
 

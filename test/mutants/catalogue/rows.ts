@@ -10,17 +10,23 @@ export interface Simulated {
   readonly options: Options;
 }
 
-/** How Assay can run a bug. A server needs Docker, where nothing hunts, so it comes with a workload and faults. */
-export type Expression =
-  | Simulated
-  | {
-      readonly kind: 'server';
-      readonly system: string;
-      readonly options: Options;
-      readonly workload: string;
-      readonly nemesis: string;
-    }
-  | { readonly kind: 'impossible'; readonly reason: string };
+/** A server needs Docker, where nothing hunts, so it comes with a workload and faults. */
+export interface Server {
+  readonly kind: 'server';
+  readonly system: string;
+  readonly options: Options;
+  readonly nodes: number;
+  readonly workload: string;
+  readonly nemesis: string;
+  readonly timeLimitS: number;
+  /** The kind of anomaly that the bug causes. */
+  readonly shows: string;
+  /** The control: with these changes, the same run must not be invalid. */
+  readonly safe?: Partial<Pick<Server, 'options' | 'workload' | 'nemesis'>>;
+}
+
+/** How Assay can run a bug. */
+export type Expression = Simulated | Server | { readonly kind: 'impossible'; readonly reason: string };
 
 /** One documented bug. `difficulty` and `clients` are model-labelled, from the bug's description. */
 export interface Row {
@@ -41,8 +47,14 @@ function mutant(system: string, name: string): Expression {
   return { kind: 'simulated', system, options: { mutant: name } };
 }
 
-function server(system: string, options: Options, workload: string, nemesis: string): Expression {
-  return { kind: 'server', system, options, workload, nemesis };
+function server(system: string, run: Pick<Server, 'workload' | 'nemesis' | 'shows'> & Partial<Server>): Expression {
+  return { kind: 'server', system, options: {}, nodes: 3, timeLimitS: 10, ...run };
+}
+
+/** One partition that is long enough for a failover. Without reads during it, only lost writes make a run invalid. */
+function failover(shape: string) {
+  const nemesis = `partition:shape=${shape},interval=6s,duration=8s,rounds=1`;
+  return { workload: 'set:reads=0', nemesis, timeLimitS: 30, shows: 'lost-elements' };
 }
 
 function impossible(reason: string): Expression {
@@ -220,25 +232,42 @@ export const ROWS: readonly Row[] = [
     'sys-redis-three-masters',
     'easy',
     'direct',
-    server('redis', { failover: 'watchdog' }, 'set', 'partition:shape=isolate-all'),
+    server('redis', {
+      ...failover('isolate-all'),
+      options: { failover: 'watchdog' },
+      timeLimitS: 20,
+      safe: { options: { failover: 'none' } },
+    }),
   ),
   row(
     'sys-redis-async-failover',
     'easy',
     'direct',
-    server('redis', { wait: '0' }, 'set', 'partition:shape=leader-minority,duration=10s'),
+    server('redis', {
+      ...failover('leader-minority'),
+      nodes: 5,
+      options: { wait: '0' },
+      safe: { options: { wait: '2' } },
+    }),
   ),
   row(
     'sys-sentinel-minority-master',
     'easy',
     'direct',
-    server('redis', { replicas: '0' }, 'set', 'partition:shape=isolate-leader,duration=10s'),
+    // No control: `--replicas 1` only shortens the time in which writes are lost.
+    server('redis', { ...failover('isolate-leader'), options: { replicas: '0' } }),
   ),
   row(
     'sys-etcd-serializable-reads',
     'easy',
     'direct',
-    server('etcd', { reads: 'serializable' }, 'register', 'partition'),
+    server('etcd', {
+      options: { reads: 'serializable' },
+      workload: 'register',
+      nemesis: 'partition:shape=isolate-one,interval=2s',
+      shows: 'stale-read',
+      safe: { options: { reads: 'linearizable' } },
+    }),
   ),
   row('sys-consul-default-reads', 'hard', 'direct', impossible('there is no adapter for Consul')),
   row(
@@ -247,8 +276,31 @@ export const ROWS: readonly Row[] = [
     'direct',
     impossible('with `--reads local` the adapter promises no linearizability, so a stale read is no violation'),
   ),
-  row('sys-nats-lazy-fsync', 'hard', 'direct', server('nats', {}, 'register', 'power:target=all')),
-  row('sys-lock-without-fencing', 'easy', 'direct', server('etcd', {}, 'lock:hold=4s', 'none')),
+  row(
+    'sys-nats-lazy-fsync',
+    'hard',
+    'direct',
+    server('nats', {
+      // Conditional writes, which also confirm reads, have a bug of their own.
+      options: { reads: 'leader' },
+      workload: 'register:cas=0',
+      nemesis: 'power:target=all,interval=4s,duration=10s,rounds=1',
+      shows: 'lost-value',
+      // This version has no option to sync each write. A killed process loses nothing that the kernel has.
+      safe: { nemesis: 'kill:target=all,interval=4s,duration=10s,rounds=1' },
+    }),
+  ),
+  row(
+    'sys-lock-without-fencing',
+    'easy',
+    'direct',
+    server('etcd', {
+      workload: 'lock:hold=4s',
+      nemesis: 'none',
+      shows: 'outlived-lease',
+      safe: { workload: 'lock:hold=4s,ttl=30s' },
+    }),
+  ),
   row('sys-mongo-write-concern-1', 'easy', 'direct', impossible('there is no adapter for MongoDB')),
   row(
     'sys-ephemeral-data-dir',

@@ -1,10 +1,11 @@
+import { count } from '../../../src/kernel/count.js';
 import { flagName } from '../../../src/runner/replay-command.js';
-import type { Entry, Journal } from './journal.js';
-import { DIFFICULTIES, type Row } from './rows.js';
+import type { Entry, Journal, ServerEntry } from './journal.js';
+import { DIFFICULTIES, type Row, type Server } from './rows.js';
 
 type Cells = readonly (string | number)[];
 
-/** Markdown: sums for each difficulty, the correct systems, and one line for each bug. */
+/** Markdown: sums for each difficulty, the correct systems, one line for each bug, and one for each bug of a server. */
 export function tablesOf(rows: readonly Row[], journal: Journal): string {
   const groups = DIFFICULTIES.map((name) =>
     sums(
@@ -23,6 +24,9 @@ export function tablesOf(rows: readonly Row[], journal: Journal): string {
         'median CPU s',
         'killed without traces',
         'median CPU s',
+        'stories',
+        'median events',
+        'median CPU s',
       ],
       [...groups, sums('all', rows, journal)],
     ),
@@ -37,24 +41,70 @@ export function tablesOf(rows: readonly Row[], journal: Journal): string {
         'first check',
         'runs',
         'CPU s',
+        'length of the story',
         'same run without traces',
         'hunt without traces',
       ],
-      rows.map((row) => [`\`${row.id}\``, row.difficulty, row.clients, expressed(row), ...measured(row, journal)]),
+      rows
+        .filter(({ expression }) => expression.kind !== 'server')
+        .map((row) => [`\`${row.id}\``, row.difficulty, row.clients, expressed(row), ...measured(row, journal)]),
+    ),
+    table(
+      ['bug of a server', 'difficulty', 'run in Docker', 'killed', 'check', 'runs', 'wall s', 'control'],
+      rows.flatMap((row) =>
+        row.expression.kind === 'server'
+          ? [
+              [
+                `\`${row.id}\``,
+                row.difficulty,
+                expressed(row),
+                ...measuredServer(row.expression, journal.ofServer(row.id)),
+              ],
+            ]
+          : [],
+      ),
     ),
   ].join('\n\n');
 }
 
-function isKill({ kill }: Entry): boolean {
+function isKill({ kill }: Entry | ServerEntry): boolean {
   return kill !== undefined && !kill.isFalseAlarm;
 }
 
 /** A search that found nothing is slower than all that did. Of two in the middle, the slower one counts. */
-function median(entries: readonly Entry[]): Entry | undefined {
+function median<Each extends Entry | ServerEntry>(entries: readonly Each[]): Each | undefined {
+  const timeS = (entry: Entry | ServerEntry) => ('row' in entry ? entry.wallS : entry.cpuS);
   const sorted = entries.toSorted(
-    (left, right) => Number(isKill(right)) - Number(isKill(left)) || left.cpuS - right.cpuS,
+    (left, right) => Number(isKill(right)) - Number(isKill(left)) || timeS(left) - timeS(right),
   );
   return sorted[Math.floor(sorted.length / 2)];
+}
+
+/** The kill that stands for a row: that of the median seed, or else the first one. */
+export function typicalKill(entries: readonly Entry[]): Entry | undefined {
+  const middle = median(entries);
+  return middle && isKill(middle) ? middle : entries.find(isKill);
+}
+
+function storyOf(row: Row, journal: Journal): Entry['story'] {
+  return entriesOf(row, journal, true).find(({ story }) => story)?.story;
+}
+
+/** A kill without a story counts as longer than all others. */
+function storySums(rows: readonly Row[], journal: Journal): Cells {
+  const stories = rows.flatMap((row) => storyOf(row, journal) ?? []);
+  if (stories.length === 0) return ['', '', ''];
+  const middle = (numbers: number[]) => numbers.toSorted((left, right) => left - right)[Math.floor(stories.length / 2)];
+  const lengths = stories.flatMap(({ events }) => events ?? []);
+  return [
+    `${lengths.length} of ${stories.length}`,
+    middle(lengths) ?? 'no story',
+    middle(stories.map(({ cpuS }) => cpuS))?.toFixed(1) ?? '',
+  ];
+}
+
+export function storyLength({ events, cpuS }: NonNullable<Entry['story']>): string {
+  return `${events === undefined ? 'no story' : count(events, 'event')}, ${cpuS.toFixed(1)} s`;
 }
 
 function entriesOf({ expression }: Row, journal: Journal, traces: boolean): Entry[] {
@@ -66,16 +116,24 @@ function seconds(entry: Entry | undefined): string {
   return isKill(entry) ? entry.cpuS.toFixed(1) : `> ${Math.floor(Math.min(entry.cpuS, entry.budgetS))}`;
 }
 
-function share(entries: readonly Entry[]): string {
+function share(entries: readonly (Entry | ServerEntry)[]): string {
   return entries.length === 0 ? 'not hunted' : `${entries.filter(isKill).length} of ${entries.length}`;
 }
 
 function sums(name: string, rows: readonly Row[], journal: Journal): Cells {
+  // Servers count as killed or not, but their times are real ones and stay out of the medians.
+  const servers = rows.flatMap(({ id }) => median(journal.ofServer(id).filter(({ runs }) => runs > 0)) ?? []);
   const hunts = [true, false].flatMap((traces) => {
     const medians = rows.flatMap((row) => median(entriesOf(row, journal, traces)) ?? []);
-    return [share(medians), seconds(median(medians))];
+    return [share(traces ? [...medians, ...servers] : medians), seconds(median(medians))];
   });
-  return [name, rows.length, rows.filter(({ expression }) => expression.kind !== 'impossible').length, ...hunts];
+  return [
+    name,
+    rows.length,
+    rows.filter(({ expression }) => expression.kind !== 'impossible').length,
+    ...hunts,
+    ...storySums(rows, journal),
+  ];
 }
 
 function correctSystems(journal: Journal): Cells[] {
@@ -92,25 +150,54 @@ function expressed({ id, expression }: Row): string {
   const { system, options } = expression;
   if (options.mutant === id) return `mutant of ${system}`;
   const run = expression.kind === 'server' && {
-    backend: 'docker',
+    nodes: expression.nodes,
     workload: expression.workload,
     nemesis: expression.nemesis,
+    timeLimit: `${expression.timeLimitS}s`,
   };
-  const flags = Object.entries({ ...options, ...run }).map(([name, value]) => `--${flagName(name)} ${value}`);
-  return `\`${system} ${flags.join(' ')}\``;
+  return `\`${system} ${flagsOf({ ...options, ...run })}\``;
+}
+
+function flagsOf(options: object): string {
+  return Object.entries(options)
+    .map(([name, value]) => `--${flagName(name)} ${value}`)
+    .join(' ');
+}
+
+function measuredServer({ safe }: Server, all: readonly ServerEntry[]): Cells {
+  const entries = all.filter(({ runs }) => runs > 0);
+  const middle = median(entries);
+  if (middle === undefined)
+    return [`not run: ${all[0]?.error?.replace(/[\s|]+/g, ' ') ?? 'not chosen'}`, '', '', '', ''];
+  const kill = entries.find(isKill)?.kill;
+  const atLeast = isKill(middle) ? '' : '> ';
+  const verdicts = entries.flatMap(({ control }) => control?.verdict ?? []);
+  const counted = [...new Set(verdicts)].map(
+    (verdict) => `${verdicts.filter((each) => each === verdict).length} ${verdict}`,
+  );
+  const { options, ...run } = safe ?? {};
+  return [
+    share(entries),
+    kill ? `${kill.checker}: ${kill.rule}` : '',
+    `${atLeast}${middle.runs}`,
+    `${atLeast}${middle.wallS.toFixed(0)}`,
+    safe ? `\`${flagsOf({ ...options, ...run })}\`: ${counted.join(', ') || 'not run'}` : 'none',
+  ];
 }
 
 function measured(row: Row, journal: Journal): Cells {
   const traced = entriesOf(row, journal, true);
   const middle = median(traced);
   const kills = traced.filter(isKill);
-  const kill = (middle && isKill(middle) ? middle : kills[0])?.kill;
+  const kill = typicalKill(traced)?.kill;
+  const story = storyOf(row, journal);
   const untraced = median(entriesOf(row, journal, false));
   return [
     share(traced),
     kill ? `${kill.checker}: ${kill.rule}` : '',
     middle ? `${isKill(middle) ? '' : '> '}${middle.runs}` : '',
     seconds(middle),
+    story ? storyLength(story) : '',
     kill ? `${kills.filter((each) => each.kill?.showsWithoutTraces).length} of ${kills.length}` : '',
     untraced ? `${seconds(untraced)} s${isKill(untraced) ? `, ${untraced.kill?.checker}` : ''}` : '',
   ];
