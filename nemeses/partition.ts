@@ -12,14 +12,15 @@ import {
 
 /** The shapes that `any` uses: after each of them, some node still hears another. */
 const SHAPES = ['halves', 'majorities-ring', 'bridge', 'isolate-one', 'isolate-leader', 'one-way'] as const;
-type Shape = (typeof SHAPES)[number] | 'isolate-all' | 'leader-minority';
+const ALL_SHAPES = [...SHAPES, 'isolate-all', 'leader-minority', 'tie', 'random-links'] as const;
+type Shape = (typeof ALL_SHAPES)[number];
 
 export default defineNemesis({
   name: 'partition',
   description: 'Cuts the network between nodes. Clients still reach every node.',
   options: z.object({
     shape: z
-      .enum(['any', ...SHAPES, 'isolate-all', 'leader-minority'])
+      .enum(['any', ...ALL_SHAPES])
       .default('any')
       .describe('which links to cut; in majorities-ring each node sees a majority, but no two see the same one'),
   }),
@@ -54,8 +55,20 @@ function cutLinks(shape: Shape, context: NemesisContext<unknown>): Link[] | unde
       const middle = Math.floor(rest.length / 2);
       return linksBetween(rest.slice(0, middle), rest.slice(middle));
     }
-    case 'isolate-one':
-      return linksBetween(nodes.slice(0, 1), nodes.slice(1));
+    case 'isolate-one': {
+      const victim = context.cued ?? (nodes[0] as NodeId);
+      return linksBetween(
+        [victim],
+        nodes.filter((node) => node !== victim),
+      );
+    }
+    case 'tie': {
+      // Of an odd number, the last node is alone.
+      const sideOf = (node: NodeId) => Math.floor(nodes.indexOf(node) / (half - 1));
+      return allLinks(nodes).filter(({ from, to }) => sideOf(from) !== sideOf(to));
+    }
+    case 'random-links':
+      return allLinks(nodes).filter((_, index) => index === 0 || random.chance(1 / 3));
     case 'isolate-leader': {
       const leader = context.leader();
       if (leader === undefined) return undefined;

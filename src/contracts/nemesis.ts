@@ -17,6 +17,8 @@ export interface NemesisContext<Options> {
   available(): readonly NodeId[];
   /** The current leader, as the nodes reported it last. Undefined if no node has reported one. */
   leader(): NodeId | undefined;
+  /** With the option `cue`: the node that has just answered a client or sent the message, if it is known. */
+  readonly cued?: NodeId;
   /**
    * Values of the system's options for an `upgrade` fault: those of {@link Nemesis.upgradesTo}, checked and parsed. Absent for
    * other nemeses.

@@ -35,7 +35,7 @@ export function chooseTargets(context: NemesisContext<unknown>, target: Target):
         : undefined;
     }
     case 'one':
-      return [random.pick(available)];
+      return [available.find((node) => node === context.cued) ?? random.pick(available)];
     case 'minority':
       return take(context, random.int(1, minority));
     case 'majority':

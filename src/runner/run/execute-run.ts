@@ -27,6 +27,7 @@ import { checkServerLogs } from '../check-server-logs.js';
 import type { Catalogue } from '../plugins/catalogue.js';
 import { replayCommand, replayFileCommand } from '../replay-command.js';
 import { harnessFacts } from '../versions.js';
+import { Cues } from './cues.js';
 import type { IsolatedChecker } from './isolated-checker.js';
 import { narrate } from './narrative.js';
 import { planRun, type RunPlan } from './plan-run.js';
@@ -82,6 +83,7 @@ class Run {
   private readonly folder: RunFolder | undefined;
   private readonly recorder: Recorder;
   private readonly storyteller: Storyteller | undefined;
+  private readonly cues = new Cues();
   private readonly runCounts = new RunCounts();
   private readonly facts: Record<string, string> = harnessFacts();
   /** The nodes' logs, if the system's adapter reads them. */
@@ -170,7 +172,7 @@ class Run {
       kinds: [...plan.nemeses.flatMap(({ kinds }) => kinds), ...scheduled.map(({ kind }) => kind)],
       ...(folder && { folder: folder.path }),
       onTrace: recorder.recordTrace,
-      onSend: environment.onSend,
+      onSend: this.sendListener(),
       ...(plan.system.logSteps && { onLog: (node: NodeId, log: ServerLog) => this.logs.set(node, log) }),
       ...(plan.system.dataFiles && {
         onDataFiles: (node: NodeId, files: readonly DataFile[]) => this.files.set(node, files),
@@ -191,6 +193,7 @@ class Run {
       cluster,
       workload,
       recorder,
+      cues: this.cues,
       random,
       signal,
       enter: (phase) => this.enterRecorded(phase),
@@ -209,6 +212,15 @@ class Run {
       this.bugEffects = cluster.bugEffects?.();
       await cluster[Symbol.asyncDispose]();
     }
+  }
+
+  private sendListener(): ClusterOptions['onSend'] {
+    const { onSend } = this.environment;
+    if (this.plan.nemeses.every(({ cue }) => cue !== 'message')) return onSend;
+    return (timeUs, link, message) => {
+      onSend?.(timeUs, link, message);
+      this.cues.sent(link, message);
+    };
   }
 
   private async check(): Promise<CheckResult[]> {

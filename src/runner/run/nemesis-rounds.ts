@@ -5,6 +5,7 @@ import type { Random } from '../../kernel/random.js';
 import { type Micros, usFromMs } from '../../kernel/units.js';
 import { type Clock, sleep } from '../../ports/clock.js';
 import type { Fault, FaultKind } from '../../ports/faults.js';
+import type { Cued, Cues } from './cues.js';
 import { type ActiveFault, type FaultInjector, TAKES_AWAY } from './fault-injector.js';
 import type { PlannedNemesis } from './plan-nemesis.js';
 import { drawDurationMs } from './round-options.js';
@@ -14,6 +15,7 @@ interface RoundsContext {
   readonly nodes: readonly NodeId[];
   readonly random: Random;
   readonly leader: () => NodeId | undefined;
+  readonly cues: Cues;
   readonly leaderless?: boolean;
   readonly note: (text: string) => void;
   readonly signal: AbortSignal;
@@ -30,6 +32,9 @@ const RETRY_MS = 250;
 
 /** How long the other nemeses leave the nodes alone for one that has never found a target. */
 const COURTESY_MS = 30_000;
+
+/** A round lets a random number of cues pass, up to about as many as one election has, so that it may hit any of them. */
+const SKIPPED_CUES_PER_NODE = 4;
 
 /** Number of rounds in a row that the backend cannot inject, after which the nemesis counts as having no target. */
 const MAX_DRAWS = 100;
@@ -64,12 +69,13 @@ export class NemesisRounds {
     index: number,
     untilUs: Micros,
   ): Promise<() => Episode | undefined> {
-    const { clock, random, nodes, leader, leaderless = false, note, signal } = this.context;
+    const { clock, random, nodes, cues, leader, leaderless = false, note, signal } = this.context;
     const { nemesis, options, upgrade, needsOldNode, durationMs, intervalMs } = planned;
-    const { rounds = Number.POSITIVE_INFINITY } = planned;
+    const { cue, rounds = Number.POSITIVE_INFINITY } = planned;
     const own = random.fork(`${nemesis.name} ${index}`);
     const pace = own.fork('pace');
     const orUntilEnd = (ms: number) => Math.max(0, Math.min(usFromMs(ms), untilUs - clock.nowUs()));
+    let cued: Cued | undefined;
     const context = (round: number, isLast: boolean): NemesisContext<Record<string, unknown>> => ({
       options,
       random: own,
@@ -79,6 +85,7 @@ export class NemesisRounds {
       leader,
       leaderless,
       isLast,
+      ...(cued?.node !== undefined && { cued: cued.node }),
       ...(upgrade && { upgrade, needsOldNode }),
     });
 
@@ -98,6 +105,11 @@ export class NemesisRounds {
       if (played > 0 && takesNodes && this.isAnyStarving()) {
         await sleep(clock, orUntilEnd(RETRY_MS));
         continue;
+      }
+      if (cue !== undefined) {
+        cued = await cues.next(cue, pace.int(0, SKIPPED_CUES_PER_NODE * nodes.length), clock, untilUs);
+        if (cued === undefined && played === 0) note(`nemesis ${nemesis.name} waited in vain for cue=${cue}`);
+        if (cued === undefined || signal.aborted) break;
       }
       const episode = draw(false);
       if (!episode) {

@@ -8,6 +8,7 @@ import { FAULT_KINDS, type FaultKind } from '../../ports/faults.js';
 import type { RunOptions } from '../../store/run-record.js';
 import { didYouMean } from '../did-you-mean.js';
 import { asWritten, parseOptions } from '../plugins/parse-options.js';
+import type { Cue } from './cues.js';
 import { planUpgrade, type UpgradedRun } from './plan-upgrade.js';
 import { ROUND_OPTIONS, type RoundOptions } from './round-options.js';
 import { supportedKinds, type UnsupportedFault, unsupportedFaults } from './unsupported-faults.js';
@@ -21,6 +22,8 @@ export interface PlannedNemesis {
   readonly intervalMs: number;
   /** Number of rounds, apart from one that lasts to the end. Undefined: as many as fit into the run. */
   readonly rounds?: number;
+  /** What each round waits for after its pause. */
+  readonly cue?: Cue;
   /** Kinds of fault that it may inject. Empty for a default nemesis if the backend can inject none. */
   readonly kinds: readonly FaultKind[];
   /** Kinds of fault that it goes without, because the backend cannot inject them. */
@@ -58,7 +61,8 @@ export function planNemesis(
   if (kinds.length === 0 && leftOut.length > 0 && !ifPossible) throw unsupportedNemesis(nemesis, leftOut, place);
   const { interval, duration, rounds } = options as RoundOptions;
   const spec = { name, options: asWritten(schema, given) };
-  const pace = { durationMs: duration, intervalMs: interval, ...(rounds > 0 && { rounds }) };
+  const cue = cueOf(nemesis, options as RoundOptions, place.backend);
+  const pace = { durationMs: duration, intervalMs: interval, ...(cue && { cue }), ...(rounds > 0 && { rounds }) };
   const upgrade = planUpgrade(nemesis, options, place);
   const needsOldNode = place.system.upgrades?.keepsMembers !== undefined;
   return { nemesis, options, ...(upgrade && { upgrade }), needsOldNode, ...pace, kinds, leftOut, spec };
@@ -68,9 +72,25 @@ export function planNemesis(
 const schemas = new WeakMap<Nemesis, OptionsSchema>();
 
 function schemaOf(nemesis: Nemesis): OptionsSchema {
-  const schema = schemas.get(nemesis) ?? nemesis.options.extend(ROUND_OPTIONS);
+  const { cue: _, ...withoutCue } = ROUND_OPTIONS;
+  const schema = schemas.get(nemesis) ?? nemesis.options.extend(hasOwnCue(nemesis) ? withoutCue : ROUND_OPTIONS);
   schemas.set(nemesis, schema);
   return schema;
+}
+
+/** A plugin's own option of this name keeps its meaning. */
+function hasOwnCue({ options }: Nemesis): boolean {
+  return 'cue' in options.shape;
+}
+
+function cueOf(nemesis: Nemesis, { cue }: RoundOptions, backend: Backend): Cue | undefined {
+  if (cue === 'none' || hasOwnCue(nemesis)) return undefined;
+  if (cue === 'ack' || backend.name === 'sim') return cue;
+  throw new AssayError(
+    'unsupported',
+    `nemesis ${nemesis.name} cannot wait for cue=message: backend ${backend.name} does not read the nodes' messages`,
+    'Try cue=ack, or --backend sim.',
+  );
 }
 
 export function leftOutOf({ nemesis, leftOut }: PlannedNemesis): LeftOut[] {

@@ -1,10 +1,11 @@
 import { z } from 'zod';
 import { durationMs } from '../../contracts/options.js';
 import type { Random } from '../../kernel/random.js';
+import { CUES } from './cues.js';
 
-/** Options that the runner adds to every nemesis: how long a round lasts, how long the pause after it is, and how many follow. */
 const DURATION_MS = 3000;
 
+/** Options that the runner adds to every nemesis: when a round begins, how long it lasts, and how many follow. */
 export const ROUND_OPTIONS = {
   interval: durationMs(4000).describe('mean pause between rounds of faults'),
   duration: z
@@ -13,6 +14,10 @@ export const ROUND_OPTIONS = {
     .meta({ unit: 'ms' })
     .describe('how long the faults of a round stay; any: another time in each round, from 50ms to 15s'),
   rounds: z.coerce.number().int().min(0).default(0).describe('number of rounds; 0: as many as fit into the run'),
+  cue: z
+    .enum(['none', ...CUES])
+    .default('none')
+    .describe('begin each round right after a node has acknowledged an update, or sent a new type of message'),
 };
 
 export type RoundOptions = z.output<z.ZodObject<typeof ROUND_OPTIONS>>;

@@ -1,4 +1,5 @@
 import type { Cluster } from '../../backends/cluster.js';
+import { serviceOf } from '../../checkers/availability.js';
 import { isolationOf, promiseOf } from '../../contracts/system.js';
 import type { WorkloadRun } from '../../contracts/workload.js';
 import type { Operation, Outcome, Phase } from '../../history/events.js';
@@ -8,6 +9,7 @@ import type { Random } from '../../kernel/random.js';
 import { type Micros, usFromMs } from '../../kernel/units.js';
 import { sleep } from '../../ports/clock.js';
 import { ClientLoad } from './client-load.js';
+import type { Cues } from './cues.js';
 import { FaultInjector } from './fault-injector.js';
 import { NemesisRounds } from './nemesis-rounds.js';
 import type { RunPlan } from './plan-run.js';
@@ -27,6 +29,7 @@ interface PhasesContext {
   readonly cluster: Cluster;
   readonly workload: WorkloadRun;
   readonly recorder: Recorder;
+  readonly cues: Cues;
   readonly random: Random;
   readonly signal: AbortSignal;
   readonly enter: (phase: Phase) => void;
@@ -49,7 +52,7 @@ export class RunPhases {
   loadStartUs: Micros | undefined;
 
   constructor(private readonly context: PhasesContext) {
-    const { plan, cluster, recorder, random, note, signal } = context;
+    const { plan, cluster, recorder, cues, random, note, signal } = context;
     const { clock, faults, nodes } = cluster;
     this.poller = new StatusPoller({
       nodes,
@@ -63,6 +66,7 @@ export class RunPhases {
         clock,
         nodes,
         random: random.fork('nemesis'),
+        cues,
         leader: () => this.poller.leader(),
         leaderless: plan.system.leaderless === true,
         note,
@@ -148,7 +152,7 @@ export class RunPhases {
   }
 
   private startLoad(recovery: RecoveryWatch): ClientLoad {
-    const { plan, cluster, recorder, random, workload } = this.context;
+    const { plan, cluster, recorder, cues, random, workload } = this.context;
     const { options, system, systemOptions } = plan;
     const { address, clock, requests, nodes, identities } = cluster;
     const clientRandom = random.fork('clients');
@@ -171,6 +175,7 @@ export class RunPhases {
         }),
       onOutcome: (operation, answer, invokedUs) => {
         if (answer.type === 'ok') recovery.onSuccess(operation, invokedUs);
+        if (answer.type === 'ok' && serviceOf(operation) === 'update') cues.acknowledged(answer.node);
         this.tellWorkload(operation, answer);
       },
     });

@@ -121,6 +121,24 @@ describe('nemesis', () => {
     );
   });
 
+  it.for([
+    { size: 4, sides: [2, 2, 2, 2] },
+    { size: 5, sides: [1, 2, 2, 2, 2] },
+  ])('partition leaves two sides of $size nodes one short of a majority', ({ size, sides }) => {
+    const links = cut('tie', size, 1);
+    expect(
+      nodeIds(size)
+        .map((node) => neighbours(node, links, size).length)
+        .sort(),
+    ).toEqual(sides);
+  });
+
+  it('partition cuts random links, and at least one', () => {
+    const numbers = new Set(Array.from({ length: 50 }, (_, seed) => cut('random-links', 3, seed).length));
+    expect(Math.min(...numbers)).toBe(1);
+    expect(numbers.size).toBeGreaterThan(3);
+  });
+
   it('partition uses all of its shapes in six rounds', () => {
     const shapes = new Set<string>();
     for (let round = 0; round < 6; round++) {

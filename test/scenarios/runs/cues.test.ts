@@ -1,0 +1,86 @@
+import { loadCatalogue, runOptions } from 'assay';
+import { defineNemesis, z } from 'assay/plugin';
+import { describe, expect, it } from 'vitest';
+import { parsePluginSpecs } from '../../../src/cli/flags/parse-plugins.js';
+import type { RunEvent } from '../../../src/history/events.js';
+import type { Catalogue } from '../../../src/runner/plugins/catalogue.js';
+import { executeRun } from '../../../src/runner/run/execute-run.js';
+import { planRun } from '../../../src/runner/run/plan-run.js';
+
+const all = await loadCatalogue('.');
+
+function optionsWith(nemesis: string) {
+  return runOptions({
+    system: 'raft',
+    nodes: 3,
+    timeLimitMs: 8000,
+    rate: 40,
+    seed: 1,
+    nemeses: parsePluginSpecs('nemesis', nemesis),
+  });
+}
+
+async function runWith(nemesis: string, catalogue: Catalogue = all) {
+  const events: RunEvent[] = [];
+  const sends: string[] = [];
+  const { verdict } = await executeRun(optionsWith(nemesis), {
+    catalogue,
+    signal: new AbortController().signal,
+    onProgress: () => {},
+    onEvent: (event) => events.push(event),
+    onSend: (timeUs, { from }) => sends.push(`${from} ${timeUs}`),
+  });
+  /** The victim of each fault of this nemesis, and the microsecond before the fault. */
+  const hits = (name: string) =>
+    events.flatMap((event) => {
+      if (event.kind !== 'fault' || event.phase !== 'inject' || event.nemesis !== name) return [];
+      const { fault, beganUs = 0 } = event;
+      return [`${'nodes' in fault ? fault.nodes : fault.links[0]?.from} ${beganUs - 1}`];
+    });
+  return { verdict, events, sends, hits };
+}
+
+describe('a round with a cue', () => {
+  it('hits the node that has just acknowledged an update', async () => {
+    const { verdict, events, hits } = await runWith('power:target=one,cue=ack,duration=1500ms,interval=500ms');
+    const acks = events.flatMap((event) =>
+      event.kind === 'ok' && event.f !== 'read' ? [`${event.node} ${event.timeUs}`] : [],
+    );
+    expect(hits('power').length).toBeGreaterThan(2);
+    expect(acks).toEqual(expect.arrayContaining(hits('power')));
+    expect(verdict).toBe('valid');
+  });
+
+  it('hits the node that has just sent another type of message', async () => {
+    const { sends, hits } = await runWith(
+      'partition:shape=isolate-one,cue=message,duration=100ms,interval=100ms,kill:target=leader,duration=100ms,interval=2s',
+    );
+    expect(hits('partition').length).toBeGreaterThan(2);
+    expect(sends).toEqual(expect.arrayContaining(hits('partition')));
+  });
+
+  it('does not begin in a steady cluster, and the run says so and is not valid', async () => {
+    const { verdict, events, hits } = await runWith('kill:cue=message');
+    expect({ verdict, hits: hits('kill') }).toEqual({ verdict: 'unknown', hits: [] });
+    expect(events).toContainEqual(expect.objectContaining({ text: 'nemesis kill waited in vain for cue=message' }));
+  });
+
+  it('cannot wait for messages in Docker', async () => {
+    await expect(planRun({ ...optionsWith('kill:cue=message'), backend: 'docker' }, all)).rejects.toThrow(
+      'cannot wait for cue=message',
+    );
+  });
+
+  it("leaves a plugin's own option of that name alone", async () => {
+    const own = defineNemesis({
+      name: 'own',
+      description: 'Kills the node that the option names.',
+      options: z.object({ cue: z.string() }),
+      needs: () => ['kill'],
+      disturbsLeader: false,
+      next: ({ options }) => ({ faults: [{ kind: 'kill', nodes: [options.cue] }] }),
+    });
+    const { hits } = await runWith('own:cue=n2,rounds=1', { ...all, nemeses: new Map([['own', own]]) });
+    expect(hits('own')).toEqual([expect.stringMatching(/^n2 /)]);
+  });
+});
