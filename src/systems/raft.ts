@@ -53,6 +53,7 @@ const options = z
       'version of the messages that nodes send: 1 has no hint where two logs differ',
     ),
     retries: flag(true).describe('clients send an unanswered command again, in the same session'),
+    roaming: flag(false).describe('clients begin each operation at a random node, and so also meet a second leader'),
   })
   .refine(({ reads, checkQuorum }) => reads !== 'lease' || checkQuorum, {
     path: ['checkQuorum'],
@@ -75,7 +76,7 @@ export default defineSystem({
   node: {
     kind: 'hosted',
     create({ id, nodes, random, options: given }) {
-      const { mutant, retries: _, ...chosen } = options.parse(given);
+      const { mutant, retries: _retries, roaming: _roaming, ...chosen } = options.parse(given);
       return createRaft({ id, nodes, random, options: { ...defaults, ...chosen, bugs: raftBugs(mutant) } });
     },
   },
@@ -104,12 +105,14 @@ export default defineSystem({
     return reads === 'lease' && clockDriftBound < 4 ? ['clock-rate'] : [];
   },
   steadiness: raftSteadiness,
-  traceCheckers: ({ nodes, inOrder, options: { checkQuorum, electionTimeoutMs, preVote } }) => {
+  traceCheckers: ({ nodes, inOrder, options: { checkQuorum, clockDriftBound, electionTimeoutMs, preVote } }) => {
+    // Any other trace may come from nodes with other timeouts than these options.
+    const leaseUs = inOrder ? Math.ceil(usFromMs(electionTimeoutMs) / clockDriftBound) : undefined;
     const stickToLeaderUs = checkQuorum ? usFromMs(electionTimeoutMs) : undefined;
     const reader = new RaftReader(nodes);
     return [
       raftSafety({ nodes, inOrder, stickToLeaderUs }, reader),
-      raftSteps({ nodes, preVote, stickToLeader: checkQuorum }, reader),
+      raftSteps({ nodes, preVote, stickToLeader: checkQuorum, leaseUs }, reader),
     ];
   },
 });

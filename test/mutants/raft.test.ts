@@ -10,11 +10,7 @@ const SEEDS_AT_LEAST = 3;
 const TIMEOUT_MS = 60_000;
 
 /** Mutants whose entry explains why they are not noticed. They are repeated here, so that nobody adds one by mistake. */
-const EXCUSED = [
-  'repl-heartbeat-leader-prevlog',
-  'repl-reply-from-old-leadership-counted',
-  'lease-stickiness-to-later-terms-only',
-];
+const EXCUSED = ['repl-reply-from-old-leadership-counted', 'lease-stickiness-to-later-terms-only'];
 
 const catalogue = await loadCatalogue(process.cwd());
 

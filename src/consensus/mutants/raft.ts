@@ -323,11 +323,10 @@ export const RAFT_MUTANTS: readonly RaftMutant[] = [
     "heartbeats carry the leader's own last index for every follower",
     'databendlabs/openraft issues #1500, #1501',
     {
-      nemesis: 'packet:kind=loss,partition',
+      nemesis: 'packet:kind=loss,links=all,probability=0.4',
+      nodes: 3,
       noticedBy: 'availability',
       steps: { blind: 'a leader may probe its follower at any index, if it reports the entry that its log has there' },
-      notYet:
-        'harmless here: the follower still takes the rejected heartbeat as a sign of life, and its rejection makes the leader set nextIndex back',
     },
   ),
   raft(
@@ -753,10 +752,21 @@ export const RAFT_MUTANTS: readonly RaftMutant[] = [
       load: { concurrency: 30 },
       seeds: 15,
       noticedBy: 'history',
-      steps: {
-        blind:
-          'steps have no durations; an expired lease shows only if there is another leader (LeaseDisjoint) or a read is stale',
-      },
+      steps: { rule: 'LeaseRead', onlyIf: 'the leader has sent a message since its lease ended' },
+    },
+  ),
+  raft(
+    'lease-no-drift-margin',
+    'leaseWithoutMargin',
+    'a lease lasts a whole election timeout, with no margin for clocks that drift',
+    'Raft thesis §6.4.1; tikv/tikv issue #964',
+    {
+      ...BRIEF,
+      nemesis: 'partition:shape=isolate-leader,duration=1s,interval=500ms',
+      options: { reads: 'lease', clockDriftBound: 2 },
+      workload: 'register:reads=0.9',
+      noticedBy: 'steps',
+      steps: { rule: 'LeaseRead', onlyIf: 'the leader has sent a message since its lease ended' },
     },
   ),
   raft(

@@ -73,6 +73,7 @@ export const NO_BUGS = {
   acceptsOldRounds: false,
   echoesFormerRounds: false,
   leaseWithoutDriftBound: false,
+  leaseWithoutMargin: false,
   leaseWithoutStickiness: false,
   sticksOnlyAgainstLaterTerms: false,
   trustsRecoveredCommit: false,

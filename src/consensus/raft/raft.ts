@@ -692,7 +692,7 @@ export class Raft implements Protocol<RaftMessage> {
         continue;
       }
       // Nothing was sent for a whole heartbeat interval: the message before that, or its response, may be lost.
-      if (progress.state === 'probe' && !this.bugs.strikes('neverResends')) {
+      if (progress.state === 'probe' && !this.bugs.on.heartbeatFromLeaderEnd && !this.bugs.strikes('neverResends')) {
         progress.paused = false;
         this.replicate(progress);
       } else {

@@ -145,6 +145,7 @@ export class Reads {
     const elapsedUs = nowUs - start;
     if (elapsedUs < this.leaseUs) return !this.leaseGivenUp || this.bugs.strikes('keepsLeaseInTransfer');
     if (this.leaseGivenUp) return false;
+    if (elapsedUs < this.electionTimeoutUs && this.bugs.strikes('leaseWithoutMargin')) return true;
     return elapsedUs < 2 * this.electionTimeoutUs && this.bugs.strikes('leaseWithoutDriftBound');
   }
 

@@ -14,6 +14,11 @@ import type { RaftOptions } from '../../consensus/raft/index.js';
 export interface RaftClientOptions extends Pick<RaftOptions, 'reads'> {
   /** Whether a command without an answer is sent again, in the same session. */
   readonly retries: boolean;
+  /**
+   * Whether each operation begins at a random node. Otherwise all clients stay with one leader, and none notices a second one.
+   * Default: false.
+   */
+  readonly roaming?: boolean;
 }
 
 /**
@@ -44,8 +49,9 @@ export class RaftClient implements Client {
   }
 
   async invoke(operation: Operation): Promise<Answer> {
-    const { clock, requests, options: chosen, timeoutMs } = this.context;
+    const { clock, nodes, random, requests, options: chosen, timeoutMs } = this.context;
     const deadlineUs = clock.nowUs() + usFromMs(timeoutMs);
+    if (chosen.roaming) this.target = random.pick(nodes);
     const isRead = operation.f === 'read';
     const session = isRead ? undefined : { client: this.session, serial: this.serial };
     const body = session ? { operation, session } : { operation };

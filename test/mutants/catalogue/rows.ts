@@ -160,7 +160,7 @@ export const ROWS: readonly Row[] = [
   row('read-index-before-term-commit', 'hard', 'direct', 'raft'),
   row('read-index-no-wait-for-apply', 'easy', 'direct', 'raft'),
   row('read-index-old-heartbeat-acks', 'very-hard', 'direct', 'raft'),
-  row('lease-no-drift-bound', 'hard', 'direct', 'raft'),
+  row('lease-no-drift-bound', 'hard', 'direct', mutant('raft', 'lease-no-drift-margin')),
   row('lease-wall-clock', 'easy', 'direct', 'raft'),
   row(
     'lease-check-then-read-pause',

@@ -1,4 +1,5 @@
 import type { NodeId } from '../../../kernel/ids.js';
+import type { Micros } from '../../../kernel/units.js';
 import type { Divergences } from '../../divergences.js';
 import type { Coverage } from '../reach/coverage.js';
 import type { Configurations } from '../voters.js';
@@ -15,6 +16,8 @@ export interface StepContext {
    * so.
    */
   readonly stickToLeader: boolean;
+  /** How long a lease lasts by the leader's clock (thesis §6.4.1). Undefined: its length is not checked. */
+  readonly leaseUs?: Micros | undefined;
   readonly divergences: Divergences;
   readonly coverage: Coverage;
 }

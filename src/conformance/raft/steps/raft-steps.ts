@@ -39,6 +39,8 @@ export interface RaftStepsContext {
   readonly preVote: boolean;
   /** Whether nodes that hear from a leader may ignore candidates (thesis §4.2.3). */
   readonly stickToLeader: boolean;
+  /** How long a lease lasts by the leader's clock (thesis §6.4.1). Undefined: its length is not checked. */
+  readonly leaseUs?: Micros | undefined;
   /** Whether one clock gives the times of all nodes; default: true. Without it, the check cannot find forged messages. */
   readonly oneClock?: boolean;
 }
@@ -87,7 +89,7 @@ class RaftSteps implements Checker {
   private readonly oneClock: boolean;
 
   constructor(
-    { nodes: ids, preVote, stickToLeader, oneClock = true }: RaftStepsContext,
+    { nodes: ids, preVote, stickToLeader, leaseUs, oneClock = true }: RaftStepsContext,
     private readonly reader: RaftReader,
   ) {
     this.oneClock = oneClock;
@@ -99,6 +101,7 @@ class RaftSteps implements Checker {
       configurations,
       preVote,
       stickToLeader,
+      leaseUs,
       divergences: new Divergences(),
       coverage: new Coverage({ size: ids.length, preVote, stickToLeader }),
     };

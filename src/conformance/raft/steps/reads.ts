@@ -1,5 +1,6 @@
 import { NO_ROUND } from '../../../consensus/raft/messages.js';
 import type { TraceEvent } from '../../../history/trace.js';
+import { formatDuration } from '../../../kernel/units.js';
 import type { StepContext } from './context.js';
 import { describeStep } from './describe-step.js';
 import type { StepNode } from './node.js';
@@ -30,11 +31,19 @@ export function readRequest({ divergences }: StepContext, node: StepNode, event:
 export function serveRead(context: StepContext, node: StepNode, event: Step<'ServeRead'>): void {
   const { how, timeUs } = event;
   if (how === 'lease') refusesRequests(context, node, event);
-  const allowed = refusal(node, event);
+  const allowed = refusal(node, event) ?? (how === 'lease' ? expiredLease(context, node) : undefined);
   if (how === 'read-index') for (const read of event.reads) node.reads.waiting.delete(read);
   if (allowed !== undefined) {
     context.divergences.add(node, { rule: ruleOf(how), timeUs, allowed, did: describeStep(event) });
   }
+}
+
+/** A lease counts from the sending of a message that a majority has answered, not from the arrival of the answers. */
+function expiredLease({ leaseUs }: StepContext, { reads, voters, place }: StepNode): string | undefined {
+  if (leaseUs === undefined) return undefined;
+  const renewed = (peer: number) => peer === place || !reads.isSilentFor(peer, leaseUs);
+  if (voters.lacking(renewed) === 0) return undefined;
+  return `to serve reads by its lease only while ${voters.needs('nodes')} have answered a message of the last ${formatDuration(leaseUs)} by its own clock; ${voters.having(renewed)}`;
 }
 
 function ruleOf(how: Step<'ServeRead'>['how']): StepRule {

@@ -1,4 +1,5 @@
 import { type LeaderStamp, NO_ROUND } from '../../../consensus/raft/messages.js';
+import type { Micros } from '../../../kernel/units.js';
 
 /** Conditions for serving one read. */
 interface WaitingRead {
@@ -16,9 +17,13 @@ export class WaitingReads {
   sentRound = NO_ROUND;
   /** Latest round that each peer answered, by place in the cluster. */
   private readonly answered: number[];
+  /** By the leader's own clock: when it sent its latest message, and the latest one that each peer answered. */
+  private sentUs: Micros = Number.NEGATIVE_INFINITY;
+  private readonly answeredUs: Micros[];
 
   constructor(clusterSize: number) {
     this.answered = new Array<number>(clusterSize).fill(NO_ROUND);
+    this.answeredUs = new Array<Micros>(clusterSize).fill(Number.NEGATIVE_INFINITY);
   }
 
   /** Called when a leadership begins. */
@@ -27,6 +32,8 @@ export class WaitingReads {
     this.firstIndex = firstIndex;
     this.sentRound = NO_ROUND;
     this.answered.fill(NO_ROUND);
+    this.sentUs = Number.NEGATIVE_INFINITY;
+    this.answeredUs.fill(Number.NEGATIVE_INFINITY);
   }
 
   /** Called when a follower is added: nothing that it answered before counts. */
@@ -34,13 +41,20 @@ export class WaitingReads {
     this.answered[place] = NO_ROUND;
   }
 
-  noteSent({ round }: LeaderStamp): void {
+  noteSent({ round, sentAtUs }: LeaderStamp): void {
+    this.sentUs = sentAtUs;
     if (round > this.sentRound) this.sentRound = round;
   }
 
   /** Called for every answer of the leader's term; rejections count too. */
-  noteAnswered(place: number, { round }: LeaderStamp): void {
+  noteAnswered(place: number, { round, sentAtUs }: LeaderStamp): void {
+    if (sentAtUs > (this.answeredUs[place] as Micros)) this.answeredUs[place] = sentAtUs;
     if (round > (this.answered[place] as number)) this.answered[place] = round;
+  }
+
+  /** Whether the leader's own messages show that all which this node has answered were sent `us` ago or earlier. */
+  isSilentFor(place: number, us: Micros): boolean {
+    return this.sentUs - (this.answeredUs[place] as Micros) >= us;
   }
 
   /** Whether the node at this place answered a message of `round` or a later one. */

@@ -1,0 +1,24 @@
+import { loadCatalogue, runOptions } from 'assay';
+import { expect, it } from 'vitest';
+import { performHunted } from '../../../src/runner/hunt/hunted-run.js';
+
+const catalogue = await loadCatalogue('.');
+
+/** In how many of five runs the clients alone see a violation. */
+async function seenBy(options: Record<string, string>): Promise<number> {
+  const systemOptions = { electionTimeoutMs: '100ms', heartbeatMs: '25ms', checkQuorum: 'false', ...options };
+  const nemeses = [{ name: 'partition', options: { shape: 'isolate-leader', duration: '250ms', interval: '200ms' } }];
+  const load = { timeLimitMs: 3000, rate: 100, concurrency: 20, operationTimeoutMs: 2000 };
+  let seen = 0;
+  for (let seed = 1; seed <= 5; seed++) {
+    const run = runOptions({ system: 'raft', nodes: 3, systemOptions, nemeses, seed, ...load });
+    if ((await performHunted({ ...run, traces: false }, catalogue)).violation) seen++;
+  }
+  return seen;
+}
+
+it('roaming clients notice the stale reads of a deposed leader, which others mostly miss', async () => {
+  expect(await seenBy({ mutant: 'read-leader-local', roaming: 'true' })).toBeGreaterThan(3);
+  expect(await seenBy({ mutant: 'read-leader-local' })).toBeLessThan(3);
+  expect(await seenBy({ roaming: 'true' })).toBe(0);
+});
