@@ -1,3 +1,5 @@
+import type { Cue } from '../run/cues.js';
+
 /**
  * A nemesis of a directed schedule. Durations are drawn from their range, log-uniform, in milliseconds. They suit an
  * election timeout of 500 ms, and become shorter with the system's timeouts.
@@ -15,6 +17,8 @@ export interface DirectedNemesis {
   readonly isWaitedOut?: true;
   /** Whether the victim shall miss more than the others keep. The system then gets tiny limits. */
   readonly outrunsLog?: true;
+  /** Whether clients do as little as possible, so that parts of the system fall idle. */
+  readonly isQuiet?: true;
   /** Options of the nemesis that are durations, too. */
   readonly durationsMs?: Readonly<Record<string, Range>>;
   /** Options of the nemesis that are probabilities. */
@@ -22,6 +26,49 @@ export interface DirectedNemesis {
 }
 
 type Range = readonly [from: number, to: number];
+
+/** One election after the other. */
+const ELECTIONS: DirectedNemesis = {
+  name: 'partition',
+  options: { shape: 'isolate-leader' },
+  lastsMs: [700, 1500],
+  pausesMs: [200, 1500],
+};
+
+const RESTLESS_MEMBERS: DirectedNemesis = { name: 'membership', options: {}, lastsMs: [50, 1000], pausesMs: [20, 300] };
+
+const CUED_RESTARTS: DirectedNemesis = {
+  name: 'power',
+  options: { target: 'one', cue: 'message' },
+  lastsMs: [1, 50],
+  pausesMs: [1, 300],
+};
+
+const THROUGHOUT = { lastsMs: [10_000, 30_000], pausesMs: [1, 20] } as const;
+
+const SLOW_NETWORK: DirectedNemesis = {
+  name: 'packet',
+  options: { kind: 'delay', links: 'all' },
+  durationsMs: { delay: [30, 150] },
+  ...THROUGHOUT,
+};
+
+const SLOW_DISKS: DirectedNemesis = {
+  name: 'disk',
+  options: { kind: 'slow', target: 'all' },
+  durationsMs: { delay: [60, 150] },
+  ...THROUGHOUT,
+};
+
+function cuedIsolation(cue: Cue): DirectedNemesis {
+  return {
+    name: 'partition',
+    options: { shape: 'isolate-one', cue },
+    lastsMs: [700, 2000],
+    pausesMs: [1, 300],
+    rounds: 8,
+  };
+}
 
 /**
  * Faults that belong together, and that independent drawings would rarely combine. They are the known ways to break a
@@ -103,7 +150,7 @@ export const DIRECTED_SCHEDULES: readonly (readonly DirectedNemesis[])[] = [
   [{ name: 'membership', options: {}, lastsMs: [5000, 9000], pausesMs: [200, 1000], rounds: 1, isWaitedOut: true }],
   // Leaders are cut off in the middle of a change of the members.
   [
-    { name: 'membership', options: {}, lastsMs: [50, 1000], pausesMs: [20, 300] },
+    RESTLESS_MEMBERS,
     {
       name: 'partition',
       options: { shape: 'leader-minority' },
@@ -114,7 +161,7 @@ export const DIRECTED_SCHEDULES: readonly (readonly DirectedNemesis[])[] = [
   ],
   // Nodes that join are slow to learn what they have missed.
   [
-    { name: 'membership', options: {}, lastsMs: [50, 1000], pausesMs: [20, 300] },
+    RESTLESS_MEMBERS,
     {
       name: 'packet',
       options: {},
@@ -194,4 +241,67 @@ export const DIRECTED_SCHEDULES: readonly (readonly DirectedNemesis[])[] = [
     },
     { name: 'kill', options: { target: 'one' }, lastsMs: [300, 1500], pausesMs: [100, 400], rounds: 8 },
   ],
+  // Nobody has a majority, but two sides have almost one.
+  [{ name: 'partition', options: { shape: 'tie' }, lastsMs: [1000, 3000], pausesMs: [50, 1000], rounds: 3 }],
+  // Each node hears other nodes than it reaches.
+  [{ name: 'partition', options: { shape: 'random-links' }, lastsMs: [500, 2000], pausesMs: [1, 50], rounds: 8 }],
+  // The power fails everywhere just when a client has its answer.
+  [
+    { name: 'power', options: { target: 'all', cue: 'ack' }, lastsMs: [10, 100], pausesMs: [700, 1500], rounds: 6 },
+    SLOW_DISKS,
+  ],
+  [
+    {
+      name: 'power',
+      options: { target: 'majority', cue: 'ack' },
+      lastsMs: [10, 100],
+      pausesMs: [500, 1500],
+      rounds: 6,
+    },
+    { name: 'disk', options: {}, lastsMs: [500, 3000], pausesMs: [1, 50] },
+  ],
+  // A node is cut off just when it has answered a client, also while the members change.
+  [cuedIsolation('ack'), { name: 'packet', options: {}, lastsMs: [1000, 5000], pausesMs: [1, 50] }],
+  [RESTLESS_MEMBERS, cuedIsolation('ack')],
+  // Nodes are cut off in the middle of an election, or with their first entries as leaders.
+  [cuedIsolation('message'), cuedIsolation('message'), ELECTIONS],
+  [RESTLESS_MEMBERS, cuedIsolation('message'), ELECTIONS],
+  [{ name: 'transfer', options: {}, lastsMs: [50, 500], pausesMs: [50, 500] }, cuedIsolation('message')],
+  // A change of the members is overwritten, and the node that had it soon campaigns.
+  [
+    { ...RESTLESS_MEMBERS, options: { change: 'deposed' }, lastsMs: [500, 1000] },
+    cuedIsolation('message'),
+    { name: 'transfer', options: {}, lastsMs: [50, 200], pausesMs: [50, 200] },
+    SLOW_NETWORK,
+  ],
+  // Nodes restart just after they have voted, or while they catch up.
+  [CUED_RESTARTS, { ...ELECTIONS, rounds: 6 }],
+  [CUED_RESTARTS, { ...ELECTIONS, rounds: 6, outrunsLog: true }],
+  // Messages reach a node long after it has been replaced and has caught up.
+  [
+    { ...RESTLESS_MEMBERS, options: { change: 'replace' } },
+    {
+      ...{ name: 'packet', options: { kind: 'reorder', links: 'all' }, lastsMs: [5000, 10_000], pausesMs: [1, 20] },
+      ...{ durationsMs: { delay: [300, 3000] } },
+    },
+  ],
+  // The leader fails for long, after a time in which little happened.
+  [
+    {
+      ...{ name: 'kill', options: { target: 'leader' }, lastsMs: [6000, 9000], pausesMs: [3000, 8000] },
+      ...{ rounds: 1, isWaitedOut: true, isQuiet: true },
+    },
+  ],
+];
+
+/** Conditions under which the faults of any schedule more often fall into an exchange of messages or into a write. */
+export const BACKGROUNDS: readonly DirectedNemesis[] = [
+  SLOW_NETWORK,
+  SLOW_DISKS,
+  {
+    ...SLOW_NETWORK,
+    options: { kind: 'reorder', links: 'all' },
+    durationsMs: { delay: [100, 2000] },
+    shares: { probability: [0.05, 0.4] },
+  },
 ];

@@ -7,7 +7,7 @@ import { type Catalogue, find } from '../plugins/catalogue.js';
 import { parseOptions } from '../plugins/parse-options.js';
 import { RUN_DEFAULTS, runOptions } from '../run/defaults.js';
 import { planRun } from '../run/plan-run.js';
-import { DIRECTED_SCHEDULES } from './directed-schedules.js';
+import { BACKGROUNDS, DIRECTED_SCHEDULES, type DirectedNemesis } from './directed-schedules.js';
 import { asMs, drawOptions, type Spread, scaled } from './option-space.js';
 import { TRAITOR_SCHEDULES } from './traitor-schedules.js';
 
@@ -27,6 +27,7 @@ interface Schedule {
   readonly nemeses: NemesisSpec[];
   readonly lastsMs: number;
   readonly outrunsLog: boolean;
+  readonly isQuiet?: boolean;
 }
 
 /** Sizes of clusters, each as often as it is drawn. Three nodes are the cheapest in which a majority can disagree. */
@@ -55,6 +56,9 @@ const DIRECTED = 0.7;
 
 /** Share of the directed schedules with traitors, if the system claims to tolerate them. */
 const TREASON = 0.7;
+
+/** Share of the directed schedules that get a slow network or slow disks besides. */
+const WITH_BACKGROUND = 0.3;
 
 /** Shortest and longest time for which faults last, and the pauses between them. */
 const FAULTS_MS = { from: 50, to: 10_000 } as const;
@@ -197,9 +201,11 @@ export class RunDrawer {
     const tempo = withDefaults ? 1 : drawTempo(random.fork('tempo'));
     const wishedMs = tempo * between(random.fork('time'), { from: 1500, to: LONGEST_MS });
     const usualMs = Math.max(SHORTEST_MS, Math.min(wishedMs, (1000 * MOST_OPERATIONS) / wishedRate));
-    const { nemeses, lastsMs, outrunsLog } = this.drawSchedule(random.fork('nemeses'), tempo, usualMs);
+    const { nemeses, lastsMs, outrunsLog, isQuiet } = this.drawSchedule(random.fork('nemeses'), tempo, usualMs);
     const timeLimitMs = Math.round(lastsMs);
-    const rate = Math.max(RATES.from, Math.round(wishedRate * Math.min(1, usualMs / timeLimitMs)));
+    const rate = isQuiet
+      ? RATES.from
+      : Math.max(RATES.from, Math.round(wishedRate * Math.min(1, usualMs / timeLimitMs)));
     // Register workloads find most bugs, and their histories are checked fastest.
     const own = random.fork('workload');
     const register = this.workloads.find(({ name }) => name === RUN_DEFAULTS.workload);
@@ -242,11 +248,12 @@ export class RunDrawer {
     const family = this.supports('byzantine') && random.chance(TREASON) ? TRAITOR_SCHEDULES : DIRECTED_SCHEDULES;
     const possible = family.filter(([first]) => first && this.supports(first.name));
     const chosen = possible.length === 0 ? [] : random.pick(possible).filter(({ name }) => this.supports(name));
+    chosen.push(...this.backgroundFor(chosen, random.fork('background')));
     let runMs = usualMs;
     const nemeses = chosen.map(
       ({ name, options, lastsMs, pausesMs, isWaitedOut, rounds, durationsMs = {}, shares = {} }) => {
         const durationMs = range(lastsMs) * (isWaitedOut ? 1 : tempo);
-        const intervalMs = range(pausesMs) * tempo;
+        const intervalMs = range(pausesMs) * (isWaitedOut ? 1 : tempo);
         if (rounds !== undefined) runMs = Math.max(SHORTEST_MS, rounds * (intervalMs + durationMs));
         const drawn = [
           ...Object.entries(durationsMs).map(([option, each]) => [option, asMs(tempo * range(each))]),
@@ -256,7 +263,19 @@ export class RunDrawer {
         return { name, options: { ...options, ...Object.fromEntries(drawn), ...pace }, ifPossible: true };
       },
     );
-    return { nemeses, lastsMs: Math.min(LONGEST_MS, runMs), outrunsLog: chosen.some((each) => each.outrunsLog) };
+    return {
+      nemeses,
+      lastsMs: Math.min(LONGEST_MS, runMs),
+      outrunsLog: chosen.some((each) => each.outrunsLog),
+      isQuiet: chosen.some((each) => each.isQuiet),
+    };
+  }
+
+  private backgroundFor(chosen: readonly DirectedNemesis[], random: Random): DirectedNemesis[] {
+    const background = random.pick(BACKGROUNDS);
+    // Outages are judged only while network and disks are healthy.
+    const fits = chosen.every(({ name, isWaitedOut }) => !isWaitedOut && name !== background.name);
+    return fits && this.supports(background.name) && random.chance(WITH_BACKGROUND) ? [background] : [];
   }
 
   private drawSchedule(random: Random, tempo: number, timeLimitMs: number): Schedule {

@@ -5,6 +5,7 @@ import { findingsOf, leadOf, shownAtUs } from '../../report/findings.js';
 import type { RunOptions, RunRecord } from '../../store/run-record.js';
 import type { Catalogue } from '../plugins/catalogue.js';
 import { executeRun } from '../run/execute-run.js';
+import { MessageOrders } from './message-orders.js';
 
 /** A run of a hunt. With `traces: false`, no checker reads the nodes' traces. */
 export type HuntedOptions = RunOptions & { readonly traces?: false };
@@ -36,8 +37,13 @@ export async function performHunted(given: HuntedOptions, all: Catalogue): Promi
   const { traces = true, ...options } = given;
   const catalogue = traces ? all : withoutTraceCheckers(all);
   const { signal } = new AbortController();
+  const hasCoverage = traces && all.systems.get(options.system)?.traceSpecification !== undefined;
+  const orders = hasCoverage ? undefined : new MessageOrders();
   try {
-    return summaryOf(await executeRun(options, { catalogue, signal, onProgress: () => {} }));
+    const run = summaryOf(
+      await executeRun(options, { catalogue, signal, onProgress: () => {}, onSend: orders?.onSend }),
+    );
+    return orders ? { ...run, reached: [...run.reached, ...orders.reached] } : run;
   } catch (error) {
     return notPerformed(messageOf(error));
   }

@@ -1,0 +1,11 @@
+import { loadCatalogue, runOptions } from 'assay';
+import { expect, it } from 'vitest';
+import { performHunted } from '../../../../src/runner/hunt/hunted-run.js';
+
+it("without traces, the order of each node's messages guides a hunt", async () => {
+  const catalogue = await loadCatalogue('.');
+  const run = runOptions({ system: 'raft', nodes: 3, nemeses: [], timeLimitMs: 3000, rate: 10, seed: 1 });
+  const order = 'sent RequestVoteResponse granted, then AppendEntriesResponse success';
+  expect((await performHunted({ ...run, traces: false }, catalogue)).reached).toContain(order);
+  expect((await performHunted(run, catalogue)).reached).not.toContain(order);
+});
