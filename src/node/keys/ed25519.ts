@@ -16,10 +16,19 @@ export interface KeyPair {
 
 /** The key pair of a seed: 32 bytes in base64url (RFC 8032 §5.1.5). */
 export function keyPairOf(seed: string): KeyPair {
-  const der = Buffer.concat([PRIVATE_PREFIX, Buffer.from(seed, 'base64url')]);
-  const privateKey = createPrivateKey({ key: der, format: 'der', type: 'pkcs8' });
-  const spki = createPublicKey(privateKey).export({ format: 'der', type: 'spki' });
-  return { privateKey, publicKey: spki.subarray(PUBLIC_PREFIX.length).toString('base64url') };
+  const privateKey = privateKeyOf(seed);
+  return { privateKey, publicKey: createPublicKey(privateKey).export({ format: 'jwk' }).x as string };
+}
+
+/** OpenSSL takes many times longer to decode PKCS #8 than a JWK, and a run makes keys for every session of a client. */
+function privateKeyOf(seed: string): KeyObject {
+  try {
+    return createPrivateKey({ key: { kty: 'OKP', crv: 'Ed25519', d: seed, x: '' }, format: 'jwk' });
+  } catch {
+    // A runtime may insist on the public key `x`, which is not known yet.
+    const der = Buffer.concat([PRIVATE_PREFIX, Buffer.from(seed, 'base64url')]);
+    return createPrivateKey({ key: der, format: 'der', type: 'pkcs8' });
+  }
 }
 
 /** Parses a public key; undefined if the text is not one. */

@@ -65,7 +65,7 @@ export class PbftClient implements Client {
   private sessions = 0;
   private session: Session;
   /** A session of its own for unordered reads: they must leave no gaps in the timestamps of ordered requests. */
-  private readonly unordered: Session;
+  private unordered: Session | undefined;
   private view = 0;
 
   constructor(
@@ -74,7 +74,6 @@ export class PbftClient implements Client {
   ) {
     this.identities = context.identities;
     this.session = this.newSession();
-    this.unordered = { keys: this.identities.create(`${context.id}.reads`), timestamp: 0 };
   }
 
   async invoke(operation: Operation): Promise<Answer> {
@@ -83,6 +82,7 @@ export class PbftClient implements Client {
     const isRead = operation.f === 'read';
     const { quorum, weak } = quorumsOf(nodes.length);
     if (isRead && options.reads === 'read-only') {
+      this.unordered ??= { keys: this.identities.create(`${this.context.id}.reads`), timestamp: 0 };
       const result = await this.send(this.unordered, operation, {
         readOnly: true,
         needed: this.bugs.clientReadsWithWeakQuorum ? weak : quorum,
