@@ -17,6 +17,7 @@ export const BEHAVIOURS = [
   'collude',
   'twin',
   'usurp',
+  'stale-certificate',
 ] as const;
 export type Behaviour = (typeof BEHAVIOURS)[number];
 

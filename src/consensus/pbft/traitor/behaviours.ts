@@ -11,6 +11,7 @@ import { lyingCheckpoint } from './lying-checkpoint.js';
 import { replayOldView } from './replay-old-view.js';
 import { selectivelySilent } from './selectively-silent.js';
 import { silent } from './silent.js';
+import { staleCertificate } from './stale-certificate.js';
 import { tamperRequest } from './tamper-request.js';
 import type { TraitorTools } from './tools.js';
 import { twin } from './twin.js';
@@ -33,6 +34,7 @@ const BEHAVIOURS: Readonly<Record<Behaviour, (tools: TraitorTools) => Hooks>> = 
   collude,
   twin,
   usurp,
+  'stale-certificate': staleCertificate,
 };
 
 export function hooksOf(behaviour: Behaviour, tools: TraitorTools): Hooks {

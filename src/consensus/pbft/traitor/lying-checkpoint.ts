@@ -3,6 +3,11 @@ import type { Hooks } from './hooks.js';
 import { Memo } from './memo.js';
 import type { TraitorTools } from './tools.js';
 
+/**
+ * Share of the false CHECKPOINTs that follow the true one. Without the traitor's vote, no checkpoint would become stable
+ * while a replica is away, and so nobody would ever ask for a state.
+ */
+const AFTER_TRUE = 0.75;
 /** Share of CHECKPOINTs that claim a sequence number that no replica has reached. */
 const FAR_AHEAD = 0.25;
 /** Share of proposals with a sequence number far above the high watermark. */
@@ -13,7 +18,7 @@ const ABOVE_WINDOW = 0.1;
  * primary, it proposes some batches far above the high watermark.
  */
 export function lyingCheckpoint(tools: TraitorTools): Hooks {
-  const checkpoints = new Memo<PbftMessage, Checkpoint>();
+  const checkpoints = new Memo<PbftMessage, readonly Checkpoint[]>();
   const chunks = new Memo<PbftMessage, StateChunk>();
   const proposals = new Memo<Proposal, Proposal>();
   const { checkpointInterval, logWindow } = tools.options;
@@ -24,9 +29,10 @@ export function lyingCheckpoint(tools: TraitorTools): Hooks {
     return tools.alter(proposal, { sequence: proposal.sequence + ahead });
   }
 
-  function falseCheckpoint(checkpoint: Checkpoint): Checkpoint {
+  function inPlaceOf(checkpoint: Checkpoint): Checkpoint[] {
     const sequence = checkpoint.sequence + (tools.random.chance(FAR_AHEAD) ? ahead : 0);
-    return tools.alter(checkpoint, { sequence, digest: tools.falseDigest(checkpoint.digest) });
+    const lie = tools.alter(checkpoint, { sequence, digest: tools.falseDigest(checkpoint.digest) });
+    return tools.random.chance(AFTER_TRUE) ? [checkpoint, lie] : [lie];
   }
 
   /** Changed data, with the true digest or with that of the changed data. */
@@ -38,12 +44,8 @@ export function lyingCheckpoint(tools: TraitorTools): Hooks {
   return {
     send(to, message) {
       if (message.type === 'Checkpoint') {
-        return [
-          tools.sendFalse(
-            to,
-            checkpoints.of(message, () => falseCheckpoint(message)),
-          ),
-        ];
+        const told = checkpoints.of(message, () => inPlaceOf(message));
+        return told.map((each) => (each === message ? { kind: 'send', to, message } : tools.sendFalse(to, each)));
       }
       if (message.type === 'StateChunk')
         return [

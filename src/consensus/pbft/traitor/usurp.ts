@@ -1,5 +1,7 @@
 import type { NodeId } from '../../../kernel/ids.js';
-import type { NewView, PbftMessage, Proposal, ViewChange } from '../messages.js';
+import { BugSwitches } from '../../bug-switches.js';
+import { Certificates } from '../certificates.js';
+import type { NewView, PbftMessage, PrePrepare, Proposal, ViewChange } from '../messages.js';
 import { primaryOf, quorumsOf } from '../quorums.js';
 import { withFalseClaim } from './false-claims.js';
 import type { Effects, Hooks } from './hooks.js';
@@ -10,11 +12,16 @@ const COUPS = 0.2;
 
 /**
  * Does what only a primary or a quorum may do, and waits for no view change. It proposes as a backup, asks for the next view
- * with a forged certificate, and announces views that nobody else asked for.
+ * with a forged certificate, and announces views that nobody else asked for. When others do ask for a view, it begins that
+ * view in place of its primary.
  */
 export function usurp(tools: TraitorTools): Hooks {
-  const { id, random, authenticator } = tools;
+  const { id, random, authenticator, options } = tools;
   const { nodes } = tools.context;
+  const quorums = quorumsOf(nodes.length);
+  const certificates = new Certificates(nodes, quorums, options, authenticator, new BugSwitches(options.bugs));
+  /** The last VIEW-CHANGE that each other replica sent. */
+  const heard = new Map<NodeId, ViewChange>();
 
   function viewChange(view: number, replica: NodeId): ViewChange {
     return authenticator.sign<ViewChange>({
@@ -32,9 +39,32 @@ export function usurp(tools: TraitorTools): Hooks {
   function newView(current: number): NewView {
     let view = current + 1;
     while (primaryOf(view, nodes) !== id) view++;
-    const quorum = nodes.slice(0, quorumsOf(nodes.length).quorum);
+    const quorum = nodes.slice(0, quorums.quorum);
     const viewChanges = random.pick([[id], quorum.map(() => id), quorum]).map((name) => viewChange(view, name));
     return authenticator.sign<NewView>({ type: 'NewView', view, replica: id, viewChanges, prePrepares: [] });
+  }
+
+  /** Starts a view of another primary. If a quorum has asked for the view, only the sender is wrong. */
+  function stolenView(view: number): NewView {
+    const viewChanges = [viewChange(view, id), ...[...heard.values()].filter((change) => change.view === view)];
+    const prePrepares = (certificates.select(viewChanges)?.proposals ?? []).map((proposal) =>
+      authenticator.sign<PrePrepare>({ type: 'PrePrepare', view, ...proposal, replica: id }),
+    );
+    return authenticator.sign<NewView>({ type: 'NewView', view, replica: id, viewChanges, prePrepares });
+  }
+
+  /** Answers the VIEW-CHANGE that completes a quorum. */
+  function hear(change: ViewChange): PbftMessage[] {
+    const { view, replica } = change;
+    if (replica === id || heard.get(replica)?.view === view || !certificates.isValidViewChange(change)) return [];
+    heard.set(replica, change);
+    const others = [...heard.values()].filter((each) => each.view === view).length;
+    return others + 1 === quorums.quorum && primaryOf(view, nodes) !== id ? [stolenView(view)] : [];
+  }
+
+  /** Claims the next view of the traitor, and the next view of another primary. */
+  function coup(current: number): NewView[] {
+    return [newView(current), stolenView(current + (primaryOf(current + 1, nodes) === id ? 2 : 1))];
   }
 
   function forgeries({ requests, ...header }: Proposal): PbftMessage[] {
@@ -42,24 +72,29 @@ export function usurp(tools: TraitorTools): Hooks {
     // The next sequence number is still free, so only the sender is wrong.
     const proposal: Proposal = { ...tools.alter(header, { sequence: sequence + 1, replica: id }), requests };
     if (!random.chance(COUPS)) return [proposal];
-    return [proposal, withFalseClaim(tools, viewChange(view + 1, id), [header]), newView(view)];
+    return [proposal, withFalseClaim(tools, viewChange(view + 1, id), [header]), ...coup(view)];
   }
 
-  function broadcast(proposal: Proposal): Effects {
-    return forgeries(proposal).flatMap((forgery) => tools.peers.map((peer) => tools.sendFalse(peer, forgery)));
+  function broadcast(messages: readonly PbftMessage[]): Effects {
+    return messages.flatMap((forgery) => tools.peers.map((peer) => tools.sendFalse(peer, forgery)));
   }
 
   return {
     afterInput(input) {
-      if (input.kind !== 'receive' || input.message.type !== 'PrePrepare') return [];
+      if (input.kind !== 'receive') return [];
+      if (input.message.type === 'ViewChange') return broadcast(hear(input.message));
+      if (input.message.type !== 'PrePrepare') return [];
       // Two usurpers must not answer each other without end.
       const { replica, view } = input.message;
-      return replica !== id && replica === primaryOf(view, nodes) ? broadcast(input.message) : [];
+      return replica !== id && replica === primaryOf(view, nodes) ? broadcast(forgeries(input.message)) : [];
     },
-    /** As primary, it lays claim to its next view too. */
+    /** As primary, it lays claim to later views too. */
     send(to, message) {
       const isCoup = message.type === 'PrePrepare' && random.chance(COUPS);
-      return [{ kind: 'send', to, message }, ...(isCoup ? [tools.sendFalse(to, newView(message.view))] : [])];
+      return [
+        { kind: 'send', to, message },
+        ...(isCoup ? coup(message.view).map((claim) => tools.sendFalse(to, claim)) : []),
+      ];
     },
   };
 }

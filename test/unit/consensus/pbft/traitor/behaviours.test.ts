@@ -363,13 +363,21 @@ describe('lying-checkpoint', () => {
     const turned = new Turned(cast, 'lying-checkpoint');
     const sequences = new Set<number>();
     for (let round = 0; round < 30; round++) {
-      const [lie] = sentTo('n2', turned.broadcasts(cast.checkpoint('n1', 100, 'state')));
+      const lie = sentTo('n2', turned.broadcasts(cast.checkpoint('n1', 100, 'state'))).at(-1);
       if (lie?.type !== 'Checkpoint') throw new Error('no checkpoint');
       sequences.add(lie.sequence);
       expect(lie.digest).not.toBe('state');
       expect(cast.isAuthenticTo('n2', lie)).toBe(true);
     }
     expect(sequences).toEqual(new Set([100, 500]));
+  });
+
+  it('mostly sends the true CHECKPOINT first, so that the others can leave a replica behind', () => {
+    const turned = new Turned(cast, 'lying-checkpoint');
+    const checkpoints = Array.from({ length: 30 }, () => cast.checkpoint('n1', 100, 'state'));
+    const { length } = checkpoints.filter((each) => sentTo('n2', turned.broadcasts(each))[0] === each);
+    expect(length).toBeGreaterThan(15);
+    expect(length).toBeLessThan(30);
   });
 
   it('sometimes numbers a batch above the high watermark, the same for all replicas', () => {
@@ -623,5 +631,37 @@ describe('twin', () => {
       .turn(undefined, 0)
       .flatMap((effect) => (effect.kind === 'clear-timer' ? [effect.timer] : []));
     expect(cleared).toEqual(set);
+  });
+});
+
+describe('usurp', () => {
+  it('begins the view of another primary as soon as a quorum has asked for it', () => {
+    const turned = new Turned(cast, 'usurp');
+    const asks = (node: string) => sentTo('n3', turned.hears(node, cast.viewChange(node, 1)));
+    expect(asks('n3')).toEqual([]);
+    const viewChanges = ['n1', 'n3', 'n4'].map((node) => cast.viewChange(node, 1));
+    expect(asks('n4')).toMatchObject([{ type: 'NewView', view: 1, replica: 'n1', viewChanges }]);
+    expect(asks('n4')).toEqual([]);
+  });
+
+  it("claims its own next view and another primary's without any view change", () => {
+    const turned = new Turned(cast, 'usurp');
+    const sent = Array.from({ length: 30 }, () => sentTo('n2', turned.broadcasts(proposal))).flat();
+    expect(new Set(sent.flatMap((message) => (message.type === 'NewView' ? message.view : [])))).toEqual(
+      new Set([1, 4]),
+    );
+  });
+});
+
+describe('stale-certificate', () => {
+  it('withholds its PREPAREs, and shows a certificate only when a later one contradicts it', () => {
+    const turned = new Turned(cast, 'stale-certificate');
+    const shown = (view: number, digest: string) =>
+      sentTo('n2', turned.broadcasts(cast.viewChange('n1', view + 1, [{ sequence: 1, view, digest, proof: null }])));
+    expect(turned.broadcasts(cast.prepare('n1', 1, 'old', 1))).toEqual([]);
+    expect(shown(1, 'old')).toMatchObject([{ prepared: [] }]);
+    expect(shown(2, 'new')).toMatchObject([{ prepared: [] }]);
+    turned.hears('n3', cast.commit('n3', 1, 'new', 3));
+    expect(shown(3, 'new')).toMatchObject([{ prepared: [{ view: 1, digest: 'old' }] }]);
   });
 });

@@ -1,0 +1,43 @@
+import type { Digest, PreparedClaim, ViewChange } from '../messages.js';
+import { BoundedMap } from './bounded-map.js';
+import type { Hooks } from './hooks.js';
+import { Memo } from './memo.js';
+import type { TraitorTools } from './tools.js';
+
+/**
+ * Withholds its PREPAREs, so that a batch may prepare at the traitor alone. Its VIEW-CHANGEs hide each certificate until
+ * others have prepared another batch in its place, and then show the old one. Nothing is forged: only its view tells that the
+ * certificate is out of date.
+ */
+export function staleCertificate(tools: TraitorTools): Hooks {
+  const falseMessages = new Memo<ViewChange, ViewChange>();
+  /** The first certificate of each sequence number. */
+  const hidden = new BoundedMap<number, PreparedClaim>(tools.options.logWindow);
+  /** What another replica prepared last at each sequence number, as its COMMIT shows. */
+  const preparedByOthers = new BoundedMap<number, Digest>(tools.options.logWindow);
+
+  function withStaleClaims(message: ViewChange): ViewChange {
+    const prepared: PreparedClaim[] = [];
+    for (const claim of message.prepared) {
+      const first = hidden.get(claim.sequence);
+      if (first === undefined) hidden.set(claim.sequence, claim);
+      else if (first.digest !== (preparedByOthers.get(claim.sequence) ?? first.digest)) prepared.push(first);
+    }
+    return tools.alter(message, { prepared });
+  }
+
+  return {
+    filterInput(input) {
+      if (input.kind === 'receive' && input.message.type === 'Commit') {
+        preparedByOthers.set(input.message.sequence, input.message.digest);
+      }
+      return input;
+    },
+    send(to, message) {
+      if (message.type === 'Prepare') return tools.withhold();
+      if (message.type !== 'ViewChange') return [{ kind: 'send', to, message }];
+      const stale = falseMessages.of(message, () => withStaleClaims(message));
+      return [tools.sendFalse(to, stale)];
+    },
+  };
+}
