@@ -102,6 +102,12 @@ export function readStatus(message: unknown): StatusRef | undefined {
   return isOne ? { view, active, stable, executed } : undefined;
 }
 
+/** The sequence numbers that a STATUS asks for. */
+export function readMissing(message: unknown): readonly unknown[] {
+  const { missing } = fieldsOf(message);
+  return Array.isArray(missing) ? missing : [];
+}
+
 /** The requests of a proposal or of a batch. */
 export function readRequests(message: unknown): RequestName[] | undefined {
   return all(fieldsOf(message).requests, (request) => {

@@ -9,7 +9,7 @@ const certificate = z.object({ view: number, digest: text });
 const vote = { view: number, sequence: number, digest: text };
 const message = z.looseObject({ type: text });
 
-/** The fields of each step of PBFT. All are required, because its checkers do not read partial traces. */
+/** The fields of each step of PBFT. All but one are required, because its checkers do not read partial traces. */
 const stepSchema: z.ZodType<PbftStep> = z.discriminatedUnion('name', [
   z.object({
     name: z.literal('InitReplica'),
@@ -29,7 +29,7 @@ const stepSchema: z.ZodType<PbftStep> = z.discriminatedUnion('name', [
   z.object({ name: z.literal('TakeCheckpoint'), sequence: number, digest: text }),
   z.object({ name: z.literal('StabilizeCheckpoint'), sequence: number, digest: text, by: ids }),
   z.object({ name: z.literal('InstallState'), sequence: number, digest: text, stateHash: z.number() }),
-  z.object({ name: z.literal('StartViewChange'), view: number }),
+  z.object({ name: z.literal('StartViewChange'), view: number, timeoutUs: z.number().nonnegative().optional() }),
   z.object({
     name: z.literal('EnterView'),
     view: number,

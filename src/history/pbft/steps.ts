@@ -1,4 +1,5 @@
 import type { NodeId } from '../../kernel/ids.js';
+import type { Micros } from '../../kernel/units.js';
 
 /** A request in a trace. Equal digests mean equal requests. */
 export interface RequestRef {
@@ -90,8 +91,11 @@ export type PbftStep =
     }
   /** The replica installed the state of a stable checkpoint from another replica. */
   | { readonly name: 'InstallState'; readonly sequence: number; readonly digest: string; readonly stateHash: number }
-  /** The replica leaves its view, and takes part in no view until `view` begins. */
-  | { readonly name: 'StartViewChange'; readonly view: number }
+  /**
+   * The replica leaves its view, and takes part in no view until `view` begins. `timeoutUs` is the time that it will give
+   * that view to make progress, without any random part (§4.5.2).
+   */
+  | { readonly name: 'StartViewChange'; readonly view: number; readonly timeoutUs?: Micros | undefined }
   /** The replica enters a new view. `stable` is the paper's min-s, `proposals` its set O. */
   | {
       readonly name: 'EnterView';

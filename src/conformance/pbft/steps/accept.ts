@@ -1,11 +1,15 @@
 import type { PbftStep } from '../../../history/pbft/steps.js';
 import { count } from '../../../kernel/count.js';
 import type { Micros } from '../../../kernel/units.js';
-import { NULL_DIGEST, readRequests } from '../message.js';
+import { NULL_DIGEST, readMissing, readRequests } from '../message.js';
+import type { PbftReader } from '../reader.js';
 import type { StepContext } from './context.js';
 import type { StepReplica } from './replica.js';
 import { RULES, type StepRule } from './rules.js';
 import { ACCEPTED } from './slot.js';
+
+/** Number of STATUS messages to each other replica after which a replica must have asked for the batch that it waits for. */
+const STATUS_ROUNDS = 2;
 
 type Step<Name extends PbftStep['name']> = PbftStep & { readonly name: Name };
 
@@ -30,6 +34,7 @@ export function acceptPrePrepare(
   act.vote.statuses = replica.statuses;
   slot.accepted = act;
   replica.learnBatch(digest, requests, sequence);
+  if (isCarried && requests === null && digest !== NULL_DIGEST) replica.unasked.set(digest, 0);
   replica.lastSequence = Math.max(replica.lastSequence, sequence);
   replica.touch(slot);
 }
@@ -100,4 +105,27 @@ export function acceptBatch(
     replica.learnBatch(digest, requests, slot.sequence);
     replica.touch(slot);
   }
+}
+
+/** §4.4: a replica that sends a STATUS while it lacks the next batch must ask for it, there or with a FETCH-BATCH. */
+export function checkAsked(context: StepContext, replica: StepReplica, { message, timeUs }: PbftReader): void {
+  const { unasked, view, active, executed, proved } = replica;
+  const sequence = executed + 1;
+  const digest = replica.proposals.get(sequence);
+  // Below a stable checkpoint, the replica may fetch the state instead.
+  if (!context.options.isReference || !active || digest === undefined || sequence <= proved) return;
+  const omitted = unasked.get(digest);
+  if (omitted === undefined) return;
+  unasked.delete(digest);
+  if (readMissing(message).includes(sequence)) return;
+  if (omitted + 1 < STATUS_ROUNDS * (context.replicas.length - 1)) {
+    unasked.set(digest, omitted + 1);
+    return;
+  }
+  context.diverges(replica, {
+    rule: RULES.fetchBatch,
+    timeUs,
+    allowed: `only to ask for the batch of digest ${digest}, with which view ${view} begins at sequence number ${sequence}`,
+    did: `sent ${STATUS_ROUNDS} rounds of STATUS messages without asking for the batch that it lacks at sequence number ${sequence}`,
+  });
 }

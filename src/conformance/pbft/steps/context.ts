@@ -26,6 +26,8 @@ export interface StepOptions {
   /** K, the checkpoint interval; undefined if unknown. */
   readonly interval: number | undefined;
   readonly inOrder: boolean;
+  /** Whether the replicas must do as the reference PBFT does where the papers leave a choice. */
+  readonly isReference: boolean;
 }
 
 /** What the rules know about the cluster, besides the replica whose step they check. */

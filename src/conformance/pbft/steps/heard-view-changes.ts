@@ -6,6 +6,7 @@ const REMEMBERED = 16;
 interface Heard {
   readonly view: number;
   readonly content: string;
+  readonly change: ViewChangeRef;
 }
 
 /**
@@ -29,7 +30,13 @@ export class HeardViewChanges {
     if (this.kept.some((known) => known.content === content)) return;
     if (this.kept.length === REMEMBERED) this.kept = this.kept.filter((known) => known.view >= current);
     if (this.kept.length === REMEMBERED) this.forgottenView = Math.max(this.forgottenView, view);
-    else this.kept.push({ view, content });
+    else this.kept.push({ view, content, change });
+  }
+
+  /** The VIEW-CHANGE for this view, if certainly no other one was received for it or for a later view. */
+  only(view: number): ViewChangeRef | undefined {
+    const [first, second] = this.kept.filter((known) => known.view >= view);
+    return first?.view === view && second === undefined && this.forgottenView < view ? first.change : undefined;
   }
 
   /** Whether this VIEW-CHANGE may have been received. */

@@ -82,6 +82,20 @@ function claimedProblem({ quorums }: StepContext, { view, viewChanges, proposals
   return undefined;
 }
 
+/** Thesis §3.2.4: whether these VIEW-CHANGEs decide every sequence number of a new view. If so, they do with any others too. */
+export function decideView(quorums: Quorums, viewChanges: readonly ViewChangeRef[]): boolean {
+  const minS = Math.max(...viewChanges.map(({ stable }) => stable));
+  const claims = viewChanges.flatMap(({ prepared }) => prepared.filter(({ sequence }) => sequence > minS));
+  const undecided = new Set(claims.map(({ sequence }) => sequence));
+  for (const { sequence, digest } of claims) {
+    if (undecided.has(sequence) && isVouchedFor(quorums, viewChanges, sequence, digest)) undecided.delete(sequence);
+  }
+  return (
+    viewChanges.length >= quorums.quorum &&
+    [...undecided].every((sequence) => isUnprepared(quorums, viewChanges, sequence))
+  );
+}
+
 /** Condition B: a quorum prepared nothing at this sequence number. */
 function isUnprepared({ quorum }: Quorums, viewChanges: readonly ViewChangeRef[], sequence: number): boolean {
   const silent = viewChanges.filter(({ stable, prepared }) => {

@@ -34,6 +34,11 @@ export interface PbftStepsContext {
   readonly inOrder?: boolean | undefined;
   /** Whether all nodes' times come from one clock. Default: true. Otherwise, forged messages are not reported. */
   readonly oneClock?: boolean | undefined;
+  /**
+   * Whether the replicas must do as the reference PBFT does where the papers leave a choice: they keep proposals that they
+   * cannot authenticate, need no acknowledgements of VIEW-CHANGEs, and ask for batches with its messages. Default: false.
+   */
+  readonly isReference?: boolean | undefined;
 }
 
 /** L if it is unknown: larger than in any real configuration. */
@@ -71,7 +76,15 @@ class PbftSteps implements Checker {
   private received = 0;
 
   constructor(
-    { nodes, authentication, logWindow, checkpointInterval, inOrder = false, oneClock = true }: PbftStepsContext,
+    {
+      nodes,
+      authentication,
+      logWindow,
+      checkpointInterval,
+      inOrder = false,
+      oneClock = true,
+      isReference = false,
+    }: PbftStepsContext,
     private readonly reader: PbftReader,
   ) {
     this.oneClock = oneClock;
@@ -79,7 +92,7 @@ class PbftSteps implements Checker {
     this.context = new StepContext(
       nodes.map((id, place) => new StepReplica(id, place, quorums.quorum)),
       quorums,
-      { authentication, window: logWindow ?? LARGE_WINDOW, interval: checkpointInterval, inOrder },
+      { authentication, window: logWindow ?? LARGE_WINDOW, interval: checkpointInterval, inOrder, isReference },
       reader,
       new Divergences(),
       new PbftCoverage(),
@@ -132,6 +145,7 @@ class PbftSteps implements Checker {
         prepared(context, replica, event, timeUs);
         break;
       case 'CommittedLocal':
+        replica.isStalled = false;
         committedLocal(context, replica, event, timeUs);
         break;
       case 'LearnDecision':
@@ -139,6 +153,7 @@ class PbftSteps implements Checker {
         break;
       case 'Execute':
         times.executed++;
+        replica.isStalled = false;
         execute(context, replica, event, timeUs);
         break;
       case 'TakeCheckpoint':
@@ -149,10 +164,11 @@ class PbftSteps implements Checker {
         stabilizeCheckpoint(context, replica, event, timeUs);
         break;
       case 'InstallState':
+        replica.isStalled = false;
         installState(context, replica, event, timeUs);
         break;
       case 'StartViewChange':
-        startViewChange(context, replica, event.view, timeUs);
+        startViewChange(context, replica, event, timeUs);
         break;
       case 'EnterView':
         enterView(context, replica, event, timeUs);

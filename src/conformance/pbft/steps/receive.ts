@@ -1,3 +1,4 @@
+import type { Micros } from '../../../kernel/units.js';
 import { type CheckpointVote, readNewView, readStateProof, readViewChange } from '../message.js';
 import type { PbftReader } from '../reader.js';
 import { countCheckpoint } from './checkpoints.js';
@@ -10,6 +11,7 @@ import { beginningProblem, changeProblem } from './new-views.js';
 import type { StepReplica } from './replica.js';
 import { RULES } from './rules.js';
 import { CHECKPOINT, COMMIT, DECISION, PREPARE, PROPOSAL } from './sends.js';
+import type { StepSlot } from './slot.js';
 import { demandBeginning, demandEntering, demandJoin } from './views.js';
 
 /** Checks that received messages were sent. */
@@ -33,6 +35,7 @@ export function receive(context: StepContext, replica: StepReplica, reader: Pbft
       const counts = view >= replica.view && isWithin(context, replica, sequence);
       (type === 'Prepare' ? slot.prepares : slot.commits).add(author, view, digest, counts);
       if (counts) replica.touch(slot);
+      if (counts && type === 'Prepare') demandVouched(context, replica, slot, timeUs);
       if (counts && context.at(author)?.turned && slot.otherAccepted(view, digest)) context.coverage.times.otherVote++;
       break;
     }
@@ -99,7 +102,7 @@ function hearDecision(context: StepContext, replica: StepReplica, { author, sequ
 
 /**
  * §4.2: a backup must accept a valid pre-prepare of an honest primary. With MACs it may be unable to authenticate the
- * requests, so nothing is required.
+ * requests, so it may wait until others vouch for them.
  */
 function demandAccept(context: StepContext, replica: StepReplica, reader: PbftReader): void {
   const { view, sequence, digest, author, timeUs } = reader;
@@ -111,9 +114,14 @@ function demandAccept(context: StepContext, replica: StepReplica, reader: PbftRe
   const slot = replica.slot(sequence);
   const other = slot.otherAccepted(view, digest);
   if (other !== undefined) context.coverage.times.equivocationSeen++;
-  if (context.options.authentication === 'macs' || !replica.active || view !== replica.view || other !== undefined)
-    return;
+  if (!replica.active || view !== replica.view || other !== undefined) return;
   if (replica.proposals.has(sequence) || !isWithin(context, replica, sequence)) return;
+  if (context.options.authentication === 'macs') {
+    if (reader.peer !== author || !context.options.isReference) return;
+    slot.offered = { view, digest };
+    demandVouched(context, replica, slot, timeUs);
+    return;
+  }
   demand(context, replica, {
     rule: RULES.acceptPrePrepare,
     timeUs,
@@ -122,6 +130,26 @@ function demandAccept(context: StepContext, replica: StepReplica, reader: PbftRe
     // Only the digest is signed, so a traitor that forwards the pre-prepare can attach another batch.
     of: [primary, ...context.replicas.filter(({ place }) => place === reader.peer)],
     isMet: () => replica.view > view || replica.stable >= sequence || (slot.accepted?.view ?? -1) >= view,
+  });
+}
+
+/** Thesis §3.2.2: requests that f+1 others have prepared are authentic, whatever their MACs for this replica are. */
+function demandVouched(context: StepContext, replica: StepReplica, slot: StepSlot, timeUs: Micros): void {
+  if (slot.offered === undefined) return;
+  const { sequence } = slot;
+  const { view, digest } = slot.offered;
+  const isMet = () => replica.view > view || replica.stable >= sequence || (slot.accepted?.view ?? -1) >= view;
+  const primary = context.primaryOf(view);
+  const { weak } = context.quorums;
+  if (isMet() || slot.prepares.counted(view, digest, primary.place) < weak) return;
+  slot.offered = undefined;
+  demand(context, replica, {
+    rule: RULES.acceptPrePrepare,
+    timeUs,
+    verb: `accept digest ${digest} at sequence number ${sequence}`,
+    after: `the pre-prepare of ${primary.id} and ${weak} PREPAREs that vouch for its requests`,
+    of: [primary],
+    isMet,
   });
 }
 

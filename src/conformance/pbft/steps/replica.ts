@@ -81,6 +81,14 @@ export class StepReplica {
   toldNewView: number | undefined;
   /** The content of its VIEW-CHANGEs since its latest start. */
   ownViewChanges: OwnViewChange[] = [];
+  /** The last VIEW-CHANGE that it sent since its latest start. */
+  toldViewChange: ViewChangeRef | undefined;
+  /** Whether it has started a view change, and has neither made progress nor restarted since. */
+  isStalled = false;
+  /** The shortest time that it has given a view change. */
+  shortestTimeoutUs: Micros | undefined;
+  /** Digests of the batches that it lacks and has not asked for, with the number of STATUS messages that omitted each. */
+  readonly unasked = new Map<string, number>();
   /** Number of STATUS messages that it received. Each may report missing messages. */
   statuses = 0;
   /** The last message that it received, if that contains a batch. */
@@ -120,6 +128,7 @@ export class StepReplica {
   }
 
   learnBatch(digest: string, requests: readonly RequestRef[] | null, sequence: number): void {
+    if (requests !== null) this.unasked.delete(digest);
     const known = this.batches.get(digest);
     if (known === undefined) {
       if (requests !== null) this.batches.set(digest, { requests, sequence, isSure: true });
@@ -206,6 +215,9 @@ export class StepReplica {
     this.viewChanges = [];
     this.newViews = [];
     this.ownViewChanges = [];
+    this.toldViewChange = undefined;
+    this.isStalled = false;
+    this.unasked.clear();
     this.received = undefined;
     this.demands.length = 0;
     this.touched.length = 0;

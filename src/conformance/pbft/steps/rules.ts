@@ -20,6 +20,16 @@ export const RULES = {
     statement:
       'Any replica may supply a missing batch that a new view proposes or that others have executed, because its digest proves the content.',
   },
+  fetchBatch: {
+    name: 'FetchBatch',
+    section: '§4.4',
+    statement: 'A replica asks the others for a batch that a new view proposes and that it lacks.',
+  },
+  backOff: {
+    name: 'BackOff',
+    section: '§4.5.2',
+    statement: 'If a view change brings no progress in time, a replica gives the next one more time.',
+  },
   installState: {
     name: 'InstallState',
     section: '§4.3, thesis §4.6',

@@ -3,6 +3,7 @@ import { hash53 } from '../../../kernel/hash.js';
 import type { Micros } from '../../../kernel/units.js';
 import { readNewView, readStatus, readViewChange, type ViewChangeRef } from '../message.js';
 import type { PbftReader } from '../reader.js';
+import { checkAsked } from './accept.js';
 import type { StepContext } from './context.js';
 import { NO_VIEW, tellDecision } from './decisions.js';
 import { statementDigest, voteDigest } from './digest-set.js';
@@ -11,7 +12,7 @@ import { beginningProblem, minSOf } from './new-views.js';
 import type { OwnViewChange, StepReplica } from './replica.js';
 import { RULES, type StepRule } from './rules.js';
 import { ACCEPTED, PREPARED, type Sends } from './slot.js';
-import { sameProposals } from './views.js';
+import { demandBeginning, sameProposals } from './views.js';
 
 /** Kinds of votes, for {@link voteDigest}. */
 export const PROPOSAL = 1;
@@ -49,6 +50,9 @@ export function send(context: StepContext, replica: StepReplica, reader: PbftRea
       if (change === undefined) break;
       context.sent.add(statementDigest(author, type, contentOf(change)));
       viewChange(context, replica, change, timeUs);
+      if (replica.toldViewChange?.view === change.view) break;
+      replica.toldViewChange = change;
+      if (context.options.authentication === 'macs') demandBeginning(context, replica, timeUs);
       break;
     }
     case 'NewView':
@@ -60,6 +64,10 @@ export function send(context: StepContext, replica: StepReplica, reader: PbftRea
       break;
     case 'Status':
       status(context, replica, reader);
+      checkAsked(context, replica, reader);
+      break;
+    case 'FetchBatch':
+      replica.unasked.delete(digest);
       break;
   }
 }

@@ -105,6 +105,8 @@ export class StepSlot {
   executed: string | undefined;
   /** The latest pre-prepare that the replica accepted. */
   accepted: Act | undefined;
+  /** With MACs: the last pre-prepare that the replica got from the primary itself, at a time when it could accept it. */
+  offered: { readonly view: number; readonly digest: string } | undefined;
   /** What prepared last. */
   prepared: Act | undefined;
   /** Whether it has changed since the last message. */

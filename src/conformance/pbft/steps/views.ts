@@ -1,10 +1,10 @@
 import type { PbftStep } from '../../../history/pbft/steps.js';
 import { count } from '../../../kernel/count.js';
-import type { Micros } from '../../../kernel/units.js';
+import { formatDuration, type Micros } from '../../../kernel/units.js';
 import type { Proposed } from '../message.js';
 import type { StepContext } from './context.js';
 import { demand } from './demands.js';
-import { beginningProblem, minSOf } from './new-views.js';
+import { beginningProblem, decideView, minSOf } from './new-views.js';
 import type { StepReplica } from './replica.js';
 import { RULES } from './rules.js';
 
@@ -14,7 +14,13 @@ const REMEMBERED = 8;
 type Step<Name extends PbftStep['name']> = PbftStep & { readonly name: Name };
 
 /** A replica starts a view change for the next view after a timeout (§4.4), or joins f+1 others (§4.5.2). */
-export function startViewChange(context: StepContext, replica: StepReplica, view: number, timeUs: Micros): void {
+export function startViewChange(
+  context: StepContext,
+  replica: StepReplica,
+  step: Step<'StartViewChange'>,
+  timeUs: Micros,
+): void {
+  const { view, timeoutUs } = step;
   const { view: before } = replica;
   if (view <= before) {
     context.diverges(replica, {
@@ -33,12 +39,35 @@ export function startViewChange(context: StepContext, replica: StepReplica, view
         did: `started a view change to view ${view}`,
       });
     }
+    if (!joins) checkBackOff(context, replica, step, timeUs);
     context.coverage.startsViewChange(replica, joins);
   }
+  if (timeoutUs !== undefined) replica.shortestTimeoutUs = Math.min(timeoutUs, replica.shortestTimeoutUs ?? timeoutUs);
+  replica.isStalled = true;
   replica.view = view;
   replica.active = false;
   replica.notesViewChange();
   demandBeginning(context, replica, timeUs);
+}
+
+/**
+ * §4.5.2: after a view change that timed out, the next one gets more time. The timeout may grow at any pace and up to any
+ * limit, so it need only exceed the replica's shortest one.
+ */
+function checkBackOff(
+  context: StepContext,
+  replica: StepReplica,
+  { view, timeoutUs }: Step<'StartViewChange'>,
+  timeUs: Micros,
+): void {
+  const { isStalled, shortestTimeoutUs } = replica;
+  if (!isStalled || timeoutUs === undefined || shortestTimeoutUs === undefined || timeoutUs > shortestTimeoutUs) return;
+  context.diverges(replica, {
+    rule: RULES.backOff,
+    timeUs,
+    allowed: `only a timeout above ${formatDuration(shortestTimeoutUs)}, because its last view change brought no progress`,
+    did: `started a view change to view ${view} with a timeout of ${formatDuration(timeoutUs)}`,
+  });
 }
 
 /** Whether f+1 others, of which one must be honest, may have left for this view or later ones. */
@@ -77,9 +106,12 @@ function latestOf(replica: StepReplica, place: number): number {
 /** §4.4: the primary must begin its view once it has the VIEW-CHANGEs of a quorum of honest replicas. */
 export function demandBeginning(context: StepContext, replica: StepReplica, timeUs: Micros): void {
   const { view, active } = replica;
-  if (active || context.primaryOf(view) !== replica || context.options.authentication === 'macs') return;
-  const of = context.replicas.filter(({ place }) => place !== replica.place && latestOf(replica, place) === view);
+  if (active || context.primaryOf(view) !== replica) return;
+  const of = context.replicas.filter(
+    ({ place, turned }) => place !== replica.place && !turned && latestOf(replica, place) === view,
+  );
   if (of.length + 1 < context.quorums.quorum) return;
+  if (context.options.authentication === 'macs' && !claimsSuffice(context, replica, of)) return;
   demand(context, replica, {
     rule: RULES.newView,
     timeUs,
@@ -88,6 +120,17 @@ export function demandBeginning(context: StepContext, replica: StepReplica, time
     of,
     isMet: () => replica.view > view || replica.active,
   });
+}
+
+/** With MACs, the claims of a quorum may leave open what to propose. Then the primary waits for more (thesis §3.2.4). */
+function claimsSuffice(
+  { options, quorums }: StepContext,
+  primary: StepReplica,
+  senders: readonly StepReplica[],
+): boolean {
+  const { view, viewChanges, toldViewChange } = primary;
+  if (!options.isReference || toldViewChange?.view !== view) return false;
+  return decideView(quorums, [toldViewChange, ...senders.flatMap(({ place }) => viewChanges[place]?.only(view) ?? [])]);
 }
 
 /** §4.4: a replica enters a view as its primary, or with the NEW-VIEW of its primary. */
@@ -104,6 +147,7 @@ export function enterView(context: StepContext, replica: StepReplica, step: Step
   replica.view = view;
   replica.active = true;
   replica.minS = stable;
+  replica.unasked.clear();
   replica.proposals = new Map(proposals.map(({ sequence, digest }) => [sequence, digest]));
   replica.lastSequence = Math.max(replica.stable, stable, ...proposals.map(({ sequence }) => sequence));
   replica.newViews = replica.newViews.filter((newView) => newView.view > view);

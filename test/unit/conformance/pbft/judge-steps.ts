@@ -9,6 +9,7 @@ export interface Assumed {
   readonly authentication?: 'signatures' | 'macs';
   readonly inOrder?: boolean;
   readonly oneClock?: boolean;
+  readonly isReference?: boolean;
 }
 
 export async function judgeEvents(events: readonly TraceEvent[], assumed: Assumed = {}): Promise<CheckResult> {
