@@ -6,11 +6,59 @@ const FIRST_LEADER_LIES: readonly DirectedNemesis[] = [
   { name: 'byzantine', options: { nodes: 'n1' }, lastsMs: [100, 300], pausesMs: [1, 20], rounds: 3 },
 ];
 
+/** One round from the start of the run to its end. */
+const THROUGHOUT = { lastsMs: [20_000, 20_000], pausesMs: [1, 20] } as const;
+
+/** The first leader forges senders, digests and requests. Each lie ends before the others would depose it. */
+const FIRST_LEADER_FORGES: readonly DirectedNemesis[] = [
+  {
+    name: 'byzantine',
+    options: { nodes: 'n1', behaviour: 'forged-sender+wrong-digest+tamper-request' },
+    lastsMs: [300, 600],
+    pausesMs: [100, 300],
+    rounds: 3,
+  },
+];
+
+/** Nodes fall so far behind that they need the state of another. The first one that they can ask is a traitor. */
+const LAGGARD_ASKS_TRAITOR: readonly DirectedNemesis[] = [
+  { name: 'byzantine', options: { nodes: 'n1', behaviour: 'lying-checkpoint' }, ...THROUGHOUT },
+  {
+    name: 'partition',
+    options: { shape: 'isolate-one' },
+    lastsMs: [500, 1500],
+    pausesMs: [500, 1000],
+    rounds: 3,
+    outrunsLog: true,
+  },
+];
+
+/** The leader dies while another node is cut off. So the election needs a node that lacks what the others have. */
+const LAGGARD: DirectedNemesis = {
+  name: 'partition',
+  options: { shape: 'isolate-one' },
+  lastsMs: [2000, 3000],
+  pausesMs: [300, 800],
+  rounds: 2,
+};
+const LEADER_DIES: DirectedNemesis = {
+  name: 'kill',
+  options: { target: 'leader' },
+  lastsMs: [2500, 3500],
+  pausesMs: [1200, 2000],
+};
+
 /** Schedules for systems that tolerate traitors, each as often as it is drawn. */
 export const TRAITOR_SCHEDULES: readonly (readonly DirectedNemesis[])[] = [
   FIRST_LEADER_LIES,
   FIRST_LEADER_LIES,
-  FIRST_LEADER_LIES,
+  FIRST_LEADER_FORGES,
+  FIRST_LEADER_FORGES,
+  FIRST_LEADER_FORGES,
+  LAGGARD_ASKS_TRAITOR,
+  LAGGARD_ASKS_TRAITOR,
+  [LAGGARD, LEADER_DIES],
+  [{ ...LAGGARD, outrunsLog: true }, LEADER_DIES],
   // Traitors go through all their behaviours in one run.
   [{ name: 'byzantine', options: {}, lastsMs: [100, 400], pausesMs: [1, 20], rounds: BEHAVIOURS.length }],
   // Traitors take part in elections, where certificates count.
@@ -29,22 +77,15 @@ export const TRAITOR_SCHEDULES: readonly (readonly DirectedNemesis[])[] = [
       rounds: 3,
     },
   ],
-  // Traitors are asked by a node that has fallen behind.
+  // A traitor keeps what only it knows through one election, and shows it in a later one.
   [
-    {
-      name: 'byzantine',
-      options: { behaviour: 'lying-checkpoint+wrong-digest+tamper-request' },
-      lastsMs: [500, 3000],
-      pausesMs: [1, 50],
-    },
-    {
-      name: 'partition',
-      options: { shape: 'isolate-one' },
-      lastsMs: [700, 2000],
-      pausesMs: [700, 1500],
-      rounds: 3,
-      outrunsLog: true,
-    },
+    { name: 'byzantine', options: { behaviour: 'stale-certificate' }, ...THROUGHOUT },
+    { name: 'partition', options: { shape: 'isolate-one' }, lastsMs: [1300, 2500], pausesMs: [300, 800], rounds: 4 },
+  ],
+  // A traitor votes but gives clients no valid answer, so they need a node that has given up on the leader.
+  [
+    { name: 'byzantine', options: { stay: 'true', behaviour: 'forged-sender' }, ...THROUGHOUT },
+    { name: 'partition', options: { shape: 'isolate-one' }, lastsMs: [2000, 4000], pausesMs: [50, 300], rounds: 1 },
   ],
   // Traitors stay, so that the cluster needs every honest node, also one that has missed something.
   [
