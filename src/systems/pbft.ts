@@ -1,4 +1,4 @@
-import { AssayError, defineSystem, durationMs, numberOption, z } from 'assay/plugin';
+import { AssayError, defineSystem, durationMs, flag, numberOption, z } from 'assay/plugin';
 import { PbftReader, pbftSafety, pbftSteps, pbftTraceSpecification } from '../conformance/pbft/index.js';
 import { PBFT_MUTANTS, pbftBugs } from '../consensus/mutants/pbft.js';
 import {
@@ -27,6 +27,9 @@ const options = z
       .enum(PBFT_READ_MODES)
       .default('ordered')
       .describe('in the order of all requests, or at once by a quorum that agrees (§5.1.3)'),
+    faultyClients: flag(false).describe(
+      'whether clients first send each request with MACs that are wrong for f replicas; no effect with signatures',
+    ),
     mutant: z
       .enum(PBFT_MUTANTS.map(({ name }) => name))
       .optional()
@@ -84,7 +87,7 @@ export default defineSystem({
         throw new AssayError('bad-argument', `pbft needs at least ${LEAST_NODES} nodes, not ${nodes.length}`);
       }
       if (!keys) throw new AssayError('harness', `the pbft node ${id} was given no keys`);
-      const { reads: _, retryMs: __, mutant, ...chosen } = options.parse(given);
+      const { reads: _, retryMs: __, faultyClients: ___, mutant, ...chosen } = options.parse(given);
       return createReplica({ id, nodes, keys, random, options: { ...defaults, ...chosen, bugs: pbftBugs(mutant) } });
     },
   },
@@ -111,7 +114,9 @@ export default defineSystem({
   intolerable: () => [],
   mutants: PBFT_MUTANTS,
   traceSpecification: pbftTraceSpecification,
-  steadiness({ viewChangeTimeoutMs }, nodes) {
+  steadiness({ authentication, faultyClients, viewChangeTimeoutMs }, nodes) {
+    // A request that the primary cannot authenticate makes the backups of a correct PBFT change the view.
+    if (faultyClients && authentication === 'macs') return undefined;
     const { quorum, faulty } = quorumsOf(nodes);
     // The primaries of up to f views in a row may be down. Each of these views doubles the timeout.
     return { quorum, electionMs: viewChangeTimeoutMs * 2 ** (faulty - 1), backsOff: true };
@@ -120,7 +125,7 @@ export default defineSystem({
     const reader = new PbftReader(nodes);
     return [
       pbftSafety({ nodes, inOrder, logWindow }, reader),
-      pbftSteps({ nodes, inOrder, authentication, logWindow, checkpointInterval }, reader),
+      pbftSteps({ nodes, inOrder, authentication, logWindow, checkpointInterval, isReference: true }, reader),
     ];
   },
 });

@@ -1,21 +1,14 @@
 import { loadCatalogue } from 'assay';
 import { describe, expect, it } from 'vitest';
 import { PBFT_MUTANTS } from '../../src/consensus/mutants/pbft.js';
-import { checkerOf, oneForEachHint, runHint, violated } from '../support/mutants.js';
+import { checkerOf, oneForEachHint, rulesBroken, runHint, violated } from '../support/mutants.js';
 
 const SEEDS = 5;
 /** Enough for a busy machine. On an idle one, each takes a few seconds. */
 const TIMEOUT_MS = 120_000;
 
 /** Mutants whose entry explains why they are not noticed. They are repeated here, so that nobody adds one by mistake. */
-const EXCUSED = [
-  'pbft-mac-attack',
-  'pbft-vc-not-highest-view-certificate',
-  'pbft-vc-quorum-counted-on-wrong-set',
-  'pbft-vc-missing-request-body',
-  'pbft-vc-lock-without-unlock',
-  'pbft-ckpt-gc-during-view-change',
-];
+const EXCUSED = ['pbft-vc-lock-without-unlock', 'pbft-ckpt-gc-during-view-change'];
 
 const catalogue = await loadCatalogue(process.cwd());
 
@@ -39,6 +32,18 @@ describe('known bugs of PBFT in the simulator', () => {
     expect(excused.map(({ name }) => name)).toEqual(EXCUSED);
     for (const { kill } of excused) expect(kill.notYet).toMatch(/\w+ \w+ \w+/);
   });
+});
+
+it('a timeout that does not grow shows in the trace, even if the cluster recovers', async () => {
+  const mutant = PBFT_MUTANTS.find(({ bug }) => bug === 'noBackOff');
+  if (mutant === undefined) throw new Error('no such mutant');
+  const kill = {
+    nemesis: 'packet:kind=delay,links=all,delay=150ms,interval=50ms',
+    options: { viewChangeTimeoutMs: 100, retryMs: 50 },
+    load: { timeLimitMs: 1500, rate: 20 },
+    noticedBy: 'steps',
+  } as const;
+  expect(rulesBroken(await runHint(catalogue, 'pbft', { ...mutant, kill }, 1), 'pbft-steps')).toEqual(['BackOff']);
 });
 
 describe('the reference PBFT under the same faults', () => {

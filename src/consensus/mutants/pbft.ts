@@ -16,6 +16,23 @@ const BUSY = { timeLimitMs: 12_000, rate: 400, concurrency: 20 } as const;
 /** For faults that begin at once. */
 const BRIEF = { timeLimitMs: 2000, rate: 50, recoveryMs: 5000 } as const;
 
+/** The primary dies while another replica is cut off, so the view change needs one that has fallen behind. */
+const LAGGARD_NEEDED = {
+  nemesis: 'partition:shape=isolate-one,duration=500ms,interval=100ms,kill:target=leader,duration=600ms,interval=300ms',
+  options: { authentication: 'macs', viewChangeTimeoutMs: 150, retryMs: 50, statusMs: 30, checkpointInterval: 5 },
+  load: BRIEF,
+  noticedBy: 'steps',
+} as const;
+
+/** A batch prepares at a traitor alone, and a later view orders another one in its place. */
+const STALE_CERTIFICATE = {
+  nemesis:
+    'byzantine:behaviour=stale-certificate,nodes=n4,duration=20s,interval=10ms,partition:shape=isolate-one,duration=300ms,interval=150ms',
+  options: { viewChangeTimeoutMs: 100, retryMs: 50, statusMs: 30 },
+  load: { ...BRIEF, timeLimitMs: 4000, rate: 25 },
+  noticedBy: 'steps',
+} as const;
+
 export const PBFT_MUTANTS: readonly Mutant<BugName>[] = [
   // Normal case
   pbft(
@@ -206,12 +223,10 @@ export const PBFT_MUTANTS: readonly Mutant<BugName>[] = [
     'a replica that cannot authenticate a request rejects it even after f+1 others have vouched for it',
     "Clement et al. NSDI'09 (Aardvark) abstract: one faulty client makes PBFT unusable",
     {
-      nemesis: 'packet:kind=loss',
-      options: { authentication: 'macs' },
-      load: SHORT,
-      noticedBy: 'availability',
-      notYet:
-        'no nemesis corrupts clients, and the bug needs a client whose MACs convince only some replicas; a unit test of the core shows the rule, and what happens without it',
+      nemesis: 'packet:kind=loss,interval=500ms',
+      options: { authentication: 'macs', faultyClients: true },
+      load: BRIEF,
+      noticedBy: 'steps',
     },
   ),
   pbft(
@@ -265,15 +280,7 @@ export const PBFT_MUTANTS: readonly Mutant<BugName>[] = [
     'takesLowestView',
     'if different batches prepared for one sequence number, a new view proposes the one of the lowest view, not of the highest',
     "celo-org/celo-blockchain PR #366 (''PREPARED block with the highest round number'')",
-    {
-      nemesis:
-        'byzantine:behaviour=bad-new-view+equivocate+selectively-silent,duration=2s,interval=300ms,partition:duration=300ms,interval=400ms,packet:kind=loss,links=all,probability=0.3,duration=2s,interval=300ms',
-      options: { viewChangeTimeoutMs: 100, batchesInFlight: 4 },
-      load: BUSY,
-      noticedBy: 'steps',
-      notYet:
-        'needs two batches that prepared for one sequence number in two views, and a third view whose quorum knows both; no run has reached this yet; test/unit/consensus/pbft/selection.test.ts constructs it',
-    },
+    STALE_CERTIFICATE,
   ),
   pbft(
     'pbft-vc-keeps-voting-in-old-view',
@@ -292,20 +299,7 @@ export const PBFT_MUTANTS: readonly Mutant<BugName>[] = [
     'countsWatermarksOfSome',
     'a new primary counts only the VIEW-CHANGEs with the latest checkpoint when it looks for a quorum that agrees on a sequence number',
     'hyperledger-archives/fabric PR #1111',
-    {
-      nemesis: 'packet:kind=loss,links=all,kill:target=leader,duration=300ms,interval=600ms',
-      options: {
-        authentication: 'macs',
-        viewChangeTimeoutMs: 100,
-        batchesInFlight: 4,
-        checkpointInterval: 2,
-        logWindow: 8,
-      },
-      load: SHORT,
-      noticedBy: 'availability',
-      notYet:
-        'replicas exchange stable checkpoints during view changes as well, and report them in their next VIEW-CHANGE: soon all have the same one, so the bug only causes a few more view changes',
-    },
+    LAGGARD_NEEDED,
   ),
   pbft(
     'pbft-vc-no-timeout-backoff',
@@ -357,15 +351,7 @@ export const PBFT_MUTANTS: readonly Mutant<BugName>[] = [
     'fetchesNoBatches',
     'a replica never asks for a batch that it lacks and a new view proposes',
     "hyperledger-archives/fabric issue #1984 (''indicates a serious bug'')",
-    {
-      nemesis:
-        'byzantine:behaviour=silent,nodes=n4,stay=true,packet:kind=loss,links=all,probability=0.4,kill:target=leader',
-      options: { viewChangeTimeoutMs: 150 },
-      load: SHORT,
-      noticedBy: 'availability',
-      notYet:
-        'the core has a second way to get the batch: a STATUS lists the sequence numbers whose batches its sender lacks, and others answer with the whole proposal',
-    },
+    LAGGARD_NEEDED,
   ),
   pbft(
     'pbft-vc-gap-without-null-request',
@@ -462,9 +448,9 @@ export const PBFT_MUTANTS: readonly Mutant<BugName>[] = [
     'FISCO-BCOS PR #5168 (FIB-127); bft-smart commit b63112bf (hasValidProof did not compare values); bft-smart issue #62',
     {
       nemesis:
-        'byzantine:behaviour=lying-checkpoint,nodes=n1,duration=20s,interval=200ms,partition:shape=isolate-one,duration=2s,interval=1s',
-      options: { checkpointInterval: 10, logWindow: 20 },
-      load: SHORT,
+        'byzantine:behaviour=lying-checkpoint,nodes=n1,duration=20s,interval=10ms,partition:shape=isolate-one,duration=400ms,interval=300ms',
+      options: { checkpointInterval: 2, logWindow: 4, statusMs: 30 },
+      load: BRIEF,
       noticedBy: 'trace',
     },
   ),

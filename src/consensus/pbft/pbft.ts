@@ -494,8 +494,8 @@ export class Pbft implements Protocol<PbftMessage> {
       if (!this.bugs.strikes('acceptsConflictingPrePrepare')) return;
     }
     if (!this.areAuthentic(requests)) {
-      // A faulty client can send MACs that convince only some replicas. So keep the proposal: prepares of f+1 replicas
-      // would show that an honest one authenticated the requests (thesis §3.2.2).
+      // A faulty client can send MACs that convince only some replicas. So keep the proposal: with PREPAREs of f backups
+      // it would show that an honest replica authenticated the requests (thesis §3.2.2).
       if (this.options.authentication === 'macs') slot.unverified = proposal;
       if (!this.hasWeakCertificate(slot) && !this.bugs.strikes('trustsRequests')) {
         this.reject();
@@ -522,11 +522,12 @@ export class Pbft implements Protocol<PbftMessage> {
     );
   }
 
-  /** Whether f+1 replicas prepared the unverified proposal. One of them is honest, and authenticated its requests. */
+  /** Whether the primary and f backups vouch for the unverified proposal. One of these f+1 replicas is honest. */
   private hasWeakCertificate({ unverified, prepares }: Slot): boolean {
     if (unverified === undefined) return false;
-    const believes = prepares.for(unverified.view, unverified.digest).length >= this.quorums.weak;
-    return believes && !this.bugs.strikes('neverBelievesOthers');
+    const { view, digest, replica: primary } = unverified;
+    const backups = prepares.for(view, digest).filter(({ replica }) => replica !== primary);
+    return backups.length + 1 >= this.quorums.weak && !this.bugs.strikes('neverBelievesOthers');
   }
 
   /**
@@ -843,7 +844,7 @@ export class Pbft implements Protocol<PbftMessage> {
     this.counters.viewChanges++;
     this.timedRequest = undefined;
     this.emit({ kind: 'clear-timer', timer: VIEW_CHANGE_TIMER });
-    this.trace({ name: 'StartViewChange', view });
+    this.trace({ name: 'StartViewChange', view, timeoutUs: this.currentTimeoutUs() });
     this.persistence.write({ kind: 'view', view });
     const message = this.ownViewChange();
     this.viewChanges.set(this.id, message);
@@ -998,7 +999,7 @@ export class Pbft implements Protocol<PbftMessage> {
     const missing: number[] = [];
     for (let sequence = this.executed + 1; sequence <= last && missing.length < RESENT_AT_ONCE; sequence++) {
       const accepted = this.slots.get(sequence)?.accepted;
-      if (accepted?.view !== this.view || this.batches.of(accepted.digest) === undefined) missing.push(sequence);
+      if (accepted?.view !== this.view || this.wantsBatch(accepted.digest)) missing.push(sequence);
     }
     // A pending request may be in a later batch of which all messages were lost.
     return missing.length === 0 && this.requests.size > 0 ? [last + 1] : missing;
@@ -1090,8 +1091,12 @@ export class Pbft implements Protocol<PbftMessage> {
     for (const { needed } of this.slots.values()) for (const digest of needed) this.fetchBatch(digest);
   }
 
+  private wantsBatch(digest: Digest): boolean {
+    return this.batches.of(digest) === undefined && !this.bugs.strikes('fetchesNoBatches');
+  }
+
   private fetchBatch(digest: Digest): void {
-    if (this.batches.of(digest) !== undefined || this.bugs.strikes('fetchesNoBatches')) return;
+    if (!this.wantsBatch(digest)) return;
     const ask = this.statement<FetchBatch>({ type: 'FetchBatch', digest });
     for (const peer of this.peers) this.send(peer, ask);
   }

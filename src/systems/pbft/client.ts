@@ -17,11 +17,14 @@ import {
   quorumsOf,
 } from '../../consensus/pbft/index.js';
 import { type Vouched, Vouchers } from './vouchers.js';
+import { withWrongMacs } from './wrong-macs.js';
 
 export interface PbftClientOptions extends Pick<PbftOptions, 'authentication'> {
   readonly reads: 'ordered' | 'read-only';
   /** Time without an answer after which the client sends its request to all replicas. */
   readonly retryMs: number;
+  /** Whether the client first sends each ordered request with MACs that are wrong for f replicas. Default: false. */
+  readonly faultyClients?: boolean;
 }
 
 /** Known bugs as switches. Their effects are not counted, because clients have no status. */
@@ -38,6 +41,8 @@ interface Session {
 interface Sent {
   readonly body: { readonly operation: Operation; readonly session: { client: string; serial: number } };
   readonly request: ClientExtra;
+  /** The request as it is sent at first. Only that of a faulty client differs. */
+  readonly firstRequest: ClientExtra;
   readonly timestamp: number;
   readonly needed: number;
   /** Replicas that get the request itself at first. The others are only asked for the reply. */
@@ -128,10 +133,12 @@ export class PbftClient implements Client {
     const { readOnly } = how;
     const unsigned = { type: 'Request', client, timestamp, operation, readOnly } as const;
     const { auth } = authenticRequest(keys, nodes, options.authentication, unsigned);
+    const firstAuth = options.faultyClients && !readOnly ? withWrongMacs(auth, nodes, how.first) : auth;
     const sent: Sent = {
       ...how,
       body: { operation, session: { client, serial: timestamp } },
       request: { kind: 'request', readOnly, auth },
+      firstRequest: { kind: 'request', readOnly, auth: firstAuth },
       timestamp,
       once: readOnly,
     };
@@ -163,8 +170,8 @@ class Exchange {
 
   begin(): void {
     const { nodes } = this.context;
-    const { first, request } = this.sent;
-    for (const node of nodes) this.ask(node, first.includes(node) ? request : AWAIT);
+    const { first, firstRequest } = this.sent;
+    for (const node of nodes) this.ask(node, first.includes(node) ? firstRequest : AWAIT);
     this.scheduleRetry();
   }
 

@@ -29,17 +29,16 @@ describe('a batch with a request that this replica cannot authenticate', () => {
   const [first, second] = (['n2', 'n3'] as const).map((node) => cast.prepare(node, 1, proposal.digest));
   if (!first || !second) throw new Error('no prepares');
 
-  it('is prepared once f+1 other replicas have prepared it, because one of them is correct', () => {
+  it('is prepared once the primary and f backups vouch for it, because one of them is correct', () => {
     expect(
       saidBy({}, [
         ['n1', proposal],
-        ['n2', first],
+        ['n1', cast.prepare('n1', 1, proposal.digest)],
       ]),
     ).toEqual([]);
     const said = saidBy({}, [
       ['n1', proposal],
       ['n2', first],
-      ['n3', second],
     ]);
     expect(said).toHaveLength(3);
     for (const prepare of said) expect(prepare).toMatchObject({ sequence: 1, digest: proposal.digest });
