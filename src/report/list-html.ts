@@ -1,7 +1,7 @@
 import { count, grouped } from '../kernel/count.js';
 import { formatDuration } from '../kernel/units.js';
 import { CAMPAIGN_FILES } from '../store/campaign-record.js';
-import { HISTORY_FILE, HUNT_FILE, REPORT_FILE, RUN_RECORD_FILE } from '../store/results.js';
+import { HISTORY_FILE, REPORT_FILE, RUN_RECORD_FILE } from '../store/results.js';
 import { scenarioOf, withOptions } from './describe-run.js';
 import { type ListEntry, recordOf, startedAt, verdictOf } from './list-results.js';
 import { html, type Markup } from './page/markup.js';
@@ -83,7 +83,7 @@ function what(entry: ListEntry, href: (file: string) => string): Markup {
           ? html`${rule} · `
           : html`<a href="${encodeURIComponent(shown.runId)}/${REPORT_FILE}">${rule}</a> · `,
       );
-      return html`Hunt: ${entry.hunt.system}<div class="checkfacts">${found}${entry.id}</div>`;
+      return html`${entry.title}: ${entry.hunt.system}<div class="checkfacts">${found}${entry.id}</div>`;
     }
     case 'broken':
       return html`${entry.id}<div class="checkfacts">${entry.reason}</div>`;
@@ -97,7 +97,7 @@ function files(entry: ListEntry, href: (file: string) => string): Markup | undef
     case 'campaign':
       return html`<a href="${href(CAMPAIGN_FILES.json)}" download="${entry.id}.json">record</a> <a href="${href(CAMPAIGN_FILES.junit)}" download="${entry.id}.xml">JUnit</a>${entry.hasCertificate ? html` <a href="${href('certificate.html')}">certificate</a>` : undefined}`;
     case 'hunt':
-      return html`<a href="${href(HUNT_FILE)}" download="${entry.id}.json">record</a>`;
+      return html`<a href="${href(entry.file)}" download="${entry.id}.json">record</a>`;
     case 'broken':
       return undefined;
   }

@@ -5,10 +5,16 @@ import { z } from 'zod';
 import type { Verdict } from '../contracts/checker.js';
 import { messageOf } from '../kernel/errors.js';
 import { CAMPAIGN_FILES, type CampaignRecord, campaignRecordSchema } from '../store/campaign-record.js';
-import { HUNT_FILE, type ResultsStore, RUN_RECORD_FILE, RunFolder } from '../store/results.js';
+import { EXPLORATION_FILE, HUNT_FILE, type ResultsStore, RUN_RECORD_FILE, RunFolder } from '../store/results.js';
 import type { RunRecord } from '../store/run-record.js';
 
-/** What the list shows of a hunt's record. */
+/** Results that the list shows as it shows a hunt. */
+const SEARCHES = [
+  { title: 'Hunt', file: HUNT_FILE },
+  { title: 'Exploration', file: EXPLORATION_FILE },
+] as const;
+
+/** What the list shows of their records. */
 const listedHuntSchema = z.object({
   system: z.string(),
   seed: z.number(),
@@ -31,7 +37,7 @@ type ListedHunt = z.infer<typeof listedHuntSchema>;
 export type ListEntry = { readonly id: string; readonly bytes: number; readonly changedAt: Date } & (
   | { readonly kind: 'run'; readonly run: RunRecord }
   | { readonly kind: 'campaign'; readonly campaign: CampaignRecord; readonly hasCertificate: boolean }
-  | { readonly kind: 'hunt'; readonly hunt: ListedHunt }
+  | { readonly kind: 'hunt'; readonly hunt: ListedHunt; readonly title: string; readonly file: string }
   /** A folder whose record cannot be read, and why. */
   | { readonly kind: 'broken'; readonly reason: string }
 );
@@ -76,9 +82,10 @@ async function readEntry(path: string, id: string): Promise<ListEntry | undefine
         hasCertificate: existsSync(join(path, 'certificate.html')),
       };
     }
-    if (existsSync(join(path, HUNT_FILE))) {
-      const text = await readFile(join(path, HUNT_FILE), 'utf8');
-      return { ...common, kind: 'hunt', hunt: listedHuntSchema.parse(JSON.parse(text)) };
+    const search = SEARCHES.find(({ file }) => existsSync(join(path, file)));
+    if (search) {
+      const text = await readFile(join(path, search.file), 'utf8');
+      return { ...common, ...search, kind: 'hunt', hunt: listedHuntSchema.parse(JSON.parse(text)) };
     }
     if (existsSync(join(path, RUN_RECORD_FILE))) {
       return { ...common, kind: 'run', run: await new RunFolder(path).readRecord() };

@@ -10,6 +10,7 @@ import { CAMPAIGN_FILES } from '../store/campaign-record.js';
 import { deleteWithRuns } from '../store/clean-results.js';
 import { COMPRESSED, recordedFile } from '../store/recorded-file.js';
 import {
+  EXPLORATION_FILE,
   HISTORY_FILE,
   HUNT_FILE,
   REPORT_FILE,
@@ -46,6 +47,7 @@ const SERVED: Readonly<Record<string, string>> = {
   [CAMPAIGN_FILES.html]: 'text/html; charset=utf-8',
   [CAMPAIGN_FILES.json]: 'application/json; charset=utf-8',
   [CAMPAIGN_FILES.junit]: 'application/xml; charset=utf-8',
+  [EXPLORATION_FILE]: 'application/json; charset=utf-8',
   [HUNT_FILE]: 'application/json; charset=utf-8',
   'certificate.html': 'text/html; charset=utf-8',
   'certificate.json': 'application/json; charset=utf-8',

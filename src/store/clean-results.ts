@@ -2,7 +2,14 @@ import { readdirSync, readFileSync, rmSync, statSync } from 'node:fs';
 import { join } from 'node:path';
 import { AssayError } from '../kernel/errors.js';
 import { CAMPAIGN_FILES } from './campaign-record.js';
-import { HISTORY_FILE, HUNT_FILE, REPORT_FILE, type ResultsStore, RUN_RECORD_FILE } from './results.js';
+import {
+  EXPLORATION_FILE,
+  HISTORY_FILE,
+  HUNT_FILE,
+  REPORT_FILE,
+  type ResultsStore,
+  RUN_RECORD_FILE,
+} from './results.js';
 
 /** A run, or a campaign or hunt with its runs, in the results folder. */
 export interface StoredResult {
@@ -93,7 +100,7 @@ function mayBeInProgress({ finished, changedMs }: StoredResult, nowMs: number): 
 }
 
 /** Records that describe a result, and the record of a run. */
-const RECORDS = [CAMPAIGN_FILES.json, HUNT_FILE, RUN_RECORD_FILE];
+const RECORDS = [CAMPAIGN_FILES.json, HUNT_FILE, EXPLORATION_FILE, RUN_RECORD_FILE];
 
 /** Deletes a result. Its record goes last, so that an interrupted deletion can be repeated. */
 export function deleteResult(store: ResultsStore, id: string): void {
@@ -135,7 +142,7 @@ interface AnyRecord {
   /** Of a campaign. A hunt has other data here. */
   readonly runs?: unknown;
   readonly replaced?: readonly { readonly runId: string }[];
-  /** Of a hunt. */
+  /** Of a hunt or an exploration. */
   readonly failures?: readonly Partial<Record<'smallest' | 'story', { readonly runId?: string }>>[];
 }
 

@@ -21,6 +21,7 @@ export const RUN_RECORD_FILE = 'run.json';
 export const HISTORY_FILE = 'history.ndjson';
 export const TRACE_FILE = 'trace.ndjson';
 export const HUNT_FILE = 'hunt.json';
+export const EXPLORATION_FILE = 'exploration.json';
 export const REPORT_FILE = 'report.html';
 
 /** `20261123T140501`: the beginning of every folder's name, so that folders sort by time. */
@@ -146,7 +147,7 @@ export class ResultsStore {
         : `there is no ${kind.noun} "${name}" in ${this.path}`,
       choice.length > 0
         ? `Try one of: ${choice.join(', ')}`
-        : `Start a ${kind.noun} with \`assay ${kind.command} raft\`.`,
+        : `Start ${/^[aeiou]/.test(kind.noun) ? 'an' : 'a'} ${kind.noun} with \`assay ${kind.command} raft\`.`,
     );
   }
 

@@ -47,10 +47,14 @@ it('an exploration prints the story of each violation, with a command that repea
   const folder = temporaryFolder();
   const { stdout, exitCode } = await assay(
     folder,
-    'explore raft --mutant persist-nothing --faults 1 --runs 4 --seed 1'.split(' '),
+    'explore raft --mutant persist-nothing --faults 1 --runs 4 --seed 1 --jobs 2'.split(' '),
   );
   expect(stdout).toMatch(/asks for votes.*before the vote was durable/s);
   expect(exitCode).toBe(1);
   const [, command = ''] = /Replay: npx assay (.*)/.exec(stdout) ?? [];
   expect((await assay(folder, command.split(' '))).exitCode).toBe(1);
+  const resumed = await assay(folder, 'explore raft --resume latest --runs 1 --jobs 1'.split(' '));
+  expect(resumed.stdout).toContain(command);
+  expect(resumed.stdout).toContain('in 5 runs of raft (seed 1)');
+  expect(resumed.exitCode).toBe(1);
 });

@@ -1,112 +1,112 @@
-import { type Command, Option } from 'commander';
+import type { Command } from 'commander';
 import pc from 'picocolors';
 import { count } from '../../kernel/count.js';
 import { renderStory } from '../../report/terminal.js';
-import { type Exploration, explore } from '../../runner/explore/explore.js';
+import { earlierSearch } from '../../runner/earlier-search.js';
+import {
+  EXPLORATIONS,
+  type ExplorationFailure,
+  type ExplorationRecord,
+} from '../../runner/explore/exploration-record.js';
+import { exploreAndStore } from '../../runner/explore/stored-exploration.js';
 import { find, loadCatalogue } from '../../runner/plugins/catalogue.js';
 import { DURATION_HELP } from '../../runner/plugins/parse-options.js';
-import { shrinkSimulated } from '../../runner/schedules/shrink-run.js';
-import { performTrial } from '../../runner/schedules/trial.js';
+import { defaultJobs } from '../../runner/pool/default-jobs.js';
+import { RunPool } from '../../runner/pool/run-pool.js';
+import { ownFlagName } from '../../runner/replay-command.js';
 import { REPORT_FILE, ResultsStore } from '../../store/results.js';
-import type { RunRecord } from '../../store/run-record.js';
 import { exitCodeOfRun } from '../exit-codes.js';
-import { randomSeed, seedFlag } from '../flags/load-flags.js';
-import { resultsFlag } from '../flags/results-flag.js';
+import { randomSeed } from '../flags/load-flags.js';
+import { addSearchFlags, DEFAULT_BUDGET_MS, type SearchFlags } from '../flags/search-flags.js';
 import { givenSystemOptions } from '../flags/system-flags.js';
-import { durationFlag, integerFlag } from '../flags/typed-flags.js';
+import { integerFlag } from '../flags/typed-flags.js';
 import { shortPath, verdictWord } from '../output/print-checks.js';
 import { withProgress } from '../output/with-progress.js';
 import type { Session } from '../session.js';
 
-/** Duration of a search without `--budget`, `--runs` and `--faults`. */
-const DEFAULT_BUDGET_MS = 5 * 60_000;
-
-/** The most runs with which one violation is shrunk. Its schedule is small from the start. */
-const SHRINKING_RUNS = 1000;
-
-interface ExploreFlags {
-  readonly budget?: number;
-  readonly runs?: number;
+interface ExploreFlags extends SearchFlags {
   readonly faults?: number;
-  readonly nodes?: number;
-  readonly seed?: number;
-  readonly results: string;
 }
 
 /** `assay explore <system>`: faults at exact steps and messages of a small simulated cluster. */
 export function addExplore(program: Command, session: Session): void {
   const command = program
     .command('explore <system>')
-    .description('search for bugs that need exact timing: faults at single steps and messages of a small cluster')
-    .optionsGroup('Effort:')
-    .addOption(durationFlag('budget', `time after which the search ends (default: ${DEFAULT_BUDGET_MS / 60_000}m)`))
-    .addOption(integerFlag('runs', 'number of runs after which the search ends', { min: 1, max: 1_000_000_000 }))
-    .addOption(
-      integerFlag('faults', 'try all schedules with up to this many faults, and no others', { min: 1, max: 9 }),
-    )
-    .optionsGroup('Runs:')
-    .addOption(
-      integerFlag('nodes', 'number of nodes (default: 3, or as many as the system needs)', { min: 1, max: 99 }),
-    )
-    .addOption(seedFlag())
-    .optionsGroup('Results:')
-    .addOption(resultsFlag())
-    .option('--json', 'print the result as JSON')
-    .addHelpOption(new Option('-h, --help', 'show this help'))
+    .description('search for bugs that need exact timing: faults at single steps and messages of a small cluster');
+  addSearchFlags(command, {
+    noun: 'exploration',
+    defaultNodes: '3, or as many as the system needs',
+    own: [integerFlag('faults', 'try all schedules with up to this many faults, and no others', { min: 1, max: 9 })],
+  })
     .addHelpText('after', `\n${DURATION_HELP}\n\nExample: assay explore raft --faults 1`)
     .action(async (systemName: string, flags: ExploreFlags) => {
       const catalogue = await loadCatalogue(session.folder);
       const system = find('system', systemName, catalogue.systems);
       const store = new ResultsStore(flags.results);
-      const systemOptions = givenSystemOptions(command, system);
-      const { runs, faults, nodes, seed = randomSeed() } = flags;
+      const given = {
+        system: system.name,
+        systemOptions: givenSystemOptions(command, system),
+        nodes: flags.nodes,
+        seed: flags.seed,
+      };
+      const earlier = flags.resume === undefined ? undefined : earlierSearch(store, flags.resume, EXPLORATIONS, given);
+      const { systemOptions, nodes, seed = randomSeed() } = earlier ?? given;
+      const { runs, faults = earlier?.faults, jobs = defaultJobs() } = flags;
       const budgetMs = flags.budget ?? ((runs ?? faults) === undefined ? DEFAULT_BUDGET_MS : undefined);
-      session.note(`Exploring ${system.name}, seed ${seed}. Ctrl-C ends the search.`);
-      const stored: RunRecord[] = [];
-      await withProgress(session, async (signal, view) => {
-        const result = await explore(
+      session.note(`Exploring ${system.name}, seed ${seed}, ${count(jobs, 'run')} at a time. Ctrl-C ends the search.`);
+      for (const failure of earlier?.failures ?? []) printFailure(failure, store, session);
+      const pool = new RunPool(jobs, { folder: session.folder });
+      const { record, folder } = await withProgress(session, (signal, view) =>
+        exploreAndStore(
           { system: system.name, systemOptions, nodes, seed, faults, runs, budgetMs },
           {
             catalogue,
+            store,
+            pool,
             signal,
-            onProgress: (current) => view.show(describeFound(current)),
-            async onViolation(broken, run) {
-              const drawnOptions = Object.keys(run.systemOptions).filter((name) => !(name in systemOptions));
-              const limits = { drawnOptions, leastNodes: nodes, mostRuns: SHRINKING_RUNS };
-              const record =
-                (await shrinkSimulated(run, broken, { catalogue, store, signal, ...limits })) ??
-                (await performTrial(run, { catalogue, store, signal: new AbortController().signal }));
-              stored.push(record);
+            earlier,
+            onProgress: (current) => view.show(describeFound(current.runs, current.violations)),
+            onFailure(failure) {
               view.clear();
-              session.print(`${pc.bold(broken.rule)} (${broken.checker})`);
-              session.print(renderStory(record.story ?? record.narrative.slice(0, 1)));
-              session.print(`  Report: ${shortPath(store.open(record.id).file(REPORT_FILE))}`);
-              session.print(`  Replay: ${record.replay}\n`);
+              printFailure(failure, store, session);
             },
           },
-        );
-        view.clear();
-        session.print(
-          `${pc.bold(verdictWord(result.verdict))}: ${describeFound(result)} of ${system.name} (seed ${seed}).`,
-        );
-        for (const sentence of describeReach(result, faults ?? 1)) session.print(sentence);
-        const violations = result.violations.map((each, index) => ({
-          ...each,
-          runId: stored[index]?.id,
-          story: stored[index]?.story,
-        }));
-        session.printJson({ system: system.name, seed, ...result, violations });
-        session.exitCode = exitCodeOfRun({ verdict: result.verdict, error: signal.aborted ? 'stopped' : result.error });
-      });
+        ),
+      ).finally(() => pool.close());
+      printExploration(record, `--${ownFlagName('resume', system)} ${shortPath(folder)}`, session);
+      session.exitCode = exitCodeOfRun({ verdict: record.verdict, error: record.finished ? record.error : 'stopped' });
     });
 }
 
-function describeFound({ runs, violations }: Exploration): string {
+function printFailure(
+  { rule, checker, story }: Omit<ExplorationFailure, 'firstRun'>,
+  store: ResultsStore,
+  session: Session,
+): void {
+  session.print(`${pc.bold(rule)} (${checker})`);
+  if (story === undefined) return;
+  session.print(renderStory(story.events));
+  session.print(`  Report: ${shortPath(`${store.path}/${story.runId}/${REPORT_FILE}`)}`);
+  session.print(`  Replay: ${story.replay}\n`);
+}
+
+function printExploration(record: ExplorationRecord, resumeFlag: string, session: Session): void {
+  const { failures, ...rest } = record;
+  const { system, seed, verdict, runs, faults, position } = record;
+  session.print(`${pc.bold(verdictWord(verdict))}: ${describeFound(runs, failures)} of ${system} (seed ${seed}).`);
+  for (const sentence of describeReach(record)) session.print(sentence);
+  const hasMore = faults === undefined || position.systematic.faults <= faults;
+  if (hasMore) session.print(pc.dim(`Continue: npx assay explore ${system} ${resumeFlag}`));
+  const violations = failures.map(({ story, ...each }) => ({ ...each, runId: story?.runId, story: story?.events }));
+  session.printJson({ ...rest, violations });
+}
+
+function describeFound(runs: ExplorationRecord['runs'], violations: readonly unknown[]): string {
   const found = violations.length > 0 ? count(violations.length, 'violation') : 'no violation';
   return `${found} in ${count(runs.valid + runs.invalid + runs.unknown, 'run')}`;
 }
 
-function describeReach({ complete, nodes, runs, error }: Exploration, wanted: number): string[] {
+function describeReach({ complete, nodes, runs, error, faults: wanted = 1 }: ExplorationRecord): string[] {
   const { faults = 0, schedules = 0 } = complete ?? {};
   return [
     faults > 0 &&

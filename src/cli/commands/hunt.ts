@@ -1,61 +1,42 @@
-import { availableParallelism } from 'node:os';
 import { type Command, Option } from 'commander';
 import pc from 'picocolors';
 import { count, grouped } from '../../kernel/count.js';
 import { formatDuration, usFromMs } from '../../kernel/units.js';
 import { renderStory } from '../../report/terminal.js';
-import { earlierHunt } from '../../runner/hunt/earlier-hunt.js';
+import { earlierSearch } from '../../runner/earlier-search.js';
 import { hunt } from '../../runner/hunt/hunt.js';
-import type { HuntFailure, HuntRecord } from '../../runner/hunt/hunt-record.js';
+import { HUNTS, type HuntFailure, type HuntRecord } from '../../runner/hunt/hunt-record.js';
 import { find, loadCatalogue } from '../../runner/plugins/catalogue.js';
 import { DURATION_HELP } from '../../runner/plugins/parse-options.js';
+import { defaultJobs } from '../../runner/pool/default-jobs.js';
 import { RunPool } from '../../runner/pool/run-pool.js';
 import { ownFlagName } from '../../runner/replay-command.js';
 import { ResultsStore } from '../../store/results.js';
 import { exitCodeOfRun } from '../exit-codes.js';
-import { randomSeed, seedFlag } from '../flags/load-flags.js';
-import { resultsFlag } from '../flags/results-flag.js';
+import { randomSeed } from '../flags/load-flags.js';
+import { addSearchFlags, DEFAULT_BUDGET_MS, type SearchFlags } from '../flags/search-flags.js';
 import { givenSystemOptions } from '../flags/system-flags.js';
-import { durationFlag, integerFlag } from '../flags/typed-flags.js';
 import { shortPath, verdictWord } from '../output/print-checks.js';
 import { withProgress } from '../output/with-progress.js';
 import type { Session } from '../session.js';
 
-/** Duration of a hunt without `--budget` and `--runs`. */
-const DEFAULT_BUDGET_MS = 5 * 60_000;
-
 /** The most violations that the terminal shows: about one screen. */
 const MOST_SHOWN = 6;
 
-interface HuntFlags {
-  readonly budget?: number;
-  readonly runs?: number;
-  readonly jobs?: number;
-  readonly nodes?: number;
-  readonly seed?: number;
+interface HuntFlags extends SearchFlags {
   readonly withoutTraces?: boolean;
-  readonly resume?: string;
-  readonly results: string;
 }
 
 /** `assay hunt <system>`: many short and different runs in the simulator, to find bugs that long and regular runs miss. */
 export function addHunt(program: Command, session: Session): void {
   const command = program
     .command('hunt <system>')
-    .description('search for bugs: many short simulated runs, each with other options, clients and faults')
-    .optionsGroup('Effort:')
-    .addOption(durationFlag('budget', `time after which the hunt ends (default: ${DEFAULT_BUDGET_MS / 60_000}m)`))
-    .addOption(integerFlag('runs', 'number of runs after which the hunt ends', { min: 1, max: 1_000_000_000 }))
-    .addOption(integerFlag('jobs', 'number of runs at a time (default: the number of cores)', { min: 1, max: 256 }))
-    .optionsGroup('Runs:')
-    .addOption(integerFlag('nodes', 'number of nodes (default: different in each run)', { min: 1, max: 99 }))
-    .addOption(seedFlag())
-    .option('--without-traces', 'judge runs as if the nodes recorded no traces')
-    .optionsGroup('Results:')
-    .option('--resume <hunt>', 'continue an earlier hunt: its id, its folder or latest')
-    .addOption(resultsFlag())
-    .option('--json', "print the hunt's record as JSON")
-    .addHelpOption(new Option('-h, --help', 'show this help'))
+    .description('search for bugs: many short simulated runs, each with other options, clients and faults');
+  addSearchFlags(command, {
+    noun: 'hunt',
+    defaultNodes: 'different in each run',
+    own: [new Option('--without-traces', 'judge runs as if the nodes recorded no traces')],
+  })
     .addHelpText(
       'after',
       `\n${DURATION_HELP}\nOptions of the system that you give are the same in every run; the others are drawn.\n\nExample: assay hunt raft --budget 10m --reads lease`,
@@ -65,15 +46,16 @@ export function addHunt(program: Command, session: Session): void {
       const system = find('system', systemName, catalogue.systems);
       const store = new ResultsStore(flags.results);
       const given = {
+        system: system.name,
         systemOptions: givenSystemOptions(command, system),
         nodes: flags.nodes,
         seed: flags.seed,
         traces: !flags.withoutTraces,
       };
-      const earlier = flags.resume === undefined ? undefined : earlierHunt(store, flags.resume, system.name, given);
+      const earlier = flags.resume === undefined ? undefined : earlierSearch(store, flags.resume, HUNTS, given);
       const { systemOptions, nodes, seed = randomSeed(), traces = true } = earlier ?? given;
       const budgetMs = flags.budget ?? (flags.runs === undefined ? DEFAULT_BUDGET_MS : undefined);
-      const jobs = flags.jobs ?? availableParallelism();
+      const jobs = flags.jobs ?? defaultJobs();
       session.note(
         `Hunting bugs in ${system.name}, seed ${seed}, ${count(jobs, 'run')} at a time. Ctrl-C ends the hunt.`,
       );

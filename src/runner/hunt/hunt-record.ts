@@ -1,7 +1,8 @@
 import { z } from 'zod';
+import { HUNT_FILE } from '../../store/results.js';
 import { runOptionsSchema } from '../../store/run-record.js';
 
-export { HUNT_FILE } from '../../store/results.js';
+export { HUNT_FILE };
 
 const failureSchema = z.object({
   /** The rule that was broken first, and the checker that noticed it. */
@@ -45,6 +46,8 @@ export const huntRecordSchema = z.object({
   reached: z.array(z.string()),
   leads: z.array(z.object({ run: z.number().int(), options: runOptionsSchema })),
 });
+
+export const HUNTS = { noun: 'hunt', file: HUNT_FILE, command: 'hunt', schema: huntRecordSchema };
 
 export type HuntRecord = z.infer<typeof huntRecordSchema>;
 export type HuntFailure = z.infer<typeof failureSchema>;

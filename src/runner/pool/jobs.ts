@@ -1,5 +1,7 @@
 import type { RunOptions } from '../../store/run-record.js';
+import type { ScheduledRun } from '../../store/schedule-file.js';
 import type { EndedRun, Trial } from '../certification/campaign-run.js';
+import type { ExploredRun } from '../explore/explored-run.js';
 import type { HuntedRun } from '../hunt/hunted-run.js';
 import type { PluginFiles } from '../plugins/catalogue.js';
 import type { Progress } from '../run/progress.js';
@@ -10,6 +12,12 @@ export interface HuntedJob {
   readonly options: RunOptions;
   /** The folder whose plugins the run may use. */
   readonly folder: string;
+}
+
+/** A run of an exploration. It leaves no files. */
+export interface ExploredJob extends Pick<HuntedJob, 'folder'> {
+  readonly kind: 'explored';
+  readonly options: ScheduledRun;
 }
 
 /** A run of a campaign. */
@@ -23,10 +31,11 @@ export interface CampaignJob {
 }
 
 /** What a thread can be asked to do. */
-export type Job = HuntedJob | CampaignJob;
+export type Job = HuntedJob | ExploredJob | CampaignJob;
 
 export interface ResultOf {
   readonly hunted: HuntedRun;
+  readonly explored: ExploredRun;
   /** Undefined if the run could not start on the thread. */
   readonly campaign: EndedRun | undefined;
 }

@@ -1,7 +1,9 @@
 import type { RunOptions } from '../../store/run-record.js';
+import type { ScheduledRun } from '../../store/schedule-file.js';
+import { type ExploredRun, notExplored } from '../explore/explored-run.js';
 import { type HuntedRun, notPerformed } from '../hunt/hunted-run.js';
-import type { HuntedJob } from './jobs.js';
-import { ThreadPool } from './thread-pool.js';
+import type { ExploredJob, HuntedJob } from './jobs.js';
+import { type JobOptions, ThreadPool } from './thread-pool.js';
 
 /**
  * Real time after which a run is given up. Nodes of a faulty system may send each other messages without end while virtual
@@ -29,5 +31,13 @@ export class RunPool extends ThreadPool {
     const outcome = await this.perform(job, { urgent, limitMs: LONGEST_RUN_MS });
     if (outcome.kind === 'dropped') return undefined;
     return outcome.kind === 'done' ? outcome.result : notPerformed(outcome.reason);
+  }
+
+  /** Like {@link run}, for a run of an exploration. */
+  async explore(options: ScheduledRun, how: Pick<JobOptions, 'urgent' | 'signal'>): Promise<ExploredRun | undefined> {
+    const job: ExploredJob = { kind: 'explored', options, ...this.settings };
+    const outcome = await this.perform(job, { ...how, limitMs: LONGEST_RUN_MS });
+    if (outcome.kind === 'dropped') return undefined;
+    return outcome.kind === 'done' ? outcome.result : notExplored(outcome.reason);
   }
 }

@@ -2,31 +2,46 @@ import { parentPort } from 'node:worker_threads';
 import { AssayError } from '../../kernel/errors.js';
 import { ResultsStore } from '../../store/results.js';
 import { performCampaignRun } from '../certification/campaign-run.js';
+import { performExplored } from '../explore/explored-run.js';
 import { performHunted } from '../hunt/hunted-run.js';
 import { type Catalogue, loadCatalogue, loadPluginFiles } from '../plugins/catalogue.js';
-import type { CampaignJob, FromWorker, HuntedJob, ResultOf, ToWorker } from './jobs.js';
+import type { CampaignJob, FromWorker, Job, ResultOf, ToWorker } from './jobs.js';
 
 const catalogues = new Map<string, Catalogue>();
 let running: AbortController | undefined;
 
 parentPort?.on('message', async (message: ToWorker) => {
   if (message.kind === 'abort') running?.abort();
-  else send({ kind: 'done', result: await (message.kind === 'hunted' ? hunted(message) : ofCampaign(message)) });
+  else send({ kind: 'done', result: await perform(message) });
 });
 
 function send(message: FromWorker): void {
   parentPort?.postMessage(message);
 }
 
-async function hunted({ options, folder }: HuntedJob): Promise<ResultOf['hunted']> {
-  const catalogue = catalogues.get(folder) ?? (await loadCatalogue(folder));
-  catalogues.set(folder, catalogue);
-  return performHunted(options, catalogue);
-}
-
-async function ofCampaign({ plugins, results, ...run }: CampaignJob): Promise<ResultOf['campaign']> {
+async function perform(job: Job): Promise<ResultOf[Job['kind']]> {
   running = new AbortController();
   const { signal } = running;
+  switch (job.kind) {
+    case 'hunted':
+      return performHunted(job.options, await catalogueOf(job.folder));
+    case 'explored':
+      return performExplored(job.options, await catalogueOf(job.folder), signal);
+    case 'campaign':
+      return ofCampaign(job, signal);
+  }
+}
+
+async function catalogueOf(folder: string): Promise<Catalogue> {
+  const catalogue = catalogues.get(folder) ?? (await loadCatalogue(folder));
+  catalogues.set(folder, catalogue);
+  return catalogue;
+}
+
+async function ofCampaign(
+  { plugins, results, ...run }: CampaignJob,
+  signal: AbortSignal,
+): Promise<ResultOf['campaign']> {
   try {
     const ended = await performCampaignRun(run, {
       catalogue: await loadPluginFiles(plugins),

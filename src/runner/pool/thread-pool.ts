@@ -30,7 +30,7 @@ export class ThreadPool {
   private readonly threads = new Set<Thread>();
   private closed = false;
 
-  constructor(private readonly size: number) {}
+  constructor(readonly size: number) {}
 
   /** Performs a job as soon as a thread is free. After {@link close}, it stays pending. */
   perform<Given extends Job>(job: Given, options: JobOptions): Promise<Outcome<ResultOf[Given['kind']]>> {

@@ -184,7 +184,7 @@ describe('assay serve', () => {
   });
 });
 
-describe('a hunt in the results', () => {
+describe.each(['hunt.json', 'exploration.json'])('a search with its %s', (file) => {
   const id = '20261123T160000-hunt';
 
   function writeHunt(finished: boolean): void {
@@ -192,7 +192,7 @@ describe('a hunt in the results', () => {
     onTestFinished(() => rmSync(join(store.path, id), { recursive: true, force: true }));
     const failures = [{ rule: 'VoteOnce', smallest: { runId: 'smallest' } }];
     const hunt = { format: 1, id, system: 'raft', seed: 1, startedAt: '2026-11-23', finished, wallMs: 1, failures };
-    writeFileSync(join(store.path, id, 'hunt.json'), JSON.stringify({ ...hunt, verdict: 'invalid' }));
+    writeFileSync(join(store.path, id, file), JSON.stringify({ ...hunt, verdict: 'invalid' }));
   }
 
   const remove = (headers: Record<string, string>, name = id) =>
@@ -220,7 +220,7 @@ describe('a hunt in the results', () => {
     ]) {
       expect(await remove(headers)).toBe(403);
     }
-    for (const name of ['', '..%2Fresults', 'latest', `${id}/hunt.json`])
+    for (const name of ['', '..%2Fresults', 'latest', `${id}/${file}`])
       expect(await remove({ origin }, name)).toBe(404);
     expect(store.names()).toContain(id);
     expect(await remove({ origin })).toBe(200);
