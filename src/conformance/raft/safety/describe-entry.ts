@@ -12,3 +12,8 @@ export function describeEntry(
   const digest = entry.digest === undefined ? '' : ` (digest ${entry.digest.toString(16)})`;
   return `index ${index} of term ${entry.term}${digest}`;
 }
+
+/** "entry 2", "entries 2 to 5". */
+export function describeRange(first: number, last: number): string {
+  return first === last ? `entry ${first}` : `entries ${first} to ${last}`;
+}

@@ -2,7 +2,7 @@ import type { EntryRef, TraceEvent } from '../../../history/trace.js';
 import { type Micros, showTime } from '../../../kernel/units.js';
 import type { Cluster } from './cluster.js';
 import { sameVoters, snapshotEnd } from './configurations.js';
-import { describeCell } from './describe-entry.js';
+import { describeCell, describeRange } from './describe-entry.js';
 import { ancestorAt, type Cell, firstDifference } from './log-tree.js';
 import type { RaftNode } from './node.js';
 
@@ -61,11 +61,11 @@ function truncation(
     );
     return;
   }
-  const what = `${showTime(timeUs)}: ${node.id} removed entries ${from} to ${last.index}; the first was ${describeCell(removed)}.`;
+  const what = `${showTime(timeUs)}: ${node.id} removed ${describeRange(from, last.index)}; ${from === last.index ? 'it' : 'the first'} was ${describeCell(removed)}.`;
   if (node.leading) {
     cluster.report(
       'LeaderAppendOnly',
-      `${node.id} removed entries ${from} to ${last.index} from its log while it led term ${node.term}`,
+      `${node.id} removed ${describeRange(from, last.index)} from its log while it led term ${node.term}`,
       [node.id],
       timeUs,
       [what],
@@ -98,7 +98,7 @@ function truncation(
     const replacement = entries[0] === undefined ? 'nothing' : `an entry of the same term ${entries[0].term}`;
     cluster.report(
       'TruncateOnlyOnConflict',
-      `${node.id} removed entries ${from} to ${last.index} from its log without a conflict`,
+      `${node.id} removed ${describeRange(from, last.index)} from its log without a conflict`,
       [node.id],
       timeUs,
       [
@@ -182,7 +182,7 @@ export function installSnapshot(
   if (same?.term === term && log.length < before.index - index) {
     cluster.report(
       'TruncateOnlyOnConflict',
-      `${node.id} dropped entries ${index + 1} to ${before.index} when it installed a snapshot that ends within its log`,
+      `${node.id} dropped ${describeRange(index + 1, before.index)} when it installed a snapshot that ends within its log`,
       [node.id],
       timeUs,
       [

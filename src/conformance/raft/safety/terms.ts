@@ -2,6 +2,7 @@ import type { TraceEvent } from '../../../history/trace.js';
 import { type Micros, showTime } from '../../../kernel/units.js';
 import type { Cluster } from './cluster.js';
 import { snapshotEnd } from './configurations.js';
+import { describeRange } from './describe-entry.js';
 import { certainVote } from './elections.js';
 import { extend } from './log.js';
 import { ancestorAt, firstDifference } from './log-tree.js';
@@ -73,7 +74,7 @@ export function initState(cluster: Cluster, node: RaftNode, event: TraceEvent & 
     if (prefix || last.index < cluster.tree.floor) {
       cluster.report(
         'LogSurvivesRestart',
-        `${node.id} lost the durable entries ${node.last.index + 1} to ${durable.index} in a restart`,
+        `${node.id} lost the durable ${describeRange(node.last.index + 1, durable.index)} in a restart`,
         [node.id],
         timeUs,
         [

@@ -78,6 +78,8 @@ describe('a restart', () => {
   it('LogSurvivesRestart: the title says which entries are lost', async () => {
     const { anomalies } = await judge([...PROLOGUE, init('n2', { term: 1, votedFor: 'n1' })]);
     expect(anomalies[0]?.title).toBe('n2 lost the durable entries 1 to 2 in a restart');
+    const one = await judge([...PROLOGUE, init('n2', { term: 1, votedFor: 'n1', log: BOTH.slice(0, 1) })]);
+    expect(one.anomalies[0]?.title).toBe('n2 lost the durable entry 2 in a restart');
   });
 
   it('resets the commit index, because uncommitted entries may be lost', async () => {
