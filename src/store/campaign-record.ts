@@ -42,6 +42,8 @@ const campaignRunSchema = z.object({
   nodesNotBack: z.boolean().optional(),
   /** What ended the run early: the user, or a failure of the harness. `assay certify --resume` repeats such a run, unless it found a violation. */
   stoppedBy: z.enum(['user', 'harness']).optional(),
+  /** False for a varied run in which slow service is no failure. */
+  judgesService: z.boolean().optional(),
 });
 
 /** A varied run that found nothing. It has no folder, and its verdict is not part of the campaign's. */
@@ -49,6 +51,7 @@ const variedRunSchema = z.object({
   title: z.string(),
   verdict: z.enum(['valid', 'unknown']),
   options: runOptionsSchema,
+  judgesService: campaignRunSchema.shape.judgesService,
 });
 
 /** Options of the clients that varied runs draw, unless the user chose them. */

@@ -24,6 +24,9 @@ export const HUNT_FILE = 'hunt.json';
 export const EXPLORATION_FILE = 'exploration.json';
 export const REPORT_FILE = 'report.html';
 
+/** A folder with a temporary file counts as unfinished. */
+const IN_USE_FILE = 'in-use.tmp';
+
 /** `20261123T140501`: the beginning of every folder's name, so that folders sort by time. */
 export function timeStamp(time: Date): string {
   return time.toISOString().replace(/[-:]/g, '').slice(0, 15);
@@ -52,6 +55,16 @@ export class RunFolder {
 
   write(name: string, text: string): void {
     guardSpace(this.path, () => writeFileAside(this.file(name), text));
+  }
+
+  /** Keeps `assay serve` and `assay clean` from deleting the folder during `work`, even if its record says that it is finished. */
+  async whileInUse<Result>(work: () => Promise<Result>): Promise<Result> {
+    this.write(IN_USE_FILE, '');
+    try {
+      return await work();
+    } finally {
+      this.remove(IN_USE_FILE);
+    }
   }
 
   /** Removes a file, whether it is compressed or not. */

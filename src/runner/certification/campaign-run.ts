@@ -19,6 +19,12 @@ export interface EndedRun {
 
 const SERVICE_CHECKERS: readonly string[] = ['availability', 'steady-service'];
 
+export function hasViolation({ checks }: RunRecord, { judgesService }: Trial): boolean {
+  return checks.some(
+    ({ checker, verdict }) => verdict === 'invalid' && (judgesService || !SERVICE_CHECKERS.includes(checker)),
+  );
+}
+
 /**
  * Performs a run of a campaign, on whichever thread. A valid simulated run loses its trace.
  *
@@ -31,9 +37,7 @@ export async function performCampaignRun(
   const storing = { ...environment, store, dropReplayableTrace: true };
   if (trial === undefined) return { record: await executeRun(options, storing), isStored: true };
   const tried = await performTrial(options, environment);
-  const isViolated = tried.checks.some(
-    ({ checker, verdict }) => verdict === 'invalid' && (trial.judgesService || !SERVICE_CHECKERS.includes(checker)),
-  );
+  const isViolated = hasViolation(tried, trial);
   if (!isViolated && (tried.error === undefined || environment.signal.aborted))
     return { record: tried, isStored: false };
   // Has a signal of its own: what was found is also stored when the user stops the campaign.

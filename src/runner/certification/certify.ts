@@ -108,7 +108,7 @@ export async function certify(given: CertifyOptions, environment: CertifyEnviron
   const name = `${timeStamp(startedAt)}-certify-${options.system}-${options.profile}-${options.seed}${part}`;
   const folder = store.create(name);
   const frame = { ...frameOf(planned), id: folder.id, startedAt: startedAt.toISOString(), ...(shard && { shard }) };
-  return perform({ folder, frame, steps, environment });
+  return folder.whileInUse(() => perform({ folder, frame, steps, environment }));
 }
 
 /**
@@ -121,6 +121,10 @@ export async function certify(given: CertifyOptions, environment: CertifyEnviron
 export async function resumeCampaign(name: string, environment: CertifyEnvironment): Promise<Campaign> {
   requireJobs(environment);
   const { folder, record } = await openCampaign(environment.store, name);
+  return folder.whileInUse(() => resume(folder, record, environment));
+}
+
+async function resume(folder: RunFolder, record: CampaignRecord, environment: CertifyEnvironment): Promise<Campaign> {
   const { plan } = record;
   if (plan === undefined) {
     throw new AssayError(
@@ -221,7 +225,7 @@ async function perform({ folder, frame, steps, environment, before }: Work): Pro
   };
   const keep = (run: RunRecord, { title, trial }: CampaignStep): void => {
     budget?.took(run.options.backend, run.wallMs);
-    const summary = summaryOfRun(run, title, signal.aborted);
+    const summary = { ...summaryOfRun(run, title, signal.aborted), ...trial };
     // The first run with a violation keeps its trace. Later runs with the same violation add nothing that a replay
     // could not restore.
     const isKnown = runs.some(({ verdict, cause }) => verdict === summary.verdict && cause === summary.cause);
@@ -238,10 +242,10 @@ async function perform({ folder, frame, steps, environment, before }: Work): Pro
     environment.onRun(run, title);
     write();
   };
-  const note = ({ error, verdict, options, checks }: RunRecord, { title }: CampaignStep): void => {
+  const note = ({ error, verdict, options, checks }: RunRecord, { title, trial }: CampaignStep): void => {
     // It was interrupted, so `--resume` repeats it.
     if (error) return;
-    varied.push({ title, verdict: verdict === 'valid' ? 'valid' : 'unknown', options });
+    varied.push({ title, verdict: verdict === 'valid' ? 'valid' : 'unknown', options, ...trial });
     // What a run reached was tested only if all its checkers decided.
     if (checks.every((check) => check.verdict === 'valid' || check.checker === 'evidence'))
       coverage.add({ checks }, true);

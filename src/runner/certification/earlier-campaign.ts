@@ -1,28 +1,30 @@
-import { readFileSync } from 'node:fs';
-import { join } from 'node:path';
-import { CAMPAIGN_FILES, type CampaignRecord, campaignRecordSchema } from '../../store/campaign-record.js';
+import type { CampaignRecord } from '../../store/campaign-record.js';
 import type { ResultsStore } from '../../store/results.js';
+import { RUN_DEFAULTS } from '../run/defaults.js';
+import { campaignIn } from './open-campaign.js';
 
-/** The newest finished campaign before `id` whose command differs in the seed alone. */
+/** Commands of older versions have these flags even if the user gave none. */
+const DEFAULT_FLAGS: readonly string[] = [
+  `concurrency ${RUN_DEFAULTS.concurrency}`,
+  `rate ${RUN_DEFAULTS.rate}`,
+  `recovery ${RUN_DEFAULTS.recoveryMs}ms`,
+  `operation-timeout ${RUN_DEFAULTS.operationTimeoutMs}ms`,
+];
+
+/** The newest finished campaign before `id` whose command differs only in the seed and in flags that state a default. */
 export function earlierCampaign(store: ResultsStore, id: string, command: string): CampaignRecord | undefined {
   for (const name of store.names().reverse()) {
     if (name >= id || !name.includes('-certify-')) continue;
-    const campaign = read(join(store.path, name, CAMPAIGN_FILES.json));
-    if (campaign?.finished && campaign.shard === undefined && seedless(campaign.command) === seedless(command))
+    const campaign = campaignIn(store, name);
+    if (campaign?.finished && campaign.shard === undefined && essenceOf(campaign.command) === essenceOf(command))
       return campaign;
   }
   return undefined;
 }
 
-/** Undefined if the file cannot be read: an old campaign that was damaged must not end a new one. */
-function read(file: string): CampaignRecord | undefined {
-  try {
-    return campaignRecordSchema.parse(JSON.parse(readFileSync(file, 'utf8')));
-  } catch {
-    return undefined;
-  }
-}
-
-function seedless(command: string): string {
-  return command.replace(/ --seed \d+/, '');
+function essenceOf(command: string): string {
+  return command
+    .split(' --')
+    .filter((flag) => !flag.startsWith('seed ') && !DEFAULT_FLAGS.includes(flag))
+    .join(' --');
 }

@@ -1,4 +1,5 @@
 import { readFileSync } from 'node:fs';
+import { join } from 'node:path';
 import { AssayError, messageOf } from '../../kernel/errors.js';
 import { CAMPAIGN_FILES, type CampaignRecord, campaignRecordSchema } from '../../store/campaign-record.js';
 import type { ResultsStore, RunFolder } from '../../store/results.js';
@@ -14,6 +15,15 @@ export async function openCampaign(
 ): Promise<{ readonly folder: RunFolder; readonly record: CampaignRecord }> {
   const folder = store.open(name, { noun: 'campaign', file: CAMPAIGN_FILES.json, command: 'certify' });
   return { folder, record: readCampaign(folder.file(CAMPAIGN_FILES.json)) };
+}
+
+/** Undefined if the folder has no readable campaign: an old one that was damaged must not end a new one. */
+export function campaignIn(store: ResultsStore, id: string): CampaignRecord | undefined {
+  try {
+    return readCampaign(join(store.path, id, CAMPAIGN_FILES.json));
+  } catch {
+    return undefined;
+  }
 }
 
 /** @throws AssayError `bad-file` */

@@ -1,13 +1,15 @@
 import { worstVerdict } from '../../contracts/checker.js';
 import { count, grouped } from '../../kernel/count.js';
 import { hash32 } from '../../kernel/hash.js';
-import type { CampaignEvidence, CampaignRecord, CampaignRun } from '../../store/campaign-record.js';
+import type { CampaignEvidence, CampaignRecord, CampaignRun, VariedRun } from '../../store/campaign-record.js';
 import { type RunFolder, timeStamp } from '../../store/results.js';
 import type { RunOptions } from '../../store/run-record.js';
 import { executeRun } from '../run/execute-run.js';
+import { performTrial } from '../schedules/trial.js';
+import { hasViolation } from './campaign-run.js';
 import { type Campaign, type CertifyEnvironment, writeCampaign } from './certify.js';
 import { CONFIDENCE, chanceOfLuck, cleanRunsNeeded, type FailureRate } from './clean-runs.js';
-import { AGAIN, type SeenFailure } from './seen-failure.js';
+import { AGAIN, type SeenFailure, type SeenRun } from './seen-failure.js';
 import { cellOf, summaryOfRun } from './summary-of-run.js';
 
 export interface ProofPlan {
@@ -68,14 +70,17 @@ export async function proveFix(
   ];
   const most = steps.length + (MOST_REPLACED - 1) * plan.runs;
   const runs: CampaignRun[] = [];
+  const excused: VariedRun[] = [];
   let folder: RunFolder | undefined;
   const write = (): Campaign => {
     const [{ options }] = steps as [Step];
     // Created after the first run, so that a run that is refused leaves no empty folder.
     folder ??= store.create(`${timeStamp(startedAt)}-prove-fix-${options.system}-${plan.seed}`);
     const seenAgain = runs.some(({ verdict }) => verdict === 'invalid');
-    const finished = !signal.aborted && (runs.length === steps.length || (seenAgain && !measures));
+    const finished = !signal.aborted && (runs.length + excused.length === steps.length || (seenAgain && !measures));
     const evidence = finished ? evidenceOf(plan, runs) : undefined;
+    if (evidence && excused.length > 0)
+      evidence.summary += ` Not counted: ${count(excused.length, 'varied run')} with slow service, which the campaign did not judge either.`;
     const record: CampaignRecord = {
       format: 1,
       id: folder.id,
@@ -86,22 +91,35 @@ export async function proveFix(
       seed: plan.seed,
       startedAt: startedAt.toISOString(),
       finished,
-      progress: { done: runs.filter(({ stoppedBy }) => stoppedBy !== 'user').length, of: steps.length },
+      progress: {
+        done: runs.filter(({ stoppedBy }) => stoppedBy !== 'user').length + excused.length,
+        of: steps.length,
+      },
       wallMs: Date.now() - startedAt.getTime(),
       verdict: worstVerdict([
         ...runs.filter((run) => !lacksEvidence(run)).map(({ verdict }) => verdict),
         evidence?.verdict ?? 'unknown',
       ]),
       runs,
+      ...(excused.length > 0 && { varied: excused }),
       ...(evidence && { evidence }),
       leftOut: [],
       command: commandOf(plan),
     };
     return { record: writeCampaign(folder, record, store), folder: folder.path };
   };
+  const replace = (title: string): void => {
+    if (!title.startsWith(AGAIN) && !measures && steps.length < most) steps.push(drawStep());
+  };
   // The list grows while it is read.
-  for (const [index, { title, options }] of steps.entries()) {
+  for (const [index, { title, options: seen }] of steps.entries()) {
     if (signal.aborted) break;
+    const { judgesService = true, ...options } = seen;
+    if (!judgesService && (await isOnlySlow(options, environment))) {
+      excused.push({ title, verdict: 'unknown', options, judgesService });
+      replace(title);
+      continue;
+    }
     const run = await executeRun(options, {
       catalogue,
       store,
@@ -110,9 +128,8 @@ export async function proveFix(
       onProgress: (progress) => environment.onProgress(progress, { number: index + 1, of: steps.length, title }),
     });
     const summary = summaryOfRun(run, title, signal.aborted);
-    runs.push(summary);
-    const isReplaced = lacksEvidence(summary) && !title.startsWith(AGAIN) && !measures;
-    if (isReplaced && steps.length < most) steps.push(drawStep());
+    runs.push({ ...summary, ...(!judgesService && { judgesService }) });
+    if (lacksEvidence(summary)) replace(title);
     environment.onRun(run, title);
     write();
     if (run.verdict === 'invalid' && !measures) break;
@@ -122,7 +139,16 @@ export async function proveFix(
 
 interface Step {
   readonly title: string;
-  readonly options: RunOptions;
+  readonly options: SeenRun;
+}
+
+/** Tries the run in memory, so that no folder calls a run invalid that does not count. */
+async function isOnlySlow(
+  options: RunOptions,
+  { catalogue, signal }: Pick<CertifyEnvironment, 'catalogue' | 'signal'>,
+): Promise<boolean> {
+  const tried = await performTrial(options, { catalogue, signal });
+  return tried.verdict === 'invalid' && !hasViolation(tried, { judgesService: false });
 }
 
 function titleOf(options: RunOptions): string {

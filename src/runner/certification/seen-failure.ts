@@ -4,9 +4,12 @@ import { AssayError } from '../../kernel/errors.js';
 import { causesOf } from '../../report/causes.js';
 import { causeNameOf } from '../../report/findings.js';
 import { CAMPAIGN_FILES, type CampaignRun } from '../../store/campaign-record.js';
-import { type ResultsStore, RunFolder } from '../../store/results.js';
+import { ResultsStore, RunFolder } from '../../store/results.js';
 import type { RunOptions } from '../../store/run-record.js';
-import { openCampaign } from './open-campaign.js';
+import { campaignIn, openCampaign } from './open-campaign.js';
+
+/** The options of a run, and whether its campaign counted slow service as a failure. Default: it did. */
+export type SeenRun = RunOptions & Pick<CampaignRun, 'judgesService'>;
 
 /** A failure that a run or a campaign showed. */
 export interface SeenFailure {
@@ -17,9 +20,9 @@ export interface SeenFailure {
   /** How many runs of a campaign failed; of several violations, the rarest. Undefined if only one run is known. */
   readonly seen: { readonly failed: number; readonly runs: number } | undefined;
   /** A failed run for each violation. */
-  readonly failed: readonly RunOptions[];
+  readonly failed: readonly SeenRun[];
   /** The runs that could have failed, and are repeated with new seeds. */
-  readonly population: readonly RunOptions[];
+  readonly population: readonly SeenRun[];
 }
 
 /** The title of a run that repeats a failed run, also with its seed, begins with this. */
@@ -42,7 +45,8 @@ function isRun(store: ResultsStore, name: string): boolean {
 }
 
 async function failureOfRun(store: ResultsStore, name: string): Promise<SeenFailure> {
-  const run = await store.open(name).readRecord();
+  const folder = store.open(name);
+  const run = await folder.readRecord();
   if (run.verdict !== 'invalid') throw noViolation(run.id);
   if (run.options.schedule) {
     throw new AssayError(
@@ -51,7 +55,7 @@ async function failureOfRun(store: ResultsStore, name: string): Promise<SeenFail
       'Name the run from which it was shrunk, or repeat the search that found it.',
     );
   }
-  const options = [run.options];
+  const options = [{ ...run.options, judgesService: inItsCampaign(folder)?.judgesService }];
   return {
     id: run.id,
     causes: [causeNameOf(run) ?? 'violation'],
@@ -59,6 +63,15 @@ async function failureOfRun(store: ResultsStore, name: string): Promise<SeenFail
     failed: options,
     population: options,
   };
+}
+
+function inItsCampaign(run: RunFolder): CampaignRun | undefined {
+  const store = new ResultsStore(dirname(run.path));
+  for (const id of store.names().reverse()) {
+    const found = campaignIn(store, id)?.runs.find(({ runId }) => runId === run.id);
+    if (found) return found;
+  }
+  return undefined;
 }
 
 async function failureOfCampaign(store: ResultsStore, name: string): Promise<SeenFailure> {
@@ -70,11 +83,16 @@ async function failureOfCampaign(store: ResultsStore, name: string): Promise<See
   const isDrawn = ({ backend, title, verdict }: CampaignRun) =>
     backends.has(backend) && verdict !== 'unknown' && !title.startsWith(AGAIN);
   const drawn = record.runs.filter(isDrawn);
-  const optionsOf = async ({ runId }: CampaignRun) =>
-    (await new RunFolder(join(dirname(folder.path), runId)).readRecord()).options;
+  const optionsOf = async ({ runId, judgesService }: CampaignRun): Promise<SeenRun> => ({
+    ...(await new RunFolder(join(dirname(folder.path), runId)).readRecord()).options,
+    judgesService,
+  });
   const failed = await Promise.all(causes.map(({ shortest }) => optionsOf(shortest)));
   const varied = backends.has('sim') ? (record.varied ?? []).filter(({ verdict }) => verdict === 'valid') : [];
-  const population = [...(await Promise.all(drawn.map(optionsOf))), ...varied.map(({ options }) => options)];
+  const population = [
+    ...(await Promise.all(drawn.map(optionsOf))),
+    ...varied.map(({ options, judgesService }) => ({ ...options, judgesService })),
+  ];
   const rarest = Math.min(...causes.map(({ runs }) => runs.filter(isDrawn).length));
   return {
     id: record.id,

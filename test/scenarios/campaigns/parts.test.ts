@@ -1,7 +1,9 @@
 import { cpSync, writeFileSync } from 'node:fs';
 import { describe, expect, it } from 'vitest';
 import { certify, resumeCampaign } from '../../../src/runner/certification/certify.js';
+import { earlierCampaign } from '../../../src/runner/certification/earlier-campaign.js';
 import { mergeShards } from '../../../src/runner/certification/merge-shards.js';
+import { deleteWithRuns } from '../../../src/store/clean-results.js';
 import { outcomeOf, SMALL, smallEnvironment } from '../../support/small-campaign.js';
 
 const VARIED = { ...SMALL, variedRuns: 3 };
@@ -75,4 +77,28 @@ describe('a campaign in parts', () => {
     expect(record.budget?.leftOut).toHaveLength(3);
     expect(record.evidence?.summary).toMatch(/left out 3 of 4 runs\. Nothing was tested with register × /);
   });
+
+  it('that had used up its budget cannot be deleted while it continues', async () => {
+    const environment = await smallEnvironment({ budgetMs: 0 });
+    const { record } = await certify(SMALL, environment);
+    expect(record.finished).toBe(true);
+    const remove = () => deleteWithRuns(environment.store, record.id, Date.now());
+    const resumed = resumeCampaign(record.id, environment);
+    // Lets it read its record.
+    await Promise.resolve();
+    expect.soft(remove).toThrow('may still be running');
+    await resumed;
+    expect(remove()).toContain(record.id);
+  });
+});
+
+it('a campaign is compared with one of an earlier version, whose command spelled out the defaults', async () => {
+  const environment = await smallEnvironment({ budgetMs: 0 });
+  const { record, folder } = await certify(SMALL, environment);
+  const command = (load: string, seed: number) =>
+    `npx assay certify raft --profile quick --backend sim ${load}--check-budget 60000ms --seed ${seed}`;
+  const older = command('--concurrency 10 --rate 200 --recovery 15000ms --operation-timeout 5000ms ', 1);
+  writeFileSync(`${folder}/campaign.json`, JSON.stringify({ ...record, command: older }));
+  expect(earlierCampaign(environment.store, 'later', command('', 2))?.id).toBe(record.id);
+  expect(earlierCampaign(environment.store, 'later', command('--rate 2000 ', 2))).toBeUndefined();
 });

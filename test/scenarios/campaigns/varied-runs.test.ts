@@ -1,6 +1,8 @@
 import { describe, expect, it } from 'vitest';
 import { performCampaignRun } from '../../../src/runner/certification/campaign-run.js';
 import { certify } from '../../../src/runner/certification/certify.js';
+import { planProof, proveFix } from '../../../src/runner/certification/prove-fix.js';
+import { findFailure } from '../../../src/runner/certification/seen-failure.js';
 import { find } from '../../../src/runner/plugins/catalogue.js';
 import { runOptions } from '../../../src/runner/run/defaults.js';
 import { LOAD_OPTIONS } from '../../../src/store/campaign-record.js';
@@ -53,6 +55,21 @@ describe('a varied run', () => {
     expect(await performCampaignRun({ options, trial: { judgesService } }, environment)).toMatchObject({
       isStored: judgesService,
     });
+  });
+
+  it('that does not judge slow service does not refute a fix by it', async () => {
+    let runs = 0;
+    // The matrix and the first varied run pass. The user's recovery is shorter than the drawn one.
+    const broken = await brokenWhen('safety', () => ++runs > 2);
+    const { record } = await certify({ ...SMALL, variedRuns: 2 }, broken);
+    const failure = await findFailure(broken.store, record.runs[1]?.runId ?? '');
+    const slow = await brokenWhen('availability', () => true);
+    const proof = await proveFix(planProof(failure, { seed: 1, runs: 1 }), slow);
+    expect(proof.record).toMatchObject({ verdict: 'unknown', finished: true, progress: { done: 2, of: 2 } });
+    expect(record.varied).toMatchObject([{ judgesService: false }]);
+    expect((await findFailure(broken.store, record.id)).failed).toEqual(failure.failed);
+    const still = await proveFix(planProof(failure, { seed: 1 }), broken);
+    expect(still.record.runs).toMatchObject([{ verdict: 'invalid', judgesService: false }]);
   });
 
   it('is not valid if its violation does not occur again', async () => {
