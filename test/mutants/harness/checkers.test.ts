@@ -1,5 +1,5 @@
 import { executeRun, loadCatalogue, type RunOptions, runOptions } from 'assay';
-import { describe, expect, it } from 'vitest';
+import { assert, describe, expect, it } from 'vitest';
 import type { Checker, CheckResult, Verdict } from '../../../src/contracts/checker.js';
 import type { System } from '../../../src/contracts/system.js';
 import type { RunEvent } from '../../../src/history/events.js';
@@ -7,22 +7,46 @@ import { Random } from '../../../src/kernel/random.js';
 import { find } from '../../../src/runner/plugins/catalogue.js';
 import { planRun } from '../../../src/runner/run/plan-run.js';
 import { createWorkloadAndCheckers } from '../../../src/runner/run/run-checkers.js';
+import { PLANTED_BUGS } from '../../support/coordination/planted-bugs.js';
+import { simulateRun } from '../../support/coordination/simulated-run.js';
 
 const catalogue = await loadCatalogue(process.cwd());
 const raft = find('system', 'raft', catalogue.systems);
-const node = raft.node as Extract<System['node'], { kind: 'hosted' }>;
+const hosted = ({ node }: System) => node as Extract<System['node'], { kind: 'hosted' }>;
+const node = hosted(raft);
 
 /** Each node is a cluster of its own, and clients ask any of them. */
-const splitBrain: Partial<System> = {
-  node: { ...node, create: (context) => node.create({ ...context, nodes: [context.id] }) },
+const splitBrainOf = (system: System): Partial<System> => ({
+  node: { ...hosted(system), create: (context) => hosted(system).create({ ...context, nodes: [context.id] }) },
   client(context) {
-    const clients = context.nodes.map((id) => raft.client({ ...context, nodes: [id] }));
+    const clients = context.nodes.map((id) => system.client({ ...context, nodes: [id] }));
     return {
       async invoke(operation) {
         // Accounts exist everywhere, so that their balances can differ.
         const asked = operation.f === 'open' ? clients : [context.random.pick(clients)];
         return context.random.pick(await Promise.all(asked.map((client) => client.invoke(operation))));
       },
+    };
+  },
+});
+
+const splitBrain = splitBrainOf(raft);
+
+/** The nodes have a known bug. */
+const withMutant = (system: System, mutant: string): Partial<System> => ({
+  node: {
+    ...hosted(system),
+    create: (context) => hosted(system).create({ ...context, options: { ...(context.options as object), mutant } }),
+  },
+});
+
+/** No update is ever answered. */
+const readOnly: Partial<System> = {
+  client(context) {
+    const client = raft.client(context);
+    return {
+      invoke: async (operation) =>
+        operation.f === 'read' ? client.invoke(operation) : { type: 'info', error: 'timeout' },
     };
   },
 };
@@ -57,7 +81,7 @@ const saying = (verdict: Verdict): CheckResult => ({
   facts: {},
 });
 
-/** All events of a run of Raft with these changes. */
+/** All events of a run with these changes to its system. */
 async function eventsOf(options: RunOptions, changes: Partial<System>): Promise<RunEvent[]> {
   const events: RunEvent[] = [];
   const recorders = (['history', 'trace'] as const).map(
@@ -68,7 +92,8 @@ async function eventsOf(options: RunOptions, changes: Partial<System>): Promise<
       conclude: () => saying('valid'),
     }),
   );
-  const systems = new Map([['raft', { ...raft, ...changes, traceCheckers: () => recorders }]]);
+  const system = find('system', options.system, catalogue.systems);
+  const systems = new Map([[system.name, { ...system, ...changes, traceCheckers: () => recorders }]]);
   await executeRun(options, {
     catalogue: { ...catalogue, systems },
     signal: new AbortController().signal,
@@ -86,7 +111,32 @@ const MUTANTS: Readonly<Record<string, Mutation>> = {
   'reads the other stream': ({ reads }) => ({ reads: reads === 'trace' ? 'history' : 'trace' }),
 };
 
-/** Expects that each checker keeps the contract, and that none of its mutants does. Without names: those of the workload. */
+/** Expects that the checker accepts the first run and rejects the second, and that none of its mutants does. */
+async function expectToTellApart(
+  create: () => Checker,
+  runs: readonly (readonly RunEvent[])[],
+  isOfWorkload: boolean,
+): Promise<void> {
+  const { name } = create();
+  const verdicts = (mutate: Mutation = () => ({})) =>
+    Promise.all(
+      runs.map(async (events) => {
+        const checker = create();
+        Object.assign(checker, mutate(checker));
+        for (const event of events)
+          if ((event.kind === 'trace') === (checker.reads === 'trace')) checker.observe(event);
+        return (await checker.conclude(30_000)).verdict;
+      }),
+    );
+  expect(await verdicts(), name).toEqual(['valid', 'invalid']);
+  for (const [mutant, mutate] of Object.entries(MUTANTS)) {
+    expect(await verdicts(mutate), `${name}, ${mutant}`).not.toEqual(['valid', 'invalid']);
+  }
+  // A checker of a workload that has seen nothing must say so, which makes the run unknown.
+  if (isOfWorkload) expect.soft(await verdicts(MUTANTS.deaf), `${name}, deaf`).toEqual(['unknown', 'unknown']);
+}
+
+/** The same for the named checkers of a run, by default those of its workload. There are no faults, so no schedule matters. */
 async function expectContract(
   given: Partial<RunOptions>,
   broken: Partial<System>,
@@ -96,27 +146,9 @@ async function expectContract(
   const plan = await planRun(options, catalogue);
   const create = () => createWorkloadAndCheckers(plan, new Random(options.seed).fork('workload'));
   const runs = [await eventsOf(options, {}), await eventsOf(options, broken)];
-  const verdicts = (name: string, mutate: Mutation = () => ({})) =>
-    Promise.all(
-      runs.map(async (events) => {
-        const checker = create().checkers.find((each) => each.name === name) as Checker;
-        Object.assign(checker, mutate(checker));
-        for (const event of events)
-          if ((event.kind === 'trace') === (checker.reads === 'trace')) checker.observe(event);
-        return (await checker.conclude(30_000)).verdict;
-      }),
-    );
-  for (const name of names ??
-    create()
-      .workload.checkers()
-      .map((checker) => checker.name)) {
-    expect(await verdicts(name), name).toEqual(['valid', 'invalid']);
-    for (const [mutant, mutate] of Object.entries(MUTANTS)) {
-      expect(await verdicts(name, mutate), `${name}, ${mutant}`).not.toEqual(['valid', 'invalid']);
-    }
-    // A checker of a workload that has seen nothing must say so, which makes the run unknown.
-    if (names === undefined)
-      expect.soft(await verdicts(name, MUTANTS.deaf), `${name}, deaf`).toEqual(['unknown', 'unknown']);
+  const ofWorkload = create().workload.checkers();
+  for (const name of names ?? ofWorkload.map((checker) => checker.name)) {
+    await expectToTellApart(() => create().checkers.find((each) => each.name === name) as Checker, runs, !names);
   }
 }
 
@@ -125,7 +157,47 @@ describe('a checker accepts a correct cluster and rejects a broken one, and none
 
   it.each(offered)('those of the workload $name', ({ name }) => expectContract({ workload: name }, splitBrain));
 
+  it.each([...catalogue.workloads.values()].filter((each) => !offered.includes(each)))(
+    'that of the workload $name, on a server in memory',
+    (workload) => {
+      const bug = Object.values(PLANTED_BUGS).find((each) => each.workload === workload.name);
+      assert(bug, 'the workload needs a planted bug');
+      const runs = [{}, { proxy: bug.proxy() }].map(
+        (given) => simulateRun(workload, 1, { ...given, isCalm: true }).events,
+      );
+      const context = { options: workload.options.parse({}), random: new Random(1), concurrency: 1 };
+      return expectToTellApart(() => workload.create(context).checkers()[0] as Checker, runs, true);
+    },
+  );
+
   it('those of traces', () => expectContract({}, splitBrain, ['raft-safety', 'raft-steps']));
+
+  it.each([
+    { system: 'parallel-raft', names: ['parallel-raft-safety', 'parallel-raft-steps'] },
+    { system: 'multiraft', systemOptions: { groups: 1 }, names: ['raft-safety', 'raft-steps'] },
+  ])('those of the traces of $system', ({ names, ...given }) =>
+    expectContract({ ...given, rate: 10 }, splitBrainOf(find('system', given.system, catalogue.systems)), names),
+  );
+
+  // Four of seven are too few for any certificate.
+  it('those of the traces of PBFT', () =>
+    expectContract(
+      { system: 'pbft', nodes: 7, rate: 5 },
+      withMutant(find('system', 'pbft', catalogue.systems), 'pbft-simple-majority-quorum'),
+      ['pbft-safety', 'pbft-steps'],
+    ));
+
+  it('that of moving ranges', () =>
+    expectContract(
+      { system: 'multiraft', systemOptions: { groups: 1, rebalanceMs: 200 }, rate: 10, recoveryMs: 3000 },
+      withMutant(find('system', 'multiraft', catalogue.systems), 'multi-finishes-before-taken'),
+      ['multiraft-safety'],
+    ));
+
+  it('that of steady service', () =>
+    expectContract({ timeLimitMs: 8000, rate: 20, operationTimeoutMs: 1000, recoveryMs: 3000 }, readOnly, [
+      'steady-service',
+    ]));
 
   it('that of statuses', () => expectContract({}, forgetful, ['reported-status']));
 
