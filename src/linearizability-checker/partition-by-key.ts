@@ -18,32 +18,51 @@ export function partitioned<State, Input, Output>(
 ): Partitioned {
   const numbers = new Map<string, number>();
   const sizes: number[] = [];
-  /** The previous operation's key and its number. Most histories have long runs of the same key. */
-  let last = '';
-  let lastNumber = -1;
   const keyOf = new Int32Array(operations.length);
-  let seen = 0;
-  for (; seen < operations.length; seen++) {
-    if ((seen & SMALL) === SMALL && deadline.passed()) break;
-    const key = model.partition?.((operations[seen] as Operation<Input, Output>).input) ?? '';
-    let number: number | undefined = key === last ? lastNumber : numbers.get(key);
-    if (number === undefined || number < 0) {
-      number = sizes.push(0) - 1;
-      numbers.set(key, number);
+  const isRead = inSlices(operations.length, SMALL, deadline, (from, to) => {
+    /** The previous operation's key and its number. Most histories have long runs of the same key. */
+    let last = '';
+    let lastNumber = numbers.get(last);
+    for (let index = from; index < to; index++) {
+      const key = model.partition?.((operations[index] as Operation<Input, Output>).input) ?? '';
+      let number = key === last ? lastNumber : numbers.get(key);
+      if (number === undefined) {
+        number = sizes.push(0) - 1;
+        numbers.set(key, number);
+      }
+      last = key;
+      lastNumber = number;
+      keyOf[index] = number;
+      (sizes[number] as number)++;
     }
-    last = key;
-    lastNumber = number;
-    keyOf[seen] = number;
-    (sizes[number] as number)++;
-  }
+  });
   if (model.partition === undefined && numbers.size === 0) numbers.set('', sizes.push(0) - 1);
   const members = sizes.map((size) => new Int32Array(size));
   const filled = new Int32Array(sizes.length);
-  let complete = seen === operations.length;
-  for (let index = 0; complete && index < seen; index++) {
-    if ((index & LOOK) === LOOK && deadline.passed()) complete = false;
-    const number = keyOf[index] as number;
-    (members[number] as Int32Array)[(filled[number] as number)++] = index;
-  }
+  const complete =
+    isRead &&
+    inSlices(operations.length, LOOK, deadline, (from, to) => {
+      for (let index = from; index < to; index++) {
+        const number = keyOf[index] as number;
+        (members[number] as Int32Array)[(filled[number] as number)++] = index;
+      }
+    });
   return { keys: [...numbers].map(([key, number]) => [key, members[number] as Int32Array]), complete };
+}
+
+/**
+ * False if time ran out. Each loop has a small function of its own: in a fresh process, compiling one function with all loops
+ * again for each of them takes longer than the loops do.
+ */
+function inSlices(
+  length: number,
+  slice: number,
+  deadline: Deadline,
+  work: (from: number, to: number) => void,
+): boolean {
+  for (let from = 0; from < length; from += slice) {
+    if (from > 0 && deadline.passed()) return false;
+    work(from, Math.min(length, from + slice));
+  }
+  return true;
 }

@@ -2,7 +2,7 @@ import { LOOK, type Pulse, unhurried } from './budget/deadline.js';
 import { type Model, NEVER } from './model.js';
 import type { PartitionHistory } from './partition-history.js';
 
-/** If all operations have returned, their times serve as well as ranks. */
+/** Times serve as well as ranks. An operation that never returned then has an infinite return. */
 type Replayed<Input, Output> = Pick<PartitionHistory<Input, Output>, 'size' | 'inputs' | 'outputs'> &
   Readonly<Record<'callRank' | 'returnRank', ArrayLike<number>>>;
 
@@ -30,8 +30,9 @@ export function isLinearization<State, Input, Output>(
     if (next === undefined) return false;
     state = next;
   }
-  for (let op = 0; op < history.size; op++) {
-    if (present[op] === 0 && history.returnRank[op] !== NEVER) return false;
+  for (let op = present.indexOf(0); op >= 0; op = present.indexOf(0, op + 1)) {
+    const returned = history.returnRank[op];
+    if (returned !== NEVER && returned !== Number.POSITIVE_INFINITY) return false;
   }
   return true;
 }

@@ -32,6 +32,31 @@ describe('the greedy order', () => {
     expect(Math.min(seen.legal, seen.illegal)).toBeGreaterThan(200);
   });
 
+  it('uses operations that never returned, and exists for no illegal history with them', () => {
+    const model = casRegister();
+    const seen = { helped: 0, illegal: 0 };
+    for (let seed = 0; seed < 1000; seed++) {
+      const random = new Random(seed);
+      const legal = generate(registers, { operations: 12, clients: 3, overlap: 'heavy', values: 'few' }, seed);
+      const history = legal.map((operation, index) => {
+        const call = index - random.int(0, 4);
+        return random.chance(0.3)
+          ? { input: operation.input, call }
+          : { ...operation, call, return: call + random.int(0, 2) };
+      });
+      const order = greedyOrder(
+        model,
+        timedHistory(model, history, Int32Array.from(history.keys()), unhurried),
+        unhurried,
+      );
+      if (order && order.length > history.filter((each) => 'return' in each).length) seen.helped++;
+      if (check(model, history, { explain: 0 }).verdict === 'legal') continue;
+      expect(order, `seed ${seed}`).toBeUndefined();
+      seen.illegal++;
+    }
+    expect(Math.min(seen.helped, seen.illegal)).toBeGreaterThan(100);
+  });
+
   it("decides the legal keys of a long history, with the caller's indices, and leaves the illegal one to be explained", () => {
     const shape = {
       operations: 6000,

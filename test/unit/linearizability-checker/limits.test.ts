@@ -47,9 +47,20 @@ function checked<State, Input, Output>(
   model: Model<State, Input, Output>,
   shape: Partial<Shape>,
   passes: number,
+  first: readonly Operation<NoInfer<Input>, NoInfer<Output>>[] = [],
 ): Path {
-  const operations = generate(subject, { ...SHAPE, ...shape }, 1);
+  const operations = [...first, ...generate(subject, { ...SHAPE, ...shape }, 1)];
   return { passes, run: (limits) => check(model, operations, { explain: 0, ...limits }).verdict !== 'unknown' };
+}
+
+/** Two keys with too much overlap for a guess. After them, no order is guessed. */
+function tooWide<const F>(f: F) {
+  return Array.from({ length: 40 }, (_, value) => ({
+    input: { f, key: `wide${value % 2}`, value },
+    output: null,
+    call: 0,
+    return: 1,
+  }));
 }
 
 /** A history of one client and one process. */
@@ -67,15 +78,20 @@ const { register: _, ...unguessedMutex } = mutex();
 
 const PATHS: Readonly<Record<string, Path>> = {
   'a register whose order is guessed': checked(registers, casRegister(), { values: 'few' }, 7),
-  // With a crashed operation, no order is guessed.
-  'a register with unique values': checked(registers, casRegister(), { values: 'unique', crashed: 1 }, 16),
-  'a register with few values': checked(registers, casRegister(), { values: 'few', crashed: 1 }, 37),
+  'a register with unique values': checked(
+    registers,
+    casRegister(),
+    { values: 'unique', crashed: 1 },
+    16,
+    tooWide('write'),
+  ),
+  'a register with few values': checked(registers, casRegister(), { values: 'few', crashed: 1 }, 37, tooWide('write')),
   'a queue': checked(queues, fifoQueue(), {}, 22),
   'a stack': checked(stacks, stack(), {}, 22),
   'a set': checked(sets, set(), {}, 16),
   'a counter': checked(counters, counter(), {}, 32),
   'a mutex': checked(mutexes, unguessedMutex, {}, 16),
-  'many keys': checked(keyValues, keyValue(), { values: 'unique', keys: 200, crashed: 1000 }, 715),
+  'many keys': checked(keyValues, keyValue(), { values: 'unique', keys: 200, crashed: 1000 }, 715, tooWide('put')),
   'append lists': checked(lists, appendList(), { keys: 20 }, 1065),
   'weaker models': {
     passes: 34,
