@@ -70,6 +70,9 @@ export class Pbft implements Protocol<PbftMessage> {
   private view = 0;
   /** False during a view change: after sending a VIEW-CHANGE, until a valid NEW-VIEW arrives (§4.4). */
   private active = true;
+  /** The view that a restart would recover, and the later ones with the tokens of the writes that contain them. */
+  private durableView = 0;
+  private readonly viewsByToken = new Map<number, number>();
   /** The view that was active before the current view change. */
   private formerView = 0;
   /** NEW-VIEW that started the latest active view. Undefined for view 0. */
@@ -179,6 +182,7 @@ export class Pbft implements Protocol<PbftMessage> {
     this.nowUs = nowUs;
     this.effects = [];
     for (const record of recovered as readonly PbftRecord[]) this.recover(record);
+    this.durableView = this.view;
     this.machine = StateMachine.decode(this.stable.data, this.machineOptions);
     this.executed = this.stable.sequence;
     for (const { prepared } of this.slots.values()) {
@@ -218,7 +222,7 @@ export class Pbft implements Protocol<PbftMessage> {
         else this.viewChangeTimerFired();
         break;
       case 'persisted':
-        this.persistence.completed(input.token);
+        this.persisted(input.token);
         break;
       case 'request':
         this.handleClientRequest(input.id, input.request);
@@ -227,6 +231,15 @@ export class Pbft implements Protocol<PbftMessage> {
         unreachable(input);
     }
     return this.end();
+  }
+
+  private persisted(token: number): void {
+    this.persistence.completed(token);
+    for (const [written, view] of this.viewsByToken) {
+      if (written > token) break;
+      this.durableView = view;
+      this.viewsByToken.delete(written);
+    }
   }
 
   private end(): Effect<PbftMessage>[] {
@@ -846,6 +859,7 @@ export class Pbft implements Protocol<PbftMessage> {
     this.emit({ kind: 'clear-timer', timer: VIEW_CHANGE_TIMER });
     this.trace({ name: 'StartViewChange', view, timeoutUs: this.currentTimeoutUs() });
     this.persistence.write({ kind: 'view', view });
+    this.viewsByToken.set(this.persistence.nextToken, view);
     const message = this.ownViewChange();
     this.viewChanges.set(this.id, message);
     this.broadcastWhenDurable(message);
@@ -944,6 +958,7 @@ export class Pbft implements Protocol<PbftMessage> {
     this.newView = newView;
     for (const [replica, change] of this.viewChanges) if (change.view <= view) this.viewChanges.delete(replica);
     this.persistence.write({ kind: 'new-view', newView });
+    this.viewsByToken.set(this.persistence.nextToken, view);
     const proposals = prePrepares.map(({ sequence, digest }) => ({ sequence, digest }));
     this.trace({ name: 'EnterView', view, stable, proposals });
     this.requests.forgetProposed();
@@ -1239,8 +1254,10 @@ export class Pbft implements Protocol<PbftMessage> {
     this.emit({ kind: 'trace', step });
   }
 
+  /** Reports a view only once it is durable, because a reported view must not fall in a restart. */
   status(): ProtocolStatus {
-    const { counters, active, view, primary } = this;
+    const { counters, durableView: view, primary } = this;
+    const active = this.active && view === this.view;
     const isPrimary = active && primary === this.id;
     const role = active ? (isPrimary ? 'leader' : 'follower') : 'candidate';
     return {
