@@ -12,7 +12,7 @@ const alias = [
 ];
 
 /** Files that start containers. They run one at a time, because each compares the engine's containers before and after. */
-const DOCKER = ['test/e2e/**/*docker.test.ts', 'test/contract/**/*docker.test.ts'];
+const DOCKER = ['e2e', 'contract', 'mutants'].map((folder) => `test/${folder}/**/*docker.test.ts`);
 
 /** For each project, because projects inherit no options. On a busy machine, the default of 5 s is too short. */
 const patience = { testTimeout: 60_000, hookTimeout: 60_000 };
