@@ -5,6 +5,7 @@
 // The harness controls it with JSON over HTTP on CONTROL_PORT:
 //   GET  /health                  204
 //   GET  /clock                   {"wallMs": …}: the machine's wall clock, which no fault changes
+//   POST /sync                    204, once a small file is synced to the machine's disk
 //   POST /routes                  {routes: [{listenPort, host, port, out: {meanMs, jitterMs}, back: {…}}]}
 //                                 sets all delays: `out` for bytes to the peer, `back` for bytes from it
 //   POST /datagrams               {from, nonce, count, hosts}: sends `count` datagrams to each host within 150 ms
@@ -15,6 +16,7 @@
 // relay, so run this command as another user to measure the delays of the server.
 import { createSocket } from 'node:dgram';
 import { lookup } from 'node:dns/promises';
+import { open } from 'node:fs/promises';
 import { createServer as createHttpServer } from 'node:http';
 import { connect, createServer } from 'node:net';
 import { setTimeout as wait } from 'node:timers/promises';
@@ -99,6 +101,18 @@ createServer({ noDelay: true }, (socket) => {
   socket.on('data', (bytes) => socket.write(bytes));
 }).listen(ECHO_PORT, '0.0.0.0');
 
+// --- Disk. The engine keeps the files of all containers on the same one.
+
+async function sync() {
+  const file = await open('/tmp/sync', 'a');
+  try {
+    await file.write('.');
+    await file.datasync();
+  } finally {
+    await file.close();
+  }
+}
+
 // --- Control.
 
 const relay = new Relay();
@@ -106,6 +120,7 @@ const relay = new Relay();
 const actions = {
   'GET /health': async () => undefined,
   'GET /clock': async () => ({ wallMs: Date.now() }),
+  'POST /sync': sync,
   'POST /routes': async (body) => void (await relay.setRoutes(body.routes)),
   'POST /datagrams': async (body) => void (await sendDatagrams(body)),
   'GET /datagrams': async (_, query) => received.get(query.get('nonce')) ?? {},

@@ -71,6 +71,8 @@ export interface Cluster extends AsyncDisposable {
   readonly address: AddressOf;
   /** Asks one node for its status. A node that does not answer in time is not up, whatever the adapter waits for. */
   status(node: NodeId): Promise<NodeStatus>;
+  /** Syncs a small file on the nodes' machine, if that is a real one. */
+  syncDisk?(): Promise<void>;
   readonly faults: Faults;
   /** Creates keys for clients, if the system uses keys. */
   readonly identities?: Identities;

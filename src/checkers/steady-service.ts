@@ -1,19 +1,22 @@
 import type { Anomaly, Checker, CheckResult } from '../contracts/checker.js';
 import { LEADER_WORDS, type NodeWords } from '../contracts/node-words.js';
 import type { Steadiness } from '../contracts/steadiness.js';
-import type { RunEvent, StatusEvent } from '../history/events.js';
+import type { CompletionEvent, ProcessId, RunEvent, StatusEvent } from '../history/events.js';
 import { count, enumerated } from '../kernel/count.js';
 import type { NodeId } from '../kernel/ids.js';
 import { formatDuration, type Micros, msFromUs, showTime, usFromMs } from '../kernel/units.js';
 import { type Service, serviceOf } from './availability.js';
 import { LeaderChanges } from './evidence/leader-changes.js';
 import { HealthyQuorum } from './healthy-quorum.js';
+import { RealMachine } from './real-machine.js';
 import { leavesLinksUnhealed } from './unhealed-links.js';
 
 export interface SteadyServiceOptions extends Steadiness {
   readonly nodes: readonly NodeId[];
   readonly operationTimeoutMs: number;
   readonly words?: NodeWords | undefined;
+  /** Whether the nodes ran on a real machine, which may delay them by itself. Default: false. */
+  readonly isReal?: boolean;
 }
 
 /**
@@ -27,6 +30,14 @@ const ELECTIONS = {
   inARow: 5,
   /** Time until clients are served again, besides the time limit of one operation. */
   outage: 3,
+} as const;
+
+/** Wider limits for a real machine, where one thread of a server may stall without any sign. */
+const REAL = {
+  /** Factor for the longest outage. */
+  outage: 2,
+  /** Number of needless leader changes between two changes of the faults. */
+  needless: 3,
 } as const;
 
 /**
@@ -48,13 +59,17 @@ interface CalmPeriod {
   /** False as long as earlier faults may still delay the next election. */
   countsOutages: boolean;
   readonly changes: { readonly timeUs: Micros; readonly leader: NodeId }[];
+  needlessChanges: number;
+  /** For each kind of operation: the latest invocation that the quorum left unserved. Only on a real machine. */
+  readonly unservedUs: Map<Service, Micros>;
   /** For each kind of operation: the first invocation since one last succeeded. */
   readonly waitingUs: Map<Service, Micros>;
 }
 
 /**
  * Checks what clients get while a minority is down or cut off: the others must serve them and keep their leader. It judges
- * only while no fault begins or ends, because every such change may cost an election.
+ * only while no fault begins or ends, because every such change may cost an election. On a real machine it also
+ * needs evidence that the machine kept up: see {@link RealMachine}.
  */
 export function steadyService(options: SteadyServiceOptions): Checker {
   return new SteadyServiceChecker(options);
@@ -69,6 +84,12 @@ class SteadyServiceChecker implements Checker {
   private readonly electionUs: Micros;
   private readonly outageUs: Micros;
   private readonly backsOff: boolean;
+  private readonly operationTimeoutUs: Micros;
+  /** Undefined in the simulator. */
+  private readonly machine: RealMachine | undefined;
+  /** When a stall ended a period. */
+  private stallsUs: Micros[] = [];
+  private readonly invokedUs = new Map<ProcessId, Micros>();
   /** For each kind of operation: how many are in progress, and when the last one ended. */
   private readonly attempts: Readonly<Record<Service, { open: number; endedUs: Micros }>> = {
     read: { open: 0, endedUs: 0 },
@@ -93,11 +114,16 @@ class SteadyServiceChecker implements Checker {
     this.words = words;
     this.electionUs = usFromMs(electionMs);
     const searchMs = Math.max(operationTimeoutMs, nodes.length * SILENT_NODE_MS);
-    this.outageUs = usFromMs(searchMs) + ELECTIONS.outage * this.electionUs;
+    // Clients with a short time limit give up during stalls that the cluster tolerates.
+    const toleratedStallMs = Math.min(options.toleratedStallMs ?? 0, operationTimeoutMs / 2);
+    this.machine = options.isReal ? new RealMachine(toleratedStallMs) : undefined;
+    this.outageUs = (usFromMs(searchMs) + ELECTIONS.outage * this.electionUs) * (this.machine ? REAL.outage : 1);
+    this.operationTimeoutUs = usFromMs(operationTimeoutMs);
     this.backsOff = backsOff;
   }
 
   observe(event: RunEvent): void {
+    if (this.machine) this.observeMachine(this.machine, event);
     switch (event.kind) {
       case 'phase':
         this.endPeriod(event.timeUs);
@@ -130,9 +156,9 @@ class SteadyServiceChecker implements Checker {
         const service = serviceOf(event);
         this.attempts[service].open--;
         this.attempts[service].endedUs = event.timeUs;
-        // A node that refuses an operation, such as a cas of another value, serves its client too.
-        const isServed = event.kind === 'ok' || (event.kind === 'fail' && event.node !== undefined);
+        const isServed = event.kind === 'ok' || this.isRefusal(event);
         if (isServed) this.observeAnswer(service, event.timeUs);
+        else this.observeUnserved(service, event);
         break;
       }
       default:
@@ -143,7 +169,11 @@ class SteadyServiceChecker implements Checker {
   conclude(): CheckResult {
     const [first] = this.anomalies;
     const judgedUs = this.judged.reduce((sum, { fromUs, untilUs }) => sum + untilUs - fromUs, 0);
-    const facts = { judgedMs: msFromUs(judgedUs), longestWaitMs: msFromUs(this.longestWaitUs) };
+    const facts = {
+      judgedMs: msFromUs(judgedUs),
+      longestWaitMs: msFromUs(this.longestWaitUs),
+      ...(this.machine && { stalls: this.stallsUs.length }),
+    };
     const base = { checker: this.name, facts, anomalies: this.anomalies };
     if (first && !this.hasEnded) {
       // The event of a fault comes late, so a fault may have been the cause.
@@ -152,6 +182,7 @@ class SteadyServiceChecker implements Checker {
       return { ...base, verdict: 'unknown', summary, anomalies: [] };
     }
     if (first) return { ...base, verdict: 'invalid', summary: `${first.title}.` };
+    if (this.machine) return { ...base, verdict: 'valid', summary: this.realSummary(this.machine, judgedUs) };
     const summary =
       judgedUs === 0
         ? 'Faults changed so often that no healthy majority was ever left alone.'
@@ -159,13 +190,73 @@ class SteadyServiceChecker implements Checker {
     return { ...base, verdict: 'valid', summary };
   }
 
+  private realSummary(machine: RealMachine, judgedUs: Micros): string {
+    if (!machine.seesStalls) return 'Not judged: with such short timeouts, a stall of the machine could go unnoticed.';
+    const longestUs = this.judged.reduce((most, { fromUs, untilUs }) => Math.max(most, untilUs - fromUs), 0);
+    const { length } = this.stallsUs;
+    const stalls = length === 0 ? '' : ` The machine or a node stalled ${count(length, 'time')}.`;
+    if (longestUs === 0) return `Not judged: a healthy majority was never left alone on a responsive machine.${stalls}`;
+    return longestUs <= this.outageUs
+      ? `Outages were not judged: that takes ${formatDuration(this.outageUs)} in which no fault changes and nothing stalls, and the longest such time was ${formatDuration(longestUs)}.${stalls}`
+      : `For ${formatDuration(judgedUs)} a healthy majority was left alone. Outages and ${this.words.change}s stayed within their limits.${stalls}`;
+  }
+
+  /** A stall counts like a fault: it ends the period, and a new one begins after it. */
+  private observeMachine(machine: RealMachine, event: RunEvent): void {
+    const stalledUs = this.period && machine.stalledSince(this.period.quorum, event.timeUs);
+    if (stalledUs !== undefined) {
+      this.endPeriod(stalledUs);
+      this.forgetSince(stalledUs);
+      this.stallsUs.push(event.timeUs);
+    }
+    if (event.kind === 'invoke') this.invokedUs.set(event.process, event.timeUs);
+    if (event.kind === 'fault') {
+      machine.observeFault(event);
+      // A node that is being killed has not stalled.
+      this.stallsUs = this.stallsUs.filter((timeUs) => timeUs < (event.beganUs ?? 0));
+      if (!event.probe.confirmed) this.judging = false;
+    }
+    if (event.kind === 'status') {
+      machine.observeStatus(event);
+      if (!this.period) this.beginPeriod(event.timeUs);
+    }
+  }
+
+  /**
+   * A node that refuses an operation, such as a cas of another value, serves its client too. The clients of real servers also
+   * name a node when they have waited for it in vain.
+   */
+  private isRefusal({ kind, node, process, timeUs }: CompletionEvent): boolean {
+    const tookUs = timeUs - (this.invokedUs.get(process) ?? timeUs);
+    return kind === 'fail' && node !== undefined && tookUs < this.operationTimeoutUs / 2;
+  }
+
+  private observeUnserved(service: Service, { node, process, timeUs }: CompletionEvent): void {
+    const { period } = this;
+    const invokedUs = this.invokedUs.get(process);
+    if (!period || invokedUs === undefined) return;
+    // The harness gives up a client after twice its time limit, such as one that holds a lock and asks nobody.
+    const askedQuorum =
+      node === undefined ? timeUs - invokedUs < 2 * this.operationTimeoutUs : period.quorum.includes(node);
+    if (askedQuorum) period.unservedUs.set(service, Math.max(invokedUs, period.unservedUs.get(service) ?? 0));
+  }
+
   /** @param disturbedUs when the change began with which the period begins */
   private beginPeriod(fromUs: Micros, disturbedUs = fromUs): void {
     const quorum = this.judging ? this.healthy.find() : undefined;
-    if (!quorum) return;
+    if (!quorum || this.machine?.vouchesFor(quorum, fromUs) === false) return;
     const served = { servedFromUs: fromUs, servedUs: fromUs };
     const countsOutages = !this.backsOff || disturbedUs - this.servedUs <= this.electionUs;
-    this.period = { fromUs, quorum, ...served, countsOutages, changes: [], waitingUs: new Map() };
+    this.period = {
+      fromUs,
+      quorum,
+      ...served,
+      countsOutages,
+      changes: [],
+      needlessChanges: 0,
+      unservedUs: new Map(),
+      waitingUs: new Map(),
+    };
   }
 
   private endPeriod(untilUs: Micros): void {
@@ -215,6 +306,8 @@ class SteadyServiceChecker implements Checker {
     const waitUs = untilUs - sinceUs;
     this.longestWaitUs = Math.max(this.longestWaitUs, waitUs);
     if (waitUs <= this.outageUs) return;
+    // A few clients may spend all that time with nodes that are cut off.
+    if (this.machine && (period.unservedUs.get(service) ?? 0) < sinceUs + this.outageUs / REAL.outage) return;
     this.anomalies.push({
       kind: 'outage',
       title: `no ${service} succeeded from ${showTime(sinceUs)} to ${showTime(untilUs)}, although ${enumerated(period.quorum)} were healthy and connected`,
@@ -241,7 +334,9 @@ class SteadyServiceChecker implements Checker {
     period.changes.push({ timeUs, leader });
     const servedFromUs = Math.max(lastUs, period.servedFromUs);
     const isNeedless = period.servedUs - servedFromUs > ELECTIONS.served * this.electionUs + KNOWN_AFTER_US;
-    if (isNeedless) this.anomalies.push(this.needlessChange(period, leader, servedFromUs, timeUs));
+    if (isNeedless) period.needlessChanges++;
+    const isOneTooMany = isNeedless && period.needlessChanges >= (this.machine ? REAL.needless : 1);
+    if (isOneTooMany) this.anomalies.push(this.needlessChange(period, leader, servedFromUs, timeUs));
     else if (period.changes.length === ELECTIONS.inARow) this.anomalies.push(this.tooManyChanges(period, timeUs));
   }
 
@@ -281,6 +376,7 @@ class SteadyServiceChecker implements Checker {
   }
 
   private calmSince({ fromUs, quorum }: CalmPeriod): string {
-    return `From ${showTime(fromUs)} on, ${enumerated(quorum)} were healthy and connected, and no fault began or ended.`;
+    const responsive = this.machine ? " They answered in time, and so did the machine's disk." : '';
+    return `From ${showTime(fromUs)} on, ${enumerated(quorum)} were healthy and connected, and no fault began or ended.${responsive}`;
   }
 }

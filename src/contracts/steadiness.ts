@@ -12,4 +12,9 @@ export interface Steadiness {
    * if clients were served shortly before it. Default: false.
    */
   readonly backsOff?: boolean;
+  /**
+   * Longest time for which a node or its disk may stand still without causing an election, in milliseconds. With it, runs in
+   * Docker are checked too, while the machine is measured to be faster than that. Default: only simulated runs are checked.
+   */
+  readonly toleratedStallMs?: number;
 }

@@ -317,8 +317,8 @@ export interface System<Schema extends OptionsSchema = OptionsSchema> {
    */
   intolerable?(options: z.output<Schema>): readonly FaultKind[] | 'any';
   /**
-   * What the cluster promises while a minority of its nodes is down or cut off. Checked in the simulator only, because a real
-   * machine may delay a heartbeat by itself. Default: only that the cluster recovers once all faults are healed.
+   * What the cluster promises while a minority of its nodes is down or cut off. Checked in the simulator, and in Docker
+   * if it has `toleratedStallMs`. Default: only that the cluster recovers once all faults are healed.
    */
   steadiness?(options: z.output<Schema>, nodes: number): Steadiness | undefined;
   /** Checkers for the nodes' trace. Return `[]` if the system does not record one. */

@@ -56,6 +56,7 @@ const SCHEMAS = {
   }),
   status: z.object({
     kind: z.literal('status'),
+    syncUs: z.number().exactOptional(),
     timeUs,
     node: z.string(),
     status: z.looseObject({ up: z.boolean() }),

@@ -69,6 +69,8 @@ export interface StatusEvent {
   readonly timeUs: Micros;
   readonly node: NodeId;
   readonly status: NodeStatus;
+  /** How long the nodes' machine took at that time to sync a file. Only in Docker, and only if a checker needs it. */
+  readonly syncUs?: Micros;
 }
 
 export interface NodeStatus {

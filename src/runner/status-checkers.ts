@@ -1,9 +1,20 @@
 import { reportedStatus } from '../checkers/reported-status.js';
 import { steadyService } from '../checkers/steady-service.js';
 import type { Checker } from '../contracts/checker.js';
+import type { Steadiness } from '../contracts/steadiness.js';
 import type { System } from '../contracts/system.js';
 import { nodeIds } from '../kernel/ids.js';
 import type { RunOptions } from '../store/run-record.js';
+
+/** What the system promises on this backend. On a real machine it promises nothing unless it says which stalls it tolerates. */
+export function steadinessOf(
+  system: System,
+  systemOptions: Record<string, unknown>,
+  { backend, nodes }: Pick<RunOptions, 'backend' | 'nodes'>,
+): Steadiness | undefined {
+  const steadiness = system.steadiness?.(systemOptions, nodes);
+  return backend === 'sim' || steadiness?.toleratedStallMs !== undefined ? steadiness : undefined;
+}
 
 /** The checkers of what the nodes report of themselves: their terms, their progress and their leaders. */
 export function statusCheckers(
@@ -11,8 +22,8 @@ export function statusCheckers(
   systemOptions: Record<string, unknown>,
   { backend, nodes, operationTimeoutMs }: Pick<RunOptions, 'backend' | 'nodes' | 'operationTimeoutMs'>,
 ): Checker[] {
-  const steadiness = backend === 'sim' ? system.steadiness?.(systemOptions, nodes) : undefined;
-  const steady = { nodes: nodeIds(nodes), operationTimeoutMs, words: system.words };
+  const steadiness = steadinessOf(system, systemOptions, { backend, nodes });
+  const steady = { nodes: nodeIds(nodes), operationTimeoutMs, words: system.words, isReal: backend !== 'sim' };
   return [
     reportedStatus(system.words, system.reportedTerm),
     ...(steadiness ? [steadyService({ ...steadiness, ...steady })] : []),

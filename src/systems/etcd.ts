@@ -7,6 +7,7 @@ import { etcdImage, OWN_RELEASE, programOf, readRelease } from './etcd/releases.
 import { readStatus } from './etcd/status.js';
 import { moveLeader } from './etcd/transfer.js';
 import { electionTimeoutUnfit } from './shared/election-timeout.js';
+import { raftSteadiness } from './shared/raft-steadiness.js';
 
 const CLIENT_PORT = 2379;
 /** A server without data joins the cluster in this file. */
@@ -108,6 +109,8 @@ export default defineSystem({
   },
   // etcd reports the term of its last applied entry: see `setTerm` in its apply loop (server.go).
   reportedTerm: 'applied',
+  steadiness: ({ election, heartbeat }, nodes) =>
+    raftSteadiness({ electionTimeoutMs: election, heartbeatMs: heartbeat }, nodes),
   traceCheckers: () => [],
   logSteps: readLogSteps,
   dataFiles: [WAL_FILES],

@@ -119,7 +119,12 @@ export default defineSystem({
     if (faultyClients && authentication === 'macs') return undefined;
     const { quorum, faulty } = quorumsOf(nodes);
     // The primaries of up to f views in a row may be down. Each of these views doubles the timeout.
-    return { quorum, electionMs: viewChangeTimeoutMs * 2 ** (faulty - 1), backsOff: true };
+    return {
+      quorum,
+      electionMs: viewChangeTimeoutMs * 2 ** (faulty - 1),
+      backsOff: true,
+      toleratedStallMs: viewChangeTimeoutMs / 2,
+    };
   },
   traceCheckers: ({ nodes, inOrder, options: { authentication, checkpointInterval, logWindow } }) => {
     const reader = new PbftReader(nodes);

@@ -76,5 +76,7 @@ describe.skipIf(await lacksDocker())('assay run --backend docker', () => {
     );
     expect(record.narrative.join(' ')).toContain('No violation was found');
     expect(exitCode).toBe(0);
+    // Stays 0 unless the sidecar measures the disk.
+    expect(record.checks.find(({ checker }) => checker === 'steady-service')?.facts.judgedMs).toBeGreaterThan(0);
   });
 });

@@ -81,6 +81,7 @@ export class DockerCluster implements Cluster {
   private readonly serving = new Set<NodeId>();
   /** Requests of the harness itself, which may also ask nodes that do not serve clients yet. */
   private readonly direct;
+  private readonly sidecars: Sidecars;
   private readonly control;
   private readonly clocks: ReadonlyMap<NodeId, NodeClock>;
   private readonly behaviours: ReadonlyMap<NodeId, NodeBehaviour>;
@@ -118,6 +119,7 @@ export class DockerCluster implements Cluster {
     this.behaviours = new Map([...containers].map(([id, node]) => [id, new NodeBehaviour(node, this.direct)]));
     const onCrash = options.onCrash ?? (() => undefined);
     this.crashes = new CrashReports({ clock: this.clock, engineAheadMs, onCrash });
+    this.sidecars = new Sidecars(engine, this.control, (node) => this.container(node).sidecar);
     this.faults = new DockerFaults({
       system: system.name,
       abilities: abilitiesFor(system),
@@ -127,7 +129,7 @@ export class DockerCluster implements Cluster {
       commandOf,
       options: options.systemOptions as OptionValues,
       leader: { system, nodes, clock: this.clock, requests: this.direct, address: this.address },
-      sidecars: new Sidecars(engine, this.control, (node) => this.container(node).sidecar),
+      sidecars: this.sidecars,
       peerPorts: system.node.kind === 'container' ? system.node.peerPorts : [HOSTED_PEER_PORT],
       dataDir: DATA_DIR,
       random: random.fork('power'),
@@ -370,6 +372,10 @@ export class DockerCluster implements Cluster {
 
   status(node: NodeId): Promise<NodeStatus> {
     return this.statusWithin(STATUS_TIMEOUT_MS, this.requests, node);
+  }
+
+  syncDisk(): Promise<void> {
+    return this.sidecars.sync(this.nodes[0] as NodeId);
   }
 
   private ask(requests: Requests, node: NodeId, timeoutMs: number): Promise<NodeStatus> {

@@ -8,6 +8,7 @@ import type { NodeId } from '../../kernel/ids.js';
 import type { Random } from '../../kernel/random.js';
 import { type Micros, usFromMs } from '../../kernel/units.js';
 import { sleep } from '../../ports/clock.js';
+import { steadinessOf } from '../status-checkers.js';
 import { ClientLoad } from './client-load.js';
 import type { Cues } from './cues.js';
 import { FaultInjector } from './fault-injector.js';
@@ -17,6 +18,7 @@ import { listedOperations, playFaults } from './play-schedule.js';
 import type { Recorder } from './recorder.js';
 import { RecoveryWatch } from './recovery-watch.js';
 import { StatusPoller } from './status-poller.js';
+import { SyncWatch } from './sync-watch.js';
 
 /** Longest wait for a first leader; after it, load and faults start without one. */
 const LEADER_TIMEOUT_MS = 10_000;
@@ -46,6 +48,7 @@ export class RunPhases {
   private readonly injector: FaultInjector;
   private readonly nemeses: NemesisRounds;
   private readonly poller: StatusPoller;
+  private readonly syncs: SyncWatch;
   private load: ClientLoad | undefined;
   private isOver = false;
   /** Start of the `load` phase; undefined before it. */
@@ -54,11 +57,16 @@ export class RunPhases {
   constructor(private readonly context: PhasesContext) {
     const { plan, cluster, recorder, cues, random, note, signal } = context;
     const { clock, faults, nodes } = cluster;
+    this.syncs = new SyncWatch(clock);
     this.poller = new StatusPoller({
       nodes,
       status: (node) => cluster.status(node),
       clock,
-      onStatus: (node, status) => recorder.record({ kind: 'status', timeUs: clock.nowUs(), node, status }),
+      onStatus: (node, status) => {
+        const event = { kind: 'status', timeUs: clock.nowUs(), node, status } as const;
+        const syncUs = this.syncs.latestUs();
+        recorder.record(syncUs === undefined ? event : { ...event, syncUs });
+      },
     });
     this.injector = new FaultInjector({ clock, faults, record: (event) => recorder.record(event) });
     this.nemeses = new NemesisRounds(
@@ -97,6 +105,9 @@ export class RunPhases {
 
     enter('setup');
     void this.poller.watch().catch((error) => note(`the nodes' status is no longer polled: ${messageOf(error)}`));
+    if (cluster.syncDisk && steadinessOf(plan.system, plan.systemOptions, plan.options)) {
+      void this.syncs.watch(cluster.syncDisk.bind(cluster));
+    }
     await this.waitForLeader();
     const recovery = new RecoveryWatch();
     const load = this.startLoad(recovery);
@@ -140,6 +151,7 @@ export class RunPhases {
     this.isOver = true;
     this.load?.close();
     this.poller.stop();
+    this.syncs.stop();
   }
 
   private async waitForLeader(): Promise<void> {

@@ -15,5 +15,9 @@ export function raftSteadiness(timeouts: Timeouts, nodes: number): Steadiness | 
   const { checkQuorum = true, electionTimeoutMs, heartbeatMs } = timeouts;
   if (!checkQuorum || 3 * heartbeatMs > electionTimeoutMs) return undefined;
   // An election timeout is random, up to twice the least one.
-  return { quorum: majority(nodes), electionMs: 2 * electionTimeoutMs };
+  return {
+    quorum: majority(nodes),
+    electionMs: 2 * electionTimeoutMs,
+    toleratedStallMs: electionTimeoutMs - heartbeatMs,
+  };
 }

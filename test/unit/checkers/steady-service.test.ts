@@ -1,8 +1,8 @@
-import { expect, it } from 'vitest';
+import { describe, expect, it } from 'vitest';
 import { checkEvents } from '../../../src/checkers/check-events.js';
-import { steadyService } from '../../../src/checkers/steady-service.js';
+import { type SteadyServiceOptions, steadyService } from '../../../src/checkers/steady-service.js';
 import type { CheckResult } from '../../../src/contracts/checker.js';
-import type { RunEvent } from '../../../src/history/events.js';
+import type { RunEvent, StatusEvent } from '../../../src/history/events.js';
 import type { Fault } from '../../../src/ports/faults.js';
 import { done, fail, invoke, leads, phase } from './events.js';
 
@@ -13,7 +13,7 @@ function judge(...events: RunEvent[]): Promise<CheckResult> {
   return judgeWith({}, ...events);
 }
 
-async function judgeWith(options: { backsOff?: boolean }, ...events: RunEvent[]): Promise<CheckResult> {
+async function judgeWith(options: Partial<SteadyServiceOptions>, ...events: RunEvent[]): Promise<CheckResult> {
   const checker = steadyService({ nodes: NODES, quorum: 2, electionMs: 1000, operationTimeoutMs: 1000, ...options });
   const inOrder = [...events].sort((a, b) => a.timeUs - b.timeUs);
   const [result] = await checkEvents(inOrder, [checker], 1000);
@@ -137,4 +137,70 @@ it('earlier faults may still delay an election if each failed one makes the next
   const again = [...served(0, 2000), ...served(7000, 8000), ...served(14_000, 30_000)];
   const late = invoke(8100, 3, 'write');
   expect((await judgeWith({ backsOff: true }, ...events, ...again, late)).verdict).toBe('invalid');
+});
+
+describe('on a real machine', () => {
+  /** An outage may take 8 s, a sync 166 ms, and a node may be silent for 416 ms. */
+  const REAL = { isReal: true, toleratedStallMs: 500 };
+  const every = (stepMs: number, fromMs: number, toMs: number) =>
+    Array.from({ length: (toMs - fromMs) / stepMs }, (_, index) => fromMs + index * stepMs);
+  const STATUSES = every(250, 0, 30_000).flatMap((atMs) =>
+    NODES.map(
+      (node): StatusEvent => ({ kind: 'status', timeUs: atMs * 1000, node, status: { up: true }, syncUs: 1000 }),
+    ),
+  );
+  const elections = (...timesMs: number[]) =>
+    timesMs.map((atMs, index) => ({ ...leads(atMs, 'n1', index + 2), syncUs: 1000 }));
+  /** From 10 s on, a client waits in vain for this node. */
+  const outage = (toMs: number, node = 'n1') => [
+    ...every(1000, 10_000, toMs).flatMap((atMs) => [
+      invoke(atMs, 2, 'write'),
+      { ...fail(atMs + 990, 2, 'write'), node },
+    ]),
+    ...served(toMs, 30_000),
+  ];
+  const OUTAGE = outage(20_000);
+  const CHURN = elections(12_000, 13_000, 14_000, 17_000, 18_000);
+  const kinds = async (...events: RunEvent[]) =>
+    (await judgeWith(REAL, ...RUN, ...events)).anomalies.map(({ kind }) => kind);
+
+  it('outages and leader changes have wider limits', async () => {
+    expect(await kinds(...STATUSES, ...OUTAGE, ...CHURN)).toEqual(['leader-churn', 'outage']);
+    expect(await kinds(...STATUSES, ...outage(17_000))).toEqual([]);
+    const calm = [...STATUSES, ...served(0, 30_000)];
+    expect(await kinds(...calm, ...elections(5000, 10_000))).toEqual([]);
+    expect(await kinds(...calm, ...elections(5000, 10_000, 15_000))).toEqual(['needless-leader-change']);
+  });
+
+  it.each<[string, (event: StatusEvent) => StatusEvent[]]>([
+    ['a node answers late', (event) => (event.node === 'n2' ? [] : [event])],
+    ['a node does not answer', (event) => [{ ...event, status: { up: event.node !== 'n2' } }]],
+    ['the disk is slow', (event) => [{ ...event, syncUs: 200_000 }]],
+    ['the disk is not measured', ({ syncUs: _, ...event }) => [event]],
+  ])('the count begins anew if %s', async (_, spoil) => {
+    const statuses = STATUSES.flatMap((event) => (event.timeUs === 15_000_000 ? spoil(event) : [event]));
+    const { verdict, summary } = await judgeWith(REAL, ...RUN, ...statuses, ...OUTAGE, ...CHURN);
+    expect(verdict).toBe('valid');
+    expect(summary).toContain('stalled');
+  });
+
+  it('an outage counts only if clients asked the healthy nodes', async () => {
+    const paused = [...STATUSES, fault(900, 1000, 'inject', PAUSE)];
+    expect(await kinds(...paused, ...outage(20_000, 'n2'))).toEqual(['outage']);
+    expect(await kinds(...paused, ...outage(20_000, 'n3'))).toEqual([]);
+  });
+
+  it('healed faults may go on for as long again as they lasted together', async () => {
+    const round = (fromMs: number, toMs: number) => [
+      fault(fromMs, fromMs, 'inject', PAUSE, fromMs),
+      fault(toMs, toMs, 'heal', PAUSE, fromMs),
+    ];
+    expect(await kinds(...STATUSES, ...OUTAGE, ...round(8000, 9000))).toEqual(['outage']);
+    expect(await kinds(...STATUSES, ...OUTAGE, ...round(3000, 7000), ...round(8000, 9000))).toEqual([]);
+  });
+
+  it.each([{ toleratedStallMs: 250 }, { operationTimeoutMs: 500 }])('nothing is judged with %o', async (short) => {
+    const { summary } = await judgeWith({ ...REAL, ...short }, ...RUN, ...STATUSES, ...OUTAGE, ...CHURN);
+    expect(summary).toMatch(/^Not judged: with such short timeouts/);
+  });
 });

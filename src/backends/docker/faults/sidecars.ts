@@ -46,6 +46,11 @@ export class Sidecars {
     await this.call(node, 'POST', '/routes', { routes });
   }
 
+  /** Syncs a small file to the machine's disk. No fault slows this down. */
+  async sync(node: NodeId): Promise<void> {
+    await this.call(node, 'POST', '/sync');
+  }
+
   /**
    * Sends `count` datagrams over each link and counts the arrivals, in the order of `links`. Datagrams test one
    * direction at a time; a TCP connection needs both.

@@ -1,0 +1,16 @@
+import { loadCatalogue } from 'assay';
+import { expect, it } from 'vitest';
+import { find } from '../../../src/runner/plugins/catalogue.js';
+import { statusCheckers } from '../../../src/runner/status-checkers.js';
+
+const raft = find('system', 'raft', (await loadCatalogue('.')).systems);
+
+it.each([
+  ['sim', {}, true],
+  ['docker', {}, false],
+  ['docker', { toleratedStallMs: 400 }, true],
+])('steady service in %s with %o is checked: %s', (backend, more, isChecked) => {
+  const system = { ...raft, steadiness: () => ({ quorum: 2, electionMs: 1000, ...more }) };
+  const checkers = statusCheckers(system, {}, { backend, nodes: 3, operationTimeoutMs: 5000 });
+  expect(checkers.some(({ name }) => name === 'steady-service')).toBe(isChecked);
+});
