@@ -72,7 +72,7 @@ describe('the table', () => {
 });
 
 describe('a row of a server', () => {
-  const search = { row: 'sys-etcd-serializable-reads', seed: 1, mostRuns: 3 };
+  const search = { row: 'sys-etcd-serializable-reads', seed: 1, mostRuns: 3, withControl: true };
   const rows = ROWS.filter(({ id }) => id === search.row);
 
   async function measure(perform: Perform) {

@@ -127,7 +127,9 @@ async function huntSimulated(): Promise<void> {
 async function runServers(): Promise<void> {
   for (const seed of seeds) {
     for (const target of targets) {
-      const search = { row: target.id, seed, mostRuns: Math.min(flags.runs ?? SERVER_RUNS, SERVER_RUNS) };
+      // A control takes as long as the search, so one that was valid is enough.
+      const withControl = !journal.ofServer(target.id).some(({ control }) => control?.verdict === 'valid');
+      const search = { row: target.id, seed, withControl, mostRuns: Math.min(flags.runs ?? SERVER_RUNS, SERVER_RUNS) };
       if (target.kind !== 'server' || journal.settlesServer(search)) continue;
       const entry = { ...search, ...(await searchServer(target, search, inDocker(catalogue))) };
       journal.add(entry);

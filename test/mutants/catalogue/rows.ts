@@ -283,11 +283,13 @@ export const ROWS: readonly Row[] = [
     server('nats', {
       // Conditional writes, which also confirm reads, have a bug of their own.
       options: { reads: 'leader' },
-      workload: 'register:cas=0',
-      nemesis: 'power:target=all,interval=4s,duration=10s,rounds=1',
+      workload: 'register:cas=0,uses=20',
+      // In its first half minute, a power failure takes the whole bucket away, and no read can show what is lost.
+      nemesis: 'power:target=all,interval=50s,rounds=1',
+      timeLimitS: 80,
       shows: 'lost-value',
       // This version has no option to sync each write. A killed process loses nothing that the kernel has.
-      safe: { nemesis: 'kill:target=all,interval=4s,duration=10s,rounds=1' },
+      safe: { nemesis: 'kill:target=all,interval=50s,rounds=1' },
     }),
   ),
   row(

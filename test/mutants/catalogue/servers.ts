@@ -22,6 +22,7 @@ export interface ServerSearch {
   readonly row: string;
   readonly seed: number;
   readonly mostRuns: number;
+  readonly withControl: boolean;
 }
 
 export interface ServerEffort {
@@ -46,7 +47,7 @@ export function inDocker(catalogue: Catalogue): Perform {
   };
 }
 
-export function runOf({ system, options, nodes, workload, nemesis, timeLimitS }: Server, seed: number): RunOptions {
+function runOf({ system, options, nodes, workload, nemesis, timeLimitS }: Server, seed: number): RunOptions {
   const { name, options: workloadOptions } = parsePluginSpec('workload', workload);
   return runOptions({
     system,
@@ -62,6 +63,12 @@ export function runOf({ system, options, nodes, workload, nemesis, timeLimitS }:
   });
 }
 
+/** Valid if nothing is violated and this checker is sure. The run itself may be unknown, for example without a failover. */
+function controlOf({ verdict, checks, error, replay }: RunRecord, checker: string): ServerEffort['control'] {
+  const own = error ? undefined : checks.find((check) => check.checker === checker);
+  return { verdict: verdict === 'invalid' ? verdict : (own?.verdict ?? 'unknown'), replay };
+}
+
 /** Runs a server until it breaks the row's rule. Other violations are no kill, because real servers have other bugs too. */
 export async function searchServer(server: Server, search: ServerSearch, perform: Perform): Promise<ServerEffort> {
   let effort: ServerEffort = { runs: 0, wallS: 0 };
@@ -74,10 +81,13 @@ export async function searchServer(server: Server, search: ServerSearch, perform
       if (record.error && !finding) return { error: `${record.error.message}: ${replay}`, ...effort };
       effort = { ...effort, runs, wallS: effort.wallS + record.wallMs / 1000 };
       if (finding) {
-        const control = server.safe && (await perform(runOf({ ...server, ...server.safe }, seed)));
+        const safe = search.withControl && server.safe;
+        const control = safe
+          ? controlOf(await perform(runOf({ ...server, ...safe }, seed)), finding.checker)
+          : undefined;
         const isFalseAlarm = control?.verdict === 'invalid';
         const kill = { checker: finding.checker, rule: server.shows, narrative, replay, isFalseAlarm };
-        return { ...effort, kill, ...(control && { control: { verdict: control.verdict, replay: control.replay } }) };
+        return { ...effort, kill, ...(control && { control }) };
       }
       if (record.verdict === 'invalid') effort = { error: `${leadOf(record).join(' ')} ${replay}`, ...effort };
     }
