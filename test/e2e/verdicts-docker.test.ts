@@ -1,5 +1,6 @@
 import { readFileSync } from 'node:fs';
 import { join } from 'node:path';
+import { gunzipSync } from 'node:zlib';
 import { describe, expect, it } from 'vitest';
 import { type RunRecord, runRecordSchema } from '../../src/store/run-record.js';
 import { assay, temporaryFolder } from '../support/program.js';
@@ -10,6 +11,8 @@ interface Found {
   readonly exitCode: number | undefined;
   readonly record: RunRecord;
   readonly report: string;
+  /** The run's folder. */
+  readonly stored: string;
 }
 
 /** Runs the program in containers and returns what it found, and its report. */
@@ -21,7 +24,8 @@ async function verdictOf(seed: number, args: readonly string[]): Promise<Found> 
     ...['--seed', String(seed), '--backend', 'docker', '--json'],
   ]);
   const record = runRecordSchema.parse(JSON.parse(stdout));
-  return { exitCode, record, report: readFileSync(join(folder, 'results', record.id, 'report.html'), 'utf8') };
+  const stored = join(folder, 'results', record.id);
+  return { exitCode, record, stored, report: readFileSync(join(stored, 'report.html'), 'utf8') };
 }
 
 const violated = (record: RunRecord) =>
@@ -71,12 +75,13 @@ describe.skipIf(await lacksDocker())('assay run --backend docker', () => {
   });
 
   it('finds etcd valid, a server from another project', async () => {
-    const { exitCode, record } = await judged(
+    const { exitCode, record, stored } = await judged(
       ...['etcd', '--nodes', '3', '--nemesis', 'partition,kill,pause', '--time-limit', '25'],
     );
     expect(record.narrative.join(' ')).toContain('No violation was found');
     expect(exitCode).toBe(0);
-    // Stays 0 unless the sidecar measures the disk.
-    expect(record.checks.find(({ checker }) => checker === 'steady-service')?.facts.judgedMs).toBeGreaterThan(0);
+    expect(record.checks.map(({ checker }) => checker)).toContain('steady-service');
+    // Without this measurement, steady-service judges nothing.
+    expect(gunzipSync(readFileSync(join(stored, 'history.ndjson.gz'))).includes('"syncUs":')).toBe(true);
   });
 });
