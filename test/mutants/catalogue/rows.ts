@@ -51,10 +51,13 @@ function server(system: string, run: Pick<Server, 'workload' | 'nemesis' | 'show
   return { kind: 'server', system, options: {}, nodes: 3, timeLimitS: 10, ...run };
 }
 
-/** One partition that is long enough for a failover. Without reads during it, only lost writes make a run invalid. */
+/**
+ * One partition, after the replicas' first sync and long enough for a failover. Without reads during it, only lost writes make a
+ * run invalid.
+ */
 function failover(shape: string) {
-  const nemesis = `partition:shape=${shape},interval=6s,duration=8s,rounds=1`;
-  return { workload: 'set:reads=0', nemesis, timeLimitS: 30, shows: 'lost-elements' };
+  const nemesis = `partition:shape=${shape},interval=14s,duration=8s,rounds=1`;
+  return { workload: 'set:reads=0', nemesis, timeLimitS: 42, shows: 'lost-elements' };
 }
 
 function impossible(reason: string): Expression {
@@ -235,6 +238,8 @@ export const ROWS: readonly Row[] = [
     server('redis', {
       ...failover('isolate-all'),
       options: { failover: 'watchdog' },
+      // Watchdogs need no synced replica.
+      nemesis: 'partition:shape=isolate-all,interval=6s,duration=8s,rounds=1',
       timeLimitS: 20,
       safe: { options: { failover: 'none' } },
     }),
