@@ -6,10 +6,11 @@ import { count, pluralOf } from '../kernel/count.js';
 import type { NodeId } from '../kernel/ids.js';
 import { formatDuration, type Micros, showTime } from '../kernel/units.js';
 import type { FaultKind } from '../ports/faults.js';
+import { SlowWrites } from './slow-writes.js';
 
 /**
  * A node may report a term that is not on its disk yet, and lose it in a crash. A term that it reported for this long,
- * in microseconds, must be on its disk.
+ * in microseconds, must be on its disk, unless a fault delayed its writes.
  */
 const DURABLE_AFTER_US = 1_000_000;
 
@@ -47,6 +48,10 @@ interface Fall {
   readonly story: readonly string[];
   /** Whether it is no violation if the process restarted. */
   readonly mayRestart: boolean;
+  /** When the node reported the term, if nothing else shows that the term was on its disk. */
+  readonly reported?: { readonly fromUs: Micros; readonly toUs: Micros };
+  /** Whether the process is known to have restarted. */
+  restarted?: boolean;
 }
 
 /** The latest reports of one node. */
@@ -93,9 +98,9 @@ class StatusChecker implements Checker {
   private readonly traitors = new Set<NodeId>();
   private readonly leaders = new Map<number, Map<NodeId, Micros>>();
   private readonly terms = new Set<number>();
-  private readonly falls: Anomaly[] = [];
+  private readonly falls: Fall[] = [];
+  private readonly slowWrites = new SlowWrites();
   private reports = 0;
-  private violations = 0;
   /** For each number of nodes that led at the same time, the longest such time. */
   private readonly together = new Map<number, { readonly nodes: readonly NodeId[]; readonly us: Micros }>();
 
@@ -113,11 +118,15 @@ class StatusChecker implements Checker {
   }
 
   conclude(): CheckResult {
-    for (const { doubtful } of this.nodes.values()) for (const fall of doubtful.values()) this.addFall(fall);
-    this.falls.sort((left, right) => (left.fromUs ?? 0) - (right.fromUs ?? 0));
+    const latest = [...this.nodes.values()].flatMap(({ doubtful }) => [...doubtful.values()]);
+    const falls = [...this.falls, ...latest]
+      .filter((fall) => !this.wasStillWriting(fall))
+      .sort((left, right) => left.timeUs - right.timeUs);
     const twice = [...this.leaders].filter(([, leaders]) => this.terms.size > 1 && leaders.size > 1);
     const shared = twice.map(([term, leaders]) => this.twoLeaders(term, leaders));
-    const anomalies = [...shared, ...this.falls].filter(({ nodes = [] }) => !nodes.some((id) => this.traitors.has(id)));
+    const anomalies = [...shared, ...falls.map(anomalyOf)].filter(
+      ({ nodes = [] }) => !nodes.some((id) => this.traitors.has(id)),
+    );
     const pair = this.together.get(2);
     const facts = {
       reports: this.reports,
@@ -126,7 +135,7 @@ class StatusChecker implements Checker {
     };
     const [first] = anomalies;
     if (first) {
-      const others = this.violations + shared.length - 1;
+      const others = falls.length + shared.length - 1;
       const more = others > 0 ? ` (and ${count(others, 'more violation')} in what the nodes report)` : '';
       const summary = `${first.title}${more}.`;
       return { checker: this.name, verdict: 'invalid', summary, anomalies: anomalies.slice(0, MAX_LISTED), facts };
@@ -149,7 +158,9 @@ class StatusChecker implements Checker {
     return `By the nodes' own reports, no ${term} or ${progress} fell, and no ${term} had two ${pluralOf(leader)}.`;
   }
 
-  private observeFault({ id, phase, fault }: FaultEvent): void {
+  private observeFault(event: FaultEvent): void {
+    const { id, phase, fault } = event;
+    this.slowWrites.observe(event);
     if (fault.kind === 'byzantine') for (const node of fault.nodes) this.traitors.add(node);
     if (fault.kind === 'remove-member') this.observeRemoval(fault.nodes, id, phase);
     if (fault.kind === 'upgrade') for (const node of fault.nodes) this.explainFalls(this.reportsOf(node));
@@ -176,7 +187,10 @@ class StatusChecker implements Checker {
 
   /** Forgets the falls that a restart explains. */
   private explainFalls(reports: Reports): void {
-    for (const [kind, { mayRestart }] of reports.doubtful) if (mayRestart) reports.doubtful.delete(kind);
+    for (const [kind, fall] of reports.doubtful) {
+      fall.restarted = true;
+      if (fall.mayRestart) reports.doubtful.delete(kind);
+    }
     reports.restarted = true;
     reports.leadership = undefined;
   }
@@ -235,7 +249,15 @@ class StatusChecker implements Checker {
           `From ${showTime(term.fromUs)} to ${showTime(term.toUs)}, ${node} reported ${name} ${term.value}.`,
           `A node keeps its ${name} on disk, because a node that forgets it can vote twice in one ${name}.`,
         ];
-        this.doubt(reports, { kind: 'term-fell', node, timeUs, story, mayRestart: !wasDurable });
+        this.doubt(reports, {
+          kind: 'term-fell',
+          node,
+          timeUs,
+          story,
+          mayRestart: !wasDurable,
+          restarted,
+          ...(!term.led && { reported: term }),
+        });
       }
     }
     reports.term = { value, fromUs: timeUs, toUs: timeUs, led: leads };
@@ -277,14 +299,14 @@ class StatusChecker implements Checker {
   /** Keeps a fall until the next one of its kind: a restart causes one of each kind at most. */
   private doubt({ doubtful }: Reports, fall: Fall): void {
     const earlier = doubtful.get(fall.kind);
-    if (earlier) this.addFall(earlier);
+    if (earlier) this.falls.push(earlier);
     doubtful.set(fall.kind, fall);
   }
 
-  private addFall({ kind, node, timeUs, story: [title = '', ...story] }: Fall): void {
-    this.violations++;
-    const at = `${title} at ${showTime(timeUs)}`;
-    this.falls.push({ kind, title: at, story, operations: [], nodes: [node], fromUs: timeUs, toUs: timeUs });
+  /** Known only at the end: the event of a slow disk comes after its probe, which is slow too. */
+  private wasStillWriting({ node, reported, restarted }: Fall): boolean {
+    if (!restarted || !reported) return false;
+    return this.slowWrites.longestFreeUs(node, reported.fromUs, reported.toUs) < DURABLE_AFTER_US;
   }
 
   private twoLeaders(term: number, leaders: ReadonlyMap<NodeId, Micros>): Anomaly {
@@ -323,4 +345,9 @@ class StatusChecker implements Checker {
     }
     return reports;
   }
+}
+
+function anomalyOf({ kind, node, timeUs, story: [title = '', ...story] }: Fall): Anomaly {
+  const at = `${title} at ${showTime(timeUs)}`;
+  return { kind, title: at, story, operations: [], nodes: [node], fromUs: timeUs, toUs: timeUs };
 }

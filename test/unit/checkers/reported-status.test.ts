@@ -56,6 +56,22 @@ describe('reportedStatus', () => {
     expect(violations(status(4.9, 'n1', { term: 5, role: 'leader' }), ...after)).toEqual(['term-fell']);
   });
 
+  it.for<FaultEvent['fault']>([
+    { kind: 'disk-slow', nodes: ['n1'], byMs: 500 },
+    { kind: 'pause', nodes: ['n1'] },
+  ])('allows a restarted node to forget a term whose write a fault delayed: $kind', (delay) => {
+    const event = (seconds: number, phase: 'inject' | 'heal') => ({
+      ...fault(seconds, phase, 'kill', 2),
+      beganUs: 0,
+      fault: delay,
+    });
+    const before = [status(1, 'n1', { term: 5 }), status(3, 'n1', { term: 5 })];
+    const after = [status(7, 'n1', { term: 4 }), status(7.3, 'n1', { term: 4 })];
+    expect(violations(...before, ...killed, ...after, event(8, 'inject'))).toEqual([]);
+    expect(violations(event(0, 'inject'), ...before, ...after)).toEqual(['term-fell']);
+    expect(violations(event(0, 'inject'), event(1, 'heal'), ...before, ...killed, ...after)).toEqual(['term-fell']);
+  });
+
   it('finds a commit index that falls within one process, and allows it after a restart', () => {
     const before = status(1, 'n1', { commitIndex: 9 });
     expect(violations(before, status(2, 'n1', { commitIndex: 8 }))).toEqual(['commit-index-fell']);
