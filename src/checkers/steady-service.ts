@@ -5,7 +5,7 @@ import type { CompletionEvent, ProcessId, RunEvent, StatusEvent } from '../histo
 import { count, enumerated } from '../kernel/count.js';
 import type { NodeId } from '../kernel/ids.js';
 import { formatDuration, type Micros, msFromUs, showTime, usFromMs } from '../kernel/units.js';
-import { type Service, serviceOf } from './availability.js';
+import { serviceOf } from './availability.js';
 import { LeaderChanges } from './evidence/leader-changes.js';
 import { HealthyQuorum } from './healthy-quorum.js';
 import { RealMachine } from './real-machine.js';
@@ -49,6 +49,15 @@ const KNOWN_AFTER_US = usFromMs(600);
 /** Time that a client gives a node that does not answer, before it asks the next one. It may meet all silent nodes twice. */
 const SILENT_NODE_MS = 200;
 
+/** A kind of operation for which clients wait: `read`, or in a sharded system `read of k3`. */
+type Service = string;
+
+/** How many operations of a kind are in progress, and when the last one ended. */
+interface Attempts {
+  open: number;
+  endedUs: Micros;
+}
+
 /** A time in which no fault began or ended, and a quorum of healthy nodes was connected. */
 interface CalmPeriod {
   readonly fromUs: Micros;
@@ -84,17 +93,15 @@ class SteadyServiceChecker implements Checker {
   private readonly electionUs: Micros;
   private readonly outageUs: Micros;
   private readonly backsOff: boolean;
+  private readonly isSharded: boolean;
+  private readonly judgesKeys: boolean;
   private readonly operationTimeoutUs: Micros;
   /** Undefined in the simulator. */
   private readonly machine: RealMachine | undefined;
   /** When a stall ended a period. */
   private stallsUs: Micros[] = [];
   private readonly invokedUs = new Map<ProcessId, Micros>();
-  /** For each kind of operation: how many are in progress, and when the last one ended. */
-  private readonly attempts: Readonly<Record<Service, { open: number; endedUs: Micros }>> = {
-    read: { open: 0, endedUs: 0 },
-    update: { open: 0, endedUs: 0 },
-  };
+  private readonly attempts = new Map<Service, Attempts>();
   private period: CalmPeriod | undefined;
   /** Whether clients work and no node has crashed. */
   private judging = false;
@@ -120,6 +127,9 @@ class SteadyServiceChecker implements Checker {
     this.outageUs = (usFromMs(searchMs) + ELECTIONS.outage * this.electionUs) * (this.machine ? REAL.outage : 1);
     this.operationTimeoutUs = usFromMs(operationTimeoutMs);
     this.backsOff = backsOff;
+    this.isSharded = options.sharded === true;
+    // A key may get few operations, so each of them needs the time to find its leader.
+    this.judgesKeys = this.isSharded && operationTimeoutMs >= searchMs;
   }
 
   observe(event: RunEvent): void {
@@ -145,17 +155,17 @@ class SteadyServiceChecker implements Checker {
         this.beginPeriod(event.timeUs, event.beganUs);
         break;
       case 'status':
-        this.observeStatus(event);
+        if (!this.isSharded) this.observeStatus(event);
         break;
       case 'invoke':
-        this.observeInvocation(serviceOf(event), event.timeUs);
+        this.observeInvocation(this.serviceOf(event), event.timeUs);
         break;
       case 'ok':
       case 'fail':
       case 'info': {
-        const service = serviceOf(event);
-        this.attempts[service].open--;
-        this.attempts[service].endedUs = event.timeUs;
+        const service = this.serviceOf(event);
+        this.attemptsOf(service).open--;
+        this.attemptsOf(service).endedUs = event.timeUs;
         const isServed = event.kind === 'ok' || this.isRefusal(event);
         if (isServed) this.observeAnswer(service, event.timeUs);
         else this.observeUnserved(service, event);
@@ -183,10 +193,11 @@ class SteadyServiceChecker implements Checker {
     }
     if (first) return { ...base, verdict: 'invalid', summary: `${first.title}.` };
     if (this.machine) return { ...base, verdict: 'valid', summary: this.realSummary(this.machine, judgedUs) };
+    const kept = this.isSharded ? '' : ` and kept its ${this.words.leader}`;
     const summary =
       judgedUs === 0
         ? 'Faults changed so often that no healthy majority was ever left alone.'
-        : `For ${formatDuration(judgedUs)} a healthy majority was left alone. It served clients and kept its ${this.words.leader}.`;
+        : `For ${formatDuration(judgedUs)} a healthy majority was left alone. It served clients${kept}.`;
     return { ...base, verdict: 'valid', summary };
   }
 
@@ -264,7 +275,7 @@ class SteadyServiceChecker implements Checker {
     this.period = undefined;
     if (!period || untilUs <= period.fromUs) return;
     for (const service of period.waitingUs.keys()) {
-      const { open, endedUs } = this.attempts[service];
+      const { open, endedUs } = this.attemptsOf(service);
       this.endWait(period, service, open > 0 ? untilUs : Math.min(untilUs, endedUs));
     }
     this.judged.push({ fromUs: period.fromUs, untilUs });
@@ -278,9 +289,20 @@ class SteadyServiceChecker implements Checker {
       .map(({ fromUs, untilUs }) => ({ fromUs, untilUs: Math.min(untilUs, beganUs) }));
   }
 
+  private serviceOf(operation: { readonly f: string; readonly key?: string }): Service {
+    const kind = serviceOf(operation);
+    return this.judgesKeys && operation.key !== undefined ? `${kind} of ${operation.key}` : kind;
+  }
+
+  private attemptsOf(service: Service): Attempts {
+    const attempts = this.attempts.get(service) ?? { open: 0, endedUs: 0 };
+    this.attempts.set(service, attempts);
+    return attempts;
+  }
+
   private observeInvocation(service: Service, timeUs: Micros): void {
     const { period } = this;
-    const attempts = this.attempts[service];
+    const attempts = this.attemptsOf(service);
     // Without an attempt, nobody knows whether the cluster would have served it. So the wait begins anew.
     const hasPaused = attempts.open === 0 && timeUs - attempts.endedUs > this.electionUs;
     attempts.open++;

@@ -13,6 +13,11 @@ export interface Steadiness {
    */
   readonly backsOff?: boolean;
   /**
+   * Whether keys have leaders of their own. Outages are then judged key by key, and leader changes not at all. Clients must look
+   * for the leader until their time is up. Default: false.
+   */
+  readonly sharded?: boolean;
+  /**
    * Longest time for which a node or its disk may stand still without causing an election, in milliseconds. With it, runs in
    * Docker are checked too, while the machine is measured to be faster than that. Default: only simulated runs are checked.
    */

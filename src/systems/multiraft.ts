@@ -10,6 +10,7 @@ import { MultiRaftClient } from './multiraft/client.js';
 import { electionTimeoutUnfit } from './shared/election-timeout.js';
 import { hostedStatus } from './shared/hosted-status.js';
 import { hostedTransfer } from './shared/hosted-transfer.js';
+import { raftSteadiness } from './shared/raft-steadiness.js';
 
 const defaults = DEFAULT_MULTI_RAFT_OPTIONS;
 
@@ -67,6 +68,10 @@ export default defineSystem({
     return electionTimeoutUnfit('electionTimeoutMs', electionTimeoutMs, run);
   },
   intolerable: ({ reads }) => (reads === 'lease' ? ['clock-rate'] : []),
+  steadiness(chosen, nodes) {
+    const ofGroup = chosen.retries ? raftSteadiness(chosen, nodes) : undefined;
+    return ofGroup && { quorum: ofGroup.quorum, electionMs: ofGroup.electionMs, sharded: true };
+  },
   traceCheckers: ({ nodes, inOrder, options: { electionTimeoutMs } }) => {
     const stickToLeaderUs = usFromMs(electionTimeoutMs);
     const steps = new GroupSteps();

@@ -204,3 +204,18 @@ describe('on a real machine', () => {
     expect(summary).toMatch(/^Not judged: with such short timeouts/);
   });
 });
+
+it('a sharded system must serve every key, and may change its leaders', async () => {
+  const key = { key: 'k3' };
+  const unserved = [1000, 2000, 3000, 4000, 5000].flatMap((at) => [
+    invoke(at, 2, 'write', key),
+    fail(at + 999, 2, 'write', key),
+  ]);
+  const events = [...RUN, ...served(0, 30_000), ...unserved];
+  expect((await judge(...events)).verdict).toBe('valid');
+  const { anomalies } = await judgeWith({ sharded: true }, ...events, leads(20_000, 'n2', 2));
+  expect(anomalies.map(({ title }) => title)).toEqual([
+    expect.stringContaining('no update of k3 succeeded from 1.000 s'),
+  ]);
+  expect((await judgeWith({ sharded: true, operationTimeoutMs: 300 }, ...events)).verdict).toBe('valid');
+});
