@@ -144,10 +144,6 @@ export const DIRECTED_SCHEDULES: readonly (readonly DirectedNemesis[])[] = [
     },
     { name: 'power', options: { target: 'one' }, lastsMs: [50, 500], pausesMs: [200, 2000] },
   ],
-  // A fault lasts so long that the others must serve without its victims.
-  [{ name: 'partition', options: {}, lastsMs: [5000, 9000], pausesMs: [200, 3000], rounds: 1, isWaitedOut: true }],
-  [{ name: 'kill', options: {}, lastsMs: [5000, 9000], pausesMs: [200, 3000], rounds: 1, isWaitedOut: true }],
-  [{ name: 'membership', options: {}, lastsMs: [5000, 9000], pausesMs: [200, 1000], rounds: 1, isWaitedOut: true }],
   // Leaders are cut off in the middle of a change of the members.
   [
     RESTLESS_MEMBERS,
@@ -241,6 +237,11 @@ export const DIRECTED_SCHEDULES: readonly (readonly DirectedNemesis[])[] = [
     },
     { name: 'kill', options: { target: 'one' }, lastsMs: [300, 1500], pausesMs: [100, 400], rounds: 8 },
   ],
+  // Wall clocks jump while nodes wait for their timeouts.
+  [
+    { name: 'clock', options: { kind: 'jump', target: 'all' }, lastsMs: [500, 2000], pausesMs: [50, 500] },
+    { ...ELECTIONS, rounds: 4 },
+  ],
   // Nobody has a majority, but two sides have almost one.
   [{ name: 'partition', options: { shape: 'tie' }, lastsMs: [1000, 3000], pausesMs: [50, 1000], rounds: 3 }],
   // Each node hears other nodes than it reaches.
@@ -285,13 +286,20 @@ export const DIRECTED_SCHEDULES: readonly (readonly DirectedNemesis[])[] = [
       ...{ durationsMs: { delay: [300, 3000] } },
     },
   ],
-  // The leader fails for long, after a time in which little happened.
-  [
-    {
-      ...{ name: 'kill', options: { target: 'leader' }, lastsMs: [6000, 9000], pausesMs: [3000, 8000] },
-      ...{ rounds: 1, isWaitedOut: true, isQuiet: true },
-    },
-  ],
+];
+
+const WAITED_OUT = { lastsMs: [5000, 9000], pausesMs: [200, 3000], rounds: 1, isWaitedOut: true } as const;
+
+const WHEN_IDLE = { ...WAITED_OUT, pausesMs: [4000, 8000], isQuiet: true } as const;
+
+/** Faults that last so long that the others must serve without their victims, also after a time in which little happened. */
+export const OUTAGE_SCHEDULES: readonly (readonly DirectedNemesis[])[] = [
+  [{ name: 'partition', options: {}, ...WAITED_OUT }],
+  [{ name: 'kill', options: {}, ...WAITED_OUT }],
+  [{ name: 'membership', options: {}, ...WAITED_OUT }],
+  [{ name: 'kill', options: { target: 'minority' }, ...WHEN_IDLE }],
+  [{ name: 'pause', options: { target: 'leader' }, ...WHEN_IDLE }],
+  [{ name: 'partition', options: { shape: 'leader-minority' }, ...WHEN_IDLE }],
 ];
 
 /** Conditions under which the faults of any schedule more often fall into an exchange of messages or into a write. */

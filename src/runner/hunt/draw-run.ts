@@ -7,7 +7,7 @@ import { type Catalogue, find } from '../plugins/catalogue.js';
 import { parseOptions } from '../plugins/parse-options.js';
 import { RUN_DEFAULTS, runOptions } from '../run/defaults.js';
 import { planRun } from '../run/plan-run.js';
-import { BACKGROUNDS, DIRECTED_SCHEDULES, type DirectedNemesis } from './directed-schedules.js';
+import { BACKGROUNDS, DIRECTED_SCHEDULES, type DirectedNemesis, OUTAGE_SCHEDULES } from './directed-schedules.js';
 import { asMs, drawOptions, type Spread, scaled } from './option-space.js';
 import { TRAITOR_SCHEDULES } from './traitor-schedules.js';
 
@@ -28,6 +28,7 @@ interface Schedule {
   readonly lastsMs: number;
   readonly outrunsLog: boolean;
   readonly isQuiet?: boolean;
+  readonly isWaitedOut?: boolean;
 }
 
 /** Sizes of clusters, each as often as it is drawn. Three nodes are the cheapest in which a majority can disagree. */
@@ -57,6 +58,9 @@ const DIRECTED = 0.7;
 /** Share of the directed schedules with traitors, if the system claims to tolerate them. */
 const TREASON = 0.7;
 
+/** Share of the other directed schedules in which one fault lasts long. */
+const OUTAGES = 0.18;
+
 /** Share of the directed schedules that get a slow network or slow disks besides. */
 const WITH_BACKGROUND = 0.3;
 
@@ -70,6 +74,9 @@ const LONGEST_MS = 12_000;
 
 /** Operations a second. */
 const RATES = { from: 12, to: 400 } as const;
+
+/** So few operations a second that parts of a system fall idle. */
+const QUIET_RATE = 6;
 
 /** The most operations that the clients of a run invoke. More runs find more than longer ones. */
 const MOST_OPERATIONS = 400;
@@ -201,10 +208,14 @@ export class RunDrawer {
     const tempo = withDefaults ? 1 : drawTempo(random.fork('tempo'));
     const wishedMs = tempo * between(random.fork('time'), { from: 1500, to: LONGEST_MS });
     const usualMs = Math.max(SHORTEST_MS, Math.min(wishedMs, (1000 * MOST_OPERATIONS) / wishedRate));
-    const { nemeses, lastsMs, outrunsLog, isQuiet } = this.drawSchedule(random.fork('nemeses'), tempo, usualMs);
+    const { nemeses, lastsMs, outrunsLog, isQuiet, isWaitedOut } = this.drawSchedule(
+      random.fork('nemeses'),
+      tempo,
+      usualMs,
+    );
     const timeLimitMs = Math.round(lastsMs);
     const rate = isQuiet
-      ? RATES.from
+      ? QUIET_RATE
       : Math.max(RATES.from, Math.round(wishedRate * Math.min(1, usualMs / timeLimitMs)));
     // Register workloads find most bugs, and their histories are checked fastest.
     const own = random.fork('workload');
@@ -237,7 +248,8 @@ export class RunDrawer {
       recoveryMs: RECOVERY_MS,
       concurrency: Math.round(between(load, { from: 2, to: 50 })),
       rate,
-      operationTimeoutMs: load.pick(OPERATION_TIMEOUTS_MS),
+      // An outage counts only once clients give up.
+      operationTimeoutMs: isWaitedOut ? Math.min(...OPERATION_TIMEOUTS_MS) : load.pick(OPERATION_TIMEOUTS_MS),
       checkBudgetMs: 5000,
       seed: 0,
     };
@@ -245,7 +257,8 @@ export class RunDrawer {
 
   private directed(random: Random, tempo: number, usualMs: number): Schedule {
     const range = ([from, to]: readonly [number, number]) => between(random, { from, to });
-    const family = this.supports('byzantine') && random.chance(TREASON) ? TRAITOR_SCHEDULES : DIRECTED_SCHEDULES;
+    const withoutTraitors = random.fork('outage').chance(OUTAGES) ? OUTAGE_SCHEDULES : DIRECTED_SCHEDULES;
+    const family = this.supports('byzantine') && random.chance(TREASON) ? TRAITOR_SCHEDULES : withoutTraitors;
     const possible = family.filter(([first]) => first && this.supports(first.name));
     const chosen = possible.length === 0 ? [] : random.pick(possible).filter(({ name }) => this.supports(name));
     chosen.push(...this.backgroundFor(chosen, random.fork('background')));
@@ -267,6 +280,7 @@ export class RunDrawer {
       nemeses,
       lastsMs: Math.min(LONGEST_MS, runMs),
       outrunsLog: chosen.some((each) => each.outrunsLog),
+      isWaitedOut: chosen.some((each) => each.isWaitedOut),
       isQuiet: chosen.some((each) => each.isQuiet),
     };
   }
