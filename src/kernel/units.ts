@@ -29,8 +29,8 @@ export function formatDuration(micros: Micros): string {
   if (micros < 1000) return `${Math.round(micros)} µs`;
   if (micros < 1_000_000) return `${(micros / 1000).toPrecision(3)} ms`;
   if (micros < 120_000_000) return `${(micros / 1_000_000).toFixed(2)} s`;
-  const minutes = Math.floor(micros / 60_000_000);
-  return `${minutes} min ${Math.round((micros - minutes * 60_000_000) / 1_000_000)} s`;
+  const seconds = Math.round(micros / 1_000_000);
+  return `${Math.floor(seconds / 60)} min ${seconds % 60} s`;
 }
 
 /** A time since the run's start: "12.310 s". */

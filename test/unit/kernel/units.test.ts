@@ -22,6 +22,7 @@ describe('durations', () => {
     [12_345, '12.3 ms'],
     [4_500_000, '4.50 s'],
     [200_000_000, '3 min 20 s'],
+    [299_900_000, '5 min 0 s'],
   ])('%d µs reads %j', (micros, expected) => {
     expect(formatDuration(micros)).toBe(expected);
   });
