@@ -3,6 +3,7 @@ import { nodeChangeOf } from '../../history/protocols.js';
 import type { NodeId } from '../../kernel/ids.js';
 import type { Micros } from '../../kernel/units.js';
 import type { Link } from '../../ports/faults.js';
+import { messageType } from '../run/message-type.js';
 
 /** A point of a run at which a fault may matter: a node takes a step, or sends a message. */
 export interface Moment {
@@ -44,8 +45,7 @@ export class Moments {
   };
 
   readonly onSend = (timeUs: Micros, { from, to }: Link, message: unknown): void => {
-    const { type, kind } = (message ?? {}) as { type?: unknown; kind?: unknown };
-    this.add(timeUs, from, String(type ?? kind ?? 'message'), to);
+    this.add(timeUs, from, messageType(message), to);
   };
 
   /** Adds the moment at which a node broke a rule. A fault right then may keep the cluster from repairing the damage. */
