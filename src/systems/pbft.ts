@@ -130,7 +130,7 @@ export default defineSystem({
     const reader = new PbftReader(nodes);
     return [
       pbftSafety({ nodes, inOrder, logWindow }, reader),
-      pbftSteps({ nodes, inOrder, authentication, logWindow, checkpointInterval, isReference: true }, reader),
+      pbftSteps({ nodes, inOrder, authentication, logWindow, checkpointInterval, isReference: inOrder }, reader),
     ];
   },
 });
