@@ -49,7 +49,7 @@ const KNOWN_AFTER_US = usFromMs(600);
 /** Time that a client gives a node that does not answer, before it asks the next one. It may meet all silent nodes twice. */
 const SILENT_NODE_MS = 200;
 
-/** A kind of operation for which clients wait: `read`, or in a sharded system `read of k3`. */
+/** A kind of operation for which clients wait: `read`, or in a sharded system also `read of k3`. */
 type Service = string;
 
 /** How many operations of a kind are in progress, and when the last one ended. */
@@ -94,7 +94,8 @@ class SteadyServiceChecker implements Checker {
   private readonly outageUs: Micros;
   private readonly backsOff: boolean;
   private readonly isSharded: boolean;
-  private readonly judgesKeys: boolean;
+  /** Whether one operation is too short to find the leader of its key, which a client may have to do for each. */
+  private readonly isTooHasty: boolean;
   private readonly operationTimeoutUs: Micros;
   /** Undefined in the simulator. */
   private readonly machine: RealMachine | undefined;
@@ -128,8 +129,7 @@ class SteadyServiceChecker implements Checker {
     this.operationTimeoutUs = usFromMs(operationTimeoutMs);
     this.backsOff = backsOff;
     this.isSharded = options.sharded === true;
-    // A key may get few operations, so each of them needs the time to find its leader.
-    this.judgesKeys = this.isSharded && operationTimeoutMs >= searchMs;
+    this.isTooHasty = this.isSharded && operationTimeoutMs < searchMs;
   }
 
   observe(event: RunEvent): void {
@@ -137,7 +137,7 @@ class SteadyServiceChecker implements Checker {
     switch (event.kind) {
       case 'phase':
         this.endPeriod(event.timeUs);
-        this.judging = event.phase === 'load';
+        this.judging = event.phase === 'load' && !this.isTooHasty;
         this.hasEnded = event.phase === 'heal' || this.hasEnded;
         this.servedUs = event.timeUs;
         this.beginPeriod(event.timeUs);
@@ -158,17 +158,18 @@ class SteadyServiceChecker implements Checker {
         if (!this.isSharded) this.observeStatus(event);
         break;
       case 'invoke':
-        this.observeInvocation(this.serviceOf(event), event.timeUs);
+        for (const service of this.servicesOf(event)) this.observeInvocation(service, event.timeUs);
         break;
       case 'ok':
       case 'fail':
       case 'info': {
-        const service = this.serviceOf(event);
-        this.attemptsOf(service).open--;
-        this.attemptsOf(service).endedUs = event.timeUs;
         const isServed = event.kind === 'ok' || this.isRefusal(event);
-        if (isServed) this.observeAnswer(service, event.timeUs);
-        else this.observeUnserved(service, event);
+        for (const service of this.servicesOf(event)) {
+          this.attemptsOf(service).open--;
+          this.attemptsOf(service).endedUs = event.timeUs;
+          if (isServed) this.observeAnswer(service, event.timeUs);
+          else this.observeUnserved(service, event);
+        }
         break;
       }
       default:
@@ -192,6 +193,10 @@ class SteadyServiceChecker implements Checker {
       return { ...base, verdict: 'unknown', summary, anomalies: [] };
     }
     if (first) return { ...base, verdict: 'invalid', summary: `${first.title}.` };
+    if (this.isTooHasty) {
+      const summary = 'Not judged: clients give up before they can have asked every node. Raise --operation-timeout.';
+      return { ...base, verdict: 'valid', summary };
+    }
     if (this.machine) return { ...base, verdict: 'valid', summary: this.realSummary(this.machine, judgedUs) };
     const kept = this.isSharded ? '' : ` and kept its ${this.words.leader}`;
     const summary =
@@ -235,9 +240,10 @@ class SteadyServiceChecker implements Checker {
 
   /**
    * A node that refuses an operation, such as a cas of another value, serves its client too. The clients of real servers also
-   * name a node when they have waited for it in vain.
+   * name a node when they have waited for it in vain, or when it has no leader. Only a failed read tells that from a refusal.
    */
-  private isRefusal({ kind, node, process, timeUs }: CompletionEvent): boolean {
+  private isRefusal({ kind, f, node, process, timeUs }: CompletionEvent): boolean {
+    if (this.machine && f === 'read') return false;
     const tookUs = timeUs - (this.invokedUs.get(process) ?? timeUs);
     return kind === 'fail' && node !== undefined && tookUs < this.operationTimeoutUs / 2;
   }
@@ -289,9 +295,9 @@ class SteadyServiceChecker implements Checker {
       .map(({ fromUs, untilUs }) => ({ fromUs, untilUs: Math.min(untilUs, beganUs) }));
   }
 
-  private serviceOf(operation: { readonly f: string; readonly key?: string }): Service {
+  private servicesOf(operation: { readonly f: string; readonly key?: string }): Service[] {
     const kind = serviceOf(operation);
-    return this.judgesKeys && operation.key !== undefined ? `${kind} of ${operation.key}` : kind;
+    return this.isSharded && operation.key !== undefined ? [kind, `${kind} of ${operation.key}`] : [kind];
   }
 
   private attemptsOf(service: Service): Attempts {

@@ -13,7 +13,7 @@ export interface Steadiness {
    */
   readonly backsOff?: boolean;
   /**
-   * Whether keys have leaders of their own. Outages are then judged key by key, and leader changes not at all. Clients must look
+   * Whether keys have leaders of their own. Outages are then also judged key by key, and leader changes not at all. Clients must look
    * for the leader until their time is up. Default: false.
    */
   readonly sharded?: boolean;

@@ -104,7 +104,8 @@ export default defineSystem({
     // The nemesis `clock` lets one clock run up to four times as fast as another.
     return reads === 'lease' && clockDriftBound < 4 ? ['clock-rate'] : [];
   },
-  steadiness: raftSteadiness,
+  // A roaming client may spend one operation after the other with a node that is paused.
+  steadiness: (chosen, nodes) => (chosen.roaming ? undefined : raftSteadiness(chosen, nodes)),
   traceCheckers: ({ nodes, inOrder, options: { checkQuorum, clockDriftBound, electionTimeoutMs, preVote } }) => {
     // Any other trace may come from nodes with other timeouts than these options.
     const leaseUs = inOrder ? Math.ceil(usFromMs(electionTimeoutMs) / clockDriftBound) : undefined;

@@ -22,3 +22,12 @@ it('roaming clients notice the stale reads of a deposed leader, which others mos
   expect(await seenBy({ mutant: 'read-leader-local' })).toBeLessThan(3);
   expect(await seenBy({ roaming: 'true' })).toBe(0);
 });
+
+it('a roaming client that keeps meeting a paused node is no outage', async () => {
+  const systemOptions = { electionTimeoutMs: '150ms', heartbeatMs: '40ms', roaming: 'true' };
+  const nemeses = [{ name: 'pause', options: { target: 'one', duration: '60s', interval: '1s' } }];
+  const load = { timeLimitMs: 20_000, rate: 50, concurrency: 1, operationTimeoutMs: 200 };
+  const run = runOptions({ system: 'raft', nodes: 3, systemOptions, nemeses, seed: 1, ...load });
+  const { violation, faults } = await performHunted(run, catalogue);
+  expect({ violation, faults }).toEqual({ violation: undefined, faults: 1 });
+});

@@ -190,6 +190,14 @@ describe('on a real machine', () => {
     expect(await kinds(...paused, ...outage(20_000, 'n3'))).toEqual([]);
   });
 
+  it('reads that fail at once are an outage', async () => {
+    const refused = every(500, 10_000, 20_000).flatMap((atMs) => [
+      invoke(atMs, 2, 'read'),
+      { ...fail(atMs + 5, 2, 'read'), node: 'n1' },
+    ]);
+    expect(await kinds(...STATUSES, ...refused)).toEqual(['outage']);
+  });
+
   it('healed faults may go on for as long again as they lasted together', async () => {
     const round = (fromMs: number, toMs: number) => [
       fault(fromMs, fromMs, 'inject', PAUSE, fromMs),
@@ -217,5 +225,7 @@ it('a sharded system must serve every key, and may change its leaders', async ()
   expect(anomalies.map(({ title }) => title)).toEqual([
     expect.stringContaining('no update of k3 succeeded from 1.000 s'),
   ]);
-  expect((await judgeWith({ sharded: true, operationTimeoutMs: 300 }, ...events)).verdict).toBe('valid');
+  expect((await judgeWith({ sharded: true, operationTimeoutMs: 300 }, ...events)).summary).toMatch(/^Not judged/);
+  const eachOnce = unserved.map((event, index) => ({ ...event, key: `k${Math.floor(index / 2)}` }));
+  expect((await judgeWith({ sharded: true }, ...RUN, ...eachOnce)).verdict).toBe('invalid');
 });
