@@ -252,7 +252,8 @@ export const ROWS: readonly Row[] = [
       ...failover('leader-minority'),
       nodes: 5,
       options: { wait: '0' },
-      safe: { options: { wait: '2' } },
+      // `--wait 2` is not safe: after the heal, replicas may follow the old master again and confirm its writes.
+      safe: { options: { failover: 'none' } },
     }),
   ),
   row(
