@@ -80,12 +80,11 @@ export class UnreadableOperation extends AssayError {
     /** Time of its invocation. */
     readonly timeUs: number,
     readonly what: string,
+    override readonly wayOut: string = 'Choose another model with --model.',
   ) {
-    super('bad-file', `The history does not fit its model: at ${showTime(timeUs)}, ${what}`, ANOTHER_MODEL);
+    super('bad-file', `The history does not fit its model: at ${showTime(timeUs)}, ${what}`, wayOut);
   }
 }
-
-export const ANOTHER_MODEL = 'Choose another model with --model.';
 
 export function unreadable(timeUs: number, what: string): AssayError {
   return new UnreadableOperation(timeUs, what);

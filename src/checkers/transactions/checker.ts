@@ -2,7 +2,7 @@ import type { Anomaly, Checker, CheckResult } from '../../contracts/checker.js';
 import type { RunEvent, Value } from '../../history/events.js';
 import { type PairedOperation, Pairing } from '../../history/pairing.js';
 import { count } from '../../kernel/count.js';
-import { AssayError } from '../../kernel/errors.js';
+import { UnreadableOperation } from '../models/event-pairs.js';
 import { analyse, type TransactionsResult } from './analysis.js';
 import type { CheckTransactionsOptions } from './check.js';
 import type { TransactionAnomaly } from './findings.js';
@@ -99,9 +99,9 @@ function transactionOf({ invoke, completion }: PairedOperation): Transaction {
 function microOperations(value: Value | undefined, timeUs: number): readonly MicroOperation[] {
   const steps = Array.isArray(value) ? (value as readonly Value[]) : undefined;
   if (!steps?.every((step) => Array.isArray(step) && typeof step[0] === 'string' && step.length >= 2)) {
-    throw new AssayError(
-      'bad-file',
-      `The history does not fit its model: at ${timeUs} µs, a txn needs a list of [f, key, value]`,
+    throw new UnreadableOperation(
+      timeUs,
+      'a txn needs a list of [f, key, value]',
       'Use the transactions checker only for workloads whose operations are transactions.',
     );
   }

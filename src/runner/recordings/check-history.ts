@@ -1,7 +1,7 @@
 import { existsSync, statSync } from 'node:fs';
 import { basename, dirname, join } from 'node:path';
 import type { LinearizabilityDetails } from '../../checkers/linearizability/details.js';
-import { ANOTHER_MODEL, UnreadableOperation } from '../../checkers/models/event-pairs.js';
+import { UnreadableOperation } from '../../checkers/models/event-pairs.js';
 import { type InferredModel, inferModel } from '../../checkers/models/infer-model.js';
 import type { CheckResult, Verdict } from '../../contracts/checker.js';
 import type { IsolationLevel } from '../../contracts/isolation.js';
@@ -77,8 +77,8 @@ export async function checkFile(target: string | readonly string[], options: Che
   } catch (error) {
     if (!(error instanceof UnreadableOperation)) throw error;
     // The error knows the operation's time, but not its line. Reading the file a second time finds and names the line.
-    const { timeUs, what } = error;
-    await checkInOrder(files, { ...options, refused: { timeUs, what, wayOut: ANOTHER_MODEL } });
+    const { timeUs, what, wayOut } = error;
+    await checkInOrder(files, { ...options, refused: { timeUs, what, wayOut } });
     throw error;
   }
 }

@@ -1,7 +1,6 @@
 import type { Value } from '../../../history/events.js';
-import { AssayError } from '../../../kernel/errors.js';
 import type { Scalar } from '../../../linearizability-checker/index.js';
-import { scalar } from '../../models/event-pairs.js';
+import { scalar, UnreadableOperation } from '../../models/event-pairs.js';
 import type { Transaction, TransactionModel } from '../transaction.js';
 import { Column, WideColumn } from './columns.js';
 
@@ -268,10 +267,10 @@ function elements(value: Value | undefined, invokeUs: number): readonly Scalar[]
     : (list as readonly Scalar[]);
 }
 
-function unreadable(timeUs: number, what: string): AssayError {
-  return new AssayError(
-    'bad-file',
-    `The history does not fit its model: at ${timeUs} µs, ${what}`,
+function unreadable(timeUs: number, what: string): UnreadableOperation {
+  return new UnreadableOperation(
+    timeUs,
+    what,
     'Choose the model of the transactions with --model: list-append or rw-register.',
   );
 }
