@@ -44,7 +44,7 @@ export function leadOf({ verdict, checks, error }: Pick<RunRecord, 'verdict' | '
       return ['No violation was found, and the evidence is sufficient.'];
     case 'unknown':
       return error
-        ? ['The run did not finish.', `The harness stopped: ${firstLine(error.message)}.`]
+        ? ['The run did not finish.', describeError(error)]
         : ['No violation was found, but there is too little evidence to call the run valid.', ...decisive.slice(0, 1)];
     case 'invalid': {
       const [cause, ...later] = findingsOf(checks);
@@ -114,8 +114,10 @@ export function inTime<Item>(items: readonly Item[], anomalyOf: (item: Item) => 
   return timed.sort((left, right) => (left.atUs === right.atUs ? 0 : left.atUs - right.atUs)).map(({ item }) => item);
 }
 
-function firstLine(text: string): string {
-  return (text.split('\n', 1)[0] ?? '').replace(/[.\s]+$/, '');
+/** One sentence, from the first line of the error's message. */
+export function describeError({ message }: NonNullable<RunRecord['error']>): string {
+  const [firstLine = ''] = message.split('\n', 1);
+  return `The harness stopped: ${firstLine.replace(/[.\s]+$/, '')}.`;
 }
 
 function capital(text: string): string {

@@ -4,7 +4,7 @@ import type { RunRecord } from '../store/run-record.js';
 import { describeBugEffects } from './describe-bug-effects.js';
 import { describeSetting } from './describe-run.js';
 import { describeTraitors } from './describe-traitors.js';
-import { findingsOf, leadOf } from './findings.js';
+import { describeError, findingsOf, leadOf } from './findings.js';
 import { headFigures } from './head-figures.js';
 
 export interface TerminalStyle {
@@ -36,6 +36,7 @@ export function renderVerdict(run: RunRecord, style: TerminalStyle = {}): string
     lines.push('', renderStory(run.story ?? brief ?? story, columns));
     const others = run.checks.reduce((sum, { anomalies }) => sum + anomalies.length, 0) - 1;
     if (others > 0) lines.push(colors.dim(`     The report shows ${count(others, 'more anomaly', 'more anomalies')}.`));
+    if (run.error) lines.push('', wrap(describeError(run.error), columns));
   } else {
     // A log that the harness quotes when it gives up, such as that of a server that did not start.
     const [, ...quoted] = run.error?.message.split('\n') ?? [];

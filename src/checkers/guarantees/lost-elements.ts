@@ -56,7 +56,7 @@ export function lostElements(): Checker {
 function story(lost: readonly Addition[]): Anomaly {
   const byNode = new Map<string, Addition[]>();
   for (const addition of lost) {
-    const { node = 'an unknown node' } = addition.completion;
+    const { node = 'the cluster' } = addition.completion;
     const others = byNode.get(node);
     if (others) others.push(addition);
     else byNode.set(node, [addition]);
@@ -65,7 +65,7 @@ function story(lost: readonly Addition[]): Anomaly {
   const times = lost.map(({ completion }) => completion.timeUs);
   return {
     kind: 'lost-elements',
-    title: `${count(lost.length, 'acknowledged element')} of ${nodes.map(([node]) => node).join(', ')} were lost`,
+    title: `${count(lost.length, 'acknowledged element')} of ${nodes.map(([node]) => node).join(', ')} ${lost.length === 1 ? 'was' : 'were'} lost`,
     story: nodes.map(([node, additions]) => {
       const listed = additions.slice(0, MAX_LISTED).map(({ value }) => JSON.stringify(value));
       const more = additions.length > MAX_LISTED ? ` and ${grouped(additions.length - MAX_LISTED)} more` : '';

@@ -1,3 +1,4 @@
+import { UnreadableOperation } from '../../checkers/models/event-pairs.js';
 import type { Checker, CheckResult } from '../../contracts/checker.js';
 import type { RunEvent } from '../../history/events.js';
 import { AssayError, BrokenInvariant, messageOf } from '../../kernel/errors.js';
@@ -83,11 +84,16 @@ export class IsolatedChecker implements Checker {
   }
 
   private failed(where: string, error: unknown): unknown {
+    // Not a violation: the adapter of a correct system may have decoded the answer wrongly.
+    if (error instanceof UnreadableOperation) return new AssayError(error.code, error.message, FIND_OPERATION);
     if (error instanceof AssayError || error instanceof BrokenInvariant) return error;
     return new AssayError('plugin', `the checker ${this.name} threw ${where}: ${messageOf(error)}`, undefined, {
       cause: error,
     });
   }
 }
+
+const FIND_OPERATION =
+  "Look up that operation in the report. If the system really gave this answer, it has a bug. Otherwise, correct the adapter's client or the workload.";
 
 const RESULT_FORM = 'A result has checker, verdict (valid, invalid or unknown), summary, anomalies and facts.';

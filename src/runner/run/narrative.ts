@@ -3,7 +3,7 @@ import { formatDuration, type Micros, usFromMs } from '../../kernel/units.js';
 import { describeBugEffects } from '../../report/describe-bug-effects.js';
 import { faultSources } from '../../report/describe-run.js';
 import { describeTraitors } from '../../report/describe-traitors.js';
-import { leadOf } from '../../report/findings.js';
+import { describeError, leadOf } from '../../report/findings.js';
 import type { RunOptions, RunRecord } from '../../store/run-record.js';
 import { withOptions } from '../replay-command.js';
 import { worstFirst } from './verdict.js';
@@ -22,10 +22,10 @@ export function narrate(
   const lead = leadOf(record);
   const violated = checks.filter((check) => check.verdict === 'invalid');
   const others = checks.filter((check) => check.verdict !== 'invalid');
-  const [failure = '', ...quoted] = error?.message.split('\n') ?? [];
+  const [, ...quoted] = error?.message.split('\n') ?? [];
   const rest = [
     ...violated.map((check) => check.summary),
-    ...(error ? [`The harness stopped: ${failure.replace(/[.\s]+$/, '')}.`] : []),
+    ...(error ? [describeError(error)] : []),
     ...worstFirst(others).map((check) => check.summary),
     // The rest of the error's message, such as a server's log, comes last: its line breaks would split the paragraph. If
     // there is a violation, its anomaly quotes the log.

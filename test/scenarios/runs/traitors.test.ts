@@ -4,6 +4,7 @@ import { join } from 'node:path';
 import { afterEach, beforeEach, describe, expect, it } from 'vitest';
 import type { RunEvent } from '../../../src/history/events.js';
 import { BEHAVIOURS } from '../../../src/ports/traitors.js';
+import { renderVerdict } from '../../../src/report/terminal.js';
 import { loadCatalogue } from '../../../src/runner/plugins/catalogue.js';
 import { runOptions } from '../../../src/runner/run/defaults.js';
 import { executeRun } from '../../../src/runner/run/execute-run.js';
@@ -87,4 +88,18 @@ it('a run of Raft with traitors is refused, with the reason', async () => {
     code: 'unsupported',
     message: expect.stringContaining('the nodes of raft cannot become traitors'),
   });
+});
+
+it('reports an answer that a checker cannot read, beside the violation that another checker found', async () => {
+  const record = await run({
+    systemOptions: { mutant: 'pbft-client-request-not-verified' },
+    workload: 'set',
+    nemeses: [byzantine({ behaviour: 'tamper-request', nodes: 'n1' })],
+    rate: 200,
+    timeLimitMs: 3000,
+  });
+  const printed = renderVerdict(record, { color: false, columns: 200 });
+  expect(printed).toMatch(/^INVALID +\d+ acknowledged elements of the cluster were lost/);
+  expect(printed).toMatch(/The harness stopped: .* a read of a set must answer a list/);
+  expect(record.error?.wayOut).toMatch(/^Look up that operation in the report/);
 });
