@@ -10,7 +10,7 @@ export interface Simplification {
   /** "fewer faults" */
   readonly name: string;
   /** Simpler runs to try, the boldest first. */
-  candidates(failing: FailingSchedule): ScheduledRun[];
+  candidates(failing: Pick<FailingSchedule, 'options' | 'atUs'>): ScheduledRun[];
 }
 
 /** The most parts into which a list is divided, to leave out one of them. */
@@ -73,7 +73,7 @@ export const lessTime: Simplification = {
   name: 'less time',
   candidates({ options, atUs }) {
     const { faults } = options.schedule;
-    const endUs = Math.min(atUs, usFromMs(options.timeLimitMs));
+    const endUs = Math.min(Math.max(0, atUs), usFromMs(options.timeLimitMs));
     const changes = faults.flatMap(({ fromUs, untilUs }) => [fromUs, untilUs ?? endUs]).filter((us) => us < endUs);
     const times = [...new Set([0, ...changes, endUs])].sort((left, right) => left - right);
     const laterStarts = times

@@ -16,7 +16,7 @@ export type TrialEnvironment = Omit<RunEnvironment, 'onProgress'> & Partial<Pick
 export interface FailingSchedule {
   readonly options: ScheduledRun;
   readonly record: RunRecord;
-  /** When the violation was complete, in the schedule's time. Infinity if it has no time. */
+  /** When the violation was complete, in the schedule's time. Negative before the load; Infinity if it has no time. */
   readonly atUs: Micros;
   /** Number of operations until then. */
   readonly operations: number;
