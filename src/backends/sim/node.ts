@@ -166,6 +166,8 @@ export class SimNode {
 
   private die(): void {
     this.host = undefined;
+    // The next process may refuse its disk and never listen.
+    this.receive = () => {};
     this.incarnation++;
     this.waiting = [];
     this.clock.forgetTimers();

@@ -342,4 +342,18 @@ describe('traitors in the simulator', () => {
       expect(crashes).toEqual([]);
     },
   );
+
+  it.each(['disk-unreadable', 'bit-flip'] as const)(
+    '%s: the killed process gets no messages while its successor refuses to serve',
+    async (kind) => {
+      const { cluster, trace } = await startCluster(1, { system: raft });
+      await cluster.run(async () => {
+        await sleep(cluster.clock, 1_000_000);
+        const before = trace.length;
+        await cluster.faults.inject({ kind, nodes: ['n1'] });
+        await sleep(cluster.clock, 1_000_000);
+        expect(new Set(trace.slice(before).map(({ node }) => node))).toEqual(new Set(['n2', 'n3']));
+      });
+    },
+  );
 });
