@@ -59,6 +59,13 @@ export const PARALLEL_RAFT_MUTANTS: readonly ParallelRaftMutant[] = [
     bug: 'forgetsDropped',
     kill: { nemesis: LOSSES, options: { snapshotEntries: 20, trailingEntries: 0 }, noticedBy: 'steps' },
   },
+  {
+    name: 'parallel-own-vote-unsynced',
+    summary: 'a candidate counts its own vote before it is durable, so a single node can win one term twice',
+    origin: 'an early version of this implementation',
+    bug: 'countsUnsyncedVote',
+    kill: { nemesis: 'disk:kind=full,target=all,duration=2s,interval=100ms', nodes: 1, noticedBy: 'trace' },
+  },
 ];
 
 export function parallelRaftBugs(name: string | undefined): Bugs {

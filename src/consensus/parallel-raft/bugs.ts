@@ -10,6 +10,7 @@ export const NO_BUGS = {
   ignoresWindow: false,
   ignoresConflicts: false,
   forgetsDropped: false,
+  countsUnsyncedVote: false,
 };
 
 export type BugName = keyof typeof NO_BUGS;

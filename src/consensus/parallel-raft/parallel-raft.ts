@@ -89,6 +89,8 @@ export class ParallelRaft implements Protocol<ParallelRaftMessage> {
 
   // Volatile state on candidates and leaders.
   private readonly votes = new Map<NodeId, AnswerVote | undefined>();
+  /** The write with the candidate's own vote. The vote counts once it is durable, or a restart could repeat the term. */
+  private ownVoteToken = 0;
   private readonly followers = new Map<NodeId, Follower>();
   /** Last index of the log that this node merged. */
   private mergedTo = 0;
@@ -259,6 +261,7 @@ export class ParallelRaft implements Protocol<ParallelRaftMessage> {
       this.writes.shift();
     }
     if (this.isElected) this.commitWhatMajorityHas();
+    else if (token >= this.ownVoteToken) this.countVote(this.id, undefined);
   }
 
   // ---------------------------------------------------------------- elections, as in Raft §5.2
@@ -318,7 +321,8 @@ export class ParallelRaft implements Protocol<ParallelRaftMessage> {
       const { currentTerm: term, mergeTerm } = this;
       this.sendWhenDurable(peer, { type: 'AskForVote', term, mergeTerm, completeTo });
     }
-    this.countVote(this.id, undefined);
+    this.ownVoteToken = this.persistence.nextToken;
+    if (this.bugs.strikes('countsUnsyncedVote')) this.countVote(this.id, undefined);
   }
 
   private handleAskForVote(from: NodeId, message: AskForVote): void {

@@ -135,7 +135,8 @@ class ParallelRaftSafety implements Checker {
     const { timeUs } = this.reader;
     const other = this.leaders.get(term);
     if (other !== undefined) {
-      this.violated('ElectionSafety', [other, node.id], `${other} and ${node.id} were both elected in term ${term}`);
+      const what = other === node.id ? `${other} was elected twice` : `${other} and ${node.id} were both elected`;
+      this.violated('ElectionSafety', [other, node.id], `${what} in term ${term}`);
     }
     this.leaders.set(term, node.id);
     node.mergeTerm = term;
