@@ -89,14 +89,19 @@ export class Storyteller {
         f: invoked.f,
         key: invoked.key ?? '',
         argument: JSON.stringify(invoked.value) ?? '',
-        result: (ended?.kind === 'ok' ? JSON.stringify(ended.value) : ended?.error) ?? '',
-        outcome: ended?.kind ?? 'pending',
+        result: ended?.kind === 'ok' ? (JSON.stringify(ended.value) ?? '') : '',
+        outcome: 'ok',
       });
-      const answer =
-        ended?.kind === 'ok' ? `, answered ${ended.node ? `by ${ended.node} ` : ''}at ${showTime(ended.timeUs)}` : '';
-      return [{ timeUs: invokeUs, text: `process ${process} invokes ${operation}${answer}` }];
+      return [{ timeUs: invokeUs, text: `process ${process} invokes ${operation}, ${endingOf(ended)}` }];
     });
   }
+}
+
+function endingOf(ended: CompletionEvent | undefined): string {
+  if (ended === undefined) return 'which never completes';
+  if (ended.kind === 'ok') return `answered ${ended.node ? `by ${ended.node} ` : ''}at ${showTime(ended.timeUs)}`;
+  const outcome = ended.kind === 'fail' ? 'which fails' : 'whose outcome is unknown';
+  return ended.error ? `${outcome}: ${ended.error}` : outcome;
 }
 
 function violationEvent({ anomaly }: Finding): StoryEvent {

@@ -36,3 +36,19 @@ it('the story of a system without traces has the leaders that nodes report, up t
     '4.000 s: a write is gone.',
   ]);
 });
+
+it.each([
+  [{ kind: 'ok', value: 3, node: 'n1' }, 'read x → 3, answered by n1 at 2.000 s'],
+  [{ kind: 'fail', error: 'no-leader' }, 'read x, which fails: no-leader'],
+  [{ kind: 'info', error: 'timeout' }, 'read x, whose outcome is unknown: timeout'],
+  [undefined, 'read x, which never completes'],
+] as const)('a story tells an operation that ends with %j', (ending, text) => {
+  const teller = new Storyteller({ rule: 'r', checker: 'c' });
+  const read = { process: 0, f: 'read', key: 'x' };
+  teller.observe({ ...read, kind: 'invoke', timeUs: 1e6 });
+  if (ending) teller.observe({ ...read, ...ending, timeUs: 2e6 });
+  const anomalies = [{ kind: 'r', title: 't', story: [], operations: [{ process: 0, invokeUs: 1e6 }], toUs: 4e6 }];
+  expect(teller.tell([{ checker: 'c', verdict: 'invalid', summary: '', facts: {}, anomalies }])).toContain(
+    `1.000 s: process 0 invokes ${text}.`,
+  );
+});
