@@ -108,7 +108,7 @@ class ParallelRaftSafety implements Checker {
     const { to, beyond } = node.acknowledged;
     const lost =
       mergeTerm === node.acknowledgedTerm
-        ? [...range(snapshotIndex + 1, to), ...beyond].filter((index) => !kept.has(index))
+        ? [...range(snapshotIndex + 1, to), ...beyond].filter((index) => index > snapshotIndex && !kept.has(index))
         : [];
     if (mergeTerm < node.acknowledgedTerm || lost.length > 0) {
       const what = mergeTerm < node.acknowledgedTerm ? `the log of term ${node.acknowledgedTerm}` : `entry ${lost[0]}`;

@@ -1,0 +1,31 @@
+import { expect, it } from 'vitest';
+import { parallelRaftSafety } from '../../../../src/conformance/parallel-raft/safety/parallel-raft-safety.js';
+import type { TraceStep } from '../../../../src/history/trace.js';
+
+function start(snapshotIndex: number): TraceStep {
+  return { name: 'StartNode', term: 1, votedFor: null, mergeTerm: 1, snapshotIndex, entries: [], stateHash: 0 };
+}
+
+async function violationsOf(...steps: TraceStep[]): Promise<string[]> {
+  const checker = parallelRaftSafety(['n1', 'n2']);
+  for (const [timeUs, step] of steps.entries()) checker.observe({ kind: 'trace', timeUs, node: 'n1', ...step });
+  return (await checker.conclude(1000)).anomalies.map(({ title }) => title);
+}
+
+it.each([
+  [0, ['n1 lost entry 1, which it had acknowledged']],
+  [2, ['n1 lost entry 3, which it had acknowledged']],
+  [3, []],
+])('a node acknowledges entries 1 and 3, and restarts with a snapshot up to %i', async (snapshotIndex, expected) => {
+  const message = {
+    type: 'ReportEntries',
+    term: 1,
+    merged: true,
+    executedTo: 0,
+    completeTo: 1,
+    beyond: [3],
+    round: 0,
+    sentAtUs: 0,
+  } as const;
+  expect(await violationsOf(start(0), { name: 'Send', to: 'n2', message }, start(snapshotIndex))).toEqual(expected);
+});
