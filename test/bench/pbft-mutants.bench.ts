@@ -30,7 +30,7 @@ export default async function pbftMutants(args: readonly string[]): Promise<void
       }
     }
     const by = checkerOf('pbft', mutant.kill.noticedBy);
-    const isMissed = correct === undefined && mutant.kill.notYet === undefined && !rejected.has(by);
+    const isMissed = correct === undefined && !rejected.has(by);
     if (isMissed) missed++;
     console.log(
       `${isMissed ? 'MISSED ' : ''}${mutant.name.padEnd(40)} effect in ${effects} of ${seeds}${errors > 0 ? `, ${errors} errors` : ''}` +

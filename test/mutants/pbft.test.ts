@@ -7,16 +7,10 @@ const SEEDS = 5;
 /** Enough for a busy machine. On an idle one, each takes a few seconds. */
 const TIMEOUT_MS = 120_000;
 
-/** Mutants whose entry explains why they are not noticed. They are repeated here, so that nobody adds one by mistake. */
-const EXCUSED = ['pbft-vc-lock-without-unlock', 'pbft-ckpt-gc-during-view-change'];
-
 const catalogue = await loadCatalogue(process.cwd());
 
-const expected = PBFT_MUTANTS.filter(({ kill }) => kill.notYet === undefined);
-const excused = PBFT_MUTANTS.filter(({ kill }) => kill.notYet !== undefined);
-
 describe('known bugs of PBFT in the simulator', () => {
-  it.for(expected)('$name is noticed by the $kill.noticedBy', { timeout: TIMEOUT_MS }, async (mutant) => {
+  it.for(PBFT_MUTANTS)('$name is noticed by the $kill.noticedBy', { timeout: TIMEOUT_MS }, async (mutant) => {
     const { seeds = SEEDS, noticedBy } = mutant.kill;
     const checker = checkerOf('pbft', noticedBy);
     const found = new Set<string>();
@@ -26,11 +20,6 @@ describe('known bugs of PBFT in the simulator', () => {
       for (const each of violated(record)) found.add(each);
     }
     expect([...found]).toContain(checker);
-  });
-
-  it('only the listed ones are not noticed under random faults, and their entries give the reason', () => {
-    expect(excused.map(({ name }) => name)).toEqual(EXCUSED);
-    for (const { kill } of excused) expect(kill.notYet).toMatch(/\w+ \w+ \w+/);
   });
 });
 

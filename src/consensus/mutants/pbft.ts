@@ -394,13 +394,12 @@ export const PBFT_MUTANTS: readonly Mutant<BugName>[] = [
     'a replica that has prepared a batch never accepts a different one from a new view',
     'Consensys quorum issue #305; celo issue #116, PR #200; 0xPolygon/pbft-consensus PRs #19, #82 (test cases); linera-protocol PR #891',
     {
-      nemesis:
-        'byzantine:behaviour=bad-new-view+equivocate+selectively-silent,duration=2s,interval=300ms,partition:duration=300ms,interval=400ms,packet:kind=loss,links=all,probability=0.3,duration=2s,interval=300ms',
-      options: { viewChangeTimeoutMs: 100, batchesInFlight: 4 },
-      load: BUSY,
+      // A batch must prepare at a replica outside the quorum of the next view change, which puts another batch in its place.
+      nemesis: 'power:target=majority,cue=ack,duration=70ms,interval=300ms,partition:duration=110ms,interval=100ms',
+      options: { viewChangeTimeoutMs: 50, retryMs: 80, statusMs: 15, batchesInFlight: 4, batchIntervalMs: 4 },
+      load: { ...BRIEF, timeLimitMs: 1500, rate: 200 },
+      seeds: 20,
       noticedBy: 'steps',
-      notYet:
-        'needs a batch that prepared at a replica outside the quorum of the next view change, and another batch in its place; no run has reached this yet; test/unit/consensus/pbft/locks.test.ts constructs it',
     },
   ),
   pbft(
@@ -473,12 +472,12 @@ export const PBFT_MUTANTS: readonly Mutant<BugName>[] = [
     'if a checkpoint becomes stable during a view change, the replica also forgets batches that it prepared after that checkpoint',
     'hyperledger-indy/indy-plenum PR #854',
     {
-      nemesis: 'kill:target=leader,duration=300ms,interval=500ms,packet:kind=delay,links=all',
-      options: { viewChangeTimeoutMs: 150, batchesInFlight: 4, checkpointInterval: 2, logWindow: 20 },
-      load: SHORT,
-      noticedBy: 'steps',
-      notYet:
-        'the replica has already reported the forgotten batches in its VIEW-CHANGE, so they are lost only if the new view fails too, before the replica enters it; the bug took effect in some runs, but this did not happen in any; test/unit/consensus/pbft/locks.test.ts constructs the case, and agreement is violated',
+      // The first VIEW-CHANGE still has the batches. So the next view must fail too, or the replica must restart.
+      nemesis:
+        'partition:shape=isolate-leader,duration=310ms,interval=70ms,power:target=one,cue=message,duration=1ms,interval=25ms,packet:kind=loss,links=all,probability=0.2,duration=5s,interval=1ms',
+      options: { ...HASTY, authentication: 'macs', checkpointInterval: 1, batchesInFlight: 4, batchRequests: 1 },
+      load: BRIEF,
+      noticedBy: 'trace',
     },
   ),
   pbft(

@@ -389,7 +389,7 @@ export const RAFT_MUTANTS: readonly RaftMutant[] = [
       noticedBy: 'trace',
       steps: { rule: 'AdvanceCommitIndex' },
       notYet:
-        'needs a reply that arrives two leader changes late, and whose entries were removed in between: random faults do not produce this',
+        'needs a reply that arrives two leader changes late, and whose entries were removed in between: only a long hunt produces this',
     },
   ),
   raft(
