@@ -46,6 +46,25 @@ describe('faults in the simulator', () => {
     });
   });
 
+  it('late requests reach only the chosen node late, and only until the undo', async () => {
+    const { cluster } = await startCluster();
+    const { clock, requests, faults } = cluster;
+    const roundTripMs = async (node: string) => {
+      const beganUs = clock.nowUs();
+      const reply = await requests.request(node, { method: 'GET', path: '/status', timeoutMs: 1000 });
+      expect(reply.kind).toBe('answered');
+      return (clock.nowUs() - beganUs) / 1000;
+    };
+    await cluster.run(async () => {
+      await sleep(clock, 100_000);
+      const late = await faults.inject({ kind: 'late-requests', nodes: ['n1'], probability: 1, byMs: 200 });
+      expect(await roundTripMs('n1')).toBeGreaterThan(100);
+      expect(await roundTripMs('n2')).toBeLessThan(10);
+      await late.undo();
+      expect(await roundTripMs('n1')).toBeLessThan(10);
+    });
+  });
+
   it('a link with two cuts opens only when both are undone', async () => {
     const { cluster } = await startCluster();
     await cluster.run(async () => {
