@@ -49,10 +49,11 @@ export class SimulatedRuns implements HuntRuns {
     const { options } = rank < MOST_SHRUNK ? await this.shrink(failure, found) : found;
     // Has a signal of its own: what was found is also stored when the user stops the hunt.
     const storing = { catalogue, store, signal: new AbortController().signal, onProgress: () => {} };
-    const teller = new Storyteller(failureOf(failure), find('system', quarry.system, catalogue.systems).words);
-    const stored = await executeRun(options, { ...storing, onEvent: (event) => teller.observe(event) });
+    const { words } = find('system', quarry.system, catalogue.systems);
+    const teller = tellsStories && rank < MOST_STORIES ? new Storyteller(failureOf(failure), words) : undefined;
+    const stored = await executeRun(options, { ...storing, onEvent: (event) => teller?.observe(event) });
     failure.smallest = { options: stored.options, runId: stored.id, replay: stored.replay };
-    if (!tellsStories || rank >= MOST_STORIES) return;
+    if (teller === undefined) return;
     const limits = { mostRuns: STORY_RUNS, leastNodes: quarry.nodes };
     const told = await shrinkSimulated(options, failureOf(failure), { catalogue, store, signal, ...limits });
     // A schedule does not keep the order of events within a microsecond, so it may miss a rare violation. Then the stored run is told.
