@@ -45,6 +45,12 @@ it('a hunt continues where an earlier one ended', async () => {
   expect(elsewhere.stderr).toContain('had another value for --backend');
 });
 
+it('a hunt says how many of its runs were inconclusive', async () => {
+  const { stdout } = await assay(temporaryFolder(), ['hunt', 'raft', '--runs', '12', '--seed', '3', '--nodes', '3']);
+  const [, valid, inconclusive] = /Valid by themselves: (\d+)\. Inconclusive: (\d+)\./.exec(stdout) ?? [];
+  expect(Number(valid) + Number(inconclusive), stdout).toBe(12);
+});
+
 it('a hunt of a server says what it needs, and leaves no folder', async () => {
   const folder = temporaryFolder();
   const several = await assay(folder, ['hunt', 'etcd', '--jobs', '2']);

@@ -151,7 +151,7 @@ function printHunt(
   session: Session,
   resumeFlag: string,
 ): void {
-  const { runs, failures, error } = record;
+  const { runs, failures, error, doubts = [] } = record;
   const done = performed(record);
   const time = formatDuration(usFromMs(record.wallMs));
   const what =
@@ -162,12 +162,21 @@ function printHunt(
   session.print(
     `${pc.bold(verdictWord(record.verdict))}: ${what} of ${record.system}, with ${count(record.operations, 'operation')} and ${count(record.faults, 'fault')} (seed ${record.seed}), in ${time}.`,
   );
+  if (failures.length === 0 && runs.unknown > 0) {
+    session.print(
+      `Valid by themselves: ${grouped(runs.valid)}. Inconclusive: ${grouped(runs.unknown)}. A short run often has too few operations or leader changes to be valid.`,
+    );
+  }
   const byRuns = [...failures].sort((left, right) => right.runs - left.runs);
   for (const failure of byRuns.slice(0, MOST_SHOWN)) printFailure(failure, store, session);
   if (failures.length > MOST_SHOWN) {
     session.print(
       `\n${count(failures.length - MOST_SHOWN, 'more violation')}: ${byRuns.slice(MOST_SHOWN).map(nameOf).join(', ')}`,
     );
+  }
+  for (const { checker, runs: undecided, summary, replay } of doubts) {
+    session.print(`\n${checker} could not decide in ${count(undecided, 'run')}. The first: ${summary}`);
+    session.print(`  Replay: ${replay}`);
   }
   if (error) {
     session.print(`\n${count(error.runs, 'run')} could not be judged: ${error.message}`);

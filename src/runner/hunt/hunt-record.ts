@@ -48,6 +48,10 @@ export const huntRecordSchema = z.object({
   error: z
     .object({ runs: z.number().int(), message: z.string(), replay: z.string(), runIds: z.array(z.string()).optional() })
     .optional(),
+  /** For each checker that could not decide in simulated runs: how many these were, and the first of them. */
+  doubts: z
+    .array(z.object({ checker: z.string(), runs: z.number().int(), summary: z.string(), replay: z.string() }))
+    .optional(),
   /** What the runs reached, and the runs that reached something first. New runs are variations of them. */
   reached: z.array(z.string()),
   leads: z.array(z.object({ run: z.number().int(), options: runOptionsSchema })),

@@ -12,7 +12,7 @@ import type { Progress } from '../run/progress.js';
 import { type Quarry, RunDrawer } from './draw-run.js';
 import { HUNT_FILE, type HuntFailure, type HuntRecord, performed } from './hunt-record.js';
 import type { EndedRun, HuntRuns } from './hunt-runs.js';
-import type { HuntedRun, Violation } from './hunted-run.js';
+import type { Doubt, HuntedRun, Violation } from './hunted-run.js';
 import { RealRuns } from './real-runs.js';
 import { type HuntPool, SimulatedRuns } from './simulated-runs.js';
 
@@ -184,11 +184,12 @@ class Hunt {
 
   private learn(number: number, run: EndedRun): void {
     const { record, reached } = this;
-    const { options, violation, error } = run;
+    const { options, violation, doubt, error } = run;
     record.runs[run.verdict]++;
     record.operations += run.operations;
     record.faults += run.faults;
     if (error !== undefined) this.countError(error, run);
+    else if (doubt !== undefined) this.countDoubt(doubt, run);
     const before = reached.size;
     for (const each of run.reached) reached.add(each);
     // What a broken system reaches after a violation leads to more of the same.
@@ -205,6 +206,13 @@ class Hunt {
     const { error } = this.record;
     error.runs++;
     if (runId !== undefined) error.runIds = [...(error.runIds ?? []), runId];
+  }
+
+  private countDoubt(doubt: Doubt, { options }: EndedRun): void {
+    this.record.doubts ??= [];
+    const known = this.record.doubts.find(({ checker }) => checker === doubt.checker);
+    if (known) known.runs++;
+    else this.record.doubts.push({ ...doubt, runs: 1, replay: replayCommand(options) });
   }
 
   /** Returns whether the run is kept. */

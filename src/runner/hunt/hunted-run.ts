@@ -18,10 +18,18 @@ export interface Violation extends BrokenRule {
   readonly atUs?: Micros;
 }
 
+/** Why a checker could not decide. */
+export interface Doubt {
+  readonly checker: string;
+  readonly summary: string;
+}
+
 /** What a hunt needs to know of a run. The record itself would cost more to pass between threads than a short run. */
 export interface HuntedRun {
   readonly verdict: Verdict;
   readonly violation?: Violation;
+  /** Absent in an inconclusive run that only tested too little. */
+  readonly doubt?: Doubt;
   /** Actions, outcomes of guards and states that the run reached, each with a magnitude: `state split vote ×2`. */
   readonly reached: readonly string[];
   readonly operations: number;
@@ -63,14 +71,27 @@ export function notPerformed(error: string): HuntedRun {
 export function summaryOf(record: RunRecord): HuntedRun {
   const { verdict, counts, error } = record;
   const violation = violationOf(record);
+  const doubt = doubtOf(record);
   return {
     verdict,
     ...(violation && { violation }),
+    ...(doubt && { doubt }),
     reached: reachedBy(record),
     operations: counts.ok + counts.fail + counts.info,
     faults: Object.values(counts.faults).reduce((sum, { injected }) => sum + injected, 0),
     ...(error && { error: error.message }),
   };
+}
+
+/** A node that did not come back, or a checker that could not decide, may show a bug. Too little evidence does not. */
+function doubtOf({ verdict, checks, options }: RunRecord): Doubt | undefined {
+  const open = verdict === 'unknown' ? checks.filter((check) => check.verdict === 'unknown') : [];
+  const found = open.find(({ checker, facts }) => {
+    if (checker === 'evidence') return 'nodesNotBack' in facts;
+    // The trace of a single node has no messages, which is always too little for the checkers that consume traces.
+    return options.nodes > 1 || !('consumed' in facts);
+  });
+  return found && { checker: found.checker, summary: found.summary };
 }
 
 function violationOf(record: RunRecord): Violation | undefined {

@@ -91,9 +91,8 @@ export class RealRuns implements HuntRuns {
   }
 }
 
-/** A node that did not come back, or a checker that could not decide, may show a bug. Too little evidence does not. */
+/** A run with a doubt counts as one that could not be judged. So its folder stays, because no seed repeats it. */
 function storedSummaryOf(record: RunRecord): HuntedRun {
-  const open = record.verdict === 'unknown' ? record.checks.filter(({ verdict }) => verdict === 'unknown') : [];
-  const doubt = open.find(({ checker, facts }) => checker !== 'evidence' || 'nodesNotBack' in facts);
-  return { ...(doubt && { error: doubt.summary }), ...summaryOf(record), runId: record.id };
+  const run = summaryOf(record);
+  return { ...(run.doubt && { error: run.doubt.summary }), ...run, runId: record.id };
 }

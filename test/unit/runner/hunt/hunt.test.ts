@@ -1,5 +1,6 @@
 import { describe, expect, it } from 'vitest';
 import { simBackend } from '../../../../src/backends/sim/backend.js';
+import type { Checker } from '../../../../src/contracts/checker.js';
 import { RunDrawer } from '../../../../src/runner/hunt/draw-run.js';
 import { type HuntEnvironment, type HuntOptions, hunt } from '../../../../src/runner/hunt/hunt.js';
 import type { HuntFailure, HuntRecord } from '../../../../src/runner/hunt/hunt-record.js';
@@ -120,6 +121,39 @@ describe('a hunt', () => {
     expect(record.failures).toEqual([]);
     expect(record.verdict).toBe('valid');
     expect(record.faults).toBeGreaterThan(12);
+  });
+
+  it('names a checker that could not decide, but not runs that only tested too little', async () => {
+    const short = { systemOptions: {}, nemeses: [], timeLimitMs: 2000, rate: 1 };
+    const raft = find('system', 'raft', catalogue.systems);
+    const undecided = {
+      checker: 'oracle',
+      verdict: 'unknown',
+      summary: 'Out of time.',
+      anomalies: [],
+      facts: {},
+    } as const;
+    const oracle = { name: 'oracle', reads: 'trace', observe() {}, conclude: () => undecided } as const;
+    const poolWith = (traceCheckers: () => Checker[]): HuntEnvironment['pool'] => ({
+      ...here,
+      run: (options) =>
+        performHunted(
+          { ...options, ...short },
+          { ...catalogue, systems: new Map([['raft', { ...raft, traceCheckers }]]) },
+        ),
+    });
+    const { record: brief } = await hunted({ runs: 3, nodes: 3 }, { pool: poolWith(() => []) });
+    expect(brief.runs.unknown).toBe(3);
+    expect([brief.doubts, brief.error]).toEqual([undefined, undefined]);
+    const { record } = await hunted({ runs: 3, nodes: 3 }, { pool: poolWith(() => [oracle]) });
+    expect(record.doubts).toEqual([
+      { checker: 'oracle', runs: 3, summary: 'Out of time.', replay: expect.stringContaining('npx assay run raft') },
+    ]);
+  });
+
+  it('has no doubts about a single node, although its trace has no messages', async () => {
+    const { record } = await hunted({ runs: 2, nodes: 1 });
+    expect([record.runs.unknown, record.doubts, record.error]).toEqual([2, undefined, undefined]);
   });
 
   it('keeps a violation that the last run finds after the time is up', async () => {
