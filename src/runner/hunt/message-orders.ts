@@ -12,12 +12,21 @@ export class MessageOrders {
   private readonly latest = new Map<NodeId, string>();
 
   readonly onSend = (_: Micros, { from }: Link, message: unknown): void => {
-    const kind = kindOf(message);
+    for (const each of unbundled(message)) this.note(from, kindOf(each));
+  };
+
+  private note(from: NodeId, kind: string): void {
     const before = this.latest.get(from);
     if (kind === before) return;
     this.latest.set(from, kind);
     if (before !== undefined) this.reached.add(`sent ${before}, then ${kind}`);
-  };
+  }
+}
+
+/** Bundles all look alike. Their field `messages` has what differs, each alone or as the last of a tuple: `[group, message]`. */
+function unbundled(message: unknown): readonly unknown[] {
+  const inside = (message as { readonly messages?: unknown } | null | undefined)?.messages;
+  return Array.isArray(inside) ? inside.map((each) => (Array.isArray(each) ? each.at(-1) : each)) : [message];
 }
 
 /** The type, and the fields that are true: a granted vote is another kind of message than a refused one. */
