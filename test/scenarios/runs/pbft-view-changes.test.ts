@@ -29,3 +29,18 @@ it('a replica executes a decided batch as soon as a new primary proposes the sam
   });
   expect(checks.find(({ checker }) => checker === 'pbft-steps')).toMatchObject({ verdict: 'valid' });
 });
+
+it('a replica may execute a batch that a traitor also proposed below its stable checkpoint', async () => {
+  const faults =
+    'byzantine:behaviour=fuzz,duration=3812ms,interval=2ms,partition:shape=isolate-leader,duration=304ms,interval=47ms';
+  const { verdict, narrative } = await run({
+    ...{ system: 'pbft', nodes: 5, nemeses: parsePluginSpecs('nemesis', faults) },
+    workloadOptions: { reads: '0.73', cas: '0.36' },
+    systemOptions: {
+      ...{ viewChangeTimeoutMs: 85, retryMs: 162, statusMs: 49, checkpointInterval: 5, logWindow: 10 },
+      ...{ batchRequests: 5, batchesInFlight: 5, batchIntervalMs: 1, reads: 'read-only', authentication: 'signatures' },
+    },
+    ...{ timeLimitMs: 2102, concurrency: 38, rate: 19, operationTimeoutMs: 2000, seed: 2479910954 },
+  });
+  expect(verdict, narrative.join(' ')).toBe('valid');
+});

@@ -36,7 +36,7 @@ interface KnownBatch {
   readonly requests: readonly RequestRef[];
   /** The latest sequence number for which it was accepted. */
   sequence: number;
-  /** Whether the replica received it since its latest start. A batch from before a restart may be lost. */
+  /** False if the replica may have lost it in a restart, or dropped it at a checkpoint. */
   isSure: boolean;
 }
 
@@ -168,7 +168,7 @@ export class StepReplica {
     return digest === NULL_DIGEST ? NOTHING : this.batches.get(digest)?.requests;
   }
 
-  /** Whether it certainly has the batch, because it received it since its latest start. */
+  /** Whether it certainly has the batch. */
   surelyHas(digest: string): boolean {
     return digest === NULL_DIGEST || this.batches.get(digest)?.isSure === true;
   }
@@ -190,8 +190,21 @@ export class StepReplica {
       if (oldest < sequence) this.earlierCheckpoints.delete(oldest);
     }
     for (const known of this.countedCheckpoints.keys()) if (known <= sequence) this.countedCheckpoints.delete(known);
-    for (const [known, batch] of this.batches) if (batch.sequence <= sequence) this.batches.delete(known);
+    this.forgetBatches();
     this.checkpointVotes.forget(sequence);
+  }
+
+  /**
+   * A traitor may propose one batch for two sequence numbers. So a batch that came for a number below the stable checkpoint
+   * stays if a later slot needs it. One that no slot needs any more may be gone.
+   */
+  private forgetBatches(): void {
+    const needed = new Set([...this.slots.values()].flatMap(({ accepted, learnt }) => [accepted?.digest, learnt]));
+    for (const [digest, batch] of this.batches) {
+      if (needed.has(digest)) continue;
+      if (batch.sequence <= this.stable) this.batches.delete(digest);
+      else batch.isSure = false;
+    }
   }
 
   hearsViewChange(author: number, change: ViewChangeRef): void {
