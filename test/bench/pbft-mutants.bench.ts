@@ -5,12 +5,12 @@ import { checkerOf, effectsOf, rulesBroken, runHint, violated } from '../support
 /**
  * Runs each known bug of PBFT with its hint and several seeds. Prints in how many runs the nodes report an effect of
  * the bug, how many runs each checker rejected, and which rules were violated. Exits with 1 if the checker that the
- * hint names rejected no run.
+ * hint names rejected no run. A bug gets more seeds if its hint asks for more.
  *
  * `npm run bench -- pbft-mutants [seeds] [part of a name] [correct]`: with `correct`, the reference PBFT runs instead.
  */
 export default async function pbftMutants(args: readonly string[]): Promise<void> {
-  const seeds = Number(args[0] ?? 5);
+  const leastSeeds = Number(args[0] ?? 5);
   const chosen = PBFT_MUTANTS.filter(({ name }) => name.includes(args[1] ?? ''));
   const correct = args[2] === 'correct' ? 'correct' : undefined;
   const catalogue = await loadCatalogue(process.cwd());
@@ -18,6 +18,7 @@ export default async function pbftMutants(args: readonly string[]): Promise<void
   for (const mutant of chosen) {
     const rejected = new Map<string, number>();
     const rules = new Map<string, number>();
+    const seeds = Math.max(leastSeeds, mutant.kill.seeds ?? 0);
     let effects = 0;
     let errors = 0;
     for (let seed = 1; seed <= seeds; seed++) {
@@ -37,7 +38,9 @@ export default async function pbftMutants(args: readonly string[]): Promise<void
         ` | ${told(rejected) || 'no checker'} | ${told(rules) || 'no rule'}`,
     );
   }
-  console.log(`${chosen.length} mutants, ${seeds} seeds each, ${missed} missed by the checker of their hint`);
+  console.log(
+    `${chosen.length} mutants, at least ${leastSeeds} seeds each, ${missed} missed by the checker of their hint`,
+  );
   if (missed > 0) process.exitCode = 1;
 }
 
