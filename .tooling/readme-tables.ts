@@ -79,8 +79,7 @@ function stepVerdict(steps: StepVerdict): string {
   return `blind: ${steps.blind}${steps.safety ? ` (\`${steps.safety}\`)` : ''}`;
 }
 
-function noticedBy(system: string, { noticedBy, notYet }: KillHint): string {
-  if (notYet) return `nobody: ${notYet}`;
+function noticedBy(system: string, { noticedBy }: KillHint): string {
   const checkers: Readonly<Record<KillHint['noticedBy'], string>> = {
     history: "the clients' history",
     trace: `\`${system}-safety\``,

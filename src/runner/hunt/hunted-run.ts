@@ -28,7 +28,7 @@ export interface Doubt {
 export interface HuntedRun {
   readonly verdict: Verdict;
   readonly violation?: Violation;
-  /** Absent in an inconclusive run that only tested too little. */
+  /** Set if the run is inconclusive for another reason than too little evidence. */
   readonly doubt?: Doubt;
   /** Actions, outcomes of guards and states that the run reached, each with a magnitude: `state split vote ×2`. */
   readonly reached: readonly string[];
@@ -88,7 +88,7 @@ function doubtOf({ verdict, checks, options }: RunRecord): Doubt | undefined {
   const open = verdict === 'unknown' ? checks.filter((check) => check.verdict === 'unknown') : [];
   const found = open.find(({ checker, facts }) => {
     if (checker === 'evidence') return 'nodesNotBack' in facts;
-    // The trace of a single node has no messages, which is always too little for the checkers that consume traces.
+    // Checkers of traces report the fact `consumed`. They may doubt a single node only because it receives no messages.
     return options.nodes > 1 || !('consumed' in facts);
   });
   return found && { checker: found.checker, summary: found.summary };

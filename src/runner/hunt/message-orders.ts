@@ -23,7 +23,7 @@ export class MessageOrders {
   }
 }
 
-/** Bundles all look alike. Their field `messages` has what differs, each alone or as the last of a tuple: `[group, message]`. */
+/** The messages in a bundle's field `messages`, where each may be wrapped as `[group, message]`. Otherwise the message itself. */
 function unbundled(message: unknown): readonly unknown[] {
   const inside = (message as { readonly messages?: unknown } | null | undefined)?.messages;
   return Array.isArray(inside) ? inside.map((each) => (Array.isArray(each) ? each.at(-1) : each)) : [message];

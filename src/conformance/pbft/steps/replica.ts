@@ -196,7 +196,7 @@ export class StepReplica {
 
   /**
    * A traitor may propose one batch for two sequence numbers. So a batch that came for a number below the stable checkpoint
-   * stays if a later slot needs it. One that no slot needs any more may be gone.
+   * stays if a later slot needs it. The replica may have dropped any batch that no slot needs.
    */
   private forgetBatches(): void {
     const needed = new Set([...this.slots.values()].flatMap(({ accepted, learnt }) => [accepted?.digest, learnt]));
