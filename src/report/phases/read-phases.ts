@@ -2,7 +2,7 @@ import type { TraitorPeriod } from '../../history/traitors.js';
 import type { NodeId } from '../../kernel/ids.js';
 import type { RunRecord } from '../../store/run-record.js';
 import { formatTime } from '../axis.js';
-import { eventLines } from '../run-view/event-lines.js';
+import { visitEvents } from '../run-view/event-lines.js';
 import { isAbout } from './phase-steps.js';
 import type { Moment, PhaseSurvey } from './phase-survey.js';
 import { PhaseTable } from './phase-table.js';
@@ -56,7 +56,7 @@ export async function readPhases(
   if (highest === 0 && changes.length === 0) return undefined;
   const chosen = survey.choose();
   const table = new PhaseTable(nodes, chosen, turnedUs);
-  for await (const event of eventLines(traceFile, { lines: 0 }, isAbout(chosen))) table.observe(event);
+  await visitEvents(traceFile, (event) => table.observe(event), isAbout(chosen));
   return {
     nodes,
     highest,

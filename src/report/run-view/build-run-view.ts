@@ -1,6 +1,7 @@
 import { existsSync } from 'node:fs';
 import { join } from 'node:path';
 import { LEADER_WORDS } from '../../contracts/node-words.js';
+import type { RunEvent } from '../../history/events.js';
 import { changesNode } from '../../history/protocols.js';
 import { count } from '../../kernel/count.js';
 import { nodeIds } from '../../kernel/ids.js';
@@ -11,7 +12,7 @@ import { readTraffic } from '../messages/read-traffic.js';
 import { isSurveyed } from '../phases/phase-steps.js';
 import { PhaseSurvey } from '../phases/phase-survey.js';
 import { momentsOf, readPhases } from '../phases/read-phases.js';
-import { type Damage, eventLines, stepName } from './event-lines.js';
+import { type Damage, stepName, visitEvents } from './event-lines.js';
 import { fociOf } from './foci.js';
 import { GroupSurvey } from './group-survey.js';
 import { HistorySummary } from './history-summary.js';
@@ -37,14 +38,12 @@ export async function buildRunView(folder: string, limits: ViewLimits = {}): Pro
   const run = await new RunFolder(folder).readRecord();
   const historyFile = recordedFile(join(folder, HISTORY_FILE));
   const traceFile = recordedFile(join(folder, TRACE_FILE));
-  const historyDamage: Damage = { lines: 0 };
-  const traceDamage: Damage = { lines: 0 };
   const nodes = nodeIds(run.options.nodes);
   const words = run.words ?? LEADER_WORDS;
   const tracks = new NodeTracks(nodes, words);
 
   const history = new HistorySummary(tracks);
-  for await (const event of eventLines(historyFile, historyDamage)) history.observe(event);
+  const historyDamage = await visitEvents(historyFile, (event) => history.observe(event));
   const traitors = history.traitors.list();
 
   const groups = new GroupSurvey(nodes);
@@ -53,11 +52,12 @@ export async function buildRunView(folder: string, limits: ViewLimits = {}): Pro
     const name = stepName(line);
     return changesNode(name) || isSurveyed(name);
   };
-  for await (const event of eventLines(traceFile, traceDamage, isWanted)) {
+  const survey = (event: RunEvent) => {
     tracks.observe(event);
     groups.observe(event);
     phaseSurvey.observe(event);
-  }
+  };
+  const traceDamage = await visitEvents(traceFile, survey, isWanted);
 
   const endUs = Math.max(run.durationUs, history.lastUs, 1);
   const idle = idleTreasons(traitors);
@@ -66,7 +66,7 @@ export async function buildRunView(folder: string, limits: ViewLimits = {}): Pro
     .map((fault) => (fault.kind === 'byzantine' && idle.has(fault.fromUs) ? { ...fault, idle: true } : fault));
   const { invoked: total, slowUs } = history.load;
   const sample = new OperationSample({ run, faults, total, slowUs, endUs, ...limits });
-  for await (const event of eventLines(historyFile, { lines: 0 })) sample.observe(event);
+  await visitEvents(historyFile, (event) => sample.observe(event));
   const { columns, forcing } = sample.finish(run.checks, endUs);
 
   const foci = fociOf(run, limits.aroundUs);

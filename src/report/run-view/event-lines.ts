@@ -1,7 +1,7 @@
 import { decodeEvent } from '../../history/codec.js';
 import type { RunEvent } from '../../history/events.js';
 import { messageOf } from '../../kernel/errors.js';
-import { readLineBatches } from '../../store/line-reader.js';
+import { type Line, readLineBatches } from '../../store/line-reader.js';
 
 /**
  * The name of the step on a raw line of a trace. Most lines are messages; their name saves decoding them. For a step in a Raft
@@ -26,31 +26,37 @@ export interface Damage {
 }
 
 /**
- * The events of an NDJSON file, one at a time. Never throws, because a report matters most after something went wrong:
- * unreadable lines are skipped and counted in `damage`, and a missing file has no events.
+ * Visits the events of an NDJSON file. A damaged file is no error, because a report matters most after something went
+ * wrong: unreadable lines are skipped and counted, and a missing file has no events.
  *
  * @param wanted says of a raw line whether to decode it
  */
-export async function* eventLines(
+export async function visitEvents(
   file: string,
-  damage: Damage,
+  visit: (event: RunEvent) => void,
   wanted: (line: string) => boolean = () => true,
-): AsyncGenerator<RunEvent> {
-  try {
-    for await (const lines of readLineBatches(file)) {
-      for (const { text, number: line } of lines) {
-        if (text === '' || !wanted(text)) continue;
-        let event: RunEvent;
-        try {
-          event = decodeEvent(text, { file, line });
-        } catch (error) {
-          damage.lines++;
-          damage.first ??= messageOf(error);
-          continue;
-        }
-        yield event;
+): Promise<Damage> {
+  const damage: Damage = { lines: 0 };
+  for await (const lines of readableLines(file, damage)) {
+    for (const { text, number: line } of lines) {
+      if (text === '' || !wanted(text)) continue;
+      let event: RunEvent;
+      try {
+        event = decodeEvent(text, { file, line });
+      } catch (error) {
+        damage.lines++;
+        damage.first ??= messageOf(error);
+        continue;
       }
+      visit(event);
     }
+  }
+  return damage;
+}
+
+async function* readableLines(file: string, damage: Damage): AsyncGenerator<readonly Line[]> {
+  try {
+    yield* readLineBatches(file);
   } catch (error) {
     damage.first ??= messageOf(error);
   }
