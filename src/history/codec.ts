@@ -2,11 +2,21 @@ import { z } from 'zod';
 import { AssayError, messageOf } from '../kernel/errors.js';
 import { FAULT_KINDS } from '../ports/faults.js';
 import { type CompletionEvent, CRASH_CAUSES, PHASES, type RunEvent, type Value } from './events.js';
-import { encodeTraceEvent } from './trace-codec.js';
+import { jsonBytes } from './json-bytes.js';
+import { storedTraceEvent } from './trace-codec.js';
 
 /** Writes an event as one line of NDJSON, without the newline. Equal events give equal bytes. */
 export function encodeEvent(event: RunEvent): string {
-  return event.kind === 'trace' ? encodeTraceEvent(event) : JSON.stringify(event);
+  return JSON.stringify(storedEvent(event));
+}
+
+/** {@link encodeEvent} in UTF-8, and faster. The next call overwrites the result. */
+export function eventBytes(event: RunEvent): Uint8Array {
+  return jsonBytes(storedEvent(event));
+}
+
+function storedEvent(event: RunEvent): object {
+  return event.kind === 'trace' ? storedTraceEvent(event) : event;
 }
 
 const valueSchema: z.ZodType<Value> = z.lazy(() =>

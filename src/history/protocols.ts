@@ -18,10 +18,10 @@ export const PROTOCOL_TRACES: readonly ProtocolTrace[] = [raftTrace, pbftTrace, 
 /** What the codec of traces and the report must know about one protocol's trace. */
 export interface ProtocolTrace {
   /**
-   * The event as a line of JSON, shorter than the event: commands, signatures or the bytes of snapshots are left out.
-   * Undefined if the event is another protocol's, or if nothing is left out.
+   * A copy of the step, or of its event, for the trace's file: commands, signatures or the bytes of snapshots are left out.
+   * Undefined if the step is another protocol's, or if nothing is left out.
    */
-  shortLine(event: TraceEvent): string | undefined;
+  shorten(step: TraceStep): object | undefined;
   /** How steps change the role, term or progress of the node that takes them. Other steps are absent. */
   readonly nodeChanges: NodeChanges;
 }

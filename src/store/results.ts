@@ -13,6 +13,7 @@ import {
 } from 'node:fs';
 import { readFile } from 'node:fs/promises';
 import { basename, dirname, join, resolve } from 'node:path';
+import { ByteBatch } from '../kernel/byte-batch.js';
 import { AssayError, messageOf } from '../kernel/errors.js';
 import { COMPRESSED } from './recorded-file.js';
 import { type RunRecord, runRecordSchema } from './run-record.js';
@@ -201,14 +202,15 @@ export class ResultsStore {
   }
 }
 
+const NEWLINE = Uint8Array.of(0x0a);
+
 /**
  * Appends lines to a file so that what was written survives the harness: `immediate` hands each line to the system at
  * once (a SIGKILL loses nothing), `buffered` gathers 64 KiB (for traces).
  */
 export class LineWriter {
   private readonly descriptor: number;
-  private pending: string[] = [];
-  private pendingLength = 0;
+  private readonly pending = new ByteBatch((bytes) => this.append(bytes));
 
   constructor(
     private readonly path: string,
@@ -218,28 +220,24 @@ export class LineWriter {
   }
 
   /** @throws AssayError `no-space` when the disk is full */
-  write(line: string): void {
-    this.pending.push(line, '\n');
-    this.pendingLength += line.length + 1;
-    if (this.mode === 'immediate' || this.pendingLength > 65_536) this.flush();
-  }
-
-  flush(): void {
-    if (this.pendingLength === 0) return;
-    const bytes = Buffer.from(this.pending.join(''));
-    this.pending = [];
-    this.pendingLength = 0;
-    guardSpace(this.path, () => {
-      for (let offset = 0; offset < bytes.length; ) offset += writeSync(this.descriptor, bytes, offset);
-    });
+  write(line: string | Uint8Array): void {
+    this.pending.add(typeof line === 'string' ? Buffer.from(line) : line);
+    this.pending.add(NEWLINE);
+    if (this.mode === 'immediate') this.pending.flush();
   }
 
   close(): void {
     try {
-      this.flush();
+      this.pending.flush();
     } finally {
       closeSync(this.descriptor);
     }
+  }
+
+  private append(bytes: Uint8Array): void {
+    guardSpace(this.path, () => {
+      for (let offset = 0; offset < bytes.length; ) offset += writeSync(this.descriptor, bytes, offset);
+    });
   }
 }
 

@@ -55,7 +55,7 @@ type Fields = { readonly [key: string]: unknown };
 
 /*
  * Messages have the form in which replicas send them, or the one in which trace files store them
- * (`history/pbft/message-text.ts`). These functions read both, and return undefined if a field is missing.
+ * (`history/pbft/compact-message.ts`). These functions read both, and return undefined if a field is missing.
  */
 
 /** In the simulator, senders, receivers and NEW-VIEWs share one VIEW-CHANGE, which may have hundreds of certificates. */

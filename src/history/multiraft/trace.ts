@@ -6,14 +6,10 @@ import { raftTrace } from '../raft/trace.js';
  * role and term are those in the group `map`.
  */
 export const multiRaftTrace: ProtocolTrace = {
-  shortLine(event) {
-    if (event.name !== 'GroupStep') return undefined;
-    const { kind, timeUs, node, name, group, step } = event;
-    const short = raftTrace.shortLine({ kind, timeUs, node, ...step });
-    if (short === undefined) return undefined;
-    // The group's line begins with the same three fields, which the node's line already has.
-    const envelope = JSON.stringify({ kind, timeUs, node }).length;
-    return `${JSON.stringify({ kind, timeUs, node, name, group }).slice(0, -1)},"step":{${short.slice(envelope)}}`;
+  shorten(step) {
+    if (step.name !== 'GroupStep') return undefined;
+    const short = raftTrace.shorten(step.step);
+    return short && { ...step, step: short };
   },
   nodeChanges: {
     GroupStep: ({ group, step }, node, nodes) => {

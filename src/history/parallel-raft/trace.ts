@@ -3,17 +3,17 @@ import type { PlacedEntryRef } from './steps.js';
 
 /** ParallelRaft's trace. It leaves out the commands of entries and the bytes of snapshots. */
 export const parallelRaftTrace: ProtocolTrace = {
-  shortLine(event) {
-    switch (event.name) {
+  shorten(step) {
+    switch (step.name) {
       case 'StartNode':
       case 'MergeLogs':
       case 'AdoptLog':
       case 'AcceptEntries':
-        return JSON.stringify({ ...event, entries: event.entries.map(refOf) });
+        return { ...step, entries: step.entries.map(refOf) };
       case 'Send':
       case 'Receive': {
-        const message = shortMessage(event.message);
-        return message && JSON.stringify({ ...event, message });
+        const message = shortMessage(step.message);
+        return message && { ...step, message };
       }
       default:
         return undefined;

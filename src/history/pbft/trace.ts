@@ -1,17 +1,13 @@
 import type { NodeId } from '../../kernel/ids.js';
 import type { NodeChange, ProtocolTrace } from '../protocols.js';
-import { hasShortText, messageText } from './message-text.js';
+import { compactMessage } from './compact-message.js';
 
 /** PBFT's trace. It leaves out signatures, operations and the bytes of states. */
 export const pbftTrace: ProtocolTrace = {
-  shortLine(event) {
-    if (event.name !== 'Send' && event.name !== 'Receive') return undefined;
-    const { kind, timeUs, node, name, message } = event;
-    if (typeof message !== 'object' || message === null || !hasShortText(message)) return undefined;
-    // The line is joined by hand, so that the message's text is made only once for its sender and all receivers.
-    const peer = name === 'Send' ? `"to":${JSON.stringify(event.to)}` : `"from":${JSON.stringify(event.from)}`;
-    const step = `"kind":"${kind}","timeUs":${timeUs},"node":${JSON.stringify(node)},"name":"${name}"`;
-    return `{${step},${peer},"message":${messageText(message)}}`;
+  shorten(step) {
+    if (step.name !== 'Send' && step.name !== 'Receive') return undefined;
+    const message = typeof step.message === 'object' && step.message !== null && compactMessage(step.message);
+    return message ? { ...step, message } : undefined;
   },
   nodeChanges: {
     InitReplica: ({ view, active }, node, nodes) => inView(view, active, node, nodes),

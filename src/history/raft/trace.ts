@@ -1,20 +1,19 @@
-import type { ProtocolTrace } from '../protocols.js';
-import type { TraceEvent } from '../trace.js';
+import type { ProtocolTrace, TraceStep } from '../protocols.js';
 import type { EntryRef } from './steps.js';
 
 /** Raft's trace. It leaves out the commands of entries and the bytes of snapshots. */
 export const raftTrace: ProtocolTrace = {
-  shortLine(event) {
-    switch (event.name) {
+  shorten(step) {
+    switch (step.name) {
       case 'Append':
       case 'Apply':
-        return JSON.stringify({ ...event, entries: event.entries.map(refOf) });
+        return { ...step, entries: step.entries.map(refOf) };
       case 'InitState':
       case 'InstallSnapshot':
-        return JSON.stringify({ ...event, log: event.log.map(refOf) });
+        return { ...step, log: step.log.map(refOf) };
       case 'Send':
       case 'Receive':
-        return shortMessageLine(event);
+        return shortenMessage(step);
       default:
         return undefined;
     }
@@ -30,15 +29,15 @@ export const raftTrace: ProtocolTrace = {
   },
 };
 
-function shortMessageLine(event: Extract<TraceEvent, { readonly message: unknown }>): string | undefined {
-  const { message } = event;
+function shortenMessage(step: Extract<TraceStep, { readonly message: unknown }>): object | undefined {
+  const { message } = step;
   if (typeof message !== 'object' || message === null || !('type' in message)) return undefined;
   if (message.type === 'AppendEntries' && 'entries' in message && Array.isArray(message.entries)) {
     if (message.entries.length === 0) return undefined;
-    return JSON.stringify({ ...event, message: { ...message, entries: (message.entries as EntryRef[]).map(refOf) } });
+    return { ...step, message: { ...message, entries: (message.entries as EntryRef[]).map(refOf) } };
   }
   if (message.type === 'InstallSnapshot' && 'data' in message && typeof message.data === 'string') {
-    return JSON.stringify({ ...event, message: { ...message, data: `${message.data.length} characters` } });
+    return { ...step, message: { ...message, data: `${message.data.length} characters` } };
   }
   return undefined;
 }

@@ -1,8 +1,9 @@
 import { createHash, type Hash } from 'node:crypto';
 import type { Checker } from '../../contracts/checker.js';
-import { encodeEvent } from '../../history/codec.js';
+import { eventBytes } from '../../history/codec.js';
 import type { RunEvent } from '../../history/events.js';
 import type { TraceEvent } from '../../history/trace.js';
+import { ByteBatch } from '../../kernel/byte-batch.js';
 import { HISTORY_FILE, LineWriter, type RunFolder, TRACE_FILE } from '../../store/results.js';
 
 /** Passes each event of a run to the checkers, the run's files, and the hash of the event stream. */
@@ -68,29 +69,24 @@ export class Recorder {
   private write(event: RunEvent, file: LineWriter | undefined): void {
     this.onEvent?.(event);
     if (!file && !this.hash) return;
-    const line = encodeEvent(event);
+    const line = eventBytes(event);
     this.hash?.update(line);
     file?.write(line);
   }
 }
 
-/** Characters that are hashed in one call. Hashing each event by itself takes several times as long. */
-const CHUNK_LENGTH = 65_536;
-
-/** SHA-256 of the concatenated lines. */
+/** SHA-256 of the concatenated lines. Hashing each line by itself takes several times as long. */
 class StreamHash {
   private readonly hash: Hash = createHash('sha256');
-  private pending = '';
+  private readonly pending = new ByteBatch((bytes) => this.hash.update(bytes));
 
-  update(line: string): void {
-    this.pending += line;
-    if (this.pending.length < CHUNK_LENGTH) return;
-    this.hash.update(this.pending);
-    this.pending = '';
+  update(line: Uint8Array): void {
+    this.pending.add(line);
   }
 
   /** May be called once only. */
   digest(): string {
-    return this.hash.update(this.pending).digest('hex');
+    this.pending.flush();
+    return this.hash.digest('hex');
   }
 }

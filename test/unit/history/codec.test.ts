@@ -1,6 +1,6 @@
 import fc from 'fast-check';
 import { describe, expect, it } from 'vitest';
-import { decodeEvent, encodeEvent } from '../../../src/history/codec.js';
+import { decodeEvent, encodeEvent, eventBytes } from '../../../src/history/codec.js';
 import type { RunEvent, Value } from '../../../src/history/events.js';
 
 const place = { file: 'history.ndjson', line: 7 };
@@ -43,6 +43,10 @@ describe('the event codec', () => {
         expect(decodeEvent(encodeEvent(event), place)).toEqual(event);
       }),
     );
+  });
+
+  it('writes the same line as text and as bytes', () => {
+    fc.assert(fc.property(events, (event) => Buffer.from(encodeEvent(event)).equals(eventBytes(event))));
   });
 
   it('keeps an event on one line', () => {

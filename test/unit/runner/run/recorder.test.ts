@@ -1,3 +1,4 @@
+import { createHash } from 'node:crypto';
 import { mkdtempSync, readFileSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
@@ -29,4 +30,18 @@ it('writes events until it is closed, and drops those that a slow client deliver
   } finally {
     rmSync(folder, { recursive: true, force: true });
   }
+});
+
+it('hashes the lines of history and trace without their newlines, as every stored hash was made', () => {
+  const recorder = new Recorder({ hashed: true, checkers: [], observer: { observe: () => {} } });
+  const entries = [{ term: 1, digest: 7607480990398562, command: 'left out' }];
+  const expected = createHash('sha256');
+  for (let timeUs = 0; timeUs < 2000; timeUs++) {
+    recorder.record({ kind: 'note', timeUs, text: '920 µs' });
+    recorder.recordTrace({ kind: 'trace', timeUs, node: 'n1', name: 'Append', term: 1, from: 2, entries });
+    expected.update(`{"kind":"note","timeUs":${timeUs},"text":"920 µs"}`);
+    expected.update(`{"kind":"trace","timeUs":${timeUs},"node":"n1","name":"Append","term":1,"from":2,`);
+    expected.update('"entries":[{"term":1,"digest":7607480990398562}]}');
+  }
+  expect(recorder.digest()).toBe(expected.digest('hex'));
 });

@@ -1,29 +1,26 @@
 /** The fields of a PBFT message. The exact types of the protocol are not needed here. */
 type Fields = Readonly<Record<string, unknown>>;
 
-/** Texts by message, because one message is sent to all replicas and received by each. */
-const texts = new WeakMap<object, string>();
-
-/** Whether the message has fields that the trace leaves out. */
-export function hasShortText(message: object): boolean {
-  return 'auth' in message || 'requests' in message || ('proof' in message && 'offset' in message);
-}
+/** Compact forms by message, because one message is sent to all replicas and received by each. */
+const compacted = new WeakMap<object, object>();
 
 /**
- * Writes a PBFT message as JSON. To keep traces small, it leaves out signatures, MACs, the operations of requests and
- * the data of states. A certificate keeps only the authors of its statements if the rest follows from what it
- * certifies.
+ * A PBFT message as the trace has it; undefined if nothing is left out. To keep traces small, it leaves out signatures,
+ * MACs, the operations of requests and the data of states. A certificate keeps only the authors of its statements if
+ * the rest follows from what it certifies.
  */
-export function messageText(message: object): string {
-  const known = texts.get(message);
-  if (known !== undefined) return known;
-  const text = JSON.stringify(compactMessage(message));
-  texts.set(message, text);
-  return text;
+export function compactMessage(message: object): object | undefined {
+  if (!('auth' in message || 'requests' in message || ('proof' in message && 'offset' in message))) return undefined;
+  let compact = compacted.get(message);
+  if (compact === undefined) {
+    compact = compactFields(message);
+    compacted.set(message, compact);
+  }
+  return compact;
 }
 
-/** Like {@link messageText}, but returns an object. A message that is already compact stays unchanged. */
-export function compactMessage(message: object): object {
+/** A message that is already compact stays unchanged. */
+function compactFields(message: object): object {
   const { auth: _, ...fields } = message as Fields;
   switch (fields.type) {
     case 'Request':

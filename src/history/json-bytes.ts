@@ -1,0 +1,120 @@
+// A simulated run records some hundred thousand small events a second. `JSON.stringify` and the conversion of its strings to
+// UTF-8 take three times as long as writing their bytes directly.
+
+const QUOTE = 0x22;
+const COMMA = 0x2c;
+const ZERO = 0x30;
+const COLON = 0x3a;
+const OPEN_LIST = 0x5b;
+const BACKSLASH = 0x5c;
+const CLOSE_LIST = 0x5d;
+const OPEN_OBJECT = 0x7b;
+const CLOSE_OBJECT = 0x7d;
+
+/** In place of a position: the value is not plain data, or does not fit, so `JSON.stringify` must write it. */
+const GIVEN_UP = -1;
+/** Ends the descent into a value that contains itself. */
+const MAX_DEPTH = 32;
+const BILLION = 1e9;
+
+/** Writes past the end of a typed array do nothing, so only the final position needs a check. */
+const bytes = new Uint8Array(65_536);
+/** The first bytes, by their number. Making such a view for each short line costs a fifth as much as writing the line. */
+const beginnings = Array.from({ length: 512 }, (_, length) => bytes.subarray(0, length));
+const encoder = new TextEncoder();
+
+/**
+ * `JSON.stringify(value)` in UTF-8. The next call overwrites the result.
+ *
+ * @throws TypeError as `JSON.stringify` does, for a cycle or a bigint
+ */
+export function jsonBytes(value: object): Uint8Array {
+  const end = writeValue(value, 0, 0);
+  if (end === GIVEN_UP || end > bytes.length) return encoder.encode(JSON.stringify(value));
+  return beginnings[end] ?? bytes.subarray(0, end);
+}
+
+// Each function below writes at `start` and returns the position after its last byte.
+
+function writeValue(value: unknown, start: number, depth: number): number {
+  if (typeof value === 'string') return writeString(value, start);
+  if (typeof value === 'number') return writeNumber(value, start);
+  if (typeof value === 'boolean') return writeAscii(value ? 'true' : 'false', start);
+  if (value === null) return writeAscii('null', start);
+  if (typeof value !== 'object' || depth > MAX_DEPTH || 'toJSON' in value) return GIVEN_UP;
+  if (Array.isArray(value)) return writeList(value, start, depth + 1);
+  if (Object.getPrototypeOf(value) !== Object.prototype) return GIVEN_UP;
+  return writeObject(value as Readonly<Record<string, unknown>>, start, depth + 1);
+}
+
+function writeList(list: readonly unknown[], start: number, depth: number): number {
+  let at = start;
+  bytes[at++] = OPEN_LIST;
+  for (let index = 0; index < list.length; index++) {
+    if (index > 0) bytes[at++] = COMMA;
+    at = writeValue(list[index], at, depth);
+    if (at === GIVEN_UP) return GIVEN_UP;
+  }
+  bytes[at++] = CLOSE_LIST;
+  return at;
+}
+
+function writeObject(object: Readonly<Record<string, unknown>>, start: number, depth: number): number {
+  let at = start;
+  bytes[at++] = OPEN_OBJECT;
+  for (const key in object) {
+    const value = object[key];
+    if (value === undefined) continue;
+    if (at > start + 1) bytes[at++] = COMMA;
+    at = writeString(key, at);
+    bytes[at++] = COLON;
+    at = writeValue(value, at, depth);
+    if (at === GIVEN_UP) return GIVEN_UP;
+  }
+  bytes[at++] = CLOSE_OBJECT;
+  return at;
+}
+
+function writeString(text: string, start: number): number {
+  let at = start;
+  bytes[at++] = QUOTE;
+  for (let index = 0; index < text.length; index++) {
+    const code = text.charCodeAt(index);
+    if (code < 0x20 || code > 0x7e || code === QUOTE || code === BACKSLASH) return writeEscaped(text, start);
+    bytes[at++] = code;
+  }
+  bytes[at++] = QUOTE;
+  return at;
+}
+
+function writeEscaped(text: string, start: number): number {
+  const json = JSON.stringify(text);
+  const { read, written } = encoder.encodeInto(json, bytes.subarray(start));
+  return read === json.length ? start + written : bytes.length + 1;
+}
+
+function writeNumber(value: number, start: number): number {
+  if (value < 0 || !Number.isSafeInteger(value)) return writeAscii(JSON.stringify(value), start);
+  if (value < BILLION) return writeDigits(value | 0, 1, start);
+  // Two halves, so that all arithmetic on digits has 32 bits.
+  const low = value % BILLION;
+  return writeDigits(low | 0, 9, writeDigits(((value - low) / BILLION) | 0, 1, start));
+}
+
+/** Writes a whole number below a billion, with leading zeros up to `minDigits`. */
+function writeDigits(value: number, minDigits: number, start: number): number {
+  let digits = 1;
+  for (let power = 10; power <= value; power *= 10) digits++;
+  const end = start + Math.max(digits, minDigits);
+  for (let at = end - 1, rest = value; at >= start; at--) {
+    const next = (rest / 10) | 0;
+    bytes[at] = ZERO + rest - next * 10;
+    rest = next;
+  }
+  return end;
+}
+
+function writeAscii(text: string, start: number): number {
+  for (let index = 0; index < text.length; index++) bytes[start + index] = text.charCodeAt(index);
+  return start + text.length;
+}

@@ -1,0 +1,28 @@
+const BATCH_BYTES = 65_536;
+
+/** Gathers small pieces of bytes for a consumer whose every call is costly, such as a file or a hash. */
+export class ByteBatch {
+  private readonly bytes = new Uint8Array(BATCH_BYTES);
+  private length = 0;
+
+  /** @param consume must be done with the bytes when it returns */
+  constructor(private readonly consume: (bytes: Uint8Array) => void) {}
+
+  /** Copies the piece, or passes it on at once. */
+  add(piece: Uint8Array): void {
+    if (this.length + piece.length > BATCH_BYTES) this.flush();
+    if (piece.length > BATCH_BYTES) {
+      this.consume(piece);
+      return;
+    }
+    this.bytes.set(piece, this.length);
+    this.length += piece.length;
+  }
+
+  /** Passes on what was gathered. If the consumer throws, it does not get these bytes again. */
+  flush(): void {
+    const gathered = this.bytes.subarray(0, this.length);
+    this.length = 0;
+    if (gathered.length > 0) this.consume(gathered);
+  }
+}
