@@ -29,7 +29,12 @@ async function probeBehaviour(machines: Machines, { node, faults }: Machine): Pr
   for (let attempt = 1; ; attempt++) {
     const status = await machines.askStatus(node);
     const wanted = faults.plans.at(-1)?.behaviour;
-    if (status.kind === 'answered') return checkBehaviour(status, wanted);
+    if (status.kind === 'answered') {
+      const result = checkBehaviour(status, wanted);
+      if (result.confirmed || attempt === ATTEMPTS) return result;
+      // The answer may be older than the turn: at the end of a pause, requests can overtake it.
+      continue;
+    }
     const will = wanted === undefined ? 'be honest' : `be a traitor (${wanted})`;
     if (node.isPaused) return { confirmed: true, detail: `is paused; will ${will} afterwards` };
     if (!node.alive) return { confirmed: true, detail: `is down; will ${will} after its restart` };

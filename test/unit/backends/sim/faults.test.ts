@@ -255,6 +255,24 @@ describe('traitors in the simulator', () => {
     return test;
   }
 
+  it.each([
+    { requestsFirst: false, answered: 'silent' },
+    { requestsFirst: true, answered: undefined },
+  ])(
+    'are confirmed if they turn during a pause, requests first: $requestsFirst',
+    async ({ requestsFirst, answered }) => {
+      await onWitnesses(async ({ cluster }, behaviour) => {
+        const paused = await cluster.faults.inject({ kind: 'pause', nodes: ['n2'], requestsFirst });
+        const turning = cluster.faults.inject(traitor('silent'));
+        const asked = behaviour('n2');
+        await sleep(cluster.clock, 20_000);
+        await paused.undo();
+        expect(await asked).toBe(answered);
+        expect((await turning).probe).toEqual({ confirmed: true, detail: 'n2: lies: silent' });
+      });
+    },
+  );
+
   it('lie while the fault is in force, and report it in their status and trace', async () => {
     const { trace } = await onWitnesses(async ({ cluster }, behaviour) => {
       const injected = await cluster.faults.inject(traitor('silent', ['n2', 'n3']));
