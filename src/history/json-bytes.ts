@@ -1,5 +1,5 @@
 // A simulated run records some hundred thousand small events a second. `JSON.stringify` and the conversion of its strings to
-// UTF-8 take three times as long as writing their bytes directly.
+// UTF-8 take about twice as long as writing their bytes directly.
 
 const QUOTE = 0x22;
 const COMMA = 0x2c;
@@ -22,6 +22,8 @@ const bytes = new Uint8Array(65_536);
 /** The first bytes, by their number. Making such a view for each short line costs a fifth as much as writing the line. */
 const beginnings = Array.from({ length: 512 }, (_, length) => bytes.subarray(0, length));
 const encoder = new TextEncoder();
+/** V8 has many forms of strings. Where all of them pass, it would look up the method anew for each character. */
+const { charCodeAt } = String.prototype;
 
 /**
  * `JSON.stringify(value)` in UTF-8. The next call overwrites the result.
@@ -78,8 +80,9 @@ function writeObject(object: Readonly<Record<string, unknown>>, start: number, d
 function writeString(text: string, start: number): number {
   let at = start;
   bytes[at++] = QUOTE;
-  for (let index = 0; index < text.length; index++) {
-    const code = text.charCodeAt(index);
+  const { length } = text;
+  for (let index = 0; index < length; index++) {
+    const code = charCodeAt.call(text, index);
     if (code < 0x20 || code > 0x7e || code === QUOTE || code === BACKSLASH) return writeEscaped(text, start);
     bytes[at++] = code;
   }
