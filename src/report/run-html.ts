@@ -43,7 +43,10 @@ const SECTIONS: readonly ((view: RunView) => Markup | undefined)[] = [
  * @throws AssayError `not-found` or `bad-file` if the folder holds no readable run
  */
 export async function renderHtml(folder: string, limits: ViewLimits = {}): Promise<string> {
-  const view = await buildRunView(folder, limits);
+  return renderView(await buildRunView(folder, limits));
+}
+
+export async function renderView(view: RunView): Promise<string> {
   const { run } = view;
   return renderPage({
     title: `${run.finished ? VERDICT_WORDS[run.verdict] : 'Unfinished'}: ${run.options.system}, ${scenarioOf(run)} (seed ${run.options.seed})`,

@@ -2,20 +2,19 @@ import { existsSync } from 'node:fs';
 import { join } from 'node:path';
 import { LEADER_WORDS } from '../../contracts/node-words.js';
 import type { RunEvent } from '../../history/events.js';
-import { changesNode } from '../../history/protocols.js';
 import { count } from '../../kernel/count.js';
 import { nodeIds } from '../../kernel/ids.js';
 import { recordedFile } from '../../store/recorded-file.js';
 import { HISTORY_FILE, RunFolder, TRACE_FILE } from '../../store/results.js';
 import { idleTreasons } from '../fault-effect.js';
 import { readTraffic } from '../messages/read-traffic.js';
-import { isSurveyed } from '../phases/phase-steps.js';
 import { PhaseSurvey } from '../phases/phase-survey.js';
 import { momentsOf, readPhases } from '../phases/read-phases.js';
 import { type Damage, stepName, visitEvents } from './event-lines.js';
 import { fociOf } from './foci.js';
 import { GroupSurvey } from './group-survey.js';
 import { HistorySummary } from './history-summary.js';
+import { isOutlined, type RunOutline } from './kept-events.js';
 import { readNodeLogs } from './node-logs.js';
 import { NodeTracks } from './node-tracks.js';
 import { OperationSample } from './operation-sample.js';
@@ -32,9 +31,10 @@ export interface ViewLimits {
  * Builds the view of the run in `folder`. Reads the run's files as streams, the history twice: memory stays bounded
  * however long the run was. If the run is unfinished or its files are damaged, `omissions` says so.
  *
+ * @param outline saves reading the whole files, if the caller has just recorded them
  * @throws AssayError `not-found` or `bad-file` if run.json cannot be read
  */
-export async function buildRunView(folder: string, limits: ViewLimits = {}): Promise<RunView> {
+export async function buildRunView(folder: string, limits: ViewLimits = {}, outline?: RunOutline): Promise<RunView> {
   const run = await new RunFolder(folder).readRecord();
   const historyFile = recordedFile(join(folder, HISTORY_FILE));
   const traceFile = recordedFile(join(folder, TRACE_FILE));
@@ -42,22 +42,21 @@ export async function buildRunView(folder: string, limits: ViewLimits = {}): Pro
   const words = run.words ?? LEADER_WORDS;
   const tracks = new NodeTracks(nodes, words);
 
+  const visitHistory = (visit: Visit) => (outline ? visitAll(outline.history, visit) : visitEvents(historyFile, visit));
+  const visitSteps = (visit: Visit) =>
+    outline ? visitAll(outline.steps, visit) : visitEvents(traceFile, visit, (line) => isOutlined(stepName(line)));
+
   const history = new HistorySummary(tracks);
-  const historyDamage = await visitEvents(historyFile, (event) => history.observe(event));
+  const historyDamage = await visitHistory((event) => history.observe(event));
   const traitors = history.traitors.list();
 
   const groups = new GroupSurvey(nodes);
   const phaseSurvey = new PhaseSurvey(nodes, momentsOf(run, traitors, limits.aroundUs));
-  const isWanted = (line: string) => {
-    const name = stepName(line);
-    return changesNode(name) || isSurveyed(name);
-  };
-  const survey = (event: RunEvent) => {
+  const traceDamage = await visitSteps((event) => {
     tracks.observe(event);
     groups.observe(event);
     phaseSurvey.observe(event);
-  };
-  const traceDamage = await visitEvents(traceFile, survey, isWanted);
+  });
 
   const endUs = Math.max(run.durationUs, history.lastUs, 1);
   const idle = idleTreasons(traitors);
@@ -66,7 +65,7 @@ export async function buildRunView(folder: string, limits: ViewLimits = {}): Pro
     .map((fault) => (fault.kind === 'byzantine' && idle.has(fault.fromUs) ? { ...fault, idle: true } : fault));
   const { invoked: total, slowUs } = history.load;
   const sample = new OperationSample({ run, faults, total, slowUs, endUs, ...limits });
-  await visitEvents(historyFile, (event) => sample.observe(event));
+  await visitHistory((event) => sample.observe(event));
   const { columns, forcing } = sample.finish(run.checks, endUs);
 
   const foci = fociOf(run, limits.aroundUs);
@@ -111,6 +110,13 @@ export async function buildRunView(folder: string, limits: ViewLimits = {}): Pro
       ...(isTraced && !traceMissing ? describeDamage(TRACE_FILE, traceDamage) : []),
     ],
   };
+}
+
+type Visit = (event: RunEvent) => void;
+
+function visitAll(events: readonly RunEvent[], visit: Visit): Damage {
+  for (const event of events) visit(event);
+  return { lines: 0 };
 }
 
 function describeDamage(name: string, { lines, first }: Damage): string[] {

@@ -11,7 +11,9 @@ import { AssayError, messageOf } from '../../kernel/errors.js';
 import { type NodeId, nodeIds } from '../../kernel/ids.js';
 import { Random } from '../../kernel/random.js';
 import { type Micros, usFromMs } from '../../kernel/units.js';
-import { renderHtml } from '../../report/run-html.js';
+import { renderView } from '../../report/run-html.js';
+import { buildRunView } from '../../report/run-view/build-run-view.js';
+import { KeptEvents } from '../../report/run-view/kept-events.js';
 import { Storyteller, storyText } from '../../report/story/storyteller.js';
 import { compress } from '../../store/compress.js';
 import {
@@ -85,6 +87,7 @@ class Run {
   private readonly folder: RunFolder | undefined;
   private readonly recorder: Recorder;
   private readonly storyteller: Storyteller | undefined;
+  private readonly kept = new KeptEvents();
   private readonly cues = new Cues();
   private readonly runCounts = new RunCounts();
   private readonly facts: Record<string, string> = harnessFacts();
@@ -128,6 +131,7 @@ class Run {
         this.storyteller?.observe(event);
         environment.onEvent?.(event);
       },
+      onStored: (event, bytes) => this.kept.observe(event, bytes),
       folder: this.folder,
       hashed: plan.backend.name === 'sim' && (environment.hashed === true || this.folder !== undefined),
       // A caller that relies on a replay for the trace can do so for the end of the history.
@@ -255,7 +259,7 @@ class Run {
     // The report is rendered meanwhile, from the original files.
     const compressed = Promise.all(kept.map((name) => compress(folder.file(name))));
     try {
-      folder.write(REPORT_FILE, await renderHtml(folder.path));
+      folder.write(REPORT_FILE, await renderView(await buildRunView(folder.path, {}, this.kept.outline)));
       if (dropsTrace) folder.remove(TRACE_FILE);
     } finally {
       for (const replaceOriginal of await compressed) replaceOriginal();

@@ -15,6 +15,7 @@ export class Recorder {
   private readonly traceCheckers: readonly Checker[];
   private readonly observer: Pick<Checker, 'observe'>;
   private readonly onEvent: ((event: RunEvent) => void) | undefined;
+  private readonly onStored: ((event: RunEvent, bytes: number) => void) | undefined;
   private closed = false;
   traceEvents = 0;
 
@@ -27,7 +28,10 @@ export class Recorder {
     observer: Pick<Checker, 'observe'>;
     /** Receives every event, also those of the trace. */
     onEvent?: ((event: RunEvent) => void) | undefined;
+    /** Receives every event that was written to a file, with the length of its line. */
+    onStored?: (event: RunEvent, bytes: number) => void;
   }) {
+    this.onStored = options.onStored;
     this.onEvent = options.onEvent;
     this.observer = options.observer;
     if (options.folder) {
@@ -71,7 +75,9 @@ export class Recorder {
     if (!file && !this.hash) return;
     const line = eventBytes(event);
     this.hash?.update(line);
-    file?.write(line);
+    if (!file) return;
+    file.write(line);
+    this.onStored?.(event, line.length);
   }
 }
 

@@ -1,7 +1,8 @@
-import { existsSync, mkdirSync, mkdtempSync, readdirSync, rmSync, statSync } from 'node:fs';
+import { existsSync, mkdirSync, mkdtempSync, readdirSync, readFileSync, rmSync, statSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { afterEach, beforeEach, describe, expect, it } from 'vitest';
+import { renderHtml } from '../../../src/report/run-html.js';
 import { loadCatalogue } from '../../../src/runner/plugins/catalogue.js';
 import { checkFile } from '../../../src/runner/recordings/check-history.js';
 import { runOptions } from '../../../src/runner/run/defaults.js';
@@ -42,6 +43,11 @@ describe('a run in the simulator', () => {
     expect(first.verdict).toBe('valid');
     expect(again.streamHash).toBe(first.streamHash);
     expect(other.streamHash).not.toBe(first.streamHash);
+  });
+
+  it.each(['raft', 'pbft', 'multiraft'])('of %s has the report that its files alone give', async (system) => {
+    const path = join(folder, (await run({ system, timeLimitMs: 8000, rate: 20 })).id);
+    expect(readFileSync(join(path, 'report.html'), 'utf8') === (await renderHtml(path))).toBe(true);
   });
 
   it('can be checked again from its files, with the same verdicts for history and trace', async () => {
