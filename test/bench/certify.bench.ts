@@ -12,15 +12,24 @@ const REPORT_USAGE = `data:text/javascript,process.on('exit', () => console.log(
  * Measures a quick certification of Raft in the simulator on all cores, as a ratio to another built checkout, or without one
  * to `--jobs 1`. The ratio of real time means something only on a quiet machine. Fails unless both campaigns are valid.
  *
- * `npm run bench -- certify [CHECKOUT]`
+ * Single ratios differ by a tenth on a shared machine, so it measures both campaigns in turns and prints the median.
+ *
+ * `npm run bench -- certify [CHECKOUT [PAIRS]]`
  */
-export default async function certifyBench([other]: readonly string[]): Promise<void> {
-  const before = await measure(other ?? '.', other === undefined ? ['--jobs', '1'] : []);
-  const after = await measure('.', []);
-  console.log(
-    `on ${availableParallelism()} cores: ${(after.realS / before.realS).toFixed(2)} times the real time, ` +
-      `${(after.processorS / before.processorS).toFixed(2)} times the processor time`,
-  );
+export default async function certifyBench([other, pairs = '3']: readonly string[]): Promise<void> {
+  if (!/^[1-9]\d*$/.test(pairs)) throw new Error(`PAIRS cannot be "${pairs}": give a whole number of at least 1`);
+  const ratios: number[] = [];
+  while (ratios.length < Number(pairs)) {
+    const before = await measure(other ?? '.', other === undefined ? ['--jobs', '1'] : []);
+    const after = await measure('.', []);
+    const ratio = after.realS / before.realS;
+    ratios.push(ratio);
+    console.log(
+      `${ratio.toFixed(2)} times the real time, ${(after.processorS / before.processorS).toFixed(2)} times the processor time`,
+    );
+  }
+  const median = ratios.sort((left, right) => left - right)[Math.floor(ratios.length / 2)] as number;
+  console.log(`median on ${availableParallelism()} cores: ${median.toFixed(2)} times the real time`);
 }
 
 async function measure(checkout: string, flags: readonly string[]): Promise<{ realS: number; processorS: number }> {
