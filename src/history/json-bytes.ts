@@ -11,18 +11,18 @@ const CLOSE_LIST = 0x5d;
 const OPEN_OBJECT = 0x7b;
 const CLOSE_OBJECT = 0x7d;
 
-/** In place of a position: the value is not plain data, or does not fit, so `JSON.stringify` must write it. */
+/** Returned instead of a position if the value is not plain data or is nested too deeply. `JSON.stringify` then writes it. */
 const GIVEN_UP = -1;
-/** Ends the descent into a value that contains itself. */
+/** Stops the recursion if a value contains itself. */
 const MAX_DEPTH = 32;
 const BILLION = 1e9;
 
 /** Writes past the end of a typed array do nothing, so only the final position needs a check. */
 const bytes = new Uint8Array(65_536);
-/** The first bytes, by their number. Making such a view for each short line costs a fifth as much as writing the line. */
+/** `beginnings[n]` is a view of the first n bytes. Reusing these saves an allocation for each short line. */
 const beginnings = Array.from({ length: 512 }, (_, length) => bytes.subarray(0, length));
 const encoder = new TextEncoder();
-/** V8 has many forms of strings. Where all of them pass, it would look up the method anew for each character. */
+/** With `text.charCodeAt`, V8 looks the method up for each character, because the strings have many internal types. */
 const { charCodeAt } = String.prototype;
 
 /**
@@ -90,6 +90,7 @@ function writeString(text: string, start: number): number {
   return at;
 }
 
+/** If the string does not fit, returns a position past the end of the buffer. */
 function writeEscaped(text: string, start: number): number {
   const json = JSON.stringify(text);
   const { read, written } = encoder.encodeInto(json, bytes.subarray(start));

@@ -31,7 +31,7 @@ export interface ViewLimits {
  * Builds the view of the run in `folder`. Reads the run's files as streams, the history twice: memory stays bounded
  * however long the run was. If the run is unfinished or its files are damaged, `omissions` says so.
  *
- * @param outline saves reading the whole files, if the caller has just recorded them
+ * @param outline events that the caller kept while it recorded the run; they are then not read from the files
  * @throws AssayError `not-found` or `bad-file` if run.json cannot be read
  */
 export async function buildRunView(folder: string, limits: ViewLimits = {}, outline?: RunOutline): Promise<RunView> {

@@ -10,7 +10,7 @@ export function isOutlined(name: string): boolean {
   return changesNode(name) || isSurveyed(name);
 }
 
-/** What a view reads of a whole run, in the order of the run's files. */
+/** The events that a view needs from the whole run, in the order of the run's files. */
 export interface RunOutline {
   readonly history: readonly RunEvent[];
   /** The steps of the trace that are {@link isOutlined}. */
