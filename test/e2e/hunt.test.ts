@@ -56,6 +56,6 @@ it('a hunt of a server says what it needs, and leaves no folder', async () => {
   const several = await assay(folder, ['hunt', 'etcd', '--jobs', '2']);
   expect(several.stderr).toContain('--jobs must be 1 with backend docker');
   expect(several.exitCode).toBe(254);
-  expect((await assay(folder, ['hunt', 'etcd'])).stderr).toMatch(/no Docker engine/i);
+  expect((await assay(folder, ['hunt', 'etcd', '--seed', '624347280'])).stderr).toMatch(/no Docker engine/i);
   expect(readdirSync(folder)).toEqual([]);
 });

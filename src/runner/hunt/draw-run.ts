@@ -182,7 +182,8 @@ export class RunDrawer {
       const concurrency = Math.min(options.concurrency, this.mostClients(systemOptions, options.operationTimeoutMs));
       return { ...options, concurrency, nemeses: left.map(({ spec }) => spec) };
     } catch (error) {
-      if (error instanceof AssayError && error.code !== 'plugin') return undefined;
+      // No other drawing mends a broken plugin or starts an engine.
+      if (error instanceof AssayError && error.code !== 'plugin' && error.code !== 'no-engine') return undefined;
       throw error;
     }
   }

@@ -1,6 +1,7 @@
 import { describe, expect, it } from 'vitest';
 import type { Backend } from '../../../src/backends/cluster.js';
 import { simBackend } from '../../../src/backends/sim/backend.js';
+import { messageOf } from '../../../src/kernel/errors.js';
 import { RunDrawer } from '../../../src/runner/hunt/draw-run.js';
 import { type HuntOptions, hunt } from '../../../src/runner/hunt/hunt.js';
 import { loadCatalogue } from '../../../src/runner/plugins/catalogue.js';
@@ -69,6 +70,14 @@ describe('the runs of a hunt in real time', () => {
     expect(Math.min(...timeouts)).toBe(500);
     expect(Math.max(...timeouts)).toBeGreaterThan(500);
     expect(runs.filter(({ rate, concurrency }) => rate > 200 || concurrency > 10)).toEqual([]);
+  });
+
+  it('fail for a missing engine with every seed, not for something that was drawn', async () => {
+    const unavailable = async () => ({ reason: 'no engine answers', wayOut: 'Start one.' });
+    const backends = new Map([['other', { ...simBackend, name: 'other', unavailable }]]);
+    const drawer = new RunDrawer({ system: 'raft', systemOptions: {}, backend: 'other' }, { ...all, backends });
+    const reasons = await Promise.all(Array.from({ length: 100 }, (_, seed) => drawer.draw(seed).catch(messageOf)));
+    expect(new Set(reasons)).toEqual(new Set(['no engine answers']));
   });
 
   it('keep the options and the size of a system whose adapter does not say which are safe', async () => {
