@@ -9,6 +9,7 @@ import { performTrial } from '../schedules/trial.js';
 import { hasViolation } from './campaign-run.js';
 import { type Campaign, type CertifyEnvironment, writeCampaign } from './certify.js';
 import { CONFIDENCE, chanceOfLuck, cleanRunsNeeded, type FailureRate } from './clean-runs.js';
+import { lacksOnlyEvidence } from './only-evidence.js';
 import { AGAIN, type SeenFailure, type SeenRun } from './seen-failure.js';
 import { cellOf, summaryOfRun } from './summary-of-run.js';
 
@@ -96,8 +97,9 @@ export async function proveFix(
         of: steps.length,
       },
       wallMs: Date.now() - startedAt.getTime(),
+      // A run that tested too little proves nothing, but does not weaken what the clean runs prove.
       verdict: worstVerdict([
-        ...runs.filter((run) => !lacksEvidence(run)).map(({ verdict }) => verdict),
+        ...runs.filter((run) => !lacksOnlyEvidence(run)).map(({ verdict }) => verdict),
         evidence?.verdict ?? 'unknown',
       ]),
       runs,
@@ -129,7 +131,7 @@ export async function proveFix(
     });
     const summary = summaryOfRun(run, title, signal.aborted);
     runs.push({ ...summary, ...(!judgesService && { judgesService }) });
-    if (lacksEvidence(summary)) replace(title);
+    if (lacksOnlyEvidence(summary)) replace(title);
     environment.onRun(run, title);
     write();
     if (run.verdict === 'invalid' && !measures) break;
@@ -154,15 +156,6 @@ async function isOnlySlow(
 function titleOf(options: RunOptions): string {
   const { workload, nemesis, backend } = cellOf(options, '');
   return `${workload} × ${nemesis.replaceAll(',', ' + ')} (${backend}, seed ${options.seed})`;
-}
-
-/**
- * Whether the run is unknown only because it tested too little, as many short runs do. It proves nothing, but does not weaken
- * what the clean runs prove. A run that a checker could not judge does: it may have failed.
- */
-function lacksEvidence({ verdict, checks, stoppedBy }: CampaignRun): boolean {
-  const unsure = checks.filter((check) => check.verdict === 'unknown');
-  return verdict === 'unknown' && stoppedBy === undefined && unsure.every(({ checker }) => checker === 'evidence');
 }
 
 /** Each call of the result gives another run with a new seed. */

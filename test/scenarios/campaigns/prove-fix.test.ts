@@ -4,6 +4,7 @@ import { findFailure } from '../../../src/runner/certification/seen-failure.js';
 import { runOptions } from '../../../src/runner/run/defaults.js';
 import { executeRun } from '../../../src/runner/run/execute-run.js';
 import { smallEnvironment } from '../../support/small-campaign.js';
+import { unreliable } from '../../support/unreliable-backend.js';
 
 it('a fix is proved by clean runs with new seeds, and refuted by the failure', async () => {
   const environment = await smallEnvironment();
@@ -54,4 +55,16 @@ it('a run that tested too little is replaced by another one', async () => {
   expect(verdicts.filter((verdict) => verdict === 'valid')).toHaveLength(4);
   expect(verdicts).toContain('unknown');
   expect(record.verdict).toBe('valid');
+});
+
+it('a run in which a node did not come back leaves the proof open', async () => {
+  const small = await smallEnvironment();
+  const backends = new Map([['real', unreliable((run) => run === 2, 'undo')]]);
+  const nemeses = [{ name: 'kill', options: {} }];
+  const options = runOptions({ system: 'raft', backend: 'real', nodes: 3, nemeses, timeLimitMs: 20_000, rate: 15 });
+  const failure = { id: 'seen', causes: ['stale-read'], seen: undefined, failed: [options], population: [options] };
+  const plan = planProof(failure, { seed: 1, rate: 0.7 });
+  const { record } = await proveFix(plan, { ...small, catalogue: { ...small.catalogue, backends } });
+  expect(record.runs.filter(({ nodesNotBack }) => nodesNotBack)).toHaveLength(1);
+  expect(record.verdict).toBe('unknown');
 });

@@ -1,0 +1,24 @@
+import type { Backend } from '../../src/backends/cluster.js';
+import { simBackend } from '../../src/backends/sim/backend.js';
+
+/** The simulator under another name, so that it counts as real time. The probes of some runs fail. */
+export function unreliable(isSpoilt: (run: number) => boolean, which: 'probe' | 'undo' = 'probe'): Backend {
+  let runs = 0;
+  return {
+    ...simBackend,
+    name: 'real',
+    async start(options) {
+      const cluster = await simBackend.start(options);
+      const inject = cluster.faults.inject.bind(cluster.faults);
+      const probe = { confirmed: false, detail: 'the machine was busy' };
+      if (isSpoilt(++runs))
+        cluster.faults.inject = async (fault) => {
+          const injected = await inject(fault);
+          return which === 'probe'
+            ? { ...injected, probe }
+            : { ...injected, undo: () => injected.undo().then(() => probe) };
+        };
+      return cluster;
+    },
+  };
+}
