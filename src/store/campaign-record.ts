@@ -40,6 +40,8 @@ const campaignRunSchema = z.object({
   counts: runRecordSchema.shape.counts,
   /** Whether a node was not back in service after its fault was healed. */
   nodesNotBack: z.boolean().optional(),
+  /** Whether a probe did not confirm that a fault took effect or was healed. */
+  probeFailed: z.boolean().optional(),
   /** What ended the run early: the user, or a failure of the harness. `assay certify --resume` repeats such a run, unless it found a violation. */
   stoppedBy: z.enum(['user', 'harness']).optional(),
   /** False for a varied run in which slow service is no failure. */

@@ -8,6 +8,7 @@ import { causesOf, changesSince } from '../../report/causes.js';
 import { campaignJunit } from '../../report/junit.js';
 import {
   CAMPAIGN_FILES,
+  type CampaignPlan,
   type CampaignRecord,
   type CampaignRun,
   campaignPlanSchema,
@@ -25,6 +26,7 @@ import { usersPluginsIn } from './chosen-plugins.js';
 import { type CampaignFrame, concludeCampaign, isRepeatedByResume, runsOfShard } from './conclude-campaign.js';
 import { earlierCampaign } from './earlier-campaign.js';
 import { nextForEvidence } from './more-evidence.js';
+import { passedItsChecks } from './only-evidence.js';
 import { openCampaign } from './open-campaign.js';
 import { type CampaignStep, type PlannedCampaign, planCampaign } from './plan-campaign.js';
 import type { ProfileName } from './profiles.js';
@@ -247,12 +249,26 @@ async function perform({ folder, frame, steps, environment, before }: Work): Pro
     if (error) return;
     varied.push({ title, verdict: verdict === 'valid' ? 'valid' : 'unknown', options, ...trial });
     // What a run reached was tested only if all its checkers decided.
-    if (checks.every((check) => check.verdict === 'valid' || check.checker === 'evidence'))
-      coverage.add({ checks }, true);
+    if (passedItsChecks(checks)) coverage.add({ checks }, true);
     if (varied.length % VARIED_PER_WRITE === 0) write();
   };
   const made = new Set([...runs, ...varied].map(({ title }) => title));
   const queue = new RunQueue(environment);
+  const makeUpForEvidence = async (faults: CampaignPlan['faults']): Promise<void> => {
+    while (!signal.aborted) {
+      const step = nextForEvidence(own, faults, { runs, replaced }, environment.catalogue);
+      if (step === undefined || budget?.hasTimeFor(step.options) === false) return;
+      const number = runs.length + varied.length + replaced.length + 1;
+      const of = Math.max(number, own.length);
+      await queue.add({
+        options: step.options,
+        mayBegin: () => true,
+        onProgress: (progress) => environment.onProgress(progress, { number, of, title: step.title }),
+        onEnd: ({ record: run }) => keep(run, step),
+      });
+      await queue.finish();
+    }
+  };
   for (const step of budget ? broadFirst(own, frame.plan.options.seed) : own) {
     const { title, options, trial } = step;
     if (made.has(title)) continue;
@@ -268,20 +284,11 @@ async function perform({ folder, frame, steps, environment, before }: Work): Pro
         environment.onProgress(progress, { number: runs.length + varied.length + 1, of: own.length, title }),
       onEnd: ({ record: run, isStored }) => (isStored ? keep(run, step) : note(run, step)),
     });
+    // At the end, the budget may leave no time for a repetition.
+    if (budget) await makeUpForEvidence([]);
   }
   await queue.finish();
-  while (!signal.aborted && noTime.length === 0) {
-    const step = nextForEvidence(own, frame.shard ? [] : frame.plan.faults, { runs, replaced }, environment.catalogue);
-    if (step === undefined || budget?.hasTimeFor(step.options) === false) break;
-    const number = runs.length + varied.length + replaced.length + 1;
-    await queue.add({
-      options: step.options,
-      mayBegin: () => true,
-      onProgress: (progress) => environment.onProgress(progress, { number, of: number, title: step.title }),
-      onEnd: ({ record: run }) => keep(run, step),
-    });
-    await queue.finish();
-  }
+  await makeUpForEvidence(frame.shard || noTime.length > 0 ? [] : frame.plan.faults);
   const record = write();
   await issueCertificate(folder, record, store.path, environment.signKey);
   return { record, folder: folder.path };

@@ -6,6 +6,7 @@ import type { RunOptions } from '../../store/run-record.js';
 import { type Catalogue, find } from '../plugins/catalogue.js';
 import { withOptions } from '../replay-command.js';
 import { kindChoices } from '../run/unsupported-faults.js';
+import { lacksOnlyEvidence } from './only-evidence.js';
 import { hardlyTested } from './operations-under-faults.js';
 import type { CampaignStep } from './plan-campaign.js';
 
@@ -19,11 +20,11 @@ interface Made {
 }
 
 /**
- * The next run that a campaign needs because runs in real time tested too little. That happens by chance: faults overlap so
- * that nobody is served, or a busy machine spoils a probe. Undefined if nothing is missing, or if more runs would not
- * change the verdict.
+ * The next run that a campaign needs because its runs tested too little. That happens by chance: no fault lasts long enough to
+ * depose a leader, faults overlap so that nobody is served, or a busy machine spoils a probe. Undefined if nothing is missing,
+ * or if more runs would not change the verdict.
  *
- * @param faults the kinds of faults that must be tested. None for a shard, which does not know what the others tested.
+ * @param faults the kinds of faults that must be tested. None while other planned runs, such as another shard's, may test them.
  */
 export function nextForEvidence(
   steps: readonly CampaignStep[],
@@ -33,7 +34,7 @@ export function nextForEvidence(
 ): CampaignStep | undefined {
   const repetitions = ({ title }: CampaignRun) => replaced.filter((run) => run.title === title).length;
   const open = runs.filter(({ verdict }) => verdict !== 'valid');
-  if (!open.every((run) => lacksOnlyEvidence(run) && repetitions(run) < MOST_AGAIN)) return undefined;
+  if (!open.every((run) => wasUnlucky(run) && repetitions(run) < MOST_AGAIN)) return undefined;
   const extras = (backend: string, kind: FaultKind) =>
     backend === 'sim' ? [] : runsWithOnly(kind, backend, steps, catalogue);
   const [first] = open;
@@ -54,10 +55,9 @@ export function describeReplaced(replaced: readonly CampaignRun[]): string {
   return `${count(replaced.length, 'run')} tested too little and ${replaced.length === 1 ? 'was' : 'were'} repeated with another seed: ${ids}.`;
 }
 
-/** A repetition must not hide what may be a bug: a checker that could not decide, or a node that did not come back. */
-function lacksOnlyEvidence({ backend, stoppedBy, checks, nodesNotBack }: CampaignRun): boolean {
-  const isDecided = checks.every(({ checker, verdict }) => verdict === 'valid' || checker === 'evidence');
-  return backend !== 'sim' && stoppedBy === undefined && isDecided && !nodesNotBack;
+/** No busy machine spoils a probe in the simulator. If one fails there, the system or the fault may have a bug. */
+function wasUnlucky(run: CampaignRun): boolean {
+  return lacksOnlyEvidence(run) && !(run.backend === 'sim' && run.probeFailed);
 }
 
 /** Runs with the one nemesis of the campaign that injects this kind of fault and the fewest others. */

@@ -23,6 +23,7 @@ export function summaryOfRun(run: RunRecord, title: string, stopped: boolean): C
     wallMs: run.wallMs,
     counts: run.counts,
     ...(run.checks.some(({ facts }) => 'nodesNotBack' in facts) && { nodesNotBack: true }),
+    ...(run.checks.some(({ facts }) => Number(facts.failedProbes) > 0) && { probeFailed: true }),
     ...(run.error && { stoppedBy: stopped ? 'user' : 'harness' }),
   };
 }

@@ -1,40 +1,22 @@
 import { describe, expect, it } from 'vitest';
 import type { Backend } from '../../../src/backends/cluster.js';
-import { simBackend } from '../../../src/backends/sim/backend.js';
 import type { Nemesis } from '../../../src/contracts/nemesis.js';
 import { certify, resumeCampaign } from '../../../src/runner/certification/certify.js';
 import { find, loadCatalogue } from '../../../src/runner/plugins/catalogue.js';
 import { SMALL, smallEnvironment } from '../../support/small-campaign.js';
+import { unreliable } from '../../support/unreliable-backend.js';
 
+const HOUR_MS = 3_600_000;
 const packet = find('nemesis', 'packet', (await loadCatalogue('.')).nemeses);
-
-/** The simulator under another name, so that it counts as real time. The probes of some runs fail. */
-function unreliable(isSpoilt: (run: number) => boolean, which: 'probe' | 'undo' = 'probe'): Backend {
-  let runs = 0;
-  return {
-    ...simBackend,
-    name: 'real',
-    async start(options) {
-      const cluster = await simBackend.start(options);
-      const inject = cluster.faults.inject.bind(cluster.faults);
-      const probe = { confirmed: false, detail: 'the machine was busy' };
-      if (isSpoilt(++runs))
-        cluster.faults.inject = async (fault) => {
-          const injected = await inject(fault);
-          return which === 'probe'
-            ? { ...injected, probe }
-            : { ...injected, undo: () => injected.undo().then(() => probe) };
-        };
-      return cluster;
-    },
-  };
-}
 
 async function certified(backend: Backend, more: readonly Nemesis[] = [], systemOptions = {}) {
   const small = await smallEnvironment();
   const nemeses = new Map([...small.catalogue.nemeses, ...more.map((each) => [each.name, each] as const)]);
-  const environment = { ...small, catalogue: { ...small.catalogue, nemeses, backends: new Map([['real', backend]]) } };
-  const { record } = await certify({ ...SMALL, rate: 15, systemOptions, backends: ['real'] }, environment);
+  const environment = {
+    ...small,
+    catalogue: { ...small.catalogue, nemeses, backends: new Map([[backend.name, backend]]) },
+  };
+  const { record } = await certify({ ...SMALL, rate: 15, systemOptions, backends: [backend.name] }, environment);
   return { record, environment };
 }
 
@@ -81,5 +63,37 @@ describe('a campaign in real time', () => {
     );
     expect(record.runs.map(({ title }) => title)).toContain('register × packet:kind=duplicate (real, added run 1)');
     expect(record).toMatchObject({ verdict: 'valid', progress: { done: 4, of: 4 } });
+  });
+});
+
+describe('a simulated campaign', () => {
+  /** With this seed, no fault of the run with `pause` lasts long enough to depose the leader. */
+  const UNLUCKY = { ...SMALL, seed: 23 };
+
+  it('repeats a run without a leader change, and names it', async () => {
+    const { record } = await certify(UNLUCKY, await smallEnvironment());
+    expect(record).toMatchObject({
+      verdict: 'valid',
+      replaced: [{ headline: expect.stringContaining('no leader change') }],
+    });
+    expect(record.evidence?.summary).toContain(record.replaced?.[0]?.runId);
+  });
+
+  it('repeats it before further seeds use up the budget', async () => {
+    let runs = 0;
+    const environment = await smallEnvironment({
+      budgetMs: 5.5 * HOUR_MS,
+      nowMs: () => runs * HOUR_MS,
+      onRun: () => runs++,
+    });
+    const { record } = await certify({ ...UNLUCKY, profile: 'standard' }, environment);
+    expect(record.budget?.leftOut).not.toEqual([]);
+    expect(record.replaced).toHaveLength(1);
+    expect(record.runs.filter(({ verdict }) => verdict !== 'valid')).toEqual([]);
+  });
+
+  it('keeps a run whose probe failed', async () => {
+    const { record } = await certified({ ...unreliable((run) => run === 2), name: 'sim' });
+    expect([record.verdict, record.replaced]).toEqual(['unknown', undefined]);
   });
 });
