@@ -1,4 +1,5 @@
 import type { CampaignRecord, CampaignRun } from '../store/campaign-record.js';
+import { STOPPED } from './findings.js';
 
 /** The runs of a campaign that have the same cause for their verdict. */
 export interface Cause {
@@ -40,7 +41,7 @@ function bySimplicity(left: CampaignRun, right: CampaignRun): number {
 
 /** Older records do not name the cause. Then it is the checker that decided. */
 function causeOf({ cause, checks, verdict }: CampaignRun): string {
-  return cause ?? checks.find((check) => check.verdict === verdict)?.checker ?? 'the harness stopped';
+  return cause ?? checks.find((check) => check.verdict === verdict)?.checker ?? STOPPED;
 }
 
 /** Which violations are new, gone or still there since an earlier campaign of the same kind. */

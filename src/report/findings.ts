@@ -57,8 +57,16 @@ export function leadOf({ verdict, checks, error }: Pick<RunRecord, 'verdict' | '
   }
 }
 
+/** The cause of a run that ended early. Its checkers are undecided only because of that. */
+export const STOPPED = 'the harness stopped';
+
 /** A short name for the cause of a verdict that is not valid: the kind of the first anomaly, or the undecided checker. */
-export function causeNameOf({ verdict, checks }: Pick<RunRecord, 'verdict' | 'checks'>): string | undefined {
+export function causeNameOf({
+  verdict,
+  checks,
+  error,
+}: Pick<RunRecord, 'verdict' | 'checks' | 'error'>): string | undefined {
+  if (error && verdict === 'unknown') return STOPPED;
   const [cause] = verdict === 'invalid' ? findingsOf(checks) : [];
   return cause?.anomaly.kind ?? checks.find((check) => verdict !== 'valid' && check.verdict === verdict)?.checker;
 }

@@ -23,7 +23,7 @@ const campaignRunSchema = z.object({
   verdict: verdictSchema,
   /** The reason for the verdict, in one or two sentences. */
   headline: z.string(),
-  /** The broken rule or other kind of anomaly that came first; for an unknown verdict, the checker that could not decide. */
+  /** The broken rule or other kind of anomaly that came first; for an unknown verdict, what left it open. */
   cause: z.string().optional(),
   checks: z.array(
     z.object({

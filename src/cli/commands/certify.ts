@@ -1,7 +1,7 @@
 import type { KeyObject } from 'node:crypto';
 import { type Command, Option } from 'commander';
 import { AssayError } from '../../kernel/errors.js';
-import { causeNameOf } from '../../report/findings.js';
+import { causeNameOf, STOPPED } from '../../report/findings.js';
 import {
   type CertifyEnvironment,
   type CertifyOptions,
@@ -110,7 +110,7 @@ export function addCertify(program: Command, session: Session): void {
           onProgress: (progress, { number, of, title }) => view.update(progress, `${number} of ${of} ${title} · `),
           onRun: (run, title) => {
             if (run.error) failures.push(run.error);
-            const cause = `${run.verdict}: ${causeNameOf(run) ?? 'the harness stopped'}`;
+            const cause = `${run.verdict}: ${causeNameOf(run) ?? STOPPED}`;
             // Only the first run with a cause: the summary counts the others.
             if (run.verdict === 'valid' || seen.has(cause)) return;
             seen.add(cause);

@@ -1,5 +1,7 @@
 import { cpSync, writeFileSync } from 'node:fs';
 import { describe, expect, it } from 'vitest';
+import { simBackend } from '../../../src/backends/sim/backend.js';
+import { causesOf } from '../../../src/report/causes.js';
 import { certify, resumeCampaign } from '../../../src/runner/certification/certify.js';
 import { earlierCampaign } from '../../../src/runner/certification/earlier-campaign.js';
 import { mergeShards } from '../../../src/runner/certification/merge-shards.js';
@@ -101,4 +103,11 @@ it('a campaign is compared with one of an earlier version, whose command spelled
   writeFileSync(`${folder}/campaign.json`, JSON.stringify({ ...record, command: older }));
   expect(earlierCampaign(environment.store, 'later', command('', 2))?.id).toBe(record.id);
   expect(earlierCampaign(environment.store, 'later', command('--rate 2000 ', 2))).toBeUndefined();
+});
+
+it('a campaign whose clusters cannot start blames no checker', async () => {
+  const small = await smallEnvironment();
+  const backends = new Map([['sim', { ...simBackend, start: () => Promise.reject(new Error('no image')) }]]);
+  const { record } = await certify(SMALL, { ...small, catalogue: { ...small.catalogue, backends } });
+  expect(causesOf(record.runs).map(({ name }) => name)).toEqual(['the harness stopped']);
 });
