@@ -6,6 +6,7 @@ import { LOAD_OPTIONS, type VariedRun } from '../../store/campaign-record.js';
 import type { RunOptions } from '../../store/run-record.js';
 import { RunDrawer } from '../hunt/draw-run.js';
 import { type Catalogue, originOf, withPlugins } from '../plugins/catalogue.js';
+import { RUN_DEFAULTS } from '../run/defaults.js';
 import { planRun } from '../run/plan-run.js';
 import type { CertifyOptions } from './certify.js';
 import type { CampaignStep } from './plan-campaign.js';
@@ -35,7 +36,9 @@ export async function planVariedRuns(
     { system: system.name, systemOptions, backend: 'sim', ...(nodes !== undefined && { nodes }) },
     catalogue,
   );
-  const chosen: Partial<RunOptions> = { checkBudgetMs, ...(!isVariable && { systemOptions }) };
+  const chosen: Partial<RunOptions> = isVariable ? {} : { systemOptions };
+  // The default is meant for long runs. One short history that no search decides would hold the campaign up for all of it.
+  if (checkBudgetMs !== RUN_DEFAULTS.checkBudgetMs) chosen.checkBudgetMs = checkBudgetMs;
   for (const name of LOAD_OPTIONS) if (!drawnLoad.includes(name)) chosen[name] = options[name];
 
   const draw = async (title: string): Promise<CampaignStep | undefined> => {

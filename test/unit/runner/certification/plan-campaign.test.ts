@@ -39,6 +39,12 @@ describe('the varied runs of a campaign', () => {
     expect(command).not.toMatch(/--rate|--concurrency|--recovery|--operation-timeout|--varied-runs/);
   });
 
+  it('give their checkers less time than the long runs do', async () => {
+    const { steps } = await plan({ variedRuns: 1 });
+    const budgets = steps.map(({ trial, options }) => `${trial ? 'varied' : 'long'} ${options.checkBudgetMs}`);
+    expect(new Set(budgets)).toEqual(new Set(['long 60000', 'varied 5000']));
+  });
+
   it('keep all that the user chose', async () => {
     const chosen = {
       systemOptions: { reads: 'log' },
@@ -47,6 +53,7 @@ describe('the varied runs of a campaign', () => {
       rate: 33,
       recoveryMs: 9000,
       operationTimeoutMs: 900,
+      checkBudgetMs: 90_000,
     };
     const { varied, command } = await plan({ ...chosen, variedRuns: 20 });
     expect(varied).toMatchObject(Array(20).fill({ ...chosen, judgesService: false }));
