@@ -54,6 +54,8 @@ const variedRunSchema = z.object({
   verdict: z.enum(['valid', 'unknown']),
   options: runOptionsSchema,
   judgesService: campaignRunSchema.shape.judgesService,
+  /** Set if the run is inconclusive for another reason than too little evidence. */
+  doubt: z.object({ checker: z.string(), summary: z.string(), replay: z.string() }).optional(),
 });
 
 /** Options of the clients that varied runs draw, unless the user chose them. */

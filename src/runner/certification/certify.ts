@@ -18,6 +18,7 @@ import {
 } from '../../store/campaign-record.js';
 import { REPORT_FILE, ResultsStore, RunFolder, TRACE_FILE, timeStamp } from '../../store/results.js';
 import type { RunRecord } from '../../store/run-record.js';
+import { doubtOf } from '../hunt/hunted-run.js';
 import type { Catalogue } from '../plugins/catalogue.js';
 import type { Progress } from '../run/progress.js';
 import { CampaignCoverage } from './campaign-coverage.js';
@@ -244,10 +245,18 @@ async function perform({ folder, frame, steps, environment, before }: Work): Pro
     environment.onRun(run, title);
     write();
   };
-  const note = ({ error, verdict, options, checks }: RunRecord, { title, trial }: CampaignStep): void => {
+  const note = (run: RunRecord, { title, trial }: CampaignStep): void => {
+    const { error, verdict, options, checks } = run;
     // It was interrupted, so `--resume` repeats it.
     if (error) return;
-    varied.push({ title, verdict: verdict === 'valid' ? 'valid' : 'unknown', options, ...trial });
+    const doubt = doubtOf(run);
+    varied.push({
+      title,
+      verdict: verdict === 'valid' ? 'valid' : 'unknown',
+      options,
+      ...trial,
+      ...(doubt && { doubt: { ...doubt, replay: run.replay } }),
+    });
     // What a run reached was tested only if all its checkers decided.
     if (passedItsChecks(checks)) coverage.add({ checks }, true);
     if (varied.length % VARIED_PER_WRITE === 0) write();

@@ -48,7 +48,7 @@ export function concludeCampaign(
     (order.get(left.title) ?? order.size) - (order.get(right.title) ?? order.size);
   const evidence =
     finished && plan.runs.length > 0 && shard === undefined ? judgeTogether(plan, runs, reach, budget) : undefined;
-  if (evidence && varied.length > 0) evidence.summary += ` ${describeVariedRuns(varied)}`;
+  if (evidence && varied.length > 0) evidence.summary += ` ${describeVariedRuns(varied.toSorted(asPlanned))}`;
   if (evidence && replaced.length > 0) evidence.summary += ` ${describeReplaced(replaced)}`;
   // The runs that an unfinished campaign did not make could have found a violation. A shard has no evidence of its own.
   const together = evidence?.verdict ?? (finished && made.size > 0 ? 'valid' : 'unknown');

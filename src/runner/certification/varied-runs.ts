@@ -2,7 +2,7 @@ import type { System } from '../../contracts/system.js';
 import { count, grouped } from '../../kernel/count.js';
 import { AssayError } from '../../kernel/errors.js';
 import { hash32 } from '../../kernel/hash.js';
-import { LOAD_OPTIONS, type VariedRun } from '../../store/campaign-record.js';
+import { CAMPAIGN_FILES, LOAD_OPTIONS, type VariedRun } from '../../store/campaign-record.js';
 import type { RunOptions } from '../../store/run-record.js';
 import { RunDrawer } from '../hunt/draw-run.js';
 import { type Catalogue, originOf, withPlugins } from '../plugins/catalogue.js';
@@ -79,8 +79,19 @@ function isHarder(run: RunOptions, drawn: RunOptions): boolean {
   );
 }
 
-/** What the varied runs without a violation covered. Only those with enough evidence count. */
+/** What the varied runs without a violation covered, and which checkers could not decide. */
 export function describeVariedRuns(varied: readonly VariedRun[]): string {
+  const checkers = new Set(varied.flatMap(({ doubt }) => doubt?.checker ?? []));
+  const doubts = [...checkers].map((checker) => {
+    const titles = varied.filter(({ doubt }) => doubt?.checker === checker).map(({ title }) => title);
+    const more = titles.length > 1 ? ` and ${grouped(titles.length - 1)} more` : '';
+    return `The check ${checker} could not decide ${titles[0]}${more}; see "doubt" in ${CAMPAIGN_FILES.json}.`;
+  });
+  return [describeCovered(varied), ...doubts].join(' ');
+}
+
+/** Only runs with enough evidence count. */
+function describeCovered(varied: readonly VariedRun[]): string {
   const valid = varied.filter(({ verdict }) => verdict === 'valid').map(({ options }) => options);
   const all = `${count(varied.length, 'short varied run')} found nothing`;
   if (valid.length === 0) return `${all}, but none had enough evidence.`;

@@ -84,7 +84,7 @@ export function summaryOf(record: RunRecord): HuntedRun {
 }
 
 /** A node that did not come back, or a checker that could not decide, may show a bug. Too little evidence does not. */
-function doubtOf({ verdict, checks, options }: RunRecord): Doubt | undefined {
+export function doubtOf({ verdict, checks, options }: RunRecord): Doubt | undefined {
   const open = verdict === 'unknown' ? checks.filter((check) => check.verdict === 'unknown') : [];
   const found = open.find(({ checker, facts }) => {
     if (checker === 'evidence') return 'nodesNotBack' in facts;

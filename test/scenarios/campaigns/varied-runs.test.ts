@@ -1,4 +1,5 @@
 import { describe, expect, it } from 'vitest';
+import type { Verdict } from '../../../src/contracts/checker.js';
 import { performCampaignRun } from '../../../src/runner/certification/campaign-run.js';
 import { certify } from '../../../src/runner/certification/certify.js';
 import { planProof, proveFix } from '../../../src/runner/certification/prove-fix.js';
@@ -11,10 +12,10 @@ import { SMALL, smallCatalogue, smallEnvironment } from '../../support/small-cam
 const catalogue = await smallCatalogue();
 const raft = find('system', 'raft', catalogue.systems);
 
-/** Raft with a checker of this name, which finds a violation whenever `isBroken` says so. */
-function brokenWhen(name: string, isBroken: (nodes: number) => boolean) {
+/** Raft with a checker of this name, which gives this verdict whenever `isBroken` says so. */
+function brokenWhen(name: string, isBroken: (nodes: number) => boolean, broken: Verdict = 'invalid') {
   const traceCheckers: typeof raft.traceCheckers = ({ nodes }) => {
-    const verdict = isBroken(nodes.length) ? 'invalid' : 'valid';
+    const verdict = isBroken(nodes.length) ? broken : 'valid';
     return [
       {
         name,
@@ -46,6 +47,17 @@ describe('a varied run', () => {
     expect(record.varied?.map(({ verdict }) => verdict)).toContain('unknown');
     expect(record).toMatchObject({ verdict: 'valid', finished: true, progress: { done: 4, of: 4 } });
     expect(record.evidence?.summary).toContain('3 short varied runs found nothing');
+    expect(record.evidence?.summary).not.toContain('could not decide');
+  });
+
+  it('that a checker could not decide is named, with its replay command', async () => {
+    let runs = 0;
+    // The matrix and the first varied run pass.
+    const environment = await brokenWhen('slow', () => ++runs > 2, 'unknown');
+    const { record } = await certify({ ...SMALL, variedRuns: 3 }, environment);
+    expect(record.verdict).toBe('valid');
+    expect(record.evidence?.summary).toContain('The check slow could not decide varied run 2 (sim) and 1 more');
+    expect(record.varied?.[1]?.doubt?.replay).toContain(`--seed ${record.varied?.[1]?.options.seed}`);
   });
 
   const options = runOptions({ system: 'raft', nodes: 3, timeLimitMs: 1000, rate: 30 });
