@@ -293,7 +293,7 @@ async function perform({ folder, frame, steps, environment, before }: Work): Pro
         environment.onProgress(progress, { number: runs.length + varied.length + 1, of: own.length, title }),
       onEnd: ({ record: run, isStored }) => (isStored ? keep(run, step) : note(run, step)),
     });
-    // At the end, the budget may leave no time for a repetition.
+    // Repeat an inconclusive run now: after the last planned run, the budget may be used up.
     if (budget) await makeUpForEvidence([]);
   }
   await queue.finish();

@@ -46,9 +46,10 @@ export function concludeCampaign(
   const order = new Map(plan.runs.map(({ title }, index) => [title, index]));
   const asPlanned = (left: { title: string }, right: { title: string }): number =>
     (order.get(left.title) ?? order.size) - (order.get(right.title) ?? order.size);
+  const variedInOrder = varied.toSorted(asPlanned);
   const evidence =
     finished && plan.runs.length > 0 && shard === undefined ? judgeTogether(plan, runs, reach, budget) : undefined;
-  if (evidence && varied.length > 0) evidence.summary += ` ${describeVariedRuns(varied.toSorted(asPlanned))}`;
+  if (evidence && varied.length > 0) evidence.summary += ` ${describeVariedRuns(variedInOrder)}`;
   if (evidence && replaced.length > 0) evidence.summary += ` ${describeReplaced(replaced)}`;
   // The runs that an unfinished campaign did not make could have found a violation. A shard has no evidence of its own.
   const together = evidence?.verdict ?? (finished && made.size > 0 ? 'valid' : 'unknown');
@@ -67,7 +68,7 @@ export function concludeCampaign(
     verdict: worstVerdict([...runs.map(({ verdict }) => verdict), together]),
     runs: runs.toSorted(asPlanned),
     ...(replaced.length > 0 && { replaced: [...replaced] }),
-    ...(varied.length > 0 && { varied: varied.toSorted(asPlanned) }),
+    ...(varied.length > 0 && { varied: variedInOrder }),
     ...(reach && { reach }),
     ...(evidence && { evidence }),
     plan,

@@ -37,7 +37,7 @@ export async function planVariedRuns(
     catalogue,
   );
   const chosen: Partial<RunOptions> = isVariable ? {} : { systemOptions };
-  // The default is meant for long runs. One short history that no search decides would hold the campaign up for all of it.
+  // The default budget is meant for long runs. With it, one short history that no checker can decide would cost a minute.
   if (checkBudgetMs !== RUN_DEFAULTS.checkBudgetMs) chosen.checkBudgetMs = checkBudgetMs;
   for (const name of LOAD_OPTIONS) if (!drawnLoad.includes(name)) chosen[name] = options[name];
 

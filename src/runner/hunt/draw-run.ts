@@ -182,7 +182,7 @@ export class RunDrawer {
       const concurrency = Math.min(options.concurrency, this.mostClients(systemOptions, options.operationTimeoutMs));
       return { ...options, concurrency, nemeses: left.map(({ spec }) => spec) };
     } catch (error) {
-      // No other drawing mends a broken plugin or starts an engine.
+      // Drawing again cannot help if a plugin is broken or the Docker engine is missing.
       if (error instanceof AssayError && error.code !== 'plugin' && error.code !== 'no-engine') return undefined;
       throw error;
     }
