@@ -6,11 +6,19 @@ import type { Reached } from './coverage.js';
 /** `unknown` means that the evidence does not suffice for either of the others. */
 export type Verdict = 'valid' | 'invalid' | 'unknown';
 
+/**
+ * Why a valid check gets no tick. `not-judged`: the run had nothing that the checker could judge, or not what its name
+ * says. `warning`: the checker saw something suspicious that proves no violation.
+ */
+export type Caveat = 'not-judged' | 'warning';
+
 /** The result of one checker for one run. */
 export interface CheckResult {
   /** The checker's name: `linearizability`, `raft-safety`, `availability`, … */
   readonly checker: string;
   readonly verdict: Verdict;
+  /** Only with the verdict `valid`. It changes the check's mark, and neither the run's verdict nor the exit code. */
+  readonly caveat?: Caveat;
   /** One sentence, shown in the run's summary: "Not linearizable: process 3 read k2 = 10, but …". */
   readonly summary: string;
   /** Violations, worst first. Empty unless the verdict is `invalid`. */

@@ -48,6 +48,8 @@ export const reachedSchema = coverageClassSchema.extend({ times: z.number().int(
 export const checkResultSchema = z.object({
   checker: z.string(),
   verdict: verdictSchema,
+  /** Why a valid check has no tick: it had nothing to judge, or saw something suspicious. */
+  caveat: z.enum(['not-judged', 'warning']).optional(),
   summary: z.string(),
   anomalies: z.array(anomalySchema).readonly(),
   facts: z.record(z.string(), z.union([z.number(), z.string()])),
