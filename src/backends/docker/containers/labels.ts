@@ -26,8 +26,11 @@ export interface Owner {
   readonly container?: string;
 }
 
+/** The start time of a process on a system that does not tell it, such as Windows. */
+const UNKNOWN_START = 'unknown';
+
 export function thisProcess(): Owner {
-  const pidStart = startOf(process.pid) ?? 'unknown';
+  const pidStart = startOf(process.pid) ?? UNKNOWN_START;
   return { host: hostname(), pid: process.pid, pidStart, machine: thisMachine() };
 }
 
@@ -62,10 +65,23 @@ export function ownerOf(labels: Readonly<Record<string, string>>): Owner | undef
 
 /**
  * Whether the owner has surely ended. An owner on another machine or in another container cannot be checked from here
- * and counts as alive: machines can share an engine.
+ * and counts as alive: machines can share an engine. Without both start times, any process with its id counts as the owner.
  */
 export function isDead(owner: Owner): boolean {
-  return isOfThisMachine(owner) && startOf(owner.pid) !== owner.pidStart;
+  if (!isOfThisMachine(owner)) return false;
+  if (!exists(owner.pid)) return true;
+  const start = startOf(owner.pid);
+  return start !== undefined && owner.pidStart !== UNKNOWN_START && start !== owner.pidStart;
+}
+
+function exists(pid: number): boolean {
+  try {
+    // Signal 0 is not sent. It only asks for the process, on Windows too.
+    return process.kill(pid, 0);
+  } catch (error) {
+    // A process of another user gives EPERM.
+    return (error as NodeJS.ErrnoException).code !== 'ESRCH';
+  }
 }
 
 /** Whether the owner and this process share one space of process ids. */
@@ -96,7 +112,7 @@ function thisMachine(): string {
   return createHash('sha256').update(parts.join('\0')).digest('hex').slice(0, 12);
 }
 
-/** Start time of a process, in the system's own format; undefined if there is no such process. */
+/** Start time of a process, in the system's own format; undefined if the system does not tell it. */
 function startOf(pid: number): string | undefined {
   try {
     if (process.platform === 'linux') {
@@ -105,7 +121,12 @@ function startOf(pid: number): string | undefined {
       const ticks = stat.slice(stat.lastIndexOf(')') + 2).split(' ')[19];
       return `${readFileSync('/proc/sys/kernel/random/boot_id', 'utf8').trim()}/${ticks}`;
     }
-    const text = execFileSync('ps', ['-o', 'lstart=', '-p', String(pid)], { encoding: 'utf8' }).trim();
+    const text = execFileSync('ps', ['-o', 'lstart=', '-p', String(pid)], {
+      encoding: 'utf8',
+      stdio: ['ignore', 'pipe', 'ignore'],
+      // Otherwise two terminals with other settings would see two start times for one process.
+      env: { ...process.env, LC_ALL: 'C', TZ: 'UTC' },
+    }).trim();
     return text === '' ? undefined : text;
   } catch {
     return undefined;

@@ -1,7 +1,20 @@
 import { spawn } from 'node:child_process';
 import { once } from 'node:events';
-import { describe, expect, it } from 'vitest';
+import { describe, expect, it, onTestFinished, vi } from 'vitest';
 import { isDead, LABEL, labelsOf, ownerOf, thisProcess } from '../../../../../src/backends/docker/containers/labels.js';
+
+/** For the rest of the test, the code takes the path that it has for this operating system. */
+function pretendPlatform(name: NodeJS.Platform): void {
+  const real = process.platform;
+  Object.defineProperty(process, 'platform', { value: name });
+  onTestFinished(() => void Object.defineProperty(process, 'platform', { value: real }));
+}
+
+async function endedPid(): Promise<number> {
+  const child = spawn(process.execPath, ['-e', '']);
+  await once(child, 'exit');
+  return child.pid ?? 0;
+}
 
 describe('the owner of a container', () => {
   it('is read from the labels that were made for it', () => {
@@ -20,10 +33,29 @@ describe('the owner of a container', () => {
   });
 
   it('is dead if its process has ended', async () => {
-    const child = spawn(process.execPath, ['-e', '']);
-    const pid = child.pid ?? 0;
-    await once(child, 'exit');
+    expect(isDead({ ...thisProcess(), pid: await endedPid() })).toBe(true);
+  });
+
+  it('is alive while its process runs and dead afterwards on a system without ps, such as Windows', async () => {
+    const [pid, withStart] = [await endedPid(), thisProcess()];
+    pretendPlatform('win32');
+    vi.stubEnv('PATH', '/nowhere');
+    expect(thisProcess().pidStart).toBe('unknown');
+    expect(isDead(thisProcess())).toBe(false);
+    expect(isDead(withStart)).toBe(false);
     expect(isDead({ ...thisProcess(), pid })).toBe(true);
+  });
+
+  it('is alive if its process runs and could not tell its start time', () => {
+    expect(isDead({ ...thisProcess(), pidStart: 'unknown' })).toBe(false);
+  });
+
+  it('is alive for a terminal in another time zone, where ps tells the start time', () => {
+    pretendPlatform('darwin');
+    vi.stubEnv('TZ', 'EST5');
+    const owner = thisProcess();
+    vi.stubEnv('TZ', 'JST-9');
+    expect(isDead(owner)).toBe(false);
   });
 
   it('is dead if another process has its process id', () => {
