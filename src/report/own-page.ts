@@ -1,13 +1,27 @@
 import type { IncomingMessage } from 'node:http';
 
-const LOOPBACK_HOST = /^(localhost|127\.0\.0\.1|\[::1\])(:\d+)?$/;
+const LOOPBACK_NAMES: readonly string[] = ['localhost', '127.0.0.1', '[::1]'];
 const LOOPBACK_ADDRESS = /^((::ffff:)?127\.|::1$)/;
 
 /**
- * Whether a request comes from the server's own page, opened on this machine. Any web page can make the browser send a
- * request here, but not with this `Origin`. A page whose name was pointed at 127.0.0.1 (DNS rebinding) has an `Origin` that
- * fits its `Host`, so the `Host` must be one of this machine too.
+ * Whether a request names this machine, or one of `otherNames`, as its `Host`. Any web page can point its own name at
+ * 127.0.0.1 (DNS rebinding) and then read the answers, but its requests still carry that name.
  */
-export function isFromOwnPage({ headers: { host = '', origin }, socket }: IncomingMessage): boolean {
-  return LOOPBACK_ADDRESS.test(socket.remoteAddress ?? '') && LOOPBACK_HOST.test(host) && origin === `http://${host}`;
+export function hasOwnHost({ headers: { host = '' } }: IncomingMessage, otherNames: readonly string[] = []): boolean {
+  return [...LOOPBACK_NAMES, ...otherNames].some((name) => nameOf(name) === nameOf(host));
+}
+
+/**
+ * Whether a request comes from the server's own page, opened on this machine. Any web page can make the browser send a
+ * request here, but not with this `Origin` and this `Host`.
+ */
+export function isFromOwnPage(request: IncomingMessage): boolean {
+  const { headers, socket } = request;
+  const isLocal = LOOPBACK_ADDRESS.test(socket.remoteAddress ?? '') && hasOwnHost(request);
+  return isLocal && headers.origin === `http://${headers.host}`;
+}
+
+/** Without the port, because a tunnel has another. */
+function nameOf(host: string): string {
+  return host.replace(/:\d+$/, '').toLowerCase();
 }

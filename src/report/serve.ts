@@ -21,7 +21,7 @@ import {
 import { appScript } from './app-bundle.js';
 import { renderListPage } from './list-html.js';
 import { listResults } from './list-results.js';
-import { isFromOwnPage } from './own-page.js';
+import { hasOwnHost, isFromOwnPage } from './own-page.js';
 import { renderHtml } from './run-html.js';
 
 export interface ServeOptions {
@@ -30,6 +30,8 @@ export interface ServeOptions {
   readonly port: number;
   /** Default 127.0.0.1, so that other machines cannot read the results. */
   readonly host?: string;
+  /** Further names that a request may have as its `Host`, such as that of a proxy. They may read, but not delete. */
+  readonly allowedHosts?: readonly string[];
 }
 
 export interface ResultsServer {
@@ -53,22 +55,28 @@ const SERVED: Readonly<Record<string, string>> = {
   'certificate.json': 'application/json; charset=utf-8',
 };
 
+const FOREIGN_HOST =
+  'The results are shown only at 127.0.0.1 or localhost. Behind a proxy, start `assay serve --allow-host NAME`.\n';
+
 /**
  * Serves a results folder: a list of runs and campaigns at `/`, and their files at `/<id>/<file>`. Files have the same
  * relative paths as on disk, so that the links of a campaign's page work in both places. `DELETE /<id>` from the
- * list deletes a result.
+ * list deletes a result. A request for a foreign `Host` is refused, whatever its method.
  *
  * @throws AssayError `port-taken` or `bad-argument`
  */
 export async function serveResults(options: ServeOptions): Promise<ResultsServer> {
-  const { store, port, host = '127.0.0.1' } = options;
+  const { store, port, host = '127.0.0.1', allowedHosts = [] } = options;
+  const name = host.includes(':') ? `[${host}]` : host;
   const server = createServer((request, response) => {
-    answer(store, request, response).catch((error) => fail(response, error));
+    if (hasOwnHost(request, [name, ...allowedHosts])) {
+      answer(store, request, response).catch((error) => fail(response, error));
+    } else send(response, 403, 'text/plain; charset=utf-8', FOREIGN_HOST);
   });
   await listen(server, port, host);
   const address = server.address() as AddressInfo;
   return {
-    url: `http://${host.includes(':') ? `[${host}]` : host}:${address.port}/`,
+    url: `http://${name}:${address.port}/`,
     close: () =>
       new Promise((resolve) => {
         server.close(() => resolve());
@@ -91,7 +99,13 @@ async function answer(store: ResultsStore, request: IncomingMessage, response: S
     return send(response, 200, 'text/html; charset=utf-8', page);
   }
   // Only names from the list of folders are valid, so that no request can leave the results folder.
-  if (id === undefined || file === undefined || rest.length > 0 || !store.names().includes(id) || !(file in SERVED)) {
+  if (
+    id === undefined ||
+    file === undefined ||
+    rest.length > 0 ||
+    !store.names().includes(id) ||
+    !Object.hasOwn(SERVED, file)
+  ) {
     return send(response, 404, 'text/plain; charset=utf-8', 'No such page. The list of results is at /.\n');
   }
   const path = recordedFile(join(store.path, id, file));

@@ -2,8 +2,14 @@ import type { Command } from 'commander';
 import { serveResults } from '../../report/serve.js';
 import { ResultsStore } from '../../store/results.js';
 import { resultsFlag } from '../flags/results-flag.js';
-import { integerFlag } from '../flags/typed-flags.js';
+import { badValue, integerFlag } from '../flags/typed-flags.js';
 import type { Session } from '../session.js';
+
+interface ServeFlags {
+  readonly port: number;
+  readonly allowHost?: readonly string[];
+  readonly results: string;
+}
 
 /** `assay serve`: lists runs and shows their reports in a browser on this machine. */
 export function addServe(program: Command, session: Session): void {
@@ -11,13 +17,19 @@ export function addServe(program: Command, session: Session): void {
     .command('serve')
     .description('show results in the browser, at 127.0.0.1 only')
     .addOption(integerFlag('port', 'port; 0 chooses a free one', { min: 0, max: 65_535 }).default(7300))
+    .option('--allow-host <name...>', 'also answer requests for this host name, such as that of a proxy', addHost)
     .addOption(resultsFlag())
-    .action(async ({ port, results }: { port: number; results: string }) => {
+    .action(async ({ port, results, allowHost = [] }: ServeFlags) => {
       await session.interruptible(async (signal) => {
-        const server = await serveResults({ store: new ResultsStore(results), port });
+        const server = await serveResults({ store: new ResultsStore(results), port, allowedHosts: allowHost });
         session.print(`Showing the runs in ${results} at ${server.url} (stop with Ctrl-C)`);
         await new Promise<void>((resolve) => signal.addEventListener('abort', () => resolve(), { once: true }));
         await server.close();
       });
     });
+}
+
+function addHost(text: string, earlier: readonly string[] = []): readonly string[] {
+  if (/^([\w.-]+|\[[\da-f:]+\])(:\d+)?$/i.test(text)) return [...earlier, text];
+  throw badValue('allow-host', text, 'Give the name alone, such as results.example.com.');
 }

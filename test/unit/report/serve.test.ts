@@ -69,6 +69,40 @@ function rawGet(path: string): Promise<{ status: number; text: string }> {
   });
 }
 
+function statusFor(url: string, method: string, host: string): Promise<number | undefined> {
+  return new Promise((resolve, reject) => {
+    request(url, { method, headers: { host, origin: `http://${host}` } }, (response) =>
+      resolve(response.resume().statusCode),
+    )
+      .on('error', reject)
+      .end();
+  });
+}
+
+describe('the Host of a request', () => {
+  const paths = ['', '20261123T140000-valid/run.json', 'missing'];
+
+  it.each(['GET', 'HEAD', 'POST', 'PUT', 'OPTIONS', 'DELETE'])('is refused for %s if it is foreign', async (method) => {
+    for (const host of ['other.example', 'localhost.other.example:7300', '127.0.0.1.other.example', 'a@localhost']) {
+      for (const path of paths) expect(await statusFor(server.url + path, method, host), `${host}/${path}`).toBe(403);
+    }
+  });
+
+  it('may be any name of this machine, with the port of a tunnel', async () => {
+    for (const host of ['localhost', 'LocalHost:8080', '127.0.0.1:1', '[::1]:7300']) {
+      expect(await statusFor(server.url, 'GET', host), host).toBe(200);
+    }
+  });
+
+  it('may be a name that the user allowed, which can read but not delete', async () => {
+    const proxied = await serveResults({ store, port: 0, allowedHosts: ['proxy.example'] });
+    onTestFinished(() => proxied.close());
+    expect(await statusFor(proxied.url, 'GET', 'proxy.example:443')).toBe(200);
+    expect(await statusFor(`${proxied.url}20261123T140000-valid`, 'DELETE', 'proxy.example')).toBe(403);
+    expect(await statusFor(proxied.url, 'GET', 'other.example')).toBe(403);
+  });
+});
+
 describe('assay serve', () => {
   it('listens on this machine only', () => {
     expect(server.url).toMatch(/^http:\/\/127\.0\.0\.1:\d+\/$/);
