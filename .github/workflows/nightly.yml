@@ -34,7 +34,7 @@ jobs:
           failed=0
           for run in failures/*/; do
             [ -f "$run/run.json" ] || continue
-            if npx assay replay "$run"; then
+            if npx --no assay replay "$run"; then
               rm -r "$run"
             else
               failed=1
@@ -65,7 +65,7 @@ jobs:
           node-version: 24
           cache: npm
       - run: npm ci
-      - run: npx assay certify raft --backend sim,docker --profile standard --seed "$SEED" --shard ${{ matrix.part }}/4
+      - run: npx --no assay certify raft --backend sim,docker --profile standard --seed "$SEED" --shard ${{ matrix.part }}/4
         env:
           SEED: ${{ inputs.seed || github.run_number }}
       - if: ${{ !cancelled() }}
@@ -94,7 +94,7 @@ jobs:
           path: parts
       - name: Merge the parts
         shell: bash
-        run: npx assay merge parts | tee verdict.txt
+        run: npx --no assay merge parts | tee verdict.txt
       - name: Summary and annotations
         if: ${{ !cancelled() }}
         run: |
@@ -150,7 +150,7 @@ jobs:
         # With `shell: bash` a pipe fails when its first command does.
         shell: bash
         # A new seed each night, the same for all systems, and known from the date alone.
-        run: npx assay certify ${{ matrix.system }} --profile ${{ matrix.profile }} --seed "${SEED:-$(date -u +%Y%m%d)}" | tee certify.txt
+        run: npx --no assay certify ${{ matrix.system }} --profile ${{ matrix.profile }} --seed "${SEED:-$(date -u +%Y%m%d)}" | tee certify.txt
       - name: Summary
         if: always()
         run: |
@@ -184,4 +184,4 @@ jobs:
       - name: Look at every state of the larger models
         env:
           ASSAY_NIGHTLY: '1'
-        run: npx vitest run --project unit test/unit/spec
+        run: npx --no vitest run --project unit test/unit/spec

@@ -1,4 +1,5 @@
 # Copy to .github/workflows/certify.yml and replace NAME by your system.
+# Assay must be a dependency of your project: `npx --no` never fetches a package of that name from the registry.
 name: Certify
 on:
   workflow_dispatch:
@@ -23,7 +24,7 @@ jobs:
           node-version: 24
           cache: npm
       - run: npm ci
-      - run: npx assay certify NAME --backend docker --profile standard --seed "$SEED" --shard ${{ matrix.part }}/4
+      - run: npx --no assay certify NAME --backend docker --profile standard --seed "$SEED" --shard ${{ matrix.part }}/4
         env:
           SEED: ${{ github.run_number }}
       - if: ${{ !cancelled() }}
@@ -52,7 +53,7 @@ jobs:
           path: parts
       - name: Merge the parts
         shell: bash
-        run: npx assay merge parts | tee verdict.txt
+        run: npx --no assay merge parts | tee verdict.txt
       - name: Summary and annotations
         if: ${{ !cancelled() }}
         run: |

@@ -1,6 +1,7 @@
 # Replace IMAGE by an image with Node and your project in /app, NAME by your system, and CLAIM by a volume claim that all
 # nodes of the Kubernetes cluster can write (ReadWriteMany). Afterwards, in a pod with the same volume:
-#   npx assay merge /results/part-*
+#   npx --no assay merge /results/part-*
+# Assay must be a dependency of your project: `npx --no` never fetches a package of that name from the registry.
 apiVersion: batch/v1
 kind: Job
 metadata:
@@ -21,8 +22,10 @@ spec:
           command: [sh, -c]
           args:
             - |
+              # Without Assay, `npx --no` exits with 1, which would pass for a verdict below.
+              npx --no assay list >/dev/null || exit 255
               part=$((JOB_COMPLETION_INDEX + 1))
-              npx assay certify NAME --backend sim --seed 7 --shard "$part/8" --results "/results/part-$part" || [ $? -le 2 ]
+              npx --no assay certify NAME --backend sim --seed 7 --shard "$part/8" --results "/results/part-$part" || [ $? -le 2 ]
           volumeMounts:
             - { name: results, mountPath: /results }
       volumes:

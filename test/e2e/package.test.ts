@@ -39,6 +39,21 @@ describe('installing Assay', () => {
   });
 });
 
+describe('the CI templates and workflows', () => {
+  const files = ['docker/ci', '.github/workflows'].flatMap((folder) =>
+    readdirSync(join(PACKAGE_ROOT, folder)).map((name) => `${folder}/${name}`),
+  );
+
+  it.each(files)('let npx fetch nothing from the registry: %s', (file) => {
+    expect(readFileSync(join(PACKAGE_ROOT, file), 'utf8')).not.toMatch(/\bnpx (?!--no\b)/);
+  });
+
+  it('start Assay in a form that passes on its flags', async () => {
+    const { stdout } = await execa('npx', ['--no', 'assay', 'verify', '--help'], { cwd: PACKAGE_ROOT });
+    expect(stdout).toContain('Usage: assay verify');
+  });
+});
+
 /** Room that a file takes: file systems give out blocks of 4 KiB. */
 function onDisk(size: number): number {
   return Math.ceil(size / 4096) * 4096;

@@ -9,6 +9,10 @@ const shellLines = [...readme.matchAll(/```sh\n([\s\S]*?)```/g)].flatMap(([, tex
 const simulated = shellLines.filter((line) => line.startsWith('npx assay run') && !line.includes('docker'));
 
 describe('the README', () => {
+  it('begins with the commands that start Assay and its tests on a fresh machine', () => {
+    expect(shellLines.slice(0, 2).map((line) => line.replace(/ +#.*/, ''))).toEqual(['npm ci && npm start', 'npm cit']);
+  });
+
   it.each(simulated)('gives a command that works: %s', async (line) => {
     const folder = temporaryFolder();
     const { exitCode, stderr } = await assay(folder, line.split(' ').slice(2));
