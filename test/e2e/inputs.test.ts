@@ -1,43 +1,31 @@
-import { existsSync, readFileSync } from 'node:fs';
-import { join, resolve } from 'node:path';
+import { readFileSync } from 'node:fs';
+import { join } from 'node:path';
 import { describe, expect, it } from 'vitest';
-import { assay, temporaryFolder } from '../support/program.js';
+import { assay, PACKAGE_ROOT, temporaryFolder } from '../support/program.js';
 
-/** Folder outside the repository: small histories in the forms that users have, with the expected results. */
-const INPUTS = resolve(process.env.ASSAY_INPUTS ?? '../shared/inputs');
-const MISSING = existsSync(join(INPUTS, 'expected.json'))
-  ? undefined
-  : `no inputs at ${INPUTS}; set ASSAY_INPUTS to their folder`;
-
+/** An entry of `expected.json`; see test/inputs/README.md. */
 interface Expected {
   readonly exit: readonly number[];
+  readonly command?: readonly string[];
   readonly args?: readonly string[];
-  /** A regular expression that the output matches. */
   readonly says?: string;
-  /** Whether it is given on standard input. */
   readonly stdin?: boolean;
   readonly why: string;
 }
 
-const expected = MISSING
-  ? []
-  : Object.entries(JSON.parse(readFileSync(join(INPUTS, 'expected.json'), 'utf8')) as Record<string, Expected>);
+describe.each(['histories'])('the inputs in test/inputs/%s', (name) => {
+  const folder = join(PACKAGE_ROOT, 'test', 'inputs', name);
+  const expected = JSON.parse(readFileSync(join(folder, 'expected.json'), 'utf8')) as Record<string, Expected>;
 
-describe.skipIf(MISSING !== undefined)(
-  `histories in the forms that users have${MISSING ? ` (${MISSING})` : ''}`,
-  () => {
-    it('are found', () => {
-      expect(expected.length).toBeGreaterThan(20);
-    });
-
-    it.each(expected)('get the right verdict: %s', async (name, { exit, args = [], says = '', stdin, why }) => {
-      const path = join(INPUTS, name);
-      const running = assay(temporaryFolder(), ['check', stdin ? '-' : path, ...args]);
-      running.stdin.end(stdin ? readFileSync(path) : undefined);
-      const { exitCode, stdout, stderr } = await running;
-      const output = `${stdout}\n${stderr}`;
-      expect(exit, `${why}\n${output}`).toContain(exitCode);
-      expect(output, why).toMatch(new RegExp(says));
-    });
-  },
-);
+  it.each(Object.entries(expected))('get the right result: %s', async (input, right) => {
+    const { exit, command = ['check'], args = [], says = '', stdin, why } = right;
+    const path = join(folder, input);
+    const running = assay(temporaryFolder(), [...command, stdin ? '-' : path, ...args]);
+    running.stdin.end(stdin ? readFileSync(path) : undefined);
+    const { exitCode, stdout, stderr } = await running;
+    // Without the path, because the name of a file may have the word that the result should say.
+    const output = `${stdout}\n${stderr}`.replaceAll(path, 'INPUT');
+    expect(exit, `${why}\n${output}`).toContain(exitCode);
+    expect(output, why).toMatch(new RegExp(says));
+  });
+});
