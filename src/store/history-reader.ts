@@ -23,6 +23,7 @@ export interface OpenHistory {
 
 interface Opened {
   readonly file: string;
+  readonly key: string | undefined;
   readonly text: CleanText;
 }
 
@@ -39,13 +40,14 @@ export async function openHistory(
 ): Promise<OpenHistory> {
   const sources = typeof from === 'string' ? [sourceOf(from)] : from;
   const files: Opened[] = [];
-  for (const { name: file, bytes } of sources) files.push({ file, text: await cleanText(bytes(), file) });
-  const [first, ...others] = files.filter(({ text }) => text.head.trim() !== '');
+  for (const { name: file, key, bytes } of sources) files.push({ file, key, text: await cleanText(bytes(), file) });
+  const empty = files.filter(({ text }) => /^(nil|null)?$/.test(text.head.trim()));
+  const [first, ...others] = files.filter((file) => !empty.includes(file));
   if (first === undefined) {
     throw new AssayError(
       'bad-file',
-      `${sources[0]?.name} is empty`,
-      'Check whether the tool that should have written the history failed.',
+      `${sources[0]?.name} is empty: it holds no operation`,
+      'The run may have ended before any client began, or its tool failed. Its log says why.',
     );
   }
   const { format = detectFormat(first.text.head, first.file), ...importing } = options;
@@ -55,7 +57,7 @@ export async function openHistory(
   }
   const order = others.length > 0 ? 'times' : (options.order ?? 'written');
   const read = format === 'assay' ? ownEvents : importedEvents;
-  const notes: string[] = [];
+  const notes = empty.map(({ file }) => `${file} is empty`);
   const batches = read([first, ...others], { ...importing, order, format: format as never }, notes);
   return { format, batches, notes: () => [...files.flatMap(({ text }) => text.notes()), ...notes] };
 }
@@ -67,8 +69,8 @@ async function* importedEvents(
 ): AsyncGenerator<RunEvent[]> {
   const reader = importer(format, files[0]?.file as string, options);
   const decoder = new TextDecoder('utf-8', { ignoreBOM: true });
-  for (const { file, text } of files) {
-    if (files.length > 1) reader.nextFile?.(file);
+  for (const { file, key, text } of files) {
+    if (files.length > 1) reader.nextFile?.(file, key);
     for await (const piece of text.pieces) {
       const events = reader.pushBytes?.(piece) ?? reader.push(decoder.decode(piece));
       if (events.length > 0) yield events;

@@ -2,7 +2,7 @@ import { AssayError } from '../../kernel/errors.js';
 import { EtcdOperations } from './etcd-operations.js';
 import { excerpt, type Importer, type ImportOptions } from './importer.js';
 import { JepsenForms } from './jepsen-forms.js';
-import { JepsenLog, LOG_OPERATION } from './jepsen-log.js';
+import { isJepsenLog, JepsenLog } from './jepsen-log.js';
 
 /** Formats of other tools. */
 const IMPORTED = {
@@ -53,10 +53,10 @@ export function detectFormat(head: string, file: string): HistoryFormat {
   if (/^([[(]\s*)?\{\s*[:}#]/.test(start) || /^([[(]\s*)?[#;]/.test(start) || /^[[(]\s*[;)\]]/.test(start)) {
     if (/^([[(]\s*)?(#[\w.:/-]*\s*[{([]|;|#_)/.test(start) || !start.startsWith('#')) return 'jepsen-edn';
   }
-  if (head.split('\n').some((line) => LOG_OPERATION.test(line))) return 'jepsen-log';
+  if (isJepsenLog(head)) return 'jepsen-log';
   // If the first line is cut off or damaged, the other lines still show the format.
-  if (/^\s*\{"kind"\s*:/m.test(head)) return 'assay';
-  if (/^\s*\{\s*:/m.test(head)) return 'jepsen-edn';
+  if (/^[ \t]*\{"kind"\s*:/m.test(head)) return 'assay';
+  if (/^[ \t]*\{\s*:/m.test(head)) return 'jepsen-edn';
   throw new AssayError(
     'bad-file',
     `${file} does not look like a history in a known format: ${excerpt(start)}`,

@@ -25,8 +25,12 @@ export interface Importer {
   push(text: string): RunEvent[];
   /** Like `push`, for UTF-8. A piece ends at the end of a line, or between two characters of a very long line. */
   pushBytes?(bytes: Uint8Array): RunEvent[];
-  /** Announces that the text of another file of the same run follows. */
-  nextFile?(file: string): void;
+  /**
+   * Announces that the text of another file of the same run follows.
+   *
+   * @param key the key of all its operations, if the run has a file for each key
+   */
+  nextFile?(file: string, key?: string): void;
   /** Returns the remaining events. Called once, after the last piece. */
   finish(): RunEvent[];
   /** Remarks for the reader, after `finish`: what was skipped, cut off or assumed. */

@@ -40,6 +40,8 @@ type Dated = HistoryRecord & { readonly at: number };
  * times go backwards: then they are sorted by time.
  */
 export class JepsenEvents {
+  /** The key of the records that follow, if each key has a file of its own. Such files are read by their times. */
+  keyOfFile: string | undefined;
   private readonly order: Order;
   private head: HistoryRecord[] | undefined = [];
   private dialect: Dialect | undefined;
@@ -67,7 +69,8 @@ export class JepsenEvents {
 
   push(records: readonly HistoryRecord[]): OperationEvent[] {
     if (this.head === undefined) return this.convert(records);
-    for (const record of records) this.head.push(record);
+    const key = this.keyOfFile;
+    for (const record of records) this.head.push(key === undefined ? record : { key, ...record });
     return this.head.length < HEAD || this.order === 'times' ? [] : this.decide();
   }
 

@@ -76,7 +76,8 @@ export class JepsenForms implements Importer {
     }
   }
 
-  nextFile(file: string): void {
+  nextFile(file: string, key?: string): void {
+    this.events.keyOfFile = key;
     this.cut.push(...cutOffNotes(this.splitter));
     this.splitter = new FormSplitter(file, this.syntax);
     this.file = file;

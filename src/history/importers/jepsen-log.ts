@@ -7,8 +7,12 @@ import { Stamps } from './log-timestamps.js';
 import { readFirstForm } from './read-form.js';
 import { type HistoryRecord, processOf } from './record-reader.js';
 
-/** Matches a client's operation anywhere in a line. */
-export const LOG_OPERATION = /(?:^|\s)-?\d+\s*:(?:invoke|ok|fail|info)\s+:/;
+/** Matches an operation of a client or of the nemesis anywhere in a line. */
+const LOG_OPERATION = /(?:^|\s)-?\d+\s*:(?:invoke|ok|fail|info)\s+:|(?:^|[:-] ):nemesis\s+:info\s+:/;
+/** Matches a line of one of Jepsen's loggers. */
+const LOGGER = /^.{0,80}\b(?:INFO|WARN|ERROR|DEBUG)\b.{0,120}\b(?:jepsen|maelstrom)\.[a-z]/;
+/** Matches a map that records an operation. */
+const RECORD = /[:"]type"?:?\s*"?:?(?:invoke|ok)\b/;
 /**
  * Matches `0 :invoke :cas [1 2]`, with tabs or spaces, anywhere in a line. A logger writes its time and name before it:
  * `INFO  jepsen.util - 0	:invoke	:read	nil`.
@@ -20,6 +24,14 @@ const LOG_LINE_FRONT = /(?:^|\s)(?:-?\d+|:[\w-]+)\s+:(?:invoke|ok|fail|info)(?:\
 const RUN_BEGINS = /\bjepsen\.core\b.*\b(?:Running test|Relative time begins)\b/;
 /** Matches what a line of Jepsen's logs of 2014 has before the operation. Later logs name the thread there. */
 const OF_2014 = /\bjepsen\.util -\s*$/;
+
+/** Whether a text begins like a log of Jepsen, which may have many lines before its first operation, or no operation. */
+export function isJepsenLog(head: string): boolean {
+  const lines = head.split('\n');
+  return (
+    lines.some((line) => LOG_OPERATION.test(line)) || (lines.some((line) => LOGGER.test(line)) && !RECORD.test(head))
+  );
+}
 
 /** Reads `jepsen.log` and `history.txt`: lines with process, type, function, value and sometimes an error. */
 export class JepsenLog implements Importer {
@@ -51,8 +63,9 @@ export class JepsenLog implements Importer {
     return this.events.push(records);
   }
 
-  nextFile(file: string): void {
+  nextFile(file: string, key?: string): void {
     this.events.push(this.last());
+    this.events.keyOfFile = key;
     this.lines = new LineSplitter(file);
     this.line = 0;
     this.begun = undefined;

@@ -71,9 +71,14 @@ export async function checkFile(target: string | readonly string[], options: Che
       budgetMs,
     });
   }
-  const files = await findHistory(targets);
+  const notes: string[] = [];
+  const files = await findHistory(targets, {
+    ...(options.format && { format: options.format }),
+    note: (text) => notes.push(text),
+  });
   try {
-    return await checkInOrder(files, options);
+    const checked = await checkInOrder(files, options);
+    return { ...checked, notes: [...notes, ...checked.notes] };
   } catch (error) {
     if (!(error instanceof UnreadableOperation)) throw error;
     // The error knows the operation's time, but not its line. Reading the file a second time finds and names the line.
@@ -130,7 +135,7 @@ async function checkOperations(files: readonly Source[], options: ReadOptions, o
   }
   const notes: string[] = [];
   const evidence = inferModel(sample.flat());
-  if (evidence.functions.length === 0) throw noOperations(file);
+  if (evidence.functions.length === 0) throw noOperations(file, history.format, history.notes());
   const model = options.model ?? evidence.model;
   if (model === undefined) throw noEvidentModel(file, evidence);
   const initial = options.initial ?? (model === evidence.model ? evidence.initial : undefined);

@@ -44,7 +44,7 @@ export async function checkRecordedRun(
       if (event.kind === 'invoke') operations++;
       yield event;
     }
-    if (operations === 0) throw noOperations(historyFile);
+    if (operations === 0) throw noOperations(historyFile, 'assay');
     if (needsTrace && hasTrace) yield* readEvents(traceFile, { onTornTail: onTornTail(traceFile) });
   }
   const judging = hasTrace ? checkers : checkers.filter((checker) => checker.reads === 'history');

@@ -7,6 +7,8 @@ export interface Source {
   /** Name for messages. */
   readonly name: string;
   readonly size: number;
+  /** The key to which all operations in the file belong, if a run has a file for each key. */
+  readonly key?: string;
   /** All bytes from the beginning, decompressed. */
   bytes(): AsyncIterable<Uint8Array>;
 }

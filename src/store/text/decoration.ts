@@ -1,4 +1,4 @@
-import { LOG_OPERATION } from '../../history/importers/jepsen-log.js';
+import { isJepsenLog } from '../../history/importers/jepsen-log.js';
 import { count } from '../../kernel/count.js';
 import { type Prefix, prefixOf, withoutPrefix } from './log-prefixes.js';
 
@@ -27,11 +27,11 @@ export class Decoration {
   /** @param head the first lines of the text */
   constructor(head: string) {
     this.windows = head.includes('\r\n') && !/(?:^|[^\r])\n/.test(head);
-    const lines = withoutColours(head).split(/\r?\n/);
+    const bare = withoutColours(head);
+    const lines = bare.split(/\r?\n/);
     const first = lines.findIndex((line) => line.trim() !== '');
-    if (first < 0 || begins(lines[first] as string) || lines.some((line) => LOG_OPERATION.test(line))) return;
-    // A Jepsen log may have many lines before its first operation. Its importer reads them itself.
-    if (/\bjepsen[. ]/.test(lines[first] as string)) return;
+    // The importer of Jepsen's logs finds the operations itself.
+    if (first < 0 || begins(lines[first] as string) || isJepsenLog(bare)) return;
     const found = lines.findIndex((line) => {
       if (line.trim() === '') return false;
       this.prefix = prefixOf(line, begins);

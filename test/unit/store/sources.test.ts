@@ -1,5 +1,5 @@
 import { execFileSync } from 'node:child_process';
-import { cpSync, mkdirSync, mkdtempSync, rmSync, symlinkSync, writeFileSync } from 'node:fs';
+import { cpSync, mkdirSync, mkdtempSync, readdirSync, rmSync, symlinkSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { dirname, join } from 'node:path';
 import { gzipSync } from 'node:zlib';
@@ -125,6 +125,66 @@ describe('the history of one run', () => {
     const clients = folderOf({ 'client-1/history.edn': EDN, 'client-2/history.edn': EDN });
     const names = ['client-1', 'client-2'].map((client) => join(clients, client, 'history.edn'));
     expect((await found(...names)).events).toHaveLength(4);
+  });
+});
+
+describe('a store of Jepsen or Maelstrom', () => {
+  const write = (process: number) =>
+    `{:process ${process}, :type :invoke, :f :write, :value 1, :time 1000}\n{:process ${process}, :type :ok, :f :write, :value 1, :time 2000}\n`;
+  const KEYED = {
+    ...RUN,
+    'independent/0/history.edn': write(0),
+    'independent/0/results.edn': '{:valid? true}\n',
+    'independent/[:a 1]/history.edn': write(1),
+    'node-logs/n0.log': 'a line\n',
+    'net-journal/0.fressian': '\0',
+    'elle/G1c.txt': 'a cycle\n',
+    'n2/history.txt': 'ls\n',
+  };
+  const below = (folder: string, files: Readonly<Record<string, string>>) =>
+    Object.fromEntries(Object.entries(files).map(([name, text]) => [`${folder}/${name}`, text]));
+  const glob = (folder: string) => readdirSync(folder).map((name) => join(folder, name));
+
+  it('has one run, whatever folders the run has, and says which files were not read', async () => {
+    const folder = folderOf({ ...KEYED, 'independent/a/b/independent/c/history.edn': EDN, 'retry.edn': EDN });
+    const notes: string[] = [];
+    expect(await findHistory([folder], { note: (text) => notes.push(text) })).toHaveLength(1);
+    expect(notes).toEqual([expect.stringMatching(/^did not read 14 other files: independent\/, retry\.edn, /)]);
+    expect((await found(...glob(folder))).names).toEqual(['history.edn']);
+    const archive = join(folderOf({ x: '' }), 'run.tgz');
+    writeFileSync(archive, gzipSync(await tarOf(KEYED)));
+    expect((await found(archive)).names).toEqual(['run.tgz:run/history.edn']);
+  });
+
+  it('has one run if `latest` and `current` are links to it, copies of it, or broken', async () => {
+    const store = folderOf({ ...below('lin-kv/2026', KEYED), ...below('lin-kv/latest', KEYED) });
+    symlinkSync(join(store, 'lin-kv/2026'), join(store, 'latest'));
+    symlinkSync(join(store, 'gone'), join(store, 'current'));
+    expect((await found(store)).names).toEqual(['lin-kv/2026/history.edn']);
+    expect((await found(...glob(store))).events).toHaveLength(2);
+  });
+
+  it('counts runs, not keys, also if the test is named independent', async () => {
+    const store = folderOf({ ...below('independent/2025', KEYED), ...below('independent/2026', KEYED) });
+    await expect(found(store)).rejects.toMatchObject({
+      message: expect.stringContaining('histories of 2 runs'),
+      wayOut: expect.stringMatching(/independent\/2026$/),
+    });
+  });
+
+  it('gives the keys that the user names, each as an object of its own', async () => {
+    const keys = join(folderOf(KEYED), 'independent');
+    expect((await found(join(keys, '0'))).names).toEqual(['independent/0/history.edn']);
+    for (const targets of [[keys], glob(keys), glob(keys).flatMap(glob)]) {
+      const { events } = await found(...targets);
+      expect(events.map((event) => 'key' in event && event.key)).toEqual(['0', '[:a 1]', '0', '[:a 1]']);
+    }
+  });
+
+  it('gives the file in the format that the user names, and the log if the history is an empty list', async () => {
+    const [log] = await findHistory([folderOf(RUN)], { format: 'jepsen-log' });
+    expect(log?.name).toMatch(/history\.txt$/);
+    expect((await found(folderOf({ 'history.edn': '[]\n', 'jepsen.log': LOG }))).names).toEqual(['jepsen.log']);
   });
 });
 

@@ -1,4 +1,4 @@
-import { mkdtempSync, rmSync, writeFileSync } from 'node:fs';
+import { mkdirSync, mkdtempSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { afterEach, beforeEach, describe, expect, it } from 'vitest';
@@ -51,6 +51,23 @@ describe('checkFile', () => {
   it('reports a history without operations, and a malformed line with its number', async () => {
     await expect(check(['{"kind":"note","timeUs":1,"text":"quiet"}'])).rejects.toThrow(/contains no operation/);
     await expect(check([...written, 'garbage', ...written])).rejects.toThrow(/line 3 is not JSON/);
+  });
+});
+
+describe('checkFile of a run in which no client worked', () => {
+  const log = '2026-01-05 09:00:00,101{GMT}\tINFO\t[jepsen test runner] jepsen.core: Running test:\n{:concurrency 3}\n';
+  it.each<Record<string, string>>([
+    { 'history.edn': '', 'history.txt': '', 'n1/server.log': 'started\n' },
+    { 'history.edn': '[]\n', 'history.txt': '\n' },
+    { 'history.edn': 'nil\n' },
+    { 'history.edn': '{:process :nemesis, :type :info, :f :start}\n' },
+    { 'history.txt': ':nemesis\t:info\t:start\tnil\n' },
+    { 'history.edn': '', 'jepsen.log': log },
+    { 'jepsen.log': `WARNING: abs already refers to clojure.core/abs\n${log}` },
+  ])('says that there is no operation: %j', async (files) => {
+    mkdirSync(join(folder, 'n1'));
+    for (const [name, text] of Object.entries(files)) writeFileSync(join(folder, name), text);
+    await expect(checkFile(folder, { catalogue, budgetMs: 1000 })).rejects.toThrow(/no operation/);
   });
 });
 

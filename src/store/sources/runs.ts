@@ -1,0 +1,93 @@
+import type { Source } from './source.js';
+
+/** A file that may hold a history. */
+export interface Candidate extends Source {
+  /** Where the file really is: absolute, with `/` between the folders and without links. */
+  readonly path: string;
+  /** Whether the user named the file itself, not a folder or an archive that holds it. */
+  readonly named?: boolean;
+}
+
+/** The files in which one run stored its history. */
+export interface StoredRun {
+  readonly folder: string;
+  /**
+   * `forms`: each file holds the whole history, the most detailed comes first. `clients`: one file for each client.
+   * `keys`: one file for each key.
+   */
+  readonly kind: 'forms' | 'clients' | 'keys';
+  readonly files: readonly Candidate[];
+}
+
+/** Files in which tools store a run's history, most detailed first. A run may have several of them. */
+export const FORMS = ['history.ndjson', 'history.edn', 'history.txt', 'jepsen.log'];
+/** Operations of one client of etcd's robustness tests. Each client has its own folder. */
+export const OF_ONE_CLIENT = 'operations.json';
+/** Files that only the top folder of a run has. */
+const MARKS_OF_A_RUN = ['jepsen.log', 'test.jepsen', 'test.fressian', 'run.json'];
+/** Jepsen's folder that repeats a run's history key by key. */
+const KEYS = 'independent';
+/** Jepsen's links to a run. Copying or packing a store often turns them into folders. */
+export const LINKS = ['latest', 'current'];
+const PACKED = /\.(gz|zst|xz|bz2|lz4)$/;
+
+/** The runs to which the files belong. A folder that repeats a run, or a part of one, is no run of its own. */
+export function runsAmong(files: readonly Candidate[]): StoredRun[] {
+  const marked = new Set(files.filter((file) => MARKS_OF_A_RUN.includes(nameOf(file.path))).map(folderOfFile));
+  const forms = byFolder(
+    FORMS.flatMap((form) => files.filter(({ path }) => nameOf(path) === form)),
+    folderOfFile,
+  );
+  const holdsParts = (folder: string) =>
+    nameOf(folder) === KEYS ? forms.has(folderOf(folder)) : marked.has(folder) && forms.has(folder);
+  const isKey = (folder: string) => !marked.has(folder) && nameOf(folderOf(folder)) === KEYS;
+  const own = [...forms].filter(([folder]) => marked.has(folder) || !foldersAbove(folder).some(holdsParts));
+  const whole = new Map(own.filter(([folder]) => !isKey(folder)));
+  const keys = own.filter(([folder]) => isKey(folder));
+  const runs = (kind: StoredRun['kind'], found: Iterable<readonly [string, readonly Candidate[]]>) =>
+    [...found].map(([folder, inside]): StoredRun => ({ folder, kind, files: inside }));
+  const twoUp = (file: Candidate) => folderOf(folderOfFile(file));
+  const ofKeys = keys.flatMap(([, inside]) => inside.slice(0, 1));
+  const ofClients = files.filter((file) => nameOf(file.path) === OF_ONE_CLIENT && !whole.has(twoUp(file)));
+  return withoutCopies([
+    ...runs('forms', whole),
+    ...runs('keys', byFolder(ofKeys, twoUp)),
+    ...runs('clients', byFolder(ofClients, twoUp)),
+  ]);
+}
+
+/** Drops each `latest` and `current` whose files have the same names and sizes as those of another run. */
+function withoutCopies(runs: readonly StoredRun[]): StoredRun[] {
+  const isLink = ({ folder }: StoredRun) => LINKS.includes(nameOf(folder));
+  const shape = ({ files }: StoredRun) => files.map(({ path, size }) => `${nameOf(path)} ${size}`).join();
+  const kept = runs.filter((run) => !isLink(run));
+  for (const link of runs.filter(isLink)) if (!kept.some((run) => shape(run) === shape(link))) kept.push(link);
+  return kept;
+}
+
+function byFolder(files: readonly Candidate[], folderFor: (file: Candidate) => string): Map<string, Candidate[]> {
+  const folders = new Map<string, Candidate[]>();
+  for (const file of files) {
+    const others = folders.get(folderFor(file));
+    if (others) others.push(file);
+    else folders.set(folderFor(file), [file]);
+  }
+  return folders;
+}
+
+function foldersAbove(path: string): string[] {
+  const folders: string[] = [];
+  for (let folder = folderOf(path); folder !== ''; folder = folderOf(folder)) folders.push(folder);
+  return folders;
+}
+
+const folderOfFile = ({ path }: Candidate): string => folderOf(path);
+
+export function folderOf(path: string): string {
+  return path.slice(0, Math.max(0, path.lastIndexOf('/')));
+}
+
+/** The last part of a path, without the suffix of a compressed file. */
+export function nameOf(path: string): string {
+  return path.slice(path.lastIndexOf('/') + 1).replace(PACKED, '');
+}
