@@ -1,8 +1,9 @@
 import { z } from 'zod';
 import type { Abilities, System } from '../contracts/system.js';
 import type { Catalogue } from '../runner/plugins/catalogue.js';
+import { builtInFiles, isUsers, type PluginKind } from '../runner/plugins/plugin-files.js';
 import { ROUND_OPTIONS } from '../runner/run/round-options.js';
-import { supportedKinds, unsupportedFaults, whyNotRunnable } from '../runner/run/unsupported-faults.js';
+import { ownCauses, supportedKinds, unsupportedFaults, whyNotRunnable } from '../runner/run/unsupported-faults.js';
 import { describeOptions, type OptionDescription } from './describe-options.js';
 
 /** The document of `assay list --json`. */
@@ -13,6 +14,8 @@ export interface Inventory {
   readonly nemeses: readonly NemesisEntry[];
   /** Options that every nemesis has in addition to its own. */
   readonly scheduleOptions: readonly OptionDescription[];
+  /** Why files of the working folder gave no plugin. */
+  readonly broken: readonly string[];
 }
 
 export interface BackendEntry {
@@ -23,9 +26,14 @@ export interface BackendEntry {
   readonly wayOut?: string;
 }
 
-export interface SystemEntry {
+export interface PluginEntry {
   readonly name: string;
   readonly description: string;
+  /** Whether it is the user's, and has the name of one of Assay's own. */
+  readonly replacesBuiltIn?: boolean;
+}
+
+export interface SystemEntry extends PluginEntry {
   readonly defaultNodes: number;
   readonly options: readonly OptionDescription[];
   readonly offers: readonly string[];
@@ -33,18 +41,14 @@ export interface SystemEntry {
   readonly excludedFrom: Readonly<Record<string, string>>;
 }
 
-export interface WorkloadEntry {
-  readonly name: string;
-  readonly description: string;
+export interface WorkloadEntry extends PluginEntry {
   readonly options: readonly OptionDescription[];
   readonly needs: readonly string[];
   /** Systems whose clients offer the functions that the workload needs. */
   readonly systems: readonly string[];
 }
 
-export interface NemesisEntry {
-  readonly name: string;
-  readonly description: string;
+export interface NemesisEntry extends PluginEntry {
   readonly options: readonly OptionDescription[];
   readonly support: readonly NemesisSupport[];
 }
@@ -72,6 +76,7 @@ export async function takeInventory(catalogue: Catalogue): Promise<Inventory> {
     }
   }
   return {
+    broken: catalogue.broken?.map(({ error }) => error.message) ?? [],
     scheduleOptions: describeOptions(z.object(ROUND_OPTIONS)),
     backends: await Promise.all(
       [...catalogue.backends.values()].map(async (backend) => {
@@ -80,8 +85,7 @@ export async function takeInventory(catalogue: Catalogue): Promise<Inventory> {
       }),
     ),
     systems: systems.map((system) => ({
-      name: system.name,
-      description: system.description,
+      ...entryOf('systems', system),
       defaultNodes: system.defaultNodes,
       options: describeOptions(system.options),
       offers: system.offers,
@@ -92,18 +96,17 @@ export async function takeInventory(catalogue: Catalogue): Promise<Inventory> {
       ),
     })),
     workloads: [...catalogue.workloads.values()].map((workload) => ({
-      name: workload.name,
-      description: workload.description,
+      ...entryOf('workloads', workload),
       options: describeOptions(workload.options),
       needs: workload.needs,
       systems: systems.filter(({ offers }) => workload.needs.every((f) => offers.includes(f))).map(({ name }) => name),
     })),
     nemeses: [...catalogue.nemeses.values()].map((nemesis) => ({
-      name: nemesis.name,
-      description: nemesis.description,
+      ...entryOf('nemeses', nemesis),
       options: describeOptions(nemesis.options),
       support: places
-        .filter(({ excluded }) => excluded === undefined)
+        // What a nemesis needs is unknown if one of its options has no default.
+        .filter(({ excluded }) => excluded === undefined && nemesis.options.safeParse({}).success)
         .map(({ system, backend, abilities }) => {
           const byDefault = nemesis.options.parse({});
           const missing = unsupportedFaults(nemesis, byDefault, abilities);
@@ -111,11 +114,16 @@ export async function takeInventory(catalogue: Catalogue): Promise<Inventory> {
             system: system.name,
             backend,
             able: missing.length === 0,
-            missing,
+            missing: ownCauses(missing),
             possible: missing.length < nemesis.needs(byDefault).length,
             possibleKinds: missing.length === 0 ? [] : supportedKinds(nemesis, abilities),
           };
         }),
     })),
   };
+}
+
+function entryOf(kind: PluginKind, plugin: PluginEntry): PluginEntry {
+  const { name, description } = plugin;
+  return { name, description, ...(isUsers(plugin) && builtInFiles(kind).has(name) && { replacesBuiltIn: true }) };
 }

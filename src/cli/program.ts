@@ -83,7 +83,11 @@ async function withSystemFlags(
   if (command === undefined || !TAKES_SYSTEM_FLAGS.has(name)) return words;
   const { loadCatalogue } = await import('../runner/plugins/catalogue.js');
   const { addSystemFlags } = await import('./flags/system-flags.js');
-  return [name, ...addSystemFlags(command, (await loadCatalogue(session.folder)).systems.values(), rest)];
+  const { systems, broken = [] } = await loadCatalogue(session.folder);
+  // The flags of a broken system would be called unknown.
+  const meant = broken.find(({ kind, names }) => kind === 'systems' && names.includes(rest[0] ?? ''));
+  if (meant) throw meant.error;
+  return [name, ...addSystemFlags(command, systems.values(), rest)];
 }
 
 /** Turns `assay help run` into `assay run --help`, and `assay` alone into `assay --help`. */

@@ -11,6 +11,7 @@ export class Session {
   /** The working directory. Plugins and results are found relative to it. */
   readonly folder = process.cwd();
   private readonly abort = new AbortController();
+  private readonly noted = new Set<string>();
   private wroteJson = false;
   private onInterrupt: (() => void) | undefined;
 
@@ -39,6 +40,12 @@ export class Session {
   /** Prints a remark to stderr. */
   note(text: string): void {
     process.stderr.write(`${text}\n`);
+  }
+
+  /** Prints a remark unless it was printed before. */
+  noteOnce(text: string): void {
+    if (!this.noted.has(text)) this.note(text);
+    this.noted.add(text);
   }
 
   /** Ends the command early on a signal; a second one ends the process at once. */

@@ -3,6 +3,7 @@ import { count, grouped, pluralOf } from '../kernel/count.js';
 import { formatDuration } from '../kernel/units.js';
 import type { CampaignRecord, CampaignRun } from '../store/campaign-record.js';
 import { REPORT_FILE } from '../store/results.js';
+import { describePlugins } from '../store/users-plugins.js';
 import { causesOf, describeChanges } from './causes.js';
 import { withOptions } from './describe-run.js';
 import { commandWords } from './page/command-words.js';
@@ -92,7 +93,7 @@ function banner(campaign: CampaignRecord, word: string): Markup {
 <h1>${verdictSign(campaign.verdict)}<span>${word}</span></h1>
 <p class="subject"><b>${withOptions(campaign.system, campaign.plan?.options.systemOptions ?? {})}</b> on ${campaign.backends.join(' and ')}: profile ${campaign.profile}, seed ${campaign.seed}${campaign.shard ? `, shard ${campaign.shard.index} of ${campaign.shard.of}` : ''}, ${formatDuration(campaign.wallMs * 1000)} of real time</p>
 <p class="lead">${narrative(campaign)}</p>
-<dl class="figures">${figures.map(([label, value]) => html`<div><dt>${label}</dt><dd>${value}</dd></div>`)}</dl>
+${campaign.usersPlugins && html`<p class="subject">Your plugins: ${describePlugins(campaign.usersPlugins)}</p>\n`}<dl class="figures">${figures.map(([label, value]) => html`<div><dt>${label}</dt><dd>${value}</dd></div>`)}</dl>
 <div class="replay"><code tabindex="0" role="group" aria-label="Command that repeats the campaign">${commandWords(campaign.command)}</code></div>
 </div></header>`;
 }

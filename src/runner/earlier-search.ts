@@ -2,11 +2,13 @@ import { readFileSync } from 'node:fs';
 import type { z } from 'zod';
 import { AssayError, messageOf } from '../kernel/errors.js';
 import type { ResultKind, ResultsStore } from '../store/results.js';
+import type { UsersPlugin } from '../store/users-plugins.js';
 
 /** What the user chose for a hunt or an exploration. */
 interface Choices {
   readonly system: string;
   readonly systemOptions: Readonly<Record<string, unknown>>;
+  readonly usersPlugins?: readonly UsersPlugin[] | undefined;
   readonly nodes?: number | undefined;
   readonly backend?: string | undefined;
   readonly traces?: boolean | undefined;
@@ -34,6 +36,15 @@ export function earlierSearch<Stored extends Choices & { readonly id: string }>(
     throw new AssayError('bad-file', `${file} is no ${noun}'s record: ${messageOf(error)}`, `Start a new ${noun}.`, {
       cause: error,
     });
+  }
+  const wasUsers = record.usersPlugins !== undefined;
+  const isOtherNamesake = wasUsers ? !given.usersPlugins : given.usersPlugins?.[0]?.replacesBuiltIn;
+  if (given.system === record.system && isOtherNamesake) {
+    throw new AssayError(
+      'bad-argument',
+      `the ${noun} ${record.id} was of ${wasUsers ? "a user's" : "Assay's own"} system "${record.system}", but here the name means ${wasUsers ? "Assay's own" : 'yours'}`,
+      `Continue it in a folder ${wasUsers ? 'with' : 'without'} that plugin, or leave out --resume to start a new ${noun}.`,
+    );
   }
   const changed = [
     ...(given.system === record.system ? [] : ['the system']),

@@ -1,6 +1,7 @@
 import { z } from 'zod';
 import { FAULT_KINDS } from '../ports/faults.js';
 import { nodeWordsSchema, reachedSchema, runOptionsSchema, runRecordSchema } from './run-record.js';
+import { usersPluginsSchema } from './users-plugins.js';
 
 /** The files of a campaign's folder. */
 export const CAMPAIGN_FILES = { json: 'campaign.json', html: 'campaign.html', junit: 'junit.xml' } as const;
@@ -152,6 +153,8 @@ export const campaignRecordSchema = z.object({
   shard: shardSchema.optional(),
   /** The limit of `--budget`, and the titles of the runs for which there was no time. */
   budget: z.object({ limitMs: z.number(), leftOut: z.array(z.string()) }).optional(),
+  /** Absent if all plugins are Assay's own, and in records of older versions. */
+  usersPlugins: usersPluginsSchema,
   /** Combinations that cannot be tested, each as a sentence with the reason. */
   leftOut: z.array(z.string()),
   /** The command that repeats the campaign. */

@@ -1,6 +1,7 @@
 import { z } from 'zod';
 import { BEHAVIOURS } from '../ports/traitors.js';
 import { scheduleSchema } from './schedule.js';
+import { usersPluginsSchema } from './users-plugins.js';
 
 /**
  * `results/<id>/run.json`: everything about a run except its events. It is written at the start, with the verdict
@@ -106,6 +107,8 @@ export const runOptionsSchema = z.object({
   operationTimeoutMs: z.number().positive(),
   checkBudgetMs: z.number().positive(),
   seed: z.number().int().nonnegative(),
+  /** Written by the run. Absent if all its plugins are Assay's own. */
+  usersPlugins: usersPluginsSchema,
 });
 
 export type RunOptions = z.infer<typeof runOptionsSchema>;

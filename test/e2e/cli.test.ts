@@ -216,8 +216,8 @@ describe('bad arguments: exit code 254, one message, and advice', () => {
     const folder = temporaryFolder();
     await assay(folder, ['new', 'nemesis', 'broken']);
     writeFileSync(join(folder, 'nemeses/broken.mts'), 'export default 42;\n');
-    const { exitCode, stderr } = await assay(folder, ['run', 'raft']);
-    expect(stderr).toMatch(/nemeses\/broken\.mts has no default export made by defineNemesis/);
+    const { exitCode, stderr } = await assay(folder, ['run', 'raft', '--nemesis', 'broken']);
+    expect(stderr).toMatch(/error: .*nemeses\/broken\.mts has no default export made by defineNemesis/);
     expect(exitCode).toBe(254);
   });
 });

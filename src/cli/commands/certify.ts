@@ -8,9 +8,11 @@ import {
   certify,
   resumeCampaign,
 } from '../../runner/certification/certify.js';
+import { openCampaign } from '../../runner/certification/open-campaign.js';
 import { PROFILES, type ProfileName } from '../../runner/certification/profiles.js';
 import { didYouMean } from '../../runner/did-you-mean.js';
-import { type Catalogue, find, loadCatalogue } from '../../runner/plugins/catalogue.js';
+import { type Catalogue, find } from '../../runner/plugins/catalogue.js';
+import { catalogueFor } from '../../runner/plugins/namesakes.js';
 import { DURATION_HELP } from '../../runner/plugins/parse-options.js';
 import { defaultJobs } from '../../runner/pool/default-jobs.js';
 import { whyNotRunnable } from '../../runner/run/unsupported-faults.js';
@@ -30,6 +32,7 @@ import {
 import { resultsFlag } from '../flags/results-flag.js';
 import { givenSystemOptions } from '../flags/system-flags.js';
 import { badValue, choiceFlag, durationFlag, integerFlag } from '../flags/typed-flags.js';
+import { loadPlugins } from '../load-plugins.js';
 import { printCampaign } from '../output/print-campaign.js';
 import { withProgress } from '../output/with-progress.js';
 import type { Session } from '../session.js';
@@ -63,7 +66,10 @@ export function addCertify(program: Command, session: Session): void {
     .optionsGroup('Runs:')
     .addOption(choiceFlag('profile', 'how many runs, and what they must reach', PROFILES).default('quick'))
     .option('--backend <names>', 'sim, docker or sim,docker (default: every backend that is usable here)')
-    .option('--plugins <names>', 'workloads and nemeses of the working folder that join, separated by commas')
+    .option(
+      '--plugins <names>',
+      'only these workloads and nemeses of the working folder join: a,b or none (default: all)',
+    )
     .addOption(
       integerFlag(
         'varied-runs',
@@ -91,11 +97,15 @@ export function addCertify(program: Command, session: Session): void {
     .addHelpOption(new Option('-h, --help', 'show this help'))
     .addHelpText('after', `\n${DURATION_HELP}\n\n${EXAMPLES}`)
     .action(async (systemName: string | undefined, flags: CertifyFlags) => {
-      const catalogue = await loadCatalogue(session.folder);
       const store = new ResultsStore(flags.results);
       const { resume } = flags;
+      if (resume !== undefined) refuseOtherFlags(command, systemName);
+      const catalogue = await loadPlugins(session, async (all) => {
+        if (resume === undefined) return all;
+        const { record } = await openCampaign(store, resume);
+        return catalogueFor(record.id, record.usersPlugins, all);
+      });
       const given = resume === undefined ? await optionsOf(systemName, flags, command, catalogue, session) : undefined;
-      if (given === undefined) refuseOtherFlags(command, systemName);
       const failures: unknown[] = [];
       const seen = new Set<string>();
       const campaign = await withProgress(session, (signal, view) => {

@@ -9,7 +9,8 @@ import {
   type ExplorationRecord,
 } from '../../runner/explore/exploration-record.js';
 import { exploreAndStore } from '../../runner/explore/stored-exploration.js';
-import { find, loadCatalogue } from '../../runner/plugins/catalogue.js';
+import { find } from '../../runner/plugins/catalogue.js';
+import { usersSystem } from '../../runner/plugins/namesakes.js';
 import { DURATION_HELP } from '../../runner/plugins/parse-options.js';
 import { defaultJobs } from '../../runner/pool/default-jobs.js';
 import { RunPool } from '../../runner/pool/run-pool.js';
@@ -20,6 +21,7 @@ import { randomSeed } from '../flags/load-flags.js';
 import { addSearchFlags, DEFAULT_BUDGET_MS, type SearchFlags } from '../flags/search-flags.js';
 import { givenSystemOptions } from '../flags/system-flags.js';
 import { integerFlag } from '../flags/typed-flags.js';
+import { loadPlugins } from '../load-plugins.js';
 import { shortPath, verdictWord } from '../output/print-checks.js';
 import { withProgress } from '../output/with-progress.js';
 import type { Session } from '../session.js';
@@ -40,12 +42,13 @@ export function addExplore(program: Command, session: Session): void {
   })
     .addHelpText('after', `\n${DURATION_HELP}\n\nExample: assay explore raft --faults 1`)
     .action(async (systemName: string, flags: ExploreFlags) => {
-      const catalogue = await loadCatalogue(session.folder);
+      const catalogue = await loadPlugins(session);
       const system = find('system', systemName, catalogue.systems);
       const store = new ResultsStore(flags.results);
       const given = {
         system: system.name,
         systemOptions: givenSystemOptions(command, system),
+        ...usersSystem(system.name, catalogue),
         nodes: flags.nodes,
         seed: flags.seed,
       };

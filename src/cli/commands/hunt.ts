@@ -8,7 +8,8 @@ import { earlierSearch } from '../../runner/earlier-search.js';
 import { defaultBackendOf } from '../../runner/hunt/draw-run.js';
 import { hunt } from '../../runner/hunt/hunt.js';
 import { HUNTS, type HuntFailure, type HuntRecord, performed } from '../../runner/hunt/hunt-record.js';
-import { find, loadCatalogue } from '../../runner/plugins/catalogue.js';
+import { find, requireAllWorkloadsAndNemeses } from '../../runner/plugins/catalogue.js';
+import { usersSystem } from '../../runner/plugins/namesakes.js';
 import { DURATION_HELP } from '../../runner/plugins/parse-options.js';
 import { defaultJobs } from '../../runner/pool/default-jobs.js';
 import { RunPool } from '../../runner/pool/run-pool.js';
@@ -19,6 +20,7 @@ import { randomSeed } from '../flags/load-flags.js';
 import { addSearchFlags, DEFAULT_BUDGET_MS, type SearchFlags } from '../flags/search-flags.js';
 import { givenSystemOptions } from '../flags/system-flags.js';
 import { choiceFlag } from '../flags/typed-flags.js';
+import { loadPlugins } from '../load-plugins.js';
 import { shortPath, verdictWord } from '../output/print-checks.js';
 import { withProgress } from '../output/with-progress.js';
 import type { Session } from '../session.js';
@@ -52,12 +54,14 @@ export function addHunt(program: Command, session: Session): void {
       `\n${DURATION_HELP}\nOptions of the system that you give are the same in every run; the others are drawn.\n\nExample: assay hunt raft --budget 10m --reads lease`,
     )
     .action(async (systemName: string, flags: HuntFlags) => {
-      const catalogue = await loadCatalogue(session.folder);
+      const catalogue = await loadPlugins(session);
       const system = find('system', systemName, catalogue.systems);
+      requireAllWorkloadsAndNemeses(catalogue);
       const store = new ResultsStore(flags.results);
       const given = {
         system: system.name,
         systemOptions: givenSystemOptions(command, system),
+        ...usersSystem(system.name, catalogue),
         nodes: flags.nodes,
         seed: flags.seed,
         backend: flags.backend,

@@ -1,10 +1,11 @@
 import type { Command } from 'commander';
 import pc from 'picocolors';
-import { loadCatalogue } from '../../runner/plugins/catalogue.js';
 import { DURATION_HELP } from '../../runner/plugins/parse-options.js';
 import { flagName } from '../../runner/replay-command.js';
 import { formatOption, formatValue, MANY_CHOICES, type OptionDescription } from '../describe-options.js';
-import { type Inventory, type NemesisSupport, takeInventory } from '../inventory.js';
+import { EXIT } from '../exit-codes.js';
+import { type Inventory, type NemesisSupport, type PluginEntry, takeInventory } from '../inventory.js';
+import { loadPlugins } from '../load-plugins.js';
 import type { Session } from '../session.js';
 
 /** `assay list`: systems, workloads, nemeses and backends, with their options and what works together. */
@@ -14,29 +15,32 @@ export function addList(program: Command, session: Session): void {
     .description('show systems, workloads and nemeses with their options, and what each backend supports')
     .option('--json', 'print the list as JSON')
     .action(async () => {
-      const inventory = await takeInventory(await loadCatalogue(session.folder));
+      const catalogue = await loadPlugins(session);
+      const inventory = await takeInventory(catalogue);
       session.print(renderInventory(inventory));
       session.printJson(inventory);
+      // The list is incomplete.
+      if (inventory.broken.length > 0) session.exitCode = EXIT.badArguments;
     });
 }
 
 function renderInventory({ backends, systems, workloads, nemeses, scheduleOptions }: Inventory): string {
   const lines: string[] = [pc.bold('Systems')];
   for (const system of systems) {
-    lines.push(heading(system.name, system.description));
+    lines.push(heading(system));
     lines.push(...optionLines(system.options, (option) => `--${flagName(option.name)} ${formatValue(option)}`));
     for (const [backend, reason] of Object.entries(system.excludedFrom))
       lines.push(`    does not run in ${backend}: ${reason}`);
   }
   lines.push('', pc.bold('Workloads'));
   for (const workload of workloads) {
-    lines.push(heading(workload.name, workload.description));
+    lines.push(heading(workload));
     lines.push(...optionLines(workload.options, formatOption));
     lines.push(`    for ${workload.systems.join(', ') || 'no system: none offers all its operations'}`);
   }
   lines.push('', `${pc.bold('Nemeses')}, which all have these options:`, ...optionLines(scheduleOptions, formatOption));
   for (const nemesis of nemeses) {
-    lines.push(heading(nemesis.name, nemesis.description));
+    lines.push(heading(nemesis));
     lines.push(...optionLines(nemesis.options, formatOption));
     for (const { name } of backends) {
       lines.push(
@@ -55,8 +59,8 @@ function renderInventory({ backends, systems, workloads, nemeses, scheduleOption
   return lines.join('\n');
 }
 
-function heading(name: string, description: string): string {
-  return `  ${pc.cyan(name.padEnd(10))} ${description}`;
+function heading({ name, description, replacesBuiltIn }: PluginEntry): string {
+  return `  ${pc.cyan(name.padEnd(10))} ${description}${replacesBuiltIn ? " (yours, in place of Assay's own)" : ''}`;
 }
 
 function optionLines(options: readonly OptionDescription[], form: (option: OptionDescription) => string): string[] {

@@ -3,6 +3,7 @@ import { dirname, join, relative } from 'node:path';
 import { Argument, type Command } from 'commander';
 import { AssayError, messageOf } from '../../kernel/errors.js';
 import { didYouMean } from '../../runner/did-you-mean.js';
+import { builtInFiles } from '../../runner/plugins/plugin-files.js';
 import { choiceFlag } from '../flags/typed-flags.js';
 import {
   nemesisSource,
@@ -75,6 +76,9 @@ export function addNew(program: Command, session: Session): void {
       const testIt =
         runner === 'vitest' ? `npx vitest run ${written[1]}` : `node --import assay/typescript --test ${written[1]}`;
       for (const path of written) session.print(`Wrote ${path}`);
+      if (builtInFiles(folder).has(name)) {
+        session.note(`In this folder, your ${kind} "${name}" takes the place of the built-in one of that name.`);
+      }
       session.print(`Try it:  ${tryIt}\nTest it: ${testIt}`);
       session.printJson({ written, tryIt, testIt });
     });

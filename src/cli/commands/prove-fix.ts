@@ -2,12 +2,13 @@ import { type Command, Option } from 'commander';
 import { count, grouped } from '../../kernel/count.js';
 import { type ProofPlan, percent, planProof, proveFix } from '../../runner/certification/prove-fix.js';
 import { findFailure } from '../../runner/certification/seen-failure.js';
-import { loadCatalogue } from '../../runner/plugins/catalogue.js';
+import { catalogueFor } from '../../runner/plugins/namesakes.js';
 import { ResultsStore } from '../../store/results.js';
 import { exitCodeOfRun } from '../exit-codes.js';
 import { randomSeed, seedFlag } from '../flags/load-flags.js';
 import { resultsFlag } from '../flags/results-flag.js';
 import { badValue, integerFlag } from '../flags/typed-flags.js';
+import { loadPlugins } from '../load-plugins.js';
 import { printCampaign } from '../output/print-campaign.js';
 import { withProgress } from '../output/with-progress.js';
 import type { Session } from '../session.js';
@@ -48,7 +49,8 @@ Examples:
     .action(async (name: string, flags: ProveFixFlags) => {
       const store = new ResultsStore(flags.results);
       const failure = await findFailure(store, name);
-      const catalogue = await loadCatalogue(session.folder);
+      const used = [...failure.failed, ...failure.population].flatMap(({ usersPlugins = [] }) => usersPlugins);
+      const catalogue = await loadPlugins(session, (all) => catalogueFor(failure.id, used, all));
       const { failureRate: rate, runs, seed = randomSeed() } = flags;
       const plan = planProof(failure, { rate, runs, seed });
       session.note(explain(plan));

@@ -2,11 +2,12 @@ import { existsSync, statSync } from 'node:fs';
 import { basename, dirname, join } from 'node:path';
 import type { Command } from 'commander';
 import pc from 'picocolors';
-import { loadCatalogue } from '../../runner/plugins/catalogue.js';
+import { catalogueFor, catalogueForRun } from '../../runner/plugins/namesakes.js';
 import { ResultsStore, RUN_RECORD_FILE } from '../../store/results.js';
 import type { RunRecord } from '../../store/run-record.js';
 import { readScheduleFile, SCHEDULE_FILE } from '../../store/schedule-file.js';
 import { resultsFlag } from '../flags/results-flag.js';
+import { loadPlugins } from '../load-plugins.js';
 import { performRun } from '../perform-run.js';
 import type { Session } from '../session.js';
 
@@ -21,12 +22,14 @@ export function addReplay(program: Command, session: Session): void {
       const store = new ResultsStore(flags.results);
       if (isScheduleFile(run)) {
         const options = await readScheduleFile(run);
-        noteMissingViolation(await performRun(options, await loadCatalogue(session.folder), store, session), session);
+        const catalogue = await loadPlugins(session, (all) => catalogueFor(run, options.usersPlugins, all));
+        noteMissingViolation(await performRun(options, catalogue, store, session), session);
         return;
       }
       const earlier = await store.open(run).readRecord();
+      const catalogue = await loadPlugins(session, (all) => catalogueForRun(earlier, all));
       session.note(`Replaying ${earlier.id}: ${earlier.replay}`);
-      const again = await performRun(earlier.options, await loadCatalogue(session.folder), store, session);
+      const again = await performRun(earlier.options, catalogue, store, session);
       noteMissingViolation(again, session);
       if (earlier.streamHash === undefined || again.streamHash === undefined) {
         session.print(pc.dim('The options and the seed are the same, but in real time no run repeats exactly.'));

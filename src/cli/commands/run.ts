@@ -1,5 +1,5 @@
 import { type Command, Option } from 'commander';
-import { type Catalogue, find, loadCatalogue } from '../../runner/plugins/catalogue.js';
+import { type Catalogue, find } from '../../runner/plugins/catalogue.js';
 import { DURATION_HELP } from '../../runner/plugins/parse-options.js';
 import { RUN_DEFAULTS } from '../../runner/run/defaults.js';
 import { ResultsStore } from '../../store/results.js';
@@ -17,6 +17,7 @@ import { parsePluginSpec, parsePluginSpecs } from '../flags/parse-plugins.js';
 import { resultsFlag } from '../flags/results-flag.js';
 import { givenSystemOptions } from '../flags/system-flags.js';
 import { choiceFlag, durationFlag } from '../flags/typed-flags.js';
+import { loadPlugins } from '../load-plugins.js';
 import { performRun } from '../perform-run.js';
 import type { Session } from '../session.js';
 
@@ -60,7 +61,7 @@ export function addRun(program: Command, session: Session): void {
     .addHelpOption(new Option('-h, --help', 'show this help'))
     .addHelpText('after', `\n${DURATION_HELP}\n\`assay list\` shows workloads and nemeses with their options.`)
     .action(async (systemName: string, flags: RunFlags) => {
-      const catalogue = await loadCatalogue(session.folder);
+      const catalogue = await loadPlugins(session);
       const options = runOptions(systemName, flags, command, catalogue);
       await performRun(options, catalogue, new ResultsStore(flags.results), session);
     });

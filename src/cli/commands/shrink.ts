@@ -2,13 +2,14 @@ import type { Command } from 'commander';
 import { count } from '../../kernel/count.js';
 import { AssayError } from '../../kernel/errors.js';
 import { formatDuration, usFromMs } from '../../kernel/units.js';
-import { loadCatalogue } from '../../runner/plugins/catalogue.js';
+import { catalogueForRun } from '../../runner/plugins/namesakes.js';
 import { SHRINK_BUDGET_MS, scheduleOfStored, shrinkRun } from '../../runner/schedules/shrink-run.js';
 import { ResultsStore } from '../../store/results.js';
 import type { ScheduledRun } from '../../store/schedule-file.js';
 import { exitCodeOfRun } from '../exit-codes.js';
 import { resultsFlag } from '../flags/results-flag.js';
 import { durationFlag } from '../flags/typed-flags.js';
+import { loadPlugins } from '../load-plugins.js';
 import { printRun } from '../output/print-run.js';
 import { withProgress } from '../output/with-progress.js';
 import type { Session } from '../session.js';
@@ -37,7 +38,7 @@ export function addShrink(program: Command, session: Session): void {
       const folder = store.open(name);
       const found = await scheduleOfStored(folder, flags.rule);
       const rule = found.schedule.shows?.rule;
-      const catalogue = await loadCatalogue(session.folder);
+      const catalogue = await loadPlugins(session, async (all) => catalogueForRun(await folder.readRecord(), all));
       session.note(
         `Shrinking ${folder.id} while it shows ${rule}: ${sizeOf(found)}. Ctrl-C keeps the smallest so far.`,
       );

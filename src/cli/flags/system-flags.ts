@@ -71,10 +71,12 @@ export function addSystemFlags(command: Command, systems: Iterable<System>, word
   const isOwn = (flag: string) => own.some(({ long }) => long === flag);
   const all = [...systems].map(({ name, options }) => ({ name, options: describeOptions(options) }));
   const chosen = chosenSystem(all, own, words);
+  const isTaken = (flag: string) => isOwn(flag) || chosen?.options.some(({ name }) => flagOf(name) === flag);
   const described = new Map<string, Map<string, OptionDescription>>();
   for (const system of all) {
     for (const option of system.options) {
-      if (system !== chosen && isOwn(flagOf(option.name))) continue;
+      // Another system's option must not change how a flag of the command or of the chosen system is parsed.
+      if (system !== chosen && isTaken(flagOf(option.name))) continue;
       const descriptions = described.get(option.name) ?? new Map<string, OptionDescription>();
       described.set(option.name, descriptions.set(system.name, option));
     }

@@ -8,6 +8,7 @@ import { CERTIFICATE_FILES } from '../../runner/certification/certificate/schema
 import type { Campaign } from '../../runner/certification/certify.js';
 import { isRepeatedByResume } from '../../runner/certification/conclude-campaign.js';
 import { CAMPAIGN_FILES, type CampaignRun } from '../../store/campaign-record.js';
+import { describePlugins } from '../../store/users-plugins.js';
 import type { Session } from '../session.js';
 import { shortPath, verdictWord } from './print-checks.js';
 
@@ -34,6 +35,7 @@ export function printCampaign({ record, folder }: Campaign, session: Session): v
   printCauses(runs, dirname(folder), session);
   const changes = record.since && describeChanges(record.since);
   if (changes !== undefined) session.print(`\n${changes}`);
+  if (record.usersPlugins) session.print(`Your plugins: ${describePlugins(record.usersPlugins)}`);
   for (const text of record.leftOut.slice(0, MAX_LEFT_OUT)) session.print(pc.dim(`Not tested: ${text}`));
   if (record.leftOut.length > MAX_LEFT_OUT) {
     session.print(pc.dim(`Not tested: ${record.leftOut.length - MAX_LEFT_OUT} more, which the report lists`));

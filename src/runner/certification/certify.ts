@@ -20,6 +20,7 @@ import { REPORT_FILE, ResultsStore, RunFolder, TRACE_FILE, timeStamp } from '../
 import type { RunRecord } from '../../store/run-record.js';
 import { doubtOf } from '../hunt/hunted-run.js';
 import type { Catalogue } from '../plugins/catalogue.js';
+import { catalogueFor } from '../plugins/namesakes.js';
 import type { Progress } from '../run/progress.js';
 import { CampaignCoverage } from './campaign-coverage.js';
 import { issueCertificate } from './certificate/issue-certificate.js';
@@ -49,7 +50,10 @@ export interface CertifyOptions {
   readonly operationTimeoutMs: number;
   readonly recoveryMs: number;
   readonly checkBudgetMs: number;
-  /** Names of the workloads and nemeses from the user's folder that join. Plugins that a program made always do. */
+  /**
+   * Names of the workloads and nemeses from the user's folder that join; `[]` for none. Default: all. Plugins that a program
+   * made always join.
+   */
   readonly plugins?: readonly string[] | undefined;
   /** Number of short simulated runs with drawn options, clients and faults. Default: the profile's. */
   readonly variedRuns?: number | undefined;
@@ -111,7 +115,9 @@ export async function certify(given: CertifyOptions, environment: CertifyEnviron
   const name = `${timeStamp(startedAt)}-certify-${options.system}-${options.profile}-${options.seed}${part}`;
   const folder = store.create(name);
   const frame = { ...frameOf(planned), id: folder.id, startedAt: startedAt.toISOString(), ...(shard && { shard }) };
-  return folder.whileInUse(() => perform({ folder, frame, steps, environment }));
+  return folder.whileInUse(() =>
+    perform({ folder, frame, steps, environment: { ...environment, catalogue: planned.catalogue } }),
+  );
 }
 
 /**
@@ -136,10 +142,11 @@ async function resume(folder: RunFolder, record: CampaignRecord, environment: Ce
       `Repeat it: ${record.command}`,
     );
   }
-  const { catalogue } = environment;
+  const all = await catalogueFor(folder.id, record.usersPlugins, environment.catalogue);
   // Records of older versions have neither option.
-  const { plugins = usersPluginsIn(plan, catalogue), variedRuns = 0 } = plan.options;
-  const planned = await planCampaign({ ...plan.options, plugins, variedRuns }, catalogue);
+  const { plugins = usersPluginsIn(plan, all), variedRuns = 0 } = plan.options;
+  const planned = await planCampaign({ ...plan.options, plugins, variedRuns }, all);
+  const { catalogue } = planned;
   if (JSON.stringify({ ...frameOf(planned).plan, options: plan.options }) !== JSON.stringify(plan)) {
     throw new AssayError(
       'unsupported',
@@ -166,7 +173,7 @@ async function resume(folder: RunFolder, record: CampaignRecord, environment: Ce
     frame,
     steps: planned.steps,
     // The campaign may lie in another results folder than the given one. All its runs belong next to it.
-    environment: { ...environment, store: new ResultsStore(dirname(folder.path)) },
+    environment: { ...environment, catalogue, store: new ResultsStore(dirname(folder.path)) },
     before: { ...record, runs: earlier },
   });
 }
@@ -176,7 +183,7 @@ function requireJobs({ jobs = 1 }: CertifyEnvironment): void {
   throw new AssayError('bad-argument', `jobs cannot be ${jobs}`, 'Give a whole number of at least 1.');
 }
 
-function frameOf({ options, command, words, steps, faults, leftOut }: PlannedCampaign) {
+function frameOf({ options, command, words, usersPlugins, steps, faults, leftOut }: PlannedCampaign) {
   return {
     system: options.system,
     ...(words && { words }),
@@ -186,6 +193,7 @@ function frameOf({ options, command, words, steps, faults, leftOut }: PlannedCam
       runs: steps.map((step) => ({ ...cellOf(step.options, step.title), ...(step.trial && { varied: true }) })),
       faults,
     }),
+    ...(usersPlugins.length > 0 && { usersPlugins: [...usersPlugins] }),
     leftOut: [...leftOut],
     command,
   };

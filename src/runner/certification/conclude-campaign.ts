@@ -16,7 +16,7 @@ import { describeVariedRuns } from './varied-runs.js';
 /** What is known of a certification before its first run. */
 export type CampaignFrame = Pick<
   CampaignRecord,
-  'id' | 'system' | 'words' | 'startedAt' | 'shard' | 'leftOut' | 'command'
+  'id' | 'system' | 'words' | 'startedAt' | 'shard' | 'usersPlugins' | 'leftOut' | 'command'
 > & { readonly plan: NonNullable<CampaignRecord['plan']> };
 
 export interface CampaignState {
@@ -74,6 +74,7 @@ export function concludeCampaign(
     plan,
     ...(shard && { shard }),
     ...(budget && { budget }),
+    ...(frame.usersPlugins && { usersPlugins: frame.usersPlugins }),
     leftOut: frame.leftOut,
     command: frame.command,
   };

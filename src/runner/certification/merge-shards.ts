@@ -50,7 +50,7 @@ export async function mergeShards(
       'Name the results folders that `assay certify --shard 1/8` and the others wrote.',
     );
   }
-  const { plan, shard, system, words, leftOut, command } = first.campaign;
+  const { plan, shard, system, words, usersPlugins, leftOut, command } = first.campaign;
   if (plan === undefined || shard === undefined) throw new AssayError('bad-file', `${first.path} has no plan`);
   for (const other of shards) refuseStranger(first, other);
   refuseTwins(shards);
@@ -74,6 +74,7 @@ export async function mergeShards(
       ...(words && { words }),
       startedAt: startedAt.toISOString(),
       plan,
+      ...(usersPlugins && { usersPlugins }),
       leftOut,
       command,
     },
@@ -116,7 +117,8 @@ function campaignFiles(folder: string, depth = 0): string[] {
 }
 
 function refuseStranger(first: ShardOnDisk, other: ShardOnDisk): void {
-  const identity = ({ campaign: { plan, shard } }: ShardOnDisk) => JSON.stringify([plan, shard?.of]);
+  const identity = ({ campaign: { plan, shard, usersPlugins = [] } }: ShardOnDisk) =>
+    JSON.stringify([plan, shard?.of, usersPlugins.filter(({ replacesBuiltIn }) => replacesBuiltIn)]);
   if (identity(first) === identity(other)) return;
   const describe = ({ path, campaign }: ShardOnDisk) => `${path}: ${campaign.command} --shard x/${campaign.shard?.of}`;
   throw new AssayError(

@@ -4,10 +4,12 @@ import { hash32 } from '../../kernel/hash.js';
 import { FAULT_KINDS } from '../../ports/faults.js';
 import type { CampaignPlan } from '../../store/campaign-record.js';
 import type { RunOptions } from '../../store/run-record.js';
-import { type Catalogue, find } from '../plugins/catalogue.js';
+import type { UsersPlugin } from '../../store/users-plugins.js';
+import { type Catalogue, find, namesOf } from '../plugins/catalogue.js';
+import { usersPluginsAmong } from '../plugins/namesakes.js';
 import { asWritten, parseOptions } from '../plugins/parse-options.js';
 import { certifyCommand, withOptions } from '../replay-command.js';
-import { planRun } from '../run/plan-run.js';
+import { planRun, requireRunnable } from '../run/plan-run.js';
 import { validateRunOptions } from '../run/validate-run-options.js';
 import type { Trial } from './campaign-run.js';
 import type { CertifyOptions } from './certify.js';
@@ -33,6 +35,9 @@ export interface PlannedCampaign {
   /** The command that repeats the campaign. */
   readonly command: string;
   readonly words: System['words'];
+  /** The plugins that the steps use. */
+  readonly catalogue: Catalogue;
+  readonly usersPlugins: readonly UsersPlugin[];
   readonly steps: readonly CampaignStep[];
   readonly faults: CampaignPlan['faults'];
   /** What is not tested, each with the reason. */
@@ -46,11 +51,11 @@ export interface PlannedCampaign {
  */
 export async function planCampaign(given: CertifyOptions, all: Catalogue): Promise<PlannedCampaign> {
   const system = find('system', given.system, all.systems);
-  const { plugins = [], variedRuns = VARIED_RUNS[given.profile] } = given;
+  const { variedRuns = VARIED_RUNS[given.profile] } = given;
   if (!Number.isInteger(variedRuns) || variedRuns < 0) {
     throw new AssayError('bad-argument', `variedRuns cannot be ${variedRuns}`, 'Give a whole number, or 0 for none.');
   }
-  const { catalogue, leftOut } = choosePlugins(all, system, plugins);
+  const { catalogue, names: plugins, isNarrowed, leftOut } = await choosePlugins(all, system, given.plugins);
   const options = { ...given, plugins, variedRuns, systemOptions: asWritten(system.options, given.systemOptions) };
   const systemOptions = parseOptions(`system ${system.name}`, system.options, options.systemOptions);
   const steps: CampaignStep[] = [];
@@ -60,6 +65,7 @@ export async function planCampaign(given: CertifyOptions, all: Catalogue): Promi
     const unavailable = await backend.unavailable();
     if (unavailable) throw new AssayError('no-engine', unavailable.reason, unavailable.wayOut);
     const abilities = await backend.abilities(system, FAULT_KINDS);
+    requireRunnable(system, backend, abilities);
     const matrix = matrixOf(options.profile, name, system, abilities, catalogue);
     for (const planned of matrix.runs) {
       const title = titleOf(name, planned);
@@ -79,7 +85,21 @@ export async function planCampaign(given: CertifyOptions, all: Catalogue): Promi
     faults.push({ backend: name, kinds: [...matrix.kinds] });
     leftOut.push(...matrix.leftOut);
   }
-  return { options, command: certifyCommand(options, system), words: system.words, steps, faults, leftOut };
+  const used = steps.map((step) => namesOf(step.options));
+  const workloads = used.flatMap((names) => names.workloads);
+  const nemeses = used.flatMap((names) => names.nemeses);
+  const usersPlugins = usersPluginsAmong({ systems: [system.name], workloads, nemeses }, catalogue);
+  const unused = plugins.filter((name) => catalogue.workloads.has(name) && ![...workloads, ...nemeses].includes(name));
+  if (unused.length > 0) {
+    leftOut.push(
+      `${unused.join(', ')} (in Docker, only the profile thorough runs more workloads than ${workloads[0]})`,
+    );
+  }
+  const command = certifyCommand(
+    isNarrowed && plugins.length === 0 ? { ...options, plugins: ['none'] } : options,
+    system,
+  );
+  return { options, command, words: system.words, catalogue, usersPlugins, steps, faults, leftOut };
 }
 
 function optionsOf(

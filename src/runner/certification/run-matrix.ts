@@ -3,7 +3,7 @@ import type { Abilities, System } from '../../contracts/system.js';
 import type { FaultKind } from '../../ports/faults.js';
 import type { RunOptions } from '../../store/run-record.js';
 import type { Catalogue } from '../plugins/catalogue.js';
-import { unsupportedFaults } from '../run/unsupported-faults.js';
+import { ownCauses, unsupportedFaults } from '../run/unsupported-faults.js';
 import { EFFORTS, type Effort, type ProfileName } from './profiles.js';
 
 type NemesisSpec = RunOptions['nemeses'][number];
@@ -60,7 +60,7 @@ export function matrixOf(
     runs,
     kinds: [...new Set(possible.flatMap(({ kinds }) => kinds))],
     leftOut: nemeses.flatMap(({ name, unsupported }) =>
-      unsupported.map(({ kind, reason }) => `${name} on ${backend}: no ${kind} (${reason})`),
+      ownCauses(unsupported).map(({ kind, reason }) => `${name} on ${backend}: no ${kind} (${reason})`),
     ),
   };
 }

@@ -6,6 +6,7 @@ import { causeNameOf } from '../../report/findings.js';
 import { CAMPAIGN_FILES, type CampaignRun } from '../../store/campaign-record.js';
 import { ResultsStore, RunFolder } from '../../store/results.js';
 import type { RunOptions } from '../../store/run-record.js';
+import { storedOptions } from '../plugins/namesakes.js';
 import { campaignIn, openCampaign } from './open-campaign.js';
 
 /** The options of a run, and whether its campaign counted slow service as a failure. Default: it did. */
@@ -55,7 +56,7 @@ async function failureOfRun(store: ResultsStore, name: string): Promise<SeenFail
       'Name the run from which it was shrunk, or repeat the search that found it.',
     );
   }
-  const options = [{ ...run.options, judgesService: inItsCampaign(folder)?.judgesService }];
+  const options = [{ ...storedOptions(run), judgesService: inItsCampaign(folder)?.judgesService }];
   return {
     id: run.id,
     causes: [causeNameOf(run) ?? 'violation'],
@@ -84,7 +85,7 @@ async function failureOfCampaign(store: ResultsStore, name: string): Promise<See
     backends.has(backend) && verdict !== 'unknown' && !title.startsWith(AGAIN);
   const drawn = record.runs.filter(isDrawn);
   const optionsOf = async ({ runId, judgesService }: CampaignRun): Promise<SeenRun> => ({
-    ...(await new RunFolder(join(dirname(folder.path), runId)).readRecord()).options,
+    ...storedOptions(await new RunFolder(join(dirname(folder.path), runId)).readRecord()),
     judgesService,
   });
   const failed = await Promise.all(causes.map(({ shortest }) => optionsOf(shortest)));

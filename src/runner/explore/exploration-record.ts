@@ -1,5 +1,6 @@
 import { z } from 'zod';
 import { EXPLORATION_FILE } from '../../store/results.js';
+import { usersPluginsSchema } from '../../store/users-plugins.js';
 import { positionSchema } from './position.js';
 
 const natural = z.number().int().nonnegative();
@@ -21,6 +22,8 @@ const recordSchema = z.object({
   id: z.string(),
   system: z.string(),
   systemOptions: z.record(z.string(), z.unknown()),
+  /** The system, if it is the user's. */
+  usersPlugins: usersPluginsSchema,
   nodes: natural,
   seed: natural,
   faults: natural.optional(),

@@ -1,6 +1,7 @@
 import { EXPLORATION_FILE, type ResultsStore, type RunFolder, timeStamp } from '../../store/results.js';
 import type { BrokenRule } from '../../store/schedule.js';
 import type { ScheduledRun } from '../../store/schedule-file.js';
+import { usersSystem } from '../plugins/namesakes.js';
 import { shrinkSimulated } from '../schedules/shrink-run.js';
 import { performTrial } from '../schedules/trial.js';
 import type { ExplorationFailure, ExplorationRecord } from './exploration-record.js';
@@ -43,6 +44,7 @@ export async function exploreAndStore(
       id: folder.id,
       system,
       systemOptions,
+      ...usersSystem(system, environment.catalogue),
       seed,
       faults,
       startedAt: startedAt.toISOString(),

@@ -1,6 +1,7 @@
 import { z } from 'zod';
 import { HUNT_FILE } from '../../store/results.js';
 import { runOptionsSchema } from '../../store/run-record.js';
+import { usersPluginsSchema } from '../../store/users-plugins.js';
 
 export { HUNT_FILE };
 
@@ -29,6 +30,8 @@ export const huntRecordSchema = z.object({
   id: z.string(),
   system: z.string(),
   systemOptions: z.record(z.string(), z.unknown()),
+  /** The system, if it is the user's. */
+  usersPlugins: usersPluginsSchema,
   nodes: z.number().int().optional(),
   /** Absent: the simulator. */
   backend: z.string().optional(),

@@ -6,6 +6,7 @@ import { type ResultsStore, type RunFolder, timeStamp } from '../../store/result
 import type { RunOptions } from '../../store/run-record.js';
 import { failureOf, isSameFailure } from '../../store/schedule.js';
 import { type Catalogue, find } from '../plugins/catalogue.js';
+import { usersSystem } from '../plugins/namesakes.js';
 import { asWritten } from '../plugins/parse-options.js';
 import { replayCommand } from '../replay-command.js';
 import type { Progress } from '../run/progress.js';
@@ -90,6 +91,7 @@ class Hunt {
       format: 1,
       system,
       systemOptions: { ...systemOptions },
+      ...usersSystem(system, environment.catalogue),
       ...(nodes !== undefined && { nodes }),
       ...(drawer.backend !== 'sim' && { backend: drawer.backend }),
       ...(!traces && { traces }),

@@ -13,6 +13,7 @@ import { recordedFile } from '../../store/recorded-file.js';
 import { RunFolder, TRACE_FILE } from '../../store/results.js';
 import { checkServerLogs } from '../check-server-logs.js';
 import { type Catalogue, find } from '../plugins/catalogue.js';
+import { catalogueForRun } from '../plugins/namesakes.js';
 import { parseOptions } from '../plugins/parse-options.js';
 import { statusCheckers } from '../status-checkers.js';
 import type { CheckedHistory } from './check-history.js';
@@ -23,11 +24,12 @@ import { recordedDataFiles, recordedLogs } from './recorded-logs.js';
 /** Judges the history and the trace of a run's folder again, with the checkers that the run had. */
 export async function checkRecordedRun(
   historyFile: string,
-  { catalogue, budgetMs }: { readonly catalogue: Catalogue; readonly budgetMs: number },
+  { catalogue: all, budgetMs }: { readonly catalogue: Catalogue; readonly budgetMs: number },
 ): Promise<CheckedHistory> {
   const folder = dirname(historyFile);
   const notes: string[] = [];
   const run = new RunFolder(folder);
+  const catalogue = await catalogueForRun(await run.readRecord(), all);
   const checkers = await checkersOfRun(run, catalogue);
   const traceFile = recordedFile(join(folder, TRACE_FILE));
   const hasTrace = existsSync(traceFile);

@@ -8,6 +8,7 @@ import { readEvents } from '../../store/event-reader.js';
 import { recordedFile } from '../../store/recorded-file.js';
 import { RUN_RECORD_FILE, RunFolder, TRACE_FILE } from '../../store/results.js';
 import { type Catalogue, find } from '../plugins/catalogue.js';
+import { catalogueForRun } from '../plugins/namesakes.js';
 import { parseOptions } from '../plugins/parse-options.js';
 import { checkTraceFiles } from './check-trace-files.js';
 import { cutOffNote } from './cut-off-note.js';
@@ -54,7 +55,8 @@ export async function checkTrace(targets: readonly string[], options: TraceOptio
   if (!recorded && options.system === undefined) return checkTraceFiles([file], options);
   const run = recorded ? await new RunFolder(folder).readRecord() : undefined;
   const record = run?.options;
-  const system = find('system', record?.system ?? options.system ?? '', options.catalogue.systems);
+  const { systems } = run ? await catalogueForRun(run, options.catalogue) : options.catalogue;
+  const system = find('system', record?.system ?? options.system ?? '', systems);
   const systemOptions = parseOptions(`system ${system.name}`, system.options, record?.systemOptions ?? {});
   const notes: string[] = [];
   const count = record?.nodes ?? options.nodes;

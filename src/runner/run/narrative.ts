@@ -5,6 +5,7 @@ import { faultSources } from '../../report/describe-run.js';
 import { describeTraitors } from '../../report/describe-traitors.js';
 import { describeError, leadOf } from '../../report/findings.js';
 import type { RunOptions, RunRecord } from '../../store/run-record.js';
+import { describePlugins } from '../../store/users-plugins.js';
 import { withOptions } from '../replay-command.js';
 import { worstFirst } from './verdict.js';
 
@@ -23,6 +24,7 @@ export function narrate(
   const violated = checks.filter((check) => check.verdict === 'invalid');
   const others = checks.filter((check) => check.verdict !== 'invalid');
   const [, ...quoted] = error?.message.split('\n') ?? [];
+  const namesakes = options.usersPlugins?.filter(({ replacesBuiltIn }) => replacesBuiltIn) ?? [];
   const rest = [
     ...violated.map((check) => check.summary),
     ...(error ? [describeError(error)] : []),
@@ -34,6 +36,7 @@ export function narrate(
   return [
     ...lead,
     describeRun(options, counts, servedUs),
+    ...(namesakes.length > 0 ? [`The run used your ${describePlugins(namesakes)}.`] : []),
     ...(counts.treasons ? [describeTraitors(counts.treasons)] : []),
     ...(counts.bugEffects ? [describeBugEffects(counts.bugEffects)] : []),
     ...rest.filter((sentence) => !lead.includes(sentence)),

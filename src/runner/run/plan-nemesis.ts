@@ -11,7 +11,7 @@ import { asWritten, parseOptions } from '../plugins/parse-options.js';
 import type { Cue } from './cues.js';
 import { planUpgrade, type UpgradedRun } from './plan-upgrade.js';
 import { ROUND_OPTIONS, type RoundOptions } from './round-options.js';
-import { supportedKinds, type UnsupportedFault, unsupportedFaults } from './unsupported-faults.js';
+import { ownCauses, supportedKinds, type UnsupportedFault, unsupportedFaults } from './unsupported-faults.js';
 
 export interface PlannedNemesis {
   readonly nemesis: Nemesis;
@@ -59,7 +59,8 @@ export function planNemesis(
   const leftOut = unsupportedFaults(nemesis, options, place.abilities);
   const kinds = needed.filter((kind) => leftOut.every((unsupported) => unsupported.kind !== kind));
   if (kinds.length === 0 && leftOut.length > 0 && !ifPossible) throw unsupportedNemesis(nemesis, leftOut, place);
-  const { interval, duration, rounds } = options as RoundOptions;
+  const { interval, duration } = options as RoundOptions;
+  const rounds = hasOwn(nemesis, 'rounds') ? 0 : (options as RoundOptions).rounds;
   const spec = { name, options: asWritten(schema, given) };
   const cue = cueOf(nemesis, options as RoundOptions, place.backend);
   const pace = { durationMs: duration, intervalMs: interval, ...(cue && { cue }), ...(rounds > 0 && { rounds }) };
@@ -72,19 +73,19 @@ export function planNemesis(
 const schemas = new WeakMap<Nemesis, OptionsSchema>();
 
 function schemaOf(nemesis: Nemesis): OptionsSchema {
-  const { cue: _, ...withoutCue } = ROUND_OPTIONS;
-  const schema = schemas.get(nemesis) ?? nemesis.options.extend(hasOwnCue(nemesis) ? withoutCue : ROUND_OPTIONS);
+  const added = Object.entries(ROUND_OPTIONS).filter(([name]) => !hasOwn(nemesis, name));
+  const schema = schemas.get(nemesis) ?? nemesis.options.extend(Object.fromEntries(added));
   schemas.set(nemesis, schema);
   return schema;
 }
 
-/** A plugin's own option of this name keeps its meaning. */
-function hasOwnCue({ options }: Nemesis): boolean {
-  return 'cue' in options.shape;
+/** Whether a plugin's own option keeps its meaning. Only the two that every nemesis has had from the start do not. */
+function hasOwn({ options }: Nemesis, option: string): boolean {
+  return option in options.shape && option !== 'interval' && option !== 'duration';
 }
 
 function cueOf(nemesis: Nemesis, { cue }: RoundOptions, backend: Backend): Cue | undefined {
-  if (cue === 'none' || hasOwnCue(nemesis)) return undefined;
+  if (cue === 'none' || hasOwn(nemesis, 'cue')) return undefined;
   if (cue === 'ack' || backend.name === 'sim') return cue;
   throw new AssayError(
     'unsupported',
@@ -94,7 +95,7 @@ function cueOf(nemesis: Nemesis, { cue }: RoundOptions, backend: Backend): Cue |
 }
 
 export function leftOutOf({ nemesis, leftOut }: PlannedNemesis): LeftOut[] {
-  return leftOut.map((unsupported) => ({ nemesis: nemesis.name, ...unsupported }));
+  return ownCauses(leftOut).map((unsupported) => ({ nemesis: nemesis.name, ...unsupported }));
 }
 
 function requireKnownKinds({ name }: Nemesis, kinds: readonly string[]): void {
@@ -114,7 +115,9 @@ function unsupportedNemesis(
   { backend, system, abilities }: { backend: Backend; system: System; abilities: Abilities },
 ): AssayError {
   const { name } = nemesis;
-  const reasons = unsupported.map(({ kind, reason }) => `${kind} (${reason})`).join('; ');
+  const reasons = ownCauses(unsupported)
+    .map(({ kind, reason }) => `${kind} (${reason})`)
+    .join('; ');
   const kinds = supportedKinds(nemesis, abilities);
   return new AssayError(
     'unsupported',

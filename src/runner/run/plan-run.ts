@@ -4,7 +4,8 @@ import type { Workload } from '../../contracts/workload.js';
 import { AssayError } from '../../kernel/errors.js';
 import type { FaultKind } from '../../ports/faults.js';
 import type { RunOptions } from '../../store/run-record.js';
-import { type Catalogue, find } from '../plugins/catalogue.js';
+import { type Catalogue, find, namesOf } from '../plugins/catalogue.js';
+import { usersPluginsAmong } from '../plugins/namesakes.js';
 import { asWritten, parseOptions } from '../plugins/parse-options.js';
 import { type LeftOut, leftOutOf, type PlannedNemesis, planNemesis } from './plan-nemesis.js';
 import { requirePlayable, scheduledFaults } from './plan-schedule.js';
@@ -42,10 +43,10 @@ export async function planRun(options: RunOptions, catalogue: Catalogue): Promis
 
   const abilities = await backend.abilities(system);
   requireRunnable(system, backend, abilities);
-  const planWith = (given: Abilities) =>
+  const planWith = (able: Abilities) =>
     options.nemeses.map((spec) =>
       planNemesis(find('nemesis', spec.name, catalogue.nemeses), spec, {
-        ...{ backend, system, abilities: given },
+        ...{ backend, system, abilities: able },
         ...{ systemOptions, run: options },
       }),
     );
@@ -56,12 +57,16 @@ export async function planRun(options: RunOptions, catalogue: Catalogue): Promis
   const nemeses = planned.filter(({ kinds, leftOut }) => kinds.length > 0 || leftOut.length === 0);
   const unavailable = await backend.unavailable();
   if (unavailable) throw new AssayError('no-engine', unavailable.reason, unavailable.wayOut);
+  const { usersPlugins: _, ...given } = options;
+  const specs = nemeses.map(({ spec }) => spec);
+  const usersPlugins = usersPluginsAmong(namesOf({ ...options, nemeses: specs }), catalogue);
   return {
     options: {
-      ...options,
+      ...given,
       systemOptions: asWritten(system.options, options.systemOptions),
       workloadOptions: asWritten(workload.options, options.workloadOptions),
-      nemeses: nemeses.map(({ spec }) => spec),
+      nemeses: specs,
+      ...(usersPlugins.length > 0 && { usersPlugins }),
     },
     backend,
     system,
@@ -105,7 +110,8 @@ function requireOfferedFunctions(system: System, workload: Workload, catalogue: 
   );
 }
 
-function requireRunnable(system: System, backend: Backend, abilities: Abilities): void {
+/** @throws AssayError `unsupported` if the backend cannot run the system at all */
+export function requireRunnable(system: System, backend: Backend, abilities: Abilities): void {
   const reason = whyNotRunnable(abilities);
   if (reason !== undefined) {
     throw new AssayError('unsupported', `backend ${backend.name} cannot run ${system.name}: ${reason}`);

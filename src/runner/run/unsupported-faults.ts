@@ -7,6 +7,8 @@ import { FAULT_KINDS, type FaultKind } from '../../ports/faults.js';
 export interface UnsupportedFault {
   readonly kind: FaultKind;
   readonly reason: string;
+  /** True if the backend could inject it, but the nemesis has no use for it without its essential kind. */
+  readonly isPointless?: true;
 }
 
 /** Faults that the nemesis needs with these (parsed) options and the backend cannot inject. */
@@ -20,8 +22,13 @@ export function unsupportedFaults(
   return nemesis.needs(options).flatMap((kind) => {
     const ability = abilities[kind];
     if (!ability.able) return [{ kind, reason: ability.reason }];
-    return isPointless ? [{ kind, reason: `only used together with ${essential}` }] : [];
+    return isPointless ? [{ kind, reason: `only used together with ${essential}`, isPointless }] : [];
   });
+}
+
+/** The faults to name as not tested. Other nemeses may well inject the pointless ones. */
+export function ownCauses(faults: readonly UnsupportedFault[]): UnsupportedFault[] {
+  return faults.filter(({ isPointless }) => !isPointless);
 }
 
 /**

@@ -56,6 +56,13 @@ function help(...args: string[]): string {
 }
 
 describe("flags of a system's options", () => {
+  it("are parsed by the chosen system's type, whatever another system's option of that name is", () => {
+    const other = system('other', z.object({ preVote: z.string().optional() }));
+    const command = new Command('run').argument('[system]').option('--seed <number>').exitOverride();
+    command.parse(addSystemFlags(command, [other, left], ['left', '--pre-vote', '--seed', '1']), { from: 'user' });
+    expect(givenSystemOptions(command, left)).toEqual({ preVote: 'true' });
+  });
+
   it('are the option names in kebab-case, with the given texts as values', () => {
     expect(given(left, 'left', '--reads', 'follower', '--pre-vote', 'false')).toEqual({
       reads: 'follower',

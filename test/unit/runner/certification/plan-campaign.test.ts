@@ -82,13 +82,24 @@ describe('a plugin of the working folder', () => {
     return loadCatalogue(folder);
   }
 
-  it('changes no run unless it is named, and the campaign says how to name it', async () => {
-    const { steps, leftOut } = await plan({ variedRuns: 10 }, await withCopies());
-    expect(steps).toEqual((await plan({ variedRuns: 10 })).steps);
-    expect(leftOut[0]).toMatch(/^my-register, my-kill of the working folder .*--plugins my-register,my-kill/);
+  it('joins by default, and the campaign names it', async () => {
+    const { titles, usersPlugins, command } = await plan({}, await withCopies());
+    expect(titles).toContain('my-register × my-kill');
+    expect(usersPlugins).toEqual([
+      { kind: 'workload', name: 'my-register' },
+      { kind: 'nemesis', name: 'my-kill' },
+    ]);
+    expect(command).toContain('--plugins my-register,my-kill');
   });
 
-  it('joins if it is named', async () => {
+  it.each([[['none']], [[]]])('changes no run with the plugins %j, and is listed as not tested', async (plugins) => {
+    const { steps, leftOut, command } = await plan({ plugins, variedRuns: 10 }, await withCopies());
+    expect(steps).toEqual((await plan({ variedRuns: 10 })).steps);
+    expect(leftOut[0]).toBe('my-register, my-kill of the working folder (not named in --plugins)');
+    expect(command).toContain('--plugins none');
+  });
+
+  it('joins alone if it is named', async () => {
     const { titles, command } = await plan({ plugins: ['my-kill'] }, await withCopies());
     expect(titles).toContain('register × my-kill');
     expect(titles).not.toContain('my-register');
@@ -101,7 +112,7 @@ describe('a plugin of the working folder', () => {
       wayOut: expect.stringContaining('my-kill'),
     });
     const workloads = new Map([...all.workloads].filter(([name]) => name === 'my-register'));
-    await expect(plan({}, { ...all, workloads })).rejects.toMatchObject({
+    await expect(plan({ plugins: [] }, { ...all, workloads })).rejects.toMatchObject({
       wayOut: expect.stringContaining('--plugins my-register'),
     });
   });
@@ -110,4 +121,11 @@ describe('a plugin of the working folder', () => {
     const nemeses = new Map([['made', { ...find('nemesis', 'kill', own.nemeses), name: 'made' }]]);
     expect((await plan({}, { ...own, nemeses })).titles).toContain('register × made');
   });
+});
+
+it('a fault that other nemeses inject is not listed as untested for a nemesis that cannot run at all', async () => {
+  const { leftOut, faults } = await plan({ system: 'pbft', nodes: 4 });
+  expect(faults[0]?.kinds).toContain('kill');
+  expect(leftOut.join('\n')).toContain('no remove-member');
+  expect(leftOut.filter((text) => faults[0]?.kinds.some((kind) => text.includes(`no ${kind} `)))).toEqual([]);
 });

@@ -1,0 +1,31 @@
+import { relative } from 'node:path';
+import { type Catalogue, find, loadCatalogue } from '../runner/plugins/catalogue.js';
+import { usersPluginsOf } from '../runner/plugins/namesakes.js';
+import { fileOf } from '../runner/plugins/plugin-files.js';
+import type { Session } from './session.js';
+
+/**
+ * The plugins of the working folder. Tells the user which files were skipped, and which plugins replace Assay's own.
+ *
+ * @param choose gives the catalogue to use, such as that of a stored run
+ */
+export async function loadPlugins(
+  session: Session,
+  choose?: (all: Catalogue) => Promise<Catalogue>,
+): Promise<Catalogue> {
+  const all = await loadCatalogue(session.folder);
+  for (const { error } of all.broken ?? []) session.noteOnce(`Skipped a plugin: ${error.message}`);
+  const chosen = (await choose?.(all)) ?? all;
+  for (const { kind, name, replacesBuiltIn } of usersPluginsOf(all)) {
+    if (!replacesBuiltIn) continue;
+    const of = ({ systems, workloads, nemeses }: Catalogue) =>
+      find<object>(kind, name, { system: systems, workload: workloads, nemesis: nemeses }[kind]);
+    const file = relative(session.folder, fileOf(of(all)) ?? '');
+    session.noteOnce(
+      of(chosen) === of(all)
+        ? `Your ${kind} "${name}" (${file}) takes the place of the built-in one of that name.`
+        : `Your ${kind} "${name}" (${file}) is not used: for this result, the name means the built-in one.`,
+    );
+  }
+  return chosen;
+}

@@ -1,0 +1,101 @@
+import { rmSync } from 'node:fs';
+import { join } from 'node:path';
+import { describe, expect, it } from 'vitest';
+import { check, run } from '../../../src/library.js';
+import { certify, resumeCampaign } from '../../../src/runner/certification/certify.js';
+import { planCampaign } from '../../../src/runner/certification/plan-campaign.js';
+import { find, loadCatalogue, withPlugins } from '../../../src/runner/plugins/catalogue.js';
+import { catalogueForRun } from '../../../src/runner/plugins/namesakes.js';
+import { ResultsStore } from '../../../src/store/results.js';
+import { copyOf, folderWith } from '../../support/plugin-folder.js';
+import { temporaryFolder } from '../../support/program.js';
+import { SMALL, smallEnvironment } from '../../support/small-campaign.js';
+
+const own = await loadCatalogue(undefined);
+const SHORT = { system: 'raft', nodes: 3, timeLimitMs: 2000, rate: 50 };
+
+/** The user's `counter` is a workload of registers, so Assay's checkers of counters cannot judge its runs, or the reverse. */
+const COUNTER = { 'workloads/mine.mjs': copyOf('workloads/register', "name: 'counter'") };
+
+describe("a plugin with the name of one of Assay's own", () => {
+  it.each(['redis', 'nats', 'zookeeper'])('wins: the system %s', async (name) => {
+    const folder = folderWith({ 'systems/mine.mjs': copyOf('src/systems/raft', `name: '${name}'`) });
+    const record = await run({ ...SHORT, system: name }, { catalogue: await loadCatalogue(folder) });
+    expect(record.verdict).toBe('valid');
+    expect(record.narrative).toContain(`The run used your system ${name} (in place of Assay's own).`);
+  });
+
+  it('wins, with the same note, if a program adds it', async () => {
+    const systems = new Map([...own.systems, ['redis', { ...find('system', 'raft', own.systems), name: 'redis' }]]);
+    const record = await run({ ...SHORT, system: 'redis' }, { catalogue: { ...own, systems } });
+    expect(record.options.usersPlugins).toEqual([{ kind: 'system', name: 'redis', replacesBuiltIn: true }]);
+  });
+
+  it("does not judge a run of Assay's own, and Assay's own does not judge its runs", async () => {
+    const mine = await loadCatalogue(folderWith(COUNTER));
+    const store = new ResultsStore(temporaryFolder());
+    const ofOwn = await run({ ...SHORT, workload: 'counter' }, { catalogue: own, store });
+    const ofMine = await run({ ...SHORT, workload: 'counter' }, { catalogue: mine, store });
+    for (const { id } of [ofOwn, ofMine]) {
+      expect(await check(join(store.path, id), { catalogue: mine })).toMatchObject({ verdict: 'valid' });
+    }
+    await expect(check(join(store.path, ofMine.id), { catalogue: own })).rejects.toThrow(
+      'was made with a workload "counter" of the user\'s',
+    );
+  });
+
+  it('is meant by a run from before Assay had its own', async () => {
+    const mine = await loadCatalogue(folderWith(COUNTER));
+    const record = await run({ ...SHORT, workload: 'counter' }, { catalogue: own });
+    const old = { ...record, checks: record.checks.filter(({ checker }) => checker !== 'crashes') };
+    expect((await catalogueForRun(old, mine)).workloads.get('counter')).toBe(mine.workloads.get('counter'));
+    expect((await catalogueForRun(record, mine)).workloads.get('counter')).toBe(own.workloads.get('counter'));
+  });
+
+  it("gives way to Assay's own in a campaign without the user's plugins, also one that is resumed", async () => {
+    const all = await loadCatalogue(folderWith({ 'nemeses/kill.mjs': copyOf('nemeses/pause', "name: 'kill'") }));
+    const catalogue = withPlugins(all, ({ name }) => ['register', 'kill', 'pause'].includes(name));
+    const stop = new AbortController();
+    const environment = await smallEnvironment({ signal: stop.signal, onRun: () => stop.abort() });
+    const narrowed = await planCampaign({ ...SMALL, plugins: ['none'] }, catalogue);
+    expect(narrowed.steps).toEqual((await planCampaign(SMALL, environment.catalogue)).steps);
+    const { folder } = await certify(SMALL, environment);
+    const { record } = await resumeCampaign(folder, { ...(await smallEnvironment()), catalogue });
+    expect(record.runs.find(({ nemesis }) => nemesis.startsWith('kill'))?.counts.faults).toHaveProperty('kill');
+    expect(record.usersPlugins).toBeUndefined();
+  });
+
+  it("is refused in containers if it is a protocol, because Assay's own would run there", async () => {
+    const members = "node: { kind: 'hosted', create: (context) => own.node.create(context) }";
+    const catalogue = await loadCatalogue(folderWith({ 'systems/raft.mjs': copyOf('src/systems/raft', members) }));
+    await expect(run({ ...SHORT, backend: 'docker' }, { catalogue })).rejects.toThrow('has only the protocols of');
+  });
+});
+
+describe('a file that gives no plugin', () => {
+  const BROKEN = {
+    'systems/my-adapter.mjs': "import 'missing'; export default { name: 'redis' };",
+    'nemeses/helper.mjs': 'export const x = 1;',
+  };
+
+  it("stops only what needs it, and Assay's own namesake does not take its place", async () => {
+    const catalogue = await loadCatalogue(folderWith(BROKEN));
+    expect((await run(SHORT, { catalogue })).verdict).toBe('valid');
+    await expect(run({ system: 'redis' }, { catalogue })).rejects.toThrow('my-adapter.mjs does not load');
+  });
+
+  it('stops a campaign that it would have joined', async () => {
+    const folder = folderWith(BROKEN);
+    const catalogue = await loadCatalogue(folder);
+    await expect(planCampaign(SMALL, catalogue)).rejects.toThrow('helper.mjs has no default export');
+    await expect(planCampaign({ ...SMALL, plugins: ['none'] }, catalogue)).resolves.toBeDefined();
+    rmSync(join(folder, 'nemeses'), { recursive: true });
+    await expect(planCampaign(SMALL, await loadCatalogue(folder))).resolves.toBeDefined();
+  });
+
+  it('is either of two that define one name', async () => {
+    const source = copyOf('nemeses/kill', "name: 'twin'");
+    const { nemeses } = await loadCatalogue(folderWith({ 'nemeses/a.mjs': source, 'nemeses/b.mjs': source }));
+    expect(() => find('nemesis', 'twin', nemeses)).toThrow(/a\.mjs and .*b\.mjs both define the nemesis "twin"/);
+  });
+});
