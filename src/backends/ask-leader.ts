@@ -1,16 +1,16 @@
 import type { System } from '../contracts/system.js';
 import type { NodeId } from '../kernel/ids.js';
 import { usFromMs } from '../kernel/units.js';
-import { type Clock, sleep } from '../ports/clock.js';
+import { sleep } from '../ports/clock.js';
 import type { ProbeResult } from '../ports/faults.js';
 import type { AddressOf, Requests } from '../ports/requests.js';
+import { Patience, type PatiencePorts } from './patience.js';
 
 const PAUSE_MS = 50;
 
-export interface LeaderPorts {
+export interface LeaderPorts extends PatiencePorts {
   readonly system: System;
   readonly nodes: readonly NodeId[];
-  readonly clock: Clock;
   readonly requests: Requests;
   readonly address: AddressOf;
 }
@@ -18,20 +18,20 @@ export interface LeaderPorts {
 /**
  * Asks whoever leads, until a leader confirms. The leader may change or fail meanwhile, so the next one is asked too.
  *
- * @param patienceMs how long to look for a leader that confirms: other faults may leave the cluster without one for a while
+ * @param patienceMs how long to look for a leader that confirms, once other faults have ended
  */
 export async function askLeader<Reply extends ProbeResult>(
   ports: LeaderPorts,
   patienceMs: number,
   ask: (leader: NodeId) => Promise<Reply>,
 ): Promise<Reply | ProbeResult> {
-  const { clock } = ports;
-  const untilUs = clock.nowUs() + usFromMs(patienceMs);
+  const patience = new Patience(ports, patienceMs);
   for (;;) {
     const leader = await leaderOf(ports);
     const probe = leader === undefined ? { confirmed: false, detail: 'no node leads' } : await ask(leader);
-    if (probe.confirmed || clock.nowUs() >= untilUs) return probe;
-    await sleep(clock, usFromMs(PAUSE_MS));
+    if (probe.confirmed) return probe;
+    if (patience.isOver()) return { confirmed: false, detail: patience.gaveUp(probe.detail) };
+    await sleep(ports.clock, usFromMs(PAUSE_MS));
   }
 }
 

@@ -3,9 +3,7 @@ import { invariant } from '../kernel/errors.js';
 import type { NodeId } from '../kernel/ids.js';
 import type { Ability, ProbeResult } from '../ports/faults.js';
 import { askLeader, type LeaderPorts } from './ask-leader.js';
-
-/** How long to look for a leader that takes the request. */
-const PATIENCE_MS = 30_000;
+import { PATIENCE_MS } from './patience.js';
 
 /** The result of undoing a transfer. */
 export const NOTHING_TO_UNDO: ProbeResult = { confirmed: true, detail: 'nothing to undo' };
@@ -23,7 +21,7 @@ export function transferAbility({ name, transferLeadership }: System): Ability {
  */
 export function transferLeadership(ports: LeaderPorts, target: NodeId): Promise<ProbeResult> {
   const { system, requests, address } = ports;
-  return askLeader(ports, PATIENCE_MS, async (leader) => {
+  return askLeader(ports, PATIENCE_MS.transfer, async (leader) => {
     if (leader === target) return { confirmed: true, detail: `${target} leads already` };
     invariant(system.transferLeadership, () => `${system.name} cannot transfer its leadership`);
     return await system.transferLeadership(requests, leader, target, address);

@@ -3,19 +3,21 @@ import type { NodeId } from '../kernel/ids.js';
 import type { Ability, ProbeResult } from '../ports/faults.js';
 import type { MembershipChange, MembershipReply } from '../ports/membership.js';
 import { askLeader, type LeaderPorts } from './ask-leader.js';
-
-/** How long to look for a leader that commits a change. An added server may have to catch up first. */
-const PATIENCE_MS = 60_000;
+import { PATIENCE_MS } from './patience.js';
 
 /** What a backend does to the server that leaves the cluster and returns. */
 export interface MemberServer {
   readonly id: NodeId;
   /** From now on until {@link returns}, the server may end by itself: this is no crash. */
   leaves(): void;
-  /** Stops the server and deletes its files. */
+  /** Keeps the server down until {@link returns} or {@link staysOutside}. */
+  stop(): Promise<void>;
+  /** Deletes the files of the stopped server. */
   empty(): Promise<void>;
   /** Writes the files, starts the server if it is down, and waits until it answers. */
   returns(files: Readonly<Record<string, string>>): Promise<ProbeResult>;
+  /** Starts the server with its data if it is down. It is no member, so it may still end by itself. */
+  staysOutside(): Promise<void>;
 }
 
 /** Whether the leader of this system can be asked to change the membership, on a backend that can run the system. */
@@ -28,8 +30,9 @@ export function membershipAbility({ name, changeMembership }: System): Ability {
 /**
  * One server that leaves its cluster and returns.
  *
- * Its disk is emptied only between a committed removal and the next addition. Otherwise the cluster could still count
- * entries and votes that the server has forgotten.
+ * Its disk is emptied only when a leader has committed both its removal and its addition, and it has not run in between. Without
+ * the removal, the cluster could still count entries and votes that the server has forgotten. Without the addition, the server
+ * would not know that it joins a running cluster.
  */
 export class Removal {
   private isRemoved = false;
@@ -50,12 +53,24 @@ export class Removal {
 
   /** Has the leader add the server again, and waits until it runs and is a full member. */
   async undo(): Promise<ProbeResult> {
-    const { server, ports, wipe, isRemoved } = this;
-    const isEmpty = isRemoved && (wipe || ports.system.returnsEmpty === true);
-    if (isEmpty) await server.empty();
+    const { server, wipe } = this;
+    const mustBeEmpty = this.ports.system.returnsEmpty === true;
+    if (mustBeEmpty && !this.isRemoved) {
+      // The removal may have been committed all the same, and then the server could not return with its data.
+      const removed = await this.confirm();
+      if (!removed.confirmed) return { confirmed: false, detail: `${removed.detail}; ${server.id} may be no member` };
+    }
+    const returnsEmpty = this.isRemoved && (wipe || mustBeEmpty);
+    if (returnsEmpty) await server.stop();
     const added = await this.ask('add');
-    const runs = await server.returns(isEmpty ? (added.files ?? {}) : {});
-    if (!added.confirmed || !runs.confirmed) return added.confirmed ? runs : added;
+    if (!added.confirmed) {
+      if (!mustBeEmpty) await server.staysOutside();
+      const fate = mustBeEmpty ? 'stays down' : 'keeps its data';
+      return { confirmed: false, detail: `${added.detail}; ${server.id} was not added and ${fate}` };
+    }
+    if (returnsEmpty) await server.empty();
+    const runs = await server.returns(returnsEmpty ? (added.files ?? {}) : {});
+    if (!runs.confirmed) return runs;
     const { confirmed, detail } = await this.ask('promote');
     return { confirmed, detail: `${added.detail}; ${runs.detail}; ${detail}` };
   }
@@ -63,7 +78,7 @@ export class Removal {
   private ask(change: MembershipChange['change']): Promise<MembershipReply> {
     const { ports, server } = this;
     const { system, requests, address } = ports;
-    return askLeader<MembershipReply>(ports, PATIENCE_MS, async (leader) => {
+    return askLeader<MembershipReply>(ports, PATIENCE_MS.membership, async (leader) => {
       const reply = await system.changeMembership?.(requests, leader, { change, node: server.id }, address);
       return reply ?? { confirmed: false, detail: 'not supported' };
     });

@@ -2,11 +2,14 @@ import type { Anomaly, Checker, CheckResult, OperationRef } from '../contracts/c
 import type { CompletionEvent, InvokeEvent, Phase, ProcessId, RunEvent } from '../history/events.js';
 import { count } from '../kernel/count.js';
 import { formatDuration, type Micros, msFromUs, showTime, usFromMs } from '../kernel/units.js';
-import { leavesLinksUnhealed } from './unhealed-links.js';
+import { LastingFaults, type QuorumRule } from './lasting-faults.js';
+import { leavesLinksUnhealed } from './unhealed-faults.js';
 
 export interface AvailabilityOptions {
   /** Time within which the cluster must serve clients again after all faults are healed, in milliseconds. */
   readonly recoveryMs: number;
+  /** Without it, the cluster must recover whichever faults are never healed. */
+  readonly cluster?: QuorumRule;
 }
 
 /** The two kinds of operations that must succeed again after the faults. */
@@ -18,7 +21,7 @@ export type Service = 'read' | 'update';
  * because a cluster without a majority must not serve clients.
  */
 export function availability(options: AvailabilityOptions): Checker {
-  return new AvailabilityChecker(usFromMs(options.recoveryMs));
+  return new AvailabilityChecker(usFromMs(options.recoveryMs), options.cluster && new LastingFaults(options.cluster));
 }
 
 class AvailabilityChecker implements Checker {
@@ -43,7 +46,10 @@ class AvailabilityChecker implements Checker {
   /** For each key: `ok` if a final read succeeded, otherwise the last one that did not. */
   private readonly finalReads = new Map<string, InvokeEvent | 'ok'>();
 
-  constructor(private readonly recoveryUs: Micros) {}
+  constructor(
+    private readonly recoveryUs: Micros,
+    private readonly lasting: LastingFaults | undefined,
+  ) {}
 
   observe(event: RunEvent): void {
     switch (event.kind) {
@@ -70,6 +76,7 @@ class AvailabilityChecker implements Checker {
         break;
       case 'fault':
         this.hasUnhealedLinks ||= leavesLinksUnhealed(event);
+        this.lasting?.observe(event);
         return;
       default:
         return;
@@ -117,6 +124,11 @@ class AvailabilityChecker implements Checker {
     ];
     if (anomalies.length > 0 && this.hasUnhealedLinks) {
       const summary = 'The cluster did not recover, but no probe confirmed that its network was healed.';
+      return { ...base, verdict: 'unknown', summary, anomalies: [] };
+    }
+    const unhealed = anomalies.length > 0 ? this.lasting?.withoutQuorum() : undefined;
+    if (unhealed !== undefined) {
+      const summary = `The cluster did not recover, but it had no quorum: the harness never healed ${unhealed}.`;
       return { ...base, verdict: 'unknown', summary, anomalies: [] };
     }
     if (anomalies.length > 0) {

@@ -1,6 +1,7 @@
 import type { FaultEvent } from '../history/events.js';
 import type { NodeId } from '../kernel/ids.js';
 import type { Fault, FaultKind } from '../ports/faults.js';
+import { leavesOutsiders } from './unhealed-faults.js';
 
 /** Faults that stop a node without any effect on the others. */
 const STOPS: ReadonlySet<FaultKind> = new Set(['kill', 'pause', 'power']);
@@ -21,9 +22,10 @@ export class HealthyQuorum {
     private readonly quorum: number,
   ) {}
 
-  observe({ id, phase, fault }: FaultEvent): void {
+  observe(event: FaultEvent): void {
+    const { id, phase, fault } = event;
     if (phase === 'inject') this.inForce.set(id, fault);
-    else this.inForce.delete(id);
+    else if (!leavesOutsiders(event)) this.inForce.delete(id);
   }
 
   /** Undefined if there is none, or if a fault is in force that neither stops nodes nor cuts links. */

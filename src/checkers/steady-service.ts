@@ -9,7 +9,7 @@ import { serviceOf } from './availability.js';
 import { LeaderChanges } from './evidence/leader-changes.js';
 import { HealthyQuorum } from './healthy-quorum.js';
 import { RealMachine } from './real-machine.js';
-import { leavesLinksUnhealed } from './unhealed-links.js';
+import { leavesLinksUnhealed } from './unhealed-faults.js';
 
 export interface SteadyServiceOptions extends Steadiness {
   readonly nodes: readonly NodeId[];

@@ -295,7 +295,7 @@ export interface System<Schema extends OptionsSchema = OptionsSchema> {
     address: AddressOf,
   ): Promise<MembershipReply>;
   /**
-   * Whether a removed server can come back only with an empty disk. Assay then always empties it before it asks for `add`.
+   * Whether a removed server can come back only with an empty disk. Assay then always empties it before it starts again.
    * In a container, this deletes all files in `/assay/data` and writes the first ones again ({@link NodeCommand.files}).
    * Default: false.
    */

@@ -85,6 +85,33 @@ const EVERY_KIND: Readonly<Record<FaultKind, true>> = {
 
 export const FAULT_KINDS = Object.keys(EVERY_KIND) as readonly FaultKind[];
 
+/**
+ * Whether a fault of the kind takes its nodes out of the cluster: they have no running process, or are no members. Nemeses
+ * do not inject a second such fault into the same node.
+ */
+export const TAKES_AWAY: Readonly<Record<FaultKind, boolean>> = {
+  cut: false,
+  kill: true,
+  pause: true,
+  power: true,
+  // Its nodes stop at their next write.
+  'disk-full': true,
+  'disk-slow': false,
+  'disk-unreadable': true,
+  'bit-flip': true,
+  'clock-jump': false,
+  'clock-rate': false,
+  'transfer-leadership': false,
+  'remove-member': true,
+  upgrade: false,
+  byzantine: false,
+  delay: false,
+  loss: false,
+  duplicate: false,
+  reorder: false,
+  'late-requests': false,
+};
+
 /** Result of a probe: whether the fault, or its undo, took effect. */
 export interface ProbeResult {
   readonly confirmed: boolean;

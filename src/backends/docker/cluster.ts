@@ -115,12 +115,16 @@ export class DockerCluster implements Cluster {
     this.requests = httpRequests((node) => (this.serving.has(node) ? this.container(node).clientAddress : undefined));
     this.direct = httpRequests((node) => this.container(node).clientAddress);
     this.control = httpRequests((node) => this.container(node).controlAddress);
-    this.clocks = new Map([...containers].map(([id, node]) => [id, new NodeClock(node, this.direct, this.control)]));
-    this.behaviours = new Map([...containers].map(([id, node]) => [id, new NodeBehaviour(node, this.direct)]));
+    const waiting = { clock: this.clock, calmFromUs: options.calmFromUs ?? (() => 0) };
+    this.clocks = new Map(
+      [...containers].map(([id, node]) => [id, new NodeClock(node, this.direct, this.control, waiting)]),
+    );
+    this.behaviours = new Map([...containers].map(([id, node]) => [id, new NodeBehaviour(node, this.direct, waiting)]));
     const onCrash = options.onCrash ?? (() => undefined);
     this.crashes = new CrashReports({ clock: this.clock, engineAheadMs, onCrash });
     this.sidecars = new Sidecars(engine, this.control, (node) => this.container(node).sidecar);
     this.faults = new DockerFaults({
+      ...waiting,
       system: system.name,
       abilities: abilitiesFor(system),
       nodes: containers,
@@ -128,7 +132,7 @@ export class DockerCluster implements Cluster {
       behaviours: this.behaviours,
       commandOf,
       options: options.systemOptions as OptionValues,
-      leader: { system, nodes, clock: this.clock, requests: this.direct, address: this.address },
+      leader: { system, nodes, ...waiting, requests: this.direct, address: this.address },
       sidecars: this.sidecars,
       peerPorts: system.node.kind === 'container' ? system.node.peerPorts : [HOSTED_PEER_PORT],
       dataDir: DATA_DIR,
@@ -367,6 +371,8 @@ export class DockerCluster implements Cluster {
       if ((await this.container(id).processState()) === 'stopped') return false;
       await wait(30);
     }
+    // It runs and may answer later. If clients were kept from it, the system would be blamed for their failures.
+    if (!this.container(id).isHeld('down')) this.serving.add(id);
     return false;
   }
 

@@ -101,6 +101,7 @@ class SimCluster implements Cluster {
       system: options.system,
       nodes,
       clock: this.clock,
+      calmFromUs: options.calmFromUs ?? (() => 0),
       requests: this.ownRequests,
       address: this.address,
     });

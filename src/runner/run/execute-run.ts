@@ -177,6 +177,7 @@ class Run {
       nodes: nodeIds(plan.options.nodes),
       random: random.fork(timing ? `cluster ${timing}` : 'cluster'),
       kinds: plannedKinds(plan),
+      calmFromUs: () => this.phases?.calmFromUs() ?? 0,
       ...(folder && { folder: folder.path }),
       onTrace: recorder.recordTrace,
       onSend: this.sendListener(),

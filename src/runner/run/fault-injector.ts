@@ -1,34 +1,9 @@
+import { leavesOutsiders } from '../../checkers/unhealed-faults.js';
 import type { FaultEvent } from '../../history/events.js';
 import type { NodeId } from '../../kernel/ids.js';
-import type { Clock } from '../../ports/clock.js';
-import { type Fault, type FaultKind, type Faults, type InjectedFault, nodesOf } from '../../ports/faults.js';
-
-/**
- * Whether a fault of the kind takes its nodes out of the cluster: they have no running process, or are no members. Nemeses
- * do not inject a second such fault into the same node.
- */
-export const TAKES_AWAY: Readonly<Record<FaultKind, boolean>> = {
-  cut: false,
-  kill: true,
-  pause: true,
-  power: true,
-  // Its nodes stop at their next write.
-  'disk-full': true,
-  'disk-slow': false,
-  'disk-unreadable': true,
-  'bit-flip': true,
-  'clock-jump': false,
-  'clock-rate': false,
-  'transfer-leadership': false,
-  'remove-member': true,
-  upgrade: false,
-  byzantine: false,
-  delay: false,
-  loss: false,
-  duplicate: false,
-  reorder: false,
-  'late-requests': false,
-};
+import type { Micros } from '../../kernel/units.js';
+import { type Clock, sleep } from '../../ports/clock.js';
+import { type Fault, type Faults, type InjectedFault, nodesOf, TAKES_AWAY } from '../../ports/faults.js';
 
 export interface ActiveFault {
   readonly id: number;
@@ -50,7 +25,12 @@ export class FaultInjector {
   private readonly lasting = new Set<number>();
   /** Nodes that a fault has taken out of the cluster. */
   private readonly away = new Set<NodeId>();
+  /** Nodes that never come back: a lasting fault has taken them, or the harness has given up adding them again. */
+  private readonly gone = new Set<NodeId>();
   private lastId = 0;
+  private calmUs: Micros = 0;
+  /** Number of faults whose probes are measuring a link or a disk. */
+  private measurements = 0;
 
   constructor(private readonly context: InjectorContext) {}
 
@@ -59,22 +39,31 @@ export class FaultInjector {
     return [...this.active.values()].map(({ nemesis, fault }) => `${nemesis} ${describeTargets(fault)}`);
   }
 
+  /** When the latest fault ended or, as far as is known now, will end. Lasting faults do not count. */
+  get calmFromUs(): Micros {
+    return Math.max(this.calmUs, this.measurements > 0 ? this.context.clock.nowUs() : 0);
+  }
+
+  /** Waits while the caller's faults stay in force. Other faults that wait for the cluster do not give up meanwhile. */
+  hold(durationUs: Micros): Promise<void> {
+    const { clock } = this.context;
+    this.calmUs = Math.max(this.calmUs, clock.nowUs() + durationUs);
+    return sleep(clock, durationUs);
+  }
+
   isAway(node: NodeId): boolean {
     return this.away.has(node);
   }
 
   /** Whether the fault would take a node away that another fault has yet to give back. */
   isBlocked(fault: Fault): boolean {
-    if (!TAKES_AWAY[fault.kind]) return false;
-    const gone = [...this.active.values()].flatMap((each) =>
-      this.lasting.has(each.id) && TAKES_AWAY[each.fault.kind] ? nodesOf(each.fault) : [],
-    );
-    return nodesOf(fault).some((node) => this.away.has(node) && !gone.includes(node));
+    return takenBy(fault).some((node) => this.away.has(node) && !this.gone.has(node));
   }
 
   /** Injects a fault that stays in force to the end of the run. */
   async injectLasting(nemesis: string, fault: Fault): Promise<void> {
     this.lasting.add((await this.inject(nemesis, fault)).id);
+    for (const node of takenBy(fault)) this.gone.add(node);
   }
 
   /** Heals the faults that are left if a nemesis failed in the middle of a round. Lasting faults stay in force. */
@@ -94,9 +83,9 @@ export class FaultInjector {
     const { faults, clock, record } = this.context;
     const id = ++this.lastId;
     // Marked before the injection, because another nemesis must not choose the same node while the injection goes on.
-    if (TAKES_AWAY[fault.kind]) for (const node of nodesOf(fault)) this.away.add(node);
+    for (const node of takenBy(fault)) this.away.add(node);
     const beganUs = clock.nowUs();
-    const injected = await faults.inject(fault);
+    const injected = await this.probing(fault, faults.inject(fault));
     const active = { id, nemesis, fault, injected };
     this.active.set(id, active);
     const { probe } = injected;
@@ -108,10 +97,29 @@ export class FaultInjector {
     const { clock, record } = this.context;
     if (!this.active.delete(id)) return;
     const beganUs = clock.nowUs();
-    const probe = await injected.undo();
-    if (TAKES_AWAY[fault.kind]) for (const node of nodesOf(fault)) this.away.delete(node);
-    record({ kind: 'fault', timeUs: clock.nowUs(), beganUs, id, nemesis, phase: 'heal', fault, probe });
+    const probe = await this.probing(fault, injected.undo());
+    const event = { kind: 'fault', timeUs: clock.nowUs(), beganUs, id, nemesis, phase: 'heal', fault, probe } as const;
+    this.calmUs = Math.max(this.calmUs, event.timeUs);
+    for (const node of takenBy(fault)) {
+      if (leavesOutsiders(event)) this.gone.add(node);
+      else if (!this.gone.has(node)) this.away.delete(node);
+    }
+    record(event);
   }
+
+  /** A slow link or disk is in the way long before its probe ends. Other probes do not count: they may themselves wait for calm. */
+  private probing<Result>(fault: Fault, work: Promise<Result>): Promise<Result> {
+    if ('links' in fault || fault.kind === 'disk-slow') {
+      const end = () => this.measurements--;
+      this.measurements++;
+      work.then(end, end);
+    }
+    return work;
+  }
+}
+
+function takenBy(fault: Fault): NodeId[] {
+  return TAKES_AWAY[fault.kind] ? nodesOf(fault) : [];
 }
 
 /** "n1 n3", "n2→n1 n2→n3" or "12 links": short enough for the progress line. */

@@ -4,9 +4,9 @@ import type { NodeId } from '../../kernel/ids.js';
 import type { Random } from '../../kernel/random.js';
 import { type Micros, usFromMs } from '../../kernel/units.js';
 import { type Clock, sleep } from '../../ports/clock.js';
-import type { Fault, FaultKind } from '../../ports/faults.js';
+import { type Fault, type FaultKind, TAKES_AWAY } from '../../ports/faults.js';
 import type { Cued, Cues } from './cues.js';
-import { type ActiveFault, type FaultInjector, TAKES_AWAY } from './fault-injector.js';
+import type { ActiveFault, FaultInjector } from './fault-injector.js';
 import type { PlannedNemesis } from './plan-nemesis.js';
 import { drawDurationMs } from './round-options.js';
 
@@ -153,7 +153,7 @@ export class NemesisRounds {
         if (NEEDS_LEADER.has(fault.kind)) await this.healWhileWaiting(injection, injected, holdUs);
         injected.push(await injection);
       }
-      await sleep(this.context.clock, holdUs);
+      await this.injector.hold(holdUs);
     } finally {
       await this.injector.healAll(injected);
     }
@@ -166,7 +166,7 @@ export class NemesisRounds {
   private async healWhileWaiting(injection: Promise<unknown>, others: ActiveFault[], holdUs: Micros): Promise<void> {
     if (others.length === 0) return;
     const isDone = injection.then(() => true);
-    if (await Promise.race([isDone, sleep(this.context.clock, holdUs).then(() => false)])) return;
+    if (await Promise.race([isDone, this.injector.hold(holdUs).then(() => false)])) return;
     await this.injector.healAll(others.splice(0));
   }
 }

@@ -18,16 +18,16 @@ interface ScheduleContext {
 export async function playFaults(faults: readonly ScheduledFault[], context: ScheduleContext): Promise<void> {
   const { clock, injector, signal } = context;
   const startUs = clock.nowUs();
-  const until = (timeUs: Micros) => sleep(clock, Math.max(0, startUs + timeUs - clock.nowUs()));
+  const leftUntil = (timeUs: Micros) => Math.max(0, startUs + timeUs - clock.nowUs());
   await Promise.all(
     faults.map(async ({ fromUs, untilUs, nemesis, fault }) => {
-      await until(fromUs);
+      await sleep(clock, leftUntil(fromUs));
       // Healing may take longer than when the schedule was recorded.
       while (injector.isBlocked(fault) && !signal.aborted) await sleep(clock, RETRY_US);
       if (signal.aborted) return;
       if (untilUs === null) return await injector.injectLasting(nemesis, fault);
       const active = await injector.inject(nemesis, fault);
-      await until(untilUs);
+      await injector.hold(leftUntil(untilUs));
       if (!signal.aborted) await injector.heal(active);
     }),
   );

@@ -5,7 +5,7 @@ import { evidence } from '../../checkers/evidence/evidence.js';
 import { isolationOf, promiseOf } from '../../contracts/system.js';
 import type { WorkloadRun } from '../../contracts/workload.js';
 import { AssayError, messageOf } from '../../kernel/errors.js';
-import { nodeIds } from '../../kernel/ids.js';
+import { majority, nodeIds } from '../../kernel/ids.js';
 import type { Random } from '../../kernel/random.js';
 import { statusCheckers } from '../status-checkers.js';
 import { IsolatedChecker } from './isolated-checker.js';
@@ -53,7 +53,14 @@ export function createWorkloadAndCheckers(
     ...traceCheckers,
     crashes(),
     ...statusCheckers(system, systemOptions, options),
-    availability({ recoveryMs: options.recoveryMs }),
+    availability({
+      recoveryMs: options.recoveryMs,
+      cluster: {
+        nodes: nodeIds(options.nodes),
+        quorum: system.steadiness?.(systemOptions, options.nodes)?.quorum ?? majority(options.nodes),
+        outsidersStayDown: system.returnsEmpty === true,
+      },
+    }),
     evidence({
       nemeses: nemeses.map(({ nemesis, kinds }) => ({ name: nemesis.name, kinds })),
       leftOut,

@@ -95,6 +95,11 @@ export class RunPhases {
     return this.injector.inForce();
   }
 
+  /** See {@link FaultInjector.calmFromUs}. */
+  calmFromUs(): Micros {
+    return this.injector.calmFromUs;
+  }
+
   /** Operations that were due but never invoked, because every client was busy. */
   get droppedOperations(): number {
     return this.load?.dropped ?? 0;

@@ -10,9 +10,9 @@ import { witnessServer } from '../../contract/witness/systems.js';
 import { lacksDocker } from '../../support/requirements.js';
 
 // A probe that can never confirm its fault would be repeated for 10 s.
-vi.mock(import('../../../src/backends/docker/faults/retry-probe.js'), async (original) => {
-  const { retryProbe } = await original();
-  return { retryProbe: (attempt) => retryProbe(attempt, 0) };
+vi.mock(import('../../../src/backends/patience.js'), async (original) => {
+  const patience = await original();
+  return { ...patience, PATIENCE_MS: { ...patience.PATIENCE_MS, probe: 0 } };
 });
 
 type Mutation = () => unknown;

@@ -110,6 +110,11 @@ export class NodeContainer {
     return this.process.isHeld(hold);
   }
 
+  /** Whether a fault may keep the server from answering. */
+  get isHindered(): boolean {
+    return this.isHeld('down') || this.isHeld('paused') || this.process.mayEnd;
+  }
+
   /** The process's current state, from the engine. */
   async processState(): Promise<ProcessState> {
     return (await this.process.inspect()).state;
@@ -124,10 +129,16 @@ export class NodeContainer {
   }
 
   /**
-   * Cuts the power of the server's own disk: what the server did not sync is lost. The processes are frozen from then
-   * on, and must be killed.
+   * Cuts the power of the server's own disk, and holds the server down. What it did not sync is lost. No other fault kills or
+   * starts the server in between.
    */
-  async cutPower(): Promise<ProbeResult> {
+  async cutPower(): Promise<{ token: symbol; probe: ProbeResult }> {
+    const { token, result } = await this.process.holdAfter('down', () => this.shutDiskDown());
+    return { token, probe: result };
+  }
+
+  /** The processes are frozen from then on, and must be killed. */
+  private async shutDiskDown(): Promise<ProbeResult> {
     if ((await this.processState()) === 'stopped') {
       return { confirmed: true, detail: 'it was down, so that its disk had everything' };
     }

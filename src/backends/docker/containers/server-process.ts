@@ -88,6 +88,18 @@ export class ServerProcess {
     return token;
   }
 
+  /** Runs `act` and then adds a hold. Changes that other faults request meanwhile wait for both. */
+  async holdAfter<Result>(hold: Hold, act: () => Promise<Result>): Promise<{ token: symbol; result: Result }> {
+    const token = Symbol(hold);
+    const result = await this.enqueue(async () => {
+      const result = await act();
+      this.holds.set(token, hold);
+      return result;
+    });
+    await this.reachWantedState();
+    return { token, result };
+  }
+
   async release(token: symbol): Promise<void> {
     this.holds.delete(token);
     this.releases++;

@@ -47,8 +47,10 @@ export class DockerFaults implements Faults {
   constructor(private readonly options: DockerFaultsOptions) {
     this.links = new LinkFaults(options);
     this.processes = new ProcessFaults({ ...options, isAnyFaultInForce: () => this.inForce.size > 0 });
-    const { leader, commandOf, onDown } = options;
+    const { leader, commandOf, onDown, clock, calmFromUs } = options;
     const ports: NodeOptionsPorts = {
+      clock,
+      calmFromUs,
       system: leader.system,
       requests: leader.requests,
       original: options.options,

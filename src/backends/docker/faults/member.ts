@@ -5,7 +5,7 @@ import type { NodeContainer } from '../containers/node-container.js';
 
 /** A server in a container that leaves its cluster and returns. */
 export class ContainerMember implements MemberServer {
-  /** Keeps the server down while it has no data. */
+  /** Keeps the server down until it has been added and its disk emptied. */
   private hold: symbol | undefined;
 
   constructor(
@@ -24,16 +24,27 @@ export class ContainerMember implements MemberServer {
     this.node.process.mayEnd = true;
   }
 
-  async empty(): Promise<void> {
+  async stop(): Promise<void> {
     this.hold = await this.node.hold('down');
     this.onDown(this.id);
+  }
+
+  async empty(): Promise<void> {
     await this.node.emptyDisk();
   }
 
   async returns(files: Readonly<Record<string, string>>): Promise<ProbeResult> {
+    await this.node.writeFiles(files);
+    this.node.process.mayEnd = false;
+    return await this.start();
+  }
+
+  async staysOutside(): Promise<void> {
+    await this.start();
+  }
+
+  private async start(): Promise<ProbeResult> {
     const { node, hold } = this;
-    await node.writeFiles(files);
-    node.process.mayEnd = false;
     if (hold === undefined) await node.process.ensureState();
     else await node.release(hold);
     return await this.probeServing(this.id);

@@ -3,6 +3,7 @@ import type { ProbeResult } from '../../../ports/faults.js';
 import type { Requests } from '../../../ports/requests.js';
 import type { TraitorPlan } from '../../../ports/traitors.js';
 import { checkBehaviour } from '../../byzantine.js';
+import type { PatiencePorts } from '../../patience.js';
 import type { NodeContainer } from '../containers/node-container.js';
 import { retryProbe } from './retry-probe.js';
 
@@ -15,6 +16,7 @@ export class NodeBehaviour {
   constructor(
     private readonly node: NodeContainer,
     private readonly requests: Requests,
+    private readonly waiting: PatiencePorts,
   ) {}
 
   private get id(): NodeId {
@@ -42,7 +44,7 @@ export class NodeBehaviour {
   }
 
   private apply(): Promise<ProbeResult> {
-    return retryProbe(() => this.attempt());
+    return retryProbe(this.node, this.waiting, () => this.attempt());
   }
 
   private async attempt(): Promise<ProbeResult> {

@@ -3,6 +3,7 @@ import { z } from 'zod';
 import type { NodeId } from '../../../kernel/ids.js';
 import type { ProbeResult } from '../../../ports/faults.js';
 import type { Requests } from '../../../ports/requests.js';
+import type { PatiencePorts } from '../../patience.js';
 import type { NodeContainer } from '../containers/node-container.js';
 import { retryProbe } from './retry-probe.js';
 
@@ -32,6 +33,7 @@ export class NodeClock {
     private readonly requests: Requests,
     /** Requests to the sidecar, whose clock is never faulty. */
     private readonly sidecar: Requests,
+    private readonly waiting: PatiencePorts,
   ) {}
 
   get id(): NodeId {
@@ -74,7 +76,7 @@ export class NodeClock {
   }
 
   private applyOffset(): Promise<ProbeResult> {
-    return retryProbe(() => this.tryOffset());
+    return retryProbe(this.node, this.waiting, () => this.tryOffset());
   }
 
   private async tryOffset(): Promise<ProbeResult> {
@@ -128,7 +130,7 @@ export class NodeClock {
   }
 
   private applyRate(): Promise<ProbeResult> {
-    return retryProbe(() => this.tryRate());
+    return retryProbe(this.node, this.waiting, () => this.tryRate());
   }
 
   private async tryRate(): Promise<ProbeResult> {

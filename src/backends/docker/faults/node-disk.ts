@@ -3,6 +3,7 @@ import type { NodeId } from '../../../kernel/ids.js';
 import type { Random } from '../../../kernel/random.js';
 import type { Fault, ProbeResult } from '../../../ports/faults.js';
 import type { Requests } from '../../../ports/requests.js';
+import type { PatiencePorts } from '../../patience.js';
 import type { NodeContainer } from '../containers/node-container.js';
 import { DISK_FAULTS_FILE, DISK_REPORT_FILE, FILL_DISK } from '../containers/own-disk.js';
 import { retryProbe } from './retry-probe.js';
@@ -21,7 +22,7 @@ const REPORT_TIMEOUT_MS = 30_000;
 const REACTION_TIMEOUT_MS = 10_000;
 const LOOK_AGAIN_MS = 100;
 
-export interface NodeDiskPorts {
+export interface NodeDiskPorts extends PatiencePorts {
   readonly random: Random;
   readonly requests: Requests;
   /** Files in which a bit may be flipped. */
@@ -84,7 +85,8 @@ export class NodeDisk {
   private async applyDelay(lessMs?: number): Promise<ProbeResult> {
     const delayMs = [...this.delays.values()].reduce((sum, byMs) => sum + byMs, 0);
     await this.node.putFile('/assay', DELAY_FILE, `${delayMs}\n`);
-    return await retryProbe(async () => {
+    // A server that does not run needs no measurement, so there is nothing to wait for.
+    return await retryProbe({ isHindered: false }, this.ports, async () => {
       const state = await this.node.processState();
       if (state !== 'running') {
         return { confirmed: true, detail: `${this.id} is ${state}; each sync will take ${delayMs} ms longer` };
@@ -103,7 +105,7 @@ export class NodeDisk {
   private async fill(token: symbol): Promise<ProbeResult> {
     await this.spoil(token, 'full');
     let hasBegun = false;
-    return await retryProbe(async () => {
+    return await retryProbe(this.node, this.ports, async () => {
       const state = await this.node.processState();
       if (state === 'stopped') {
         const detail = hasBegun ? 'ended when its disk was full' : 'is stopped; its disk will be full';

@@ -3,13 +3,14 @@ import type { OptionValues } from '../../../contracts/upgrades.js';
 import type { NodeId } from '../../../kernel/ids.js';
 import type { ProbeResult } from '../../../ports/faults.js';
 import type { Requests } from '../../../ports/requests.js';
+import type { PatiencePorts } from '../../patience.js';
 import { checkOptions } from '../../upgrades.js';
 import type { NodeContainer, NodeSpec } from '../containers/node-container.js';
 import { retryProbe } from './retry-probe.js';
 
 const TIMEOUT_MS = 2000;
 
-export interface NodeOptionsPorts {
+export interface NodeOptionsPorts extends PatiencePorts {
   readonly system: System;
   readonly requests: Requests;
   /** The system's options at the start of the run. */
@@ -53,7 +54,7 @@ export class NodeOptions {
     const serving = await ports.probeServing(node.id);
     if (!serving.confirmed || node.isSpoilt) return serving;
     const wanted = Object.fromEntries(changed.map((name) => [name, options[name]]));
-    return await retryProbe(() => this.probe(wanted));
+    return await retryProbe(node, ports, () => this.probe(wanted));
   }
 
   private async probe(wanted: OptionValues): Promise<ProbeResult> {

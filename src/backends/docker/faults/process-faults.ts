@@ -1,7 +1,9 @@
 import { invariant } from '../../../kernel/errors.js';
 import type { NodeId } from '../../../kernel/ids.js';
 import type { Random } from '../../../kernel/random.js';
+import { msFromUs } from '../../../kernel/units.js';
 import type { Fault, InjectedFault, ProbeResult } from '../../../ports/faults.js';
+import { PATIENCE_MS, Patience, type PatiencePorts } from '../../patience.js';
 import type { NodeContainer } from '../containers/node-container.js';
 import { injected, summarize } from './injected.js';
 import { retryProbe } from './retry-probe.js';
@@ -10,10 +12,8 @@ import { retryProbe } from './retry-probe.js';
 const POWER_LOSS_FILE = 'power-loss.json';
 /** The most unsynced bytes that survive a power failure: enough to tear a record in its middle. */
 const MAX_TORN_BYTES = 256;
-/** Time in which a restarted node must answer while other faults are in force. */
-const SERVING_AMONG_FAULTS_MS = 60_000;
 
-export interface ProcessFaultsOptions {
+export interface ProcessFaultsOptions extends PatiencePorts {
   readonly nodes: ReadonlyMap<NodeId, NodeContainer>;
   /** The nodes' data folder in their containers. */
   readonly dataDir: string;
@@ -48,8 +48,9 @@ export class ProcessFaults {
   private async hold(kind: ProcessFault['kind'], id: NodeId): Promise<symbol> {
     const node = this.node(id);
     if (kind === 'pause') return await node.hold('paused');
-    if (kind === 'power' && node.hasOwnDisk) this.powerCuts.set(id, await node.cutPower());
-    const token = await node.hold('down');
+    const cut = kind === 'power' && node.hasOwnDisk ? await node.cutPower() : undefined;
+    if (cut) this.powerCuts.set(id, cut.probe);
+    const token = cut?.token ?? (await node.hold('down'));
     this.options.onDown(id);
     if (kind === 'power' && !node.hasOwnDisk) {
       const tornBytes = this.options.random.int(0, MAX_TORN_BYTES);
@@ -63,9 +64,16 @@ export class ProcessFaults {
   }
 
   private async probeHeld(kind: ProcessFault['kind'], id: NodeId): Promise<ProbeResult> {
-    // Another fault may be restarting the node. It is paused when that is done.
-    if (kind === 'pause') return await retryProbe(() => this.probePaused(id));
     const node = this.node(id);
+    if (kind === 'pause') {
+      // Another fault may be restarting the node. It is paused when that is done. The pause itself is not in the way.
+      const restarting = {
+        get isHindered() {
+          return node.isHeld('down');
+        },
+      };
+      return await retryProbe(restarting, this.options, () => this.probePaused(id));
+    }
     const state = await node.processState();
     const died = { confirmed: state === 'stopped', detail: `${id} is ${state} (exit code ${await node.exitCode()})` };
     if (kind === 'kill') return died;
@@ -91,7 +99,9 @@ export class ProcessFaults {
   /** Waits until the node answers, unless another fault holds it. */
   async probeReleased(id: NodeId): Promise<ProbeResult> {
     const node = this.node(id);
-    const beganMs = performance.now();
+    const { clock } = this.options;
+    const beganUs = clock.nowUs();
+    const patience = new Patience(this.options, PATIENCE_MS.restart);
     for (;;) {
       if (node.isSpoilt) return { confirmed: true, detail: `${id} need not answer: another fault spoils its disk` };
       // Another fault may still hold the node, or hold it again. The node is then in that fault's state.
@@ -99,7 +109,7 @@ export class ProcessFaults {
         const state = await node.process.examine();
         const confirmed = state !== 'running';
         // If it runs, the other fault has ended in the meantime, or the next one has only just begun.
-        if (isHeld(node) && (confirmed || performance.now() - beganMs > SERVING_AMONG_FAULTS_MS)) {
+        if (isHeld(node) && (confirmed || patience.isOver())) {
           return { confirmed, detail: `${id} is ${state}: another fault still holds it` };
         }
         continue;
@@ -107,12 +117,11 @@ export class ProcessFaults {
       const hadOthers = this.options.isAnyFaultInForce();
       const { releases } = node.process;
       const serving = await this.options.untilServing(id);
-      const tookMs = Math.round(performance.now() - beganMs);
+      const tookMs = Math.round(msFromUs(clock.nowUs() - beganUs));
       const detail = `${id} ${serving ? 'answers' : 'does not answer'} after ${tookMs} ms`;
       // Under other faults even a correct node may serve nobody, for example without a quorum.
       const wasHeld = () => node.isHeld('down') || node.process.releases > releases;
-      const isExcused =
-        (hadOthers || wasHeld() || this.options.isAnyFaultInForce()) && tookMs < SERVING_AMONG_FAULTS_MS;
+      const isExcused = (hadOthers || wasHeld() || this.options.isAnyFaultInForce()) && !patience.isOver();
       if (serving || !isExcused) return { confirmed: serving, detail };
       if ((await node.process.examine()) === 'stopped' && !wasHeld()) {
         return node.process.mayEnd

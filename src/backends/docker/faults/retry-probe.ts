@@ -1,24 +1,27 @@
-import { setTimeout as wait } from 'node:timers/promises';
 import { messageOf } from '../../../kernel/errors.js';
+import { usFromMs } from '../../../kernel/units.js';
+import { sleep } from '../../../ports/clock.js';
 import type { ProbeResult } from '../../../ports/faults.js';
+import { PATIENCE_MS, Patience, type PatiencePorts } from '../../patience.js';
+import type { NodeContainer } from '../containers/node-container.js';
 import { isStateChange } from '../engine/engine.js';
 
-/** Longer than a nemesis holds a node down by default. */
-const TIMEOUT_MS = 10_000;
 const BETWEEN_ATTEMPTS_MS = 300;
 
-/**
- * Repeats a probe until it confirms or the time is up. Meanwhile another nemesis may have killed or paused the node;
- * the default timeout outlasts that.
- */
-export async function retryProbe(attempt: () => Promise<ProbeResult>, timeoutMs = TIMEOUT_MS): Promise<ProbeResult> {
-  const untilMs = performance.now() + timeoutMs;
+/** Repeats a probe of a node until it confirms or the time is up. It outlasts other faults that keep the node from answering. */
+export async function retryProbe(
+  node: Pick<NodeContainer, 'isHindered'>,
+  ports: PatiencePorts,
+  attempt: () => Promise<ProbeResult>,
+): Promise<ProbeResult> {
+  const patience = new Patience(ports, PATIENCE_MS.probe);
   for (;;) {
     const probe = await attempt().catch((error: unknown): ProbeResult => {
       if (!isStateChange(error)) throw error;
       return { confirmed: false, detail: messageOf(error) };
     });
-    if (probe.confirmed || performance.now() >= untilMs) return probe;
-    await wait(BETWEEN_ATTEMPTS_MS);
+    if (probe.confirmed) return probe;
+    if (patience.isOver(node.isHindered)) return { confirmed: false, detail: patience.gaveUp(probe.detail) };
+    await sleep(ports.clock, usFromMs(BETWEEN_ATTEMPTS_MS));
   }
 }

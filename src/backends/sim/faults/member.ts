@@ -31,14 +31,17 @@ function memberOf(machines: Machines, id: NodeId): MemberServer {
     id,
     // A simulated server ends only because of an error, which is a crash.
     leaves: () => undefined,
-    async empty() {
+    async stop() {
       killed = killNodes(machines, [id]);
-      machine.node.disk.empty();
     },
+    empty: async () => machine.node.disk.empty(),
     returns: async (files) => {
       for (const [path, text] of Object.entries(files))
         machine.node.disk.put(path.slice(path.lastIndexOf('/') + 1), text);
       return await (killed ? killed.undo() : probeServing(machines, [id]));
+    },
+    async staysOutside() {
+      await killed?.undo();
     },
   };
 }

@@ -1,12 +1,21 @@
 import { describe, expect, it } from 'vitest';
 import { NodeContainer, type NodeSpec } from '../../../../../src/backends/docker/containers/node-container.js';
-import { ProcessFaults } from '../../../../../src/backends/docker/faults/process-faults.js';
+import { ProcessFaults, type ProcessFaultsOptions } from '../../../../../src/backends/docker/faults/process-faults.js';
 import { Random } from '../../../../../src/kernel/random.js';
+import { sleep } from '../../../../../src/ports/clock.js';
+import { HurriedClock } from '../../hurried-clock.js';
 import { OneContainer } from '../containers/one-container.js';
 
-async function started(): Promise<{ container: OneContainer; node: NodeContainer; faults: ProcessFaults }> {
+async function started(
+  more: Partial<ProcessFaultsOptions> = {},
+  spec: Partial<NodeSpec> = {},
+): Promise<{ container: OneContainer; node: NodeContainer; faults: ProcessFaults }> {
   const container = new OneContainer();
-  const node = new NodeContainer(container.engine, { id: 'n1', prefix: 'run' } as NodeSpec, async () => undefined);
+  const node = new NodeContainer(
+    container.engine,
+    { id: 'n1', prefix: 'run', ...spec } as NodeSpec,
+    async () => undefined,
+  );
   await node.process.start();
   const answers = async () => container.state.Running && !container.state.Paused;
   const faults = new ProcessFaults({
@@ -17,6 +26,9 @@ async function started(): Promise<{ container: OneContainer; node: NodeContainer
     untilServing: answers,
     answers,
     isAnyFaultInForce: () => true,
+    clock: new HurriedClock(),
+    calmFromUs: () => 0,
+    ...more,
   });
   return { container, node, faults };
 }
@@ -39,6 +51,7 @@ describe('faults of processes in Docker', () => {
     let restart: symbol | undefined;
     const probing = new ProcessFaults({
       ...{ nodes: new Map([['n1', node]]), dataDir: '/data', random: new Random(1), onDown: () => undefined },
+      ...{ clock: new HurriedClock(), calmFromUs: () => 0 },
       answers,
       isAnyFaultInForce: () => true,
       async untilServing() {
@@ -63,6 +76,30 @@ describe('faults of processes in Docker', () => {
     await nextTurn();
     await node.release(restart);
     expect((await paused).probe).toEqual({ confirmed: true, detail: 'n1 is paused and does not answer' });
+  });
+
+  it.each([
+    ['waits for a restarted node that answers only after a cut of two minutes', 120e6, true],
+    ['gives up a restarted node that does not answer for a minute after the last fault', 0, false],
+  ])('%s', async (_, calmFromUs, confirmed) => {
+    const clock = new HurriedClock();
+    const untilServing = () => sleep(clock, 15e6).then(() => clock.nowUs() > 120e6);
+    const { faults } = await started({ clock, calmFromUs: () => calmFromUs, untilServing });
+    const kill = await faults.inject({ kind: 'kill', nodes: ['n1'] });
+    expect(await kill.undo()).toMatchObject({ confirmed });
+  });
+
+  it('lets another fault kill a node only when its power is cut', async () => {
+    const { container, node, faults } = await started({}, { ownDisk: '/data' });
+    container.engine.execute = async () => {
+      void node.hold('down');
+      for (let turns = 0; turns < 5; turns++) await nextTurn();
+      return { exitCode: container.state.Running ? 0 : 137, output: '' };
+    };
+    expect((await faults.inject({ kind: 'power', nodes: ['n1'] })).probe).toEqual({
+      confirmed: true,
+      detail: 'n1 is stopped (exit code 137); its disk lost what was not synced',
+    });
   });
 });
 

@@ -7,3 +7,8 @@ import type { FaultEvent } from '../history/events.js';
 export function leavesLinksUnhealed({ phase, probe, fault }: FaultEvent): boolean {
   return phase === 'heal' && !probe.confirmed && 'links' in fault;
 }
+
+/** Whether the harness has given up adding removed nodes again. They do not count towards a quorum from then on. */
+export function leavesOutsiders({ phase, probe, fault }: FaultEvent): boolean {
+  return phase === 'heal' && !probe.confirmed && fault.kind === 'remove-member';
+}

@@ -1,0 +1,75 @@
+import { describe, expect, it } from 'vitest';
+import type { LeaderPorts } from '../../../src/backends/ask-leader.js';
+import { type MemberServer, Removal } from '../../../src/backends/membership.js';
+import type { MembershipChange } from '../../../src/ports/membership.js';
+import { HurriedClock } from './hurried-clock.js';
+
+/** A removal of n2 that is undone at once. `deeds` lists what the leader confirmed and what happened to the server. */
+async function undone(
+  returnsEmpty: boolean,
+  refuses: (change: MembershipChange['change'], isUndo: boolean) => boolean,
+) {
+  const deeds: string[] = [];
+  const doing = (deed: string) => async () => void deeds.push(deed);
+  let isUndo = false;
+  const system = {
+    returnsEmpty,
+    status: async () => ({ up: true, role: 'leader' }),
+    async changeMembership(_requests: unknown, _leader: string, { change }: MembershipChange) {
+      if (refuses(change, isUndo)) return { confirmed: false, detail: `no ${change}` };
+      deeds.push(change);
+      return { confirmed: true, detail: change };
+    },
+  };
+  const server: MemberServer = {
+    ...{ id: 'n2', leaves: () => undefined },
+    ...{ stop: doing('stop'), empty: doing('empty'), staysOutside: doing('start outside') },
+    async returns() {
+      deeds.push('start');
+      return { confirmed: true, detail: 'runs' };
+    },
+  };
+  const ports = { system, nodes: ['n1'], clock: new HurriedClock(), calmFromUs: () => 0 } as unknown as LeaderPorts;
+  const removal = new Removal(ports, server, true);
+  await removal.confirm();
+  isUndo = true;
+  return { ...(await removal.undo()), deeds };
+}
+
+describe('a server that is replaced', () => {
+  it('loses its data between its addition and its start', async () => {
+    expect(await undone(false, () => false)).toMatchObject({
+      confirmed: true,
+      deeds: ['remove', 'stop', 'add', 'empty', 'start', 'promote'],
+    });
+  });
+
+  it('keeps its data if no leader adds it', async () => {
+    expect(await undone(false, (change) => change === 'add')).toMatchObject({
+      confirmed: false,
+      deeds: ['remove', 'stop', 'start outside'],
+    });
+  });
+
+  it('keeps its data if no leader confirmed its removal', async () => {
+    const { deeds } = await undone(false, (change) => change === 'remove');
+    expect(deeds).toEqual(['add', 'start', 'promote']);
+  });
+});
+
+describe('a server that can only return with an empty disk', () => {
+  it('stays down if no leader adds it', async () => {
+    const { detail, deeds } = await undone(true, (change) => change === 'add');
+    expect(deeds).toEqual(['remove', 'stop']);
+    expect(detail).toMatch(/^no add \(the harness gave up after .*\); n2 was not added and stays down$/);
+  });
+
+  it('is removed again if nobody knows whether it was removed', async () => {
+    const { deeds } = await undone(true, (change, isUndo) => change === 'remove' && !isUndo);
+    expect(deeds).toEqual(['remove', 'stop', 'add', 'empty', 'start', 'promote']);
+  });
+
+  it('is left alone if that fails too', async () => {
+    expect(await undone(true, (change) => change === 'remove')).toMatchObject({ confirmed: false, deeds: [] });
+  });
+});
