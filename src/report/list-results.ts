@@ -5,6 +5,7 @@ import { z } from 'zod';
 import type { Verdict } from '../contracts/checker.js';
 import { messageOf } from '../kernel/errors.js';
 import { CAMPAIGN_FILES, type CampaignRecord, campaignRecordSchema } from '../store/campaign-record.js';
+import { parseRecord } from '../store/parse-record.js';
 import { EXPLORATION_FILE, HUNT_FILE, type ResultsStore, RUN_RECORD_FILE, RunFolder } from '../store/results.js';
 import type { RunRecord } from '../store/run-record.js';
 
@@ -78,14 +79,14 @@ async function readEntry(path: string, id: string): Promise<ListEntry | undefine
       return {
         ...common,
         kind: 'campaign',
-        campaign: campaignRecordSchema.parse(JSON.parse(text)),
+        campaign: campaignRecordSchema.parse(parseRecord(text)),
         hasCertificate: existsSync(join(path, 'certificate.html')),
       };
     }
     const search = SEARCHES.find(({ file }) => existsSync(join(path, file)));
     if (search) {
       const text = await readFile(join(path, search.file), 'utf8');
-      return { ...common, ...search, kind: 'hunt', hunt: listedHuntSchema.parse(JSON.parse(text)) };
+      return { ...common, ...search, kind: 'hunt', hunt: listedHuntSchema.parse(parseRecord(text)) };
     }
     if (existsSync(join(path, RUN_RECORD_FILE))) {
       return { ...common, kind: 'run', run: await new RunFolder(path).readRecord() };

@@ -1,6 +1,7 @@
 import { readFileSync } from 'node:fs';
 import type { z } from 'zod';
 import { AssayError, messageOf } from '../kernel/errors.js';
+import { parseRecord } from '../store/parse-record.js';
 import type { ResultKind, ResultsStore } from '../store/results.js';
 import type { UsersPlugin } from '../store/users-plugins.js';
 
@@ -31,7 +32,7 @@ export function earlierSearch<Stored extends Choices & { readonly id: string }>(
   const file = store.open(name, kind).file(kind.file);
   let record: Stored;
   try {
-    record = schema.parse(JSON.parse(readFileSync(file, 'utf8')));
+    record = schema.parse(parseRecord(readFileSync(file, 'utf8')));
   } catch (error) {
     throw new AssayError('bad-file', `${file} is no ${noun}'s record: ${messageOf(error)}`, `Start a new ${noun}.`, {
       cause: error,

@@ -15,6 +15,7 @@ import { readFile } from 'node:fs/promises';
 import { basename, dirname, join, resolve } from 'node:path';
 import { ByteBatch } from '../kernel/byte-batch.js';
 import { AssayError, messageOf } from '../kernel/errors.js';
+import { parseRecord } from './parse-record.js';
 import { COMPRESSED } from './recorded-file.js';
 import { type RunRecord, runRecordSchema } from './run-record.js';
 
@@ -83,7 +84,7 @@ export class RunFolder {
       throw new AssayError('not-found', `${this.path} holds no run: ${messageOf(error)}`, LIST_RUNS, { cause: error });
     }
     try {
-      return runRecordSchema.parse(JSON.parse(text));
+      return runRecordSchema.parse(parseRecord(text));
     } catch (error) {
       throw new AssayError('bad-file', `${file} is not a run record: ${messageOf(error)}`, LIST_RUNS, { cause: error });
     }

@@ -1,5 +1,6 @@
 import { z } from 'zod';
 import { AssayError, messageOf } from '../kernel/errors.js';
+import { parseRecord } from './parse-record.js';
 import { decoded, readBytes } from './read-bytes.js';
 import { type RunOptions, runOptionsSchema } from './run-record.js';
 import { type Schedule, scheduleSchema } from './schedule.js';
@@ -36,7 +37,7 @@ export async function readScheduleFile(file: string): Promise<ScheduledRun> {
   const wayOut = `Correct it, or have \`assay shrink RUN\` write a new ${SCHEDULE_FILE}.`;
   let json: unknown;
   try {
-    json = JSON.parse(text);
+    json = parseRecord(text);
   } catch (error) {
     throw new AssayError('bad-file', `${file} is not JSON: ${messageOf(error)}`, wayOut, { cause: error });
   }

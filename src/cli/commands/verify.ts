@@ -1,12 +1,18 @@
 import type { KeyObject } from 'node:crypto';
 import { existsSync, statSync } from 'node:fs';
+import { basename, dirname, join } from 'node:path';
 import type { Command } from 'commander';
 import pc from 'picocolors';
 import { worstVerdict } from '../../contracts/checker.js';
+import { CERTIFICATE_PAGES } from '../../runner/certification/certificate/certificate-pages.js';
 import { CERTIFICATE_FILES } from '../../runner/certification/certificate/schema.js';
-import { type VerifyDepth, verifyCertificate } from '../../runner/certification/certificate/verify-certificate.js';
+import {
+  type Verification,
+  type VerifyDepth,
+  verifyCertificate,
+} from '../../runner/certification/certificate/verify-certificate.js';
 import { openCampaign } from '../../runner/certification/open-campaign.js';
-import { loadCatalogue } from '../../runner/plugins/catalogue.js';
+import { loadNamedPlugins } from '../../runner/plugins/named-plugins.js';
 import { RUN_DEFAULTS } from '../../runner/run/defaults.js';
 import { ResultsStore } from '../../store/results.js';
 import { EXIT } from '../exit-codes.js';
@@ -25,13 +31,15 @@ const HEADLINES = {
 } as const;
 
 const SEAL_ONLY = 'The certificate is unchanged. The results were not checked.';
+const COVERED_ONLY = 'What the certificate covers is unchanged. It does not cover every file here.';
 
-/** The most changes that the terminal shows. */
-const MAX_CHANGES = 12;
+/** The most sentences of one kind that the terminal shows. */
+const MAX_SENTENCES = 12;
 
 interface VerifyFlags {
   readonly publicKey?: KeyObject;
   readonly depth: VerifyDepth;
+  readonly plugins?: readonly string[];
   readonly results: string;
 }
 
@@ -44,9 +52,14 @@ export function addVerify(program: Command, session: Session): void {
     .addOption(
       choiceFlag(
         'depth',
-        'how much to check. seal: the certificate alone; files: also the stored results; histories: also their verdicts; replay: also repeat the simulated runs',
+        'how much to check. seal: the certificate and its pages alone; files: also the stored results; histories: also their verdicts; replay: also repeat the simulated runs',
         DEPTHS,
       ).default('histories'),
+    )
+    .option(
+      '--plugins <names>',
+      'run these plugins of the working folder, named by their files, to judge their histories again; or all (default: none)',
+      (text, earlier: readonly string[] = []) => [...earlier, ...text.split(',').map((name) => name.trim())],
     )
     .addOption(resultsFlag())
     .option('--json', 'print what was changed, and what was checked, as JSON')
@@ -54,6 +67,7 @@ export function addVerify(program: Command, session: Session): void {
       'after',
       `
 The certificate is a file certificate.json, or a campaign: its id, its folder or latest.
+Results may come with other people's code, so no plugin runs unless you name it.
 The exit code is 0 only if nothing was changed and the certificate's own verdict is valid.
 
 Example:
@@ -61,26 +75,46 @@ Example:
   npx assay certify raft --backend sim --sign-key key.pem
   npx assay verify latest --public-key key.pub`,
     )
-    .action(async (name: string, { publicKey, depth, results }: VerifyFlags) => {
-      const isFile = existsSync(name) && statSync(name).isFile();
-      const { folder } = isFile ? { folder: undefined } : await openCampaign(new ResultsStore(results), name);
-      const file = folder?.file(CERTIFICATE_FILES.json) ?? name;
-      const catalogue = await loadCatalogue(session.folder);
+    .action(async (name: string, { publicKey, depth, plugins = [], results }: VerifyFlags) => {
+      const file = await certificateFile(name, results);
+      const judges = depth === 'histories' || depth === 'replay';
+      if (!judges && plugins.length > 0) session.note(`--plugins has no effect with --depth ${depth}.`);
+      const catalogue = await loadNamedPlugins(session.folder, judges ? plugins : []);
       const verification = await session.interruptible((signal) =>
         verifyCertificate(file, { catalogue, signal, publicKey, depth, budgetMs: RUN_DEFAULTS.checkBudgetMs }),
       );
-      const { intact, certificate, changes, unchecked, proved } = verification;
-      const headline = depth === 'seal' && intact === 'valid' ? SEAL_ONLY : HEADLINES[intact];
-      session.print(`${pc.bold(verdictWord(intact))}: ${headline}`);
-      for (const change of changes.slice(0, MAX_CHANGES)) session.print(`  ${pc.red('✗')} ${change}`);
-      if (changes.length > MAX_CHANGES) session.print(`    and ${changes.length - MAX_CHANGES} more; --json shows all`);
-      for (const text of unchecked.slice(0, MAX_CHANGES)) session.print(`  ${pc.yellow('?')} ${text}`);
-      for (const text of proved) session.print(`  ${pc.green('✓')} ${text}`);
-      if (intact !== 'invalid') {
-        session.print(`\nIt certifies: ${verdictWord(certificate.verdict)}. ${certificate.statement}`);
-        session.print(certificate.meaning);
-      }
+      printVerification(verification, depth, session);
+      const { intact, certificate } = verification;
       session.printJson({ ...verification, certificate: { ...certificate, runs: certificate.runs.length } });
       session.exitCode = EXIT[worstVerdict([intact, certificate.verdict])];
     });
+}
+
+/** The JSON of the certificate that the user means: by that file, one of its pages, or its campaign. */
+async function certificateFile(name: string, results: string): Promise<string> {
+  if (!existsSync(name) || !statSync(name).isFile()) {
+    return (await openCampaign(new ResultsStore(results), name)).folder.file(CERTIFICATE_FILES.json);
+  }
+  const isPage = Object.hasOwn(CERTIFICATE_PAGES, basename(name));
+  return isPage ? join(dirname(name), CERTIFICATE_FILES.json) : name;
+}
+
+function printVerification(verification: Verification, depth: VerifyDepth, session: Session): void {
+  const { intact, certificate, changes, unchecked, uncovered, leftOut, proved } = verification;
+  const ofValid = uncovered.length > 0 ? COVERED_ONLY : HEADLINES.valid;
+  const headline = intact === 'valid' ? (depth === 'seal' ? SEAL_ONLY : ofValid) : HEADLINES[intact];
+  session.print(`${pc.bold(verdictWord(intact))}: ${headline}`);
+  const list = (sign: string, sentences: readonly string[]): void => {
+    for (const sentence of sentences.slice(0, MAX_SENTENCES)) session.print(`  ${sign} ${sentence}`);
+    if (sentences.length > MAX_SENTENCES)
+      session.print(`    and ${sentences.length - MAX_SENTENCES} more; --json shows all`);
+  };
+  list(pc.red('✗'), changes);
+  list(pc.yellow('?'), unchecked);
+  list(pc.yellow('!'), uncovered);
+  list(pc.green('✓'), proved);
+  list('–', leftOut);
+  if (intact === 'invalid') return;
+  session.print(`\nIt certifies: ${verdictWord(certificate.verdict)}. ${certificate.statement}`);
+  session.print(certificate.meaning);
 }

@@ -2,6 +2,7 @@ import { readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { AssayError, messageOf } from '../../kernel/errors.js';
 import { CAMPAIGN_FILES, type CampaignRecord, campaignRecordSchema } from '../../store/campaign-record.js';
+import { parseRecord } from '../../store/parse-record.js';
 import type { ResultsStore, RunFolder } from '../../store/results.js';
 
 /**
@@ -29,7 +30,7 @@ export function campaignIn(store: ResultsStore, id: string): CampaignRecord | un
 /** @throws AssayError `bad-file` */
 export function readCampaign(file: string): CampaignRecord {
   try {
-    return campaignRecordSchema.parse(JSON.parse(readFileSync(file, 'utf8')));
+    return campaignRecordSchema.parse(parseRecord(readFileSync(file, 'utf8')));
   } catch (error) {
     throw new AssayError(
       'bad-file',

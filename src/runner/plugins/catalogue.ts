@@ -56,8 +56,12 @@ const brokenIn = new WeakMap<object, readonly BrokenFile[]>();
  * of Assay's own of the same name. A file that gives no plugin is listed as `broken`, and stops only what needs it.
  *
  * @param folder undefined for Assay's own plugins alone
+ * @param admits whether a file of the user's may be imported. Default: all may.
  */
-export async function loadCatalogue(folder: string | undefined): Promise<Catalogue> {
+export async function loadCatalogue(
+  folder: string | undefined,
+  admits: (file: string) => boolean = () => true,
+): Promise<Catalogue> {
   const own = (kind: PluginKind) => [...builtInFiles(kind).values()];
   const catalogue = await loadPluginFiles({
     systems: own('systems'),
@@ -68,7 +72,7 @@ export async function loadCatalogue(folder: string | undefined): Promise<Catalog
   // In a checkout of Assay, `folder` holds the sources of the plugins that were loaded from the build.
   const isCheckout = resolve(folder) === packageFolder();
   const withUsers = <T extends Plugin>(kind: PluginKind, builtIn: ReadonlyMap<string, T>) => {
-    const files = pluginFiles(resolve(folder, kind));
+    const files = pluginFiles(resolve(folder, kind)).filter((file) => admits(file));
     return addPlugins(builtIn, kind, isCheckout ? files.filter((file) => !builtInFiles(kind).has(stem(file))) : files);
   };
   const plugins = {

@@ -1,8 +1,9 @@
 import { generateKeyPairSync } from 'node:crypto';
-import { existsSync, readFileSync, renameSync, writeFileSync } from 'node:fs';
-import { join } from 'node:path';
+import { existsSync, readdirSync, readFileSync, renameSync, rmSync, symlinkSync, writeFileSync } from 'node:fs';
+import { dirname, join } from 'node:path';
 import { gunzipSync, gzipSync } from 'node:zlib';
 import { expect, it } from 'vitest';
+import { renderHtml } from '../../../src/report/run-html.js';
 import { issueCertificate } from '../../../src/runner/certification/certificate/issue-certificate.js';
 import { certificateText, seal } from '../../../src/runner/certification/certificate/seal.js';
 import {
@@ -13,7 +14,7 @@ import { certify } from '../../../src/runner/certification/certify.js';
 import { RunFolder } from '../../../src/store/results.js';
 import { SMALL, smallEnvironment } from '../../support/small-campaign.js';
 
-it('a certificate shows every change of a byte in the options, histories and verdicts', async () => {
+it('a certificate shows every change of a byte in the options, histories, verdicts and pages', async () => {
   const { privateKey, publicKey } = generateKeyPairSync('ed25519');
   const environment = await smallEnvironment({ signKey: privateKey });
   const { record, folder } = await certify(SMALL, environment);
@@ -23,7 +24,7 @@ it('a certificate shows every change of a byte in the options, histories and ver
     verifyCertificate(file, { catalogue, signal, budgetMs: 60_000, publicKey, ...options });
 
   const untouched = await verify({ depth: 'replay' });
-  expect(untouched).toMatchObject({ intact: 'valid', changes: [], unchecked: [] });
+  expect(untouched).toMatchObject({ intact: 'valid', changes: [], unchecked: [], uncovered: [] });
   expect(untouched.certificate.totals.runs).toBe(4);
   expect(untouched.proved.join(' ')).toMatch(/4 of 4 simulated runs repeated, with the same events/);
 
@@ -31,7 +32,10 @@ it('a certificate shows every change of a byte in the options, histories and ver
   if (run === undefined) throw new Error('no run');
   const evidence = Object.keys(run.files).map((name) => join(store.path, run.id, name));
   expect(evidence.length).toBeGreaterThanOrEqual(2);
-  for (const path of [...evidence, join(folder, 'campaign.json')]) {
+  const report = join(store.path, run.id, 'report.html');
+  const ofCampaign = readdirSync(folder).filter((name) => name !== 'certificate.json');
+  expect(ofCampaign).toEqual(['campaign.html', 'campaign.json', 'certificate.html', 'certificate.txt', 'junit.xml']);
+  for (const path of [...evidence, report, ...ofCampaign.map((name) => join(folder, name))]) {
     const bytes = readFileSync(path);
     for (let sample = 0; sample < 8; sample++) {
       const changed = Buffer.from(bytes);
@@ -43,6 +47,33 @@ it('a certificate shows every change of a byte in the options, histories and ver
     }
     writeFileSync(path, bytes);
   }
+
+  // A report may be written again from the certified files, or be deleted.
+  writeFileSync(report, await renderHtml(dirname(report), { aroundUs: 2_000_000 }));
+  expect(await verify({ depth: 'files' })).toMatchObject({ intact: 'valid', leftOut: [] });
+  rmSync(report);
+  expect((await verify({ depth: 'files' })).leftOut).toEqual([expect.stringContaining('1 report was deleted')]);
+
+  // An added page is named. Added evidence is a change, also behind a link.
+  const [page, trace] = [join(folder, 'summary.html'), join(store.path, run.id, 'trace.ndjson')];
+  writeFileSync(page, 'All is well.');
+  symlinkSync(page, trace);
+  expect(await verify({ depth: 'files' })).toMatchObject({
+    changes: [`${run.id}/trace.ndjson was added.`],
+    uncovered: [expect.stringContaining('summary.html')],
+  });
+  for (const path of [page, trace]) rmSync(path);
+
+  // A page cannot show another digest, or a signer whose signature was taken away.
+  const text = join(folder, 'certificate.txt');
+  const honest = readFileSync(text, 'utf8');
+  writeFileSync(text, honest.replace(untouched.certificate.digest, '0'.repeat(64)));
+  expect((await verify({ depth: 'seal' })).changes).toEqual(['certificate.txt is not the page of this certificate.']);
+  writeFileSync(text, honest);
+  const { signature: _signature, ...unsigned } = untouched.certificate;
+  writeFileSync(file, certificateText(unsigned));
+  expect((await verify({ depth: 'seal', publicKey: undefined })).changes).toHaveLength(2);
+  writeFileSync(file, certificateText(untouched.certificate));
 
   // Another key does not fit, and without a key in question anyone's would.
   const stranger = generateKeyPairSync('ed25519').publicKey;
@@ -66,6 +97,7 @@ it('a certificate shows every change of a byte in the options, histories and ver
 
   // A certificate that does not mention a run hides nothing.
   const { digest: _, signature: __, ...content } = forged.certificate;
+  for (const name of ['certificate.html', 'certificate.txt']) rmSync(join(folder, name));
   writeFileSync(file, certificateText(seal({ ...content, runs: content.runs.slice(1) })));
   const { changes } = await verify({ depth: 'files', publicKey: undefined });
   expect(changes).toEqual([`campaign.json has "${run.title}: valid", but the certificate has not.`]);

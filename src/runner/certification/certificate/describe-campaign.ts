@@ -5,7 +5,16 @@ import type { Certificate } from './schema.js';
 /** The parts of a certificate that follow from the campaign's record alone, so that they can be compared with it. */
 export type CampaignFacts = Pick<
   Certificate,
-  'system' | 'verdict' | 'campaign' | 'command' | 'startedAt' | 'totals' | 'faults' | 'coverage' | 'notTested'
+  | 'system'
+  | 'verdict'
+  | 'campaign'
+  | 'command'
+  | 'startedAt'
+  | 'totals'
+  | 'faults'
+  | 'coverage'
+  | 'usersPlugins'
+  | 'notTested'
 >;
 
 export function factsOf(campaign: CampaignRecord): CampaignFacts {
@@ -37,6 +46,7 @@ export function factsOf(campaign: CampaignRecord): CampaignFacts {
       acknowledged: total(({ faults }) => faults[kind]?.ok ?? 0),
     })),
     ...(reach && { coverage: { reached: reach.classes.length - never.length, of: reach.classes.length, never } }),
+    ...(campaign.usersPlugins && { usersPlugins: campaign.usersPlugins }),
     notTested: [...campaign.leftOut, ...(campaign.budget?.leftOut.map((title) => `${title}: no time`) ?? [])],
   };
 }

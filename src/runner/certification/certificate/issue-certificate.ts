@@ -2,11 +2,11 @@ import type { KeyObject } from 'node:crypto';
 import { existsSync } from 'node:fs';
 import { join } from 'node:path';
 import { CAMPAIGN_FILES, type CampaignRecord } from '../../../store/campaign-record.js';
-import { RUN_RECORD_FILE, RunFolder } from '../../../store/results.js';
+import { REPORT_FILE, RUN_RECORD_FILE, RunFolder } from '../../../store/results.js';
+import { CERTIFICATE_PAGES, hashPages } from './certificate-pages.js';
 import { factsOf, MEANING, statementOf } from './describe-campaign.js';
-import { renderCertificateHtml, renderCertificateText } from './render-certificate.js';
-import { hashFile, hashRunFiles } from './run-files.js';
-import { CERTIFICATE_FILES, type Certificate } from './schema.js';
+import { filesIn, hashFiles } from './run-files.js';
+import { CERTIFICATE_FILES, type Certificate, type CertificateContent, type CertifiedFolder } from './schema.js';
 import { certificateText, seal } from './seal.js';
 
 /**
@@ -41,26 +41,34 @@ export async function issueCertificate(
       seed,
       verdict,
       ...(record?.streamHash !== undefined && { events: record.streamHash }),
-      files: await hashRunFiles(run.path),
+      ...(await hashRun(run.path)),
     });
   }
   const { system, verdict, ...facts } = factsOf(campaign);
-  const certificate = seal(
-    {
-      format: 1,
-      system,
-      verdict,
-      statement: statementOf(campaign),
-      meaning: MEANING[verdict],
-      ...facts,
-      versions: Object.fromEntries([...versions].map(([fact, values]) => [fact, [...values]])),
-      runs,
-      files: { [CAMPAIGN_FILES.json]: await hashFile(folder.file(CAMPAIGN_FILES.json)) },
-    },
-    privateKey,
-  );
+  const replaced: CertifiedFolder[] = [];
+  for (const { runId } of campaign.replaced ?? [])
+    replaced.push({ id: runId, ...(await hashRun(join(results, runId))) });
+  const content: CertificateContent = {
+    format: 1,
+    system,
+    verdict,
+    statement: statementOf(campaign),
+    meaning: MEANING[verdict],
+    ...facts,
+    versions: Object.fromEntries([...versions].map(([fact, values]) => [fact, [...values]])),
+    runs,
+    ...(replaced.length > 0 && { replaced }),
+    files: await hashFiles(folder.path, Object.values(CAMPAIGN_FILES)),
+  };
+  const certificate = seal({ ...content, pages: hashPages(seal(content, privateKey)) }, privateKey);
   folder.write(CERTIFICATE_FILES.json, certificateText(certificate));
-  folder.write(CERTIFICATE_FILES.html, renderCertificateHtml(certificate));
-  folder.write(CERTIFICATE_FILES.text, renderCertificateText(certificate));
+  for (const [name, render] of Object.entries(CERTIFICATE_PAGES)) folder.write(name, render(certificate));
   return certificate;
+}
+
+/** Leaves out the files that a killed harness left half written. */
+async function hashRun(folder: string): Promise<Omit<CertifiedFolder, 'id'>> {
+  const paths = filesIn(folder).filter((path) => !path.endsWith('.tmp'));
+  const { [REPORT_FILE]: report, ...files } = await hashFiles(folder, paths);
+  return { files, ...(report !== undefined && { report }) };
 }

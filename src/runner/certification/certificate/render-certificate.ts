@@ -3,6 +3,7 @@ import { html, type Markup } from '../../../report/page/markup.js';
 import { renderPage } from '../../../report/page/shell.js';
 import { VERDICT_WORDS, verdictBadge, verdictSign } from '../../../report/page/verdict-badge.js';
 import { readableTime } from '../../../report/page/verdict-banner.js';
+import { describePlugins } from '../../../store/users-plugins.js';
 import { fingerprint, parsePublicLine } from './keys.js';
 import type { Certificate } from './schema.js';
 
@@ -25,7 +26,7 @@ export function renderCertificateText(certificate: Certificate): string {
     'Runs',
     ...runs.map(({ verdict, title, seed }) => `  ${verdict.padEnd(7)}  ${title}, seed ${seed}`),
     '',
-    HOW_TO_VERIFY,
+    howToVerify(certificate),
     '',
   ].join('\n');
 }
@@ -58,15 +59,24 @@ ${notTested.length === 0 ? undefined : html`<section id="left-out"><h2>Not teste
         html`<tr><td class="nowrap">${verdictBadge(run.verdict)}</td><th scope="row">${run.title}</th><td class="number" data-label="seed">${run.seed}</td></tr>`,
     )}</tbody></table></section>
 </main>
-<footer class="column">${HOW_TO_VERIFY}</footer>`,
+<footer class="column">${howToVerify(certificate)}</footer>`,
   });
 }
 
-const HOW_TO_VERIFY =
-  'This page can be changed by anyone. Only certificate.json can be checked: npx assay verify certificate.json';
+/** The pages of a certificate without `pages` are verified by their words, so these must stay as they were. */
+function howToVerify({ pages }: Certificate): string {
+  return pages === undefined
+    ? 'This page can be changed by anyone. Only certificate.json can be checked: npx assay verify certificate.json'
+    : 'To check this page and the results, run your own installation of Assay: assay verify certificate.json';
+}
+
+/** The fingerprint of the key that signed the certificate, or "nobody". */
+export function signerOf({ signature }: Certificate): string {
+  return signature ? fingerprint(parsePublicLine(signature.publicKey)) : 'nobody';
+}
 
 function rowsOf(certificate: Certificate): [name: string, value: string][] {
-  const { totals, coverage, versions, signature } = certificate;
+  const { totals, coverage, versions, usersPlugins } = certificate;
   return [
     ['Campaign', certificate.campaign],
     ['Started', certificate.startedAt],
@@ -83,10 +93,11 @@ function rowsOf(certificate: Certificate): [name: string, value: string][] {
           ] satisfies [string, string],
         ]
       : []),
+    ...(usersPlugins ? [['Plugins', describePlugins(usersPlugins)] satisfies [string, string]] : []),
     ...Object.entries(versions).map(([fact, values]): [string, string] => [fact, values.join('; ')]),
     ['Repeat', certificate.command],
     ['Digest', certificate.digest],
-    ['Signed by', signature ? fingerprint(parsePublicLine(signature.publicKey)) : 'nobody'],
+    ['Signed by', signerOf(certificate)],
   ];
 }
 

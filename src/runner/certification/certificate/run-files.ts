@@ -1,27 +1,33 @@
 import { createHash } from 'node:crypto';
-import { createReadStream, existsSync, readdirSync } from 'node:fs';
+import { createReadStream, readdirSync, statSync } from 'node:fs';
 import { join, relative, sep } from 'node:path';
 import { pipeline } from 'node:stream/promises';
-import { REPORT_FILE } from '../../../store/results.js';
 
-/**
- * SHA-256 of each file below a run's folder, by its path. The report is left out, because `assay report` writes it
- * again, and so are files that a killed harness left half written.
- */
-export async function hashRunFiles(folder: string): Promise<Record<string, string>> {
-  if (!existsSync(folder)) return {};
-  const files = readdirSync(folder, { withFileTypes: true, recursive: true })
-    .filter((entry) => entry.isFile())
+/** The paths of the files below a folder, those behind links included. */
+export function filesIn(folder: string): string[] {
+  if (!statSync(folder, { throwIfNoEntry: false })?.isDirectory()) return [];
+  return readdirSync(folder, { withFileTypes: true, recursive: true })
+    .filter((entry) => !entry.isDirectory())
     .map((entry) => relative(folder, join(entry.parentPath, entry.name)).split(sep).join('/'))
-    .filter((path) => path !== REPORT_FILE && !path.endsWith('.tmp'))
     .sort();
-  const hashes: Record<string, string> = {};
-  for (const path of files) hashes[path] = await hashFile(join(folder, path));
-  return hashes;
 }
 
-export async function hashFile(file: string): Promise<string> {
-  const hash = createHash('sha256');
-  await pipeline(createReadStream(file), hash);
-  return hash.digest('hex');
+/** SHA-256 of each of these files of a folder that exists. */
+export async function hashFiles(folder: string, paths: readonly string[]): Promise<Record<string, string>> {
+  const hashes: [path: string, hash: string][] = [];
+  for (const path of paths.filter((each) => isFile(join(folder, each)))) {
+    const hash = createHash('sha256');
+    await pipeline(createReadStream(join(folder, path)), hash);
+    hashes.push([path, hash.digest('hex')]);
+  }
+  return Object.fromEntries(hashes);
+}
+
+/** False for a pipe or a device, whose reading might never end, and for a link that leads nowhere. */
+export function isFile(path: string): boolean {
+  try {
+    return statSync(path).isFile();
+  } catch {
+    return false;
+  }
 }

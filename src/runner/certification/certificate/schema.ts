@@ -1,4 +1,5 @@
 import { z } from 'zod';
+import { usersPluginsSchema } from '../../../store/users-plugins.js';
 
 /** The files of a certificate, in the campaign's folder. */
 export const CERTIFICATE_FILES = {
@@ -11,6 +12,14 @@ const sha256Schema = z.string().regex(/^[0-9a-f]{64}$/);
 const verdictSchema = z.enum(['valid', 'invalid', 'unknown']);
 const countSchema = z.number().int().nonnegative();
 const filesSchema = z.record(z.string(), sha256Schema);
+
+const runFolderSchema = z.object({
+  id: z.string().describe("Name of the run's folder, next to the campaign's."),
+  files: filesSchema.describe('SHA-256 of each file but the report.'),
+  report: sha256Schema
+    .optional()
+    .describe('SHA-256 of the report. `assay report` may replace it by another of the same run.'),
+});
 
 /** `results/certificate.schema.json` is generated from this schema with `npm run docs`. */
 export const certificateSchema = z
@@ -42,20 +51,25 @@ export const certificateSchema = z
       .object({ reached: countSchema, of: countSchema, never: z.array(z.string()) })
       .optional()
       .describe("Actions, outcomes and states in the nodes' traces. Absent for a system without traces."),
+    usersPlugins: usersPluginsSchema.describe(
+      "The systems, workloads and nemeses that took part and are not Assay's own.",
+    ),
     notTested: z.array(z.string()),
     runs: z.array(
-      z.object({
-        id: z.string().describe("Name of the run's folder, next to the campaign's."),
+      runFolderSchema.extend({
         title: z.string(),
         seed: countSchema,
         verdict: verdictSchema,
         events: sha256Schema
           .optional()
           .describe('SHA-256 of all events of a simulated run, which a replay gives again.'),
-        files: filesSchema.describe('SHA-256 of each file. The report is left out, because it can be written again.'),
       }),
     ),
+    replaced: z.array(runFolderSchema).optional().describe('Runs that tested too little and were repeated.'),
     files: filesSchema.describe("SHA-256 of the campaign's own files."),
+    pages: filesSchema
+      .optional()
+      .describe('SHA-256 of the pages that show this certificate, with 64 zeros in place of the digest.'),
     digest: sha256Schema.describe('SHA-256 of this document without `digest` and `signature`.'),
     signature: z
       .object({
@@ -68,5 +82,7 @@ export const certificateSchema = z
   .describe('What a campaign of Assay tested and found.');
 
 export type Certificate = z.infer<typeof certificateSchema>;
+export type CertifiedRun = Certificate['runs'][number];
+export type CertifiedFolder = z.infer<typeof runFolderSchema>;
 /** A certificate before it is sealed. */
 export type CertificateContent = Omit<Certificate, 'digest' | 'signature'>;

@@ -1,5 +1,6 @@
 import { createHash, type KeyObject, sign, verify } from 'node:crypto';
 import { AssayError, messageOf } from '../../../kernel/errors.js';
+import { parseRecord } from '../../../store/parse-record.js';
 import { parsePublicLine, publicLine } from './keys.js';
 import { type Certificate, type CertificateContent, certificateSchema } from './schema.js';
 
@@ -47,8 +48,10 @@ export function openSeal(file: string, bytes: Buffer): OpenedSeal {
 
 function parse(file: string, bytes: Buffer): Certificate {
   try {
-    const document: unknown = JSON.parse(bytes.toString('utf8'));
+    const document: unknown = parseRecord(bytes.toString('utf8'));
     certificateSchema.parse(document);
+    // Throws if the indented text would be longer than a string can be.
+    certificateText(document as Certificate);
     // Not the parsed copy, which lacks unknown fields: they must be in the digest.
     return document as Certificate;
   } catch (error) {
