@@ -31,6 +31,8 @@ export function savedDataFile(node: NodeId, path: string): string {
 
 export interface ClusterOptions {
   readonly system: System;
+  /** Whether the user wrote the system. The simulator then also looks for errors in its nodes' promises and timers. */
+  readonly isUsers?: boolean;
   /** The system's options, parsed by its schema. */
   readonly systemOptions: unknown;
   readonly nodes: readonly NodeId[];

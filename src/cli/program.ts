@@ -1,4 +1,5 @@
 import { Command, CommanderError } from 'commander';
+import { ownerOfError } from '../backends/stray-errors.js';
 import { AssayError } from '../kernel/errors.js';
 import { assayVersion } from '../runner/versions.js';
 import { type ExitCode, exitCodesHelp } from './exit-codes.js';
@@ -38,7 +39,8 @@ const TAKES_SYSTEM_FLAGS: ReadonlySet<string> = new Set(['run', 'certify', 'hunt
 export async function runCommandLine(args: readonly string[]): Promise<ExitCode> {
   const session = new Session(args.includes('--json'));
   // Without this, Node would exit with 1, which means that a violation was found.
-  process.once('uncaughtException', (error) => {
+  process.on('uncaughtException', (error) => {
+    if (ownerOfError()) return;
     session.fail(error);
     process.exit(session.exitCode);
   });

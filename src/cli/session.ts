@@ -1,5 +1,6 @@
 import pc from 'picocolors';
 import { AssayError } from '../kernel/errors.js';
+import { asPluginError, withPluginStack } from '../runner/plugins/plugin-stack.js';
 import { EXIT, type ExitCode, exitCodeOfError } from './exit-codes.js';
 
 /**
@@ -74,11 +75,13 @@ export class Session {
   }
 
   /** Tells the user what went wrong, in one message, and sets the exit code. */
-  fail(error: unknown): void {
+  fail(thrown: unknown): void {
+    const error = asPluginError(thrown) ?? thrown;
     this.exitCode = exitCodeOfError(error);
     if (error instanceof AssayError) {
-      this.printJson({ error: { code: error.code, message: error.message, wayOut: error.wayOut } });
-      this.note(`${pc.red('error:')} ${error.message}`);
+      const message = withPluginStack(error);
+      this.printJson({ error: { code: error.code, message, wayOut: error.wayOut } });
+      this.note(`${pc.red('error:')} ${message}`);
       if (error.wayOut !== undefined) this.note(error.wayOut);
       if (process.env.ASSAY_DEBUG === '1') this.note(stackOf(error));
       return;

@@ -8,10 +8,12 @@ import type {
   Input,
   PersistEffect,
   Protocol,
+  ProtocolStatus,
 } from '../consensus/protocol.js';
 import type { Operation } from '../history/events.js';
 import type { TraceStep } from '../history/trace.js';
 import { messageOf, unreachable } from '../kernel/errors.js';
+import { asError, isPromise } from '../kernel/thrown.js';
 import type { Micros } from '../kernel/units.js';
 import type { Clock, TimerHandle } from '../ports/clock.js';
 import type { Disk } from '../ports/disk.js';
@@ -114,7 +116,7 @@ export class Host {
     } catch (error) {
       this.state = 'ended';
       this.refusal = `this node refuses to serve: ${messageOf(error)}`;
-      this.ports.refuse(error instanceof Error ? error : new Error(String(error)));
+      this.ports.refuse(asError(error));
       return undefined;
     }
   }
@@ -144,27 +146,48 @@ export class Host {
     } else if (request.method === 'POST' && path === '/change-membership') {
       this.changeMembership(request.body, respond);
     } else if (request.method === 'GET' && path === '/status') {
-      respond(200, this.status());
+      this.tell(respond, (status) => this.withClock(status));
     } else if (request.method === 'GET' && path === '/options') {
       respond(200, this.ports.options ?? {});
     } else if (request.method === 'GET' && path === '/metrics') {
-      const { metrics, bugEffects, misdeeds } = this.protocol.status();
-      const own = {
-        assay_wal_syncs_total: this.syncs,
-        ...(bugEffects !== undefined && { assay_bug_effects_total: bugEffects }),
-        ...(misdeeds !== undefined && { assay_misdeeds_total: misdeeds }),
-      };
-      respond(200, prometheusText({ ...metrics, ...own }));
+      this.tell(respond, ({ metrics, bugEffects, misdeeds }) => {
+        const own = {
+          assay_wal_syncs_total: this.syncs,
+          ...(bugEffects !== undefined && { assay_bug_effects_total: bugEffects }),
+          ...(misdeeds !== undefined && { assay_misdeeds_total: misdeeds }),
+        };
+        return prometheusText({ ...metrics, ...own });
+      });
     } else {
       respond(404, { error: `there is no ${request.method} ${path}` });
     }
   }
 
+  /** Answers with a view of the protocol's status. */
+  private tell(respond: Respond, view: (status: ProtocolStatus) => unknown): void {
+    let body: unknown;
+    try {
+      const status = this.protocol.status();
+      if (isPromise(status)) this.refusePromise(status);
+      else body = view(status);
+    } catch (error) {
+      this.die(error);
+    }
+    if (body !== undefined) respond(200, body);
+  }
+
+  /** A protocol must not be async. If its promise is rejected at once, that error says more. */
+  private refusePromise(promise: PromiseLike<unknown>): void {
+    promise.then(undefined, (error) => this.die(error));
+    const message = 'the protocol returned a promise, but its functions must return their results at once';
+    this.ports.clock.setTimer(0, () => this.die(message));
+  }
+
   /** The protocol's status without its metrics. Copied by a loop: the simulator asks often, and a spread is slow. */
-  private status(): Record<string, unknown> {
+  private withClock(ofProtocol: ProtocolStatus): Record<string, unknown> {
     const { clock } = this.ports;
     const status: Record<string, unknown> = {};
-    for (const [field, value] of Object.entries(this.protocol.status())) if (field !== 'metrics') status[field] = value;
+    for (const [field, value] of Object.entries(ofProtocol)) if (field !== 'metrics') status[field] = value;
     status.clock = { localUs: Math.round(clock.wallMs() * 1000), monotonicUs: clock.nowUs() };
     return status;
   }
@@ -246,6 +269,11 @@ export class Host {
   }
 
   private carryOut(effects: readonly Effect<unknown>[]): void {
+    if (effects === undefined) throw new TypeError('the protocol returned no list of effects');
+    if (isPromise(effects)) {
+      this.refusePromise(effects);
+      return;
+    }
     for (const effect of effects) {
       switch (effect.kind) {
         case 'trace':
@@ -350,11 +378,12 @@ export class Host {
     }
   }
 
-  private die(error: unknown): void {
+  /** Crashes the node, unless it has ended. */
+  die(error: unknown): void {
     if (this.state === 'ended') return;
     this.state = 'ended';
     for (const timer of this.timers.values()) timer.clear();
-    this.ports.fatal(error instanceof Error ? error : new Error(String(error)));
+    this.ports.fatal(asError(error));
   }
 
   private end(): void {

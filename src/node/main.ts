@@ -1,6 +1,7 @@
 #!/usr/bin/env node
 /** One node as a process. See README.md beside this file. */
 import { AssayError, type ErrorCode, messageOf } from '../kernel/errors.js';
+import { asError } from '../kernel/thrown.js';
 import { readConfig } from './config.js';
 import { hostedSystem } from './hosted-system.js';
 import { type Log, stderrLog } from './log.js';
@@ -15,6 +16,7 @@ const STOP_WITHIN_MS = 900;
 async function main(): Promise<void> {
   let log = stderrLog(undefined);
   process.on('uncaughtException', (error) => crash(log, error));
+  process.on('unhandledRejection', (error) => crash(log, error));
   let isReady = false;
   try {
     const config = readConfig(process.argv.slice(2), process.env);
@@ -58,7 +60,8 @@ function crash(log: Log, error: unknown): never {
   if (error instanceof AssayError) {
     log('fatal', `crashed: ${messageOf(error)}`, { code: error.code, wayOut: error.wayOut });
   } else {
-    log('panic', `crashed: ${messageOf(error)}`, { stack: error instanceof Error ? error.stack : undefined });
+    const { message, stack } = asError(error);
+    log('panic', `crashed: ${message}`, { stack: stack || undefined });
   }
   process.exit(EXIT.crashed);
 }

@@ -15,7 +15,8 @@ import { HarnessClock } from './clocks.js';
 import { crashEvent } from './crash-event.js';
 import { SimFaults } from './faults/faults.js';
 import { SimNetwork } from './network.js';
-import { SimNode } from './node.js';
+import { type CreateProtocol, SimNode } from './node.js';
+import { createProtocol, createWatchedProtocol } from './process-protocol.js';
 import { SimRequests } from './requests.js';
 import { traceEvent } from './trace-event.js';
 import { World } from './world.js';
@@ -81,14 +82,17 @@ class SimCluster implements Cluster {
     for (const id of nodes) {
       const own = random.fork(id);
       const keyring = keys?.keyring(id);
-      const create = (incarnation: number, nodeOptions: unknown) =>
-        node.create({
-          id,
-          nodes,
-          random: own.fork(`process ${incarnation}`),
-          options: nodeOptions,
-          ...(keyring && { keys: keyring }),
-        });
+      const create: CreateProtocol = (incarnation, nodeOptions, onStray) => {
+        const plain = () =>
+          node.create({
+            id,
+            nodes,
+            random: own.fork(`process ${incarnation}`),
+            options: nodeOptions,
+            ...(keyring && { keys: keyring }),
+          });
+        return options.isUsers ? createWatchedProtocol(plain, world, onStray) : createProtocol(plain);
+      };
       const simNode = new SimNode(world, id, network, simNodes, own, create, systemOptions as OptionValues, events);
       simNodes.set(id, simNode);
       world.at(own.fork('boot').int(0, BOOT_SPREAD_US), { happen: () => simNode.boot() });

@@ -1,6 +1,7 @@
 import type { CrashEvent } from '../../history/events.js';
 import { AssayError } from '../../kernel/errors.js';
 import type { NodeId } from '../../kernel/ids.js';
+import { framesOf } from '../../kernel/thrown.js';
 import type { Micros } from '../../kernel/units.js';
 
 /**
@@ -14,9 +15,11 @@ export function crashEvent(timeUs: Micros, node: NodeId, error: Error): CrashEve
   return { kind: 'crash', timeUs, node, cause, reason: error.message, log };
 }
 
+const HOST_FILES = /[/\\](node[/\\]host|backends[/\\]sim[/\\](backend|process-protocol))\.[jt]s:/;
+
 /** The stack's frames in the protocol, without the host's. */
-function ownFrames({ stack = '' }: Error): string[] {
-  const frames = stack.split('\n').filter((line) => /^ {4}at /.test(line));
-  const host = frames.findIndex((frame) => /[/\\]node[/\\]host\.[jt]s:/.test(frame));
+function ownFrames(error: Error): string[] {
+  const frames = framesOf(error);
+  const host = frames.findIndex((frame) => HOST_FILES.test(frame));
   return frames.slice(0, host < 0 ? undefined : host).map((frame) => frame.replace(/(file:\/\/)?[/\\].*[/\\]/, ''));
 }

@@ -3,6 +3,7 @@ import type { OptionValues } from '../../contracts/upgrades.js';
 import type { TraceStep } from '../../history/trace.js';
 import type { NodeId } from '../../kernel/ids.js';
 import type { Random } from '../../kernel/random.js';
+import { asError } from '../../kernel/thrown.js';
 import { Host, type HostRequest, type Respond } from '../../node/host.js';
 import type { Link } from '../../ports/faults.js';
 import type { Network } from '../../ports/network.js';
@@ -20,6 +21,13 @@ export interface NodeEvents {
   send?(link: Link, message: unknown): void;
   note(text: string): void;
 }
+
+/** Creates the protocol of a process. `onStray` crashes that process. */
+export type CreateProtocol = (
+  incarnation: number,
+  options: OptionValues,
+  onStray: (error: unknown) => void,
+) => Protocol<unknown>;
 
 /** A connection to a node's client port. */
 export interface Connection {
@@ -53,6 +61,7 @@ export class SimNode {
   /** How its processes behave as traitors; undefined while they are honest. */
   private plan: TraitorPlan | undefined;
   private paused = false;
+  private isStopped = false;
   private waiting: Delivery[] = [];
 
   constructor(
@@ -62,7 +71,7 @@ export class SimNode {
     /** All nodes of the cluster, including this one after its construction. */
     private readonly peers: ReadonlyMap<NodeId, SimNode>,
     random: Random,
-    private readonly createProtocol: (incarnation: number, options: OptionValues) => Protocol<unknown>,
+    private readonly createProtocol: CreateProtocol,
     private readonly originalOptions: OptionValues,
     private readonly events: NodeEvents,
   ) {
@@ -85,7 +94,7 @@ export class SimNode {
 
   /** How often an enabled known bug took effect, over all processes of this machine; undefined if no bug is enabled. */
   get bugEffects(): number | undefined {
-    const own = this.protocol?.status().bugEffects;
+    const own = bugEffectsOf(this.protocol);
     // Processes with other options may have had the bug.
     return own === undefined && this.bugEffectsBefore === 0 ? undefined : this.bugEffectsBefore + (own ?? 0);
   }
@@ -95,7 +104,19 @@ export class SimNode {
     const { id, events } = this;
     this.incarnation++;
     this.bugEffectsBefore = this.bugEffects ?? 0;
-    this.protocol = this.createProtocol(this.incarnation, this.options);
+    const { incarnation } = this;
+    let hasCrashed = false;
+    const crash = (error: Error) => {
+      if (!hasCrashed) events.crash(id, error);
+      hasCrashed = true;
+    };
+    const isCurrent = () => this.incarnation === incarnation;
+    this.protocol = this.createProtocol(incarnation, this.options, (error) => {
+      if (this.isStopped) return;
+      // A real timer may fire after its process was killed in virtual time.
+      if (isCurrent()) this.host?.die(error);
+      else crash(asError(error));
+    });
     this.host = new Host(this.protocol, {
       clock: this.clock,
       network: this.connect(),
@@ -108,9 +129,10 @@ export class SimNode {
         else events.crash(id, error);
       },
       fatal: (error) => {
+        if (!isCurrent()) return;
         // A node must stop if its disk fails.
         if (error instanceof DiskFull) events.note(`${id} stopped: ${error.message}`);
-        else events.crash(id, error);
+        else crash(error);
         this.kill();
       },
     });
@@ -172,6 +194,7 @@ export class SimNode {
 
   /** Stops the process gracefully, as SIGTERM does. */
   stop(): void {
+    this.isStopped = true;
     this.host?.stop(() => {});
   }
 
@@ -203,6 +226,15 @@ export class SimNode {
         this.receive = receive;
       },
     };
+  }
+}
+
+/** A status that throws crashes the node when the host asks for it. Here it only gives no count. */
+function bugEffectsOf(protocol: Protocol<unknown> | undefined): number | undefined {
+  try {
+    return protocol?.status().bugEffects;
+  } catch {
+    return undefined;
   }
 }
 

@@ -15,6 +15,9 @@ const EVENTS_PER_PAUSE = 20_000;
 /** Real time for which the harness's code may run without waiting for the simulation. */
 const STALLED_MS = 10_000;
 
+/** Real time for which one simulation waits, in all, for real timers and files of its nodes. */
+const PATIENCE_MS = 500;
+
 const SETTLED = Promise.resolve();
 
 /** Virtual time: the queue of events, and the harness's code that waits for them. */
@@ -25,6 +28,9 @@ export class World {
   private awaited = 0;
   private woken = false;
   private running = false;
+  private isPauseDue = false;
+  private readonly outsideWork = new Set<() => boolean>();
+  private patienceMs = PATIENCE_MS;
 
   at(timeUs: Micros, event: SimEvent): void {
     this.queue.push(timeUs, event);
@@ -39,6 +45,12 @@ export class World {
   wake(): void {
     this.awaited--;
     this.woken = true;
+  }
+
+  /** Lets Node run its other tasks before the next event: once, and then while `isBusy` and {@link PATIENCE_MS} lasts. */
+  pause(isBusy: () => boolean): void {
+    this.outsideWork.add(isBusy);
+    this.isPauseDue = true;
   }
 
   /**
@@ -61,6 +73,7 @@ export class World {
       while (!isEnded()) {
         await this.turnEvents(isEnded);
         await macrotask();
+        if (this.outsideWork.size > 0) await this.waitForOutsideWork();
         signal.throwIfAborted();
         if (this.awaited === 0) await this.waitForMain(isEnded);
       }
@@ -87,7 +100,8 @@ export class World {
         this.woken = false;
         try {
           while (!this.woken) {
-            if (isEnded() || this.awaited === 0 || ++events > EVENTS_PER_PAUSE) {
+            if (this.isPauseDue || isEnded() || this.awaited === 0 || ++events > EVENTS_PER_PAUSE) {
+              this.isPauseDue = false;
               resolve();
               return;
             }
@@ -100,6 +114,15 @@ export class World {
       };
       SETTLED.then(turn);
     });
+  }
+
+  private async waitForOutsideWork(): Promise<void> {
+    while (this.patienceMs > 0 && [...this.outsideWork].some((isBusy) => isBusy())) {
+      const start = performance.now();
+      await macrotask();
+      this.patienceMs -= performance.now() - start;
+    }
+    this.outsideWork.clear();
   }
 
   private next(): void {

@@ -47,9 +47,6 @@ const sources = new WeakMap<object, string>();
 /** The functions and objects that Assay's own plugins are made of, each with the plugin's name. */
 const builtInParts = new WeakMap<object, string[]>();
 
-/** Every plugin file of the user's that was imported, with its kind. */
-export const usersFiles = new Map<string, PluginKind>();
-
 /** Undefined for a plugin that a program made or copied. */
 export function fileOf(plugin: object): string | undefined {
   return sources.get(plugin);
@@ -75,7 +72,6 @@ export function isPartOfBuiltIn(part: unknown, name: string): boolean {
 
 /** @throws AssayError `plugin`, naming the file, if it does not load or its default export is no such plugin */
 export async function loadPlugin(path: string, kind: PluginKind): Promise<Plugin> {
-  if (!isBuiltInFile(path)) usersFiles.set(path, kind);
   let module: { default?: unknown };
   try {
     module = await importModule(path);

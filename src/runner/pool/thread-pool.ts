@@ -1,5 +1,6 @@
 import { Worker } from 'node:worker_threads';
 import { messageOf } from '../../kernel/errors.js';
+import { asPluginError, withPluginStack } from '../plugins/plugin-stack.js';
 import type { Progress } from '../run/progress.js';
 import type { FromWorker, Job, ResultOf, ToWorker } from './jobs.js';
 
@@ -88,7 +89,10 @@ class Thread {
       if (message.kind === 'progress') this.task?.onProgress?.(message.progress);
       else this.finish(message);
     });
-    this.worker.on('error', (error) => this.fail(messageOf(error)));
+    this.worker.on('error', (error) => {
+      const ofPlugin = asPluginError(error);
+      this.fail(ofPlugin ? withPluginStack(ofPlugin) : messageOf(error));
+    });
     this.worker.on('exit', (code) => this.fail(`the worker thread ended by itself, with code ${code}`));
   }
 

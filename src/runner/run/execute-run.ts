@@ -1,3 +1,4 @@
+import { setImmediate } from 'node:timers/promises';
 import type { Cluster, ClusterOptions, ServerLog } from '../../backends/cluster.js';
 import type { CatchUp } from '../../checkers/catch-up.js';
 import { causesFirst } from '../../checkers/crashes.js';
@@ -28,6 +29,7 @@ import type { RunOptions, RunRecord } from '../../store/run-record.js';
 import { SCHEDULE_FILE, STORY_FILE, scheduleText } from '../../store/schedule-file.js';
 import { checkServerLogs } from '../check-server-logs.js';
 import type { Catalogue } from '../plugins/catalogue.js';
+import { withPluginStack } from '../plugins/plugin-stack.js';
 import { replayCommand, replayFileCommand } from '../replay-command.js';
 import { harnessFacts } from '../versions.js';
 import { Cues } from './cues.js';
@@ -35,6 +37,7 @@ import type { IsolatedChecker } from './isolated-checker.js';
 import { narrate } from './narrative.js';
 import { hasSteadyClocks, plannedKinds, planRun, type RunPlan } from './plan-run.js';
 import { scheduledFaults } from './plan-schedule.js';
+import { PluginWatch } from './plugin-watch.js';
 import type { Progress } from './progress.js';
 import { Recorder } from './recorder.js';
 import { createWorkloadAndCheckers } from './run-checkers.js';
@@ -80,6 +83,8 @@ function runName(options: RunOptions, startedAt: Date): string {
 const PROGRESS_INTERVAL_MS = 200;
 
 class Run {
+  private readonly plan: RunPlan;
+  private readonly plugins = new PluginWatch((error) => this.keepError(error));
   private readonly random: Random;
   private readonly workload: WorkloadRun;
   private readonly checkers: readonly IsolatedChecker[];
@@ -105,10 +110,12 @@ class Run {
   private error: RunRecord['error'];
 
   constructor(
-    private readonly plan: RunPlan,
+    given: RunPlan,
     private readonly environment: RunEnvironment,
     private readonly startedAt: Date,
   ) {
+    const plan = this.plugins.watching(given);
+    this.plan = plan;
     const { options, leftOut, system, workload: planned } = plan;
     const notOffered = planned.uses?.filter((f) => !system.offers.includes(f)) ?? [];
     const notTested = [
@@ -169,6 +176,7 @@ class Run {
     const timing = plan.options.schedule?.timing;
     const cluster = await plan.backend.start({
       system: plan.system,
+      isUsers: plan.options.usersPlugins?.some(({ kind }) => kind === 'system') === true,
       systemOptions: plan.systemOptions,
       upgrades: [
         ...plan.nemeses.flatMap(({ upgrade }) => (upgrade === undefined ? [] : [upgrade])),
@@ -247,7 +255,10 @@ class Run {
       const check = checkServerLogs({ system, systemOptions, nodes: nodeIds(options.nodes), logs, files });
       if (check) checks.push(check);
     });
-    return causesFirst(checks);
+    // Node reports a rejected promise only between tasks.
+    if (this.plan.options.usersPlugins) await setImmediate();
+    const tolerated = this.plugins.conclude();
+    return causesFirst(tolerated ? [...checks, tolerated] : checks);
   }
 
   private async writeFiles(record: RunRecord): Promise<void> {
@@ -282,10 +293,11 @@ class Run {
   }
 
   /** Keeps the first error only: later ones follow from it. */
-  private keepError(error: unknown): void {
+  private keepError(thrown: unknown): void {
+    const error = this.error ? thrown : this.plugins.blame(thrown);
     this.error ??= {
       code: error instanceof AssayError ? error.code : 'harness',
-      message: messageOf(error),
+      message: error instanceof AssayError ? withPluginStack(error) : messageOf(error),
       ...(error instanceof AssayError && error.wayOut !== undefined && { wayOut: error.wayOut }),
     };
     if (process.env.ASSAY_DEBUG === '1') console.error(error);

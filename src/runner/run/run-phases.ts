@@ -227,7 +227,11 @@ export class RunPhases {
     try {
       workload.learn?.(operation, answer);
     } catch (error) {
-      onWorkloadError(new AssayError('plugin', `workload ${plan.workload.name} threw in learn: ${messageOf(error)}`));
+      onWorkloadError(
+        new AssayError('plugin', `workload ${plan.workload.name} threw in learn: ${messageOf(error)}`, undefined, {
+          cause: error,
+        }),
+      );
     }
   }
 }

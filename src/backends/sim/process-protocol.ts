@@ -1,0 +1,38 @@
+import type { Protocol } from '../../consensus/protocol.js';
+import { AssayError } from '../../kernel/errors.js';
+import { isPromise } from '../../kernel/thrown.js';
+import { Owner } from '../stray-errors.js';
+import type { World } from './world.js';
+
+/** The protocol of a new process. If it cannot be created, the process crashes when it starts. */
+export function createProtocol(create: () => Protocol<unknown>): Protocol<unknown> {
+  const failing = (start: () => never): Protocol<unknown> => ({ start, step: start, status: start });
+  try {
+    const protocol = create();
+    // The host tells the user that it takes no promises, or why this one was rejected.
+    return isPromise(protocol) ? failing(() => protocol as never) : protocol;
+  } catch (error) {
+    if (error instanceof AssayError) throw error;
+    return failing(() => {
+      throw error;
+    });
+  }
+}
+
+/** Like {@link createProtocol}, for code that may use promises and timers. Their errors go to `onStray`. */
+export function createWatchedProtocol(
+  create: () => Protocol<unknown>,
+  world: World,
+  onStray: Owner['onStray'],
+): Protocol<unknown> {
+  // Without the pause, Node would report the error thousands of events later, and at another one in each replay.
+  const isBusy = () => owner.pending > 0;
+  const owner = new Owner(onStray, () => world.pause(isBusy));
+  const protocol = createProtocol(() => owner.run(create));
+  const member = (_: object, name: keyof Protocol<unknown>): unknown => {
+    const value = protocol[name];
+    if (typeof value !== 'function') return value;
+    return (...args: unknown[]) => owner.run(() => Reflect.apply(value, protocol, args));
+  };
+  return new Proxy({}, { get: member }) as Protocol<unknown>;
+}

@@ -1,0 +1,81 @@
+import { AsyncLocalStorage, createHook } from 'node:async_hooks';
+
+/**
+ * Owns the promises and timers that some code of the user's makes, and gets their stray errors: a rejected promise that
+ * nobody awaits, or an exception in a callback. Node would end the process for them.
+ */
+export class Owner {
+  /** Number of its callbacks that Node has not called yet. */
+  pending = 0;
+
+  /** @param onAsync called when the code makes or settles a promise, or leaves a callback with Node */
+  constructor(
+    readonly onStray: (error: unknown) => void,
+    readonly onAsync?: () => void,
+  ) {}
+
+  /** From the first call on, all promises of this thread are slower. */
+  run<T>(call: () => T): T {
+    if (!isListening) listen();
+    return owners.run(this, call);
+  }
+}
+
+const owners = new AsyncLocalStorage<Owner>();
+let isListening = false;
+
+/** Node's names for callbacks that it calls once. */
+const CALLBACKS = new Set(['Timeout', 'Immediate', 'TickObject', 'Microtask', 'FSREQCALLBACK', 'FSREQPROMISE']);
+
+/** The owner of a callback of `queueMicrotask` that has just ended. Node has left its context when it reports its error. */
+let ofMicrotask: Owner | undefined;
+
+/** In a listener of `uncaughtException`: the owner of the error. */
+export function ownerOfError(): Owner | undefined {
+  return owners.getStore() ?? ofMicrotask;
+}
+
+function listen(): void {
+  isListening = true;
+  followCallbacks();
+  for (const event of ['unhandledRejection', 'uncaughtException']) {
+    const deliver = (error: unknown): void => {
+      const owner = event === 'unhandledRejection' ? owners.getStore() : ownerOfError();
+      if (owner) owners.exit(() => owner.onStray(error));
+      else if (process.listenerCount(event) === 1) {
+        // Nobody else listens, so Node gets it back.
+        if (event === 'unhandledRejection') throw error;
+        process.off(event, deliver);
+        process.nextTick(() => {
+          throw error;
+        });
+      }
+    };
+    process.on(event, deliver);
+  }
+}
+
+function followCallbacks(): void {
+  const pending = new Map<number, { readonly owner: Owner; readonly type: string }>();
+  createHook({
+    init(id, type) {
+      const owner = owners.getStore();
+      if (owner?.onAsync === undefined) return;
+      owner.onAsync();
+      if (!CALLBACKS.has(type)) return;
+      pending.set(id, { owner, type });
+      owner.pending++;
+    },
+    promiseResolve: () => owners.getStore()?.onAsync?.(),
+    before() {
+      ofMicrotask = undefined;
+    },
+    after(id) {
+      const ended = pending.get(id);
+      if (ended === undefined) return;
+      pending.delete(id);
+      ended.owner.pending--;
+      if (ended.type === 'Microtask') ofMicrotask = ended.owner;
+    },
+  }).enable();
+}

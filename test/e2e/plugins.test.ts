@@ -1,0 +1,42 @@
+import { describe, expect, it } from 'vitest';
+import { copyOf, folderWith } from '../support/plugin-folder.js';
+import { assay } from '../support/program.js';
+
+/** A Raft named `redis` whose node n2 runs `code` in each step after the first second. */
+function faultyRaft(code: string): string {
+  const node = `{ kind: 'hosted', create(context) {
+    const protocol = own.node.create(context);
+    const step = protocol.step.bind(protocol);
+    protocol.step = (input, nowUs) => {
+      if (context.id === 'n2' && nowUs > 1e6) { ${code} }
+      return step(input, nowUs);
+    };
+    return protocol;
+  } }`;
+  return folderWith({ 'systems/mine.mjs': copyOf('src/systems/raft', `name: 'redis', node: ${node}`, true) });
+}
+
+const SHORT = ['--nodes', '3', '--time-limit', '2', '--rate', '20', '--nemesis', 'none', '--seed', '1'];
+const REJECTS = "void (async () => { await null; throw new Error('boom'); })();";
+
+describe("an error that nobody can catch in a user's node is its crash", () => {
+  it.each([
+    ['a rejected promise', REJECTS],
+    ['a real timer', "setTimeout(() => { throw new Error('boom'); }, 0);"],
+    ['a microtask', "queueMicrotask(() => { throw new Error('boom'); });"],
+  ])('%s', async (_, code) => {
+    const { exitCode, stdout, stderr } = await assay(faultyRaft(code), ['run', 'redis', ...SHORT]);
+    expect(stdout).toMatch(/INVALID {2}n2 panicked at 1\.\d+ s: boom\.[\s\S]*at .*mine\.mjs:\d+/);
+    expect(stderr).toContain('Your system "redis" (systems/mine.mjs) takes the place of the built-in one');
+    expect(exitCode).toBe(1);
+  });
+
+  it('on a thread too, and it replays to the byte', async () => {
+    const folder = faultyRaft(REJECTS);
+    const flags = ['--backend', 'sim', '--seed', '1', '--varied-runs', '0', '--rate', '2', '--nodes', '3'];
+    const { stdout } = await assay(folder, ['certify', 'redis', ...flags, '--shard', '1/40', '--jobs', '2']);
+    expect(stdout).toMatch(/n2 panicked at .*: boom/);
+    expect(stdout).toContain("Your plugins: system redis (in place of Assay's own)");
+    expect((await assay(folder, ['replay', 'latest'])).stdout).toContain('to the byte');
+  });
+});

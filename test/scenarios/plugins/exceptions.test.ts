@@ -1,0 +1,101 @@
+import { describe, expect, it } from 'vitest';
+import type { Protocol } from '../../../src/consensus/protocol.js';
+import type { System } from '../../../src/contracts/system.js';
+import { run } from '../../../src/library.js';
+import { type Catalogue, find, loadCatalogue } from '../../../src/runner/plugins/catalogue.js';
+import { asPluginError } from '../../../src/runner/plugins/plugin-stack.js';
+
+// Errors that nobody can catch are in `test/e2e/plugins.test.ts`, because the test runner would see them too.
+
+const own = await loadCatalogue(undefined);
+const raft = find('system', 'raft', own.systems);
+const register = find('workload', 'register', own.workloads);
+const kill = find('nemesis', 'kill', own.nemeses);
+
+function boom(): never {
+  throw new Error('boom');
+}
+
+function runWith({ system = {}, workload = {}, nemesis = {} }) {
+  const catalogue: Catalogue = {
+    ...own,
+    systems: new Map([['mine', { ...raft, name: 'mine', ...system }]]),
+    workloads: new Map([['mine', { ...register, name: 'mine', ...workload }]]),
+    nemeses: new Map([['mine', { ...kill, name: 'mine', disturbsLeader: false, ...nemesis }]]),
+  };
+  const nemeses = [{ name: 'mine', options: { interval: '200ms', duration: '200ms' } }];
+  const short = { nodes: 3, timeLimitMs: 2000, recoveryMs: 6000, rate: 100 };
+  return run({ system: 'mine', workload: 'mine', nemeses, ...short }, { catalogue, hashed: true });
+}
+
+/** Raft, except that `change` makes the protocol of n2. */
+function withNode(change: (protocol: Protocol<unknown>) => unknown): { system: Partial<System> } {
+  const { node } = raft;
+  if (node.kind !== 'hosted') throw new Error('Raft is hosted');
+  const create: typeof node.create = (context) =>
+    (context.id === 'n2' ? change(node.create(context)) : node.create(context)) as Protocol<unknown>;
+  return { system: { node: { ...node, create } } };
+}
+
+describe("an exception in a user's node is its crash", () => {
+  it.each<[string, (protocol: Protocol<unknown>) => unknown]>([
+    ['create', boom],
+    ['an async create', async () => boom()],
+    ['status', (protocol) => Object.assign(protocol, { status: boom })],
+    ['an async status', (protocol) => Object.assign(protocol, { status: async () => boom() })],
+    ['an async start', (protocol) => Object.assign(protocol, { start: async () => boom() })],
+    ['an async step', (protocol) => Object.assign(protocol, { step: async () => boom() })],
+  ])('in %s, with the stack', async (_, change) => {
+    const { verdict, error, checks } = await runWith(withNode(change));
+    expect({ verdict, error }).toEqual({ verdict: 'invalid', error: undefined });
+    expect(checks[0]?.summary).toMatch(/^n2 panicked at .*: boom/);
+    expect(checks[0]?.anomalies[0]?.story[1]).toMatch(/Error: boom\n +at .*boom.*\(exceptions\.test\.ts:/);
+  });
+
+  it.each([
+    ['{"code":7}', () => Promise.reject({ code: 7 })],
+    ['the protocol returned a promise', async () => []],
+  ])('also without an Error: %s', async (reason, step) => {
+    const { checks } = await runWith(withNode((protocol) => Object.assign(protocol, { step })));
+    expect(checks[0]?.summary).toContain(reason);
+  });
+});
+
+describe('an exception in another part of a plugin names it, with the stack', () => {
+  const workloadWith = (members: object) => ({
+    workload: { create: (context: never) => ({ ...register.create(context), ...members }) },
+  });
+  const checker = { name: 'picky', reads: 'history', observe: boom, conclude: boom };
+
+  it.each([
+    ['system mine threw in client', { system: { client: boom } }],
+    ['workload mine threw in next', workloadWith({ next: boom })],
+    ['workload mine threw in learn', workloadWith({ learn: boom })],
+    ['workload mine threw in finalReads', workloadWith({ finalReads: boom })],
+    ["workload mine threw in its checker's observe", workloadWith({ checkers: () => [checker] })],
+    ['nemesis mine threw in next', { nemesis: { next: boom } }],
+  ])('%s', async (what, plugins) => {
+    const { verdict, error } = await runWith(plugins);
+    expect(verdict).toBe('unknown');
+    expect(error?.code).toBe('plugin');
+    expect(error?.message).toMatch(new RegExp(`^${what}: boom\\n +at .*exceptions\\.test\\.ts:`));
+  });
+
+  it('as a warning if the run goes on', async () => {
+    const status: System['status'] = async (...given) => (given[1] === 'n2' ? boom() : raft.status(...given));
+    const { checks } = await runWith({ system: { status } });
+    expect(checks.find(({ checker: name }) => name === 'plugin-errors')).toMatchObject({
+      caveat: 'warning',
+      summary: expect.stringMatching(/^The system mine threw in status, 1 time: boom, at .*exceptions\.test\.ts:/),
+    });
+  });
+
+  it("outside of a run too, unless the stack has only Assay's code", () => {
+    const ofAssay = Object.assign(new Error('boom'), {
+      stack: `Error: boom\n    at f (${process.cwd()}/src/a.ts:1:1)`,
+    });
+    expect(asPluginError(ofAssay)).toBeUndefined();
+    expect(asPluginError(new Error('boom'))?.message).toMatch(/^the plugin .*exceptions\.test\.ts threw: boom/);
+    expect(asPluginError('boom')?.message).toBe('a plugin threw: boom');
+  });
+});
