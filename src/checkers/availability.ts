@@ -31,6 +31,7 @@ class AvailabilityChecker implements Checker {
   /** Time at which each phase began. */
   private readonly phases = new Map<Phase, Micros>();
   private hasUnhealedLinks = false;
+  private hadFaults = false;
   private lastUs: Micros = 0;
   private readonly load = { ended: 0, ok: 0, lastOkUs: 0, outageUs: 0, outageEndUs: 0 };
   /** Kinds of operations that clients invoked before the final reads. */
@@ -75,6 +76,7 @@ class AvailabilityChecker implements Checker {
         this.complete(event);
         break;
       case 'fault':
+        this.hadFaults = true;
         this.hasUnhealedLinks ||= leavesLinksUnhealed(event);
         this.lasting?.observe(event);
         return;
@@ -137,12 +139,10 @@ class AvailabilityChecker implements Checker {
     if (this.asked.size === 0) {
       return { ...base, verdict: 'unknown', summary: 'No client invoked any operation.', anomalies };
     }
-    return {
-      ...base,
-      verdict: 'valid',
-      summary: `The cluster served clients again ${formatDuration(this.recoveredAfterUs(recoveryAt))} after all faults were healed.`,
-      anomalies,
-    };
+    const summary = this.hadFaults
+      ? `The cluster served clients again ${formatDuration(this.recoveredAfterUs(recoveryAt))} after all faults were healed.`
+      : 'The cluster still served clients after the load. There was no fault to recover from.';
+    return { ...base, verdict: 'valid', summary, anomalies };
   }
 
   /** Ignores the final reads, which {@link finalReads} covers. */

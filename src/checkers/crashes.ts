@@ -56,11 +56,16 @@ class CrashChecker implements Checker {
   private readonly faults = new Map<number, FaultSpan>();
   /** Nodes that were traitors at any time of the run. Their crashes are no violations. */
   private readonly traitors = new Set<NodeId>();
+  private ofTraitors = 0;
+  /** Whether a node has answered anything. */
+  private wasUp = false;
 
   observe(event: RunEvent): void {
+    this.wasUp ||= event.kind === 'ok' || (event.kind === 'status' && event.status.up);
     if (event.kind === 'fault') this.observeFault(event);
-    if (event.kind !== 'crash' || this.traitors.has(event.node)) return;
-    if (IS_BUG[event.cause]) this.own.push(event);
+    if (event.kind !== 'crash') return;
+    if (this.traitors.has(event.node)) this.ofTraitors++;
+    else if (IS_BUG[event.cause]) this.own.push(event);
     else this.foreign.push(event);
   }
 
@@ -78,7 +83,15 @@ class CrashChecker implements Checker {
       const summary = `Inconclusive: ${titleOf(outside)}, and no fault of the run caused this.`;
       return { ...base, verdict: 'unknown', summary, anomalies: [] };
     }
-    return { ...base, verdict: 'valid', summary: 'No node crashed by itself.', anomalies: [] };
+    const summary = `No ${this.ofTraitors > 0 ? 'honest ' : ''}node crashed by itself.`;
+    if (this.wasUp) return { ...base, verdict: 'valid', summary, anomalies: [] };
+    return {
+      ...base,
+      verdict: 'valid',
+      caveat: 'not-judged',
+      summary: `${summary} But none ever answered.`,
+      anomalies: [],
+    };
   }
 
   private observeFault(event: FaultEvent): void {
@@ -110,7 +123,7 @@ class CrashChecker implements Checker {
 }
 
 function titleOf(crash: CrashEvent): string {
-  return describeCrash(crash, `at ${showTime(crash.timeUs)}`);
+  return describeCrash(crash, `at ${showTime(crash.timeUs)}`).replace(/(?<!\.)\.$/, '');
 }
 
 function describeFault({ nemesis, fault, timeUs, toUs }: FaultSpan): string {

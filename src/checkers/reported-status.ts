@@ -1,11 +1,12 @@
 import type { Anomaly, Checker, CheckResult } from '../contracts/checker.js';
 import { LEADER_WORDS, type NodeWords } from '../contracts/node-words.js';
 import type { System } from '../contracts/system.js';
-import type { FaultEvent, NodeStatus, RunEvent } from '../history/events.js';
-import { count, pluralOf } from '../kernel/count.js';
+import type { FaultEvent, NodeStatus, RunEvent, StatusEvent } from '../history/events.js';
+import { count, enumerated, pluralOf } from '../kernel/count.js';
 import type { NodeId } from '../kernel/ids.js';
 import { formatDuration, type Micros, showTime } from '../kernel/units.js';
 import type { FaultKind } from '../ports/faults.js';
+import { type Drop, RestartingCounter } from './restarting-counter.js';
 import { SlowWrites } from './slow-writes.js';
 
 /**
@@ -22,6 +23,9 @@ const STEADY_AFTER_US = 2_000_000;
 
 /** Maximum number of anomalies to list one by one. */
 const MAX_LISTED = 20;
+
+const APPLIED_TERM =
+  "If the adapter's `term` is that of the last applied entry, this is no violation: set `reportedTerm: 'applied'`.";
 
 /** Whether the nodes of such a fault restart. */
 const RESTARTS: Readonly<Partial<Record<FaultKind, true>>> = {
@@ -52,6 +56,10 @@ interface Fall {
   readonly reported?: { readonly fromUs: Micros; readonly toUs: Micros };
   /** Whether the process is known to have restarted. */
   restarted?: boolean;
+  /** How a commit index fell, in case it is a counter that restarts with each term. */
+  readonly drop?: Drop | undefined;
+  /** Whether the node reported 0 and no leader. An adapter may report that in place of a number that it does not know. */
+  readonly isBlank: boolean;
 }
 
 /** The latest reports of one node. */
@@ -61,6 +69,10 @@ interface Reports {
   lower: { readonly value: number; readonly restarted: boolean } | undefined;
   progress: number | undefined;
   leadership: Leadership | undefined;
+  /** Whether it led at its last answer. */
+  leads: boolean;
+  /** Whether it has ever reported a role or a leader. */
+  hadRole: boolean;
   /** Whether the process may be another one than at the last report. */
   restarted: boolean;
   /** Faults in force that end the process. */
@@ -81,6 +93,9 @@ interface Reports {
  *
  * A node that is removed from the cluster may return as a new one, which has neither its term nor its commit index.
  *
+ * Two habits of adapters are warnings, not violations: a `commitIndex` that restarts with each term on all nodes, and 0 in
+ * place of a term or commit index while a node has no leader.
+ *
  * @param reportedTerm see `reportedTerm` of a system
  */
 export function reportedStatus(
@@ -100,6 +115,18 @@ class StatusChecker implements Checker {
   private readonly terms = new Set<number>();
   private readonly falls: Fall[] = [];
   private readonly slowWrites = new SlowWrites();
+  private readonly counter = new RestartingCounter();
+  /** Stands in for the terms of a system that reports none. */
+  private elections = 0;
+  /** The first node that reported to lead in each term, however briefly. */
+  private readonly firstLeaders = new Map<number, NodeId>();
+  /** Fields that a running node without a leader reported as 0, after it had reported more. */
+  private readonly blanks = new Set<'term' | 'commitIndex'>();
+  /** What the reports have shown, so that the summary claims no more. */
+  private readonly seen = { term: false, progress: false, fallAtRestart: false, sharedTerm: false };
+  private firstTerm: number | undefined;
+  /** Whether the reported term has ever changed. A constant is no term. */
+  private hasTerms = false;
   private reports = 0;
   /** For each number of nodes that led at the same time, the longest such time. */
   private readonly together = new Map<number, { readonly nodes: readonly NodeId[]; readonly us: Micros }>();
@@ -112,50 +139,92 @@ class StatusChecker implements Checker {
   observe(event: RunEvent): void {
     if (event.kind === 'fault') this.observeFault(event);
     if (event.kind === 'crash') this.reportsOf(event.node).restarted = true;
-    if (event.kind === 'status' && !this.traitors.has(event.node)) {
-      this.observeStatus(event.node, event.status, event.timeUs);
-    }
+    if (event.kind === 'status' && !this.traitors.has(event.node)) this.observeStatus(event);
+    this.counter.observeOperation(event);
   }
 
   conclude(): CheckResult {
     const latest = [...this.nodes.values()].flatMap(({ doubtful }) => [...doubtful.values()]);
-    const falls = [...this.falls, ...latest]
-      .filter((fall) => !this.wasStillWriting(fall))
+    const all = [...this.falls, ...latest]
+      .filter((fall) => !this.traitors.has(fall.node) && !this.wasStillWriting(fall))
+      .filter(({ kind, isBlank }) => !(kind === 'term-fell' && isBlank && this.blanks.has('term')))
       .sort((left, right) => left.timeUs - right.timeUs);
+    const restarts = this.counterRestarts(all);
+    const falls = all.filter((fall) => !restarts.has(fall));
     const twice = [...this.leaders].filter(([, leaders]) => this.terms.size > 1 && leaders.size > 1);
-    const shared = twice.map(([term, leaders]) => this.twoLeaders(term, leaders));
-    const anomalies = [...shared, ...falls.map(anomalyOf)].filter(
-      ({ nodes = [] }) => !nodes.some((id) => this.traitors.has(id)),
-    );
+    const shared = twice
+      .map(([term, leaders]) => this.twoLeaders(term, leaders))
+      .filter(({ nodes = [] }) => !nodes.some((id) => this.traitors.has(id)));
+    const anomalies = [...shared, ...falls.map(anomalyOf)];
     const pair = this.together.get(2);
     const facts = {
       reports: this.reports,
       terms: this.terms.size,
       ...(pair && { mostLeadersAtOnce: this.together.size + 1, leadersAtOnceMs: Math.round(pair.us / 1000) }),
+      ...(restarts.size > 0 && { counterRestarts: restarts.size }),
     };
+    const base = { checker: this.name, facts, anomalies: anomalies.slice(0, MAX_LISTED) };
+    const warnings = this.warnings(restarts.size);
     const [first] = anomalies;
     if (first) {
-      const others = falls.length + shared.length - 1;
-      const more = others > 0 ? ` (and ${count(others, 'more violation')} in what the nodes report)` : '';
-      const summary = `${first.title}${more}.`;
-      return { checker: this.name, verdict: 'invalid', summary, anomalies: anomalies.slice(0, MAX_LISTED), facts };
+      const more = anomalies.length > 1 ? ` (and ${count(anomalies.length - 1, 'more violation')})` : '';
+      const summary = [`${first.title}${more}, by the nodes' status.`, ...warnings].join(' ');
+      return { ...base, verdict: 'invalid', summary };
     }
-    return { checker: this.name, verdict: 'valid', summary: this.validSummary(), anomalies: [], facts };
+    if (warnings.length > 0) return { ...base, verdict: 'valid', caveat: 'warning', summary: warnings.join(' ') };
+    return { ...base, verdict: 'valid', ...this.whatHeld() };
   }
 
-  private validSummary(): string {
+  /** The falls that only show that the adapter reports a counter of each term. */
+  private counterRestarts(falls: readonly Fall[]): Set<Fall> {
+    if (!this.counter.explains(falls.flatMap(({ drop }) => drop ?? []))) return new Set();
+    // Without terms, an election between two reports may go unseen.
+    return new Set(falls.filter(({ drop }) => drop && (drop.withTerm || !this.hasTerms)));
+  }
+
+  private warnings(counterRestarts: number): string[] {
     const { term, leader, progress } = this.words;
+    const warnings: string[] = [];
     // As many leaders as there ever were at the same time.
     const most = this.together.get(this.together.size + 1);
     // Without terms, nothing tells which of several leaders is the old one.
     if (most && this.checksTerms && this.terms.size < 2) {
-      const last = most.nodes.at(-1);
-      const all = `${most.nodes.slice(0, -1).join(', ')} and ${last} ${most.nodes.length === 2 ? 'both' : 'all'}`;
-      return `${all} reported to be ${leader} for ${formatDuration(most.us)}, without ${pluralOf(term)} that order them.`;
+      const all = `${enumerated(most.nodes)} ${most.nodes.length === 2 ? 'both' : 'all'}`;
+      warnings.push(
+        `${all} reported to be ${leader} for ${formatDuration(most.us)}, without ${pluralOf(term)} that order them.`,
+      );
     }
-    if (this.terms.size === 0)
-      return `By the nodes' own reports, no ${progress} fell. They report no ${pluralOf(term)} to check.`;
-    return `By the nodes' own reports, no ${term} or ${progress} fell, and no ${term} had two ${pluralOf(leader)}.`;
+    if (counterRestarts > 0) {
+      warnings.push(
+        `The adapter's \`commitIndex\` seems to be a counter that restarts with each ${this.hasTerms ? term : leader}: it fell with a new one ${count(counterRestarts, 'time')}. So it cannot show a loss of committed entries. Report a ${progress} that never falls, or none.`,
+      );
+    }
+    if (this.blanks.size > 0) {
+      const fields = enumerated([...this.blanks].sort().map((field) => `\`${field}\``));
+      warnings.push(
+        `The adapter reports 0 as ${fields} while a node has no ${leader}. These reports were not judged. Leave out what is not known.`,
+      );
+    }
+    return warnings;
+  }
+
+  /** Names only the rules that the reports put to the test. */
+  private whatHeld(): Pick<CheckResult, 'summary' | 'caveat'> {
+    const { term, leader, progress } = this.words;
+    const { seen } = this;
+    // "executed" is no noun.
+    const index = progress.endsWith('ed') ? `${progress} index` : progress;
+    const steady = [...(seen.term ? [term] : []), ...(seen.progress ? [index] : [])];
+    const lacking = [
+      ...(seen.term ? [] : [this.checksTerms ? pluralOf(term) : `current ${pluralOf(term)}`]),
+      ...(seen.progress ? [] : [`rising ${index}`]),
+    ].join(' and no ');
+    if (steady.length === 0) return { caveat: 'not-judged', summary: `Not judged: the nodes report no ${lacking}.` };
+    const except = seen.fallAtRestart ? ' except as a restart allows' : '';
+    const led = seen.term && this.firstLeaders.size > 0 && !seen.sharedTerm;
+    const leaders = led ? `, and no ${term} had two ${pluralOf(leader)}` : '';
+    const unchecked = lacking === '' ? '' : ` They report no ${lacking} to check.`;
+    return { summary: `By the nodes' own reports, no ${steady.join(' or ')} fell${except}${leaders}.${unchecked}` };
   }
 
   private observeFault(event: FaultEvent): void {
@@ -169,6 +238,7 @@ class StatusChecker implements Checker {
       const reports = this.reportsOf(node);
       reports.restarted = true;
       reports.leadership = undefined;
+      reports.leads = false;
       if (phase === 'inject') reports.ended.add(id);
       else reports.ended.delete(id);
     }
@@ -189,44 +259,85 @@ class StatusChecker implements Checker {
   private explainFalls(reports: Reports): void {
     for (const [kind, fall] of reports.doubtful) {
       fall.restarted = true;
+      this.seen.fallAtRestart = true;
       if (fall.mayRestart) reports.doubtful.delete(kind);
     }
     reports.restarted = true;
     reports.leadership = undefined;
   }
 
-  private observeStatus(node: NodeId, status: NodeStatus, timeUs: Micros): void {
+  private observeStatus({ node, status, timeUs }: StatusEvent): void {
     const reports = this.reportsOf(node);
     if (!status.up) {
       reports.leadership = undefined;
       return;
     }
     this.reports++;
-    const { term, commitIndex } = status;
+    this.observeElections(node, reports, status);
+    const { term, commitIndex } = this.withoutBlanks(reports, status);
     const isMember = reports.removed.size === 0;
-    if (term !== undefined && this.checksTerms && isMember) {
-      this.observeTerm(node, reports, term, status.role === 'leader', timeUs);
-    }
-    if (commitIndex !== undefined && isMember) {
-      const before = reports.progress;
-      if (before !== undefined && commitIndex < before && !reports.restarted) {
-        const story = [
-          `${node} fell back from ${this.words.progress} ${before} to ${commitIndex}`,
-          `${node} reported ${before} before, and its process did not restart in between.`,
-          `What is committed stays committed, so the ${this.words.progress} of a process never falls.`,
-        ];
-        this.doubt(reports, { kind: 'commit-index-fell', node, timeUs, story, mayRestart: true });
-      }
-      reports.progress = commitIndex;
-    }
+    if (term !== undefined && this.checksTerms && isMember) this.observeTerm(node, reports, term, status, timeUs);
+    if (commitIndex !== undefined && isMember) this.observeProgress(node, reports, commitIndex, term, timeUs);
+    reports.hadRole ||= status.role !== undefined || status.leader !== undefined;
     this.observeLeadership(node, reports, status, timeUs);
-    // A report of the old process can still arrive while a fault keeps the node down.
-    if (reports.ended.size === 0) reports.restarted = false;
+    // A report of the old process can still arrive while a fault keeps the node down. A new one may not know all at once.
+    const isWhole =
+      (term !== undefined || !reports.term) && (commitIndex !== undefined || reports.progress === undefined);
+    if (reports.ended.size === 0 && isWhole) reports.restarted = false;
   }
 
-  private observeTerm(node: NodeId, reports: Reports, value: number, leads: boolean, timeUs: Micros): void {
+  private observeElections(node: NodeId, reports: Reports, { term, role, leader }: NodeStatus): void {
+    this.firstTerm ??= term;
+    this.hasTerms ||= term !== undefined && term !== this.firstTerm;
+    const leads = role === 'leader' || leader === node;
+    if (!this.hasTerms && leads && !reports.leads) this.elections++;
+    reports.leads = leads;
+  }
+
+  /** Leaves out a 0 that stands for "not known". A restarted node with a role may really believe in its 0. */
+  private withoutBlanks(reports: Reports, status: NodeStatus): Record<'term' | 'commitIndex', number | undefined> {
+    const mayBeBlank = lacksLeader(reports, status) && (!reports.restarted || status.role === undefined);
+    const known = (field: 'term' | 'commitIndex', before = 0) => {
+      if (!mayBeBlank || status[field] !== 0 || before === 0) return status[field];
+      this.blanks.add(field);
+      return undefined;
+    };
+    // A second report of a term that fell at a restart confirms the first.
+    const term = reports.lower?.restarted ? status.term : known('term', reports.term?.value);
+    return { term, commitIndex: known('commitIndex', reports.progress) };
+  }
+
+  private observeProgress(
+    node: NodeId,
+    reports: Reports,
+    value: number,
+    term: number | undefined,
+    timeUs: Micros,
+  ): void {
+    const { progress: before, restarted } = reports;
+    reports.progress = value;
+    const epoch = (term ?? 0) + this.elections;
+    const drop = this.counter.observe(node, value, epoch, timeUs, restarted || before === undefined);
+    if (before === undefined || value === before) return;
+    this.seen.progress = true;
+    if (value > before) return;
+    if (restarted) {
+      this.seen.fallAtRestart = true;
+      return;
+    }
+    const story = [
+      `${node} fell back from ${this.words.progress} ${before} to ${value}`,
+      `${node} reported ${before} before, and its process did not restart in between.`,
+      `What is committed stays committed, so the ${this.words.progress} of a process never falls.`,
+    ];
+    this.doubt(reports, { kind: 'commit-index-fell', node, timeUs, story, mayRestart: true, drop, isBlank: false });
+  }
+
+  private observeTerm(node: NodeId, reports: Reports, value: number, status: NodeStatus, timeUs: Micros): void {
     this.terms.add(value);
+    const leads = status.role === 'leader';
     const { term, lower } = reports;
+    if (term) this.seen.term = true;
     reports.lower = undefined;
     if (term && value === term.value) {
       term.toUs = timeUs;
@@ -235,6 +346,7 @@ class StatusChecker implements Checker {
     }
     if (term && value < term.value) {
       const restarted = reports.restarted || lower?.restarted === true;
+      if (restarted) this.seen.fallAtRestart = true;
       if (!lower) {
         reports.lower = { value, restarted };
         return;
@@ -248,6 +360,7 @@ class StatusChecker implements Checker {
           `${node} fell back from ${name} ${term.value} to ${lower.value}${when}`,
           `From ${showTime(term.fromUs)} to ${showTime(term.toUs)}, ${node} reported ${name} ${term.value}.`,
           `A node keeps its ${name} on disk, because a node that forgets it can vote twice in one ${name}.`,
+          ...(restarted ? [APPLIED_TERM] : []),
         ];
         this.doubt(reports, {
           kind: 'term-fell',
@@ -256,6 +369,7 @@ class StatusChecker implements Checker {
           story,
           mayRestart: !wasDurable,
           restarted,
+          isBlank: value === 0 && lacksLeader(reports, status),
           ...(!term.led && { reported: term }),
         });
       }
@@ -272,6 +386,8 @@ class StatusChecker implements Checker {
     reports.leadership ??= { node, term, fromUs: timeUs, toUs: timeUs };
     const { leadership } = reports;
     leadership.toUs = timeUs;
+    if (term !== undefined && !this.firstLeaders.has(term)) this.firstLeaders.set(term, node);
+    if (term !== undefined && this.firstLeaders.get(term) !== node) this.seen.sharedTerm = true;
     if (term !== undefined && this.checksTerms && timeUs - leadership.fromUs >= STEADY_AFTER_US) {
       const leaders = this.leaders.get(term) ?? new Map<NodeId, Micros>();
       this.leaders.set(term, leaders);
@@ -314,12 +430,13 @@ class StatusChecker implements Checker {
     const times = [...leaders.values()];
     return {
       kind: 'two-leaders',
-      title: `${[...leaders.keys()].join(' and ')} were both ${leader} in ${name} ${term}`,
+      title: `${enumerated([...leaders.keys()])} were ${leaders.size === 2 ? 'both' : 'all'} ${leader} in ${name} ${term}`,
       story: [
         ...[...leaders].map(
           ([node, timeUs]) => `${showTime(timeUs)}: ${node} reported to be ${leader} in ${name} ${term}.`,
         ),
         `A majority elects each ${leader}, and a node votes once in a ${name}, so that a ${name} has one ${leader}.`,
+        APPLIED_TERM,
       ],
       operations: [],
       nodes: [...leaders.keys()],
@@ -336,6 +453,8 @@ class StatusChecker implements Checker {
         lower: undefined,
         progress: undefined,
         leadership: undefined,
+        leads: false,
+        hadRole: false,
         restarted: false,
         ended: new Set(),
         removed: new Set(),
@@ -345,6 +464,10 @@ class StatusChecker implements Checker {
     }
     return reports;
   }
+}
+
+function lacksLeader({ hadRole }: Reports, { role, leader }: NodeStatus): boolean {
+  return leader === undefined && (role === 'candidate' || (role === undefined && hadRole));
 }
 
 function anomalyOf({ kind, node, timeUs, story: [title = '', ...story] }: Fall): Anomaly {

@@ -116,7 +116,7 @@ class SteadyServiceChecker implements Checker {
   /** Violations, unless it turns out that a fault had begun by then. */
   private anomalies: Anomaly[] = [];
   /** The periods that have ended. */
-  private judged: { readonly fromUs: Micros; readonly untilUs: Micros; readonly keepsLeader: boolean }[] = [];
+  private judged: { readonly fromUs: Micros; readonly untilUs: Micros; readonly period: CalmPeriod }[] = [];
   private longestWaitUs: Micros = 0;
 
   constructor(options: SteadyServiceOptions) {
@@ -197,29 +197,48 @@ class SteadyServiceChecker implements Checker {
       return { ...base, verdict: 'unknown', summary, anomalies: [] };
     }
     if (first) return { ...base, verdict: 'invalid', summary: `${first.title}.` };
-    if (this.isTooHasty) {
-      const summary = 'Not judged: clients give up before they can have asked every node. Raise --operation-timeout.';
-      return { ...base, verdict: 'valid', summary };
-    }
-    if (this.machine) return { ...base, verdict: 'valid', summary: this.realSummary(this.machine, judgedUs) };
-    const kept =
-      this.isSharded || this.judged.some(({ keepsLeader }) => !keepsLeader) ? '' : ` and kept its ${this.words.leader}`;
-    const summary =
-      judgedUs === 0
-        ? 'Faults changed so often that no healthy majority was ever left alone.'
-        : `For ${formatDuration(judgedUs)} a healthy majority was left alone. It served clients${kept}.`;
+    const { length } = this.stallsUs;
+    const stalls = length === 0 ? '' : ` The machine or a node stalled ${count(length, 'time')}.`;
+    const unjudged = this.whyNotJudged();
+    if (unjudged !== undefined)
+      return { ...base, verdict: 'valid', caveat: 'not-judged', summary: `${unjudged}${stalls}` };
+    const summary = `For ${formatDuration(judgedUs)} a healthy majority was left alone. ${this.whatHeld()}${stalls}`;
     return { ...base, verdict: 'valid', summary };
   }
 
-  private realSummary(machine: RealMachine, judgedUs: Micros): string {
-    if (!machine.seesStalls) return 'Not judged: with such short timeouts, a stall of the machine could go unnoticed.';
-    const longestUs = this.judged.reduce((most, { fromUs, untilUs }) => Math.max(most, untilUs - fromUs), 0);
-    const { length } = this.stallsUs;
-    const stalls = length === 0 ? '' : ` The machine or a node stalled ${count(length, 'time')}.`;
-    if (longestUs === 0) return `Not judged: a healthy majority was never left alone on a responsive machine.${stalls}`;
-    return longestUs <= this.outageUs
-      ? `Outages were not judged: that takes ${formatDuration(this.outageUs)} in which no fault changes and nothing stalls, and the longest such time was ${formatDuration(longestUs)}.${stalls}`
-      : `For ${formatDuration(judgedUs)} a healthy majority was left alone. Outages and ${this.words.change}s stayed within their limits.${stalls}`;
+  private whyNotJudged(): string | undefined {
+    const { machine, judged } = this;
+    if (this.isTooHasty)
+      return 'Not judged: clients give up before they can have asked every node. Raise --operation-timeout.';
+    if (machine && !machine.seesStalls)
+      return 'Not judged: with such short timeouts, a stall of the machine could go unnoticed.';
+    const longestUs = judged.reduce((most, { fromUs, untilUs }) => Math.max(most, untilUs - fromUs), 0);
+    if (longestUs === 0)
+      return `Not judged: a healthy majority was never left alone${machine ? ' on a responsive machine' : ''}.`;
+    if (longestUs <= this.outageUs) {
+      const judgesLeaders = !machine && this.seesLeaders() && longestUs > this.needlessAfterUs();
+      const kept = judgesLeaders ? ` No working ${this.words.leader} was replaced in those times.` : '';
+      return `Outages were not judged: that takes ${formatDuration(this.outageUs)} in which no fault changes${machine ? ' and nothing stalls' : ''}, and the longest such time was ${formatDuration(longestUs)}.${kept}`;
+    }
+    const wasServed = judged.some(({ period }) => period.servedUs > period.fromUs);
+    return wasServed ? undefined : 'Not judged: no operation ended while a healthy majority was left alone.';
+  }
+
+  private whatHeld(): string {
+    const { words, judged } = this;
+    const seesLeaders = this.seesLeaders();
+    if (this.machine) return `Outages ${seesLeaders ? `and ${words.change}s ` : ''}stayed within their limits.`;
+    if (!seesLeaders) return 'It served clients.';
+    const changed = judged.some(({ untilUs, period }) => period.changes.some(({ timeUs }) => timeUs <= untilUs));
+    return `It served clients and ${changed ? `replaced no working ${words.leader}` : `kept its ${words.leader}`}.`;
+  }
+
+  private seesLeaders(): boolean {
+    return this.leaders.known && this.judged.every(({ period }) => period.keepsLeader);
+  }
+
+  private needlessAfterUs(): Micros {
+    return ELECTIONS.served * this.electionUs + KNOWN_AFTER_US;
   }
 
   /** A stall counts like a fault: it ends the period, and a new one begins after it. */
@@ -292,7 +311,7 @@ class SteadyServiceChecker implements Checker {
       const { open, endedUs } = this.attemptsOf(service);
       this.endWait(period, service, open > 0 ? untilUs : Math.min(untilUs, endedUs));
     }
-    this.judged.push({ fromUs: period.fromUs, untilUs, keepsLeader: period.keepsLeader });
+    this.judged.push({ fromUs: period.fromUs, untilUs, period });
   }
 
   /** Takes back what was found after a fault began. Its event comes only once a probe has confirmed the fault, which may take long. */
@@ -369,7 +388,7 @@ class SteadyServiceChecker implements Checker {
     const lastUs = period.changes.at(-1)?.timeUs ?? period.fromUs;
     period.changes.push({ timeUs, leader });
     const servedFromUs = Math.max(lastUs, period.servedFromUs);
-    const isNeedless = period.servedUs - servedFromUs > ELECTIONS.served * this.electionUs + KNOWN_AFTER_US;
+    const isNeedless = period.servedUs - servedFromUs > this.needlessAfterUs();
     if (isNeedless) period.needlessChanges++;
     const isOneTooMany = isNeedless && period.needlessChanges >= (this.machine ? REAL.needless : 1);
     if (isOneTooMany) this.anomalies.push(this.needlessChange(period, leader, servedFromUs, timeUs));

@@ -34,12 +34,15 @@ class UniqueIds implements Checker {
     return {
       checker: this.name,
       verdict: repeated > 0 ? 'invalid' : generated === 0 ? 'unknown' : 'valid',
+      ...(generated === 1 && { caveat: 'not-judged' }),
       summary:
         repeated > 0
           ? `Of ${distinct}, ${repeated} had been returned before: ${anomalies[0]?.title}.`
           : generated === 0
             ? 'No id was generated, so there is nothing to check.'
-            : `${distinct}, and no two are equal.`,
+            : generated === 1
+              ? 'Not judged: only one id was generated.'
+              : `${distinct}, and no two are equal.`,
       anomalies,
       facts: { generated, repeated },
     };

@@ -1,3 +1,4 @@
+import { count } from '../kernel/count.js';
 import type { Catalogue } from '../runner/plugins/catalogue.js';
 import { executeRun } from '../runner/run/execute-run.js';
 import type { ResultsStore } from '../store/results.js';
@@ -39,5 +40,5 @@ function announcement({ system, backend, nodes, workload, nemeses, schedule, see
     ? [...new Set(schedule.faults.map(({ fault }) => fault.kind))]
     : nemeses.map(({ name }) => name);
   const faults = names.length === 0 ? 'no faults' : `faults ${names.join(', ')}`;
-  return `Running ${system} in ${backend}: ${nodes} nodes, workload ${workload}, ${faults}, seed ${seed}`;
+  return `Running ${system} in ${backend}: ${count(nodes, 'node')}, workload ${workload}, ${faults}, seed ${seed}`;
 }

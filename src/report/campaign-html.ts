@@ -6,6 +6,7 @@ import { REPORT_FILE } from '../store/results.js';
 import { describePlugins } from '../store/users-plugins.js';
 import { causesOf, describeChanges } from './causes.js';
 import { withOptions } from './describe-run.js';
+import { caveatsOf, markOf } from './marks.js';
 import { commandWords } from './page/command-words.js';
 import { html, type Markup } from './page/markup.js';
 import { reachTables } from './page/reach-tables.js';
@@ -21,6 +22,7 @@ export function renderCampaignHtml(campaign: CampaignRecord): string {
     body: html`${banner(campaign, word)}
 <main class="column">
 ${causesSection(campaign)}
+${caveatsSection(campaign)}
 <section id="matrix"><h2>Runs by nemesis and workload</h2><p class="lede">Each verdict is one run. Click it to open the run’s report.</p>${matrix(campaign)}</section>
 ${reachSection(campaign)}
 <section id="runs"><h2>All runs</h2>${runTable(campaign)}</section>
@@ -45,6 +47,30 @@ ${changes === undefined ? undefined : html`<p>${changes}</p>`}
 ${rows.length === 0 ? undefined : html`<table class="stack"><thead><tr><th scope="col">Verdict</th><th scope="col">Cause, and the simplest run that shows it</th><th scope="col" class="number">Runs</th></tr></thead><tbody>${rows}</tbody></table>`}</section>`;
 }
 
+/** Checks that warned or judged nothing: each once, with the first run in which it did. */
+function caveatsSection({ runs }: CampaignRecord): Markup | undefined {
+  const rows = caveatsOf(runs).map(
+    ({ caveat, checker, share, first, summary }) => html`<tr><td class="nowrap">${verdictBadge(caveat)}</td>
+<th scope="row"><a href="${reportOf(first)}">${checker}</a> ${share}<div class="checkfacts">${first.title}: ${summary}</div></th></tr>`,
+  );
+  if (rows.length === 0) return undefined;
+  return html`<section id="caveats"><h2>Warnings, and what was not judged</h2><p class="lede">These do not change a verdict.</p>
+<table class="stack"><thead><tr><th scope="col">Mark</th><th scope="col">Checker, and the first such run</th></tr></thead><tbody>${rows}</tbody></table></section>`;
+}
+
+/** The run's verdict, and beside it whether a check warned. */
+function runBadges({ verdict, checks }: CampaignRun): Markup {
+  const warns = checks.some((check) => markOf(check) === 'warning');
+  return html`${verdictBadge(verdict)}${warns ? html` ${verdictBadge('warning')}` : undefined}`;
+}
+
+/** The checks of a run that judged nothing. */
+function unjudgedOf({ checks }: CampaignRun): Markup | undefined {
+  const names = checks.filter((check) => markOf(check) === 'not-judged').map(({ checker }) => checker);
+  if (names.length === 0) return undefined;
+  return html`<div class="checkfacts">${verdictBadge('not-judged')} ${names.join(', ')}</div>`;
+}
+
 /** What cannot be tested, and the runs for which there was no time. */
 function leftOutSection({ leftOut, budget }: CampaignRecord): Markup | undefined {
   const noTime = budget?.leftOut ?? [];
@@ -65,7 +91,8 @@ function reachSection({ reach, runs, replaced = [], varied = [] }: CampaignRecor
         : html`<a href="${reportOf({ runId: example })}" title="Opens the first of these runs">${grouped(reachedBy)}</a>`,
   }));
   const made = runs.length + replaced.length + varied.length;
-  const traced = reach.runs === made ? `all ${grouped(reach.runs)} runs` : `${reach.runs} of ${made} runs`;
+  const traced =
+    reach.runs === made ? (made === 1 ? 'the only run' : `all ${grouped(made)} runs`) : `${reach.runs} of ${made} runs`;
   return html`<section id="reach"><h2>What the runs reached</h2>
 <p class="lede">Counted in the nodes’ traces of ${traced}. The campaign did not test what no run reached.</p>
 ${reachTables(rows, { open: true, where: 'Runs' })}</section>`;
@@ -105,13 +132,17 @@ function narrative({ runs, verdict, finished, progress, evidence }: CampaignReco
   const together = evidence === undefined ? '' : ` ${evidence.summary}`;
   const deciding = runs.filter((run) => run.verdict === verdict);
   const [first] = deciding;
-  if (verdict === 'valid')
-    return `No violation in ${count(runs.length, 'run')}${deciding.length === runs.length ? ', each with enough evidence to find one' : ''}.${together}`;
+  if (verdict === 'valid') {
+    const caveats = caveatsOf(runs).map(
+      ({ caveat, checker, share }) => ` ${VERDICT_WORDS[caveat]}: ${checker} ${share}.`,
+    );
+    return `No violation in ${count(runs.length, 'run')}${deciding.length === runs.length ? ', each with enough evidence to find one' : ''}.${caveats.join('')}${together}`;
+  }
   if (first === undefined) {
     if (evidence?.verdict !== verdict) return `There is no verdict yet.${unfinished}`;
     return `No violation in ${count(runs.length, 'run')}, but together they are too little evidence.${together} ${evidence.wayOut ?? ''}`;
   }
-  const share = `${grouped(deciding.length)} of ${grouped(runs.length)} runs`;
+  const share = `${grouped(deciding.length)} of ${count(runs.length, 'run')}`;
   const words =
     verdict === 'invalid'
       ? `${share} found a violation`
@@ -132,7 +163,7 @@ function matrix({ runs: all, plan }: CampaignRecord): Markup {
     (nemesis) =>
       html`<tr><th scope="row">${nemesis.replaceAll(',', ', ')}</th>${columns.map((column) => {
         const cell = runs.filter((run) => run.nemesis === nemesis && columnOf(run) === column);
-        return html`<td>${cell.length === 0 ? html`<span class="muted">not run</span>` : cell.map((run) => html`<a class="cell" href="${reportOf(run)}" title="${run.title}: ${run.headline}">${verdictBadge(run.verdict)}</a> `)}</td>`;
+        return html`<td>${cell.length === 0 ? html`<span class="muted">not run</span>` : cell.map((run) => html`<a class="cell" href="${reportOf(run)}" title="${run.title}: ${run.headline}">${runBadges(run)}</a> `)}</td>`;
       })}</tr>`,
   );
   return html`<div class="scroll"><table><thead><tr><th scope="col">Nemesis</th>${columns.map((column) => html`<th scope="col">${column}</th>`)}</tr></thead><tbody>${rows}</tbody></table></div>`;
@@ -140,8 +171,8 @@ function matrix({ runs: all, plan }: CampaignRecord): Markup {
 
 function runTable({ runs }: CampaignRecord): Markup {
   const rows = runs.map(
-    (run) => html`<tr><td class="nowrap">${verdictBadge(run.verdict)}</td>
-<th scope="row"><a href="${reportOf(run)}">${run.title}</a><div class="checkfacts">${run.headline}</div><details><summary class="checkfacts">repeat this run</summary><code class="pick">${run.replay}</code></details></th>
+    (run) => html`<tr><td>${runBadges(run)}</td>
+<th scope="row"><a href="${reportOf(run)}">${run.title}</a><div class="checkfacts">${run.headline}</div>${unjudgedOf(run)}<details><summary class="checkfacts">repeat this run</summary><code class="pick">${run.replay}</code></details></th>
 <td class="number" data-label="seed">${run.seed}</td>
 <td class="number" data-label="acknowledged">${grouped(run.counts.ok)}<div class="checkfacts">${grouped(run.counts.okDuringFaults)} under faults</div></td>
 <td class="number" data-label="duration">${formatDuration(run.durationUs)}<div class="checkfacts">${formatDuration(run.wallMs * 1000)} of real time</div></td></tr>`,

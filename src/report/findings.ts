@@ -1,5 +1,7 @@
 import { formatDuration, type Micros, showTime } from '../kernel/units.js';
 import type { RunRecord } from '../store/run-record.js';
+import { describeCaveats } from './marks.js';
+import { restsOnStatusAlone, STATUS_ALONE } from './status-alone.js';
 
 type Check = RunRecord['checks'][number];
 type Anomaly = Check['anomalies'][number];
@@ -41,7 +43,7 @@ export function leadOf({ verdict, checks, error }: Pick<RunRecord, 'verdict' | '
   const decisive = checks.filter((check) => check.verdict === verdict).map(({ summary }) => summary);
   switch (verdict) {
     case 'valid':
-      return ['No violation was found, and the evidence is sufficient.'];
+      return ['No violation was found, and the evidence is sufficient.', ...describeCaveats(checks)];
     case 'unknown':
       return error
         ? ['The run did not finish.', describeError(error)]
@@ -52,6 +54,7 @@ export function leadOf({ verdict, checks, error }: Pick<RunRecord, 'verdict' | '
       const effect = effectOf(cause, later, checks);
       const sentences = [`${dated(cause.anomaly)}${brokenRule(cause.anomaly)}.`];
       if (effect) sentences.push(`${timeBetween(cause.anomaly, effect)}: ${effect.title}.`);
+      if (restsOnStatusAlone(checks)) sentences.push(STATUS_ALONE);
       return sentences;
     }
   }

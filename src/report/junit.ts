@@ -1,8 +1,9 @@
-import type { Verdict } from '../contracts/checker.js';
 import { count } from '../kernel/count.js';
 import type { CampaignRecord } from '../store/campaign-record.js';
 import type { RunRecord } from '../store/run-record.js';
 import { describeBehaviour, describePeriod } from './describe-traitors.js';
+import { type Mark, markOf } from './marks.js';
+import { restsOnStatusAlone, STATUS_ALONE } from './status-alone.js';
 import { type RareOptions, testNameOf } from './test-name.js';
 
 interface Suite {
@@ -16,14 +17,14 @@ interface Suite {
 interface Case {
   readonly name: string;
   readonly className: string;
-  readonly verdict: Verdict;
+  readonly verdict: Mark;
   readonly message: string;
   readonly details: string;
 }
 
 /**
  * One run as JUnit XML, with a test case for each checker. An invalid check is a failure. An unknown check is an error,
- * because a run without enough evidence must not pass in CI.
+ * because a run without enough evidence must not pass in CI. A check that judged nothing is skipped.
  *
  * @param usual values of rare options that the names of the test cases leave out
  */
@@ -31,14 +32,15 @@ export function runJunit(run: RunRecord, usual: Partial<RareOptions> = {}): stri
   const { options } = run;
   const className = `assay.${options.system}.${options.backend}`;
   const test = testNameOf(options, usual);
+  const basis = restsOnStatusAlone(run.checks) ? [STATUS_ALONE] : [];
   const cases = run.checks.map((check): Case => {
     const stories = check.anomalies.map((anomaly) => [anomaly.title, ...anomaly.story.map(indented)].join('\n'));
     return {
       name: `${test}: ${check.checker}`,
       className,
-      verdict: check.verdict,
+      verdict: markOf(check),
       message: check.summary,
-      details: [...stories, `run: ${run.id}`, `replay: ${run.replay}`].join('\n'),
+      details: [...stories, ...basis, `run: ${run.id}`, `replay: ${run.replay}`].join('\n'),
     };
   });
   const explained = cases.some(({ verdict }) => verdict === run.verdict);
@@ -63,13 +65,14 @@ export function campaignJunit(campaign: CampaignRecord): string {
   const suites = campaign.runs.map((run): Suite => {
     const className = `assay.${campaign.system}.${run.backend}`;
     const details = `run: ${run.runId}\nreplay: ${run.replay}`;
+    const basis = run.headline.includes(STATUS_ALONE) ? [STATUS_ALONE] : [];
     const cases = run.checks.map(
-      ({ checker, verdict, summary, story = [] }): Case => ({
-        name: `${run.title}: ${checker}`,
+      (check): Case => ({
+        name: `${run.title}: ${check.checker}`,
         className,
-        verdict,
-        message: summary,
-        details: [...story.map(indented), details].join('\n'),
+        verdict: markOf(check),
+        message: check.summary,
+        details: [...(check.story ?? []).map(indented), ...basis, details].join('\n'),
       }),
     );
     if (run.verdict !== 'valid' && !cases.some(({ verdict }) => verdict === run.verdict)) {
@@ -81,7 +84,11 @@ export function campaignJunit(campaign: CampaignRecord): string {
   if (own.length > 0) {
     const { startedAt: timestamp, wallMs, reach } = campaign;
     const properties = (reach?.classes ?? []).map(
-      ({ kind, name, times, runs }) => [`${kind}: ${name}`, `${times} times in ${runs} runs`] as const,
+      ({ kind, name, times, runs }) =>
+        [
+          `${kind}: ${name}`,
+          `${times} ${times === 1 ? 'time' : 'times'} in ${runs} ${runs === 1 ? 'run' : 'runs'}`,
+        ] as const,
     );
     suites.push({ name: 'campaign', timestamp, wallMs, cases: own, properties });
   }
@@ -94,7 +101,7 @@ function indented(step: string): string {
 }
 
 /** Test cases of the campaign as a whole. */
-function ownCases({ finished, progress, runs, evidence, system, command }: CampaignRecord): Case[] {
+function ownCases({ finished, progress, runs, evidence, reach, system, command }: CampaignRecord): Case[] {
   const className = `assay.${system}`;
   const details = `replay: ${command}`;
   if (!finished || runs.length === 0) {
@@ -103,7 +110,9 @@ function ownCases({ finished, progress, runs, evidence, system, command }: Campa
     return [{ name: 'every run of the campaign was made', className, verdict: 'unknown', message, details }];
   }
   if (evidence === undefined) return [];
-  const { verdict, summary: message, wayOut } = evidence;
+  const { summary: message, wayOut } = evidence;
+  // Only traces show what the runs reached.
+  const verdict = evidence.verdict === 'valid' && reach === undefined ? 'not-judged' : evidence.verdict;
   const more = wayOut === undefined ? details : `${wayOut}\n${details}`;
   return [{ name: 'the runs reached what the profile requires', className, verdict, message, details: more }];
 }
@@ -137,6 +146,8 @@ function propertyLines(properties: NonNullable<Suite['properties']>): string[] {
 function caseLines({ name, className, verdict, message, details }: Case, wallMs: number): string[] {
   const open = `    <testcase name="${escaped(name)}" classname="${escaped(className)}" time="${seconds(wallMs)}"`;
   if (verdict === 'valid') return [`${open}><system-out>${escaped(message)}</system-out></testcase>`];
+  if (verdict === 'warning') return [`${open}><system-err>Warning: ${escaped(message)}</system-err></testcase>`];
+  if (verdict === 'not-judged') return [`${open}><skipped message="${escaped(message)}"/></testcase>`];
   const kind = verdict === 'invalid' ? 'failure' : 'error';
   return [
     `${open}>`,
@@ -148,7 +159,8 @@ function caseLines({ name, className, verdict, message, details }: Case, wallMs:
 function counts(cases: readonly Case[]): string {
   const failures = cases.filter(({ verdict }) => verdict === 'invalid').length;
   const errors = cases.filter(({ verdict }) => verdict === 'unknown').length;
-  return `tests="${cases.length}" failures="${failures}" errors="${errors}"`;
+  const skipped = cases.filter(({ verdict }) => verdict === 'not-judged').length;
+  return `tests="${cases.length}" failures="${failures}" errors="${errors}"${skipped > 0 ? ` skipped="${skipped}"` : ''}`;
 }
 
 function seconds(milliseconds: number): string {

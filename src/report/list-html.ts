@@ -75,7 +75,7 @@ function what(entry: ListEntry, href: (file: string) => string): Markup {
       const { campaign } = entry;
       const bad = campaign.runs.filter(({ verdict }) => verdict !== 'valid').length;
       return html`<a href="${href(CAMPAIGN_FILES.html)}">Campaign: ${campaign.system} on ${campaign.backends.join(' and ')}, profile ${campaign.profile}</a>
-<div class="checkfacts">${grouped(campaign.runs.length)} runs, ${bad === 0 ? 'all valid' : `${grouped(bad)} not valid`} · ${entry.id}</div>`;
+<div class="checkfacts">${count(campaign.runs.length, 'run')}${bad > 0 ? `, ${grouped(bad)} not valid` : campaign.runs.length > 0 ? ', all valid' : ''} · ${entry.id}</div>`;
     }
     case 'hunt': {
       const found = entry.hunt.failures.map(({ rule, smallest, story: shown = smallest }) =>

@@ -6,6 +6,7 @@ import { describeSetting } from './describe-run.js';
 import { describeTraitors } from './describe-traitors.js';
 import { describeError, findingsOf, leadOf } from './findings.js';
 import { headFigures } from './head-figures.js';
+import { type Mark, markOf } from './marks.js';
 
 export interface TerminalStyle {
   /** Whether to use colours. Default: true if the output is a terminal that shows them. */
@@ -15,7 +16,13 @@ export interface TerminalStyle {
 }
 
 /** The sign of a check in the list of checks. */
-const SIGNS = { valid: '✓', invalid: '✗', unknown: '?' } as const;
+const SIGNS: Readonly<Record<Mark, string>> = {
+  valid: '✓',
+  invalid: '✗',
+  unknown: '?',
+  'not-judged': '–',
+  warning: '!',
+};
 
 /**
  * What the terminal shows at the end of a run: the cause of the verdict and what it led to, the story of the cause, the
@@ -24,7 +31,7 @@ const SIGNS = { valid: '✓', invalid: '✗', unknown: '?' } as const;
 export function renderVerdict(run: RunRecord, style: TerminalStyle = {}): string {
   const colors = pc.createColors(style.color ?? pc.isColorSupported);
   const columns = style.columns ?? 100;
-  const paint = { valid: colors.green, invalid: colors.red, unknown: colors.yellow };
+  const paint = paintsOf(colors);
   const word = run.finished ? run.verdict.toUpperCase() : 'UNFINISHED';
   const lead = run.finished ? leadOf(run) : run.narrative;
   const headline = hanging(`${word}  `, lead.join('\n'), columns);
@@ -50,11 +57,18 @@ export function renderVerdict(run: RunRecord, style: TerminalStyle = {}): string
 
   if (run.checks.length > 0) lines.push('');
   const width = Math.max(...run.checks.map(({ checker }) => checker.length));
-  for (const { checker, verdict, summary } of run.checks) {
-    const head = `${SIGNS[verdict]} ${checker.padEnd(width)}  `;
-    lines.push(hanging(head, summary, columns).replace(SIGNS[verdict], paint[verdict](SIGNS[verdict])));
+  for (const check of run.checks) {
+    const mark = markOf(check);
+    const head = `${SIGNS[mark]} ${check.checker.padEnd(width)}  `;
+    lines.push(hanging(head, check.summary, columns).replace(SIGNS[mark], paint[mark](SIGNS[mark])));
   }
   return lines.join('\n');
+}
+
+/** The colour of each mark on a terminal. */
+export function paintsOf(colors: ReturnType<typeof pc.createColors>): Readonly<Record<Mark, (text: string) => string>> {
+  const { green, red, yellow, dim } = colors;
+  return { valid: green, invalid: red, unknown: yellow, 'not-judged': dim, warning: yellow };
 }
 
 /** The events of a story as a numbered list. */

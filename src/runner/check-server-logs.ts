@@ -24,7 +24,7 @@ interface LogCheck {
 
 /**
  * Checks whether the steps in the servers' logs agree with Raft's specification. If the logs tell too little, the
- * result is still valid, because the run's other checks do not need logs. The summary then says so. Undefined if the
+ * result is valid but not judged, because the run's other checks do not need logs. Undefined if the
  * system's adapter does not read logs, or if there are none.
  *
  * @throws AssayError `plugin` if the adapter throws or returns malformed steps
@@ -78,7 +78,7 @@ export function checkServerLogs({
   if (verdict === 'unknown') {
     const summary = `The servers' logs tell too little to check them against Raft's specification.${missing}`;
     const reason = decisive[0]?.summary ?? 'They mention no Raft group.';
-    return { ...common, verdict: 'valid', summary, facts: { ...facts, reason } };
+    return { ...common, verdict: 'valid', caveat: 'not-judged', summary, facts: { ...facts, reason } };
   }
   const rules = Object.keys(facts).filter((fact) => fact.startsWith('checked ')).length;
   const steps = groups.reduce((sum, group) => sum + group.steps.length, 0);

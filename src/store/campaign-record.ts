@@ -1,6 +1,6 @@
 import { z } from 'zod';
 import { FAULT_KINDS } from '../ports/faults.js';
-import { nodeWordsSchema, reachedSchema, runOptionsSchema, runRecordSchema } from './run-record.js';
+import { checkResultSchema, nodeWordsSchema, reachedSchema, runOptionsSchema, runRecordSchema } from './run-record.js';
 import { usersPluginsSchema } from './users-plugins.js';
 
 /** The files of a campaign's folder. */
@@ -30,6 +30,7 @@ const campaignRunSchema = z.object({
     z.object({
       checker: z.string(),
       verdict: verdictSchema,
+      caveat: checkResultSchema.shape.caveat,
       summary: z.string(),
       /** The story of the worst anomaly. Absent without anomalies. */
       story: z.array(z.string()).optional(),

@@ -80,15 +80,19 @@ class LeasedLocksChecker implements Checker {
     const { counts, anomalies } = this;
     const { acquired, refused, violations } = counts;
     const isTested = acquired > 1;
+    // Holders of different locks cannot be compared.
+    const isCompared = [...this.locks.values()].some(({ holdings }) => holdings.length > 1);
+    const held = [...this.locks.values()].filter(({ holdings }) => holdings.length > 0).length;
     const [worst] = anomalies;
     const others = violations > 1 ? ` (and ${count(violations - 1, 'more violation')})` : '';
     return {
       checker: this.name,
       verdict: worst ? 'invalid' : isTested ? 'valid' : 'unknown',
+      ...(!worst && isTested && !isCompared && { caveat: 'not-judged' }),
       summary: worst
         ? `Wrong locks: ${worst.title}${others}.`
-        : isTested
-          ? `${count(this.locks.size, 'lock')} had one holder at a time and growing tokens, over ${count(acquired, 'acquisition')} and ${count(refused, 'refusal')}.`
+        : isCompared
+          ? `${count(held, 'lock')} had one holder at a time and growing tokens, over ${count(acquired, 'acquisition')} and ${count(refused, 'refusal')}.`
           : 'No lock was acquired twice, so there is nothing to check.',
       anomalies,
       facts: { ...counts },

@@ -87,7 +87,7 @@ class RegistrationsChecker implements Checker {
       summary: worst
         ? `Wrong registry: ${worst.title}${others}.`
         : isTested
-          ? `${count(discoveries, 'discovery', 'discoveries')} found every instance whose lease lived, of ${count(registered, 'registered instance')}. ${count(ended, 'instance')} disappeared after that.`
+          ? `${count(discoveries, 'discovery', 'discoveries')} found every instance whose lease lived, of ${count(registered, 'registered instance')}. ${ended === 0 ? 'No instance was seen to disappear' : `${count(ended, 'instance')} disappeared after that`}.`
           : 'No instance was registered and discovered, so there is nothing to check.',
       anomalies,
       facts: { ...counts },

@@ -1,7 +1,7 @@
 import type { Checker, CheckResult } from '../../contracts/checker.js';
 import { LEADER_WORDS, type NodeWords } from '../../contracts/node-words.js';
 import type { FaultEvent, RunEvent } from '../../history/events.js';
-import { count, grouped } from '../../kernel/count.js';
+import { count, enumerated, grouped } from '../../kernel/count.js';
 import { showTime } from '../../kernel/units.js';
 import type { FaultKind } from '../../ports/faults.js';
 import { RunCounts } from './run-counts.js';
@@ -74,10 +74,12 @@ class EvidenceChecker implements Checker {
       ...(leaders.changes > 0 ? [count(leaders.changes, this.words.change)] : []),
     ].join(', ');
     const found = doubts.length > 0 ? `Inconclusive: ${doubts.join('; ')}.` : `Evidence: ${enough}.`;
+    const untested = this.untested();
     return {
       checker: this.name,
       verdict: doubts.length > 0 ? 'unknown' : 'valid',
-      summary: [found, ...this.untested()].join(' '),
+      ...(doubts.length === 0 && untested.length > 0 && { caveat: 'warning' }),
+      summary: [found, ...untested].join(' '),
       anomalies: [],
       facts: this.facts(),
     };
@@ -113,7 +115,7 @@ class EvidenceChecker implements Checker {
     if (expectLeaderChange && leaders.changes === 0) {
       doubts.push(
         leaders.known
-          ? `no ${words.change} was seen although the faults should have deposed a ${words.leader}`
+          ? `no ${words.change} was seen although the faults should have deposed a ${words.leader} (only the nodes' status shows one)`
           : `no node ever reported a ${words.leader}`,
       );
     }
@@ -125,7 +127,7 @@ class EvidenceChecker implements Checker {
     const { leftOut = [] } = this.options;
     return [...new Set(leftOut.map(({ nemesis }) => nemesis))].map((name) => {
       const kinds = leftOut.filter(({ nemesis }) => nemesis === name).map(({ kind }) => kind);
-      return `Not tested, because it is not supported here: ${kinds.join(' and ')} of ${name}.`;
+      return `Not tested, because it is not supported here: ${enumerated(kinds)} of ${name}.`;
     });
   }
 

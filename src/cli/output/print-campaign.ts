@@ -4,6 +4,7 @@ import pc from 'picocolors';
 import { count } from '../../kernel/count.js';
 import { formatDuration, usFromMs } from '../../kernel/units.js';
 import { causesOf, describeChanges } from '../../report/causes.js';
+import { caveatsOf } from '../../report/marks.js';
 import { CERTIFICATE_FILES } from '../../runner/certification/certificate/schema.js';
 import type { Campaign } from '../../runner/certification/certify.js';
 import { isRepeatedByResume } from '../../runner/certification/conclude-campaign.js';
@@ -26,16 +27,21 @@ export function printCampaign({ record, folder }: Campaign, session: Session): v
   const time = formatDuration(usFromMs(record.wallMs));
   const part = shard ? `; shard ${shard.index} of ${shard.of}` : '';
   session.print(
-    `${pc.bold(verdictWord(record.verdict))}: ${valid} of ${runs.length} runs of ${record.system} were valid ` +
+    `${pc.bold(verdictWord(record.verdict))}: ${valid} of ${count(runs.length, 'run')} of ${record.system} ${runs.length === 1 ? 'was' : 'were'} valid ` +
       `(${record.backends.join(', ')}; profile ${record.profile}, seed ${record.seed}${part}), in ${time}.`,
   );
-  if (!record.finished) session.print(`Stopped after ${done} of ${of} runs. Their results are kept.`);
+  if (!record.finished) session.print(`Stopped after ${done} of ${count(of, 'run')}. Their results are kept.`);
   if (record.evidence) session.print(record.evidence.summary);
   if (record.evidence?.wayOut !== undefined) session.print(record.evidence.wayOut);
   printCauses(runs, dirname(folder), session);
   const changes = record.since && describeChanges(record.since);
   if (changes !== undefined) session.print(`\n${changes}`);
   if (record.usersPlugins) session.print(`Your plugins: ${describePlugins(record.usersPlugins)}`);
+  for (const { caveat, checker, share, summary } of caveatsOf(runs)) {
+    session.print(
+      `${verdictWord(caveat)}: ${checker} ${share}${caveat === 'warning' ? `. The first: ${summary}` : ''}`,
+    );
+  }
   for (const text of record.leftOut.slice(0, MAX_LEFT_OUT)) session.print(pc.dim(`Not tested: ${text}`));
   if (record.leftOut.length > MAX_LEFT_OUT) {
     session.print(pc.dim(`Not tested: ${record.leftOut.length - MAX_LEFT_OUT} more, which the report lists`));

@@ -1,23 +1,26 @@
 import { relative } from 'node:path';
 import pc from 'picocolors';
-import type { CheckResult, Verdict } from '../../contracts/checker.js';
+import type { CheckResult } from '../../contracts/checker.js';
+import { type Mark, markOf } from '../../report/marks.js';
+import { restsOnStatusAlone, STATUS_ALONE } from '../../report/status-alone.js';
+import { paintsOf } from '../../report/terminal.js';
 import type { Session } from '../session.js';
 
-/** The verdict as a word that stands out on a terminal. */
-export function verdictWord(verdict: Verdict): string {
-  const paint = { valid: pc.green, invalid: pc.red, unknown: pc.yellow }[verdict];
-  return paint(verdict);
+/** A verdict or a caveat as a word that stands out on a terminal. */
+export function verdictWord(mark: Mark): string {
+  return paintsOf(pc)[mark](mark.replace('-', ' '));
 }
 
 export function printChecks(checks: readonly CheckResult[], session: Session): void {
   for (const check of checks) {
-    session.print(`  ${verdictWord(check.verdict)} ${check.checker}: ${check.summary}`);
+    session.print(`  ${verdictWord(markOf(check))} ${check.checker}: ${check.summary}`);
     for (const anomaly of check.anomalies) {
       session.print(`    ${pc.red(anomaly.kind)}: ${anomaly.title}`);
       // A step may quote the lines of a server's log.
       for (const step of anomaly.brief ?? anomaly.story) session.print(`      ${step.replaceAll('\n', '\n        ')}`);
     }
   }
+  if (restsOnStatusAlone(checks)) session.print(STATUS_ALONE);
 }
 
 /** The path relative to the working directory if that is shorter, otherwise the path itself. */

@@ -70,11 +70,7 @@ function plainLines(stream: ProgressStream, time: ProgressTime): ProgressView {
 
 /** "load 12 s of 60 s · 2401 ok, 12 failed, 3 unknown · partition, kill · leader n3" */
 export function describe(progress: Progress): string {
-  const parts: string[] = [];
-  const timed = progress.totalUs > 0 && progress.elapsedUs > 0;
-  parts.push(
-    timed ? `${progress.phase} ${seconds(progress.elapsedUs)} of ${seconds(progress.totalUs)}` : progress.phase,
-  );
+  const parts = [describeTime(progress)];
   if (progress.ok + progress.fail + progress.info > 0) {
     parts.push(`${progress.ok} ok, ${progress.fail} failed, ${progress.info} unknown`);
   }
@@ -82,6 +78,15 @@ export function describe(progress: Progress): string {
   if (progress.leader !== undefined) parts.push(`${progress.leader.word} ${progress.leader.node}`);
   if (progress.text !== undefined) parts.push(progress.text);
   return parts.join(' · ');
+}
+
+/** Only the load has a planned length. It may outlast it, while a fault or an operation does not end. */
+function describeTime({ phase, elapsedUs, totalUs }: Progress): string {
+  if (totalUs === 0 || elapsedUs === 0) return phase;
+  if (phase !== 'load') return `${phase} at ${seconds(elapsedUs)}`;
+  const total = totalUs < 1_000_000 ? formatDuration(totalUs) : seconds(totalUs);
+  if (elapsedUs <= totalUs) return `load ${seconds(elapsedUs)} of ${total}`;
+  return `load is ending, ${formatDuration(elapsedUs - totalUs)} after its time limit`;
 }
 
 function seconds(micros: Micros): string {

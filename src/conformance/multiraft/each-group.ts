@@ -84,10 +84,13 @@ function together(
   if (map.verdict === 'unknown') {
     return { checker, verdict: 'unknown', summary: `Group map: ${map.summary}`, anomalies: [], facts };
   }
+  const valid = results.filter(([, { verdict }]) => verdict === 'valid').length;
+  const short =
+    valid < results.length ? ` The trace has too little of ${count(results.length - valid, 'more group')}.` : '';
   return {
     checker,
     verdict: 'valid',
-    summary: `${ifValid} in each of ${count(results.length, 'group')}.`,
+    summary: `${ifValid} in ${valid > 1 ? 'each of ' : ''}${count(valid, 'group')}.${short}`,
     anomalies: [],
     facts,
   };

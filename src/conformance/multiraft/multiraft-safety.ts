@@ -174,7 +174,10 @@ class MultiRaftSafety implements Checker {
       violations,
       ifInvalid: 'A key may have had two groups',
       doubts: [served === 0 && 'The trace has no answer to a client, so no rule was checked.'],
-      ifValid: `Each key belonged to one group at a time, through ${changes}.`,
+      ifValid:
+        splits.size + finished.size === 0
+          ? 'Each key belonged to one group at a time. No range was split or moved.'
+          : `Each key belonged to one group at a time, through ${changes}.`,
     });
   }
 }

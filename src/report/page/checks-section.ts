@@ -1,5 +1,6 @@
 import { grouped } from '../../kernel/count.js';
 import { formatDuration } from '../../kernel/units.js';
+import { markOf } from '../marks.js';
 import type { RunView } from '../run-view/run-view.js';
 import { html, type Markup } from './markup.js';
 import { spaced } from './spaced.js';
@@ -10,14 +11,14 @@ export function checksSection({ run }: RunView): Markup {
   const rows = run.checks.map(
     (check) => html`<tr>
 <th scope="row">${check.checker}</th>
-<td class="nowrap">${verdictBadge(check.verdict)}</td>
+<td class="nowrap">${verdictBadge(markOf(check))}</td>
 <td>${check.summary}<div class="checkfacts">${Object.entries(check.facts)
       .map(([name, fact]) => factText(name, fact))
       .join(' · ')}</div></td>
 </tr>`,
   );
   return html`<section id="checks"><h2>Checks</h2>
-<p class="lede">Each checker judges the whole run. The run is invalid if one of them finds a violation. Otherwise, it is unknown if one of them cannot decide.</p>
+<p class="lede">The run is invalid if a checker finds a violation. Otherwise, it is unknown if one cannot decide. A warning, or a check that had nothing to judge, does not change the verdict.</p>
 ${
   rows.length === 0
     ? html`<p class="muted">No checker gave a verdict, because the run ended too early.</p>`

@@ -1,4 +1,5 @@
 import type { Configuration, TraceEvent } from '../../history/trace.js';
+import { enumerated } from '../../kernel/count.js';
 import type { NodeId } from '../../kernel/ids.js';
 import type { Micros } from '../../kernel/units.js';
 import { named, numbered, type StoryEvent, stretches } from './story-event.js';
@@ -116,7 +117,7 @@ function entryEvents({ leader, term, entries, committedBefore, committed }: Lead
       first.term === term
         ? `${leader} appends ${which}, which ${reach} ${named(reached) || 'no other node'}`
         : `${leader} copies ${which} of term ${first.term} to ${named(reached)}`;
-    const terms = [...new Set(replaced.values())].join(' and ');
+    const terms = enumerated([...new Set(replaced.values())].map(String));
     const replaces = replaced.size > 0 ? `, replacing what ${named(replaced.keys())} had from term ${terms}` : '';
     return { timeUs, text: `${spreads}${replaces}${isCommitted(first) ? `, and commits ${them}` : ''}` };
   });

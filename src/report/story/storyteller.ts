@@ -7,6 +7,7 @@ import type { RunRecord } from '../../store/run-record.js';
 import { type BrokenRule, isSameFailure } from '../../store/schedule.js';
 import { operationText } from '../describe-operation.js';
 import { brokenRule, type Finding, findingsOf, provenAtUs } from '../findings.js';
+import { restsOnStatusAlone } from '../status-alone.js';
 import { faultEvents } from './fault-events.js';
 import { pbftEvents } from './pbft-events.js';
 import { raftEvents } from './raft-events.js';
@@ -68,7 +69,8 @@ export class Storyteller {
       ...this.operationEvents(end),
       ...[violationEvent(cause)].filter(({ timeUs }) => timeUs < ending.timeUs),
     ]);
-    return [...together(events), ending].map(({ timeUs, text }) =>
+    const basis = restsOnStatusAlone(checks) ? "; this rests on the nodes' status alone" : '';
+    return [...together(events), { ...ending, text: `${ending.text}${basis}` }].map(({ timeUs, text }) =>
       Number.isFinite(timeUs) ? `${showTime(timeUs)}: ${text}.` : `In the end, ${text}.`,
     );
   }

@@ -12,9 +12,10 @@ export function summaryOfRun(run: RunRecord, title: string, stopped: boolean): C
     verdict: run.verdict,
     headline: (run.verdict === 'valid' ? run.checks[0]?.summary : undefined) ?? leadOf(run).join(' '),
     ...(cause !== undefined && { cause }),
-    checks: run.checks.map(({ checker, verdict, summary, anomalies: [worst] }) => ({
+    checks: run.checks.map(({ checker, verdict, caveat, summary, anomalies: [worst] }) => ({
       checker,
       verdict,
+      ...(caveat && { caveat }),
       summary,
       ...(worst && { story: [...worst.story] }),
     })),

@@ -378,10 +378,11 @@ class Run {
     const { options, system } = this.plan;
     const { ok, fail, info } = this.runCounts;
     const leader = this.phases?.leader();
+    const loadStartUs = this.phases?.loadStartUs;
     this.environment.onProgress({
       phase: this.phase,
       ...(this.progressText !== undefined && { text: this.progressText }),
-      elapsedUs: this.cluster?.clock.nowUs() ?? 0,
+      elapsedUs: loadStartUs === undefined ? 0 : (this.cluster?.clock.nowUs() ?? loadStartUs) - loadStartUs,
       totalUs: usFromMs(options.timeLimitMs),
       ok,
       fail,

@@ -1,4 +1,4 @@
-import { grouped } from '../../kernel/count.js';
+import { count, grouped } from '../../kernel/count.js';
 import { formatDuration, type Micros, usFromMs } from '../../kernel/units.js';
 import { describeBugEffects } from '../../report/describe-bug-effects.js';
 import { faultSources } from '../../report/describe-run.js';
@@ -39,7 +39,7 @@ export function narrate(
     ...(namesakes.length > 0 ? [`The run used your ${describePlugins(namesakes)}.`] : []),
     ...(counts.treasons ? [describeTraitors(counts.treasons)] : []),
     ...(counts.bugEffects ? [describeBugEffects(counts.bugEffects)] : []),
-    ...rest.filter((sentence) => !lead.includes(sentence)),
+    ...rest.filter((sentence) => !lead.some((said) => said.endsWith(sentence))),
   ];
 }
 
@@ -50,9 +50,12 @@ function describeRun(options: RunOptions, counts: RunRecord['counts'], servedUs:
   const nemeses = faultSources(options, withOptions);
   const under = nemeses.length > 0 ? `under ${nemeses.join(', ')}` : 'without faults';
   const outcomes = `${grouped(counts.ok)} ok, ${grouped(counts.fail)} failed, ${grouped(counts.info)} unknown`;
-  const dropped = counts.shed > 0 ? `; ${grouped(counts.shed)} more were dropped because every client was busy` : '';
+  const dropped =
+    counts.shed > 0
+      ? `; ${grouped(counts.shed)} more ${counts.shed === 1 ? 'was' : 'were'} dropped because every client was busy`
+      : '';
   return (
-    `${options.nodes} nodes of ${options.system} (${options.backend}, seed ${options.seed}) served ${grouped(total)} operations ` +
+    `${count(options.nodes, 'node')} of ${options.system} (${options.backend}, seed ${options.seed}) served ${count(total, 'operation')} ` +
     `of ${withOptions(options.workload, options.workloadOptions)} in ${length} ${under}: ${outcomes}${dropped}.`
   );
 }

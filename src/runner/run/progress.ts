@@ -7,7 +7,7 @@ export interface Progress {
   readonly phase: Phase | 'starting' | 'checking' | 'reporting';
   /** Detail of a long step, such as "building the image". */
   readonly text?: string;
-  /** Time since the cluster started, on its own clock: virtual in the simulator. */
+  /** Time since the load began, on the cluster's clock: virtual in the simulator. 0 before that. */
   readonly elapsedUs: Micros;
   /** Planned length of the load phase. */
   readonly totalUs: Micros;

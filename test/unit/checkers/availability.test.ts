@@ -24,6 +24,7 @@ it('a cluster has recovered if a read and an update succeed within the time limi
     ...END,
   );
   expect(result.verdict).toBe('valid');
+  expect(result.summary).toContain('There was no fault to recover from.');
   expect(result.facts.recoveryMs).toBe(400);
   expect(result.facts.longestOutageMs).toBe(860);
 });

@@ -22,6 +22,11 @@ const crash = (atMs: number, given: Partial<CrashEvent> = {}): CrashEvent => ({
 });
 
 describe('the checker of crashes', () => {
+  it('gives no tick to nodes that never answered', async () => {
+    expect((await judge()).caveat).toBe('not-judged');
+    expect((await judge({ kind: 'status', timeUs: 0, node: 'n1', status: { up: true } })).caveat).toBeUndefined();
+  });
+
   it('is valid if no node ended by itself, whatever the faults did', async () => {
     expect(await judge(kill(10, 1, 'inject'), kill(20, 1, 'heal'))).toMatchObject({ verdict: 'valid', anomalies: [] });
   });

@@ -1,5 +1,6 @@
 import { describe, expect, it } from 'vitest';
 import { reportedStatus } from '../../../src/checkers/reported-status.js';
+import type { CheckResult } from '../../../src/contracts/checker.js';
 import type { FaultEvent, NodeStatus, RunEvent } from '../../../src/history/events.js';
 
 const at = (seconds: number) => seconds * 1_000_000;
@@ -101,6 +102,7 @@ describe('reportedStatus', () => {
     for (const event of both) checker.observe(event);
     expect(checker.conclude(1000)).toMatchObject({
       verdict: 'valid',
+      caveat: 'warning',
       summary: 'n1 and n2 both reported to be leader for 3.00 s, without terms that order them.',
       facts: { mostLeadersAtOnce: 2, leadersAtOnceMs: 3000 },
     });
@@ -122,6 +124,37 @@ describe('reportedStatus', () => {
       summary: 'n1, n2 and n3 all reported to be leader for 3.00 s, without terms that order them.',
       facts: { mostLeadersAtOnce: 3, leadersAtOnceMs: 7000 },
     });
+  });
+
+  it('allows the fall of a restart also if the first report after it has no commit index', () => {
+    const after = [status(7, 'n1', {}), status(8, 'n1', { commitIndex: 0 })];
+    expect(violations(status(1, 'n1', { commitIndex: 9 }), ...killed, ...after)).toEqual([]);
+  });
+
+  it('finds a commit index that falls soon after a restart', () => {
+    const reports = (from: number, ...indexes: number[]) =>
+      indexes.map((commitIndex, poll) => status(from + poll / 4, 'n1', { term: 3, commitIndex }));
+    expect(violations(...reports(1, 80, 90), ...killed, ...reports(7, 0, 95, 2))).toEqual(['commit-index-fell']);
+  });
+
+  it('claims only what the reports show', () => {
+    const said = (...events: RunEvent[]) => {
+      const checker = reportedStatus();
+      for (const event of events) checker.observe(event);
+      const { caveat = 'tick', summary } = checker.conclude(0) as CheckResult;
+      return `${caveat}: ${summary.replace("By the nodes' own reports, ", '')}`;
+    };
+    const twice = (more: Partial<NodeStatus>) => [status(1, 'n1', more), status(2, 'n1', more)];
+    const nothing = 'not-judged: Not judged: the nodes report no terms and no rising commit index.';
+    expect(said(...twice({ role: 'leader' }))).toBe(nothing);
+    expect(said(...twice({ commitIndex: 0 }))).toBe(nothing);
+    expect(said(...twice({ term: 1 }))).toBe('tick: no term fell. They report no rising commit index to check.');
+    const rises = [status(1, 'n1', { commitIndex: 1 }), status(2, 'n1', { commitIndex: 2 })];
+    expect(said(...rises)).toBe('tick: no commit index fell. They report no terms to check.');
+    expect(said(...rises, ...killed, status(7, 'n1', { commitIndex: 0 }))).toContain('except as a restart allows');
+    const leads = twice({ term: 1, role: 'leader' });
+    expect(said(...leads)).toContain('no term had two leaders');
+    expect(said(...leads, status(3, 'n2', { term: 1, role: 'leader' }))).not.toContain('no term had two leaders');
   });
 
   it('ignores the reports of nodes that were traitors at any time', () => {

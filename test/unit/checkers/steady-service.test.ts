@@ -44,6 +44,18 @@ it('a leader may be replaced soon after a fault began', async () => {
   expect(result.facts.judgedMs).toBe(29_900);
 });
 
+it('gives a tick only if an outage could have been found, and claims only what it saw', async () => {
+  const short = [phase(0, 'load'), leads(100, 'n1', 1), ...served(0, 3000), phase(3000, 'heal')];
+  const summary = expect.stringMatching(/^Outages were not judged: that takes 4.00 s/);
+  expect(await judge(...short)).toMatchObject({ verdict: 'valid', caveat: 'not-judged', summary });
+  expect(await judge(...RUN)).toMatchObject({ verdict: 'valid', caveat: 'not-judged' });
+  const calm = await judge(...RUN, ...served(0, 30_000));
+  expect(calm.caveat).toBeUndefined();
+  expect(calm.summary).toContain('kept its leader');
+  const changed = await judge(...RUN, fault(900, 1000, 'inject', PAUSE), ...served(0, 30_000), leads(3500, 'n2', 2));
+  expect(changed.summary).toContain('replaced no working leader');
+});
+
 it('a leader that serves clients may not be replaced while a minority is paused', async () => {
   const result = await judge(...RUN, fault(900, 1000, 'inject', PAUSE), ...served(0, 30_000), leads(3800, 'n2', 2));
   expect(result.verdict).toBe('invalid');

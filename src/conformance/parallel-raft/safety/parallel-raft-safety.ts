@@ -163,8 +163,8 @@ class ParallelRaftSafety implements Checker {
       this.violated(
         'StateMachineSafety',
         [first.node, node.id],
-        `${first.node} and ${node.id} executed different entries at index ${index}`,
-        `${first.node} executed an entry of term ${first.entry.term} there at ${showTime(first.timeUs)}, and ${node.id} one of term ${entry.term}.`,
+        `${first.node === node.id ? `${node.id} executed two` : `${first.node} and ${node.id} executed`} different entries at index ${index}`,
+        `${first.node} executed an entry of term ${first.entry.term} there at ${showTime(first.timeUs)}, and ${first.node === node.id ? 'later' : node.id} ${first.entry.term === entry.term ? 'another' : 'one'} of term ${entry.term}.`,
       );
     }
     if (index > node.executed.to + 1) this.overtaking++;
@@ -183,7 +183,7 @@ class ParallelRaftSafety implements Checker {
     if (beyond.length > 0) return;
     const other = this.states.compare(to, hash, node.id, this.reader.timeUs, origin);
     if (other === undefined) return;
-    const title = `${node.id} and ${other.node} have different states after the same ${to} entries`;
+    const title = `${other.node === node.id ? `${node.id} had two` : `${node.id} and ${other.node} have`} different states after the same ${count(to, 'entry')}`;
     this.violated('StateHash', [node.id, other.node], title);
   }
 
@@ -237,7 +237,7 @@ class ParallelRaftSafety implements Checker {
         doubtMissingStarts(silent, consumed),
         executions === 0 && `In the trace (${consumed}), no node executed an entry.`,
       ],
-      ifValid: `ParallelRaft's safety properties hold over ${consumed}; ${count(overtaking, 'execution')} overtook an earlier entry.`,
+      ifValid: `ParallelRaft's safety properties hold over ${consumed}; ${overtaking === 0 ? 'no execution' : count(overtaking, 'execution')} overtook an earlier entry.`,
     });
   }
 }

@@ -142,7 +142,12 @@ class ParallelRaftSteps implements Checker {
   private merge(node: StepNode, { term, voters, from, entries }: StepNamed<'MergeLogs'>): void {
     const strangers = voters.filter((voter) => voter !== node.id && !node.votes.has(voter));
     if (node.role !== 'candidate' || voters.length < this.majority || strangers.length > 0) {
-      this.diverges(node, RULES.mergeLogs, 'to merge logs with the votes of a majority', `merged those of ${voters}`);
+      this.diverges(
+        node,
+        RULES.mergeLogs,
+        'to merge logs with the votes of a majority',
+        `merged those of ${voters.join(', ')}${strangers.length > 0 ? `, without a vote of ${strangers.join(', ')}` : ''}`,
+      );
     }
     const logs = [...node.votes.values()].filter(({ mergeTerm }) => mergeTerm === node.mergeTerm);
     const known = new Map<number, PlacedEntryRef>(
@@ -217,7 +222,12 @@ class ParallelRaftSteps implements Checker {
       const having = [...node.reported.values()].filter((reported) => reported.has(index)).length + 1;
       if (having < this.majority) {
         const allowed = `to commit entries that ${this.majority} nodes have`;
-        this.diverges(node, RULES.commitEntry, allowed, `committed entry ${index}, which ${having} have`);
+        this.diverges(
+          node,
+          RULES.commitEntry,
+          allowed,
+          `committed entry ${index}, which ${count(having, 'node has', 'nodes have')}`,
+        );
       }
     } else {
       const isNews = message?.type === 'SendEntries' || message?.type === 'SendLog';

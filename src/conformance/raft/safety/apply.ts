@@ -74,7 +74,7 @@ function reportDifference(
 ): void {
   cluster.report(
     'StateMachineSafety',
-    `${node.id} applied a different entry at index ${index} than ${by.node} ${verb}`,
+    `${node.id} applied a different entry at index ${index} than ${by.node === node.id ? 'it had' : by.node} ${verb}`,
     [by.node, node.id],
     timeUs,
     [

@@ -99,7 +99,7 @@ function compare(cluster: Cluster, node: RaftNode, cell: Cell, known: Commit, ti
   const theirs = ancestorAt(known.cell, difference) ?? known.cell;
   cluster.report(
     'StateMachineSafety',
-    `${known.node} and ${node.id} committed different entries at index ${difference}`,
+    `${known.node === node.id ? `${node.id} committed two` : `${known.node} and ${node.id} committed`} different entries at index ${difference}`,
     [known.node, node.id],
     timeUs,
     [

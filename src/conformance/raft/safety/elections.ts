@@ -1,3 +1,4 @@
+import { count } from '../../../kernel/count.js';
 import type { NodeId } from '../../../kernel/ids.js';
 import { type Micros, showTime } from '../../../kernel/units.js';
 import { isUpToDate, type RaftMessageView } from '../message.js';
@@ -100,6 +101,7 @@ export function becomeLeader(
   const has = (place: number) => places.has(place);
   const { voters: electorate } = node;
   if (electorate.lacking(has) > 0) {
+    const heard = [...cluster.nodes.keys()].filter((voter) => grantedBy(cluster, node, voter));
     cluster.report(
       'ElectionQuorum',
       `${node.id} became leader of term ${term} with ${electorate.tally('votes', has)}`,
@@ -108,7 +110,7 @@ export function becomeLeader(
       [
         ...electorate.explain(node.id),
         `${showTime(timeUs)}: ${node.id} became leader of term ${term}, by the votes of ${voters.join(', ')}.`,
-        `It had received votes in this term from: ${granted.join(', ') || 'nobody'}.`,
+        `It had received votes in this term from: ${[...new Set([...granted, ...heard])].join(', ') || 'nobody'}.`,
       ],
     );
   }
@@ -139,8 +141,8 @@ function quorumDistinct(
     [node.id],
     timeUs,
     [
-      `${node.id} had received ${node.grants} messages that grant it a vote in term ${term}.`,
-      `${showTime(timeUs)}: it became leader, by the votes of ${voters.join(', ')}. These are ${distinct} different nodes; a majority is ${majority}.`,
+      `${node.id} had received ${count(node.grants, 'message that grants', 'messages that grant')} it a vote in term ${term}.`,
+      `${showTime(timeUs)}: it became leader, by the votes of ${voters.join(', ')}. ${distinct === 1 ? 'That is 1 node' : `These are ${distinct} different nodes`}; a majority is ${majority}.`,
     ],
   );
 }

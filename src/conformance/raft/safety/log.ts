@@ -1,4 +1,5 @@
 import type { EntryRef, TraceEvent } from '../../../history/trace.js';
+import { count } from '../../../kernel/count.js';
 import { type Micros, showTime } from '../../../kernel/units.js';
 import type { Cluster } from './cluster.js';
 import { sameVoters, snapshotEnd } from './configurations.js';
@@ -133,9 +134,13 @@ function add(cluster: Cluster, node: RaftNode, last: Cell, entry: EntryRef, time
 function mismatch(cluster: Cluster, added: Cell, other: Cell): void {
   const difference = firstDifference(added, other);
   const what = difference === added.index ? 'the entries differ' : `the logs differ before it, at index ${difference}`;
+  const logs =
+    other.node === added.node
+      ? `an earlier and a later log of ${added.node}`
+      : `the logs of ${other.node} and ${added.node}`;
   cluster.report(
     'LogMatching',
-    `the logs of ${other.node} and ${added.node} both have index ${added.index} of term ${added.term}, but ${what}`,
+    `${logs} both have index ${added.index} of term ${added.term}, but ${what}`,
     [other.node, added.node],
     added.timeUs,
     [
@@ -187,7 +192,7 @@ export function installSnapshot(
       timeUs,
       [
         `${node.id} had ${describeCell(same)}, and further entries up to index ${before.index}.`,
-        `${showTime(timeUs)}: it installed a snapshot that ends at index ${index} and kept ${log.length} entries after it. It must keep all of them (Figure 13).`,
+        `${showTime(timeUs)}: it installed a snapshot that ends at index ${index} and kept ${count(log.length, 'entry')} after it. It must keep all of them (Figure 13).`,
       ],
     );
   }

@@ -1,6 +1,6 @@
 import type { Checker, CheckResult } from '../../../contracts/checker.js';
 import type { RunEvent } from '../../../history/events.js';
-import { count, grouped } from '../../../kernel/count.js';
+import { count } from '../../../kernel/count.js';
 import type { NodeId } from '../../../kernel/ids.js';
 import type { Micros } from '../../../kernel/units.js';
 import { doubtMissingStarts, verdictOnTrace } from '../../verdict.js';
@@ -183,7 +183,7 @@ class RaftSafety implements Checker {
       ...this.servedReads.facts(),
       ...violations.byRule(),
     };
-    const consumed = `${count(this.events, 'trace event')} with ${count(cluster.leaders.size, 'leader')} and ${grouped(cluster.highestCommit)} committed entries`;
+    const consumed = `${count(this.events, 'trace event')} with ${count(cluster.leaders.size, 'leader')} and ${count(cluster.highestCommit, 'committed entry')}`;
     return verdictOnTrace({
       checker: this.name,
       facts,

@@ -51,7 +51,7 @@ function differs(cluster: Cluster, state: RecordedState, other: RecordedState): 
   if (state.origin === 'applied' && other.origin === 'applied') {
     cluster.report(
       'StateHash',
-      `${node} has a different state after index ${index} than ${other.node}`,
+      `${node} has a different state after index ${index} than ${other.node === node ? 'it had there before' : other.node}`,
       nodes,
       timeUs,
       [

@@ -1,7 +1,7 @@
 import type { Checker, CheckResult } from '../../../contracts/checker.js';
 import type { RunEvent } from '../../../history/events.js';
 import type { ReadHow, TraceEvent } from '../../../history/trace.js';
-import { count } from '../../../kernel/count.js';
+import { count, grouped } from '../../../kernel/count.js';
 import type { NodeId } from '../../../kernel/ids.js';
 import type { Micros } from '../../../kernel/units.js';
 import { Divergences } from '../../divergences.js';
@@ -321,7 +321,10 @@ class RaftSteps implements Checker {
         (this.receipts === 0 || this.appended === 0) &&
           `The trace (${consumed}) has no received message or no appended entry, so hardly any rule was checked.`,
       ],
-      ifValid: `All ${consumed} are steps of the specification.`,
+      ifValid:
+        this.unread === 0
+          ? `All ${consumed} are steps of the specification.`
+          : `Of ${consumed}, ${grouped(this.unread)} had a message that could not be read. The others are steps of the specification.`,
     });
   }
 
@@ -339,7 +342,7 @@ class RaftSteps implements Checker {
         timeUs: receipt.timeUs,
         eventNumber: receipt.eventNumber,
         allowed: `to receive only messages that ${sender.id} sent to it`,
-        did: `received ${describeMessage(receipt.message)} from ${sender.id}, which never sent it`,
+        did: `received ${describeMessage(receipt.message)} from ${sender.id}, which never sent it with this content`,
       });
     }
   }

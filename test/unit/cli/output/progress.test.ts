@@ -30,6 +30,13 @@ describe('progress', () => {
     );
   });
 
+  it('never shows a time beyond its total', () => {
+    const late = { ...PROGRESS, elapsedUs: 110_000_000, totalUs: 1_000_000 };
+    expect(describeProgress(late)).toMatch(/^load is ending, [^·]* after its time limit ·/);
+    expect(describeProgress({ ...late, phase: 'recovery' })).toMatch(/^recovery at 110 s ·/);
+    expect(describeProgress({ ...late, elapsedUs: 1, totalUs: 500_000 })).toMatch(/^load 0 s of 500 ms ·/);
+  });
+
   it('is one line on a terminal: redrawn ten times a second, shortened to the width, removed at the end', () => {
     const { written, time, view } = screen({ isTTY: true, columns: 40 });
     for (time.ms = 0; time.ms < 1000; time.ms += 10) view.update(PROGRESS);

@@ -28,7 +28,7 @@ describe('the verdict paragraph', () => {
     const doubt = check('evidence', 'unknown');
     const told = (verdict: Verdict, checks: CheckResult[]) =>
       narrate({ options, verdict, checks, counts, error }, 60_000_000);
-    const ran = expect.stringMatching(/^5 nodes of raft \(sim, seed \d+\) served 1 operations/);
+    const ran = expect.stringMatching(/^5 nodes of raft \(sim, seed \d+\) served 1 operation of/);
     expect(told('invalid', [doubt, check('crashes', 'invalid')])).toEqual([
       'crashes is invalid.',
       ran,

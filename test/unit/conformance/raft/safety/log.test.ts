@@ -46,6 +46,17 @@ describe('a log', () => {
     ]);
   });
 
+  it('LogMatching: names a node once if both logs are its own', async () => {
+    const { anomalies } = await judge([
+      ...PROLOGUE,
+      append('n2', 1, 3, entry(1, 98)),
+      append('n2', 1, 3, entry(1, 99)),
+    ]);
+    expect(anomalies.map(({ title }) => title)).toContain(
+      'an earlier and a later log of n2 both have index 3 of term 1, but the entries differ',
+    );
+  });
+
   it('TruncateOnlyOnConflict: the story says what replaced the removed entries', async () => {
     const story = async (...entries: { term: number; digest: number }[]) =>
       (await judge([...PROLOGUE, append('n2', 1, 3, stray), append('n2', 1, 3, ...entries)])).anomalies[0]?.story[1];

@@ -1,0 +1,24 @@
+import type { RunRecord } from '../store/run-record.js';
+
+/** Kinds of anomalies that checkers find in what an adapter's `status` returns, without a client or a trace. */
+const FROM_STATUS: ReadonlySet<string> = new Set([
+  'term-fell',
+  'commit-index-fell',
+  'two-leaders',
+  'left-behind',
+  'not-added',
+  'needless-leader-change',
+  'leader-churn',
+]);
+
+export const STATUS_ALONE =
+  "This rests on the nodes' status alone: no other evidence shows a violation. Check that the adapter's `status` reports what the server means.";
+
+/** Whether there are violations, and a wrong `status` of the adapter would explain them all. */
+export function restsOnStatusAlone(checks: Readonly<RunRecord['checks']>): boolean {
+  const invalid = checks.filter(({ verdict }) => verdict === 'invalid');
+  return (
+    invalid.length > 0 &&
+    invalid.every(({ anomalies }) => anomalies.length > 0 && anomalies.every(({ kind }) => FROM_STATUS.has(kind)))
+  );
+}

@@ -1,0 +1,86 @@
+import { describe, expect, it } from 'vitest';
+import { reportedStatus } from '../../../src/checkers/reported-status.js';
+import type { CheckResult } from '../../../src/contracts/checker.js';
+import type { NodeStatus, RunEvent } from '../../../src/history/events.js';
+
+/**
+ * Judges one line of reports for each node, a column for each poll. `2:30` is term 2 and commit index 30, `L` before it marks
+ * a leader, `?` a node without a role, and `-` is no answer.
+ */
+function judge(lines: readonly string[], change = (status: NodeStatus): NodeStatus => status): CheckResult {
+  const events = lines.flatMap((line, place) =>
+    line
+      .trim()
+      .split(/ +/)
+      .map((word, poll): RunEvent => {
+        const [, mark, term, index] = /^([L?]?)(\d+):(\d+)$/.exec(word) ?? [];
+        const role = mark === '?' ? {} : ({ role: mark === 'L' ? 'leader' : 'follower' } as const);
+        const status = term
+          ? change({ up: true, ...role, term: Number(term), commitIndex: Number(index) })
+          : { up: false };
+        return { kind: 'status', timeUs: poll * 250_000 + place * 70_000, node: `n${place + 1}`, status };
+      }),
+  );
+  const checker = reportedStatus();
+  for (const event of events.sort((left, right) => left.timeUs - right.timeUs)) checker.observe(event);
+  return checker.conclude(0) as CheckResult;
+}
+
+const NOTE = { verdict: 'valid', caveat: 'warning', summary: expect.stringContaining('restarts with each') };
+const VIOLATION = { verdict: 'invalid', summary: expect.stringMatching(/fell back .* by the nodes' status/) };
+
+const N1 = 'L1:100 L1:110 L1:120  2:5  2:15  2:25  2:35 L3:4 L3:14';
+const N2 = ' 1:100  1:110  1:120 L2:5 L2:15 L2:25 L2:35  3:4  3:14';
+
+describe('a commit index that falls with each new term on all nodes', () => {
+  it.for([
+    ['falls at once', '1:100 1:110 1:120 2:5 2:15 2:25 2:35 3:4 3:14'],
+    ['is down during an election', '1:100 1:110 - - - 2:25 2:35 3:4 3:14'],
+    ['enters the term before its counter restarts', '1:100 1:110 2:112 2:120 2:15 2:25 2:35 3:4 3:14'],
+    ['reports the term after its counter restarted', '1:100 1:110 1:120 1:5 2:15 2:25 2:35 2:4 3:14'],
+    ['has passed its old value when it returns', '1:10 1:10 1:10 1:10 1:10 2:25 2:35 3:4 3:14'],
+    ['goes through two terms that it has missed', '1:100 1:110 1:110 1:110 1:110 1:110 1:110 3:30 3:14'],
+  ])('is a note about the adapter, also if a node %s', ([, n3 = '']) => {
+    expect(judge([N1, N2, n3])).toMatchObject({ ...NOTE, anomalies: [] });
+  });
+
+  it('is a note with each new leader if the system has no terms', () => {
+    expect(judge([N1, N2], ({ term: _, ...status }) => status)).toMatchObject(NOTE);
+  });
+
+  it('does not excuse a second fall in the same term', () => {
+    const result = judge(['1:100 1:110 1:120 2:5 2:15 2:25 2:35', '1:100 1:110 1:120 2:5 2:15 2:7 2:35']);
+    expect(result).toMatchObject(VIOLATION);
+    expect(result.anomalies.map(({ title }) => title)).toEqual(['n2 fell back from commit index 15 to 7 at 1.320 s']);
+  });
+});
+
+describe('a commit index that falls with a new term is a violation', () => {
+  const steady = '1:100 1:110 1:120 2:130 2:140 2:150 2:160';
+
+  it('if the other nodes keep theirs', () => {
+    const falls = '1:100 1:110 1:120 2:5';
+    expect(judge([steady, steady, falls])).toMatchObject(VIOLATION);
+    expect(judge(['1:100 1:110 1:120 2:120', '1:100 1:110 1:120 2:120', falls])).toMatchObject(VIOLATION);
+  });
+
+  it('if it went on in another term', () => {
+    expect(judge(Array(3).fill(`${steady} 3:5 3:15`))).toMatchObject(VIOLATION);
+  });
+
+  it('if all nodes lose only their last entries', () => {
+    expect(judge(Array(3).fill('1:1000 1:1010 1:1020 2:990 2:1000'))).toMatchObject(VIOLATION);
+  });
+});
+
+describe('a 0 for what a node without a leader does not know', () => {
+  it('is a note about the adapter', () => {
+    const summary = expect.stringContaining('reports 0 as `commitIndex` and `term` while a node has no leader');
+    expect(judge(['1:10 1:20 ?0:0 ?0:0 2:30'])).toMatchObject({ verdict: 'valid', caveat: 'warning', summary });
+  });
+
+  it('hides no fall behind it', () => {
+    expect(judge(['1:10 1:20 ?0:0 ?0:0 1:15'])).toMatchObject(VIOLATION);
+    expect(judge(['1:10 1:20 0:0 0:0 2:30'])).toMatchObject(VIOLATION);
+  });
+});
