@@ -1,4 +1,4 @@
-import type { Anomaly, Checker, CheckResult } from '../../contracts/checker.js';
+import type { Anomaly, CheckResult } from '../../contracts/checker.js';
 import type { Consistency } from '../../contracts/consistency.js';
 import type { OperationEvent, RunEvent, Value } from '../../history/events.js';
 import { CAS_MISMATCH, NIL_READ, UNEXPLAINED } from '../../history/importers/dialects.js';
@@ -16,10 +16,11 @@ import {
   type WeakerModelResult,
   weakerModels,
 } from '../../linearizability-checker/index.js';
+import { etcdChecker } from '../etcd/checker.js';
 import { withReadName } from '../models/event-pairs.js';
 import { type Answer, type ObjectModel, type ObjectName, withObjectModel } from '../models/linearizable-objects.js';
 import type { ClientOperation, Ending } from './client-operation.js';
-import { detailsOf, type LinearizabilityDetails } from './details.js';
+import { detailsOf, type LinearizabilityChecker, type LinearizabilityDetails } from './details.js';
 import { explainingInitialValue, type InitialValue } from './initial-value.js';
 import { judgedByPromise } from './promise.js';
 import { type KeyViolation, type LinearizabilityResult, resultOf } from './result.js';
@@ -87,13 +88,15 @@ const WEAKER_MS = 3000;
  * @example checkers: () => [linearizability({ model: 'cas-register' })]
  */
 export function linearizability(options: LinearizabilityOptions): LinearizabilityChecker {
-  return withObjectModel(options.model, options.initial, (object) => new ObjectChecker(object, options));
+  const checker = withObjectModel<LinearizabilityChecker>(
+    options.model,
+    options.initial,
+    (object) => new ObjectChecker(object, options),
+  );
+  return options.model === 'etcd' ? etcdChecker(checker) : checker;
 }
 
-export interface LinearizabilityChecker extends Checker {
-  /** The complete result. Undefined before `conclude`. */
-  details(): LinearizabilityDetails | undefined;
-}
+export type { LinearizabilityChecker };
 
 class ObjectChecker<State, Input extends { readonly f: string; readonly key?: string }, Output extends Answer>
   implements LinearizabilityChecker
@@ -157,7 +160,6 @@ class ObjectChecker<State, Input extends { readonly f: string; readonly key?: st
         ...(this.initialValue && !decided ? ['The verdict depends on the initial value.'] : []),
         this.summary(result, anomalies),
         ...(this.initialValue ? [this.initialValue.text] : []),
-        ...(this.object.remarks?.() ?? []),
       ].join(' '),
       anomalies: decided ? anomalies : [],
       facts: {

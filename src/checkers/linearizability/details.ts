@@ -1,6 +1,14 @@
+import type { Checker, CheckResult } from '../../contracts/checker.js';
 import type { WeakerModelResult } from '../../linearizability-checker/index.js';
 import type { ClientOperation, Ending } from './client-operation.js';
 import type { LinearizabilityResult } from './result.js';
+
+export interface LinearizabilityChecker extends Checker {
+  /** The complete result. Undefined before `conclude`. */
+  details(): LinearizabilityDetails | undefined;
+  /** Verdicts on other parts of the history, after `conclude`: the watches in a report of etcd's tests. */
+  further?(): readonly CheckResult[];
+}
 
 /** The complete result, for programs: `assay check --json` prints it. */
 export interface LinearizabilityDetails {

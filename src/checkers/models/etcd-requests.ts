@@ -34,8 +34,12 @@ export type EtcdRequest =
       readonly asOf: number;
     }
   | { readonly f: 'lease-grant' | 'lease-revoke'; readonly lease: string }
-  /** No effect that clients can observe. */
-  | { readonly f: 'maintenance'; readonly name: string };
+  /** Discards what was overwritten before this revision. */
+  | { readonly f: 'compact'; readonly revision: number }
+  | { readonly f: 'defragment' };
+
+export type EtcdTransaction = EtcdRequest & { readonly f: 'txn' };
+export type EtcdRange = EtcdStep & { readonly kind: 'range' };
 
 export interface EtcdFound {
   readonly key: string;
@@ -57,6 +61,8 @@ export interface EtcdResponse {
   readonly revision: number;
   /** Results of a transaction. Absent if only the revision is known. */
   readonly txn?: { readonly failure: boolean; readonly results: readonly EtcdResult[] };
+  /** Result of a range at another revision than the store's. */
+  readonly past?: EtcdResult;
 }
 
 /** Called with the name of each field that is set but not supported: `Range.SortOrder`. */
@@ -102,16 +108,25 @@ export function readRequest(value: Value | undefined, onUnsupported: OnUnsupport
       return { f: 'lease-grant', lease: text(fields(request.LeaseGrant).LeaseID) };
     case 'leaseRevoke':
       return { f: 'lease-revoke', lease: text(fields(request.LeaseRevoke).LeaseID) };
-    case 'defragment':
     case 'compact':
-      return { f: 'maintenance', name: request.Type };
+      return { f: 'compact', revision: number(fields(request.Compact).Revision) };
+    case 'defragment':
+      return { f: 'defragment' };
     default:
       return `etcd has no request ${JSON.stringify(request.Type ?? null)}`;
   }
 }
 
-export function readResponse(value: Value | undefined, request: EtcdRequest): EtcdResponse {
+/** @param onUnused called with each field of the response that is set, but says nothing to the model */
+export function readResponse(
+  value: Value | undefined,
+  request: EtcdRequest,
+  onUnused: OnUnsupported = () => {},
+): EtcdResponse {
   const response = fields(value);
+  for (const field of unsupportedFields(response, RESPONSE)) onUnused(field);
+  // One member answers these by itself, so its revision may be an old one.
+  if (request.f === 'compact' || request.f === 'defragment') return { revision: 0 };
   const persisted = response.Persisted === true;
   const revision = Math.max(0, number(persisted ? response.PersistedRevision : response.Revision));
   const partial = persisted || response.PartialResponse === true || response.ResultUnknown === true;
@@ -120,14 +135,14 @@ export function readResponse(value: Value | undefined, request: EtcdRequest): Et
   if (response.Range !== undefined && response.Range !== null) {
     // With an unsupported field, even a stale result may be correct.
     if (then[0]?.kind === 'range' && then[0].wants === 'unclear') return { revision: 0 };
-    // Reads of older revisions are not checked.
-    if (asOf > 0 && asOf !== revision) return { revision };
-    return { revision, txn: { failure: false, results: [resultOf(response.Range, then[0])] } };
+    const result = resultOf(response.Range, then[0], onUnused);
+    if (asOf > 0 && asOf !== revision) return { revision, past: result };
+    return { revision, txn: { failure: false, results: [result] } };
   }
   if (response.Txn === undefined || response.Txn === null) return { revision };
   const { Failure, Results } = fields(response.Txn);
   const steps = Failure === true ? otherwise : then;
-  const results = items(Results).map((result, index) => resultOf(result, steps[index]));
+  const results = items(Results).map((result, index) => resultOf(result, steps[index], onUnused));
   return { revision, txn: { failure: Failure === true, results } };
 }
 
@@ -136,12 +151,15 @@ const REQUEST = ['Type', 'LeaseGrant', 'LeaseRevoke', 'Range', 'Txn', 'Defragmen
 const TRANSACTION = ['Conditions', 'OperationsOnSuccess', 'OperationsOnFailure', 'Operations'];
 const CONDITION = ['Key', 'ExpectedRevision', 'ExpectedVersion'];
 const STEP = ['Type', 'Range', 'Put', 'Delete', 'Key', 'Value', 'WithPrefix', 'Limit', 'LeaseID'];
-const RANGE = ['Start', 'End', 'Limit', 'KeysOnly', 'CountOnly'];
+const RANGE = ['Start', 'End', 'Limit', 'KeysOnly', 'CountOnly', 'Key', 'WithPrefix'];
 const PUT = ['Key', 'Value', 'LeaseID'];
 const DELETE = ['Key'];
+const RESPONSE = [...REQUEST, 'Revision', 'Persisted', 'PersistedRevision', 'PartialResponse', 'ResultUnknown'];
+const RESULT = ['KVs', 'Count', 'Deleted'];
+const FOUND = ['Key', 'Value', 'ModRevision', 'Version'];
 
 /** Names of unsupported fields that are set. Go also writes fields that are not. */
-function unsupportedFields(given: { readonly [key: string]: Value }, known: readonly string[]): string[] {
+export function unsupportedFields(given: { readonly [key: string]: Value }, known: readonly string[]): string[] {
   return Object.keys(given).filter((name) => !known.includes(name) && isSet(given[name]));
 }
 
@@ -161,12 +179,12 @@ function conditionOf(value: Value): EtcdCondition | string {
 function rangeOf(range: { readonly [key: string]: Value }, onUnsupported: OnUnsupported): EtcdStep {
   const unsupported = unsupportedFields(range, RANGE);
   for (const field of unsupported) onUnsupported(`Range.${field}`);
-  const { Start, End, Limit, KeysOnly, CountOnly } = range;
+  const { Key, Start = Key, End, WithPrefix, Limit, KeysOnly, CountOnly } = range;
   const wants = CountOnly === true ? 'count' : KeysOnly === true ? 'keys' : 'all';
   return {
     kind: 'range',
     start: text(Start),
-    end: text(End),
+    end: WithPrefix === true ? prefixEnd(text(Start)) : End === '\0' ? AFTER_ALL_KEYS : text(End),
     limit: number(Limit),
     wants: unsupported.length > 0 ? 'unclear' : wants,
   };
@@ -187,10 +205,8 @@ function stepOf(value: Value, onUnsupported: OnUnsupported): EtcdStep | string {
   switch (step.Type) {
     case 'range-operation':
     case 'range': {
-      if (step.Key === undefined) return rangeOf(fields(step.Range), onUnsupported);
-      const start = text(step.Key);
-      const end = step.WithPrefix === true ? prefixEnd(start) : '';
-      return { kind: 'range', start, end, limit: number(step.Limit), wants: 'all' };
+      const { Key, WithPrefix = false, Limit = 0 } = step;
+      return rangeOf(Key === undefined ? fields(step.Range) : { Key, WithPrefix, Limit }, onUnsupported);
     }
     case 'put-operation':
     case 'put': {
@@ -210,11 +226,13 @@ function stepOf(value: Value, onUnsupported: OnUnsupported): EtcdStep | string {
   }
 }
 
-function resultOf(value: Value, step: EtcdStep | undefined): EtcdResult {
+function resultOf(value: Value, step: EtcdStep | undefined, onUnused: OnUnsupported): EtcdResult {
+  for (const field of unsupportedFields(fields(value), RESULT)) onUnused(field);
   const { KVs, Count, Deleted } = fields(value);
   const valued = step?.kind !== 'range' || step.wants !== 'keys';
   return {
     found: items(KVs).map((each) => {
+      for (const field of unsupportedFields(fields(each), FOUND)) onUnused(`KVs.${field}`);
       const { Key, Value: held, ModRevision, Version } = fields(each);
       return {
         key: text(Key),
@@ -228,14 +246,22 @@ function resultOf(value: Value, step: EtcdStep | undefined): EtcdResult {
   };
 }
 
+/** Whether a range includes a key. An empty `end` stands for the key `start` alone. */
+export function includes({ start, end }: { readonly start: string; readonly end: string }, key: string): boolean {
+  return end === '' ? key === start : key >= start && key < end;
+}
+
+const AFTER_ALL_KEYS = '\uffff';
+
 /** The first key after all keys with this prefix, like clientv3.GetPrefixRangeEnd. */
-function prefixEnd(prefix: string): string {
+export function prefixEnd(prefix: string): string {
+  if (prefix === '') return AFTER_ALL_KEYS;
   const last = prefix.length - 1;
   return prefix.slice(0, last) + String.fromCharCode(prefix.charCodeAt(last) + 1);
 }
 
 /** Reads `{Value, Hash}`. Long texts are usually recorded as their hash, but some requests contain the text. */
-function stored(value: Value | undefined): StoredValue {
+export function stored(value: Value | undefined): StoredValue {
   const { Value: held, Hash: hash } = fields(value);
   if (typeof hash === 'number' && hash !== 0) return `#${hash}`;
   const plain = typeof value === 'string' ? value : text(held);
@@ -248,20 +274,20 @@ function fnv1a(plain: string): number {
   return hash >>> 0;
 }
 
-function fields(value: Value | undefined): { readonly [key: string]: Value } {
+export function fields(value: Value | undefined): { readonly [key: string]: Value } {
   return typeof value === 'object' && value !== null && !Array.isArray(value)
     ? (value as { readonly [key: string]: Value })
     : {};
 }
 
-function items(value: Value | undefined): readonly Value[] {
+export function items(value: Value | undefined): readonly Value[] {
   return Array.isArray(value) ? (value as readonly Value[]) : [];
 }
 
-function number(value: Value | undefined): number {
+export function number(value: Value | undefined): number {
   return typeof value === 'number' ? value : typeof value === 'string' ? Number(value) || 0 : 0;
 }
 
-function text(value: Value | undefined): string {
+export function text(value: Value | undefined): string {
   return value === undefined || value === null ? '' : String(value);
 }

@@ -42,8 +42,6 @@ export interface ObjectModel<State, Input, Output> {
   readonly interpret: Interpretation<Input, Output>;
   /** Splits a pair that stands for several operations, such as a queue's `drain`. */
   readonly expand?: (pair: PairedOperation) => readonly PairedOperation[];
-  /** Limits of the verdict, such as operations that were not understood. Called after all operations are interpreted. */
-  readonly remarks?: () => readonly string[];
 }
 
 /** A function that works with any model, whatever the types of its states, inputs and outputs. */
@@ -127,8 +125,8 @@ const OBJECTS = {
   etcd: {
     what: "etcd's store with ranges, puts, deletes, transactions, leases and revisions",
     withModel: (run, initial) => {
-      const { model, interpret, remarks } = etcdStore();
-      return run({ model: startingEmpty(model, initial), interpret, remarks });
+      const { model, interpret } = etcdStore();
+      return run({ model: startingEmpty(model, initial), interpret });
     },
   },
 } as const satisfies Readonly<Record<string, ObjectKind>>;

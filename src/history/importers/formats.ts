@@ -19,8 +19,8 @@ const IMPORTED = {
     create: (file: string, options: ImportOptions): Importer => new JepsenForms(file, 'json', options),
   },
   'etcd-robustness': {
-    title: "operations.json files of etcd's robustness tests",
-    create: (file: string): Importer => new EtcdOperations(file),
+    title: "operations.json and watch.json of etcd's robustness tests",
+    create: (file: string, options: ImportOptions): Importer => new EtcdOperations(file, options),
   },
 } as const;
 
@@ -69,6 +69,6 @@ export function detectFormat(head: string, file: string): HistoryFormat {
 function jsonFormat(start: string): HistoryFormat {
   // The keys of the first object decide. Only Assay's events have a kind.
   const first = start.slice(0, 2000);
-  if (/"(ClientId|Input|Call)"\s*:/.test(first)) return 'etcd-robustness';
+  if (/"(ClientI[dD]|Input|Call|Responses|Events)"\s*:/.test(first)) return 'etcd-robustness';
   return /^\{[^}]*"kind"\s*:/.test(first) ? 'assay' : 'elle-json';
 }

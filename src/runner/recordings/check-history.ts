@@ -3,7 +3,7 @@ import { basename, dirname, join } from 'node:path';
 import type { LinearizabilityDetails } from '../../checkers/linearizability/details.js';
 import { UnreadableOperation } from '../../checkers/models/event-pairs.js';
 import { type InferredModel, inferModel } from '../../checkers/models/infer-model.js';
-import type { CheckResult, Verdict } from '../../contracts/checker.js';
+import { type CheckResult, type Verdict, worstVerdict } from '../../contracts/checker.js';
 import type { IsolationLevel } from '../../contracts/isolation.js';
 import type { RunEvent, Value } from '../../history/events.js';
 import type { DialectOptions } from '../../history/importers/dialects.js';
@@ -165,12 +165,13 @@ async function checkOperations(files: readonly Source[], options: ReadOptions, o
     notes.push(`--initial was not given: assumed that ${model} holds ${model === 'counter' ? 0 : 'nothing'} at first`);
   }
   const details = checker.details?.();
+  const checks = [concluded, ...(checker.further?.() ?? [])];
   return {
     file,
-    verdict: concluded.verdict,
+    verdict: worstVerdict(checks.map(({ verdict }) => verdict)),
     format: history.format,
     model: checker.judgedAs ?? model,
-    checks: [concluded],
+    checks,
     operations,
     ...(details && { linearizability: details }),
     notes,

@@ -10,7 +10,7 @@ import { type Judge, linearizability } from '../../checkers/linearizability/chec
 import type { LinearizabilityDetails } from '../../checkers/linearizability/details.js';
 import { type ModelName, UNSTATED } from '../../checkers/models/infer-model.js';
 import { describeObject, OBJECT_NAMES, objectNamed } from '../../checkers/models/linearizable-objects.js';
-import type { Checker } from '../../contracts/checker.js';
+import type { Checker, CheckResult } from '../../contracts/checker.js';
 import type { IsolationLevel } from '../../contracts/isolation.js';
 import type { Value } from '../../history/events.js';
 
@@ -49,6 +49,8 @@ export interface ModelUse {
 export interface ModelChecker extends Checker {
   /** Details of the linearizability check, after `conclude`; undefined for other models. */
   details?(): LinearizabilityDetails | undefined;
+  /** Verdicts on other parts of the history, after `conclude`. */
+  further?(): readonly CheckResult[];
   /** The weaker model by which the verdict was reached, after `conclude`; undefined if it was the given model. */
   readonly judgedAs?: ModelName;
 }

@@ -3,7 +3,7 @@ import type { HistoryFormat } from '../../history/importers/formats.js';
 import { count } from '../../kernel/count.js';
 import { AssayError } from '../../kernel/errors.js';
 import { headOf } from './decompress.js';
-import { type Candidate, FORMS, folderOf, nameOf, OF_ONE_CLIENT, runsAmong, type StoredRun } from './runs.js';
+import { type Candidate, FORMS, folderOf, nameOf, OF_ONE_CLIENT, runsAmong, type StoredRun, WATCHES } from './runs.js';
 
 export interface Choice {
   /** The format that the user named. Of a run's files, one in this format is preferred. */
@@ -45,6 +45,9 @@ export async function historyAmong(
   // Beside an empty history.edn, one other file of records is the history.
   const isOther =
     run === undefined || (isBlank(run) && unnamed.length === 1 && isNamedLike(HOLDS_RECORDS, unnamed[0]?.path));
+  const watches = files.filter(({ path }) => nameOf(path) === WATCHES && OF_A_CLIENT.test(nameOf(folderOf(path))));
+  if (run === undefined && unnamed.length <= 1 && watches.length > 0)
+    return noted([...unnamed, ...watches], files, choice);
   if (isOther && unnamed.length !== 1) throw noHistory(where, unnamed, files);
   return noted(isOther ? unnamed : await filesOfRun(run, choice), files, choice);
 }

@@ -23,6 +23,8 @@ export interface StoredRun {
 export const FORMS = ['history.ndjson', 'history.edn', 'history.txt', 'jepsen.log'];
 /** Operations of one client of etcd's robustness tests. Each client has its own folder. */
 export const OF_ONE_CLIENT = 'operations.json';
+/** The watches of such a client. */
+export const WATCHES = 'watch.json';
 /** Files that only the top folder of a run has. */
 const MARKS_OF_A_RUN = ['jepsen.log', 'test.jepsen', 'test.fressian', 'run.json'];
 /** Jepsen's folder that repeats a run's history key by key. */
@@ -49,10 +51,12 @@ export function runsAmong(files: readonly Candidate[]): StoredRun[] {
   const twoUp = (file: Candidate) => folderOf(folderOfFile(file));
   const ofKeys = keys.flatMap(([, inside]) => inside.slice(0, 1));
   const ofClients = files.filter((file) => nameOf(file.path) === OF_ONE_CLIENT && !whole.has(twoUp(file)));
+  const reports = new Set(ofClients.map(twoUp));
+  const watches = files.filter((file) => nameOf(file.path) === WATCHES && reports.has(twoUp(file)));
   return withoutCopies([
     ...runs('forms', whole),
     ...runs('keys', byFolder(ofKeys, twoUp)),
-    ...runs('clients', byFolder(ofClients, twoUp)),
+    ...runs('clients', byFolder([...ofClients, ...watches], twoUp)),
   ]);
 }
 

@@ -26,7 +26,7 @@ const operation = (client: number, call: number) =>
 /** As etcd's robustness tests report. */
 const REPORT = {
   'client-1/operations.json': operation(1, 2000),
-  'client-1/watch.json': '{}',
+  'client-1/watch.json': '{"Request":{"Key":"a"},"Responses":[{"Time":3000}]}',
   'client-2/operations.json': operation(2, 1000),
   'server-n1/etcd.log': 'a line\n',
 };
@@ -87,8 +87,8 @@ describe('the history of one run', () => {
 
   it("is joined from the clients' files of etcd's robustness tests", async () => {
     const { names, events } = await found(folderOf(REPORT));
-    expect(names).toEqual(['client-1/operations.json', 'client-2/operations.json']);
-    expect(events.map(({ timeUs }) => timeUs)).toEqual([1, 1.5, 2, 2.5]);
+    expect(names).toEqual(['client-1/operations.json', 'client-2/operations.json', 'client-1/watch.json']);
+    expect(events.map(({ timeUs }) => timeUs)).toEqual([1, 1.5, 2, 2.5, 3, 3]);
   });
 
   it.each([
@@ -100,7 +100,7 @@ describe('the history of one run', () => {
     const { names, events } = await found(archive);
     expect([names[0]?.endsWith(`run.${name}:run/history.edn`), names.length, events.length]).toEqual([true, 1, 2]);
     writeFileSync(archive, packed(await tarOf(REPORT)));
-    expect((await found(archive)).events).toHaveLength(4);
+    expect((await found(archive)).events).toHaveLength(6);
   });
 
   it('is read only once from a zip', async () => {

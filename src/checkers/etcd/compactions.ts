@@ -1,0 +1,81 @@
+import { firstAt } from '../../kernel/binary-search.js';
+import { Contradiction, type EtcdOperation, who } from './contradiction.js';
+import type { RevisionOrder } from './revision-order.js';
+
+/** A request that etcd refused because of its revision. */
+export interface Refusal {
+  readonly operation: EtcdOperation;
+  readonly reason: 'compacted' | 'future';
+  /** Whether etcd's tests judge this refusal. They ignore one that they recorded as `Error`. */
+  readonly binding: boolean;
+}
+
+/**
+ * Judges compactions and the reads that they affect. The answer to a compaction has no revision, so these rules compare
+ * times, and the revision that the request names.
+ *
+ * @param partial whether compactions may be missing from the history
+ * @returns the unexplained refusals that prove no violation
+ * @throws Contradiction
+ */
+export function checkCompactions(
+  operations: readonly EtcdOperation[],
+  refusals: readonly Refusal[],
+  order: RevisionOrder,
+  partial: boolean,
+): Contradiction[] {
+  const compactions = operations.filter(({ input, end }) => input.f === 'compact' && end !== 'fail');
+  const returnOf = (operation: EtcdOperation) => operation.return ?? Number.POSITIVE_INFINITY;
+  const doneBefore = furthestBy(compactions, returnOf);
+  const calledBy = furthestBy(compactions, ({ call }) => call);
+  for (const operation of operations) {
+    const { input, output, end, call } = operation;
+    const asked = askedOf(operation);
+    if (end !== 'ok' || (input.f !== 'compact' && output?.past === undefined)) continue;
+    const earlier = doneBefore((time) => time < Math.max(call, order.at(output?.revision ?? 0)?.notBefore ?? call));
+    if (earlier === undefined || askedOf(earlier) < asked + (input.f === 'compact' ? 0 : 1)) continue;
+    throw new Contradiction(
+      `${who(operation)} ${input.f === 'compact' ? 'compacted' : 'read'} revision ${asked}, but the store had been compacted up to revision ${askedOf(earlier)}`,
+      [earlier, operation],
+      { kind: 'compacted-revision' },
+    );
+  }
+  const suspicious: Contradiction[] = [];
+  for (const { operation, reason, binding } of refusals) {
+    const asked = askedOf(operation);
+    const refused = `${who(operation)} was refused revision ${asked} as ${reason === 'future' ? 'a future one' : 'compacted'}`;
+    let wrong: Contradiction | undefined;
+    if (reason === 'future') {
+      const reached = order.reachedBy(asked);
+      if (reached && returnOf(reached) < operation.call) {
+        wrong = new Contradiction(`${refused}, but the store had reached it`, [reached, operation], REFUSED);
+      }
+    } else if (!partial) {
+      const cause = calledBy((time) => time <= returnOf(operation));
+      if ((cause ? askedOf(cause) : -1) < asked + (operation.input.f === 'compact' ? 0 : 1)) {
+        wrong = new Contradiction(`${refused}, but no client had compacted it`, [cause, operation], REFUSED);
+      }
+    }
+    if (wrong && binding) throw wrong;
+    if (wrong) suspicious.push(wrong);
+  }
+  return suspicious;
+}
+
+const REFUSED = { kind: 'refused-revision' };
+
+/** The revision that a compaction or a range names. */
+function askedOf({ input }: EtcdOperation): number {
+  return input.f === 'compact' ? input.revision : input.f === 'txn' ? input.asOf : 0;
+}
+
+/** Returns a function that finds the compaction with the highest revision among those whose time is early enough. */
+function furthestBy(compactions: readonly EtcdOperation[], timeOf: (operation: EtcdOperation) => number) {
+  const records: EtcdOperation[] = [];
+  for (const each of compactions.toSorted((left, right) => timeOf(left) - timeOf(right) || 0)) {
+    const last = records.at(-1);
+    if (last === undefined || askedOf(each) > askedOf(last)) records.push(each);
+  }
+  return (isEarly: (time: number) => boolean): EtcdOperation | undefined =>
+    records[firstAt(records, (each) => !isEarly(timeOf(each))) - 1];
+}

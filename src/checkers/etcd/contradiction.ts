@@ -1,0 +1,81 @@
+import type { Anomaly } from '../../contracts/checker.js';
+import { type Micros, showTime } from '../../kernel/units.js';
+import type { ClientOperation } from '../linearizability/client-operation.js';
+import { interval } from '../linearizability/stories/shared-sentences.js';
+import type { EtcdRequest, EtcdResponse } from '../models/etcd-requests.js';
+import { describe } from '../models/etcd-words.js';
+
+export type EtcdOperation = ClientOperation<EtcdRequest, EtcdResponse>;
+
+/** Something that a watch received. */
+export interface Delivery {
+  readonly process: number;
+  /** Start of the watch. */
+  readonly call: Micros;
+  readonly atUs: Micros;
+  /** "the watch of /pods/* from revision 7" */
+  readonly watch: string;
+  /** "put(a, 1) of revision 9" */
+  readonly what: string;
+}
+
+/** The source of a fact about the store. */
+export type Witness = EtcdOperation | Delivery;
+
+export function isDelivery(witness: Witness): witness is Delivery {
+  return 'watch' in witness;
+}
+
+/** "process 3", "the watch of /pods/* from revision 7" */
+export function who(witness: Witness): string {
+  return isDelivery(witness) ? witness.watch : `process ${witness.process}`;
+}
+
+/** Thrown at the first proof that no history of the store explains what the clients saw. */
+export class Contradiction extends Error {
+  /**
+   * @param title what is wrong, without a full stop
+   * @param details `key`: the key that it is about; `kind`: the guarantee of watches that is broken; `hint`: a last sentence
+   */
+  constructor(
+    readonly title: string,
+    readonly witnesses: readonly (Witness | undefined)[],
+    readonly details: { readonly key?: string; readonly kind?: string; readonly hint?: string } = {},
+  ) {
+    super(title);
+  }
+
+  /** @param otherwise the anomaly's kind, unless a guarantee of watches is named */
+  anomaly(otherwise: string): Anomaly {
+    const { key, kind = otherwise, hint } = this.details;
+    const timeOf = (witness: Witness) => (isDelivery(witness) ? witness.atUs : witness.call);
+    const shown = [...new Set(this.witnesses)].filter((each) => each !== undefined);
+    shown.sort((left, right) => timeOf(left) - timeOf(right));
+    const ends = shown.map((each) => (isDelivery(each) ? each.atUs : (each.return ?? each.call)));
+    return {
+      kind,
+      title: this.title,
+      story: [...shown.map((each) => sentenceOf(each, key)), ...(hint === undefined ? [] : [hint])],
+      operations: shown.map(({ process, call }) => ({ process, invokeUs: call })),
+      ...(shown.length > 0 && { fromUs: Math.min(...shown.map(timeOf)), toUs: Math.max(...ends) }),
+    };
+  }
+}
+
+/** The contradiction that `attempt` throws, if it throws one. */
+export function contradictionOf(attempt: () => void): Contradiction | undefined {
+  try {
+    attempt();
+    return undefined;
+  } catch (error) {
+    if (error instanceof Contradiction) return error;
+    throw error;
+  }
+}
+
+function sentenceOf(witness: Witness, key: string | undefined): string {
+  if (isDelivery(witness)) return `${showTime(witness.atUs)}: ${witness.watch} received ${witness.what}.`;
+  const { process, input, output, end } = witness;
+  const outcome = end === 'ok' ? '' : end === 'fail' ? ', refused' : ', outcome unknown';
+  return `${interval(witness)}: process ${process}: ${describe(input, output, key)}${outcome}.`;
+}

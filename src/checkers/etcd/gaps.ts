@@ -1,0 +1,182 @@
+import type { Pulse } from '../../linearizability-checker/budget/deadline.js';
+import type { EtcdCondition } from '../models/etcd-requests.js';
+import { Contradiction, type EtcdOperation } from './contradiction.js';
+import { type Change, changeText, type Facts, saw } from './facts.js';
+import type { Leases } from './leases.js';
+import type { RevisionOrder } from './revision-order.js';
+import { deletionOf, type Write, writesOf } from './writes.js';
+
+/** Requests that nobody can tell apart by their effect, in the order of their calls. They are used in this order. */
+export interface Pool {
+  readonly members: EtcdOperation[];
+  /** The gaps that the first members fill. */
+  readonly used: Gap[];
+}
+
+/** A write of a {@link Filler}, with what it demands of the key. */
+export interface HiddenWrite extends Write {
+  /** Whether the key must exist before. */
+  readonly exists?: true;
+  /** The condition of its transaction about the key. */
+  readonly condition?: EtcdCondition;
+  /** Whether the request may leave the key alone: a revoke deletes it only if it has the lease. */
+  readonly optional?: boolean;
+}
+
+/** One way to make a revision: a pool of requests, and for transactions one of their branches. */
+export interface Filler {
+  readonly pool: Pool;
+  readonly failure: boolean;
+  /** The conditions that hold. */
+  readonly conditions: readonly EtcdCondition[];
+  readonly writes: readonly HiddenWrite[];
+}
+
+/** A revision that no acknowledged write is known to have made. */
+export interface Gap {
+  readonly index: number;
+  readonly revision: number;
+  /** Its maker was called by this time. */
+  readonly deadline: number;
+  /** Changes that it is known to have. */
+  readonly changes: readonly Change[];
+  fillers: readonly Filler[];
+}
+
+/** Everything that is known about a history. */
+export interface Known {
+  readonly order: RevisionOrder;
+  readonly facts: Facts;
+  readonly leases: Leases;
+  readonly pulse: Pulse;
+}
+
+/**
+ * Finds the gaps, each with the requests that no fact keeps from filling it.
+ *
+ * @throws Contradiction if a gap has none
+ */
+export function gapsOf(known: Known): Gap[] {
+  const { order, facts, pulse } = known;
+  const timedOut = fillersOf(order.timedOut, known);
+  const byKey = new Map<string, Filler[]>();
+  for (const filler of timedOut) {
+    for (const { key } of filler.writes) {
+      if (!byKey.get(key)?.push(filler)) byKey.set(key, [filler]);
+    }
+  }
+  let last = order.revisions.at(-1)?.revision ?? 1;
+  for (const revision of facts.byRevision.keys()) last = Math.max(last, revision);
+  const gaps: Gap[] = [];
+  let unanswered = 0;
+  for (let revision = 2; revision <= last; revision++) {
+    const { maker, unclear = [] } = order.at(revision) ?? {};
+    if (maker !== undefined) continue;
+    pulse();
+    const changes = facts.byRevision.get(revision) ?? [];
+    const deadline = order.reachedBy(revision)?.return ?? Number.POSITIVE_INFINITY;
+    const gap: Gap = { index: gaps.length, revision, deadline, changes, fillers: [] };
+    const own = unclear.flatMap((each) => fillersOf([each], known));
+    const others = changes[0] === undefined ? timedOut : (byKey.get(changes[0].key) ?? []);
+    gap.fillers = [...own, ...others].filter((filler) => fits(filler, gap, known));
+    if (gap.fillers.length === 0) throw unfilled(gap, known);
+    gaps.push(gap);
+    // The matching will refuse these gaps. Further ones may be billions.
+    if (unclear.length === 0 && ++unanswered > order.timedOut.length) break;
+  }
+  return gaps;
+}
+
+/** The contradiction of a gap that no request can fill. */
+export function unfilled({ revision, changes }: Gap, { order }: Known): Contradiction {
+  const [change] = changes;
+  const hint = 'If the operations of a client are missing, add its operations.json.';
+  const reached = order.reachedBy(revision);
+  if (change !== undefined) {
+    const { key, put, value, by } = change;
+    const title = `${saw(value?.by ?? by)} ${changeText(key, put, value?.is)} of revision ${revision}, but no request can have made that change then`;
+    const sources = order.timedOut.filter(
+      ({ input }) =>
+        input.f === 'txn' && writesOf(input.then).some((write) => write.key === key && write.value === value?.is),
+    );
+    return new Contradiction(title, [...sources.slice(0, 2), value?.by ?? by, sources[0] && reached], { key, hint });
+  }
+  return new Contradiction(
+    `the store reached revision ${revision}, but no request can have made it`,
+    [order.at(revision - 1)?.maker, reached],
+    { hint: `No acknowledged write has it, and no write with an unknown outcome is left that fits the reads. ${hint}` },
+  );
+}
+
+function fillersOf(operations: readonly EtcdOperation[], { facts, leases }: Known): Filler[] {
+  const pools = new Map<string, Pool>();
+  const fillers: Filler[] = [];
+  // Values that nobody saw make no difference.
+  const visible = (write: Write) =>
+    facts.of(write.key).changes.some((change) => !change.write && change.value?.is === write.value)
+      ? write
+      : { ...write, value: null };
+  for (const operation of operations) {
+    const { input } = operation;
+    const branches = input.f === 'txn' ? [writesOf(input.then), writesOf(input.otherwise)] : [];
+    const name = JSON.stringify(
+      input.f === 'txn' ? [input.conditions, branches.map((writes) => writes.map(visible))] : input,
+    );
+    if (pools.get(name)?.members.push(operation)) continue;
+    const pool = { members: [operation], used: [] };
+    pools.set(name, pool);
+    if (input.f === 'lease-revoke') {
+      const writes = [...leases.of(input.lease).keys].map((key) => ({
+        ...deletionOf(key),
+        lease: input.lease,
+        optional: true,
+      }));
+      fillers.push({ pool, failure: false, conditions: [], writes });
+    }
+    if (input.f !== 'txn') continue;
+    const [then = [], otherwise = []] = branches;
+    fillers.push({ pool, failure: false, conditions: input.conditions, writes: demanding(then, input.conditions) });
+    if (input.conditions.length > 0) {
+      fillers.push({ pool, failure: true, conditions: [], writes: demanding(otherwise, []) });
+    }
+  }
+  return fillers.filter(({ writes }) => writes.length > 0);
+}
+
+function demanding(writes: readonly Write[], conditions: readonly EtcdCondition[]): HiddenWrite[] {
+  return writes.map((write) => {
+    const condition = conditions.find(({ key }) => key === write.key);
+    // A delete makes a revision only if the key exists.
+    return { ...write, ...(condition && { condition }), ...(writes.length === 1 && !write.always && { exists: true }) };
+  });
+}
+
+function fits(
+  { pool, conditions, writes }: Filler,
+  { revision, deadline, changes }: Gap,
+  { facts, order, leases }: Known,
+): boolean {
+  if ((pool.members[0] as EtcdOperation).call > deadline) return false;
+  for (const { key, put, value } of changes) {
+    const write = writes.find((each) => each.key === key);
+    if (write === undefined || write.puts > 0 !== put || (value !== undefined && value.is !== write.value))
+      return false;
+  }
+  for (const { key, revision: expected, version } of conditions) {
+    if (version !== 0 || expected === 0) continue;
+    const last = facts.lastChange(key, revision - 1);
+    if (expected >= revision || expected < (last?.revision ?? 0)) return false;
+    if (expected === last?.revision ? !last.put : order.at(expected)?.maker !== undefined) return false;
+  }
+  let changing = changes.length > 0;
+  for (const { key, always, optional, lease } of writes) {
+    if (changes.some((change) => change.key === key)) continue;
+    if (facts.isKnown(key, revision, revision)) {
+      if (always) return false;
+    } else if (!optional) changing = true;
+    else {
+      changing ||= facts.lastChange(key, revision - 1)?.write?.lease === lease || leases.of(lease).hidden.has(key);
+    }
+  }
+  return changing;
+}

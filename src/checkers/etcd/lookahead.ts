@@ -1,0 +1,157 @@
+import { firstAt } from '../../kernel/binary-search.js';
+import type { EtcdState } from '../models/etcd-store.js';
+import type { Filler, Gap, HiddenWrite, Known, Pool } from './gaps.js';
+import type { Cost, KeyCourse, Opening } from './key-course.js';
+import type { Narrowed } from './narrow-gaps.js';
+
+/** Number of gaps ahead for which the keys must still allow enough writes. */
+const HORIZON = 100;
+/** With no more writes to spare than these, a choice must keep later writes possible. */
+const TIGHT = 4;
+
+export interface Choices {
+  /** The fillers that may work, the most promising last. */
+  readonly fillers: Filler[];
+  /** The keys whose states exclude the other fillers. */
+  readonly obstacles: ReadonlySet<KeyCourse>;
+  /** The pools that have no request left for this gap. */
+  readonly exhausted: readonly Pool[];
+}
+
+interface Need {
+  readonly opening: Opening;
+  readonly writes: number;
+}
+
+/** Tells the search which fillers of a gap leave the later facts possible, and which to try first. */
+export class Lookahead {
+  /** For each gap, the most keys that the gaps before it can write together. */
+  private readonly capacity = [0];
+
+  /** @param store the state of the replay, which is always the one before the gap in question */
+  constructor(
+    private readonly gaps: readonly Gap[],
+    private readonly narrowed: Narrowed,
+    private readonly store: EtcdState,
+    private readonly known: Known,
+  ) {
+    for (const { index, fillers } of gaps) {
+      const width = fillers.reduce((most, { writes }) => Math.max(most, writes.length), 0);
+      this.capacity.push((this.capacity[index] as number) + width);
+    }
+  }
+
+  /** @param noise added to the score of each filler */
+  choices(gap: Gap, noise: () => number): Choices {
+    const openings = this.narrowed.openings[gap.index] as ReadonlyMap<string, Opening>;
+    const needs = [...openings.values()]
+      .map((opening) => ({ opening, writes: this.before(opening)?.least ?? 0 }))
+      .filter(({ writes }) => writes > 0)
+      .sort((left, right) => left.opening.due - right.opening.due);
+    const pressure = this.pressure(gap, needs);
+    if (typeof pressure !== 'number') return { fillers: [], obstacles: pressure, exhausted: [] };
+    const spare = gap.fillers.length === 1 ? HORIZON : this.spareWrites(gap);
+    if (typeof spare !== 'number') return { fillers: [], obstacles: spare, exhausted: [] };
+    const forced = needs.map(({ opening }) => opening).filter((opening) => !this.after(opening, undefined));
+    const obstacles = new Set<KeyCourse>();
+    const exhausted: Pool[] = [];
+    const scored: (readonly [Filler, number])[] = [];
+    for (const filler of gap.fillers) {
+      const { pool, writes } = filler;
+      const request = pool.members[pool.used.length];
+      const refused = writes.find((write) => !this.after(openings.get(write.key) as Opening, write));
+      const obstacle = refused
+        ? openings.get(refused.key)
+        : forced.find(({ course }) => !writes.some(({ key }) => key === course.key));
+      if (obstacle) obstacles.add(obstacle.course);
+      else if (request === undefined || request.call > gap.deadline) exhausted.push(pool);
+      // An acknowledged request with this revision is by far the most likely.
+      else if (request.return !== undefined) scored.push([filler, 100]);
+      else scored.push([filler, this.score(writes, openings, needs, pressure, spare) + noise()]);
+    }
+    return {
+      fillers: scored.sort((left, right) => left[1] - right[1]).map(([filler]) => filler),
+      obstacles,
+      exhausted,
+    };
+  }
+
+  /** Prefers the key that is due first, as many needed writes as the gaps must average, and no waste of later writes. */
+  private score(
+    writes: readonly HiddenWrite[],
+    openings: ReadonlyMap<string, Opening>,
+    needs: readonly Need[],
+    pressure: number,
+    spare: number,
+  ): number {
+    let gain = 0;
+    let harm = 0;
+    let kept = 1;
+    let due = Number.POSITIVE_INFINITY;
+    for (const write of writes) {
+      const opening = openings.get(write.key) as Opening;
+      const after = this.after(opening, write) as Cost;
+      const saved = (this.before(opening) as Cost).least - after.least;
+      if (saved > 0) due = Math.min(due, opening.due);
+      gain += Math.max(0, saved);
+      harm += Math.max(0, -saved);
+      kept = Math.min(kept, 1 + after.most - (this.after(opening, undefined)?.most ?? 0));
+    }
+    const rank = gain === 0 ? needs.length : needs.findIndex(({ opening }) => opening.due === due);
+    const thrift = (spare <= TIGHT ? 4 : 0.2) * Math.max(-2, kept);
+    return thrift - Math.min(rank, 3) - 2 * harm - Math.abs(gain - pressure) - 0.01 * writes.length;
+  }
+
+  /** The number of needed writes that each gap must make on average; or the keys that together need too many. */
+  private pressure({ index }: Gap, needs: readonly Need[]): number | Set<KeyCourse> {
+    let total = 0;
+    let pressure = 0;
+    for (const [at, { opening, writes }] of needs.entries()) {
+      total += writes;
+      const end = firstAt(this.gaps, ({ revision }) => revision > opening.due);
+      if (total > (this.capacity[end] as number) - (this.capacity[index] as number)) {
+        return new Set(needs.slice(0, at + 1).map((need) => need.opening.course));
+      }
+      pressure = Math.max(pressure, total / (end - index));
+    }
+    return pressure;
+  }
+
+  /** How many more writes the keys allow than the next gaps take; or the keys that together allow too few. */
+  private spareWrites(gap: Gap): number | Set<KeyCourse> {
+    const allowed = new Map<KeyCourse, { due: number; left: number }>();
+    const consulted = new Set<KeyCourse>();
+    const end = Math.min(this.gaps.length, gap.index + HORIZON);
+    let spare = 0;
+    let least = HORIZON;
+    for (let index = gap.index; index < end && spare - (end - index) <= TIGHT; index++) {
+      const { revision, fillers } = this.gaps[index] as Gap;
+      for (const opening of this.narrowed.openings[index]?.values() ?? []) {
+        const { course, due, before } = opening;
+        let allowance = allowed.get(course);
+        if (allowance?.due !== due) {
+          const last = this.known.facts.lastChange(course.key, revision - 1)?.revision ?? 0;
+          const now = allowance === undefined && last < gap.revision ? this.before(opening) : undefined;
+          if (now && before.size > 1) consulted.add(course);
+          allowance = { due, left: now?.most ?? Math.max(...[...before.values()].map(({ most }) => most)) };
+          allowed.set(course, allowance);
+        }
+        if (allowance.left-- > 0) spare++;
+      }
+      if (--spare < 0) return consulted;
+      if (index > gap.index && fillers.length > 1) least = Math.min(least, spare);
+    }
+    return least;
+  }
+
+  private before({ course, before }: Opening): Cost | undefined {
+    return before.get(course.stateOf(this.store.keys.get(course.key) ?? undefined));
+  }
+
+  private after(opening: Opening, write: HiddenWrite | undefined): Cost | undefined {
+    const { course, after } = opening;
+    const held = this.store.keys.get(course.key) ?? undefined;
+    const done = write?.optional && held?.lease !== write.lease ? undefined : write;
+    return after.get(course.next(course.stateOf(held), done, opening) ?? -1);
+  }
+}

@@ -1,0 +1,101 @@
+import { type Filler, type Gap, type HiddenWrite, type Known, type Pool, unfilled } from './gaps.js';
+import { KeyCourse, type Opening } from './key-course.js';
+
+/** Rounds after which the search takes over, even if a further one would remove more fillers. */
+const ROUNDS = 6;
+
+/** The keys that may change in the gaps. */
+export interface Narrowed {
+  readonly courses: ReadonlyMap<string, KeyCourse>;
+  /** For each gap, by key. */
+  readonly openings: readonly ReadonlyMap<string, Opening>[];
+}
+
+/**
+ * Removes fillers that contradict the course of one of their keys, or that another gap needs.
+ *
+ * @throws Contradiction if a gap has no filler left, or the facts about a key cannot come true
+ */
+export function narrow(gaps: readonly Gap[], known: Known): Narrowed {
+  for (let round = 1; ; round++) {
+    reserveSoleFillers(gaps, known);
+    const narrowed = followKeys(gaps, known);
+    if (round === ROUNDS) return narrowed;
+    let removed = false;
+    for (const gap of gaps) {
+      known.pulse();
+      const left = possibleFillers(gap, narrowed.openings[gap.index] as ReadonlyMap<string, Opening>);
+      if (left.length === 0) throw unfilled(gap, known);
+      removed ||= left.length < gap.fillers.length;
+      gap.fillers = left;
+    }
+    if (!removed) return narrowed;
+  }
+}
+
+/** A request that is the only one for a gap cannot fill another. */
+function reserveSoleFillers(gaps: readonly Gap[], known: Known): void {
+  const reserved = new Map<Pool, Gap>();
+  for (const gap of gaps) {
+    const { pool } = gap.fillers[0] as Filler;
+    const isSole = pool.members.length === 1 && gap.fillers.every((each) => each.pool === pool);
+    if (isSole && !reserved.has(pool)) reserved.set(pool, gap);
+  }
+  for (const gap of gaps) {
+    gap.fillers = gap.fillers.filter(({ pool }) => (reserved.get(pool) ?? gap) === gap);
+    if (gap.fillers.length === 0) throw unfilled(gap, known);
+  }
+}
+
+function followKeys(gaps: readonly Gap[], known: Known): Narrowed {
+  const courses = new Map<string, KeyCourse>();
+  const openings = gaps.map((gap) => {
+    known.pulse();
+    const byKey = new Map<string, Opening>();
+    const writers = new Map<Opening, number>();
+    for (const { writes } of gap.fillers) {
+      for (const write of writes) {
+        let opening = byKey.get(write.key);
+        if (opening === undefined) {
+          const course = courses.get(write.key) ?? new KeyCourse(write.key, known);
+          courses.set(write.key, course);
+          opening = course.open(gap);
+          byKey.set(write.key, opening);
+        }
+        if (!opening.writes.some((other) => other && isAlike(other, write))) opening.writes.push(write);
+        if (!write.optional) writers.set(opening, (writers.get(opening) ?? 0) + 1);
+      }
+    }
+    for (const opening of byKey.values()) {
+      opening.course.expect(opening.writes);
+      if (writers.get(opening) !== gap.fillers.length) opening.writes.push(undefined);
+    }
+    return byKey;
+  });
+  for (const key of known.facts.keys.keys()) (courses.get(key) ?? new KeyCourse(key, known)).follow(false);
+  return { courses, openings };
+}
+
+function isAlike(left: HiddenWrite, right: HiddenWrite): boolean {
+  const { deletes, puts, always, exists, condition } = left;
+  if (condition?.revision !== right.condition?.revision || condition?.version !== right.condition?.version)
+    return false;
+  return deletes === right.deletes && puts === right.puts && always === right.always && exists === right.exists;
+}
+
+function possibleFillers(gap: Gap, openings: ReadonlyMap<string, Opening>): Filler[] {
+  const allows = (opening: Opening, write: HiddenWrite | undefined) => {
+    for (const state of opening.before.keys()) {
+      if (opening.after.has(opening.course.next(state, write, opening) ?? -1)) return true;
+    }
+    return false;
+  };
+  const needed = [...openings.values()].filter((opening) => !allows(opening, undefined));
+  return gap.fillers.filter(({ writes }) => {
+    const isAllowed = (write: HiddenWrite) => allows(openings.get(write.key) as Opening, write);
+    if (!needed.every(({ course }) => writes.some(({ key }) => key === course.key))) return false;
+    // A revoke must delete some key, and a key that it may leave alone is no obstacle.
+    if (writes[0]?.optional) return writes.some((write) => isAllowed({ ...write, exists: true }));
+    return writes.every(isAllowed);
+  });
+}
