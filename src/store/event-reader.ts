@@ -1,7 +1,9 @@
 import { EventScanner } from '../history/event-scanner.js';
 import type { RunEvent } from '../history/events.js';
+import { Filler } from '../history/importers/filler.js';
 import { operationLine } from '../history/operation-line.js';
 import { AssayError } from '../kernel/errors.js';
+import { checkMemory } from './memory-limit.js';
 import { readBytes } from './read-bytes.js';
 
 export interface EventReaderOptions {
@@ -35,6 +37,7 @@ export async function* eventBatches(
 ): AsyncGenerator<RunEvent[]> {
   const scanner = new EventScanner();
   const decoder = new TextDecoder();
+  const filler = new Filler(file);
   let line = 0;
   /** The beginning of a line that continues in the next piece. */
   let begun: Uint8Array[] = [];
@@ -68,15 +71,21 @@ export async function* eventBatches(
       begun = [];
       begunLength = 0;
     }
+    checkMemory(file);
     const events: RunEvent[] = [];
     let start = 0;
     for (let end = piece.indexOf(NEWLINE); end >= 0; end = piece.indexOf(NEWLINE, start)) {
       line++;
       const scanned = scanner.scan(piece, start, end);
-      if (scanned) events.push(scanned);
-      else {
-        const content = textOf(piece, start, end);
-        if (content.trim() !== '') events.push(await decode(content));
+      if (scanned) {
+        filler.keep(end - start);
+        events.push(scanned);
+      } else {
+        const content = start === end ? '' : textOf(piece, start, end);
+        const { length } = content.trim();
+        filler.keep(length);
+        filler.skipLine(content.length - length);
+        if (length > 0) events.push(await decode(content));
       }
       start = end + 1;
     }

@@ -4,6 +4,7 @@ import type { ImportOptions } from '../history/importers/importer.js';
 import { inTimeOrder, type Order, OutOfOrder } from '../history/importers/order.js';
 import { AssayError } from '../kernel/errors.js';
 import { eventBatches } from './event-reader.js';
+import { checkMemory } from './memory-limit.js';
 import { unreadable } from './sources/read-error.js';
 import { fileSource, type Source } from './sources/source.js';
 import { type CleanText, cleanText } from './text/clean-text.js';
@@ -72,6 +73,7 @@ async function* importedEvents(
   for (const { file, key, text } of files) {
     if (files.length > 1) reader.nextFile?.(file, key);
     for await (const piece of text.pieces) {
+      checkMemory(file);
       const events = reader.pushBytes?.(piece) ?? reader.push(decoder.decode(piece));
       if (events.length > 0) yield events;
     }

@@ -1,4 +1,6 @@
+import { Filler } from '../history/importers/filler.js';
 import { LineSplitter } from '../history/importers/line-splitter.js';
+import { checkMemory } from './memory-limit.js';
 import { decoded, readBytes } from './read-bytes.js';
 
 export interface Line {
@@ -21,9 +23,16 @@ export async function* readLines(file: string): AsyncGenerator<Line> {
 /** Like {@link readLines}, but many lines at a time. Awaiting each line takes longer than reading it. */
 export async function* readLineBatches(file: string): AsyncGenerator<readonly Line[]> {
   const lines = new LineSplitter(file);
+  const filler = new Filler(file);
   let number = 0;
   for await (const piece of decoded(readBytes(file))) {
-    yield lines.push(piece).map((text) => ({ text, number: ++number, open: false }));
+    checkMemory(file);
+    yield lines.push(piece).map((text) => {
+      const { length } = text.trim();
+      filler.keep(length);
+      filler.skipLine(text.length - length);
+      return { text, number: ++number, open: false };
+    });
   }
   const rest = lines.rest();
   if (rest !== '') yield [{ text: rest, number: number + 1, open: true }];

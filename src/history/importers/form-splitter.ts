@@ -1,3 +1,4 @@
+import { Filler, SHORTEST_LINE } from './filler.js';
 import { excerpt, malformedAt, type Place } from './importer.js';
 
 /** One record of a file: the text of a map or object, and the place where it begins. */
@@ -35,19 +36,23 @@ export class FormSplitter {
   private line = 1;
   /** Number of characters of the current line in earlier pieces. */
   private before = 0;
+  private readonly filler: Filler;
 
   constructor(
     private readonly file: string,
     private readonly syntax: Syntax,
-  ) {}
+  ) {
+    this.filler = new Filler(file);
+  }
 
   /** The number of the next line. Undefined inside a record or a line. */
   get nextLine(): number | undefined {
     return this.beginsAt === undefined && this.before === 0 && this.inside === 'nothing' ? this.line : undefined;
   }
 
-  /** Counts a line that another reader has read. */
-  skipLine(): void {
+  /** Counts a line with a record that another reader has read. */
+  skipLine(length: number): void {
+    this.filler.keep(length);
     this.line++;
   }
 
@@ -57,6 +62,8 @@ export class FormSplitter {
     /** Start of the current record in this piece. */
     let from = 0;
     let lineStart = -this.before;
+    let blanks = 0;
+    let linesBetween = 0;
     for (let at = 0; at < text.length; at++) {
       const code = text.charCodeAt(at);
       switch (this.inside) {
@@ -66,14 +73,19 @@ export class FormSplitter {
           else if (code === QUOTE) this.inside = 'nothing';
           break;
         case 'comment':
+          blanks++;
           if (code === NEWLINE) this.inside = 'nothing';
           break;
         case 'character':
           this.inside = 'nothing';
           break;
         case 'nothing':
-          if (code <= 0x20 || code === 0x2c || code === 0xfeff) break;
+          if (code <= 0x20 || code === 0x2c || code === 0xfeff) {
+            blanks++;
+            break;
+          }
           if (edn && code === 0x3b) {
+            blanks++;
             this.inside = 'comment';
             break;
           }
@@ -118,11 +130,16 @@ export class FormSplitter {
           break;
       }
       if (code === NEWLINE) {
+        if (this.beginsAt === undefined) linesBetween++;
         this.line++;
         lineStart = at + 1;
       }
     }
     this.before = text.length - lineStart;
+    // Brackets without any record between them, as in `[] [] []`, are filler too.
+    const recorded = forms.length > 0 || this.beginsAt !== undefined ? text.length - blanks : 0;
+    this.filler.keep(recorded);
+    this.filler.skip(Math.max(text.length - recorded, SHORTEST_LINE * linesBetween));
     if (this.beginsAt !== undefined) {
       if (this.begun.length + text.length > MAX_FORM) {
         throw this.malformed(this.beginsAt, `the record that begins here does not end within ${MAX_FORM} characters`);
@@ -141,7 +158,7 @@ export class FormSplitter {
   finish(): { readonly cutOff?: Place; readonly unclosed: boolean } {
     const unclosed = this.base === 1;
     if (this.beginsAt === undefined) return { unclosed };
-    if (/\n\s*\{/.test(this.begun)) {
+    if (/\n[ \t]*\{/.test(this.begun)) {
       throw this.malformed(this.beginsAt, `the record that begins here is never closed: ${excerpt(this.begun)}`);
     }
     return { unclosed, cutOff: this.beginsAt };

@@ -10,6 +10,7 @@ import {
   isPair,
   NIL_READ,
 } from './dialects.js';
+import { Filler } from './filler.js';
 import { type ImportOptions, malformedAt, type Place } from './importer.js';
 import { isTransaction, plainMicroOperations } from './micro-operations.js';
 import { inTimeOrder, isJoined, type Order, OutOfOrder } from './order.js';
@@ -17,6 +18,8 @@ import type { HistoryRecord } from './record-reader.js';
 
 /** Number of records that decide the dialect. */
 const HEAD = 2000;
+/** Characters as which a record counts where those of the nemesis are limited. */
+const RECORD_SIZE = 512;
 /** First number for processes that continue after an operation with an unknown outcome. */
 const SUCCESSORS = 1_000_000_000;
 /** Added to the clients' numbers for each further file, if two files use the same numbers. */
@@ -43,6 +46,7 @@ export class JepsenEvents {
   /** The key of the records that follow, if each key has a file of its own. Such files are read by their times. */
   keyOfFile: string | undefined;
   private readonly order: Order;
+  private readonly filler: Filler;
   private head: HistoryRecord[] | undefined = [];
   private dialect: Dialect | undefined;
   private readonly open = new Map<number, OpenOperation>();
@@ -65,9 +69,14 @@ export class JepsenEvents {
     private readonly options: ImportOptions,
   ) {
     this.order = options.order ?? 'written';
+    this.filler = new Filler(file);
   }
 
   push(records: readonly HistoryRecord[]): OperationEvent[] {
+    for (const { process } of records) {
+      if (process === undefined) this.filler.skip(RECORD_SIZE);
+      else this.filler.keep(RECORD_SIZE);
+    }
     if (this.head === undefined) return this.convert(records);
     const key = this.keyOfFile;
     for (const record of records) this.head.push(key === undefined ? record : { key, ...record });

@@ -45,13 +45,13 @@ export class JepsenForms implements Importer {
       const line = newline < 0 || this.syntax === 'json' ? undefined : this.splitter.nextLine;
       const record = line === undefined ? undefined : this.scanner.scan(bytes, start, newline, line);
       if (record !== undefined) {
-        this.splitter.skipLine();
+        this.splitter.skipLine(newline - start);
         records.push(this.among === undefined ? record : { ...record, place: { ...record.place, file: this.among } });
         start = newline + 1;
         continue;
       }
-      // JSON is read as a whole, EDN line by line.
-      const end = newline < 0 || this.syntax === 'json' ? bytes.length : newline + 1;
+      // Line by line only while the next line may again be one for the scanner.
+      const end = line === undefined ? bytes.length : newline + 1;
       this.read(this.decoder.decode(bytes.subarray(start, end)), records);
       start = end;
     }

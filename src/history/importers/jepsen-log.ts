@@ -1,5 +1,6 @@
 import { count } from '../../kernel/count.js';
 import type { OperationEvent, Value } from '../events.js';
+import { Filler } from './filler.js';
 import { excerpt, type Importer, type ImportOptions, malformedAt, type Place } from './importer.js';
 import { JepsenEvents } from './jepsen-events.js';
 import { LineSplitter } from './line-splitter.js';
@@ -20,6 +21,8 @@ const RECORD = /[:"]type"?:?\s*"?:?(?:invoke|ok)\b/;
 const LOG_LINE = /(?:^|\s)(-?\d+|:[\w-]+)\s*:(invoke|ok|fail|info)\s+:(\S+)(.*)$/;
 /** Matches the beginning of such a line. If the rest is missing, the line was cut off. */
 const LOG_LINE_FRONT = /(?:^|\s)(?:-?\d+|:[\w-]+)\s+:(?:invoke|ok|fail|info)(?:\s|$)/;
+/** Matches a word that every line has which the expressions here match. */
+const MAY_MATTER = /:(?:invoke|ok|fail|info)|jepsen\.core/;
 /** Each run logs this before its first operation. */
 const RUN_BEGINS = /\bjepsen\.core\b.*\b(?:Running test|Relative time begins)\b/;
 /** Matches what a line of Jepsen's logs of 2014 has before the operation. Later logs name the thread there. */
@@ -37,6 +40,7 @@ export function isJepsenLog(head: string): boolean {
 export class JepsenLog implements Importer {
   private lines: LineSplitter;
   private readonly events: JepsenEvents;
+  private readonly filler: Filler;
   private line = 0;
   private others = 0;
   /** The number of the first line with an operation. */
@@ -51,6 +55,7 @@ export class JepsenLog implements Importer {
     options: ImportOptions,
   ) {
     this.lines = new LineSplitter(file);
+    this.filler = new Filler(file);
     this.events = new JepsenEvents(file, options);
   }
 
@@ -58,7 +63,11 @@ export class JepsenLog implements Importer {
     const records: HistoryRecord[] = [];
     for (const line of this.lines.push(text)) {
       const record = this.record(line);
-      if (record) records.push(record);
+      if (record === undefined) this.filler.skipLine(line.length);
+      else {
+        this.filler.keep(line.length);
+        records.push(record);
+      }
     }
     return this.events.push(records);
   }
@@ -97,11 +106,15 @@ export class JepsenLog implements Importer {
 
   private record(line: string): HistoryRecord | undefined {
     this.line++;
+    // Most lines of a long log hold no operation, and this is the fastest way to see that.
+    if (!MAY_MATTER.test(line)) {
+      if (line.trim() !== '') this.others++;
+      return undefined;
+    }
     const found = LOG_LINE.exec(line);
     const { among } = this;
     const place = { line: this.line, column: 1 + (found?.index ?? 0), ...(among !== undefined && { file: among }) };
     if (found === null) {
-      if (line.trim() === '') return undefined;
       if (LOG_LINE_FRONT.test(line)) throw this.malformed(place, `the operation has no function: ${excerpt(line, 60)}`);
       if (this.begun !== undefined && RUN_BEGINS.test(line)) throw this.secondRun(place);
       this.others++;

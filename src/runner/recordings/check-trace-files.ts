@@ -5,6 +5,7 @@ import type { TraceSurvey } from '../../contracts/trace-specification.js';
 import { TraceFileReader } from '../../history/raft/reader.js';
 import type { PartialTraceEvent } from '../../history/raft/schema.js';
 import { count } from '../../kernel/count.js';
+import { Filler } from '../../history/importers/filler.js';
 import { AssayError } from '../../kernel/errors.js';
 import { type NodeId, nodeIds } from '../../kernel/ids.js';
 import { readEvents } from '../../store/event-reader.js';
@@ -101,6 +102,7 @@ async function* eventsOf(
   notes: Set<string>,
 ): AsyncGenerator<PartialTraceEvent> {
   for (const file of files) {
+    const filler = new Filler(file);
     for await (const { text, number, open } of readLines(file)) {
       let events: PartialTraceEvent[];
       try {
@@ -110,7 +112,11 @@ async function* eventsOf(
         notes.add(cutOffNote(file, number));
         break;
       }
-      yield* events;
+      if (events.length === 0) filler.skipLine(text.length);
+      else {
+        filler.keep(text.length);
+        yield* events;
+      }
     }
   }
   reader.finish();

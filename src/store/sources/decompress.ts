@@ -3,6 +3,8 @@ import * as zlib from 'node:zlib';
 import { AssayError } from '../../kernel/errors.js';
 
 const CHUNK = 256 * 1024;
+/** Most times that a file may have been compressed. Each time can make it a thousand times smaller. */
+const MAX_PACKINGS = 3;
 
 interface Packing {
   /** First bytes of every file that is compressed this way. */
@@ -24,12 +26,16 @@ const PACKINGS: readonly Packing[] = [
 /**
  * Decompresses bytes if their beginning says that they are compressed. Does not extract archives.
  *
+ * @param times how often they have been decompressed before
  * @throws AssayError `bad-file` if Node cannot decompress them, with a command that can
  */
-export async function* unpacked(bytes: AsyncIterable<Uint8Array>, file: string): AsyncGenerator<Uint8Array> {
+export async function* unpacked(bytes: AsyncIterable<Uint8Array>, file: string, times = 0): AsyncGenerator<Uint8Array> {
   const { first, whole } = await begun(bytes);
   const packing = PACKINGS.find(({ magic }) => magic.every((byte, index) => first[index] === byte));
   if (packing === undefined) return yield* whole;
+  if (times === MAX_PACKINGS) {
+    throw new AssayError('bad-file', `${file} is compressed more than ${MAX_PACKINGS} times over`, 'Decompress it first.');
+  }
   if (packing.unpack === undefined) {
     throw new AssayError(
       'bad-file',
@@ -41,7 +47,7 @@ export async function* unpacked(bytes: AsyncIterable<Uint8Array>, file: string):
   const unpack = packing.unpack();
   source.on('error', (error) => unpack.destroy(error));
   unpack.on('close', () => source.destroy());
-  yield* unpacked(source.pipe(unpack), file);
+  yield* unpacked(source.pipe(unpack), file, times + 1);
 }
 
 export type ArchiveKind = 'tar' | 'zip';

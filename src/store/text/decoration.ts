@@ -24,8 +24,8 @@ export class Decoration {
   private line = 0;
   private others = 0;
 
-  /** @param head the first lines of the text */
-  constructor(head: string) {
+  /** @param head the first lines of the text, after so many blank lines */
+  constructor(head: string, blankLines: number) {
     this.windows = head.includes('\r\n') && !/(?:^|[^\r])\n/.test(head);
     const bare = withoutColours(head);
     const lines = bare.split(/\r?\n/);
@@ -38,7 +38,7 @@ export class Decoration {
       this.within = this.prefix === undefined && !begins(line) && WITHIN.test(line);
       return this.prefix !== undefined || this.within || begins(line);
     });
-    this.above = Math.max(0, found);
+    this.above = found > 0 ? blankLines + found : 0;
   }
 
   /**

@@ -63,22 +63,26 @@ function converter(encoding: Encoding, start: Uint8Array): (piece: Uint8Array, l
  */
 export function escapeInvalidBytes(bytes: Uint8Array): Uint8Array {
   if (isUtf8(bytes)) return bytes;
-  const text: string[] = [];
-  let valid = 0;
-  let at = 0;
-  const decoder = new TextDecoder();
-  while (at < bytes.length) {
-    const length = lengthOfLetter(bytes[at] as number);
+  const escaped = Buffer.allocUnsafe(bytes.length * (REPLACEMENT.length + 2));
+  let end = 0;
+  for (let at = 0; at < bytes.length; ) {
+    const first = bytes[at] as number;
+    const length = lengthOfLetter(first);
     if (length > 0 && (length === 1 || isUtf8(bytes.subarray(at, at + length)))) {
-      at += length;
+      for (const last = at + length; at < last; ) escaped[end++] = bytes[at++] as number;
       continue;
     }
-    text.push(decoder.decode(bytes.subarray(valid, at)), `\ufffd${(bytes[at] as number).toString(16).toUpperCase()}`);
-    valid = ++at;
+    for (const byte of REPLACEMENT) escaped[end++] = byte;
+    escaped[end++] = DIGITS.charCodeAt(first >> 4);
+    escaped[end++] = DIGITS.charCodeAt(first & 0xf);
+    at++;
   }
-  text.push(decoder.decode(bytes.subarray(valid)));
-  return new TextEncoder().encode(text.join(''));
+  return escaped.subarray(0, end);
 }
+
+/** U+FFFD in UTF-8. */
+const REPLACEMENT = [0xef, 0xbf, 0xbd];
+const DIGITS = '0123456789ABCDEF';
 
 /** Number of bytes of the UTF-8 character that begins with `first`. 0 if no character does. */
 function lengthOfLetter(first: number): number {
