@@ -31,7 +31,7 @@ function isTextOrAbsent(value: Value | undefined): boolean {
 }
 
 /** Whether the value is nested at most `depth` levels deep. */
-function isShallow(value: Value, depth: number): boolean {
+export function isShallow(value: Value, depth: number): boolean {
   if (typeof value !== 'object' || value === null) return true;
   return depth > 0 && Object.values(value).every((item: Value) => isShallow(item, depth - 1));
 }

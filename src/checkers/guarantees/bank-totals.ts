@@ -3,7 +3,7 @@ import { AssayError } from '../../kernel/errors.js';
 import type { Balances } from '../../linearizability-checker/index.js';
 import { balancesOf } from '../models/bank-operations.js';
 import { unreadable } from '../models/event-pairs.js';
-import { anomaly, type CheckGuarantee, type KeyResult, nameOf, type Operation, showShort } from './operation.js';
+import { anomaly, type CheckGuarantee, idle, type KeyResult, nameOf, type Operation, showShort } from './operation.js';
 
 /**
  * Checks that transfers neither create nor lose money: every read returns the same accounts, the same total and no
@@ -48,7 +48,7 @@ export const checkBankTotals: CheckGuarantee = (operations, { key, initial, assu
     before ??= { balances, read };
     if (Object.values(balances).some((balance) => balance < 0)) overdrawn ??= read;
   }
-  if (reads.length === 0) return { verdict: 'unknown', summary: 'No read of the balances succeeded.', anomalies: [] };
+  if (reads.length === 0) return idle('No read of the balances succeeded.');
   const same = `${count(reads.length, 'read')} returned the same total, ${totalOf((before as { balances: Balances }).balances)}`;
   if (overdrawn === undefined)
     return { verdict: 'valid', summary: `${same}, and no balance below zero.`, anomalies: [] };

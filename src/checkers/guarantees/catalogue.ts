@@ -16,6 +16,8 @@ export interface GuaranteeKind {
   readonly operations: readonly string[];
   /** Whether the object holds a sum, which can start at another number than 0. */
   readonly sums?: boolean;
+  /** If the object is a collection, the operation that adds an element. It can start with elements. */
+  readonly adds?: string;
   readonly check: CheckGuarantee;
 }
 
@@ -26,12 +28,14 @@ export const GUARANTEES = {
   'total-queue': {
     what: 'queues that lose nothing: once drained, each value came out at least once, in any order',
     operations: ['enqueue', 'dequeue', 'drain'],
+    adds: 'enqueue',
     check: checkTotalQueue,
   },
   'set-full': {
     what: 'sets with add and read of the whole set, where reads may be stale but no element is lost',
     aliases: ['g-set', 'broadcast'],
     operations: ['add', 'append', 'broadcast', 'read'],
+    adds: 'add',
     check: checkSetFull,
   },
   'bounded-counter': {
@@ -45,6 +49,7 @@ export const GUARANTEES = {
     aliases: ['g-counter', 'pn-counter'],
     operations: [...ADDITIONS, 'broadcast', 'read'],
     sums: true,
+    adds: 'add',
     check: checkFinalReads,
   },
   'bank-totals': {

@@ -1,14 +1,17 @@
 import { type Checker, type CheckResult, worstVerdict } from '../../contracts/checker.js';
 import type { OperationEvent, RunEvent, Value } from '../../history/events.js';
 import { type PairedOperation, Pairing } from '../../history/pairing.js';
+import { count } from '../../kernel/count.js';
 import { unknownOperation } from '../models/event-pairs.js';
+import { AnsweredSteps } from '../transactions/answered-steps.js';
 import { GUARANTEES, type GuaranteeKind, type GuaranteeName } from './catalogue.js';
 import { sumsRead } from './counters.js';
-import { type KeyResult, type Operation, operationOf, type ReadOrder } from './operation.js';
+import { readsLists } from './final-reads.js';
+import { AT_FIRST, type KeyResult, type Operation, operationOf, type ReadOrder } from './operation.js';
 import { singleOperations, snapshotRead } from './steps.js';
 
 export interface GuaranteeOptions {
-  /** Initial value of the objects. Default: empty, or 0. */
+  /** Initial value of the objects: a sum, balances, or a list of elements. Default: empty, or 0. */
   readonly initial?: Value;
   /**
    * Whether the guarantee is only assumed. Behaviour that another guarantee for the same operations allows is then no
@@ -36,6 +39,7 @@ export function guarantee(name: GuaranteeName, options: GuaranteeOptions = {}): 
 class GuaranteeChecker implements Checker {
   readonly reads = 'history';
   private readonly pairing = new Pairing();
+  private readonly answers = new AnsweredSteps();
   private readonly byKey = new Map<string, Operation[]>();
   private acknowledged = 0;
   private operations = 0;
@@ -61,14 +65,28 @@ class GuaranteeChecker implements Checker {
 
   conclude(): CheckResult {
     for (const pair of this.pairing.pending()) this.keep(pair);
+    return this.answers.addedTo(this.judged());
+  }
+
+  private judged(): CheckResult {
     if (this.acknowledged === 0) return this.undecided('No operation was acknowledged, so there is nothing to check.');
     if (this.foreign !== undefined) return this.undecided(`A ${this.name} has no operation "${this.foreign}".`);
-    const found = [...this.byKey].map(([key, operations]) => this.checkKey(key, operations));
+    const all = [...this.byKey].map(([key, operations]) => ({ key, ...this.checkKey(key, operations) }));
+    const idle = all.every((each) => each.idle) ? [] : all.filter((each) => each.idle);
+    const found = idle.length === 0 ? all : all.filter((each) => !each.idle);
     const verdict = worstVerdict(found.map((each) => each.verdict));
     const worst = found.filter((each) => each.verdict === verdict);
-    const others = worst.length > 1 ? ` (the same holds for ${worst.length} of ${found.length} keys)` : '';
+    const others = worst.length > 1 ? ` (the same holds for ${worst.length} of ${all.length} keys)` : '';
+    const where = verdict === 'unknown' && worst.length < all.length ? `Key ${worst[0]?.key}: ` : '';
+    const names = idle.slice(0, MAX_NAMED).map(({ key }) => key);
+    const skipped =
+      idle.length > 0
+        ? ` ${count(idle.length, 'key')} of ${all.length} had nothing to judge: ${names.join(', ')}${idle.length > MAX_NAMED ? ', …' : ''}.`
+        : '';
+    const result = this.undecided(`${where}${worst[0]?.summary.replace(/\.$/, '')}${others}.${skipped}`);
     return {
-      ...this.undecided(`${worst[0]?.summary.replace(/\.$/, '')}${others}.`),
+      ...result,
+      ...(idle.length > 0 && { facts: { ...result.facts, keysNotJudged: idle.length } }),
       verdict,
       anomalies: found.flatMap(({ anomalies }) => anomalies).slice(0, MAX_ANOMALIES),
     };
@@ -82,23 +100,36 @@ class GuaranteeChecker implements Checker {
   private checkKey(key: string, operations: Operation[]): KeyResult {
     const { initial, assumed = false, order } = this.options;
     operations.sort((left, right) => left.call - right.call);
-    const found = this.kind.check(operations, {
+    const { adds } = this.kind;
+    const elements = adds !== undefined && Array.isArray(initial) ? (initial as readonly Value[]) : [];
+    const atFirst = { process: 0, f: adds ?? '', answer: null, call: AT_FIRST, return: AT_FIRST, final: false };
+    const first = elements.map((asked): Operation => ({ ...atFirst, asked, end: 'ok' }));
+    const found = this.kind.check(first.length === 0 ? operations : [...first, ...operations], {
       key,
       assumed,
       ...(initial !== undefined && { initial }),
       ...(order && { order }),
     });
-    if (found.verdict !== 'invalid' || !this.kind.sums || initial !== undefined) return found;
-    const first = sumsRead(operations)[0]?.answer ?? 0;
-    if (this.kind.check(operations, { key, assumed, initial: first }).verdict === 'invalid') return found;
+    if (found.verdict !== 'invalid' || !this.kind.sums || initial !== undefined || readsLists(operations)) return found;
+    const sum = sumsRead(operations)[0]?.answer ?? 0;
+    if (this.kind.check(operations, { key, assumed, initial: sum }).verdict === 'invalid') return found;
     return {
       ...found,
-      summary: `${found.summary} With the initial value ${first} it would be correct: set it with --initial ${first}.`,
+      summary: `${found.summary} With the initial value ${sum} it would be correct: set it with --initial ${sum}.`,
     };
   }
 
   private keep(pair: PairedOperation): void {
-    for (const [key, operation] of this.operationsOf(pair)) this.keepOne(pair, key, operation);
+    for (const [key, operation] of this.operationsOf(this.withAnsweredSteps(pair))) this.keepOne(pair, key, operation);
+  }
+
+  private withAnsweredSteps(pair: PairedOperation): PairedOperation {
+    const { invoke, completion } = pair;
+    const takesTransactions = this.options.transactions !== undefined || this.kind.operations.includes('txn');
+    if (!takesTransactions || invoke.f !== 'txn' || completion?.kind !== 'ok') return pair;
+    const value = this.answers.stepsOf(pair);
+    const asked = value.map(([f, key, held]) => [f, key, f === 'r' ? null : held]);
+    return { invoke: { ...invoke, value: asked }, completion: { ...completion, value } };
   }
 
   private operationsOf(pair: PairedOperation): readonly (readonly [key: string, operation: Operation])[] {
@@ -108,7 +139,7 @@ class GuaranteeChecker implements Checker {
       case 'snapshots':
         return snapshotRead(pair);
       default:
-        return [[pair.invoke.key ?? '', operationOf(pair)]];
+        return [[pair.invoke.key ?? '', operationOf(pair, this.kind.sums === true || this.kind.adds === undefined)]];
     }
   }
 
@@ -127,6 +158,7 @@ class GuaranteeChecker implements Checker {
 }
 
 const MAX_ANOMALIES = 3;
+const MAX_NAMED = 5;
 
 function isOperation(event: RunEvent): event is OperationEvent {
   return event.kind === 'invoke' || event.kind === 'ok' || event.kind === 'fail' || event.kind === 'info';

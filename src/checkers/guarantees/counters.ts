@@ -6,10 +6,12 @@ import {
   anomaly,
   type CheckGuarantee,
   type GuaranteeContext,
+  idle,
   type KeyResult,
   nameOf,
   type Operation,
   returnOf,
+  showShort,
 } from './operation.js';
 import { SLACK } from './sum-ranges.js';
 
@@ -38,7 +40,7 @@ export const checkBoundedCounter: CheckGuarantee = (operations, context) => {
     const title = `process ${read.process} read ${nameOf(context.key, 'counter')} = ${sum}, but ${range} at that time`;
     return outOfBounds(title, read);
   }
-  if (reads.length === 0) return { verdict: 'unknown', summary: 'No read of a counter succeeded.', anomalies: [] };
+  if (reads.length === 0) return idle('No read of a counter succeeded.');
   return {
     verdict: 'valid',
     summary: `${count(reads.length, 'read')} returned possible sums of ${count(additions.length, 'addition')}.`,
@@ -70,8 +72,19 @@ export function additionsOf(operations: readonly Operation[]): Addition[] {
   });
 }
 
+/**
+ * The successful reads. One that found nothing has read 0.
+ *
+ * @throws AssayError `bad-file` if a read returned something else than a number
+ */
 export function sumsRead(operations: readonly Operation[]): Operation[] {
-  return operations.filter(({ f, end, answer }) => f === 'read' && end === 'ok' && typeof answer === 'number');
+  return operations
+    .filter(({ f, end }) => f === 'read' && end === 'ok')
+    .map((read) => {
+      if (typeof read.answer === 'number') return read;
+      if (read.answer === null) return { ...read, answer: 0 };
+      throw unreadable(read.call, `a read of a counter must answer a number, not ${showShort(read.answer)}`);
+    });
 }
 
 /** @throws AssayError `bad-argument` if the counter's initial value is not a number */

@@ -4,6 +4,7 @@ import {
   anomaly,
   type CheckGuarantee,
   type GuaranteeContext,
+  idle,
   type KeyResult,
   nameOf,
   type Operation,
@@ -19,9 +20,18 @@ import { SumRanges } from './sum-ranges.js';
  * a violation.
  */
 export const checkFinalReads: CheckGuarantee = (operations, context) => {
-  const lists = operations.some(({ f, answer }) => f === 'read' && Array.isArray(answer));
-  return lists ? judgeSet(operations, context) : judgeCounter(operations, context);
+  const isRead = operations.some(({ f, end }) => f === 'read' && end === 'ok');
+  const isSet = readsLists(operations) || Array.isArray(context.initial) || operations.some(isElement);
+  const result = !isRead ? noFinalRead() : isSet ? judgeSet(operations, context) : judgeCounter(operations, context);
+  const isUpdated = operations.some(({ f, end }) => f !== 'read' && end === 'ok');
+  return result.verdict === 'unknown' && !isUpdated ? idle(result.summary) : result;
 };
+
+export function readsLists(operations: readonly Operation[]): boolean {
+  return operations.some(({ f, answer }) => f === 'read' && Array.isArray(answer));
+}
+
+const isElement = ({ f }: Operation): boolean => f === 'broadcast';
 
 function judgeSet(operations: readonly Operation[], context: GuaranteeContext): KeyResult {
   const reads = finalReads(operations);

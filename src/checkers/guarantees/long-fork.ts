@@ -1,7 +1,7 @@
 import type { Value } from '../../history/events.js';
 import { count } from '../../kernel/count.js';
 import { unreadable } from '../models/event-pairs.js';
-import { anomaly, type CheckGuarantee, type KeyResult, type Operation, showShort } from './operation.js';
+import { anomaly, type CheckGuarantee, idle, type KeyResult, type Operation, showShort } from './operation.js';
 
 type Step = readonly [f: string, key: Value, value: Value];
 
@@ -53,14 +53,9 @@ export const checkLongFork: CheckGuarantee = (operations) => {
     const shown = [writers.get(first) as Operation, writers.get(second) as Operation, fork.other, operation];
     return wrong('long-fork', title, shown);
   }
-  return {
-    verdict: reads === 0 ? 'unknown' : 'valid',
-    summary:
-      reads === 0
-        ? 'No read succeeded.'
-        : `${count(reads, 'read')} agree on the order of ${count(writers.size, 'write')}.`,
-    anomalies: [],
-  };
+  if (reads === 0) return idle('No read succeeded.');
+  const summary = `${count(reads, 'read')} agree on the order of ${count(writers.size, 'write')}.`;
+  return { verdict: 'valid', summary, anomalies: [] };
 };
 
 /**

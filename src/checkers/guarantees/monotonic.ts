@@ -1,7 +1,15 @@
 import type { Value } from '../../history/events.js';
 import { count } from '../../kernel/count.js';
 import { unreadable } from '../models/event-pairs.js';
-import { anomaly, type CheckGuarantee, type Operation, type ReadOrder, returnOf, showShort } from './operation.js';
+import {
+  anomaly,
+  type CheckGuarantee,
+  idle,
+  type Operation,
+  type ReadOrder,
+  returnOf,
+  showShort,
+} from './operation.js';
 
 /**
  * Checks numbers that only grow: no client sees one shrink, and all reads agree on which of two grew first
@@ -11,15 +19,10 @@ import { anomaly, type CheckGuarantee, type Operation, type ReadOrder, returnOf,
 export const checkMonotonic: CheckGuarantee = (operations, { order = 'session' }) => {
   const reads = operations.filter(({ f, end, answer }) => f === 'read' && end === 'ok' && answer !== null);
   const cycle = findCycle(successorsOf(reads, order), reads.length);
+  if (reads.length === 0) return idle('No read succeeded.');
   if (cycle === undefined) {
-    return {
-      verdict: reads.length === 0 ? 'unknown' : 'valid',
-      summary:
-        reads.length === 0
-          ? 'No read succeeded.'
-          : `${count(reads.length, 'read')} fit one order in which no number shrinks.`,
-      anomalies: [],
-    };
+    const summary = `${count(reads.length, 'read')} fit one order in which no number shrinks.`;
+    return { verdict: 'valid', summary, anomalies: [] };
   }
   const reading = cycle.map((index) => reads[index] as Operation);
   const last = reading.reduce((latest, read) => (read.call > latest.call ? read : latest));

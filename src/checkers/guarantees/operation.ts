@@ -2,7 +2,7 @@ import type { Anomaly, Verdict } from '../../contracts/checker.js';
 import type { Value } from '../../history/events.js';
 import type { PairedOperation } from '../../history/pairing.js';
 import { type Micros, showTime } from '../../kernel/units.js';
-import { isFinalRead } from '../models/event-pairs.js';
+import { argumentOf, isFinalRead } from '../models/event-pairs.js';
 
 /** An invocation and its completion. */
 export interface Operation {
@@ -43,18 +43,30 @@ export interface KeyResult {
   /** One sentence: what holds, what is wrong, or what is missing for a verdict. */
   readonly summary: string;
   readonly anomalies: readonly Anomaly[];
+  /** Set if the verdict is `unknown` only because nothing happened to the object that the guarantee is about. */
+  readonly idle?: true;
 }
+
+/** The result for an object about which there is nothing to judge. It does not make a whole history unknown. */
+export function idle(summary: string): KeyResult {
+  return { verdict: 'unknown', summary, anomalies: [], idle: true };
+}
+
+/** The `call` and `return` of the operations that stand for the initial elements of a collection. */
+export const AT_FIRST = -1;
 
 /** Checks the operations of one object, which are sorted by call. */
 export type CheckGuarantee = (operations: readonly Operation[], context: GuaranteeContext) => KeyResult;
 
-export function operationOf({ invoke, completion }: PairedOperation): Operation {
+/** @param sums whether the object is a number: an addition without a value then adds one, whatever it returns */
+export function operationOf(pair: PairedOperation, sums = true): Operation {
+  const { invoke, completion } = pair;
   const end = completion?.kind === 'ok' || completion?.kind === 'fail' ? completion.kind : 'unknown';
   const final = isFinalRead(invoke.f);
   return {
     process: invoke.process,
     f: final ? 'read' : invoke.f,
-    asked: invoke.value ?? null,
+    asked: sums || !ADDITIONS.includes(invoke.f) ? (invoke.value ?? null) : argumentOf(pair),
     answer: end === 'ok' ? (completion?.value ?? null) : null,
     call: invoke.timeUs,
     ...(end !== 'unknown' && completion && { return: completion.timeUs }),
@@ -62,6 +74,8 @@ export function operationOf({ invoke, completion }: PairedOperation): Operation 
     final,
   };
 }
+
+const ADDITIONS = ['add', 'append', 'broadcast', 'enqueue'];
 
 export const returnOf = (operation: Operation): Micros => operation.return ?? Number.POSITIVE_INFINITY;
 
@@ -84,14 +98,17 @@ export function anomaly(
       ...inOrder.map((each) => `${sentence(each)}${each === violation ? ' This is the violation.' : ''}`),
       ...because,
     ],
-    operations: inOrder.map(({ process, call }) => ({ process, invokeUs: call })),
-    fromUs: Math.min(...inOrder.map(({ call }) => call)),
+    operations: inOrder
+      .filter(({ call }) => call !== AT_FIRST)
+      .map(({ process, call }) => ({ process, invokeUs: call })),
+    fromUs: Math.max(0, Math.min(...inOrder.map(({ call }) => call))),
     toUs: Math.max(...inOrder.map((each) => each.return ?? each.call)),
   };
 }
 
 function sentence(operation: Operation): string {
   const { process, f, asked, answer, call, return: returned, end } = operation;
+  if (call === AT_FIRST) return `${showShort(asked)} was there at first.`;
   const what = `process ${process}: ${f}(${asked === null || f === 'read' ? '' : showShort(asked)})`;
   if (returned === undefined) return `from ${showTime(call)}: ${what}, outcome unknown.`;
   const result = end === 'fail' ? ', which failed' : f === 'read' || answer !== null ? ` = ${showShort(answer)}` : '';

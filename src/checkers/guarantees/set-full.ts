@@ -1,7 +1,8 @@
 import type { Value } from '../../history/events.js';
 import { canonicalJson } from '../../kernel/canonical-json.js';
 import { count } from '../../kernel/count.js';
-import { anomaly, type CheckGuarantee, nameOf, type Operation, returnOf, showShort } from './operation.js';
+import { unreadable } from '../models/event-pairs.js';
+import { anomaly, type CheckGuarantee, idle, nameOf, type Operation, returnOf, showShort } from './operation.js';
 
 interface Element {
   readonly value: Value;
@@ -17,7 +18,7 @@ interface Element {
  */
 export const checkSetFull: CheckGuarantee = (operations, { key }) => {
   const elements = new Map<string, Element>();
-  const reads = operations.filter(({ f, end, answer }) => f === 'read' && end === 'ok' && Array.isArray(answer));
+  const reads = operations.filter(({ f, end }) => f === 'read' && end === 'ok');
   for (const add of operations) {
     if (add.f === 'read') continue;
     const text = canonicalJson(add.asked);
@@ -28,7 +29,7 @@ export const checkSetFull: CheckGuarantee = (operations, { key }) => {
   const set = nameOf(key, 'set');
   const began = firstCalls(operations);
   for (const read of reads) {
-    for (const value of read.answer as readonly Value[]) {
+    for (const value of elementsOf(read)) {
       const text = canonicalJson(value);
       const element = elements.get(text);
       if (element === undefined || (began.get(text) as number) > returnOf(read)) {
@@ -51,6 +52,7 @@ export const checkSetFull: CheckGuarantee = (operations, { key }) => {
     const shown = [worst.add, ...(worst.seen ? [worst.seen] : []), last];
     return { verdict: 'invalid', summary: `${title}.`, anomalies: [anomaly('lost-element', title, shown)] };
   }
+  if (known.length === 0) return idle('No read returned any element, and none was acknowledged.');
   const found = known.filter(({ seen }) => seen !== undefined).length;
   return {
     verdict: found > 0 ? 'valid' : 'unknown',
@@ -61,6 +63,12 @@ export const checkSetFull: CheckGuarantee = (operations, { key }) => {
     anomalies: [],
   };
 };
+
+/** @throws AssayError `bad-file` if the answer is no list */
+export function elementsOf({ f, answer, call }: Operation): readonly Value[] {
+  if (answer === null || Array.isArray(answer)) return (answer ?? []) as readonly Value[];
+  throw unreadable(call, `a ${f} of a collection must answer a list, not ${showShort(answer)}`);
+}
 
 /** For each value, the time at which a client first began to add it. */
 function firstCalls(operations: readonly Operation[]): Map<string, number> {

@@ -4,12 +4,14 @@ import { count } from '../../kernel/count.js';
 import {
   anomaly,
   type CheckGuarantee,
+  idle,
   type KeyResult,
   nameOf,
   type Operation,
   returnOf,
   showShort,
 } from './operation.js';
+import { elementsOf } from './set-full.js';
 
 /** The operations with one value. */
 interface ValueOperations {
@@ -65,8 +67,9 @@ export const checkTotalQueue: CheckGuarantee = (operations, { key }) => {
       anomalies: [],
     };
   }
+  if (acknowledged === 0) return idle('No enqueue was acknowledged, so no value can be lost.');
   return {
-    verdict: acknowledged === 0 ? 'unknown' : 'valid',
+    verdict: 'valid',
     summary: `The queue returned all ${count(acknowledged, 'acknowledged value')} and nothing else${repeated}.`,
     anomalies: [],
   };
@@ -84,8 +87,7 @@ function operationsByValue(operations: readonly Operation[]): Map<string, ValueO
     const { f, asked, answer, end } = operation;
     if (f === 'enqueue') ofValue(asked).enqueues.push(operation);
     else if (end !== 'ok') continue;
-    else if (f === 'drain')
-      for (const value of Array.isArray(answer) ? answer : []) ofValue(value).removals.push(operation);
+    else if (f === 'drain') for (const value of elementsOf(operation)) ofValue(value).removals.push(operation);
     else if (answer !== null) ofValue(answer).removals.push(operation);
   }
   for (const { removals } of byValue.values()) removals.sort((left, right) => returnOf(left) - returnOf(right));

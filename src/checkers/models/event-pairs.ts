@@ -33,6 +33,16 @@ export function operationOf<Input, Output>(
   return { input, output: answer(completion.value ?? null, mismatch), call, return: completion.timeUs };
 }
 
+/**
+ * The value that an update writes. As in Knossos, a request may leave it open: the client then chooses it, and the answer
+ * has it. `true` and "OK" only acknowledge.
+ */
+export function argumentOf({ invoke, completion }: PairedOperation): Value {
+  if (invoke.value !== undefined || completion?.kind !== 'ok') return invoke.value ?? null;
+  const { value = null } = completion;
+  return typeof value === 'boolean' || (typeof value === 'string' && /^:?ok$/i.test(value)) ? null : value;
+}
+
 /** Whether the operation is a read after all updates have had time to spread: `final-read`, `last-read`, … */
 export function isFinalRead(f: string): boolean {
   return FINAL_READS.test(f);

@@ -24,7 +24,7 @@ import type {
   StackInput,
   StackOutput,
 } from '../../linearizability-checker/index.js';
-import { expectedAndNew, operationOf, scalar, unknownOperation, unreadable } from './event-pairs.js';
+import { argumentOf, expectedAndNew, operationOf, scalar, unknownOperation, unreadable } from './event-pairs.js';
 
 // One function for each type of object. Each turns an invocation and its completion into an operation of the model.
 
@@ -36,9 +36,9 @@ export function registerOperation(pair: PairedOperation): Operation<RegisterInpu
       return operationOf(pair, { f: 'read', key }, (value) => scalar(value));
     case 'write':
     case 'put':
-      return operationOf(pair, { f: 'write', key, value: scalar(pair.invoke.value) }, done);
+      return operationOf(pair, { f: 'write', key, value: scalar(argumentOf(pair)) }, done);
     case 'cas':
-      return operationOf(pair, { f: 'cas', key, ...expectedAndNew(pair) }, done);
+      return operationOf(pair, { f: 'cas', key, ...expectedAndNew(pair) }, swapped(pair));
     default:
       throw unknownOperation(pair, 'a register', 'read, write and cas');
   }
@@ -52,11 +52,11 @@ export function keyValueOperation(pair: PairedOperation): Operation<KeyValueInpu
       return operationOf(pair, { f: 'get', key }, (value) => scalar(value));
     case 'put':
     case 'write':
-      return operationOf(pair, { f: 'put', key, value: scalar(pair.invoke.value) }, done);
+      return operationOf(pair, { f: 'put', key, value: scalar(argumentOf(pair)) }, done);
     case 'append':
-      return operationOf(pair, { f: 'append', key, value: String(scalar(pair.invoke.value) ?? '') }, done);
+      return operationOf(pair, { f: 'append', key, value: String(scalar(argumentOf(pair)) ?? '') }, done);
     case 'cas':
-      return operationOf(pair, { f: 'cas', key, ...expectedAndNew(pair) }, done);
+      return operationOf(pair, { f: 'cas', key, ...expectedAndNew(pair) }, swapped(pair));
     case 'delete':
       return operationOf(pair, { f: 'delete', key }, (value) => (typeof value === 'boolean' ? value : null));
     default:
@@ -69,7 +69,7 @@ export function listOperation(pair: PairedOperation): Operation<ListInput, ListO
   switch (pair.invoke.f) {
     case 'append':
       // The output of an append is ignored.
-      return withoutOutput(operationOf(pair, { f: 'append', key, value: scalar(pair.invoke.value) }, () => []));
+      return withoutOutput(operationOf(pair, { f: 'append', key, value: scalar(argumentOf(pair)) }, () => []));
     case 'read':
       return operationOf(pair, { f: 'read', key }, (value) => listOf(pair, value, 'list').map(scalar));
     default:
@@ -80,7 +80,7 @@ export function listOperation(pair: PairedOperation): Operation<ListInput, ListO
 /** An add returns whether it changed the set. Jepsen returns the added value instead, which is ignored. */
 export function setOperation(pair: PairedOperation): Operation<SetInput, SetOutput> {
   const key = pair.invoke.key ?? '';
-  const value = scalar(pair.invoke.value);
+  const value = scalar(argumentOf(pair));
   const changed = (answer: Value) => (typeof answer === 'boolean' && answer !== value ? answer : null);
   switch (pair.invoke.f) {
     case 'add':
@@ -106,7 +106,7 @@ export function queueOperation(pair: PairedOperation): Operation<QueueInput, Que
   const key = pair.invoke.key ?? '';
   switch (pair.invoke.f) {
     case 'enqueue':
-      return operationOf(pair, { f: 'enqueue', key, value: scalar(pair.invoke.value) }, done);
+      return operationOf(pair, { f: 'enqueue', key, value: scalar(argumentOf(pair)) }, done);
     case 'dequeue':
       return operationOf(pair, { f: 'dequeue', key }, (value) => scalar(value));
     default:
@@ -137,7 +137,7 @@ export function stackOperation(pair: PairedOperation): Operation<StackInput, Sta
   const key = pair.invoke.key ?? '';
   switch (pair.invoke.f) {
     case 'push':
-      return operationOf(pair, { f: 'push', key, value: scalar(pair.invoke.value) }, done);
+      return operationOf(pair, { f: 'push', key, value: scalar(argumentOf(pair)) }, done);
     case 'pop':
       return operationOf(pair, { f: 'pop', key }, (value) => scalar(value));
     default:
@@ -222,9 +222,14 @@ export function tokenOf(value: Value | undefined): number | undefined {
   return typeof found === 'number' ? found : undefined;
 }
 
-/** The output of an update: false only for a compare-and-set that found another value. */
-function done(_: Value, mismatch: boolean): boolean {
-  return !mismatch;
+const done = (): boolean => true;
+
+/**
+ * The output of a compare-and-set. Some clients report one that found another value as `ok` with the answer `false`. If
+ * `false` is one of its values, the answer may be that value.
+ */
+function swapped(pair: PairedOperation): (answer: Value, mismatch: boolean) => boolean {
+  return (answer, mismatch) => !mismatch && (answer !== false || Object.values(expectedAndNew(pair)).includes(false));
 }
 
 function listOf({ invoke }: PairedOperation, value: Value, object: string): readonly Value[] {

@@ -1,3 +1,4 @@
+import type { Value } from '../../history/events.js';
 import { type AnalysisOptions, analyse, deadlineOf, type TransactionsResult } from './analysis.js';
 import { TransactionLog } from './log/transaction-log.js';
 import type { Transaction, TransactionModel } from './transaction.js';
@@ -7,6 +8,8 @@ const CHECK_TIME = 0x7f;
 
 export interface CheckTransactionsOptions extends AnalysisOptions {
   readonly model: TransactionModel;
+  /** What every key holds at first, or a map with the value of each key. For lists, only lists count. Default: nothing. */
+  readonly initial?: Value;
 }
 
 /**
@@ -30,7 +33,7 @@ export function checkTransactions(
   options: CheckTransactionsOptions,
 ): TransactionsResult {
   const deadline = deadlineOf(options);
-  const log = new TransactionLog(options.model);
+  const log = new TransactionLog(options.model, options.initial);
   let count = 0;
   for (const transaction of transactions) {
     // The analysis then reports that time ran out: the missing transactions could explain any anomaly.

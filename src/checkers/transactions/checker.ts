@@ -1,19 +1,18 @@
 import type { Anomaly, Checker, CheckResult } from '../../contracts/checker.js';
-import type { RunEvent, Value } from '../../history/events.js';
+import type { RunEvent } from '../../history/events.js';
 import { type PairedOperation, Pairing } from '../../history/pairing.js';
 import { count } from '../../kernel/count.js';
-import { UnreadableOperation } from '../models/event-pairs.js';
 import { analyse, type TransactionsResult } from './analysis.js';
+import { AnsweredSteps } from './answered-steps.js';
 import type { CheckTransactionsOptions } from './check.js';
 import type { TransactionAnomaly } from './findings.js';
 import { levelName } from './isolation-levels.js';
 import { TransactionLog } from './log/transaction-log.js';
-import type { MicroOperation, Transaction } from './transaction.js';
 
 /**
  * Checks that the transactions of a run keep an isolation level. A transaction is an operation with `f: 'txn'` and the
  * value `[[f, key, value], …]`: null for each read in the invocation, and the returned values in an `ok` completion.
- * Other operations are ignored.
+ * An answer with other steps than its request is a violation. Other operations are ignored.
  *
  * @example checkers: () => [transactions({ model: 'list-append', isolation: 'snapshot-isolation' })]
  */
@@ -25,23 +24,24 @@ class TransactionsChecker implements Checker {
   readonly name = 'transactions';
   readonly reads = 'history';
   private readonly pairing = new Pairing();
+  private readonly answers = new AnsweredSteps();
   private readonly log: TransactionLog;
 
   constructor(private readonly options: Omit<CheckTransactionsOptions, 'timeoutMs'>) {
-    this.log = new TransactionLog(options.model);
+    this.log = new TransactionLog(options.model, options.initial);
   }
 
   observe(event: RunEvent): void {
     if (event.kind !== 'invoke' && event.kind !== 'ok' && event.kind !== 'fail' && event.kind !== 'info') return;
     const pair = this.pairing.observe(event);
-    if (pair?.invoke.f === 'txn') this.log.add(transactionOf(pair));
+    if (pair) this.add(pair);
   }
 
   conclude(budgetMs: number): CheckResult {
-    for (const pair of this.pairing.pending()) if (pair.invoke.f === 'txn') this.log.add(transactionOf(pair));
+    for (const pair of this.pairing.pending()) this.add(pair);
     const result = analyse(this.log, { ...this.options, timeoutMs: budgetMs });
     const violations = result.anomalies.filter(({ excludes }) => excludes.includes(result.isolation));
-    return {
+    return this.answers.addedTo({
       checker: this.name,
       verdict: result.verdict,
       summary: summary(result),
@@ -61,7 +61,20 @@ class TransactionsChecker implements Checker {
         }),
         ...result.found,
       },
-    };
+    });
+  }
+
+  /** @throws AssayError `bad-file` if the value is not a list of micro-operations */
+  private add(pair: PairedOperation): void {
+    const { invoke, completion } = pair;
+    if (invoke.f !== 'txn') return;
+    this.log.add({
+      process: invoke.process,
+      operations: this.answers.stepsOf(pair),
+      outcome: completion?.kind ?? 'info',
+      invokeUs: invoke.timeUs,
+      ...(completion && { completeUs: completion.timeUs }),
+    });
   }
 
   private anomaly({ kind, title, story, transactions: members, excludes }: TransactionAnomaly): Anomaly {
@@ -81,31 +94,6 @@ class TransactionsChecker implements Checker {
       toUs: Math.max(...times),
     };
   }
-}
-
-/** @throws AssayError `bad-file` if the value is not a list of micro-operations */
-function transactionOf({ invoke, completion }: PairedOperation): Transaction {
-  const outcome = completion?.kind ?? 'info';
-  const value = (outcome === 'ok' ? completion?.value : undefined) ?? invoke.value;
-  return {
-    process: invoke.process,
-    operations: microOperations(value, invoke.timeUs),
-    outcome,
-    invokeUs: invoke.timeUs,
-    ...(completion && { completeUs: completion.timeUs }),
-  };
-}
-
-function microOperations(value: Value | undefined, timeUs: number): readonly MicroOperation[] {
-  const steps = Array.isArray(value) ? (value as readonly Value[]) : undefined;
-  if (!steps?.every((step) => Array.isArray(step) && typeof step[0] === 'string' && step.length >= 2)) {
-    throw new UnreadableOperation(
-      timeUs,
-      'a txn needs a list of [f, key, value]',
-      'Use the transactions checker only for workloads whose operations are transactions.',
-    );
-  }
-  return steps as unknown as readonly MicroOperation[];
 }
 
 function summary(result: TransactionsResult): string {

@@ -7,6 +7,7 @@ import { count } from '../../kernel/count.js';
 import { AssayError } from '../../kernel/errors.js';
 import { didYouMean } from '../../runner/did-you-mean.js';
 import { checkFile, MODELS, type ModelName, modelNamed } from '../../runner/recordings/check-history.js';
+import { noEffect } from '../../runner/recordings/unused-options.js';
 import { RUN_DEFAULTS } from '../../runner/run/defaults.js';
 import { EXIT } from '../exit-codes.js';
 import { fileOrRun } from '../flags/file-or-run.js';
@@ -71,9 +72,10 @@ export function addCheck(program: Command, session: Session): void {
     )
     .addOption(resultsFlag())
     .option('--json', 'print the verdict and all details as JSON')
-    .action(async (history: readonly string[], flags: CheckFlags) => {
+    .action(async (history: readonly string[], flags: CheckFlags, command: Command) => {
       const { model, initial, format, isolation } = flags;
-      const checked = await checkFile(await Promise.all(history.map((name) => fileOrRun(name, flags.results))), {
+      const targets = await Promise.all(history.map((name) => fileOrRun(name, flags.results)));
+      const judged = await checkFile(targets, {
         ...(model && { model }),
         ...(initial && { initial: initial.value }),
         ...(format && { format }),
@@ -82,6 +84,14 @@ export function addCheck(program: Command, session: Session): void {
         budgetMs: flags.budget ?? flags.timeout,
         catalogue: async () => (await import('../../runner/plugins/catalogue.js')).loadCatalogue(session.folder),
       });
+      const isGiven = (flag: string) => command.getOptionValueSource(flag) === 'cli';
+      const unused = [
+        isGiven('timeout') && isGiven('budget') && noEffect('--timeout', '--budget replaces it'),
+        isGiven('results') &&
+          targets.every((target, index) => target === history[index]) &&
+          noEffect('--results', 'it says where to look for a run that is named by its id, and a check stores nothing'),
+      ].filter((note) => typeof note === 'string');
+      const checked = { ...judged, notes: [...judged.notes, ...unused] };
       for (const note of checked.notes) session.note(note);
       const as = checked.model === undefined ? '' : `, checked as ${checked.model}`;
       session.print(

@@ -1,4 +1,5 @@
 import type { Value } from '../events.js';
+import { isTransaction } from './micro-operations.js';
 import type { HistoryRecord } from './record-reader.js';
 
 /** The `error` of a compare-and-set that found another value. It says something about the register, like a read. */
@@ -56,15 +57,16 @@ export function dialectOf(head: readonly HistoryRecord[], options: DialectOption
 }
 
 /**
- * Recognizes pairs `[key value]` by invocations that can mean nothing else: a read of `[key nil]`, or a compare-and-set of
- * `[key [expected new]]` or `[key expected new]`. Every other value must be a pair as well.
+ * Recognizes pairs `[key value]` by invocations that can mean nothing else: a read of `[key nil]`, a compare-and-set of
+ * `[key [expected new]]` or `[key expected new]`, or a transaction `[key [[:r x nil]]]`. Every other value must be a pair as well.
  */
 function looksIndependent(head: readonly HistoryRecord[]): boolean {
   let evidence = false;
   for (const { type, process, key, f, value } of head) {
     if (type !== 'invoke' || process === undefined || value === null) continue;
-    if (key !== undefined || f === undefined || f === 'txn') return false;
-    if (isKeyedCas(f, value)) evidence = true;
+    if (key !== undefined || f === undefined || isTransaction(value)) return false;
+    if (isKeyedCas(f, value) || (isPair(value) && isTransaction(value[1]))) evidence = true;
+    else if (f === 'txn') return false;
     else if (!isPair(value)) return false;
     else evidence ||= value[1] === null || (f === 'cas' && isPair(value[1] as Value));
   }

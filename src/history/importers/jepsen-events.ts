@@ -9,6 +9,7 @@ import {
   isKeyedCas,
   isPair,
   NIL_READ,
+  UNEXPLAINED,
 } from './dialects.js';
 import { Filler } from './filler.js';
 import { type ImportOptions, malformedAt, type Place } from './importer.js';
@@ -61,6 +62,11 @@ export class JepsenEvents {
   private untimed = false;
   private bystanders = 0;
   private nilReads = 0;
+  /** What occurred that the dialect decides about. */
+  private readonly seen = { nilRead: false, failedCas: false, unkeyed: false };
+  /** Numbers of answers that are pairs [key value], and of those that lack the key. */
+  private readonly answers = { keyed: 0, bare: 0 };
+  private lateKeys = 0;
   private mismatches = 0;
   private readonly remarks: string[] = [];
 
@@ -89,7 +95,8 @@ export class JepsenEvents {
 
   notes(): string[] {
     const notes = [...this.remarks];
-    if (this.dialect?.independent) notes.push('the values are pairs [key value]: each key is judged separately');
+    if (this.dialect?.independent && this.seen.unkeyed)
+      notes.push('the values are pairs [key value]: each key is judged separately');
     if (this.bystanders > 0)
       notes.push(
         `skipped ${count(this.bystanders, 'record')} of the nemesis and of other processes that are not clients`,
@@ -104,9 +111,58 @@ export class JepsenEvents {
         `assumed that ${count(this.mismatches, 'failed compare-and-set')} found another value; with --failed-cas nothing, a failure says only that it did not happen`,
       );
     }
-    if (this.untimed)
+    if (this.lateKeys > 0) {
+      notes.push(`ignored the key of ${count(this.lateKeys, 'completion')}: only that of an invocation counts`);
+    }
+    if (this.untimed && this.originNs === undefined) {
       notes.push('the records have no times: each counts as one millisecond, so "0.012 s" is record 12');
-    return notes;
+    } else if (this.untimed) notes.push('some records have no time: each counts as right after the one before it');
+    return [...notes, ...this.unusedOptions()];
+  }
+
+  private unusedOptions(): string[] {
+    const { nilRead, failedCas, independent } = this.options;
+    const { seen } = this;
+    return [
+      nilRead && !seen.nilRead && '--nil-read had no effect: no read outside a transaction returned nil',
+      failedCas && !seen.failedCas && '--failed-cas had no effect: no compare-and-set failed without giving a reason',
+      independent && !seen.unkeyed && '--independent had no effect: each record with a value already has a key',
+    ].filter((note) => typeof note === 'string');
+  }
+
+  /** @throws AssayError `bad-file` if the completion names another key than its invocation */
+  private checkKey({ record: invoke, event }: OpenOperation, { key, type, value, place }: HistoryRecord): void {
+    let other = key;
+    if (event.key === undefined) {
+      if (key !== undefined) this.lateKeys++;
+      return;
+    }
+    if (invoke.key === undefined && key === undefined && type === 'ok' && value !== null) {
+      const { answers } = this;
+      const first = isPair(value) || isKeyedCas(invoke.f, value) ? value[0] : undefined;
+      const asked = JSON.stringify(event.value);
+      if (first !== undefined && plainKey(first) === plainKey((invoke.value as readonly Value[])[0] as Value)) {
+        answers.keyed++;
+        return;
+      }
+      // The first of two items is a key only if the rest repeats the request, or all answers so far had their key.
+      const repeats = isPair(value) && JSON.stringify(value[1]) === asked;
+      if (
+        first !== undefined &&
+        JSON.stringify(value) !== asked &&
+        (repeats || (answers.keyed > 0 && answers.bare === 0))
+      ) {
+        other = first;
+      } else answers.bare++;
+    }
+    const own = invoke.key ?? ((invoke.value as readonly Value[])[0] as Value);
+    if (other === undefined || other === own || plainKey(other) === plainKey(own)) return;
+    throw malformedAt(
+      this.file,
+      place,
+      `process ${invoke.process} invoked "${event.f}" on the key ${plainKey(own)} in line ${invoke.place.line}, but the answer is about the key ${plainKey(other)}`,
+      'Either the system answered another request, or the client recorded a wrong answer. Correct or remove the operation, then check again.',
+    );
   }
 
   private decide(): OperationEvent[] {
@@ -190,6 +246,7 @@ export class JepsenEvents {
         `process ${record.process} invoked "${open.record.f}" in line ${open.record.place.line}, not "${record.f}"`,
       );
     }
+    this.checkKey(open, record);
     this.open.delete(record.process);
     if (record.type === 'info') {
       this.successors.set(record.process, SUCCESSORS + this.successors.size);
@@ -204,7 +261,7 @@ export class JepsenEvents {
     const process = this.successors.get(record.process as number) ?? (record.process as number);
     // Jepsen's long-fork test calls its transactions :read and :write.
     const f = isTransaction(found) ? 'txn' : functionOf(record, () => this.nameless(record));
-    const value = plainMicroOperations(found);
+    const value = plainMicroOperations(found, key);
     const kind = 'invoke';
     // Spreading would be slow: there are millions of these objects.
     if (key === undefined) return value === null ? { kind, timeUs, process, f } : { kind, timeUs, process, f, value };
@@ -216,6 +273,7 @@ export class JepsenEvents {
     if (record.type === 'fail') {
       const error = failureOf(this.dialect as Dialect, invoke, record);
       if (error === CAS_MISMATCH) this.mismatches++;
+      this.seen.failedCas ||= f === 'cas' && (error === CAS_MISMATCH || error === UNEXPLAINED);
       return { kind: 'fail', timeUs, process, f, ...(key !== undefined && { key }), error };
     }
     if (record.type === 'info') {
@@ -224,11 +282,13 @@ export class JepsenEvents {
       return { kind: 'info', timeUs, process, f, ...(key !== undefined && { key }), error };
     }
     const found = this.answer(record, key);
-    if (found === null && (f === 'read' || f === 'get' || f === FINAL_READ) && this.dialect?.nilRead === 'anything') {
+    const isNilRead = found === null && (f === 'read' || f === 'get' || f === FINAL_READ);
+    this.seen.nilRead ||= isNilRead;
+    if (isNilRead && this.dialect?.nilRead === 'anything') {
       this.nilReads++;
       return { kind: 'fail', timeUs, process, f, ...(key !== undefined && { key }), error: NIL_READ };
     }
-    const value = plainMicroOperations(found);
+    const value = plainMicroOperations(found, key);
     const kind = 'ok';
     return key === undefined ? { kind, timeUs, process, f, value } : { kind, timeUs, process, f, key, value };
   }
@@ -237,6 +297,7 @@ export class JepsenEvents {
     if (record.key !== undefined) return { key: this.keyText(record.key), value: record.value };
     if (!this.dialect?.independent || record.value === null) return { value: record.value };
     const { f, value } = record;
+    this.seen.unkeyed = true;
     if (isKeyedCas(f, value)) return { key: this.keyText(value[0]), value: value.slice(1) };
     if (!isPair(value)) {
       throw malformedAt(
@@ -253,6 +314,7 @@ export class JepsenEvents {
   private answer(record: HistoryRecord, key: string | undefined): Value {
     const { value } = record;
     if (record.key !== undefined || !this.dialect?.independent || key === undefined) return value;
+    if (isKeyedCas(record.f, value)) return value.slice(1);
     return isPair(value) && this.keyText(value[0]) === key ? value[1] : value;
   }
 
@@ -350,6 +412,11 @@ function withOwnNumbers(records: readonly Dated[]): readonly Dated[] {
     ...record,
     process: (record.process as number) + PER_FILE * files.indexOf(record.place.file),
   }));
+}
+
+/** A key as a text. An answer may have a number or a keyword as a text. */
+function plainKey(key: Value): string {
+  return typeof key === 'string' ? key.replace(/^:/, '') : JSON.stringify(key);
 }
 
 function functionOf({ f, final }: HistoryRecord, nameless: () => never): string {

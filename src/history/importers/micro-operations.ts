@@ -23,8 +23,16 @@ export function isTransaction(value: Value): value is readonly (readonly Value[]
   );
 }
 
-/** Gives micro-operations the names that they have here. Other values stay as they are. */
-export function plainMicroOperations(value: Value): Value {
+/**
+ * Gives micro-operations the names that they have here. Other values stay as they are.
+ *
+ * @param within the independent key of the whole transaction, if any. Each has keys of its own: `3/x` is not `4/x`.
+ */
+export function plainMicroOperations(value: Value, within?: string): Value {
   if (!isTransaction(value)) return value;
-  return value.map(([f, ...rest]) => [MICRO_OPERATIONS.get(f as Value) as string, ...rest]);
+  return value.map(([f, key = null, ...rest]) => [
+    MICRO_OPERATIONS.get(f as Value) as string,
+    within === undefined || key === null ? key : `${within}/${typeof key === 'string' ? key : JSON.stringify(key)}`,
+    ...rest,
+  ]);
 }

@@ -41,8 +41,8 @@ export function readForm(text: string, syntax: Syntax): Value | undefined {
   return read(text, syntax, false).value;
 }
 
-/** Matches whole numbers that `JSON.parse` may round. */
-const LONG_NUMBER = /\d{16}/;
+/** Matches whole numbers that `JSON.parse` may round, and numbers that it may turn into Infinity. */
+const LONG_NUMBER = /\d{16}|\d[eE]\+?\d{3,}\s*[,\]}]/;
 
 /**
  * Like `JSON.parse`, but whole numbers that a double cannot hold become their decimal text.

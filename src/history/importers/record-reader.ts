@@ -1,5 +1,5 @@
 import type { Value } from '../events.js';
-import type { Place } from './importer.js';
+import { excerpt, type Place } from './importer.js';
 import { Stamps } from './log-timestamps.js';
 
 /** One record of a Jepsen history, before the dialect decides its meaning. */
@@ -28,6 +28,9 @@ export interface HistoryRecord {
 /** Names that other tools give to the process. */
 const CLIENT_FIELD = /^(client|proc|pid$|thread|worker)/i;
 const TIME_FIELDS = ['time', 'timestamp', 'ts'];
+const FIELDS = new Set(['type', 'f', 'process', 'key', 'value', 'error', 'final?', 'index', ...TIME_FIELDS]);
+/** Most names of ignored fields that a note lists. */
+const MAX_IGNORED = 10;
 
 /** Reads the records of one history: the maps that Jepsen, Knossos, Elle, Porcupine and many others write. */
 export class RecordReader {
@@ -35,6 +38,8 @@ export class RecordReader {
   private readonly names = new Map<string, number>();
   private clientField: string | undefined;
   private anonymous = false;
+  /** Fields of clients' records that have no meaning here, or a value that cannot be read. */
+  private readonly ignored = new Set<string>();
 
   /**
    * Reads a record from a map in EDN or JSON: `{:process 0, :type :invoke, :f :read, :value nil, :time 12, :index 0}`.
@@ -53,11 +58,13 @@ export class RecordReader {
     }
     const client = this.clientOf(map);
     const timeNs = timeOf(TIME_FIELDS.map((field) => map[field]).find((time) => time !== undefined));
+    const process = client === undefined ? 0 : this.processOf(client);
+    if (process !== undefined) this.noteIgnored(map, timeNs);
     return {
       place,
       type,
       f: nameOf(map.f),
-      process: client === undefined ? 0 : this.processOf(client),
+      process,
       value: map.value ?? null,
       ...(map.key !== undefined && map.key !== null && { key: map.key }),
       ...(map.error !== undefined && map.error !== null && { error: map.error }),
@@ -69,6 +76,20 @@ export class RecordReader {
   }
 
   notes(): string[] {
+    const names = [...this.ignored].slice(0, MAX_IGNORED).map((name) => `"${excerpt(name)}"`);
+    const more = this.ignored.size > MAX_IGNORED ? ', …' : '';
+    const ignored = `ignored the ${names.length === 1 ? 'field' : 'fields'} ${names.join(', ')}${more} of the records`;
+    return [...this.notesOnClients(), ...(names.length > 0 ? [ignored] : [])];
+  }
+
+  private noteIgnored(map: { readonly [key: string]: Value }, timeNs: number | undefined): void {
+    for (const name in map) {
+      const isUsed = FIELDS.has(name) ? timeNs !== undefined || !TIME_FIELDS.includes(name) : name === this.clientField;
+      if (!isUsed && map[name] !== null && this.ignored.size <= MAX_IGNORED) this.ignored.add(name);
+    }
+  }
+
+  private notesOnClients(): string[] {
     if (this.clientField !== undefined) return [`the records have no "process": "${this.clientField}" is used instead`];
     return this.anonymous ? ['the records have no "process": all count as those of one client'] : [];
   }
@@ -99,7 +120,7 @@ export function processOf(value: Value): number | undefined {
 
 /** A number as it is, usually nanoseconds, or the nanoseconds of a date with a time. */
 function timeOf(value: Value | undefined): number | undefined {
-  if (typeof value === 'number') return value;
+  if (typeof value === 'number') return Number.isFinite(value) ? value : undefined;
   if (typeof value !== 'string' || value === '') return undefined;
   const number = Number(value);
   return Number.isFinite(number) ? number : new Stamps().read(value);

@@ -3,10 +3,9 @@ import { basename, dirname, join } from 'node:path';
 import type { LinearizabilityDetails } from '../../checkers/linearizability/details.js';
 import { UnreadableOperation } from '../../checkers/models/event-pairs.js';
 import { type InferredModel, inferModel } from '../../checkers/models/infer-model.js';
+import { RepeatedRequests } from '../../checkers/models/repeated-requests.js';
 import { type CheckResult, type Verdict, worstVerdict } from '../../contracts/checker.js';
-import type { IsolationLevel } from '../../contracts/isolation.js';
-import type { RunEvent, Value } from '../../history/events.js';
-import type { DialectOptions } from '../../history/importers/dialects.js';
+import type { RunEvent } from '../../history/events.js';
 import type { HistoryFormat } from '../../history/importers/formats.js';
 import type { ImportOptions } from '../../history/importers/importer.js';
 import { type Order, OutOfOrder } from '../../history/importers/order.js';
@@ -16,27 +15,13 @@ import { openHistory } from '../../store/history-reader.js';
 import { recordedFile } from '../../store/recorded-file.js';
 import { findHistory } from '../../store/sources/find.js';
 import type { Source } from '../../store/sources/source.js';
-import type { Catalogue } from '../plugins/catalogue.js';
+import type { CheckOptions } from './check-options.js';
 import { checkerFor, DEPENDS_ON_INITIAL, MODELS, type ModelName, modelNamed } from './history-models.js';
 import { noOperations } from './no-operations.js';
+import { UnjudgedEvents } from './unjudged-events.js';
+import { knownOptions, unusedByModel, unusedByRun } from './unused-options.js';
 
-export { MODELS, type ModelName, modelNamed };
-
-export interface CheckOptions {
-  /** Model to judge the operations by. Default: the run's own checkers, or the model that the operations suggest. */
-  readonly model?: ModelName;
-  /** Initial value of the objects. */
-  readonly initial?: Value;
-  /** Isolation level that the transactions must satisfy. Default: strict serializability. */
-  readonly isolation?: IsolationLevel;
-  /** Format of the file. Default: recognized by its first lines. */
-  readonly format?: HistoryFormat;
-  /** How to interpret details that another tool's history does not state. */
-  readonly dialect?: DialectOptions;
-  readonly budgetMs: number;
-  /** Needed only for a run's folder. A function defers the loading of plugins, which takes long, until then. */
-  readonly catalogue: Catalogue | (() => Promise<Catalogue>);
-}
+export { type CheckOptions, MODELS, type ModelName, modelNamed };
 
 export interface CheckedHistory {
   readonly file: string;
@@ -48,7 +33,7 @@ export interface CheckedHistory {
   readonly operations: number;
   /** For each key: algorithm, effort, and operations that contradict each other. */
   readonly linearizability?: LinearizabilityDetails;
-  /** Remarks for the reader: an incomplete last line, a missing trace, assumptions. */
+  /** Remarks for the reader: an incomplete last line, a missing trace, assumptions, and what was not used. */
   readonly notes: readonly string[];
 }
 
@@ -60,22 +45,27 @@ export interface CheckedHistory {
  *
  * @throws AssayError `not-found` or `bad-file`, naming file and line; `bad-argument` if the operations suggest no model
  */
-export async function checkFile(target: string | readonly string[], options: CheckOptions): Promise<CheckedHistory> {
+export async function checkFile(target: string | readonly string[], given: CheckOptions): Promise<CheckedHistory> {
+  const { options, notes } = knownOptions(given);
   const targets = (typeof target === 'string' ? [target] : target).map(recordedFile);
   const recorded = targets.length === 1 ? historyOfRun(targets[0] as string) : undefined;
   if (options.model === undefined && recorded !== undefined) {
     const { checkRecordedRun } = await import('./check-recorded-run.js');
-    const { catalogue, budgetMs } = options;
-    return checkRecordedRun(recorded, {
+    const { catalogue, budgetMs, isolation } = options;
+    const checked = await checkRecordedRun(recorded, {
       catalogue: typeof catalogue === 'function' ? await catalogue() : catalogue,
       budgetMs,
+      isolation,
     });
+    return { ...checked, notes: [...notes, ...checked.notes, ...unusedByRun(options)] };
   }
-  const notes: string[] = [];
   const files = await findHistory(targets, {
     ...(options.format && { format: options.format }),
     note: (text) => notes.push(text),
   });
+  if (files.some(({ name }) => historyOfRun(name) !== undefined)) {
+    notes.push("the run's own checkers and its trace were not used; for them, name only its folder, without --model");
+  }
   try {
     const checked = await checkInOrder(files, options);
     return { ...checked, notes: [...notes, ...checked.notes] };
@@ -112,6 +102,9 @@ function historyOfRun(target: string): string | undefined {
 const HISTORY_FILE = 'history.ndjson';
 const RUN_RECORD_FILE = 'run.json';
 
+/** Models of numbers, to which additions are made. */
+const SUMS: readonly ModelName[] = ['counter', 'bounded-counter', 'final-reads', 'monotonic'];
+
 /** Number of events from which the model is guessed. */
 const SAMPLE_SIZE = 10_000;
 
@@ -138,7 +131,7 @@ async function checkOperations(files: readonly Source[], options: ReadOptions, o
   if (evidence.functions.length === 0) throw noOperations(file, history.format, history.notes());
   const model = options.model ?? evidence.model;
   if (model === undefined) throw noEvidentModel(file, evidence);
-  const initial = options.initial ?? (model === evidence.model ? evidence.initial : undefined);
+  const initial = options.initial === undefined && model === evidence.model ? evidence.initial : options.initial;
   if (options.initial === undefined && initial !== undefined) {
     notes.push(
       `assumed that keys hold ${JSON.stringify(initial)} at first, because reads returned it; --initial sets another value`,
@@ -150,11 +143,15 @@ async function checkOperations(files: readonly Source[], options: ReadOptions, o
     ...(initial !== undefined && { initial }),
     ...(options.isolation && { isolation: options.isolation }),
   });
+  const requests = new RepeatedRequests(SUMS.includes(model));
+  const unjudged = new UnjudgedEvents(model);
   let operations = 0;
   const observe = (events: readonly RunEvent[]) => {
     for (const event of events) {
       if (event.kind === 'invoke') operations++;
       if (event.kind !== 'trace') checker.observe(event);
+      requests.observe(event);
+      unjudged.observe(event);
     }
   };
   for (const events of sample.splice(0)) observe(events);
@@ -164,8 +161,13 @@ async function checkOperations(files: readonly Source[], options: ReadOptions, o
   if (concluded.verdict === 'invalid' && initial === undefined && DEPENDS_ON_INITIAL.has(model)) {
     notes.push(`--initial was not given: assumed that ${model} holds ${model === 'counter' ? 0 : 'nothing'} at first`);
   }
+  if (model === 'bank' && concluded.checker === 'bank-totals') {
+    notes.push('only the totals were judged: the order of the transfers needs the balances from --initial');
+  }
+  const answers = requests.conclude();
+  notes.push(...answers.notes, ...unjudged.notes(), ...unusedByModel(options, model, history.format));
   const details = checker.details?.();
-  const checks = [concluded, ...(checker.further?.() ?? [])];
+  const checks = [concluded, ...(checker.further?.() ?? []), ...(answers.check ? [answers.check] : [])];
   return {
     file,
     verdict: worstVerdict(checks.map(({ verdict }) => verdict)),

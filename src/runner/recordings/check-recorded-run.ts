@@ -4,6 +4,7 @@ import { availability } from '../../checkers/availability.js';
 import { checkEvents } from '../../checkers/check-events.js';
 import { CRASHES, causesFirst, crashes } from '../../checkers/crashes.js';
 import { type Checker, type CheckResult, worstVerdict } from '../../contracts/checker.js';
+import type { IsolationLevel } from '../../contracts/isolation.js';
 import { isolationOf, promiseOf } from '../../contracts/system.js';
 import type { RunEvent } from '../../history/events.js';
 import { nodeIds } from '../../kernel/ids.js';
@@ -20,17 +21,26 @@ import type { CheckedHistory } from './check-history.js';
 import { cutOffNote } from './cut-off-note.js';
 import { noOperations } from './no-operations.js';
 import { recordedDataFiles, recordedLogs } from './recorded-logs.js';
+import { noEffect } from './unused-options.js';
+
+interface RecordedRunOptions {
+  readonly catalogue: Catalogue;
+  readonly budgetMs: number;
+  /** Replaces the level that the run's system promises. */
+  readonly isolation?: IsolationLevel | undefined;
+}
 
 /** Judges the history and the trace of a run's folder again, with the checkers that the run had. */
 export async function checkRecordedRun(
   historyFile: string,
-  { catalogue: all, budgetMs }: { readonly catalogue: Catalogue; readonly budgetMs: number },
+  { catalogue: all, budgetMs, isolation }: RecordedRunOptions,
 ): Promise<CheckedHistory> {
   const folder = dirname(historyFile);
   const notes: string[] = [];
   const run = new RunFolder(folder);
   const catalogue = await catalogueForRun(await run.readRecord(), all);
-  const checkers = await checkersOfRun(run, catalogue);
+  const { checkers, usesIsolation } = await checkersOfRun(run, catalogue, isolation);
+  if (isolation && !usesIsolation) notes.push(noEffect('--isolation', "the run's workload has no isolation level"));
   const traceFile = recordedFile(join(folder, TRACE_FILE));
   const hasTrace = existsSync(traceFile);
   const needsTrace = checkers.some((checker) => checker.reads === 'trace');
@@ -54,8 +64,16 @@ export async function checkRecordedRun(
   if (!hasTrace) checks.push(...(await violationsInTrace(run, checkers)));
   const fromLogs = await checkLogsOfRun(run, catalogue);
   if (fromLogs) checks.push(fromLogs);
+  notes.push(...(await notJudgedAgain(run, checks)));
   const verdict = worstVerdict(checks.map((check) => check.verdict));
   return { file: historyFile, verdict, format: 'assay', checks: causesFirst(checks), operations, notes };
+}
+
+async function notJudgedAgain(folder: RunFolder, judged: readonly CheckResult[]): Promise<string[]> {
+  const { checks } = await folder.readRecord();
+  const others = checks.filter(({ checker }) => !judged.some((check) => check.checker === checker));
+  if (others.length === 0) return [];
+  return [`not judged again: ${others.map(({ checker, verdict }) => `${checker} (${verdict} in the run)`).join(', ')}`];
 }
 
 /** The violations that the run's checkers found in its trace. They remain violations after the trace was deleted. */
@@ -76,20 +94,28 @@ async function checkLogsOfRun(folder: RunFolder, catalogue: Catalogue): Promise<
   return checkServerLogs({ system, systemOptions, nodes, logs, files: recordedDataFiles(folder.path, nodes) });
 }
 
-async function checkersOfRun(folder: RunFolder, catalogue: Catalogue): Promise<Checker[]> {
+async function checkersOfRun(
+  folder: RunFolder,
+  catalogue: Catalogue,
+  isolation: IsolationLevel | undefined,
+): Promise<{ readonly checkers: readonly Checker[]; readonly usesIsolation: boolean }> {
   const { options, checks, finished, error, steadyClocks = false } = await folder.readRecord();
   const workload = find('workload', options.workload, catalogue.workloads);
   const system = find('system', options.system, catalogue.systems);
   const systemOptions = parseOptions(`system ${system.name}`, system.options, options.systemOptions);
+  let usesIsolation = false;
   const run = workload.create({
     options: parseOptions(`workload ${workload.name}`, workload.options, options.workloadOptions),
     random: new Random(options.seed),
     concurrency: options.concurrency,
     offers: system.offers,
     promise: promiseOf(system, systemOptions),
-    isolation: isolationOf(system, systemOptions),
+    get isolation() {
+      usesIsolation = true;
+      return isolation ?? isolationOf(system, systemOptions);
+    },
   });
-  return [
+  const checkers = [
     ...run.checkers(),
     ...system.traceCheckers({
       nodes: nodeIds(options.nodes),
@@ -106,4 +132,5 @@ async function checkersOfRun(folder: RunFolder, catalogue: Catalogue): Promise<C
     // An interrupted run had no recovery phase in which the cluster could have served again.
     ...(finished && !error ? [availability({ recoveryMs: options.recoveryMs })] : []),
   ];
+  return { checkers, usesIsolation };
 }

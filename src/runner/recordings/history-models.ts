@@ -10,6 +10,7 @@ import { type Judge, linearizability } from '../../checkers/linearizability/chec
 import type { LinearizabilityDetails } from '../../checkers/linearizability/details.js';
 import { type ModelName, UNSTATED } from '../../checkers/models/infer-model.js';
 import { describeObject, OBJECT_NAMES, objectNamed } from '../../checkers/models/linearizable-objects.js';
+import type { TransactionModel } from '../../checkers/transactions/transaction.js';
 import type { Checker, CheckResult } from '../../contracts/checker.js';
 import type { IsolationLevel } from '../../contracts/isolation.js';
 import type { Value } from '../../history/events.js';
@@ -35,6 +36,7 @@ export const DEPENDS_ON_INITIAL: ReadonlySet<ModelName> = new Set<ModelName>([
   'key-value',
   'counter',
   'bank',
+  'rw-register',
 ]);
 
 export interface ModelUse {
@@ -65,18 +67,22 @@ export async function checkerFor(model: ModelName, use: ModelUse): Promise<Model
 
 async function exactCheckerFor(model: ModelName, use: ModelUse): Promise<ModelChecker> {
   const { functions, assumed, initial, isolation } = use;
-  if (model === 'list-append' || model === 'rw-register') {
-    const { transactions } = await import('../../checkers/transactions/index.js');
-    return transactions({ model, ...(isolation && { isolation }) });
-  }
   const start = initial === undefined ? {} : { initial };
+  if (isTransactional(model)) {
+    const { transactions } = await import('../../checkers/transactions/index.js');
+    return transactions({ model, ...start, ...(isolation && { isolation }) });
+  }
   if (isGuarantee(model)) return guarantee(model, { ...start, assumed });
   // Without the initial balances, only the total of all accounts can be judged.
   if (model === 'bank' && initial === undefined && !functions.includes('open')) return guarantee('bank-totals');
   return linearizability({ model, judge: judgeOnAllCores, initialUnsaid: initial === undefined, ...start });
 }
 
-function isGuarantee(model: ModelName): model is GuaranteeName {
+export function isTransactional(model: ModelName): model is TransactionModel {
+  return model === 'list-append' || model === 'rw-register';
+}
+
+export function isGuarantee(model: ModelName): model is GuaranteeName {
   return GUARANTEE_NAMES.some((name) => name === model);
 }
 

@@ -1,6 +1,6 @@
 import { LOOK, type Pulse, unhurried } from '../../../linearizability-checker/budget/deadline.js';
 import type { Scalar } from '../../../linearizability-checker/index.js';
-import { showValue } from '../../formatting.js';
+import { showList, showValue } from '../../formatting.js';
 import type { Findings } from '../findings.js';
 import { type KeyAccesses, previousWrite } from '../log/key-accesses.js';
 import { DIVERGENT, NOBODY, type TransactionLog } from '../log/transaction-log.js';
@@ -15,6 +15,14 @@ export function findListAnomalies(
   findings: Findings,
   pulse: Pulse = unhurried,
 ): void {
+  for (const { reader, key, list } of log.readsWithoutInitial) {
+    findings.add('garbage-read', () => {
+      const { name, initialList } = log.key(key);
+      const names = new TransactionNames(log);
+      const title = `${names.of(reader)} read ${name} = ${list.length === 0 ? 'nothing' : showList(list)}, which does not begin with its initial value ${showList(initialList)}`;
+      return { title, story: [], transactions: names.transactions };
+    });
+  }
   const seen = new SeenVersions(log);
   for (let key = 0; key < log.keys.length; key++) {
     pulse();
@@ -166,7 +174,7 @@ function findDirtyUpdates(log: TransactionLog, order: ListOrder, key: number, fi
 
 function findIncompatible(log: TransactionLog, operation: number, reader: number, findings: Findings): void {
   findings.add('incompatible-order', () => {
-    const { name, longest, longestReader } = log.key(log.keyAt(operation));
+    const { name, longest, longestReader, initialList } = log.key(log.keyAt(operation));
     const { list } = log.listAt(operation);
     let same = 0;
     while (same < list.length && list[same] === longest[same]) same++;
@@ -176,7 +184,7 @@ function findIncompatible(log: TransactionLog, operation: number, reader: number
     return {
       title,
       story: [
-        `The lists differ at element ${same + 1}: ${here(list)} in the first, ${here(longest)} in the second.`,
+        `The lists differ at element ${initialList.length + same + 1}: ${here(list)} in the first, ${here(longest)} in the second.`,
         ...names.operations(),
       ],
       transactions: names.transactions,

@@ -98,7 +98,7 @@ function findInternal(
   if (before === -1) return;
   const value = (at: number) => {
     const version = log.valueAt(at);
-    return version === INITIAL ? null : (log.versionValues[version] ?? null);
+    return version === INITIAL ? log.key(log.keyAt(at)).initial : (log.versionValues[version] ?? null);
   };
   if (value(before) === value(operation)) return;
   findings.add('internal', () => {

@@ -6,7 +6,7 @@ import { Column, WideColumn } from './columns.js';
 
 /** The value of a read whose result is unknown, because its transaction did not end `ok`. */
 export const UNKNOWN = -1;
-/** The value of a register's read that returned null, the initial value. */
+/** The value of a register's read that returned the initial value. */
 export const INITIAL = -2;
 /**
  * This value and all lower ones stand for reads of lists that are not a prefix of the key's longest list. These are
@@ -31,8 +31,19 @@ export interface KeyRecord {
   longestReader: number;
   /** Number of leading elements on which all reads agree. Infinite if no reads contradict each other. */
   agreed: number;
-  /** Whether a transaction wrote null to the register. Reads of null are then ambiguous. */
-  nullWritten: boolean;
+  /** What the register holds at first. */
+  readonly initial: Scalar;
+  /** What the list holds at first. Its reads are kept without these elements. */
+  readonly initialList: readonly Scalar[];
+  /** Whether a transaction wrote the initial value to the register. Reads of that value are then ambiguous. */
+  initialWritten: boolean;
+}
+
+/** A read of a list that does not begin with the list's initial elements. */
+export interface ReadWithoutInitial {
+  readonly reader: number;
+  readonly key: number;
+  readonly list: readonly Scalar[];
 }
 
 /**
@@ -56,6 +67,8 @@ export class TransactionLog {
   readonly versionWriters = new Column();
   readonly keys: KeyRecord[] = [];
   private readonly divergentReads: (readonly Scalar[])[] = [];
+  /** These reads are not among the micro-operations. */
+  readonly readsWithoutInitial: ReadWithoutInitial[] = [];
   private byKey: number[][] | undefined;
   private readonly keyIndices = new Map<Scalar, number>();
   /** Number of reads with a known result. */
@@ -65,7 +78,11 @@ export class TransactionLog {
   /** Number of writes whose value had already been written to the same key. */
   ambiguous = 0;
 
-  constructor(readonly model: TransactionModel) {}
+  /** @param initial what every key holds at first, or a map with the value of each key */
+  constructor(
+    readonly model: TransactionModel,
+    private readonly initial: Value = null,
+  ) {}
 
   get transactions(): number {
     return this.starts.length;
@@ -92,18 +109,19 @@ export class TransactionLog {
       const [f, name, value] = operation;
       const key = this.keyIndex(scalar(name));
       const write = this.isWrite(f, invokeUs);
+      let state: number | undefined = UNKNOWN;
+      if (write) state = this.written(transaction, key, scalar(value));
+      else if (outcome === 'ok') {
+        this.reads++;
+        state =
+          this.model === 'list-append'
+            ? this.readAfterInitial(transaction, key, elements(value, invokeUs))
+            : this.readRegister(key, scalar(value));
+      }
+      if (state === undefined) continue;
       this.writes.push(write ? 1 : 0);
       this.keyOf.push(key);
-      if (write) this.values.push(this.written(transaction, key, scalar(value)));
-      else if (outcome !== 'ok') this.values.push(UNKNOWN);
-      else {
-        this.reads++;
-        this.values.push(
-          this.model === 'list-append'
-            ? this.readList(transaction, key, elements(value, invokeUs))
-            : this.readRegister(key, scalar(value)),
-        );
-      }
+      this.values.push(state);
     }
   }
 
@@ -192,6 +210,7 @@ export class TransactionLog {
     const known = this.keyIndices.get(name);
     if (known !== undefined) return known;
     this.keyIndices.set(name, this.keys.length);
+    const initial = initialOf(this.initial, String(name));
     return (
       this.keys.push({
         name: String(name),
@@ -199,7 +218,9 @@ export class TransactionLog {
         longest: [],
         longestReader: NOBODY,
         agreed: Number.POSITIVE_INFINITY,
-        nullWritten: false,
+        initial: scalar(initial),
+        initialList: this.model === 'list-append' && Array.isArray(initial) ? initial.map(scalar) : NO_ELEMENTS,
+        initialWritten: false,
       }) - 1
     );
   }
@@ -227,15 +248,26 @@ export class TransactionLog {
     if (writer === NOBODY) this.versionWriters.set(version, transaction);
     else if (writer !== SEVERAL) this.versionWriters.set(version, SEVERAL);
     if (writer !== NOBODY) this.ambiguous++;
-    if (value === null && this.model === 'rw-register') {
+    if (value === this.key(key).initial && this.model === 'rw-register') {
       this.ambiguous++;
-      this.key(key).nullWritten = true;
+      this.key(key).initialWritten = true;
     }
     return version;
   }
 
   private readRegister(key: number, value: Scalar): number {
-    return value === null ? INITIAL : this.version(key, value);
+    return value === this.key(key).initial ? INITIAL : this.version(key, value);
+  }
+
+  /** Undefined if the list lacks its initial elements. */
+  private readAfterInitial(reader: number, key: number, list: readonly Scalar[]): number | undefined {
+    const { initialList } = this.key(key);
+    if (initialList.length === 0) return this.readList(reader, key, list);
+    if (initialList.every((element, index) => list[index] === element)) {
+      return this.readList(reader, key, list.slice(initialList.length));
+    }
+    this.readsWithoutInitial.push({ reader, key, list });
+    return undefined;
   }
 
   private readList(transaction: number, key: number, list: readonly Scalar[]): number {
@@ -255,6 +287,15 @@ export class TransactionLog {
     const index = this.divergentReads.push(list) - 1;
     return DIVERGENT - index;
   }
+}
+
+const NO_ELEMENTS: readonly Scalar[] = [];
+
+function initialOf(initial: Value, key: string): Value {
+  if (typeof initial !== 'object' || initial === null || Array.isArray(initial)) return initial;
+  // JSON has no keywords, so "x" stands for :x too.
+  const name = [key, key.replace(/^:/, '')].find((each) => Object.hasOwn(initial, each));
+  return name === undefined ? null : ((initial as { readonly [key: string]: Value })[name] as Value);
 }
 
 function elements(value: Value | undefined, invokeUs: number): readonly Scalar[] {

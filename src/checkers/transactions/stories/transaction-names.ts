@@ -60,12 +60,13 @@ const ENDINGS = { ok: '', fail: '; aborted', info: '; outcome unknown' } as cons
 
 /** The value that a read returned, for a sentence. */
 export function found(log: TransactionLog, operation: number): string {
+  const { initial, initialList } = log.key(log.keyAt(operation));
   if (log.model === 'list-append') {
     const { list, length } = log.listAt(operation);
-    return length === 0 ? 'nothing' : showList(list.slice(0, length));
+    return initialList.length + length === 0 ? 'nothing' : showList([...initialList, ...list.slice(0, length)]);
   }
   const version = log.valueAt(operation);
-  return version === INITIAL ? 'nothing' : showValue(log.versionValues[version]);
+  return showValue(version === INITIAL ? initial : log.versionValues[version]);
 }
 
 function seconds(timeUs: number): string {

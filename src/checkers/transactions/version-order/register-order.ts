@@ -30,7 +30,7 @@ export function registerStates(log: TransactionLog): States {
   const foundBy = (operation: number) => {
     const version = log.valueAt(operation);
     const key = log.keyAt(operation);
-    if (version === INITIAL) return log.key(key).nullWritten ? -1 : versions + key;
+    if (version === INITIAL) return log.key(key).initialWritten ? -1 : versions + key;
     return version < 0 || log.versionWriters.at(version) === SEVERAL ? -1 : version;
   };
   return { count: versions + log.keys.length, foundBy };

@@ -3,7 +3,7 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { expect, it, onTestFinished } from 'vitest';
 import { loadCatalogue } from '../../../../src/runner/plugins/catalogue.js';
-import { checkFile } from '../../../../src/runner/recordings/check-history.js';
+import { type CheckedHistory, type CheckOptions, checkFile } from '../../../../src/runner/recordings/check-history.js';
 import { runOptions } from '../../../../src/runner/run/defaults.js';
 import { executeRun } from '../../../../src/runner/run/execute-run.js';
 import { ResultsStore } from '../../../../src/store/results.js';
@@ -21,4 +21,23 @@ it('judges a stored run with all checkers that it had, apart from that of its ev
   expect(names(checked.checks)).toEqual(names(record.checks).filter((name) => name !== 'evidence'));
   expect(names(checked.checks)).toContain('steady-service');
   expect(checked.verdict).toBe('valid');
+  expect(checked.notes).toContain('not judged again: evidence (valid in the run)');
+});
+
+it('uses the options that apply to a stored run, and names the others', async () => {
+  const folder = mkdtempSync(join(tmpdir(), 'assay-recorded-'));
+  onTestFinished(() => rmSync(folder, { recursive: true, force: true }));
+  const catalogue = await loadCatalogue(folder);
+  const environment = { catalogue, store: new ResultsStore(folder), signal: new AbortController().signal, onProgress: () => {} };
+  const checked = async (workload: string, options: Partial<CheckOptions>) => {
+    const { id } = await executeRun(runOptions({ system: 'raft', workload, nemeses: [], timeLimitMs: 1000, seed: 1 }), environment);
+    return checkFile(join(folder, id), { catalogue, budgetMs: 10_000, ...options });
+  };
+  const options = { isolation: 'read-committed', initial: 0, format: 'jepsen-edn', dialect: { nilRead: 'anything' } } as const;
+  const unused = ({ notes }: CheckedHistory) => notes.flatMap((note) => /^(\S+) had no effect/.exec(note)?.[1] ?? []);
+  const lists = await checked('list-append', options);
+  expect(lists.checks[0]?.facts.isolation).toBe('read committed');
+  expect(unused(lists)).toEqual(['--initial', '--format', '--nil-read']);
+  expect(unused(await checked('register', { isolation: 'read-committed' }))).toEqual(['--isolation']);
+  expect((await checked('set', { model: 'set' })).notes.join()).toContain("the run's own checkers and its trace were not used");
 });

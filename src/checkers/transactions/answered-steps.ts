@@ -1,0 +1,147 @@
+import type { Anomaly, CheckResult } from '../../contracts/checker.js';
+import type { Value } from '../../history/events.js';
+import type { PairedOperation } from '../../history/pairing.js';
+import { canonicalJson } from '../../kernel/canonical-json.js';
+import { count } from '../../kernel/count.js';
+import { showTime } from '../../kernel/units.js';
+import { UnreadableOperation } from '../models/event-pairs.js';
+import type { MicroOperation } from './transaction.js';
+
+const MAX_ANOMALIES = 3;
+const LONGEST_TEXT = 200;
+
+/**
+ * Compares each acknowledged transaction with its request. The answer must have the same steps in the same order, with
+ * the results of the reads. Three habits of Jepsen's clients are allowed: a request may leave a key or a value open
+ * (`nil`), an answer may leave out written values, and a transaction that only reads may list its reads in any order.
+ */
+export class AnsweredSteps {
+  private readonly anomalies: Anomaly[] = [];
+  private wrong = 0;
+  private unanswered = 0;
+  private reordered = 0;
+
+  /**
+   * The steps by which to judge the transaction. If its answer is wrong or missing, these are the writes that it asked for.
+   *
+   * @throws AssayError `bad-file` if request or answer is not a list of micro-operations
+   */
+  stepsOf(pair: PairedOperation): readonly MicroOperation[] {
+    const { invoke, completion } = pair;
+    const answer = completion?.kind === 'ok' ? (completion.value ?? null) : null;
+    if ((invoke.value ?? null) === null && answer !== null) return microOperations(answer, invoke.timeUs);
+    const asked = microOperations(invoke.value, invoke.timeUs);
+    if (completion?.kind !== 'ok') return asked;
+    if (answer === null) {
+      if (asked.some(isRead)) this.unanswered++;
+      return asked.filter((step) => !isRead(step));
+    }
+    const answered = microOperations(answer, invoke.timeUs);
+    const at = firstDifference(asked, answered);
+    if (at === undefined) return answered.some(lacksValue) ? withWrittenValues(answered, asked) : answered;
+    if (asked.every(isRead) && firstDifference(byKey(asked), byKey(answered)) === undefined) {
+      this.reordered++;
+      return answered;
+    }
+    if (this.wrong++ < MAX_ANOMALIES) this.anomalies.push(wrongAnswer(pair, asked, answered, at));
+    return asked.filter((step) => !isRead(step));
+  }
+
+  /** Adds what the comparisons found to the result of a check of these steps. */
+  addedTo(result: CheckResult): CheckResult {
+    const [first] = this.anomalies;
+    if (first !== undefined) {
+      const others = this.wrong > 1 ? ` (in total, ${count(this.wrong, 'transaction')} got such answers)` : '';
+      const also = result.verdict === 'invalid' ? ` By the writes that were asked for: ${result.summary}` : '';
+      const { caveat: _, ...rest } = result;
+      const { excluded: __, 'not excluded': ___, ...facts } = result.facts;
+      return {
+        ...rest,
+        verdict: 'invalid',
+        summary: `An answer has other steps than its request: ${first.title}${others}.${also}`,
+        anomalies: [...this.anomalies, ...result.anomalies],
+        facts: { ...facts, [first.kind]: this.wrong },
+      };
+    }
+    let { summary, verdict } = result;
+    if (this.reordered > 0) {
+      summary += ` ${count(this.reordered, 'answer')} had the requested reads in another order.`;
+    }
+    if (this.unanswered > 0) {
+      summary += ` The reads of ${count(this.unanswered, 'acknowledged transaction')} were not judged: the answers have no value.`;
+      if (verdict === 'valid') verdict = 'unknown';
+    }
+    return { ...result, summary, verdict };
+  }
+}
+
+function microOperations(value: Value | undefined, timeUs: number): readonly MicroOperation[] {
+  const steps = Array.isArray(value) ? (value as readonly Value[]) : undefined;
+  if (!steps?.every((step) => Array.isArray(step) && typeof step[0] === 'string' && step.length >= 2)) {
+    throw new UnreadableOperation(
+      timeUs,
+      'a txn needs a list of [f, key, value]',
+      'Use the transactions checker only for workloads whose operations are transactions.',
+    );
+  }
+  return steps as unknown as readonly MicroOperation[];
+}
+
+const isRead = ([f]: MicroOperation): boolean => f === 'r';
+const isWrite = ([f]: MicroOperation): boolean => f === 'w' || f === 'append';
+const lacksValue = (step: MicroOperation): boolean => (step[2] ?? null) === null && isWrite(step);
+
+function firstDifference(asked: readonly MicroOperation[], answered: readonly MicroOperation[]): number | undefined {
+  const shared = Math.min(asked.length, answered.length);
+  for (let at = 0; at < shared; at++) {
+    const step = asked[at] as MicroOperation;
+    const other = answered[at] as MicroOperation;
+    if (step[0] !== other[0] || !(step[1] === null || isSame(step[1], other[1]))) return at;
+    if (isWrite(step) && !lacksValue(step) && !lacksValue(other) && !isSame(step[2], other[2])) return at;
+  }
+  return asked.length === answered.length ? undefined : shared;
+}
+
+/** On its way through JSON or SQL, a number or a keyword may become a text. */
+function isSame(one: Value, other: Value): boolean {
+  return one === other || textOf(one) === textOf(other);
+}
+
+function textOf(value: Value): string {
+  return typeof value === 'string' ? value.replace(/^:/, '') : canonicalJson(value);
+}
+
+function byKey(steps: readonly MicroOperation[]): MicroOperation[] {
+  return [...steps].sort((left, right) => (textOf(left[1]) < textOf(right[1]) ? -1 : 1));
+}
+
+function withWrittenValues(answered: readonly MicroOperation[], asked: readonly MicroOperation[]): MicroOperation[] {
+  return answered.map((step, at) => (lacksValue(step) ? [step[0], step[1], asked[at]?.[2] ?? null] : step));
+}
+
+function wrongAnswer(
+  { invoke: { process, timeUs }, completion }: PairedOperation,
+  asked: readonly MicroOperation[],
+  answered: readonly MicroOperation[],
+  at: number,
+): Anomaly {
+  const [wanted, got] = [asked[at], answered[at]].map((step) => (step ? shown(step) : 'missing'));
+  const toUs = completion?.timeUs ?? timeUs;
+  return {
+    kind: 'wrong-answer',
+    title: `step ${at + 1} of process ${process}'s transaction at ${showTime(timeUs)} is ${wanted} in the request, but ${got} in the answer`,
+    story: [
+      `${showTime(timeUs)}: process ${process} asked for ${shown(asked)}.`,
+      `${showTime(toUs)}: the transaction was acknowledged as ${shown(answered)}.`,
+      'No isolation level allows that. Either the system ran another transaction, or the client recorded a wrong answer.',
+    ],
+    operations: [{ process, invokeUs: timeUs }],
+    fromUs: timeUs,
+    toUs,
+  };
+}
+
+function shown(steps: Value): string {
+  const text = JSON.stringify(steps);
+  return text.length <= LONGEST_TEXT ? text : `${text.slice(0, LONGEST_TEXT)}…`;
+}
