@@ -1,5 +1,6 @@
 import type { Anomaly, CheckResult, Verdict } from '../../contracts/checker.js';
 import type { Consistency } from '../../contracts/consistency.js';
+import { count } from '../../kernel/count.js';
 import type { WeakerModelResult } from '../../linearizability-checker/index.js';
 import { type DescribedOperation, describeObjectViolation } from './stories/any-object.js';
 
@@ -52,11 +53,14 @@ function verdictOn(results: readonly WeakerModelResult[]): Verdict {
 
 function anomalyOf(
   promise: Weaker,
-  { reason, key = '', operations = [], minimal = false }: WeakerModelResult,
+  { reason, key = '', operations = [], core, minimal = false }: WeakerModelResult,
   operationAt: (index: number) => DescribedOperation,
 ): Anomaly {
   const kind = `not-${promise}`;
   if (operations.length === 0) return { kind, title: reason, story: [`${reason}.`], operations: [] };
   const described = describeObjectViolation({ key, minimal, operations: operations.map(operationAt) });
-  return { ...described, kind, title: reason };
+  if (core === undefined) return { ...described, kind, title: reason };
+  const few = describeObjectViolation({ key, minimal, operations: core.map(operationAt) }).story.slice(0, -1);
+  const rest = `Together with ${count(operations.length - core.length, 'more operation')}, no order explains these results.`;
+  return { ...described, kind, title: reason, brief: [...few, rest] };
 }

@@ -52,6 +52,11 @@ export class TraceFileReader {
     // A logger may write something before the JSON.
     const start = this.format === 'assay' ? 0 : text.indexOf('{');
     if (text.trim() === '') return [];
+    // A failing `JSON.parse` is slow, and a log may have millions of lines without any JSON.
+    if (start < 0 && (this.format === 'etcd' || this.unread !== undefined) && !/"(tag|nid)"\s*:/.test(text)) {
+      this.others++;
+      return [];
+    }
     let json: unknown;
     try {
       json = JSON.parse(text.slice(Math.max(0, start)));

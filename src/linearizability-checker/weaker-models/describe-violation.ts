@@ -1,7 +1,8 @@
 import type { Model, Operation } from '../model.js';
+import type { SmallContradiction } from './small-contradiction.js';
 
-/** Number of operations of one process that a sentence lists. */
-const STEPS_NAMED = 6;
+/** Most operations that a sentence lists. */
+const MOST_NAMED = 8;
 /** Longer descriptions are shortened in the middle, because the beginning and the end of a list say most. */
 const LONGEST_DESCRIPTION = 100;
 
@@ -10,14 +11,25 @@ export function capitalized(text: string): string {
 }
 
 /**
+ * The few operations of a contradiction that a reader needs. A long one mostly consists of the updates that lead from
+ * one version to another, so only the answers stay. Of too many answers, the first and the last ones stay.
+ */
+export function coreOf({ operations, answers }: SmallContradiction): readonly number[] {
+  if (operations.length <= MOST_NAMED) return operations;
+  return answers.length <= MOST_NAMED ? answers : [...answers.slice(0, 2), ...answers.slice(2 - MOST_NAMED)];
+}
+
+/**
  * Describes the operations that contradict a model, by process: `process 3: write(5), then read() = 4; process 1: …`.
  *
  * @param chosen indices of operations, in the order of their calls
+ * @param others number of further operations in the contradiction
  */
 export function describeViolation<State, Input, Output>(
   model: Model<State, Input, Output>,
   operations: readonly Operation<Input, Output>[],
   chosen: readonly number[],
+  others: number,
   because: string | undefined,
 ): string {
   if (chosen.length === 0) return 'no order of the operations explains the answers (a search through all of them)';
@@ -33,11 +45,8 @@ export function describeViolation<State, Input, Output>(
     steps.push(severalKeys && !text.includes(key) ? `${shortened(text)} on ${key}` : shortened(text));
     byProcess.set(process, steps);
   }
-  const sessions = [...byProcess].map(([process, steps]) => {
-    const named =
-      steps.length > STEPS_NAMED ? [...steps.slice(0, STEPS_NAMED), `${steps.length - STEPS_NAMED} more`] : steps;
-    return `${process}: ${named.join(', then ')}`;
-  });
+  const sessions = [...byProcess].map(([process, steps]) => `${process}: ${steps.join(', then ')}`);
+  if (others > 0) sessions.push(`${others} more ${others === 1 ? 'operation is' : 'operations are'} not shown`);
   return `${sessions.join('; ')}; ${because ?? 'no order of the versions explains these answers'}`;
 }
 

@@ -1,7 +1,7 @@
 import type { Deadline } from '../budget/deadline.js';
 import { inBudget, OutOfBudget } from '../budget/out-of-budget.js';
 import type { Model, Operation } from '../model.js';
-import { describeViolation } from './describe-violation.js';
+import { coreOf, describeViolation } from './describe-violation.js';
 import { GuaranteeDecider } from './guarantee-decider.js';
 import { type Guarantee, SEQUENTIAL, SESSION_GUARANTEES } from './guarantees.js';
 import { byKey, pick, type SessionHistory, sessionsOf } from './sessions.js';
@@ -275,11 +275,13 @@ export class Judge<State, Input, Output> {
     const part = this.deadline.part(EXPLAIN_SHARE);
     const small = reduceContradiction(this.model, history, guarantee, decision.operations, part);
     const operations = small.operations.map((op) => history.sources[op] as number);
+    const core = coreOf(small).map((op) => history.sources[op] as number);
     return {
       ...question,
       verdict: 'violated',
-      reason: describeViolation(this.model, this.operations, operations, decision.because),
+      reason: describeViolation(this.model, this.operations, core, operations.length - core.length, decision.because),
       operations,
+      ...(core.length < operations.length && { core }),
       answers: small.answers.map((op) => history.sources[op] as number),
       minimal: small.minimal,
     };

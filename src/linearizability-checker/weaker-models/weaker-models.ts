@@ -24,6 +24,8 @@ export interface WeakerModelResult {
    * order of their calls. Empty if the proof is a search through all orders.
    */
   readonly operations?: readonly number[];
+  /** If the {@link operations} are too many to read: the few that the {@link reason} names. */
+  readonly core?: readonly number[];
   /**
    * If violated: those of the {@link operations} whose results contradict the model whatever the outcome of all others.
    */

@@ -28,16 +28,31 @@ it('uses the options that apply to a stored run, and names the others', async ()
   const folder = mkdtempSync(join(tmpdir(), 'assay-recorded-'));
   onTestFinished(() => rmSync(folder, { recursive: true, force: true }));
   const catalogue = await loadCatalogue(folder);
-  const environment = { catalogue, store: new ResultsStore(folder), signal: new AbortController().signal, onProgress: () => {} };
+  const environment = {
+    catalogue,
+    store: new ResultsStore(folder),
+    signal: new AbortController().signal,
+    onProgress: () => {},
+  };
   const checked = async (workload: string, options: Partial<CheckOptions>) => {
-    const { id } = await executeRun(runOptions({ system: 'raft', workload, nemeses: [], timeLimitMs: 1000, seed: 1 }), environment);
+    const { id } = await executeRun(
+      runOptions({ system: 'raft', workload, nemeses: [], timeLimitMs: 1000, seed: 1 }),
+      environment,
+    );
     return checkFile(join(folder, id), { catalogue, budgetMs: 10_000, ...options });
   };
-  const options = { isolation: 'read-committed', initial: 0, format: 'jepsen-edn', dialect: { nilRead: 'anything' } } as const;
+  const options = {
+    isolation: 'read-committed',
+    initial: 0,
+    format: 'jepsen-edn',
+    dialect: { nilRead: 'anything' },
+  } as const;
   const unused = ({ notes }: CheckedHistory) => notes.flatMap((note) => /^(\S+) had no effect/.exec(note)?.[1] ?? []);
   const lists = await checked('list-append', options);
   expect(lists.checks[0]?.facts.isolation).toBe('read committed');
   expect(unused(lists)).toEqual(['--initial', '--format', '--nil-read']);
   expect(unused(await checked('register', { isolation: 'read-committed' }))).toEqual(['--isolation']);
-  expect((await checked('set', { model: 'set' })).notes.join()).toContain("the run's own checkers and its trace were not used");
+  expect((await checked('set', { model: 'set' })).notes.join()).toContain(
+    "the run's own checkers and its trace were not used",
+  );
 });

@@ -53,7 +53,10 @@ describe.each([
       txn(`[[:${write} :c 1]]`, `[[:${write} :c nil]]`),
       txn('[[:r :a nil] [:r :b nil] [:r :c nil]]', `[[:r :c ${held}] [:r :b ${held}] [:r :a ${held}]]`),
     ];
-    expect(await check(habits, { model })).toMatchObject({ verdict: 'valid', says: expect.stringMatching(/1 answer had .* another order/) });
+    expect(await check(habits, { model })).toMatchObject({
+      verdict: 'valid',
+      says: expect.stringMatching(/1 answer had .* another order/),
+    });
   });
 
   it('that is missing does not count as a read of nothing', async () => {
@@ -64,34 +67,111 @@ describe.each([
 
 describe('the answer of another operation', () => {
   it('makes the verdict unknown if it has another value than the request', async () => {
-    const { verdict, says } = await check([['write', '3', '4'], ['read', 'nil', '3']]);
+    const { verdict, says } = await check([
+      ['write', '3', '4'],
+      ['read', 'nil', '3'],
+    ]);
     expect([verdict, says]).toEqual(['unknown', expect.stringContaining('asked for write(3), and write(4) was')]);
-    expect((await check([['add', '1'], ['add', '2', '7'], ['read', 'nil', '[1 2]']])).verdict).toBe('unknown');
-    expect((await check([['write', '[0 1]'], ['cas', '[0 [1 2]]', '[0 [1 3]]']])).verdict).toBe('unknown');
+    expect(
+      (
+        await check([
+          ['add', '1'],
+          ['add', '2', '7'],
+          ['read', 'nil', '[1 2]'],
+        ])
+      ).verdict,
+    ).toBe('unknown');
+    expect(
+      (
+        await check([
+          ['write', '[0 1]'],
+          ['cas', '[0 [1 2]]', '[0 [1 3]]'],
+        ])
+      ).verdict,
+    ).toBe('unknown');
   });
 
   it('may be a revision, a sum or an acknowledgement', async () => {
-    const revisions = await check([['write', '3', '101'], ['write', '4', '102'], ['read', 'nil', '4']]);
+    const revisions = await check([
+      ['write', '3', '101'],
+      ['write', '4', '102'],
+      ['read', 'nil', '4'],
+    ]);
     expect([revisions.verdict, revisions.notes]).toEqual(['valid', expect.stringContaining('2 answers to "write"')]);
-    expect((await check([['add', '1'], ['add', '1', '2'], ['read', 'nil', '2']])).verdict).toBe('valid');
-    expect((await check([['write', '"a"', '"OK"'], ['read', 'nil', '"a"']])).verdict).toBe('valid');
+    expect(
+      (
+        await check([
+          ['add', '1'],
+          ['add', '1', '2'],
+          ['read', 'nil', '2'],
+        ])
+      ).verdict,
+    ).toBe('valid');
+    expect(
+      (
+        await check([
+          ['write', '"a"', '"OK"'],
+          ['read', 'nil', '"a"'],
+        ])
+      ).verdict,
+    ).toBe('valid');
   });
 
   it('gives the value that the request left open, and says if a compare-and-set did not swap', async () => {
-    expect((await check([['write', 'nil', '5'], ['read', 'nil', '5']])).verdict).toBe('valid');
-    expect((await check([['add', 'nil', '5'], ['read', 'nil', '[5]']], { model: 'set-full' })).verdict).toBe('valid');
-    expect((await check([['write', '1'], ['cas', '[2 3]', 'false'], ['read', 'nil', '1']])).verdict).toBe('valid');
-    expect((await check([['write', '1'], ['cas', '[1 3]', 'false']])).verdict).toBe('invalid');
+    expect(
+      (
+        await check([
+          ['write', 'nil', '5'],
+          ['read', 'nil', '5'],
+        ])
+      ).verdict,
+    ).toBe('valid');
+    expect(
+      (
+        await check(
+          [
+            ['add', 'nil', '5'],
+            ['read', 'nil', '[5]'],
+          ],
+          { model: 'set-full' },
+        )
+      ).verdict,
+    ).toBe('valid');
+    expect(
+      (
+        await check([
+          ['write', '1'],
+          ['cas', '[2 3]', 'false'],
+          ['read', 'nil', '1'],
+        ])
+      ).verdict,
+    ).toBe('valid');
+    expect(
+      (
+        await check([
+          ['write', '1'],
+          ['cas', '[1 3]', 'false'],
+        ])
+      ).verdict,
+    ).toBe('invalid');
   });
 
   it('is refused with its line if it is about another key', async () => {
     const refusal = /line 2, .* on the key 1 in line 1, but the answer is about the key 2/;
     await expect(check([['write', '3 :key 1', '3 :key 2']])).rejects.toThrow(refusal);
-    await expect(check([['write', '[1 3]', '[2 3]'], ['read', '[1 nil]', '[1 3]']])).rejects.toThrow(refusal);
+    await expect(
+      check([
+        ['write', '[1 3]', '[2 3]'],
+        ['read', '[1 nil]', '[1 3]'],
+      ]),
+    ).rejects.toThrow(refusal);
   });
 
   it('is refused if its model cannot use it', async () => {
-    const reads: Step[] = [['add', '1'], ['read', 'nil', '"one"']];
+    const reads: Step[] = [
+      ['add', '1'],
+      ['read', 'nil', '"one"'],
+    ];
     await expect(check(reads, { model: 'set-full' })).rejects.toThrow(/line 3, .* must answer a list/);
     await expect(check(reads, { model: 'bounded-counter' })).rejects.toThrow(/line 3, .* must answer a number/);
   });
@@ -101,12 +181,18 @@ describe('the initial value', () => {
   it('is what the registers of transactions hold at first', async () => {
     const first = txn('[[:r :x nil] [:w :x 1]]', '[[:r :x 0] [:w :x 1]]');
     const then = (found: string) => [first, txn('[[:r :x nil]]', `[[:r :x ${found}]]`)];
-    expect(await check(then('1'))).toMatchObject({ verdict: 'invalid', notes: expect.stringContaining('--initial was not given') });
+    expect(await check(then('1'))).toMatchObject({
+      verdict: 'invalid',
+      notes: expect.stringContaining('--initial was not given'),
+    });
     expect((await check(then('1'), { initial: 0 })).verdict).toBe('valid');
     expect((await check(then('1'), { initial: { x: 0 } })).verdict).toBe('valid');
     expect((await check(then('nil'), { initial: 0, isolation: 'read-committed' })).verdict).toBe('invalid');
     const stale = await check(then('0'), { initial: 0 });
-    expect([stale.verdict, stale.checks[0]?.anomalies[0]?.story.join()]).toEqual(['invalid', expect.stringContaining('read :x = 0')]);
+    expect([stale.verdict, stale.checks[0]?.anomalies[0]?.story.join()]).toEqual([
+      'invalid',
+      expect.stringContaining('read :x = 0'),
+    ]);
     expect((await check(then('0'), { initial: 0, isolation: 'serializable' })).verdict).toBe('valid');
   });
 
@@ -114,13 +200,25 @@ describe('the initial value', () => {
     const then = (found: string) => [txn('[[:append :x 1]]'), txn('[[:r :x nil]]', `[[:r :x ${found}]]`)];
     expect((await check(then('[7 1]'), { initial: [7] })).verdict).toBe('valid');
     expect((await check(then('[7]'), { initial: [7] })).verdict).toBe('invalid');
-    expect((await check(then('[1]'), { initial: [7], isolation: 'read-committed' })).says).toContain('does not begin with');
+    expect((await check(then('[1]'), { initial: [7], isolation: 'read-committed' })).says).toContain(
+      'does not begin with',
+    );
   });
 
   it('is what a set or a queue of a weaker guarantee holds at first', async () => {
-    const set = (found: string) => check([['add', '1'], ['read', 'nil', found]], { model: 'set-full', initial: [7] });
+    const set = (found: string) =>
+      check(
+        [
+          ['add', '1'],
+          ['read', 'nil', found],
+        ],
+        { model: 'set-full', initial: [7] },
+      );
     expect([(await set('[1 7]')).verdict, (await set('[1]')).verdict]).toEqual(['valid', 'invalid']);
-    const drained: Step[] = [['enqueue', '1'], ['drain', 'nil', '[7 1]']];
+    const drained: Step[] = [
+      ['enqueue', '1'],
+      ['drain', 'nil', '[7 1]'],
+    ];
     expect((await check(drained, { model: 'total-queue', initial: [7] })).verdict).toBe('valid');
   });
 
@@ -130,7 +228,10 @@ describe('the initial value', () => {
 });
 
 describe('what is not used', () => {
-  const register: Step[] = [['write', '1'], ['read', 'nil', '1']];
+  const register: Step[] = [
+    ['write', '1'],
+    ['read', 'nil', '1'],
+  ];
   const lists = [txn('[[:append :x 1] [:r :x nil]]', '[[:append :x 1] [:r :x [1]]]')];
 
   it.each<[string, readonly Step[], object]>([
