@@ -25,6 +25,7 @@ export default defineNemesis({
   }),
   needs: ({ kind }): FaultKind[] =>
     kind === 'jump' ? ['clock-jump'] : kind === 'rate' ? ['clock-rate'] : ['clock-jump', 'clock-rate'],
+  ignores: ({ kind }) => ({ jump: kind === 'rate' && 'kind is rate', rate: kind === 'jump' && 'kind is jump' }),
   disturbsLeader: false,
   next(context) {
     const { options, random } = context;

@@ -23,6 +23,7 @@ export default defineNemesis({
       .describe('how much longer a sync takes on a slow disk'),
   }),
   needs: ({ kind }) => (kind === 'any' ? KINDS : [kind]).map((each) => FAULT_OF[each]),
+  ignores: ({ kind }) => ({ delay: kind !== 'any' && kind !== 'slow' && `kind is ${kind}` }),
   disturbsLeader: false,
   next(context) {
     const { options } = context;

@@ -37,6 +37,10 @@ export default defineNemesis({
     ),
   }),
   needs: ({ kind }): FaultKind[] => (kind === 'any' ? [...KINDS] : [kind]),
+  ignores: ({ kind }) => ({
+    delay: (kind === 'loss' || kind === 'duplicate') && `kind is ${kind}`,
+    probability: kind === 'delay' && 'kind is delay',
+  }),
   disturbsLeader: false,
   next(context) {
     const { options, random, nodes } = context;

@@ -28,6 +28,7 @@ export default defineWorkload({
   needs: ['acquire', 'renew', 'release'],
   uses: ['hold'],
   onlyTogether: true,
+  ignores: ({ hold }) => ({ renewals: hold > 0 && 'with hold, no lock is renewed' }),
   create({ options, random }) {
     const locks = Array.from({ length: Math.ceil(options.locks) }, (_, index) => `lock${index + 1}`);
     /** The holder that acted last is at the end. */

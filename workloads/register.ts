@@ -23,6 +23,7 @@ export default defineWorkload({
   }),
   needs: ['read', 'write'],
   uses: ['cas'],
+  ignores: (_, { offers }) => ({ cas: !offers.includes('cas') && 'the system does not offer cas' }),
   create({ options, random, offers, promise = 'linearizable' }) {
     const cas = offers?.includes('cas') === false ? 0 : options.cas;
     const keys = new RotatingKeys(random.fork('keys'), options.keys, options.uses);

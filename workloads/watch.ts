@@ -37,6 +37,7 @@ export default defineWorkload({
   needs: ['publish', 'watch'],
   uses: ['compact'],
   onlyTogether: true,
+  ignores: (_, { offers }) => ({ compactions: !offers.includes('compact') && 'the system does not offer compact' }),
   create({ options, random, offers }) {
     const compactions = offers?.includes('compact') === false ? 0 : options.compactions;
     const topics = Array.from({ length: Math.ceil(options.topics) }, (_, index): Topic => {

@@ -3,6 +3,7 @@ import { ownerOfError } from '../backends/stray-errors.js';
 import { AssayError } from '../kernel/errors.js';
 import { assayVersion } from '../runner/versions.js';
 import { type ExitCode, exitCodesHelp } from './exit-codes.js';
+import { noteRepeatedFlags } from './flags/repeated-flags.js';
 import { nodeShortcoming } from './required-node.js';
 import { Session } from './session.js';
 
@@ -51,7 +52,9 @@ export async function runCommandLine(args: readonly string[]): Promise<ExitCode>
     const shortcoming = nodeShortcoming(process.versions.node);
     if (shortcoming && words[0] !== 'doctor') throw shortcoming;
     program = await buildProgram(words[0], session);
-    await program.parseAsync(await withSystemFlags(program, words, session), { from: 'user' });
+    const parsed = await withSystemFlags(program, words, session);
+    noteRepeatedFlags(program, session);
+    await program.parseAsync(parsed, { from: 'user' });
   } catch (error) {
     if (!(error instanceof CommanderError)) session.fail(error);
     else if (error.exitCode !== 0) session.fail(asAssayError(error, commandOf(program, words)));

@@ -43,6 +43,11 @@ export class Session {
     process.stderr.write(`${text}\n`);
   }
 
+  /** Says that something on the command line had no effect. */
+  noteUnused(what: string, reason: string): void {
+    this.note(`Not used: ${what}, because ${reason}.`);
+  }
+
   /** Prints a remark unless it was printed before. */
   noteOnce(text: string): void {
     if (!this.noted.has(text)) this.note(text);

@@ -2,7 +2,7 @@ import type { z } from 'zod';
 import type { NodeId } from '../kernel/ids.js';
 import type { Random } from '../kernel/random.js';
 import type { Fault, FaultKind } from '../ports/faults.js';
-import type { OptionsSchema } from './options.js';
+import type { Ignores, OptionsSchema } from './options.js';
 
 /** What a nemesis knows when it chooses the faults of a round. */
 export interface NemesisContext<Options> {
@@ -44,7 +44,7 @@ export interface Episode {
  * probe that they took effect, keeps them for `duration`, heals them and waits for `interval`. Every nemesis has these
  * two options in addition to its own.
  */
-export interface Nemesis<Schema extends OptionsSchema = OptionsSchema> {
+export interface Nemesis<Schema extends OptionsSchema = OptionsSchema> extends Ignores<z.output<Schema>> {
   /** The name for `--nemesis`. */
   readonly name: string;
   /** One sentence for `assay list`. */

@@ -48,3 +48,15 @@ export function numberOption(defaultValue: number, bounds: { min?: number; max?:
 export function wholeNumber(defaultValue: number, bounds: { min?: number; max?: number } = {}) {
   return numberOption(defaultValue, bounds).refine(Number.isSafeInteger, 'must be a whole number');
 }
+
+/** A plugin whose options do not all apply to every run. */
+export interface Ignores<Options> {
+  /**
+   * For each option that has no effect in this run, the reason: `{ delay: kind === 'loss' && 'losses have no delay' }`. If the
+   * user gave such an option, the result says that it was not used. Default: all options apply.
+   */
+  ignores?(
+    options: Options,
+    run: { readonly backend: string; readonly offers: readonly string[] },
+  ): Readonly<Record<string, string | false>>;
+}

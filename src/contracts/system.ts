@@ -14,7 +14,7 @@ import type { Checker } from './checker.js';
 import type { Consistency } from './consistency.js';
 import { ISOLATION_OF, type IsolationLevel } from './isolation.js';
 import type { NodeWords } from './node-words.js';
-import type { OptionsSchema } from './options.js';
+import type { Ignores, OptionsSchema } from './options.js';
 import type { DataFile, LogSteps } from './server-logs.js';
 import type { Steadiness } from './steadiness.js';
 import type { TraceSpecification } from './trace-specification.js';
@@ -233,7 +233,7 @@ type PromiseByOptions<Options> = { promises(options: Options): Consistency }['pr
 type IsolationByOptions<Options> = { isolation(options: Options): IsolationLevel }['isolation'];
 
 /** A system under test: how to start its nodes, how clients talk to it, and how to observe it. */
-export interface System<Schema extends OptionsSchema = OptionsSchema> {
+export interface System<Schema extends OptionsSchema = OptionsSchema> extends Ignores<z.output<Schema>> {
   /** The name for `assay run NAME`. */
   readonly name: string;
   /** One sentence for `assay list`. */

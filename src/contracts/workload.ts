@@ -4,7 +4,7 @@ import type { Random } from '../kernel/random.js';
 import type { Checker } from './checker.js';
 import type { Consistency } from './consistency.js';
 import type { IsolationLevel } from './isolation.js';
-import type { OptionsSchema } from './options.js';
+import type { Ignores, OptionsSchema } from './options.js';
 
 /** What `create` of a workload receives. */
 export interface WorkloadContext<Options> {
@@ -42,7 +42,7 @@ export interface WorkloadRun {
 }
 
 /** A workload: the operations that clients perform, and the checkers for their results. */
-export interface Workload<Schema extends OptionsSchema = OptionsSchema> {
+export interface Workload<Schema extends OptionsSchema = OptionsSchema> extends Ignores<z.output<Schema>> {
   /** The name for `--workload`. */
   readonly name: string;
   /** One sentence for `assay list`. */

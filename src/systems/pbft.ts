@@ -119,6 +119,7 @@ export default defineSystem({
   catchUpMs: ({ statusMs }) => 100 * statusMs,
   mutants: PBFT_MUTANTS,
   traceSpecification: pbftTraceSpecification,
+  ignores: ({ authentication }) => ({ faultyClients: authentication !== 'macs' && 'it needs --authentication macs' }),
   steadiness({ authentication, faultyClients, viewChangeTimeoutMs }, nodes) {
     // A request that the primary cannot authenticate makes the backups of a correct PBFT change the view.
     if (faultyClients && authentication === 'macs') return undefined;

@@ -49,6 +49,7 @@ export default defineSystem({
   options: optionsSchema,
   offers: ['read', 'write', 'cas', 'add'],
   defaultNodes: 3,
+  ignores: ({ failover }) => ({ sentinel: failover !== 'sentinel' && `--failover is ${failover}` }),
   words: { ...LEADER_WORDS, leader: 'master', follower: 'replica', term: 'epoch', change: 'failover' },
   node: {
     kind: 'container',

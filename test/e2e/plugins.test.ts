@@ -1,6 +1,8 @@
+import { readFileSync } from 'node:fs';
+import { join } from 'node:path';
 import { describe, expect, it } from 'vitest';
 import { copyOf, folderWith } from '../support/plugin-folder.js';
-import { assay } from '../support/program.js';
+import { assay, temporaryFolder } from '../support/program.js';
 
 /** A Raft named `redis` whose node n2 runs `code` in each step after the first second. */
 function faultyRaft(code: string): string {
@@ -39,4 +41,26 @@ describe("an error that nobody can catch in a user's node is its crash", () => {
     expect(stdout).toContain("Your plugins: system redis (in place of Assay's own)");
     expect((await assay(folder, ['replay', 'latest'])).stdout).toContain('to the byte');
   });
+});
+
+it('a certification names its plugins on its page and in its certificate', async () => {
+  const folder = folderWith({
+    'systems/mine.mjs': copyOf('src/systems/raft', "name: 'mine', offers: ['read', 'write']", true),
+    'workloads/mine.mjs': copyOf('workloads/register', "name: 'register', onlyTogether: true", true),
+  });
+  const flags = ['--backend', 'sim', '--varied-runs', '0', '--rate', '2', '--nodes', '3', '--jobs', '1'];
+  const { stdout } = await assay(folder, ['certify', 'mine', ...flags, '--seed', '1', '--json']);
+  for (const file of ['campaign.html', 'certificate.txt']) {
+    const text = readFileSync(join(folder, 'results', JSON.parse(stdout).id, file), 'utf8');
+    expect(text).toContain('system mine, workload register (in place of');
+  }
+});
+
+it('what was given but not used is named', async () => {
+  const folder = temporaryFolder();
+  const ran = await assay(folder, ['run', 'raft', ...SHORT, '--nemesis', 'packet:kind=loss,delay=1s']);
+  expect(ran.stderr).toContain('Not used: --nemesis none, because --nemesis packet:kind=loss,delay=1s follows it.');
+  expect(ran.stdout).toContain('Not used: option "delay" of nemesis packet (kind is loss)');
+  const reported = await assay(folder, ['report', 'latest', '--around', '1h']);
+  expect(reported.stderr).toContain('Not used: --around, because the run ended at');
 });

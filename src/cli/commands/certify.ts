@@ -1,8 +1,10 @@
 import type { KeyObject } from 'node:crypto';
+import { dirname, resolve } from 'node:path';
 import { type Command, Option } from 'commander';
 import { AssayError } from '../../kernel/errors.js';
 import { causeNameOf, STOPPED } from '../../report/findings.js';
 import {
+  type Campaign,
   type CertifyEnvironment,
   type CertifyOptions,
   certify,
@@ -11,7 +13,7 @@ import {
 import { openCampaign } from '../../runner/certification/open-campaign.js';
 import { PROFILES, type ProfileName } from '../../runner/certification/profiles.js';
 import { didYouMean } from '../../runner/did-you-mean.js';
-import { type Catalogue, find } from '../../runner/plugins/catalogue.js';
+import { type Catalogue, find, originOf } from '../../runner/plugins/catalogue.js';
 import { catalogueFor } from '../../runner/plugins/namesakes.js';
 import { DURATION_HELP } from '../../runner/plugins/parse-options.js';
 import { defaultJobs } from '../../runner/pool/default-jobs.js';
@@ -19,7 +21,7 @@ import { whyNotRunnable } from '../../runner/run/unsupported-faults.js';
 import { LOAD_OPTIONS, type Shard } from '../../store/campaign-record.js';
 import { ResultsStore } from '../../store/results.js';
 import { exitCodeOfRun } from '../exit-codes.js';
-import { signKeyFlag } from '../flags/key-flags.js';
+import { noteUnusedKey, signKeyFlag } from '../flags/key-flags.js';
 import {
   checkBudgetFlag,
   type LoadFlags,
@@ -132,10 +134,34 @@ export function addCertify(program: Command, session: Session): void {
       });
       printCampaign(campaign, session);
       const { record } = campaign;
+      noteUnusedFlags(flags, campaign, catalogue, command, session);
       session.printJson(record);
       const stopped = record.finished ? undefined : 'stopped';
       session.exitCode = exitCodeOfRun({ verdict: record.verdict, error: failures[0] ?? stopped });
     });
+}
+
+function noteUnusedFlags(
+  flags: CertifyFlags,
+  campaign: Campaign,
+  { workloads, nemeses }: Catalogue,
+  command: Command,
+  session: Session,
+): void {
+  if (!campaign.record.backends.includes('sim')) {
+    if (flags.variedRuns) session.noteUnused('--varied-runs', 'only the simulator makes varied runs');
+    if ((flags.jobs ?? 1) > 1) session.noteUnused('--jobs', 'a run in Docker runs alone');
+  }
+  for (const name of flags.plugins?.split(',').map((each) => each.trim()) ?? []) {
+    const plugins = [workloads.get(name), nemeses.get(name)].filter((plugin) => plugin !== undefined);
+    if (plugins.length > 0 && plugins.every((plugin) => originOf(plugin) === 'assay')) {
+      session.noteUnused(`${name} in --plugins`, 'all built-in workloads and nemeses join anyway');
+    }
+  }
+  if (command.getOptionValueSource('results') === 'cli' && dirname(campaign.folder) !== resolve(flags.results)) {
+    session.noteUnused('--results', 'the runs of a resumed campaign are stored next to it');
+  }
+  noteUnusedKey(flags.signKey, campaign, session);
 }
 
 const EXAMPLES = `Examples:

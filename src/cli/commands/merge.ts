@@ -3,7 +3,7 @@ import type { Command } from 'commander';
 import { mergeShards } from '../../runner/certification/merge-shards.js';
 import { ResultsStore } from '../../store/results.js';
 import { exitCodeOfRun } from '../exit-codes.js';
-import { signKeyFlag } from '../flags/key-flags.js';
+import { noteUnusedKey, signKeyFlag } from '../flags/key-flags.js';
 import { resultsFlag } from '../flags/results-flag.js';
 import { printCampaign } from '../output/print-campaign.js';
 import type { Session } from '../session.js';
@@ -32,6 +32,8 @@ Example, after each of two machines ran its part:
       const { record, missing } = merged;
       printCampaign(merged, session);
       if (missing.length > 0) session.note(`These shards are missing: ${missing.join(', ')} of ${merged.shards}`);
+      for (const folder of merged.withoutShards) session.noteUnused(folder, 'it has no shard of a campaign');
+      noteUnusedKey(flags.signKey, merged, session);
       session.printJson(record);
       const failed = record.runs.some(({ stoppedBy }) => stoppedBy !== undefined);
       session.exitCode = exitCodeOfRun({

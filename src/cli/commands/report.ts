@@ -1,7 +1,7 @@
 import { writeFileSync } from 'node:fs';
 import type { Command } from 'commander';
 import { AssayError, messageOf } from '../../kernel/errors.js';
-import { usFromMs } from '../../kernel/units.js';
+import { showTime, usFromMs } from '../../kernel/units.js';
 import { runJunit } from '../../report/junit.js';
 import { renderHtml } from '../../report/run-html.js';
 import { RUN_DEFAULTS } from '../../runner/run/defaults.js';
@@ -34,6 +34,9 @@ export function addReport(program: Command, session: Session): void {
       folder.write(REPORT_FILE, await renderHtml(folder.path, limitsOf(flags)));
       if (flags.junit !== undefined) writeFile(flags.junit, runJunit(record, RUN_DEFAULTS));
       printRun(record, folder, session);
+      if (flags.around !== undefined && usFromMs(flags.around) > record.durationUs) {
+        session.noteUnused('--around', `the run ended at ${showTime(record.durationUs)}`);
+      }
       session.printJson(record);
       session.exitCode = exitCodeOfRun(record);
     });

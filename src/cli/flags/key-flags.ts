@@ -1,9 +1,20 @@
+import type { KeyObject } from 'node:crypto';
 import { Option } from 'commander';
 import { readPrivateKey, readPublicKey } from '../../runner/certification/certificate/keys.js';
+import type { Campaign } from '../../runner/certification/certify.js';
+import type { Session } from '../session.js';
 
 /** The key is read with the command line, so that a wrong file stops a campaign before it begins. */
 export function signKeyFlag(): Option {
   return new Option('--sign-key <file>', 'Ed25519 private key that signs the certificate').argParser(readPrivateKey);
+}
+
+/** Only a whole campaign that has ended gets a certificate. */
+export function noteUnusedKey(key: KeyObject | undefined, { record }: Campaign, session: Session): void {
+  if (key === undefined) return;
+  if (record.shard) session.noteUnused('--sign-key', 'a shard has no certificate; give the key to `assay merge`');
+  else if (!record.finished)
+    session.noteUnused('--sign-key', 'an unfinished campaign has no certificate; give the key to --resume');
 }
 
 export function publicKeyFlag(): Option {

@@ -7,6 +7,7 @@ import { shortPath } from './print-checks.js';
 /** Prints a run's verdict, the path of its report and the command that repeats it. */
 export function printRun(record: RunRecord, folder: RunFolder, session: Session): void {
   session.print(renderVerdict(record, { columns: Math.min(100, process.stdout.columns ?? 100) }));
+  if (record.facts.notUsed !== undefined) session.print(`Not used: ${record.facts.notUsed}`);
   session.print(`Report: ${shortPath(folder.file(REPORT_FILE))}`);
   session.print(`Replay: ${record.replay}`);
   if (record.error?.wayOut !== undefined) session.note(record.error.wayOut);

@@ -145,7 +145,7 @@ async function resume(folder: RunFolder, record: CampaignRecord, environment: Ce
   const all = await catalogueFor(folder.id, record.usersPlugins, environment.catalogue);
   // Records of older versions have neither option.
   const { plugins = usersPluginsIn(plan, all), variedRuns = 0 } = plan.options;
-  const planned = await planCampaign({ ...plan.options, plugins, variedRuns }, all);
+  const planned = await planCampaign({ ...plan.options, plugins, variedRuns }, all, plan);
   const { catalogue } = planned;
   if (JSON.stringify({ ...frameOf(planned).plan, options: plan.options }) !== JSON.stringify(plan)) {
     throw new AssayError(

@@ -22,6 +22,8 @@ export interface MergedCampaign extends Campaign {
   readonly missing: readonly number[];
   /** Number of all shards. */
   readonly shards: number;
+  /** The given folders that have no shard. */
+  readonly withoutShards: readonly string[];
 }
 
 /**
@@ -96,7 +98,9 @@ export async function mergeShards(
   const missing = Array.from({ length: shard.of }, (_, index) => index + 1).filter((index) => !present.has(index));
   const written = writeCampaign(folder, record, store);
   await issueCertificate(folder, written, store.path, signKey);
-  return { record: written, folder: folder.path, missing, shards: shard.of };
+  const isShard = (file: string) => shards.some(({ path }) => path === dirname(file));
+  const withoutShards = folders.filter((given) => !campaignFiles(given).some(isShard));
+  return { record: written, folder: folder.path, missing, shards: shard.of, withoutShards };
 }
 
 /** How deep below a named folder the campaigns may lie: CI systems download each shard into a folder of its own. */

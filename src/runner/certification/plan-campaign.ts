@@ -47,9 +47,10 @@ export interface PlannedCampaign {
 /**
  * The runs of a campaign. They depend on the options and the installed plugins alone, so that every shard plans the same.
  *
+ * @param earlier the plan of a campaign that is resumed. It gains no workload, even if a new campaign would have more.
  * @throws AssayError for unknown names, bad options or an unusable backend
  */
-export async function planCampaign(given: CertifyOptions, all: Catalogue): Promise<PlannedCampaign> {
+export async function planCampaign(given: CertifyOptions, all: Catalogue, earlier?: CampaignPlan): Promise<PlannedCampaign> {
   const system = find('system', given.system, all.systems);
   const { variedRuns = VARIED_RUNS[given.profile] } = given;
   if (!Number.isInteger(variedRuns) || variedRuns < 0) {
@@ -67,7 +68,8 @@ export async function planCampaign(given: CertifyOptions, all: Catalogue): Promi
     const abilities = await backend.abilities(system, FAULT_KINDS);
     requireRunnable(system, backend, abilities);
     const matrix = matrixOf(options.profile, name, system, abilities, catalogue);
-    for (const planned of matrix.runs) {
+    const wasPlanned = ({ workload }: PlannedRun) => earlier?.runs.some((run) => run.backend === name && run.workload === workload) ?? true;
+    for (const planned of matrix.runs.filter(wasPlanned)) {
       const title = titleOf(name, planned);
       const { repetition } = planned;
       const run = optionsOf(options, name, planned, title, system);
@@ -89,12 +91,6 @@ export async function planCampaign(given: CertifyOptions, all: Catalogue): Promi
   const workloads = used.flatMap((names) => names.workloads);
   const nemeses = used.flatMap((names) => names.nemeses);
   const usersPlugins = usersPluginsAmong({ systems: [system.name], workloads, nemeses }, catalogue);
-  const unused = plugins.filter((name) => catalogue.workloads.has(name) && ![...workloads, ...nemeses].includes(name));
-  if (unused.length > 0) {
-    leftOut.push(
-      `${unused.join(', ')} (in Docker, only the profile thorough runs more workloads than ${workloads[0]})`,
-    );
-  }
   const command = certifyCommand(
     isNarrowed && plugins.length === 0 ? { ...options, plugins: ['none'] } : options,
     system,

@@ -10,6 +10,7 @@ export interface Effort {
   readonly seeds: number;
   /** `each and all`: runs without faults, with each nemesis alone, and with all together. `halves`: half of them at a time. */
   readonly nemeses: 'each and all' | 'halves';
+  /** `first`: `register` or else the first by name, and those of the user's folder. */
   readonly workloads: 'all' | 'first';
 }
 

@@ -2,7 +2,7 @@ import type { Nemesis } from '../../contracts/nemesis.js';
 import type { Abilities, System } from '../../contracts/system.js';
 import type { FaultKind } from '../../ports/faults.js';
 import type { RunOptions } from '../../store/run-record.js';
-import type { Catalogue } from '../plugins/catalogue.js';
+import { type Catalogue, originOf } from '../plugins/catalogue.js';
 import { ownCauses, unsupportedFaults } from '../run/unsupported-faults.js';
 import { EFFORTS, type Effort, type ProfileName } from './profiles.js';
 
@@ -38,7 +38,7 @@ export function matrixOf(
     .filter((workload) => workload.needs.every((f) => system.offers.includes(f)))
     // `register` comes first, because every system offers it.
     .sort((a, b) => Number(b.name === 'register') - Number(a.name === 'register') || a.name.localeCompare(b.name));
-  const workloads = effort.workloads === 'all' ? offered : offered.slice(0, 1);
+  const workloads = offered.filter((workload, index) => effort.workloads === 'all' || index === 0 || originOf(workload) === 'folder');
   const nemeses = [...catalogue.nemeses.values()].map((nemesis) => supportOf(nemesis, abilities));
   const possible = nemeses.filter(({ kinds }) => kinds.length > 0);
   const combinations = combine(

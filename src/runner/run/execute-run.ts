@@ -42,6 +42,7 @@ import type { Progress } from './progress.js';
 import { Recorder } from './recorder.js';
 import { createWorkloadAndCheckers } from './run-checkers.js';
 import { RunPhases } from './run-phases.js';
+import { unusedOptions } from './unused-options.js';
 import { verdictOf } from './verdict.js';
 
 export interface RunEnvironment {
@@ -123,6 +124,8 @@ class Run {
       ...notOffered.map((f) => `${planned.name} without ${f} (the client of ${system.name} does not offer it)`),
     ];
     if (notTested.length > 0) this.facts.notTested = notTested.join('; ');
+    const notUsed = unusedOptions(plan);
+    if (notUsed.length > 0) this.facts.notUsed = notUsed.join('; ');
     this.random = new Random(options.seed);
     const { workload, checkers, catchUp } = createWorkloadAndCheckers(plan, this.random.fork('workload'));
     this.workload = workload;

@@ -33,7 +33,7 @@ export async function issueCertificate(
     // The shards of a merged campaign may have been kept without the folders of their runs.
     const record = existsSync(run.file(RUN_RECORD_FILE)) ? await run.readRecord() : undefined;
     for (const [fact, value] of Object.entries(record?.facts ?? {})) {
-      if (fact !== 'notTested') versions.set(fact, (versions.get(fact) ?? new Set()).add(value));
+      if (fact !== 'notTested' && fact !== 'notUsed') versions.set(fact, (versions.get(fact) ?? new Set()).add(value));
     }
     runs.push({
       id: runId,

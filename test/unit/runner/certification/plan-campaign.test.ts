@@ -1,3 +1,4 @@
+import { simBackend } from '../../../../src/backends/sim/backend.js';
 import { mkdirSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { describe, expect, it } from 'vitest';
@@ -5,7 +6,7 @@ import type { CertifyOptions } from '../../../../src/runner/certification/certif
 import { planCampaign } from '../../../../src/runner/certification/plan-campaign.js';
 import { type Catalogue, find, loadCatalogue } from '../../../../src/runner/plugins/catalogue.js';
 import { planRun } from '../../../../src/runner/run/plan-run.js';
-import { LOAD_OPTIONS } from '../../../../src/store/campaign-record.js';
+import { type CampaignPlan, LOAD_OPTIONS } from '../../../../src/store/campaign-record.js';
 import { PACKAGE_ROOT, temporaryFolder } from '../../../support/program.js';
 import { SMALL } from '../../../support/small-campaign.js';
 
@@ -97,6 +98,17 @@ describe('a plugin of the working folder', () => {
     expect(steps).toEqual((await plan({ variedRuns: 10 })).steps);
     expect(leftOut[0]).toBe('my-register, my-kill of the working folder (not named in --plugins)');
     expect(command).toContain('--plugins none');
+  });
+
+  it('joins runs in real time too, but not a resumed campaign that went without it', async () => {
+    const all = await withCopies();
+    const catalogue = { ...all, backends: new Map([['real', { ...simBackend, name: 'real' }]]) };
+    const options = { ...SMALL, backends: ['real'] };
+    const workloadsOf = async (earlier?: CampaignPlan) =>
+      new Set((await planCampaign(options, catalogue, earlier)).steps.map((step) => step.options.workload));
+    expect(await workloadsOf()).toEqual(new Set(['register', 'my-register']));
+    const runs = [{ title: '', workload: 'register', nemesis: 'none', backend: 'real', seed: 1 }];
+    expect(await workloadsOf({ runs } as CampaignPlan)).toEqual(new Set(['register']));
   });
 
   it('joins alone if it is named', async () => {

@@ -1,4 +1,5 @@
 import { expect, it } from 'vitest';
+import { z } from 'zod';
 import clock from '../../../../nemeses/clock.js';
 import packet from '../../../../nemeses/packet.js';
 import { simBackend } from '../../../../src/backends/sim/backend.js';
@@ -7,6 +8,7 @@ import type { FaultKind } from '../../../../src/ports/faults.js';
 import type { Catalogue } from '../../../../src/runner/plugins/catalogue.js';
 import { runOptions } from '../../../../src/runner/run/defaults.js';
 import { executeRun } from '../../../../src/runner/run/execute-run.js';
+import { planRun } from '../../../../src/runner/run/plan-run.js';
 import raft from '../../../../src/systems/raft.js';
 import register from '../../../../workloads/register.js';
 
@@ -103,4 +105,13 @@ it('the run mentions no untested fault if the backend supports all', async () =>
 it('a nemesis ends after the given number of rounds', async () => {
   const { counts } = await run(without(), 'packet', { kind: 'loss', rounds: 2 });
   expect(counts.faults.loss?.injected).toBe(2);
+});
+
+it("a nemesis's own option `rounds` keeps its meaning", async () => {
+  const nemesis = { ...clock, options: clock.options.extend({ rounds: z.enum(['few', 'many']).default('few') }) };
+  const catalogue = { ...without(), nemeses: new Map([['clock', nemesis]]) };
+  const options = runOptions({ system: 'raft', nemeses: [{ name: 'clock', options: { rounds: 'many' } }] });
+  const [planned] = (await planRun(options, catalogue)).nemeses;
+  expect(planned?.options.rounds).toBe('many');
+  expect(planned?.rounds).toBeUndefined();
 });
