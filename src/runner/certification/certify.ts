@@ -147,7 +147,8 @@ async function resume(folder: RunFolder, record: CampaignRecord, environment: Ce
   const { plugins = usersPluginsIn(plan, all), variedRuns = 0 } = plan.options;
   const planned = await planCampaign({ ...plan.options, plugins, variedRuns }, all, plan);
   const { catalogue } = planned;
-  if (JSON.stringify({ ...frameOf(planned).plan, options: plan.options }) !== JSON.stringify(plan)) {
+  const now = frameOf(planned).plan;
+  if (fixedPartOf(now) !== fixedPartOf(plan)) {
     throw new AssayError(
       'unsupported',
       `${folder.id} cannot continue: Assay or its plugins have changed, and would plan other runs`,
@@ -168,6 +169,9 @@ async function resume(folder: RunFolder, record: CampaignRecord, environment: Ce
   }
   const { id, startedAt, shard } = record;
   const frame = { ...frameOf(planned), plan, id, startedAt, ...(shard && { shard }) };
+  if (JSON.stringify(now.runs) !== JSON.stringify(plan.runs)) {
+    frame.leftOut.push('some varied runs as they were first drawn (this version of Assay draws others in their place)');
+  }
   return perform({
     folder,
     frame,
@@ -176,6 +180,11 @@ async function resume(folder: RunFolder, record: CampaignRecord, environment: Ce
     environment: { ...environment, catalogue, store: new ResultsStore(dirname(folder.path)) },
     before: { ...record, runs: earlier },
   });
+}
+
+/** What must stay the same for a campaign to continue. Its varied runs are a random sample, which each version draws its own way. */
+function fixedPartOf({ runs, faults }: CampaignPlan): string {
+  return JSON.stringify([runs.map((run) => (run.varied ? run.title : run)), faults]);
 }
 
 function requireJobs({ jobs = 1 }: CertifyEnvironment): void {

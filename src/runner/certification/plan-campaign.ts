@@ -47,10 +47,14 @@ export interface PlannedCampaign {
 /**
  * The runs of a campaign. They depend on the options and the installed plugins alone, so that every shard plans the same.
  *
- * @param earlier the plan of a campaign that is resumed. It gains no workload, even if a new campaign would have more.
+ * @param earlier the plan of a campaign that is resumed. It gains no workload and no varied run, even if a new campaign would have more.
  * @throws AssayError for unknown names, bad options or an unusable backend
  */
-export async function planCampaign(given: CertifyOptions, all: Catalogue, earlier?: CampaignPlan): Promise<PlannedCampaign> {
+export async function planCampaign(
+  given: CertifyOptions,
+  all: Catalogue,
+  earlier?: CampaignPlan,
+): Promise<PlannedCampaign> {
   const system = find('system', given.system, all.systems);
   const { variedRuns = VARIED_RUNS[given.profile] } = given;
   if (!Number.isInteger(variedRuns) || variedRuns < 0) {
@@ -68,7 +72,8 @@ export async function planCampaign(given: CertifyOptions, all: Catalogue, earlie
     const abilities = await backend.abilities(system, FAULT_KINDS);
     requireRunnable(system, backend, abilities);
     const matrix = matrixOf(options.profile, name, system, abilities, catalogue);
-    const wasPlanned = ({ workload }: PlannedRun) => earlier?.runs.some((run) => run.backend === name && run.workload === workload) ?? true;
+    const wasPlanned = ({ workload }: PlannedRun) =>
+      earlier?.runs.some((run) => run.backend === name && run.workload === workload) ?? true;
     for (const planned of matrix.runs.filter(wasPlanned)) {
       const title = titleOf(name, planned);
       const { repetition } = planned;
@@ -81,7 +86,8 @@ export async function planCampaign(given: CertifyOptions, all: Catalogue, earlie
       // If not even this run is possible, the reason is thrown now, not after all drawings have failed.
       await planRun(first.options, catalogue);
       const varied = await planVariedRuns(options, system, catalogue);
-      steps.push(...varied.steps);
+      const titles = earlier && new Set(earlier.runs.map(({ title }) => title));
+      steps.push(...varied.steps.filter(({ title }) => titles?.has(title) ?? true));
       leftOut.push(...varied.leftOut);
     }
     faults.push({ backend: name, kinds: [...matrix.kinds] });

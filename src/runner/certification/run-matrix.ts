@@ -38,7 +38,9 @@ export function matrixOf(
     .filter((workload) => workload.needs.every((f) => system.offers.includes(f)))
     // `register` comes first, because every system offers it.
     .sort((a, b) => Number(b.name === 'register') - Number(a.name === 'register') || a.name.localeCompare(b.name));
-  const workloads = offered.filter((workload, index) => effort.workloads === 'all' || index === 0 || originOf(workload) === 'folder');
+  const workloads = offered.filter(
+    (workload, index) => effort.workloads === 'all' || index === 0 || originOf(workload) === 'folder',
+  );
   const nemeses = [...catalogue.nemeses.values()].map((nemesis) => supportOf(nemesis, abilities));
   const possible = nemeses.filter(({ kinds }) => kinds.length > 0);
   const combinations = combine(

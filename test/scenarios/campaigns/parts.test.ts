@@ -1,4 +1,5 @@
 import { cpSync, writeFileSync } from 'node:fs';
+import { join } from 'node:path';
 import { describe, expect, it } from 'vitest';
 import { simBackend } from '../../../src/backends/sim/backend.js';
 import { causesOf } from '../../../src/report/causes.js';
@@ -110,4 +111,14 @@ it('a campaign whose clusters cannot start blames no checker', async () => {
   const backends = new Map([['sim', { ...simBackend, start: () => Promise.reject(new Error('no image')) }]]);
   const { record } = await certify(SMALL, { ...small, catalogue: { ...small.catalogue, backends } });
   expect(causesOf(record.runs).map(({ name }) => name)).toEqual(['the harness stopped']);
+});
+
+it('a campaign whose varied runs another version drew continues, keeps its plan, and says so', async () => {
+  const environment = await smallEnvironment({ signal: AbortSignal.abort(), shard: { index: 5, of: 5 } });
+  const { record, folder } = await certify({ ...SMALL, variedRuns: 1 }, environment);
+  const runs = record.plan?.runs.map((run) => (run.varied ? { ...run, nemesis: 'pause:duration=1ms' } : run));
+  writeFileSync(join(folder, 'campaign.json'), JSON.stringify({ ...record, plan: { ...record.plan, runs } }));
+  const resumed = (await resumeCampaign(folder, await smallEnvironment())).record;
+  expect(resumed).toMatchObject({ finished: true, plan: { runs } });
+  expect(resumed.leftOut.join()).toContain('varied runs as they were first drawn');
 });

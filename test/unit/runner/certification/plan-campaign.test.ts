@@ -1,7 +1,7 @@
-import { simBackend } from '../../../../src/backends/sim/backend.js';
 import { mkdirSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { describe, expect, it } from 'vitest';
+import { simBackend } from '../../../../src/backends/sim/backend.js';
 import type { CertifyOptions } from '../../../../src/runner/certification/certify.js';
 import { planCampaign } from '../../../../src/runner/certification/plan-campaign.js';
 import { type Catalogue, find, loadCatalogue } from '../../../../src/runner/plugins/catalogue.js';
