@@ -68,7 +68,7 @@ function runBadges({ verdict, checks }: CampaignRun): Markup {
 function unjudgedOf({ checks }: CampaignRun): Markup | undefined {
   const names = checks.filter((check) => markOf(check) === 'not-judged').map(({ checker }) => checker);
   if (names.length === 0) return undefined;
-  return html`<div class="checkfacts">${verdictBadge('not-judged')} ${names.join(', ')}</div>`;
+  return html`<div class="checkfacts">${verdictBadge('not-judged', `Not judged: ${names.join(', ')}`)}</div>`;
 }
 
 /** What cannot be tested, and the runs for which there was no time. */
