@@ -44,10 +44,14 @@ export class CatchUp implements Checker {
   private goal: Goal | undefined;
   private lastUs: Micros = 0;
 
-  /** @param patienceMs how long a node may stay at one commit index, for example while it receives a snapshot */
+  /**
+   * @param patienceMs how long a node may stay at one commit index, for example while it receives a snapshot
+   * @param reportsCounter whether the nodes report a counter of each term in place of a commit index
+   */
   constructor(
     private readonly nodes: readonly NodeId[],
     patienceMs: number,
+    private readonly reportsCounter: () => boolean = () => false,
   ) {
     this.patienceUs = usFromMs(Math.max(LEAST_PATIENCE_MS, patienceMs));
   }
@@ -66,6 +70,10 @@ export class CatchUp implements Checker {
 
   conclude(): CheckResult {
     const { name: checker, goal } = this;
+    if (this.reportsCounter()) {
+      const summary = "Not judged: the adapter's `commitIndex` restarts with each term.";
+      return { checker, verdict: 'valid', caveat: 'not-judged', summary, anomalies: [], facts: {} };
+    }
     const stuck = this.isRestless(this.lastUs)
       ? []
       : this.laggards().filter(({ waitedUs }) => waitedUs > this.patienceUs);

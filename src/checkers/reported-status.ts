@@ -101,7 +101,7 @@ interface Reports {
 export function reportedStatus(
   words: NodeWords = LEADER_WORDS,
   reportedTerm: System['reportedTerm'] = 'current',
-): Checker {
+): Checker & { reportsCounter(): boolean } {
   return new StatusChecker(words, reportedTerm === 'current');
 }
 
@@ -143,12 +143,21 @@ class StatusChecker implements Checker {
     this.counter.observeOperation(event);
   }
 
-  conclude(): CheckResult {
+  /** Whether `commitIndex` has turned out to be a counter that restarts with each term. */
+  reportsCounter(): boolean {
+    return this.counterRestarts(this.allFalls()).size > 0;
+  }
+
+  private allFalls(): Fall[] {
     const latest = [...this.nodes.values()].flatMap(({ doubtful }) => [...doubtful.values()]);
-    const all = [...this.falls, ...latest]
+    return [...this.falls, ...latest]
       .filter((fall) => !this.traitors.has(fall.node) && !this.wasStillWriting(fall))
       .filter(({ kind, isBlank }) => !(kind === 'term-fell' && isBlank && this.blanks.has('term')))
       .sort((left, right) => left.timeUs - right.timeUs);
+  }
+
+  conclude(): CheckResult {
+    const all = this.allFalls();
     const restarts = this.counterRestarts(all);
     const falls = all.filter((fall) => !restarts.has(fall));
     const twice = [...this.leaders].filter(([, leaders]) => this.terms.size > 1 && leaders.size > 1);

@@ -28,9 +28,13 @@ export function statusCheckers(
   const steady = { nodes: nodeIds(nodes), operationTimeoutMs, words: system.words, isReal: backend !== 'sim' };
   // In Docker, TCP may take minutes to notice that a link works again. A longer run makes a larger snapshot.
   const catchUpMs = backend === 'sim' ? system.catchUpMs?.(systemOptions) : undefined;
+  const status = reportedStatus(system.words, system.reportedTerm);
+  const reportsCounter = () => status.reportsCounter();
   return [
-    reportedStatus(system.words, system.reportedTerm),
+    status,
     ...(steadiness ? [steadyService({ ...steadiness, ...steady })] : []),
-    ...(catchUpMs === undefined ? [] : [new CatchUp(steady.nodes, Math.max(catchUpMs, recoveryMs + timeLimitMs))]),
+    ...(catchUpMs === undefined
+      ? []
+      : [new CatchUp(steady.nodes, Math.max(catchUpMs, recoveryMs + timeLimitMs), reportsCounter)]),
   ];
 }

@@ -75,7 +75,9 @@ class GuaranteeChecker implements Checker {
     const idle = all.every((each) => each.idle) ? [] : all.filter((each) => each.idle);
     const found = idle.length === 0 ? all : all.filter((each) => !each.idle);
     const verdict = worstVerdict(found.map((each) => each.verdict));
-    const worst = found.filter((each) => each.verdict === verdict);
+    const alike = found.filter((each) => each.verdict === verdict);
+    const isJudged = alike.some(({ caveat }) => caveat === undefined);
+    const worst = alike.filter(({ caveat }) => !isJudged || caveat === undefined);
     const others = worst.length > 1 ? ` (the same holds for ${worst.length} of ${all.length} keys)` : '';
     const where = verdict === 'unknown' && worst.length < all.length ? `Key ${worst[0]?.key}: ` : '';
     const names = idle.slice(0, MAX_NAMED).map(({ key }) => key);
@@ -88,6 +90,7 @@ class GuaranteeChecker implements Checker {
       ...result,
       ...(idle.length > 0 && { facts: { ...result.facts, keysNotJudged: idle.length } }),
       verdict,
+      ...(!isJudged && { caveat: 'not-judged' }),
       anomalies: found.flatMap(({ anomalies }) => anomalies).slice(0, MAX_ANOMALIES),
     };
   }

@@ -9,6 +9,7 @@ import {
   nameOf,
   type Operation,
   returnOf,
+  tooFew,
 } from './operation.js';
 import { checkSetFull } from './set-full.js';
 import { SumRanges } from './sum-ranges.js';
@@ -24,6 +25,7 @@ export const checkFinalReads: CheckGuarantee = (operations, context) => {
   const isSet = readsLists(operations) || Array.isArray(context.initial) || operations.some(isElement);
   const result = !isRead ? noFinalRead() : isSet ? judgeSet(operations, context) : judgeCounter(operations, context);
   const isUpdated = operations.some(({ f, end }) => f !== 'read' && end === 'ok');
+  if (result.verdict === 'valid' && !isUpdated) return tooFew('no update was acknowledged, so none can be lost');
   return result.verdict === 'unknown' && !isUpdated ? idle(result.summary) : result;
 };
 

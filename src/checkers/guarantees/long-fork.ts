@@ -1,7 +1,7 @@
 import type { Value } from '../../history/events.js';
 import { count } from '../../kernel/count.js';
 import { unreadable } from '../models/event-pairs.js';
-import { anomaly, type CheckGuarantee, idle, type KeyResult, type Operation, showShort } from './operation.js';
+import { anomaly, type CheckGuarantee, idle, type KeyResult, type Operation, showShort, tooFew } from './operation.js';
 
 type Step = readonly [f: string, key: Value, value: Value];
 
@@ -54,6 +54,7 @@ export const checkLongFork: CheckGuarantee = (operations) => {
     return wrong('long-fork', title, shown);
   }
   if (reads === 0) return idle('No read succeeded.');
+  if (reads < 2 || writers.size < 2) return tooFew('a long fork takes two reads and two writes');
   const summary = `${count(reads, 'read')} agree on the order of ${count(writers.size, 'write')}.`;
   return { verdict: 'valid', summary, anomalies: [] };
 };

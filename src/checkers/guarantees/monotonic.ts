@@ -9,6 +9,7 @@ import {
   type ReadOrder,
   returnOf,
   showShort,
+  tooFew,
 } from './operation.js';
 
 /**
@@ -21,6 +22,7 @@ export const checkMonotonic: CheckGuarantee = (operations, { order = 'session' }
   const cycle = findCycle(successorsOf(reads, order), reads.length);
   if (reads.length === 0) return idle('No read succeeded.');
   if (cycle === undefined) {
+    if (reads.length === 1) return tooFew('only one read succeeded');
     const summary = `${count(reads.length, 'read')} fit one order in which no number shrinks.`;
     return { verdict: 'valid', summary, anomalies: [] };
   }

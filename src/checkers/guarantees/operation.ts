@@ -45,6 +45,12 @@ export interface KeyResult {
   readonly anomalies: readonly Anomaly[];
   /** Set if the verdict is `unknown` only because nothing happened to the object that the guarantee is about. */
   readonly idle?: true;
+  readonly caveat?: 'not-judged';
+}
+
+/** The result for an object with too few operations to break the guarantee. */
+export function tooFew(reason: string): KeyResult {
+  return { verdict: 'valid', caveat: 'not-judged', summary: `Not judged: ${reason}.`, anomalies: [] };
 }
 
 /** The result for an object about which there is nothing to judge. It does not make a whole history unknown. */

@@ -110,6 +110,8 @@ class ObjectChecker<State, Input extends { readonly f: string; readonly key?: st
   /** Failed updates. If a read returns the value of one, the story names it. */
   private readonly refused: ClientOperation<Input, Output>[] = [];
   private acknowledged = 0;
+  /** Whether any answer tells something about the object's state. */
+  private wasObserved = false;
   private answered = 0;
   private unknownOutcomes = 0;
   private result: LinearizabilityResult<ClientOperation<Input, Output>> | undefined;
@@ -156,6 +158,7 @@ class ObjectChecker<State, Input extends { readonly f: string; readonly key?: st
     const judged: CheckResult = {
       checker: this.name,
       verdict,
+      ...(verdict === 'valid' && !this.wasObserved && { caveat: 'not-judged' }),
       summary: [
         ...(this.initialValue && !decided ? ['The verdict depends on the initial value.'] : []),
         this.summary(result, anomalies),
@@ -224,6 +227,7 @@ class ObjectChecker<State, Input extends { readonly f: string; readonly key?: st
           ? { input, call, return: returned, process, end }
           : { input, output, call, return: returned, process, end };
     if (isAnswer(pair)) this.answered++;
+    this.wasObserved ||= isAnswer(pair) && !isBlindUpdate(pair);
     if (end === 'ok') this.acknowledged++;
     else if (end !== 'fail') this.unknownOutcomes++;
     if (end !== 'fail' || output !== undefined) this.keep(operation);
@@ -367,8 +371,16 @@ class ObjectChecker<State, Input extends { readonly f: string; readonly key?: st
     if (this.lacksEvidence()) return 'No operation was acknowledged, so there is nothing to check.';
     if (undecided > 0) return `Undecided within the time limit: ${undecided} of ${keys} keys (${scope}).`;
     if (this.acknowledged === 0) return `${scope}: linearizable, but no operation was acknowledged.`;
-    return `${scope} are linearizable.`;
+    const holds = `${scope} ${operations === 1 ? 'is' : 'are'} linearizable`;
+    return this.wasObserved ? `${holds}.` : `${holds}, but no read succeeded, so any order would do.`;
   }
+}
+
+/** Whether the operation is an update whose answer at most repeats its argument. */
+function isBlindUpdate({ invoke, completion }: PairedOperation): boolean {
+  if (!['write', 'put', 'append', 'add', 'enqueue', 'push'].includes(invoke.f)) return false;
+  const answer = completion?.value ?? null;
+  return answer === null || JSON.stringify(answer) === JSON.stringify(invoke.value);
 }
 
 /**

@@ -20,10 +20,9 @@ function run(countsByTerm: (node: NodeId) => boolean): Promise<RunRecord> {
     if (!starts.has(term)) starts.set(term, commitIndex);
     return { ...real, commitIndex: Math.max(0, commitIndex - (starts.get(term) ?? 0)) };
   };
-  const { catchUpMs: _, ...older } = raft;
   const nemeses = ['partition', 'kill'].map((name) => ({ name, options: {} }));
   return executeRun(runOptions({ system: 'raft', nodes: 3, nemeses, timeLimitMs: 25_000, rate: 50, seed: 1 }), {
-    catalogue: { ...catalogue, systems: new Map([['raft', { ...older, status }]]) },
+    catalogue: { ...catalogue, systems: new Map([['raft', { ...raft, status }]]) },
     signal: new AbortController().signal,
     onProgress: () => {},
   });
@@ -31,7 +30,8 @@ function run(countsByTerm: (node: NodeId) => boolean): Promise<RunRecord> {
 
 describe('an adapter whose commit index restarts with each term', () => {
   it('gets a warning, and its correct server is valid', async () => {
-    const { verdict, narrative } = await run(() => true);
+    const { verdict, narrative, checks } = await run(() => true);
+    expect(checks.find(({ checker }) => checker === 'catch-up')?.caveat).toBe('not-judged');
     expect(verdict).toBe('valid');
     expect(narrative[1]).toMatch(/^Warning of reported-status: The adapter's `commitIndex` seems to be a counter/);
   });

@@ -34,8 +34,7 @@ const listed = (Count: number, ...found: readonly (readonly [key: string, value:
 const WRITES = [write('a', '1'), write('b', '2'), write('a', '3'), txn([remove('b'), put('c', '4')])];
 
 describe('a read of an older revision', () => {
-  const after = async (...requests: Asked[]) =>
-    (await judge(recorded(...WRITES, ...requests))).operations;
+  const after = async (...requests: Asked[]) => (await judge(recorded(...WRITES, ...requests))).operations;
 
   it('is counted, and must find what the store held then', async () => {
     expect(await after(range('a', 'z', 3), range('a', 'z', 4, 1), range('c', '', 2))).toMatchObject({

@@ -1,0 +1,55 @@
+import { expect, it } from 'vitest';
+import { checkEvents } from '../../../src/checkers/check-events.js';
+import { leasedLocks } from '../../../src/checkers/coordination/locks.js';
+import { guarantee } from '../../../src/checkers/guarantees/checker.js';
+import { linearizability } from '../../../src/checkers/linearizability/checker.js';
+import { uniqueIds } from '../../../src/checkers/unique-ids.js';
+import type { Checker } from '../../../src/contracts/checker.js';
+import type { Value } from '../../../src/history/events.js';
+import { done } from './events.js';
+
+type Step = readonly [f: string, value: Value, key?: string];
+
+const lease = (token: number) => ({ lease: `${token}`, token, ttlMs: 1 });
+const BOTH = [
+  ['r', 'x', 1],
+  ['r', 'y', 1],
+];
+
+/** For each checker: operations that could not break its rule whatever they returned, and one more with which they could. */
+const CASES: Readonly<Record<string, readonly [create: () => Checker, tooFew: readonly Step[], more: Step]>> = {
+  linearizability: [() => linearizability({ model: 'cas-register' }), [['write', 1]], ['read', 1]],
+  monotonic: [() => guarantee('monotonic'), [['read', 1]], ['read', 2]],
+  'long-fork': [
+    () => guarantee('long-fork'),
+    [
+      ['txn', [['w', 'x', 1]]],
+      ['txn', [['w', 'y', 1]]],
+      ['txn', BOTH],
+    ],
+    ['txn', BOTH],
+  ],
+  'final-reads': [() => guarantee('final-reads'), [['final-read', 0]], ['add', 0]],
+  'unique-ids': [uniqueIds, [['generate', 1]], ['generate', 2]],
+  locks: [
+    leasedLocks,
+    [
+      ['acquire', lease(1), 'a'],
+      ['acquire', lease(2), 'b'],
+    ],
+    ['acquire', lease(3), 'a'],
+  ],
+};
+
+it.for(Object.entries(CASES))(
+  '$0 gets a tick only if its rule could have been broken',
+  async ([, [create, tooFew, more]]) => {
+    const judge = async (steps: readonly Step[]) => {
+      const events = steps.flatMap(([f, value, key = 'k'], at) => done(at * 100, at * 100 + 10, 1, f, { key, value }));
+      const [result] = await checkEvents(events, [create()], 1000);
+      return result?.caveat ?? result?.verdict;
+    };
+    expect(await judge(tooFew)).toBe('not-judged');
+    expect(await judge([...tooFew, more])).toBe('valid');
+  },
+);
