@@ -14,7 +14,7 @@ import {
 const SEPARATOR = '+';
 
 /** The behaviours of `random`. One more would change the run of every seed, so later ones must be named. */
-const SCRIPTED = BEHAVIOURS.filter((name) => name !== 'fuzz');
+const SCRIPTED = BEHAVIOURS.slice(0, BEHAVIOURS.indexOf('fuzz'));
 
 export default defineNemesis({
   name: 'byzantine',

@@ -1,7 +1,7 @@
 import type { Anomaly, Checker, CheckResult } from '../contracts/checker.js';
 import type { FaultEvent, RunEvent, StatusEvent } from '../history/events.js';
 import { enumerated } from '../kernel/count.js';
-import type { NodeId } from '../kernel/ids.js';
+import { mostTraitors, type NodeId } from '../kernel/ids.js';
 import { formatDuration, type Micros, showTime, usFromMs } from '../kernel/units.js';
 
 /** However short the run, a correct node may need several timeouts before it makes progress. */
@@ -26,6 +26,8 @@ interface Goal {
 /**
  * Checks that no node is left behind: after all faults, each must reach the commit index that half of the nodes have. Clients do
  * not notice a stuck node while the others are enough, but the cluster then tolerates one fault less than it should.
+ *
+ * Only honest nodes count. As many traitors as the cluster tolerates are no excuse, even if they stay to the end.
  */
 export class CatchUp implements Checker {
   readonly name = 'catch-up';
@@ -33,6 +35,8 @@ export class CatchUp implements Checker {
   private readonly patienceUs: Micros;
   private readonly standings = new Map<NodeId, Standing>();
   private readonly inForce = new Map<number, FaultEvent>();
+  /** Nodes that have been traitors. What they report proves nothing. */
+  private readonly traitors = new Set<NodeId>();
   /** Removed nodes that the leader did not add again. */
   private readonly outsiders: Anomaly[] = [];
   /** When a fault last began or ended. */
@@ -83,15 +87,15 @@ export class CatchUp implements Checker {
     const reason = this.whyNotJudged();
     if (goal === undefined || reason !== undefined) {
       const summary = `Not judged: ${reason ?? 'the run ended too early'}.`;
-      return { checker, verdict: 'valid', summary, anomalies, facts: {} };
+      return { checker, verdict: 'valid', caveat: 'not-judged', summary, anomalies, facts: {} };
     }
-    const summary = `After all faults, every node reached commit index ${goal.commitIndex}.`;
+    const summary = `After all faults, every ${this.traitors.size > 0 ? 'honest node' : 'node'} reached commit index ${goal.commitIndex}.`;
     return { checker, verdict: 'valid', summary, anomalies, facts: { commitIndex: goal.commitIndex } };
   }
 
   private whyNotJudged(): string | undefined {
     if (this.excuse !== undefined) return this.excuse;
-    const silent = this.nodes.filter((node) => !this.standings.has(node));
+    const silent = this.nodes.filter((node) => !this.standings.has(node) && !this.traitors.has(node));
     if (silent.length > 0) return `${enumerated(silent)} reported no commit index`;
     if (this.laggards().length === 0) return undefined;
     return this.isWaiting() ? 'the run ended too early' : 'the leader changed too often';
@@ -99,6 +103,7 @@ export class CatchUp implements Checker {
 
   private observeStatus({ node, timeUs, status: { commitIndex, role, term = 0 } }: StatusEvent): void {
     this.lastUs = timeUs;
+    if (this.traitors.has(node)) return;
     if (role === 'leader' && term > this.leadership.term) this.leadership = { term, sinceUs: timeUs };
     const before = this.standings.get(node)?.commitIndex ?? -1;
     // Only progress counts once the goal is set, so that a node whose index goes up and down does not keep the run going.
@@ -108,8 +113,10 @@ export class CatchUp implements Checker {
 
   private observeFault(event: FaultEvent): void {
     const { id, phase, fault, probe, timeUs } = event;
-    // A traitor may keep one replica from learning of a checkpoint until the next one, or until a view change needs that replica.
-    if (fault.kind === 'byzantine') this.excuse ??= 'a traitor may keep a node behind';
+    if (fault.kind === 'byzantine') {
+      this.observeTraitors(fault.nodes);
+      return;
+    }
     if (phase === 'inject') this.inForce.set(id, event);
     else this.inForce.delete(id);
     if (phase === 'heal' && !probe.confirmed) {
@@ -117,6 +124,17 @@ export class CatchUp implements Checker {
       this.excuse ??= `a probe did not confirm the end of ${fault.kind}`;
     }
     this.disturbedUs = timeUs;
+  }
+
+  private observeTraitors(nodes: readonly NodeId[]): void {
+    for (const node of nodes) {
+      this.traitors.add(node);
+      this.standings.delete(node);
+    }
+    const tolerated = mostTraitors(this.nodes.length);
+    if (this.traitors.size > tolerated) {
+      this.excuse ??= `there were more traitors than the ${tolerated} that ${this.nodes.length} nodes tolerate`;
+    }
   }
 
   /** A leader may refuse a node that never gets level with the clients' writes (thesis §4.2.1), but must send it something. */
@@ -134,7 +152,7 @@ export class CatchUp implements Checker {
     const lasting = [...this.inForce.values()].find(({ fault }) => fault.kind !== 'upgrade');
     if (lasting) this.excuse ??= `${lasting.fault.kind} was never healed`;
     const indexes = [...this.standings.values()].map(({ commitIndex }) => commitIndex);
-    // Half of the nodes are at least f+1, whom a replica of a Byzantine protocol may believe.
+    // Half of the honest nodes are at least f+1, whom a replica of a Byzantine protocol may believe.
     const commitIndex = indexes.sort((left, right) => left - right)[Math.floor(indexes.length / 2)];
     if (commitIndex !== undefined) this.goal = { commitIndex, fromUs };
   }
@@ -160,12 +178,14 @@ export class CatchUp implements Checker {
   private leftBehind({ node, standing, goal, waitedUs }: Laggard): Anomaly {
     const ahead = [...this.standings].filter(([, { commitIndex }]) => commitIndex >= goal.commitIndex);
     const others = enumerated(ahead.map(([other]) => other).sort());
+    const traitors = [...this.traitors].sort();
+    const healed = `all ${traitors.length > 0 ? 'other faults' : 'faults'} were healed`;
     return {
       kind: 'left-behind',
-      title: `${node} stayed at commit index ${standing.commitIndex} after all faults were healed, although ${others} had reached ${goal.commitIndex}`,
+      title: `${node} stayed at commit index ${standing.commitIndex} ${traitors.length > 0 ? `with ${enumerated(traitors)} as ${traitors.length > 1 ? 'traitors' : 'a traitor'} and ` : ''}after ${healed}, although ${others} had reached ${goal.commitIndex}`,
       story: [
         `${showTime(standing.sinceUs)}: ${node} reported commit index ${standing.commitIndex}.`,
-        `${showTime(goal.fromUs)}: all faults were healed, and half of the nodes had reached ${goal.commitIndex}.`,
+        `${showTime(goal.fromUs)}: ${healed}, and half of the ${traitors.length > 0 ? 'honest nodes' : 'nodes'} had reached ${goal.commitIndex}.`,
         `${showTime(this.lastUs)}: ${node} had made no progress for ${formatDuration(waitedUs)}. The limit is ${formatDuration(this.patienceUs)}.`,
       ],
       operations: [],

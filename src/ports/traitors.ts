@@ -19,6 +19,8 @@ export const BEHAVIOURS = [
   'usurp',
   'stale-certificate',
   'fuzz',
+  'mute',
+  'withhold',
 ] as const;
 export type Behaviour = (typeof BEHAVIOURS)[number];
 

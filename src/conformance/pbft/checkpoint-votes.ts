@@ -1,9 +1,13 @@
+import { readStateProof } from './message.js';
+import { type Mismatch, mismatchOf } from './mismatch.js';
+import type { PbftReader } from './reader.js';
+
 /** Number of checkpoints whose votes are kept. Without a limit, traitors could fill the memory with invented ones. */
 const REMEMBERED = 512;
 
 /**
  * The CHECKPOINTs that a replica received, as messages or inside a proof. Those in a proof may be forged, because traces
- * do not show signatures.
+ * do not show signatures. A relayed proof is the exception: a replica records it only if all of it is authentic.
  */
 export class CheckpointVotes {
   /** By sequence number, digest and author: whether the CHECKPOINT arrived as a message. */
@@ -38,9 +42,31 @@ export class CheckpointVotes {
     if (count >= this.quorum - 1) this.proved = sequence;
   }
 
+  /** Records a relayed proof. Returns whether it has a quorum for this checkpoint; if not, it proves nothing. */
+  addRelayed(reader: PbftReader): boolean {
+    const { sequence, digest, message } = reader;
+    const matching = (readStateProof(message) ?? []).filter(
+      (vote) => vote.sequence === sequence && vote.digest === digest,
+    );
+    const authors = new Set(matching.map(({ replica }) => reader.placeOf(replica)).filter((place) => place >= 0));
+    for (const author of authors) this.add(sequence, digest, author, false);
+    if (authors.size < this.quorum) return false;
+    this.proved = Math.max(this.proved, sequence);
+    return true;
+  }
+
   /** Whether the replica may have received this CHECKPOINT. */
   mayHave(sequence: number, digest: string, author: number): boolean {
     return this.overflowed || this.heard.get(sequence)?.get(digest)?.has(author) === true;
+  }
+
+  /** How the CHECKPOINT that did come from the author differs. Undefined if none came for this sequence number. */
+  mismatch(sequence: number, digest: string, author: number): Mismatch | undefined {
+    const came = [...(this.heard.get(sequence) ?? [])].filter(([, authors]) => authors.has(author));
+    return mismatchOf(
+      { view: 0, digest },
+      came.map(([other]) => ({ view: 0, digest: other })),
+    );
   }
 
   /** After a restart, the replica may still have earlier CHECKPOINTs, but only inside a proof that it had written to disk. */

@@ -92,7 +92,7 @@ export function readNewView(message: unknown): NewViewRef | undefined {
   return changes && proposals && { view, replica, viewChanges: changes, proposals };
 }
 
-/** The CHECKPOINTs that come with a piece of a state. */
+/** The CHECKPOINTs that come with a piece of a state, or in a relayed proof. */
 export function readStateProof(message: unknown): CheckpointVote[] | undefined {
   const { sequence, digest, proof } = fieldsOf(message);
   if (typeof sequence !== 'number' || typeof digest !== 'string') return undefined;

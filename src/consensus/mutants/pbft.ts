@@ -507,6 +507,18 @@ export const PBFT_MUTANTS: readonly Mutant<BugName>[] = [
     },
   ),
   pbft(
+    'pbft-ckpt-proof-not-relayed',
+    'relaysNoProof',
+    'replicas resend only their own CHECKPOINTs: if a traitor withholds its one, a replica that lags never fetches the state',
+    'an earlier version of this reference PBFT',
+    {
+      nemesis: 'byzantine:behaviour=mute,nodes=n1,stay=true,duration=1ms,interval=30s',
+      options: { checkpointInterval: 2, logWindow: 4, reads: 'read-only' },
+      load: BRIEF,
+      noticedBy: 'availability',
+    },
+  ),
+  pbft(
     'pbft-ckpt-reply-cache-not-included',
     'omitsReplies',
     'checkpoints do not include the last replies to clients',

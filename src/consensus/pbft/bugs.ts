@@ -60,6 +60,7 @@ export const NO_BUGS = {
   ignoresLaggards: false,
   omitsReplies: false,
   resendsOnlyStable: false,
+  relaysNoProof: false,
 };
 
 export type BugName = keyof typeof NO_BUGS;

@@ -27,6 +27,7 @@ export type PbftMessage =
   | Prepare
   | Commit
   | Checkpoint
+  | StableProof
   | ViewChange
   | NewView
   | Status
@@ -78,6 +79,17 @@ export interface Checkpoint extends Statement {
   readonly sequence: number;
   /** Digest of the state after `sequence`, including the last reply to each client. */
   readonly digest: Digest;
+}
+
+/**
+ * The CHECKPOINTs of a quorum, relayed to a replica that stays below this checkpoint. The papers have no such message. If a
+ * traitor is part of the quorum, the replica may never get enough CHECKPOINTs from their authors.
+ */
+export interface StableProof {
+  readonly type: 'StableProof';
+  readonly sequence: number;
+  readonly digest: Digest;
+  readonly proof: readonly Checkpoint[];
 }
 
 /** A batch that prepared at the sender: an element of P (§4.4). */
@@ -143,7 +155,8 @@ export interface Status extends Statement {
 /**
  * ⟨DECIDED, n, d, i⟩: the sender executed the batch with this digest at this sequence number. If f+1 replicas say so,
  * one of them is honest, so a quorum committed the batch in some view. The papers have no such message. A replica that
- * waits in a later view than the others needs it, because it cannot use their COMMITs.
+ * waits in a later view than the others needs it, because it cannot use their COMMITs. So does one from which a
+ * traitor keeps the pre-prepare or the last vote of a quorum.
  */
 export interface Decided extends Statement {
   readonly type: 'Decided';

@@ -27,11 +27,13 @@ import type {
   Prepare,
   Proposal,
   Request,
+  StableProof,
   StateChunk,
   Status,
   ViewChange,
 } from './messages.js';
 import type { PbftOptions } from './options.js';
+import { PeerStatuses } from './peer-statuses.js';
 import { type Quorums, quorumsOf } from './quorums.js';
 import type { PbftRecord, StateCheckpoint } from './records.js';
 import { Requests } from './requests.js';
@@ -106,8 +108,7 @@ export class Pbft implements Protocol<PbftMessage> {
   private target: Omit<StateCheckpoint, 'data'> | undefined;
   private readonly transfer: StateTransfer;
   private executedAtLastStatus = 0;
-  /** The last STATUS of each other replica. */
-  private readonly lastStatuses = new Map<NodeId, Status>();
+  private readonly peerStatuses = new PeerStatuses();
 
   // Valid during one step.
   private nowUs: Micros = 0;
@@ -340,6 +341,9 @@ export class Pbft implements Protocol<PbftMessage> {
       case 'Checkpoint':
         this.handleCheckpoint(message);
         break;
+      case 'StableProof':
+        this.handleStableProof(message);
+        break;
       case 'ViewChange':
         this.handleViewChange(message);
         break;
@@ -347,7 +351,8 @@ export class Pbft implements Protocol<PbftMessage> {
         this.handleNewView(message);
         break;
       case 'Status':
-        this.handleStatus(message);
+        // A traitor that replayed an old STATUS between two new ones would keep their author from ever seeming stuck.
+        if (from === message.replica) this.handleStatus(message);
         break;
       case 'Decided':
         this.handleDecided(message);
@@ -370,9 +375,12 @@ export class Pbft implements Protocol<PbftMessage> {
   }
 
   /**
-   * Whether the message comes from the replica or client that it names. Batches and states are proved by their digests.
+   * Whether the message comes from the replica or client that it names. Batches and states are proved by their digests,
+   * and the proof of a checkpoint is authentic only as a whole.
    */
   private isAuthentic(from: NodeId, message: PbftMessage): boolean {
+    if (message.type === 'StableProof')
+      return this.certificates.isStable(message.sequence, message.digest, message.proof);
     if (!('auth' in message)) return true;
     if (message.type === 'Request') {
       return this.authenticator.isAuthenticRequest(message) || this.bugs.strikes('trustsRequests');
@@ -789,6 +797,12 @@ export class Pbft implements Protocol<PbftMessage> {
     this.propose();
   }
 
+  /** Takes the proof as one unit. Counted one by one, a traitor's CHECKPOINT would lose against its earlier, false one. */
+  private handleStableProof({ sequence, digest, proof }: StableProof): void {
+    this.learnStable({ sequence, digest, proof });
+    this.propose();
+  }
+
   private checkStable(sequence: number, digest: Digest): void {
     const proof = this.checkpointVotes.for(sequence, digest);
     if (proof.length >= this.quorums.quorum) this.learnStable({ sequence, digest, proof });
@@ -1047,21 +1061,24 @@ export class Pbft implements Protocol<PbftMessage> {
 
   /**
    * Resends what a replica lacks, if it lacked the same in its last STATUS. After only one STATUS, the messages may
-   * still be in flight.
+   * still be in flight. If that does not help, a traitor may withhold its part of a quorum. Then the replica gets what
+   * needs no traitor: the proof of the stable checkpoint, and the decisions after it.
    */
   private handleStatus(status: Status): void {
     const { replica, view, active, stable, executed } = status;
-    const before = this.lastStatuses.get(replica);
-    this.lastStatuses.set(replica, status);
+    const own = { stable: this.provenCheckpoint.sequence, executed: this.executed };
+    const { before, needsProof, needsDecisions } = this.peerStatuses.add(status, own);
     if (before === undefined) return;
     if (stable === before.stable) this.resendCheckpoints(replica, stable);
+    if (needsProof) this.relayProof(replica);
     if (view !== before.view || active !== before.active) return;
     const isBehind = view < this.view || (view === this.view && !active);
     if (isBehind) this.resendView(replica);
     // First the other replica must enter this view. Its next STATUS shows what it still lacks.
     if (executed !== before.executed || (isBehind && this.active)) return;
-    if (view === this.view && active && this.active) this.resendVotes(status);
-    else this.sendDecisions(status);
+    const isInThisView = view === this.view && active && this.active;
+    if (isInThisView) this.resendVotes(status);
+    if (!isInThisView || needsDecisions) this.sendDecisions(status);
   }
 
   /** Resends this replica's CHECKPOINTs above `stable`, the other replica's stable checkpoint. */
@@ -1071,6 +1088,12 @@ export class Pbft implements Protocol<PbftMessage> {
       if (sequence > this.stable.sequence && this.bugs.strikes('resendsOnlyStable')) continue;
       this.sendWhenDurable(to, this.statement<Checkpoint>({ type: 'Checkpoint', sequence, digest }));
     }
+  }
+
+  private relayProof(to: NodeId): void {
+    if (this.bugs.strikes('relaysNoProof') || this.bugs.strikes('ignoresLaggards')) return;
+    const { sequence, digest, proof } = this.provenCheckpoint;
+    this.sendWhenDurable(to, { type: 'StableProof', sequence, digest, proof });
   }
 
   private resendView(to: NodeId): void {
@@ -1096,9 +1119,9 @@ export class Pbft implements Protocol<PbftMessage> {
   }
 
   /**
-   * Reports executed batches to a replica that cannot use votes, because it is not active in this view. While it lags,
-   * a client that needs replies from a quorum may wait for it (Berger et al., "Making Reads in BFT State Machine
-   * Replication Fast, Linearizable, and Live", 2021).
+   * Reports executed batches to a replica that cannot use votes: it is not active in this view, has accepted another
+   * batch, or gets too few of them. While it lags, a client that needs replies from a quorum may wait for it (Berger et
+   * al., "Making Reads in BFT State Machine Replication Fast, Linearizable, and Live", 2021).
    */
   private sendDecisions({ replica: to, executed }: Status): void {
     const last = Math.min(this.executed, executed + RESENT_AT_ONCE);

@@ -41,6 +41,8 @@ function hasShape(message: Fields, limits: Limits): boolean {
       return isVote(message, limits, 6);
     case 'Checkpoint':
       return isCheckpoint(message, limits);
+    case 'StableProof':
+      return hasNoMore(message, 4) && hasProof(message, limits);
     case 'ViewChange':
       return isViewChange(message, limits);
     case 'NewView':
@@ -70,9 +72,7 @@ function hasShape(message: Fields, limits: Limits): boolean {
     case 'StateChunk':
       return (
         hasNoMore(message, 7) &&
-        isCount(message.sequence) &&
-        isText(message.digest) &&
-        isListOf(message.proof, limits.nodes.size, (item) => isCheckpoint(item, limits)) &&
+        hasProof(message, limits) &&
         isCount(message.offset) &&
         typeof message.data === 'string' &&
         message.data.length <= MAX_CHUNK &&
@@ -138,6 +138,13 @@ function isCheckpoint(value: unknown, limits: Limits): boolean {
     isCount(value.sequence) &&
     isText(value.digest) &&
     isStatement(value, limits, 5)
+  );
+}
+
+/** For messages that name a checkpoint and carry its proof. */
+function hasProof({ sequence, digest, proof }: Fields, limits: Limits): boolean {
+  return (
+    isCount(sequence) && isText(digest) && isListOf(proof, limits.nodes.size, (item) => isCheckpoint(item, limits))
   );
 }
 

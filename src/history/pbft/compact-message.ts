@@ -10,7 +10,7 @@ const compacted = new WeakMap<object, object>();
  * the rest follows from what it certifies.
  */
 export function compactMessage(message: object): object | undefined {
-  if (!('auth' in message || 'requests' in message || ('proof' in message && 'offset' in message))) return undefined;
+  if (!('auth' in message || 'requests' in message || ('proof' in message && 'sequence' in message))) return undefined;
   let compact = compacted.get(message);
   if (compact === undefined) {
     compact = compactFields(message);
@@ -28,6 +28,8 @@ function compactFields(message: object): object {
     case 'PrePrepare':
     case 'Batch':
       return Array.isArray(fields.requests) ? { ...fields, requests: fields.requests.map(requestOf) } : fields;
+    case 'StableProof':
+      return { ...fields, proof: authorsOf(fields.proof, fields) };
     case 'StateChunk': {
       const { data } = fields;
       const size = typeof data === 'string' && !/^\d+ characters$/.test(data) ? `${data.length} characters` : data;

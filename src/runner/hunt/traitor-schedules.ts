@@ -110,6 +110,11 @@ const LONER_RESTARTS: readonly DirectedNemesis[] = [
   { name: 'power', options: { target: 'all' }, lastsMs: [1, 50], pausesMs: [1000, 2500] },
 ];
 
+/** Traitors stay, and tell no lie. Their votes complete the quorums of some nodes, and the others must do without them. */
+function keepsSilent(options: Readonly<Record<string, string>>): DirectedNemesis {
+  return { name: 'byzantine', options: { stay: 'true', ...options }, ...THROUGHOUT, favours: { reads: 'read-only' } };
+}
+
 /** Schedules for systems that tolerate traitors, each as often as it is drawn. */
 export const TRAITOR_SCHEDULES: readonly (readonly DirectedNemesis[])[] = [
   FIRST_LEADER_LIES,
@@ -202,4 +207,14 @@ export const TRAITOR_SCHEDULES: readonly (readonly DirectedNemesis[])[] = [
       rounds: 1,
     },
   ],
+  // The first leader leaves nodes behind, whose replies the clients need.
+  [{ ...keepsSilent({ behaviour: 'mute', nodes: 'n1' }), outrunsLog: true }],
+  // Nodes that traitors shun fall behind, and restart while they catch up.
+  [
+    keepsSilent({ behaviour: 'mute+withhold' }),
+    { ...LAGGARD, outrunsLog: true },
+    { name: 'power', options: { target: 'one', cue: 'message' }, lastsMs: [1, 50], pausesMs: [300, 1500] },
+  ],
+  // Traitors take part in elections only towards some nodes.
+  [{ ...keepsSilent({ behaviour: 'withhold' }), lastsMs: [500, 3000] }, LEADERS_FALL],
 ];

@@ -1,4 +1,4 @@
-import { expect, it } from 'vitest';
+import { describe, expect, it } from 'vitest';
 import { CatchUp } from '../../../src/checkers/catch-up.js';
 import type { NodeStatus, RunEvent } from '../../../src/history/events.js';
 import type { Fault } from '../../../src/ports/faults.js';
@@ -62,16 +62,18 @@ it('what only one of three nodes has is not demanded of the others', () => {
   expect(checker.conclude()).toMatchObject({ verdict: 'valid', facts: { commitIndex: 7 } });
 });
 
-const TRAITOR: Fault = { kind: 'byzantine', nodes: ['n1'], behaviour: 'silent', against: [] };
 const CUT: Fault = { kind: 'cut', links: [{ from: 'n1', to: 'n3' }] };
 
 it.each<[string, RunEvent[]]>([
   ['cut was never healed', [fault(0, 0, 'inject', CUT)]],
   ['a probe did not confirm the end of cut', [fault(0, 0, 'inject', CUT), fault(1, 1, 'heal', CUT, false)]],
-  ['a traitor may keep a node behind', [fault(0, 0, 'inject', TRAITOR), fault(1, 1, 'heal', TRAITOR)]],
   ['the leader changed too often', [leads(30_000, 'n2', 9)]],
 ])('nothing is judged if %s', (reason, events) => {
-  expect(watch(...STUCK, ...events).conclude()).toMatchObject({ verdict: 'valid', summary: `Not judged: ${reason}.` });
+  expect(watch(...STUCK, ...events).conclude()).toMatchObject({
+    verdict: 'valid',
+    caveat: 'not-judged',
+    summary: `Not judged: ${reason}.`,
+  });
 });
 
 it('a node that is not added again is a violation only if it got nothing while no other fault was in force', () => {
@@ -85,4 +87,44 @@ it('a node that is not added again is a violation only if it got nothing while n
   expect(kinds(reports(30, 'n3', 900))).toEqual([]);
   expect(kinds(fault(0, 0, 'inject', CUT, true, 2))).toEqual([]);
   expect(kinds(fault(0, 0, 'inject', CUT, true, 2), fault(30, 30, 'heal', CUT, true, 2))).toEqual([]);
+});
+
+describe('with traitors', () => {
+  const treason = (...nodes: string[]): Fault => ({ kind: 'byzantine', nodes, behaviour: 'mute', against: [] });
+
+  /** The nodes n1, n2, … report these indexes to the end. */
+  function judged(indexes: readonly number[], ...faults: RunEvent[]) {
+    const nodes = indexes.map((_, place) => `n${place + 1}`);
+    const checker = new CatchUp(nodes, 40_000);
+    const all = (atS: number) => indexes.map((index, place) => reports(atS, `n${place + 1}`, index));
+    for (const event of [...all(0), ...faults, ...all(1), phase(2000, 'final'), ...all(43)]) checker.observe(event);
+    return checker.conclude();
+  }
+  const stays = (...nodes: string[]) => fault(0, 0, 'inject', treason(...nodes));
+
+  it('an honest node must catch up, whether the traitor stays or not', () => {
+    const summary =
+      'n4 stayed at commit index 7 with n1 as a traitor and after all other faults were healed, although n2 and n3 had reached 50.';
+    expect(judged([50, 50, 50, 7], stays('n1'))).toMatchObject({ verdict: 'invalid', summary });
+    expect(judged([50, 50, 50, 7], stays('n1'), fault(1, 1, 'heal', treason('n1'))).verdict).toBe('invalid');
+  });
+
+  it('f+1 honest nodes set the goal, even if they are fewer than half of all', () => {
+    const { anomalies } = judged([0, 0, 50, 50, 50, 7, 7], stays('n1', 'n2'));
+    expect(anomalies.map(({ nodes }) => nodes)).toEqual([['n6'], ['n7']]);
+  });
+
+  it('a traitor need not catch up, and does not raise the goal', () => {
+    expect(judged([0, 50, 50, 50], stays('n1')).summary).toBe(
+      'After all faults, every honest node reached commit index 50.',
+    );
+    expect(judged([50, 50, 7, 7], stays('n1'))).toMatchObject({ verdict: 'valid', facts: { commitIndex: 7 } });
+  });
+
+  it('nothing is judged if more nodes have been traitors than the cluster tolerates', () => {
+    expect(judged([50, 50, 50, 7], stays('n1'), stays('n2'))).toMatchObject({
+      caveat: 'not-judged',
+      summary: 'Not judged: there were more traitors than the 1 that 4 nodes tolerate.',
+    });
+  });
 });

@@ -102,15 +102,16 @@ export class CheckpointFacts {
 
   private failVote(cluster: Replicas, { by, digest, told, timeUs }: CountedVote): void {
     const { sequence } = this;
+    const other = this.holders.find((holder) => holder.replica === by)?.digest;
     cluster.suspect(
       'StableCheckpointCert',
       by,
-      `${told.id} counts ${by.id} for checkpoint ${sequence}, but ${by.id} never had it`,
+      `${told.id} counts ${by.id} for checkpoint ${sequence}, but ${by.id} ${other === undefined ? 'never had it' : 'had it with another digest'}`,
       [told, by],
       timeUs,
       [
         `${showTime(timeUs)}: checkpoint ${sequence} with digest ${digest} became stable at ${told.id}, which counted a CHECKPOINT from ${by.id}.`,
-        `${by.id} is honest and never had that checkpoint.`,
+        `${by.id} is honest and ${other === undefined ? 'never had that checkpoint' : `had that checkpoint with digest ${other}`}.`,
       ],
     );
   }

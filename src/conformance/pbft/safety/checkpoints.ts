@@ -31,14 +31,16 @@ export function stabilizeCheckpoint(
     const voter = cluster.named(id);
     if (voter === undefined) continue;
     if (voter !== replica && !replica.checkpointVotes.mayHave(sequence, digest, voter.place)) {
+      const came = replica.checkpointVotes.mismatch(sequence, digest, voter.place);
+      const vote = `CHECKPOINT for ${sequence} from ${voter.id}`;
       cluster.report(
         'StableCheckpointCert',
-        `${replica.id} counts a CHECKPOINT for ${sequence} from ${voter.id} that it never received`,
+        `${replica.id} counts a ${vote}${came ? `, but received it ${came.brief}` : ' that it never received'}`,
         [replica, voter],
         timeUs,
         [
-          `${replica.id} had received no CHECKPOINT for ${sequence} from ${voter.id} with digest ${digest}, not even in a proof.`,
-          `${showTime(timeUs)}: it counted one.`,
+          `${replica.id} had received ${came ? `a ${vote} ${came.exact}` : `no ${vote}, not even in a proof`}.`,
+          `${showTime(timeUs)}: it counted one with digest ${digest}.`,
         ],
       );
     }

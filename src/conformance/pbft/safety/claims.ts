@@ -1,5 +1,6 @@
 import { type Micros, showTime } from '../../../kernel/units.js';
 import { NONE } from '../../trace-reader.js';
+import { mismatchOf } from '../mismatch.js';
 import type { Replica } from './replica.js';
 import type { Replicas } from './replicas.js';
 import type { SafetyRule } from './rules.js';
@@ -39,21 +40,23 @@ export function settleClaims(cluster: Replicas, facts: SequenceFacts, isEnd: boo
   }
 }
 
-function fail(cluster: Replicas, { sequence }: SequenceFacts, open: Claim): void {
+function fail(cluster: Replicas, facts: SequenceFacts, open: Claim): void {
+  const { sequence } = facts;
   const { rule, by, what, view, digest, told, timeUs } = open;
   // A replica with a later stable checkpoint need not prepare this any more.
   if (what === PREPARED && by.stable >= sequence) return;
+  const did = mismatchOf(open, facts.allDone(by, what));
   cluster.suspect(
     rule,
     by,
     by === told
-      ? `${told.id} committed sequence number ${sequence} in view ${view} without having prepared it`
-      : `${told.id} counts ${by.id} for sequence number ${sequence}${inView(view)}, but ${by.id} never ${DEEDS[what]}`,
+      ? `${told.id} committed sequence number ${sequence} in view ${view} ${did ? `after having prepared it ${did.brief}` : 'without having prepared it'}`
+      : `${told.id} counts ${by.id} for sequence number ${sequence}${inView(view)}, but ${by.id} ${did ? `${DEEDS[what]} only ${did.brief}` : `never ${DEEDS[what]}`}`,
     [told, by],
     timeUs,
     [
       `${showTime(timeUs)}: ${told.id} considered sequence number ${sequence}${inView(view)} with digest ${digest} ${phaseOf(what)}, and counted ${by.id} for it.`,
-      `${by.id} is honest, and its trace does not show that it ${DEEDS[what]}.`,
+      `${by.id} is honest, and its trace ${did ? `shows that it ${DEEDS[what]} ${did.exact}` : `does not show that it ${DEEDS[what]}`}.`,
     ],
   );
 }

@@ -3,11 +3,12 @@ import { type Micros, showTime } from '../../../kernel/units.js';
 import { NONE } from '../../trace-reader.js';
 import { claim } from './claims.js';
 import type { PbftCluster } from './cluster.js';
+import { checkReceived } from './received-votes.js';
 import type { Replica } from './replica.js';
 import { sameRequests } from './request-facts.js';
 import { requestsWords } from './request-words.js';
 import { DECISION_HEARD, EXECUTED, type Execution, type SequenceFacts } from './sequence.js';
-import { decide, distinct, unheard } from './slots.js';
+import { decide, distinct } from './slots.js';
 
 /** AppliedContiguous, Agreement, ExactlyOnce, Validity and StateHash. */
 export function execute(
@@ -65,9 +66,7 @@ export function learnDecision(
   for (const id of by) {
     const voter = cluster.named(id);
     if (voter === undefined) continue;
-    if (!facts.mayHaveHeard(replica, voter.place, NONE, digest, DECISION_HEARD)) {
-      unheard(cluster, 'DecisionAuthentic', replica, voter, 'DECIDED', decision, timeUs);
-    }
+    checkReceived(cluster, facts, replica, voter, DECISION_HEARD, decision, timeUs);
     claim(cluster, facts, 'DecisionAuthentic', voter, EXECUTED, decision, replica, timeUs);
   }
   decide(cluster, facts, { digest, by: replica, timeUs, how: 'learnt' });

@@ -2,6 +2,7 @@ import { type Micros, showTime } from '../../../kernel/units.js';
 import { type CheckpointVote, readNewView, readStateProof, readViewChange, type ViewChangeRef } from '../message.js';
 import type { PbftReader } from '../reader.js';
 import type { PbftCluster } from './cluster.js';
+import { isFarAhead } from './received-votes.js';
 import type { Replica } from './replica.js';
 import {
   ACCEPTED,
@@ -13,9 +14,6 @@ import {
   PREPARED,
   PROPOSAL_HEARD,
 } from './sequence.js';
-
-/** How far above a replica's stable checkpoint votes are kept if L is unknown. */
-const HEARD_ABOVE = 4096;
 
 /** Checks a message that a replica sends. Messages of others that it forwards are not checked. */
 export function send(cluster: PbftCluster, replica: Replica, reader: PbftReader): void {
@@ -139,6 +137,9 @@ export function receive(cluster: PbftCluster, replica: Replica, reader: PbftRead
     case 'NewView':
       for (const { proof } of readNewView(reader.message)?.viewChanges ?? []) hearProof(replica, reader, proof);
       break;
+    case 'StableProof':
+      hearRelayedProof(cluster, replica, reader);
+      break;
     case 'StateChunk':
       hearProof(replica, reader, readStateProof(reader.message));
       break;
@@ -148,8 +149,15 @@ export function receive(cluster: PbftCluster, replica: Replica, reader: PbftRead
 function hear(cluster: PbftCluster, replica: Replica, reader: PbftReader, what: number): void {
   const { author, view, sequence, digest } = reader;
   if (author < 0 || sequence <= replica.stable) return;
-  if (sequence > replica.proved + 2 * (cluster.window ?? HEARD_ABOVE)) return;
+  if (isFarAhead(cluster, replica, sequence)) return;
   cluster.sequence(sequence)?.hears(replica, author, view, digest, what);
+}
+
+/** InstallStable: a relayed proof moves the watermarks, so a quorum must have taken its checkpoint. */
+function hearRelayedProof(cluster: PbftCluster, replica: Replica, reader: PbftReader): void {
+  const { sequence, digest, timeUs } = reader;
+  if (sequence <= replica.stable || !replica.checkpointVotes.addRelayed(reader)) return;
+  cluster.checkpoint(sequence)?.relies(cluster, { replica, digest, timeUs, did: 'accepted a proof of checkpoint' });
 }
 
 function hearProof(replica: Replica, reader: PbftReader, proof: readonly CheckpointVote[] | undefined): void {

@@ -104,6 +104,11 @@ export class SequenceFacts {
     return undefined;
   }
 
+  /** The views and digests for which it did `what`. */
+  allDone({ place }: Replica, what: number): Act[] {
+    return withBits(this.acts[place], what);
+  }
+
   /** `replica` restarts: it may have forgotten what it had not told others. */
   restart({ place }: Replica): void {
     for (let act = this.acts[place]; act !== undefined; act = act.next) {
@@ -121,6 +126,11 @@ export class SequenceFacts {
     else if (lengthOf(first) < HEARD) this.hearsay[place] = { view, digest, what, next: first };
   }
 
+  /** The views and digests for which `listener` received `what` from the replica at place `author`. */
+  allHeard(listener: Replica, author: number, what: number): Act[] {
+    return withBits(this.hearsay[listener.place * this.size + author], what);
+  }
+
   /** Whether `listener` may have received this. True if too much was received to keep it all. */
   mayHaveHeard(listener: Replica, author: number, view: number, digest: string, what: number): boolean {
     const first = this.hearsay[listener.place * this.size + author];
@@ -133,6 +143,12 @@ function find(first: Act | undefined, view: number, digest: string): Act | undef
   let act = first;
   while (act !== undefined && (act.view !== view || act.digest !== digest)) act = act.next;
   return act;
+}
+
+function withBits(first: Act | undefined, what: number): Act[] {
+  const acts: Act[] = [];
+  for (let act = first; act !== undefined; act = act.next) if ((act.what & what) !== 0) acts.push(act);
+  return acts;
 }
 
 function lengthOf(first: Act | undefined): number {

@@ -2,8 +2,9 @@ import type { PbftStep } from '../../../history/pbft/steps.js';
 import { count } from '../../../kernel/count.js';
 import type { NodeId } from '../../../kernel/ids.js';
 import { type Micros, showTime } from '../../../kernel/units.js';
-import { claim, inView } from './claims.js';
+import { claim } from './claims.js';
 import type { PbftCluster } from './cluster.js';
+import { checkReceived } from './received-votes.js';
 import type { Replica } from './replica.js';
 import type { SafetyRule } from './rules.js';
 import {
@@ -80,10 +81,7 @@ export function prepared(cluster: PbftCluster, replica: Replica, step: Step<'Pre
     const voter = cluster.named(id);
     if (voter === undefined || voter === replica) continue;
     const isPrimary = voter === primary;
-    const heard = isPrimary
-      ? hasProposal(replica, facts, step, primary)
-      : facts.mayHaveHeard(replica, voter.place, view, digest, PREPARE_HEARD);
-    if (!heard) unheard(cluster, 'QuorumAuth', replica, voter, isPrimary ? 'pre-prepare' : 'PREPARE', step, timeUs);
+    checkReceived(cluster, facts, replica, voter, isPrimary ? PROPOSAL_HEARD : PREPARE_HEARD, step, timeUs);
     claim(cluster, facts, 'QuorumAuth', voter, isPrimary ? ACCEPTED : PREPARE_SENT, step, replica, timeUs);
   }
 }
@@ -128,9 +126,7 @@ export function committedLocal(
     const voter = cluster.named(id);
     if (voter === undefined) continue;
     if (voter !== replica) {
-      if (!facts.mayHaveHeard(replica, voter.place, view, digest, COMMIT_HEARD)) {
-        unheard(cluster, 'CommitAuthentic', replica, voter, 'COMMIT', step, timeUs);
-      }
+      checkReceived(cluster, facts, replica, voter, COMMIT_HEARD, step, timeUs);
       claim(cluster, facts, 'CommitAuthentic', voter, COMMIT_SENT, step, replica, timeUs);
     }
     claim(cluster, facts, 'CommittedImpliesPrepared', voter, PREPARED, step, replica, timeUs);
@@ -226,40 +222,6 @@ function withinWatermarks(cluster: PbftCluster, replica: Replica, sequence: numb
     [
       `The low watermark of ${replica.id}, its stable checkpoint, was ${stable}.`,
       `${showTime(timeUs)}: it accepted a pre-prepare for sequence number ${sequence}${sequence > high ? `. The high watermark was ${high}` : ''}.`,
-    ],
-  );
-}
-
-/** Whether `replica` received this proposal of the primary, as a pre-prepare or in a NEW-VIEW. */
-function hasProposal(
-  replica: Replica,
-  facts: SequenceFacts,
-  { view, sequence, digest }: Slot,
-  primary: Replica,
-): boolean {
-  const { entered } = replica;
-  if (entered.view === view && entered.proposals.get(sequence) === digest) return true;
-  return facts.mayHaveHeard(replica, primary.place, view, digest, PROPOSAL_HEARD);
-}
-
-/** Reports that `replica` counted a message of `voter` that it never received. */
-export function unheard(
-  cluster: PbftCluster,
-  rule: SafetyRule,
-  replica: Replica,
-  voter: Replica,
-  what: string,
-  { view, sequence, digest }: Slot,
-  timeUs: Micros,
-): void {
-  cluster.report(
-    rule,
-    `${replica.id} counts a ${what} from ${voter.id} for sequence number ${sequence}${inView(view)} that it never received`,
-    [replica, voter],
-    timeUs,
-    [
-      `${replica.id} had received no ${what} from ${voter.id} for sequence number ${sequence}${inView(view)} with digest ${digest}.`,
-      `${showTime(timeUs)}: it counted one.`,
     ],
   );
 }

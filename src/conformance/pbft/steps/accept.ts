@@ -2,6 +2,7 @@ import type { PbftStep } from '../../../history/pbft/steps.js';
 import { count } from '../../../kernel/count.js';
 import type { Micros } from '../../../kernel/units.js';
 import { NULL_DIGEST, readMissing, readRequests } from '../message.js';
+import { whatCame } from '../mismatch.js';
 import type { PbftReader } from '../reader.js';
 import type { StepContext } from './context.js';
 import { notesAccepted } from './forgeries.js';
@@ -75,9 +76,12 @@ function acceptProblem(
       return { rule: RULES.prePrepare, allowed: `only the next sequence number, ${next}, because it is the primary` };
     return digest === NULL_DIGEST ? { rule: RULES.prePrepare, allowed: 'only requests from clients' } : undefined;
   }
-  return slot?.proposals.mayCount(primary.place, view, digest) === true
-    ? undefined
-    : { rule, allowed: `only a pre-prepare that it received from ${primary.id}` };
+  if (slot?.proposals.mayCount(primary.place, view, digest)) return undefined;
+  const author = context.replicas.find(({ place }) => slot?.proposals.mayCount(place, view, digest));
+  const came = author
+    ? `this one came from ${author.id}`
+    : whatCame([primary.id], () => slot?.proposals.mismatch(primary.place, { view, digest }), replica.restarted);
+  return { rule, allowed: `only a pre-prepare that it received from ${primary.id}; ${came}` };
 }
 
 /** A replica receives a batch that it lacked: it had accepted its digest, or others had executed it. */

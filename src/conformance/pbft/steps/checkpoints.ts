@@ -1,5 +1,7 @@
 import type { PbftStep } from '../../../history/pbft/steps.js';
 import type { Micros } from '../../../kernel/units.js';
+import { whatCame } from '../mismatch.js';
+import type { PbftReader } from '../reader.js';
 import type { StepContext } from './context.js';
 import { demand } from './demands.js';
 import { notesCheckpoint } from './forgeries.js';
@@ -45,6 +47,7 @@ export function stabilizeCheckpoint(
       voter === undefined || (voter !== replica && !replica.checkpointVotes.mayHave(sequence, digest, voter.place))
     );
   });
+  const mismatchFor = (id: string) => replica.checkpointVotes.mismatch(sequence, digest, context.reader.placeOf(id));
   const { quorum } = context.quorums;
   const own = replica.checkpoints.get(sequence) ?? replica.earlierCheckpoints.get(sequence);
   const allowed =
@@ -57,7 +60,7 @@ export function stabilizeCheckpoint(
           : new Set(by).size < quorum
             ? `to declare it stable only with CHECKPOINTs from ${quorum} replicas`
             : unheard.length > 0
-              ? `to count only CHECKPOINTs that it received; it received none from ${unheard.join(', ')}`
+              ? `to count only CHECKPOINTs that it received; ${whatCame(unheard, mismatchFor)}`
               : undefined;
   if (allowed !== undefined) {
     const did = `declared checkpoint ${sequence} stable with ${by.join(', ') || 'no replica'}`;
@@ -83,7 +86,7 @@ export function installState(
     sequence <= replica.executed
       ? `only a state after sequence number ${replica.executed}`
       : count < quorums.quorum
-        ? `only a state that ${quorums.quorum} replicas have signed; it had received signatures from ${voters.length}`
+        ? `only a state that ${quorums.quorum} replicas have signed; it had received signatures from ${voters.length} for that digest`
         : undefined;
   if (allowed !== undefined) {
     const did = `installed the state of checkpoint ${sequence} with digest ${digest}`;
@@ -116,6 +119,20 @@ export function countCheckpoint(
   votes[author] ??= digest;
   const own = replica.checkpoints.get(sequence);
   if (own !== undefined) demandStable(context, replica, sequence, own, timeUs);
+}
+
+/** A relayed proof counts as one unit, whatever its authors have sent the replica before. */
+export function hearRelayedProof(context: StepContext, replica: StepReplica, reader: PbftReader): void {
+  const { sequence, digest, timeUs } = reader;
+  if (sequence <= replica.stable || !replica.checkpointVotes.addRelayed(reader)) return;
+  if (replica.checkpoints.get(sequence) !== digest) return;
+  demand(context, replica, {
+    rule: RULES.handleCheckpoint,
+    timeUs,
+    verb: `declare checkpoint ${sequence} stable`,
+    after: 'a proof with the CHECKPOINTs of a quorum',
+    isMet: () => replica.stable >= sequence,
+  });
 }
 
 /** The replica must declare a checkpoint stable once it has the CHECKPOINTs of a quorum of honest replicas. */

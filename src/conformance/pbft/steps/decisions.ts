@@ -1,5 +1,6 @@
 import type { PbftStep } from '../../../history/pbft/steps.js';
 import type { Micros } from '../../../kernel/units.js';
+import { whatCame } from '../mismatch.js';
 import type { PbftReader } from '../reader.js';
 import type { StepContext } from './context.js';
 import type { StepReplica } from './replica.js';
@@ -46,9 +47,9 @@ function learnProblem(
     const voter = context.named(id);
     return voter === undefined || !slot.decisions.mayCount(voter.place, NO_VIEW, digest);
   });
-  return unheard.length === 0
-    ? undefined
-    : `only a decision with DECIDED messages that it received; it received none from ${unheard.join(', ')}`;
+  if (unheard.length === 0) return undefined;
+  const mismatchFor = (id: string) => slot.decisions.mismatch(context.reader.placeOf(id), { view: NO_VIEW, digest });
+  return `only a decision with DECIDED messages that it received; ${whatCame(unheard, mismatchFor, replica.restarted)}`;
 }
 
 /** A replica reports only decisions that it has executed. */

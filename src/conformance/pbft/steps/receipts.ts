@@ -1,4 +1,5 @@
 import type { Micros } from '../../../kernel/units.js';
+import type { PbftReader } from '../reader.js';
 import type { StepContext } from './context.js';
 import type { StepReplica } from './replica.js';
 import { RULES } from './rules.js';
@@ -11,7 +12,10 @@ interface Unsaid {
   readonly listener: StepReplica;
   readonly author: StepReplica;
   readonly digest: number;
+  /** The message in words: "Prepare for sequence number 3 in view 0 with digest 5f2a". */
   readonly what: string;
+  /** The replica from which it came. */
+  readonly carrier: StepReplica | undefined;
   readonly eventNumber: number;
   readonly timeUs: Micros;
   /** The listener's state when it received the message. */
@@ -37,7 +41,8 @@ export class Receipts {
       listener,
       author,
       digest,
-      what,
+      what: `${what}${contentInWords(context.reader)}`,
+      carrier: context.at(context.reader.peer),
       eventNumber,
       timeUs: context.reader.timeUs,
       before: listener.describe(),
@@ -61,7 +66,7 @@ export class Receipts {
     for (const unsaid of this.waiting) if (!this.context.sent.has(unsaid.digest)) this.fail(unsaid);
   }
 
-  private fail({ listener, author, what, eventNumber, timeUs, before }: Unsaid): void {
+  private fail({ listener, author, what, carrier, eventNumber, timeUs, before }: Unsaid): void {
     this.context.suspects({
       replica: listener,
       of: [author],
@@ -72,8 +77,14 @@ export class Receipts {
         eventNumber,
         before,
         allowed: `only messages that ${author.id} sent, because it is honest`,
-        did: `received a ${what} from ${author.id} that ${author.id} never sent`,
+        did: `received ${carrier && carrier !== author ? `from ${carrier.id}, in the name of ${author.id},` : `from ${author.id}`} a ${what} that ${author.id} never sent`,
       },
     });
   }
+}
+
+/** The author may have sent a message of the same type with other content. */
+function contentInWords({ view, sequence, digest }: PbftReader): string {
+  if (sequence < 0) return ` for view ${view}`;
+  return ` for sequence number ${sequence}${view < 0 ? '' : ` in view ${view}`} with digest ${digest}`;
 }

@@ -1,7 +1,7 @@
 import type { Micros } from '../../../kernel/units.js';
 import { type CheckpointVote, readNewView, readStateProof, readViewChange } from '../message.js';
 import type { PbftReader } from '../reader.js';
-import { countCheckpoint } from './checkpoints.js';
+import { countCheckpoint, hearRelayedProof } from './checkpoints.js';
 import type { StepContext } from './context.js';
 import { NO_VIEW } from './decisions.js';
 import { demand } from './demands.js';
@@ -64,6 +64,9 @@ export function receive(context: StepContext, replica: StepReplica, reader: Pbft
         replica.checkpointVotes.add(sequence, digest, author, true);
         countCheckpoint(context, replica, author, sequence, digest, timeUs);
       }
+      break;
+    case 'StableProof':
+      hearRelayedProof(context, replica, reader);
       break;
     case 'ViewChange':
       hearViewChange(context, replica, reader, receipts);

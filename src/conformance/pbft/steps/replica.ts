@@ -102,7 +102,7 @@ export class StepReplica {
   /** The latest view that it has entered, also before a restart. */
   enteredView = 0;
   /** By the sender's place: the last STATUS that it received. */
-  lastStatuses: StatusRef[] = [];
+  lastStatuses: (StatusRef | undefined)[] = [];
   owed = new OwedMessages();
   /** Digests of the batches that it lacks and has not asked for, with the number of STATUS messages that omitted each. */
   readonly unasked = new Map<string, number>();

@@ -9,12 +9,14 @@ import { PREPARED, type StepSlot } from './slot.js';
 type Lacked = readonly [key: string, what: string];
 
 /** Thesis §4.5: what another replica lacks in two STATUS messages in a row must be sent to it again. */
-export function hearStatus(context: StepContext, replica: StepReplica, { author, message, timeUs }: PbftReader): void {
+export function hearStatus(context: StepContext, replica: StepReplica, reader: PbftReader): void {
+  const { author, peer, message, timeUs } = reader;
   const told = context.options.isReference && author >= 0 ? readStatus(message) : undefined;
   if (told === undefined) return;
   const before = replica.lastStatuses[author];
-  replica.lastStatuses[author] = told;
-  if (before === undefined) return;
+  // A replica may ignore a STATUS that a traitor replays, or take it for the latest one.
+  replica.lastStatuses[author] = peer === author ? told : undefined;
+  if (before === undefined || peer !== author) return;
   const lacked = told.stable === before.stable ? checkpointsAbove(replica, told.stable) : [];
   if (told.view === before.view && told.active === before.active) {
     const isBehind = told.view < replica.view || (told.view === replica.view && !told.active);

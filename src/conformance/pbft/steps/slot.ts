@@ -1,3 +1,5 @@
+import { type Content, type Mismatch, mismatchOf } from '../mismatch.js';
+
 /** Bits for what a replica did with one digest in one view of a sequence number. */
 export const ACCEPTED = 1;
 export const PREPARED = 2;
@@ -66,6 +68,11 @@ export class PhaseVotes {
     const votes = this.votes[voter];
     if (votes === undefined) return false;
     return votes.length === REMEMBERED || votes.some((vote) => vote.view === view && vote.digest === digest);
+  }
+
+  /** How the vote that did come from the voter differs from `counted`. Undefined if none came. */
+  mismatch(voter: number, counted: Content): Mismatch | undefined {
+    return mismatchOf(counted, this.votes[voter] ?? []);
   }
 
   /** Number of votes that the receiver must count: of voters that sent no other vote for this view or a later one. */

@@ -1,6 +1,7 @@
 import type { PbftStep } from '../../../history/pbft/steps.js';
 import type { NodeId } from '../../../kernel/ids.js';
 import type { Micros } from '../../../kernel/units.js';
+import { whatCame } from '../mismatch.js';
 import type { StepContext } from './context.js';
 import type { StepReplica } from './replica.js';
 import { RULES } from './rules.js';
@@ -105,11 +106,13 @@ function uncounted(
   what: string,
   except?: StepReplica,
 ): string | undefined {
-  let wrong = '';
+  let wrong: NodeId[] | undefined;
   for (const id of by) {
     const voter = context.named(id);
     if (voter !== undefined && (voter === replica || voter === except)) continue;
-    if (voter === undefined || !votes.mayCount(voter.place, view, digest)) wrong += wrong === '' ? id : `, ${id}`;
+    if (voter === undefined || !votes.mayCount(voter.place, view, digest)) wrong = [...(wrong ?? []), id];
   }
-  return wrong === '' ? undefined : `to count only a ${what} that it received; it received none from ${wrong}`;
+  if (wrong === undefined) return undefined;
+  const came = whatCame(wrong, (id) => votes.mismatch(context.reader.placeOf(id), { view, digest }), replica.restarted);
+  return `to count only a ${what} that it received; ${came}`;
 }

@@ -9,6 +9,7 @@ import { forgedSender } from './forged-sender.js';
 import { fuzz } from './fuzz.js';
 import type { Hooks } from './hooks.js';
 import { lyingCheckpoint } from './lying-checkpoint.js';
+import { mute } from './mute.js';
 import { replayOldView } from './replay-old-view.js';
 import { selectivelySilent } from './selectively-silent.js';
 import { silent } from './silent.js';
@@ -17,6 +18,7 @@ import { tamperRequest } from './tamper-request.js';
 import type { TraitorTools } from './tools.js';
 import { twin } from './twin.js';
 import { usurp } from './usurp.js';
+import { withhold } from './withhold.js';
 import { wrongDigest } from './wrong-digest.js';
 
 const BEHAVIOURS: Readonly<Record<Behaviour, (tools: TraitorTools) => Hooks>> = {
@@ -37,6 +39,8 @@ const BEHAVIOURS: Readonly<Record<Behaviour, (tools: TraitorTools) => Hooks>> = 
   usurp,
   'stale-certificate': staleCertificate,
   fuzz,
+  mute,
+  withhold,
 };
 
 export function hooksOf(behaviour: Behaviour, tools: TraitorTools): Hooks {

@@ -1,4 +1,4 @@
-import type { Checkpoint, PbftMessage, Proposal, StateChunk } from '../messages.js';
+import type { Checkpoint, PbftMessage, Proposal, StableProof, StateChunk } from '../messages.js';
 import type { Hooks } from './hooks.js';
 import { Memo } from './memo.js';
 import type { TraitorTools } from './tools.js';
@@ -14,8 +14,8 @@ const FAR_AHEAD = 0.25;
 const ABOVE_WINDOW = 0.1;
 
 /**
- * Sends CHECKPOINTs with false digests, some of them far ahead, and sends false state to replicas that ask for it. As
- * primary, it proposes some batches far above the high watermark.
+ * Sends CHECKPOINTs with false digests, some of them far ahead, false proofs to replicas that lag, and false state to
+ * those that ask for it. As primary, it proposes some batches far above the high watermark.
  */
 export function lyingCheckpoint(tools: TraitorTools): Hooks {
   const checkpoints = new Memo<PbftMessage, readonly Checkpoint[]>();
@@ -41,8 +41,18 @@ export function lyingCheckpoint(tools: TraitorTools): Hooks {
     return tools.random.chance(0.5) ? { ...chunk, data } : { ...chunk, data, digest: tools.keys.digest(data) };
   }
 
+  /** The proof of a checkpoint far ahead, in which only the traitor's own signature can be right. */
+  function falseProof(real: StableProof): StableProof {
+    const claim = { sequence: real.sequence + ahead, digest: tools.falseDigest(real.digest) };
+    const proof = real.proof.map((vote) =>
+      vote.replica === tools.id ? tools.alter(vote, claim) : { ...vote, ...claim },
+    );
+    return { ...real, ...claim, proof };
+  }
+
   return {
     send(to, message) {
+      if (message.type === 'StableProof') return [tools.sendFalse(to, falseProof(message))];
       if (message.type === 'Checkpoint') {
         const told = checkpoints.of(message, () => inPlaceOf(message));
         return told.map((each) => (each === message ? { kind: 'send', to, message } : tools.sendFalse(to, each)));

@@ -28,7 +28,7 @@ export function traceTraitors(
   options: ChaosOptions & { readonly size: number },
   observe: (event: TraceEvent) => void,
   count = Math.floor((options.size - 1) / 3),
-  behaviours: readonly Behaviour[] = BEHAVIOURS.filter((name) => name !== 'fuzz'),
+  behaviours: readonly Behaviour[] = BEHAVIOURS.slice(0, BEHAVIOURS.indexOf('fuzz')),
 ): ChaosResult {
   const random = new Random(options.seed).fork('traitors');
   const ids = Array.from({ length: options.size }, (_, index) => `n${index + 1}`);

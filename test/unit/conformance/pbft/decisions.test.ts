@@ -58,7 +58,7 @@ describe('decisions learnt from other replicas, in the steps of PBFT', () => {
     await diverges(
       'LearnDecision',
       [...heard, turns('n2'), ...says('n2', 5, 'x'), decides(['n1', 'n2'])],
-      'it received none from n2',
+      'that of n2 came with digest x',
     );
   });
 

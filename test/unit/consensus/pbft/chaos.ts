@@ -1,4 +1,4 @@
-import type { NodeId } from '../../../../src/kernel/ids.js';
+import { mostTraitors, type NodeId } from '../../../../src/kernel/ids.js';
 import { Random } from '../../../../src/kernel/random.js';
 
 import { Watcher } from './watcher.js';
@@ -27,8 +27,8 @@ export interface ChaosResult {
 }
 
 /**
- * Runs clients under random faults, then heals the faults. No replica may contradict another, and requests after the
- * heal must be answered.
+ * Runs clients under random faults, then heals the faults. No replica may contradict another, requests after the
+ * heal must be answered, and every honest replica must catch up without further requests.
  */
 export function runChaos(options: ChaosOptions): ChaosResult {
   const { seed, faultsMs = 3000, recoveryMs = 30_000, traitors = [], faults = {} } = options;
@@ -112,6 +112,10 @@ export function runChaos(options: ChaosOptions): ChaosResult {
   const unanswered = clients.filter(({ asked }) => asked && asked.believed === undefined).length;
   if (unanswered > 0) watcher.violations.push(`NotRecovered: ${unanswered} clients wait`);
   for (const asked of all) watcher.believed(asked);
+  if (traitors.length <= mostTraitors(world.ids.length)) {
+    const behind = leftBehind(world, correct);
+    if (behind.length > 0) watcher.violations.push(`LeftBehind: ${behind.join(', ')}`);
+  }
   const statuses = correct.map((id) => world.core(id).status());
   return {
     violations: watcher.violations,
@@ -122,4 +126,13 @@ export function runChaos(options: ChaosOptions): ChaosResult {
     statesInstalled: statuses.reduce((sum, { metrics }) => sum + (metrics.pbft_states_installed_total ?? 0), 0),
     world,
   };
+}
+
+/** The replicas that do not reach, within ten seconds, what f+1 of the honest ones have executed. */
+function leftBehind(world: PbftWorld, honest: readonly NodeId[]): NodeId[] {
+  const executedBy = (id: NodeId) => world.core(id).status().commitIndex ?? 0;
+  const goal = honest.map(executedBy).sort((left, right) => right - left)[mostTraitors(world.ids.length)] ?? 0;
+  const behind = () => honest.filter((id) => executedBy(id) < goal);
+  for (let waitedMs = 0; waitedMs < 10_000 && behind().length > 0; waitedMs += 50) world.run(50);
+  return behind();
 }

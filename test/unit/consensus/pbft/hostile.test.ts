@@ -37,7 +37,8 @@ function everythingSaid(world: PbftWorld): Sent[] {
  */
 function saidUnderLoad(world: PbftWorld): Sent[] {
   let isDeaf = false;
-  const isLost = ({ to, message }: Sent) => isDeaf && to === 'n4' && message.type !== 'Status';
+  const isLost = ({ to, message }: Sent) =>
+    to === 'n4' && (message.type === 'Checkpoint' || (isDeaf && message.type !== 'Status'));
   const act = () => {
     const clients = [1, 2, 3].map((number) => world.keys.create(`c${number}`));
     const askAll = (timestamp: number) => {
@@ -206,6 +207,7 @@ describe.each(AUTHENTICATIONS)('a replica with %s, sent more of it than it can k
         'PrePrepare',
         'Prepare',
         'Request',
+        'StableProof',
         'StateChunk',
         'Status',
         'ViewChange',
@@ -286,6 +288,7 @@ describe('a value that is not a message', () => {
 
   it.each<[string, unknown]>([
     ['a piece of state that somebody signed', { ...chunk, replica: 'n2', auth: { macs: null } }],
+    ['a relayed proof that is no list', { type: 'StableProof', sequence: 2, digest: 'd', proof: null }],
     ['a batch that somebody signed', { type: 'Batch', requests: [request], replica: 'n2', auth: request.auth }],
     ['an operation too deep for a text', { ...request, operation: { f: 'write', key: 'x', value: deep } }],
     ['an operation too long', { ...request, operation: { f: 'write', key: 'x', value: 'x'.repeat(70_000) } }],

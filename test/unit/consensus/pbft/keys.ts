@@ -37,3 +37,9 @@ function signatureOf(signer: Principal, text: string): string {
 function macOf(one: Principal, other: Principal, text: string): string {
   return `m${hash32(text, hash32(one < other ? `${one} ${other}` : `${other} ${one}`))}`;
 }
+
+/** Keys that cost almost no time. */
+export const QUICK_KEYS = {
+  keyring: (node: string) => new TestKeyring(node),
+  create: (label: string) => new TestKeyring(label),
+};

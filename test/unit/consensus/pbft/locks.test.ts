@@ -38,7 +38,7 @@ it.each(AUTHENTICATIONS)(
 it('a replica that never gives up a prepared batch stays behind (IBFT without unlocking) until others report their decisions', () => {
   const bugs = { ...NO_BUGS, locksForEver: true };
   expect(executedAfterOrphan('signatures', { ...bugs, tellsNoDecisions: true })).toEqual([]);
-  expect(executedAfterOrphan('signatures', bugs)).toContain('1 in view 2');
+  expect(executedAfterOrphan('signatures', bugs)).toContain('1 in view 1');
 });
 
 /**

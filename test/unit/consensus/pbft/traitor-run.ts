@@ -3,18 +3,12 @@ import { type NodeId, nodeIds } from '../../../../src/kernel/ids.js';
 import { Random } from '../../../../src/kernel/random.js';
 import type { Behaviour, TraitorPlan } from '../../../../src/ports/traitors.js';
 import { type ChaosOptions, type ChaosResult, runChaos } from './chaos.js';
-import { TestKeyring } from './keys.js';
+import { QUICK_KEYS } from './keys.js';
 
 export interface TraitorRunResult extends ChaosResult {
   readonly traitors: readonly NodeId[];
   readonly misdeeds: number;
 }
-
-/** Keys that cost almost no time. */
-const QUICK_KEYS = {
-  keyring: (node: NodeId) => new TestKeyring(node),
-  create: (label: string) => new TestKeyring(label),
-};
 
 export interface TraitorRunOptions extends Partial<ChaosOptions> {
   readonly seed: number;

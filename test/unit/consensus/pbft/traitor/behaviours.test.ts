@@ -58,6 +58,29 @@ describe('selectively-silent', () => {
   });
 });
 
+describe('mute', () => {
+  it('sends nothing to its victims and answers no client', () => {
+    const turned = new Turned(cast, 'mute', ['n2', 'n4']);
+    expect(sends(turned.broadcasts(commit))).toEqual([{ kind: 'send', to: 'n3', message: commit }]);
+    expect(turned.says(answer(a, { type: 'ok' }))).toEqual([]);
+    expect(turned.misdeeds).toBe(3);
+  });
+});
+
+describe('withhold', () => {
+  it('keeps other types of messages from its victim in each turn, and changes none', () => {
+    const messages = [commit, cast.checkpoint('n1', 100, 'state'), cast.viewChange('n1', 1)];
+    const arrived = new Set<string>();
+    for (let seed = 1; seed <= 100; seed++) {
+      const turned = new Turned(cast, 'withhold', ['n2'], seed);
+      const told = messages.flatMap((message) => sentTo('n2', turned.broadcasts(message)));
+      expect(messages).toEqual(expect.arrayContaining(told));
+      arrived.add(told.map(({ type }) => type).join());
+    }
+    expect(arrived.size).toBe(2 ** messages.length);
+  });
+});
+
 describe('wrong-digest', () => {
   it.each([commit, decided])('sends a signed $type for a digest that was never proposed, the same to all', (vote) => {
     const turned = new Turned(cast, 'wrong-digest');
@@ -391,6 +414,13 @@ describe('lying-checkpoint', () => {
       if (told[0]?.type === 'PrePrepare') sequences.add(told[0].sequence);
     }
     expect(sequences).toEqual(new Set([7, 407]));
+  });
+
+  it('relays the proof of a checkpoint far ahead, which the others have not signed', () => {
+    const proof = others.map((node) => cast.checkpoint(node, 100, 'state'));
+    const turned = new Turned(cast, 'lying-checkpoint');
+    const [lie] = sentTo('n2', turned.broadcasts({ type: 'StableProof', sequence: 100, digest: 'state', proof }));
+    expect(lie).toMatchObject({ sequence: 500, proof: proof.map(({ auth }) => ({ sequence: 500, auth })) });
   });
 
   it('sends forged state that does not match the digest of the certificate', () => {

@@ -1,0 +1,43 @@
+/** What a vote says about its sequence number. Messages without a view have the same number in all of them. */
+export interface Content {
+  readonly view: number;
+  readonly digest: string;
+}
+
+/** How the message that there was differs from the one that a replica counted. */
+export interface Mismatch {
+  /** "with another digest" */
+  readonly brief: string;
+  /** "with digest 5f2a" */
+  readonly exact: string;
+}
+
+/** Compares `counted` with the most similar of the `real` messages. Undefined if there were none. */
+export function mismatchOf(counted: Content, real: readonly Content[]): Mismatch | undefined {
+  const ofView = real.find(({ view }) => view === counted.view);
+  if (ofView) return { brief: 'with another digest', exact: `with digest ${ofView.digest}` };
+  const ofDigest = real.find(({ digest }) => digest === counted.digest);
+  if (ofDigest) return { brief: 'for another view', exact: `for view ${ofDigest.view}` };
+  const [other] = real;
+  return other && { brief: 'for another view and digest', exact: `for view ${other.view} with digest ${other.digest}` };
+}
+
+/**
+ * Says what came from the replicas whose votes were counted without a matching message: "it received none from n3, and
+ * that of n4 came with digest 5f2a".
+ *
+ * @param hasRestarted whether only the messages since a restart are known
+ */
+export function whatCame(
+  voters: readonly string[],
+  mismatchFor: (voter: string) => Mismatch | undefined,
+  hasRestarted = false,
+): string {
+  const silent = voters.filter((voter) => mismatchFor(voter) === undefined);
+  const none = `it received none from ${silent.join(', ')}${hasRestarted ? ' since its restart' : ''}`;
+  const others = voters.flatMap((voter) => {
+    const mismatch = mismatchFor(voter);
+    return mismatch ? [`that of ${voter} came ${mismatch.exact}`] : [];
+  });
+  return [...(silent.length > 0 ? [none] : []), ...others].join(', and ');
+}

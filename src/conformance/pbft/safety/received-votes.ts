@@ -1,0 +1,62 @@
+import { enumerated } from '../../../kernel/count.js';
+import { type Micros, showTime } from '../../../kernel/units.js';
+import { type Content, mismatchOf } from '../mismatch.js';
+import { inView } from './claims.js';
+import type { PbftCluster } from './cluster.js';
+import type { Replica } from './replica.js';
+import { COMMIT_HEARD, DECISION_HEARD, PREPARE_HEARD, PROPOSAL_HEARD, type SequenceFacts } from './sequence.js';
+
+/** How far above a replica's stable checkpoint votes are kept if L is unknown. */
+const HEARD_ABOVE = 4096;
+
+const VOTES = {
+  [PROPOSAL_HEARD]: { name: 'pre-prepare', rule: 'QuorumAuth' },
+  [PREPARE_HEARD]: { name: 'PREPARE', rule: 'QuorumAuth' },
+  [COMMIT_HEARD]: { name: 'COMMIT', rule: 'CommitAuthentic' },
+  [DECISION_HEARD]: { name: 'DECIDED', rule: 'DecisionAuthentic' },
+} as const;
+
+/** Whether votes for this sequence number are too far above the replica's watermarks to be kept. */
+export function isFarAhead(cluster: PbftCluster, replica: Replica, sequence: number): boolean {
+  return sequence > replica.proved + 2 * (cluster.window ?? HEARD_ABOVE);
+}
+
+/** Checks that `replica` received the vote of `voter` that it counts. If not, says what did come. */
+export function checkReceived(
+  cluster: PbftCluster,
+  facts: SequenceFacts,
+  replica: Replica,
+  voter: Replica,
+  what: keyof typeof VOTES,
+  counted: Content,
+  timeUs: Micros,
+): void {
+  const { view, digest } = counted;
+  if (facts.mayHaveHeard(replica, voter.place, view, digest, what)) return;
+  const { sequence } = facts;
+  const { entered } = replica;
+  const carried = what === PROPOSAL_HEARD && entered.view === view ? entered.proposals.get(sequence) : undefined;
+  if (carried === digest) return;
+  // The vote may have come. WatermarksHold reports that the replica accepted its pre-prepare.
+  if (what !== DECISION_HEARD && cluster.window !== undefined && isFarAhead(cluster, replica, sequence)) return;
+  const heard: Content[] = facts.allHeard(replica, voter.place, what);
+  const came = mismatchOf(counted, carried === undefined ? heard : [{ view, digest: carried }]);
+  const senders = cluster.all.filter(({ place }) =>
+    facts.allHeard(replica, place, what).some((vote) => vote.view === view && vote.digest === digest),
+  );
+  const { name, rule } = VOTES[what];
+  const vote = `${name} from ${voter.id} for sequence number ${sequence}`;
+  cluster.report(
+    rule,
+    `${replica.id} counts a ${vote}${inView(view)}${came ? `, but received it ${came.brief}` : ' that it never received'}`,
+    [replica, voter],
+    timeUs,
+    [
+      `${replica.id} had received ${came ? `a ${vote} ${came.exact}` : `no ${vote}`}.`,
+      ...(senders.length > 0
+        ? [`A matching ${name} had come only from ${enumerated(senders.map(({ id }) => id))}.`]
+        : []),
+      `${showTime(timeUs)}: it counted one of ${voter.id}${inView(view)} with digest ${digest}.`,
+    ],
+  );
+}

@@ -1,0 +1,92 @@
+import { describe, expect, it } from 'vitest';
+import { BEGINNING, judge } from './judge-safety.js';
+import { judgeEvents } from './judge-steps.js';
+import {
+  accepts,
+  checkpoint,
+  commit,
+  commits,
+  eventsOf,
+  type Line,
+  multicast,
+  orders,
+  prePrepare,
+  prepare,
+  prepares,
+  receive,
+  stabilizes,
+  takes,
+  turns,
+} from './trace.js';
+
+/** The titles and stories of both checkers. */
+async function told(...lines: Line[]): Promise<string> {
+  const all = [...BEGINNING, ...lines];
+  const results = [await judge(all), await judgeEvents(eventsOf(all))];
+  return results.flatMap(({ anomalies }) => anomalies.flatMap(({ title, story }) => [title, ...story])).join('\n');
+}
+
+const PROPOSED = [accepts('n1', 0, 4), ...multicast('n1', prePrepare(0, 4), ['n2']), accepts('n2', 0, 4)];
+const COUNTS_N4 = prepares('n2', 0, 4, ['n1', 'n2', 'n4']);
+
+describe('a counted vote that does not match is told as it came', () => {
+  it.each([
+    ['with another digest', 'with digest x', prepare('n4', 0, 4, 'x')],
+    ['for another view', 'for view 1', prepare('n4', 1, 4)],
+    ['for another view and digest', 'for view 1 with digest x', prepare('n4', 1, 4, 'x')],
+  ])('a PREPARE %s', async (brief, exact, vote) => {
+    const text = await told(turns('n4'), ...PROPOSED, receive('n2', 'n4', vote), COUNTS_N4);
+    expect(text).toContain(`n2 counts a PREPARE from n4 for sequence number 4 in view 0, but received it ${brief}`);
+    expect(text).toContain(`n2 had received a PREPARE from n4 for sequence number 4 ${exact}.`);
+    expect(text).toContain(`that of n4 came ${exact}`);
+    expect(text).not.toMatch(/never received|received no/);
+  });
+
+  it('a PREPARE of another sender', async () => {
+    const text = await told(turns('n4'), ...PROPOSED, receive('n2', 'n3', prepare('n3', 0, 4)), COUNTS_N4);
+    expect(text).toContain('n2 counts a PREPARE from n4 for sequence number 4 in view 0 that it never received');
+    expect(text).toContain('A matching PREPARE had come only from n3.');
+  });
+
+  it('a COMMIT, beside one that never came', async () => {
+    const prepared = orders(4, { committing: [] });
+    const counts = commits('n2', 0, 4, ['n2', 'n3', 'n4']);
+    const text = await told(...prepared, turns('n4'), receive('n2', 'n4', commit('n4', 0, 4, 'x')), counts);
+    expect(text).toContain('it received none from n3, and that of n4 came with digest x');
+  });
+
+  it('a CHECKPOINT', async () => {
+    const taken = [...orders(4, { checkpoints: false }), takes('n2', 4), turns('n4')];
+    const text = await told(
+      ...taken,
+      receive('n2', 'n4', checkpoint('n4', 4, 'x')),
+      stabilizes('n2', 4, ['n4', 'n2', 'n3']),
+    );
+    expect(text).toContain('n2 counts a CHECKPOINT for 4 from n4, but received it with another digest');
+    expect(text).toContain('that of n4 came with digest x');
+  });
+
+  it.each([
+    ['that of n1 came with digest x', receive('n2', 'n1', prePrepare(0, 4, 'x'))],
+    ['this one came from n4', receive('n2', 'n4', prePrepare(0, 4, 'd4', 'n4'))],
+  ])('an accepted pre-prepare: %s', async (came, line) => {
+    expect(await told(turns('n1'), line, accepts('n2', 0, 4))).toContain(came);
+  });
+
+  it('a PREPARE that an honest replica sent with another digest', async () => {
+    const other = [receive('n4', 'n1', prePrepare(0, 4, 'x')), accepts('n4', 0, 4, 'x')];
+    const sent = multicast('n4', prepare('n4', 0, 4, 'x'), []);
+    const text = await told(
+      turns('n1'),
+      ...PROPOSED,
+      ...other,
+      ...sent,
+      receive('n2', 'n1', prepare('n4', 0, 4)),
+      COUNTS_N4,
+    );
+    expect(text).toContain('but n4 sent a PREPARE for it only with another digest');
+    expect(text).toContain(
+      'received from n1, in the name of n4, a Prepare for sequence number 4 in view 0 with digest d4 that n4 never sent',
+    );
+  });
+});
