@@ -9,7 +9,7 @@ export interface CheckOptions {
   readonly timeoutMs?: number;
   /**
    * Memory limit for the searches, in addition to the history itself. If it is reached, the verdict is `unknown`.
-   * Default: no limit.
+   * Default: half of the host's heap if its size is known (`useHostMemory`), otherwise no limit.
    */
   readonly memoryBytes?: number;
   /** A monotonic clock in milliseconds. Default: `performance.now`. */

@@ -1,4 +1,5 @@
 import { type Pulse, unhurried } from './budget/deadline.js';
+import { hostMemory } from './budget/host-memory.js';
 import { MemoryBudget } from './budget/memory-budget.js';
 import { OutOfBudget } from './budget/out-of-budget.js';
 import type { Model, RankedHistory } from './model.js';
@@ -10,6 +11,9 @@ const STATE_BYTES = 190;
 
 /** Number of entries after which a cache is cleared. A `Map` can have at most twice as many. */
 const MOST_ENTRIES = 1 << 23;
+
+/** The heap is looked at after every 32 new states, because a model's states may be far larger than they are counted. */
+const HEAP_LOOK = 0x1f;
 
 /** Result of an impossible step. */
 export const IMPOSSIBLE = -1;
@@ -71,7 +75,9 @@ export class CompiledModel<State, Input, Output> {
       this.inputs[operationClass] as Input,
       this.outputs[operationClass],
     );
+    const before = this.states.length;
     const result = next === undefined ? IMPOSSIBLE : this.numberOf(next);
+    if (result >= before && (result & HEAP_LOOK) === 0 && hostMemory().isFull()) throw new OutOfBudget('memory');
     // This is only a cache, so it can be cleared.
     if (this.steps.size >= MOST_ENTRIES) {
       this.memory.reserve(-STEP_BYTES * this.steps.size);

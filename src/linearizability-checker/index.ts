@@ -1,3 +1,4 @@
+export { type HostMemory, useHostMemory } from './budget/host-memory.js';
 export {
   type CheckOptions,
   type CheckResult,

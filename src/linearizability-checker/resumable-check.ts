@@ -70,7 +70,7 @@ export class ResumableCheck<State, Input, Output> {
       decision: undefined,
       order: undefined,
       isGuessed: false,
-      memory: new MemoryBudget(undefined, memory),
+      memory: new MemoryBudget(Number.POSITIVE_INFINITY, memory),
       states: 0,
       linearizablePrefix: 0,
     }));
@@ -115,7 +115,7 @@ export class ResumableCheck<State, Input, Output> {
     const partition = this.partitions[index] as Partition<State, Input, Output>;
     this.advance(partition, (decider) => decider.resume(configurations, this.deadline));
     if (partition.decision) return partition.decision.verdict;
-    if (!isOpen(partition)) return 'unknown';
+    if (!isOpen(partition) || this.deadline.reason === 'memory') return 'unknown';
     return partition.decider?.paused === false ? 'going' : 'paused';
   }
 
@@ -179,7 +179,8 @@ export class ResumableCheck<State, Input, Output> {
       };
       if (partition.isGuessed) return { ...base, algorithm: GREEDY, verdict: 'legal', order: partition.order ?? [] };
       if (decision === undefined || decider === undefined) {
-        const reason = this.violated ? 'settled' : (decider?.exhausted ?? 'time');
+        const limit = decider?.exhausted === 'memory' ? 'memory' : this.deadline.reason;
+        const reason = this.violated ? 'settled' : limit;
         const linearizablePrefix = Math.max(partition.linearizablePrefix, decider ? countReturnedBefore(decider) : 0);
         return { ...base, verdict: 'unknown', undecided: { reason, linearizablePrefix } };
       }

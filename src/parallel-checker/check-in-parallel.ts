@@ -1,4 +1,5 @@
-import { availableParallelism } from 'node:os';
+import { availableParallelism, totalmem } from 'node:os';
+import { defaultSearchBytes } from '../linearizability-checker/budget/host-memory.js';
 import { MemoryBudget } from '../linearizability-checker/budget/memory-budget.js';
 import type {
   CheckOptions,
@@ -12,6 +13,7 @@ import { ResumableCheck, resultOf } from '../linearizability-checker/resumable-c
 import { columnsOf } from './columns.js';
 import { monotonicMs, type WorkerSettings } from './messages.js';
 import { builtInSource, type ModelSource } from './model-source.js';
+import { watchNodeMemory } from './node-memory.js';
 import type { Job } from './schedule.js';
 import { startWorker } from './start-worker.js';
 import { WorkerPool } from './worker-pool.js';
@@ -67,7 +69,8 @@ export async function checkInParallel<State, Input, Output>(
   const { timeoutMs = Number.POSITIVE_INFINITY, memoryBytes = Number.POSITIVE_INFINITY, explain = 3 } = options;
   const beganMs = monotonicMs();
   const source = options.source ?? builtInSource(model);
-  const memory = new MemoryBudget(memoryBytes);
+  watchNodeMemory();
+  const memory = new MemoryBudget(options.memoryBytes);
   const mainThreadCheck = new ResumableCheck(model, operations, { timeoutMs, explain }, memory);
   const usersModel = source.module !== undefined;
   const begun = usersModel ? new Set() : decideEasyPartitions(mainThreadCheck);
@@ -91,7 +94,7 @@ export async function checkInParallel<State, Input, Output>(
   if (!usersModel && Number.isFinite(share)) memory.giveAway(memoryBytes - share);
   const settings: WorkerSettings = {
     source: { ...source, ...(source.module !== undefined && { module: String(source.module) }) },
-    memoryBytes: share,
+    memoryBytes: Number.isFinite(share) ? share : Math.min(defaultSearchBytes(), machineBytes() / 2 / size),
     explain: explain > 0,
   };
   const heapBytes = share + CODE_MEBIBYTES * MEBIBYTE + OPERATION_BYTES * operations.length;
@@ -115,6 +118,11 @@ export async function checkInParallel<State, Input, Output>(
   }
   const settled = partitions.some(({ verdict }) => verdict === 'illegal') ? partitions.map(markSettled) : partitions;
   return resultOf(settled, operations.length, monotonicMs() - beganMs);
+}
+
+/** A container often sees all memory of its host, but may use less. */
+function machineBytes(): number {
+  return Math.min(totalmem(), process.constrainedMemory() || Number.POSITIVE_INFINITY);
 }
 
 /**

@@ -5,8 +5,10 @@ import { ResumableCheck } from '../linearizability-checker/resumable-check.js';
 import { operationsIn } from './columns.js';
 import { type Answer, monotonicMs, type Request, type WorkerSettings } from './messages.js';
 import { type AnyModel, modelFrom } from './model-source.js';
+import { watchNodeMemory } from './node-memory.js';
 
 const { source, memoryBytes, explain } = workerData as WorkerSettings;
+watchNodeMemory();
 const memory = new MemoryBudget(memoryBytes);
 /** Partitions that this worker has begun but not decided. */
 const tasks = new Map<number, ResumableCheck<unknown, unknown, unknown>>();

@@ -22,6 +22,7 @@ import { type Answer, type ObjectModel, type ObjectName, withObjectModel } from 
 import type { ClientOperation, Ending } from './client-operation.js';
 import { detailsOf, type LinearizabilityChecker, type LinearizabilityDetails } from './details.js';
 import { explainingInitialValue, type InitialValue } from './initial-value.js';
+import { limitReached } from './limits.js';
 import { judgedByPromise } from './promise.js';
 import { type KeyViolation, type LinearizabilityResult, resultOf } from './result.js';
 import { describeObjectViolation } from './stories/any-object.js';
@@ -369,7 +370,8 @@ class ObjectChecker<State, Input extends { readonly f: string; readonly key?: st
     }
     const undecided = partitions.filter((partition) => partition.verdict === 'unknown').length;
     if (this.lacksEvidence()) return 'No operation was acknowledged, so there is nothing to check.';
-    if (undecided > 0) return `Undecided within the time limit: ${undecided} of ${keys} keys (${scope}).`;
+    const limit = partitions.some((partition) => partition.undecided?.reason.endsWith('memory')) ? 'memory' : 'time';
+    if (undecided > 0) return limitReached(limit, `${undecided} of ${keys} keys (${scope})`);
     if (this.acknowledged === 0) return `${scope}: linearizable, but no operation was acknowledged.`;
     const holds = `${scope} ${operations === 1 ? 'is' : 'are'} linearizable`;
     return this.wasObserved ? `${holds}.` : `${holds}, but no read succeeded, so any order would do.`;

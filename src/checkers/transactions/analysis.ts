@@ -77,7 +77,7 @@ export function analyse(
     return { entangled, complete, edges: builder.edges };
   }) ?? { entangled: 0, complete: false, edges: 0 };
   const { anomalies, excluded } = findings;
-  const doubt = doubts(log, complete);
+  const doubt = doubts(log, complete, deadline);
   return {
     verdict: excluded.has(isolation) ? 'invalid' : doubt === undefined ? 'valid' : 'unknown',
     ...(doubt !== undefined && !excluded.has(isolation) && { because: doubt }),
@@ -164,8 +164,8 @@ export function deadlineOf({ timeoutMs = Number.POSITIVE_INFINITY, now }: Analys
   return new Deadline(timeoutMs, now);
 }
 
-function doubts(log: TransactionLog, complete: boolean): string | undefined {
-  if (!complete) return 'time ran out before the search for cycles was complete';
+function doubts(log: TransactionLog, complete: boolean, { reason }: Deadline): string | undefined {
+  if (!complete) return `${reason} ran out before the search for cycles was complete`;
   if (log.committed === 0) return 'no transaction committed';
   if (log.reads === 0) return 'no committed transaction read anything';
   if (log.ambiguous > 0)

@@ -2,6 +2,7 @@ import type { Anomaly, Checker, CheckResult } from '../../contracts/checker.js';
 import type { RunEvent } from '../../history/events.js';
 import { type PairedOperation, Pairing } from '../../history/pairing.js';
 import { count } from '../../kernel/count.js';
+import { moreMemory } from '../linearizability/limits.js';
 import { analyse, type TransactionsResult } from './analysis.js';
 import { AnsweredSteps } from './answered-steps.js';
 import type { CheckTransactionsOptions } from './check.js';
@@ -99,7 +100,8 @@ class TransactionsChecker implements Checker {
 function summary(result: TransactionsResult): string {
   const { effort, anomalies, isolation, verdict, excluded, notExcluded, found } = result;
   const scope = `${count(effort.transactions, 'transaction')} over ${count(effort.keys, 'key')}`;
-  if (verdict === 'unknown') return `Undecided: ${result.because} (${scope}).`;
+  const wayOut = result.because?.startsWith('memory') ? moreMemory() : '';
+  if (verdict === 'unknown') return `Undecided: ${result.because} (${scope}).${wayOut}`;
   if (verdict === 'valid') {
     const allowed = Object.entries(found).map(([kind, times]) => `${times} ${kind}`);
     const also = allowed.length > 0 ? ` Anomalies that it allows: ${allowed.join(', ')}.` : '';

@@ -1,3 +1,4 @@
+import { hostMemory } from './host-memory.js';
 import { OutOfBudget } from './out-of-budget.js';
 
 /** Checks the time limit. If time is up, it throws and so ends the work. */
@@ -9,13 +10,19 @@ export const unhurried: Pulse = () => {};
 /** Makes a long loop check the time limit every 2048 steps: `if ((step & LOOK) === 0) pulse()`. */
 export const LOOK = 0x7ff;
 
+/** Milliseconds between two looks at the heap. */
+const HEAP_LOOK_MS = 2;
+
 /**
- * The time limit of a check. This is the only place in this folder that reads a clock, and it can only turn a verdict
+ * The time limit of a check. It also passes once the host's heap is full. This is the only place in this folder that reads a clock, and it can only turn a verdict
  * into `unknown`. Pass `now` to use another clock.
  */
 export class Deadline {
   private readonly endMs: number;
   private readonly startMs: number;
+  private heapLookMs: number;
+  /** Why it has passed. */
+  reason: 'time' | 'memory' = 'time';
 
   constructor(
     timeoutMs: number,
@@ -23,15 +30,22 @@ export class Deadline {
   ) {
     this.startMs = now();
     this.endMs = this.startMs + timeoutMs;
+    this.heapLookMs = this.startMs + HEAP_LOOK_MS;
   }
 
   /** Throws if time is up. For long loops. */
   readonly pulse: Pulse = () => {
-    if (this.passed()) throw new OutOfBudget('time');
+    if (this.passed()) throw new OutOfBudget(this.reason);
   };
 
   passed(): boolean {
-    return this.now() >= this.endMs;
+    const nowMs = this.now();
+    if (nowMs >= this.endMs || this.reason === 'memory') return true;
+    if (nowMs < this.heapLookMs) return false;
+    this.heapLookMs = nowMs + HEAP_LOOK_MS;
+    if (!hostMemory().isFull()) return false;
+    this.reason = 'memory';
+    return true;
   }
 
   elapsedMs(): number {

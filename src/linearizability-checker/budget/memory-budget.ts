@@ -1,3 +1,4 @@
+import { defaultSearchBytes } from './host-memory.js';
 import { OutOfBudget } from './out-of-budget.js';
 
 /** The memory limit for all searches of a check together. The searches count their memory themselves. */
@@ -6,7 +7,7 @@ export class MemoryBudget {
 
   /** @param whole the budget of which this is a part. Everything reserved here counts there too. */
   constructor(
-    private limitBytes = Number.POSITIVE_INFINITY,
+    private limitBytes = defaultSearchBytes(),
     private readonly whole?: MemoryBudget,
   ) {}
 

@@ -117,7 +117,9 @@ export class KeyStream<State, Input, Output, Tag> {
     if (!this.isIllegal && decider) return { ...base, verdict: 'legal' };
     const history = inBudget(() => this.recorded(deadline.pulse));
     if (history === undefined) {
-      return this.isIllegal ? { ...base, verdict: 'illegal' } : { ...base, verdict: 'unknown', reason: 'out of time' };
+      return this.isIllegal
+        ? { ...base, verdict: 'illegal' }
+        : { ...base, verdict: 'unknown', reason: `out of ${deadline.reason}` };
     }
     const { recorded, operations } = history;
     if (before === undefined) {

@@ -1,6 +1,7 @@
 import { existsSync, statSync } from 'node:fs';
 import { basename, dirname, join } from 'node:path';
 import type { LinearizabilityDetails } from '../../checkers/linearizability/details.js';
+import { outOfMemory } from '../../checkers/linearizability/limits.js';
 import { UnreadableOperation } from '../../checkers/models/event-pairs.js';
 import { type InferredModel, inferModel } from '../../checkers/models/infer-model.js';
 import { RepeatedRequests } from '../../checkers/models/repeated-requests.js';
@@ -11,6 +12,7 @@ import type { ImportOptions } from '../../history/importers/importer.js';
 import { type Order, OutOfOrder } from '../../history/importers/order.js';
 import { count } from '../../kernel/count.js';
 import { AssayError } from '../../kernel/errors.js';
+import { watchNodeMemory } from '../../parallel-checker/node-memory.js';
 import { openHistory } from '../../store/history-reader.js';
 import { recordedFile } from '../../store/recorded-file.js';
 import { findHistory } from '../../store/sources/find.js';
@@ -155,8 +157,12 @@ async function checkOperations(files: readonly Source[], options: ReadOptions, o
     }
   };
   for (const events of sample.splice(0)) observe(events);
-  for (let next = await batches.next(); !next.done; next = await batches.next()) observe(next.value);
-  const concluded = await checker.conclude(options.budgetMs);
+  const memory = watchNodeMemory();
+  let next = await batches.next();
+  for (; !next.done && !memory.isFull(); next = await batches.next()) observe(next.value);
+  const concluded = next.done
+    ? await checker.conclude(options.budgetMs)
+    : outOfMemory(checker.name, count(operations, 'operation'));
   notes.unshift(...history.notes());
   if (concluded.verdict === 'invalid' && initial === undefined && DEPENDS_ON_INITIAL.has(model)) {
     notes.push(`--initial was not given: assumed that ${model} holds ${model === 'counter' ? 0 : 'nothing'} at first`);

@@ -1,20 +1,29 @@
+import { outOfMemory } from '../../checkers/linearizability/limits.js';
 import { UnreadableOperation } from '../../checkers/models/event-pairs.js';
 import type { Checker, CheckResult } from '../../contracts/checker.js';
 import type { RunEvent } from '../../history/events.js';
+import { count } from '../../kernel/count.js';
 import { AssayError, BrokenInvariant, messageOf } from '../../kernel/errors.js';
+import { watchNodeMemory } from '../../parallel-checker/node-memory.js';
 import { checkResultSchema } from '../../store/run-record.js';
 
 /** Extra time that a checker gets after its budget. Then the run stops waiting for it. */
 const GRACE_MS = 5000;
+/** The heap is looked at after every 4,096 events. */
+const HEAP_LOOK = 0xfff;
 
 /**
  * Isolates the run from the failures of a checker, which may be a plugin's. An error in `observe` does not disturb the
- * run and is thrown by `conclude`; a malformed result is rejected; the run does not wait for a checker that hangs.
+ * run and is thrown by `conclude`; a malformed result is rejected; the run does not wait for a checker that hangs. If the
+ * heap is full, the checker gets no further events, and its verdict is `unknown`.
  */
 export class IsolatedChecker implements Checker {
   readonly name: string;
   readonly reads: Checker['reads'];
   private failure: unknown;
+  private readonly memory = watchNodeMemory();
+  private events = 0;
+  private isStopped = false;
   /** The checker's bound `observe`: looking it up for each event would cost more than the call. */
   private readonly forward: (event: RunEvent) => void;
 
@@ -25,7 +34,8 @@ export class IsolatedChecker implements Checker {
   }
 
   observe(event: RunEvent): void {
-    if (this.failure !== undefined) return;
+    if (this.failure !== undefined || this.isStopped) return;
+    if ((++this.events & HEAP_LOOK) === 0) this.isStopped = this.memory.isFull();
     try {
       this.forward(event);
     } catch (error) {
@@ -36,6 +46,7 @@ export class IsolatedChecker implements Checker {
   /** @throws AssayError `plugin` if the checker failed, `harness` if the user interrupted the run */
   async conclude(budgetMs: number, signal?: AbortSignal): Promise<CheckResult> {
     if (this.failure !== undefined) throw this.failed('in observe', this.failure);
+    if (this.isStopped) return outOfMemory(this.name, count(this.events, 'event'));
     let result: CheckResult | undefined;
     try {
       result = await this.withinBudget(budgetMs, signal);

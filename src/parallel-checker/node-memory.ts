@@ -1,0 +1,46 @@
+import { getHeapSpaceStatistics, getHeapStatistics, setFlagsFromString } from 'node:v8';
+import { runInNewContext } from 'node:vm';
+import { resourceLimits } from 'node:worker_threads';
+import { type HostMemory, hostMemory, useHostMemory } from '../linearizability-checker/budget/host-memory.js';
+
+const MEBIBYTE = 2 ** 20;
+/** The part of Node's default heap that is reserved for new objects. */
+const YOUNG_MEBIBYTES = 48;
+/** The heap is full if a collection leaves this share in use. */
+const FULL = 0.75;
+/** Share at which a collection is forced. The distance to {@link FULL} keeps collections rare. */
+const COLLECT = 0.8;
+
+let collect: (() => void) | undefined;
+
+/** Tells the checkers of this thread how full Node's heap is, because an exhausted heap ends the process at once. */
+export function watchNodeMemory(): HostMemory {
+  if (Number.isFinite(hostMemory().limitBytes)) return hostMemory();
+  const limitBytes = oldSpaceMebibytes() * MEBIBYTE;
+  useHostMemory({
+    limitBytes,
+    isFull() {
+      if (oldBytes() < COLLECT * limitBytes) return false;
+      // Most of it may be garbage, for example of the previous check.
+      if (collect === undefined) setFlagsFromString('--expose-gc');
+      collect ??= runInNewContext('gc') as () => void;
+      collect();
+      return oldBytes() >= FULL * limitBytes;
+    },
+  });
+  return hostMemory();
+}
+
+function oldSpaceMebibytes(): number {
+  const flags = [process.env.NODE_OPTIONS, ...process.execArgv].join(' ');
+  const given = Number([...flags.matchAll(/--max[-_]old[-_]space[-_]size=(\d+)/g)].at(-1)?.[1]);
+  const young = resourceLimits.maxYoungGenerationSizeMb ?? YOUNG_MEBIBYTES;
+  return given || Math.round(getHeapStatistics().heap_size_limit / MEBIBYTE - young);
+}
+
+function oldBytes(): number {
+  return getHeapSpaceStatistics().reduce(
+    (sum, space) => sum + (space.space_name === 'new_space' ? 0 : space.space_used_size),
+    0,
+  );
+}

@@ -1,0 +1,35 @@
+import { writeFileSync } from 'node:fs';
+import { join } from 'node:path';
+import { describe, expect, it } from 'vitest';
+import { assay, temporaryFolder } from '../support/program.js';
+
+/** Concurrent enqueues of repeated, long values, and one dequeue too many: only a search through all orders refutes it. */
+function hardQueue(key: string, firstProcess: number): object[] {
+  const value = (number: number) => `${'v'.repeat(200)}${number % 13}`;
+  const enqueues = (type: string) =>
+    Array.from({ length: 26 }, (_, at) => ({ process: firstProcess + at, type, f: 'enqueue', key, value: value(at) }));
+  const dequeues = Array.from({ length: 27 }, (_, at) => [
+    { process: firstProcess, type: 'invoke', f: 'dequeue', key, value: null },
+    { process: firstProcess, type: 'ok', f: 'dequeue', key, value: value(5 * at) },
+  ]);
+  return [...enqueues('invoke'), ...enqueues('ok'), ...dequeues.flat()];
+}
+
+describe('assay check with a small heap', () => {
+  it.each([
+    ['one thread', hardQueue('a', 0)],
+    ['several threads', [...hardQueue('a', 0), ...hardQueue('b', 100)]],
+  ])('says unknown on %s, and names the limit and the way out', async (_, records) => {
+    const folder = temporaryFolder();
+    writeFileSync(join(folder, 'queue.json'), records.map((record) => JSON.stringify(record)).join('\n'));
+    const { exitCode, stdout } = await assay(
+      folder,
+      ['check', 'queue.json', '--model', 'fifo-queue', '--timeout', '10m'],
+      {
+        NODE_OPTIONS: '--max-old-space-size=64',
+      },
+    );
+    expect(stdout).toMatch(/within the memory limit: .* Node may use 64 MB\. .*--max-old-space-size=128/);
+    expect(exitCode).toBe(2);
+  });
+});
