@@ -4,6 +4,7 @@ import { Filler } from '../history/importers/filler.js';
 import { operationLine } from '../history/operation-line.js';
 import { AssayError } from '../kernel/errors.js';
 import { checkMemory } from './memory-limit.js';
+import { checkNesting } from './nesting-limit.js';
 import { readBytes } from './read-bytes.js';
 
 export interface EventReaderOptions {
@@ -49,11 +50,8 @@ export async function* eventBatches(
     const event = operationLine(content);
     if (event) return event;
     codec ??= await import('../history/codec.js');
-    try {
-      return codec.decodeEvent(content, { file, line });
-    } catch (error) {
-      throw error instanceof RangeError ? tooDeep(file, line) : error;
-    }
+    checkNesting(content, file, line);
+    return codec.decodeEvent(content, { file, line });
   };
   const textOf = (piece: Uint8Array, start: number, end: number) =>
     decoder.decode(piece.subarray(start, piece[end - 1] === CARRIAGE_RETURN ? end - 1 : end));
@@ -126,13 +124,5 @@ function tooLong(file: string, line: number): AssayError {
     'bad-file',
     `${file}, line ${line} does not end within ${MAX_LINE} bytes`,
     'Is this a history?',
-  );
-}
-
-function tooDeep(file: string, line: number): AssayError {
-  return new AssayError(
-    'bad-file',
-    `${file}, line ${line}: values are nested too deeply`,
-    'Each line must be an event as Assay writes it to history.ndjson. Correct or remove the line, then check again.',
   );
 }

@@ -57,9 +57,10 @@ export async function openHistory(
     if (other !== format) throw mixed(first.file, format, file, other);
   }
   const order = others.length > 0 ? 'times' : (options.order ?? 'written');
+  const hasKeys = sources.some((source) => source.hasKeys);
   const read = format === 'assay' ? ownEvents : importedEvents;
   const notes = empty.map(({ file }) => `${file} is empty`);
-  const batches = read([first, ...others], { ...importing, order, format: format as never }, notes);
+  const batches = read([first, ...others], { ...importing, order, hasKeys, format: format as never }, notes);
   return { format, batches, notes: () => [...files.flatMap(({ text }) => text.notes()), ...notes] };
 }
 

@@ -44,7 +44,9 @@ function judgeSet(operations: readonly Operation[], context: GuaranteeContext): 
     const found = checkSetFull([...updates.filter(({ call }) => call <= returnOf(read)), read], context);
     if (found.verdict === 'invalid') return found;
   }
-  return allThere(reads);
+  const result = allThere(reads);
+  if (Array.isArray(context.initial ?? [])) return result;
+  return { ...result, summary: `${result.summary} The initial value had no effect: a set takes a list.` };
 }
 
 function judgeCounter(operations: readonly Operation[], context: GuaranteeContext): KeyResult {

@@ -22,22 +22,26 @@ interface Answers {
  * differ, they mean something else, such as a revision or the previous value.
  */
 export class RepeatedRequests {
-  private readonly open = new Map<ProcessId, InvokeEvent>();
+  private readonly latest = new Map<ProcessId, InvokeEvent>();
   private readonly byFunction = new Map<string, Answers>();
 
   /** @param sums whether the objects are numbers, so that an addition may well return the sum */
-  constructor(private readonly sums: boolean) {}
+  constructor(sums: boolean) {
+    for (const f of sums ? WRITES : [...WRITES, ...ADDITIONS]) this.byFunction.set(f, { repeating: 0, differing: 0 });
+  }
 
   observe(event: RunEvent): void {
-    if (event.kind === 'invoke') this.open.set(event.process, event);
-    if (event.kind !== 'ok' && event.kind !== 'fail' && event.kind !== 'info') return;
-    const invoke = this.open.get(event.process);
-    this.open.delete(event.process);
+    if (event.kind === 'info') this.latest.delete(event.process);
+    if (event.kind !== 'invoke' && event.kind !== 'ok') return;
+    const answers = this.byFunction.get(event.f);
+    if (answers === undefined) return;
+    if (event.kind === 'invoke') {
+      this.latest.set(event.process, event);
+      return;
+    }
+    const invoke = this.latest.get(event.process);
     const asked = invoke?.value ?? null;
-    if (event.kind !== 'ok' || invoke === undefined || !haveSameShape(asked, event.value ?? null)) return;
-    if (!WRITES.includes(event.f) && (this.sums || !ADDITIONS.includes(event.f))) return;
-    const answers = this.byFunction.get(event.f) ?? { repeating: 0, differing: 0 };
-    this.byFunction.set(event.f, answers);
+    if (invoke === undefined || !haveSameShape(asked, event.value ?? null)) return;
     if (asked === event.value || canonicalJson(asked) === canonicalJson(event.value ?? null)) answers.repeating++;
     else {
       answers.differing++;

@@ -51,16 +51,18 @@ const TODAY: Meaning = { failedCas: 'nothing', nilRead: 'anything' };
 const OF_2014: Meaning = { failedCas: 'mismatch', nilRead: 'nothing' };
 
 /** Decides the dialect of a history from its first records and the user's choices. */
-export function dialectOf(head: readonly HistoryRecord[], options: DialectOptions = {}): Dialect {
+export function dialectOf(head: readonly HistoryRecord[], options: DialectOptions = {}, hasKeys = false): Dialect {
   const meaning = head.some(({ of2014 }) => of2014) ? OF_2014 : TODAY;
-  return { independent: looksIndependent(head), ...meaning, ...definedOnly(options) };
+  return { independent: looksIndependent(head, hasKeys), ...meaning, ...definedOnly(options) };
 }
 
 /**
  * Recognizes pairs `[key value]` by invocations that can mean nothing else: a read of `[key nil]`, a compare-and-set of
  * `[key [expected new]]` or `[key expected new]`, or a transaction `[key [[:r x nil]]]`. Every other value must be a pair as well.
+ *
+ * @param hasKeys whether the run is known to have such keys, so that any pairs suffice
  */
-function looksIndependent(head: readonly HistoryRecord[]): boolean {
+function looksIndependent(head: readonly HistoryRecord[], hasKeys: boolean): boolean {
   let evidence = false;
   for (const { type, process, key, f, value } of head) {
     if (type !== 'invoke' || process === undefined || value === null) continue;
@@ -68,7 +70,7 @@ function looksIndependent(head: readonly HistoryRecord[]): boolean {
     if (isKeyedCas(f, value) || (isPair(value) && isTransaction(value[1]))) evidence = true;
     else if (f === 'txn') return false;
     else if (!isPair(value)) return false;
-    else evidence ||= value[1] === null || (f === 'cas' && isPair(value[1] as Value));
+    else evidence ||= hasKeys || value[1] === null || (f === 'cas' && isPair(value[1] as Value));
   }
   return evidence;
 }

@@ -7,6 +7,8 @@ import type { Order } from './order.js';
 export interface ImportOptions extends DialectOptions {
   /** Default: `written`. */
   readonly order?: Order;
+  /** Whether the run's folder shows that it has independent keys. */
+  readonly hasKeys?: boolean;
   /** An operation to refuse, by the time of its invocation. The error names its place in the file. */
   readonly refused?: { readonly timeUs: number; readonly what: string; readonly wayOut: string };
 }

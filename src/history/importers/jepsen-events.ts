@@ -137,14 +137,15 @@ export class JepsenEvents {
       if (key !== undefined) this.lateKeys++;
       return;
     }
+    const own = invoke.key ?? ((invoke.value as readonly Value[])[0] as Value);
     if (invoke.key === undefined && key === undefined && type === 'ok' && value !== null) {
       const { answers } = this;
       const first = isPair(value) || isKeyedCas(invoke.f, value) ? value[0] : undefined;
-      const asked = JSON.stringify(event.value);
-      if (first !== undefined && plainKey(first) === plainKey((invoke.value as readonly Value[])[0] as Value)) {
+      if (first !== undefined && isSameKey(first, own)) {
         answers.keyed++;
         return;
       }
+      const asked = JSON.stringify(event.value);
       // The first of two items is a key only if the rest repeats the request, or all answers so far had their key.
       const repeats = isPair(value) && JSON.stringify(value[1]) === asked;
       if (
@@ -155,8 +156,7 @@ export class JepsenEvents {
         other = first;
       } else answers.bare++;
     }
-    const own = invoke.key ?? ((invoke.value as readonly Value[])[0] as Value);
-    if (other === undefined || other === own || plainKey(other) === plainKey(own)) return;
+    if (other === undefined || isSameKey(other, own)) return;
     throw malformedAt(
       this.file,
       place,
@@ -169,8 +169,8 @@ export class JepsenEvents {
     const head = this.head;
     if (head === undefined) return [];
     this.head = undefined;
-    const { order: _, refused: __, ...options } = this.options;
-    this.dialect = dialectOf(head, options);
+    const { order: _, refused: __, hasKeys, ...options } = this.options;
+    this.dialect = dialectOf(head, options, hasKeys);
     return this.convert(this.order === 'times' ? this.inOrder(head) : head);
   }
 
@@ -413,6 +413,8 @@ function withOwnNumbers(records: readonly Dated[]): readonly Dated[] {
     process: (record.process as number) + PER_FILE * files.indexOf(record.place.file),
   }));
 }
+
+const isSameKey = (one: Value, other: Value): boolean => one === other || plainKey(one) === plainKey(other);
 
 /** A key as a text. An answer may have a number or a keyword as a text. */
 function plainKey(key: Value): string {

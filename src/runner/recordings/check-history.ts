@@ -18,10 +18,17 @@ import { recordedFile } from '../../store/recorded-file.js';
 import { findHistory } from '../../store/sources/find.js';
 import type { Source } from '../../store/sources/source.js';
 import type { CheckOptions } from './check-options.js';
-import { checkerFor, DEPENDS_ON_INITIAL, MODELS, type ModelName, modelNamed } from './history-models.js';
+import {
+  checkerFor,
+  DEPENDS_ON_INITIAL,
+  isTransactional,
+  MODELS,
+  type ModelName,
+  modelNamed,
+} from './history-models.js';
 import { noOperations } from './no-operations.js';
 import { UnjudgedEvents } from './unjudged-events.js';
-import { knownOptions, unusedByModel, unusedByRun } from './unused-options.js';
+import { knownLevel, knownOptions, unusedByModel, unusedByRun } from './unused-options.js';
 
 export { type CheckOptions, MODELS, type ModelName, modelNamed };
 
@@ -143,7 +150,7 @@ async function checkOperations(files: readonly Source[], options: ReadOptions, o
     functions: evidence.functions,
     assumed: options.model === undefined,
     ...(initial !== undefined && { initial }),
-    ...(options.isolation && { isolation: options.isolation }),
+    ...(options.isolation && isTransactional(model) && { isolation: knownLevel(options.isolation) }),
   });
   const requests = new RepeatedRequests(SUMS.includes(model));
   const unjudged = new UnjudgedEvents(model);

@@ -21,7 +21,7 @@ import type { CheckedHistory } from './check-history.js';
 import { cutOffNote } from './cut-off-note.js';
 import { noOperations } from './no-operations.js';
 import { recordedDataFiles, recordedLogs } from './recorded-logs.js';
-import { noEffect } from './unused-options.js';
+import { knownLevel, noEffect } from './unused-options.js';
 
 interface RecordedRunOptions {
   readonly catalogue: Catalogue;
@@ -112,7 +112,7 @@ async function checkersOfRun(
     promise: promiseOf(system, systemOptions),
     get isolation() {
       usesIsolation = true;
-      return isolation ?? isolationOf(system, systemOptions);
+      return isolation ? knownLevel(isolation) : isolationOf(system, systemOptions);
     },
   });
   const checkers = [

@@ -10,6 +10,7 @@ import { AssayError } from '../../kernel/errors.js';
 import { type NodeId, nodeIds } from '../../kernel/ids.js';
 import { readEvents } from '../../store/event-reader.js';
 import { readLines } from '../../store/line-reader.js';
+import { checkNesting } from '../../store/nesting-limit.js';
 import { didYouMean } from '../did-you-mean.js';
 import type { Catalogue } from '../plugins/catalogue.js';
 import type { CheckedTrace } from './check-trace.js';
@@ -104,6 +105,7 @@ async function* eventsOf(
   for (const file of files) {
     const filler = new Filler(file);
     for await (const { text, number, open } of readLines(file)) {
+      checkNesting(text, file, number);
       let events: PartialTraceEvent[];
       try {
         events = reader.read(text, file, number);

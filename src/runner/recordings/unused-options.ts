@@ -1,5 +1,5 @@
 import { GUARANTEES } from '../../checkers/guarantees/catalogue.js';
-import { ISOLATION_LEVELS } from '../../contracts/isolation.js';
+import { ISOLATION_LEVELS, type IsolationLevel } from '../../contracts/isolation.js';
 import type { Value } from '../../history/events.js';
 import type { DialectOptions } from '../../history/importers/dialects.js';
 import { MAX_DEPTH } from '../../history/importers/form-splitter.js';
@@ -48,13 +48,15 @@ export function knownOptions(given: CheckOptions): { readonly options: CheckOpti
   });
   const model = given.model && (modelNamed(given.model) ?? refuse('model', given.model, [...MODELS.keys()]));
   if (given.format && !Object.hasOwn(FORMATS, given.format)) refuse('format', given.format, Object.keys(FORMATS));
-  if (given.isolation && !ISOLATION_LEVELS.includes(given.isolation)) {
-    refuse('isolation', given.isolation, ISOLATION_LEVELS);
-  }
   if (!isShallow(given.initial ?? null, MAX_DEPTH)) {
     throw new AssayError('bad-argument', `the initial value is nested deeper than ${MAX_DEPTH} levels`);
   }
   return { options: { ...given, ...(model && { model }), dialect: Object.fromEntries(dialect) }, notes };
+}
+
+/** @throws AssayError `bad-argument` for a level that does not exist: no history would violate it */
+export function knownLevel(level: IsolationLevel): IsolationLevel {
+  return ISOLATION_LEVELS.includes(level) ? level : refuse('isolation', level, ISOLATION_LEVELS);
 }
 
 function refuse(option: string, value: string, known: readonly string[]): never {

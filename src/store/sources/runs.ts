@@ -48,13 +48,16 @@ export function runsAmong(files: readonly Candidate[]): StoredRun[] {
   const keys = own.filter(([folder]) => isKey(folder));
   const runs = (kind: StoredRun['kind'], found: Iterable<readonly [string, readonly Candidate[]]>) =>
     [...found].map(([folder, inside]): StoredRun => ({ folder, kind, files: inside }));
+  const keyed = new Set([...forms.keys()].filter(isKey).map((folder) => folderOf(folderOf(folder))));
+  const withKeys = ([folder, inside]: readonly [string, Candidate[]]) =>
+    [folder, keyed.has(folder) ? inside.map((file) => ({ ...file, hasKeys: true })) : inside] as const;
   const twoUp = (file: Candidate) => folderOf(folderOfFile(file));
   const ofKeys = keys.flatMap(([, inside]) => inside.slice(0, 1));
   const ofClients = files.filter((file) => nameOf(file.path) === OF_ONE_CLIENT && !whole.has(twoUp(file)));
   const reports = new Set(ofClients.map(twoUp));
   const watches = files.filter((file) => nameOf(file.path) === WATCHES && reports.has(twoUp(file)));
   return withoutCopies([
-    ...runs('forms', whole),
+    ...runs('forms', [...whole].map(withKeys)),
     ...runs('keys', byFolder(ofKeys, twoUp)),
     ...runs('clients', byFolder([...ofClients, ...watches], twoUp)),
   ]);

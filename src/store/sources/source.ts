@@ -9,6 +9,8 @@ export interface Source {
   readonly size: number;
   /** The key to which all operations in the file belong, if a run has a file for each key. */
   readonly key?: string;
+  /** Whether Jepsen's folder `independent/` lies beside the file. */
+  readonly hasKeys?: boolean;
   /** All bytes from the beginning, decompressed. */
   bytes(): AsyncIterable<Uint8Array>;
 }

@@ -7,6 +7,7 @@ import { afterAll, describe, expect, it } from 'vitest';
 import { Filler } from '../../../src/history/importers/filler.js';
 import { openHistory } from '../../../src/store/history-reader.js';
 import { readLineBatches } from '../../../src/store/line-reader.js';
+import { checkNesting } from '../../../src/store/nesting-limit.js';
 import { findHistory } from '../../../src/store/sources/find.js';
 
 const folder = mkdtempSync(join(tmpdir(), 'assay-limits-'));
@@ -76,4 +77,12 @@ it('refuses a file that was compressed again and again', async () => {
   const thrice = gzipSync(gzipSync(gzipSync(EDN)));
   expect(await events(fileOf(thrice))).toBe(1);
   await expect(events(fileOf(gzipSync(thrice)))).rejects.toThrow(/compressed more than 3 times/);
+});
+
+it('refuses an event that JSON.parse reads, but that is too deep for the code after it', async () => {
+  const write = (value: string) =>
+    fileOf(Buffer.from(`{"kind":"invoke","timeUs":0,"process":0,"f":"write","value":${value}}\n`));
+  const deep = `${'['.repeat(1500)}${']'.repeat(1500)}`;
+  await expect(events(write(deep))).rejects.toThrow(/line 1: values are nested too deeply/);
+  expect(() => checkNesting(`{"text":"\\"${deep}"}`, 'trace.ndjson', 1)).not.toThrow();
 });

@@ -181,6 +181,12 @@ describe('a store of Jepsen or Maelstrom', () => {
     }
   });
 
+  it('shows by its independent/ that values are pairs [key value], even if the first records could mean otherwise', async () => {
+    const history = { 'history.edn': write(0).replaceAll(':value 1', ':value [7 1]') };
+    expect((await found(folderOf(history))).events[0]).toMatchObject({ value: [7, 1] });
+    expect((await found(folderOf({ ...KEYED, ...history }))).events[0]).toMatchObject({ key: '7', value: 1 });
+  });
+
   it('gives the file in the format that the user names, and the log if the history is an empty list', async () => {
     const [log] = await findHistory([folderOf(RUN)], { format: 'jepsen-log' });
     expect(log?.name).toMatch(/history\.txt$/);

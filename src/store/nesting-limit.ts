@@ -1,0 +1,24 @@
+import { AssayError } from '../kernel/errors.js';
+
+/** Deepest nesting in a line of JSON. `JSON.parse` has no limit, but the code that reads its result recurses. */
+const MAX_NESTING = 1000;
+
+/** @throws AssayError `bad-file` if the brackets of the line, outside of its strings, are nested too deeply */
+export function checkNesting(text: string, file: string, line: number): void {
+  if (text.length <= 2 * MAX_NESTING) return;
+  let depth = 0;
+  let quoted = false;
+  for (let at = 0; at < text.length && depth <= MAX_NESTING; at++) {
+    const char = text[at];
+    if (char === '"') quoted = !quoted;
+    else if (quoted) at += char === '\\' ? 1 : 0;
+    else if (char === '[' || char === '{') depth++;
+    else if (char === ']' || char === '}') depth--;
+  }
+  if (depth <= MAX_NESTING) return;
+  throw new AssayError(
+    'bad-file',
+    `${file}, line ${line}: values are nested too deeply: the limit is ${MAX_NESTING} levels`,
+    'Correct or remove the line, then check again.',
+  );
+}
