@@ -59,6 +59,9 @@ export async function delayLinks(
     const earlier = before;
     const hasChanged = (measurement: (typeof after)[number]) => {
       if (measurement.link.isSilent) return measurement.arrived === 0;
+      // Another fault may have lost all packets of this link. The other links then show the delay.
+      if (measurement.arrived === 0 && measurement.link.faults.losses.length > 0)
+        return after.some(({ arrived }) => arrived > 0);
       const was = earlier.find(({ link }) => link === measurement.link);
       // A link that was silent before has no earlier delay to compare with.
       if (was === undefined || Number.isNaN(was.ownUs)) return true;

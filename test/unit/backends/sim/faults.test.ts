@@ -46,6 +46,17 @@ describe('faults in the simulator', () => {
     });
   });
 
+  it('a delay is confirmed although another fault loses all probe packets of some links', async () => {
+    const { cluster } = await startCluster();
+    await cluster.run(async () => {
+      await cluster.faults.inject({ kind: 'loss', links: n1n2, probability: 0.9 });
+      for (let count = 0; count < 10; count++) {
+        const delay = await cluster.faults.inject(EVERY_KIND.delay);
+        expect([delay.probe, await delay.undo()]).toMatchObject([{ confirmed: true }, { confirmed: true }]);
+      }
+    });
+  });
+
   it('late requests reach only the chosen node late, and only until the undo', async () => {
     const { cluster } = await startCluster();
     const { clock, requests, faults } = cluster;
