@@ -33,7 +33,7 @@ export async function planVariedRuns(
   const isVariable = system.intolerable !== undefined;
   const nodes = options.nodes ?? (isVariable ? undefined : system.defaultNodes);
   const drawer = new RunDrawer(
-    { system: system.name, systemOptions, backend: 'sim', ...(nodes !== undefined && { nodes }) },
+    { system: system.name, systemOptions, backend: 'sim', longFaults: true, ...(nodes !== undefined && { nodes }) },
     catalogue,
   );
   const chosen: Partial<RunOptions> = isVariable ? {} : { systemOptions };

@@ -8,6 +8,7 @@ import { parseOptions } from '../plugins/parse-options.js';
 import { RUN_DEFAULTS, runOptions } from '../run/defaults.js';
 import { planRun } from '../run/plan-run.js';
 import { BACKGROUNDS, DIRECTED_SCHEDULES, type DirectedNemesis, OUTAGE_SCHEDULES } from './directed-schedules.js';
+import { drawLongFault } from './long-faults.js';
 import { asMs, between, drawOptions, type Spread } from './option-space.js';
 import { REAL, type Scale, SIMULATED } from './scales.js';
 import { TRAITOR_SCHEDULES } from './traitor-schedules.js';
@@ -21,6 +22,8 @@ export interface Quarry {
   readonly nodes?: number;
   /** Default: the simulator if the system runs there, otherwise Docker. */
   readonly backend?: string | undefined;
+  /** Whether a few runs get a fault that outlasts the harness's own time limits. Default: false. */
+  readonly longFaults?: boolean;
 }
 
 export function defaultBackendOf({ node }: System): string {
@@ -73,6 +76,8 @@ const PAUSES_MS = { from: 50, to: 4000 } as const;
 /** So few operations a second that parts of a system fall idle. */
 const QUIET_RATE = 6;
 
+const LONG_FAULT_CLIENTS = 3;
+
 /** Longer than in other runs, because with some drawn timeouts a correct system recovers slowly. */
 const RECOVERY_MS = 40_000;
 
@@ -108,7 +113,15 @@ export class RunDrawer {
 
   /** The same seed gives the same options, whatever was drawn before. */
   draw(seed: number): Promise<RunOptions> {
-    return this.firstPossible(seed, (random, isLast) => this.drawFresh(random, isLast));
+    return this.firstPossible(seed, (random, isLast) => {
+      const fresh = this.drawFresh(random, isLast);
+      return isLast || !this.quarry.longFaults ? fresh : { ...fresh, ...this.longFault(random) };
+    });
+  }
+
+  /** Whether the run lasts longer than usual, because of a long fault. */
+  isLong({ timeLimitMs }: RunOptions): boolean {
+    return timeLimitMs > this.scale.runMs.to;
   }
 
   /** Changes one or two things in the options of an earlier run, and its seed. */
@@ -208,7 +221,7 @@ export class RunDrawer {
     const { runMs, rates, operationTimeoutsMs } = scale;
     const load = random.fork('load');
     const wishedRate = Math.round(between(load, rates));
-    const tempo = withDefaults ? { system: 1, faults: 1 } : scale.tempo(random.fork('tempo'), () => this.electionMs());
+    const tempo = withDefaults ? { system: 1, faults: 1 } : this.tempo(random);
     const wishedMs = tempo.system * between(random.fork('time'), runMs);
     const usualMs = Math.max(runMs.least, Math.min(wishedMs, (1000 * scale.mostOperations) / wishedRate));
     const { nemeses, lastsMs, outrunsLog, isQuiet, isWaitedOut, favours } = this.drawSchedule(
@@ -258,6 +271,25 @@ export class RunDrawer {
       checkBudgetMs: scale.checkBudgetMs,
       seed: 0,
     };
+  }
+
+  /** For a few runs, a long fault in place of the drawn ones. With shorter timeouts, such a run would cost several times as much. */
+  private longFault(random: Random): Partial<RunOptions> {
+    const { longFaults, mostOperations, operationTimeoutsMs } = this.scale;
+    const own = random.fork('long fault');
+    const isDue = own.chance(longFaults) && this.tempo(random).system === 1;
+    const drawn = isDue ? drawLongFault(own, (name) => this.supports(name)) : undefined;
+    if (drawn === undefined) return {};
+    const { nemeses, timeLimitMs, durationMs } = drawn;
+    const rate = Math.max(QUIET_RATE, Math.round((1000 * mostOperations) / timeLimitMs));
+    // Each operation that times out makes the history harder to check, so there are few clients, and they wait long.
+    const clients = { rate, concurrency: LONG_FAULT_CLIENTS, operationTimeoutMs: Math.max(...operationTimeoutsMs) };
+    // A timeout that doubles during the fault, such as TCP's, may end as long after it.
+    return { nemeses, timeLimitMs, ...clients, recoveryMs: RECOVERY_MS + durationMs };
+  }
+
+  private tempo(random: Random): ReturnType<Scale['tempo']> {
+    return this.scale.tempo(random.fork('tempo'), () => this.electionMs());
   }
 
   private electionMs(): number | undefined {

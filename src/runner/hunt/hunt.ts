@@ -17,7 +17,7 @@ import type { Doubt, HuntedRun, Violation } from './hunted-run.js';
 import { RealRuns } from './real-runs.js';
 import { type HuntPool, SimulatedRuns } from './simulated-runs.js';
 
-export interface HuntOptions extends Quarry {
+export interface HuntOptions extends Omit<Quarry, 'longFaults'> {
   readonly seed: number;
   /** The hunt ends after this many runs, or after this time. At least one of both is needed. */
   readonly runs?: number;
@@ -56,7 +56,7 @@ export async function hunt(
   }
   const { options: ofSystem } = find('system', given.system, environment.catalogue.systems);
   const options = { ...given, systemOptions: asWritten(ofSystem, given.systemOptions) };
-  const drawer = new RunDrawer(options, environment.catalogue);
+  const drawer = new RunDrawer({ ...options, longFaults: true }, environment.catalogue);
   // Checked before the folder is created, so that a wrong option leaves no empty folder.
   await drawer.draw(options.seed);
   const { pool, onRunProgress = () => {}, tellsStories = false } = environment;
@@ -193,7 +193,8 @@ class Hunt {
     if (error !== undefined) this.countError(error, run);
     else if (doubt !== undefined) this.countDoubt(doubt, run);
     const before = reached.size;
-    for (const each of run.reached) reached.add(each);
+    // Variations of a long run would be long too, so it is no lead. What it reached stays new for a short run.
+    if (!this.drawer.isLong(options)) for (const each of run.reached) reached.add(each);
     // What a broken system reaches after a violation leads to more of the same.
     if (reached.size > before && violation === undefined) record.leads.push({ run: number, options });
     const isNew = violation !== undefined && this.countViolation(violation, number, run);

@@ -24,6 +24,8 @@ export interface Scale {
   readonly runMs: Bounds & { readonly least: number };
   /** Factor for faults that must last until an outage counts. */
   readonly outageFactor: number;
+  /** Share of the runs with a fault that outlasts a time limit of the harness. Runs with shortened timeouts get none. */
+  readonly longFaults: number;
   /** Operations a second. */
   readonly rates: Bounds;
   /** The most operations that the clients of a run invoke. */
@@ -44,6 +46,7 @@ export const SIMULATED: Scale = {
   workloadShare: 0.3,
   runMs: { least: 600, from: 1500, to: 12_000 },
   outageFactor: 1,
+  longFaults: 0.05,
   rates: { from: 12, to: 400 },
   mostOperations: 400,
   clients: { from: 2, to: 50 },
@@ -70,6 +73,7 @@ export const REAL: Scale = {
   workloadShare: 0,
   runMs: { least: 10_000, from: 10_000, to: 40_000 },
   outageFactor: 4,
+  longFaults: 0.03,
   rates: { from: 25, to: RUN_DEFAULTS.rate },
   mostOperations: 3000,
   clients: { from: 3, to: RUN_DEFAULTS.concurrency },

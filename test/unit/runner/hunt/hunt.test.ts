@@ -1,10 +1,12 @@
 import { describe, expect, it } from 'vitest';
+import { PATIENCE_MS } from '../../../../src/backends/patience.js';
 import { simBackend } from '../../../../src/backends/sim/backend.js';
 import type { Checker } from '../../../../src/contracts/checker.js';
 import { RunDrawer } from '../../../../src/runner/hunt/draw-run.js';
 import { type HuntEnvironment, type HuntOptions, hunt } from '../../../../src/runner/hunt/hunt.js';
 import type { HuntFailure, HuntRecord } from '../../../../src/runner/hunt/hunt-record.js';
 import { type HuntedRun, performHunted } from '../../../../src/runner/hunt/hunted-run.js';
+import { SIMULATED } from '../../../../src/runner/hunt/scales.js';
 import { find, loadCatalogue } from '../../../../src/runner/plugins/catalogue.js';
 import { executeRun } from '../../../../src/runner/run/execute-run.js';
 import { ResultsStore } from '../../../../src/store/results.js';
@@ -69,6 +71,22 @@ describe('the runs of a hunt', () => {
     );
     expect(new Set(runs.map(({ workload }) => workload)).size).toBeGreaterThan(3);
     expect(new Set(runs.flatMap(({ nemeses }) => nemeses.map(({ name }) => name))).size).toBeGreaterThan(5);
+  });
+
+  it('sometimes have a fault that outlasts the time for which the harness waits for a change of the members', async () => {
+    const long: RunOptions[] = [];
+    const run: HuntEnvironment['pool']['run'] = async (options) => {
+      if (options.timeLimitMs > SIMULATED.runMs.to) long.push(options);
+      return { verdict: 'valid', reached: [`${options.seed}`], operations: 1, faults: 1 };
+    };
+    const { record } = await hunted({ runs: 500 }, { pool: { run, dropWaiting() {} } });
+    // Each run has reached something new, but variations of the long ones would slow the hunt down.
+    expect(record.leads).toHaveLength(500 - long.length);
+    expect(long.length).toBeLessThan(20);
+    const durationsMs = long
+      .filter(({ nemeses }) => nemeses[0]?.name === 'membership')
+      .map(({ nemeses }) => Number.parseInt(String(nemeses[1]?.options.duration), 10));
+    expect(Math.max(...durationsMs)).toBeGreaterThan(PATIENCE_MS.membership);
   });
 
   it('often have traitors if the system tolerates them', async () => {
