@@ -8,10 +8,12 @@ import type { Session } from './session.js';
  * The plugins of the working folder. Tells the user which files were skipped, and which plugins replace Assay's own.
  *
  * @param choose gives the catalogue to use, such as that of a stored run
+ * @param joining if defined, the only workloads and nemeses of the folder that the command will use
  */
 export async function loadPlugins(
   session: Session,
   choose?: (all: Catalogue) => Promise<Catalogue>,
+  joining?: readonly string[],
 ): Promise<Catalogue> {
   const all = await loadCatalogue(session.folder);
   for (const { error } of all.broken ?? []) session.noteOnce(`Skipped a plugin: ${error.message}`);
@@ -21,8 +23,9 @@ export async function loadPlugins(
     const of = ({ systems, workloads, nemeses }: Catalogue) =>
       find<object>(kind, name, { system: systems, workload: workloads, nemesis: nemeses }[kind]);
     const file = relative(session.folder, fileOf(of(all)) ?? '');
+    const joins = kind === 'system' || (joining?.includes(name) ?? true);
     session.noteOnce(
-      of(chosen) === of(all)
+      joins && of(chosen) === of(all)
         ? `Your ${kind} "${name}" (${file}) takes the place of the built-in one of that name.`
         : `Your ${kind} "${name}" (${file}) is not used: for this result, the name means the built-in one.`,
     );

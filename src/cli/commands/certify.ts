@@ -43,7 +43,7 @@ interface CertifyFlags extends LoadFlags {
   readonly profile: ProfileName;
   readonly backend?: string;
   readonly nodes?: number;
-  readonly plugins?: string;
+  readonly plugins?: readonly string[];
   readonly variedRuns?: number;
   readonly recovery: number;
   readonly checkBudget: number;
@@ -71,6 +71,7 @@ export function addCertify(program: Command, session: Session): void {
     .option(
       '--plugins <names>',
       'only these workloads and nemeses of the working folder join: a,b or none (default: all)',
+      (text) => text.split(',').map((name) => name.trim()),
     )
     .addOption(
       integerFlag(
@@ -102,11 +103,15 @@ export function addCertify(program: Command, session: Session): void {
       const store = new ResultsStore(flags.results);
       const { resume } = flags;
       if (resume !== undefined) refuseOtherFlags(command, systemName);
-      const catalogue = await loadPlugins(session, async (all) => {
-        if (resume === undefined) return all;
-        const { record } = await openCampaign(store, resume);
-        return catalogueFor(record.id, record.usersPlugins, all);
-      });
+      const catalogue = await loadPlugins(
+        session,
+        async (all) => {
+          if (resume === undefined) return all;
+          const { record } = await openCampaign(store, resume);
+          return catalogueFor(record.id, record.usersPlugins, all);
+        },
+        flags.plugins,
+      );
       const given = resume === undefined ? await optionsOf(systemName, flags, command, catalogue, session) : undefined;
       const failures: unknown[] = [];
       const seen = new Set<string>();
@@ -152,7 +157,7 @@ function noteUnusedFlags(
     if (flags.variedRuns) session.noteUnused('--varied-runs', 'only the simulator makes varied runs');
     if ((flags.jobs ?? 1) > 1) session.noteUnused('--jobs', 'a run in Docker runs alone');
   }
-  for (const name of flags.plugins?.split(',').map((each) => each.trim()) ?? []) {
+  for (const name of flags.plugins ?? []) {
     const plugins = [workloads.get(name), nemeses.get(name)].filter((plugin) => plugin !== undefined);
     if (plugins.length > 0 && plugins.every((plugin) => originOf(plugin) === 'assay')) {
       session.noteUnused(`${name} in --plugins`, 'all built-in workloads and nemeses join anyway');
@@ -203,7 +208,7 @@ async function optionsOf(
     operationTimeoutMs: flags.operationTimeout,
     recoveryMs: flags.recovery,
     checkBudgetMs: flags.checkBudget,
-    plugins: flags.plugins?.split(',').map((name) => name.trim()),
+    plugins: flags.plugins,
     variedRuns: flags.variedRuns,
     drawnLoad: LOAD_OPTIONS.filter(
       (name) => backends.includes('sim') && command.getOptionValueSource(name.replace(/Ms$/, '')) === 'default',
