@@ -54,10 +54,12 @@ export class PluginWatch {
     for (const [what, { first, latest }] of this.thrown) {
       if (cause !== first && cause !== latest) continue;
       this.thrown.delete(what);
-      const wayOut = error instanceof AssayError ? error.wayOut : undefined;
-      const isExplained = error instanceof AssayError && error.code !== 'plugin';
-      if (isExplained) return new AssayError(error.code, [error.message, ...pluginStack(cause)].join('\n'), wayOut);
-      return new AssayError('plugin', `${what}: ${asError(cause).message}`, wayOut, { cause });
+      if (!(error instanceof AssayError)) {
+        return new AssayError('plugin', `${asError(cause).message} (${what})`, undefined, { cause });
+      }
+      // Its message names the plugin already. One of the code `plugin` gets the stack from its cause.
+      if (error.code === 'plugin') return error;
+      return new AssayError(error.code, [error.message, ...pluginStack(cause)].join('\n'), error.wayOut);
     }
     return error;
   }

@@ -68,17 +68,18 @@ describe('an exception in another part of a plugin names it, with the stack', ()
   const checker = { name: 'picky', reads: 'history', observe: boom, conclude: boom };
 
   it.each([
-    ['system mine threw in client', { system: { client: boom } }],
-    ['workload mine threw in next', workloadWith({ next: boom })],
-    ['workload mine threw in learn', workloadWith({ learn: boom })],
-    ['workload mine threw in finalReads', workloadWith({ finalReads: boom })],
-    ["workload mine threw in its checker's observe", workloadWith({ checkers: () => [checker] })],
-    ['nemesis mine threw in next', { nemesis: { next: boom } }],
+    ['boom (system mine threw in client)', { system: { client: boom } }],
+    ['boom (workload mine threw in next)', workloadWith({ next: boom })],
+    ['workload mine threw in learn: boom', workloadWith({ learn: boom })],
+    ['boom (workload mine threw in finalReads)', workloadWith({ finalReads: boom })],
+    ['the checker picky threw in observe: boom', workloadWith({ checkers: () => [checker] })],
+    ['boom (nemesis mine threw in next)', { nemesis: { next: boom } }],
   ])('%s', async (what, plugins) => {
     const { verdict, error } = await runWith(plugins);
     expect(verdict).toBe('unknown');
     expect(error?.code).toBe('plugin');
-    expect(error?.message).toMatch(new RegExp(`^${what}: boom\\n +at .*exceptions\\.test\\.ts:`));
+    expect(error?.message.split('\n')[0]).toBe(what);
+    expect(error?.message).toMatch(/\n +at .*exceptions\.test\.ts:/);
   });
 
   it('as a warning if the run goes on', async () => {
