@@ -32,6 +32,7 @@ export default async function etcdReportsBench([seed = '1']: readonly string[]):
         const fitting = Object.entries(CORRUPTIONS).filter(
           ([name]) => watches > 0 || !/event|creation|previous/.test(name),
         );
+        // Without many of its writes, a report looks like a part of one, and is rightly unknown.
         const [name, corrupt] = random.pick(fitting.filter(([each]) => each !== 'missing timeouts'));
         for (const corrupted of [false, true]) {
           if (corrupted) corrupt(report, random);

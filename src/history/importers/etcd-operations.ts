@@ -29,6 +29,7 @@ export class EtcdOperations implements Importer {
   private splitter: FormSplitter;
   private readonly operations: EtcdOperation[] = [];
   private readonly cut: string[] = [];
+  private readonly unused = new Set<string>();
 
   constructor(
     private file: string,
@@ -54,7 +55,8 @@ export class EtcdOperations implements Importer {
   }
 
   notes(): string[] {
-    return this.cut;
+    const unused = [...this.unused].sort().join(', ');
+    return [...this.cut, ...(unused === '' ? [] : [`did not use these fields of the records: ${unused}`])];
   }
 
   private add(form: Form): void {
@@ -66,9 +68,12 @@ export class EtcdOperations implements Importer {
     const { refused } = this.options;
     if (refused?.timeUs === operation.callUs) throw malformedAt(this.file, form, refused.what, refused.wayOut);
     this.operations.push(operation);
+    if ('Events' in record) return;
+    for (const field in record) if (record[field] !== null && !FIELDS.includes(field)) this.unused.add(field);
   }
 }
 
+const FIELDS = ['ClientId', 'ClientID', 'Input', 'Call', 'Output', 'Return', 'Request', 'Responses'];
 const FORMS =
   'Each operation of an operations.json is {"ClientId":1,"Input":{…},"Call":1,"Output":{…},"Return":2}, and each watch of a watch.json is {"Request":{…},"Responses":[…]}.';
 

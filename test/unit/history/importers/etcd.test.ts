@@ -30,6 +30,12 @@ describe('operations.json of etcd', () => {
     ]);
   });
 
+  it('names the fields that it does not use, unless they are null', () => {
+    const notes = (Metadata: unknown) =>
+      imported(JSON.stringify({ ...JSON.parse(operation(1, 1000, 2000)), Metadata })).notes;
+    expect([notes(null), notes('n1')]).toEqual([[], ['did not use these fields of the records: Metadata']]);
+  });
+
   it('is rejected with the place of a malformed object', () => {
     expect(() => imported(`${operation(1, 1000, 2000)}\n{"ClientId":1,"Call":5}`)).toThrow(/line 2, column 1: .*Input/);
     expect(() => imported(operation(1, 5000, 2000))).toThrow(/not earlier than its Call/);
