@@ -2,6 +2,7 @@ import { Observations } from '../../src/conformance/raft/partial/observed.js';
 import { RaftPartial } from '../../src/conformance/raft/partial/raft-partial.js';
 import type { CheckResult } from '../../src/contracts/checker.js';
 import { TraceFileReader } from '../../src/history/raft/reader.js';
+import type { PartialTraceEvent } from '../../src/history/raft/schema.js';
 import type { TraceEvent } from '../../src/history/trace.js';
 
 /** A line of a trace file. */
@@ -88,6 +89,19 @@ export function sampled(events: readonly TraceEvent[], every: number, kept: read
 export function judgePartial(lines: readonly TraceLine[], given?: readonly string[]): CheckResult {
   const reader = new TraceFileReader();
   const events = lines.flatMap((line, place) => reader.read(JSON.stringify(line), 'trace.ndjson', place + 1));
+  return judge(events, reader, given);
+}
+
+/** Like {@link judgePartial}, and faster, because it trusts that the lines are well-formed. */
+export function judgeTrusted(lines: readonly TraceLine[]): CheckResult {
+  if (lines[0]?.tag === 'trace') return judgePartial(lines);
+  const reader = new TraceFileReader();
+  if (lines[0]?.kind === 'header') reader.read(JSON.stringify(lines[0]), 'trace.ndjson', 1);
+  const events = lines.map((line, place): TraceLine => ({ ...line, file: 'trace.ndjson', line: place + 1 }));
+  return judge(events.filter(({ kind }) => kind === 'trace') as unknown as PartialTraceEvent[], reader);
+}
+
+function judge(events: readonly PartialTraceEvent[], reader: TraceFileReader, given?: readonly string[]): CheckResult {
   const observations = new Observations();
   for (const event of events) observations.note(event);
   observations.otherMessages = reader.format === 'etcd';

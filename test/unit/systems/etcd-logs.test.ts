@@ -46,9 +46,10 @@ describe('the logs of etcd as a trace of Raft', () => {
     expect(verdict).toBe('valid');
     expect(summary).toMatch(/^The servers' logs agree with Raft's specification \(\d+ steps, \d+ rules\)\.$/);
     expect(facts).toMatchObject({ 'step InitState': 4, 'step BecomeLeader': 2, 'step Vote': 3 });
-    for (const rule of ['VoteOnce', 'ElectionSafety', 'TermMonotonic', 'DurableSurvivesRestart']) {
+    for (const rule of ['VoteOnce', 'ElectionSafety', 'TermMonotonic']) {
       expect(facts).toHaveProperty(`checked ${rule}`);
     }
+    expect(facts).toHaveProperty('in part: DurableSurvivesRestart');
   });
 
   it('accuses no server that returned without its data: as another member, it may vote again', () => {

@@ -66,7 +66,7 @@ describe('the logs and write-ahead logs of etcd as a trace of Raft', () => {
     const { verdict, summary, facts } = check();
     expect(verdict, summary).toBe('valid');
     for (const rule of ['LogMatching', 'LeaderCompleteness', 'StateMachineSafety', 'CommitMonotonic']) {
-      expect(facts).toHaveProperty(`checked ${rule}`);
+      expect(facts[`checked ${rule}`] ?? facts[`in part: ${rule}`], rule).toBeGreaterThan(0);
     }
   });
 

@@ -2,7 +2,7 @@ import type { NodeId } from '../../../kernel/ids.js';
 
 interface Election {
   readonly node: NodeId;
-  /** Highest index that its log may have had at its election; undefined if the trace does not have the election. */
+  /** Highest index that its log may have had at its election; undefined if the trace does not show its log. */
   lastIndex: number | undefined;
 }
 
@@ -15,9 +15,9 @@ interface Applied {
 export class Cluster {
   /** Leaders by term. */
   readonly leaders = new Map<number, Election>();
-  /** The highest index that the leader of each term committed, by term. */
+  /** The highest index that a node had committed in each term, by term. */
   readonly commits = new Map<number, { readonly index: number; readonly node: NodeId }>();
-  /** Terms of entries that a leader committed by counting copies, by index. Each is that leader's own term (§5.4.2). */
+  /** Terms of committed entries, by index. */
   readonly committedTerm = new Map<number, { readonly term: number; readonly node: NodeId }>();
   /** Digest of each entry, and the first node that had it, by index and term. */
   readonly digests = new Map<string, { readonly digest: number; readonly node: NodeId }>();

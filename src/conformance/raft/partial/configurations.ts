@@ -1,6 +1,6 @@
 import type { PartialMessage, PartialTraceEvent } from '../../../history/raft/schema.js';
 import type { Configuration } from '../../../history/trace.js';
-import type { PossibleState } from './possible-state.js';
+import type { KnownLog } from './known-log.js';
 import { includes } from './range.js';
 
 /** One list of voters, or in joint consensus two. */
@@ -27,6 +27,7 @@ export class RecordedConfigurations {
   any = false;
   /** Whether some entries may hide configurations, because their terms are not recorded. */
   private incomplete = false;
+  private hasInitial = false;
 
   note(event: PartialTraceEvent): void {
     switch (event.name) {
@@ -48,18 +49,24 @@ export class RecordedConfigurations {
     }
   }
 
+  /** Whether the initial configuration and all later ones are known. */
+  get areKnown(): boolean {
+    return !this.incomplete && this.hasInitial;
+  }
+
   /** All nodes that a configuration names. */
   *named(): Generator<string> {
     for (const { lists } of this.recorded.values()) for (const list of lists) yield* list;
   }
 
   /**
-   * The configurations of which a node in this state uses one. Undefined if it may use another, such as the initial one,
+   * The configurations of which a node with this log uses one. Undefined if it may use another, such as the initial one,
    * which the trace does not record.
    *
+   * @param ceiling the highest term that an entry of the log may have
    * @param elected term in which the node was elected, to get the configuration at that time: that of earlier terms
    */
-  usedBy({ log, term }: PossibleState, elected = Number.POSITIVE_INFINITY): readonly VoterLists[] | undefined {
+  usedBy(log: KnownLog, ceiling: number, elected = Number.POSITIVE_INFINITY): readonly VoterLists[] | undefined {
     if (this.incomplete) return undefined;
     this.sorted ??= [...this.recorded.values()].sort((one, other) => other.index - one.index);
     const possible: VoterLists[] = [];
@@ -68,7 +75,7 @@ export class RecordedConfigurations {
       if (
         configured.term >= elected ||
         index > log.lastIndex.to ||
-        !includes(log.termAt(index, term.to), configured.term)
+        !includes(log.termAt(index, ceiling), configured.term)
       )
         continue;
       possible.push(lists);
@@ -99,6 +106,7 @@ export class RecordedConfigurations {
       this.incomplete = true;
       return;
     }
+    this.hasInitial ||= index === 0;
     const { voters, next } = configuration;
     this.recorded.set(`${index} ${term}`, { index, term, lists: next === undefined ? [voters] : [voters, next] });
   }

@@ -1,9 +1,12 @@
 import type { PartialTraceEvent } from '../../../history/raft/schema.js';
 import type { Cluster } from './cluster.js';
 import type { Findings } from './findings.js';
+import { ownTerm } from './leaderships.js';
+import { NEEDS } from './needs.js';
 import type { PartialNode } from './node.js';
 import type { Observations } from './observed.js';
-import { type PossibleState, reduced } from './possible-state.js';
+import { ANYTHING, type PossibleState, reduced } from './possible-state.js';
+import { ANY, exactly } from './range.js';
 import type { PartialRule } from './rules.js';
 
 /** What the rules need in addition to the node and its step. */
@@ -17,6 +20,8 @@ export interface Step {
   readonly rule: PartialRule;
   /** Whether the trace has enough to check the rule here. */
   readonly isChecked: boolean;
+  /** Whether the step is judged by what is durable. Then no restart explains it. */
+  readonly isDurable?: boolean;
   /** What the node did: a clause without its subject, the node. */
   readonly did: string;
   /** Returns the possible states after a step from `state`, or a string: what the specification allows instead. */
@@ -26,11 +31,13 @@ export interface Step {
 }
 
 /**
- * Takes a step from each state that the node may be in. The trace is invalid if the step is allowed in none of them. Returns
- * whether it is allowed.
+ * Takes a step from each state that the node may be in. The trace is invalid if the step is allowed in none of them, unless
+ * the node may have restarted without a record. Returns whether the step is allowed.
  */
 export function take(context: PartialContext, node: PartialNode, event: PartialTraceEvent, step: Step): boolean {
-  const { rule, isChecked, did, to, claim } = step;
+  const { rule, did, to, claim } = step;
+  const isExcusable = node.mayHaveRestarted && !step.isDurable;
+  const isChecked = step.isChecked && !isExcusable;
   if (isChecked) context.findings.checked(rule);
   const next: PossibleState[] = [];
   const instead = new Set<string>();
@@ -44,12 +51,17 @@ export function take(context: PartialContext, node: PartialNode, event: PartialT
     node.states = reduced(next);
     return true;
   }
-  // If starts are not recorded, the node may have restarted between any two events.
-  if (node.observed.has('starts')) {
+  const allowed = [...instead].join(', or ');
+  if (isExcusable) {
+    context.findings.excuse(node, event, { rule, did: `${did}, where Raft allows ${allowed}`, needs: NEEDS.starts });
+    node.restartUnseen();
+    const term = ownTerm(event);
+    node.states = [{ ...ANYTHING, term: term === undefined ? ANY : exactly(term) }];
+  } else {
     // A violated rule counts as checked.
     if (!isChecked) context.findings.checked(rule);
-    context.findings.add(node, event, { rule, did, allowed: [...instead].join(', or ') });
-  } else node.begin();
+    context.findings.add(node, event, { rule, did, allowed });
+  }
   node.states = reduced(node.states.map(claim));
   return false;
 }

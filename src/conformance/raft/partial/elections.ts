@@ -2,8 +2,9 @@ import type { PartialTraceEvent } from '../../../history/raft/schema.js';
 import type { NodeId } from '../../../kernel/ids.js';
 import type { Role } from '../steps/node.js';
 import { contradict, type PartialContext, take } from './context.js';
-import type { PartialNode } from './node.js';
-import { ANYTHING, type PossibleState, ROLES } from './possible-state.js';
+import { NEEDS } from './needs.js';
+import type { Durable, PartialNode, RequestVote } from './node.js';
+import { type PossibleState, ROLES } from './possible-state.js';
 import { atLeast, exactly, includes, inWords } from './range.js';
 import { PARTIAL_RULES } from './rules.js';
 
@@ -21,10 +22,13 @@ export function inTerm(context: PartialContext, node: PartialNode, event: Partia
   const rose = states.every((state) => term > state.term.to);
   const strict = node.receives && observed.has('roles') && context.observations.allMessages;
   const isShown = !strict || node.heard.has(term);
-  if (states.some(({ term: { from } }) => from > 0)) context.findings.checked(PARTIAL_RULES.termMonotonic);
+  const kept = keptByRestarts(context, node)?.term ?? 0;
+  const mayNotFall = observed.has('starts') ? states.some(({ term: { from } }) => from > 0) : kept > 0;
+  if (mayNotFall) context.findings.checked(PARTIAL_RULES.termMonotonic);
   take(context, node, event, {
     rule: fell ? PARTIAL_RULES.termMonotonic : PARTIAL_RULES.updateTerm,
     isChecked: rose && strict,
+    isDurable: term < kept,
     did: `was in term ${term}`,
     to: (state) => {
       if (term < state.term.from) return `no earlier term than ${state.term.from}`;
@@ -36,9 +40,40 @@ export function inTerm(context: PartialContext, node: PartialNode, event: Partia
       if (!observed.has('roles')) return { ...entered(state, term), roles: ROLES, vote: undefined };
       return entered(state, term);
     },
-    claim: (state) => (observed.has('starts') ? entered(state, term) : { ...ANYTHING, term: exactly(term) }),
+    claim: (state) => (node.mayHaveRestarted ? { ...state, term: exactly(term) } : entered(state, term)),
   });
   if (rose) node.entered = term;
+}
+
+/** What no restart can take from the node. If membership changes, it may have left and joined with an empty disk. */
+function keptByRestarts({ observations }: PartialContext, node: PartialNode): Durable | null {
+  return observations.tellsVoters || observations.configurations.any ? null : node.durable;
+}
+
+/** A term that falls at a recorded restart is legal only if it was not durable. Without syncs, nobody knows. */
+export function compareTermAfterStart(context: PartialContext, node: PartialNode, event: PartialTraceEvent): void {
+  const [before, term] = [node.termBeforeStart, termOf(node)];
+  if (before === undefined || term === undefined) return;
+  node.termBeforeStart = undefined;
+  if (term >= before || NEEDS.syncs.isMet(context.observations)) return;
+  const did = `was in term ${before} before a restart, and in term ${term} after it`;
+  context.findings.excuse(node, event, { rule: PARTIAL_RULES.termMonotonic, did, needs: NEEDS.syncs });
+}
+
+/** §5.2: a node that has stopped leading a term does not lead it again. */
+export function leadsAgain(context: PartialContext, node: PartialNode, event: PartialTraceEvent): void {
+  const { term, after } = node.newLeadership ?? {};
+  const rule = PARTIAL_RULES.becomeLeader;
+  if (after === 'restart') {
+    context.findings.excuse(node, event, { rule, did: `led term ${term} again after a restart`, needs: NEEDS.roles });
+  } else if (after === 'end') {
+    context.findings.checked(rule);
+    contradict(context, node, event, {
+      rule,
+      allowed: `to lead only a later term, because its leadership of term ${term} has ended`,
+      did: `led term ${term} again`,
+    });
+  }
 }
 
 /** A state in which the node's term is now known. */
@@ -51,6 +86,7 @@ function pinned(state: PossibleState, term: number): PossibleState {
 
 /** The node records a step without its term, so it may have entered a later term since. */
 export function termIsOpen(node: PartialNode): void {
+  if (node.keepsLeading) return;
   const roles = node.observed.has('roles') ? undefined : { roles: ROLES };
   node.become(
     node.states.map((state) => ({
@@ -65,6 +101,7 @@ export function termIsOpen(node: PartialNode): void {
 /** §5.2: the node campaigns in its next term and votes for itself. */
 export function campaign(context: PartialContext, node: PartialNode, event: PartialTraceEvent, term?: number): void {
   if (term === undefined) {
+    node.campaignedInUnknownTerm = true;
     node.become(node.states.map((state) => campaigning(node, { ...state, term: atLeast(state.term.from + 1) })));
     return;
   }
@@ -136,10 +173,25 @@ export function lead(
   node.led.add(term);
   isElected(context, node, event, term, voters);
   leads(context, node, event, term, node.id);
+  hasCommittedEntries(context, node, event, term, 'became');
+}
+
+/**
+ * LeaderCompleteness. A leader's log only grows, so its end at any step is a limit for its end at the election.
+ *
+ * @param verb whether the step is the election
+ */
+export function hasCommittedEntries(
+  context: PartialContext,
+  node: PartialNode,
+  event: PartialTraceEvent,
+  term: number,
+  verb: 'became' | 'was',
+): void {
   const { findings, cluster } = context;
   const election = cluster.leaders.get(term);
   const lastIndex = Math.max(...node.states.map(({ log }) => log.lastIndex.to));
-  if (election?.node !== node.id || lastIndex === Number.POSITIVE_INFINITY) return;
+  if (election?.node !== node.id || lastIndex >= (election.lastIndex ?? Number.POSITIVE_INFINITY)) return;
   election.lastIndex = lastIndex;
   if (cluster.commits.size > 0) findings.checked(PARTIAL_RULES.leaderCompleteness);
   const lacked = cluster.lackedBy(term, lastIndex);
@@ -147,11 +199,11 @@ export function lead(
   contradict(context, node, event, {
     rule: PARTIAL_RULES.leaderCompleteness,
     allowed: `only a leader whose log has index ${lacked.index}, which ${lacked.node} committed in term ${lacked.term}`,
-    did: `became leader of term ${term} with a log to index ${lastIndex}`,
+    did: `${verb} leader of term ${term} with a log to index ${lastIndex}`,
   });
 }
 
-/** Checks that a leader had received the votes of a majority, if the trace records received votes. */
+/** Checks that a leader had the votes of a majority, if the trace records received votes or the leader names them. */
 export function isElected(
   context: PartialContext,
   node: PartialNode,
@@ -161,9 +213,9 @@ export function isElected(
 ): void {
   const { observations, findings } = context;
   const tellsVotes = node.observed.has('votes') || observations.messagesTell('granted');
-  if (!node.receivesVotes || !tellsVotes) return;
+  const grants = node.receivesVotes && tellsVotes ? (node.grants.get(term) ?? new Set()) : voters && new Set(voters);
+  if (grants === undefined) return;
   findings.checked(PARTIAL_RULES.becomeLeader);
-  const grants = node.grants.get(term) ?? new Set<NodeId>();
   const counts = (peer: NodeId) => peer === node.id || grants.has(peer);
   if (node.states.some((state) => node.isQuorum(state, counts, term)) && (voters ?? []).every(counts)) return;
   contradict(context, node, event, {
@@ -207,11 +259,12 @@ export function follows(
 ): void {
   const { observations } = context;
   const actual = observations.leaderOf(term);
+  if (actual !== undefined && node.observed.has('roles')) context.findings.checked(PARTIAL_RULES.becomeFollower);
   if (actual === undefined || actual === leader || !observations.of(leader).hasNotLed(term)) {
     leads(context, node, event, term, leader);
     return;
   }
-  context.findings.checked(PARTIAL_RULES.becomeFollower);
+  if (!node.observed.has('roles')) context.findings.checked(PARTIAL_RULES.becomeFollower);
   contradict(context, node, event, {
     rule: PARTIAL_RULES.becomeFollower,
     allowed: `to follow ${actual}, the leader of term ${term}`,
@@ -266,7 +319,11 @@ export function hasVoted(
   const tellsRequests = observed.has('votes') || context.observations.messagesTell('RequestVote');
   const strict = node.receivesVotes && tellsRequests;
   const hasVote = node.states.every((state) => state.vote != null);
-  take(context, node, event, {
+  const term = termOf(node);
+  const durable = keptByRestarts(context, node);
+  const kept = durable?.term === term ? durable?.vote : undefined;
+  const isAllowed = take(context, node, event, {
+    isDurable: term !== undefined && kept != null && kept !== vote,
     rule: hasVote ? PARTIAL_RULES.voteOnce : PARTIAL_RULES.handleRequestVote,
     isChecked: hasVote || (strict && vote !== null && vote !== id),
     did: vote === null ? 'had not voted' : `voted for ${vote}`,
@@ -282,24 +339,39 @@ export function hasVoted(
           ? { ...state, vote }
           : 'no vote for itself, because it is not a candidate';
       }
-      const refusal = strict ? refusedVote(node, state, vote) : undefined;
+      const refusal = strict ? refusedVote(node, state, vote, event.name === 'Vote') : undefined;
       return refusal ?? { ...state, vote };
     },
     claim: (state) => ({ ...state, vote }),
   });
+  if (term === undefined || vote === null) return;
+  const { lastVote } = node;
+  node.lastVote = { term, candidate: vote };
+  if (!isAllowed || lastVote?.term !== term || lastVote.candidate === vote) return;
+  const did = `voted for ${lastVote.candidate} and then for ${vote} in term ${term}`;
+  if (node.restarted && NEEDS.syncs.isMet(context.observations)) return;
+  context.findings.excuse(node, event, { rule: PARTIAL_RULES.voteOnce, did, needs: NEEDS.syncs });
 }
 
-/** Why a node in this state must not vote for `candidate`; undefined if it may, as far as request and log are known. */
-function refusedVote(node: PartialNode, state: PossibleState, candidate: NodeId): string | undefined {
-  const request = node.asked.get(state.term.from)?.get(candidate);
-  if (request === undefined) return `no vote for ${candidate}, which did not ask for one in term ${state.term.from}`;
-  const { lastLogTerm, lastLogIndex } = request;
-  if (lastLogTerm === undefined) return undefined;
-  const own = state.log.lastTerm(state.term.to).from;
-  const shorter = lastLogTerm === own && lastLogIndex !== undefined && lastLogIndex < state.log.lastIndex.from;
-  return lastLogTerm < own || shorter
-    ? `no vote for ${candidate}, whose log is less up-to-date: it ends at index ${lastLogIndex ?? 'unknown'} of term ${lastLogTerm}, and its own at index ${inWords(state.log.lastIndex)} of term ${own} or later`
-    : undefined;
+/**
+ * Why a node in this state must not vote for `candidate`; undefined if it may, as far as request and log are known.
+ *
+ * @param isNow whether the node votes at this step. Otherwise it may have voted before its log grew.
+ */
+function refusedVote(node: PartialNode, state: PossibleState, candidate: NodeId, isNow: boolean): string | undefined {
+  const term = state.term.from;
+  const request = node.asked.get(term)?.get(candidate);
+  if (request === undefined) return `no vote for ${candidate}, which did not ask for one in term ${term}`;
+  if (isUpToDate(node, state, request) || (!isNow && node.grantable.has(`${term} ${candidate}`))) return undefined;
+  const own = state.log.lastTerm(node.ceiling(state)).from;
+  return `no vote for ${candidate}, whose log is less up-to-date: it ends at index ${request.lastLogIndex ?? 'unknown'} of term ${request.lastLogTerm}, and its own at index ${inWords(state.log.lastIndex)} of term ${own} or later`;
+}
+
+/** §5.4.1: whether the candidate's log may be at least as up-to-date as that of a node in this state. */
+export function isUpToDate(node: PartialNode, state: PossibleState, { lastLogTerm, lastLogIndex }: RequestVote): boolean {
+  const own = state.log.lastTerm(node.ceiling(state)).from;
+  if (lastLogTerm !== own) return lastLogTerm === undefined || lastLogTerm > own;
+  return lastLogIndex === undefined || lastLogIndex >= state.log.lastIndex.from;
 }
 
 /**

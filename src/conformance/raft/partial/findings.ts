@@ -1,6 +1,8 @@
 import type { PartialTraceEvent } from '../../../history/raft/schema.js';
+import { count } from '../../../kernel/count.js';
 import { showTime } from '../../../kernel/units.js';
 import { Violations } from '../../violations.js';
+import type { Need } from './needs.js';
 import type { PartialNode } from './node.js';
 import type { Observations } from './observed.js';
 import { describeAll, type PossibleState } from './possible-state.js';
@@ -20,12 +22,32 @@ export interface Finding {
   };
 }
 
-/** How often each rule was checked, and its violations. */
+/** What would violate a rule, had the node not restarted. */
+export interface Excuse {
+  readonly rule: PartialRule;
+  /** What the node did: a clause without its subject, the node. */
+  readonly did: string;
+  /** What the trace would have to record to decide. */
+  readonly needs: Need;
+}
+
+/** A rule whose violation may have passed. */
+export interface Unchecked {
+  readonly name: string;
+  /** "needs starts and terms" */
+  readonly reason: string;
+  /** Number of steps that were checked against a part of the rule. */
+  readonly inPart: number;
+}
+
+/** How often each rule was checked, its violations, and what was excused. */
 export class Findings {
   readonly violations = new Violations();
   private readonly checks = new Map<PartialRule, number>();
+  /** For each rule: how often a step was excused, and the first one. */
+  private readonly excuses = new Map<PartialRule, { times: number; readonly first: string; readonly needs: Need }>();
 
-  constructor(private readonly observations: Pick<Observations, 'inRunTime'>) {}
+  constructor(private readonly observations: Observations) {}
 
   /** Called for each step to which the rule was applied. */
   checked(rule: PartialRule): void {
@@ -53,20 +75,61 @@ export class Findings {
     }));
   }
 
+  excuse(node: PartialNode, { file, line }: PartialTraceEvent, { rule, did, needs }: Excuse): void {
+    const known = this.excuses.get(rule);
+    if (known !== undefined) known.times++;
+    else this.excuses.set(rule, { times: 1, first: `${node.id} ${did} (${file}, line ${line})`, needs });
+  }
+
+  /** What was excused, by the name of the rule. */
+  excused(): Map<string, string> {
+    const more = (times: number) => (times > 1 ? `, and ${count(times - 1, 'more step')}` : '');
+    return new Map([...this.excuses].map(([{ name }, { times, first }]) => [name, `${first}${more(times)}`]));
+  }
+
   /** Whether any rule was checked. */
   get checkedAny(): boolean {
     return this.checks.size > 0;
   }
 
-  /** Rules for which the trace has too little. */
-  unchecked(): PartialRule[] {
-    return Object.values(PARTIAL_RULES).filter((rule) => !this.checks.has(rule));
+  /** Rules that were not violated, but for which the trace has too little. */
+  unchecked(): Unchecked[] {
+    const violated = this.violations.rules();
+    return Object.values(PARTIAL_RULES).flatMap((rule): Unchecked[] => {
+      const inPart = this.checks.get(rule) ?? 0;
+      const lacking = new Set(rule.needs.filter(({ isMet }) => !isMet(this.observations)));
+      const excuse = this.excuses.get(rule);
+      if (excuse !== undefined) lacking.add(excuse.needs);
+      if (violated.includes(rule.name) || (inPart > 0 && lacking.size === 0)) return [];
+      const needs = [...lacking].map(({ words }) => words).join('; ') || 'a step to which it applies';
+      return [{ name: rule.name, reason: `needs ${needs}`, inPart }];
+    });
   }
 
-  /** How often each rule was checked, and how often it was violated. */
-  facts(): Record<string, number> {
-    const facts: Record<string, number> = {};
-    for (const [{ name }, times] of this.checks) facts[`checked ${name}`] = times;
+  /** How often each rule was checked, violated or excused, and why the others were not checked. */
+  facts(): Record<string, number | string> {
+    const facts: Record<string, number | string> = {};
+    const unchecked = this.unchecked();
+    for (const [{ name }, times] of this.checks) {
+      facts[unchecked.some((rule) => rule.name === name) ? `in part: ${name}` : `checked ${name}`] = times;
+    }
+    for (const { name, reason } of unchecked) facts[`not checked: ${name}`] = reason;
+    for (const [name, what] of this.excused()) facts[`excused: ${name}`] = what;
     return { ...facts, ...this.violations.byRule() };
   }
+}
+
+/** A sentence for the summary, with a space before it. Empty if nothing was excused. */
+export function excusedInWords(excused: ReadonlyMap<string, string>): string {
+  if (excused.size === 0) return '';
+  return ` Excused, because a restart may explain it: ${[...excused].map(([rule, what]) => `${rule}: ${what}`).join('; ')}.`;
+}
+
+/** A sentence for the summary, with a space before it. Empty if all rules were checked. */
+export function uncheckedInWords(unchecked: readonly Unchecked[]): string {
+  const names = (rules: readonly Unchecked[]) => rules.map(({ name }) => name).join(', ');
+  const none = names(unchecked.filter(({ inPart }) => inPart === 0));
+  const some = names(unchecked.filter(({ inPart }) => inPart > 0));
+  if (some === '') return none === '' ? '' : ` Not checked: ${none}.`;
+  return ` Not checked: ${none || 'no rule as a whole'}; checked only in part: ${some}.`;
 }

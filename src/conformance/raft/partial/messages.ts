@@ -1,7 +1,7 @@
 import type { PartialMessage, PartialTraceEvent } from '../../../history/raft/schema.js';
 import type { NodeId } from '../../../kernel/ids.js';
 import { type PartialContext, take } from './context.js';
-import { hasVoted, inTerm, isElected, leads, termOf, voteArrived } from './elections.js';
+import { hasVoted, inTerm, isElected, isUpToDate, leads, termOf, voteArrived } from './elections.js';
 import type { Point } from './known-log.js';
 import type { PartialNode } from './node.js';
 import { exactly, includes, inWords } from './range.js';
@@ -37,6 +37,7 @@ export function receive(
       if (message.preVote) break;
       const asked = node.asked.get(message.term) ?? new Map<NodeId, typeof message>();
       node.asked.set(message.term, asked.set(from, message));
+      if (node.states.some((state) => isUpToDate(node, state, message))) node.grantable.add(`${message.term} ${from}`);
       break;
     }
     case 'RequestVoteResponse': {
@@ -71,6 +72,7 @@ export function receive(
       leads(context, node, event, message.term, from);
       const index = message.lastIncludedIndex ?? Number.POSITIVE_INFINITY;
       node.offered.set(from, Math.max(node.offered.get(from) ?? 0, index));
+      node.offeredSnapshot = Math.max(node.offeredSnapshot, index);
       node.allowedCommit = Math.max(node.allowedCommit, index);
       if (!node.observed.has('appends')) mayTake(node, message);
       break;
@@ -133,8 +135,8 @@ export function send(
     case 'RequestVoteResponse':
       if (message.preVote && message.granted) break;
       answerInTerm(context, node, event, message.term);
-      if (message.granted && !message.preVote && termOf(node) === message.term) {
-        hasVoted(context, node, event, to);
+      if (message.granted && !message.preVote) {
+        if (termOf(node) === message.term) hasVoted(context, node, event, to);
         voteIsDurable(context, node, event, to, message.term);
       }
       break;
@@ -216,7 +218,7 @@ function sendEntries(
       for (const { index, term } of sent) {
         const next = log.withPoint(index, term);
         if (next === undefined) {
-          return `its own entry at index ${index}, of term ${inWords(log.termAt(index, state.term.to))}`;
+          return `its own entry at index ${index}, of term ${inWords(log.termAt(index, node.ceiling(state)))}`;
         }
         log = next;
       }
@@ -264,7 +266,7 @@ function requestVote(
       isChecked: observed.has('roles'),
       did: `sent ${to} ${describeMessage(message)}`,
       to: (state) =>
-        node.campaigned.has(term) || !observed.has('starts') || !node.started
+        node.campaigned.has(term) || node.campaignedInUnknownTerm || !observed.has('starts') || !node.started
           ? state
           : `no vote request in term ${term}, because it did not campaign in that term`,
       claim: (state) => state,
@@ -281,7 +283,7 @@ function requestVote(
       const pointed =
         lastLogIndex === undefined || lastLogTerm === undefined ? ended : ended?.withPoint(lastLogIndex, lastLogTerm);
       if (pointed === undefined) {
-        return `to ask for votes with its own log, which ends at index ${inWords(log.lastIndex)} of term ${inWords(log.lastTerm(state.term.to))}`;
+        return `to ask for votes with its own log, which ends at index ${inWords(log.lastIndex)} of term ${inWords(log.lastTerm(node.ceiling(state)))}`;
       }
       return { ...state, log: pointed, roles: ['candidate'] };
     },
@@ -322,7 +324,7 @@ function acknowledges(
     },
     claim: (state) => state,
   });
-  const kept = durable?.lastIndex;
+  const kept = context.observations.fields.omits('Durable', 'lastIndex') ? undefined : durable?.lastIndex;
   if (!observed.has('durability') || kept === undefined || index <= node.snapshotIndex) return;
   take(context, node, event, {
     rule: PARTIAL_RULES.persistentBeforeAnswer,
@@ -343,6 +345,8 @@ function voteIsDurable(
 ): void {
   const { durable, observed } = node;
   if (!observed.has('durability') || durable?.term === undefined) return;
+  // A vote that is synced without its term cannot be compared.
+  if (durable.vote === to && context.observations.fields.omits('Durable', 'term')) return;
   const kept = durable.term > term || (durable.term === term && (durable.vote === undefined || durable.vote === to));
   take(context, node, event, {
     rule: PARTIAL_RULES.persistentBeforeAnswer,
@@ -365,7 +369,7 @@ function rejects(context: PartialContext, node: PartialNode, event: PartialTrace
     did: `rejected the entries after index ${prevLogIndex} of term ${prevLogTerm}`,
     to: (state) => {
       const { log } = state;
-      const own = log.termAt(prevLogIndex, state.term.to);
+      const own = node.termAt(state, prevLogIndex);
       const holds = prevLogIndex <= log.lastIndex.from && own.from === prevLogTerm && own.to === prevLogTerm;
       return holds
         ? `to accept the entries after index ${prevLogIndex} of term ${prevLogTerm}, because its log has that entry`

@@ -1,11 +1,12 @@
-import type { PartialMessage } from '../../../history/raft/schema.js';
+import type { PartialMessage, PartialTraceEvent } from '../../../history/raft/schema.js';
 import { majority, type NodeId } from '../../../kernel/ids.js';
 import type { RecordedConfigurations, VoterLists } from './configurations.js';
+import { type Leadership, ownTerm } from './leaderships.js';
 import type { Observed } from './observed.js';
 import { ANYTHING, type PossibleState, reduced } from './possible-state.js';
-import { atLeast } from './range.js';
+import { atLeast, type Range } from './range.js';
 
-type RequestVote = Extract<PartialMessage, { readonly type: 'RequestVote' }>;
+export type RequestVote = Extract<PartialMessage, { readonly type: 'RequestVote' }>;
 type AppendEntries = Extract<PartialMessage, { readonly type: 'AppendEntries' }>;
 
 /** What a node has on disk, as far as its trace records it. */
@@ -28,6 +29,20 @@ export class PartialNode {
   eventNumber = 0;
   /** File and line of the current event. */
   private place = '';
+  /** Number of the current step. One event may have several. */
+  private stepNumber = 0;
+  /** How many of its leaderships have begun. */
+  private leaderships = 0;
+  /** Whether the current step contradicts itself. */
+  isImpossible = false;
+  /** Number of restarts that are not recorded, but must have happened. */
+  unseenRestarts = 0;
+  /** Its term before a recorded restart, until the new process records its own. */
+  termBeforeStart: number | undefined;
+  /** Its last known vote, even if it has restarted since. */
+  lastVote: { readonly term: number; readonly candidate: NodeId } | undefined;
+  /** Whether the current process has recorded a commit index above 0. */
+  hasCommitted = false;
   /** Whether the first event of its trace is a start. */
   beganWithStart = false;
   restarted = false;
@@ -37,18 +52,24 @@ export class PartialNode {
   readonly heard = new Set<number>();
   /** Received vote requests, by term and candidate. */
   readonly asked = new Map<number, Map<NodeId, RequestVote>>();
+  /** Terms and candidates, as `${term} ${candidate}`, of requests that it may have been allowed to grant when they came. */
+  readonly grantable = new Set<string>();
   /** Nodes whose votes it received, by term. */
   readonly grants = new Map<number, Set<NodeId>>();
   /** Highest index that each follower acknowledged, by term and follower. */
   readonly acknowledged = new Map<number, Map<NodeId, number>>();
   /** Terms in which it was a candidate. */
   readonly campaigned = new Set<number>();
+  /** Whether it was a candidate in a term that is not recorded. */
+  campaignedInUnknownTerm = false;
   /** Terms that it led. */
   readonly led = new Set<number>();
   /** Terms of which it received a leader's message. */
   readonly followed = new Set<number>();
   /** Highest index that each leader sent it; infinite if the messages' indexes are not recorded. */
   readonly offered = new Map<NodeId, number>();
+  /** Highest index of a snapshot that it received. */
+  offeredSnapshot = -1;
   /** Highest commit index that the received messages allow. */
   allowedCommit = 0;
   /**
@@ -68,6 +89,8 @@ export class PartialNode {
   /** Nodes whose votes count, if the node records them or if they never change. */
   voters: VoterLists | undefined;
   durable: Durable | null = null;
+  /** The highest `joinedIndex` of its starts. Each disk that it has lost has a higher one. */
+  joinedIndex = 0;
   /** Last index that its snapshot covers. */
   snapshotIndex = 0;
 
@@ -86,6 +109,27 @@ export class PartialNode {
     return this.beganWithStart || this.restarted;
   }
 
+  /** The latest leadership that has begun. */
+  private get leadership(): Leadership | undefined {
+    return this.observed.leaderships.all[this.leaderships - 1];
+  }
+
+  /** The leadership that begins with the current step. */
+  get newLeadership(): Leadership | undefined {
+    return this.leadership?.first === this.stepNumber ? this.leadership : undefined;
+  }
+
+  /** Whether it led before the current step, and leads the same term at this step or a later one. */
+  get keepsLeading(): boolean {
+    const { leadership, stepNumber } = this;
+    return leadership !== undefined && leadership.first < stepNumber && stepNumber <= leadership.last;
+  }
+
+  /** Whether a restart that the trace does not record may explain the current step. */
+  get mayHaveRestarted(): boolean {
+    return !this.observed.has('starts') && !this.keepsLeading && !this.isImpossible;
+  }
+
   /** Whether its trace has all messages that the current process received. */
   get receives(): boolean {
     return this.observed.has('receives') && this.started;
@@ -100,22 +144,40 @@ export class PartialNode {
    * Called for each step. Returns whether the step comes from a new line of the trace; only lines count as events. Between
    * two lines the log may have changed without a record.
    */
-  count(place: string): boolean {
+  count(event: PartialTraceEvent): boolean {
+    this.stepNumber++;
+    if (this.observed.leaderships.all[this.leaderships]?.first === this.stepNumber) this.leaderships++;
+    const place = `${event.file} ${event.line}`;
     if (place === this.place) return false;
     this.eventNumber++;
     this.place = place;
-    if (!this.observed.has('appends')) this.states = this.states.map((state) => this.aged(state));
+    if (!this.observed.has('appends')) {
+      // Nobody replaces the entries of a node while it is in the term that it has led (§5.3).
+      const led = this.newLeadership === undefined ? this.leadership?.term : undefined;
+      const staysIn = ({ term }: PossibleState) => term.from === led && ownTerm(event) === led;
+      this.states = this.states.map((state) => this.aged(state, this.keepsLeading || staysIn(state)));
+    }
     this.before = this.states;
     return true;
   }
 
   /** The state after an unrecorded change of the log. */
-  private aged(state: PossibleState): PossibleState {
+  private aged(state: PossibleState, onlyGrows: boolean): PossibleState {
     const { log, commit, roles } = state;
     // The node may have replaced all uncommitted entries.
-    if (!this.receives) return { ...state, log: log.open(commit.from, atLeast(commit.from)) };
-    if (!roles.includes('leader') && this.observed.has('roles')) return state;
+    if (!this.receives && !onlyGrows) return { ...state, log: log.open(commit.from, atLeast(commit.from)) };
+    if (this.receives && !roles.includes('leader') && this.observed.has('roles')) return state;
     return { ...state, log: log.open(Number.POSITIVE_INFINITY, atLeast(log.lastIndex.from)) };
+  }
+
+  /** Possible terms of its entry at `index` in this state. */
+  termAt({ log, term }: PossibleState, index: number): Range {
+    return log.termAt(index, index <= this.observed.seededTo ? Number.POSITIVE_INFINITY : term.to);
+  }
+
+  /** The highest term that any of its entries may have in this state. */
+  ceiling({ term }: PossibleState): number {
+    return this.observed.seededTo > 0 ? Number.POSITIVE_INFINITY : term.to;
   }
 
   become(states: readonly PossibleState[]): void {
@@ -132,22 +194,32 @@ export class PartialNode {
     };
   }
 
+  restartUnseen(): void {
+    this.unseenRestarts++;
+    this.lastVote = undefined;
+    this.begin();
+  }
+
   /** Called at a restart: the new process does not know the earlier messages. */
   begin(): void {
     this.inbox = null;
     this.heard.clear();
     this.asked.clear();
+    this.grantable.clear();
     this.grants.clear();
     this.acknowledged.clear();
     this.campaigned.clear();
+    this.campaignedInUnknownTerm = false;
     this.led.clear();
     this.followed.clear();
     this.offered.clear();
+    this.offeredSnapshot = -1;
     this.allowedCommit = 0;
     this.leaderCommit = undefined;
     this.waiting = [];
     this.entered = undefined;
     this.committedIn = undefined;
+    this.hasCommitted = false;
   }
 
   /** Notes a message whose entries the node may append. */
@@ -187,6 +259,8 @@ export class PartialNode {
   possibleVoters(state: PossibleState, elected?: number): readonly VoterLists[] | undefined {
     if (this.voters !== undefined) return [this.voters];
     // A change of the log that is not recorded may change the configuration.
-    return this.observed.has('appends') ? this.configurations?.usedBy(state, elected) : undefined;
+    return this.observed.has('appends')
+      ? this.configurations?.usedBy(state.log, this.ceiling(state), elected)
+      : undefined;
   }
 }

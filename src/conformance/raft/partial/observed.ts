@@ -1,5 +1,7 @@
 import type { PartialMessage, PartialTraceEvent, Recorded, TraceHeader } from '../../../history/raft/schema.js';
 import { RecordedConfigurations } from './configurations.js';
+import { Leaderships } from './leaderships.js';
+import { RecordedFields } from './recorded-fields.js';
 
 /**
  * The kinds of events that one node records completely. If an event of such a kind is missing, it did not happen: a node
@@ -11,12 +13,32 @@ export class Observed {
   private readonly led = new Set<number>();
   /** Whether the node may have led terms that its trace does not show. */
   private mayHaveLedMore: boolean | undefined;
+  readonly leaderships = new Leaderships();
+  /** Undefined if it has recorded nothing. */
+  beginsWithStart: boolean | undefined;
+  starts = 0;
+  startsWithoutTerm = false;
+  /**
+   * Last index of the log that it had in term 0. Such entries were given to it, as in a snapshot with which it joins. They
+   * may be of later terms than the node itself.
+   */
+  seededTo = 0;
+  /** Last indexes of the snapshots that it installed. */
+  readonly installed = new Set<number | undefined>();
 
   note(event: PartialTraceEvent): void {
     const { name } = event;
     const kind = KINDS[name];
     if (kind !== undefined) this.recorded.add(kind);
     this.mayHaveLedMore ??= name !== 'InitState';
+    this.beginsWithStart ??= name === 'InitState';
+    this.leaderships.note(event);
+    this.seededTo = Math.max(this.seededTo, seededBy(event));
+    if (name === 'InitState') {
+      this.starts++;
+      this.startsWithoutTerm ||= event.term === undefined;
+    }
+    if (name === 'InstallSnapshot') this.installed.add(event.index);
     if (name !== 'BecomeLeader') return;
     if (event.term === undefined) this.mayHaveLedMore = true;
     else this.led.add(event.term);
@@ -34,6 +56,16 @@ export class Observed {
   has(kind: Recorded): boolean {
     return this.recorded.has(kind);
   }
+}
+
+/** How far the log reaches that the event shows in term 0: infinite if it has entries, but its end is unknown. */
+function seededBy(event: PartialTraceEvent): number {
+  if (event.name === 'State' && event.term === 0) {
+    return event.lastIndex ?? (event.lastTerm || event.commitIndex ? Number.POSITIVE_INFINITY : 0);
+  }
+  if (event.name !== 'InitState' || event.term !== 0) return 0;
+  const { snapshotIndex, snapshotTerm, log = [] } = event;
+  return (snapshotIndex ?? (snapshotTerm || log.length > 0 ? Number.POSITIVE_INFINITY : 0)) + log.length;
 }
 
 const KINDS: Readonly<Partial<Record<PartialTraceEvent['name'], Recorded>>> = {
@@ -75,6 +107,7 @@ export class Observations {
   private readonly inMessages = new Set<string>();
   /** Names and fields of all events. */
   private readonly seen = new Set<string>();
+  readonly fields = new RecordedFields();
   /** Whether the trace records the voters. */
   tellsVoters = false;
   readonly configurations = new RecordedConfigurations();
@@ -93,6 +126,7 @@ export class Observations {
     this.named.add(event.node);
     this.seen.add(event.name);
     this.configurations.note(event);
+    this.fields.note(event);
     for (const [field, value] of Object.entries(event)) if (value !== undefined) this.seen.add(field);
     if (event.name === 'Send') {
       this.named.add(event.to);
@@ -159,6 +193,24 @@ export class Observations {
       this.nodes.set(node, observed);
     }
     return observed;
+  }
+
+  /** Whether this is true of every node that has recorded something. */
+  everyNode(isTrue: (node: Observed) => boolean): boolean {
+    return [...this.nodes.values()].every((node) => node.beginsWithStart === undefined || isTrue(node));
+  }
+
+  /** Whether the trace mentions nodes that are not in the cluster. */
+  private get namesStrangers(): boolean {
+    const members = new Set(this.members);
+    return [...this.named].some((id) => !members.has(id));
+  }
+
+  /** Whether majorities can be counted. */
+  get knowsVoters(): boolean {
+    if (this.tellsVoters) return true;
+    if (!this.configurations.any) return !this.namesStrangers;
+    return this.configurations.areKnown && this.everyNode((node) => node.has('appends'));
   }
 
   /** Whether a step or a field with this name occurs. */

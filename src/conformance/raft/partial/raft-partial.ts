@@ -4,18 +4,33 @@ import { count } from '../../../kernel/count.js';
 import type { NodeId } from '../../../kernel/ids.js';
 import { doubtForeignEvents, verdictOnTrace } from '../../verdict.js';
 import { Cluster } from './cluster.js';
-import { contradict, type PartialContext, take } from './context.js';
-import { campaign, follow, follows, hasVoted, inRole, inTerm, isNoLeader, lead, termIsOpen } from './elections.js';
+import { contradict, type PartialContext } from './context.js';
+import {
+  campaign,
+  compareTermAfterStart,
+  follow,
+  follows,
+  hasCommittedEntries,
+  hasVoted,
+  inRole,
+  inTerm,
+  isNoLeader,
+  lead,
+  leadsAgain,
+  termIsOpen,
+} from './elections.js';
 import { ExchangedMessages } from './exchanged-messages.js';
-import { Findings } from './findings.js';
-import { KnownLog } from './known-log.js';
+import { excusedInWords, Findings, uncheckedInWords } from './findings.js';
+import { impossible } from './impossible.js';
 import { describeMessage, receive, send, takeLate } from './messages.js';
 import { PartialNode } from './node.js';
 import type { Observations } from './observed.js';
-import { ANYTHING } from './possible-state.js';
-import { ANY, atLeast, exactly } from './range.js';
-import { append, applied, appliedEntries, committed, endsAt, endsWith, noteEntries } from './replication.js';
+import { ANYTHING, type PossibleState } from './possible-state.js';
+import { atLeast } from './range.js';
+import { append, applied, appliedEntries, committed, endsAt, endsWith, leaderEndsWith } from './replication.js';
 import { PARTIAL_RULES } from './rules.js';
+import { covers, install } from './snapshots.js';
+import { start } from './starts.js';
 
 type Step<Name> = Extract<PartialTraceEvent, { readonly name: Name }>;
 
@@ -56,16 +71,35 @@ export class RaftPartial {
       this.strangers.add(event.node);
       return;
     }
-    if (node.count(`${event.file} ${event.line}`)) takeLate(node);
+    if (node.count(event)) takeLate(node);
     this.taken.set(event.name, (this.taken.get(event.name) ?? 0) + 1);
+    const { context } = this;
+    const { findings } = context;
+    const violations = findings.violations.total;
+    const contradiction = impossible(context.observations, event);
+    node.isImpossible = contradiction !== undefined;
+    this.step(node, event);
+    compareTermAfterStart(context, node, event);
+    // One violation is enough for a step.
+    if (findings.violations.total > violations) return;
+    if (contradiction === undefined) leadsAgain(context, node, event);
+    else {
+      findings.checked(contradiction.rule);
+      contradict(context, node, event, contradiction);
+    }
+  }
+
+  private step(node: PartialNode, event: PartialTraceEvent): void {
     const { context } = this;
     switch (event.name) {
       case 'InitState':
-        this.start(node, event);
+        start(context, node, event);
         break;
       case 'UpdateTerm':
-        if (event.term === undefined) termIsOpen(node);
-        else inTerm(context, node, event, event.term);
+        if (event.term === undefined) {
+          termIsOpen(node);
+          follow(node);
+        } else inTerm(context, node, event, event.term);
         break;
       case 'BecomeFollower':
         if (event.term === undefined) termIsOpen(node);
@@ -99,6 +133,7 @@ export class RaftPartial {
         if (event.leader) inRole(context, node, event, 'leader');
         else if (event.leader === false && !node.observed.has('roles')) isNoLeader(node);
         if (event.commitIndex !== undefined) committed(context, node, event, event.commitIndex, { advanced: true });
+        else node.become(node.states.map((state) => ({ ...state, commit: atLeast(state.commit.from) })));
         break;
       case 'Apply':
         appliedEntries(context, node, event);
@@ -106,20 +141,27 @@ export class RaftPartial {
       case 'Durable':
         node.synced(event);
         break;
+      case 'TakeSnapshot':
       case 'Compact':
-        node.snapshotIndex = Math.max(node.snapshotIndex, event.index ?? 0);
+        covers(context, node, event);
         break;
       case 'InstallSnapshot':
-        this.install(node, event);
+        install(context, node, event);
         break;
       case 'TransferLeadership':
       case 'ResumeLeadership':
         if (event.term !== undefined) inTerm(context, node, event, event.term);
         inRole(context, node, event, 'leader');
         break;
-      case 'State':
+      case 'State': {
+        const { unseenRestarts } = node;
+        this.state(node, event);
+        if (node.unseenRestarts === unseenRestarts) break;
+        // All its fields are those of the new process, also the ones before the field that showed the restart.
+        node.states = [ANYTHING];
         this.state(node, event);
         break;
+      }
       case 'Send':
         this.messages.send(node, event.to, event.message);
         send(context, node, event, event.to, event.message);
@@ -129,121 +171,6 @@ export class RaftPartial {
         receive(context, node, event, event.from, event.message);
         break;
     }
-  }
-
-  /** A process starts: it must find what was durable (Figure 2, "persistent state"). Volatile state starts from zero. */
-  private start(node: PartialNode, event: Step<'InitState'>): void {
-    const { durable } = node;
-    if (node.eventNumber === 1) node.beganWithStart = true;
-    else node.restarted = true;
-    node.begin();
-    const { term, votedFor, snapshotIndex, snapshotTerm, log } = event;
-    const base = { index: snapshotIndex ?? 0, term: snapshotTerm };
-    // Without the snapshot's index, the first index of the log is unknown.
-    const entries = snapshotIndex === undefined ? undefined : log;
-    const recovered = entries === undefined ? KnownLog.unknown : this.logAfter(node, event, base, entries);
-    if (entries !== undefined) noteEntries(this.context, node, event, base.index + 1, entries);
-    node.snapshotIndex = base.index;
-    const first = { ...ANYTHING, roles: ['follower'] as const, log: recovered };
-    // A durable vote of this term is still there, even if the trace does not record it.
-    const keptVote = (term !== undefined && durable?.term === term && durable.vote) || undefined;
-    node.states = [
-      {
-        ...first,
-        term: term === undefined ? ANY : exactly(term),
-        vote: votedFor === undefined ? keptVote : votedFor,
-        commit: snapshotIndex === undefined ? ANY : { from: snapshotIndex, to: recovered.lastIndex.to },
-        applied: snapshotIndex === undefined ? ANY : atLeast(snapshotIndex),
-      },
-    ];
-    if (durable === null) {
-      if (node.observed.has('durability')) node.durable = { term, vote: votedFor, lastIndex: lengthOf(recovered) };
-      return;
-    }
-    const lost = [
-      term !== undefined && durable.term !== undefined && term < durable.term && `term ${durable.term}`,
-      term !== undefined &&
-        term === durable.term &&
-        durable.vote != null &&
-        votedFor !== undefined &&
-        votedFor !== durable.vote &&
-        `the vote for ${durable.vote}`,
-      durable.lastIndex !== undefined &&
-        node.observed.has('appends') &&
-        recovered.lastIndex.to < durable.lastIndex &&
-        `the log up to index ${durable.lastIndex}`,
-    ].filter((what) => typeof what === 'string');
-    take(this.context, node, event, {
-      rule: PARTIAL_RULES.durable,
-      isChecked: term !== undefined || votedFor !== undefined || entries !== undefined,
-      did: `started in term ${term ?? 'unknown'}${entries === undefined ? '' : ` with a log to index ${recovered.lastIndex.to}`}`,
-      to: (state) => (lost.length === 0 ? state : `to start with ${lost.join(' and ')}, which was durable`),
-      claim: (state) => state,
-    });
-    // The process read this from its disk.
-    node.durable = {
-      term: term ?? durable.term,
-      vote: votedFor === undefined ? keptVote : votedFor,
-      lastIndex: entries === undefined ? durable.lastIndex : lengthOf(recovered),
-    };
-  }
-
-  /** §5.3: the log that a node records after a snapshot. Terms must not decrease along it. */
-  private logAfter(
-    node: PartialNode,
-    event: PartialTraceEvent,
-    base: { readonly index: number; readonly term: number | undefined },
-    entries: readonly { readonly term?: number | undefined }[],
-  ): KnownLog {
-    const log = KnownLog.of(entries, base);
-    if (log !== undefined) return log;
-    this.context.findings.checked(PARTIAL_RULES.accept);
-    contradict(this.context, node, event, {
-      rule: PARTIAL_RULES.accept,
-      allowed: 'a log along which terms do not decrease',
-      did: `had entries of terms ${entries.map(({ term }) => term ?? 'unknown').join(', ')} after index ${base.index} of term ${base.term ?? 'unknown'}`,
-    });
-    return KnownLog.unknown;
-  }
-
-  /** Figure 13: a node installs a snapshot that it received and that is newer than its commit index. */
-  private install(node: PartialNode, event: Step<'InstallSnapshot'>): void {
-    const { index, term, log } = event;
-    if (index === undefined) {
-      node.states = node.states.map((state) => ({
-        ...state,
-        log: KnownLog.unknown,
-        commit: atLeast(state.commit.from),
-        applied: ANY,
-      }));
-      return;
-    }
-    const received = node.allowedCommit >= index;
-    const strict = node.receives && this.context.observations.messagesTell('lastIncludedIndex');
-    const installed =
-      log === undefined || term === undefined ? undefined : this.logAfter(node, event, { index, term }, log);
-    take(this.context, node, event, {
-      rule: PARTIAL_RULES.installSnapshot,
-      isChecked: strict,
-      did: `installed a snapshot up to index ${index}`,
-      to: (state) => {
-        if (strict && !received) return 'no such snapshot, because it has received none that reaches so far';
-        if (index < state.commit.from) return `no snapshot that ends before its commit index ${state.commit.from}`;
-        return {
-          ...state,
-          log: installed ?? KnownLog.unknown.open(0, atLeast(index)),
-          commit: exactly(index),
-          applied: exactly(index),
-        };
-      },
-      claim: (state) => ({
-        ...state,
-        log: installed ?? KnownLog.unknown,
-        commit: exactly(index),
-        applied: exactly(index),
-      }),
-    });
-    node.snapshotIndex = Math.max(node.snapshotIndex, index);
   }
 
   /** The node records some of its variables. Each is checked. */
@@ -256,8 +183,19 @@ export class RaftPartial {
     if (event.votedFor !== undefined) hasVoted(context, node, event, event.votedFor);
     if (event.lastIndex !== undefined) endsAt(context, node, event, event.lastIndex);
     if (event.lastTerm !== undefined) endsWith(context, node, event, event.lastTerm);
-    if (event.commitIndex !== undefined) committed(context, node, event, event.commitIndex);
-    if (event.applied !== undefined) applied(context, node, event, event.applied);
+    if (event.role === 'leader' && event.term !== undefined) {
+      hasCommittedEntries(context, node, event, event.term, 'was');
+      leaderEndsWith(context, node, event, event);
+    }
+    // A process that recovers its state machine may have the commit index 0 until a leader tells it more (thesis §3.8).
+    const recovered = ({ commit, applied }: PossibleState) =>
+      (event.applied ?? 0) > 0 ? (event.applied ?? 0) <= applied.to : commit.from > 0;
+    const isUntold = event.commitIndex === 0 && !node.hasCommitted && node.states.some(recovered);
+    const commitIndex = isUntold ? undefined : event.commitIndex;
+    if (commitIndex !== undefined) committed(context, node, event, commitIndex);
+    if (event.applied !== undefined) {
+      applied(context, node, event, event.applied, { knowsCommit: commitIndex !== undefined });
+    }
   }
 
   /** @param unread number of lines that could not be read */
@@ -268,18 +206,16 @@ export class RaftPartial {
     const { findings, observations, cluster } = this.context;
     const { events, foreign } = this;
     const missing = observations.missing();
-    const unchecked = findings.unchecked();
     const facts: Record<string, number | string> = { consumed: events - foreign, foreign };
     for (const [step, times] of this.taken) facts[`step ${step}`] = times;
     Object.assign(facts, findings.facts());
     for (const what of missing) facts[`not recorded: ${what}`] = '';
-    for (const rule of unchecked) facts[`not checked: ${rule.name}`] = `needs ${rule.needs}`;
     const notObservable = missing.length === 0 ? '' : ` Not recorded: ${missing.join(', ')}.`;
-    const notChecked = unchecked.length === 0 ? '' : ` Not checked: ${unchecked.map(({ name }) => name).join(', ')}.`;
+    const excused = findings.excused();
     const consumed = `${count(events, 'step')} of ${count(this.nodes.size, 'node')}`;
     const strangers = this.strangers.size > 0 ? ` (their nodes: ${[...this.strangers].sort().join(', ')})` : '';
     const silent = [...this.nodes.values()].filter(({ eventNumber }) => eventNumber === 0).map(({ id }) => id);
-    return verdictOnTrace({
+    const result = verdictOnTrace({
       checker: 'raft-partial',
       facts,
       violations: findings.violations,
@@ -292,8 +228,9 @@ export class RaftPartial {
         cluster.leaders.size === 0 && `The trace (${consumed}) has no leader, so hardly any rule was checked.`,
       ],
       ifValid: `All ${consumed} are steps of the specification, as far as the trace records them.`,
-      remark: `${notObservable}${notChecked}`,
+      remark: `${excusedInWords(excused)}${notObservable}${uncheckedInWords(findings.unchecked())}`,
     });
+    return result.verdict === 'valid' && excused.size > 0 ? { ...result, caveat: 'warning' } : result;
   }
 
   /** The network neither forges nor changes messages (§2). */
@@ -314,9 +251,4 @@ export class RaftPartial {
       }
     }
   }
-}
-
-/** Last index of the log; undefined if it is unknown. */
-function lengthOf({ lastIndex: { from, to } }: KnownLog): number | undefined {
-  return from === to ? from : undefined;
 }

@@ -3,9 +3,10 @@ import { count } from '../../../kernel/count.js';
 import { contradict, type PartialContext, take } from './context.js';
 import { termOf } from './elections.js';
 import { KnownLog } from './known-log.js';
+import { ownTerm } from './leaderships.js';
 import type { PartialNode } from './node.js';
-import { ANYTHING, type PossibleState, ROLES } from './possible-state.js';
-import { atLeast, exactly, includes, inWords } from './range.js';
+import { type PossibleState, ROLES } from './possible-state.js';
+import { atLeast, exactly, hull, includes, inWords } from './range.js';
 import { PARTIAL_RULES } from './rules.js';
 
 export type AppendEntries = Extract<PartialMessage, { readonly type: 'AppendEntries' }>;
@@ -235,11 +236,29 @@ export function endsWith(context: PartialContext, node: PartialNode, event: Part
     did: `had a log that ends with an entry of term ${term}`,
     to: (state) => {
       const { from, to } = state.log.lastIndex;
-      const last = state.log.lastTerm(state.term.to);
+      const last = state.log.lastTerm(node.ceiling(state));
       if (!includes(last, term)) return `its last entry to be of term ${inWords(last)}`;
       return from === to ? { ...state, log: state.log.withPoint(from, term) ?? state.log } : state;
     },
     claim: (state) => ({ ...state, log: KnownLog.unknown }),
+  });
+}
+
+/** §5.3: the entries that a leader has gained since its election are of its own term. */
+export function leaderEndsWith(
+  context: PartialContext,
+  node: PartialNode,
+  event: PartialTraceEvent,
+  { term, lastIndex, lastTerm }: Step<'State'>,
+): void {
+  if (term === undefined || lastIndex === undefined || lastTerm === undefined || lastTerm >= term) return;
+  const election = context.cluster.leaders.get(term);
+  if (election?.node !== node.id || lastIndex <= (election.lastIndex ?? lastIndex)) return;
+  context.findings.checked(PARTIAL_RULES.clientRequest);
+  contradict(context, node, event, {
+    rule: PARTIAL_RULES.clientRequest,
+    allowed: `only entries of its own term ${term} after index ${election.lastIndex}`,
+    did: `had an entry of term ${lastTerm} at index ${lastIndex}`,
   });
 }
 
@@ -256,7 +275,7 @@ export function committed(
   { advanced = false } = {},
 ): void {
   const { observations, findings } = context;
-  const { observed, states } = node;
+  const { states } = node;
   const fell = states.every(({ commit }) => index < commit.from);
   const rises = ({ commit }: PossibleState) => index > (advanced ? commit.from : commit.to);
   const rose = states.every(rises);
@@ -268,7 +287,11 @@ export function committed(
   const votersAreKnown = advanced || node.voters !== undefined;
   const counts = node.receives && observations.messagesTell('matchIndex') && votersAreKnown;
   const receives = node.receives && observations.messagesTell('AppendEntries');
-  if (states.some(({ commit }) => commit.from > 0)) findings.checked(PARTIAL_RULES.commitMonotonic);
+  if (!node.mayHaveRestarted && states.some(({ commit }) => commit.from > 0)) {
+    findings.checked(PARTIAL_RULES.commitMonotonic);
+  }
+  // What a process recovers may be ahead of its term, if a write was torn.
+  const isRecovered = (node.started && !node.hasCommitted && !advanced) || index <= node.observed.seededTo;
   const allowed = take(context, node, event, {
     rule: fell
       ? PARTIAL_RULES.commitMonotonic
@@ -285,7 +308,7 @@ export function committed(
       const after: PossibleState[] = [];
       const instead: string[] = [];
       if (state.roles.includes('leader')) {
-        const refusal = byCounting ? refusedCommit(node, state, index, counts) : undefined;
+        const refusal = byCounting ? refusedCommit(context, node, state, index, counts) : undefined;
         if (refusal === undefined) after.push(reaching(state, index));
         else instead.push(refusal);
       }
@@ -297,13 +320,16 @@ export function committed(
       }
       return after.length > 0 ? after : instead.join(', or ');
     },
-    claim: (state) => reaching(observed.has('starts') ? state : ANYTHING, index),
+    claim: (state) => reaching(state, index),
   });
-  compareCommitted(context, node, event, index);
-  if (leading && term !== undefined) {
-    node.committedIn = term;
-    if (allowed && rose && byCounting) leaderCommitted(context, node, event, index, term);
-  }
+  node.hasCommitted ||= index > 0;
+  const isCounted = leading && allowed && rose && byCounting && term !== undefined;
+  compareCommitted(context, node, event, index, !isCounted);
+  if (term === undefined) return;
+  if (leading) node.committedIn = term;
+  // A step without a term may have been taken in a later one.
+  if (isCounted || (allowed && !isRecovered && ownTerm(event) === term)) committedBy(context, node, event, index, term);
+  if (isCounted) leaderCommitted(context, node, event, index, term);
 }
 
 function reaching(state: PossibleState, index: number): PossibleState {
@@ -311,17 +337,18 @@ function reaching(state: PossibleState, index: number): PossibleState {
 }
 
 /** Why a leader in this state must not commit `index` by counting copies; undefined if it may. */
-function refusedCommit(node: PartialNode, state: PossibleState, index: number, counts: boolean): string | undefined {
+function refusedCommit({ observations }: PartialContext, node: PartialNode, state: PossibleState, index: number, counts: boolean): string | undefined {
   const { term, log } = state;
-  const at = log.termAt(index, term.to);
+  const at = node.termAt(state, index);
   if (term.from === term.to && !includes(at, term.from)) {
     return `to count copies only of entries of its own term ${term.from}; the entry at index ${index} has term ${inWords(at)}`;
   }
   if (!counts || term.from !== term.to) return undefined;
   const acknowledged = node.acknowledged.get(term.from);
+  const syncs = node.observed.has('durability') && !observations.fields.omits('Durable', 'lastIndex');
   const own =
     acknowledged?.get(node.id) ??
-    (node.observed.has('durability') ? node.durable?.lastIndex : undefined) ??
+    (syncs ? node.durable?.lastIndex : undefined) ??
     log.lastIndex.to;
   const has = (peer: string) => (peer === node.id ? own : (acknowledged?.get(peer) ?? 0)) >= index;
   if (node.isQuorum(state, has)) return undefined;
@@ -329,8 +356,8 @@ function refusedCommit(node: PartialNode, state: PossibleState, index: number, c
   return `a commit index that a majority acknowledged; index ${index} was acknowledged by ${holders}`;
 }
 
-/** A leader commits an entry of its own term by counting copies. All later leaders must have it. */
-function leaderCommitted(
+/** An index is committed in `term` or before it. All later leaders must have it. */
+function committedBy(
   context: PartialContext,
   node: PartialNode,
   event: PartialTraceEvent,
@@ -338,6 +365,7 @@ function leaderCommitted(
   term: number,
 ): void {
   const { cluster, findings } = context;
+  if (index <= (cluster.commits.get(term)?.index ?? 0)) return;
   cluster.commits.set(term, { index, node: node.id });
   if (cluster.leaders.size > 1) findings.checked(PARTIAL_RULES.leaderCompleteness);
   const lacking = cluster.lacking(term, index);
@@ -348,6 +376,17 @@ function leaderCommitted(
       did: `committed index ${index} in term ${term}`,
     });
   }
+}
+
+/** A leader commits an entry of its own term by counting copies. */
+function leaderCommitted(
+  context: PartialContext,
+  node: PartialNode,
+  event: PartialTraceEvent,
+  index: number,
+  term: number,
+): void {
+  const { cluster } = context;
   const other = cluster.committedTerm.get(index);
   if (other === undefined) cluster.committedTerm.set(index, { term, node: node.id });
   else if (other.term !== term) {
@@ -359,11 +398,29 @@ function leaderCommitted(
   }
 }
 
-/** StateMachineSafety: every node commits the entry that a leader committed at that index, as far as terms are known. */
-function compareCommitted(context: PartialContext, node: PartialNode, event: PartialTraceEvent, index: number): void {
+/**
+ * StateMachineSafety: all nodes commit the same entry at an index, as far as terms are known.
+ *
+ * @param notes whether to keep the term of the node's entry for later comparisons
+ */
+function compareCommitted(
+  context: PartialContext,
+  node: PartialNode,
+  event: PartialTraceEvent,
+  index: number,
+  notes: boolean,
+): void {
   const leader = context.cluster.committedTerm.get(index);
-  if (leader === undefined) return;
-  const own = node.states.map(({ log, term }) => log.termAt(index, term.to));
+  // A node that records neither its term nor its roles may be in a later term.
+  const isCurrent = ownTerm(event) !== undefined || node.observed.has('roles');
+  const own = node.states.map((state) =>
+    isCurrent ? node.termAt(state, index) : state.log.termAt(index, Number.POSITIVE_INFINITY),
+  );
+  if (leader === undefined) {
+    const { from, to } = own.reduce(hull);
+    if (notes && index > 0 && from === to) context.cluster.committedTerm.set(index, { term: from, node: node.id });
+    return;
+  }
   context.findings.checked(PARTIAL_RULES.stateMachineSafety);
   if (own.some((terms) => includes(terms, leader.term))) return;
   contradict(context, node, event, {
@@ -378,10 +435,10 @@ export function applied(
   node: PartialNode,
   event: PartialTraceEvent,
   to: number,
-  from?: number,
+  { from, knowsCommit = false }: { readonly from?: number; readonly knowsCommit?: boolean },
 ): void {
   // If commits are not recorded, the commit index may have advanced since the node last recorded it.
-  const strict = node.observed.has('commits') || (event.name === 'State' && event.commitIndex !== undefined);
+  const strict = node.observed.has('commits') || knowsCommit;
   const known = node.states.some(
     ({ commit, applied: before }) => commit.to !== Number.POSITIVE_INFINITY || before.from > 0,
   );
@@ -392,6 +449,8 @@ export function applied(
     to: (state) => {
       if (strict && to > state.commit.to)
         return `to apply entries only up to index ${state.commit.to}, its commit index`;
+      if (node.observed.has('appends') && to > state.log.lastIndex.to)
+        return `to apply entries only up to index ${state.log.lastIndex.to}, where its log ends`;
       if (from !== undefined && !includes(state.applied, from - 1)) {
         return `to apply entries from index ${inWords({ from: state.applied.from + 1, to: state.applied.to + 1 })} on`;
       }
@@ -413,7 +472,7 @@ export function appliedEntries(
 ): void {
   const { from, entries } = event;
   if (from === undefined || entries === undefined) return;
-  applied(context, node, event, from + entries.length - 1, from);
+  applied(context, node, event, from + entries.length - 1, { from });
   noteEntries(context, node, event, from, entries);
   const { cluster, findings } = context;
   entries.forEach((entry, place) => {

@@ -1,6 +1,7 @@
 import { raft } from '../../../../spec/raft/raft.js';
 import type { Rule } from '../../../../spec/specification.js';
 import { RULES } from '../steps/rules.js';
+import { NEEDS, type Need } from './needs.js';
 
 const { invariants, stepInvariants } = raft({ servers: 1, elections: 0, values: 0, restarts: 0 });
 
@@ -10,53 +11,58 @@ function property(name: string): Rule {
   return { name, section: found.section, statement: found.statement };
 }
 
-/** A rule, and what a trace must record so that it can be checked. The report lists rules that were not checked. */
+/** A rule, and what a trace must record so that every violation of it shows. With less, it does not count as checked. */
 export interface PartialRule extends Rule {
-  readonly needs: string;
+  readonly needs: readonly Need[];
 }
 
-const of = (rule: Rule, needs: string): PartialRule => ({ ...rule, needs });
+function of(rule: Rule, ...needs: readonly (keyof typeof NEEDS)[]): PartialRule {
+  return { ...rule, needs: needs.map((need) => NEEDS[need]) };
+}
 
 /** The rules of complete traces, and the properties of the cluster, as far as they can be checked on a partial trace. */
 export const PARTIAL_RULES = {
-  updateTerm: of(RULES.updateTerm, 'terms and received messages'),
-  termMonotonic: of(property('TermMonotonic'), 'terms'),
-  requestVote: of(RULES.requestVote, 'candidacies and terms'),
-  becomeFollower: of(RULES.becomeFollower, 'recorded roles, and every change of role'),
-  handleRequestVote: of(RULES.handleRequestVote, 'votes and received requests for votes'),
-  voteOnce: of(property('VoteOnce'), 'votes'),
-  becomeLeader: of(RULES.becomeLeader, 'elections and received votes'),
-  clientRequest: of(RULES.clientRequest, "roles and the log's length"),
-  appendEntries: of(RULES.appendEntries, 'sent entries'),
-  accept: of(RULES.accept, "received entries and the log's length"),
-  reject: of(RULES.reject, 'received entries, the terms before them and rejections'),
-  advanceCommitIndex: of(RULES.advanceCommitIndex, 'commit indexes of leaders and received acknowledgements'),
-  followerCommit: of(RULES.followerCommit, 'commit indexes of followers and received entries'),
+  updateTerm: of(RULES.updateTerm, 'starts', 'roles', 'allReceived'),
+  termMonotonic: of(property('TermMonotonic'), 'starts', 'terms'),
+  requestVote: of(RULES.requestVote, 'starts', 'terms', 'roles', 'log', 'sentRequests', 'allReceived'),
+  becomeFollower: of(RULES.becomeFollower, 'starts', 'roles', 'followedLeaders'),
+  handleRequestVote: of(RULES.handleRequestVote, 'starts', 'terms', 'votes', 'log', 'receivedRequests'),
+  voteOnce: of(property('VoteOnce'), 'starts', 'votes'),
+  becomeLeader: of(RULES.becomeLeader, 'starts', 'roles', 'voters', 'receivedVotes'),
+  clientRequest: of(RULES.clientRequest, 'starts', 'roles', 'log'),
+  appendEntries: of(RULES.appendEntries, 'starts', 'roles', 'log', 'commits', 'sentEntries'),
+  accept: of(RULES.accept, 'starts', 'roles', 'log', 'receivedEntries', 'sentAnswers'),
+  reject: of(RULES.reject, 'starts', 'log', 'receivedEntries', 'sentAnswers'),
+  advanceCommitIndex: of(RULES.advanceCommitIndex, 'starts', 'roles', 'voters', 'log', 'commits', 'receivedAnswers'),
+  followerCommit: of(RULES.followerCommit, 'starts', 'roles', 'log', 'commits', 'receivedEntries'),
   commitMonotonic: of(
     {
       name: 'CommitMonotonic',
       section: 'Figure 2',
       statement: 'The commit index never decreases, and committed entries stay in the log.',
     },
-    'commit indexes and starts',
+    'starts',
+    'commitIndexes',
   ),
-  apply: of(RULES.apply, 'applied entries and commit indexes'),
-  installSnapshot: of(RULES.installSnapshot, 'received and installed snapshots'),
+  apply: of(RULES.apply, 'starts', 'commits', 'applied'),
+  takeSnapshot: of(RULES.takeSnapshot, 'starts', 'log', 'commits', 'takenSnapshots'),
+  compact: of(RULES.compact, 'starts', 'log', 'commits', 'compactions'),
+  installSnapshot: of(RULES.installSnapshot, 'starts', 'receivedSnapshots', 'installedSnapshots'),
   durable: of(
     {
       name: 'DurableSurvivesRestart',
       section: 'Figure 2',
       statement: 'After a restart, a server has the term, vote and log that were durable.',
     },
-    'completed syncs and recovered state',
+    'starts',
+    'recoveredState',
+    'log',
+    'syncs',
   ),
-  persistentBeforeAnswer: of(RULES.persistentBeforeAnswer, 'completed syncs and sent answers'),
-  receivedWasSent: of(RULES.receivedWasSent, 'sent and received messages'),
-  electionSafety: of(property('ElectionSafety'), 'leaders and their terms'),
-  leaderCompleteness: of(property('LeaderCompleteness'), "leaders' commit indexes and logs at their elections"),
-  logMatching: of(property('LogMatching'), 'terms and digests of entries'),
-  stateMachineSafety: of(
-    property('StateMachineSafety'),
-    'applied entries with terms and digests, or commits of leaders',
-  ),
+  persistentBeforeAnswer: of(RULES.persistentBeforeAnswer, 'starts', 'terms', 'syncs', 'sentVotes', 'sentAnswers'),
+  receivedWasSent: of(RULES.receivedWasSent, 'sentEntries', 'sentAnswers', 'sameFields', 'oneProcess'),
+  electionSafety: of(property('ElectionSafety'), 'leaders'),
+  leaderCompleteness: of(property('LeaderCompleteness'), 'starts', 'roles', 'log', 'commits'),
+  logMatching: of(property('LogMatching'), 'digests'),
+  stateMachineSafety: of(property('StateMachineSafety'), 'applied', 'digests'),
 } as const satisfies Record<string, PartialRule>;

@@ -169,7 +169,7 @@ const PAIRS: Readonly<Record<string, Pair>> = {
       recorded('commits'),
       isLeader('b', 1),
       commits('b', 1, true),
-      state('b', { term: 1, commitIndex: 0 }),
+      at('b', 'InitState'),
       isLeader('b', 1),
       commits('b', 1, true),
     ],

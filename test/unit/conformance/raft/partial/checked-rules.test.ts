@@ -20,7 +20,7 @@ import {
 } from './partial-steps.js';
 
 /*
- * A rule counts as checked only if the trace has enough for it. Otherwise a trace with few fields would look as good as a
+ * A rule is applied to a step only if the trace has enough for it. Otherwise a trace with few fields would look as good as a
  * complete one.
  */
 
@@ -63,7 +63,7 @@ const following = (...kinds: readonly string[]) => [
   puts('b', 1, [1]),
 ];
 
-/** A rule, traces in which it is checked, and traces that have too little for it. */
+/** A rule, traces in which it is checked at least in part, and traces that have too little for it. */
 type Row = readonly [
   rule: string,
   checked: Readonly<Record<string, readonly TraceLine[]>>,
@@ -302,18 +302,20 @@ const cases = (place: 1 | 2) =>
   ROWS.flatMap((row) => Object.entries(row[place]).map(([what, lines]) => [row[0], what, lines] as const));
 
 describe('a rule of raftPartial', () => {
-  it.each(cases(1))('counts as checked: %s with %s', (rule, _, lines) => {
+  it.each(cases(1))('is applied: %s with %s', (rule, _, lines) => {
     const { facts, anomalies, summary } = judgePartial(lines);
     expect(anomalies.map(({ story }) => story)).toEqual([]);
-    expect(facts[`checked ${rule}`]).toBeGreaterThan(0);
-    expect(facts).not.toHaveProperty(`not checked: ${rule}`);
-    expect(summary.split('Not checked:')[1] ?? '').not.toContain(` ${rule}`);
+    const inPart = `not checked: ${rule}` in facts;
+    expect(facts[inPart ? `in part: ${rule}` : `checked ${rule}`]).toBeGreaterThan(0);
+    expect(facts).not.toHaveProperty(inPart ? `checked ${rule}` : `in part: ${rule}`);
+    expect(summary.split('only in part:')[1]?.split(/\W+/).includes(rule) ?? false).toBe(inPart);
   });
 
   it.each(cases(2))('does not count as checked: %s with %s', (rule, _, lines) => {
     const { facts, anomalies, summary } = judgePartial(lines);
     expect(anomalies.map(({ story }) => story)).toEqual([]);
     expect(facts).not.toHaveProperty(`checked ${rule}`);
+    expect(facts).not.toHaveProperty(`in part: ${rule}`);
     expect(facts[`not checked: ${rule}`]).toMatch(/^needs /);
     expect(summary.split('Not checked:')[1]).toContain(` ${rule}`);
   });

@@ -71,7 +71,7 @@ const PAIRS: Readonly<Record<string, Pair>> = {
   'a message of a term in which none was sent': [
     [...replicated, sends({ term: 1 }), gets({ term: 1 }), ...later],
     'ReceivedWasSent',
-    [...replicated, sends({ term: 1 }), gets({ term: 0 }), ...later],
+    [...replicated, sends({ term: 1 }), gets({ term: 2 }), ...later],
   ],
 };
 

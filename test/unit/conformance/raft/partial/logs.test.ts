@@ -120,8 +120,8 @@ const TAKEN: Readonly<Record<string, Pair>> = {
   ],
   'the order of the terms of received entries': [
     [...hidingLog([1, 1], 1), brings(3, 1, 1, [2, 3]), ends(3, 3)],
-    'AcceptAppendEntriesRequest',
-    [...hidingLog([1, 1], 1), brings(3, 1, 1, [3, 2]), ends(3, 3)],
+    'AppendEntries',
+    [...hidingLog([1, 1], 1), brings(3, 1, 1, [3, 2])],
   ],
   'received entries without the term before them': [
     [...hidingLog([undefined], 1), brings(2, 1, undefined, [undefined]), ends(2, 2, 1)],

@@ -1,0 +1,116 @@
+import type { PartialMessage, PartialTraceEvent } from '../../../history/raft/schema.js';
+import type { Finding } from './findings.js';
+import { describeMessage } from './messages.js';
+import type { Observations, Observed } from './observed.js';
+import { PARTIAL_RULES, type PartialRule } from './rules.js';
+
+type Step<Name> = Extract<PartialTraceEvent, { readonly name: Name }>;
+type Term = number | undefined;
+
+/**
+ * Finds what is wrong with an event by itself: its fields contradict each other. No restart and no unrecorded step
+ * explains that, so it is a violation in every trace.
+ */
+export function impossible(observations: Observations, event: PartialTraceEvent): Finding | undefined {
+  const observed = observations.of(event.node);
+  switch (event.name) {
+    case 'State':
+      return impossibleState(observed, event);
+    case 'InitState': {
+      const terms = [event.snapshotTerm, ...termsOf(event.log)];
+      return impossibleTerms(PARTIAL_RULES.accept, 'started with', terms, limitOf(observed, event.term));
+    }
+    case 'Append':
+      return impossibleTerms(PARTIAL_RULES.accept, 'appended', termsOf(event.entries), limitOf(observed, event.term));
+    case 'Apply':
+      return impossibleTerms(PARTIAL_RULES.apply, 'applied', termsOf(event.entries), undefined);
+    case 'Send':
+      return impossibleMessage(observed, event.message, () => `sent ${event.to} ${describeMessage(event.message)}`);
+    case 'Receive': {
+      const did = () => `received from ${event.from} ${describeMessage(event.message)}`;
+      return impossibleMessage(observations.nodes.get(event.from), event.message, did);
+    }
+    default:
+      return undefined;
+  }
+}
+
+function impossibleState(observed: Observed, state: Step<'State'>): Finding | undefined {
+  const { node, role, term, votedFor, lastIndex, lastTerm, commitIndex, applied } = state;
+  if (commitIndex !== undefined && lastIndex !== undefined && commitIndex > lastIndex) {
+    return {
+      rule: role === 'leader' ? PARTIAL_RULES.advanceCommitIndex : PARTIAL_RULES.followerCommit,
+      allowed: `a commit index of at most ${lastIndex}, where its log ends`,
+      did: `had the commit index ${commitIndex} and a log to index ${lastIndex}`,
+    };
+  }
+  // A process that recovers its state machine may have the commit index 0 until a leader tells it more.
+  const [limit, name] = commitIndex ? [commitIndex, 'its commit index'] : [lastIndex, 'where its log ends'];
+  if (applied !== undefined && limit !== undefined && applied > limit) {
+    return {
+      rule: PARTIAL_RULES.apply,
+      allowed: `to apply entries only up to index ${limit}, ${name}`,
+      did: `had applied up to index ${applied}`,
+    };
+  }
+  if ((role === 'leader' || role === 'candidate') && votedFor != null && votedFor !== node) {
+    return {
+      rule: PARTIAL_RULES.voteOnce,
+      allowed: `only its own vote, because a candidate votes for itself; a node that asks for pre-votes is a pre-candidate`,
+      did: `was ${role} with a vote for ${votedFor}`,
+    };
+  }
+  if (lastIndex === 0 && lastTerm !== undefined && lastTerm > 0) {
+    return {
+      rule: PARTIAL_RULES.accept,
+      allowed: 'the last term 0 for an empty log',
+      did: `had an empty log that ends with an entry of term ${lastTerm}`,
+    };
+  }
+  return impossibleTerms(PARTIAL_RULES.accept, 'had', [lastTerm], limitOf(observed, term));
+}
+
+function impossibleMessage(
+  sender: Observed | undefined,
+  message: PartialMessage,
+  did: () => string,
+): Finding | undefined {
+  const terms = termsIn(message);
+  // A torn write may keep an entry and lose its term. Only a start that records the term would show that.
+  if (message.type === 'RequestVote' && sender?.startsWithoutTerm) return undefined;
+  const rule = message.type === 'RequestVote' ? PARTIAL_RULES.requestVote : PARTIAL_RULES.appendEntries;
+  const found = impossibleTerms(rule, 'with', terms, limitOf(sender, message.term));
+  return found && { ...found, did: `${did()} ${found.did}` };
+}
+
+function termsIn(message: PartialMessage): readonly Term[] {
+  if (message.type === 'AppendEntries') return [message.prevLogTerm, ...termsOf(message.entries)];
+  if (message.type === 'InstallSnapshot') return [message.lastIncludedTerm];
+  return message.type === 'RequestVote' ? [message.lastLogTerm] : [];
+}
+
+function termsOf(entries: readonly { readonly term?: Term }[] = []): Term[] {
+  return entries.flatMap(({ term }) => term ?? []);
+}
+
+/** The highest term of an entry that a node in `term` may have. */
+function limitOf(node: Observed | undefined, term: Term): Term {
+  return node !== undefined && node.seededTo > 0 ? undefined : term;
+}
+
+/** §5.3: terms do not decrease along a log, and no entry is of a later term than the node that has it. */
+function impossibleTerms(rule: PartialRule, verb: string, terms: readonly Term[], limit: Term): Finding | undefined {
+  let before = 0;
+  for (const term of terms) {
+    if (term === undefined) continue;
+    if (term < before) {
+      const did = `${verb} an entry of term ${term} after one of term ${before}`;
+      return { rule, allowed: 'a log along which terms do not decrease', did };
+    }
+    if (limit !== undefined && term > limit) {
+      return { rule, allowed: `in term ${limit}, no entry of a later term`, did: `${verb} an entry of term ${term}` };
+    }
+    before = term;
+  }
+  return undefined;
+}

@@ -1,0 +1,84 @@
+import type { PartialTraceEvent } from '../../../history/raft/schema.js';
+
+/** Steps of one node, of which the first and the last show it as leader of one term, and none shows anything else. */
+export interface Leadership {
+  readonly term: number;
+  /** Number of the first step in the node's trace, from 1. */
+  readonly first: number;
+  last: number;
+  /** What came between an earlier leadership of the same term and this one. Undefined if there was none. */
+  readonly after: 'restart' | 'end' | undefined;
+}
+
+/**
+ * The times in which one node leads, from the first reading of a trace. A process starts as a follower and campaigns in a
+ * later term (§5.2). So a node that leads one term at two of its steps has not restarted between them.
+ */
+export class Leaderships {
+  /** In the order of the trace. */
+  readonly all: Leadership[] = [];
+  private steps = 0;
+  private current: Leadership | undefined;
+  /** Terms whose leadership has ended, with the number of starts until then. */
+  private readonly ended = new Map<number, number>();
+  private starts = 0;
+
+  note(event: PartialTraceEvent): void {
+    this.steps++;
+    if (this.current !== undefined && ends(event, this.current.term)) {
+      this.ended.set(this.current.term, this.starts);
+      this.current = undefined;
+    }
+    if (event.name === 'InitState') this.starts++;
+    // A second candidacy in a term is judged as a step of its own.
+    if (event.name === 'BecomeCandidate' && event.term !== undefined) this.ended.delete(event.term);
+    const term = showsLeader(event) ? ownTerm(event) : undefined;
+    if (term === undefined) return;
+    if (this.current === undefined) {
+      const starts = this.ended.get(term);
+      const after = starts === undefined ? undefined : starts < this.starts ? 'restart' : 'end';
+      this.current = { term, first: this.steps, last: this.steps, after };
+      this.all.push(this.current);
+    }
+    this.current.last = this.steps;
+  }
+}
+
+/** The term in which the node is after this step, if the step records it. In other steps, `term` may be an earlier one. */
+export function ownTerm(event: PartialTraceEvent): number | undefined {
+  switch (event.name) {
+    case 'InitState':
+    case 'State':
+    case 'UpdateTerm':
+    case 'BecomeFollower':
+    case 'BecomePreCandidate':
+    case 'BecomeCandidate':
+    case 'BecomeLeader':
+    case 'Vote':
+    case 'Append':
+    case 'AdvanceCommit':
+    case 'TransferLeadership':
+    case 'ResumeLeadership':
+      return event.term;
+    default:
+      return undefined;
+  }
+}
+
+function showsLeader(event: PartialTraceEvent): boolean {
+  if (event.name === 'State') return event.role === 'leader';
+  if (event.name === 'AdvanceCommit') return event.leader === true;
+  return event.name === 'BecomeLeader' || event.name === 'TransferLeadership' || event.name === 'ResumeLeadership';
+}
+
+const NOT_OF_LEADERS: ReadonlySet<string> = new Set([
+  'InitState',
+  'BecomeFollower',
+  'BecomePreCandidate',
+  'BecomeCandidate',
+]);
+
+function ends(event: PartialTraceEvent, term: number): boolean {
+  if (NOT_OF_LEADERS.has(event.name) || (ownTerm(event) ?? term) !== term) return true;
+  return event.name === 'State' && (event.role ?? 'leader') !== 'leader';
+}

@@ -1,0 +1,119 @@
+import type { Recorded } from '../../../history/raft/schema.js';
+import type { Observations } from './observed.js';
+
+/** Something that a trace must record, so that every violation of a rule shows in it. */
+export interface Need {
+  /** Follows "needs". */
+  readonly words: string;
+  readonly isMet: (trace: Observations) => boolean;
+}
+
+/** Every node records all events of the kind. */
+function all(kind: Recorded): (trace: Observations) => boolean {
+  return (trace) => trace.everyNode((node) => node.has(kind));
+}
+
+/** What a process has received is known only if the trace has its start. */
+const fromStart = (trace: Observations) => trace.everyNode((node) => node.beginsWithStart === true);
+const receives = (trace: Observations) => all('receives')(trace) && fromStart(trace);
+
+function received(words: string, type: string, ...fields: readonly string[]): Need {
+  return { words, isMet: (trace) => receives(trace) && trace.fields.has(`Receive ${type}`, ...fields) };
+}
+
+function receivedVotes(words: string, type: string, ...fields: readonly string[]): Need {
+  const recorded = (trace: Observations) => trace.everyNode((node) => node.has('receives') || node.has('votes'));
+  return { words, isMet: (trace) => recorded(trace) && fromStart(trace) && trace.fields.has(`Receive ${type}`, ...fields) };
+}
+
+function sent(words: string, type: string, ...fields: readonly string[]): Need {
+  return { words, isMet: (trace) => all('sends')(trace) && trace.fields.has(`Send ${type}`, ...fields) };
+}
+
+const ROLE_STEPS = ['UpdateTerm', 'BecomeFollower', 'BecomeCandidate', 'BecomeLeader'];
+const rolesHaveTerms = (trace: Observations) => ROLE_STEPS.every((name) => !trace.fields.lacks(name, 'term'));
+
+export const NEEDS = {
+  starts: { words: 'starts', isMet: all('starts') },
+  recoveredState: {
+    words: 'the recovered state at each start',
+    isMet: (trace) => trace.fields.has('InitState', 'term', 'votedFor', 'snapshotIndex', 'log'),
+  },
+  terms: {
+    words: 'terms',
+    isMet: (trace) =>
+      !trace.fields.lacks('Vote', 'term') &&
+      (trace.fields.has('State', 'term') ||
+        ((trace.fields.has('UpdateTerm') || all('roles')(trace)) && rolesHaveTerms(trace))),
+  },
+  roles: {
+    words: 'each change of role with its term',
+    isMet: (trace) => all('roles')(trace) && rolesHaveTerms(trace),
+  },
+  leaders: {
+    words: 'each election with its term',
+    isMet: (trace) => trace.fields.has('BecomeLeader', 'term') || trace.fields.has('State', 'role', 'term'),
+  },
+  followedLeaders: {
+    words: 'the leaders that followers follow',
+    isMet: (trace) => trace.fields.has('BecomeFollower', 'leader'),
+  },
+  votes: {
+    words: 'each vote with its term',
+    isMet: (trace) =>
+      trace.fields.has('Vote', 'term', 'candidate') ||
+      trace.fields.has('State', 'term', 'votedFor') ||
+      (all('sends')(trace) && trace.fields.has('Send RequestVoteResponse', 'granted')),
+  },
+  voters: { words: 'the voters', isMet: (trace) => trace.knowsVoters },
+  log: {
+    words: 'each change of the log with the terms of its entries',
+    isMet: (trace) =>
+      all('appends')(trace) &&
+      trace.fields.has('Append', 'from', 'entries') &&
+      trace.fields.has('InitState', 'snapshotIndex', 'log') &&
+      !trace.fields.lacks('entry', 'term'),
+  },
+  digests: {
+    words: 'terms and digests of appended entries',
+    isMet: (trace) => trace.fields.has('Append', 'from', 'entries') && trace.fields.has('entry', 'term', 'digest'),
+  },
+  commits: {
+    words: 'each advance of the commit index',
+    isMet: (trace) => all('commits')(trace) && trace.fields.has('AdvanceCommit', 'commitIndex'),
+  },
+  commitIndexes: {
+    words: 'commit indexes',
+    isMet: (trace) => trace.fields.has('AdvanceCommit', 'commitIndex') || trace.fields.has('State', 'commitIndex'),
+  },
+  applied: { words: 'applied entries', isMet: (trace) => trace.fields.has('Apply', 'from', 'entries') },
+  syncs: {
+    words: 'completed syncs',
+    isMet: (trace) => all('durability')(trace) && trace.fields.has('Durable', 'term', 'votedFor', 'lastIndex'),
+  },
+  takenSnapshots: { words: 'snapshots with their indexes', isMet: (trace) => trace.fields.has('TakeSnapshot', 'index') },
+  compactions: { words: 'compactions with their indexes', isMet: (trace) => trace.fields.has('Compact', 'index') },
+  installedSnapshots: { words: 'installed snapshots', isMet: (trace) => trace.fields.has('InstallSnapshot', 'index') },
+  allReceived: { words: 'received messages of all types', isMet: (trace) => receives(trace) && trace.allMessages },
+  receivedRequests: receivedVotes('received requests for votes', 'RequestVote', 'lastLogIndex', 'lastLogTerm'),
+  receivedVotes: receivedVotes('received votes', 'RequestVoteResponse', 'granted'),
+  receivedEntries: received(
+    'received entries',
+    'AppendEntries',
+    ...['prevLogIndex', 'prevLogTerm', 'entries', 'leaderCommit'],
+  ),
+  receivedAnswers: received('received acknowledgements', 'AppendEntriesResponse', 'success', 'matchIndex'),
+  receivedSnapshots: received('received snapshots', 'InstallSnapshot', 'lastIncludedIndex'),
+  sentRequests: sent('sent requests for votes', 'RequestVote', 'lastLogIndex', 'lastLogTerm'),
+  sentVotes: sent('sent votes', 'RequestVoteResponse', 'granted'),
+  sentEntries: sent('sent entries', 'AppendEntries', 'prevLogIndex', 'prevLogTerm', 'entries', 'leaderCommit'),
+  sentAnswers: sent('sent acknowledgements', 'AppendEntriesResponse', 'success', 'matchIndex'),
+  sameFields: {
+    words: 'the same fields in sent and received messages',
+    isMet: (trace) => all('sends')(trace) && all('receives')(trace) && trace.fields.sendsWhatItReceives,
+  },
+  oneProcess: {
+    words: 'nodes that start once, because a process that ends may lose its last records',
+    isMet: (trace) => trace.everyNode((node) => node.beginsWithStart === true && node.starts === 1),
+  },
+} as const satisfies Record<string, Need>;

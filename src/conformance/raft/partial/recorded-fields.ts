@@ -1,0 +1,69 @@
+import type { PartialTraceEvent } from '../../../history/raft/schema.js';
+
+interface Shape {
+  times: number;
+  /** How often each field occurred. */
+  readonly fields: Map<string, number>;
+}
+
+/**
+ * Which fields the parts of a trace have. A part is a step (`Append`), a message (`Send RequestVote`, `Receive
+ * RequestVote`) or an `entry`.
+ */
+export class RecordedFields {
+  private readonly shapes = new Map<string, Shape>();
+
+  note(event: PartialTraceEvent): void {
+    if (event.name === 'Send' || event.name === 'Receive') {
+      const { message } = event;
+      // A rejection needs no index.
+      const rejects = message.type === 'AppendEntriesResponse' && message.success === false;
+      this.add(`${event.name} ${message.type}`, rejects ? { ...message, matchIndex: 0 } : message);
+      if (message.type === 'AppendEntries') this.addEntries(message.entries);
+      return;
+    }
+    this.add(event.name, event);
+    if ('entries' in event) this.addEntries(event.entries);
+    if ('log' in event) this.addEntries(event.log);
+  }
+
+  /** Whether the part occurs, and always with these fields. */
+  has(part: string, ...fields: readonly string[]): boolean {
+    return this.shapes.has(part) && fields.every((field) => !this.lacks(part, field));
+  }
+
+  /** Whether the part occurs, but never with this field. */
+  omits(part: string, field: string): boolean {
+    return this.shapes.get(part)?.fields.has(field) === false;
+  }
+
+  /** Whether the part occurs at least once without this field. */
+  lacks(part: string, field: string): boolean {
+    const shape = this.shapes.get(part);
+    return shape !== undefined && (shape.fields.get(field) ?? 0) < shape.times;
+  }
+
+  /** Whether every type and field of received messages also occurs in sent ones. */
+  get sendsWhatItReceives(): boolean {
+    return [...this.shapes].every(([part, { fields }]) => {
+      const sent = this.shapes.get(part.replace(/^Receive /, 'Send '));
+      return sent !== undefined && [...fields.keys()].every((field) => sent.fields.has(field));
+    });
+  }
+
+  private addEntries(entries: readonly object[] = []): void {
+    for (const entry of entries) this.add('entry', entry);
+  }
+
+  private add(part: string, value: object): void {
+    let shape = this.shapes.get(part);
+    if (shape === undefined) {
+      shape = { times: 0, fields: new Map() };
+      this.shapes.set(part, shape);
+    }
+    shape.times++;
+    for (const [field, content] of Object.entries(value)) {
+      if (content !== undefined) shape.fields.set(field, (shape.fields.get(field) ?? 0) + 1);
+    }
+  }
+}

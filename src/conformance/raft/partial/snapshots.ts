@@ -1,0 +1,82 @@
+import type { PartialTraceEvent } from '../../../history/raft/schema.js';
+import { type PartialContext, take } from './context.js';
+import { KnownLog } from './known-log.js';
+import type { PartialNode } from './node.js';
+import { ANY, atLeast, exactly, includes, inWords } from './range.js';
+import { PARTIAL_RULES } from './rules.js';
+import { logAfter } from './starts.js';
+
+type Step<Name> = Extract<PartialTraceEvent, { readonly name: Name }>;
+
+/** Figure 13: a node installs a snapshot that it received and that is newer than its commit index. */
+export function install(context: PartialContext, node: PartialNode, event: Step<'InstallSnapshot'>): void {
+  const { index, term, log } = event;
+  if (index === undefined) {
+    node.states = node.states.map((state) => ({
+      ...state,
+      log: KnownLog.unknown,
+      commit: atLeast(state.commit.from),
+      applied: ANY,
+    }));
+    return;
+  }
+  const received = node.offeredSnapshot >= index;
+  const strict = node.receives && context.observations.messagesTell('lastIncludedIndex');
+  const installed =
+    log === undefined || term === undefined ? undefined : logAfter(context, node, event, { index, term }, log);
+  take(context, node, event, {
+    rule: PARTIAL_RULES.installSnapshot,
+    isChecked: strict,
+    did: `installed a snapshot up to index ${index}`,
+    to: (state) => {
+      if (strict && !received) return 'no such snapshot, because it has received none that reaches so far';
+      if (index < state.commit.from) return `no snapshot that ends before its commit index ${state.commit.from}`;
+      return {
+        ...state,
+        log: installed ?? KnownLog.unknown.open(0, atLeast(index)),
+        commit: exactly(index),
+        applied: exactly(index),
+      };
+    },
+    claim: (state) => ({
+      ...state,
+      log: installed ?? KnownLog.unknown,
+      commit: exactly(index),
+      applied: exactly(index),
+    }),
+  });
+  node.snapshotIndex = Math.max(node.snapshotIndex, index);
+}
+
+/** §7: a snapshot, and the part of the log that is dropped for it, has only committed entries. */
+export function covers(context: PartialContext, node: PartialNode, event: Step<'TakeSnapshot' | 'Compact'>): void {
+  const { index, term } = event;
+  if (index === undefined) return;
+  const { observed } = node;
+  const isTaken = event.name === 'TakeSnapshot';
+  if (!isTaken) {
+    node.snapshotIndex = Math.max(node.snapshotIndex, index);
+    // A node may drop its log for a leader's snapshot before it records the installation, or without recording it.
+    if (!observed.has('appends') || observed.installed.has(index) || observed.installed.has(undefined)) return;
+  }
+  take(context, node, event, {
+    rule: isTaken ? PARTIAL_RULES.takeSnapshot : PARTIAL_RULES.compact,
+    isChecked: observed.has('appends') || observed.has('commits'),
+    did: `${isTaken ? 'took a snapshot' : 'dropped its log'} up to index ${index}${term === undefined ? '' : ` of term ${term}`}`,
+    to: (state) => {
+      const { log, commit } = state;
+      if (index > log.lastIndex.to && observed.has('appends')) return `a snapshot up to index ${log.lastIndex.to} at most, where its log ends`;
+      if (index > commit.to && observed.has('commits')) {
+        return `a snapshot up to index ${commit.to} at most, its commit index`;
+      }
+      const own = log.termAt(index, Number.POSITIVE_INFINITY);
+      if (term !== undefined && !includes(own, term))
+        return `a snapshot that ends with its entry of term ${inWords(own)}`;
+      // A process may drop what an earlier one has committed before it learns its own commit index.
+      if (!isTaken) return state;
+      const reached = { from: Math.max(commit.from, index), to: Math.max(commit.to, index) };
+      return { ...state, log: log.reaching(index), commit: reached };
+    },
+    claim: (state) => state,
+  });
+}

@@ -1,0 +1,100 @@
+import type { PartialTraceEvent } from '../../../history/raft/schema.js';
+import { contradict, type PartialContext, take } from './context.js';
+import { KnownLog } from './known-log.js';
+import type { PartialNode } from './node.js';
+import { ANYTHING } from './possible-state.js';
+import { ANY, atLeast, exactly } from './range.js';
+import { noteEntries } from './replication.js';
+import { PARTIAL_RULES } from './rules.js';
+
+type Step<Name> = Extract<PartialTraceEvent, { readonly name: Name }>;
+
+/** A process starts: it must find what was durable (Figure 2, "persistent state"). Volatile state starts from zero. */
+export function start(context: PartialContext, node: PartialNode, event: Step<'InitState'>): void {
+  if ((event.joinedIndex ?? 0) > node.joinedIndex) {
+    // It joins with an empty disk.
+    node.joinedIndex = event.joinedIndex ?? 0;
+    node.states = [ANYTHING];
+    node.durable = null;
+    node.termBeforeStart = undefined;
+    node.lastVote = undefined;
+  }
+  const { durable } = node;
+  if (node.eventNumber === 1) node.beganWithStart = true;
+  else node.restarted = true;
+  node.begin();
+  node.termBeforeStart ??= Math.min(...node.states.map(({ term }) => term.from)) || undefined;
+  const { term, votedFor, snapshotIndex, snapshotTerm, log } = event;
+  const base = { index: snapshotIndex ?? 0, term: snapshotTerm };
+  // Without the snapshot's index, the first index of the log is unknown.
+  const entries = snapshotIndex === undefined ? undefined : log;
+  const recovered = entries === undefined ? KnownLog.unknown : logAfter(context, node, event, base, entries);
+  if (entries !== undefined) noteEntries(context, node, event, base.index + 1, entries);
+  node.snapshotIndex = base.index;
+  const first = { ...ANYTHING, roles: ['follower'] as const, log: recovered };
+  // A durable vote of this term is still there, even if the trace does not record it.
+  const keptVote = (term !== undefined && durable?.term === term && durable.vote) || undefined;
+  node.states = [
+    {
+      ...first,
+      term: term === undefined ? atLeast(durable?.term ?? 0) : exactly(term),
+      vote: votedFor === undefined ? keptVote : votedFor,
+      commit: snapshotIndex === undefined ? ANY : { from: snapshotIndex, to: recovered.lastIndex.to },
+      applied: snapshotIndex === undefined ? ANY : atLeast(snapshotIndex),
+    },
+  ];
+  if (durable === null) {
+    if (node.observed.has('durability')) node.durable = { term, vote: votedFor, lastIndex: lengthOf(recovered) };
+    return;
+  }
+  const lost = [
+    term !== undefined && durable.term !== undefined && term < durable.term && `term ${durable.term}`,
+    term !== undefined &&
+      term === durable.term &&
+      durable.vote != null &&
+      votedFor !== undefined &&
+      votedFor !== durable.vote &&
+      `the vote for ${durable.vote}`,
+    durable.lastIndex !== undefined &&
+      node.observed.has('appends') &&
+      recovered.lastIndex.to < durable.lastIndex &&
+      `the log up to index ${durable.lastIndex}`,
+  ].filter((what) => typeof what === 'string');
+  take(context, node, event, {
+    rule: PARTIAL_RULES.durable,
+    isChecked: term !== undefined || votedFor !== undefined || entries !== undefined,
+    did: `started in term ${term ?? 'unknown'}${entries === undefined ? '' : ` with a log to index ${recovered.lastIndex.to}`}`,
+    to: (state) => (lost.length === 0 ? state : `to start with ${lost.join(' and ')}, which was durable`),
+    claim: (state) => state,
+  });
+  // The process read this from its disk.
+  node.durable = {
+    term: term ?? durable.term,
+    vote: votedFor === undefined ? keptVote : votedFor,
+    lastIndex: entries === undefined ? durable.lastIndex : lengthOf(recovered),
+  };
+}
+
+/** §5.3: the log that a node records after a snapshot. Terms must not decrease along it. */
+export function logAfter(
+  context: PartialContext,
+  node: PartialNode,
+  event: PartialTraceEvent,
+  base: { readonly index: number; readonly term: number | undefined },
+  entries: readonly { readonly term?: number | undefined }[],
+): KnownLog {
+  const log = KnownLog.of(entries, base);
+  if (log !== undefined) return log;
+  context.findings.checked(PARTIAL_RULES.accept);
+  contradict(context, node, event, {
+    rule: PARTIAL_RULES.accept,
+    allowed: 'a log along which terms do not decrease',
+    did: `had entries of terms ${entries.map(({ term }) => term ?? 'unknown').join(', ')} after index ${base.index} of term ${base.term ?? 'unknown'}`,
+  });
+  return KnownLog.unknown;
+}
+
+/** Last index of the log; undefined if it is unknown. */
+function lengthOf({ lastIndex: { from, to } }: KnownLog): number | undefined {
+  return from === to ? from : undefined;
+}

@@ -1,0 +1,155 @@
+import { describe, expect, it } from 'vitest';
+import { brokenRules, judgePartial, type TraceLine } from '../../../../support/partial-traces.js';
+import { at, entries, receive, recorded, send, starts, state } from './partial-steps.js';
+
+const leader = (fields: object) => state('a', { role: 'leader', term: 2, ...fields });
+const follower = (fields: object) => state('b', { role: 'follower', term: 2, ...fields });
+const settled = { lastIndex: 5, commitIndex: 5 };
+
+/** Traces without starts: the violated rule, and the steps after a leader's first state. */
+const IMPOSSIBLE: Readonly<Record<string, readonly [rule: string, ...TraceLine[]]>> = {
+  'a commit index beyond the log': ['FollowerCommit', follower({ lastIndex: 3, commitIndex: 4 })],
+  "a leader's commit index beyond its log": ['AdvanceCommitIndex', leader({ lastIndex: 5, commitIndex: 6 })],
+  'applied entries beyond the commit index': ['Apply', follower({ commitIndex: 3, applied: 4 })],
+  'applied entries beyond the log': ['Apply', follower({ lastIndex: 3, applied: 4 })],
+  'a last term above the current term': ['AcceptAppendEntriesRequest', follower({ lastTerm: 3 })],
+  'an empty log with a last term': ['AcceptAppendEntriesRequest', follower({ lastIndex: 0, lastTerm: 1 })],
+  'a start with an entry of a later term': [
+    'AcceptAppendEntriesRequest',
+    at('b', 'InitState', { term: 1, log: entries(2, 7) }),
+  ],
+  'appended entries of a later term': ['AcceptAppendEntriesRequest', at('b', 'Append', { term: 1, entries: entries(2, 7) })],
+  'applied entries whose terms fall': ['Apply', at('b', 'Apply', { entries: [{ term: 2 }, { term: 1 }] })],
+  'sent entries of a later term': ['AppendEntries', send('a', 'b', 'AppendEntries', { term: 2, entries: entries(3, 7) })],
+  'a request for votes with a later last term': ['RequestVote', send('b', 'a', 'RequestVote', { term: 3, lastLogTerm: 4 })],
+  'a leader that voted for another': ['VoteOnce', leader({ votedFor: 'b' })],
+  'a candidate that voted for another': ['VoteOnce', state('b', { role: 'candidate', term: 3, votedFor: 'a' })],
+  "a leader's log that shrinks": ['ClientRequest', leader({ lastIndex: 8 }), leader({ lastIndex: 7 })],
+  "a leader's log that shrinks between two of its states": [
+    'ClientRequest',
+    ...[leader({ lastIndex: 8 }), state('a', { lastIndex: 7 }), leader({ lastIndex: 9 })],
+  ],
+  "a leader's log that shrinks after an unrecorded restart": [
+    'ClientRequest',
+    ...[leader({ term: 3, lastIndex: 8, commitIndex: 4 }), leader({ term: 3, lastIndex: 7 })],
+  ],
+  "a leader's commit index that falls": ['CommitMonotonic', leader({ commitIndex: 4 })],
+  "a leader's applied index that falls": ['Apply', leader({ applied: 5 }), leader({ applied: 4 })],
+  'a leader that replaces its last entry': [
+    'AcceptAppendEntriesRequest',
+    ...[leader({ lastIndex: 5, lastTerm: 2 }), leader({ lastIndex: 5, lastTerm: 1 })],
+  ],
+  'a leader that gains entries of an earlier term': ['ClientRequest', leader({ lastIndex: 6, lastTerm: 1 })],
+  "a snapshot beyond a leader's commit index": [
+    'CommitMonotonic',
+    ...[leader({ lastIndex: 7 }), at('a', 'TakeSnapshot', { index: 6 }), leader({ commitIndex: 5 })],
+  ],
+  'a leader that returns in its term': ['BecomeLeader', state('a', { role: 'follower', term: 2 }), leader({})],
+  'a leader that returns to an earlier term': ['BecomeLeader', leader({ term: 3 }), leader({})],
+  'a leader that names too few voters': ['BecomeLeader', at('b', 'BecomeLeader', { term: 3, voters: ['b'] })],
+  'a later leader without committed entries': [
+    'LeaderCompleteness',
+    state('b', { role: 'leader', term: 3, lastIndex: 4 }),
+  ],
+  'two entries that are committed at one index': [
+    'StateMachineSafety',
+    ...[leader({ ...settled, lastTerm: 2 }), follower({ ...settled, lastTerm: 1 })],
+  ],
+  'a term below the durable one': ['TermMonotonic', follower({}), at('b', 'Durable', { term: 2 }), follower({ term: 1 })],
+  'another vote than the durable one': [
+    'VoteOnce',
+    ...[follower({ votedFor: 'a' }), at('b', 'Durable', { term: 2, votedFor: 'a' }), follower({ votedFor: 'c' })],
+  ],
+};
+
+/** Steps after a leader's first state that only a restart explains: the rule, and what is said about them. */
+const EXCUSED: Readonly<Record<string, readonly [rule: string, words: string, ...TraceLine[]]>> = {
+  'a term that falls': [
+    'TermMonotonic',
+    'b was in term 1, where Raft allows no earlier term than 2 (trace.ndjson, line 3)',
+    ...[follower({}), follower({ term: 1 })],
+  ],
+  'a commit index that falls twice': [
+    'CommitMonotonic',
+    '(trace.ndjson, line 3), and 1 more step',
+    ...[follower(settled), follower({ commitIndex: 3 }), follower({ commitIndex: 2 })],
+  ],
+  'a second vote': ['VoteOnce', 'b voted for c,', follower({ votedFor: 'a' }), follower({ votedFor: 'c' })],
+  'a term that falls at a recorded restart': [
+    'TermMonotonic',
+    'b was in term 2 before a restart, and in term 1 after it (trace.ndjson, line 4)',
+    ...[follower({}), at('b', 'InitState'), follower({ term: 1 })],
+  ],
+  'a second vote after a recorded restart': [
+    'VoteOnce',
+    'b voted for a and then for c in term 2 (trace.ndjson, line 4)',
+    ...[follower({ votedFor: 'a' }), at('b', 'InitState'), follower({ votedFor: 'c' })],
+  ],
+  'a leader that goes on after a recorded restart': [
+    'BecomeLeader',
+    'a led term 2 again after a restart (trace.ndjson, line 3)',
+    ...[at('a', 'InitState'), leader({ commitIndex: 0 })],
+  ],
+};
+
+const joins = at('b', 'InitState', { term: 0, votedFor: null, snapshotIndex: 0, log: [], joinedIndex: 4 });
+const synced = [at('b', 'InitState', { term: 2 }), at('b', 'Durable', { term: 2, votedFor: 'a', lastIndex: 0 })];
+
+/** Steps after a leader's first state that need no excuse. */
+const LEGAL: Readonly<Record<string, readonly TraceLine[]>> = {
+  'a log that the leader of a later term cuts': [leader({ lastIndex: 8 }), state('a', { term: 3, lastIndex: 6 })],
+  'a pre-candidate that has voted for another': [follower({ role: 'pre-candidate', votedFor: 'a' })],
+  'a leader that does not record its own vote': [leader({ votedFor: null })],
+  'a start in term 0 from a snapshot of a later term': [
+    ...[leader({ lastIndex: 6, commitIndex: 6 }), at('b', 'InitState')],
+    ...[follower({ term: 0, lastIndex: 6, lastTerm: 2, commitIndex: 6 }), follower({ term: 1, commitIndex: 6 })],
+    send('b', 'a', 'RequestVote', { term: 1, lastLogIndex: 6, lastLogTerm: 2 }),
+  ],
+  'a start in term 0 that records its snapshot': [
+    at('b', 'InitState', { term: 0, snapshotIndex: 5, snapshotTerm: 2, log: [] }),
+  ],
+  'a start with applied entries and the commit index 0': [
+    at('b', 'InitState', { snapshotIndex: 3 }),
+    ...[follower({ commitIndex: 0, applied: 4 }), follower({ commitIndex: 0, applied: 4 }), follower(settled)],
+  ],
+  'a node that joins again with an empty disk': [...synced, joins],
+  'a vote that is recorded after the log has grown': [
+    at('b', 'InitState', { term: 1, votedFor: null, snapshotIndex: 0, log: [] }),
+    receive('b', 'a', 'RequestVote', { term: 2, lastLogIndex: 0, lastLogTerm: 0 }),
+    receive('b', 'a', 'AppendEntries', { term: 2, prevLogIndex: 0, entries: entries(2, 7) }),
+    ...[at('b', 'BecomeFollower', { term: 2 }), at('b', 'Append', { term: 2, from: 1, entries: entries(2, 7) })],
+    ...[follower({ votedFor: null }), follower({ votedFor: 'a' })],
+  ],
+};
+
+const judge = (lines: readonly TraceLine[]) => judgePartial([leader(settled), ...lines, state('b', {}), state('c', {})]);
+
+describe('raftPartial and restarts', () => {
+  it.for(Object.entries(IMPOSSIBLE))('finds %s, which no restart explains', ([, [rule, ...lines]]) => {
+    expect(brokenRules(judge(lines))).toEqual([rule]);
+  });
+
+  it.for(Object.entries(EXCUSED))('excuses %s, and says so', ([, [rule, words, ...lines]]) => {
+    const { verdict, caveat, facts, summary } = judge(lines);
+    expect({ verdict, caveat }).toEqual({ verdict: 'valid', caveat: 'warning' });
+    expect(facts[`excused: ${rule}`]).toContain(words);
+    expect(summary).toContain(`Excused, because a restart may explain it: ${rule}: ${facts[`excused: ${rule}`]}.`);
+    expect(facts[`not checked: ${rule}`]).toMatch(/^needs /);
+    expect(facts).not.toHaveProperty(`checked ${rule}`);
+  });
+
+  it.for(Object.entries(LEGAL))('allows %s', ([, lines]) => {
+    const { verdict, caveat, summary } = judge(lines);
+    expect({ verdict, caveat }, summary).toEqual({ verdict: 'valid', caveat: undefined });
+  });
+
+  it('holds a node to its disk again after it has joined', () => {
+    const written = at('b', 'Durable', { term: 2, votedFor: 'a', lastIndex: 0 });
+    expect(brokenRules(judge([...synced, joins, written, joins]))).toEqual(['DurableSurvivesRestart']);
+  });
+
+  it('finds a snapshot beyond the commit index or the log, if starts are recorded', () => {
+    const snapshot = (kind: string) => [recorded('starts', kind), ...starts, at('b', 'TakeSnapshot', { index: 1 })];
+    for (const kind of ['commits', 'appends']) expect(brokenRules(judgePartial(snapshot(kind)))).toEqual(['TakeSnapshot']);
+  });
+});
