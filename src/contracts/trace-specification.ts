@@ -55,6 +55,9 @@ export interface TraceFileFacts {
 
 export interface PartialTraceChecker {
   observe(event: PartialTraceEvent): void;
-  /** @param unread how many lines could not be understood */
-  conclude(unread: number): CheckResult;
+  /**
+   * @param unread how many lines could not be understood
+   * @param kinds what these lines are, in words
+   */
+  conclude(unread: number, kinds?: string): CheckResult;
 }

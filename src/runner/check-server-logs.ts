@@ -1,4 +1,5 @@
 import { type ServerLog, savedDataFile } from '../backends/cluster.js';
+import { excusedInWords, NEVER_APPLIED } from '../conformance/raft/partial/findings.js';
 import { raftTraceSpecification } from '../conformance/raft/trace-specification.js';
 import type { CheckResult } from '../contracts/checker.js';
 import type { DataFile, LogStep, LogSteps } from '../contracts/server-logs.js';
@@ -80,16 +81,26 @@ export function checkServerLogs({
     const reason = decisive[0]?.summary ?? 'They mention no Raft group.';
     return { ...common, verdict: 'valid', caveat: 'not-judged', summary, facts: { ...facts, reason } };
   }
-  const rules = Object.keys(facts).filter((fact) => fact.startsWith('checked ')).length;
+  const rules = factsNamed('checked ', facts).length;
+  const unchecked = factsNamed('not checked: ', facts);
+  const excused = factsNamed('excused: ', facts);
+  const limits = unchecked.length > 0 ? ` Not checked, or only in part: ${count(unchecked.length, 'rule')}.` : '';
   const steps = groups.reduce((sum, group) => sum + group.steps.length, 0);
   const clusters = groups.length > 1 ? [count(groups.length, 'Raft group')] : [];
   const checked = [...clusters, count(steps, 'step'), count(rules, 'rule')].join(', ');
   return {
     ...common,
     verdict,
-    summary: `The servers' logs agree with Raft's specification (${checked}).${missing}`,
+    summary: `The servers' logs agree with Raft's specification (${checked}).${excusedInWords(excused)}${limits}${missing}`,
+    ...(excused.length > 0 && { caveat: 'warning' }),
     facts,
   };
+}
+
+/** The facts whose names begin with `prefix`, by the rest of their names. */
+function factsNamed(prefix: string, facts: CheckResult['facts']): [name: string, value: string][] {
+  const found = Object.entries(facts).filter(([fact]) => fact.startsWith(prefix));
+  return found.map(([fact, value]) => [fact.slice(prefix.length), `${value}`]);
 }
 
 /** Names the Raft group in the titles of its anomalies. */
@@ -106,9 +117,17 @@ function sumOf(results: readonly CheckResult[]): Record<string, number | string>
     const before = facts[fact];
     facts[fact] = typeof before === 'number' && typeof value === 'number' ? before + value : value;
   }
-  // What one group does not tell, another may.
-  for (const fact of Object.keys(facts)) {
-    if (fact.startsWith('checked ')) delete facts[`not ${fact.replace('checked ', 'checked: ')}`];
+  // A rule counts as checked only if no group's logs lack what it needs.
+  for (const [rule, times] of factsNamed('checked ', facts)) {
+    const reasons = results.map((result) => result.facts[`not checked: ${rule}`]);
+    const reason = rule in facts ? undefined : reasons.find((each) => each !== undefined && each !== NEVER_APPLIED);
+    if (reason === undefined) {
+      delete facts[`not checked: ${rule}`];
+      continue;
+    }
+    delete facts[`checked ${rule}`];
+    facts[`in part: ${rule}`] = Number(times) + Number(facts[`in part: ${rule}`] ?? 0);
+    facts[`not checked: ${rule}`] = reason;
   }
   return facts;
 }

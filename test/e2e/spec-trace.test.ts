@@ -28,6 +28,18 @@ describe('assay spec trace', () => {
       expect(named.stdout).toContain(run);
     }
 
+    const noted = await assay(folder, ['spec', 'trace', run, '--spec', 'raft', '--nodes', '3', '--json']);
+    expect(JSON.parse(noted.stdout).notes).toEqual([
+      '--nodes 3 was not used: this run had 5 nodes',
+      'checked against the specification of raft, with the options of this run of raft',
+    ]);
+    const other = await assay(folder, ['spec', 'trace', 'results/latest', '--system', 'pbft', '--results', 'results']);
+    expect(other.stderr).toMatch(/^--results was not used: .*\n--system pbft was not used: this is a run of raft$/m);
+    expect(other.exitCode).toBe(0);
+    const contradicted = await assay(folder, ['spec', 'trace', 'latest', '--spec', 'pbft']);
+    expect(contradicted.stderr).toContain('is a step of raft, so the specification of pbft cannot judge the trace');
+    expect(contradicted.exitCode).toBe(254);
+
     const lines = readRecorded(join(folder, 'results/latest/trace.ndjson')).split('\n').slice(0, 2000);
     writeFileSync(join(folder, 'part.ndjson'), `${lines.join('\n')}\n`);
     const part = await assay(folder, ['spec', 'trace', 'part.ndjson', '--json']);
@@ -65,6 +77,7 @@ describe('assay spec trace', () => {
     expect(valid.stdout).toMatch(
       /valid raft-partial: All 6 steps of 2 nodes .* Not recorded: roles, votes, .* Not checked: /,
     );
+    expect(valid.stdout).toMatch(/^ {4}VoteOnce needs votes$/m);
     expect(valid.exitCode).toBe(0);
 
     writeFileSync(join(folder, 'b.ndjson'), `${b}${event('b', 'BecomeLeader', { term: 2 })}`);

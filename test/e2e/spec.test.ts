@@ -40,6 +40,12 @@ describe('assay spec check', () => {
     expect(exitCode).toBe(1);
   });
 
+  it('says so if --symmetry has no effect', async () => {
+    const { stdout, stderr } = await spec('check', 'raft', '--nodes', '1', '--symmetry', '--json');
+    expect(JSON.parse(stdout).notes).toEqual([expect.stringContaining('--symmetry had no effect')]);
+    expect(stderr).toContain('--symmetry had no effect');
+  });
+
   it('models PBFT with the given traitors', async () => {
     const sound = await spec('check', 'pbft', '--symmetry');
     expect(sound.stderr).toContain('pbft with 4 nodes, n1 as traitor, views up to 1, 1 value, with symmetry');

@@ -26,6 +26,7 @@ const SEEN: Readonly<Record<string, Readonly<Partial<Record<Level, string>>>>> =
     whole: 'BecomeLeader',
     'log contents': 'BecomeLeader',
     'messages alone': 'BecomeLeader',
+    'without messages': 'BecomeLeader',
     etcd: 'BecomeLeader',
   },
   'elect-double-vote': {

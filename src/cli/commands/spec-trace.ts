@@ -1,4 +1,5 @@
 import { type Command, Option } from 'commander';
+import type { CheckResult } from '../../contracts/checker.js';
 import { count } from '../../kernel/count.js';
 import { loadCatalogue } from '../../runner/plugins/catalogue.js';
 import { checkTrace } from '../../runner/recordings/check-trace.js';
@@ -11,7 +12,7 @@ import { printChecks, verdictWord } from '../output/print-checks.js';
 import type { Session } from '../session.js';
 
 interface TraceFlags {
-  readonly spec: string;
+  readonly spec?: string;
   readonly system?: string;
   readonly nodes?: number;
   readonly results: string;
@@ -24,7 +25,10 @@ export function addTrace(spec: Command, session: Session): void {
     .description(
       'check every step that nodes recorded against the specification: the steps of a run (its id, its folder or latest), or those in trace files (format: spec/trace/README.md)',
     )
-    .option('--spec <protocol>', 'protocol whose specification the trace files must satisfy', 'raft')
+    .option(
+      '--spec <protocol>',
+      'protocol whose specification the trace must satisfy (default: that of the run; for files raft)',
+    )
     .addOption(
       new Option(
         '--system <name>',
@@ -39,21 +43,39 @@ export function addTrace(spec: Command, session: Session): void {
     )
     .addOption(resultsFlag())
     .option('--json', 'print the verdict and all details as JSON')
-    .action(async (traces: string[], { spec: protocol, system, nodes, results }: TraceFlags) => {
+    .action(async (traces: string[], { spec: protocol, system, nodes, results }: TraceFlags, command: Command) => {
       const catalogue = await loadCatalogue(session.folder);
-      const checked = await checkTrace(await Promise.all(traces.map((trace) => fileOrRun(trace, results))), {
+      const targets = await Promise.all(traces.map((trace) => fileOrRun(trace, results)));
+      const found = await checkTrace(targets, {
         spec: protocol,
         system,
         budgetMs: RUN_DEFAULTS.checkBudgetMs,
         catalogue,
         ...(nodes !== undefined && { nodes }),
       });
+      const isUnused =
+        command.getOptionValueSource('results') === 'cli' && targets.every((target, place) => target === traces[place]);
+      const unused = isUnused ? ['--results was not used: it is for a run that is named by its id or as latest'] : [];
+      const checked = { ...found, notes: [...unused, ...found.notes] };
       for (const note of checked.notes) session.note(note);
       session.print(
         `${verdictWord(checked.verdict)}: ${count(checked.events, 'trace event')} of ${count(checked.nodes.length, 'node')} in ${checked.file}`,
       );
       printChecks(checked.checks, session);
+      for (const line of checked.checks.flatMap(reasons)) session.print(line);
       session.printJson(checked);
       session.exitCode = EXIT[checked.verdict];
     });
+}
+
+/** One line for each rule that was not checked, with what it needs. */
+function reasons({ verdict, facts }: CheckResult): string[] {
+  // The list would push the violation off the screen.
+  if (verdict === 'invalid') return [];
+  const lines = Object.entries(facts).flatMap(([fact, reason]) => {
+    const rule = /^not checked: (.*)/.exec(fact)?.[1];
+    if (rule === undefined) return [];
+    return [`    ${rule}${`in part: ${rule}` in facts ? ' (checked in part)' : ''} ${reason}`];
+  });
+  return lines.length === 0 ? [] : ['  Why rules were not checked:', ...lines];
 }

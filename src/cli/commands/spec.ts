@@ -1,5 +1,6 @@
 import { randomInt } from 'node:crypto';
 import type { Command } from 'commander';
+import type { AnySpecification } from '../../../spec/protocol.js';
 import { collisionProbability } from '../../../spec/search/fingerprints.js';
 import { count } from '../../kernel/count.js';
 import { AssayError } from '../../kernel/errors.js';
@@ -41,6 +42,7 @@ const CALM = { phase: 'checking', elapsedUs: 0, totalUs: 0, ok: 0, fail: 0, info
 const MAX_SEED = 2 ** 32 - 1;
 /** Largest number of nodes for `--symmetry`, which compares all permutations of the nodes. */
 const MOST_SYMMETRIC = 6;
+const NO_SYMMETRY = '--symmetry had no effect: no two nodes of this model are interchangeable';
 
 /** `assay spec`: explores the specifications in `spec/`, and checks traces against them. */
 export function addSpec(program: Command, session: Session): void {
@@ -96,6 +98,8 @@ function addCheckOfSpecification(spec: Command, session: Session): void {
       );
       const { signal, ...result } = checked;
       const specification = specificationOf(model);
+      const notes = symmetry && !hasAlikeNodes(specification) ? [NO_SYMMETRY] : [];
+      for (const note of notes) session.note(note);
       const renamings = symmetry ? factorial(model.bounds.nodes) : 1;
       const collision = collisionProbability(result.distinct, renamings);
       session.print(`${verdictWord(result.verdict)}: ${explorationSummary(specification, result)}`);
@@ -111,6 +115,7 @@ function addCheckOfSpecification(spec: Command, session: Session): void {
         symmetry,
         ...result,
         collisionProbability: collision,
+        ...(notes.length > 0 && { notes }),
         neverHappened: neverHappened(result.coverage),
       });
       session.exitCode = EXIT[result.verdict];
@@ -164,6 +169,10 @@ function addSimulate(spec: Command, session: Session): void {
       session.exitCode = EXIT[result.verdict];
       if (result.verdict === 'unknown') signal.throwIfAborted();
     });
+}
+
+function hasAlikeNodes({ initial, alike = () => true }: AnySpecification): boolean {
+  return initial.nodes.some((_, one) => initial.nodes.some((_, other) => one < other && alike(one, other)));
 }
 
 function seconds(milliseconds: number): string {

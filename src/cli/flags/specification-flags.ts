@@ -184,7 +184,7 @@ function mustHaveNodes(name: string, { leastNodes }: Protocol, { nodes, members 
     const message = `${nodeName(absent)} cannot be a traitor: there are only ${nodes} nodes`;
     throw new AssayError('bad-argument', message, `Name nodes up to ${nodeName(nodes - 1)}, or increase --nodes.`);
   }
-  if (nodes - traitors.length < 2) {
+  if (traitors.length > 0 && nodes - traitors.length < 2) {
     const message = `${traitors.length} traitors among ${nodes} nodes leave fewer than two honest nodes`;
     throw new AssayError('bad-argument', message, 'Name fewer --traitors, or increase --nodes.');
   }

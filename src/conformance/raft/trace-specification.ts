@@ -38,7 +38,7 @@ class RaftTraceSurvey implements PartialTraceSurvey {
   }
 
   get hasAllSteps(): boolean {
-    return this.observations.complete;
+    return this.observations.complete && this.observations.hasWholeMessages;
   }
 
   /**

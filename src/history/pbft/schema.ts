@@ -10,7 +10,7 @@ const vote = { view: number, sequence: number, digest: text };
 const message = z.looseObject({ type: text });
 
 /** The fields of each step of PBFT. All but one are required, because its checkers do not read partial traces. */
-const stepSchema: z.ZodType<PbftStep> = z.discriminatedUnion('name', [
+const stepSchema = z.discriminatedUnion('name', [
   z.object({
     name: z.literal('InitReplica'),
     view: number,
@@ -39,7 +39,12 @@ const stepSchema: z.ZodType<PbftStep> = z.discriminatedUnion('name', [
   z.object({ name: z.literal('Turn'), behaviour: text.nullable() }),
   z.object({ name: z.literal('Send'), to: text, message }),
   z.object({ name: z.literal('Receive'), from: text, message }),
-]);
+]) satisfies z.ZodType<PbftStep>;
+
+/** The names of the fields of each step. */
+export const PBFT_FIELDS: ReadonlyMap<string, readonly string[]> = new Map(
+  stepSchema.options.map(({ shape }) => [shape.name.value, Object.keys(shape)]),
+);
 
 /** Says what is wrong with a recorded step: the field and the expected value. Undefined if the step is valid. */
 export function pbftStepProblem(step: unknown): string | undefined {

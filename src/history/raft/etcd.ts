@@ -17,7 +17,9 @@ const eventSchema = z.object({
   name: z.string(),
   nid: id,
   state: z.object({ term: whole, vote: id, commit: whole }),
-  role: z.enum(['StateFollower', 'StatePreCandidate', 'StateCandidate', 'StateLeader']),
+  role: z.enum(['StateFollower', 'StatePreCandidate', 'StateCandidate', 'StateLeader'], {
+    error: ({ input }) => (typeof input === 'string' ? `there is no role ${JSON.stringify(input)}` : undefined),
+  }),
   log: whole,
   conf: z.array(z.array(id).nullable()).optional(),
   applied: whole.optional(),
@@ -45,6 +47,12 @@ const ROLES = {
   StateLeader: 'leader',
 } as const;
 
+/** Fields that etcd-io/raft writes, and that repeat what other fields or later events say. */
+const REDUNDANT = new Set(['prop', 'cc', 'msg.vote', 'msg.rejectHint']);
+
+/** Most entries of a message that are listed. Of more, only their number is kept. */
+const LISTED = 64;
+
 /** Events that say nothing besides the node's state. */
 const STATES = new Set(['Commit', 'Replicate', 'ChangeConf', 'ApplyConfChange', 'Ready', 'Advance', 'ReduceNextIndex']);
 /** Events between `InitState` and the node's first own step: it loads its state or gets its first configuration. */
@@ -59,7 +67,7 @@ export type EtcdLine =
   | { readonly is: 'steps'; readonly node: NodeId; readonly steps: readonly PartialStep[] }
   /** A line of the same log that is not a trace event. */
   | { readonly is: 'other' }
-  /** An event with an unknown name. */
+  /** An event with an unknown name, or with a message of an unknown type. */
   | { readonly is: 'foreign'; readonly name: string; readonly node: NodeId }
   | { readonly is: 'malformed'; readonly what: string };
 
@@ -67,7 +75,8 @@ export class EtcdTrace {
   /** For each node that is starting: its last recorded state. */
   private readonly starting = new Map<NodeId, PartialStep | null>();
 
-  read(json: unknown): EtcdLine {
+  /** @param onUnknownField called for each field of the event that etcd-io/raft does not write */
+  read(json: unknown, onUnknownField?: (field: string) => void): EtcdLine {
     const told = eventOf(json);
     if (!isEvent(told)) {
       const traced = typeof json === 'object' && json !== null && 'tag' in json && json.tag === 'trace';
@@ -80,6 +89,16 @@ export class EtcdTrace {
     }
     const event = parsed.data;
     const node = nodeOf(event.nid);
+    const { state: fields, msg } = told as EtcdEvent;
+    for (const [prefix, all, known] of [
+      ['', told, event],
+      ['state.', fields, event.state],
+      ['msg.', msg, event.msg],
+    ] as const) {
+      for (const field of Object.keys(all ?? {})) {
+        if (!Object.hasOwn(known ?? {}, field) && !REDUNDANT.has(prefix + field)) onUnknownField?.(prefix + field);
+      }
+    }
     if (event.name === 'InitState') {
       // The node loads its term, vote and commit index after this event.
       this.starting.set(node, null);
@@ -91,7 +110,14 @@ export class EtcdTrace {
       return { is: 'steps', node, steps: [] };
     }
     const steps = stepsOf(event, state);
-    if (steps === undefined) return { is: 'foreign', name: event.name, node };
+    if (steps === undefined) {
+      const hasUnknownType = event.msg !== undefined && messageOf(event.msg) === undefined;
+      return {
+        is: 'foreign',
+        name: hasUnknownType ? `${event.name} of the message type ${event.msg?.type}` : event.name,
+        node,
+      };
+    }
     const started = this.starting.get(node);
     this.starting.delete(node);
     return { is: 'steps', node, steps: started ? [started, ...steps] : steps };
@@ -154,7 +180,7 @@ function messageOf({ type, term, entries, logTerm, index, commit, reject }: Etcd
         term,
         prevLogIndex: index,
         prevLogTerm: logTerm,
-        entries: Array.from({ length: entries }, () => ({})),
+        ...(entries > LISTED ? { entryCount: entries } : { entries: Array.from({ length: entries }, () => ({})) }),
         leaderCommit: commit,
       };
     case 'MsgHeartbeat':

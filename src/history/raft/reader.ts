@@ -1,15 +1,10 @@
 import { count } from '../../kernel/count.js';
 import { AssayError, messageOf } from '../../kernel/errors.js';
 import type { NodeId } from '../../kernel/ids.js';
+import { Ignored } from '../ignored.js';
+import { protocolStartedBy } from '../trace-vocabulary.js';
 import { EtcdTrace, isEtcdLine } from './etcd.js';
-import {
-  isWholeEvent,
-  type PartialStep,
-  type PartialTraceEvent,
-  parseTraceLine,
-  TRACE_FORMAT,
-  type TraceHeader,
-} from './schema.js';
+import { isWholeEvent, type PartialTraceEvent, parseTraceLine, TRACE_FORMAT, type TraceHeader } from './schema.js';
 
 /** The trace formats that can be read, with their descriptions. */
 export const TRACE_FORMATS = {
@@ -21,6 +16,12 @@ export type TraceFormat = keyof typeof TRACE_FORMATS;
 /** Kinds of Assay's events that are not trace events. They are skipped, so that a run's folder can be read as a whole. */
 const OTHER_KINDS = new Set(['invoke', 'ok', 'fail', 'info', 'fault', 'status', 'crash', 'phase', 'note']);
 
+/** Fields that the messages of Assay's own nodes have besides those of the format. Only complete traces need them. */
+const OWN_FIELDS = new Set([
+  ...['round', 'sentAtUs', 'conflictTerm', 'conflictIndex'],
+  ...['offset', 'data', 'done', 'nextOffset'],
+]);
+
 /**
  * Reads a recorded trace line by line. The first event decides the format. Files of several nodes may be read one after
  * another.
@@ -31,17 +32,26 @@ export class TraceFileReader {
   header: TraceHeader | undefined;
   /** Whether every event had all fields that Assay's own events have. */
   whole = true;
-  /** Number of events with unknown names, and the nodes that recorded them. */
-  foreign = 0;
+  /** Events of etcd's format that etcd-io/raft does not have, and the nodes that recorded them. */
+  readonly foreignEvents = new Ignored();
   readonly foreignNodes = new Set<NodeId>();
   private others = 0;
-  /** Unknown fields of events, as `name.field`: how often they occurred, and where first. */
-  private readonly unknownFields = new Map<string, { times: number; readonly place: string }>();
+  private readonly otherKinds = new Ignored();
+  /** Unknown fields, as `name.field`. */
+  private readonly unknownFields = new Ignored();
+  /** Events, message types and roles that Assay's format does not have, and the error for the first. */
+  private readonly unknownWords = new Ignored();
+  private firstUnknown: AssayError | undefined;
   /** The first error before the format was known. */
   private unread: AssayError | undefined;
   /** The place of the first header. */
   private place = '';
   private readonly etcd = new EtcdTrace();
+
+  /** Number of {@link foreignEvents}. */
+  get foreign(): number {
+    return this.foreignEvents.total;
+  }
 
   /**
    * Reads the events of one line.
@@ -83,9 +93,15 @@ export class TraceFileReader {
     return this.ownLine(json, file, line);
   }
 
-  /** Throws the first error if the format was never recognized. */
+  /** Throws the first error if the format was never recognized, or one that names all words that the format lacks. */
   finish(): void {
     if (this.unread !== undefined) throw this.unread;
+    if (this.firstUnknown === undefined) return;
+    throw new AssayError(
+      'bad-file',
+      `${this.firstUnknown.message}. Unknown in the trace: ${this.unknownWords.inWords()}`,
+      'Remove these lines, or use the words of spec/trace/README.md. Other messages have the type "Other".',
+    );
   }
 
   /** Skips a line before the first event. Only a log with a trace of etcd-io/raft may begin with other lines. */
@@ -101,40 +117,58 @@ export class TraceFileReader {
     const notes: string[] = [];
     if (this.format === 'etcd') notes.push(`read as ${TRACE_FORMATS.etcd}`);
     if (this.others > 0) notes.push(`skipped ${count(this.others, 'line')} of the log without a trace event`);
-    const unknown = [...this.unknownFields].map(
-      ([field, { times, place }]) => `${field} (${place}; ${times} in total)`,
-    );
-    if (unknown.length > 0) notes.push(`ignored fields that ${TRACE_FORMAT} does not have: ${unknown.join(', ')}`);
-    return notes;
+    const format = this.format === 'etcd' ? 'etcd-io/raft' : TRACE_FORMAT;
+    return [
+      ...notes,
+      ...this.otherKinds.notes('skipped lines of other kinds than trace'),
+      ...this.unknownFields.notes(`ignored fields that ${format} does not have`),
+    ];
   }
 
   private ownLine(json: unknown, file: string, line: number): PartialTraceEvent[] {
-    if (typeof json === 'object' && json !== null && 'kind' in json && OTHER_KINDS.has(String(json.kind))) return [];
+    const { kind, name } = (json ?? {}) as { readonly kind?: unknown; readonly name?: unknown };
+    if (typeof kind === 'string' && OTHER_KINDS.has(kind)) {
+      this.otherKinds.add(kind, file, line);
+      return [];
+    }
     const read = parseTraceLine(json);
-    this.finish();
+    if (this.unread !== undefined) throw this.unread;
     if (read.is === 'malformed') {
-      throw isEtcdLine(json)
-        ? malformed(file, line, `is an event of etcd-io/raft among lines of ${TRACE_FORMAT}`)
-        : malformed(file, line, `is not a line of ${TRACE_FORMAT}: ${read.what}`);
+      if (isEtcdLine(json)) throw malformed(file, line, `is an event of etcd-io/raft among lines of ${TRACE_FORMAT}`);
+      const protocol = protocolStartedBy(name) ?? 'raft';
+      if (protocol !== 'raft') throw ofOtherProtocol(file, line, protocol, 'raft');
+      const error = malformed(file, line, `is not a line of ${TRACE_FORMAT}: ${read.what}`);
+      if (read.unknown === undefined) throw this.firstUnknown ?? error;
+      // The rest is read, so that one error names all unknown words.
+      this.firstUnknown ??= error;
+      this.unknownWords.add(read.unknown, file, line);
+      return [];
     }
     if (read.is === 'header') {
+      this.noteUnknown('header', json, read.header, file, line);
       this.addHeader(read.header, file, line);
       return [];
     }
     this.format = 'assay';
     this.whole &&= isWholeEvent(json);
-    this.noteUnknown(json as object, read.event, `${file}, line ${line}`);
+    this.noteUnknown(read.event.name, json, read.event, file, line);
     return [{ ...read.event, file, line }];
   }
 
-  /** Notes unknown fields, which may be misspelt. Messages may have any additional fields. */
-  private noteUnknown(json: object, event: PartialStep, place: string): void {
-    for (const field of Object.keys(json)) {
-      if (field in event) continue;
-      const name = `${event.name}.${field}`;
-      const known = this.unknownFields.get(name);
-      if (known === undefined) this.unknownFields.set(name, { times: 1, place });
-      else known.times++;
+  /** Notes the fields of `given` that `kept` lacks, also in messages and entries. They may be misspelt. */
+  private noteUnknown(owner: string, given: unknown, kept: unknown, file: string, line: number): void {
+    if (typeof kept !== 'object' || kept === null) return;
+    const [all, known] = [given, kept] as [Record<string, unknown>, Record<string, unknown>];
+    if (Array.isArray(kept)) {
+      for (const [place, item] of kept.entries()) this.noteUnknown(owner, all[place], item, file, line);
+      return;
+    }
+    const type = typeof known.type === 'string' ? known.type : undefined;
+    if (type === 'Other') return;
+    for (const field of Object.keys(all)) {
+      const name = `${type ?? owner}.${field}`;
+      if (Object.hasOwn(known, field)) this.noteUnknown(name, all[field], known[field], file, line);
+      else if (type === undefined || !OWN_FIELDS.has(field)) this.unknownFields.add(name, file, line);
     }
   }
 
@@ -162,11 +196,11 @@ export class TraceFileReader {
   private etcdLine(json: unknown, file: string, line: number): PartialTraceEvent[] {
     this.whole = false;
     if (isOwn(json)) throw malformed(file, line, `is a line of ${TRACE_FORMAT} among events of etcd-io/raft`);
-    const read = this.etcd.read(json);
+    const read = this.etcd.read(json, (field) => this.unknownFields.add(field, file, line));
     if (read.is === 'malformed') throw malformed(file, line, `is not an event of etcd-io/raft: ${read.what}`);
     if (read.is === 'other') this.others++;
     if (read.is === 'foreign') {
-      this.foreign++;
+      this.foreignEvents.add(read.name, file, line);
       this.foreignNodes.add(read.node);
     }
     return read.is === 'steps' ? read.steps.map((step) => ({ ...step, node: read.node, file, line })) : [];
@@ -176,6 +210,16 @@ export class TraceFileReader {
 /** Whether the line is one of Assay's files, or is meant to be. */
 function isOwn(json: unknown): boolean {
   return typeof json === 'object' && json !== null && 'kind' in json && !('tag' in json);
+}
+
+/** The error for a trace that begins like one of another protocol than that of the specification. */
+export function ofOtherProtocol(file: string, line: number, protocol: string, spec: string): AssayError {
+  const flag = protocol === 'raft' || protocol === 'pbft' ? '--spec' : '--system';
+  return new AssayError(
+    'bad-file',
+    `${file}, line ${line} is a step of ${protocol}, so the specification of ${spec} cannot judge the trace`,
+    `Check it with ${flag} ${protocol}.`,
+  );
 }
 
 function malformed(file: string, line: number, what: string): AssayError {

@@ -149,6 +149,11 @@ function stepsOf<Entry extends z.ZodType>(entry: Entry) {
 
 const whole = stepsOf(entryRef);
 
+/** The names of the fields of each step of a complete trace. */
+export const RAFT_FIELDS: ReadonlyMap<string, readonly string[]> = new Map(
+  Object.entries(whole).map(([name, { shape }]) => [name, Object.keys(shape)]),
+);
+
 /** This compiles only if the schema and the type have the same steps with the same fields. */
 type Step<Name> = Extract<RaftStep, { readonly name: Name }>;
 type Schemas = typeof whole;
@@ -218,8 +223,16 @@ const messageSchema = z.discriminatedUnion('type', raftMessages).meta({ id: 'mes
 /** A message that Assay's own nodes do not send. */
 const foreignMessage = z.object({ type: z.literal('Other') });
 
+/** The types of Raft's own messages. */
+export const RAFT_MESSAGE_TYPES: readonly string[] = raftMessages
+  .map(({ shape }) => shape.type.value)
+  .filter((type) => type !== 'Other');
+
 /** A message with the fields that the trace has. */
-export type PartialMessage = z.output<typeof messageSchema>;
+export type PartialMessage = z.output<typeof messageSchema> & {
+  /** Stands for `entries` if a format records only their number, and they are too many to list. */
+  readonly entryCount?: number;
+};
 
 const stateSchema = z
   .object({
@@ -322,18 +335,36 @@ export type PartialTraceEvent = PartialStep & {
   readonly line: number;
 };
 
-/** A line that was read, or what is wrong with it: "message.term: Invalid input: expected number". */
+/** A line that was read, or what is wrong with it: "message.term: Invalid input: expected number". `unknown` names a word
+ * that the format does not have: 'role "King"'. */
 export type TraceLine =
   | { readonly is: 'header'; readonly header: TraceHeader }
   | { readonly is: 'event'; readonly event: PartialStep & { readonly node: string; readonly timeUs?: number } }
-  | { readonly is: 'malformed'; readonly what: string };
+  | { readonly is: 'malformed'; readonly what: string; readonly unknown?: string };
+
+/** The fields whose values are words of the format, with what such a word is called. */
+const WORDS: ReadonlyMap<string, string> = new Map([
+  ['kind', 'kind of line'],
+  ['name', 'event'],
+  ['message.type', 'message type'],
+  ['role', 'role'],
+  ['how', 'kind of read'],
+  ['recorded', 'class of events'],
+]);
 
 export function parseTraceLine(json: unknown): TraceLine {
   const isHeader = typeof json === 'object' && json !== null && 'kind' in json && json.kind === 'header';
   const parsed = (isHeader ? headerSchema : partialLineSchema).safeParse(json);
   if (!parsed.success) {
-    const issue = parsed.error.issues[0];
-    return { is: 'malformed', what: `${issue?.path.join('.') || 'the line'}: ${issue?.message ?? 'unreadable'}` };
+    const { path = [], message = 'unreadable' } = parsed.error.issues[0] ?? {};
+    const field = path.join('.');
+    const value = path.reduce<unknown>((part, key) => (part as Record<PropertyKey, unknown> | null)?.[key], json);
+    const word = WORDS.get(field.replace(/\.\d+$/, ''));
+    if (word === undefined || typeof value !== 'string') {
+      return { is: 'malformed', what: `${field || 'the line'}: ${message}` };
+    }
+    const unknown = `${word} ${JSON.stringify(value)}`;
+    return { is: 'malformed', what: `${field}: there is no ${unknown}`, unknown };
   }
   // TypeScript loses the union's type because a function makes its members. The schema has checked the value.
   return isHeader

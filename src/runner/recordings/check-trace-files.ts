@@ -1,20 +1,18 @@
 import { resolve } from 'node:path';
-import { checkEvents } from '../../checkers/check-events.js';
 import { worstVerdict } from '../../contracts/checker.js';
-import type { TraceSurvey } from '../../contracts/trace-specification.js';
-import { Filler } from '../../history/importers/filler.js';
-import { TraceFileReader } from '../../history/raft/reader.js';
+import type { PartialTraceSurvey, TraceSurvey } from '../../contracts/trace-specification.js';
+import { ofOtherProtocol, TraceFileReader } from '../../history/raft/reader.js';
 import type { PartialTraceEvent } from '../../history/raft/schema.js';
+import { TRACE_LIMITS } from '../../history/trace-limits.js';
+import { protocolStartedBy, UnknownWords } from '../../history/trace-vocabulary.js';
 import { count } from '../../kernel/count.js';
 import { AssayError } from '../../kernel/errors.js';
 import { type NodeId, nodeIds } from '../../kernel/ids.js';
-import { readEvents } from '../../store/event-reader.js';
-import { readLines } from '../../store/line-reader.js';
-import { checkNesting } from '../../store/nesting-limit.js';
 import { didYouMean } from '../did-you-mean.js';
 import type { Catalogue } from '../plugins/catalogue.js';
 import type { CheckedTrace } from './check-trace.js';
-import { cutOffNote } from './cut-off-note.js';
+import { checkTraceSteps, inOrder, requireFewNodes } from './check-trace-steps.js';
+import { TraceFiles } from './trace-files.js';
 
 export interface TraceFilesOptions {
   /** Protocol whose specification the trace is checked against: `raft`, `pbft`. */
@@ -55,103 +53,85 @@ export async function checkTraceFiles(files: readonly string[], options: TraceFi
       'Name each file once: otherwise its steps would count twice.',
     );
   }
-  if (specification.accepts === 'complete-traces') {
-    return checkCompleteTrace(files, specification.survey(), specification.leastNodes, options);
-  }
-  const notes = new Set<string>();
-  const survey = specification.survey();
-  const first = new TraceFileReader();
-  for await (const event of eventsOf(files, first, notes)) survey.note(event);
-  for (const note of first.notes()) notes.add(note);
-  survey.finish({ header: first.header, hidesMessages: first.format === 'etcd', doubtful: first.foreignNodes });
-  const nodes = membersOf(survey.nodes, options.nodes);
-  const common = { file: files.join(', '), nodes };
-  if (first.whole && first.foreign === 0 && first.header?.recorded === undefined && survey.hasAllSteps) {
-    let events = 0;
-    async function* traced() {
-      for (const file of files) {
-        for await (const event of readEvents(file)) {
-          if (event.kind !== 'trace') continue;
-          events++;
-          yield event;
-        }
-      }
-    }
-    const checks = await checkEvents(traced(), survey.checkers(nodes), options.budgetMs);
-    return {
-      ...common,
-      verdict: worstVerdict(checks.map(({ verdict }) => verdict)),
-      events,
-      checks,
-      notes: [...notes],
-    };
-  }
-  const checker = survey.partialChecker(nodes);
-  const second = new TraceFileReader();
-  let events = 0;
-  for await (const event of eventsOf(files, second, notes)) {
-    events++;
-    checker.observe(event);
-  }
-  const check = checker.conclude(second.foreign);
-  return { ...common, verdict: check.verdict, events, checks: [check], notes: [...notes] };
+  const trace = new TraceFiles(files);
+  const checked =
+    specification.accepts === 'complete-traces'
+      ? await checkCompleteTrace(trace, specification.survey(), specification.leastNodes, options)
+      : await checkPartialTrace(trace, specification.survey(), options);
+  const verdict = worstVerdict(checked.checks.map((check) => check.verdict));
+  return { file: files.join(', '), verdict, ...checked, notes: [...trace.notes] };
 }
 
-async function* eventsOf(
-  files: readonly string[],
-  reader: TraceFileReader,
-  notes: Set<string>,
-): AsyncGenerator<PartialTraceEvent> {
-  for (const file of files) {
-    const filler = new Filler(file);
-    for await (const { text, number, open } of readLines(file)) {
-      checkNesting(text, file, number);
-      let events: PartialTraceEvent[];
-      try {
-        events = reader.read(text, file, number);
-      } catch (error) {
-        if (!open || number === 1) throw error;
-        notes.add(cutOffNote(file, number));
-        break;
-      }
-      if (events.length === 0) filler.skipLine(text.length);
-      else {
-        filler.keep(text.length);
-        yield* events;
-      }
-    }
+type Checked = Pick<CheckedTrace, 'nodes' | 'events' | 'checks'>;
+
+/** Checks a trace of Raft as far as it goes. If it turns out to be complete, it is checked as such. */
+async function checkPartialTrace(
+  files: TraceFiles,
+  survey: PartialTraceSurvey,
+  { nodes: size, budgetMs }: TraceFilesOptions,
+): Promise<Checked> {
+  const recording = new Set<NodeId>();
+  const first = await eachStep(files, (event) => {
+    requireFewNodes(files, recording.add(event.node).size, TRACE_LIMITS.nodes);
+    survey.note(event);
+  });
+  for (const note of first.notes()) files.notes.add(note);
+  survey.finish({ header: first.header, hidesMessages: first.format === 'etcd', doubtful: first.foreignNodes });
+  requireFewNodes(files, survey.nodes.length, TRACE_LIMITS.nodes);
+  const nodes = membersOf(survey.nodes, size);
+  if (first.whole && survey.hasAllSteps) {
+    if (first.header?.recorded !== undefined) {
+      files.notes.add('checked as a partial trace, because its header has "recorded"; without that, it is complete');
+    } else if (nodes.length > TRACE_LIMITS.nodesIfComplete) {
+      files.notes.add(`checked as a partial trace, because it has more than ${TRACE_LIMITS.nodesIfComplete} nodes`);
+    } else return { nodes, ...(await checkTraceSteps(files, survey.checkers(nodes), { budgetMs, wasSurveyed: true })) };
   }
+  const checker = survey.partialChecker(nodes);
+  let events = 0;
+  await eachStep(files, (event) => {
+    events++;
+    checker.observe(event);
+  });
+  return { nodes, events, checks: [checker.conclude(first.foreign, first.foreignEvents.inWords())] };
+}
+
+/** Reads the files once. Returns the reader, which knows what else they had. */
+async function eachStep(files: TraceFiles, take: (event: PartialTraceEvent) => void): Promise<TraceFileReader> {
+  const reader = new TraceFileReader();
+  await files.eachLine((text, file, line) => {
+    const events = reader.read(text, file, line);
+    for (const event of events) take(event);
+    return events.length > 0;
+  });
   reader.finish();
+  return reader;
 }
 
 /** Checks a trace against a specification that needs every step: a partial trace is an error. */
 async function checkCompleteTrace(
-  files: readonly string[],
+  files: TraceFiles,
   survey: TraceSurvey,
   leastNodes: number,
   { spec, nodes: size, budgetMs }: TraceFilesOptions,
-): Promise<CheckedTrace> {
-  const notes = new Set<string>();
-  let events = 0;
-  async function* traced() {
-    for (const file of files) {
-      const onTornTail = (line: number) => notes.add(cutOffNote(file, line));
-      for await (const event of readEvents(file, { onTornTail })) if (event.kind === 'trace') yield event;
-    }
-  }
-  for await (const event of traced()) {
-    events++;
+): Promise<Checked> {
+  const unknown = spec === 'pbft' ? new UnknownWords(spec) : undefined;
+  await files.eachEvent((event, file, line) => {
+    const protocol = protocolStartedBy(event.name) ?? spec;
+    if (unknown && protocol !== spec) throw ofOtherProtocol(file, line, protocol, spec);
+    unknown?.note(event, file, line);
     survey.note(event);
-  }
+  });
   const missing = survey.missing();
   if (missing !== undefined) {
+    const words = unknown?.events.total ? `. Unknown in the trace: ${unknown.events.inWords()}` : '';
     throw new AssayError(
       'bad-argument',
-      `${files.join(', ')} is not a complete trace of ${spec}: ${missing}`,
+      `${files.names.join(', ')} is not a complete trace of ${spec}: ${missing}${words}`,
       'Only traces of raft may be partial. Record every step, as src/history/pbft/steps.ts describes it.',
     );
   }
-  const nodes = membersOf(survey.nodes, size);
+  requireFewNodes(files, survey.nodes.length, TRACE_LIMITS.nodesIfComplete);
+  const nodes = inOrder(membersOf(survey.nodes, size));
   if (nodes.length < leastNodes) {
     throw new AssayError(
       'bad-argument',
@@ -159,9 +139,7 @@ async function checkCompleteTrace(
       'Name the files of all nodes, or give the number of nodes with --nodes.',
     );
   }
-  const checks = await checkEvents(traced(), survey.checkers(nodes), budgetMs);
-  const verdict = worstVerdict(checks.map((check) => check.verdict));
-  return { file: files.join(', '), nodes, verdict, events, checks, notes: [...notes] };
+  return { nodes, ...(await checkTraceSteps(files, survey.checkers(nodes), { budgetMs })) };
 }
 
 /**

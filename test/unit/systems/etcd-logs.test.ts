@@ -44,7 +44,9 @@ describe('the logs of etcd as a trace of Raft', () => {
   it('accepts what a real cluster logged', () => {
     const { verdict, summary, facts } = check(recorded());
     expect(verdict).toBe('valid');
-    expect(summary).toMatch(/^The servers' logs agree with Raft's specification \(\d+ steps, \d+ rules\)\.$/);
+    expect(summary).toMatch(
+      /^The servers' logs agree with Raft's specification \(\d+ steps, \d+ rules\)\. Not checked, or only in part: \d+ rules\.$/,
+    );
     expect(facts).toMatchObject({ 'step InitState': 4, 'step BecomeLeader': 2, 'step Vote': 3 });
     for (const rule of ['VoteOnce', 'ElectionSafety', 'TermMonotonic']) {
       expect(facts).toHaveProperty(`checked ${rule}`);

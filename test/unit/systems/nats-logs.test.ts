@@ -45,9 +45,12 @@ describe('the debug logs of NATS as traces of its Raft groups', () => {
     const { verdict, summary, facts } = check();
     expect(verdict).toBe('valid');
     expect(summary).toMatch(
-      /^The servers' logs agree with Raft's specification \(2 Raft groups, \d+ steps, \d rules\)\.$/,
+      /^The servers' logs agree with Raft's specification \(2 Raft groups, \d+ steps, \d rules?\)\. Not checked, or only in part: \d+ rules\.$/,
     );
-    for (const rule of ['VoteOnce', 'ElectionSafety', 'BecomeLeader']) expect(facts).toHaveProperty(`checked ${rule}`);
+    for (const rule of ['VoteOnce', 'ElectionSafety']) expect(facts).toHaveProperty(`checked ${rule}`);
+    // The logs of the meta group do not tell its votes.
+    expect(facts).toHaveProperty('in part: BecomeLeader');
+    expect(facts).not.toHaveProperty('checked BecomeLeader');
   });
 
   it('finds a node that votes twice in a term, so that the term has two leaders', () => {

@@ -107,9 +107,11 @@ class ParallelRaftSafety implements Checker {
     const { snapshotIndex, mergeTerm, entries, stateHash } = event;
     const kept = new Set(entries.map(({ index }) => index));
     const { to, beyond } = node.acknowledged;
+    // If any of these entries is lost, one of the first is.
+    const last = Math.min(to, snapshotIndex + kept.size + 1);
     const lost =
       mergeTerm === node.acknowledgedTerm
-        ? [...range(snapshotIndex + 1, to), ...beyond].filter((index) => index > snapshotIndex && !kept.has(index))
+        ? [...range(snapshotIndex + 1, last), ...beyond].filter((index) => index > snapshotIndex && !kept.has(index))
         : [];
     if (mergeTerm < node.acknowledgedTerm || lost.length > 0) {
       const what = mergeTerm < node.acknowledgedTerm ? `the log of term ${node.acknowledgedTerm}` : `entry ${lost[0]}`;

@@ -26,10 +26,22 @@ export class Cluster {
   /** Candidates that received a vote, by voter and term. */
   readonly votes = new Map<string, NodeId>();
 
+  private highestCommit = 0;
+  private latestLed = 0;
+
+  /** Notes that `node` has committed `index` in `term`. Returns whether that is news. */
+  committed(term: number, index: number, node: NodeId): boolean {
+    if (index <= (this.commits.get(term)?.index ?? 0)) return false;
+    this.commits.set(term, { index, node });
+    this.highestCommit = Math.max(this.highestCommit, index);
+    return true;
+  }
+
   /** Notes that `node` leads `term`. Returns another leader of that term, if there is one. */
   leads(term: number, node: NodeId): NodeId | undefined {
     const known = this.leaders.get(term);
     if (known === undefined) {
+      this.latestLed = Math.max(this.latestLed, term);
       this.leaders.set(term, { node, lastIndex: undefined });
       return undefined;
     }
@@ -38,6 +50,7 @@ export class Cluster {
 
   /** An entry that was committed in an earlier term and that a log up to `lastIndex` lacks. */
   lackedBy(term: number, lastIndex: number): { index: number; term: number; node: NodeId } | undefined {
+    if (lastIndex >= this.highestCommit) return undefined;
     for (const [earlier, { index, node }] of this.commits) {
       if (earlier < term && index > lastIndex) return { index, term: earlier, node };
     }
@@ -46,6 +59,7 @@ export class Cluster {
 
   /** A leader of a later term whose log lacks `index`, which was committed in `term`. */
   lacking(term: number, index: number): { term: number; node: NodeId; lastIndex: number } | undefined {
+    if (term >= this.latestLed) return undefined;
     for (const [later, { node, lastIndex }] of this.leaders) {
       if (later > term && lastIndex !== undefined && lastIndex < index) return { term: later, node, lastIndex };
     }

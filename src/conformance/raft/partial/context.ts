@@ -20,8 +20,8 @@ export interface Step {
   readonly rule: PartialRule;
   /** Whether the trace has enough to check the rule here. */
   readonly isChecked: boolean;
-  /** Whether the step is judged by what is durable. Then no restart explains it. */
-  readonly isDurable?: boolean;
+  /** Whether no restart explains a violation: the step contradicts what is durable, or its own line. */
+  readonly isInexcusable?: boolean;
   /** What the node did: a clause without its subject, the node. */
   readonly did: string;
   /** Returns the possible states after a step from `state`, or a string: what the specification allows instead. */
@@ -36,7 +36,7 @@ export interface Step {
  */
 export function take(context: PartialContext, node: PartialNode, event: PartialTraceEvent, step: Step): boolean {
   const { rule, did, to, claim } = step;
-  const isExcusable = node.mayHaveRestarted && !step.isDurable;
+  const isExcusable = node.mayHaveRestarted && !step.isInexcusable;
   const isChecked = step.isChecked && !isExcusable;
   if (isChecked) context.findings.checked(rule);
   const next: PossibleState[] = [];
@@ -53,7 +53,11 @@ export function take(context: PartialContext, node: PartialNode, event: PartialT
   }
   const allowed = [...instead].join(', or ');
   if (isExcusable) {
-    context.findings.excuse(node, event, { rule, did: `${did}, where Raft allows ${allowed}`, needs: NEEDS.starts });
+    context.findings.excuse(node, event, {
+      rule,
+      did: `${did}; allowed without a restart: ${allowed}`,
+      needs: NEEDS.starts,
+    });
     node.restartUnseen();
     const term = ownTerm(event);
     node.states = [{ ...ANYTHING, term: term === undefined ? ANY : exactly(term) }];

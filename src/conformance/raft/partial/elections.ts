@@ -28,11 +28,11 @@ export function inTerm(context: PartialContext, node: PartialNode, event: Partia
   take(context, node, event, {
     rule: fell ? PARTIAL_RULES.termMonotonic : PARTIAL_RULES.updateTerm,
     isChecked: rose && strict,
-    isDurable: term < kept,
+    isInexcusable: term < kept,
     did: `was in term ${term}`,
     to: (state) => {
       if (term < state.term.from) return `no earlier term than ${state.term.from}`;
-      if (includes(state.term, term)) return pinned(state, term);
+      if (includes(state.term, term)) return pinned(state, term, observed.has('roles'));
       // A node may record its new term before it records that it campaigns in it.
       if (!isShown && term === state.term.to + 1) return campaigning(node, entered(state, term));
       if (!isShown) return `to stay in term ${inWords(state.term)}, because no message showed it term ${term}`;
@@ -77,10 +77,12 @@ export function leadsAgain(context: PartialContext, node: PartialNode, event: Pa
 }
 
 /** A state in which the node's term is now known. */
-function pinned(state: PossibleState, term: number): PossibleState {
+function pinned(state: PossibleState, term: number, recordsRoles: boolean): PossibleState {
   if (termIsKnown(state)) return state;
   const enters = term > state.term.from;
-  const roles = ROLES.filter((role) => state.roles.includes(role) || (enters && role === 'follower'));
+  const roles = ROLES.filter(
+    (role) => state.roles.includes(role) || (enters && (role === 'follower' || !recordsRoles)),
+  );
   return { ...state, roles, term: exactly(term), vote: undefined };
 }
 
@@ -323,7 +325,7 @@ export function hasVoted(
   const durable = keptByRestarts(context, node);
   const kept = durable?.term === term ? durable?.vote : undefined;
   const isAllowed = take(context, node, event, {
-    isDurable: term !== undefined && kept != null && kept !== vote,
+    isInexcusable: term !== undefined && kept != null && kept !== vote,
     rule: hasVote ? PARTIAL_RULES.voteOnce : PARTIAL_RULES.handleRequestVote,
     isChecked: hasVote || (strict && vote !== null && vote !== id),
     did: vote === null ? 'had not voted' : `voted for ${vote}`,
@@ -368,7 +370,11 @@ function refusedVote(node: PartialNode, state: PossibleState, candidate: NodeId,
 }
 
 /** §5.4.1: whether the candidate's log may be at least as up-to-date as that of a node in this state. */
-export function isUpToDate(node: PartialNode, state: PossibleState, { lastLogTerm, lastLogIndex }: RequestVote): boolean {
+export function isUpToDate(
+  node: PartialNode,
+  state: PossibleState,
+  { lastLogTerm, lastLogIndex }: RequestVote,
+): boolean {
   const own = state.log.lastTerm(node.ceiling(state)).from;
   if (lastLogTerm !== own) return lastLogTerm === undefined || lastLogTerm > own;
   return lastLogIndex === undefined || lastLogIndex >= state.log.lastIndex.from;

@@ -31,6 +31,9 @@ export interface Excuse {
   readonly needs: Need;
 }
 
+/** The reason for a rule that would have been checked, had there been a step for it. */
+export const NEVER_APPLIED = 'needs a step to which it applies';
+
 /** A rule whose violation may have passed. */
 export interface Unchecked {
   readonly name: string;
@@ -101,8 +104,8 @@ export class Findings {
       const excuse = this.excuses.get(rule);
       if (excuse !== undefined) lacking.add(excuse.needs);
       if (violated.includes(rule.name) || (inPart > 0 && lacking.size === 0)) return [];
-      const needs = [...lacking].map(({ words }) => words).join('; ') || 'a step to which it applies';
-      return [{ name: rule.name, reason: `needs ${needs}`, inPart }];
+      const needs = [...lacking].map(({ words }) => words).join('; ');
+      return [{ name: rule.name, reason: needs === '' ? NEVER_APPLIED : `needs ${needs}`, inPart }];
     });
   }
 
@@ -119,10 +122,9 @@ export class Findings {
   }
 }
 
-/** A sentence for the summary, with a space before it. Empty if nothing was excused. */
-export function excusedInWords(excused: ReadonlyMap<string, string>): string {
-  if (excused.size === 0) return '';
-  return ` Excused, because a restart may explain it: ${[...excused].map(([rule, what]) => `${rule}: ${what}`).join('; ')}.`;
+/** Sentences for the summary, each with a space before it. */
+export function excusedInWords(excused: Iterable<readonly [rule: string, what: string]>): string {
+  return [...excused].map(([rule, what]) => ` A restart may excuse a violation of ${rule}: ${what}.`).join('');
 }
 
 /** A sentence for the summary, with a space before it. Empty if all rules were checked. */

@@ -1,5 +1,8 @@
 import { ANY, exactly, hull, type Range } from './range.js';
 
+/** Most entries whose terms are kept. Those of earlier entries are forgotten, so that no step takes longer and longer. */
+const MOST_POINTS = 200;
+
 /** An entry whose term is known. */
 export interface Point {
   readonly index: number;
@@ -63,7 +66,7 @@ export class KnownLog {
     const reaching = { from: Math.max(lastIndex.from, index), to: lastIndex.to };
     const before = points.filter((point) => point.index < index);
     const after = points.slice(before.length);
-    return new KnownLog(reaching, compact([...before, { index, term }, ...after]));
+    return new KnownLog(reaching, compact([...before, { index, term }, ...after]).slice(-MOST_POINTS));
   }
 
   /** Adds the knowledge that the log ends at `index`. Undefined if that is impossible. */

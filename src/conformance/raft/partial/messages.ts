@@ -133,7 +133,7 @@ export function send(
       requestVote(context, node, event, to, message);
       break;
     case 'RequestVoteResponse':
-      if (message.preVote && message.granted) break;
+      if (message.preVote && message.granted !== false) break;
       answerInTerm(context, node, event, message.term);
       if (message.granted && !message.preVote) {
         if (termOf(node) === message.term) hasVoted(context, node, event, to);
@@ -195,13 +195,14 @@ function sendEntries(
   if (leavesLate(node, message.term)) return;
   sendAsLeader(context, node, event, did, message.term);
   if (prevLogIndex !== undefined && entries !== undefined) noteEntries(context, node, event, prevLogIndex + 1, entries);
-  const grows = !node.observed.has('appends');
+  const grows = !node.observed.has('appends') && !node.continuesLine;
   const commits = !node.observed.has('commits');
   const end = endOf(message) ?? prevLogIndex ?? 0;
   const sent = pointsOf(message);
   take(context, node, event, {
     rule: PARTIAL_RULES.appendEntries,
     isChecked: prevLogIndex !== undefined || leaderCommit !== undefined,
+    isInexcusable: node.continuesLine && node.states.every(({ log }) => end > log.lastIndex.to),
     did,
     to: (state) => {
       if (leaderCommit !== undefined && !commits && leaderCommit > state.commit.to) {
@@ -345,8 +346,7 @@ function voteIsDurable(
 ): void {
   const { durable, observed } = node;
   if (!observed.has('durability') || durable?.term === undefined) return;
-  // A vote that is synced without its term cannot be compared.
-  if (durable.vote === to && context.observations.fields.omits('Durable', 'term')) return;
+  if (context.observations.fields.omits('Durable', 'term')) return;
   const kept = durable.term > term || (durable.term === term && (durable.vote === undefined || durable.vote === to));
   take(context, node, event, {
     rule: PARTIAL_RULES.persistentBeforeAnswer,

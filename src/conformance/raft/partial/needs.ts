@@ -23,7 +23,10 @@ function received(words: string, type: string, ...fields: readonly string[]): Ne
 
 function receivedVotes(words: string, type: string, ...fields: readonly string[]): Need {
   const recorded = (trace: Observations) => trace.everyNode((node) => node.has('receives') || node.has('votes'));
-  return { words, isMet: (trace) => recorded(trace) && fromStart(trace) && trace.fields.has(`Receive ${type}`, ...fields) };
+  return {
+    words,
+    isMet: (trace) => recorded(trace) && fromStart(trace) && trace.fields.has(`Receive ${type}`, ...fields),
+  };
 }
 
 function sent(words: string, type: string, ...fields: readonly string[]): Need {
@@ -47,7 +50,7 @@ export const NEEDS = {
         ((trace.fields.has('UpdateTerm') || all('roles')(trace)) && rolesHaveTerms(trace))),
   },
   roles: {
-    words: 'each change of role with its term',
+    words: 'all changes of role',
     isMet: (trace) => all('roles')(trace) && rolesHaveTerms(trace),
   },
   leaders: {
@@ -59,7 +62,7 @@ export const NEEDS = {
     isMet: (trace) => trace.fields.has('BecomeFollower', 'leader'),
   },
   votes: {
-    words: 'each vote with its term',
+    words: 'votes',
     isMet: (trace) =>
       trace.fields.has('Vote', 'term', 'candidate') ||
       trace.fields.has('State', 'term', 'votedFor') ||
@@ -67,7 +70,7 @@ export const NEEDS = {
   },
   voters: { words: 'the voters', isMet: (trace) => trace.knowsVoters },
   log: {
-    words: 'each change of the log with the terms of its entries',
+    words: 'all appends with their terms',
     isMet: (trace) =>
       all('appends')(trace) &&
       trace.fields.has('Append', 'from', 'entries') &&
@@ -79,7 +82,7 @@ export const NEEDS = {
     isMet: (trace) => trace.fields.has('Append', 'from', 'entries') && trace.fields.has('entry', 'term', 'digest'),
   },
   commits: {
-    words: 'each advance of the commit index',
+    words: 'all commits',
     isMet: (trace) => all('commits')(trace) && trace.fields.has('AdvanceCommit', 'commitIndex'),
   },
   commitIndexes: {
@@ -91,7 +94,10 @@ export const NEEDS = {
     words: 'completed syncs',
     isMet: (trace) => all('durability')(trace) && trace.fields.has('Durable', 'term', 'votedFor', 'lastIndex'),
   },
-  takenSnapshots: { words: 'snapshots with their indexes', isMet: (trace) => trace.fields.has('TakeSnapshot', 'index') },
+  takenSnapshots: {
+    words: 'snapshots with their indexes',
+    isMet: (trace) => trace.fields.has('TakeSnapshot', 'index'),
+  },
   compactions: { words: 'compactions with their indexes', isMet: (trace) => trace.fields.has('Compact', 'index') },
   installedSnapshots: { words: 'installed snapshots', isMet: (trace) => trace.fields.has('InstallSnapshot', 'index') },
   allReceived: { words: 'received messages of all types', isMet: (trace) => receives(trace) && trace.allMessages },

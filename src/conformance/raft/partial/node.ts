@@ -29,6 +29,8 @@ export class PartialNode {
   eventNumber = 0;
   /** File and line of the current event. */
   private place = '';
+  /** Whether the step before the current one came from the same line, so that nothing has happened in between. */
+  continuesLine = false;
   /** Number of the current step. One event may have several. */
   private stepNumber = 0;
   /** How many of its leaderships have begun. */
@@ -148,7 +150,8 @@ export class PartialNode {
     this.stepNumber++;
     if (this.observed.leaderships.all[this.leaderships]?.first === this.stepNumber) this.leaderships++;
     const place = `${event.file} ${event.line}`;
-    if (place === this.place) return false;
+    this.continuesLine = place === this.place;
+    if (this.continuesLine) return false;
     this.eventNumber++;
     this.place = place;
     if (!this.observed.has('appends')) {

@@ -98,6 +98,18 @@ const STEPS_OF_ALL: readonly PartialTraceEvent['name'][] = [
   'Receive',
 ];
 
+/** The fields of messages and of their entries without which a trace is partial. */
+const IN_WHOLE_MESSAGES = ['Send', 'Receive'].flatMap((name): [string, string[]][] => [
+  [`${name} RequestVote`, ['lastLogIndex', 'lastLogTerm']],
+  [`${name} RequestVoteResponse`, ['granted']],
+  [`${name} AppendEntries`, ['prevLogIndex', 'prevLogTerm', 'entries', 'leaderCommit']],
+  [`${name} AppendEntriesResponse`, ['success', 'matchIndex']],
+  ['entry', ['term', 'digest']],
+]);
+
+/** What only the checkers of complete traces read. */
+const ONLY_IF_COMPLETE = ['ReadRequest', 'ServeRead', 'stateHash'];
+
 /** The result of a first reading of a trace: what it records. The check itself needs a second reading. */
 export class Observations {
   readonly nodes = new Map<string, Observed>();
@@ -235,6 +247,16 @@ export class Observations {
   get complete(): boolean {
     const transfers = this.sentTypes.has('TimeoutNow') || this.inMessages.has('TimeoutNow');
     return STEPS_OF_ALL.every((name) => this.seen.has(name)) && (!transfers || this.seen.has('TransferLeadership'));
+  }
+
+  /** Whether its messages have the fields that the checkers of complete traces need. */
+  get hasWholeMessages(): boolean {
+    return IN_WHOLE_MESSAGES.every(([part, fields]) => fields.every((field) => !this.fields.lacks(part, field)));
+  }
+
+  /** The steps and fields of the trace that no rule of partial traces reads. */
+  unread(): string[] {
+    return ONLY_IF_COMPLETE.filter((what) => this.seen.has(what));
   }
 
   /** What the trace does not record, for the summary. */

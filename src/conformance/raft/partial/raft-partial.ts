@@ -198,8 +198,11 @@ export class RaftPartial {
     }
   }
 
-  /** @param unread number of lines that could not be read */
-  conclude(unread: number): CheckResult {
+  /**
+   * @param unread number of lines that could not be read
+   * @param kinds what these lines are, in words
+   */
+  conclude(unread: number, kinds = ''): CheckResult {
     this.receivedWasSent();
     this.foreign += unread;
     this.events += unread;
@@ -212,6 +215,11 @@ export class RaftPartial {
     for (const what of missing) facts[`not recorded: ${what}`] = '';
     const notObservable = missing.length === 0 ? '' : ` Not recorded: ${missing.join(', ')}.`;
     const excused = findings.excused();
+    const unknown =
+      kinds === '' ? '' : ` Unknown events: ${kinds}. Nothing that their nodes record counts as complete.`;
+    const ignored = observations.unread().join(', ');
+    if (ignored !== '') facts.ignored = ignored;
+    const notRead = ignored === '' ? '' : ` Ignored, because the trace is partial: ${ignored}.`;
     const consumed = `${count(events, 'step')} of ${count(this.nodes.size, 'node')}`;
     const strangers = this.strangers.size > 0 ? ` (their nodes: ${[...this.strangers].sort().join(', ')})` : '';
     const silent = [...this.nodes.values()].filter(({ eventNumber }) => eventNumber === 0).map(({ id }) => id);
@@ -228,7 +236,7 @@ export class RaftPartial {
         cluster.leaders.size === 0 && `The trace (${consumed}) has no leader, so hardly any rule was checked.`,
       ],
       ifValid: `All ${consumed} are steps of the specification, as far as the trace records them.`,
-      remark: `${excusedInWords(excused)}${notObservable}${uncheckedInWords(findings.unchecked())}`,
+      remark: `${unknown}${excusedInWords(excused)}${notRead}${notObservable}${uncheckedInWords(findings.unchecked())}`,
     });
     return result.verdict === 'valid' && excused.size > 0 ? { ...result, caveat: 'warning' } : result;
   }

@@ -16,23 +16,24 @@ type Entries = readonly { readonly term?: number | undefined; readonly digest?: 
 const leadsOnly = ({ roles }: PossibleState) => roles.every((role) => role === 'leader');
 
 /** Index of the last entry of a message; undefined if it is not recorded, as in etcd's heartbeats. */
-export function endOf({ prevLogIndex, entries }: AppendEntries): number | undefined {
-  return prevLogIndex === undefined || entries === undefined ? undefined : prevLogIndex + entries.length;
+export function endOf({ prevLogIndex, entries, entryCount = entries?.length }: AppendEntries): number | undefined {
+  return prevLogIndex === undefined || entryCount === undefined ? undefined : prevLogIndex + entryCount;
 }
 
 /**
  * §5.3: the possible states after a follower has changed its log because of a message. None if the log stays as it is,
  * because the follower has all entries or must reject them.
  */
-function accepting(state: PossibleState, { prevLogIndex, prevLogTerm, entries }: AppendEntries): PossibleState[] {
-  if (prevLogIndex === undefined || entries === undefined) return [opened(state)];
+function accepting(state: PossibleState, message: AppendEntries): PossibleState[] {
+  const { prevLogIndex, prevLogTerm, entries } = message;
+  const end = endOf(message);
+  if (prevLogIndex === undefined || end === undefined) return [opened(state)];
   const committed = state.commit.from;
-  const end = prevLogIndex + entries.length;
   const matched = reachingBack(state.log, prevLogIndex, prevLogTerm);
-  if (matched === undefined || end <= committed || holds(matched, prevLogIndex + 1, entries)) return [];
+  if (matched === undefined || end <= committed || (entries && holds(matched, prevLogIndex + 1, entries))) return [];
   // A conflicting entry is dropped, and all that follow it.
   const kept = matched.open(Math.max(prevLogIndex, committed), exactly(end));
-  const log = withEntries(kept, prevLogIndex, entries);
+  const log = withEntries(kept, prevLogIndex, entries ?? []);
   return log === undefined ? [] : [{ ...state, log }];
 }
 
@@ -337,7 +338,13 @@ function reaching(state: PossibleState, index: number): PossibleState {
 }
 
 /** Why a leader in this state must not commit `index` by counting copies; undefined if it may. */
-function refusedCommit({ observations }: PartialContext, node: PartialNode, state: PossibleState, index: number, counts: boolean): string | undefined {
+function refusedCommit(
+  { observations }: PartialContext,
+  node: PartialNode,
+  state: PossibleState,
+  index: number,
+  counts: boolean,
+): string | undefined {
   const { term, log } = state;
   const at = node.termAt(state, index);
   if (term.from === term.to && !includes(at, term.from)) {
@@ -346,10 +353,7 @@ function refusedCommit({ observations }: PartialContext, node: PartialNode, stat
   if (!counts || term.from !== term.to) return undefined;
   const acknowledged = node.acknowledged.get(term.from);
   const syncs = node.observed.has('durability') && !observations.fields.omits('Durable', 'lastIndex');
-  const own =
-    acknowledged?.get(node.id) ??
-    (syncs ? node.durable?.lastIndex : undefined) ??
-    log.lastIndex.to;
+  const own = acknowledged?.get(node.id) ?? (syncs ? node.durable?.lastIndex : undefined) ?? log.lastIndex.to;
   const has = (peer: string) => (peer === node.id ? own : (acknowledged?.get(peer) ?? 0)) >= index;
   if (node.isQuorum(state, has)) return undefined;
   const holders = [...new Set(node.possibleVoters(state)?.flat(2))].filter(has).join(', ') || 'nobody';
@@ -365,8 +369,7 @@ function committedBy(
   term: number,
 ): void {
   const { cluster, findings } = context;
-  if (index <= (cluster.commits.get(term)?.index ?? 0)) return;
-  cluster.commits.set(term, { index, node: node.id });
+  if (!cluster.committed(term, index, node.id)) return;
   if (cluster.leaders.size > 1) findings.checked(PARTIAL_RULES.leaderCompleteness);
   const lacking = cluster.lacking(term, index);
   if (lacking !== undefined) {

@@ -65,7 +65,8 @@ export function covers(context: PartialContext, node: PartialNode, event: Step<'
     did: `${isTaken ? 'took a snapshot' : 'dropped its log'} up to index ${index}${term === undefined ? '' : ` of term ${term}`}`,
     to: (state) => {
       const { log, commit } = state;
-      if (index > log.lastIndex.to && observed.has('appends')) return `a snapshot up to index ${log.lastIndex.to} at most, where its log ends`;
+      if (index > log.lastIndex.to && observed.has('appends'))
+        return `a snapshot up to index ${log.lastIndex.to} at most, where its log ends`;
       if (index > commit.to && observed.has('commits')) {
         return `a snapshot up to index ${commit.to} at most, its commit index`;
       }

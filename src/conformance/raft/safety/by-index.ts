@@ -1,3 +1,8 @@
+/** Indexes are visited one by one up to this distance. A log that begins after a snapshot may skip billions. */
+const NEAR = 1 << 16;
+/** A longer array may be mostly holes, which `splice` would visit. */
+const DENSE = 1 << 22;
+
 /** A value for each index of a log. The beginning can be forgotten. */
 export class ByIndex<Value> {
   private values: (Value | undefined)[] = [];
@@ -14,10 +19,32 @@ export class ByIndex<Value> {
     if (index >= this.first) this.values[index - this.first] = value;
   }
 
+  /** The values up to index `last`, in order. */
+  upTo(last: number): Value[] {
+    const end = last - this.first + 1;
+    const values =
+      end <= NEAR ? this.values.slice(0, Math.max(0, end)) : this.places(0, end).map((at) => this.values[at]);
+    return values.filter((value) => value !== undefined);
+  }
+
   /** Forgets everything before `index`. */
   forget(index: number): void {
     if (index <= this.first) return;
-    this.values.splice(0, index - this.first);
+    const dropped = index - this.first;
     this.first = index;
+    if (dropped <= NEAR && this.values.length <= DENSE) {
+      this.values.splice(0, dropped);
+      return;
+    }
+    const kept: Value[] = [];
+    for (const at of this.places(dropped, Number.POSITIVE_INFINITY)) kept[at - dropped] = this.values[at] as Value;
+    this.values = kept;
+  }
+
+  /** The places in use from `from` on and before `to`. */
+  private places(from: number, to: number): number[] {
+    return Object.keys(this.values)
+      .map(Number)
+      .filter((at) => from <= at && at < to);
   }
 }

@@ -89,10 +89,10 @@ export class LogTree {
    * a reference to one of them does not keep the others in memory.
    */
   forget(floor: number): void {
-    for (let index = this.floor; index <= floor; index++) {
-      for (let cell = this.atIndex.get(index) ?? null; cell !== null; cell = cell.nextAtIndex) {
+    for (const first of this.atIndex.upTo(floor)) {
+      for (let cell: Cell | null = first; cell !== null; cell = cell.nextAtIndex) {
         cell.parent = null;
-        if (index === floor) continue;
+        if (cell.index === floor) continue;
         cell.firstChild = null;
         cell.nextSibling = null;
       }

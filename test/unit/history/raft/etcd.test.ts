@@ -46,7 +46,9 @@ describe('an event of etcd-io/raft', () => {
   it('is foreign if its name or the type of its message is unknown', () => {
     const read = (told: object) => new EtcdTrace().read(told);
     const foreign = (name: string) => ({ is: 'foreign', name, node: 'n1' });
-    expect(read(event('SendSomething', { msg: msg('MsgTimeoutNow') }))).toEqual(foreign('SendSomething'));
+    expect(read(event('SendSomething', { msg: msg('MsgTimeoutNow') }))).toEqual(
+      foreign('SendSomething of the message type MsgTimeoutNow'),
+    );
     expect(read(event('DropSomething', { msg: msg('MsgVote') }))).toEqual(foreign('DropSomething'));
     expect(read(event('Ready', { msg: msg('MsgVote') }))).toEqual(foreign('Ready'));
     expect(read(event('Sing'))).toEqual(foreign('Sing'));

@@ -88,7 +88,6 @@ describe('the format of traces', () => {
     expect(() => read(good, good.replace('1}', '-1}'))).toThrow(/line 2 .* term: /);
     const huge = '{"kind":"trace","node":"a","name":"Append","from":1,"entries":[{"digest":1152921504606846976}]}';
     expect(() => read(huge)).toThrow(/line 1 .* entries.0.digest: /);
-    expect(() => read(good.replace('BecomeLeader', 'Win'))).toThrow(/line 1 .* name: /);
     expect(() => read('{"kind":"trace","node":"a","name":"Send","to":"b"}')).toThrow(/message: /);
   });
 
@@ -125,7 +124,7 @@ describe('the format of traces', () => {
     expect(read(line('AppendEntries')).reader.whole).toBe(true);
     expect(read(line('Other')).reader.whole).toBe(false);
     expect(read(line('TimeoutNow')).reader.whole).toBe(true);
-    expect(() => read(line('Shout'))).toThrow(/message.type: /);
+    expect(() => read(line('Shout')).reader.finish()).toThrow(/message.type: there is no message type "Shout"/);
   });
 
   it('cannot be mixed with the format of etcd-io/raft', () => {
@@ -143,13 +142,13 @@ describe('the format of traces', () => {
     const kinds = ['invoke', 'ok', 'fail', 'info', 'fault', 'status', 'phase', 'note'];
     const { events, reader } = read(...kinds.map((kind) => JSON.stringify({ kind })), ours, '  ', '{"kind":"note"}');
     expect(events).toHaveLength(1);
-    expect(reader.notes()).toEqual([]);
+    expect(reader.notes()).toEqual([expect.stringMatching(/^skipped .* note \(trace.ndjson, line 8; 2 in total\)$/)]);
     for (const line of ['{"kind":"other"}', '{"type":"note"}', '7', 'null', `log: ${ours}`]) {
-      expect(() => read(ours, line), line).toThrow(/trace.ndjson, line 2 /);
+      expect(() => read(ours, line).reader.finish(), line).toThrow(/trace.ndjson, line 2 /);
     }
     // Other lines are not allowed before the first event either.
     expect(() => read('{"level":"info"}', ours)).toThrow(/line 1 is neither a line of assay-trace/);
-    expect(() => read('{"kind":"other"}')).toThrow(/line 1 is not a line of assay-trace/);
+    expect(() => read('{"kind":"other"}').reader.finish()).toThrow(/line 1 is not a line of assay-trace/);
   });
 
   it('may have spaces before its first line', () => {

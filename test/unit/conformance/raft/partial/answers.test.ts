@@ -105,7 +105,7 @@ const PAIRS: Readonly<Record<string, Pair>> = {
   'a sync without a vote': [
     [durable, begins('b', [], 0), enters(1), syncs({ term: 1 }), ...grants],
     'PersistentBeforeAnswer',
-    [durable, begins('b', [], 0), enters(1), syncs({ votedFor: 'c' }), ...grants],
+    [durable, begins('b', [], 0), syncs({ term: 0 }), enters(1), syncs({ votedFor: 'c' }), ...grants],
   ],
   'a rejection of entries after one of unknown term': [
     [...recordingLog([undefined, 1], 1), brings(1, 1, 1, []), rejects],

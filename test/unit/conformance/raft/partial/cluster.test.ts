@@ -13,7 +13,7 @@ describe('facts about the whole cluster', () => {
 
   it('find an entry of an earlier term that a new leader lacks', () => {
     const cluster = new Cluster();
-    cluster.commits.set(2, { index: 5, node: 'a' });
+    cluster.committed(2, 5, 'a');
     expect(cluster.lackedBy(3, 4)).toEqual({ index: 5, term: 2, node: 'a' });
     expect(cluster.lackedBy(3, 5)).toBeUndefined();
     expect(cluster.lackedBy(2, 4)).toBeUndefined();
@@ -25,6 +25,7 @@ describe('facts about the whole cluster', () => {
     cluster.leads(4, 'b');
     // The length of its log is unknown.
     expect(cluster.lacking(2, 5)).toBeUndefined();
+    cluster.leads(3, 'a');
     cluster.leaders.set(3, { node: 'a', lastIndex: 4 });
     expect(cluster.lacking(2, 5)).toEqual({ term: 3, node: 'a', lastIndex: 4 });
     expect(cluster.lacking(2, 4)).toBeUndefined();

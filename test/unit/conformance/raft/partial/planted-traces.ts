@@ -65,7 +65,10 @@ export const LEGAL: readonly TraceLine[] = [
   ...[at('a', 'TakeSnapshot', { index: 1, term: 1 }), at('a', 'Compact', { index: 1, term: 1 })],
   ...[...brings('b', 2, [13], 1), appends('b', 3, 13), durable('b', 1, 'a', 3)],
   ...[...brings('c', 1, [], 1), commits('c', 1), applies('c', 1, 11)],
-  ...[...brings('c', 2, [13], 1), ...passed('c', 'a', 'AppendEntriesResponse', { term: 1, success: false, prevLogIndex: 2 })],
+  ...[
+    ...brings('c', 2, [13], 1),
+    ...passed('c', 'a', 'AppendEntriesResponse', { term: 1, success: false, prevLogIndex: 2 }),
+  ],
 ];
 
 const snapshot = { term: 1, lastIncludedIndex: 2, lastIncludedTerm: 1 };
@@ -138,7 +141,13 @@ export const PLANTED: Readonly<Record<string, Readonly<Record<string, readonly T
   },
   CommitMonotonic: {
     "a leader's commit index that falls": [commits('a', 1)],
-    "a follower's commit index that falls": [...brings('b', 3, [], 2), commits('b', 2), durable('b', 1, 'a', 3), commits('b', 1), durable('b', 1, 'a', 3)],
+    "a follower's commit index that falls": [
+      ...brings('b', 3, [], 2),
+      commits('b', 2),
+      durable('b', 1, 'a', 3),
+      commits('b', 1),
+      durable('b', 1, 'a', 3),
+    ],
   },
   Apply: { 'an entry that is not committed': [applies('b', 2, 12)], 'an entry twice': [applies('b', 1, 11)] },
   TakeSnapshot: {
@@ -147,7 +156,11 @@ export const PLANTED: Readonly<Record<string, Readonly<Record<string, readonly T
   },
   Compact: { 'entries that are not committed': [at('b', 'Compact', { index: 3, term: 1 })] },
   InstallSnapshot: {
-    'a snapshot that nobody sent': [...passed('a', 'c', 'InstallSnapshot', snapshot), installs('c', 2), installs('b', 3)],
+    'a snapshot that nobody sent': [
+      ...passed('a', 'c', 'InstallSnapshot', snapshot),
+      installs('c', 2),
+      installs('b', 3),
+    ],
   },
   DurableSurvivesRestart: {
     'a lost term': [restarts('c', 0, null, 11)],

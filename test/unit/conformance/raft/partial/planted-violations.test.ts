@@ -12,7 +12,11 @@ const CASES = Object.entries(PLANTED).flatMap(([rule, planted]) =>
 
 describe('a violation in a partial trace', () => {
   it('is planted for every rule', () => {
-    expect(Object.keys(PLANTED).sort()).toEqual(Object.values(PARTIAL_RULES).map(({ name }) => name).sort());
+    expect(Object.keys(PLANTED).sort()).toEqual(
+      Object.values(PARTIAL_RULES)
+        .map(({ name }) => name)
+        .sort(),
+    );
   });
 
   it('is neither found nor excused in any kind of the legal trace', () => {

@@ -280,7 +280,7 @@ describe('raftPartial', () => {
   it('lists what is not recorded and the rules that were not checked', () => {
     const { summary, facts } = judgePartial(levels['roles, terms, commits']?.(wholeTrace()) ?? []);
     expect(summary).toContain('Not recorded: votes,');
-    expect(facts['not checked: VoteOnce']).toBe('needs each vote with its term');
+    expect(facts['not checked: VoteOnce']).toBe('needs votes');
     expect(facts['checked ElectionSafety']).toBeGreaterThan(0);
   });
 

@@ -110,7 +110,8 @@ const STATE_FIELDS = ['role', 'term', 'votedFor', 'lastIndex', 'lastTerm', 'comm
 const STEPS = NAMES.filter((name) => name !== 'State');
 export const allSteps: TraceKind = only(STEPS, true);
 
-const isVote = ({ message }: TraceLine) => message === undefined || /^RequestVote/.test((message as TraceLine).type as string);
+const isVote = ({ message }: TraceLine) =>
+  message === undefined || /^RequestVote/.test((message as TraceLine).type as string);
 
 /** @param most the subsets of events have at most so many parts besides the starts, or lack at most so many */
 export function traceKinds(most: number): Map<string, TraceKind> {

@@ -18,10 +18,19 @@ const IMPOSSIBLE: Readonly<Record<string, readonly [rule: string, ...TraceLine[]
     'AcceptAppendEntriesRequest',
     at('b', 'InitState', { term: 1, log: entries(2, 7) }),
   ],
-  'appended entries of a later term': ['AcceptAppendEntriesRequest', at('b', 'Append', { term: 1, entries: entries(2, 7) })],
+  'appended entries of a later term': [
+    'AcceptAppendEntriesRequest',
+    at('b', 'Append', { term: 1, entries: entries(2, 7) }),
+  ],
   'applied entries whose terms fall': ['Apply', at('b', 'Apply', { entries: [{ term: 2 }, { term: 1 }] })],
-  'sent entries of a later term': ['AppendEntries', send('a', 'b', 'AppendEntries', { term: 2, entries: entries(3, 7) })],
-  'a request for votes with a later last term': ['RequestVote', send('b', 'a', 'RequestVote', { term: 3, lastLogTerm: 4 })],
+  'sent entries of a later term': [
+    'AppendEntries',
+    send('a', 'b', 'AppendEntries', { term: 2, entries: entries(3, 7) }),
+  ],
+  'a request for votes with a later last term': [
+    'RequestVote',
+    send('b', 'a', 'RequestVote', { term: 3, lastLogTerm: 4 }),
+  ],
   'a leader that voted for another': ['VoteOnce', leader({ votedFor: 'b' })],
   'a candidate that voted for another': ['VoteOnce', state('b', { role: 'candidate', term: 3, votedFor: 'a' })],
   "a leader's log that shrinks": ['ClientRequest', leader({ lastIndex: 8 }), leader({ lastIndex: 7 })],
@@ -55,7 +64,12 @@ const IMPOSSIBLE: Readonly<Record<string, readonly [rule: string, ...TraceLine[]
     'StateMachineSafety',
     ...[leader({ ...settled, lastTerm: 2 }), follower({ ...settled, lastTerm: 1 })],
   ],
-  'a term below the durable one': ['TermMonotonic', follower({}), at('b', 'Durable', { term: 2 }), follower({ term: 1 })],
+  'a term below the durable one': [
+    'TermMonotonic',
+    follower({}),
+    at('b', 'Durable', { term: 2 }),
+    follower({ term: 1 }),
+  ],
   'another vote than the durable one': [
     'VoteOnce',
     ...[follower({ votedFor: 'a' }), at('b', 'Durable', { term: 2, votedFor: 'a' }), follower({ votedFor: 'c' })],
@@ -66,7 +80,7 @@ const IMPOSSIBLE: Readonly<Record<string, readonly [rule: string, ...TraceLine[]
 const EXCUSED: Readonly<Record<string, readonly [rule: string, words: string, ...TraceLine[]]>> = {
   'a term that falls': [
     'TermMonotonic',
-    'b was in term 1, where Raft allows no earlier term than 2 (trace.ndjson, line 3)',
+    'b was in term 1; allowed without a restart: no earlier term than 2 (trace.ndjson, line 3)',
     ...[follower({}), follower({ term: 1 })],
   ],
   'a commit index that falls twice': [
@@ -74,7 +88,7 @@ const EXCUSED: Readonly<Record<string, readonly [rule: string, words: string, ..
     '(trace.ndjson, line 3), and 1 more step',
     ...[follower(settled), follower({ commitIndex: 3 }), follower({ commitIndex: 2 })],
   ],
-  'a second vote': ['VoteOnce', 'b voted for c,', follower({ votedFor: 'a' }), follower({ votedFor: 'c' })],
+  'a second vote': ['VoteOnce', 'b voted for c;', follower({ votedFor: 'a' }), follower({ votedFor: 'c' })],
   'a term that falls at a recorded restart': [
     'TermMonotonic',
     'b was in term 2 before a restart, and in term 1 after it (trace.ndjson, line 4)',
@@ -122,7 +136,8 @@ const LEGAL: Readonly<Record<string, readonly TraceLine[]>> = {
   ],
 };
 
-const judge = (lines: readonly TraceLine[]) => judgePartial([leader(settled), ...lines, state('b', {}), state('c', {})]);
+const judge = (lines: readonly TraceLine[]) =>
+  judgePartial([leader(settled), ...lines, state('b', {}), state('c', {})]);
 
 describe('raftPartial and restarts', () => {
   it.for(Object.entries(IMPOSSIBLE))('finds %s, which no restart explains', ([, [rule, ...lines]]) => {
@@ -133,7 +148,7 @@ describe('raftPartial and restarts', () => {
     const { verdict, caveat, facts, summary } = judge(lines);
     expect({ verdict, caveat }).toEqual({ verdict: 'valid', caveat: 'warning' });
     expect(facts[`excused: ${rule}`]).toContain(words);
-    expect(summary).toContain(`Excused, because a restart may explain it: ${rule}: ${facts[`excused: ${rule}`]}.`);
+    expect(summary).toContain(`A restart may excuse a violation of ${rule}: ${facts[`excused: ${rule}`]}.`);
     expect(facts[`not checked: ${rule}`]).toMatch(/^needs /);
     expect(facts).not.toHaveProperty(`checked ${rule}`);
   });
@@ -150,6 +165,7 @@ describe('raftPartial and restarts', () => {
 
   it('finds a snapshot beyond the commit index or the log, if starts are recorded', () => {
     const snapshot = (kind: string) => [recorded('starts', kind), ...starts, at('b', 'TakeSnapshot', { index: 1 })];
-    for (const kind of ['commits', 'appends']) expect(brokenRules(judgePartial(snapshot(kind)))).toEqual(['TakeSnapshot']);
+    for (const kind of ['commits', 'appends'])
+      expect(brokenRules(judgePartial(snapshot(kind)))).toEqual(['TakeSnapshot']);
   });
 });

@@ -1,0 +1,121 @@
+import { Ignored } from './ignored.js';
+import type { MultiRaftStep } from './multiraft/steps.js';
+import type { ParallelRaftStep } from './parallel-raft/steps.js';
+import { PBFT_FIELDS } from './pbft/schema.js';
+import { RAFT_FIELDS, RAFT_MESSAGE_TYPES } from './raft/schema.js';
+import type { TraceEvent } from './trace.js';
+
+/** The words of one protocol's complete traces. */
+interface Vocabulary {
+  /** The step with which a node's trace begins. */
+  readonly start: string;
+  /** The fields of each step. */
+  readonly steps: ReadonlyMap<string, readonly string[]>;
+  readonly messages: readonly string[];
+}
+
+type Fields<Step extends { readonly name: string }> = {
+  readonly [Each in Step as Each['name']]: readonly (keyof Each & string)[];
+};
+
+const PARALLEL_RAFT: Fields<ParallelRaftStep> = {
+  StartNode: ['term', 'votedFor', 'mergeTerm', 'snapshotIndex', 'entries', 'stateHash'],
+  MergeLogs: ['term', 'voters', 'from', 'entries'],
+  AdoptLog: ['term', 'snapshot', 'from', 'entries'],
+  AcceptEntries: ['term', 'entries'],
+  CommitEntries: ['term', 'indexes'],
+  ExecuteEntries: ['indexes', 'stateHash'],
+};
+const SHARED_WITH_RAFT = /^(UpdateTerm|Become(Follower|Candidate|Leader)|Vote|TakeSnapshot|Send|Receive)$/;
+
+const MULTIRAFT: Fields<MultiRaftStep> = {
+  GroupStep: ['group', 'step'],
+  RestoreRanges: ['group', 'ranges'],
+  TakeRange: ['group', 'move', 'from', 'to'],
+  ReleaseRange: ['group', 'move', 'from', 'to'],
+  ServeKey: ['group', 'slot'],
+  SplitRange: ['version', 'slot'],
+  BeginMove: ['version', 'source', 'target', 'from', 'to'],
+  FinishMove: ['version', 'move'],
+};
+
+const VOCABULARIES = {
+  raft: { start: 'InitState', steps: RAFT_FIELDS, messages: RAFT_MESSAGE_TYPES },
+  pbft: {
+    start: 'InitReplica',
+    steps: PBFT_FIELDS,
+    messages: [
+      ...['Request', 'PrePrepare', 'Prepare', 'Commit', 'Checkpoint', 'ViewChange', 'NewView'],
+      ...['Status', 'Decided', 'FetchBatch', 'Batch', 'FetchState', 'StateChunk'],
+    ],
+  },
+  'parallel-raft': {
+    start: 'StartNode',
+    steps: new Map([
+      ...[...RAFT_FIELDS].filter(([name]) => SHARED_WITH_RAFT.test(name)),
+      ...Object.entries(PARALLEL_RAFT),
+    ]),
+    messages: ['AskForVote', 'AnswerVote', 'SendEntries', 'SendLog', 'ReportEntries', 'RejectTerm'],
+  },
+  multiraft: { start: 'GroupStep', steps: new Map(Object.entries(MULTIRAFT)), messages: [] },
+} as const satisfies Record<string, Vocabulary>;
+export type TracedProtocol = keyof typeof VOCABULARIES;
+
+/** The protocol whose traces begin with a step of this name. */
+export function protocolStartedBy(name: unknown): TracedProtocol | undefined {
+  return (Object.keys(VOCABULARIES) as TracedProtocol[]).find((protocol) => VOCABULARIES[protocol].start === name);
+}
+
+/** The protocol whose steps these checkers judge. Undefined if they are a plugin's own. */
+export function protocolCheckedBy(checkers: readonly { readonly name: string }[]): TracedProtocol | undefined {
+  const protocols = Object.keys(VOCABULARIES) as TracedProtocol[];
+  const checked = protocols.filter((protocol) => checkers.some(({ name }) => name === `${protocol}-safety`));
+  // The groups of MultiRaft have Raft's checkers.
+  return checked.at(-1);
+}
+
+const OF_EVERY_EVENT: readonly string[] = ['kind', 'timeUs', 'node', 'name'];
+
+/** Collects the steps, messages and fields of a complete trace that its protocol does not have. */
+export class UnknownWords {
+  readonly events = new Ignored();
+  private readonly fields = new Ignored();
+
+  constructor(private readonly protocol: TracedProtocol) {}
+
+  note(event: TraceEvent, file: string, line: number): void {
+    this.noteStep(VOCABULARIES[this.protocol], event, file, line);
+    if (this.protocol === 'multiraft' && event.name === 'GroupStep') {
+      this.noteStep(VOCABULARIES.raft, event.step ?? {}, file, line);
+    }
+  }
+
+  private noteStep({ steps, messages }: Vocabulary, step: object, file: string, line: number): void {
+    const { name, message } = step as {
+      readonly name?: unknown;
+      readonly message?: { readonly type?: unknown } | null;
+    };
+    const fields = typeof name === 'string' ? steps.get(name) : undefined;
+    if (fields === undefined) {
+      this.events.add(shown(name), file, line);
+      return;
+    }
+    if (fields.includes('message') && !messages.includes(message?.type as string)) {
+      this.events.add(`${name} of the message type ${shown(message?.type)}`, file, line);
+    }
+    for (const field of Object.keys(step)) {
+      if (!fields.includes(field) && !OF_EVERY_EVENT.includes(field)) this.fields.add(`${name}.${field}`, file, line);
+    }
+  }
+
+  notes(): string[] {
+    return [
+      ...this.events.notes(`did not check events that ${this.protocol} does not have`),
+      ...this.fields.notes(`ignored fields that ${this.protocol} does not have`),
+    ];
+  }
+}
+
+function shown(word: unknown): string {
+  return typeof word === 'string' ? word : (JSON.stringify(word) ?? '(none)');
+}
