@@ -112,7 +112,9 @@ class EvidenceChecker implements Checker {
         `only ${count(okDuringFaults, 'operation')} succeeded while a fault was in force, at least ${minOkDuringFaults} are needed`,
       );
     }
-    if (expectLeaderChange && leaders.changes === 0) {
+    // Without any fault, no leader should have been deposed.
+    const hadNoFault = nemeses.length > 0 && idle.length === nemeses.length;
+    if (expectLeaderChange && leaders.changes === 0 && !(hadNoFault && leaders.known)) {
       doubts.push(
         leaders.known
           ? `no ${words.change} was seen although the faults should have deposed a ${words.leader} (only the nodes' status shows one)`

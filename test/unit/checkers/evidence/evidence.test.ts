@@ -53,6 +53,7 @@ it('a heal whose probe failed makes the run unknown', async () => {
 
 it('the verdict names a nemesis without faults, a missing leader change and a run without operations', async () => {
   expect((await judge(...START, leads(25, 'n2', 2), ...work(30))).summary).toMatch(/kill never injected a fault/);
+  expect((await judge(...START, ...work(30))).summary).toBe('Inconclusive: kill never injected a fault.');
   expect((await judge(...START, kill(20, 1, 'inject'), ...work(30))).summary).toMatch(
     /no leader change was seen although the faults should have deposed a leader/,
   );
