@@ -13,7 +13,7 @@ interface Expected {
   readonly why: string;
 }
 
-describe.each(['histories'])('the inputs in test/inputs/%s', (name) => {
+describe.each(['histories', 'hard-cases'])('the inputs in test/inputs/%s', (name) => {
   const folder = join(PACKAGE_ROOT, 'test', 'inputs', name);
   const expected = JSON.parse(readFileSync(join(folder, 'expected.json'), 'utf8')) as Record<string, Expected>;
 
