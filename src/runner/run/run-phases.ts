@@ -135,6 +135,8 @@ export class RunPhases {
     const recoveryDeadlineUs = clock.nowUs() + usFromMs(recoveryMs);
     recovery.begin(clock.nowUs());
     while (!recovery.isDone && clock.nowUs() < recoveryDeadlineUs) await sleep(clock, usFromMs(50));
+    // A later request of another kind can make `isDone` false again.
+    const hasRecovered = recovery.isDone;
     await load.stop();
 
     // Where reads may be stale, replicas get time to exchange what they have.
@@ -148,7 +150,7 @@ export class RunPhases {
 
     enter('final');
     await load.performAll(workload.finalReads(), clock.nowUs() + usFromMs(recoveryMs));
-    while (recovery.isDone && this.context.isCatchingUp()) await sleep(clock, usFromMs(50));
+    while ((hasRecovered || recovery.isDone) && this.context.isCatchingUp()) await sleep(clock, usFromMs(50));
     this.stop();
     enter('end');
   }

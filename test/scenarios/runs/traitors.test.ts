@@ -103,3 +103,20 @@ it('reports an answer that a checker cannot read, beside the violation that anot
   expect(printed).toMatch(/The harness stopped: .* a read of a set must answer a list/);
   expect(record.error?.wayOut).toMatch(/^Look up that operation in the report/);
 });
+
+it('a run waits for a node that is behind, even if clients ask for a new kind of operation after the recovery', async () => {
+  const record = await run({
+    systemOptions: {
+      ...{ viewChangeTimeoutMs: 667, statusMs: 191, batchIntervalMs: 50 },
+      ...{ checkpointInterval: 1, logWindow: 4, batchRequests: 2, batchesInFlight: 2 },
+    },
+    workload: 'transfer',
+    nemeses: [
+      byzantine({ behaviour: 'fuzz', duration: '20s', interval: '2ms' }),
+      { name: 'partition', options: { shape: 'isolate-leader', duration: '1227ms', interval: '214ms' } },
+      { name: 'packet', options: { kind: 'loss', links: 'all', probability: 0.27, duration: '20s', interval: '20ms' } },
+    ],
+    ...{ timeLimitMs: 5764, recoveryMs: 40_000, concurrency: 4, rate: 12, seed: 11_030 },
+  });
+  expect(record.checks.find(({ checker }) => checker === 'catch-up')?.summary).toMatch(/every honest node reached/);
+});
