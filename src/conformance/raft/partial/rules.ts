@@ -31,7 +31,7 @@ export const PARTIAL_RULES = {
   becomeLeader: of(RULES.becomeLeader, 'starts', 'roles', 'voters', 'receivedVotes'),
   clientRequest: of(RULES.clientRequest, 'starts', 'roles', 'log'),
   appendEntries: of(RULES.appendEntries, 'starts', 'roles', 'log', 'commits', 'sentEntries'),
-  accept: of(RULES.accept, 'starts', 'roles', 'log', 'receivedEntries', 'sentAnswers'),
+  accept: of(RULES.accept, 'starts', 'roles', 'log', 'commits', 'receivedEntries', 'sentAnswers'),
   reject: of(RULES.reject, 'starts', 'log', 'receivedEntries', 'sentAnswers'),
   advanceCommitIndex: of(RULES.advanceCommitIndex, 'starts', 'roles', 'voters', 'log', 'commits', 'receivedAnswers'),
   followerCommit: of(RULES.followerCommit, 'starts', 'roles', 'log', 'commits', 'receivedEntries'),

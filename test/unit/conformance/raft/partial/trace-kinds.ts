@@ -130,6 +130,7 @@ export function traceKinds(most: number): Map<string, TraceKind> {
     kinds.set(`states without ${field}`, withoutField(only(['State']), 'State', field));
     kinds.set(`starts, and states without ${field}`, withoutField(only(['starts', 'State']), 'State', field));
   }
+  kinds.set('roles, logs and messages', only(['starts', 'roles', 'appends', 'sends', 'receives']));
   kinds.set('etcd-io/raft', (lines) => asEtcd(numbered(lines)));
   kinds.set('a server log', (lines) => [
     recorded('starts', 'roles', 'votes'),
