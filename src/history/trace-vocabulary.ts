@@ -46,7 +46,7 @@ const VOCABULARIES = {
     steps: PBFT_FIELDS,
     messages: [
       ...['Request', 'PrePrepare', 'Prepare', 'Commit', 'Checkpoint', 'ViewChange', 'NewView'],
-      ...['Status', 'Decided', 'FetchBatch', 'Batch', 'FetchState', 'StateChunk'],
+      ...['Status', 'Decided', 'FetchBatch', 'Batch', 'FetchState', 'StateChunk', 'StableProof'],
     ],
   },
   'parallel-raft': {
