@@ -1,6 +1,7 @@
 import type { Value } from '../../history/events.js';
 import { count } from '../../kernel/count.js';
 import { unreadable } from '../models/event-pairs.js';
+import { initialOf } from '../transactions/initial-value.js';
 import { anomaly, type CheckGuarantee, idle, type KeyResult, type Operation, showShort, tooFew } from './operation.js';
 
 type Step = readonly [f: string, key: Value, value: Value];
@@ -16,15 +17,17 @@ interface Seen {
  * of x (jepsen.tests.long-fork). Snapshot isolation forbids this, parallel snapshot isolation allows it. Each key must
  * be written only once.
  */
-export const checkLongFork: CheckGuarantee = (operations) => {
+export const checkLongFork: CheckGuarantee = (operations, { initial = null }) => {
+  const isInitial = (key: Value, value: Value) =>
+    JSON.stringify(value) === JSON.stringify(initialOf(initial, String(key)));
   const writers = new Map<string, Operation>();
   const written = new Map<string, string>();
   for (const operation of operations) {
     for (const [f, key, value] of stepsOf(operation, operation.asked)) {
       if (f !== 'w') continue;
       const name = JSON.stringify(key);
-      if (writers.has(name)) {
-        const summary = `Key ${showShort(key)} is written more than once, but this check needs keys that are written once. Use --model rw-register.`;
+      if (writers.has(name) || (value !== null && isInitial(key, value))) {
+        const summary = `Key ${showShort(key)} is written more than once or with its initial value, but this check needs keys that are written once. Use --model rw-register.`;
         return { verdict: 'unknown', summary, anomalies: [] };
       }
       writers.set(name, operation);
@@ -40,11 +43,12 @@ export const checkLongFork: CheckGuarantee = (operations) => {
     const states = new Map<string, boolean>();
     for (const [, key, value] of found) {
       const name = JSON.stringify(key);
-      if (value !== null && written.get(name) !== JSON.stringify(value)) {
+      const isWritten = !isInitial(key, value);
+      if (isWritten && written.get(name) !== JSON.stringify(value)) {
         const title = `process ${operation.process} read ${showShort(key)} = ${showShort(value)}, which no client wrote`;
         return wrong('impossible-read', title, [operation]);
       }
-      states.set(name, value !== null);
+      states.set(name, isWritten);
     }
     const fork = forkOf(pairs, operation, states);
     if (fork === undefined) continue;

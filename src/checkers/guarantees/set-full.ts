@@ -1,7 +1,7 @@
 import type { Value } from '../../history/events.js';
 import { canonicalJson } from '../../kernel/canonical-json.js';
 import { count } from '../../kernel/count.js';
-import { unreadable } from '../models/event-pairs.js';
+import { elementsIn } from '../models/event-pairs.js';
 import { anomaly, type CheckGuarantee, idle, nameOf, type Operation, returnOf, showShort } from './operation.js';
 
 interface Element {
@@ -29,7 +29,7 @@ export const checkSetFull: CheckGuarantee = (operations, { key }) => {
   const set = nameOf(key, 'set');
   const began = firstCalls(operations);
   for (const read of reads) {
-    for (const value of elementsOf(read)) {
+    for (const value of elementsIn(read.answer, read.f, read.call, 'set')) {
       const text = canonicalJson(value);
       const element = elements.get(text);
       if (element === undefined || (began.get(text) as number) > returnOf(read)) {
@@ -63,12 +63,6 @@ export const checkSetFull: CheckGuarantee = (operations, { key }) => {
     anomalies: [],
   };
 };
-
-/** @throws AssayError `bad-file` if the answer is no list */
-export function elementsOf({ f, answer, call }: Operation): readonly Value[] {
-  if (answer === null || Array.isArray(answer)) return (answer ?? []) as readonly Value[];
-  throw unreadable(call, `a ${f} of a collection must answer a list, not ${showShort(answer)}`);
-}
 
 /** For each value, the time at which a client first began to add it. */
 function firstCalls(operations: readonly Operation[]): Map<string, number> {

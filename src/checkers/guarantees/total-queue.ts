@@ -1,6 +1,7 @@
 import type { Value } from '../../history/events.js';
 import { canonicalJson } from '../../kernel/canonical-json.js';
 import { count } from '../../kernel/count.js';
+import { elementsIn } from '../models/event-pairs.js';
 import {
   anomaly,
   type CheckGuarantee,
@@ -11,7 +12,6 @@ import {
   returnOf,
   showShort,
 } from './operation.js';
-import { elementsOf } from './set-full.js';
 
 /** The operations with one value. */
 interface ValueOperations {
@@ -84,10 +84,11 @@ function operationsByValue(operations: readonly Operation[]): Map<string, ValueO
     return known;
   };
   for (const operation of operations) {
-    const { f, asked, answer, end } = operation;
+    const { f, asked, answer, end, call } = operation;
     if (f === 'enqueue') ofValue(asked).enqueues.push(operation);
     else if (end !== 'ok') continue;
-    else if (f === 'drain') for (const value of elementsOf(operation)) ofValue(value).removals.push(operation);
+    else if (f === 'drain')
+      for (const value of elementsIn(answer, f, call, 'queue')) ofValue(value).removals.push(operation);
     else if (answer !== null) ofValue(answer).removals.push(operation);
   }
   for (const { removals } of byValue.values()) removals.sort((left, right) => returnOf(left) - returnOf(right));

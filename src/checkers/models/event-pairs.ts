@@ -43,6 +43,18 @@ export function argumentOf({ invoke, completion }: PairedOperation): Value {
   return typeof value === 'boolean' || (typeof value === 'string' && /^:?ok$/i.test(value)) ? null : value;
 }
 
+/**
+ * The elements that a read or a drain returned. Jepsen's older queue clients answer a drain with `:exhausted`, after
+ * recording each value as a dequeue.
+ *
+ * @throws AssayError `bad-file` if the answer is no list
+ */
+export function elementsIn(answer: Value, f: string, timeUs: number, object: string): readonly Value[] {
+  if (Array.isArray(answer)) return answer as readonly Value[];
+  if (answer === null || (f === 'drain' && (answer === ':exhausted' || answer === 'exhausted'))) return [];
+  throw unreadable(timeUs, `a ${f} of a ${object} must answer a list`);
+}
+
 /** Whether the operation is a read after all updates have had time to spread: `final-read`, `last-read`, … */
 export function isFinalRead(f: string): boolean {
   return FINAL_READS.test(f);

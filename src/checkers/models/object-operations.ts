@@ -24,7 +24,15 @@ import type {
   StackInput,
   StackOutput,
 } from '../../linearizability-checker/index.js';
-import { argumentOf, expectedAndNew, operationOf, scalar, unknownOperation, unreadable } from './event-pairs.js';
+import {
+  argumentOf,
+  elementsIn,
+  expectedAndNew,
+  operationOf,
+  scalar,
+  unknownOperation,
+  unreadable,
+} from './event-pairs.js';
 
 // One function for each type of object. Each turns an invocation and its completion into an operation of the model.
 
@@ -232,10 +240,8 @@ function swapped(pair: PairedOperation): (answer: Value, mismatch: boolean) => b
   return (answer, mismatch) => !mismatch && (answer !== false || Object.values(expectedAndNew(pair)).includes(false));
 }
 
-function listOf({ invoke }: PairedOperation, value: Value, object: string): readonly Value[] {
-  if (Array.isArray(value)) return value as readonly Value[];
-  if (value === null) return [];
-  throw unreadable(invoke.timeUs, `a ${invoke.f} of a ${object} must answer a list`);
+function listOf({ invoke }: PairedOperation, answer: Value, object: string): readonly Value[] {
+  return elementsIn(answer, invoke.f, invoke.timeUs, object);
 }
 
 function withoutOutput<Input, Output>(operation: Operation<Input, Output>): Operation<Input, Output> {

@@ -4,22 +4,31 @@ import { canonicalJson } from '../../kernel/canonical-json.js';
 import { count } from '../../kernel/count.js';
 import { showTime } from '../../kernel/units.js';
 import { showShort } from '../guarantees/operation.js';
+import { argumentOf } from './event-pairs.js';
 
 /** Updates whose answers have no meaning of their own in any tool that we know. */
 const WRITES = ['write', 'put', 'cas', 'transfer'];
 /** Updates whose answers may also be a sum, a length or the new content. */
 const ADDITIONS = ['add', 'broadcast', 'append', 'enqueue', 'push', 'remove'];
+/** So many equal answers, and no other, only acknowledge, like the 1 of "1 row changed". */
+const ALWAYS_THE_SAME = 3;
 
 interface Answers {
   repeating: number;
   differing: number;
+  /** The first two different answers. */
+  readonly distinct: Set<string>;
+  /** Requests without a value whose outcome is unknown. */
+  unknownValues: number;
+  /** Whether an answer gave the value that its request left open. */
+  givesValues: boolean;
   first?: { readonly invoke: InvokeEvent; readonly ok: CompletionEvent };
 }
 
 /**
  * Compares the answers of updates with their requests. The models judge an update by its request. In Jepsen's histories
  * the answer repeats it, so one that has another value casts doubt on what was written. If most answers of a function
- * differ, they mean something else, such as a revision or the previous value.
+ * differ, or all are the same, they mean something else, such as a revision, the previous value or a number of rows.
  */
 export class RepeatedRequests {
   private readonly latest = new Map<ProcessId, InvokeEvent>();
@@ -27,26 +36,50 @@ export class RepeatedRequests {
 
   /** @param sums whether the objects are numbers, so that an addition may well return the sum */
   constructor(sums: boolean) {
-    for (const f of sums ? WRITES : [...WRITES, ...ADDITIONS]) this.byFunction.set(f, { repeating: 0, differing: 0 });
+    for (const f of sums ? WRITES : [...WRITES, ...ADDITIONS]) {
+      this.byFunction.set(f, { repeating: 0, differing: 0, distinct: new Set(), unknownValues: 0, givesValues: false });
+    }
   }
 
   observe(event: RunEvent): void {
     if (event.kind === 'info') this.latest.delete(event.process);
-    if (event.kind !== 'invoke' && event.kind !== 'ok') return;
+    if (event.kind !== 'invoke' && event.kind !== 'ok' && event.kind !== 'fail') return;
     const answers = this.byFunction.get(event.f);
     if (answers === undefined) return;
     if (event.kind === 'invoke') {
       this.latest.set(event.process, event);
+      if (event.value === undefined) answers.unknownValues++;
       return;
     }
     const invoke = this.latest.get(event.process);
+    if (invoke !== undefined && invoke.value === undefined) {
+      answers.unknownValues--;
+      answers.givesValues ||= argumentOf({ invoke, completion: event }) !== null;
+    }
+    if (event.kind === 'fail') return;
     const asked = invoke?.value ?? null;
-    if (invoke === undefined || !haveSameShape(asked, event.value ?? null)) return;
-    if (asked === event.value || canonicalJson(asked) === canonicalJson(event.value ?? null)) answers.repeating++;
+    const answer = event.value ?? null;
+    if (invoke === undefined || !haveSameShape(asked, answer)) return;
+    if (answers.distinct.size < 2) answers.distinct.add(canonicalJson(answer));
+    if (repeats(event.f, asked, answer)) answers.repeating++;
     else {
       answers.differing++;
       answers.first ??= { invoke, ok: event };
     }
+  }
+
+  /**
+   * Withdraws a violation that may rest on a wrong guess about requests that left their value open: one of them has no
+   * answer that gives it, or the answers of its function mean something else.
+   */
+  qualified(result: CheckResult): CheckResult {
+    const [f] =
+      [...this.byFunction].find(
+        ([, { givesValues, unknownValues, differing }]) => givesValues && unknownValues + differing > 0,
+      ) ?? [];
+    if (result.verdict !== 'invalid' || f === undefined) return result;
+    const summary = `Undecided: the history does not say what each "${f}" without a value wrote. Record the value in the request. Unless one of them explains it, this is a violation: ${result.summary}`;
+    return { ...result, verdict: 'unknown', summary, anomalies: [] };
   }
 
   /** A result if single answers contradict their requests, and notes on the functions whose answers mean something else. */
@@ -54,11 +87,15 @@ export class RepeatedRequests {
     const notes: string[] = [];
     const doubts: string[] = [];
     let differingAnswers = 0;
-    for (const [f, { repeating, differing, first }] of this.byFunction) {
+    for (const [f, { repeating, differing, distinct, first }] of this.byFunction) {
       if (first === undefined) continue;
       const { invoke, ok } = first;
       const example = `at ${showTime(invoke.timeUs)}, process ${invoke.process} asked for ${f}(${showShort(invoke.value ?? null)}), and ${f}(${showShort(ok.value ?? null)}) was acknowledged`;
-      if (differing <= Math.max(repeating, WRITES.includes(f) && typeof ok.value !== 'string' ? 1 : 0)) {
+      const acknowledges = distinct.size === 1 && repeating + differing >= ALWAYS_THE_SAME;
+      if (
+        !acknowledges &&
+        differing <= Math.max(repeating, WRITES.includes(f) && typeof ok.value !== 'string' ? 1 : 0)
+      ) {
         differingAnswers += differing;
         doubts.push(example);
       } else {
@@ -68,10 +105,16 @@ export class RepeatedRequests {
       }
     }
     if (doubts.length === 0) return { notes };
-    const summary = `${count(differingAnswers, 'update')} got an answer with another value than the request: ${doubts[0]}. The history does not say which value was written. The other check assumes that of the request.`;
+    const summary = `${count(differingAnswers, 'update')} got an answer with another value than the request: ${doubts[0]}. The history does not say which value was written. The other check assumes the requested one.`;
     const facts = { differingAnswers };
     return { check: { checker: 'answers', verdict: 'unknown', summary, anomalies: [], facts }, notes };
   }
+}
+
+/** An append to a text may answer with the whole text. */
+function repeats(f: string, asked: Value, answer: Value): boolean {
+  if (f === 'append' && typeof answer === 'string') return answer.endsWith(asked as string);
+  return asked === answer || canonicalJson(asked) === canonicalJson(answer);
 }
 
 /** Whether the answer can be a repeated request. `true` and "OK" only acknowledge. */

@@ -12,8 +12,9 @@ const LONGEST_TEXT = 200;
 
 /**
  * Compares each acknowledged transaction with its request. The answer must have the same steps in the same order, with
- * the results of the reads. Three habits of Jepsen's clients are allowed: a request may leave a key or a value open
- * (`nil`), an answer may leave out written values, and a transaction that only reads may list its reads in any order.
+ * the results of the reads. Three habits of Jepsen's clients are allowed: a request may leave a key, a value or all
+ * steps open (`nil`, `[]`), an answer may leave out written values, and a transaction that only reads may list its reads in
+ * any order.
  */
 export class AnsweredSteps {
   private readonly anomalies: Anomaly[] = [];
@@ -29,7 +30,7 @@ export class AnsweredSteps {
   stepsOf(pair: PairedOperation): readonly MicroOperation[] {
     const { invoke, completion } = pair;
     const answer = completion?.kind === 'ok' ? (completion.value ?? null) : null;
-    if ((invoke.value ?? null) === null && answer !== null) return microOperations(answer, invoke.timeUs);
+    if (isOpen(invoke.value) && answer !== null) return microOperations(answer, invoke.timeUs);
     const asked = microOperations(invoke.value, invoke.timeUs);
     if (completion?.kind !== 'ok') return asked;
     if (answer === null) {
@@ -87,6 +88,7 @@ function microOperations(value: Value | undefined, timeUs: number): readonly Mic
   return steps as unknown as readonly MicroOperation[];
 }
 
+const isOpen = (steps: Value = null): boolean => steps === null || (Array.isArray(steps) && steps.length === 0);
 const isRead = ([f]: MicroOperation): boolean => f === 'r';
 const isWrite = ([f]: MicroOperation): boolean => f === 'w' || f === 'append';
 const lacksValue = (step: MicroOperation): boolean => (step[2] ?? null) === null && isWrite(step);

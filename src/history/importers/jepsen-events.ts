@@ -23,6 +23,8 @@ const HEAD = 2000;
 const RECORD_SIZE = 512;
 /** First number for processes that continue after an operation with an unknown outcome. */
 const SUCCESSORS = 1_000_000_000;
+/** Added to a client's number for the dequeues within its drain. */
+const DRAINERS = 2 * SUCCESSORS;
 /** Added to the clients' numbers for each further file, if two files use the same numbers. */
 const PER_FILE = 10_000_000;
 
@@ -64,8 +66,8 @@ export class JepsenEvents {
   private nilReads = 0;
   /** What occurred that the dialect decides about. */
   private readonly seen = { nilRead: false, failedCas: false, unkeyed: false };
-  /** Numbers of answers that are pairs [key value], and of those that lack the key. */
-  private readonly answers = { keyed: 0, bare: 0 };
+  /** For each function, whether all its answers so far were pairs [key value]. */
+  private readonly answersHaveKeys = new Map<string, boolean>();
   private lateKeys = 0;
   private mismatches = 0;
   private readonly remarks: string[] = [];
@@ -132,29 +134,26 @@ export class JepsenEvents {
 
   /** @throws AssayError `bad-file` if the completion names another key than its invocation */
   private checkKey({ record: invoke, event }: OpenOperation, { key, type, value, place }: HistoryRecord): void {
-    let other = key;
+    // Go writes an empty text for a field that was not set.
+    let other = key === '' ? undefined : key;
     if (event.key === undefined) {
       if (key !== undefined) this.lateKeys++;
       return;
     }
     const own = invoke.key ?? ((invoke.value as readonly Value[])[0] as Value);
     if (invoke.key === undefined && key === undefined && type === 'ok' && value !== null) {
-      const { answers } = this;
+      const { answersHaveKeys: haveKeys } = this;
       const first = isPair(value) || isKeyedCas(invoke.f, value) ? value[0] : undefined;
       if (first !== undefined && isSameKey(first, own)) {
-        answers.keyed++;
+        if (!haveKeys.has(event.f)) haveKeys.set(event.f, true);
         return;
       }
       const asked = JSON.stringify(event.value);
-      // The first of two items is a key only if the rest repeats the request, or all answers so far had their key.
+      // The first of two items is a key only if the rest repeats the request, or all such answers so far had their key.
       const repeats = isPair(value) && JSON.stringify(value[1]) === asked;
-      if (
-        first !== undefined &&
-        JSON.stringify(value) !== asked &&
-        (repeats || (answers.keyed > 0 && answers.bare === 0))
-      ) {
+      if (first !== undefined && JSON.stringify(value) !== asked && (repeats || haveKeys.get(event.f))) {
         other = first;
-      } else answers.bare++;
+      } else haveKeys.set(event.f, false);
     }
     if (other === undefined || isSameKey(other, own)) return;
     throw malformedAt(
@@ -210,10 +209,17 @@ export class JepsenEvents {
   private convert(records: readonly HistoryRecord[]): OperationEvent[] {
     const events: OperationEvent[] = [];
     for (const record of records) {
-      const event = this.eventOf(record);
+      const event = this.eventOf(this.apartFromDrain(record));
       if (event) events.push(event);
     }
     return events;
+  }
+
+  /** Jepsen's older queue clients record each dequeue of a drain while the drain is open. These get a process of their own. */
+  private apartFromDrain(record: HistoryRecord): HistoryRecord {
+    const { f, process } = record;
+    if (f !== 'dequeue' || process === undefined || this.open.get(process)?.event.f !== 'drain') return record;
+    return { ...record, process: DRAINERS + process };
   }
 
   private eventOf(record: HistoryRecord): OperationEvent | undefined {

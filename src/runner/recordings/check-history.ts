@@ -168,7 +168,7 @@ async function checkOperations(files: readonly Source[], options: ReadOptions, o
   let next = await batches.next();
   for (; !next.done && !memory.isFull(); next = await batches.next()) observe(next.value);
   const concluded = next.done
-    ? await checker.conclude(options.budgetMs)
+    ? requests.qualified(await checker.conclude(options.budgetMs))
     : outOfMemory(checker.name, count(operations, 'operation'));
   notes.unshift(...history.notes());
   if (concluded.verdict === 'invalid' && initial === undefined && DEPENDS_ON_INITIAL.has(model)) {

@@ -102,7 +102,8 @@ function whyNotInitial(model: ModelName, initial: Value): string | undefined {
     const perKey = typeof initial === 'object' && Object.values(initial ?? {}).every(Array.isArray);
     return isList || perKey ? undefined : 'list-append takes a list, or a map with a list for each key';
   }
-  if (!isGuarantee(model) || model === 'bank-totals' || 'sums' in GUARANTEES[model]) return undefined;
+  if (!isGuarantee(model) || model === 'bank-totals' || model === 'long-fork') return undefined;
+  if ('sums' in GUARANTEES[model]) return undefined;
   if (!('adds' in GUARANTEES[model])) return `${model} has no initial value`;
   return isList ? undefined : `${model} takes a list of elements`;
 }

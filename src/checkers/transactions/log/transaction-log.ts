@@ -1,6 +1,7 @@
 import type { Value } from '../../../history/events.js';
 import type { Scalar } from '../../../linearizability-checker/index.js';
 import { scalar, UnreadableOperation } from '../../models/event-pairs.js';
+import { initialOf } from '../initial-value.js';
 import type { Transaction, TransactionModel } from '../transaction.js';
 import { Column, WideColumn } from './columns.js';
 
@@ -290,13 +291,6 @@ export class TransactionLog {
 }
 
 const NO_ELEMENTS: readonly Scalar[] = [];
-
-function initialOf(initial: Value, key: string): Value {
-  if (typeof initial !== 'object' || initial === null || Array.isArray(initial)) return initial;
-  // JSON has no keywords, so "x" stands for :x too.
-  const name = [key, key.replace(/^:/, '')].find((each) => Object.hasOwn(initial, each));
-  return name === undefined ? null : ((initial as { readonly [key: string]: Value })[name] as Value);
-}
 
 function elements(value: Value | undefined, invokeUs: number): readonly Scalar[] {
   if (value === null || value === undefined) return [];

@@ -10,6 +10,8 @@ afterAll(() => rmSync(folder, { recursive: true, force: true }));
 /** An operation of one client: function, request and answer, in EDN. Further fields may follow a value. */
 type Step = readonly [f: string, asked: string, answer?: string];
 
+const catalogue = () => Promise.reject(new Error('a history needs no plugins'));
+
 async function check(steps: readonly Step[], options: Partial<CheckOptions> = {}) {
   const file = join(folder, 'history.edn');
   const lines = steps.flatMap(([f, asked, answer = asked], index) => [
@@ -17,7 +19,6 @@ async function check(steps: readonly Step[], options: Partial<CheckOptions> = {}
     `{:process 0, :time ${2 * index + 1}000000, :type :ok, :f :${f}, :value ${answer}}\n`,
   ]);
   writeFileSync(file, lines.join(''));
-  const catalogue = () => Promise.reject(new Error('a history needs no plugins'));
   const { verdict, checks, notes } = await checkFile(file, { catalogue, budgetMs: 60_000, ...options });
   return { verdict, checks, notes: notes.join('\n'), says: checks.map(({ summary }) => summary).join('\n') };
 }
@@ -49,6 +50,7 @@ describe.each([
   it("may follow the habits of Jepsen's clients", async () => {
     const habits = [
       txn(`[[:${write} :a nil]]`, `[[:${write} :a 1]]`),
+      txn('[]', `[[:${write} :d 1]]`),
       txn(`[[:${write} :b 1]]`, 'nil'),
       txn(`[[:${write} :c 1]]`, `[[:${write} :c nil]]`),
       txn('[[:r :a nil] [:r :b nil] [:r :c nil]]', `[[:r :c ${held}] [:r :b ${held}] [:r :a ${held}]]`),
@@ -167,6 +169,57 @@ describe('the answer of another operation', () => {
     ).rejects.toThrow(refusal);
   });
 
+  it.each<[string, Step[]]>([
+    ['is always the number of changed rows', ['1', '2', '1'].map((value) => ['write', value, '1'])],
+    [
+      'is the whole text after an append',
+      [
+        ['append', '"x"'],
+        ['append', '"y"', '"xy"'],
+        ['get', 'nil', '"xy"'],
+      ],
+    ],
+    [
+      'is a set of two without its key, although the adds repeat theirs',
+      [
+        ['add', '[1 5]'],
+        ['add', '[1 6]'],
+        ['read', '[1 nil]', '[5 6]'],
+      ],
+    ],
+    ['has an empty key', [['write', '3 :key "a"', '3 :key ""']]],
+  ])('casts no doubt if it %s', async (_, steps) => {
+    expect((await check(steps)).verdict).toBe('valid');
+  });
+
+  it('is not blamed for what a request without a value may have written', async () => {
+    const file = join(folder, 'history.txt');
+    const ending = async (type: string) => {
+      const lines = [':invoke :add nil', ':ok :add 1', ':invoke :add nil', `:${type} :add nil`];
+      writeFileSync(file, `${lines.map((line) => `0 ${line}\n`).join('')}1 :invoke :read nil\n1 :ok :read [1 2]\n`);
+      return (await checkFile(file, { catalogue, budgetMs: 60_000 })).verdict;
+    };
+    expect([await ending('info'), await ending('fail')]).toEqual(['unknown', 'invalid']);
+    const revisions: Step[] = [
+      ['write', '1', '7'],
+      ['write', 'nil', '8'],
+      ['cas', '[nil 3]', '9'],
+    ];
+    expect((await check(revisions)).verdict).toBe('unknown');
+  });
+
+  it('may be :exhausted for a drain that recorded its dequeues', async () => {
+    const drained = async (...values: number[]) => {
+      const file = join(folder, 'history.txt');
+      const enqueues = [1, 2].flatMap((value) => [`:invoke :enqueue ${value}`, `:ok :enqueue ${value}`]);
+      const dequeues = values.flatMap((value) => [':invoke :dequeue nil', `:ok :dequeue ${value}`]);
+      const lines = [...enqueues, ':invoke :drain nil', ...dequeues, ':ok :drain :exhausted'];
+      writeFileSync(file, lines.map((line) => `0 ${line}\n`).join(''));
+      return (await checkFile(file, { catalogue, budgetMs: 60_000 })).verdict;
+    };
+    expect([await drained(2, 1), await drained(2)]).toEqual(['valid', 'invalid']);
+  });
+
   it('is refused if its model cannot use it', async () => {
     const reads: Step[] = [
       ['add', '1'],
@@ -194,6 +247,14 @@ describe('the initial value', () => {
       expect.stringContaining('read :x = 0'),
     ]);
     expect((await check(then('0'), { initial: 0, isolation: 'serializable' })).verdict).toBe('valid');
+  });
+
+  it('is what long-fork takes for a key that is not written yet', async () => {
+    const read = (x: number, y: number) => txn('[[:r :x nil] [:r :y nil]]', `[[:r :x ${x}] [:r :y ${y}]]`);
+    const then = (last: Step) =>
+      check([txn('[[:w :x 1]]'), txn('[[:w :y 1]]'), read(1, 0), last], { model: 'long-fork', initial: 0 });
+    expect(await then(read(1, 1))).toMatchObject({ verdict: 'valid', notes: '' });
+    expect((await then(read(0, 1))).checks[0]?.anomalies[0]?.kind).toBe('long-fork');
   });
 
   it('is what the lists of transactions begin with', async () => {
