@@ -56,7 +56,7 @@ class ReportChecker implements LinearizabilityChecker {
     const { operations, refusals, watches } = report;
     const deadline = new Deadline(budgetMs);
     const unordered = operations.filter(lacksRevision).length;
-    const missing = missingClients(operations);
+    const missing = missingClients(operations, watches);
     const partial = missing !== undefined || unordered > 0 || operations.length === 0;
     const history: EtcdHistory = { operations, refusals, leases: new Leases(operations), partial };
     const broken = watches.map((watch) => contradictionOf(() => checkStream(watch)));
@@ -136,7 +136,11 @@ class ReportChecker implements LinearizabilityChecker {
     }
     if (missing?.certain === false) return { ...base, verdict: 'unknown', summary: remarks.join(' ') };
     const past = pastReads > 0 ? `, ${count(pastReads, 'read')} of an older revision included` : '';
-    const summary = said(missing ? `${scope} agree with each other${past}.` : `${scope} are linearizable${past}.`);
+    const summary = said(
+      missing
+        ? `${scope} agree with each other${past}.`
+        : `${scope} ${operations.length === 1 ? 'is' : 'are'} linearizable${past}.`,
+    );
     if (decision.suspicious.length > 0) {
       return { ...base, verdict: 'valid', caveat: 'warning', summary: `${summary} ${warningOf(decision.suspicious)}` };
     }

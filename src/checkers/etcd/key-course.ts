@@ -235,7 +235,8 @@ export class KeyCourse {
       return new Contradiction(title, [last && witnessOf(last), this.known.order.reachedBy(revision)], { key });
     }
     const exists = [...states].some((state) => state !== ABSENT);
-    const since = last === undefined ? '' : ` since revision ${last.revision}`;
+    const from = last?.revision === revision ? lastChange : last;
+    const since = from === undefined ? '' : ` since revision ${from.revision}`;
     const title =
       version !== undefined && (exists || change)
         ? `${saw(by)} version ${version} of ${key} at revision ${revision}, but its puts give it another version`

@@ -1,6 +1,7 @@
 import { count, grouped } from '../../kernel/count.js';
 import { mayChange } from '../models/etcd-store.js';
 import type { EtcdOperation } from './contradiction.js';
+import type { Watch } from './watch-records.js';
 
 /** Values that nobody wrote, from which missing files are more likely than a store that invents values. */
 const FOREIGN_VALUES = 3;
@@ -13,7 +14,10 @@ export interface MissingClients {
 }
 
 /** Tells a part of a report, such as the file of one client, from a whole one. */
-export function missingClients(operations: readonly EtcdOperation[]): MissingClients | undefined {
+export function missingClients(
+  operations: readonly EtcdOperation[],
+  watches: readonly Watch[],
+): MissingClients | undefined {
   const written = new Set<string>();
   const answered = new Set<number>();
   let changes = 0;
@@ -31,19 +35,25 @@ export function missingClients(operations: readonly EtcdOperation[]): MissingCli
     }
   }
   const foreign = new Set<number>();
+  // If a request of this history may have made a revision without an answer, the store may have applied it twice.
+  let isOwnSeen = false;
+  const see = ({ value, revision }: { readonly value?: string; readonly revision: number }) => {
+    if (value === undefined || answered.has(revision)) return;
+    if (written.has(value)) isOwnSeen = true;
+    else foreign.add(revision);
+  };
   for (const { output } of operations) {
-    for (const { found } of output?.past ? [output.past] : (output?.txn?.results ?? [])) {
-      for (const { value, revision } of found) {
-        if (value !== undefined && !written.has(value) && !answered.has(revision)) foreign.add(revision);
-      }
-    }
+    for (const { found } of output?.past ? [output.past] : (output?.txn?.results ?? [])) found.forEach(see);
   }
+  // Watches without any operation are judged by themselves.
+  for (const { responses } of operations.length > 0 ? watches : [])
+    for (const { events } of responses) events.forEach(see);
   const tooFew = last - 1 > changes;
   if (!tooFew && foreign.size < FOREIGN_VALUES) return undefined;
-  const certain = tooFew && (!concurrent || foreign.size >= FOREIGN_VALUES);
+  const certain = tooFew && (foreign.size >= FOREIGN_VALUES || !(concurrent || isOwnSeen));
   const evidence = tooFew
     ? `The revisions go up to ${grouped(last)}, but the history has only ${count(changes, 'request')} that can change anything`
-    : `Reads found ${count(foreign.size, 'value')} that no request wrote`;
+    : `Clients saw ${count(foreign.size, 'value')} that no request wrote`;
   const cause = certain
     ? "other clients' operations are missing, so the answers were only compared with each other, key by key"
     : "either other clients' operations are missing, or the store made changes that nobody asked for";

@@ -76,7 +76,10 @@ export function addWatches(watches: readonly Watch[], facts: Facts): void {
       if (previous && request?.withPrevious) facts.found(previous, revision - 1, by);
     }),
   );
-  if (wrong) throw new Contradiction(wrong.title, wrong.witnesses, { ...wrong.details, kind: 'watch-prev-kv' });
+  if (wrong) {
+    const title = `as the previous value of an event, ${wrong.title}`;
+    throw new Contradiction(title, wrong.witnesses, { ...wrong.details, kind: 'watch-prev-kv' });
+  }
   const changes = [...facts.byRevision.values()].flat().sort(byRevision);
   for (const watch of watches) {
     const { request } = watch;

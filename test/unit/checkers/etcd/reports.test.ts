@@ -48,6 +48,7 @@ describe('a read of an older revision', () => {
     ['a later value', range('a', '', 3), listed(1, ['a', '3', 4]), 'a of revision 4 in the store of revision 3'],
     ['an earlier value', range('a', '', 4), listed(1, ['a', '1', 2]), 'a was put again at revision 4'],
     ['a list without a key', range('a', 'z', 3), listed(1, ['a', '1', 2]), 'b'],
+    ['a key missing', range('b', '', 4), listed(0), 'nothing can have deleted it since revision 3'],
     ['a wrong count', range('a', 'z', 3, 1), listed(3, ['a', '1', 2]), 'count 3'],
     ['more than the limit', range('a', 'z', 3, 1), listed(2, ['a', '1', 2], ['b', '2', 3]), 'does not fit its range'],
     ['keys out of order', range('a', 'z', 3), listed(2, ['b', '2', 3], ['a', '1', 2]), 'does not fit its range'],
@@ -142,6 +143,11 @@ describe('a watch', () => {
     expect([operations.verdict, watches?.verdict, watches?.anomalies[0]?.kind]).toEqual(['valid', 'invalid', kind]);
   });
 
+  it('is not blamed for the writes of clients whose files may be missing', async () => {
+    const { verdict, operations } = await judge([...recorded(write('a', '1')), watch({}, [a1], [b2], [a3], [b, c4])]);
+    expect([verdict, operations.summary]).toEqual(['unknown', expect.stringContaining('operations are missing')]);
+  });
+
   it('must agree with other watches, also without any operation', async () => {
     expect((await judge([watch({}, [a1], [b2]), watch({}, [a1])])).watches).toMatchObject({ caveat: 'not-judged' });
     expect((await judge([watch({}, [a1], [b2]), watch({}, [a1], [a3])])).watches?.anomalies[0]).toMatchObject({
@@ -202,6 +208,11 @@ describe('a report', () => {
       verdict: 'unknown',
       summary: expect.stringContaining('or the store made changes that nobody asked for'),
     });
+  });
+
+  it.each([{}, { Error: 'timeout' }])('is not valid if a write may have been applied twice: %o', async (answer) => {
+    const twice = recorded([write('a', '1'), answer], [range('a'), { ...listed(1, ['a', '1', 3]), Revision: 3 }]);
+    expect((await judge(twice)).verdict).toBe('unknown');
   });
 
   it('names the line of a request that it cannot read', () => {
