@@ -321,6 +321,12 @@ describe('what is not used', () => {
 });
 
 describe('transactions of independent keys', () => {
+  it('each begin with the initial values', async () => {
+    const steps = [1, 2].map((key) => txn(`[${key} [[:r :x nil]]]`, `[${key} [[:r :x 5]]]`));
+    expect((await check(steps, { model: 'rw-register', initial: { x: 5 } })).verdict).toBe('valid');
+    expect((await check(steps, { model: 'rw-register', initial: { x: 4 } })).verdict).toBe('invalid');
+  });
+
   it('do not share their registers', async () => {
     const steps = [txn('[1 [[:w :x 1]]]'), txn('[2 [[:r :x nil]]]'), txn('[1 [[:r :x nil]]]', '[1 [[:r :x 1]]]')];
     expect((await check(steps)).verdict).toBe('valid');
