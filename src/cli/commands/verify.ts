@@ -116,5 +116,5 @@ function printVerification(verification: Verification, depth: VerifyDepth, sessi
   list('–', leftOut);
   if (intact === 'invalid') return;
   session.print(`\nIt certifies: ${verdictWord(certificate.verdict)}. ${certificate.statement}`);
-  session.print(certificate.meaning);
+  for (const sentence of [certificate.meaning, ...(certificate.caveats ?? [])]) session.print(sentence);
 }

@@ -1,28 +1,38 @@
+import { readFileSync } from 'node:fs';
+import { join } from 'node:path';
 import { describe, expect, it } from 'vitest';
 import type { NodeStatus } from '../../../src/history/events.js';
 import type { NodeId } from '../../../src/kernel/ids.js';
 import { STATUS_ALONE } from '../../../src/report/status-alone.js';
-import { find, loadCatalogue } from '../../../src/runner/plugins/catalogue.js';
+import { certify } from '../../../src/runner/certification/certify.js';
+import { type Catalogue, find, loadCatalogue, withPlugins } from '../../../src/runner/plugins/catalogue.js';
 import { runOptions } from '../../../src/runner/run/defaults.js';
 import { executeRun } from '../../../src/runner/run/execute-run.js';
 import type { RunRecord } from '../../../src/store/run-record.js';
+import { SMALL, smallEnvironment } from '../../support/small-campaign.js';
 
 const catalogue = await loadCatalogue('test');
 const raft = find('system', 'raft', catalogue.systems);
 
-/** Runs the correct Raft with an adapter that counts the entries of each term on some nodes. */
-function run(countsByTerm: (node: NodeId) => boolean): Promise<RunRecord> {
-  const starts = new Map<number, number>();
+/** The correct Raft with an adapter that counts the entries of each term on some nodes. */
+function systemsWith(countsByTerm: (node: NodeId) => boolean): Catalogue['systems'] {
+  const startsOfRuns = new Map<object, Map<number, number>>();
   const status: typeof raft.status = async (requests, node, ...rest): Promise<NodeStatus> => {
     const real = await raft.status(requests, node, ...rest);
     const { term, commitIndex } = real;
     if (term === undefined || commitIndex === undefined || !countsByTerm(node)) return real;
+    const starts = startsOfRuns.get(requests) ?? new Map<number, number>();
+    startsOfRuns.set(requests, starts);
     if (!starts.has(term)) starts.set(term, commitIndex);
     return { ...real, commitIndex: Math.max(0, commitIndex - (starts.get(term) ?? 0)) };
   };
+  return new Map([['raft', { ...raft, status }]]);
+}
+
+function run(countsByTerm: (node: NodeId) => boolean): Promise<RunRecord> {
   const nemeses = ['partition', 'kill'].map((name) => ({ name, options: {} }));
   return executeRun(runOptions({ system: 'raft', nodes: 3, nemeses, timeLimitMs: 25_000, rate: 50, seed: 1 }), {
-    catalogue: { ...catalogue, systems: new Map([['raft', { ...raft, status }]]) },
+    catalogue: { ...catalogue, systems: systemsWith(countsByTerm) },
     signal: new AbortController().signal,
     onProgress: () => {},
   });
@@ -40,5 +50,17 @@ describe('an adapter whose commit index restarts with each term', () => {
     const { verdict, narrative } = await run((node) => node === 'n2');
     expect(verdict).toBe('invalid');
     expect(narrative.slice(0, 2)).toEqual([expect.stringContaining('n2 fell back from commit index'), STATUS_ALONE]);
+  });
+
+  it.each<[string, (node: NodeId) => boolean, RegExp]>([
+    ['the warning', () => true, /Warning of reported-status in 1 of 2 runs.*Not judged, or only in part: catch-up/s],
+    ['that the violation rests on the status', (node) => node === 'n2', /Violations in 1 run: This rests on the nodes/],
+  ])('has a certificate that says %s', async (_, countsByTerm, caveat) => {
+    const small = withPlugins(catalogue, ({ name }) => ['register', 'partition'].includes(name));
+    const environment = await smallEnvironment({ catalogue: { ...small, systems: systemsWith(countsByTerm) } });
+    const { folder } = await certify(SMALL, environment);
+    for (const page of ['certificate.txt', 'certificate.html']) {
+      expect(readFileSync(join(folder, page), 'utf8')).toMatch(caveat);
+    }
   });
 });

@@ -1,4 +1,6 @@
 import { count, grouped } from '../../../kernel/count.js';
+import { caveatsOf } from '../../../report/marks.js';
+import { STATUS_ALONE } from '../../../report/status-alone.js';
 import type { CampaignRecord } from '../../../store/campaign-record.js';
 import type { Certificate } from './schema.js';
 
@@ -61,6 +63,19 @@ export function statementOf(campaign: CampaignRecord): string {
   if (verdict === 'valid') return `No violation in ${scope}.`;
   if (verdict === 'invalid') return `Violations in ${grouped(totals.invalid)} of ${scope}.`;
   return `No violation in ${scope}, but this is too little evidence.`;
+}
+
+/** What weakens the verdict: violations that only the nodes' status shows, warnings, and checks that judged nothing. */
+export function caveatsOfCampaign({ runs }: Pick<CampaignRecord, 'runs'>): string[] {
+  const byStatus = runs.filter(({ headline }) => headline.includes(STATUS_ALONE)).length;
+  return [
+    ...(byStatus > 0 ? [`Violations in ${count(byStatus, 'run')}: ${STATUS_ALONE}`] : []),
+    ...caveatsOf(runs).map(({ caveat, checker, share, summary }) =>
+      caveat === 'warning'
+        ? `Warning of ${checker} ${share}. The first: ${summary}`
+        : `Not judged, or only in part: ${checker} ${share}.`,
+    ),
+  ];
 }
 
 /** What the verdict does not say. */

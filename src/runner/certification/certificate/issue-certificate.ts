@@ -4,7 +4,7 @@ import { join } from 'node:path';
 import { CAMPAIGN_FILES, type CampaignRecord } from '../../../store/campaign-record.js';
 import { REPORT_FILE, RUN_RECORD_FILE, RunFolder } from '../../../store/results.js';
 import { CERTIFICATE_PAGES, hashPages } from './certificate-pages.js';
-import { factsOf, MEANING, statementOf } from './describe-campaign.js';
+import { caveatsOfCampaign, factsOf, MEANING, statementOf } from './describe-campaign.js';
 import { filesIn, hashFiles } from './run-files.js';
 import { CERTIFICATE_FILES, type Certificate, type CertificateContent, type CertifiedFolder } from './schema.js';
 import { certificateText, seal } from './seal.js';
@@ -48,12 +48,14 @@ export async function issueCertificate(
   const replaced: CertifiedFolder[] = [];
   for (const { runId } of campaign.replaced ?? [])
     replaced.push({ id: runId, ...(await hashRun(join(results, runId))) });
+  const caveats = caveatsOfCampaign(campaign);
   const content: CertificateContent = {
     format: 1,
     system,
     verdict,
     statement: statementOf(campaign),
     meaning: MEANING[verdict],
+    ...(caveats.length > 0 && { caveats }),
     ...facts,
     versions: Object.fromEntries([...versions].map(([fact, values]) => [fact, [...values]])),
     runs,

@@ -9,13 +9,14 @@ import type { Certificate } from './schema.js';
 
 /** The certificate for a mail or a terminal. */
 export function renderCertificateText(certificate: Certificate): string {
-  const { faults, notTested, runs } = certificate;
+  const { caveats = [], faults, notTested, runs } = certificate;
   const width = Math.max(...rowsOf(certificate).map(([name]) => name.length));
   return [
     `CERTIFICATE: ${VERDICT_WORDS[certificate.verdict].toUpperCase()}`,
     '',
     certificate.statement,
     certificate.meaning,
+    ...caveats,
     '',
     ...rowsOf(certificate).map(([name, value]) => `${name.padEnd(width)}  ${value}`),
     '',
@@ -34,13 +35,13 @@ export function renderCertificateText(certificate: Certificate): string {
 /** The certificate as one page without a script. */
 export function renderCertificateHtml(certificate: Certificate): string {
   const word = VERDICT_WORDS[certificate.verdict];
-  const { faults, notTested, runs } = certificate;
+  const { caveats = [], faults, notTested, runs } = certificate;
   return renderPage({
     title: `Certificate: ${certificate.system}, ${word.toLowerCase()}`,
     body: html`<header class="verdict ${certificate.verdict}"><div class="column">
 <p class="eyebrow"><span><b>Assay</b> certificate</span><time datetime="${certificate.startedAt}">${readableTime(certificate.startedAt)}</time></p>
 <h1>${verdictSign(certificate.verdict)}<span>${word}</span></h1>
-<p class="lead">${certificate.statement}</p><p>${certificate.meaning}</p>
+<p class="lead">${certificate.statement}</p><p>${certificate.meaning}</p>${caveats.map((caveat) => html`<p>${caveat}</p>`)}
 </div></header>
 <main class="column">
 <section id="facts"><h2>What was tested</h2>${table(['Fact', 'Value'], rowsOf(certificate))}</section>

@@ -29,6 +29,12 @@ export const certificateSchema = z
     verdict: verdictSchema,
     statement: z.string().describe('What was found, in how many runs and operations.'),
     meaning: z.string().describe('What this verdict does not say.'),
+    caveats: z
+      .array(z.string())
+      .optional()
+      .describe(
+        "What weakens the verdict: violations that only the nodes' status shows, warnings, and checks that judged nothing.",
+      ),
     campaign: z.string().describe("Name of the campaign's folder."),
     command: z.string().describe('The command that repeats the campaign, with all options and the seed.'),
     startedAt: z.string().describe('Time of the start, in ISO 8601.'),
