@@ -27,7 +27,7 @@ export async function loadPlugins(
     session.noteOnce(
       joins && of(chosen) === of(all)
         ? `Your ${kind} "${name}" (${file}) takes the place of the built-in one of that name.`
-        : `Your ${kind} "${name}" (${file}) is not used: for this result, the name means the built-in one.`,
+        : `Your ${kind} "${name}" (${file}) is not used for this result.`,
     );
   }
   return chosen;

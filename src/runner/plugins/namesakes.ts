@@ -104,6 +104,12 @@ export function catalogueForRun(record: RunRecord, all: Catalogue): Promise<Cata
   return catalogueFor(record.id, storedOptions(record).usersPlugins, all);
 }
 
+/** Like {@link catalogueForRun}, for judging the run again. That takes none of its nemeses, so they may be missing. */
+export function catalogueForJudging(record: RunRecord, all: Catalogue): Promise<Catalogue> {
+  const used = storedOptions(record).usersPlugins?.filter(({ kind }) => kind !== 'nemesis');
+  return catalogueFor(record.id, used, all);
+}
+
 /** The plugins that Assay had before runs were checked for crashes. */
 const FIRST_PLUGINS: Readonly<Record<PluginKind, readonly string[]>> = {
   systems: ['etcd', 'pbft', 'raft'],

@@ -14,7 +14,7 @@ import { recordedFile } from '../../store/recorded-file.js';
 import { RunFolder, TRACE_FILE } from '../../store/results.js';
 import { checkServerLogs } from '../check-server-logs.js';
 import { type Catalogue, find } from '../plugins/catalogue.js';
-import { catalogueForRun } from '../plugins/namesakes.js';
+import { catalogueForJudging } from '../plugins/namesakes.js';
 import { parseOptions } from '../plugins/parse-options.js';
 import { statusCheckers } from '../status-checkers.js';
 import type { CheckedHistory } from './check-history.js';
@@ -38,7 +38,7 @@ export async function checkRecordedRun(
   const folder = dirname(historyFile);
   const notes: string[] = [];
   const run = new RunFolder(folder);
-  const catalogue = await catalogueForRun(await run.readRecord(), all);
+  const catalogue = await catalogueForJudging(await run.readRecord(), all);
   const { checkers, usesIsolation } = await checkersOfRun(run, catalogue, isolation);
   if (isolation && !usesIsolation) notes.push(noEffect('--isolation', "the run's workload has no isolation level"));
   const traceFile = recordedFile(join(folder, TRACE_FILE));

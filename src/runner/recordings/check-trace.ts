@@ -8,7 +8,7 @@ import { type NodeId, nodeIds } from '../../kernel/ids.js';
 import { recordedFile } from '../../store/recorded-file.js';
 import { RUN_RECORD_FILE, RunFolder, TRACE_FILE } from '../../store/results.js';
 import { type Catalogue, find } from '../plugins/catalogue.js';
-import { catalogueForRun } from '../plugins/namesakes.js';
+import { catalogueForJudging } from '../plugins/namesakes.js';
 import { parseOptions } from '../plugins/parse-options.js';
 import { checkTraceFiles } from './check-trace-files.js';
 import { checkTraceSteps, inOrder, requireFewNodes } from './check-trace-steps.js';
@@ -61,7 +61,7 @@ export async function checkTrace(targets: readonly string[], options: TraceOptio
   if (!recorded && options.system === undefined) return checkTraceFiles([file], forFiles);
   const run = recorded ? await new RunFolder(folder).readRecord() : undefined;
   const record = run?.options;
-  const { systems } = run ? await catalogueForRun(run, options.catalogue) : options.catalogue;
+  const { systems } = run ? await catalogueForJudging(run, options.catalogue) : options.catalogue;
   const system = find('system', record?.system ?? options.system ?? '', systems);
   const systemOptions = parseOptions(`system ${system.name}`, system.options, record?.systemOptions ?? {});
   const trace = new TraceFiles([file]);

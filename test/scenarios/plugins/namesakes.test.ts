@@ -2,6 +2,7 @@ import { rmSync } from 'node:fs';
 import { join } from 'node:path';
 import { describe, expect, it } from 'vitest';
 import { check, run } from '../../../src/library.js';
+import { verifyCertificate } from '../../../src/runner/certification/certificate/verify-certificate.js';
 import { certify, resumeCampaign } from '../../../src/runner/certification/certify.js';
 import { planCampaign } from '../../../src/runner/certification/plan-campaign.js';
 import { find, loadCatalogue, withPlugins } from '../../../src/runner/plugins/catalogue.js';
@@ -42,6 +43,17 @@ describe("a plugin with the name of one of Assay's own", () => {
     await expect(check(join(store.path, ofMine.id), { catalogue: own })).rejects.toThrow(
       'was made with a workload "counter" of the user\'s',
     );
+  });
+
+  it('is not needed to judge a run again if it is a nemesis', async () => {
+    const all = await loadCatalogue(folderWith({ 'nemeses/kill.mjs': copyOf('nemeses/pause', "name: 'kill'") }));
+    const catalogue = withPlugins(all, ({ name }) => ['register', 'kill'].includes(name));
+    const { signal, ...environment } = await smallEnvironment({ catalogue });
+    const { folder } = await certify(SMALL, { signal, ...environment });
+    const verify = (depth: 'histories' | 'replay') =>
+      verifyCertificate(join(folder, 'certificate.json'), { catalogue: own, signal, budgetMs: 60_000, depth });
+    expect((await verify('histories')).proved).toContain('2 histories judged again, with the same verdicts.');
+    expect((await verify('replay')).unchecked).toEqual([expect.stringContaining('the code of the nemesis kill')]);
   });
 
   it('is meant by a run from before Assay had its own', async () => {

@@ -36,8 +36,8 @@ export async function checkVerdicts(
   const { catalogue, signal, onProgress, repeats } = options;
   const judged: Outcome[] = [];
   const repeated: Outcome[] = [];
-  /** The runs that were not judged again, by the plugins that they lack. */
-  const lacking = new Map<string, CertifiedRun[]>();
+  const withoutPlugins: CertifiedRun[] = [];
+  const lacking = new Set<string>();
   let withoutTrace = 0;
   let inconclusive = 0;
   for (const [index, run] of runs.entries()) {
@@ -52,9 +52,10 @@ export async function checkVerdicts(
       }
       // A record that names another backend must not make the verifier start containers.
       const isRepeated = repeats && run.events !== undefined && record.options.backend === 'sim';
-      const absent = enumerated(absentPlugins(record, catalogue, isRepeated));
-      if (absent !== '') {
-        lacking.set(absent, [...(lacking.get(absent) ?? []), run]);
+      const absent = absentPlugins(record, catalogue, isRepeated);
+      if (absent.length > 0) {
+        withoutPlugins.push(run);
+        for (const plugin of absent) lacking.add(plugin);
         continue;
       }
       if (lacksTrace(run, record) && !isRepeated) withoutTrace++;
@@ -78,8 +79,7 @@ export async function checkVerdicts(
     );
   }
   // Whoever asks for a replay must not take its absence for a pass.
-  for (const [plugins, without] of lacking)
-    (repeats ? remarks.unchecked : remarks.leftOut).push(notJudged(without, plugins));
+  if (lacking.size > 0) (repeats ? remarks.unchecked : remarks.leftOut).push(notJudged(withoutPlugins, [...lacking]));
   if (inconclusive > 0) {
     remarks.leftOut.push(
       `${count(inconclusive, 'history was', 'histories were')} not judged again, because the verdict was unknown.`,
@@ -90,17 +90,17 @@ export async function checkVerdicts(
       `The nodes' traces of ${count(withoutTrace, 'run')} were not stored, so the nodes' steps were not judged again. With --depth replay, Assay repeats these runs and compares all events.`,
     );
   }
-  return [...lacking.values()].flat().map(({ id }) => id);
+  return withoutPlugins.map(({ id }) => id);
 }
 
 /** "the system tiny-store": the plugins of a run that the catalogue lacks, or of which it has only a built-in namesake. */
 function absentPlugins(record: RunRecord, catalogue: Catalogue, isRepeated: boolean): string[] {
   const { usersPlugins = [], ...options } = storedOptions(record);
-  return PLUGIN_KINDS.flatMap((kind) => {
+  // Only a repetition needs the nemeses.
+  return PLUGIN_KINDS.filter((kind) => isRepeated || kind !== 'nemeses').flatMap((kind) => {
     const isAbsent = (name: string): boolean => {
       const plugin = catalogue[kind].get(name);
-      // Only a repetition needs the nemeses.
-      if (plugin === undefined) return kind !== 'nemeses' || isRepeated;
+      if (plugin === undefined) return true;
       return !isUsers(plugin) && usersPlugins.some((used) => used.kind === SINGULAR[kind] && used.name === name);
     };
     return namesOf(options)
@@ -112,12 +112,12 @@ function absentPlugins(record: RunRecord, catalogue: Catalogue, isRepeated: bool
 /** The most runs that a sentence names. */
 const MAX_TITLES = 3;
 
-function notJudged(runs: readonly CertifiedRun[], plugins: string): string {
+function notJudged(runs: readonly CertifiedRun[], plugins: readonly string[]): string {
   const titles = runs.slice(0, MAX_TITLES).map(({ title }) => title);
   const more = runs.length > MAX_TITLES ? `; ${grouped(runs.length - MAX_TITLES)} more, which --json lists` : '';
   return (
     `${count(runs.length, 'history was', 'histories were')} not judged again (${titles.join('; ')}${more}). ` +
-    `That takes the code of ${plugins}, and no plugin runs unless you name it with --plugins.`
+    `That takes the code of ${enumerated(plugins)}, and no plugin runs unless you name its file with --plugins.`
   );
 }
 
