@@ -70,7 +70,7 @@ export function addCertify(program: Command, session: Session): void {
     .option('--backend <names>', 'sim, docker or sim,docker (default: every backend that is usable here)')
     .option(
       '--plugins <names>',
-      'only these workloads and nemeses of the working folder join: a,b or none (default: all)',
+      'only these workloads and nemeses of the working folder join: a,b, none or all (default: all)',
       (text) => text.split(',').map((name) => name.trim()),
     )
     .addOption(
@@ -110,7 +110,7 @@ export function addCertify(program: Command, session: Session): void {
           const { record } = await openCampaign(store, resume);
           return catalogueFor(record.id, record.usersPlugins, all);
         },
-        flags.plugins,
+        flags.plugins?.includes('all') ? undefined : flags.plugins,
       );
       const given = resume === undefined ? await optionsOf(systemName, flags, command, catalogue, session) : undefined;
       const failures: unknown[] = [];

@@ -21,7 +21,7 @@ export interface ChosenPlugins {
 /**
  * The plugins of a certification: Assay's own, those that a program made, and those of the user's folder.
  *
- * @param given if defined, only these of the folder join; `none` stands for no name
+ * @param given if defined, only these of the folder join; `none` stands for no name, and `all` for undefined
  * @throws AssayError for an unknown name, a named plugin that cannot join, a broken file, or if no workload is left
  */
 export async function choosePlugins(
@@ -30,7 +30,8 @@ export async function choosePlugins(
   given: readonly string[] | undefined,
 ): Promise<ChosenPlugins> {
   const flag = `--${ownFlagName('plugins', system)}`;
-  const named = given?.length === 1 && given[0] === 'none' ? [] : given;
+  const word = given?.length === 1 ? given[0] : undefined;
+  const named = word === 'all' ? undefined : word === 'none' ? [] : given;
   if (named === undefined) requireAllWorkloadsAndNemeses(all);
   const plugins = [...all.workloads.values(), ...all.nemeses.values()];
   for (const name of named ?? []) requireUsable(name, all, system, flag);
@@ -87,8 +88,12 @@ function requireUsable(name: string, all: Catalogue, system: System, flag: strin
     const kind = all.workloads.has(name) ? 'workload' : 'nemesis';
     throw new AssayError('unsupported', `${kind} ${name} ${obstacles[0]}`, 'Do not name it.');
   }
-  if (name === 'none') {
-    throw new AssayError('bad-argument', `${flag} cannot combine "none" with names`, 'Leave out "none" or the names.');
+  if (name === 'none' || name === 'all') {
+    throw new AssayError(
+      'bad-argument',
+      `${flag} cannot combine "${name}" with names`,
+      `Leave out "${name}" or the names.`,
+    );
   }
   const names = [...all.workloads.keys(), ...all.nemeses.keys()];
   throw new AssayError('unknown-name', `there is no workload or nemesis "${name}"`, didYouMean(name, names));

@@ -100,6 +100,12 @@ describe('a plugin of the working folder', () => {
     expect(command).toContain('--plugins none');
   });
 
+  it('joins with the word "all" as it does by default', async () => {
+    const all = await withCopies();
+    expect((await plan({ plugins: ['all'] }, all)).titles).toEqual((await plan({}, all)).titles);
+    await expect(plan({ plugins: ['all', 'my-kill'] }, all)).rejects.toThrow('cannot combine "all" with names');
+  });
+
   it('joins runs in real time too, but not a resumed campaign that went without it', async () => {
     const all = await withCopies();
     const catalogue = { ...all, backends: new Map([['real', { ...simBackend, name: 'real' }]]) };
