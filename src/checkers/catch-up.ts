@@ -47,6 +47,7 @@ export class CatchUp implements Checker {
   private leadership = { term: 0, sinceUs: 0 };
   private goal: Goal | undefined;
   private lastUs: Micros = 0;
+  private hadFaults = false;
 
   /**
    * @param patienceMs how long a node may stay at one commit index, for example while it receives a snapshot
@@ -89,7 +90,7 @@ export class CatchUp implements Checker {
       const summary = `Not judged: ${reason ?? 'the run ended too early'}.`;
       return { checker, verdict: 'valid', caveat: 'not-judged', summary, anomalies, facts: {} };
     }
-    const summary = `After all faults, every ${this.traitors.size > 0 ? 'honest node' : 'node'} reached commit index ${goal.commitIndex}.`;
+    const summary = `After ${this.hadFaults ? 'all faults' : 'the load'}, every ${this.traitors.size > 0 ? 'honest node' : 'node'} reached commit index ${goal.commitIndex}.`;
     return { checker, verdict: 'valid', summary, anomalies, facts: { commitIndex: goal.commitIndex } };
   }
 
@@ -97,6 +98,7 @@ export class CatchUp implements Checker {
     if (this.excuse !== undefined) return this.excuse;
     const silent = this.nodes.filter((node) => !this.standings.has(node) && !this.traitors.has(node));
     if (silent.length > 0) return `${enumerated(silent)} reported no commit index`;
+    if (this.goal?.commitIndex === 0) return 'half of the nodes reported commit index 0 when the final reads began';
     if (this.laggards().length === 0) return undefined;
     return this.isWaiting() ? 'the run ended too early' : 'the leader changed too often';
   }
@@ -113,6 +115,7 @@ export class CatchUp implements Checker {
 
   private observeFault(event: FaultEvent): void {
     const { id, phase, fault, probe, timeUs } = event;
+    this.hadFaults = true;
     if (fault.kind === 'byzantine') {
       this.observeTraitors(fault.nodes);
       return;

@@ -117,7 +117,7 @@ class EvidenceChecker implements Checker {
     if (expectLeaderChange && leaders.changes === 0 && !(hadNoFault && leaders.known)) {
       doubts.push(
         leaders.known
-          ? `no ${words.change} was seen although the faults should have deposed a ${words.leader} (only the nodes' status shows one)`
+          ? `no ${words.change} was seen although the faults should have deposed a ${words.leader} (judging by the nodes' status)`
           : `no node ever reported a ${words.leader}`,
       );
     }

@@ -41,6 +41,13 @@ it('a node that never reports its commit index is named', () => {
   expect(summary).toBe('Not judged: n3 reported no commit index.');
 });
 
+it('reaching commit index 0 shows nothing, and a run without faults is not said to have had any', () => {
+  const allAt = (index: number) =>
+    watch(...['n1', 'n2', 'n3'].map((node) => reports(1, node, index)), phase(2000, 'final')).conclude();
+  expect(allAt(0)).toMatchObject({ verdict: 'valid', caveat: 'not-judged' });
+  expect(allAt(9).summary).toBe('After the load, every node reached commit index 9.');
+});
+
 it('a node that makes no progress is left behind', () => {
   const checker = watch(...STUCK);
   expect(checker.isWaiting()).toBe(false);
