@@ -21,5 +21,7 @@ const HOST_FILES = /[/\\](node[/\\]host|backends[/\\]sim[/\\](backend|process-pr
 function ownFrames(error: Error): string[] {
   const frames = framesOf(error);
   const host = frames.findIndex((frame) => HOST_FILES.test(frame));
-  return frames.slice(0, host < 0 ? undefined : host).map((frame) => frame.replace(/(file:\/\/)?[/\\].*[/\\]/, ''));
+  const withoutFolder = (frame: string) =>
+    /[( ]node:/.test(frame) ? frame : frame.replace(/(file:\/\/)?[/\\].*[/\\]/, '');
+  return frames.slice(0, host < 0 ? undefined : host).map(withoutFolder);
 }
