@@ -100,13 +100,15 @@ export default defineNemesis({
   // The runner injects these faults, verifies them, keeps them for \`duration\`, undoes them and waits for \`interval\`.
   // Every nemesis has these two options.
   next(context) {
-    const leader = context.leader();
+    const leader = context.leaderless ? context.available()[0] : context.leader();
     const others = context.available().filter((node) => node !== leader);
     if (leader === undefined || others.length === 0) return undefined;
     const victim = context.random.pick(others);
+    // Both faults together take the majority of a small cluster. Some operations must succeed, or the run is inconclusive.
+    const pauses = context.options.leader === 'pause' && (context.nodes.length >= 5 || context.round % 2 === 0);
     return {
       faults: [
-        ...(context.options.leader === 'pause' ? [{ kind: 'pause' as const, nodes: [leader] }] : []),
+        ...(pauses ? [{ kind: 'pause' as const, nodes: [leader] }] : []),
         { kind: 'kill', nodes: [victim] },
       ],
     };

@@ -56,6 +56,14 @@ it('a certification names its plugins on its page and in its certificate', async
   }
 });
 
+it('the nemesis of `assay new` gives a verdict on the protocol of `assay new`, whose certification it joins', async () => {
+  const folder = temporaryFolder();
+  await assay(folder, ['new', 'system', 'mine', '--kind', 'protocol']);
+  await assay(folder, ['new', 'nemesis', 'flaky']);
+  const flags = ['--nemesis', 'flaky:interval=1s,duration=1s', '--time-limit', '6', '--rate', '30', '--seed', '1'];
+  expect((await assay(folder, ['run', 'mine', ...flags])).stdout).toMatch(/^VALID/);
+});
+
 it('what was given but not used is named', async () => {
   const folder = temporaryFolder();
   const ran = await assay(folder, ['run', 'raft', ...SHORT, '--nemesis', 'packet:kind=loss,delay=1s']);
