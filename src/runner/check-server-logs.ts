@@ -98,7 +98,7 @@ export function checkServerLogs({
 }
 
 /** The facts whose names begin with `prefix`, by the rest of their names. */
-function factsNamed(prefix: string, facts: CheckResult['facts']): [name: string, value: string][] {
+export function factsNamed(prefix: string, facts: CheckResult['facts']): [name: string, value: string][] {
   const found = Object.entries(facts).filter(([fact]) => fact.startsWith(prefix));
   return found.map(([fact, value]) => [fact.slice(prefix.length), `${value}`]);
 }

@@ -75,9 +75,10 @@ describe('assay spec trace', () => {
     writeFileSync(join(folder, 'b.ndjson'), `${b}${event('b', 'UpdateTerm', { term: 3 })}`);
     const valid = await assay(folder, ['spec', 'trace', 'a.ndjson', 'b.ndjson', '--spec', 'raft']);
     expect(valid.stdout).toMatch(
-      /valid raft-partial: All 6 steps of 2 nodes .* Not recorded: roles, votes, .* Not checked: /,
+      /valid raft-partial: All 6 steps of 2 nodes .*\n {2}Not recorded: roles, votes, .*\n {2}Not checked: /,
     );
-    expect(valid.stdout).toMatch(/^ {4}VoteOnce needs votes$/m);
+    expect(valid.stdout.match(/VoteOnce/g)).toHaveLength(1);
+    expect(valid.stdout).toMatch(/^ {2}Checked: .*ElectionSafety.*\n {2}Needed most: .* \(\d+ rules\), /m);
     expect(valid.exitCode).toBe(0);
 
     writeFileSync(join(folder, 'b.ndjson'), `${b}${event('b', 'BecomeLeader', { term: 2 })}`);

@@ -1,5 +1,4 @@
 import { type Command, Option } from 'commander';
-import type { CheckResult } from '../../contracts/checker.js';
 import { count } from '../../kernel/count.js';
 import { loadCatalogue } from '../../runner/plugins/catalogue.js';
 import { checkTrace } from '../../runner/recordings/check-trace.js';
@@ -8,7 +7,8 @@ import { EXIT } from '../exit-codes.js';
 import { fileOrRun } from '../flags/file-or-run.js';
 import { resultsFlag } from '../flags/results-flag.js';
 import { integerFlag } from '../flags/typed-flags.js';
-import { printChecks, verdictWord } from '../output/print-checks.js';
+import { verdictWord } from '../output/print-checks.js';
+import { printTraceChecks } from '../output/print-trace-checks.js';
 import type { Session } from '../session.js';
 
 interface TraceFlags {
@@ -61,21 +61,8 @@ export function addTrace(spec: Command, session: Session): void {
       session.print(
         `${verdictWord(checked.verdict)}: ${count(checked.events, 'trace event')} of ${count(checked.nodes.length, 'node')} in ${checked.file}`,
       );
-      printChecks(checked.checks, session);
-      for (const line of checked.checks.flatMap(reasons)) session.print(line);
+      printTraceChecks(checked.checks, session);
       session.printJson(checked);
       session.exitCode = EXIT[checked.verdict];
     });
-}
-
-/** One line for each rule that was not checked, with what it needs. */
-function reasons({ verdict, facts }: CheckResult): string[] {
-  // The list would push the violation off the screen.
-  if (verdict === 'invalid') return [];
-  const lines = Object.entries(facts).flatMap(([fact, reason]) => {
-    const rule = /^not checked: (.*)/.exec(fact)?.[1];
-    if (rule === undefined) return [];
-    return [`    ${rule}${`in part: ${rule}` in facts ? ' (checked in part)' : ''} ${reason}`];
-  });
-  return lines.length === 0 ? [] : ['  Why rules were not checked:', ...lines];
 }

@@ -117,11 +117,12 @@ export class TraceFileReader {
     const notes: string[] = [];
     if (this.format === 'etcd') notes.push(`read as ${TRACE_FORMATS.etcd}`);
     if (this.others > 0) notes.push(`skipped ${count(this.others, 'line')} of the log without a trace event`);
-    const format = this.format === 'etcd' ? 'etcd-io/raft' : TRACE_FORMAT;
+    // Versions and forks of etcd-io/raft differ in their fields.
+    const why = this.format === 'etcd' ? 'Assay does not know' : `${TRACE_FORMAT} does not have`;
     return [
       ...notes,
       ...this.otherKinds.notes('skipped lines of other kinds than trace'),
-      ...this.unknownFields.notes(`ignored fields that ${format} does not have`),
+      ...this.unknownFields.notes(`ignored fields that ${why}`),
     ];
   }
 

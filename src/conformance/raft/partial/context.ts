@@ -3,9 +3,9 @@ import type { Cluster } from './cluster.js';
 import type { Findings } from './findings.js';
 import { ownTerm } from './leaderships.js';
 import { NEEDS } from './needs.js';
-import type { PartialNode } from './node.js';
+import type { PartialNode, Variable } from './node.js';
 import type { Observations } from './observed.js';
-import { ANYTHING, type PossibleState, reduced } from './possible-state.js';
+import { ANYTHING, type PossibleState } from './possible-state.js';
 import { ANY, exactly } from './range.js';
 import type { PartialRule } from './rules.js';
 
@@ -20,8 +20,12 @@ export interface Step {
   readonly rule: PartialRule;
   /** Whether the trace has enough to check the rule here. */
   readonly isChecked: boolean;
-  /** Whether no restart explains a violation: the step contradicts what is durable, or its own line. */
+  /** Whether no restart explains a violation: the step contradicts its own line. */
   readonly isInexcusable?: boolean;
+  /** Whether the step contradicts what is durable, which a restart alone does not explain. */
+  readonly contradictsDisk?: boolean;
+  /** The variable whose value the step records. */
+  readonly shows?: Variable;
   /** What the node did: a clause without its subject, the node. */
   readonly did: string;
   /** Returns the possible states after a step from `state`, or a string: what the specification allows instead. */
@@ -35,39 +39,49 @@ export interface Step {
  * the node may have restarted without a record. Returns whether the step is allowed.
  */
 export function take(context: PartialContext, node: PartialNode, event: PartialTraceEvent, step: Step): boolean {
-  const { rule, did, to, claim } = step;
+  const { findings } = context;
+  const { rule, did, claim, shows } = step;
   const isExcusable = node.mayHaveRestarted && !step.isInexcusable;
   const isChecked = step.isChecked && !isExcusable;
-  if (isChecked) context.findings.checked(rule);
+  if (isChecked) findings.checked(rule);
+  const { next, allowed } = outcome(node.states, step);
+  const afterRestart = next.length > 0 ? [] : outcome(node.statesIfRestartedBeforeElection(), step).next;
+  if (shows !== undefined) node.unseenSinceElection.delete(shows);
+  if (next.length > 0) {
+    node.become(next);
+    return true;
+  }
+  const excuse = (by: string) => findings.excuse(node, event, { rule, did, allowed, by, needs: NEEDS.starts });
+  if (isExcusable) {
+    excuse(step.contradictsDisk ? 'joining again with an empty disk' : 'an unrecorded restart');
+    node.restartUnseen();
+    if (step.contradictsDisk) node.durable = null;
+    const term = ownTerm(event);
+    node.states = [{ ...ANYTHING, term: term === undefined ? ANY : exactly(term) }];
+  } else if (afterRestart.length > 0 && !step.isInexcusable) {
+    excuse('an unrecorded restart before its election');
+    node.unseenSinceElection.clear();
+    node.states = afterRestart;
+  } else if (!node.isImpossible || event.name !== 'State') {
+    // Of a state that contradicts itself, the contradiction is reported instead. A violated rule counts as checked.
+    if (!isChecked) findings.checked(rule);
+    findings.add(node, event, { rule, did, allowed });
+  }
+  node.become(node.states.map(claim));
+  return false;
+}
+
+/** The states after the step, and what the specification allows in those states that have no such step. */
+function outcome(states: readonly PossibleState[], { to }: Step): { next: PossibleState[]; allowed: string } {
   const next: PossibleState[] = [];
   const instead = new Set<string>();
-  for (const state of node.states) {
+  for (const state of states) {
     const after = to(state);
     if (typeof after === 'string') instead.add(after);
     else if (Array.isArray(after)) next.push(...(after as readonly PossibleState[]));
     else next.push(after as PossibleState);
   }
-  if (next.length > 0) {
-    node.states = reduced(next);
-    return true;
-  }
-  const allowed = [...instead].join(', or ');
-  if (isExcusable) {
-    context.findings.excuse(node, event, {
-      rule,
-      did: `${did}; allowed without a restart: ${allowed}`,
-      needs: NEEDS.starts,
-    });
-    node.restartUnseen();
-    const term = ownTerm(event);
-    node.states = [{ ...ANYTHING, term: term === undefined ? ANY : exactly(term) }];
-  } else {
-    // A violated rule counts as checked.
-    if (!isChecked) context.findings.checked(rule);
-    context.findings.add(node, event, { rule, did, allowed });
-  }
-  node.states = reduced(node.states.map(claim));
-  return false;
+  return { next, allowed: next.length > 0 ? '' : [...instead].join(', or ') };
 }
 
 /** Reports that a step contradicts a fact about the cluster. The node's states stay as they are. */

@@ -3,10 +3,12 @@ import type { NodeId } from '../../../kernel/ids.js';
 import type { Role } from '../steps/node.js';
 import { contradict, type PartialContext, take } from './context.js';
 import { NEEDS } from './needs.js';
-import type { Durable, PartialNode, RequestVote } from './node.js';
+import type { PartialNode, RequestVote } from './node.js';
 import { type PossibleState, ROLES } from './possible-state.js';
 import { atLeast, exactly, includes, inWords } from './range.js';
 import { PARTIAL_RULES } from './rules.js';
+
+const LOST_WRITE = 'a restart before the sync';
 
 const termIsKnown = (state: PossibleState) => state.term.from === state.term.to;
 
@@ -22,13 +24,13 @@ export function inTerm(context: PartialContext, node: PartialNode, event: Partia
   const rose = states.every((state) => term > state.term.to);
   const strict = node.receives && observed.has('roles') && context.observations.allMessages;
   const isShown = !strict || node.heard.has(term);
-  const kept = keptByRestarts(context, node)?.term ?? 0;
-  const mayNotFall = observed.has('starts') ? states.some(({ term: { from } }) => from > 0) : kept > 0;
+  const kept = node.durable?.term ?? 0;
+  const mayNotFall = observed.has('starts') && states.some(({ term: { from } }) => from > 0);
   if (mayNotFall) context.findings.checked(PARTIAL_RULES.termMonotonic);
   take(context, node, event, {
     rule: fell ? PARTIAL_RULES.termMonotonic : PARTIAL_RULES.updateTerm,
     isChecked: rose && strict,
-    isInexcusable: term < kept,
+    contradictsDisk: term < kept,
     did: `was in term ${term}`,
     to: (state) => {
       if (term < state.term.from) return `no earlier term than ${state.term.from}`;
@@ -45,11 +47,6 @@ export function inTerm(context: PartialContext, node: PartialNode, event: Partia
   if (rose) node.entered = term;
 }
 
-/** What no restart can take from the node. If membership changes, it may have left and joined with an empty disk. */
-function keptByRestarts({ observations }: PartialContext, node: PartialNode): Durable | null {
-  return observations.tellsVoters || observations.configurations.any ? null : node.durable;
-}
-
 /** A term that falls at a recorded restart is legal only if it was not durable. Without syncs, nobody knows. */
 export function compareTermAfterStart(context: PartialContext, node: PartialNode, event: PartialTraceEvent): void {
   const [before, term] = [node.termBeforeStart, termOf(node)];
@@ -57,7 +54,7 @@ export function compareTermAfterStart(context: PartialContext, node: PartialNode
   node.termBeforeStart = undefined;
   if (term >= before || NEEDS.syncs.isMet(context.observations)) return;
   const did = `was in term ${before} before a restart, and in term ${term} after it`;
-  context.findings.excuse(node, event, { rule: PARTIAL_RULES.termMonotonic, did, needs: NEEDS.syncs });
+  context.findings.excuse(node, event, { rule: PARTIAL_RULES.termMonotonic, did, by: LOST_WRITE, needs: NEEDS.syncs });
 }
 
 /** §5.2: a node that has stopped leading a term does not lead it again. */
@@ -65,7 +62,12 @@ export function leadsAgain(context: PartialContext, node: PartialNode, event: Pa
   const { term, after } = node.newLeadership ?? {};
   const rule = PARTIAL_RULES.becomeLeader;
   if (after === 'restart') {
-    context.findings.excuse(node, event, { rule, did: `led term ${term} again after a restart`, needs: NEEDS.roles });
+    context.findings.excuse(node, event, {
+      rule,
+      did: `led term ${term} again after a restart`,
+      by: 'a leadership that outlasts a restart',
+      needs: NEEDS.roles,
+    });
   } else if (after === 'end') {
     context.findings.checked(rule);
     contradict(context, node, event, {
@@ -305,6 +307,22 @@ export function inRole(context: PartialContext, node: PartialNode, event: Partia
   if (role === 'leader' && term !== undefined) leads(context, node, event, term, node.id);
 }
 
+/** Many servers call themselves candidates while they ask for pre-votes: in their old term, with their old vote. */
+export function roleOf(
+  { findings }: PartialContext,
+  node: PartialNode,
+  event: Extract<PartialTraceEvent, { readonly name: 'State' }>,
+): Role | undefined {
+  const { role, votedFor } = event;
+  if (role !== 'candidate' || (votedFor ?? node.id) === node.id) return role;
+  const did = `was candidate with a vote for ${votedFor}`;
+  const by = 'a request for pre-votes';
+  findings.excuse(node, event, { rule: PARTIAL_RULES.requestVote, did, by, needs: NEEDS.preCandidates });
+  // A recorded candidacy stays one. Its vote is judged by itself.
+  const isRecorded = node.observed.has('roles') && node.states.every(({ roles }) => roles.includes('candidate'));
+  return isRecorded ? role : 'pre-candidate';
+}
+
 /**
  * §5.2, §5.4.1: a node votes once in a term, for a candidate that asked for its vote and whose log is at least as
  * up-to-date.
@@ -317,15 +335,14 @@ export function hasVoted(
   event: PartialTraceEvent,
   vote: NodeId | null,
 ): void {
-  const { observed, id } = node;
+  const { observed, id, durable } = node;
   const tellsRequests = observed.has('votes') || context.observations.messagesTell('RequestVote');
   const strict = node.receivesVotes && tellsRequests;
   const hasVote = node.states.every((state) => state.vote != null);
   const term = termOf(node);
-  const durable = keptByRestarts(context, node);
   const kept = durable?.term === term ? durable?.vote : undefined;
   const isAllowed = take(context, node, event, {
-    isInexcusable: term !== undefined && kept != null && kept !== vote,
+    contradictsDisk: term !== undefined && kept != null && kept !== vote,
     rule: hasVote ? PARTIAL_RULES.voteOnce : PARTIAL_RULES.handleRequestVote,
     isChecked: hasVote || (strict && vote !== null && vote !== id),
     did: vote === null ? 'had not voted' : `voted for ${vote}`,
@@ -352,7 +369,7 @@ export function hasVoted(
   if (!isAllowed || lastVote?.term !== term || lastVote.candidate === vote) return;
   const did = `voted for ${lastVote.candidate} and then for ${vote} in term ${term}`;
   if (node.restarted && NEEDS.syncs.isMet(context.observations)) return;
-  context.findings.excuse(node, event, { rule: PARTIAL_RULES.voteOnce, did, needs: NEEDS.syncs });
+  context.findings.excuse(node, event, { rule: PARTIAL_RULES.voteOnce, did, by: LOST_WRITE, needs: NEEDS.syncs });
 }
 
 /**

@@ -22,11 +22,15 @@ export interface Finding {
   };
 }
 
-/** What would violate a rule, had the node not restarted. */
+/** What would violate a rule, were it not for something legal that the trace does not record. */
 export interface Excuse {
   readonly rule: PartialRule;
   /** What the node did: a clause without its subject, the node. */
   readonly did: string;
+  /** What the specification allows otherwise. */
+  readonly allowed?: string;
+  /** What would explain it: "an unrecorded restart". */
+  readonly by: string;
   /** What the trace would have to record to decide. */
   readonly needs: Need;
 }
@@ -78,15 +82,20 @@ export class Findings {
     }));
   }
 
-  excuse(node: PartialNode, { file, line }: PartialTraceEvent, { rule, did, needs }: Excuse): void {
+  excuse(node: PartialNode, { file, line }: PartialTraceEvent, { rule, did, allowed, by, needs }: Excuse): void {
     const known = this.excuses.get(rule);
-    if (known !== undefined) known.times++;
-    else this.excuses.set(rule, { times: 1, first: `${node.id} ${did} (${file}, line ${line})`, needs });
+    if (known !== undefined) {
+      known.times++;
+      return;
+    }
+    const otherwise = allowed === undefined ? '' : `; allowed otherwise: ${allowed}`;
+    const first = `${node.id} ${did} (${file}, line ${line}), which ${by} would explain${otherwise}`;
+    this.excuses.set(rule, { times: 1, first, needs });
   }
 
   /** What was excused, by the name of the rule. */
   excused(): Map<string, string> {
-    const more = (times: number) => (times > 1 ? `, and ${count(times - 1, 'more step')}` : '');
+    const more = (times: number) => (times > 1 ? ` (and ${count(times - 1, 'more step')})` : '');
     return new Map([...this.excuses].map(([{ name }, { times, first }]) => [name, `${first}${more(times)}`]));
   }
 
@@ -124,7 +133,7 @@ export class Findings {
 
 /** Sentences for the summary, each with a space before it. */
 export function excusedInWords(excused: Iterable<readonly [rule: string, what: string]>): string {
-  return [...excused].map(([rule, what]) => ` A restart may excuse a violation of ${rule}: ${what}.`).join('');
+  return [...excused].map(([rule, what]) => ` Possible violation of ${rule}: ${what}.`).join('');
 }
 
 /** A sentence for the summary, with a space before it. Empty if all rules were checked. */

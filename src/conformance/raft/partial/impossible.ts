@@ -41,23 +41,24 @@ function impossibleState(observed: Observed, state: Step<'State'>): Finding | un
     return {
       rule: role === 'leader' ? PARTIAL_RULES.advanceCommitIndex : PARTIAL_RULES.followerCommit,
       allowed: `a commit index of at most ${lastIndex}, where its log ends`,
-      did: `had the commit index ${commitIndex} and a log to index ${lastIndex}`,
+      did: `had the commit index ${commitIndex}, beyond the end of its log at index ${lastIndex}`,
     };
   }
   // A process that recovers its state machine may have the commit index 0 until a leader tells it more.
   const [limit, name] = commitIndex ? [commitIndex, 'its commit index'] : [lastIndex, 'where its log ends'];
-  if (applied !== undefined && limit !== undefined && applied > limit) {
+  // Figure 13 does not say that an installed snapshot moves the commit index.
+  if (applied !== undefined && limit !== undefined && applied > limit && !observed.installed.has(applied)) {
     return {
       rule: PARTIAL_RULES.apply,
       allowed: `to apply entries only up to index ${limit}, ${name}`,
-      did: `had applied up to index ${applied}`,
+      did: `had applied up to index ${applied}, beyond ${commitIndex ? 'its commit index' : 'the end of its log at index'} ${limit}`,
     };
   }
-  if ((role === 'leader' || role === 'candidate') && votedFor != null && votedFor !== node) {
+  if (role === 'leader' && votedFor != null && votedFor !== node) {
     return {
       rule: PARTIAL_RULES.voteOnce,
-      allowed: `only its own vote, because a candidate votes for itself; a node that asks for pre-votes is a pre-candidate`,
-      did: `was ${role} with a vote for ${votedFor}`,
+      allowed: 'only its own vote, because a candidate votes for itself',
+      did: `was leader with a vote for ${votedFor}`,
     };
   }
   if (lastIndex === 0 && lastTerm !== undefined && lastTerm > 0) {

@@ -53,6 +53,7 @@ export const NEEDS = {
     words: 'all changes of role',
     isMet: (trace) => all('roles')(trace) && rolesHaveTerms(trace),
   },
+  preCandidates: { words: 'the role pre-candidate', isMet: (trace) => trace.tells('BecomePreCandidate') },
   leaders: {
     words: 'each election with its term',
     isMet: (trace) => trace.fields.has('BecomeLeader', 'term') || trace.fields.has('State', 'role', 'term'),
@@ -90,6 +91,10 @@ export const NEEDS = {
     isMet: (trace) => trace.fields.has('AdvanceCommit', 'commitIndex') || trace.fields.has('State', 'commitIndex'),
   },
   applied: { words: 'applied entries', isMet: (trace) => trace.fields.has('Apply', 'from', 'entries') },
+  skippedEntries: {
+    words: 'installed snapshots',
+    isMet: (trace) => trace.everyNode((node) => trace.showsInstalledSnapshots(node)),
+  },
   syncs: {
     words: 'completed syncs',
     isMet: (trace) => all('durability')(trace) && trace.fields.has('Durable', 'term', 'votedFor', 'lastIndex'),
@@ -118,8 +123,9 @@ export const NEEDS = {
     words: 'the same fields in sent and received messages',
     isMet: (trace) => all('sends')(trace) && all('receives')(trace) && trace.fields.sendsWhatItReceives,
   },
+  // A process that ends may lose its last records.
   oneProcess: {
-    words: 'nodes that start once, because a process that ends may lose its last records',
+    words: 'nodes that start only once',
     isMet: (trace) => trace.everyNode((node) => node.beginsWithStart === true && node.starts === 1),
   },
 } as const satisfies Record<string, Need>;

@@ -1,10 +1,11 @@
 import type { PartialMessage, PartialTraceEvent } from '../../../history/raft/schema.js';
 import { majority, type NodeId } from '../../../kernel/ids.js';
 import type { RecordedConfigurations, VoterLists } from './configurations.js';
+import { KnownLog } from './known-log.js';
 import { type Leadership, ownTerm } from './leaderships.js';
 import type { Observed } from './observed.js';
 import { ANYTHING, type PossibleState, reduced } from './possible-state.js';
-import { atLeast, type Range } from './range.js';
+import { ANY, atLeast, type Range } from './range.js';
 
 export type RequestVote = Extract<PartialMessage, { readonly type: 'RequestVote' }>;
 type AppendEntries = Extract<PartialMessage, { readonly type: 'AppendEntries' }>;
@@ -16,6 +17,9 @@ export interface Durable {
   /** Index up to which the log is durable. */
   lastIndex: number | undefined;
 }
+
+/** The variables that a restart may set back, and that an election does not show. */
+export type Variable = 'log' | 'commit' | 'applied';
 
 /** Most messages whose entries a node may still append. If there are more, any entries are allowed. */
 const MOST_WAITING = 64;
@@ -35,6 +39,8 @@ export class PartialNode {
   private stepNumber = 0;
   /** How many of its leaderships have begun. */
   private leaderships = 0;
+  /** The variables that it has not recorded since its latest leadership began. */
+  readonly unseenSinceElection = new Set<Variable>();
   /** Whether the current step contradicts itself. */
   isImpossible = false;
   /** Number of restarts that are not recorded, but must have happened. */
@@ -132,6 +138,18 @@ export class PartialNode {
     return !this.observed.has('starts') && !this.keepsLeading && !this.isImpossible;
   }
 
+  /** A leader's states if it has restarted without a record before its election. None if it cannot have. */
+  statesIfRestartedBeforeElection(): PossibleState[] {
+    if (this.observed.has('starts') || !this.keepsLeading || this.isImpossible) return [];
+    const unseen = this.unseenSinceElection;
+    return this.states.map((state) => ({
+      ...state,
+      ...(unseen.has('log') && { log: KnownLog.unknown.reaching(unseen.has('commit') ? 0 : state.commit.from) }),
+      ...(unseen.has('commit') && { commit: ANY }),
+      ...(unseen.has('applied') && { applied: ANY }),
+    }));
+  }
+
   /** Whether its trace has all messages that the current process received. */
   get receives(): boolean {
     return this.observed.has('receives') && this.started;
@@ -148,7 +166,10 @@ export class PartialNode {
    */
   count(event: PartialTraceEvent): boolean {
     this.stepNumber++;
-    if (this.observed.leaderships.all[this.leaderships]?.first === this.stepNumber) this.leaderships++;
+    if (this.observed.leaderships.all[this.leaderships]?.first === this.stepNumber) {
+      this.leaderships++;
+      this.unseenSinceElection.add('log').add('commit').add('applied');
+    }
     const place = `${event.file} ${event.line}`;
     this.continuesLine = place === this.place;
     if (this.continuesLine) return false;
@@ -233,6 +254,11 @@ export class PartialNode {
     if (message.term > latest) this.waiting = [];
     if (this.waiting.length === MOST_WAITING) this.waiting = undefined;
     else this.waiting.push(message);
+  }
+
+  /** Whether any follower has acknowledged `index` to this process. */
+  wasAcknowledged(index: number): boolean {
+    return [...this.acknowledged.values()].some((followers) => Math.max(...followers.values()) >= index);
   }
 
   /** Figure 2: a follower commits up to what its leader committed, as far as its log equals the leader's. */

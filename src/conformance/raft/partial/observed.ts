@@ -225,6 +225,13 @@ export class Observations {
     return this.configurations.areKnown && this.everyNode((node) => node.has('appends'));
   }
 
+  /** Whether the trace would show it if the node installed a snapshot. */
+  showsInstalledSnapshots(node: Observed): boolean {
+    const receivesEntries =
+      node.has('receives') && (this.messagesTell('AppendEntries') || this.messagesTell('InstallSnapshot'));
+    return this.tells('InstallSnapshot') || node.has('appends') || receivesEntries;
+  }
+
   /** Whether a step or a field with this name occurs. */
   tells(what: string): boolean {
     return this.seen.has(what);

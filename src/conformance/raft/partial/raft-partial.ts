@@ -17,6 +17,7 @@ import {
   isNoLeader,
   lead,
   leadsAgain,
+  roleOf,
   termIsOpen,
 } from './elections.js';
 import { ExchangedMessages } from './exchanged-messages.js';
@@ -29,7 +30,7 @@ import { ANYTHING, type PossibleState } from './possible-state.js';
 import { atLeast } from './range.js';
 import { append, applied, appliedEntries, committed, endsAt, endsWith, leaderEndsWith } from './replication.js';
 import { PARTIAL_RULES } from './rules.js';
-import { covers, install } from './snapshots.js';
+import { covers, install, mayInstall } from './snapshots.js';
 import { start } from './starts.js';
 
 type Step<Name> = Extract<PartialTraceEvent, { readonly name: Name }>;
@@ -136,6 +137,7 @@ export class RaftPartial {
         else node.become(node.states.map((state) => ({ ...state, commit: atLeast(state.commit.from) })));
         break;
       case 'Apply':
+        if (event.from !== undefined) mayInstall(context, node, event, event.from - 1);
         appliedEntries(context, node, event);
         break;
       case 'Durable':
@@ -179,7 +181,8 @@ export class RaftPartial {
     if (event.voters !== undefined) node.voters = event.voters;
     if (event.term === undefined) termIsOpen(node);
     else inTerm(context, node, event, event.term);
-    if (event.role !== undefined) inRole(context, node, event, event.role);
+    const role = roleOf(context, node, event);
+    if (role !== undefined) inRole(context, node, event, role);
     if (event.votedFor !== undefined) hasVoted(context, node, event, event.votedFor);
     if (event.lastIndex !== undefined) endsAt(context, node, event, event.lastIndex);
     if (event.lastTerm !== undefined) endsWith(context, node, event, event.lastTerm);
@@ -194,6 +197,7 @@ export class RaftPartial {
     const commitIndex = isUntold ? undefined : event.commitIndex;
     if (commitIndex !== undefined) committed(context, node, event, commitIndex);
     if (event.applied !== undefined) {
+      if (commitIndex === undefined) mayInstall(context, node, event, event.applied);
       applied(context, node, event, event.applied, { knowsCommit: commitIndex !== undefined });
     }
   }

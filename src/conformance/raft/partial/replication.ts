@@ -140,6 +140,7 @@ export function append(context: PartialContext, node: PartialNode, event: Partia
   take(context, node, event, {
     rule: leading ? PARTIAL_RULES.clientRequest : PARTIAL_RULES.accept,
     isChecked: leading || receives || node.states.some(({ commit }) => commit.from > 0),
+    shows: 'log',
     did: `put ${count(entries.length, 'entry', 'entries')} at index ${from} of its log`,
     to,
     claim,
@@ -219,6 +220,7 @@ export function endsAt(context: PartialContext, node: PartialNode, event: Partia
     isChecked: node.states.some(
       ({ log, commit }) => log.lastIndex.to !== Number.POSITIVE_INFINITY || log.lastIndex.from + commit.from > 0,
     ),
+    shows: 'log',
     did: `had a log to index ${index}`,
     to: (state) => {
       const { log } = state;
@@ -292,7 +294,8 @@ export function committed(
     findings.checked(PARTIAL_RULES.commitMonotonic);
   }
   // What a process recovers may be ahead of its term, if a write was torn.
-  const isRecovered = (node.started && !node.hasCommitted && !advanced) || index <= node.observed.seededTo;
+  const isRecovered =
+    ((node.started || node.unseenRestarts > 0) && !node.hasCommitted && !advanced) || index <= node.observed.seededTo;
   const allowed = take(context, node, event, {
     rule: fell
       ? PARTIAL_RULES.commitMonotonic
@@ -300,6 +303,7 @@ export function committed(
         ? PARTIAL_RULES.advanceCommitIndex
         : PARTIAL_RULES.followerCommit,
     isChecked: rose && (leading ? counts && byCounting : receives),
+    shows: 'commit',
     did: `had the commit index ${index}`,
     to: (state) => {
       if (index < state.commit.from) return `to keep its commit index at ${inWords(state.commit)}`;
@@ -316,7 +320,9 @@ export function committed(
       if (state.roles.some((role) => role !== 'leader')) {
         // A restarted process may recover its commit index before it receives any message.
         const recovers = index <= state.commit.to && node.inbox === null;
-        if (!receives || recovers || index <= node.allowedCommit) after.push(reaching(state, index));
+        // It may also have committed as leader since its last record, and then stepped down.
+        const isFree = !receives || recovers || index <= node.allowedCommit;
+        if (isFree || (!advanced && node.wasAcknowledged(index))) after.push(reaching(state, index));
         else instead.push(`a commit index of at most ${node.allowedCommit}, according to its leaders' messages`);
       }
       return after.length > 0 ? after : instead.join(', or ');
@@ -448,6 +454,7 @@ export function applied(
   take(context, node, event, {
     rule: PARTIAL_RULES.apply,
     isChecked: known,
+    shows: 'applied',
     did: from === undefined ? `had applied up to index ${to}` : `applied index ${from} to ${to}`,
     to: (state) => {
       if (strict && to > state.commit.to)

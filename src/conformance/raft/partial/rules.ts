@@ -44,7 +44,7 @@ export const PARTIAL_RULES = {
     'starts',
     'commitIndexes',
   ),
-  apply: of(RULES.apply, 'starts', 'commits', 'applied'),
+  apply: of(RULES.apply, 'starts', 'commits', 'applied', 'skippedEntries'),
   takeSnapshot: of(RULES.takeSnapshot, 'starts', 'log', 'commits', 'takenSnapshots'),
   compact: of(RULES.compact, 'starts', 'log', 'commits', 'compactions'),
   installSnapshot: of(RULES.installSnapshot, 'starts', 'receivedSnapshots', 'installedSnapshots'),

@@ -1,7 +1,9 @@
 import type { PartialTraceEvent } from '../../../history/raft/schema.js';
 import { type PartialContext, take } from './context.js';
 import { KnownLog } from './known-log.js';
+import { NEEDS } from './needs.js';
 import type { PartialNode } from './node.js';
+import type { PossibleState } from './possible-state.js';
 import { ANY, atLeast, exactly, includes, inWords } from './range.js';
 import { PARTIAL_RULES } from './rules.js';
 import { logAfter } from './starts.js';
@@ -46,6 +48,33 @@ export function install(context: PartialContext, node: PartialNode, event: Step<
     }),
   });
   node.snapshotIndex = Math.max(node.snapshotIndex, index);
+}
+
+/**
+ * A node that has applied up to `index`, further than its records lead, may have installed a snapshot. That is an excuse
+ * only if the trace would not show it.
+ */
+export function mayInstall(context: PartialContext, node: PartialNode, event: PartialTraceEvent, index: number): void {
+  const { observed, states } = node;
+  if (context.observations.showsInstalledSnapshots(observed)) return;
+  if (node.keepsLeading && !node.unseenSinceElection.has('applied')) return;
+  const isExplained = ({ commit, applied }: PossibleState) =>
+    (index <= commit.to || !observed.has('commits')) && (index <= applied.to || event.name !== 'Apply');
+  if (states.some(isExplained)) return;
+  context.findings.excuse(node, event, {
+    rule: PARTIAL_RULES.apply,
+    did: `skipped entries up to index ${index}`,
+    by: 'an unrecorded InstallSnapshot',
+    needs: NEEDS.skippedEntries,
+  });
+  node.become(
+    states.map((state) => ({
+      ...state,
+      log: state.log.open(state.commit.from, atLeast(state.commit.from)),
+      commit: { from: state.commit.from, to: Math.max(state.commit.to, index) },
+      applied: { from: state.applied.from, to: Math.max(state.applied.to, index) },
+    })),
+  );
 }
 
 /** §7: a snapshot, and the part of the log that is dropped for it, has only committed entries. */

@@ -67,7 +67,7 @@ describe('unknown words in a trace', () => {
     const { verdict, checks, notes } = await check(lines);
     expect(verdict).toBe('unknown');
     expect(checks[0]?.summary).toContain(`of the message type MsgShout ${place(9, 1)}, FlushStorage ${place(24, 1)}`);
-    expect(notes).toContain(`ignored fields that etcd-io/raft does not have: bytes ${place(24, 1)}`);
+    expect(notes).toContain(`ignored fields that Assay does not know: bytes ${place(24, 1)}`);
     await expect(check([lines[0]?.replace('StateFollower', 'King') ?? ''])).rejects.toThrow('there is no role "King"');
   });
 

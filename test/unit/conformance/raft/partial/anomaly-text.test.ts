@@ -149,7 +149,7 @@ const WORDS: readonly (readonly [did: string, allowed: string, lines: readonly T
   ],
 
   [
-    'b had applied up to index 3',
+    'b had applied up to index 3, beyond its commit index 2',
     'to apply entries only up to index 2, its commit index',
     applying(state('b', { commitIndex: 2, applied: 3 })),
   ],

@@ -170,6 +170,7 @@ const PAIRS: Readonly<Record<string, Pair>> = {
     'Apply',
     [
       recorded('starts'),
+      at('c', 'InstallSnapshot'),
       begins('b', [], 1),
       state('b', { term: 1, applied: 0 }),
       at('b', 'Apply', { from: 5, entries: [{}] }),

@@ -4,6 +4,7 @@ import { at, entries, receive, recorded, send, starts, state } from './partial-s
 
 const leader = (fields: object) => state('a', { role: 'leader', term: 2, ...fields });
 const follower = (fields: object) => state('b', { role: 'follower', term: 2, ...fields });
+const applies = (node: string, from: number) => at(node, 'Apply', { from, entries: [{}] });
 const settled = { lastIndex: 5, commitIndex: 5 };
 
 /** Traces without starts: the violated rule, and the steps after a leader's first state. */
@@ -32,7 +33,6 @@ const IMPOSSIBLE: Readonly<Record<string, readonly [rule: string, ...TraceLine[]
     send('b', 'a', 'RequestVote', { term: 3, lastLogTerm: 4 }),
   ],
   'a leader that voted for another': ['VoteOnce', leader({ votedFor: 'b' })],
-  'a candidate that voted for another': ['VoteOnce', state('b', { role: 'candidate', term: 3, votedFor: 'a' })],
   "a leader's log that shrinks": ['ClientRequest', leader({ lastIndex: 8 }), leader({ lastIndex: 7 })],
   "a leader's log that shrinks between two of its states": [
     'ClientRequest',
@@ -64,31 +64,71 @@ const IMPOSSIBLE: Readonly<Record<string, readonly [rule: string, ...TraceLine[]
     'StateMachineSafety',
     ...[leader({ ...settled, lastTerm: 2 }), follower({ ...settled, lastTerm: 1 })],
   ],
-  'a term below the durable one': [
-    'TermMonotonic',
-    follower({}),
-    at('b', 'Durable', { term: 2 }),
-    follower({ term: 1 }),
+  "a leader's commit index that falls after an election without it": [
+    'CommitMonotonic',
+    ...[leader({ term: 3 }), leader({ term: 3, commitIndex: 5 }), leader({ term: 3, commitIndex: 4 })],
   ],
-  'another vote than the durable one': [
-    'VoteOnce',
-    ...[follower({ votedFor: 'a' }), at('b', 'Durable', { term: 2, votedFor: 'a' }), follower({ votedFor: 'c' })],
+  'a leader that skips an entry': ['Apply', applies('a', 1), applies('a', 3), leader({})],
+  'a skipped entry, if snapshots are recorded': [
+    'Apply',
+    ...[at('c', 'InstallSnapshot'), at('b', 'InitState'), applies('b', 1), applies('b', 3)],
   ],
 };
 
-/** Steps after a leader's first state that only a restart explains: the rule, and what is said about them. */
+/** Steps after a leader's first state that only an unrecorded event explains: the rule, and what is said about them. */
 const EXCUSED: Readonly<Record<string, readonly [rule: string, words: string, ...TraceLine[]]>> = {
   'a term that falls': [
     'TermMonotonic',
-    'b was in term 1; allowed without a restart: no earlier term than 2 (trace.ndjson, line 3)',
+    'b was in term 1 (trace.ndjson, line 3), which an unrecorded restart would explain; allowed otherwise: no earlier term than 2',
     ...[follower({}), follower({ term: 1 })],
   ],
   'a commit index that falls twice': [
     'CommitMonotonic',
-    '(trace.ndjson, line 3), and 1 more step',
+    'at 5 (and 1 more step)',
     ...[follower(settled), follower({ commitIndex: 3 }), follower({ commitIndex: 2 })],
   ],
-  'a second vote': ['VoteOnce', 'b voted for c;', follower({ votedFor: 'a' }), follower({ votedFor: 'c' })],
+  'a second vote': ['VoteOnce', 'b voted for c (', follower({ votedFor: 'a' }), follower({ votedFor: 'c' })],
+  'a term below the durable one': [
+    'TermMonotonic',
+    'line 4), which joining again with an empty disk would explain',
+    ...[follower({}), at('b', 'Durable', { term: 2 }), follower({ term: 0 })],
+  ],
+  'another vote than the durable one': [
+    'VoteOnce',
+    'line 4), which joining again with an empty disk would explain',
+    ...[follower({ votedFor: 'a' }), at('b', 'Durable', { term: 2, votedFor: 'a' }), follower({ votedFor: 'c' })],
+  ],
+  'a candidate that still has its vote for another': [
+    'RequestVote',
+    'b was candidate with a vote for a (trace.ndjson, line 3), which a request for pre-votes would explain',
+    ...[follower({ votedFor: 'a' }), follower({ role: 'candidate', votedFor: 'a' })],
+  ],
+  'entries that are applied after a gap': [
+    'Apply',
+    'b skipped entries up to index 3 (trace.ndjson, line 4), which an unrecorded InstallSnapshot would explain',
+    ...[at('b', 'InitState'), applies('b', 1), applies('b', 4), applies('b', 5)],
+  ],
+  'an applied index beyond the recorded commits': [
+    'Apply',
+    'line 4), which an unrecorded InstallSnapshot would explain',
+    ...[at('b', 'InitState'), at('b', 'AdvanceCommit', { commitIndex: 1 }), follower({ applied: 4 })],
+  ],
+  'a new leader whose commit index is below its old one': [
+    'CommitMonotonic',
+    'line 3), which an unrecorded restart before its election would explain',
+    ...[at('a', 'BecomeLeader', { term: 3 }), leader({ term: 3, lastIndex: 6, commitIndex: 0 })],
+  ],
+  'a new leader that applies its log again': [
+    'Apply',
+    'line 5), which an unrecorded restart before its election would explain',
+    ...[applies('a', 1), applies('a', 2), leader({ term: 3 }), applies('a', 1), applies('a', 2), leader({ term: 3 })],
+  ],
+  'a new leader that has lost the end of its log': [
+    'ClientRequest',
+    'line 4), which an unrecorded restart before its election would explain',
+    at('a', 'Append', { term: 2, from: 6, entries: [{}, {}] }),
+    ...[leader({ term: 3 }), at('a', 'Append', { term: 3, from: 6, entries: [{}] }), leader({ term: 3 })],
+  ],
   'a term that falls at a recorded restart': [
     'TermMonotonic',
     'b was in term 2 before a restart, and in term 1 after it (trace.ndjson, line 4)',
@@ -126,6 +166,12 @@ const LEGAL: Readonly<Record<string, readonly TraceLine[]>> = {
     at('b', 'InitState', { snapshotIndex: 3 }),
     ...[follower({ commitIndex: 0, applied: 4 }), follower({ commitIndex: 0, applied: 4 }), follower(settled)],
   ],
+  'a commit index that a leader records only after it has stepped down': [
+    ...[at('a', 'InitState'), leader({ term: 3, commitIndex: 5 })],
+    receive('a', 'b', 'AppendEntriesResponse', { term: 3, success: true, matchIndex: 6 }),
+    receive('c', 'a', 'AppendEntries', { term: 3 }),
+    state('a', { role: 'follower', term: 3, commitIndex: 6 }),
+  ],
   'a node that joins again with an empty disk': [...synced, joins],
   'a vote that is recorded after the log has grown': [
     at('b', 'InitState', { term: 1, votedFor: null, snapshotIndex: 0, log: [] }),
@@ -148,7 +194,7 @@ describe('raftPartial and restarts', () => {
     const { verdict, caveat, facts, summary } = judge(lines);
     expect({ verdict, caveat }).toEqual({ verdict: 'valid', caveat: 'warning' });
     expect(facts[`excused: ${rule}`]).toContain(words);
-    expect(summary).toContain(`A restart may excuse a violation of ${rule}: ${facts[`excused: ${rule}`]}.`);
+    expect(summary).toContain(`Possible violation of ${rule}: ${facts[`excused: ${rule}`]}.`);
     expect(facts[`not checked: ${rule}`]).toMatch(/^needs /);
     expect(facts).not.toHaveProperty(`checked ${rule}`);
   });
@@ -156,6 +202,22 @@ describe('raftPartial and restarts', () => {
   it.for(Object.entries(LEGAL))('allows %s', ([, lines]) => {
     const { verdict, caveat, summary } = judge(lines);
     expect({ verdict, caveat }, summary).toEqual({ verdict: 'valid', caveat: undefined });
+  });
+
+  it('says in its first sentence that a commit index is beyond the log', () => {
+    expect(judge([follower({ lastIndex: 3, commitIndex: 4 })]).summary).toContain(
+      '(FollowerCommit): b had the commit index 4, beyond the end of its log at index 3 (its event 1).',
+    );
+  });
+
+  it('finds a sole voter that has lost an entry which it committed before its sync', () => {
+    const alone = [leader({ lastIndex: 5, commitIndex: 4 }), leader(settled), at('a', 'InitState')];
+    expect(brokenRules(judgePartial([...alone, leader({ term: 3, lastIndex: 4 })]))).toEqual(['LeaderCompleteness']);
+  });
+
+  it('allows applied entries beyond the commit index, if they are those of an installed snapshot', () => {
+    const installed = [at('b', 'InstallSnapshot', { index: 4 }), follower({ commitIndex: 2, applied: 4 })];
+    expect(judge(installed).verdict).toBe('valid');
   });
 
   it('holds a node to its disk again after it has joined', () => {
