@@ -14,15 +14,17 @@ export class Owner {
     readonly onAsync?: () => void,
   ) {}
 
-  /** From the first call on, all promises of this thread are slower. */
+  /** With `onAsync`, all promises of this thread are slower from the first call on. */
   run<T>(call: () => T): T {
     if (!isListening) listen();
+    if (!isFollowing && this.onAsync) followCallbacks();
     return owners.run(this, call);
   }
 }
 
 const owners = new AsyncLocalStorage<Owner>();
 let isListening = false;
+let isFollowing = false;
 
 /** Node's names for callbacks that it calls once. */
 const CALLBACKS = new Set(['Timeout', 'Immediate', 'TickObject', 'Microtask', 'FSREQCALLBACK', 'FSREQPROMISE']);
@@ -37,7 +39,6 @@ export function ownerOfError(): Owner | undefined {
 
 function listen(): void {
   isListening = true;
-  followCallbacks();
   for (const event of ['unhandledRejection', 'uncaughtException']) {
     const deliver = (error: unknown): void => {
       const owner = event === 'unhandledRejection' ? owners.getStore() : ownerOfError();
@@ -56,6 +57,7 @@ function listen(): void {
 }
 
 function followCallbacks(): void {
+  isFollowing = true;
   const pending = new Map<number, { readonly owner: Owner; readonly type: string }>();
   createHook({
     init(id, type) {
