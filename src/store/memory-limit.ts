@@ -1,4 +1,4 @@
-import { getHeapStatistics } from 'node:v8';
+import { getHeapSpaceStatistics, getHeapStatistics } from 'node:v8';
 import { AssayError } from '../kernel/errors.js';
 
 /** Share of Node's heap that may be in use while a file is read. The rest is for the verdict. */
@@ -13,7 +13,11 @@ const YOUNG = 48 * 2 ** 20;
  */
 export function checkMemory(file: string): void {
   const { used_heap_size: used, heap_size_limit: limit } = getHeapStatistics();
-  if (used < SHARE * (limit - YOUNG) || limit < 3 * YOUNG) return;
+  const most = SHARE * (limit - YOUNG);
+  if (used < most || most <= 0) return;
+  // New objects have room of their own. In a small heap, they are much of what is used.
+  const young = getHeapSpaceStatistics().find(({ space_name: name }) => name === 'new_space')?.space_used_size ?? 0;
+  if (used - young < most) return;
   const megabytes = Math.round((limit - YOUNG) / 2 ** 20);
   throw new AssayError(
     'bad-file',

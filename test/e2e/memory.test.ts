@@ -33,3 +33,20 @@ describe('assay check with a small heap', () => {
     expect(exitCode).toBe(2);
   });
 });
+
+describe('assay spec trace with a small heap', () => {
+  it('refuses a trace that does not fit, and names the way out', async () => {
+    const folder = temporaryFolder();
+    // The checker remembers the term and the digest of every applied entry.
+    const entries = Array.from({ length: 1000 }, () => ({ term: 1, digest: 7 }));
+    const lines = Array.from({ length: 600 }, (_, at) =>
+      JSON.stringify({ kind: 'trace', node: 'a', name: 'Apply', from: 1000 * at + 1, entries }),
+    );
+    writeFileSync(join(folder, 'trace.ndjson'), lines.join('\n'));
+    const { exitCode, stderr } = await assay(folder, ['spec', 'trace', 'trace.ndjson'], {
+      NODE_OPTIONS: '--max-old-space-size=64',
+    });
+    expect(stderr).toContain('trace.ndjson is too large for the 64 MB of memory that Node may use');
+    expect(exitCode).toBe(254);
+  });
+});

@@ -1,4 +1,5 @@
 import type { NodeId } from '../../../kernel/ids.js';
+import { ByIndex } from '../safety/by-index.js';
 
 interface Election {
   readonly node: NodeId;
@@ -18,11 +19,13 @@ export class Cluster {
   /** The highest index that a node had committed in each term, by term. */
   readonly commits = new Map<number, { readonly index: number; readonly node: NodeId }>();
   /** Terms of committed entries, by index. */
-  readonly committedTerm = new Map<number, { readonly term: number; readonly node: NodeId }>();
-  /** Digest of each entry, and the first node that had it, by index and term. */
-  readonly digests = new Map<string, { readonly digest: number; readonly node: NodeId }>();
+  readonly committedTerm = new ByIndex<{ readonly term: number; readonly node: NodeId }>();
+  /** The entries of different terms at each index, each with the first node that had it. */
+  readonly digests = new ByIndex<
+    readonly { readonly term: number; readonly digest: number; readonly node: NodeId }[]
+  >();
   /** Term and digest of each applied entry, with the first node that recorded them, by index. */
-  readonly applied = { term: new Map<number, Applied>(), digest: new Map<number, Applied>() };
+  readonly applied = { term: new ByIndex<Applied>(), digest: new ByIndex<Applied>() };
   /** Candidates that received a vote, by voter and term. */
   readonly votes = new Map<string, NodeId>();
 

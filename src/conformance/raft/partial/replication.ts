@@ -518,10 +518,10 @@ export function noteEntries(
   entries.forEach(({ term, digest }, place) => {
     if (term === undefined || digest === undefined) return;
     const index = from + place;
-    const key = `${index} ${term}`;
-    const known = context.cluster.digests.get(key);
+    const others = context.cluster.digests.get(index) ?? [];
+    const known = others.find((other) => other.term === term);
     if (known === undefined) {
-      context.cluster.digests.set(key, { digest, node: node.id });
+      context.cluster.digests.set(index, others.concat({ term, digest, node: node.id }));
       return;
     }
     context.findings.checked(PARTIAL_RULES.logMatching);
