@@ -215,13 +215,14 @@ function grown({ log, term: own }: PossibleState, from: number, entries: Entries
 /** The node records the last index of its log. */
 export function endsAt(context: PartialContext, node: PartialNode, event: PartialTraceEvent, index: number): void {
   const leading = node.states.every(leadsOnly);
+  const before = Math.min(...node.states.map(({ log }) => log.lastIndex.from));
   take(context, node, event, {
     rule: leading ? PARTIAL_RULES.clientRequest : PARTIAL_RULES.accept,
     isChecked: node.states.some(
       ({ log, commit }) => log.lastIndex.to !== Number.POSITIVE_INFINITY || log.lastIndex.from + commit.from > 0,
     ),
     shows: 'log',
-    did: `had a log to index ${index}`,
+    did: index < before ? `had a log that shrank from index ${before} to ${index}` : `had a log to index ${index}`,
     to: (state) => {
       const { log } = state;
       const ending = log.endingAt(index);

@@ -210,6 +210,12 @@ describe('raftPartial and restarts', () => {
     );
   });
 
+  it("says in its first sentence that a leader's log shrank", () => {
+    expect(judge([leader({ lastIndex: 8 }), leader({ lastIndex: 7 })]).summary).toContain(
+      '(ClientRequest): a had a log that shrank from index 8 to 7 (its event 3).',
+    );
+  });
+
   it('finds a sole voter that has lost an entry which it committed before its sync', () => {
     const alone = [leader({ lastIndex: 5, commitIndex: 4 }), leader(settled), at('a', 'InitState')];
     expect(brokenRules(judgePartial([...alone, leader({ term: 3, lastIndex: 4 })]))).toEqual(['LeaderCompleteness']);
