@@ -1,3 +1,4 @@
+import { sizeInPlaceOf } from '../data-size.js';
 import type { ProtocolTrace } from '../protocols.js';
 import type { PlacedEntryRef } from './steps.js';
 
@@ -37,7 +38,7 @@ function shortMessage(message: unknown): object | undefined {
   };
   if (!('snapshot' in message) || message.snapshot === null) return short;
   const { index, data } = message.snapshot as { readonly index: number; readonly data: string };
-  return { ...short, snapshot: { index, data: `${data.length} characters` } };
+  return { ...short, snapshot: { index, data: sizeInPlaceOf(data) } };
 }
 
 function refOf({ index, term, digest, touches, conflicts }: PlacedEntryRef): PlacedEntryRef {

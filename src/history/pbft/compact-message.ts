@@ -1,3 +1,5 @@
+import { sizeInPlaceOf } from '../data-size.js';
+
 /** The fields of a PBFT message. The exact types of the protocol are not needed here. */
 type Fields = Readonly<Record<string, unknown>>;
 
@@ -32,7 +34,7 @@ function compactFields(message: object): object {
       return { ...fields, proof: authorsOf(fields.proof, fields) };
     case 'StateChunk': {
       const { data } = fields;
-      const size = typeof data === 'string' && !/^\d+ characters$/.test(data) ? `${data.length} characters` : data;
+      const size = typeof data === 'string' ? sizeInPlaceOf(data) : data;
       return { ...fields, proof: authorsOf(fields.proof, fields), data: size };
     }
     case 'ViewChange':

@@ -1,3 +1,4 @@
+import { sizeInPlaceOf } from '../data-size.js';
 import type { ProtocolTrace, TraceStep } from '../protocols.js';
 import type { EntryRef } from './steps.js';
 
@@ -37,7 +38,7 @@ function shortenMessage(step: Extract<TraceStep, { readonly message: unknown }>)
     return { ...step, message: { ...message, entries: (message.entries as EntryRef[]).map(refOf) } };
   }
   if (message.type === 'InstallSnapshot' && 'data' in message && typeof message.data === 'string') {
-    return { ...step, message: { ...message, data: `${message.data.length} characters` } };
+    return { ...step, message: { ...message, data: sizeInPlaceOf(message.data) } };
   }
   return undefined;
 }

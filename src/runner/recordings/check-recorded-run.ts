@@ -1,6 +1,5 @@
 import { existsSync } from 'node:fs';
 import { dirname, join } from 'node:path';
-import { availability } from '../../checkers/availability.js';
 import { checkEvents } from '../../checkers/check-events.js';
 import { CRASHES, causesFirst, crashes } from '../../checkers/crashes.js';
 import { type Checker, type CheckResult, worstVerdict } from '../../contracts/checker.js';
@@ -12,6 +11,7 @@ import { Random } from '../../kernel/random.js';
 import { readEvents } from '../../store/event-reader.js';
 import { recordedFile } from '../../store/recorded-file.js';
 import { RunFolder, TRACE_FILE } from '../../store/results.js';
+import { availabilityChecker } from '../availability-checker.js';
 import { checkServerLogs } from '../check-server-logs.js';
 import { type Catalogue, find } from '../plugins/catalogue.js';
 import { catalogueForJudging } from '../plugins/namesakes.js';
@@ -130,7 +130,7 @@ async function checkersOfRun(
       checks.some(({ checker }) => checker === name),
     ),
     // An interrupted run had no recovery phase in which the cluster could have served again.
-    ...(finished && !error ? [availability({ recoveryMs: options.recoveryMs })] : []),
+    ...(finished && !error ? [availabilityChecker(system, systemOptions, options)] : []),
   ];
   return { checkers, usesIsolation };
 }

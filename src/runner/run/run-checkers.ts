@@ -1,12 +1,12 @@
-import { availability } from '../../checkers/availability.js';
 import { CatchUp } from '../../checkers/catch-up.js';
 import { crashes } from '../../checkers/crashes.js';
 import { evidence } from '../../checkers/evidence/evidence.js';
 import { isolationOf, promiseOf } from '../../contracts/system.js';
 import type { WorkloadRun } from '../../contracts/workload.js';
 import { AssayError, messageOf } from '../../kernel/errors.js';
-import { majority, nodeIds } from '../../kernel/ids.js';
+import { nodeIds } from '../../kernel/ids.js';
 import type { Random } from '../../kernel/random.js';
+import { availabilityChecker } from '../availability-checker.js';
 import { statusCheckers } from '../status-checkers.js';
 import { IsolatedChecker } from './isolated-checker.js';
 import { hasSteadyClocks, type RunPlan } from './plan-run.js';
@@ -53,14 +53,7 @@ export function createWorkloadAndCheckers(
     ...traceCheckers,
     crashes(),
     ...statusCheckers(system, systemOptions, options),
-    availability({
-      recoveryMs: options.recoveryMs,
-      cluster: {
-        nodes: nodeIds(options.nodes),
-        quorum: system.steadiness?.(systemOptions, options.nodes)?.quorum ?? majority(options.nodes),
-        outsidersStayDown: system.returnsEmpty === true,
-      },
-    }),
+    availabilityChecker(system, systemOptions, options),
     evidence({
       nemeses: nemeses.map(({ nemesis, kinds }) => ({ name: nemesis.name, kinds })),
       leftOut,

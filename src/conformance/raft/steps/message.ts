@@ -57,12 +57,6 @@ export function wholeMessage(type: string, content: RaftMessageView): TracedMess
   return content as TracedMessage;
 }
 
-/** Length of a snapshot's piece. A trace file has only this number instead of the data (history/trace-codec.ts). */
-export function dataLength({ data }: InstallSnapshot): number {
-  const written = /^(\d+) characters$/.exec(data);
-  return written ? Number(written[1]) : data.length;
-}
-
 /** "AppendEntries of term 3 after index 7 of term 2 with 1 entry". */
 export function describeMessage(message: TracedMessage): string {
   const of = `${message.type} of term ${message.term}`;

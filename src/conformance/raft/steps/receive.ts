@@ -1,4 +1,5 @@
 import type { InstallSnapshot, RequestVote } from '../../../consensus/raft/messages.js';
+import { sizeOfData } from '../../../history/data-size.js';
 import { acknowledgedIndex, isUpToDate } from '../message.js';
 import type { Coverage } from '../reach/coverage.js';
 import {
@@ -14,13 +15,7 @@ import {
 } from '../reach/receipts.js';
 import type { Answers } from './answers.js';
 import type { StepContext } from './context.js';
-import {
-  dataLength,
-  type TracedAnswer,
-  type TracedAppendEntries,
-  type TracedMessage,
-  type TracedSnapshot,
-} from './message.js';
+import type { TracedAnswer, TracedAppendEntries, TracedMessage, TracedSnapshot } from './message.js';
 import type { StepNode } from './node.js';
 
 type Times = Coverage['times'];
@@ -149,7 +144,7 @@ function receiveEntries(times: Times, node: StepNode, message: TracedAppendEntri
 function receiveSnapshot(times: Times, node: StepNode, message: TracedSnapshot, owed: Answers): void {
   const { expected } = node;
   const { lastIncludedIndex: index, lastIncludedTerm: term, term: leaderTerm, offset, done } = message;
-  const length = dataLength(message);
+  const length = sizeOfData(message.data);
   if (index <= node.commitIndex) {
     // The node has committed all that the snapshot covers, and its state machine never goes back.
     times.snapshotOld++;

@@ -7,12 +7,8 @@ import {
   viewMessage,
 } from '../../../../../src/conformance/raft/message.js';
 import { describeStep } from '../../../../../src/conformance/raft/steps/describe-step.js';
-import {
-  dataLength,
-  describeMessage,
-  readMessage,
-  type TracedMessage,
-} from '../../../../../src/conformance/raft/steps/message.js';
+import { describeMessage, readMessage, type TracedMessage } from '../../../../../src/conformance/raft/steps/message.js';
+import { sizeOfData } from '../../../../../src/history/data-size.js';
 import { accepts, answersVote, asksVote, E1, entriesAfter, installed, rejects, snapshot } from '../judge-steps.js';
 
 const WHOLE = {
@@ -52,11 +48,10 @@ describe('a message of a trace', () => {
   });
 
   it('with a piece of a snapshot has its length, even if the trace file has only that number', () => {
-    const lengthOf = (data: string) => dataLength({ ...snapshot(1, 2, 1), type: 'InstallSnapshot', data });
-    expect(lengthOf('state')).toBe(5);
-    expect(lengthOf('120 characters')).toBe(120);
-    expect(lengthOf('of 120 characters')).toBe(17);
-    expect(lengthOf('120 characters, and more')).toBe(24);
+    expect(sizeOfData('state')).toBe(5);
+    expect(sizeOfData('120 characters')).toBe(120);
+    expect(sizeOfData('of 120 characters')).toBe(17);
+    expect(sizeOfData('120 characters, and more')).toBe(24);
   });
 
   it.each([
