@@ -11,6 +11,7 @@ import { Random } from '../../kernel/random.js';
 import { readEvents } from '../../store/event-reader.js';
 import { recordedFile } from '../../store/recorded-file.js';
 import { RunFolder, TRACE_FILE } from '../../store/results.js';
+import type { RunRecord } from '../../store/run-record.js';
 import { availabilityChecker } from '../availability-checker.js';
 import { checkServerLogs } from '../check-server-logs.js';
 import { type Catalogue, find } from '../plugins/catalogue.js';
@@ -37,9 +38,9 @@ export async function checkRecordedRun(
 ): Promise<CheckedHistory> {
   const folder = dirname(historyFile);
   const notes: string[] = [];
-  const run = new RunFolder(folder);
-  const catalogue = await catalogueForJudging(await run.readRecord(), all);
-  const { checkers, usesIsolation } = await checkersOfRun(run, catalogue, isolation);
+  const record = await new RunFolder(folder).readRecord();
+  const catalogue = await catalogueForJudging(record, all);
+  const { checkers, usesIsolation } = checkersOfRun(record, catalogue, isolation);
   if (isolation && !usesIsolation) notes.push(noEffect('--isolation', "the run's workload has no isolation level"));
   const traceFile = recordedFile(join(folder, TRACE_FILE));
   const hasTrace = existsSync(traceFile);
@@ -61,45 +62,41 @@ export async function checkRecordedRun(
   }
   const judging = hasTrace ? checkers : checkers.filter((checker) => checker.reads === 'history');
   const checks = await checkEvents(recorded(), judging, budgetMs);
-  if (!hasTrace) checks.push(...(await violationsInTrace(run, checkers)));
-  const fromLogs = await checkLogsOfRun(run, catalogue);
+  if (!hasTrace) checks.push(...violationsInTrace(record, checkers));
+  const fromLogs = checkLogsOfRun(folder, record, catalogue);
   if (fromLogs) checks.push(fromLogs);
-  notes.push(...(await notJudgedAgain(run, checks)));
+  notes.push(...notJudgedAgain(record, checks));
   const verdict = worstVerdict(checks.map((check) => check.verdict));
   return { file: historyFile, verdict, format: 'assay', checks: causesFirst(checks), operations, notes };
 }
 
-async function notJudgedAgain(folder: RunFolder, judged: readonly CheckResult[]): Promise<string[]> {
-  const { checks } = await folder.readRecord();
+function notJudgedAgain({ checks }: RunRecord, judged: readonly CheckResult[]): string[] {
   const others = checks.filter(({ checker }) => !judged.some((check) => check.checker === checker));
   if (others.length === 0) return [];
   return [`not judged again: ${others.map(({ checker, verdict }) => `${checker} (${verdict} in the run)`).join(', ')}`];
 }
 
 /** The violations that the run's checkers found in its trace. They remain violations after the trace was deleted. */
-async function violationsInTrace(folder: RunFolder, checkers: readonly Checker[]): Promise<readonly CheckResult[]> {
+function violationsInTrace({ checks }: RunRecord, checkers: readonly Checker[]): readonly CheckResult[] {
   const ofTrace = checkers.filter((checker) => checker.reads === 'trace').map(({ name }) => name);
-  const { checks } = await folder.readRecord();
   return checks.filter(
     ({ checker, verdict }) => verdict === 'invalid' && ofTrace.includes(checker),
   ) as readonly CheckResult[];
 }
 
-async function checkLogsOfRun(folder: RunFolder, catalogue: Catalogue): Promise<CheckResult | undefined> {
-  const record = await folder.readRecord();
+function checkLogsOfRun(folder: string, record: RunRecord, catalogue: Catalogue): CheckResult | undefined {
   const system = find('system', record.options.system, catalogue.systems);
   const systemOptions = parseOptions(`system ${system.name}`, system.options, record.options.systemOptions);
   const nodes = nodeIds(record.options.nodes);
-  const logs = recordedLogs(folder.path, record, nodes);
-  return checkServerLogs({ system, systemOptions, nodes, logs, files: recordedDataFiles(folder.path, nodes) });
+  const logs = recordedLogs(folder, record, nodes);
+  return checkServerLogs({ system, systemOptions, nodes, logs, files: recordedDataFiles(folder, nodes) });
 }
 
-async function checkersOfRun(
-  folder: RunFolder,
+function checkersOfRun(
+  { options, checks, finished, error, steadyClocks = false }: RunRecord,
   catalogue: Catalogue,
   isolation: IsolationLevel | undefined,
-): Promise<{ readonly checkers: readonly Checker[]; readonly usesIsolation: boolean }> {
-  const { options, checks, finished, error, steadyClocks = false } = await folder.readRecord();
+): { readonly checkers: readonly Checker[]; readonly usesIsolation: boolean } {
   const workload = find('workload', options.workload, catalogue.workloads);
   const system = find('system', options.system, catalogue.systems);
   const systemOptions = parseOptions(`system ${system.name}`, system.options, options.systemOptions);
