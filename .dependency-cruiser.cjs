@@ -1,3 +1,6 @@
+/** What every folder that performs or judges runs may import. */
+const BASE = ['kernel', 'ports', 'history', 'contracts', 'store', 'verdict'];
+
 /**
  * The folders of src from bottom to top, each with the folders that it may import. `npm run layers` fails on any other
  * import, and prints the name and the comment of the violated rule.
@@ -21,22 +24,14 @@ const MAY_IMPORT = {
   node: ['kernel', 'ports', 'history', 'consensus', 'contracts', 'systems'],
   backends: ['kernel', 'ports', 'history', 'consensus', 'contracts', 'systems', 'node'],
   store: ['kernel', 'ports', 'history', 'contracts'],
-  report: ['kernel', 'ports', 'history', 'contracts', 'store'],
-  runner: [
-    'kernel',
-    'ports',
-    'history',
-    'generator',
-    'parallel-checker',
-    'typescript',
-    'checkers',
-    'conformance',
-    'contracts',
-    'systems',
-    'backends',
-    'store',
-    'report',
-  ],
+  verdict: ['kernel', 'ports', 'history', 'contracts', 'store'],
+  report: ['kernel', 'ports', 'history', 'contracts', 'store', 'verdict'],
+  catalogue: [...BASE, 'typescript', 'checkers', 'backends'],
+  run: [...BASE, 'generator', 'parallel-checker', 'checkers', 'conformance', 'backends', 'report', 'catalogue'],
+  recordings: [...BASE, 'parallel-checker', 'checkers', 'conformance', 'backends', 'catalogue', 'run'],
+  shrink: [...BASE, 'report', 'catalogue', 'run'],
+  certificate: [...BASE, 'report', 'catalogue', 'run', 'recordings'],
+  campaign: [...BASE, 'backends', 'report', 'catalogue', 'run', 'shrink', 'certificate'],
 };
 
 const PURE = [

@@ -1,17 +1,17 @@
 import { readdirSync, readFileSync, writeFileSync } from 'node:fs';
 import { basename } from 'node:path';
 import { pathToFileURL } from 'node:url';
+import { RAREST_REQUIRED } from '../src/campaign/strategies/matrix/profile-requirements.js';
+import { PROFILES } from '../src/campaign/strategies/matrix/profiles.js';
+import { loadCatalogue } from '../src/catalogue/catalogue.js';
 import { describeOptions, formatOption, formatValue } from '../src/cli/describe-options.js';
 import { CLASSES } from '../src/conformance/raft/reach/coverage.js';
 import type { KillHint, Mutant, StepVerdict } from '../src/consensus/mutants/mutant.js';
 import type { CoverageClass } from '../src/contracts/coverage.js';
 import type { OptionsSchema } from '../src/contracts/options.js';
 import { FORMATS } from '../src/history/importers/formats.js';
-import { RAREST_REQUIRED } from '../src/runner/certification/profile-requirements.js';
-import { PROFILES } from '../src/runner/certification/profiles.js';
-import { loadCatalogue } from '../src/runner/plugins/catalogue.js';
-import { MODELS } from '../src/runner/recordings/check-history.js';
-import { flagName } from '../src/runner/replay-command.js';
+import { MODELS } from '../src/recordings/check-history.js';
+import { flagName } from '../src/run/replay-command.js';
 
 const TOP = new URL('../', import.meta.url);
 

@@ -10,14 +10,15 @@
  * console.log((await check('history.edn')).verdict);
  * ```
  */
+
+export { type CertifyEnvironment, type CertifyOptions, certify } from './campaign/strategies/matrix/certify.js';
+export { type Catalogue, loadCatalogue } from './catalogue/catalogue.js';
 export { AssayError, type ErrorCode } from './kernel/errors.js';
 export { check, run } from './library.js';
-export { type CertifyEnvironment, type CertifyOptions, certify } from './runner/certification/certify.js';
-export { type Catalogue, loadCatalogue } from './runner/plugins/catalogue.js';
-export { type CheckedHistory, checkFile } from './runner/recordings/check-history.js';
-export { RUN_DEFAULTS, runOptions } from './runner/run/defaults.js';
-export { executeRun, type RunEnvironment } from './runner/run/execute-run.js';
-export type { Progress } from './runner/run/progress.js';
+export { type CheckedHistory, checkFile } from './recordings/check-history.js';
+export { RUN_DEFAULTS, runOptions } from './run/defaults.js';
+export { executeRun, type RunEnvironment } from './run/execute-run.js';
+export type { Progress } from './run/progress.js';
 export type { CampaignRecord } from './store/campaign-record.js';
 export { ResultsStore, RunFolder } from './store/results.js';
 export type { RunOptions, RunRecord } from './store/run-record.js';

@@ -1,7 +1,7 @@
-import { type Catalogue, loadCatalogue } from './runner/plugins/catalogue.js';
-import { type CheckedHistory, type CheckOptions, checkFile } from './runner/recordings/check-history.js';
-import { RUN_DEFAULTS, runOptions } from './runner/run/defaults.js';
-import { executeRun, type RunEnvironment } from './runner/run/execute-run.js';
+import { type Catalogue, loadCatalogue } from './catalogue/catalogue.js';
+import { type CheckedHistory, type CheckOptions, checkFile } from './recordings/check-history.js';
+import { RUN_DEFAULTS, runOptions } from './run/defaults.js';
+import { executeRun, type RunEnvironment } from './run/execute-run.js';
 import type { RunRecord } from './store/run-record.js';
 
 /**

@@ -1,5 +1,6 @@
 import type { DataFile } from '../contracts/server-logs.js';
 import type { Abilities, System } from '../contracts/system.js';
+import type { BackendTraits } from '../contracts/traits.js';
 import type { OptionValues } from '../contracts/upgrades.js';
 import type { CrashEvent, NodeStatus } from '../history/events.js';
 import type { TraceEvent } from '../history/trace.js';
@@ -98,6 +99,7 @@ export interface Cluster extends AsyncDisposable {
 
 export interface Backend {
   readonly name: string;
+  readonly traits: BackendTraits;
   /**
    * The faults that it can inject into this system. The runner rejects a run that asks for others.
    *

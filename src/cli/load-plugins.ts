@@ -1,7 +1,7 @@
 import { relative } from 'node:path';
-import { type Catalogue, find, loadCatalogue } from '../runner/plugins/catalogue.js';
-import { usersPluginsOf } from '../runner/plugins/namesakes.js';
-import { fileOf } from '../runner/plugins/plugin-files.js';
+import { type Catalogue, find, loadCatalogue } from '../catalogue/catalogue.js';
+import { usersPluginsOf } from '../catalogue/namesakes.js';
+import { fileOf } from '../catalogue/plugin-files.js';
 import type { Session } from './session.js';
 
 /**

@@ -1,6 +1,6 @@
+import type { Catalogue } from '../catalogue/catalogue.js';
 import { count } from '../kernel/count.js';
-import type { Catalogue } from '../runner/plugins/catalogue.js';
-import { executeRun } from '../runner/run/execute-run.js';
+import { executeRun } from '../run/execute-run.js';
 import type { ResultsStore } from '../store/results.js';
 import type { RunOptions, RunRecord } from '../store/run-record.js';
 import { exitCodeOfRun } from './exit-codes.js';

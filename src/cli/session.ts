@@ -1,6 +1,6 @@
 import pc from 'picocolors';
+import { asPluginError, withPluginStack } from '../catalogue/plugin-stack.js';
 import { AssayError } from '../kernel/errors.js';
-import { asPluginError, withPluginStack } from '../runner/plugins/plugin-stack.js';
 import { EXIT, type ExitCode, exitCodeOfError } from './exit-codes.js';
 
 /**

@@ -12,6 +12,13 @@ export type Verdict = 'valid' | 'invalid' | 'unknown';
  */
 export type Caveat = 'not-judged' | 'warning';
 
+/**
+ * Why a check is unknown. `thin-evidence`: the run tested too little. `undecided`: the checker could not decide. `node-not-back`: a node
+ * was not in service after its fault was healed. `probe-failed`: nothing confirmed a fault or its end. `harness`: Assay or a plugin failed.
+ */
+export const DOUBT_REASONS = ['thin-evidence', 'undecided', 'node-not-back', 'probe-failed', 'harness'] as const;
+export type DoubtReason = (typeof DOUBT_REASONS)[number];
+
 /** The result of one checker for one run. */
 export interface CheckResult {
   /** The checker's name: `linearizability`, `raft-safety`, `availability`, … */
@@ -19,6 +26,8 @@ export interface CheckResult {
   readonly verdict: Verdict;
   /** Only with the verdict `valid`. It changes the check's mark, and neither the run's verdict nor the exit code. */
   readonly caveat?: Caveat;
+  /** Only with the verdict `unknown`. Default: `undecided`. A campaign may repeat a run whose evidence is thin. */
+  readonly reason?: DoubtReason;
   /** One sentence, shown in the run's summary: "Not linearizable: process 3 read k2 = 10, but …". */
   readonly summary: string;
   /** Violations, worst first. Empty unless the verdict is `invalid`. */

@@ -1,6 +1,6 @@
 import type { RunRecord } from '../store/run-record.js';
+import { findingsOf } from '../verdict/findings.js';
 import { scenarioOf } from './describe-run.js';
-import { findingsOf } from './findings.js';
 import { html } from './page/markup.js';
 import { renderPage } from './page/shell.js';
 import { VERDICT_WORDS } from './page/verdict-badge.js';

@@ -1,9 +1,9 @@
 import { count } from '../kernel/count.js';
 import type { CampaignRecord } from '../store/campaign-record.js';
 import type { RunRecord } from '../store/run-record.js';
+import { type Mark, markOf } from '../verdict/marks.js';
+import { restsOnStatusAlone, STATUS_ALONE } from '../verdict/status-alone.js';
 import { describeBehaviour, describePeriod } from './describe-traitors.js';
-import { type Mark, markOf } from './marks.js';
-import { restsOnStatusAlone, STATUS_ALONE } from './status-alone.js';
 import { type RareOptions, testNameOf } from './test-name.js';
 
 interface Suite {

@@ -1,12 +1,12 @@
 import pc from 'picocolors';
 import { count } from '../kernel/count.js';
 import type { RunRecord } from '../store/run-record.js';
+import { describeError, findingsOf, leadOf } from '../verdict/findings.js';
+import { type Mark, markOf } from '../verdict/marks.js';
 import { describeBugEffects } from './describe-bug-effects.js';
 import { describeSetting } from './describe-run.js';
 import { describeTraitors } from './describe-traitors.js';
-import { describeError, findingsOf, leadOf } from './findings.js';
 import { headFigures } from './head-figures.js';
-import { type Mark, markOf } from './marks.js';
 
 export interface TerminalStyle {
   /** Whether to use colours. Default: true if the output is a terminal that shows them. */

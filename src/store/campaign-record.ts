@@ -1,6 +1,9 @@
 import { z } from 'zod';
+import { DOUBT_REASONS } from '../contracts/checker.js';
 import { FAULT_KINDS } from '../ports/faults.js';
 import { checkResultSchema, nodeWordsSchema, reachedSchema, runOptionsSchema, runRecordSchema } from './run-record.js';
+import { failureSchema } from './schedule.js';
+import { explorationStateSchema, huntStateSchema, proofStateSchema, searchSchema } from './strategy-states.js';
 import { usersPluginsSchema } from './users-plugins.js';
 
 /** The files of a campaign's folder. */
@@ -10,6 +13,44 @@ export const CAMPAIGN_FILES = { json: 'campaign.json', html: 'campaign.html', ju
 export const PROFILES = ['quick', 'standard', 'thorough'] as const;
 
 const verdictSchema = z.enum(['valid', 'invalid', 'unknown']);
+
+/** Why a campaign counts a run as unknown. `excused`: its service was slow, under more load than the system may be made for. */
+export const REASONS = [...DOUBT_REASONS, 'excused'] as const;
+
+const doubtSchema = z.object({ reason: z.enum(REASONS), checker: z.string().optional(), summary: z.string() });
+
+/** Runs that ended in the same way. */
+const countSchema = z.object({
+  verdict: verdictSchema,
+  /**
+   * `required`: the campaign is valid only if these runs are. `drawn`: a random sample, of which some may be inconclusive.
+   * `replaced`: another run has taken the place of each.
+   */
+  role: z.enum(['required', 'drawn', 'replaced']),
+  runs: z.number().int().positive(),
+  /** Of unknown runs: why, which checker said so, the first of them, and those that have folders. */
+  reason: doubtSchema.shape.reason.optional(),
+  checker: z.string().optional(),
+  first: z.object({ title: z.string(), summary: z.string(), replay: z.string().optional() }).optional(),
+  runIds: z.array(z.string()).optional(),
+});
+
+/** A failure that a hunt or an exploration found. */
+export const foundFailureSchema = failureSchema.extend({
+  /** What happened, in one or two sentences. */
+  headline: z.string(),
+  /** Number of runs that ended with it. */
+  runs: z.number().int().positive(),
+  /** Number of the first of them, and the time that the search had taken by then. */
+  firstRun: z.number().int().nonnegative(),
+  afterMs: z.number(),
+  /** Whether the first run showed it again with the same seed. Absent if that was not tried. */
+  reproduced: z.boolean().optional(),
+  /** The smallest run with this failure that was found. */
+  smallest: z.object({ options: runOptionsSchema, runId: z.string().optional(), replay: z.string() }).optional(),
+  /** That run as a schedule, shrunk further, and what happens in it. If no schedule repeats the failure, the run itself. */
+  story: z.object({ runId: z.string(), replay: z.string(), events: z.array(z.string()) }).optional(),
+});
 
 /** What a campaign records of each run. The run's own folder has the rest. */
 const campaignRunSchema = z.object({
@@ -26,6 +67,10 @@ const campaignRunSchema = z.object({
   headline: z.string(),
   /** The broken rule or other kind of anomaly that came first; for an unknown verdict, what left it open. */
   cause: z.string().optional(),
+  /** Of an invalid run, and of an unknown one. Absent in records of older versions. */
+  failure: failureSchema.optional(),
+  doubt: doubtSchema.optional(),
+  reproduced: runRecordSchema.shape.reproduced,
   checks: z.array(
     z.object({
       checker: z.string(),
@@ -50,14 +95,14 @@ const campaignRunSchema = z.object({
   judgesService: z.boolean().optional(),
 });
 
-/** A varied run that found nothing. It has no folder, and its verdict is not part of the campaign's. */
+/** A varied run that found nothing. It has no folder. */
 const variedRunSchema = z.object({
   title: z.string(),
   verdict: z.enum(['valid', 'unknown']),
   options: runOptionsSchema,
   judgesService: campaignRunSchema.shape.judgesService,
-  /** Set if the run is inconclusive for another reason than too little evidence. */
-  doubt: z.object({ checker: z.string(), summary: z.string(), replay: z.string() }).optional(),
+  /** Records of older versions have no reason, and no doubt for thin evidence. */
+  doubt: doubtSchema.partial({ reason: true }).extend({ replay: z.string() }).optional(),
 });
 
 /** Options of the clients that varied runs draw, unless the user chose them. */
@@ -116,8 +161,8 @@ const reachSchema = z.object({
 const evidenceSchema = z.object({ verdict: verdictSchema, summary: z.string(), wayOut: z.string().optional() });
 
 /**
- * `results/<id>/campaign.json`: a certification, or another set of runs with a common verdict. It is written after
- * every run, with `finished: false` until the last, so that a stopped campaign is recognizable.
+ * `results/<id>/campaign.json`: a certification, a hunt, an exploration or the proof of a fix. It is written again and
+ * again, with `finished: false` until the last, so that a stopped campaign is recognizable.
  */
 export const campaignRecordSchema = z.object({
   format: z.literal(1),
@@ -125,6 +170,7 @@ export const campaignRecordSchema = z.object({
   system: z.string(),
   words: nodeWordsSchema.optional(),
   backends: z.array(z.string()),
+  /** That of a certification, or `hunt`, `explore` or `prove-fix`. */
   profile: z.string(),
   seed: z.number().int().nonnegative(),
   /** ISO time of the start. */
@@ -135,8 +181,12 @@ export const campaignRecordSchema = z.object({
   wallMs: z.number(),
   /** The worst verdict among the runs and the evidence. */
   verdict: verdictSchema,
+  /** Every run that was made. Absent in records of older versions. */
+  tally: z.array(countSchema).optional(),
+  /** The runs with a folder. A hunt and an exploration make too many to list: they have `tally` and `failures` instead. */
   runs: z.array(campaignRunSchema),
-  /** Runs in real time that found nothing and tested too little. A repetition has taken the place of each in `runs`. */
+  failures: z.array(foundFailureSchema).optional(),
+  /** Runs that found nothing, and tested too little or were not finished. A repetition has taken the place of each in `runs`. */
   replaced: z.array(campaignRunSchema).optional(),
   /** Varied runs that failed are in `runs` instead. */
   varied: z.array(variedRunSchema).optional(),
@@ -148,8 +198,12 @@ export const campaignRecordSchema = z.object({
   since: z
     .object({ id: z.string(), new: z.array(z.string()), still: z.array(z.string()), gone: z.array(z.string()) })
     .optional(),
-  /** Absent in records of older versions. */
+  /** The state of the strategy, from which `--resume` and `assay merge` continue. Records of older versions may have none. */
   plan: campaignPlanSchema.optional(),
+  search: searchSchema.optional(),
+  hunt: huntStateSchema.optional(),
+  exploration: explorationStateSchema.optional(),
+  proof: proofStateSchema.optional(),
   /** Only in the record of a shard. */
   shard: shardSchema.optional(),
   /** The limit of `--budget`, and the titles of the runs for which there was no time. */
@@ -170,3 +224,6 @@ export type CampaignPlan = NonNullable<CampaignRecord['plan']>;
 export type VariedRun = z.infer<typeof variedRunSchema>;
 export type LoadOption = (typeof LOAD_OPTIONS)[number];
 export type Shard = NonNullable<CampaignRecord['shard']>;
+export type Doubt = z.infer<typeof doubtSchema>;
+export type Count = z.infer<typeof countSchema>;
+export type FoundFailure = z.infer<typeof foundFailureSchema>;

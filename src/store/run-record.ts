@@ -1,4 +1,5 @@
 import { z } from 'zod';
+import { DOUBT_REASONS } from '../contracts/checker.js';
 import { BEHAVIOURS } from '../ports/traitors.js';
 import { scheduleSchema } from './schedule.js';
 import { usersPluginsSchema } from './users-plugins.js';
@@ -51,6 +52,8 @@ export const checkResultSchema = z.object({
   verdict: verdictSchema,
   /** Why a valid check has no tick: it had nothing to judge, or saw something suspicious. */
   caveat: z.enum(['not-judged', 'warning']).optional(),
+  /** Why the verdict is unknown. Absent: the checker could not decide. */
+  reason: z.enum(DOUBT_REASONS).optional(),
   summary: z.string(),
   anomalies: z.array(anomalySchema).readonly(),
   facts: z.record(z.string(), z.union([z.number(), z.string()])),
@@ -132,6 +135,8 @@ export const runRecordSchema = z.object({
   narrative: z.array(z.string()),
   /** What led to the violation, one event an item. Only of a run whose schedule is to show one. */
   story: z.array(z.string()).optional(),
+  /** Whether the violation occurred again with the same seed. Only of a run that a campaign tried twice. */
+  reproduced: z.boolean().optional(),
   checks: z.array(checkResultSchema),
   /** `shed`: operations that were due while every process was busy, and so were dropped. */
   counts: z.object({

@@ -39,10 +39,13 @@ const scheduledFaultSchema = z
     message: 'must not be before fromUs',
   });
 
+/** Which rule a run broke (`CommitQuorum`, `stale-read`), which checker noticed it, and at which kind of step. */
+export const failureSchema = z.object({ rule: z.string(), checker: z.string(), place: z.string().optional() });
+
 /** Faults and operations at fixed times, which count from the start of the load. It takes the place of a run's nemeses. */
 export const scheduleSchema = z.strictObject({
   /** The violation that the schedule is to show. The run's story ends with it. */
-  shows: z.strictObject({ rule: z.string(), checker: z.string(), place: z.string().optional() }).optional(),
+  shows: failureSchema.strict().optional(),
   faults: z.array(scheduledFaultSchema),
   /**
    * The operations of the load, each by its place among those that the workload draws, from 0. The workload learns that the
@@ -64,14 +67,4 @@ export const scheduleSchema = z.strictObject({
 
 export type Schedule = z.infer<typeof scheduleSchema>;
 export type ScheduledFault = Schedule['faults'][number];
-export type BrokenRule = NonNullable<Schedule['shows']>;
-
-/** Whether the same checker saw the same rule broken, and at the same place if `wanted` has one. */
-export function isSameFailure(wanted: BrokenRule, seen: BrokenRule | undefined): boolean {
-  return wanted.rule === seen?.rule && wanted.checker === seen.checker && (wanted.place ?? seen.place) === seen.place;
-}
-
-/** Only the fields that say which failure it is. */
-export function failureOf({ rule, checker, place }: BrokenRule): BrokenRule {
-  return { rule, checker, ...(place !== undefined && { place }) };
-}
+export type Failure = z.infer<typeof failureSchema>;

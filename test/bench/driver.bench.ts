@@ -12,8 +12,8 @@ import { nodeIds } from '../../src/kernel/ids.js';
 import { Random } from '../../src/kernel/random.js';
 import { type Clock, sleep } from '../../src/ports/clock.js';
 import type { Requests } from '../../src/ports/requests.js';
-import { ClientLoad } from '../../src/runner/run/client-load.js';
-import { Recorder } from '../../src/runner/run/recorder.js';
+import { ClientLoad } from '../../src/run/client-load.js';
+import { Recorder } from '../../src/run/recorder.js';
 import { RunFolder } from '../../src/store/results.js';
 import { noAddress } from '../support/no-address.js';
 

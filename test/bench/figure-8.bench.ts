@@ -1,7 +1,7 @@
+import { explore } from '../../src/campaign/strategies/exact/explore.js';
+import { loadCatalogue } from '../../src/catalogue/catalogue.js';
 import { storyText } from '../../src/report/story/storyteller.js';
-import { explore } from '../../src/runner/explore/explore.js';
-import { loadCatalogue } from '../../src/runner/plugins/catalogue.js';
-import { shrinkSimulated } from '../../src/runner/schedules/shrink-run.js';
+import { shrinkSimulated } from '../../src/shrink/shrink-run.js';
 import { cpuSeconds } from './cpu-seconds.js';
 
 const GOAL_SECONDS = 300;

@@ -1,6 +1,6 @@
-import { performHunted } from '../../src/runner/hunt/hunted-run.js';
-import { loadCatalogue } from '../../src/runner/plugins/catalogue.js';
-import { runOptions } from '../../src/runner/run/defaults.js';
+import { performHunted } from '../../src/campaign/strategies/random/hunted-run.js';
+import { loadCatalogue } from '../../src/catalogue/catalogue.js';
+import { runOptions } from '../../src/run/defaults.js';
 import { cpuSeconds } from './cpu-seconds.js';
 
 /**

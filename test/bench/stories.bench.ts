@@ -1,9 +1,9 @@
+import { RunDrawer } from '../../src/campaign/strategies/random/draw-run.js';
+import { performHunted } from '../../src/campaign/strategies/random/hunted-run.js';
+import { type Catalogue, find, loadCatalogue } from '../../src/catalogue/catalogue.js';
 import { storyText } from '../../src/report/story/storyteller.js';
-import { RunDrawer } from '../../src/runner/hunt/draw-run.js';
-import { performHunted } from '../../src/runner/hunt/hunted-run.js';
-import { type Catalogue, find, loadCatalogue } from '../../src/runner/plugins/catalogue.js';
-import { shrinkSimulated } from '../../src/runner/schedules/shrink-run.js';
-import { performTrial } from '../../src/runner/schedules/trial.js';
+import { performTrial } from '../../src/run/trial.js';
+import { shrinkSimulated } from '../../src/shrink/shrink-run.js';
 import { cpuSeconds } from './cpu-seconds.js';
 
 /** A bug that does not show in so many drawn runs is left out. */

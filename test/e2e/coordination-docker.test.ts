@@ -1,8 +1,8 @@
 import { describe, expect, it } from 'vitest';
+import { loadCatalogue } from '../../src/catalogue/catalogue.js';
 import type { System } from '../../src/contracts/system.js';
-import { loadCatalogue } from '../../src/runner/plugins/catalogue.js';
-import { runOptions } from '../../src/runner/run/defaults.js';
-import { executeRun } from '../../src/runner/run/execute-run.js';
+import { runOptions } from '../../src/run/defaults.js';
+import { executeRun } from '../../src/run/execute-run.js';
 import etcd from '../../src/systems/etcd.js';
 import { type AnswerProxy, PLANTED_BUGS } from '../support/coordination/planted-bugs.js';
 import { lacksDocker } from '../support/requirements.js';

@@ -1,5 +1,5 @@
 import { describe, expect, it } from 'vitest';
-import { huntRecordSchema } from '../../src/runner/hunt/hunt-record.js';
+import { huntRecordSchema } from '../../src/campaign/strategies/random/hunt-record.js';
 import { assay, temporaryFolder } from '../support/program.js';
 import { lacksDocker } from '../support/requirements.js';
 

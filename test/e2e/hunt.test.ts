@@ -1,6 +1,6 @@
 import { readdirSync } from 'node:fs';
 import { expect, it } from 'vitest';
-import { huntRecordSchema } from '../../src/runner/hunt/hunt-record.js';
+import { huntRecordSchema } from '../../src/campaign/strategies/random/hunt-record.js';
 import { assay, temporaryFolder } from '../support/program.js';
 
 const HUNT = ['hunt', 'raft', '--jobs', '2', '--json'];

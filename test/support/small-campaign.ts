@@ -2,8 +2,8 @@ import { mkdtempSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { onTestFinished } from 'vitest';
-import type { CertifyEnvironment, CertifyOptions } from '../../src/runner/certification/certify.js';
-import { type Catalogue, loadCatalogue } from '../../src/runner/plugins/catalogue.js';
+import type { CertifyEnvironment, CertifyOptions } from '../../src/campaign/strategies/matrix/certify.js';
+import { type Catalogue, loadCatalogue } from '../../src/catalogue/catalogue.js';
 import type { CampaignRecord } from '../../src/store/campaign-record.js';
 import { ResultsStore } from '../../src/store/results.js';
 

@@ -1,12 +1,14 @@
 import type { Backend } from '../../src/backends/cluster.js';
 import { simBackend } from '../../src/backends/sim/backend.js';
+import { REAL_TIME_TRAITS } from '../../src/contracts/traits.js';
 
-/** The simulator under another name, so that it counts as real time. The probes of some runs fail. */
+/** The simulator with the traits of real time. The probes of some runs fail. */
 export function unreliable(isSpoilt: (run: number) => boolean, which: 'probe' | 'undo' = 'probe'): Backend {
   let runs = 0;
   return {
     ...simBackend,
     name: 'real',
+    traits: REAL_TIME_TRAITS,
     async start(options) {
       const cluster = await simBackend.start(options);
       const inject = cluster.faults.inject.bind(cluster.faults);

@@ -1,4 +1,5 @@
 import type { Abilities, System } from '../../contracts/system.js';
+import { REAL_TIME_TRAITS } from '../../contracts/traits.js';
 import { FAULT_KINDS, type FaultKind } from '../../ports/faults.js';
 import type { Backend, Cluster, ClusterOptions } from '../cluster.js';
 import { abilitiesFor, needsOwnDisk, unable } from './abilities.js';
@@ -9,6 +10,7 @@ import { abilitiesFor, needsOwnDisk, unable } from './abilities.js';
  */
 export const dockerBackend: Backend = {
   name: 'docker',
+  traits: REAL_TIME_TRAITS,
 
   async abilities(system: System, wanted: readonly FaultKind[] = []): Promise<Abilities> {
     const abilities = abilitiesFor(system, wanted);

@@ -1,4 +1,5 @@
 import type { Abilities, HostedNode, System } from '../../contracts/system.js';
+import { SIMULATED_TRAITS } from '../../contracts/traits.js';
 import type { OptionValues } from '../../contracts/upgrades.js';
 import type { NodeStatus } from '../../history/events.js';
 import type { TraceStep } from '../../history/trace.js';
@@ -29,6 +30,7 @@ const BOOT_SPREAD_US = 5000;
  */
 export const simBackend: Backend = {
   name: 'sim',
+  traits: SIMULATED_TRAITS,
 
   async abilities(system: System): Promise<Abilities> {
     return abilitiesFor(system);

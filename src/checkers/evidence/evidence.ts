@@ -1,4 +1,4 @@
-import type { Checker, CheckResult } from '../../contracts/checker.js';
+import type { Checker, CheckResult, DoubtReason } from '../../contracts/checker.js';
 import { LEADER_WORDS, type NodeWords } from '../../contracts/node-words.js';
 import type { FaultEvent, RunEvent } from '../../history/events.js';
 import { count, enumerated, grouped } from '../../kernel/count.js';
@@ -78,11 +78,24 @@ class EvidenceChecker implements Checker {
     return {
       checker: this.name,
       verdict: doubts.length > 0 ? 'unknown' : 'valid',
+      ...(doubts.length > 0 && { reason: this.reason() }),
       ...(doubts.length === 0 && untested.length > 0 && { caveat: 'warning' }),
       summary: [found, ...untested].join(' '),
       anomalies: [],
       facts: this.facts(),
     };
+  }
+
+  private reason(): DoubtReason {
+    if (this.notBack().length > 0) return 'node-not-back';
+    return this.unconfirmed.length > 0 ? 'probe-failed' : 'thin-evidence';
+  }
+
+  /** The faults after whose end a node was not in service. */
+  private notBack(): FaultEvent[] {
+    return this.unconfirmed.filter(
+      ({ phase, fault }) => phase === 'heal' && 'nodes' in fault && !MEASURED_IN_TIME.includes(fault.kind),
+    );
   }
 
   private doubts(): string[] {
@@ -148,9 +161,7 @@ class EvidenceChecker implements Checker {
       [`${this.words.change.replace(/ (.)/g, (_, first: string) => first.toUpperCase())}s`]: leaders.changes,
       failedProbes: this.unconfirmed.length,
     };
-    const notBack = this.unconfirmed.filter(
-      ({ phase, fault }) => phase === 'heal' && 'nodes' in fault && !MEASURED_IN_TIME.includes(fault.kind),
-    );
+    const notBack = this.notBack();
     if (notBack.length > 0) facts.nodesNotBack = notBack.length;
     for (const [kind, { injected, confirmed }] of faults) facts[kind] = `${confirmed} of ${injected} confirmed`;
     const wanted = new Set(this.options.nemeses.flatMap(({ kinds }) => kinds));

@@ -1,25 +1,25 @@
 import type { KeyObject } from 'node:crypto';
 import { dirname, resolve } from 'node:path';
 import { type Command, Option } from 'commander';
-import { AssayError } from '../../kernel/errors.js';
-import { causeNameOf, STOPPED } from '../../report/findings.js';
+import { defaultJobs } from '../../campaign/pool/default-jobs.js';
 import {
   type Campaign,
   type CertifyEnvironment,
   type CertifyOptions,
   certify,
   resumeCampaign,
-} from '../../runner/certification/certify.js';
-import { openCampaign } from '../../runner/certification/open-campaign.js';
-import { PROFILES, type ProfileName } from '../../runner/certification/profiles.js';
-import { didYouMean } from '../../runner/did-you-mean.js';
-import { type Catalogue, find, originOf } from '../../runner/plugins/catalogue.js';
-import { catalogueFor } from '../../runner/plugins/namesakes.js';
-import { DURATION_HELP } from '../../runner/plugins/parse-options.js';
-import { defaultJobs } from '../../runner/pool/default-jobs.js';
-import { whyNotRunnable } from '../../runner/run/unsupported-faults.js';
+} from '../../campaign/strategies/matrix/certify.js';
+import { PROFILES, type ProfileName } from '../../campaign/strategies/matrix/profiles.js';
+import { type Catalogue, find, originOf } from '../../catalogue/catalogue.js';
+import { didYouMean } from '../../catalogue/did-you-mean.js';
+import { catalogueFor } from '../../catalogue/namesakes.js';
+import { DURATION_HELP } from '../../catalogue/parse-options.js';
+import { AssayError } from '../../kernel/errors.js';
+import { whyNotRunnable } from '../../run/unsupported-faults.js';
 import { LOAD_OPTIONS, type Shard } from '../../store/campaign-record.js';
+import { openCampaign } from '../../store/open-campaign.js';
 import { ResultsStore } from '../../store/results.js';
+import { causeNameOf, STOPPED } from '../../verdict/findings.js';
 import { exitCodeOfRun } from '../exit-codes.js';
 import { noteUnusedKey, signKeyFlag } from '../flags/key-flags.js';
 import {

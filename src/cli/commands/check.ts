@@ -1,14 +1,14 @@
 import { type Command, Option } from 'commander';
+import { didYouMean } from '../../catalogue/did-you-mean.js';
 import { ISOLATION_LEVELS, type IsolationLevel } from '../../contracts/isolation.js';
 import type { Value } from '../../history/events.js';
 import type { DialectOptions } from '../../history/importers/dialects.js';
 import { FORMATS, type HistoryFormat } from '../../history/importers/formats.js';
 import { count } from '../../kernel/count.js';
 import { AssayError } from '../../kernel/errors.js';
-import { didYouMean } from '../../runner/did-you-mean.js';
-import { checkFile, MODELS, type ModelName, modelNamed } from '../../runner/recordings/check-history.js';
-import { noEffect } from '../../runner/recordings/unused-options.js';
-import { RUN_DEFAULTS } from '../../runner/run/defaults.js';
+import { checkFile, MODELS, type ModelName, modelNamed } from '../../recordings/check-history.js';
+import { noEffect } from '../../recordings/unused-options.js';
+import { RUN_DEFAULTS } from '../../run/defaults.js';
 import { EXIT } from '../exit-codes.js';
 import { fileOrRun } from '../flags/file-or-run.js';
 import { resultsFlag } from '../flags/results-flag.js';
@@ -82,7 +82,7 @@ export function addCheck(program: Command, session: Session): void {
         ...(isolation && { isolation }),
         dialect: dialectOf(flags),
         budgetMs: flags.budget ?? flags.timeout,
-        catalogue: async () => (await import('../../runner/plugins/catalogue.js')).loadCatalogue(session.folder),
+        catalogue: async () => (await import('../../catalogue/catalogue.js')).loadCatalogue(session.folder),
       });
       const isGiven = (flag: string) => command.getOptionValueSource(flag) === 'cli';
       const unused = [

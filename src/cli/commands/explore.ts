@@ -1,20 +1,20 @@
 import type { Command } from 'commander';
 import pc from 'picocolors';
-import { count } from '../../kernel/count.js';
-import { renderStory } from '../../report/terminal.js';
-import { earlierSearch } from '../../runner/earlier-search.js';
+import { earlierSearch } from '../../campaign/earlier-search.js';
+import { defaultJobs } from '../../campaign/pool/default-jobs.js';
+import { RunPool } from '../../campaign/pool/run-pool.js';
 import {
   EXPLORATIONS,
   type ExplorationFailure,
   type ExplorationRecord,
-} from '../../runner/explore/exploration-record.js';
-import { exploreAndStore } from '../../runner/explore/stored-exploration.js';
-import { find } from '../../runner/plugins/catalogue.js';
-import { usersSystem } from '../../runner/plugins/namesakes.js';
-import { DURATION_HELP } from '../../runner/plugins/parse-options.js';
-import { defaultJobs } from '../../runner/pool/default-jobs.js';
-import { RunPool } from '../../runner/pool/run-pool.js';
-import { ownFlagName } from '../../runner/replay-command.js';
+} from '../../campaign/strategies/exact/exploration-record.js';
+import { exploreAndStore } from '../../campaign/strategies/exact/stored-exploration.js';
+import { find } from '../../catalogue/catalogue.js';
+import { usersSystem } from '../../catalogue/namesakes.js';
+import { DURATION_HELP } from '../../catalogue/parse-options.js';
+import { count } from '../../kernel/count.js';
+import { renderStory } from '../../report/terminal.js';
+import { ownFlagName } from '../../run/replay-command.js';
 import { REPORT_FILE, ResultsStore } from '../../store/results.js';
 import { exitCodeOfRun } from '../exit-codes.js';
 import { randomSeed } from '../flags/load-flags.js';

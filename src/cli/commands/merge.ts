@@ -1,6 +1,6 @@
 import type { KeyObject } from 'node:crypto';
 import type { Command } from 'commander';
-import { mergeShards } from '../../runner/certification/merge-shards.js';
+import { mergeShards } from '../../campaign/merge-shards.js';
 import { ResultsStore } from '../../store/results.js';
 import { exitCodeOfRun } from '../exit-codes.js';
 import { noteUnusedKey, signKeyFlag } from '../flags/key-flags.js';

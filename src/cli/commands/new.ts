@@ -1,9 +1,9 @@
 import { existsSync, mkdirSync, readFileSync, writeFileSync } from 'node:fs';
 import { dirname, join, relative } from 'node:path';
 import { Argument, type Command } from 'commander';
+import { didYouMean } from '../../catalogue/did-you-mean.js';
+import { builtInFiles } from '../../catalogue/plugin-files.js';
 import { AssayError, messageOf } from '../../kernel/errors.js';
-import { didYouMean } from '../../runner/did-you-mean.js';
-import { builtInFiles } from '../../runner/plugins/plugin-files.js';
 import { choiceFlag } from '../flags/typed-flags.js';
 import {
   nemesisSource,

@@ -1,8 +1,8 @@
 import { type Command, Option } from 'commander';
+import { type ProofPlan, percent, planProof, proveFix } from '../../campaign/strategies/repeat/prove-fix.js';
+import { findFailure } from '../../campaign/strategies/repeat/seen-failure.js';
+import { catalogueFor } from '../../catalogue/namesakes.js';
 import { count, grouped } from '../../kernel/count.js';
-import { type ProofPlan, percent, planProof, proveFix } from '../../runner/certification/prove-fix.js';
-import { findFailure } from '../../runner/certification/seen-failure.js';
-import { catalogueFor } from '../../runner/plugins/namesakes.js';
 import { ResultsStore } from '../../store/results.js';
 import { exitCodeOfRun } from '../exit-codes.js';
 import { randomSeed, seedFlag } from '../flags/load-flags.js';

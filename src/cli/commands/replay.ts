@@ -2,7 +2,7 @@ import { existsSync, statSync } from 'node:fs';
 import { basename, dirname, join } from 'node:path';
 import type { Command } from 'commander';
 import pc from 'picocolors';
-import { catalogueFor, catalogueForRun } from '../../runner/plugins/namesakes.js';
+import { catalogueFor, catalogueForRun } from '../../catalogue/namesakes.js';
 import { ResultsStore, RUN_RECORD_FILE } from '../../store/results.js';
 import type { RunRecord } from '../../store/run-record.js';
 import { readScheduleFile, SCHEDULE_FILE } from '../../store/schedule-file.js';

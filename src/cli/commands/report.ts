@@ -4,7 +4,7 @@ import { AssayError, messageOf } from '../../kernel/errors.js';
 import { showTime, usFromMs } from '../../kernel/units.js';
 import { runJunit } from '../../report/junit.js';
 import { renderHtml } from '../../report/run-html.js';
-import { RUN_DEFAULTS } from '../../runner/run/defaults.js';
+import { RUN_DEFAULTS } from '../../run/defaults.js';
 import { REPORT_FILE, ResultsStore } from '../../store/results.js';
 import { exitCodeOfRun } from '../exit-codes.js';
 import { resultsFlag } from '../flags/results-flag.js';

@@ -1,7 +1,7 @@
 import { type Command, Option } from 'commander';
-import { type Catalogue, find } from '../../runner/plugins/catalogue.js';
-import { DURATION_HELP } from '../../runner/plugins/parse-options.js';
-import { RUN_DEFAULTS } from '../../runner/run/defaults.js';
+import { type Catalogue, find } from '../../catalogue/catalogue.js';
+import { DURATION_HELP } from '../../catalogue/parse-options.js';
+import { RUN_DEFAULTS } from '../../run/defaults.js';
 import { ResultsStore } from '../../store/results.js';
 import type { RunOptions } from '../../store/run-record.js';
 import {

@@ -1,9 +1,9 @@
 import type { Command } from 'commander';
+import { catalogueForRun } from '../../catalogue/namesakes.js';
 import { count } from '../../kernel/count.js';
 import { AssayError } from '../../kernel/errors.js';
 import { formatDuration, usFromMs } from '../../kernel/units.js';
-import { catalogueForRun } from '../../runner/plugins/namesakes.js';
-import { SHRINK_BUDGET_MS, scheduleOfStored, shrinkRun } from '../../runner/schedules/shrink-run.js';
+import { SHRINK_BUDGET_MS, scheduleOfStored, shrinkRun } from '../../shrink/shrink-run.js';
 import { ResultsStore } from '../../store/results.js';
 import type { ScheduledRun } from '../../store/schedule-file.js';
 import { exitCodeOfRun } from '../exit-codes.js';

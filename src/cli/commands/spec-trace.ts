@@ -1,8 +1,8 @@
 import { type Command, Option } from 'commander';
+import { loadCatalogue } from '../../catalogue/catalogue.js';
 import { count } from '../../kernel/count.js';
-import { loadCatalogue } from '../../runner/plugins/catalogue.js';
-import { checkTrace } from '../../runner/recordings/check-trace.js';
-import { RUN_DEFAULTS } from '../../runner/run/defaults.js';
+import { checkTrace } from '../../recordings/check-trace.js';
+import { RUN_DEFAULTS } from '../../run/defaults.js';
 import { EXIT } from '../exit-codes.js';
 import { fileOrRun } from '../flags/file-or-run.js';
 import { resultsFlag } from '../flags/results-flag.js';

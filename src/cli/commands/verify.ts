@@ -3,17 +3,13 @@ import { existsSync, statSync } from 'node:fs';
 import { basename, dirname, join } from 'node:path';
 import type { Command } from 'commander';
 import pc from 'picocolors';
+import { loadNamedPlugins } from '../../catalogue/named-plugins.js';
+import { CERTIFICATE_PAGES } from '../../certificate/certificate-pages.js';
+import { CERTIFICATE_FILES } from '../../certificate/schema.js';
+import { type Verification, type VerifyDepth, verifyCertificate } from '../../certificate/verify-certificate.js';
 import { worstVerdict } from '../../contracts/checker.js';
-import { CERTIFICATE_PAGES } from '../../runner/certification/certificate/certificate-pages.js';
-import { CERTIFICATE_FILES } from '../../runner/certification/certificate/schema.js';
-import {
-  type Verification,
-  type VerifyDepth,
-  verifyCertificate,
-} from '../../runner/certification/certificate/verify-certificate.js';
-import { openCampaign } from '../../runner/certification/open-campaign.js';
-import { loadNamedPlugins } from '../../runner/plugins/named-plugins.js';
-import { RUN_DEFAULTS } from '../../runner/run/defaults.js';
+import { RUN_DEFAULTS } from '../../run/defaults.js';
+import { openCampaign } from '../../store/open-campaign.js';
 import { ResultsStore } from '../../store/results.js';
 import { EXIT } from '../exit-codes.js';
 import { publicKeyFlag } from '../flags/key-flags.js';

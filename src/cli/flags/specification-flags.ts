@@ -1,10 +1,10 @@
 import { Option } from 'commander';
 import type { Bounds, DefectOfProtocol, Protocol } from '../../../spec/protocol.js';
 import { nodeName } from '../../../spec/specification.js';
+import { didYouMean } from '../../catalogue/did-you-mean.js';
 import { AssayError } from '../../kernel/errors.js';
 import type { Model } from '../../model-checker/model.js';
 import { PROTOCOLS } from '../../model-checker/protocols.js';
-import { didYouMean } from '../../runner/did-you-mean.js';
 import { badValue, integerFlag } from './typed-flags.js';
 
 /** The flags of a bounded model. Absent ones have a default or follow from the others. */

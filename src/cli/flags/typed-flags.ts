@@ -1,7 +1,7 @@
 import { Option } from 'commander';
+import { didYouMean } from '../../catalogue/did-you-mean.js';
 import { AssayError } from '../../kernel/errors.js';
 import { parseDurationMs } from '../../kernel/units.js';
-import { didYouMean } from '../../runner/did-you-mean.js';
 
 /** Flags with typed values. A bad value throws an AssayError that names the flag. */
 

@@ -1,15 +1,15 @@
 import { existsSync } from 'node:fs';
 import { dirname } from 'node:path';
 import pc from 'picocolors';
+import type { Campaign } from '../../campaign/strategies/matrix/certify.js';
+import { isRepeatedByResume } from '../../campaign/strategies/matrix/conclude-campaign.js';
+import { CERTIFICATE_FILES } from '../../certificate/schema.js';
 import { count } from '../../kernel/count.js';
 import { formatDuration, usFromMs } from '../../kernel/units.js';
-import { causesOf, describeChanges } from '../../report/causes.js';
-import { caveatsOf } from '../../report/marks.js';
-import { CERTIFICATE_FILES } from '../../runner/certification/certificate/schema.js';
-import type { Campaign } from '../../runner/certification/certify.js';
-import { isRepeatedByResume } from '../../runner/certification/conclude-campaign.js';
 import { CAMPAIGN_FILES, type CampaignRun } from '../../store/campaign-record.js';
 import { describePlugins } from '../../store/users-plugins.js';
+import { causesOf, describeChanges } from '../../verdict/causes.js';
+import { caveatsOf } from '../../verdict/marks.js';
 import type { Session } from '../session.js';
 import { shortPath, verdictWord } from './print-checks.js';
 

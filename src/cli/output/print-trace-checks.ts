@@ -1,6 +1,6 @@
 import type { CheckResult } from '../../contracts/checker.js';
 import { count } from '../../kernel/count.js';
-import { factsNamed } from '../../runner/check-server-logs.js';
+import { factsNamed } from '../../run/check-server-logs.js';
 import type { Session } from '../session.js';
 import { printChecks } from './print-checks.js';
 

@@ -1,4 +1,4 @@
-import { inTime } from '../findings.js';
+import { inTime } from '../../verdict/findings.js';
 import { anomalyMoments, anomalySpan, type Span } from '../run-view/anomaly-span.js';
 import type { RunView } from '../run-view/run-view.js';
 import { fragmentOf, placeOf } from './address.js';

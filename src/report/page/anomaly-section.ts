@@ -1,5 +1,5 @@
 import { count } from '../../kernel/count.js';
-import { type Finding, findingsOf, shownAtUs } from '../findings.js';
+import { type Finding, findingsOf, shownAtUs } from '../../verdict/findings.js';
 import { clientCalls } from '../messages/client-calls.js';
 import { closeUp } from '../messages/close-up.js';
 import { messageColours } from '../messages/message-colours.js';

@@ -1,6 +1,6 @@
 import { grouped } from '../../kernel/count.js';
 import { formatDuration } from '../../kernel/units.js';
-import { markOf } from '../marks.js';
+import { markOf } from '../../verdict/marks.js';
 import type { RunView } from '../run-view/run-view.js';
 import { html, type Markup } from './markup.js';
 import { spaced } from './spaced.js';

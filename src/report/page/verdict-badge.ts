@@ -1,4 +1,4 @@
-import type { Mark } from '../marks.js';
+import type { Mark } from '../../verdict/marks.js';
 import { html, type Markup } from './markup.js';
 
 /** The name of each verdict and caveat. It always stands beside the colour. */

@@ -1,7 +1,7 @@
 import { formatDuration } from '../../kernel/units.js';
+import { leadOf } from '../../verdict/findings.js';
 import { describeBugEffects } from '../describe-bug-effects.js';
 import { scenarioOf, withOptions } from '../describe-run.js';
-import { leadOf } from '../findings.js';
 import { headFigures } from '../head-figures.js';
 import type { RunView } from '../run-view/run-view.js';
 import { commandWords } from './command-words.js';

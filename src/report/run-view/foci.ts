@@ -1,6 +1,6 @@
 import type { Micros } from '../../kernel/units.js';
 import type { RunRecord } from '../../store/run-record.js';
-import { findingsOf, shownAtUs } from '../findings.js';
+import { findingsOf, shownAtUs } from '../../verdict/findings.js';
 import type { Focus } from '../messages/read-traffic.js';
 
 /** Numbers of messages. Only the cause has many, because a campaign writes hundreds of reports. */

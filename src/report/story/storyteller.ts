@@ -4,10 +4,10 @@ import type { TraceEvent } from '../../history/trace.js';
 import type { NodeId } from '../../kernel/ids.js';
 import { showTime } from '../../kernel/units.js';
 import type { RunRecord } from '../../store/run-record.js';
-import { type BrokenRule, isSameFailure } from '../../store/schedule.js';
+import { type Failure, sameFailure } from '../../verdict/failure.js';
+import { brokenRule, type Finding, findingsOf, provenAtUs } from '../../verdict/findings.js';
+import { restsOnStatusAlone } from '../../verdict/status-alone.js';
 import { operationText } from '../describe-operation.js';
-import { brokenRule, type Finding, findingsOf, provenAtUs } from '../findings.js';
-import { restsOnStatusAlone } from '../status-alone.js';
 import { faultEvents } from './fault-events.js';
 import { pbftEvents } from './pbft-events.js';
 import { raftEvents } from './raft-events.js';
@@ -17,9 +17,9 @@ import type { StoryEvent } from './story-event.js';
 const PROTOCOLS = [raftEvents, pbftEvents];
 
 /** The finding of this rule, if the run broke it. */
-export function findingOf(checks: RunRecord['checks'], shows: BrokenRule): Finding | undefined {
+export function findingOf(checks: RunRecord['checks'], shows: Failure): Finding | undefined {
   return findingsOf(checks).find(({ checker, anomaly }) =>
-    isSameFailure(shows, { rule: anomaly.kind, checker, place: anomaly.place }),
+    sameFailure(shows, { rule: anomaly.kind, checker, place: anomaly.place }),
   );
 }
 
@@ -41,7 +41,7 @@ export class Storyteller {
   private readonly leading = new Map<NodeId, string>();
 
   constructor(
-    private readonly shows: BrokenRule,
+    private readonly shows: Failure,
     private readonly words: NodeWords = LEADER_WORDS,
   ) {}
 

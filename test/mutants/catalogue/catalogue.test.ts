@@ -1,11 +1,11 @@
 import { join } from 'node:path';
 import { loadCatalogue, type RunRecord, runOptions } from 'assay';
 import { describe, expect, it, onTestFinished } from 'vitest';
+import { find } from '../../../src/catalogue/catalogue.js';
+import { parseOptions } from '../../../src/catalogue/parse-options.js';
 import { parsePluginSpec, parsePluginSpecs } from '../../../src/cli/flags/parse-plugins.js';
 import { AssayError } from '../../../src/kernel/errors.js';
-import { find } from '../../../src/runner/plugins/catalogue.js';
-import { parseOptions } from '../../../src/runner/plugins/parse-options.js';
-import { planRun } from '../../../src/runner/run/plan-run.js';
+import { planRun } from '../../../src/run/plan-run.js';
 import { temporaryFolder } from '../../support/program.js';
 import { Hunter, type Kill } from './hunter.js';
 import { type Entry, Journal } from './journal.js';

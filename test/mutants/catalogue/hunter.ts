@@ -1,18 +1,18 @@
 import { mkdtempSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
-import { hunt } from '../../../src/runner/hunt/hunt.js';
-import type { HuntedOptions, HuntedRun } from '../../../src/runner/hunt/hunted-run.js';
-import { type FailingRun, shrink } from '../../../src/runner/hunt/shrink.js';
-import { SHRINKING, STORY_RUNS } from '../../../src/runner/hunt/simulated-runs.js';
-import { type Catalogue, find } from '../../../src/runner/plugins/catalogue.js';
-import { RunPool } from '../../../src/runner/pool/run-pool.js';
-import { replayCommand } from '../../../src/runner/replay-command.js';
-import { runOptions } from '../../../src/runner/run/defaults.js';
-import { shrinkSimulated } from '../../../src/runner/schedules/shrink-run.js';
+import { RunPool } from '../../../src/campaign/pool/run-pool.js';
+import { hunt } from '../../../src/campaign/strategies/random/hunt.js';
+import type { HuntedOptions, HuntedRun } from '../../../src/campaign/strategies/random/hunted-run.js';
+import { SHRINKING, STORY_RUNS } from '../../../src/campaign/strategies/random/simulated-runs.js';
+import { type Catalogue, find } from '../../../src/catalogue/catalogue.js';
+import { runOptions } from '../../../src/run/defaults.js';
+import { replayCommand } from '../../../src/run/replay-command.js';
+import { type FailingRun, shrink } from '../../../src/shrink/shrink-options.js';
+import { shrinkSimulated } from '../../../src/shrink/shrink-run.js';
 import { ResultsStore } from '../../../src/store/results.js';
 import type { RunOptions } from '../../../src/store/run-record.js';
-import { isSameFailure } from '../../../src/store/schedule.js';
+import { sameFailure } from '../../../src/verdict/failure.js';
 import type { Simulated } from './rows.js';
 
 export interface Search extends Omit<Simulated, 'kind'> {
@@ -127,7 +127,7 @@ export class Hunter {
       attempt: async (simpler) => {
         attempts++;
         const violation = (await this.runUntil(halfTimeS, simpler))?.violation;
-        return isSameFailure({ rule, checker }, violation) ? { options: simpler, atUs: violation?.atUs } : undefined;
+        return sameFailure({ rule, checker }, violation) ? { options: simpler, atUs: violation?.atUs } : undefined;
       },
       keptOptions: Object.keys(options),
       leastNodes: find('system', system, catalogue.systems).leastNodes ?? 1,

@@ -1,8 +1,8 @@
 import { mkdirSync, writeFileSync } from 'node:fs';
 import { dirname } from 'node:path';
 import { Command, InvalidArgumentError, Option } from 'commander';
-import { didYouMean } from '../../../src/runner/did-you-mean.js';
-import { loadCatalogue } from '../../../src/runner/plugins/catalogue.js';
+import { loadCatalogue } from '../../../src/catalogue/catalogue.js';
+import { didYouMean } from '../../../src/catalogue/did-you-mean.js';
 import { Hunter, type Search } from './hunter.js';
 import { type Entry, Journal, type ServerEntry } from './journal.js';
 import { type Difficulty, ROWS, type Row, type Server, type Simulated } from './rows.js';

@@ -1,11 +1,11 @@
 import { dockerBackend } from '../../../src/backends/docker/backend.js';
+import type { Catalogue } from '../../../src/catalogue/catalogue.js';
 import { parsePluginSpec, parsePluginSpecs } from '../../../src/cli/flags/parse-plugins.js';
 import { AssayError } from '../../../src/kernel/errors.js';
-import { findingsOf, leadOf } from '../../../src/report/findings.js';
-import type { Catalogue } from '../../../src/runner/plugins/catalogue.js';
-import { runOptions } from '../../../src/runner/run/defaults.js';
-import { performTrial } from '../../../src/runner/schedules/trial.js';
+import { runOptions } from '../../../src/run/defaults.js';
+import { performTrial } from '../../../src/run/trial.js';
 import type { RunOptions, RunRecord } from '../../../src/store/run-record.js';
+import { findingsOf, leadOf } from '../../../src/verdict/findings.js';
 import type { Kill } from './hunter.js';
 import type { Server } from './rows.js';
 

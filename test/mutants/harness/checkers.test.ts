@@ -1,12 +1,12 @@
 import { executeRun, loadCatalogue, type RunOptions, runOptions } from 'assay';
 import { assert, describe, expect, it } from 'vitest';
+import { find } from '../../../src/catalogue/catalogue.js';
 import type { Checker, CheckResult, Verdict } from '../../../src/contracts/checker.js';
 import type { System } from '../../../src/contracts/system.js';
 import type { RunEvent } from '../../../src/history/events.js';
 import { Random } from '../../../src/kernel/random.js';
-import { find } from '../../../src/runner/plugins/catalogue.js';
-import { planRun } from '../../../src/runner/run/plan-run.js';
-import { createWorkloadAndCheckers } from '../../../src/runner/run/run-checkers.js';
+import { planRun } from '../../../src/run/plan-run.js';
+import { createWorkloadAndCheckers } from '../../../src/run/run-checkers.js';
 import { PLANTED_BUGS } from '../../support/coordination/planted-bugs.js';
 import { simulateRun } from '../../support/coordination/simulated-run.js';
 

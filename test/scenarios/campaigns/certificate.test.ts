@@ -3,14 +3,11 @@ import { existsSync, readdirSync, readFileSync, renameSync, rmSync, symlinkSync,
 import { dirname, join } from 'node:path';
 import { gunzipSync, gzipSync } from 'node:zlib';
 import { expect, it } from 'vitest';
+import { certify } from '../../../src/campaign/strategies/matrix/certify.js';
+import { issueCertificate } from '../../../src/certificate/issue-certificate.js';
+import { certificateText, seal } from '../../../src/certificate/seal.js';
+import { type VerifyOptions, verifyCertificate } from '../../../src/certificate/verify-certificate.js';
 import { renderHtml } from '../../../src/report/run-html.js';
-import { issueCertificate } from '../../../src/runner/certification/certificate/issue-certificate.js';
-import { certificateText, seal } from '../../../src/runner/certification/certificate/seal.js';
-import {
-  type VerifyOptions,
-  verifyCertificate,
-} from '../../../src/runner/certification/certificate/verify-certificate.js';
-import { certify } from '../../../src/runner/certification/certify.js';
 import { RunFolder } from '../../../src/store/results.js';
 import { SMALL, smallEnvironment } from '../../support/small-campaign.js';
 

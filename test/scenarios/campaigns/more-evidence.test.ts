@@ -1,8 +1,8 @@
 import { describe, expect, it } from 'vitest';
 import type { Backend } from '../../../src/backends/cluster.js';
+import { certify, resumeCampaign } from '../../../src/campaign/strategies/matrix/certify.js';
+import { find, loadCatalogue } from '../../../src/catalogue/catalogue.js';
 import type { Nemesis } from '../../../src/contracts/nemesis.js';
-import { certify, resumeCampaign } from '../../../src/runner/certification/certify.js';
-import { find, loadCatalogue } from '../../../src/runner/plugins/catalogue.js';
 import { SMALL, smallEnvironment } from '../../support/small-campaign.js';
 import { unreliable } from '../../support/unreliable-backend.js';
 

@@ -2,11 +2,11 @@ import { cpSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { describe, expect, it } from 'vitest';
 import { simBackend } from '../../../src/backends/sim/backend.js';
-import { causesOf } from '../../../src/report/causes.js';
-import { certify, resumeCampaign } from '../../../src/runner/certification/certify.js';
-import { earlierCampaign } from '../../../src/runner/certification/earlier-campaign.js';
-import { mergeShards } from '../../../src/runner/certification/merge-shards.js';
+import { earlierCampaign } from '../../../src/campaign/earlier-campaign.js';
+import { mergeShards } from '../../../src/campaign/merge-shards.js';
+import { certify, resumeCampaign } from '../../../src/campaign/strategies/matrix/certify.js';
 import { deleteWithRuns } from '../../../src/store/clean-results.js';
+import { causesOf } from '../../../src/verdict/causes.js';
 import { outcomeOf, SMALL, smallEnvironment } from '../../support/small-campaign.js';
 
 const VARIED = { ...SMALL, variedRuns: 3 };

@@ -1,10 +1,10 @@
 import { mkdirSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { describe, expect, it } from 'vitest';
-import { certify } from '../../../src/runner/certification/certify.js';
-import { RunQueue } from '../../../src/runner/certification/run-queue.js';
-import { type Catalogue, find, loadCatalogue } from '../../../src/runner/plugins/catalogue.js';
-import { runOptions } from '../../../src/runner/run/defaults.js';
+import { RunQueue } from '../../../src/campaign/run-queue.js';
+import { certify } from '../../../src/campaign/strategies/matrix/certify.js';
+import { type Catalogue, find, loadCatalogue } from '../../../src/catalogue/catalogue.js';
+import { runOptions } from '../../../src/run/defaults.js';
 import type { RunOptions, RunRecord } from '../../../src/store/run-record.js';
 import { temporaryFolder } from '../../support/program.js';
 import { SMALL, smallEnvironment } from '../../support/small-campaign.js';

@@ -1,11 +1,11 @@
 import { describe, expect, it } from 'vitest';
+import { performCampaignRun } from '../../../src/campaign/campaign-run.js';
+import { certify } from '../../../src/campaign/strategies/matrix/certify.js';
+import { planProof, proveFix } from '../../../src/campaign/strategies/repeat/prove-fix.js';
+import { findFailure } from '../../../src/campaign/strategies/repeat/seen-failure.js';
+import { find } from '../../../src/catalogue/catalogue.js';
 import type { Verdict } from '../../../src/contracts/checker.js';
-import { performCampaignRun } from '../../../src/runner/certification/campaign-run.js';
-import { certify } from '../../../src/runner/certification/certify.js';
-import { planProof, proveFix } from '../../../src/runner/certification/prove-fix.js';
-import { findFailure } from '../../../src/runner/certification/seen-failure.js';
-import { find } from '../../../src/runner/plugins/catalogue.js';
-import { runOptions } from '../../../src/runner/run/defaults.js';
+import { runOptions } from '../../../src/run/defaults.js';
 import { LOAD_OPTIONS } from '../../../src/store/campaign-record.js';
 import { SMALL, smallCatalogue, smallEnvironment } from '../../support/small-campaign.js';
 

@@ -1,9 +1,9 @@
 import { describe, expect, it } from 'vitest';
+import { type Catalogue, find, loadCatalogue } from '../../../src/catalogue/catalogue.js';
+import { asPluginError } from '../../../src/catalogue/plugin-stack.js';
 import type { Protocol } from '../../../src/consensus/protocol.js';
 import type { System } from '../../../src/contracts/system.js';
 import { run } from '../../../src/library.js';
-import { type Catalogue, find, loadCatalogue } from '../../../src/runner/plugins/catalogue.js';
-import { asPluginError } from '../../../src/runner/plugins/plugin-stack.js';
 
 // Errors that nobody can catch are in `test/e2e/plugins.test.ts`, because the test runner would see them too.
 

@@ -1,12 +1,12 @@
 import { rmSync } from 'node:fs';
 import { join } from 'node:path';
 import { describe, expect, it } from 'vitest';
+import { certify, resumeCampaign } from '../../../src/campaign/strategies/matrix/certify.js';
+import { planCampaign } from '../../../src/campaign/strategies/matrix/plan-campaign.js';
+import { find, loadCatalogue, withPlugins } from '../../../src/catalogue/catalogue.js';
+import { catalogueForRun } from '../../../src/catalogue/namesakes.js';
+import { verifyCertificate } from '../../../src/certificate/verify-certificate.js';
 import { check, run } from '../../../src/library.js';
-import { verifyCertificate } from '../../../src/runner/certification/certificate/verify-certificate.js';
-import { certify, resumeCampaign } from '../../../src/runner/certification/certify.js';
-import { planCampaign } from '../../../src/runner/certification/plan-campaign.js';
-import { find, loadCatalogue, withPlugins } from '../../../src/runner/plugins/catalogue.js';
-import { catalogueForRun } from '../../../src/runner/plugins/namesakes.js';
 import { ResultsStore } from '../../../src/store/results.js';
 import { copyOf, folderWith } from '../../support/plugin-folder.js';
 import { temporaryFolder } from '../../support/program.js';

@@ -1,14 +1,14 @@
 import { readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { describe, expect, it } from 'vitest';
+import { certify } from '../../../src/campaign/strategies/matrix/certify.js';
+import { type Catalogue, find, loadCatalogue, withPlugins } from '../../../src/catalogue/catalogue.js';
 import type { NodeStatus } from '../../../src/history/events.js';
 import type { NodeId } from '../../../src/kernel/ids.js';
-import { STATUS_ALONE } from '../../../src/report/status-alone.js';
-import { certify } from '../../../src/runner/certification/certify.js';
-import { type Catalogue, find, loadCatalogue, withPlugins } from '../../../src/runner/plugins/catalogue.js';
-import { runOptions } from '../../../src/runner/run/defaults.js';
-import { executeRun } from '../../../src/runner/run/execute-run.js';
+import { runOptions } from '../../../src/run/defaults.js';
+import { executeRun } from '../../../src/run/execute-run.js';
 import type { RunRecord } from '../../../src/store/run-record.js';
+import { STATUS_ALONE } from '../../../src/verdict/status-alone.js';
 import { SMALL, smallEnvironment } from '../../support/small-campaign.js';
 
 const catalogue = await loadCatalogue('test');

@@ -1,7 +1,7 @@
 import { expect, it } from 'vitest';
-import { loadCatalogue } from '../../../src/runner/plugins/catalogue.js';
-import { runOptions } from '../../../src/runner/run/defaults.js';
-import { executeRun } from '../../../src/runner/run/execute-run.js';
+import { loadCatalogue } from '../../../src/catalogue/catalogue.js';
+import { runOptions } from '../../../src/run/defaults.js';
+import { executeRun } from '../../../src/run/execute-run.js';
 import type { RunOptions, RunRecord } from '../../../src/store/run-record.js';
 
 const FAULTS = ['partition', 'kill', 'pause', 'power', 'clock', 'packet'];

@@ -1,10 +1,10 @@
 import { describe, expect, it } from 'vitest';
 import type { Backend } from '../../../src/backends/cluster.js';
 import { simBackend } from '../../../src/backends/sim/backend.js';
+import { RunDrawer } from '../../../src/campaign/strategies/random/draw-run.js';
+import { type HuntOptions, hunt } from '../../../src/campaign/strategies/random/hunt.js';
+import { loadCatalogue } from '../../../src/catalogue/catalogue.js';
 import { messageOf } from '../../../src/kernel/errors.js';
-import { RunDrawer } from '../../../src/runner/hunt/draw-run.js';
-import { type HuntOptions, hunt } from '../../../src/runner/hunt/hunt.js';
-import { loadCatalogue } from '../../../src/runner/plugins/catalogue.js';
 import { ResultsStore } from '../../../src/store/results.js';
 import { temporaryFolder } from '../../support/program.js';
 

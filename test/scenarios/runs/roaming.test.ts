@@ -1,6 +1,6 @@
 import { loadCatalogue, runOptions } from 'assay';
 import { expect, it } from 'vitest';
-import { performHunted } from '../../../src/runner/hunt/hunted-run.js';
+import { performHunted } from '../../../src/campaign/strategies/random/hunted-run.js';
 
 const catalogue = await loadCatalogue('.');
 

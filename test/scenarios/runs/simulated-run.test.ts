@@ -2,12 +2,12 @@ import { existsSync, mkdirSync, mkdtempSync, readdirSync, readFileSync, rmSync, 
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { afterEach, beforeEach, describe, expect, it } from 'vitest';
+import { loadCatalogue } from '../../../src/catalogue/catalogue.js';
+import { checkFile } from '../../../src/recordings/check-history.js';
 import { renderHtml } from '../../../src/report/run-html.js';
-import { loadCatalogue } from '../../../src/runner/plugins/catalogue.js';
-import { checkFile } from '../../../src/runner/recordings/check-history.js';
-import { runOptions } from '../../../src/runner/run/defaults.js';
-import { executeRun, type RunEnvironment } from '../../../src/runner/run/execute-run.js';
-import type { Progress } from '../../../src/runner/run/progress.js';
+import { runOptions } from '../../../src/run/defaults.js';
+import { executeRun, type RunEnvironment } from '../../../src/run/execute-run.js';
+import type { Progress } from '../../../src/run/progress.js';
 import { recordedFile } from '../../../src/store/recorded-file.js';
 import { ResultsStore } from '../../../src/store/results.js';
 import type { RunOptions, RunRecord } from '../../../src/store/run-record.js';

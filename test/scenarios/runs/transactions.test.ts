@@ -1,10 +1,10 @@
 import { describe, expect, it } from 'vitest';
+import { loadCatalogue } from '../../../src/catalogue/catalogue.js';
 import type { IsolationLevel } from '../../../src/contracts/isolation.js';
 import type { Answer, System } from '../../../src/contracts/system.js';
 import type { Operation, Value } from '../../../src/history/events.js';
-import { loadCatalogue } from '../../../src/runner/plugins/catalogue.js';
-import { runOptions } from '../../../src/runner/run/defaults.js';
-import { executeRun } from '../../../src/runner/run/execute-run.js';
+import { runOptions } from '../../../src/run/defaults.js';
+import { executeRun } from '../../../src/run/execute-run.js';
 import type { RunRecord } from '../../../src/store/run-record.js';
 import pbft from '../../../src/systems/pbft.js';
 import raft from '../../../src/systems/raft.js';

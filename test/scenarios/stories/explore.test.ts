@@ -1,11 +1,11 @@
 import { assert, describe, expect, it } from 'vitest';
+import { type ExploreOptions, explore } from '../../../src/campaign/strategies/exact/explore.js';
+import { Moments } from '../../../src/campaign/strategies/exact/moments.js';
+import { extended, MOVES } from '../../../src/campaign/strategies/exact/moves.js';
+import { find, loadCatalogue } from '../../../src/catalogue/catalogue.js';
 import type { RunEvent } from '../../../src/history/events.js';
-import { type ExploreOptions, explore } from '../../../src/runner/explore/explore.js';
-import { Moments } from '../../../src/runner/explore/moments.js';
-import { extended, MOVES } from '../../../src/runner/explore/moves.js';
-import { find, loadCatalogue } from '../../../src/runner/plugins/catalogue.js';
-import { runOptions } from '../../../src/runner/run/defaults.js';
-import { performTrial } from '../../../src/runner/schedules/trial.js';
+import { runOptions } from '../../../src/run/defaults.js';
+import { performTrial } from '../../../src/run/trial.js';
 import type { ScheduledRun } from '../../../src/store/schedule-file.js';
 
 const catalogue = await loadCatalogue('.');

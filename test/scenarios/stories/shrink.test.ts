@@ -1,12 +1,12 @@
 import { describe, expect, it } from 'vitest';
 import { simBackend } from '../../../src/backends/sim/backend.js';
+import { loadCatalogue } from '../../../src/catalogue/catalogue.js';
 import type { RunEvent } from '../../../src/history/events.js';
 import { FAULT_KINDS } from '../../../src/ports/faults.js';
-import { loadCatalogue } from '../../../src/runner/plugins/catalogue.js';
-import { runOptions } from '../../../src/runner/run/defaults.js';
-import { ScheduleRecorder } from '../../../src/runner/schedules/schedule-recorder.js';
-import { scheduleOfStored, shrinkRun } from '../../../src/runner/schedules/shrink-run.js';
-import { performTrial } from '../../../src/runner/schedules/trial.js';
+import { runOptions } from '../../../src/run/defaults.js';
+import { performTrial } from '../../../src/run/trial.js';
+import { ScheduleRecorder } from '../../../src/shrink/schedule-recorder.js';
+import { scheduleOfStored, shrinkRun } from '../../../src/shrink/shrink-run.js';
 import { ResultsStore } from '../../../src/store/results.js';
 import { type ScheduledFault, scheduleSchema } from '../../../src/store/schedule.js';
 import { temporaryFolder } from '../../support/program.js';

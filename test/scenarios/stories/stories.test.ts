@@ -1,9 +1,9 @@
 import { readdirSync, readFileSync, writeFileSync } from 'node:fs';
 import { fileURLToPath } from 'node:url';
 import { describe, expect, it } from 'vitest';
+import { loadCatalogue } from '../../../src/catalogue/catalogue.js';
 import { storyText } from '../../../src/report/story/storyteller.js';
-import { loadCatalogue } from '../../../src/runner/plugins/catalogue.js';
-import { performTrial } from '../../../src/runner/schedules/trial.js';
+import { performTrial } from '../../../src/run/trial.js';
 import { readScheduleFile } from '../../../src/store/schedule-file.js';
 
 const environment = { catalogue: await loadCatalogue('.'), signal: new AbortController().signal };

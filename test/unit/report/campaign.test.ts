@@ -5,7 +5,7 @@ import { afterAll, beforeAll, describe, expect, it } from 'vitest';
 import type { Verdict } from '../../../src/contracts/checker.js';
 import { renderCampaignHtml } from '../../../src/report/campaign-html.js';
 import { campaignJunit, runJunit } from '../../../src/report/junit.js';
-import { RUN_DEFAULTS } from '../../../src/runner/run/defaults.js';
+import { RUN_DEFAULTS } from '../../../src/run/defaults.js';
 import { type CampaignRecord, campaignRecordSchema } from '../../../src/store/campaign-record.js';
 import type { RunRecord } from '../../../src/store/run-record.js';
 import pbft from '../../../src/systems/pbft.js';

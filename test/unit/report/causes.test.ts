@@ -3,9 +3,9 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { afterAll, beforeAll, describe, expect, it } from 'vitest';
 import { renderCampaignHtml } from '../../../src/report/campaign-html.js';
-import { causesOf, changesSince, describeChanges } from '../../../src/report/causes.js';
 import type { CampaignRun } from '../../../src/store/campaign-record.js';
 import type { RunRecord } from '../../../src/store/run-record.js';
+import { causesOf, changesSince, describeChanges } from '../../../src/verdict/causes.js';
 import { sampleCampaign } from './sample-campaign.js';
 import { writeSampleRun } from './sample-run.js';
 

@@ -1,6 +1,6 @@
 import { describe, expect, it } from 'vitest';
 import type { Anomaly, CheckResult, Verdict } from '../../../src/contracts/checker.js';
-import { findingsOf, leadOf } from '../../../src/report/findings.js';
+import { findingsOf, leadOf } from '../../../src/verdict/findings.js';
 
 const check = (checker: string, verdict: Verdict, anomalies: readonly Anomaly[] = []): CheckResult => ({
   checker,

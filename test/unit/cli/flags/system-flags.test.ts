@@ -7,7 +7,7 @@ import { Session } from '../../../../src/cli/session.js';
 import type { OptionsSchema } from '../../../../src/contracts/options.js';
 import { flag } from '../../../../src/contracts/options.js';
 import type { System } from '../../../../src/contracts/system.js';
-import { ownFlagName } from '../../../../src/runner/replay-command.js';
+import { ownFlagName } from '../../../../src/run/replay-command.js';
 
 const left = system('left', z.object({ reads: z.enum(['log', 'follower']).default('log'), preVote: flag(true) }));
 const right = system('right', z.object({ reads: z.string().optional(), maxBatch: z.coerce.number().default(8) }));

@@ -1,4 +1,5 @@
 import { describe, expect, it } from 'vitest';
+import { loadCatalogue } from '../../../../src/catalogue/catalogue.js';
 import { type ClientExtra, replyText } from '../../../../src/consensus/pbft/index.js';
 import type { Client } from '../../../../src/contracts/system.js';
 import type { Operation, Outcome } from '../../../../src/history/events.js';
@@ -8,9 +9,8 @@ import { type Micros, usFromMs } from '../../../../src/kernel/units.js';
 import { RunKeys } from '../../../../src/node/keys/run-keys.js';
 import type { Clock } from '../../../../src/ports/clock.js';
 import type { Reply, Request, Requests } from '../../../../src/ports/requests.js';
-import { loadCatalogue } from '../../../../src/runner/plugins/catalogue.js';
-import { runOptions } from '../../../../src/runner/run/defaults.js';
-import { planRun } from '../../../../src/runner/run/plan-run.js';
+import { runOptions } from '../../../../src/run/defaults.js';
+import { planRun } from '../../../../src/run/plan-run.js';
 import pbft from '../../../../src/systems/pbft.js';
 import { noAddress } from '../../../support/no-address.js';
 

@@ -1,0 +1,71 @@
+import type { RunEvent } from '../../../history/events.js';
+import { nodeChangeOf } from '../../../history/protocols.js';
+import type { NodeId } from '../../../kernel/ids.js';
+import type { Micros } from '../../../kernel/units.js';
+import type { Link } from '../../../ports/faults.js';
+import { messageType } from '../../../run/message-type.js';
+
+/** A point of a run at which a fault may matter: a node takes a step, or sends a message. */
+export interface Moment {
+  /** Time since the start of the load. */
+  readonly atUs: Micros;
+  readonly node: NodeId;
+  /** The name of the step, or the type of the message. */
+  readonly name: string;
+  /** Receiver of the message. Undefined for a step. */
+  readonly to?: NodeId | undefined;
+  readonly isLeader: boolean;
+}
+
+/** Name of the moment at which a node broke a rule. */
+export const VIOLATION = 'violation';
+
+/** How often the same step of a node, or the same type of message on a link, is a moment. Later ones mostly repeat these. */
+const OCCURRENCES = 2;
+
+/** Collects the moments of a run between two times of its schedule. */
+export class Moments {
+  readonly all: Moment[] = [];
+  private startUs = Number.POSITIVE_INFINITY;
+  private readonly seen = new Map<string, number>();
+  private readonly leaders = new Set<NodeId>();
+
+  constructor(
+    private readonly nodes: readonly NodeId[],
+    private readonly afterUs: Micros,
+    private readonly untilUs: Micros,
+  ) {}
+
+  readonly onEvent = (event: RunEvent): void => {
+    if (event.kind === 'phase' && event.phase === 'load') this.startUs = event.timeUs;
+    if (event.kind === 'status') this.setRole(event.node, event.status.role);
+    if (event.kind !== 'trace' || event.name === 'Send' || event.name === 'Receive') return;
+    this.setRole(event.node, nodeChangeOf(event, this.nodes)?.role);
+    this.add(event.timeUs, event.node, 'step' in event ? event.step.name : event.name);
+  };
+
+  readonly onSend = (timeUs: Micros, { from, to }: Link, message: unknown): void => {
+    this.add(timeUs, from, messageType(message), to);
+  };
+
+  /** Adds the moment at which a node broke a rule. A fault right then may keep the cluster from repairing the damage. */
+  addViolation(timeUs: Micros, node: NodeId): void {
+    this.add(timeUs, node, VIOLATION);
+  }
+
+  private setRole(node: NodeId, role: string | undefined): void {
+    if (role === 'leader') this.leaders.add(node);
+    else if (role !== undefined) this.leaders.delete(node);
+  }
+
+  private add(timeUs: Micros, node: NodeId, name: string, to?: NodeId): void {
+    const atUs = timeUs - this.startUs;
+    if (atUs <= this.afterUs || atUs >= this.untilUs) return;
+    const isLeader = this.leaders.has(node);
+    const key = `${node} ${name} ${to} ${isLeader}`;
+    const times = this.seen.get(key) ?? 0;
+    if (times >= OCCURRENCES) return;
+    this.seen.set(key, times + 1);
+    this.all.push({ atUs, node, name, to, isLeader });
+  }
+}

@@ -1,0 +1,91 @@
+import { type Catalogue, find, originOf, withPlugins } from '../../../catalogue/catalogue.js';
+import { parseOptions } from '../../../catalogue/parse-options.js';
+import type { System } from '../../../contracts/system.js';
+import { hash32 } from '../../../kernel/hash.js';
+import { RUN_DEFAULTS, runOptions } from '../../../run/defaults.js';
+import { planRun } from '../../../run/plan-run.js';
+import type { RunOptions } from '../../../store/run-record.js';
+import type { ScheduledRun } from '../../../store/schedule-file.js';
+import { RunDrawer } from '../random/draw-run.js';
+import { MOVES, type Move } from './moves.js';
+
+/** Where a search begins. */
+export interface Start {
+  /** A run without faults. */
+  readonly run: ScheduledRun;
+  /** The moves that a correct cluster tolerates. */
+  readonly moves: readonly Move[];
+  /** How long a run goes on after its last fault. */
+  readonly horizonMs: number;
+}
+
+export interface Starts {
+  /** Of the systematic search: the user's options, and defaults for the others. */
+  readonly plain: Start;
+  /** Of a dive. It depends only on the seed and the dive's number. */
+  drawn(dive: number): Promise<Start>;
+}
+
+/** How long a run goes on after its last fault: in elections, and for a system that does not say how long they take. */
+const HORIZON = { elections: 2.5, ms: 2500, leastMs: 500, mostMs: 60_000 } as const;
+
+/** Operations within one horizon. Few, so that logs differ by single entries. */
+const OPERATIONS = 8;
+
+/** @throws AssayError for bad options */
+export async function startsOf(
+  system: System,
+  { systemOptions, nodes, seed }: Pick<RunOptions, 'systemOptions' | 'nodes' | 'seed'>,
+  catalogue: Catalogue,
+): Promise<Starts> {
+  const quarry = { system: system.name, systemOptions, nodes };
+  const drawer = new RunDrawer(quarry, withOwnWorkloads(catalogue, system));
+  const { name, needs } = find('workload', RUN_DEFAULTS.workload, catalogue.workloads);
+  const workload = needs.every((f) => system.offers.includes(f)) ? name : (await drawer.draw(seed)).workload;
+  const plain = startOf(system, runOptions({ ...quarry, seed, workload }));
+  await planRun(plain.run, catalogue);
+  // Only an adapter with `intolerable` has said which options are safe.
+  const kept = system.intolerable ? {} : { systemOptions };
+  return {
+    plain,
+    drawn: async (dive) => startOf(system, { ...(await drawer.draw(hash32(`dive ${dive}`, seed))), ...kept }),
+  };
+}
+
+function startOf(system: System, options: RunOptions): Start {
+  const parsed = parseOptions(`system ${system.name}`, system.options, options.systemOptions);
+  const horizonMs = horizonOf(system, parsed, options);
+  const intolerable = system.intolerable?.(parsed) ?? [];
+  const rate = Math.ceil((1000 * OPERATIONS) / horizonMs);
+  const load = { rate, concurrency: 3, workloadOptions: {}, recoveryMs: recoveryAfter(horizonMs) };
+  return {
+    run: { ...options, ...load, timeLimitMs: horizonMs, nemeses: [], schedule: { faults: [] } },
+    moves: MOVES.filter(({ kind }) => intolerable === 'any' || !intolerable.includes(kind)),
+    horizonMs,
+  };
+}
+
+/** Leaves out the plugins of the working folder, which may be experiments, unless the system can run no other workload. */
+function withOwnWorkloads(all: Catalogue, { offers }: System): Catalogue {
+  const own = withPlugins(all, (plugin) => originOf(plugin) !== 'folder');
+  return [...own.workloads.values()].some(({ needs }) => needs.every((f) => offers.includes(f))) ? own : all;
+}
+
+function horizonOf(system: System, parsed: Record<string, unknown>, { nodes, operationTimeoutMs }: RunOptions): number {
+  const electionMs = system.steadiness?.(parsed, nodes)?.electionMs;
+  const isTooShort = (timeLimitMs: number) =>
+    system.unfit?.(parsed, {
+      timeLimitMs,
+      recoveryMs: recoveryAfter(timeLimitMs),
+      operationTimeoutMs,
+      place: 'simulated',
+    });
+  let ms = Math.max(HORIZON.leastMs, Math.round(electionMs ? HORIZON.elections * electionMs : HORIZON.ms));
+  while (ms < HORIZON.mostMs && isTooShort(ms / HORIZON.elections)) ms *= 2;
+  return ms;
+}
+
+/** So few operations may need long to include a read and an update, which both must succeed after the faults. */
+function recoveryAfter(horizonMs: number): number {
+  return Math.max(60_000, 30 * horizonMs);
+}

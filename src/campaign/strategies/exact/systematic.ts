@@ -1,0 +1,79 @@
+import { AssayError } from '../../../kernel/errors.js';
+import type { ScheduledRun } from '../../../store/schedule-file.js';
+import type { ExploredRun, Perform } from './explored-run.js';
+import type { Moment } from './moments.js';
+import { extended } from './moves.js';
+import type { Place } from './position.js';
+import type { Start } from './starts.js';
+
+/** All schedules with up to this many faults were tried. */
+export interface Complete {
+  readonly faults: number;
+  readonly schedules: number;
+}
+
+/** A run of the systematic search that has begun. */
+export interface Visit {
+  readonly run: ScheduledRun;
+  readonly outcome: Promise<ExploredRun | undefined>;
+  readonly next: Place;
+  /** What holds when this run and all before it have ended. */
+  readonly complete?: Complete;
+}
+
+/**
+ * Tries every move at every moment, then every second move after each of them, and so on. It deepens step by step and repeats
+ * the shorter schedules, so that it needs no memory for them. It waits only for the runs to which it adds faults.
+ *
+ * @throws AssayError `unsupported` if there is no run at `from`
+ */
+export async function* systematic(
+  start: Start,
+  from: Place,
+  mostFaults: number,
+  perform: Perform,
+): AsyncGenerator<Visit> {
+  let next = from;
+
+  /** @param after the path that follows this run and all its extensions */
+  async function* visit(run: ScheduledRun, path: number[], after: number[] | undefined): AsyncGenerator<Visit> {
+    const { faults, tried } = next;
+    const isExtended = path.length < faults;
+    const outcome = perform(run, isExtended);
+    const ended = isExtended ? await outcome : undefined;
+    const children = extensionsOf(run, ended?.moments ?? [], start);
+    const pathOf = (child: number) => (child < children.length ? [...path, child] : after);
+    // A resumed search repeats the runs on the way to its place for their moments. They were counted before.
+    const resumedAt = next.path[path.length];
+    if (resumedAt === undefined || (isExtended && ended === undefined)) {
+      const following = pathOf(0);
+      next = following ? { faults, tried: tried + 1, path: following } : { faults: faults + 1, tried: 0, path: [] };
+      // If the cluster neither took a step nor sent a message, nothing was tested.
+      yield { run, outcome, next, ...(!following && tried > 0 && { complete: { faults, schedules: tried + 1 } }) };
+    } else if (resumedAt >= children.length) throw cannotContinue(ended?.error);
+    for (const [index, child] of children.entries()) {
+      if (index >= (resumedAt ?? 0)) yield* visit(child, [...path, index], pathOf(index + 1));
+    }
+  }
+
+  while (next.faults <= mostFaults) yield* visit(start.run, [], undefined);
+}
+
+export function cannotContinue(
+  reason = 'the system or Assay has changed, and the same seed gives other runs',
+): AssayError {
+  return new AssayError(
+    'unsupported',
+    `the exploration cannot continue: ${reason}`,
+    'Leave out --resume to start a new one.',
+  );
+}
+
+function extensionsOf(run: ScheduledRun, moments: readonly Moment[], start: Start): ScheduledRun[] {
+  const choices = moments.flatMap((moment) =>
+    start.moves.flatMap((move) => [true, false].map((heals) => ({ moment, move, heals }))),
+  );
+  // A node takes several steps in the same microsecond, and often there is nothing to heal.
+  const children = choices.flatMap((choice) => extended(run, choice, start.horizonMs) ?? []);
+  return [...new Map(children.map((child) => [JSON.stringify(child.schedule), child])).values()];
+}

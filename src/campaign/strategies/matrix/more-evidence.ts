@@ -1,0 +1,88 @@
+import { type Catalogue, find } from '../../../catalogue/catalogue.js';
+import { count } from '../../../kernel/count.js';
+import { hash32 } from '../../../kernel/hash.js';
+import type { FaultKind } from '../../../ports/faults.js';
+import { withOptions } from '../../../run/replay-command.js';
+import { kindChoices } from '../../../run/unsupported-faults.js';
+import type { CampaignPlan, CampaignRun } from '../../../store/campaign-record.js';
+import type { RunOptions } from '../../../store/run-record.js';
+import { lacksOnlyEvidence } from '../../only-evidence.js';
+import { hardlyTested } from './operations-under-faults.js';
+import type { CampaignStep } from './plan-campaign.js';
+
+/** How often a run is repeated, and how many runs are added for one kind of fault. */
+const MOST_AGAIN = 2;
+
+interface Made {
+  readonly runs: readonly CampaignRun[];
+  /** Runs that a repetition has replaced. */
+  readonly replaced: readonly CampaignRun[];
+}
+
+/**
+ * The next run that a campaign needs because its runs tested too little. That happens by chance: no fault lasts long enough to
+ * depose a leader, faults overlap so that nobody is served, or a busy machine spoils a probe. Undefined if nothing is missing,
+ * or if more runs would not change the verdict.
+ *
+ * @param faults the kinds of faults that must be tested. None while other planned runs, such as another shard's, may test them.
+ */
+export function nextForEvidence(
+  steps: readonly CampaignStep[],
+  faults: CampaignPlan['faults'],
+  { runs, replaced }: Made,
+  catalogue: Catalogue,
+): CampaignStep | undefined {
+  const repetitions = ({ title }: CampaignRun) => replaced.filter((run) => run.title === title).length;
+  const open = runs.filter(({ verdict }) => verdict !== 'valid');
+  if (!open.every((run) => wasUnlucky(run) && repetitions(run) < MOST_AGAIN)) return undefined;
+  const extras = (backend: string, kind: FaultKind) =>
+    backend === 'sim' ? [] : runsWithOnly(kind, backend, steps, catalogue);
+  const [first] = open;
+  if (first) {
+    const all = [...steps, ...faults.flatMap(({ backend, kinds }) => kinds.flatMap((kind) => extras(backend, kind)))];
+    const step = all.find(({ title }) => title === first.title);
+    return step && { ...step, options: { ...step.options, seed: hash32('again', first.seed) } };
+  }
+  const unused = hardlyTested(faults, runs).map(({ backend, kind }) =>
+    extras(backend, kind).find(({ title }) => runs.every((run) => run.title !== title)),
+  );
+  return unused.includes(undefined) ? undefined : unused[0];
+}
+
+/** "1 run tested too little and was repeated …" */
+export function describeReplaced(replaced: readonly CampaignRun[]): string {
+  const ids = replaced.map(({ runId }) => runId).join(', ');
+  return `${count(replaced.length, 'run')} tested too little and ${replaced.length === 1 ? 'was' : 'were'} repeated with another seed: ${ids}.`;
+}
+
+/** No busy machine spoils a probe in the simulator. If one fails there, the system or the fault may have a bug. */
+function wasUnlucky(run: CampaignRun): boolean {
+  return lacksOnlyEvidence(run) && !(run.backend === 'sim' && run.probeFailed);
+}
+
+/** Runs with the one nemesis of the campaign that injects this kind of fault and the fewest others. */
+function runsWithOnly(
+  kind: FaultKind,
+  backend: string,
+  steps: readonly CampaignStep[],
+  catalogue: Catalogue,
+): CampaignStep[] {
+  const planned = steps.map(({ options }) => options).filter((options) => options.backend === backend);
+  const choices = [...new Set(planned.flatMap(({ nemeses }) => nemeses.map(({ name }) => name)))].flatMap((name) => {
+    const nemesis = find('nemesis', name, catalogue.nemeses);
+    return [{}, ...kindChoices(nemesis).map((choice) => ({ kind: choice }))].map((options) => ({
+      spec: { name, options },
+      kinds: nemesis.needs(nemesis.options.parse(options)),
+    }));
+  });
+  const [best] = choices
+    .filter(({ kinds }) => kinds.includes(kind))
+    .sort((left, right) => left.kinds.length - right.kinds.length);
+  const [like] = planned;
+  if (best === undefined || like === undefined) return [];
+  return Array.from({ length: MOST_AGAIN }, (_, repetition) => {
+    const title = `${like.workload} × ${withOptions(best.spec.name, best.spec.options)} (${backend}, added run ${repetition + 1})`;
+    const options: RunOptions = { ...like, nemeses: [best.spec], seed: hash32(title, like.seed) };
+    return { title, repetition, options };
+  });
+}

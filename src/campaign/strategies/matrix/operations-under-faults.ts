@@ -1,0 +1,47 @@
+import { count } from '../../../kernel/count.js';
+import type { FaultKind } from '../../../ports/faults.js';
+import type { CampaignEvidence, CampaignRun } from '../../../store/campaign-record.js';
+
+/** Acknowledged operations that a certification needs under each kind of fault. */
+const MIN_ACKNOWLEDGED = 20;
+
+/** Kinds of fault that the runs on a backend inject. */
+export interface FaultsOfBackend {
+  readonly backend: string;
+  readonly kinds: readonly FaultKind[];
+}
+
+/**
+ * Checks that the cluster served clients under every kind of fault, on each backend. The operations of all runs on a
+ * backend count together.
+ *
+ * @returns undefined if it did
+ */
+export function tooFewOperationsUnderFaults(
+  backends: readonly FaultsOfBackend[],
+  runs: readonly Pick<CampaignRun, 'backend' | 'counts'>[],
+): CampaignEvidence | undefined {
+  const tooFew = hardlyTested(backends, runs).map(
+    ({ backend, kind, acknowledged }) => `${count(acknowledged, 'operation')} under ${kind} in ${backend}`,
+  );
+  if (tooFew.length === 0) return undefined;
+  return {
+    verdict: 'unknown',
+    summary: `Inconclusive. At least ${MIN_ACKNOWLEDGED} operations must be acknowledged under each kind of fault, but there were only ${tooFew.join(', ')}.`,
+    wayOut: 'Certify again with a longer profile, or on a machine that is less busy.',
+  };
+}
+
+/** The kinds of fault under which too few operations were acknowledged. */
+export function hardlyTested(
+  backends: readonly FaultsOfBackend[],
+  runs: readonly Pick<CampaignRun, 'backend' | 'counts'>[],
+): { backend: string; kind: FaultKind; acknowledged: number }[] {
+  return backends.flatMap(({ backend, kinds }) =>
+    kinds.flatMap((kind) => {
+      const counts = runs.flatMap((run) => (run.backend === backend ? (run.counts.faults[kind] ?? []) : []));
+      const acknowledged = counts.reduce((sum, { ok = 0 }) => sum + ok, 0);
+      return acknowledged < MIN_ACKNOWLEDGED ? [{ backend, kind, acknowledged }] : [];
+    }),
+  );
+}

@@ -1,0 +1,137 @@
+import { type Catalogue, find, namesOf } from '../../../catalogue/catalogue.js';
+import { usersPluginsAmong } from '../../../catalogue/namesakes.js';
+import { asWritten, parseOptions } from '../../../catalogue/parse-options.js';
+import type { System } from '../../../contracts/system.js';
+import { AssayError } from '../../../kernel/errors.js';
+import { hash32 } from '../../../kernel/hash.js';
+import { FAULT_KINDS } from '../../../ports/faults.js';
+import { planRun, requireRunnable } from '../../../run/plan-run.js';
+import { withOptions } from '../../../run/replay-command.js';
+import { validateRunOptions } from '../../../run/validate-run-options.js';
+import type { CampaignPlan } from '../../../store/campaign-record.js';
+import type { RunOptions } from '../../../store/run-record.js';
+import type { UsersPlugin } from '../../../store/users-plugins.js';
+import type { Trial } from '../../campaign-run.js';
+import type { CertifyOptions } from './certify.js';
+import { certifyCommand } from './certify-command.js';
+import { choosePlugins } from './chosen-plugins.js';
+import { VARIED_RUNS } from './profiles.js';
+import { matrixOf, type PlannedRun } from './run-matrix.js';
+import { planVariedRuns } from './varied-runs.js';
+
+/** A run that a campaign will perform. */
+export interface CampaignStep {
+  /** "register × partition (sim, seed 2)": unique in the campaign. */
+  readonly title: string;
+  readonly options: RunOptions;
+  /** Index among the runs that differ by their seeds alone. */
+  readonly repetition: number;
+  /** Only in a varied run. */
+  readonly trial?: Trial;
+}
+
+export interface PlannedCampaign {
+  /** The options as the command line takes them. */
+  readonly options: CertifyOptions;
+  /** The command that repeats the campaign. */
+  readonly command: string;
+  readonly words: System['words'];
+  /** The plugins that the steps use. */
+  readonly catalogue: Catalogue;
+  readonly usersPlugins: readonly UsersPlugin[];
+  readonly steps: readonly CampaignStep[];
+  readonly faults: CampaignPlan['faults'];
+  /** What is not tested, each with the reason. */
+  readonly leftOut: readonly string[];
+}
+
+/**
+ * The runs of a campaign. They depend on the options and the installed plugins alone, so that every shard plans the same.
+ *
+ * @param earlier the plan of a campaign that is resumed. It gains no workload and no varied run, even if a new campaign would have more.
+ * @throws AssayError for unknown names, bad options or an unusable backend
+ */
+export async function planCampaign(
+  given: CertifyOptions,
+  all: Catalogue,
+  earlier?: CampaignPlan,
+): Promise<PlannedCampaign> {
+  const system = find('system', given.system, all.systems);
+  const { variedRuns = VARIED_RUNS[given.profile] } = given;
+  if (!Number.isInteger(variedRuns) || variedRuns < 0) {
+    throw new AssayError('bad-argument', `variedRuns cannot be ${variedRuns}`, 'Give a whole number, or 0 for none.');
+  }
+  const { catalogue, names: plugins, isNarrowed, leftOut } = await choosePlugins(all, system, given.plugins);
+  const options = { ...given, plugins, variedRuns, systemOptions: asWritten(system.options, given.systemOptions) };
+  const systemOptions = parseOptions(`system ${system.name}`, system.options, options.systemOptions);
+  const steps: CampaignStep[] = [];
+  const faults: CampaignPlan['faults'] = [];
+  for (const name of options.backends) {
+    const backend = find('backend', name, catalogue.backends);
+    const unavailable = await backend.unavailable();
+    if (unavailable) throw new AssayError('no-engine', unavailable.reason, unavailable.wayOut);
+    const abilities = await backend.abilities(system, FAULT_KINDS);
+    requireRunnable(system, backend, abilities);
+    const matrix = matrixOf(options.profile, name, system, abilities, catalogue);
+    const wasPlanned = ({ workload }: PlannedRun) =>
+      earlier?.runs.some((run) => run.backend === name && run.workload === workload) ?? true;
+    for (const planned of matrix.runs.filter(wasPlanned)) {
+      const title = titleOf(name, planned);
+      const { repetition } = planned;
+      const run = optionsOf(options, name, planned, title, system);
+      validateRunOptions(system, systemOptions, run);
+      steps.push({ title, repetition, options: run });
+    }
+    const first = steps.find((step) => step.options.backend === name);
+    if (name === 'sim' && first) {
+      // If not even this run is possible, the reason is thrown now, not after all drawings have failed.
+      await planRun(first.options, catalogue);
+      const varied = await planVariedRuns(options, system, catalogue);
+      const titles = earlier && new Set(earlier.runs.map(({ title }) => title));
+      steps.push(...varied.steps.filter(({ title }) => titles?.has(title) ?? true));
+      leftOut.push(...varied.leftOut);
+    }
+    faults.push({ backend: name, kinds: [...matrix.kinds] });
+    leftOut.push(...matrix.leftOut);
+  }
+  const used = steps.map((step) => namesOf(step.options));
+  const workloads = used.flatMap((names) => names.workloads);
+  const nemeses = used.flatMap((names) => names.nemeses);
+  const usersPlugins = usersPluginsAmong({ systems: [system.name], workloads, nemeses }, catalogue);
+  const command = certifyCommand(
+    isNarrowed && plugins.length === 0 ? { ...options, plugins: ['none'] } : options,
+    system,
+  );
+  return { options, command, words: system.words, catalogue, usersPlugins, steps, faults, leftOut };
+}
+
+function optionsOf(
+  options: CertifyOptions,
+  backend: string,
+  planned: PlannedRun,
+  title: string,
+  system: System,
+): RunOptions {
+  return {
+    system: options.system,
+    systemOptions: { ...options.systemOptions },
+    backend,
+    nodes: options.nodes ?? system.defaultNodes,
+    workload: planned.workload,
+    workloadOptions: {},
+    nemeses: [...planned.nemeses],
+    timeLimitMs: planned.timeLimitMs,
+    recoveryMs: options.recoveryMs,
+    concurrency: options.concurrency,
+    rate: options.rate,
+    operationTimeoutMs: options.operationTimeoutMs,
+    checkBudgetMs: options.checkBudgetMs,
+    // Depends on the campaign's seed and the run's title only, so that a new workload or nemesis changes no other run.
+    seed: hash32(`${title} #${planned.repetition}`, options.seed % 0x1_0000_0000),
+  };
+}
+
+function titleOf(backend: string, { workload, nemeses, repetition }: PlannedRun): string {
+  const faults = nemeses.map(({ name, options }) => withOptions(name, options)).join(' + ') || 'no faults';
+  return `${workload} × ${faults} (${backend}${repetition > 0 ? `, seed ${repetition + 1}` : ''})`;
+}

@@ -1,0 +1,95 @@
+import { type Catalogue, originOf } from '../../../catalogue/catalogue.js';
+import type { Nemesis } from '../../../contracts/nemesis.js';
+import type { Abilities, System } from '../../../contracts/system.js';
+import type { FaultKind } from '../../../ports/faults.js';
+import { ownCauses, unsupportedFaults } from '../../../run/unsupported-faults.js';
+import type { RunOptions } from '../../../store/run-record.js';
+import { EFFORTS, type Effort, type ProfileName } from './profiles.js';
+
+type NemesisSpec = RunOptions['nemeses'][number];
+
+/** One run of a campaign. */
+export interface PlannedRun {
+  readonly workload: string;
+  readonly nemeses: readonly NemesisSpec[];
+  readonly timeLimitMs: number;
+  /** Index among the runs with the same workload and nemeses, which differ by their seeds. */
+  readonly repetition: number;
+}
+
+export interface RunMatrix {
+  readonly runs: readonly PlannedRun[];
+  /** Kinds of fault that the runs inject. */
+  readonly kinds: readonly FaultKind[];
+  /** Faults that the backend cannot inject, each with the reason. */
+  readonly leftOut: readonly string[];
+}
+
+/** The runs of a profile for one system on one backend: workloads × nemeses × seeds. */
+export function matrixOf(
+  profile: ProfileName,
+  backend: string,
+  system: System,
+  abilities: Abilities,
+  catalogue: Catalogue,
+): RunMatrix {
+  const effort = EFFORTS[profile][backend === 'sim' ? 'virtual' : 'real'];
+  const offered = [...catalogue.workloads.values()]
+    .filter((workload) => workload.needs.every((f) => system.offers.includes(f)))
+    // `register` comes first, because every system offers it.
+    .sort((a, b) => Number(b.name === 'register') - Number(a.name === 'register') || a.name.localeCompare(b.name));
+  const workloads = offered.filter(
+    (workload, index) => effort.workloads === 'all' || index === 0 || originOf(workload) === 'folder',
+  );
+  const nemeses = [...catalogue.nemeses.values()].map((nemesis) => supportOf(nemesis, abilities));
+  const possible = nemeses.filter(({ kinds }) => kinds.length > 0);
+  const combinations = combine(
+    effort,
+    possible.map(({ name }) => ({ name, options: {} })),
+    backend === 'sim' ? { duration: 'any' } : {},
+  );
+  const runs = workloads.flatMap((workload) =>
+    (workload.onlyTogether ? combinations.slice(-1) : combinations).flatMap((combination) =>
+      Array.from({ length: effort.seeds }, (_, repetition) => ({
+        workload: workload.name,
+        nemeses: combination,
+        timeLimitMs: effort.timeLimitMs,
+        repetition,
+      })),
+    ),
+  );
+  return {
+    runs,
+    kinds: [...new Set(possible.flatMap(({ kinds }) => kinds))],
+    leftOut: nemeses.flatMap(({ name, unsupported }) =>
+      ownCauses(unsupported).map(({ kind, reason }) => `${name} on ${backend}: no ${kind} (${reason})`),
+    ),
+  };
+}
+
+/** Which faults of a nemesis with its default options the backend can inject, and which not. */
+function supportOf(nemesis: Nemesis, abilities: Abilities) {
+  const options = nemesis.options.parse({});
+  const unsupported = unsupportedFaults(nemesis, options, abilities);
+  const kinds = nemesis.needs(options).filter((kind) => unsupported.every((fault) => fault.kind !== kind));
+  return { name: nemesis.name, kinds, unsupported };
+}
+
+/**
+ * The combinations of nemeses to run with. All nemeses at once come last.
+ *
+ * @param alone options of a nemesis that has a run to itself. Its faults may last for long; among others, they would keep the
+ * other nemeses from their turns.
+ */
+function combine({ nemeses }: Effort, all: readonly NemesisSpec[], alone: NemesisSpec['options']): NemesisSpec[][] {
+  if (nemeses === 'each and all') {
+    const each = all.map(({ name }) => [{ name, options: alone }]);
+    return [[], ...each, ...(all.length > 1 ? [[...all]] : [])];
+  }
+  if (all.length === 0) return [[]];
+  // Two halves, because the cluster would hardly serve clients under all nemeses together. In alphabetical order, the
+  // nemeses alternate between the halves. So `kill` runs with `partition`, and `pause` with `packet`: each half
+  // disturbs both processes and the network.
+  const halves = [0, 1].map((half) => all.filter((_, index) => index % 2 === half));
+  return halves.filter((half) => half.length > 0);
+}

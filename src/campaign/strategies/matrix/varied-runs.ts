@@ -1,0 +1,109 @@
+import { type Catalogue, originOf, withPlugins } from '../../../catalogue/catalogue.js';
+import type { System } from '../../../contracts/system.js';
+import { count, grouped } from '../../../kernel/count.js';
+import { AssayError } from '../../../kernel/errors.js';
+import { hash32 } from '../../../kernel/hash.js';
+import { RUN_DEFAULTS } from '../../../run/defaults.js';
+import { planRun } from '../../../run/plan-run.js';
+import { CAMPAIGN_FILES, LOAD_OPTIONS, type VariedRun } from '../../../store/campaign-record.js';
+import type { RunOptions } from '../../../store/run-record.js';
+import { RunDrawer } from '../random/draw-run.js';
+import type { CertifyOptions } from './certify.js';
+import type { CampaignStep } from './plan-campaign.js';
+
+/** Drawings for one run. The user's choices may rule out some. */
+const MAX_DRAWINGS = 10;
+
+/**
+ * Short simulated runs as a hunt draws them: each with its own options, cluster, clients and times of faults. What the user chose
+ * stays. Only an adapter with `intolerable` has said which options are safe, so any other keeps its options and its nodes.
+ */
+export async function planVariedRuns(
+  options: CertifyOptions & { readonly variedRuns: number },
+  system: System,
+  all: Catalogue,
+): Promise<{ readonly steps: CampaignStep[]; readonly leftOut: string[] }> {
+  if (options.variedRuns === 0) return { steps: [], leftOut: [] };
+  // Nothing says which options of other plugins a correct system survives.
+  const catalogue = withPlugins(all, (plugin) => originOf(plugin) === 'assay');
+  if (![...catalogue.workloads.values()].some(({ needs }) => needs.every((f) => system.offers.includes(f)))) {
+    return { steps: [], leftOut: ["varied runs (they need one of Assay's own workloads)"] };
+  }
+  const { systemOptions, checkBudgetMs, drawnLoad = [] } = options;
+  const isVariable = system.intolerable !== undefined;
+  const nodes = options.nodes ?? (isVariable ? undefined : system.defaultNodes);
+  const drawer = new RunDrawer(
+    { system: system.name, systemOptions, backend: 'sim', longFaults: true, ...(nodes !== undefined && { nodes }) },
+    catalogue,
+  );
+  const chosen: Partial<RunOptions> = isVariable ? {} : { systemOptions };
+  // The default budget is meant for long runs. With it, one short history that no checker can decide would cost a minute.
+  if (checkBudgetMs !== RUN_DEFAULTS.checkBudgetMs) chosen.checkBudgetMs = checkBudgetMs;
+  for (const name of LOAD_OPTIONS) if (!drawnLoad.includes(name)) chosen[name] = options[name];
+
+  const draw = async (title: string): Promise<CampaignStep | undefined> => {
+    for (let attempt = 0; attempt < MAX_DRAWINGS; attempt++) {
+      try {
+        const drawn = await drawer.draw(hash32(`${title} #${attempt}`, options.seed % 0x1_0000_0000));
+        const { options: run } = await planRun({ ...drawn, ...chosen }, catalogue);
+        return { title, options: run, repetition: 1, trial: { judgesService: isVariable && !isHarder(run, drawn) } };
+      } catch (error) {
+        if (!(error instanceof AssayError) || error.code === 'plugin') throw error;
+      }
+    }
+    return undefined;
+  };
+  const steps: CampaignStep[] = [];
+  for (let number = 1; number <= options.variedRuns; number++) {
+    const step = await draw(`varied run ${number} (sim)`);
+    if (step) steps.push(step);
+  }
+  const leftOut: string[] = [];
+  const impossible = options.variedRuns - steps.length;
+  if (impossible > 0) leftOut.push(`${count(impossible, 'varied run')} (the drawn options did not fit the given ones)`);
+  if (!isVariable) {
+    leftOut.push(
+      `other options and cluster sizes of ${system.name} (if it tolerates all, add \`intolerable: () => []\` to its adapter)`,
+    );
+  }
+  return { steps, leftOut };
+}
+
+/** Whether the user asks for more load or less patience than the drawn options and faults were meant for. */
+function isHarder(run: RunOptions, drawn: RunOptions): boolean {
+  return (
+    run.rate > drawn.rate ||
+    run.concurrency > drawn.concurrency ||
+    run.recoveryMs < drawn.recoveryMs ||
+    run.operationTimeoutMs < drawn.operationTimeoutMs
+  );
+}
+
+/** What the varied runs without a violation covered, and which checkers could not decide. */
+export function describeVariedRuns(varied: readonly VariedRun[]): string {
+  const checkers = new Set(varied.flatMap(({ doubt }) => doubt?.checker ?? []));
+  const doubts = [...checkers].map((checker) => {
+    const titles = varied.filter(({ doubt }) => doubt?.checker === checker).map(({ title }) => title);
+    const more = titles.length > 1 ? ` and ${grouped(titles.length - 1)} more` : '';
+    return `The check ${checker} could not decide ${titles[0]}${more}; see "doubt" in ${CAMPAIGN_FILES.json}.`;
+  });
+  return [describeCovered(varied), ...doubts].join(' ');
+}
+
+/** Only runs with enough evidence count. */
+function describeCovered(varied: readonly VariedRun[]): string {
+  const valid = varied.filter(({ verdict }) => verdict === 'valid').map(({ options }) => options);
+  const all = `${count(varied.length, 'short varied run')} found nothing`;
+  if (valid.length === 0) return `${all}, but none had enough evidence.`;
+  const distinct = (of: (run: RunOptions) => number) => [...new Set(valid.map(of))].sort((a, b) => a - b);
+  const clients = distinct(({ concurrency }) => concurrency);
+  const changed = [...new Set(valid.flatMap(({ systemOptions }) => Object.keys(systemOptions)))].filter(
+    (name) => new Set(valid.map(({ systemOptions }) => JSON.stringify(systemOptions[name]))).size > 1,
+  );
+  const covered = [
+    `nodes: ${distinct(({ nodes }) => nodes).join(', ')}`,
+    `clients: ${[...new Set([clients[0], clients.at(-1)])].join(' to ')}`,
+    ...(changed.length > 0 ? [`${count(changed.length, 'option')} varied`] : []),
+  ];
+  return `${all}; ${grouped(valid.length)} had enough evidence (${covered.join('; ')}).`;
+}

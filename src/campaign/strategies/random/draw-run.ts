@@ -1,0 +1,374 @@
+import { type Catalogue, find } from '../../../catalogue/catalogue.js';
+import { parseOptions } from '../../../catalogue/parse-options.js';
+import type { System } from '../../../contracts/system.js';
+import type { Workload } from '../../../contracts/workload.js';
+import { AssayError } from '../../../kernel/errors.js';
+import { Random } from '../../../kernel/random.js';
+import { RUN_DEFAULTS, runOptions } from '../../../run/defaults.js';
+import { planRun } from '../../../run/plan-run.js';
+import type { RunOptions } from '../../../store/run-record.js';
+import { BACKGROUNDS, DIRECTED_SCHEDULES, type DirectedNemesis, OUTAGE_SCHEDULES } from './directed-schedules.js';
+import { drawLongFault } from './long-faults.js';
+import { asMs, between, drawOptions, type Spread } from './option-space.js';
+import { REAL, type Scale, SIMULATED } from './scales.js';
+import { TRAITOR_SCHEDULES } from './traitor-schedules.js';
+
+/** What all runs of a hunt have in common. */
+export interface Quarry {
+  readonly system: string;
+  /** Options that the user gave. They are the same in every run. */
+  readonly systemOptions: Readonly<Record<string, unknown>>;
+  /** Nodes of each cluster. Undefined: each run draws a number. */
+  readonly nodes?: number;
+  /** Default: the simulator if the system runs there, otherwise Docker. */
+  readonly backend?: string | undefined;
+  /** Whether a few runs get a fault that outlasts the harness's own time limits. Default: false. */
+  readonly longFaults?: boolean;
+}
+
+export function defaultBackendOf({ node }: System): string {
+  return node.kind === 'hosted' ? 'sim' : 'docker';
+}
+
+type NemesisSpec = RunOptions['nemeses'][number];
+
+/** The nemeses of a run, and the time that they need. */
+interface Schedule {
+  readonly nemeses: NemesisSpec[];
+  readonly lastsMs: number;
+  readonly outrunsLog: boolean;
+  readonly isQuiet?: boolean;
+  readonly isWaitedOut?: boolean;
+  readonly favours?: DirectedNemesis['favours'];
+}
+
+/** Numbers of a system, such as limits of logs and batches. Small ones are reached soonest. */
+const SYSTEM_NUMBERS: Spread = { shorter: 8, longer: 2.5 };
+
+/** Share of the runs in which all these numbers are tiny at once. */
+const TINY_LIMITS = 0.3;
+
+/** Options of workloads. Extreme ones could keep every operation from succeeding, whatever the system does. */
+const NEAR_DEFAULT: Spread = { shorter: 2.3, longer: 1 };
+
+/** Durations that belong to a fault, such as a delay of 100 ms: from 12 ms to 3.2 s, longer than an election. */
+const FAULT_DURATIONS: Spread = { shorter: 3, longer: 5 };
+
+/** Share of the runs with a directed schedule. The others draw each nemesis and its options by themselves. */
+const DIRECTED = 0.7;
+
+/** Share of the directed schedules with traitors, if the system claims to tolerate them. */
+const TREASON = 0.7;
+
+/** Share of the other directed schedules in which one fault lasts long. */
+const OUTAGES = 0.18;
+
+/** Share of the directed schedules that get a slow network or slow disks besides. */
+const WITH_BACKGROUND = 0.3;
+
+/** Share of the runs that get the options of the system that their schedule favours. */
+const FAVOURED = 0.75;
+
+/** Shortest and longest time for which faults last, and the pauses between them. */
+const FAULTS_MS = { from: 50, to: 10_000 } as const;
+const PAUSES_MS = { from: 50, to: 4000 } as const;
+
+/** So few operations a second that parts of a system fall idle. */
+const QUIET_RATE = 6;
+
+const LONG_FAULT_CLIENTS = 3;
+
+/** Longer than in other runs, because with some drawn timeouts a correct system recovers slowly. */
+const RECOVERY_MS = 40_000;
+
+/** Number of drawings after which the system's options stay at their defaults, because none of the drawn ones was possible. */
+const MAX_DRAWINGS = 20;
+
+/**
+ * Draws the options of one run: a cluster, clients, a workload and a few nemeses, each with options of its own. Few faults
+ * at a time, and different ones in each run, reach more states than all faults in every run.
+ */
+export class RunDrawer {
+  readonly backend: string;
+  private readonly scale: Scale;
+  /** Whether options and size of the cluster are drawn. Only an adapter with `intolerable` has said which are safe on a real machine. */
+  private readonly isVariable: boolean;
+  private readonly system: System;
+  private readonly workloads: readonly Workload[];
+  /** Names of the nemeses that have no fault for this system. Known before the first drawing. */
+  private unsupported: ReadonlySet<string> | undefined;
+
+  constructor(
+    private readonly quarry: Quarry,
+    private readonly catalogue: Catalogue,
+  ) {
+    this.system = find('system', quarry.system, catalogue.systems);
+    this.backend = quarry.backend ?? defaultBackendOf(this.system);
+    this.scale = this.backend === 'sim' ? SIMULATED : REAL;
+    this.isVariable = this.backend === 'sim' || this.system.intolerable !== undefined;
+    this.workloads = [...catalogue.workloads.values()].filter(({ needs }) =>
+      needs.every((f) => this.system.offers.includes(f)),
+    );
+  }
+
+  /** The same seed gives the same options, whatever was drawn before. */
+  draw(seed: number): Promise<RunOptions> {
+    return this.firstPossible(seed, (random, isLast) => {
+      const fresh = this.drawFresh(random, isLast);
+      return isLast || !this.quarry.longFaults ? fresh : { ...fresh, ...this.longFault(random) };
+    });
+  }
+
+  /** Whether the run lasts longer than usual, because of a long fault. */
+  isLong({ timeLimitMs }: RunOptions): boolean {
+    return timeLimitMs > this.scale.runMs.to;
+  }
+
+  /** Changes one or two things in the options of an earlier run, and its seed. */
+  vary(earlier: RunOptions, seed: number): Promise<RunOptions> {
+    return this.firstPossible(seed, (random, isLast) => {
+      if (isLast) return { ...earlier, seed };
+      const fresh = this.drawFresh(random.fork('fresh'), false);
+      const changed = { ...earlier };
+      for (let changes = random.int(0, 2); changes > 0; changes--) Object.assign(changed, this.oneOf(random, fresh));
+      return changed;
+    });
+  }
+
+  /** Options that belong together and so change together. */
+  private oneOf(random: Random, fresh: RunOptions): Partial<RunOptions> {
+    const { nodes, systemOptions, workload, workloadOptions, nemeses, timeLimitMs, concurrency, rate } = fresh;
+    return random.pick([
+      { nodes },
+      { systemOptions },
+      { workload, workloadOptions },
+      { nemeses },
+      { nemeses, timeLimitMs, rate },
+      { timeLimitMs, rate },
+      { concurrency },
+    ]);
+  }
+
+  /** Draws until the run is possible: options may exclude each other, and a system may refuse some of them. */
+  private async firstPossible(
+    seed: number,
+    drawing: (random: Random, isLast: boolean) => RunOptions,
+  ): Promise<RunOptions> {
+    this.unsupported ??= await this.findUnsupported();
+    for (let attempt = 1; ; attempt++) {
+      const options = { ...drawing(new Random(seed).fork(`drawing ${attempt}`), attempt === MAX_DRAWINGS), seed };
+      const tolerable = await this.withoutIntolerable(options);
+      if (tolerable && (tolerable.nemeses.length > 0 || attempt > MAX_DRAWINGS / 2)) return tolerable;
+      if (attempt === MAX_DRAWINGS) {
+        // Throws the reason why even the defaults are not possible.
+        await planRun(options, this.catalogue);
+        throw new AssayError('bad-option', `no run of ${this.system.name} is possible with these options`);
+      }
+    }
+  }
+
+  private async findUnsupported(): Promise<ReadonlySet<string>> {
+    const { system, systemOptions, nodes = this.system.defaultNodes } = this.quarry;
+    const workload = this.workloads[0]?.name ?? RUN_DEFAULTS.workload;
+    const unsupported = new Set<string>();
+    for (const name of this.catalogue.nemeses.keys()) {
+      const nemeses = [{ name, options: {}, ifPossible: true }];
+      const options = runOptions({ system, systemOptions, nodes, workload, nemeses, backend: this.backend, seed: 0 });
+      // A run that is impossible for another reason says nothing about the nemesis; the drawing reports that reason.
+      const plan = await planRun(options, this.catalogue).catch(() => undefined);
+      if (plan?.nemeses.length === 0) unsupported.add(name);
+    }
+    return unsupported;
+  }
+
+  private supports(nemesis: string): boolean {
+    return this.catalogue.nemeses.has(nemesis) && !this.unsupported?.has(nemesis);
+  }
+
+  /** Leaves out the nemeses and clients that a correct system with these options does not tolerate. Undefined if no run is possible. */
+  private async withoutIntolerable(options: RunOptions): Promise<RunOptions | undefined> {
+    try {
+      const { systemOptions, nemeses } = await planRun(options, this.catalogue);
+      const intolerable = this.intolerable(systemOptions);
+      if (intolerable === 'any') return undefined;
+      const left = nemeses.filter(({ kinds }) => kinds.every((kind) => !intolerable.includes(kind)));
+      const concurrency = Math.min(options.concurrency, this.mostClients(systemOptions, options.operationTimeoutMs));
+      return { ...options, concurrency, nemeses: left.map(({ spec }) => spec) };
+    } catch (error) {
+      // Drawing again cannot help if a plugin is broken or the Docker engine is missing.
+      if (error instanceof AssayError && error.code !== 'plugin' && error.code !== 'no-engine') return undefined;
+      throw error;
+    }
+  }
+
+  /**
+   * Each client that gives up leaves a request behind and sends the next. The cluster works such a backlog off only if it is
+   * clearly faster than that.
+   */
+  private mostClients(systemOptions: Record<string, unknown>, operationTimeoutMs: number): number {
+    const perSecond = this.system.leastThroughput?.(systemOptions) ?? Number.POSITIVE_INFINITY;
+    return Math.max(1, Math.floor((perSecond * operationTimeoutMs) / 1000 / 2));
+  }
+
+  /** Nothing, if the user chose options with which the system breaks its promises: then this is what the hunt shall find. */
+  private intolerable(systemOptions: Record<string, unknown>): ReturnType<NonNullable<System['intolerable']>> {
+    const { system } = this;
+    return system.intolerable?.(this.chosenOptions()) === 'any' ? [] : (system.intolerable?.(systemOptions) ?? []);
+  }
+
+  private drawFresh(random: Random, withDefaults: boolean): RunOptions {
+    const { system, quarry, scale } = this;
+    const { runMs, rates, operationTimeoutsMs } = scale;
+    const load = random.fork('load');
+    const wishedRate = Math.round(between(load, rates));
+    const tempo = withDefaults ? { system: 1, faults: 1 } : this.tempo(random);
+    const wishedMs = tempo.system * between(random.fork('time'), runMs);
+    const usualMs = Math.max(runMs.least, Math.min(wishedMs, (1000 * scale.mostOperations) / wishedRate));
+    const { nemeses, lastsMs, outrunsLog, isQuiet, isWaitedOut, favours } = this.drawSchedule(
+      random.fork('nemeses'),
+      tempo.faults,
+      usualMs,
+    );
+    const timeLimitMs = Math.round(lastsMs);
+    const rate = isQuiet
+      ? QUIET_RATE
+      : Math.max(rates.from, Math.round(wishedRate * Math.min(1, usualMs / timeLimitMs)));
+    // Register workloads find most bugs, and their histories are checked fastest.
+    const own = random.fork('workload');
+    const register = this.workloads.find(({ name }) => name === RUN_DEFAULTS.workload);
+    const workload = register && own.chance(0.4) ? register : own.pick(this.workloads);
+    return {
+      system: system.name,
+      systemOptions: {
+        ...(!withDefaults &&
+          this.isVariable &&
+          drawOptions(system.options, random.fork('system'), {
+            share: random.fork('share').pick([0, 0.3, 0.6, 0.9, 0.9]),
+            isTiny: outrunsLog || random.fork('tiny').chance(TINY_LIMITS),
+            durations: scale.systemDurations,
+            numbers: SYSTEM_NUMBERS,
+            least: 0.15,
+            tempo: tempo.system,
+          })),
+        ...(!withDefaults && this.isVariable && random.fork('favours').chance(FAVOURED) && this.acceptedOf(favours)),
+        ...quarry.systemOptions,
+      },
+      backend: this.backend,
+      nodes: quarry.nodes ?? random.fork('nodes').pick(this.sizes()),
+      workload: workload.name,
+      workloadOptions: drawOptions(workload.options, own.fork('options'), {
+        share: scale.workloadShare,
+        durations: NEAR_DEFAULT,
+        numbers: NEAR_DEFAULT,
+      }),
+      nemeses,
+      timeLimitMs,
+      recoveryMs: RECOVERY_MS,
+      concurrency: Math.round(between(load, scale.clients)),
+      rate,
+      // An outage counts only once clients give up.
+      operationTimeoutMs: isWaitedOut ? Math.min(...operationTimeoutsMs) : load.pick(operationTimeoutsMs),
+      checkBudgetMs: scale.checkBudgetMs,
+      seed: 0,
+    };
+  }
+
+  /** For a few runs, a long fault in place of the drawn ones. With shorter timeouts, such a run would cost several times as much. */
+  private longFault(random: Random): Partial<RunOptions> {
+    const { longFaults, mostOperations, operationTimeoutsMs } = this.scale;
+    const own = random.fork('long fault');
+    const isDue = own.chance(longFaults) && this.tempo(random).system === 1;
+    const drawn = isDue ? drawLongFault(own, (name) => this.supports(name)) : undefined;
+    if (drawn === undefined) return {};
+    const { nemeses, timeLimitMs, durationMs } = drawn;
+    const rate = Math.max(QUIET_RATE, Math.round((1000 * mostOperations) / timeLimitMs));
+    // Each operation that times out makes the history harder to check, so there are few clients, and they wait long.
+    const clients = { rate, concurrency: LONG_FAULT_CLIENTS, operationTimeoutMs: Math.max(...operationTimeoutsMs) };
+    // A timeout that doubles during the fault, such as TCP's, may end as long after it.
+    return { nemeses, timeLimitMs, ...clients, recoveryMs: RECOVERY_MS + durationMs };
+  }
+
+  private tempo(random: Random): ReturnType<Scale['tempo']> {
+    return this.scale.tempo(random.fork('tempo'), () => this.electionMs());
+  }
+
+  private electionMs(): number | undefined {
+    const { system, quarry } = this;
+    return system.steadiness?.(this.chosenOptions(), quarry.nodes ?? system.defaultNodes)?.electionMs;
+  }
+
+  /** The options that the user gave, and defaults for the others. */
+  private chosenOptions(): Record<string, unknown> {
+    const { system, quarry } = this;
+    return parseOptions(`system ${system.name}`, system.options, quarry.systemOptions);
+  }
+
+  private sizes(): readonly number[] {
+    const { leastNodes = 1, defaultNodes } = this.system;
+    if (!this.isVariable) return [defaultNodes];
+    return leastNodes === 1 ? this.scale.sizes : this.scale.moreNodes.map((more) => leastNodes + more);
+  }
+
+  /** Those of the options that the system has, with a value that it takes. */
+  private acceptedOf(options: Schedule['favours'] = {}): Record<string, string> {
+    const { shape } = this.system.options;
+    return Object.fromEntries(Object.entries(options).filter(([name, value]) => shape[name]?.safeParse(value).success));
+  }
+
+  private directed(random: Random, tempo: number, usualMs: number): Schedule {
+    const range = ([from, to]: readonly [number, number]) => between(random, { from, to });
+    const withoutTraitors = random.fork('outage').chance(OUTAGES) ? OUTAGE_SCHEDULES : DIRECTED_SCHEDULES;
+    const family = this.supports('byzantine') && random.chance(TREASON) ? TRAITOR_SCHEDULES : withoutTraitors;
+    const possible = family.filter(([first]) => first && this.supports(first.name));
+    const chosen = possible.length === 0 ? [] : random.pick(possible).filter(({ name }) => this.supports(name));
+    chosen.push(...this.backgroundFor(chosen, random.fork('background')));
+    const { outageFactor, runMs: limitsMs } = this.scale;
+    let runMs = usualMs;
+    const nemeses = chosen.map(
+      ({ name, options, lastsMs, pausesMs, isWaitedOut, rounds, durationsMs = {}, shares = {} }) => {
+        const durationMs = range(lastsMs) * (isWaitedOut ? outageFactor : tempo);
+        const intervalMs = range(pausesMs) * (isWaitedOut ? 1 : tempo);
+        if (rounds !== undefined) runMs = Math.max(limitsMs.least, rounds * (intervalMs + durationMs));
+        const drawn = [
+          ...Object.entries(durationsMs).map(([option, each]) => [option, asMs(tempo * range(each))]),
+          ...Object.entries(shares).map(([option, each]) => [option, range(each).toFixed(2)]),
+        ];
+        const pace = { duration: asMs(durationMs), interval: asMs(intervalMs) };
+        return { name, options: { ...options, ...Object.fromEntries(drawn), ...pace }, ifPossible: true };
+      },
+    );
+    return {
+      nemeses,
+      lastsMs: Math.min(limitsMs.to, runMs),
+      outrunsLog: chosen.some((each) => each.outrunsLog),
+      isWaitedOut: chosen.some((each) => each.isWaitedOut),
+      isQuiet: chosen.some((each) => each.isQuiet),
+      favours: chosen.find((each) => each.favours)?.favours,
+    };
+  }
+
+  private backgroundFor(chosen: readonly DirectedNemesis[], random: Random): DirectedNemesis[] {
+    const background = random.pick(BACKGROUNDS);
+    // Outages are judged only while network and disks are healthy.
+    const fits = chosen.every(({ name, isWaitedOut }) => !isWaitedOut && name !== background.name);
+    return fits && this.supports(background.name) && random.chance(WITH_BACKGROUND) ? [background] : [];
+  }
+
+  private drawSchedule(random: Random, tempo: number, timeLimitMs: number): Schedule {
+    if (random.chance(DIRECTED)) return this.directed(random.fork('directed'), tempo, timeLimitMs);
+    const all = random.shuffle([...this.catalogue.nemeses.values()].filter(({ name }) => this.supports(name)));
+    const nemeses = all.slice(0, random.pick([1, 1, 2, 2, 3, 4])).map(({ name, options }): NemesisSpec => {
+      const own = random.fork(name);
+      // The first fault must begin before the run ends, and most must end before it too.
+      const duration = Math.round(between(own, { ...FAULTS_MS, to: Math.min(FAULTS_MS.to, timeLimitMs) }));
+      const interval = Math.round(between(own, { ...PAUSES_MS, to: Math.min(PAUSES_MS.to, timeLimitMs / 2) }));
+      const drawn = drawOptions(options, own, {
+        share: 0.4,
+        durations: FAULT_DURATIONS,
+        numbers: NEAR_DEFAULT,
+      });
+      return { name, options: { ...drawn, duration: `${duration}ms`, interval: `${interval}ms` }, ifPossible: true };
+    });
+    return { nemeses, lastsMs: timeLimitMs, outrunsLog: false };
+  }
+}

@@ -1,0 +1,223 @@
+import { readFileSync } from 'node:fs';
+import { resolve } from 'node:path';
+import type { Backend } from '../backends/cluster.js';
+import { dockerBackend } from '../backends/docker/backend.js';
+import { packageFolder } from '../backends/package-files.js';
+import { simBackend } from '../backends/sim/backend.js';
+import type { Nemesis } from '../contracts/nemesis.js';
+import type { Abilities, System } from '../contracts/system.js';
+import type { BackendTraits } from '../contracts/traits.js';
+import type { Workload } from '../contracts/workload.js';
+import { AssayError } from '../kernel/errors.js';
+import { FAULT_KINDS } from '../ports/faults.js';
+import type { RunOptions } from '../store/run-record.js';
+import { didYouMean } from './did-you-mean.js';
+import {
+  builtInFiles,
+  fileOf,
+  isPartOfBuiltIn,
+  isUsers,
+  loadPlugin,
+  PLUGIN_KINDS,
+  type Plugin,
+  type PluginKind,
+  pluginFiles,
+  SINGULAR,
+  stem,
+} from './plugin-files.js';
+
+export { originOf } from './plugin-files.js';
+
+/** Everything that a run can use, by name. */
+export interface Catalogue {
+  readonly systems: ReadonlyMap<string, System>;
+  readonly workloads: ReadonlyMap<string, Workload>;
+  readonly nemeses: ReadonlyMap<string, Nemesis>;
+  readonly backends: ReadonlyMap<string, Backend>;
+  /** Files of the user's folder that gave no plugin. Default: none. */
+  readonly broken?: readonly BrokenFile[];
+}
+
+export interface BrokenFile {
+  readonly kind: PluginKind;
+  /** The names that its plugin may have. The catalogue has none of them, so that no other plugin takes its place. */
+  readonly names: readonly string[];
+  readonly error: AssayError;
+}
+
+/** Paths of plugins, by their kind. */
+export type PluginFiles = Readonly<Record<PluginKind, readonly string[]>>;
+
+/** The broken files of each loaded map of plugins, for {@link find}. */
+const brokenIn = new WeakMap<object, readonly BrokenFile[]>();
+
+/**
+ * Loads Assay's own plugins and the user's: the default export of each file in `systems/`, `workloads/` and `nemeses/`
+ * of `folder`. Both are loaded in the same way, so a user's plugin can do whatever Assay's own can. It also takes the place
+ * of Assay's own of the same name. A file that gives no plugin is listed as `broken`, and stops only what needs it.
+ *
+ * @param folder undefined for Assay's own plugins alone
+ * @param admits whether a file of the user's may be imported. Default: all may.
+ */
+export async function loadCatalogue(
+  folder: string | undefined,
+  admits: (file: string) => boolean = () => true,
+): Promise<Catalogue> {
+  const own = (kind: PluginKind) => [...builtInFiles(kind).values()];
+  const catalogue = await loadPluginFiles({
+    systems: own('systems'),
+    workloads: own('workloads'),
+    nemeses: own('nemeses'),
+  });
+  if (folder === undefined) return catalogue;
+  // In a checkout of Assay, `folder` holds the sources of the plugins that were loaded from the build.
+  const isCheckout = resolve(folder) === packageFolder();
+  const withUsers = <T extends Plugin>(kind: PluginKind, builtIn: ReadonlyMap<string, T>) => {
+    const files = pluginFiles(resolve(folder, kind)).filter((file) => admits(file));
+    return addPlugins(builtIn, kind, isCheckout ? files.filter((file) => !builtInFiles(kind).has(stem(file))) : files);
+  };
+  const plugins = {
+    systems: await withUsers('systems', catalogue.systems),
+    workloads: await withUsers('workloads', catalogue.workloads),
+    nemeses: await withUsers('nemeses', catalogue.nemeses),
+  };
+  return { ...catalogue, ...plugins, broken: Object.values(plugins).flatMap((map) => brokenIn.get(map) ?? []) };
+}
+
+async function addPlugins<T extends Plugin>(
+  builtIn: ReadonlyMap<string, T>,
+  kind: PluginKind,
+  files: readonly string[],
+): Promise<Map<string, T>> {
+  const plugins = new Map(builtIn);
+  const broken: BrokenFile[] = [];
+  const failed = new Map<string, AssayError>();
+  const defining = new Map<string, string>();
+  for (const file of files) {
+    try {
+      const plugin = (await loadPlugin(file, kind)) as T;
+      const { name } = plugin;
+      const twin = defining.get(name);
+      if (twin !== undefined) {
+        const message = `${twin} and ${file} both define the ${SINGULAR[kind]} "${name}"`;
+        broken.push({ kind, names: [name], error: new AssayError('plugin', message, 'Rename one of them.') });
+      }
+      defining.set(name, file);
+      plugins.set(name, plugin);
+    } catch (error) {
+      if (!(error instanceof AssayError)) throw error;
+      failed.set(file, error);
+    }
+  }
+  for (const [file, error] of failed) {
+    broken.push({ kind, names: namesIn(file).filter((name) => !defining.has(name)), error });
+  }
+  for (const name of broken.flatMap(({ names }) => names)) plugins.delete(name);
+  brokenIn.set(plugins, broken);
+  return plugins;
+}
+
+/** Guesses the name of a plugin that does not load: that of its file, or one that its text gives. */
+function namesIn(file: string): string[] {
+  try {
+    const named = readFileSync(file, 'utf8').matchAll(/\bname['"]?\s*[:=]\s*['"`]([\w-]+)['"`]/g);
+    return [stem(file), ...[...named].map(([, name]) => name as string)];
+  } catch {
+    return [stem(file)];
+  }
+}
+
+/**
+ * For work that uses every workload and nemesis, and would test less without one.
+ *
+ * @throws AssayError `plugin` if a file with one of them is broken
+ */
+export function requireAllWorkloadsAndNemeses({ broken = [] }: Catalogue): void {
+  const first = broken.find(({ kind }) => kind !== 'systems');
+  if (first) throw first.error;
+}
+
+/** The catalogue with only some of its workloads and nemeses. */
+export function withPlugins(catalogue: Catalogue, keeps: (plugin: Workload | Nemesis) => boolean): Catalogue {
+  return {
+    ...catalogue,
+    workloads: new Map([...catalogue.workloads].filter(([, plugin]) => keeps(plugin))),
+    nemeses: new Map([...catalogue.nemeses].filter(([, plugin]) => keeps(plugin))),
+  };
+}
+
+/** @throws AssayError `unknown-name` */
+export function traitsOf(backend: string, { backends }: Pick<Catalogue, 'backends'>): BackendTraits {
+  return find('backend', backend, backends).traits;
+}
+
+/** The names of the plugins that a run uses. */
+export function namesOf({
+  system,
+  workload,
+  nemeses,
+}: Pick<RunOptions, 'system' | 'workload' | 'nemeses'>): Record<PluginKind, string[]> {
+  return { systems: [system], workloads: [workload], nemeses: [...new Set(nemeses.map(({ name }) => name))] };
+}
+
+/**
+ * The files from which another thread can load all that a run needs. Undefined if the run is not for Assay's own simulator,
+ * or if one of its plugins exists only in memory.
+ */
+export function pluginFilesOf(options: RunOptions, catalogue: Catalogue): PluginFiles | undefined {
+  if (catalogue.backends.get(options.backend) !== simBackend) return undefined;
+  const names = namesOf(options);
+  const files: Record<PluginKind, string[]> = { systems: [], workloads: [], nemeses: [] };
+  for (const kind of PLUGIN_KINDS) {
+    for (const name of names[kind]) {
+      const plugin = catalogue[kind].get(name);
+      const file = plugin && fileOf(plugin);
+      if (file === undefined) return undefined;
+      files[kind].push(file);
+    }
+  }
+  return files;
+}
+
+/**
+ * A catalogue of these plugins alone.
+ *
+ * @throws AssayError `plugin`, naming the file, if it does not load or its default export is no such plugin
+ */
+export async function loadPluginFiles(files: PluginFiles): Promise<Catalogue> {
+  const plugins = { systems: new Map(), workloads: new Map(), nemeses: new Map() };
+  for (const kind of PLUGIN_KINDS) {
+    for (const file of files[kind]) {
+      const plugin = await loadPlugin(file, kind);
+      plugins[kind].set(plugin.name, plugin);
+    }
+  }
+  return { ...plugins, backends: new Map([simBackend, containers].map((backend) => [backend.name, backend])) };
+}
+
+/** The node program finds its protocol by the system's name, so it would run Assay's own in place of a user's namesake. */
+const containers: Backend = {
+  ...dockerBackend,
+  async abilities(system, wanted) {
+    const { node, name } = system;
+    if (node.kind !== 'hosted' || !isUsers(system) || isPartOfBuiltIn(node, name)) {
+      return dockerBackend.abilities(system, wanted);
+    }
+    const reason = `the node program in containers has only the protocols of Assay's src/systems. Try --backend sim`;
+    return Object.fromEntries(FAULT_KINDS.map((kind) => [kind, { able: false, reason }])) as Abilities;
+  },
+};
+
+/**
+ * Looks up a plugin or backend by its name.
+ *
+ * @throws AssayError `unknown-name`, with a suggestion, or `plugin` if its file is broken
+ */
+export function find<T>(what: string, name: string, from: ReadonlyMap<string, T>): T {
+  const found = from.get(name);
+  if (found !== undefined) return found;
+  throw (
+    brokenIn.get(from)?.find(({ names }) => names.includes(name))?.error ??
+    new AssayError('unknown-name', `there is no ${what} "${name}"`, didYouMean(name, from.keys()))
+  );
+}

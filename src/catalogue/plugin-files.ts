@@ -1,0 +1,130 @@
+import { existsSync, readdirSync } from 'node:fs';
+import { basename, dirname, extname, join } from 'node:path';
+import { fileURLToPath, pathToFileURL } from 'node:url';
+import { AssayError, messageOf } from '../kernel/errors.js';
+import { resolveAssayImports } from './resolve-assay.js';
+
+/** The kinds of plugins, named as their folders are. */
+export const PLUGIN_KINDS = ['systems', 'workloads', 'nemeses'] as const;
+export type PluginKind = (typeof PLUGIN_KINDS)[number];
+
+export const SINGULAR = { systems: 'system', workloads: 'workload', nemeses: 'nemesis' } as const;
+
+export interface Plugin {
+  readonly name: string;
+}
+
+/** Folders of Assay's own plugins. The paths hold in `src` and in `dist/src`. */
+const OWN_FOLDERS: Readonly<Record<PluginKind, string>> = {
+  systems: fileURLToPath(new URL('../systems', import.meta.url)),
+  workloads: fileURLToPath(new URL('../../workloads', import.meta.url)),
+  nemeses: fileURLToPath(new URL('../../nemeses', import.meta.url)),
+};
+
+const listed: Partial<Record<PluginKind, ReadonlyMap<string, string>>> = {};
+
+/** The files of Assay's own plugins by name. Each is named after its plugin. */
+export function builtInFiles(kind: PluginKind): ReadonlyMap<string, string> {
+  listed[kind] ??= new Map(pluginFiles(OWN_FOLDERS[kind]).map((file) => [stem(file), file]));
+  return listed[kind];
+}
+
+export function pluginFiles(folder: string): string[] {
+  if (!existsSync(folder)) return [];
+  return readdirSync(folder)
+    .filter((file) => ['.ts', '.mts', '.js', '.mjs'].includes(extname(file)) && !/\.(d|test)\.m?ts$/.test(file))
+    .sort()
+    .map((file) => join(folder, file));
+}
+
+/** File name without folder and extension. */
+export function stem(file: string): string {
+  return basename(file, extname(file));
+}
+
+const sources = new WeakMap<object, string>();
+
+/** The functions and objects that Assay's own plugins are made of, each with the plugin's name. */
+const builtInParts = new WeakMap<object, string[]>();
+
+/** Undefined for a plugin that a program made or copied. */
+export function fileOf(plugin: object): string | undefined {
+  return sources.get(plugin);
+}
+
+/** Whether a plugin is Assay's own, was found in the user's folder, or was made by a program. */
+export function originOf(plugin: object): 'assay' | 'folder' | 'memory' {
+  const file = sources.get(plugin);
+  if (file === undefined) return 'memory';
+  return isBuiltInFile(file) ? 'assay' : 'folder';
+}
+
+/** Whether the user wrote the plugin. A program's copy of one of Assay's own, such as `{ ...raft, defaultNodes: 3 }`, is not. */
+export function isUsers(plugin: Plugin): boolean {
+  const origin = originOf(plugin);
+  if (origin !== 'memory') return origin === 'folder';
+  return !Object.values(plugin).some((part) => typeof part === 'function' && isPartOfBuiltIn(part, plugin.name));
+}
+
+export function isPartOfBuiltIn(part: unknown, name: string): boolean {
+  return builtInParts.get(part as object)?.includes(name) === true;
+}
+
+/** @throws AssayError `plugin`, naming the file, if it does not load or its default export is no such plugin */
+export async function loadPlugin(path: string, kind: PluginKind): Promise<Plugin> {
+  let module: { default?: unknown };
+  try {
+    module = await importModule(path);
+  } catch (error) {
+    const wayOut = 'Fix the file, or move it out of this folder.';
+    throw new AssayError('plugin', `${path} does not load: ${messageOf(error)}`, wayOut, { cause: error });
+  }
+  const plugin = asPlugin(module.default, path, kind);
+  // A user's file may export one of Assay's own plugins again.
+  if (sources.has(plugin)) return plugin;
+  sources.set(plugin, path);
+  for (const part of isBuiltInFile(path) ? Object.values(plugin) : []) {
+    if (part instanceof Object) builtInParts.set(part, [...(builtInParts.get(part) ?? []), plugin.name]);
+  }
+  return plugin;
+}
+
+/** What every command reads of every plugin, with the type of each member. */
+const MEMBERS = {
+  systems: { client: 'function', offers: 'object', node: 'object' },
+  workloads: { create: 'function', needs: 'object' },
+  nemeses: { next: 'function', needs: 'function' },
+} as const;
+
+function asPlugin(exported: unknown, path: string, kind: PluginKind): Plugin {
+  const call = { systems: 'defineSystem', workloads: 'defineWorkload', nemeses: 'defineNemesis' }[kind];
+  const members: Record<string, unknown> = Object(exported);
+  const lacking = Object.entries({ name: 'string', ...MEMBERS[kind] }).flatMap(([member, type]) =>
+    typeof members[member] === type ? [] : [member],
+  );
+  if (!('shape' in Object(members.options))) lacking.push('options');
+  if (lacking.length === 0) return exported as Plugin;
+  const detail = lacking.includes('name') ? '' : `: it lacks ${lacking.join(' and ')}`;
+  throw new AssayError(
+    'plugin',
+    `${path} has no default export made by ${call}${detail}`,
+    `Write: import { ${call} } from 'assay/plugin'; export default ${call}({ … });`,
+  );
+}
+
+function isBuiltInFile(file: string): boolean {
+  return Object.values(OWN_FOLDERS).includes(dirname(file));
+}
+
+/**
+ * Loads TypeScript too, so that a plugin needs no build. When Assay runs from its sources, tsx or vitest does so already.
+ */
+async function importModule(path: string): Promise<{ default?: unknown }> {
+  const url = pathToFileURL(path).href;
+  if (import.meta.url.endsWith('.ts')) return import(url);
+  // Assay's own plugins find `assay/plugin` in their own package. The hooks cost a thread, and time for every import.
+  if (!isBuiltInFile(path)) resolveAssayImports();
+  // Loads the compiler, which takes long, only if there is a plugin in TypeScript.
+  if (/\.m?ts$/.test(path)) await import('../typescript/index.js');
+  return import(url);
+}

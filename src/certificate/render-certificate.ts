@@ -1,0 +1,114 @@
+import { count, grouped } from '../kernel/count.js';
+import { html, type Markup } from '../report/page/markup.js';
+import { renderPage } from '../report/page/shell.js';
+import { VERDICT_WORDS, verdictBadge, verdictSign } from '../report/page/verdict-badge.js';
+import { readableTime } from '../report/page/verdict-banner.js';
+import { describePlugins } from '../store/users-plugins.js';
+import { fingerprint, parsePublicLine } from './keys.js';
+import type { Certificate } from './schema.js';
+
+/** The certificate for a mail or a terminal. */
+export function renderCertificateText(certificate: Certificate): string {
+  const { caveats = [], faults, notTested, runs } = certificate;
+  const width = Math.max(...rowsOf(certificate).map(([name]) => name.length));
+  return [
+    `CERTIFICATE: ${VERDICT_WORDS[certificate.verdict].toUpperCase()}`,
+    '',
+    certificate.statement,
+    certificate.meaning,
+    ...caveats,
+    '',
+    ...rowsOf(certificate).map(([name, value]) => `${name.padEnd(width)}  ${value}`),
+    '',
+    'Faults',
+    ...faults.map((fault) => `  ${describeFault(fault)}`),
+    ...(notTested.length > 0 ? ['', 'Not tested', ...notTested.map((reason) => `  ${reason}`)] : []),
+    '',
+    'Runs',
+    ...runs.map(({ verdict, title, seed }) => `  ${verdict.padEnd(7)}  ${title}, seed ${seed}`),
+    '',
+    howToVerify(certificate),
+    '',
+  ].join('\n');
+}
+
+/** The certificate as one page without a script. */
+export function renderCertificateHtml(certificate: Certificate): string {
+  const word = VERDICT_WORDS[certificate.verdict];
+  const { caveats = [], faults, notTested, runs } = certificate;
+  return renderPage({
+    title: `Certificate: ${certificate.system}, ${word.toLowerCase()}`,
+    body: html`<header class="verdict ${certificate.verdict}"><div class="column">
+<p class="eyebrow"><span><b>Assay</b> certificate</span><time datetime="${certificate.startedAt}">${readableTime(certificate.startedAt)}</time></p>
+<h1>${verdictSign(certificate.verdict)}<span>${word}</span></h1>
+<p class="lead">${certificate.statement}</p><p>${certificate.meaning}</p>${caveats.map((caveat) => html`<p>${caveat}</p>`)}
+</div></header>
+<main class="column">
+<section id="facts"><h2>What was tested</h2>${table(['Fact', 'Value'], rowsOf(certificate))}</section>
+<section id="faults"><h2>Faults</h2>${table(
+      ['Kind', 'Injected', 'Confirmed', 'Acknowledged operations'],
+      faults.map(({ kind, injected, confirmed, acknowledged }) => [
+        kind,
+        grouped(injected),
+        grouped(confirmed),
+        grouped(acknowledged),
+      ]),
+    )}</section>
+${notTested.length === 0 ? undefined : html`<section id="left-out"><h2>Not tested</h2><ul>${notTested.map((reason) => html`<li>${reason}</li>`)}</ul></section>`}
+<section id="runs"><h2>Runs</h2><table class="stack"><thead><tr><th scope="col">Verdict</th><th scope="col">Run</th><th scope="col" class="number">Seed</th></tr></thead><tbody>${runs.map(
+      (run) =>
+        html`<tr><td class="nowrap">${verdictBadge(run.verdict)}</td><th scope="row">${run.title}</th><td class="number" data-label="seed">${run.seed}</td></tr>`,
+    )}</tbody></table></section>
+</main>
+<footer class="column">${howToVerify(certificate)}</footer>`,
+  });
+}
+
+/** The pages of a certificate without `pages` are verified by their words, so these must stay as they were. */
+function howToVerify({ pages }: Certificate): string {
+  return pages === undefined
+    ? 'This page can be changed by anyone. Only certificate.json can be checked: npx assay verify certificate.json'
+    : 'To check this page and the results, run your own installation of Assay: assay verify certificate.json';
+}
+
+/** The fingerprint of the key that signed the certificate, or "nobody". */
+export function signerOf({ signature }: Certificate): string {
+  return signature ? fingerprint(parsePublicLine(signature.publicKey)) : 'nobody';
+}
+
+function rowsOf(certificate: Certificate): [name: string, value: string][] {
+  const { totals, coverage, versions, usersPlugins } = certificate;
+  return [
+    ['Campaign', certificate.campaign],
+    ['Started', certificate.startedAt],
+    ['Runs', `${grouped(totals.valid)} valid, ${grouped(totals.invalid)} invalid, ${grouped(totals.unknown)} unknown`],
+    [
+      'Operations',
+      `${grouped(totals.operations)}, of which ${grouped(totals.acknowledged)} were acknowledged, ${grouped(totals.acknowledgedUnderFaults)} under faults`,
+    ],
+    ...(coverage
+      ? [
+          [
+            'Coverage',
+            `${grouped(coverage.reached)} of ${grouped(coverage.of)} actions, outcomes and states${coverage.never.length > 0 ? `; never: ${coverage.never.join(', ')}` : ''}`,
+          ] satisfies [string, string],
+        ]
+      : []),
+    ...(usersPlugins ? [['Plugins', describePlugins(usersPlugins)] satisfies [string, string]] : []),
+    ...Object.entries(versions).map(([fact, values]): [string, string] => [fact, values.join('; ')]),
+    ['Repeat', certificate.command],
+    ['Digest', certificate.digest],
+    ['Signed by', signerOf(certificate)],
+  ];
+}
+
+function describeFault({ kind, injected, confirmed, acknowledged }: Certificate['faults'][number]): string {
+  return `${kind}: ${grouped(confirmed)} of ${grouped(injected)} confirmed, ${count(acknowledged, 'acknowledged operation')}`;
+}
+
+function table(heads: readonly string[], rows: readonly (readonly string[])[]): Markup {
+  return html`<table class="stack"><thead><tr>${heads.map((head) => html`<th scope="col">${head}</th>`)}</tr></thead><tbody>${rows.map(
+    ([first, ...others]) =>
+      html`<tr><th scope="row">${first}</th>${others.map((value, index) => html`<td data-label="${heads[index + 1]}">${value}</td>`)}</tr>`,
+  )}</tbody></table>`;
+}

@@ -1,0 +1,203 @@
+import { existsSync, statSync } from 'node:fs';
+import { basename, dirname, join } from 'node:path';
+import type { LinearizabilityDetails } from '../checkers/linearizability/details.js';
+import { outOfMemory } from '../checkers/linearizability/limits.js';
+import { UnreadableOperation } from '../checkers/models/event-pairs.js';
+import { type InferredModel, inferModel } from '../checkers/models/infer-model.js';
+import { RepeatedRequests } from '../checkers/models/repeated-requests.js';
+import { type CheckResult, type Verdict, worstVerdict } from '../contracts/checker.js';
+import type { RunEvent } from '../history/events.js';
+import type { HistoryFormat } from '../history/importers/formats.js';
+import type { ImportOptions } from '../history/importers/importer.js';
+import { type Order, OutOfOrder } from '../history/importers/order.js';
+import { count } from '../kernel/count.js';
+import { AssayError } from '../kernel/errors.js';
+import { watchNodeMemory } from '../parallel-checker/node-memory.js';
+import { openHistory } from '../store/history-reader.js';
+import { recordedFile } from '../store/recorded-file.js';
+import { findHistory } from '../store/sources/find.js';
+import type { Source } from '../store/sources/source.js';
+import type { CheckOptions } from './check-options.js';
+import {
+  checkerFor,
+  DEPENDS_ON_INITIAL,
+  isTransactional,
+  MODELS,
+  type ModelName,
+  modelNamed,
+} from './history-models.js';
+import { noOperations } from './no-operations.js';
+import { UnjudgedEvents } from './unjudged-events.js';
+import { knownLevel, knownOptions, unusedByModel, unusedByRun } from './unused-options.js';
+
+export { type CheckOptions, MODELS, type ModelName, modelNamed };
+
+export interface CheckedHistory {
+  readonly file: string;
+  readonly verdict: Verdict;
+  readonly format: HistoryFormat;
+  /** Model by which the operations were judged; undefined if the run's own checkers judged them. */
+  readonly model?: ModelName;
+  readonly checks: readonly CheckResult[];
+  readonly operations: number;
+  /** For each key: algorithm, effort, and operations that contradict each other. */
+  readonly linearizability?: LinearizabilityDetails;
+  /** Remarks for the reader: an incomplete last line, a missing trace, assumptions, and what was not used. */
+  readonly notes: readonly string[];
+}
+
+/**
+ * Judges a recorded history. The target is either
+ * - the folder of an Assay run, or its history: judged by the run's own checkers, together with its trace; or
+ * - a history in any known format (a file, several of one run, an archive, another tool's folder, `-` for standard
+ *   input): judged by the given model, or by the one that its operations suggest.
+ *
+ * @throws AssayError `not-found` or `bad-file`, naming file and line; `bad-argument` if the operations suggest no model
+ */
+export async function checkFile(target: string | readonly string[], given: CheckOptions): Promise<CheckedHistory> {
+  const { options, notes } = knownOptions(given);
+  const targets = (typeof target === 'string' ? [target] : target).map(recordedFile);
+  const recorded = targets.length === 1 ? historyOfRun(targets[0] as string) : undefined;
+  if (options.model === undefined && recorded !== undefined) {
+    const { checkRecordedRun } = await import('./check-recorded-run.js');
+    const { catalogue, budgetMs, isolation } = options;
+    const checked = await checkRecordedRun(recorded, {
+      catalogue: typeof catalogue === 'function' ? await catalogue() : catalogue,
+      budgetMs,
+      isolation,
+    });
+    return { ...checked, notes: [...notes, ...checked.notes, ...unusedByRun(options)] };
+  }
+  const files = await findHistory(targets, {
+    ...(options.format && { format: options.format }),
+    note: (text) => notes.push(text),
+  });
+  if (files.some(({ name }) => historyOfRun(name) !== undefined)) {
+    notes.push("the run's own checkers and its trace were not used; for them, name only its folder, without --model");
+  }
+  try {
+    const checked = await checkInOrder(files, options);
+    return { ...checked, notes: [...notes, ...checked.notes] };
+  } catch (error) {
+    if (!(error instanceof UnreadableOperation)) throw error;
+    // The error knows the operation's time, but not its line. Reading the file a second time finds and names the line.
+    const { timeUs, what, wayOut } = error;
+    await checkInOrder(files, { ...options, refused: { timeUs, what, wayOut } });
+    throw error;
+  }
+}
+
+/** Reads the events in the order of the lines; if their times contradict it, again in the order of the times. */
+async function checkInOrder(files: readonly Source[], options: ReadOptions): Promise<CheckedHistory> {
+  try {
+    return await checkOperations(files, options, 'written');
+  } catch (error) {
+    if (!(error instanceof OutOfOrder)) throw error;
+    return checkOperations(files, options, 'times');
+  }
+}
+
+type ReadOptions = CheckOptions & Pick<ImportOptions, 'refused'>;
+
+/** The history file, if the target is an Assay run: its folder, or a history beside a `run.json`. */
+function historyOfRun(target: string): string | undefined {
+  const isFolder = existsSync(target) && statSync(target).isDirectory();
+  const file = isFolder ? recordedFile(join(target, HISTORY_FILE)) : target;
+  const isRun = basename(file).startsWith(HISTORY_FILE) && existsSync(join(dirname(file), RUN_RECORD_FILE));
+  return isRun ? file : undefined;
+}
+
+// Repeated from store/results.ts: importing it would load schemas that a history alone does not need.
+const HISTORY_FILE = 'history.ndjson';
+const RUN_RECORD_FILE = 'run.json';
+
+/** Models of numbers, to which additions are made. */
+const SUMS: readonly ModelName[] = ['counter', 'bounded-counter', 'final-reads', 'monotonic'];
+
+/** Number of events from which the model is guessed. */
+const SAMPLE_SIZE = 10_000;
+
+async function checkOperations(files: readonly Source[], options: ReadOptions, order: Order): Promise<CheckedHistory> {
+  const [{ name } = { name: '' }, ...others] = files;
+  const file = others.length === 0 ? name : `${name} and ${count(others.length, 'other')}`;
+  const history = await openHistory(files, {
+    order,
+    ...(options.format && { format: options.format }),
+    ...(options.refused && { refused: options.refused }),
+    ...options.dialect,
+  });
+  const batches = history.batches[Symbol.asyncIterator]();
+  const sample: RunEvent[][] = [];
+  let sampled = 0;
+  while (sampled < SAMPLE_SIZE) {
+    const next = await batches.next();
+    if (next.done) break;
+    sample.push(next.value);
+    sampled += next.value.length;
+  }
+  const notes: string[] = [];
+  const evidence = inferModel(sample.flat());
+  if (evidence.functions.length === 0) throw noOperations(file, history.format, history.notes());
+  const model = options.model ?? evidence.model;
+  if (model === undefined) throw noEvidentModel(file, evidence);
+  const initial = options.initial === undefined && model === evidence.model ? evidence.initial : options.initial;
+  if (options.initial === undefined && initial !== undefined) {
+    notes.push(
+      `assumed that keys hold ${JSON.stringify(initial)} at first, because reads returned it; --initial sets another value`,
+    );
+  }
+  const checker = await checkerFor(model, {
+    functions: evidence.functions,
+    assumed: options.model === undefined,
+    ...(initial !== undefined && { initial }),
+    ...(options.isolation && isTransactional(model) && { isolation: knownLevel(options.isolation) }),
+  });
+  const requests = new RepeatedRequests(SUMS.includes(model));
+  const unjudged = new UnjudgedEvents(model);
+  let operations = 0;
+  const observe = (events: readonly RunEvent[]) => {
+    for (const event of events) {
+      if (event.kind === 'invoke') operations++;
+      if (event.kind !== 'trace') checker.observe(event);
+      requests.observe(event);
+      unjudged.observe(event);
+    }
+  };
+  for (const events of sample.splice(0)) observe(events);
+  const memory = watchNodeMemory();
+  let next = await batches.next();
+  for (; !next.done && !memory.isFull(); next = await batches.next()) observe(next.value);
+  const concluded = next.done
+    ? requests.qualified(await checker.conclude(options.budgetMs))
+    : outOfMemory(checker.name, count(operations, 'operation'));
+  notes.unshift(...history.notes());
+  if (concluded.verdict === 'invalid' && initial === undefined && DEPENDS_ON_INITIAL.has(model)) {
+    notes.push(`--initial was not given: assumed that ${model} holds ${model === 'counter' ? 0 : 'nothing'} at first`);
+  }
+  if (model === 'bank' && concluded.checker === 'bank-totals') {
+    notes.push('only the totals were judged: the order of the transfers needs the balances from --initial');
+  }
+  const answers = requests.conclude();
+  notes.push(...answers.notes, ...unjudged.notes(), ...unusedByModel(options, model, history.format));
+  const details = checker.details?.();
+  const checks = [concluded, ...(checker.further?.() ?? []), ...(answers.check ? [answers.check] : [])];
+  return {
+    file,
+    verdict: worstVerdict(checks.map(({ verdict }) => verdict)),
+    format: history.format,
+    model: checker.judgedAs ?? model,
+    checks,
+    operations,
+    ...(details && { linearizability: details }),
+    notes,
+  };
+}
+
+function noEvidentModel(file: string, { because, functions }: InferredModel): AssayError {
+  const names = [...MODELS.keys()];
+  return new AssayError(
+    'bad-argument',
+    `cannot tell which model the operations of ${file} (${functions.slice(0, 8).join(', ')}) belong to: ${because}`,
+    `Name the model with --model: ${names.slice(0, -1).join(', ')} or ${names.at(-1)}.`,
+  );
+}

@@ -1,0 +1,133 @@
+import { existsSync } from 'node:fs';
+import { dirname, join } from 'node:path';
+import { type Catalogue, find } from '../catalogue/catalogue.js';
+import { catalogueForJudging } from '../catalogue/namesakes.js';
+import { parseOptions } from '../catalogue/parse-options.js';
+import { checkEvents } from '../checkers/check-events.js';
+import { CRASHES, causesFirst, crashes } from '../checkers/crashes.js';
+import { type Checker, type CheckResult, worstVerdict } from '../contracts/checker.js';
+import type { IsolationLevel } from '../contracts/isolation.js';
+import { isolationOf, promiseOf } from '../contracts/system.js';
+import type { RunEvent } from '../history/events.js';
+import { nodeIds } from '../kernel/ids.js';
+import { Random } from '../kernel/random.js';
+import { availabilityChecker } from '../run/availability-checker.js';
+import { checkServerLogs } from '../run/check-server-logs.js';
+import { statusCheckers } from '../run/status-checkers.js';
+import { readEvents } from '../store/event-reader.js';
+import { recordedFile } from '../store/recorded-file.js';
+import { RunFolder, TRACE_FILE } from '../store/results.js';
+import type { RunRecord } from '../store/run-record.js';
+import type { CheckedHistory } from './check-history.js';
+import { cutOffNote } from './cut-off-note.js';
+import { noOperations } from './no-operations.js';
+import { recordedDataFiles, recordedLogs } from './recorded-logs.js';
+import { knownLevel, noEffect } from './unused-options.js';
+
+interface RecordedRunOptions {
+  readonly catalogue: Catalogue;
+  readonly budgetMs: number;
+  /** Replaces the level that the run's system promises. */
+  readonly isolation?: IsolationLevel | undefined;
+}
+
+/** Judges the history and the trace of a run's folder again, with the checkers that the run had. */
+export async function checkRecordedRun(
+  historyFile: string,
+  { catalogue: all, budgetMs, isolation }: RecordedRunOptions,
+): Promise<CheckedHistory> {
+  const folder = dirname(historyFile);
+  const notes: string[] = [];
+  const record = await new RunFolder(folder).readRecord();
+  const catalogue = await catalogueForJudging(record, all);
+  const { checkers, usesIsolation } = checkersOfRun(record, catalogue, isolation);
+  if (isolation && !usesIsolation) notes.push(noEffect('--isolation', "the run's workload has no isolation level"));
+  const traceFile = recordedFile(join(folder, TRACE_FILE));
+  const hasTrace = existsSync(traceFile);
+  const needsTrace = checkers.some((checker) => checker.reads === 'trace');
+  if (needsTrace && !hasTrace) {
+    notes.push(
+      `there is no ${TRACE_FILE} in ${folder}, so only the clients' history is judged again; \`assay replay\` records the trace again`,
+    );
+  }
+  let operations = 0;
+  async function* recorded(): AsyncGenerator<RunEvent> {
+    const onTornTail = (file: string) => (line: number) => notes.push(cutOffNote(file, line));
+    for await (const event of readEvents(historyFile, { onTornTail: onTornTail(historyFile) })) {
+      if (event.kind === 'invoke') operations++;
+      yield event;
+    }
+    if (operations === 0) throw noOperations(historyFile, 'assay');
+    if (needsTrace && hasTrace) yield* readEvents(traceFile, { onTornTail: onTornTail(traceFile) });
+  }
+  const judging = hasTrace ? checkers : checkers.filter((checker) => checker.reads === 'history');
+  const checks = await checkEvents(recorded(), judging, budgetMs);
+  if (!hasTrace) checks.push(...violationsInTrace(record, checkers));
+  const fromLogs = checkLogsOfRun(folder, record, catalogue);
+  if (fromLogs) checks.push(fromLogs);
+  notes.push(...notJudgedAgain(record, checks));
+  const verdict = worstVerdict(checks.map((check) => check.verdict));
+  return { file: historyFile, verdict, format: 'assay', checks: causesFirst(checks), operations, notes };
+}
+
+function notJudgedAgain({ checks }: RunRecord, judged: readonly CheckResult[]): string[] {
+  const others = checks.filter(({ checker }) => !judged.some((check) => check.checker === checker));
+  if (others.length === 0) return [];
+  return [`not judged again: ${others.map(({ checker, verdict }) => `${checker} (${verdict} in the run)`).join(', ')}`];
+}
+
+/** The violations that the run's checkers found in its trace. They remain violations after the trace was deleted. */
+function violationsInTrace({ checks }: RunRecord, checkers: readonly Checker[]): readonly CheckResult[] {
+  const ofTrace = checkers.filter((checker) => checker.reads === 'trace').map(({ name }) => name);
+  return checks.filter(
+    ({ checker, verdict }) => verdict === 'invalid' && ofTrace.includes(checker),
+  ) as readonly CheckResult[];
+}
+
+function checkLogsOfRun(folder: string, record: RunRecord, catalogue: Catalogue): CheckResult | undefined {
+  const system = find('system', record.options.system, catalogue.systems);
+  const systemOptions = parseOptions(`system ${system.name}`, system.options, record.options.systemOptions);
+  const nodes = nodeIds(record.options.nodes);
+  const logs = recordedLogs(folder, record, nodes);
+  return checkServerLogs({ system, systemOptions, nodes, logs, files: recordedDataFiles(folder, nodes) });
+}
+
+function checkersOfRun(
+  { options, checks, finished, error, steadyClocks = false }: RunRecord,
+  catalogue: Catalogue,
+  isolation: IsolationLevel | undefined,
+): { readonly checkers: readonly Checker[]; readonly usesIsolation: boolean } {
+  const workload = find('workload', options.workload, catalogue.workloads);
+  const system = find('system', options.system, catalogue.systems);
+  const systemOptions = parseOptions(`system ${system.name}`, system.options, options.systemOptions);
+  let usesIsolation = false;
+  const run = workload.create({
+    options: parseOptions(`workload ${workload.name}`, workload.options, options.workloadOptions),
+    random: new Random(options.seed),
+    concurrency: options.concurrency,
+    offers: system.offers,
+    promise: promiseOf(system, systemOptions),
+    get isolation() {
+      usesIsolation = true;
+      return isolation ? knownLevel(isolation) : isolationOf(system, systemOptions);
+    },
+  });
+  const checkers = [
+    ...run.checkers(),
+    ...system.traceCheckers({
+      nodes: nodeIds(options.nodes),
+      options: systemOptions,
+      inOrder: options.backend === 'sim',
+      steadyClocks,
+    }),
+    // Old runs did not record crashes, so their histories cannot show that there were none.
+    ...(checks.some(({ checker }) => checker === CRASHES) ? [crashes()] : []),
+    // A run of an older release keeps the verdict of the checkers that it had.
+    ...statusCheckers(system, systemOptions, options).filter(({ name }) =>
+      checks.some(({ checker }) => checker === name),
+    ),
+    // An interrupted run had no recovery phase in which the cluster could have served again.
+    ...(finished && !error ? [availabilityChecker(system, systemOptions, options)] : []),
+  ];
+  return { checkers, usesIsolation };
+}

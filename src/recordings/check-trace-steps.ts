@@ -1,0 +1,96 @@
+import type { Checker, CheckResult } from '../contracts/checker.js';
+import type { TraceEvent } from '../history/trace.js';
+import { beyondLimit, TRACE_LIMITS } from '../history/trace-limits.js';
+import { protocolCheckedBy, UnknownWords } from '../history/trace-vocabulary.js';
+import { count, grouped } from '../kernel/count.js';
+import { AssayError, messageOf } from '../kernel/errors.js';
+import type { NodeId } from '../kernel/ids.js';
+import type { TraceFiles } from './trace-files.js';
+
+interface Options {
+  readonly budgetMs: number;
+  /** Whether Raft's reader has read the files before. It has then read their headers, and named what it does not know. */
+  readonly wasSurveyed?: boolean;
+}
+
+/**
+ * Passes the steps of a complete trace to its checkers. What the protocol does not have is named in the files' notes.
+ *
+ * @throws AssayError `bad-file`, naming file and line, if a step lacks what a checker needs
+ */
+export async function checkTraceSteps(
+  files: TraceFiles,
+  checkers: readonly Checker[],
+  { budgetMs, wasSurveyed = false }: Options,
+): Promise<{ readonly events: number; readonly checks: readonly CheckResult[] }> {
+  const protocol = wasSurveyed ? undefined : protocolCheckedBy(checkers);
+  const unknown = protocol && new UnknownWords(protocol);
+  const ofTrace = checkers.filter(({ reads }) => reads === 'trace');
+  const groups = new Set<unknown>();
+  let events = 0;
+  await files.eachEvent((event, file, line) => {
+    events++;
+    unknown?.note(event, file, line);
+    if (event.name === 'GroupStep' && groups.add(event.group).size > TRACE_LIMITS.groups) {
+      const most = grouped(TRACE_LIMITS.groups);
+      throw beyondLimit(`${file}, line ${line}: the trace has more than ${most} groups`, 'Check fewer at a time.');
+    }
+    for (const checker of ofTrace) {
+      try {
+        checker.observe(event);
+      } catch (error) {
+        throw unchecked(`${file}, line ${line}, ${stepInWords(event)},`, checker, error);
+      }
+    }
+  }, wasSurveyed);
+  for (const note of unknown?.notes() ?? []) files.notes.add(note);
+  const checks: CheckResult[] = [];
+  for (const checker of checkers) {
+    try {
+      checks.push(await checker.conclude(budgetMs));
+    } catch (error) {
+      throw unchecked(files.names.join(', '), checker, error);
+    }
+  }
+  const isPartlyRead = unknown !== undefined && unknown.events.total > 0;
+  const remark = isPartlyRead
+    ? ` Not checked, because ${protocol} has no such events: ${unknown.events.inWords()}.`
+    : '';
+  return { events, checks: checks.map((check) => withRemark(check, remark)) };
+}
+
+/** Only a checker of steps claims to have judged every event. */
+function withRemark(check: CheckResult, remark: string): CheckResult {
+  if (remark === '' || !check.checker.endsWith('-steps')) return check;
+  return { ...check, summary: `${check.summary}${remark}`, ...(check.verdict === 'valid' && { caveat: 'warning' }) };
+}
+
+function stepInWords({ name, node }: TraceEvent): string {
+  return `a ${name} of ${node}`;
+}
+
+/** The checkers trust the fields of a step, because they also judge running clusters, where that is faster. */
+function unchecked(what: string, { name }: Checker, cause: unknown): AssayError {
+  if (cause instanceof AssayError) return cause;
+  return new AssayError(
+    'bad-file',
+    `${what} could not be checked by ${name}: ${messageOf(cause)}`,
+    'This step or an earlier one lacks a field, or has one of another type. A partial trace of Raft needs --spec raft.',
+    { cause },
+  );
+}
+
+/** @throws AssayError `bad-file` if the trace mentions more than `most` nodes */
+export function requireFewNodes({ names }: TraceFiles, nodes: number, most: number): void {
+  if (nodes <= most) return;
+  throw beyondLimit(
+    `${names.join(', ')} mentions more than ${count(most, 'node')}`,
+    'Check that each node has the same name in all events.',
+  );
+}
+
+/** In the order of their numbers, n2 before n10, because the primaries of PBFT take turns in this order. */
+export function inOrder(nodes: Iterable<NodeId>): NodeId[] {
+  const padded = (id: NodeId) => id.replace(/\d+/g, (digits) => digits.padStart(20, '0'));
+  return [...nodes].sort((one, other) => (padded(one) < padded(other) ? -1 : 1));
+}

@@ -1,0 +1,41 @@
+import type { RunEvent } from '../history/events.js';
+import { count } from '../kernel/count.js';
+import { isTransactional, type ModelName } from './history-models.js';
+
+/** Most functions that a note names. */
+const MAX_NAMED = 8;
+
+/** Counts the events of a history that its model passes over. */
+export class UnjudgedEvents {
+  private readonly onlyTransactions: boolean;
+  private readonly functions = new Set<string>();
+  private operations = 0;
+  private readonly kinds = new Set<string>();
+  private others = 0;
+
+  constructor(private readonly model: ModelName) {
+    // The other models refuse an operation that they do not have.
+    this.onlyTransactions = isTransactional(model);
+  }
+
+  observe(event: RunEvent): void {
+    if (event.kind === 'ok' || event.kind === 'fail' || event.kind === 'info') return;
+    if (event.kind !== 'invoke') {
+      this.others++;
+      this.kinds.add(event.kind);
+    } else if (this.onlyTransactions && event.f !== 'txn') {
+      this.operations++;
+      if (this.functions.size < MAX_NAMED) this.functions.add(event.f);
+    }
+  }
+
+  notes(): string[] {
+    const { operations, functions, others, kinds, model } = this;
+    return [
+      operations > 0 &&
+        `did not judge ${count(operations, 'operation')} (${[...functions].join(', ')}): ${model} has only transactions`,
+      others > 0 &&
+        `did not judge ${count(others, 'event')} (${[...kinds].join(', ')}): ${model} judges only operations`,
+    ].filter((note) => typeof note === 'string');
+  }
+}

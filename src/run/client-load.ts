@@ -1,0 +1,228 @@
+import type { Answer, Client } from '../contracts/system.js';
+import { Arrivals, type FixedArrivals } from '../generator/arrivals.js';
+import type { CompletionEvent, InvokeEvent, Operation, ProcessId } from '../history/events.js';
+import { messageOf } from '../kernel/errors.js';
+import type { Random } from '../kernel/random.js';
+import { type Micros, usFromMs } from '../kernel/units.js';
+import { type Clock, sleep } from '../ports/clock.js';
+import type { Recorder } from './recorder.js';
+
+/** Longest time that a due operation waits for a free process; after it, the operation is dropped and counted. */
+const MAX_WAIT_US = 1_000_000;
+
+/**
+ * Pause before an operation is retried. Virtual time advances only while the run waits, so without a pause it would
+ * stand still.
+ */
+const RETRY_PAUSE_US = 10_000;
+
+interface ClientLoadContext {
+  readonly clock: Clock;
+  readonly recorder: Recorder;
+  readonly concurrency: number;
+  readonly operationTimeoutMs: number;
+  readonly newClient: (process: ProcessId) => Client;
+  readonly onOutcome: (operation: Operation, answer: Answer, invokedUs: Micros) => void;
+}
+
+/** Runs one process after another, each with at most one operation outstanding. */
+interface Worker {
+  process: ProcessId;
+  client: Client;
+  /** Number of its current operation. An answer to an earlier one comes too late and is ignored. */
+  operationNumber: number;
+  outstanding:
+    | { readonly operation: Operation; readonly invokedUs: Micros; readonly done: (type: Answer['type']) => void }
+    | undefined;
+}
+
+/**
+ * Invokes the workload's operations as Jepsen does. Each process has one operation outstanding; after an `info`
+ * outcome the process is retired, and its worker continues under a new process id with a new client.
+ *
+ * Operations are due on an open-loop schedule, however slow the cluster is. If all processes are busy, an operation
+ * waits, and its event records when it was due (`dueUs`).
+ */
+export class ClientLoad {
+  private readonly workers: Worker[];
+  private readonly idle: Worker[];
+  private backlog: Micros[] = [];
+  /** Draws the next operation; undefined unless the schedule is running. */
+  private nextOperation: (() => Operation) | undefined;
+  private onAllIdle: (() => void) | undefined;
+  /** Operations that were due but never invoked, because no process was free for {@link MAX_WAIT_US}. */
+  dropped = 0;
+
+  constructor(private readonly context: ClientLoadContext) {
+    this.workers = Array.from({ length: context.concurrency }, (_, process) => ({
+      process,
+      client: context.newClient(process),
+      operationNumber: 0,
+      outstanding: undefined,
+    }));
+    this.idle = [...this.workers].reverse();
+  }
+
+  /** Invokes operations on an open-loop schedule until {@link stop}. */
+  start(options: {
+    ratePerSecond: number;
+    random: Random;
+    fixed?: FixedArrivals;
+    nextOperation: () => Operation;
+  }): void {
+    const { clock } = this.context;
+    const arrivals = new Arrivals(options.random, options.ratePerSecond, clock.nowUs(), options.fixed);
+    this.nextOperation = options.nextOperation;
+    const arrive = (due: Micros) => {
+      if (!this.nextOperation) return;
+      let next = due;
+      // Takes every arrival that is due by now: real timers fire up to 1 ms late, so one arrival per timer would limit
+      // the rate to 1000 a second.
+      do {
+        this.backlog.push(next);
+        next = arrivals.next();
+      } while (next <= clock.nowUs());
+      this.startWaiting();
+      clock.setTimer(next - clock.nowUs(), () => arrive(next));
+    };
+    const first = arrivals.next();
+    clock.setTimer(Math.max(0, first - clock.nowUs()), () => arrive(first));
+  }
+
+  /** Ends the schedule and waits until no operation is outstanding. */
+  async stop(): Promise<void> {
+    this.nextOperation = undefined;
+    this.backlog = [];
+    await this.allIdle();
+  }
+
+  /** Closes all clients. Nothing may be performed afterwards. */
+  close(): void {
+    for (const { client } of this.workers) void closeClient(client);
+  }
+
+  /** Performs the operations in parallel. Each is retried until its outcome is `ok` or the time is `untilUs`. */
+  async performAll(operations: readonly Operation[], untilUs: Micros): Promise<void> {
+    const { clock } = this.context;
+    const queue = [...operations];
+    await Promise.all(
+      this.workers.map(async (worker) => {
+        for (let operation = queue.shift(); operation !== undefined; operation = queue.shift()) {
+          const current = operation;
+          const attempt = () => new Promise<Answer['type']>((done) => this.perform(worker, current, done));
+          while ((await attempt()) !== 'ok' && clock.nowUs() < untilUs) await sleep(clock, RETRY_PAUSE_US);
+        }
+      }),
+    );
+  }
+
+  /** Ends overdue operations with the outcome `info`: a client that ignores its timeout must not hang the run. */
+  expireOverdue(): void {
+    const overdueUs = this.context.clock.nowUs() - 2 * usFromMs(this.context.operationTimeoutMs);
+    for (const worker of this.workers) {
+      if (worker.outstanding && worker.outstanding.invokedUs < overdueUs) {
+        this.complete(worker, worker.operationNumber, {
+          type: 'info',
+          error: 'the client did not answer within twice the timeout',
+        });
+      }
+    }
+  }
+
+  private startWaiting(): void {
+    const { clock } = this.context;
+    while (this.idle.length > 0 && this.nextOperation) {
+      const due = this.backlog.shift();
+      if (due === undefined) return;
+      if (clock.nowUs() - due > MAX_WAIT_US) {
+        this.dropped++;
+        continue;
+      }
+      const worker = this.idle.pop() as Worker;
+      this.perform(worker, this.nextOperation(), () => this.release(worker), due);
+    }
+  }
+
+  private release(worker: Worker): void {
+    this.idle.push(worker);
+    if (this.nextOperation) this.startWaiting();
+    else if (this.onAllIdle && this.idle.length === this.workers.length) this.onAllIdle();
+  }
+
+  private perform(worker: Worker, operation: Operation, done: (type: Answer['type']) => void, dueUs?: Micros): void {
+    const { clock, recorder } = this.context;
+    const timeUs = clock.nowUs();
+    const late = dueUs !== undefined && timeUs > dueUs;
+    const number = ++worker.operationNumber;
+    worker.outstanding = { operation, invokedUs: timeUs, done };
+    recorder.record(invokeEvent(worker.process, operation, timeUs, late ? dueUs : undefined));
+    const threw = (error: unknown) =>
+      this.complete(worker, number, { type: 'info', error: `the client threw: ${messageOf(error)}` });
+    try {
+      worker.client.invoke(operation).then((answer) => this.complete(worker, number, asOutcome(answer)), threw);
+    } catch (error) {
+      threw(error);
+    }
+  }
+
+  private complete(worker: Worker, number: number, answer: Answer): void {
+    const { clock, recorder, newClient, onOutcome, concurrency } = this.context;
+    const { outstanding } = worker;
+    if (number !== worker.operationNumber || !outstanding) return;
+    const { operation, invokedUs, done } = outstanding;
+    worker.outstanding = undefined;
+    recorder.record(completionEvent(worker.process, operation, clock.nowUs(), answer));
+    onOutcome(operation, answer, invokedUs);
+    if (answer.type === 'info') {
+      void closeClient(worker.client);
+      worker.process += concurrency;
+      worker.client = newClient(worker.process);
+    }
+    done(answer.type);
+  }
+
+  private allIdle(): Promise<void> {
+    if (this.idle.length === this.workers.length) return Promise.resolve();
+    return new Promise((resolve) => {
+      this.onAllIdle = resolve;
+    });
+  }
+}
+
+/** Closes a client. Ignores errors, because the end of the cluster closes the client's connections in any case. */
+async function closeClient(client: Client): Promise<void> {
+  try {
+    await client.close?.();
+  } catch {}
+}
+
+/** The answer of a client. If a plugin's client returns no valid outcome, the operation's outcome is unknown (`info`). */
+function asOutcome(answer: Answer | undefined): Answer {
+  const type = answer?.type;
+  if (answer !== undefined && (type === 'ok' || type === 'fail' || type === 'info')) return answer;
+  return { type: 'info', error: `the client's answer is not an outcome: ${JSON.stringify(answer)}` };
+}
+
+type Mutable<T> = { -readonly [Field in keyof T]: T[Field] };
+
+// Events are built field by field, without spreads, which are slow: there are two events for each operation.
+
+function invokeEvent(process: ProcessId, operation: Operation, timeUs: Micros, dueUs: Micros | undefined): InvokeEvent {
+  const { f, key, value } = operation;
+  const event: Mutable<InvokeEvent> = { kind: 'invoke', timeUs, process, f };
+  if (key !== undefined) event.key = key;
+  if (value !== undefined) event.value = value;
+  if (dueUs !== undefined) event.dueUs = dueUs;
+  return event;
+}
+
+function completionEvent(process: ProcessId, operation: Operation, timeUs: Micros, answer: Answer): CompletionEvent {
+  const { f, key } = operation;
+  const value = answer.type === 'ok' && answer.value !== undefined ? answer.value : operation.value;
+  const event: Mutable<CompletionEvent> = { kind: answer.type, timeUs, process, f };
+  if (key !== undefined) event.key = key;
+  if (value !== undefined) event.value = value;
+  if (answer.type !== 'ok') event.error = answer.error;
+  if (answer.node !== undefined) event.node = answer.node;
+  return event;
+}

@@ -1,0 +1,76 @@
+import type { NodeId } from '../kernel/ids.js';
+import type { Micros } from '../kernel/units.js';
+import type { Clock } from '../ports/clock.js';
+import type { Link } from '../ports/faults.js';
+import { messageType } from './message-type.js';
+
+/**
+ * Events right after which a round of faults can begin. None needs a trace.
+ *
+ * - `ack`: a node has told a client that its update succeeded.
+ * - `message`: a node has begun to send another type of message on a link, such as a vote or a new leader's first entries.
+ */
+export const CUES = ['ack', 'message'] as const;
+export type Cue = (typeof CUES)[number];
+
+/** So many messages of one type in a row are cues. The second and third often end what the first began. */
+const FIRST_MESSAGES = 3;
+
+/** What ended a wait. A client need not say which node answered. */
+export interface Cued {
+  readonly node: NodeId | undefined;
+}
+
+interface Waiter {
+  readonly cue: Cue;
+  skips: number;
+  readonly wake: (cued: Cued) => void;
+}
+
+/** Lets nemeses wait for the moments of a run at which a node has just promised something. */
+export class Cues {
+  private readonly waiters = new Set<Waiter>();
+  /** By link: the type of the latest message, and how many of that type were sent in a row. */
+  private readonly streaks = new Map<string, { readonly type: string; length: number }>();
+
+  acknowledged(node: NodeId | undefined): void {
+    this.give('ack', node);
+  }
+
+  sent({ from, to }: Link, message: unknown): void {
+    const link = `${from} ${to}`;
+    const type = messageType(message);
+    const streak = this.streaks.get(link);
+    if (streak?.type !== type) this.streaks.set(link, { type, length: 1 });
+    else if (++streak.length > FIRST_MESSAGES) return;
+    this.give('message', from);
+  }
+
+  /** Lets `skips` cues pass and resolves after the next one. Undefined if that has not come by `untilUs`. */
+  next(cue: Cue, skips: number, clock: Clock, untilUs: Micros): Promise<Cued | undefined> {
+    return new Promise((resolve) => {
+      const timer = clock.setTimer(Math.max(0, untilUs - clock.nowUs()), () => {
+        this.waiters.delete(waiter);
+        resolve(undefined);
+      });
+      const wake = (cued: Cued): void => {
+        clock.clearTimer(timer);
+        // One microsecond later, so that a schedule with this time also injects the fault after the event.
+        clock.setTimer(1, () => resolve(cued));
+      };
+      const waiter: Waiter = { cue, skips, wake };
+      this.waiters.add(waiter);
+    });
+  }
+
+  /** Only the nemesis that has waited longest gets a cue, so that two of them hit different moments. */
+  private give(cue: Cue, node: NodeId | undefined): void {
+    for (const waiter of this.waiters) {
+      if (waiter.cue !== cue) continue;
+      if (waiter.skips-- > 0) return;
+      this.waiters.delete(waiter);
+      waiter.wake({ node });
+      return;
+    }
+  }
+}

@@ -1,0 +1,20 @@
+import type { RunOptions } from '../store/run-record.js';
+
+/** Defaults of a run, for the command line and for the library alike. */
+export const RUN_DEFAULTS = {
+  backend: 'sim',
+  nodes: 5,
+  workload: 'register',
+  nemeses: 'partition,kill,pause',
+  timeLimitMs: 60_000,
+  recoveryMs: 15_000,
+  concurrency: 10,
+  rate: 200,
+  operationTimeoutMs: 5000,
+  checkBudgetMs: 60_000,
+} as const;
+
+/** Completes the given options with {@link RUN_DEFAULTS}, except that there are no faults and the seed is 1. */
+export function runOptions(given: Pick<RunOptions, 'system'> & Partial<RunOptions>): RunOptions {
+  return { ...RUN_DEFAULTS, systemOptions: {}, workloadOptions: {}, seed: 1, ...given, nemeses: given.nemeses ?? [] };
+}

@@ -1,0 +1,130 @@
+import { leavesOutsiders } from '../checkers/unhealed-faults.js';
+import type { FaultEvent } from '../history/events.js';
+import type { NodeId } from '../kernel/ids.js';
+import type { Micros } from '../kernel/units.js';
+import { type Clock, sleep } from '../ports/clock.js';
+import { type Fault, type Faults, type InjectedFault, nodesOf, TAKES_AWAY } from '../ports/faults.js';
+
+export interface ActiveFault {
+  readonly id: number;
+  readonly nemesis: string;
+  readonly fault: Fault;
+  readonly injected: InjectedFault;
+}
+
+interface InjectorContext {
+  readonly clock: Clock;
+  readonly faults: Faults;
+  readonly record: (event: FaultEvent) => void;
+}
+
+/** Injects and heals a run's faults, records both, and knows which are in force. */
+export class FaultInjector {
+  private readonly active = new Map<number, ActiveFault>();
+  /** Ids of faults that stay in force to the end of the run. */
+  private readonly lasting = new Set<number>();
+  /** Nodes that a fault has taken out of the cluster. */
+  private readonly away = new Set<NodeId>();
+  /** Nodes that never come back: a lasting fault has taken them, or the harness has given up adding them again. */
+  private readonly gone = new Set<NodeId>();
+  private lastId = 0;
+  private calmUs: Micros = 0;
+  /** Number of faults whose probes are measuring a link or a disk. */
+  private measurements = 0;
+
+  constructor(private readonly context: InjectorContext) {}
+
+  /** Descriptions of the faults in force. */
+  inForce(): string[] {
+    return [...this.active.values()].map(({ nemesis, fault }) => `${nemesis} ${describeTargets(fault)}`);
+  }
+
+  /** When the latest fault ended or, as far as is known now, will end. Lasting faults do not count. */
+  get calmFromUs(): Micros {
+    return Math.max(this.calmUs, this.measurements > 0 ? this.context.clock.nowUs() : 0);
+  }
+
+  /** Waits while the caller's faults stay in force. Other faults that wait for the cluster do not give up meanwhile. */
+  hold(durationUs: Micros): Promise<void> {
+    const { clock } = this.context;
+    this.calmUs = Math.max(this.calmUs, clock.nowUs() + durationUs);
+    return sleep(clock, durationUs);
+  }
+
+  isAway(node: NodeId): boolean {
+    return this.away.has(node);
+  }
+
+  /** Whether the fault would take a node away that another fault has yet to give back. */
+  isBlocked(fault: Fault): boolean {
+    return takenBy(fault).some((node) => this.away.has(node) && !this.gone.has(node));
+  }
+
+  /** Injects a fault that stays in force to the end of the run. */
+  async injectLasting(nemesis: string, fault: Fault): Promise<void> {
+    this.lasting.add((await this.inject(nemesis, fault)).id);
+    for (const node of takenBy(fault)) this.gone.add(node);
+  }
+
+  /** Heals the faults that are left if a nemesis failed in the middle of a round. Lasting faults stay in force. */
+  async healEverything(): Promise<void> {
+    await this.healAll([...this.active.values()].filter(({ id }) => !this.lasting.has(id)));
+  }
+
+  /** Heals the latest fault first, but adds members only when all others are healed: that needs a leader. */
+  async healAll(faults: readonly ActiveFault[]): Promise<void> {
+    const isRemoval = ({ fault }: ActiveFault) => fault.kind === 'remove-member';
+    const latestFirst = [...faults].reverse();
+    for (const active of latestFirst.filter((each) => !isRemoval(each))) await this.heal(active);
+    for (const active of latestFirst.filter(isRemoval)) await this.heal(active);
+  }
+
+  async inject(nemesis: string, fault: Fault): Promise<ActiveFault> {
+    const { faults, clock, record } = this.context;
+    const id = ++this.lastId;
+    // Marked before the injection, because another nemesis must not choose the same node while the injection goes on.
+    for (const node of takenBy(fault)) this.away.add(node);
+    const beganUs = clock.nowUs();
+    const injected = await this.probing(fault, faults.inject(fault));
+    const active = { id, nemesis, fault, injected };
+    this.active.set(id, active);
+    const { probe } = injected;
+    record({ kind: 'fault', timeUs: clock.nowUs(), beganUs, id, nemesis, phase: 'inject', fault, probe });
+    return active;
+  }
+
+  async heal({ id, nemesis, fault, injected }: ActiveFault): Promise<void> {
+    const { clock, record } = this.context;
+    if (!this.active.delete(id)) return;
+    const beganUs = clock.nowUs();
+    const probe = await this.probing(fault, injected.undo());
+    const event = { kind: 'fault', timeUs: clock.nowUs(), beganUs, id, nemesis, phase: 'heal', fault, probe } as const;
+    this.calmUs = Math.max(this.calmUs, event.timeUs);
+    for (const node of takenBy(fault)) {
+      if (leavesOutsiders(event)) this.gone.add(node);
+      else if (!this.gone.has(node)) this.away.delete(node);
+    }
+    record(event);
+  }
+
+  /** A slow link or disk is in the way long before its probe ends. Other probes do not count: they may themselves wait for calm. */
+  private probing<Result>(fault: Fault, work: Promise<Result>): Promise<Result> {
+    if ('links' in fault || fault.kind === 'disk-slow') {
+      const end = () => this.measurements--;
+      this.measurements++;
+      work.then(end, end);
+    }
+    return work;
+  }
+}
+
+function takenBy(fault: Fault): NodeId[] {
+  return TAKES_AWAY[fault.kind] ? nodesOf(fault) : [];
+}
+
+/** "n1 n3", "n2→n1 n2→n3" or "12 links": short enough for the progress line. */
+function describeTargets(fault: Fault): string {
+  if ('nodes' in fault) return fault.nodes.join(' ');
+  if (fault.links.length > 3) return `${fault.links.length} links`;
+  return fault.links.map(({ from, to }) => `${from}→${to}`).join(' ');
+}

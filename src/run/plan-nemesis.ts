@@ -1,0 +1,129 @@
+import type { Backend } from '../backends/cluster.js';
+import { didYouMean } from '../catalogue/did-you-mean.js';
+import { asWritten, parseOptions } from '../catalogue/parse-options.js';
+import type { Nemesis } from '../contracts/nemesis.js';
+import type { OptionsSchema } from '../contracts/options.js';
+import type { Abilities, System } from '../contracts/system.js';
+import type { OptionValues } from '../contracts/upgrades.js';
+import { AssayError } from '../kernel/errors.js';
+import { FAULT_KINDS, type FaultKind } from '../ports/faults.js';
+import type { RunOptions } from '../store/run-record.js';
+import type { Cue } from './cues.js';
+import { planUpgrade, type UpgradedRun } from './plan-upgrade.js';
+import { ROUND_OPTIONS, type RoundOptions } from './round-options.js';
+import { ownCauses, supportedKinds, type UnsupportedFault, unsupportedFaults } from './unsupported-faults.js';
+
+export interface PlannedNemesis {
+  readonly nemesis: Nemesis;
+  readonly options: Record<string, unknown>;
+  /** How long the faults of a round stay. `any`: drawn anew for each round. */
+  readonly durationMs: number | 'any';
+  /** Mean pause between rounds. */
+  readonly intervalMs: number;
+  /** Number of rounds, apart from one that lasts to the end. Undefined: as many as fit into the run. */
+  readonly rounds?: number;
+  /** What each round waits for after its pause. */
+  readonly cue?: Cue;
+  /** Kinds of fault that it may inject. Empty for a default nemesis if the backend can inject none. */
+  readonly kinds: readonly FaultKind[];
+  /** Kinds of fault that it goes without, because the backend cannot inject them. */
+  readonly leftOut: readonly UnsupportedFault[];
+  /** Options of the system that it changes when it restarts nodes. */
+  readonly upgrade?: OptionValues;
+  /** Whether one node must keep its options, so that the others can return to theirs. */
+  readonly needsOldNode: boolean;
+  /** Name and options as the user gave them, for the run's record. */
+  readonly spec: RunOptions['nemeses'][number];
+}
+
+/** A kind of fault that a nemesis goes without. */
+export interface LeftOut extends UnsupportedFault {
+  readonly nemesis: string;
+}
+
+/**
+ * Plans a nemesis with those of its faults that the backend can inject.
+ *
+ * @throws AssayError `unsupported` if the user named the nemesis and the backend can inject none of its faults
+ */
+export function planNemesis(
+  nemesis: Nemesis,
+  { options: given, ifPossible = false }: RunOptions['nemeses'][number],
+  place: UpgradedRun & { readonly backend: Backend; readonly abilities: Abilities },
+): PlannedNemesis {
+  const { name } = nemesis;
+  const schema = schemaOf(nemesis);
+  const options = parseOptions(`nemesis ${name}`, schema, given);
+  const needed = nemesis.needs(options);
+  requireKnownKinds(nemesis, needed);
+  const leftOut = unsupportedFaults(nemesis, options, place.abilities);
+  const kinds = needed.filter((kind) => leftOut.every((unsupported) => unsupported.kind !== kind));
+  if (kinds.length === 0 && leftOut.length > 0 && !ifPossible) throw unsupportedNemesis(nemesis, leftOut, place);
+  const { interval, duration } = options as RoundOptions;
+  const rounds = hasOwn(nemesis, 'rounds') ? 0 : (options as RoundOptions).rounds;
+  const spec = { name, options: asWritten(schema, given) };
+  const cue = cueOf(nemesis, options as RoundOptions, place.backend);
+  const pace = { durationMs: duration, intervalMs: interval, ...(cue && { cue }), ...(rounds > 0 && { rounds }) };
+  const upgrade = planUpgrade(nemesis, options, place);
+  const needsOldNode = place.system.upgrades?.keepsMembers !== undefined;
+  return { nemesis, options, ...(upgrade && { upgrade }), needsOldNode, ...pace, kinds, leftOut, spec };
+}
+
+/** Created once for each nemesis, because zod compiles a schema when it first parses with it. */
+const schemas = new WeakMap<Nemesis, OptionsSchema>();
+
+function schemaOf(nemesis: Nemesis): OptionsSchema {
+  const added = Object.entries(ROUND_OPTIONS).filter(([name]) => !hasOwn(nemesis, name));
+  const schema = schemas.get(nemesis) ?? nemesis.options.extend(Object.fromEntries(added));
+  schemas.set(nemesis, schema);
+  return schema;
+}
+
+/** Whether a plugin's own option keeps its meaning. Only the two that every nemesis has had from the start do not. */
+function hasOwn({ options }: Nemesis, option: string): boolean {
+  return option in options.shape && option !== 'interval' && option !== 'duration';
+}
+
+function cueOf(nemesis: Nemesis, { cue }: RoundOptions, backend: Backend): Cue | undefined {
+  if (cue === 'none' || hasOwn(nemesis, 'cue')) return undefined;
+  if (cue === 'ack' || backend.name === 'sim') return cue;
+  throw new AssayError(
+    'unsupported',
+    `nemesis ${nemesis.name} cannot wait for cue=message: backend ${backend.name} does not read the nodes' messages`,
+    'Try cue=ack, or --backend sim.',
+  );
+}
+
+export function leftOutOf({ nemesis, leftOut }: PlannedNemesis): LeftOut[] {
+  return ownCauses(leftOut).map((unsupported) => ({ nemesis: nemesis.name, ...unsupported }));
+}
+
+function requireKnownKinds({ name }: Nemesis, kinds: readonly string[]): void {
+  const known: readonly string[] = FAULT_KINDS;
+  const unknown = kinds.find((kind) => !known.includes(kind));
+  if (unknown === undefined) return;
+  throw new AssayError(
+    'plugin',
+    `nemesis ${name} needs "${unknown}", which is no kind of fault`,
+    didYouMean(unknown, known),
+  );
+}
+
+function unsupportedNemesis(
+  nemesis: Nemesis,
+  unsupported: readonly UnsupportedFault[],
+  { backend, system, abilities }: { backend: Backend; system: System; abilities: Abilities },
+): AssayError {
+  const { name } = nemesis;
+  const reasons = ownCauses(unsupported)
+    .map(({ kind, reason }) => `${kind} (${reason})`)
+    .join('; ');
+  const kinds = supportedKinds(nemesis, abilities);
+  return new AssayError(
+    'unsupported',
+    `backend ${backend.name} cannot inject the faults of nemesis ${name} into ${system.name}: ${reasons}`,
+    kinds.length > 0
+      ? `Try --nemesis ${name}:kind=${kinds[0]} (possible here: ${kinds.join(', ')}).`
+      : `Leave ${name} out, or see \`assay list\` for what each backend supports.`,
+  );
+}

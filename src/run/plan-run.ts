@@ -1,0 +1,119 @@
+import type { Backend } from '../backends/cluster.js';
+import { type Catalogue, find, namesOf } from '../catalogue/catalogue.js';
+import { usersPluginsAmong } from '../catalogue/namesakes.js';
+import { asWritten, parseOptions } from '../catalogue/parse-options.js';
+import type { Abilities, System } from '../contracts/system.js';
+import type { Workload } from '../contracts/workload.js';
+import { AssayError } from '../kernel/errors.js';
+import type { FaultKind } from '../ports/faults.js';
+import type { RunOptions } from '../store/run-record.js';
+import { type LeftOut, leftOutOf, type PlannedNemesis, planNemesis } from './plan-nemesis.js';
+import { requirePlayable, scheduledFaults } from './plan-schedule.js';
+import { whyNotRunnable } from './unsupported-faults.js';
+import { validateRunOptions } from './validate-run-options.js';
+
+/** Everything that a run is made of, looked up by name and checked: the run can start. */
+export interface RunPlan {
+  /** Options as the user gave them, for the record and the replay command; durations have their unit. */
+  readonly options: RunOptions;
+  readonly backend: Backend;
+  readonly system: System;
+  readonly systemOptions: Record<string, unknown>;
+  readonly workload: Workload;
+  readonly workloadOptions: Record<string, unknown>;
+  readonly nemeses: readonly PlannedNemesis[];
+  /** Faults that the run goes without, because the backend cannot inject them. */
+  readonly leftOut: readonly LeftOut[];
+}
+
+/**
+ * Looks up everything that the options name, and checks that the run is possible.
+ *
+ * @throws AssayError `unknown-name`, `bad-argument`, `bad-option`, `unsupported` or `no-engine`, each with a way out
+ */
+export async function planRun(options: RunOptions, catalogue: Catalogue): Promise<RunPlan> {
+  const system = find('system', options.system, catalogue.systems);
+  const backend = find('backend', options.backend, catalogue.backends);
+  const workload = find('workload', options.workload, catalogue.workloads);
+  const systemOptions = parseOptions(`system ${system.name}`, system.options, options.systemOptions);
+  const workloadOptions = parseOptions(`workload ${workload.name}`, workload.options, options.workloadOptions);
+  requireOfferedFunctions(system, workload, catalogue);
+  requireEnoughNodes(system, options.nodes);
+  validateRunOptions(system, systemOptions, options);
+
+  const abilities = await backend.abilities(system);
+  requireRunnable(system, backend, abilities);
+  const planWith = (able: Abilities) =>
+    options.nemeses.map((spec) =>
+      planNemesis(find('nemesis', spec.name, catalogue.nemeses), spec, {
+        ...{ backend, system, abilities: able },
+        ...{ systemOptions, run: options },
+      }),
+    );
+  const wanted = planWith(abilities).flatMap(({ kinds }) => kinds);
+  const tried = await backend.abilities(system, [...wanted, ...scheduledFaults(options).map(({ kind }) => kind)]);
+  requirePlayable(options, tried);
+  const planned = planWith(tried);
+  const nemeses = planned.filter(({ kinds, leftOut }) => kinds.length > 0 || leftOut.length === 0);
+  const unavailable = await backend.unavailable();
+  if (unavailable) throw new AssayError('no-engine', unavailable.reason, unavailable.wayOut);
+  const { usersPlugins: _, ...given } = options;
+  const specs = nemeses.map(({ spec }) => spec);
+  const usersPlugins = usersPluginsAmong(namesOf({ ...options, nemeses: specs }), catalogue);
+  return {
+    options: {
+      ...given,
+      systemOptions: asWritten(system.options, options.systemOptions),
+      workloadOptions: asWritten(workload.options, options.workloadOptions),
+      nemeses: specs,
+      ...(usersPlugins.length > 0 && { usersPlugins }),
+    },
+    backend,
+    system,
+    systemOptions,
+    workload,
+    workloadOptions,
+    nemeses,
+    leftOut: planned.flatMap(leftOutOf),
+  };
+}
+
+/** The kinds of fault that the run may inject. */
+export function plannedKinds({ nemeses, options }: RunPlan): FaultKind[] {
+  return [...nemeses.flatMap(({ kinds }) => kinds), ...scheduledFaults(options).map(({ kind }) => kind)];
+}
+
+/** Whether the run's time is that of every node's clock. */
+export function hasSteadyClocks(plan: RunPlan): boolean {
+  return plan.backend.name === 'sim' && !plannedKinds(plan).includes('clock-rate');
+}
+
+function requireEnoughNodes({ name, leastNodes = 1, defaultNodes }: System, nodes: number): void {
+  if (nodes >= leastNodes) return;
+  throw new AssayError(
+    'bad-argument',
+    `${name} needs at least ${leastNodes} nodes, not ${nodes}`,
+    `Give --nodes ${leastNodes} or more, or leave it out for ${defaultNodes}.`,
+  );
+}
+
+function requireOfferedFunctions(system: System, workload: Workload, catalogue: Catalogue): void {
+  const missing = workload.needs.filter((f) => !system.offers.includes(f));
+  if (missing.length === 0) return;
+  const possible = [...catalogue.workloads.values()].filter((each) =>
+    each.needs.every((f) => system.offers.includes(f)),
+  );
+  throw new AssayError(
+    'unsupported',
+    `workload ${workload.name} needs ${missing.join(', ')}, which the client of ${system.name} does not offer`,
+    `Workloads for ${system.name}: ${possible.map(({ name }) => name).join(', ')}.`,
+  );
+}
+
+/** @throws AssayError `unsupported` if the backend cannot run the system at all */
+export function requireRunnable(system: System, backend: Backend, abilities: Abilities): void {
+  const reason = whyNotRunnable(abilities);
+  if (reason !== undefined) {
+    throw new AssayError('unsupported', `backend ${backend.name} cannot run ${system.name}: ${reason}`);
+  }
+}

@@ -1,0 +1,30 @@
+import type { Abilities } from '../contracts/system.js';
+import { AssayError } from '../kernel/errors.js';
+import { nodeIds } from '../kernel/ids.js';
+import { type Fault, nodesOf } from '../ports/faults.js';
+import type { RunOptions } from '../store/run-record.js';
+
+export function scheduledFaults({ schedule }: RunOptions): Fault[] {
+  return schedule?.faults.map(({ fault }) => fault) ?? [];
+}
+
+/** @throws AssayError if the run has a schedule that this cluster cannot follow */
+export function requirePlayable(options: RunOptions, abilities: Abilities): void {
+  const { schedule, backend, nemeses } = options;
+  if (schedule === undefined) return;
+  if (nemeses.length > 0) {
+    throw new AssayError('bad-argument', 'a run has either nemeses or a schedule', 'Leave out one of them.');
+  }
+  const nodes = nodeIds(options.nodes);
+  for (const [index, { fault }] of schedule.faults.entries()) {
+    const which = `fault ${index + 1} of the schedule (${fault.kind})`;
+    const ability = abilities[fault.kind];
+    if (!ability.able) {
+      throw new AssayError('unsupported', `backend ${backend} cannot inject ${which}: ${ability.reason}`, 'Remove it.');
+    }
+    const stranger = nodesOf(fault).find((node) => !nodes.includes(node));
+    if (stranger !== undefined) {
+      throw new AssayError('bad-argument', `${which} names the node ${stranger}`, `The nodes are ${nodes.join(', ')}.`);
+    }
+  }
+}

@@ -1,0 +1,119 @@
+import { Owner } from '../backends/stray-errors.js';
+import { isUsers } from '../catalogue/plugin-files.js';
+import { pluginStack } from '../catalogue/plugin-stack.js';
+import type { CheckResult } from '../contracts/checker.js';
+import { count } from '../kernel/count.js';
+import { AssayError } from '../kernel/errors.js';
+import { asError, isPromise } from '../kernel/thrown.js';
+import type { RunPlan } from './plan-run.js';
+
+/** Functions whose results have further functions of the plugin, and what to call these results. */
+const MAKERS: Readonly<Record<string, string>> = {
+  client: "its client's ",
+  create: '',
+  checkers: "its checker's ",
+  traceCheckers: "its checker's ",
+};
+
+/** Functions whose promises Assay awaits. */
+const AWAITED = ['invoke', 'close', 'status', 'setUp', 'transferLeadership', 'changeMembership', 'conclude'];
+
+interface Throws {
+  readonly first: unknown;
+  latest: unknown;
+  times: number;
+}
+
+/**
+ * Sees every exception of the user's plugins in one run, and so can say which plugin threw it. It changes nothing about what
+ * the exception leads to: some end the run, and others only make the outcome of an operation unknown.
+ */
+export class PluginWatch {
+  /** By their description: "system mine threw in status". */
+  private readonly thrown = new Map<string, Throws>();
+
+  /** @param onStray receives errors that nobody could catch, such as a rejected promise that nobody awaits */
+  constructor(private readonly onStray: (error: AssayError) => void) {}
+
+  /** The plan with watched plugins in place of the user's. */
+  watching(plan: RunPlan): RunPlan {
+    const watch = <T extends { readonly name: string }>(kind: string, plugin: T): T =>
+      isUsers(plugin) ? this.watch(plugin, `${kind} ${plugin.name}`, '') : plugin;
+    return {
+      ...plan,
+      system: watch('system', plan.system),
+      workload: watch('workload', plan.workload),
+      nemeses: plan.nemeses.map((planned) => ({ ...planned, nemesis: watch('nemesis', planned.nemesis) })),
+    };
+  }
+
+  /** The error that ended the run. If it is a plugin's exception, or follows from one, it names the plugin. */
+  blame(error: unknown): unknown {
+    const cause = error instanceof AssayError ? error.cause : error;
+    if (error instanceof AssayError && cause === undefined) return error;
+    for (const [what, { first, latest }] of this.thrown) {
+      if (cause !== first && cause !== latest) continue;
+      this.thrown.delete(what);
+      if (!(error instanceof AssayError)) {
+        return new AssayError('plugin', `${asError(cause).message} (${what})`, undefined, { cause });
+      }
+      // Its message names the plugin already. One of the code `plugin` gets the stack from its cause.
+      if (error.code === 'plugin') return error;
+      return new AssayError(error.code, [error.message, ...pluginStack(cause)].join('\n'), error.wayOut);
+    }
+    return error;
+  }
+
+  /** A warning about the exceptions in spite of which the run went on, if there were any. */
+  conclude(): CheckResult | undefined {
+    const all = [...this.thrown].filter(([, { first }]) => !(first instanceof AssayError));
+    if (all.length === 0) return undefined;
+    const sentences = all.map(([what, { first, times }]) => {
+      const [place] = pluginStack(first);
+      return `The ${what}, ${count(times, 'time')}: ${asError(first).message}${place ? `, ${place.trim()}` : ''}.`;
+    });
+    const facts = Object.fromEntries(all.map(([what, { first }]) => [what, pluginStack(first).join('\n')]));
+    const summary = sentences.join(' ');
+    return { checker: 'plugin-errors', verdict: 'valid', caveat: 'warning', summary, anomalies: [], facts };
+  }
+
+  private watch<T extends object>(object: T, plugin: string, part: string): T {
+    // A proxy cannot change what a frozen object returns.
+    const target: T = Object.isFrozen(object) ? Object.create(object) : object;
+    return new Proxy(target, {
+      get: (_, name) => {
+        const member: unknown = Reflect.get(object, name);
+        if (typeof member !== 'function' || typeof name !== 'string') return member;
+        const place = `${part}${name}`;
+        const onStray = (error: unknown) => {
+          const message = `${plugin} left an error unhandled in ${place}: ${asError(error).message}`;
+          this.onStray(new AssayError('plugin', message, undefined, { cause: asError(error) }));
+        };
+        const owner = new Owner(onStray);
+        const onError = (error: unknown) => this.note(`${plugin} threw in ${place}`, error);
+        return (...args: unknown[]) => {
+          try {
+            const result = owner.run(() => Reflect.apply(member, object, args));
+            if (isPromise(result)) result.then(undefined, AWAITED.includes(name) ? onError : onStray);
+            return Object.hasOwn(MAKERS, name) ? this.watchMade(result, plugin, MAKERS[name] ?? '') : result;
+          } catch (error) {
+            onError(error);
+            throw error;
+          }
+        };
+      },
+    });
+  }
+
+  private watchMade(made: unknown, plugin: string, part: string): unknown {
+    if (Array.isArray(made)) return made.map((each) => this.watchMade(each, plugin, part));
+    return made instanceof Object ? this.watch(made, plugin, part) : made;
+  }
+
+  private note(what: string, error: unknown): void {
+    const throws = this.thrown.get(what) ?? { first: error, latest: error, times: 0 };
+    throws.latest = error;
+    throws.times++;
+    this.thrown.set(what, throws);
+  }
+}

@@ -1,0 +1,98 @@
+import { createHash, type Hash } from 'node:crypto';
+import type { Checker } from '../contracts/checker.js';
+import { eventBytes } from '../history/codec.js';
+import type { RunEvent } from '../history/events.js';
+import type { TraceEvent } from '../history/trace.js';
+import { ByteBatch } from '../kernel/byte-batch.js';
+import { HISTORY_FILE, LineWriter, type RunFolder, TRACE_FILE } from '../store/results.js';
+
+/** Passes each event of a run to the checkers, the run's files, and the hash of the event stream. */
+export class Recorder {
+  private readonly history: LineWriter | undefined;
+  private readonly trace: LineWriter | undefined;
+  private readonly hash: StreamHash | undefined;
+  private readonly historyCheckers: readonly Checker[];
+  private readonly traceCheckers: readonly Checker[];
+  private readonly observer: Pick<Checker, 'observe'>;
+  private readonly onEvent: ((event: RunEvent) => void) | undefined;
+  private readonly onStored: ((event: RunEvent, bytes: number) => void) | undefined;
+  private closed = false;
+  traceEvents = 0;
+
+  constructor(options: {
+    folder?: RunFolder | undefined;
+    hashed: boolean;
+    /** Whether the history is written in pieces, so that a killed harness may lose its end. */
+    buffered?: boolean;
+    checkers: readonly Checker[];
+    observer: Pick<Checker, 'observe'>;
+    /** Receives every event, also those of the trace. */
+    onEvent?: ((event: RunEvent) => void) | undefined;
+    /** Receives every event that was written to a file, with the length of its line. */
+    onStored?: (event: RunEvent, bytes: number) => void;
+  }) {
+    this.onStored = options.onStored;
+    this.onEvent = options.onEvent;
+    this.observer = options.observer;
+    if (options.folder) {
+      this.history = new LineWriter(options.folder.file(HISTORY_FILE), options.buffered ? 'buffered' : 'immediate');
+      this.trace = new LineWriter(options.folder.file(TRACE_FILE), 'buffered');
+    }
+    if (options.hashed) this.hash = new StreamHash();
+    this.historyCheckers = options.checkers.filter((checker) => checker.reads === 'history');
+    this.traceCheckers = options.checkers.filter((checker) => checker.reads === 'trace');
+  }
+
+  /** Drops events after {@link close}: a slow client or probe may still deliver some while the run is being judged. */
+  record(event: Exclude<RunEvent, TraceEvent>): void {
+    if (this.closed) return;
+    this.observer.observe(event);
+    for (const checker of this.historyCheckers) checker.observe(event);
+    this.write(event, this.history);
+  }
+
+  /** A field, not a method, so that it can be passed as a callback. */
+  readonly recordTrace = (event: TraceEvent): void => {
+    if (this.closed) return;
+    this.traceEvents++;
+    for (const checker of this.traceCheckers) checker.observe(event);
+    this.write(event, this.trace);
+  };
+
+  /** SHA-256 of all events in the order of recording; undefined unless `hashed`. May be called once only. */
+  digest(): string | undefined {
+    return this.hash?.digest();
+  }
+
+  close(): void {
+    this.closed = true;
+    this.history?.close();
+    this.trace?.close();
+  }
+
+  private write(event: RunEvent, file: LineWriter | undefined): void {
+    this.onEvent?.(event);
+    if (!file && !this.hash) return;
+    const line = eventBytes(event);
+    this.hash?.update(line);
+    if (!file) return;
+    file.write(line);
+    this.onStored?.(event, line.length);
+  }
+}
+
+/** SHA-256 of the concatenated lines. Hashing each line by itself takes several times as long. */
+class StreamHash {
+  private readonly hash: Hash = createHash('sha256');
+  private readonly pending = new ByteBatch((bytes) => this.hash.update(bytes));
+
+  update(line: Uint8Array): void {
+    this.pending.add(line);
+  }
+
+  /** May be called once only. */
+  digest(): string {
+    this.pending.flush();
+    return this.hash.digest('hex');
+  }
+}

@@ -1,0 +1,81 @@
+import { CatchUp } from '../checkers/catch-up.js';
+import { crashes } from '../checkers/crashes.js';
+import { evidence } from '../checkers/evidence/evidence.js';
+import { isolationOf, promiseOf } from '../contracts/system.js';
+import type { WorkloadRun } from '../contracts/workload.js';
+import { AssayError, messageOf } from '../kernel/errors.js';
+import { nodeIds } from '../kernel/ids.js';
+import type { Random } from '../kernel/random.js';
+import { availabilityChecker } from './availability-checker.js';
+import { IsolatedChecker } from './isolated-checker.js';
+import { hasSteadyClocks, type RunPlan } from './plan-run.js';
+import { statusCheckers } from './status-checkers.js';
+
+/**
+ * Creates the run's workload and all checkers that judge the run: the workload's own, the system's trace checkers, and
+ * those that every run has (crashes, the nodes' status, availability, evidence).
+ *
+ * @throws AssayError `plugin` if the workload has no checker, or if a plugin throws
+ */
+export function createWorkloadAndCheckers(
+  plan: RunPlan,
+  random: Random,
+): { workload: WorkloadRun; checkers: IsolatedChecker[]; catchUp: CatchUp | undefined } {
+  const { options, system, systemOptions, workload, workloadOptions, nemeses, leftOut } = plan;
+  const created = callPlugin(`workload ${workload.name}`, () => {
+    const run = workload.create({
+      options: workloadOptions,
+      random,
+      concurrency: options.concurrency,
+      offers: system.offers,
+      promise: promiseOf(system, systemOptions),
+      isolation: isolationOf(system, systemOptions),
+    });
+    return { run, checkers: run.checkers() };
+  });
+  if (created.checkers.length === 0) {
+    throw new AssayError(
+      'plugin',
+      `workload ${workload.name} has no checker, so nothing would judge what its clients see`,
+      "Return at least one from checkers(), such as linearizability({ model: 'cas-register' }).",
+    );
+  }
+  const traceCheckers = callPlugin(`system ${system.name}`, () =>
+    system.traceCheckers({
+      nodes: nodeIds(options.nodes),
+      options: systemOptions,
+      inOrder: plan.backend.name === 'sim',
+      steadyClocks: hasSteadyClocks(plan),
+    }),
+  );
+  const checkers = [
+    ...created.checkers,
+    ...traceCheckers,
+    crashes(),
+    ...statusCheckers(system, systemOptions, options),
+    availabilityChecker(system, systemOptions, options),
+    evidence({
+      nemeses: nemeses.map(({ nemesis, kinds }) => ({ name: nemesis.name, kinds })),
+      leftOut,
+      expectLeaderChange: !system.leaderless && nemeses.some(({ nemesis }) => nemesis.disturbsLeader),
+      words: system.words,
+      // A schedule may have very few operations. Its run shows only whether this schedule leads to a violation.
+      ...(options.schedule ? { minOk: 1 } : { ratePerSecond: options.rate }),
+    }),
+  ];
+  return {
+    workload: created.run,
+    checkers: checkers.map((checker) => new IsolatedChecker(checker)),
+    catchUp: checkers.find((checker) => checker instanceof CatchUp),
+  };
+}
+
+/** Calls a plugin's code and names the plugin in what it throws. */
+function callPlugin<T>(plugin: string, act: () => T): T {
+  try {
+    return act();
+  } catch (error) {
+    if (error instanceof AssayError) throw error;
+    throw new AssayError('plugin', `${plugin} threw: ${messageOf(error)}`, undefined, { cause: error });
+  }
+}

@@ -1,0 +1,239 @@
+import type { Cluster } from '../backends/cluster.js';
+import { serviceOf } from '../checkers/availability.js';
+import { isolationOf, promiseOf } from '../contracts/system.js';
+import type { WorkloadRun } from '../contracts/workload.js';
+import type { Operation, Outcome, Phase } from '../history/events.js';
+import { AssayError, messageOf } from '../kernel/errors.js';
+import type { NodeId } from '../kernel/ids.js';
+import type { Random } from '../kernel/random.js';
+import { type Micros, usFromMs } from '../kernel/units.js';
+import { sleep } from '../ports/clock.js';
+import { ClientLoad } from './client-load.js';
+import type { Cues } from './cues.js';
+import { FaultInjector } from './fault-injector.js';
+import { NemesisRounds } from './nemesis-rounds.js';
+import type { RunPlan } from './plan-run.js';
+import { listedOperations, playFaults } from './play-schedule.js';
+import type { Recorder } from './recorder.js';
+import { RecoveryWatch } from './recovery-watch.js';
+import { steadinessOf } from './status-checkers.js';
+import { StatusPoller } from './status-poller.js';
+import { SyncWatch } from './sync-watch.js';
+
+/** Longest wait for a first leader; after it, load and faults start without one. */
+const LEADER_TIMEOUT_MS = 10_000;
+
+/** Time between checks for operations whose client broke its own timeout. */
+const EXPIRY_INTERVAL_US = 1_000_000;
+
+interface PhasesContext {
+  readonly plan: RunPlan;
+  readonly cluster: Cluster;
+  readonly workload: WorkloadRun;
+  readonly recorder: Recorder;
+  readonly cues: Cues;
+  /** Whether a node is still behind the others, and may yet catch up. */
+  readonly isCatchingUp: () => boolean;
+  readonly random: Random;
+  readonly signal: AbortSignal;
+  readonly enter: (phase: Phase) => void;
+  readonly note: (text: string) => void;
+  /** Receives errors of the workload's `learn`, which is called during the load, where no caller could catch them. */
+  readonly onWorkloadError: (error: AssayError) => void;
+}
+
+/**
+ * Takes a started cluster through the phases of a run: `setup` (wait for a leader), `load` (operations and faults),
+ * `heal`, `recovery` (wait until the cluster serves again), `final` (the workload's last reads, and nodes catch up), `end`.
+ */
+export class RunPhases {
+  private readonly injector: FaultInjector;
+  private readonly nemeses: NemesisRounds;
+  private readonly poller: StatusPoller;
+  private readonly syncs: SyncWatch;
+  private load: ClientLoad | undefined;
+  private isOver = false;
+  /** Start of the `load` phase; undefined before it. */
+  loadStartUs: Micros | undefined;
+
+  constructor(private readonly context: PhasesContext) {
+    const { plan, cluster, recorder, cues, random, note, signal } = context;
+    const { clock, faults, nodes } = cluster;
+    this.syncs = new SyncWatch(clock);
+    this.poller = new StatusPoller({
+      nodes,
+      status: (node) => cluster.status(node),
+      clock,
+      onStatus: (node, status) => {
+        const event = { kind: 'status', timeUs: clock.nowUs(), node, status } as const;
+        const syncUs = this.syncs.latestUs();
+        recorder.record(syncUs === undefined ? event : { ...event, syncUs });
+      },
+    });
+    this.injector = new FaultInjector({ clock, faults, record: (event) => recorder.record(event) });
+    this.nemeses = new NemesisRounds(
+      {
+        clock,
+        nodes,
+        random: random.fork('nemesis'),
+        cues,
+        leader: () => this.poller.leader(),
+        leaderless: plan.system.leaderless === true,
+        note,
+        signal,
+      },
+      this.injector,
+    );
+  }
+
+  leader(): NodeId | undefined {
+    return this.poller.leader();
+  }
+
+  /** Descriptions of the faults in force. */
+  faultsInForce(): string[] {
+    return this.injector.inForce();
+  }
+
+  /** See {@link FaultInjector.calmFromUs}. */
+  calmFromUs(): Micros {
+    return this.injector.calmFromUs;
+  }
+
+  /** Operations that were due but never invoked, because every client was busy. */
+  get droppedOperations(): number {
+    return this.load?.dropped ?? 0;
+  }
+
+  async run(): Promise<void> {
+    const { plan, cluster, workload, enter, note, signal } = this.context;
+    const { clock } = cluster;
+    const { timeLimitMs, recoveryMs, schedule } = plan.options;
+
+    enter('setup');
+    void this.poller.watch().catch((error) => note(`the nodes' status is no longer polled: ${messageOf(error)}`));
+    if (cluster.syncDisk && steadinessOf(plan.system, plan.systemOptions, plan.options)) {
+      void this.syncs.watch(cluster.syncDisk.bind(cluster));
+    }
+    await this.waitForLeader();
+    const recovery = new RecoveryWatch();
+    const load = this.startLoad(recovery);
+
+    enter('load');
+    const loadStartUs = clock.nowUs();
+    this.loadStartUs = loadStartUs;
+    const loadEndUs = loadStartUs + usFromMs(timeLimitMs);
+    const faults = schedule
+      ? playFaults(schedule.faults, { clock, injector: this.injector, signal })
+      : this.nemeses.run(plan.nemeses, loadEndUs);
+    await Promise.all([faults, sleep(clock, loadEndUs - clock.nowUs())]);
+
+    enter('heal');
+    await this.injector.healEverything();
+
+    enter('recovery');
+    const recoveryDeadlineUs = clock.nowUs() + usFromMs(recoveryMs);
+    recovery.begin(clock.nowUs());
+    while (!recovery.isDone && clock.nowUs() < recoveryDeadlineUs) await sleep(clock, usFromMs(50));
+    // A later request of another kind can make `isDone` false again.
+    const hasRecovered = recovery.isDone;
+    await load.stop();
+
+    // Where reads may be stale, replicas get time to exchange what they have.
+    const mayBeStale =
+      promiseOf(plan.system, plan.systemOptions) !== 'linearizable' ||
+      isolationOf(plan.system, plan.systemOptions) !== 'strict-serializable';
+    if (mayBeStale) await sleep(clock, usFromMs(recoveryMs));
+
+    const quietMs = workload.quietMs?.();
+    if (quietMs !== undefined) await sleep(clock, usFromMs(quietMs));
+
+    enter('final');
+    await load.performAll(workload.finalReads(), clock.nowUs() + usFromMs(recoveryMs));
+    while ((hasRecovered || recovery.isDone) && this.context.isCatchingUp()) await sleep(clock, usFromMs(50));
+    this.stop();
+    enter('end');
+  }
+
+  /** Stops polling and timers and closes the clients, also after {@link run} was interrupted. */
+  stop(): void {
+    if (this.isOver) return;
+    this.isOver = true;
+    this.load?.close();
+    this.poller.stop();
+    this.syncs.stop();
+  }
+
+  private async waitForLeader(): Promise<void> {
+    const { plan, cluster, note } = this.context;
+    if (plan.system.leaderless) return;
+    const { clock } = cluster;
+    const deadlineUs = clock.nowUs() + usFromMs(LEADER_TIMEOUT_MS);
+    while (this.leader() === undefined && clock.nowUs() < deadlineUs) await sleep(clock, usFromMs(50));
+    if (this.leader() === undefined) note(`no node led within ${LEADER_TIMEOUT_MS / 1000} s of the start`);
+  }
+
+  private startLoad(recovery: RecoveryWatch): ClientLoad {
+    const { plan, cluster, recorder, cues, random, workload } = this.context;
+    const { options, system, systemOptions } = plan;
+    const { address, clock, requests, nodes, identities } = cluster;
+    const clientRandom = random.fork('clients');
+    const load = new ClientLoad({
+      clock,
+      recorder,
+      concurrency: options.concurrency,
+      operationTimeoutMs: options.operationTimeoutMs,
+      newClient: (process) =>
+        system.client({
+          options: systemOptions,
+          nodes,
+          requests,
+          address,
+          clock,
+          random: clientRandom.fork(String(process)),
+          id: `c${process}`,
+          timeoutMs: options.operationTimeoutMs,
+          ...(identities && { identities }),
+        }),
+      onOutcome: (operation, answer, invokedUs) => {
+        if (answer.type === 'ok') recovery.onSuccess(operation, invokedUs);
+        if (answer.type === 'ok' && serviceOf(operation) === 'update') cues.acknowledged(answer.node);
+        this.tellWorkload(operation, answer);
+      },
+    });
+    this.load = load;
+    const expire = () => {
+      load.expireOverdue();
+      if (!this.isOver) clock.setTimer(EXPIRY_INTERVAL_US, expire);
+    };
+    clock.setTimer(EXPIRY_INTERVAL_US, expire);
+    const listed = options.schedule?.operations;
+    const draw = listedOperations(workload, listed, (skipped) =>
+      this.tellWorkload(skipped, { type: 'fail', error: 'not in the schedule' }),
+    );
+    load.start({
+      ...(listed && { fixed: { afterUs: listed.map(({ atUs }) => atUs), forUs: usFromMs(options.timeLimitMs) } }),
+      ratePerSecond: options.rate,
+      random: random.fork('arrivals'),
+      nextOperation: () => {
+        const operation = draw();
+        recovery.onInvoke(operation);
+        return operation;
+      },
+    });
+    return load;
+  }
+
+  private tellWorkload(operation: Operation, answer: Outcome): void {
+    const { plan, workload, onWorkloadError } = this.context;
+    try {
+      workload.learn?.(operation, answer);
+    } catch (error) {
+      onWorkloadError(
+        new AssayError('plugin', `workload ${plan.workload.name} threw in learn: ${messageOf(error)}`, undefined, {
+          cause: error,
+        }),
+      );
+    }
+  }
+}

@@ -1,0 +1,22 @@
+import type { RunOptions, RunRecord } from '../store/run-record.js';
+import { executeRun, type RunEnvironment } from './execute-run.js';
+
+/** Real time after which a simulated run is given up: faulty nodes may exchange messages without end. */
+const LONGEST_SIMULATION_MS = 300_000;
+
+export type TrialEnvironment = Omit<RunEnvironment, 'onProgress'> & Partial<Pick<RunEnvironment, 'onProgress'>>;
+
+/** Performs a run on this thread. A simulated one that does not end is interrupted. */
+export async function performTrial(options: RunOptions, environment: TrialEnvironment): Promise<RunRecord> {
+  const own = new AbortController();
+  const stop = () => own.abort();
+  const timer = options.backend === 'sim' ? setTimeout(stop, LONGEST_SIMULATION_MS) : undefined;
+  if (environment.signal.aborted) stop();
+  environment.signal.addEventListener('abort', stop);
+  try {
+    return await executeRun(options, { onProgress: () => {}, ...environment, signal: own.signal });
+  } finally {
+    clearTimeout(timer);
+    environment.signal.removeEventListener('abort', stop);
+  }
+}

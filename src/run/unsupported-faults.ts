@@ -1,0 +1,61 @@
+import { z } from 'zod';
+import type { Nemesis } from '../contracts/nemesis.js';
+import type { Abilities } from '../contracts/system.js';
+import { FAULT_KINDS, type FaultKind } from '../ports/faults.js';
+
+/** A kind of fault that a nemesis needs and the backend cannot inject. */
+export interface UnsupportedFault {
+  readonly kind: FaultKind;
+  readonly reason: string;
+  /** True if the backend could inject it, but the nemesis has no use for it without its essential kind. */
+  readonly isPointless?: true;
+}
+
+/** Faults that the nemesis needs with these (parsed) options and the backend cannot inject. */
+export function unsupportedFaults(
+  nemesis: Nemesis,
+  options: Record<string, unknown>,
+  abilities: Abilities,
+): UnsupportedFault[] {
+  const { essential } = nemesis;
+  const isPointless = essential !== undefined && !abilities[essential].able;
+  return nemesis.needs(options).flatMap((kind) => {
+    const ability = abilities[kind];
+    if (!ability.able) return [{ kind, reason: ability.reason }];
+    return isPointless ? [{ kind, reason: `only used together with ${essential}`, isPointless }] : [];
+  });
+}
+
+/** The faults to name as not tested. Other nemeses may well inject the pointless ones. */
+export function ownCauses(faults: readonly UnsupportedFault[]): UnsupportedFault[] {
+  return faults.filter(({ isPointless }) => !isPointless);
+}
+
+/**
+ * Values of the nemesis's `kind` option with which the backend can inject all its faults. Empty if the nemesis has no
+ * such option.
+ */
+export function supportedKinds(nemesis: Nemesis, abilities: Abilities): string[] {
+  return kindChoices(nemesis).filter(
+    (kind) => unsupportedFaults(nemesis, nemesis.options.parse({ kind }), abilities).length === 0,
+  );
+}
+
+/** Values of the nemesis's `kind` option. Empty if it has none. */
+export function kindChoices(nemesis: Nemesis): string[] {
+  const option = nemesis.options.shape.kind;
+  const choices = option instanceof z.ZodDefault ? option.unwrap() : option;
+  return choices instanceof z.ZodEnum ? choices.options.map(String) : [];
+}
+
+/** Why the backend cannot run the system at all. In that case it gives the same reason for every kind of fault. */
+export function whyNotRunnable(abilities: Abilities): string | undefined {
+  const reasons = new Set(
+    FAULT_KINDS.map((kind) => {
+      const ability = abilities[kind];
+      return ability.able ? undefined : ability.reason;
+    }),
+  );
+  const [only] = reasons;
+  return reasons.size === 1 ? only : undefined;
+}

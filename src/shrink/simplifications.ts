@@ -1,0 +1,184 @@
+import { type NodeId, nodeIds } from '../kernel/ids.js';
+import { type Micros, msFromUs, usFromMs } from '../kernel/units.js';
+import type { Fault, FaultKind } from '../ports/faults.js';
+import type { Schedule, ScheduledFault } from '../store/schedule.js';
+import type { ScheduledRun } from '../store/schedule-file.js';
+import { milderThan } from './milder-faults.js';
+import type { FailingSchedule } from './trial.js';
+
+/** One way to make a schedule simpler. */
+export interface Simplification {
+  /** "fewer faults" */
+  readonly name: string;
+  /** Simpler runs to try, the boldest first. */
+  candidates(failing: Pick<FailingSchedule, 'options' | 'atUs'>): ScheduledRun[];
+}
+
+/** The most parts into which a list is divided, to leave out one of them. */
+const MOST_PARTS = 32;
+
+/** Shorter pauses between faults are not worth a run. */
+const SHORTEST_GAP_US = 200_000;
+
+/** Whether a correct cluster tolerates these depends on how many of its nodes they hit. */
+const COUNTED: ReadonlySet<FaultKind> = new Set(['byzantine', 'remove-member', 'upgrade']);
+
+/** @param marginMs how much later the violation may come in the next run */
+export function earlierEnd(marginMs: number): Simplification {
+  return {
+    name: 'an earlier end',
+    candidates({ options, atUs }) {
+      const neededMs = Math.max(1, Math.ceil(msFromUs(atUs)) + marginMs);
+      // A system may refuse the shortest run, because it would end within its election timeout.
+      const limitsMs = new Set([neededMs, Math.max(neededMs, Math.round(options.timeLimitMs / 2))]);
+      return [...limitsMs]
+        .filter((ms) => ms < options.timeLimitMs)
+        .map(usFromMs)
+        .map((endUs) => {
+          const faults = options.schedule.faults.filter(({ fromUs }) => fromUs < endUs);
+          return withoutTime(withSchedule(options, { faults }), endUs, Number.POSITIVE_INFINITY);
+        });
+    },
+  };
+}
+
+export const fewerNemeses: Simplification = {
+  name: 'fewer nemeses',
+  candidates({ options }) {
+    const { faults } = options.schedule;
+    const names = [...new Set(faults.map(({ nemesis }) => nemesis))];
+    const lists = names.map((name) => faults.filter(({ nemesis }) => nemesis !== name));
+    return (names.length > 1 ? [[], ...lists] : lists).map((left) => withSchedule(options, { faults: left }));
+  },
+};
+
+export const fewerFaults: Simplification = {
+  name: 'fewer faults',
+  candidates: ({ options }) => shorterLists(options.schedule.faults).map((faults) => withSchedule(options, { faults })),
+};
+
+export const milderFaults: Simplification = {
+  name: 'milder faults',
+  candidates({ options }) {
+    const { faults } = options.schedule;
+    return faults.flatMap((each, at) =>
+      milderThan(each.fault).map((fault) => withSchedule(options, { faults: faults.with(at, { ...each, fault }) })),
+    );
+  },
+};
+
+export const fewerOperations: Simplification = {
+  name: 'fewer operations',
+  candidates({ options }) {
+    const { operations: all = [] } = options.schedule;
+    const sparse = [16, 4, 2].flatMap((nth) => (all.length > 2 * nth ? [all.filter((_, at) => at % nth === 0)] : []));
+    const lists = all.length > 0 ? [[], ...sparse, ...shorterLists(all)] : [];
+    // The rate is that of the operations after the schedule, while the cluster recovers.
+    const slower = options.rate > 10 ? [{ ...options, rate: Math.max(10, Math.round(options.rate / 4)) }] : [];
+    return [...lists.map((operations) => withSchedule(options, { operations })), ...slower];
+  },
+};
+
+/** Leaves out the beginning of the run with its faults, or half of the time between two changes of the faults. */
+export const lessTime: Simplification = {
+  name: 'less time',
+  candidates({ options, atUs }) {
+    const { faults } = options.schedule;
+    const endUs = Math.min(Math.max(0, atUs), usFromMs(options.timeLimitMs));
+    const changes = faults.flatMap(({ fromUs, untilUs }) => [fromUs, untilUs ?? endUs]).filter((us) => us < endUs);
+    const times = [...new Set([0, ...changes, endUs])].sort((left, right) => left - right);
+    const laterStarts = times
+      .map((timeUs) => timeUs - SHORTEST_GAP_US)
+      .filter((startUs) => startUs > SHORTEST_GAP_US)
+      .reverse()
+      .map((startUs) => {
+        const left = faults.filter(({ untilUs }) => untilUs === null || untilUs > startUs);
+        return withoutTime(withSchedule(options, { faults: left }), 0, startUs);
+      });
+    const shorterGaps = times.flatMap((fromUs, index) => {
+      const gapUs = (times[index + 1] ?? fromUs) - fromUs;
+      const quarterUs = Math.round(gapUs / 4);
+      return gapUs < SHORTEST_GAP_US ? [] : [withoutTime(options, fromUs + quarterUs, fromUs + 3 * quarterUs)];
+    });
+    return [...laterStarts, ...shorterGaps];
+  },
+};
+
+/** Leaves out one node or two. The others move up. */
+export function fewerNodes(leastNodes: number): Simplification {
+  return {
+    name: 'fewer nodes',
+    candidates({ options }) {
+      const nodes = nodeIds(options.nodes);
+      if (options.schedule.faults.some(({ fault }) => COUNTED.has(fault.kind))) return [];
+      return [2, 1]
+        .filter((fewer) => nodes.length - fewer >= leastNodes)
+        .flatMap((fewer) => nodes.slice(fewer - 1).map((_, at) => withNodes(options, nodes.toSpliced(at, fewer))))
+        .sort((left, right) => left.nodes - right.nodes);
+    },
+  };
+}
+
+/** Gives one of these options of the system its default. */
+export function fewerOptions(names: readonly string[]): Simplification {
+  return {
+    name: 'fewer options',
+    candidates: ({ options }) =>
+      names
+        .filter((name) => name in options.systemOptions)
+        .map((name) => {
+          const { [name]: _, ...systemOptions } = options.systemOptions;
+          return { ...options, systemOptions };
+        }),
+  };
+}
+
+export function withSchedule(options: ScheduledRun, change: Partial<Schedule>): ScheduledRun {
+  return { ...options, schedule: { ...options.schedule, ...change } };
+}
+
+/** The list without each half, then without each quarter, and so on (Zeller's delta debugging). Later parts go first. */
+function shorterLists<Item>(items: readonly Item[]): Item[][] {
+  const lists: Item[][] = [];
+  for (let parts = 2; parts <= MOST_PARTS && parts < 2 * items.length; parts *= 2) {
+    const size = Math.ceil(items.length / parts);
+    for (let end = items.length; end > 0; end -= size)
+      lists.push(items.filter((_, at) => at >= end || at < end - size));
+  }
+  return lists;
+}
+
+/** Cuts a span of time out of the run, with its operations. Faults that began or ended within it do so at the cut. */
+function withoutTime(options: ScheduledRun, fromUs: Micros, toUs: Micros): ScheduledRun {
+  const moved = (timeUs: Micros) => (timeUs < toUs ? Math.min(timeUs, fromUs) : timeUs - (toUs - fromUs));
+  const { faults, operations } = options.schedule;
+  const left = operations?.filter(({ atUs }) => atUs < fromUs || atUs >= toUs);
+  return withSchedule(
+    { ...options, timeLimitMs: Math.max(1, Math.ceil(msFromUs(moved(usFromMs(options.timeLimitMs))))) },
+    {
+      faults: faults.map((each) => ({
+        ...each,
+        fromUs: moved(each.fromUs),
+        untilUs: each.untilUs && moved(each.untilUs),
+      })),
+      ...(left && { operations: left.map(({ atUs, number }) => ({ atUs: moved(atUs), number })) }),
+    },
+  );
+}
+
+function withNodes(options: ScheduledRun, kept: readonly NodeId[]): ScheduledRun {
+  const names = nodeIds(kept.length);
+  const renamed = (node: NodeId) => names.filter((_, index) => kept[index] === node);
+  const faults = options.schedule.faults.flatMap((each): ScheduledFault[] => {
+    const { fault } = each;
+    if ('links' in fault) {
+      const links = fault.links.flatMap((link) =>
+        renamed(link.from).flatMap((from) => renamed(link.to).map((to) => ({ from, to }))),
+      );
+      return links.length > 0 ? [{ ...each, fault: { ...fault, links } }] : [];
+    }
+    const nodes = fault.nodes.flatMap(renamed);
+    return nodes.length > 0 ? [{ ...each, fault: { ...fault, nodes } as Fault }] : [];
+  });
+  return withSchedule({ ...options, nodes: kept.length }, { faults });
+}

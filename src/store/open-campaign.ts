@@ -1,0 +1,42 @@
+import { readFileSync } from 'node:fs';
+import { join } from 'node:path';
+import { AssayError, messageOf } from '../kernel/errors.js';
+import { CAMPAIGN_FILES, type CampaignRecord, campaignRecordSchema } from './campaign-record.js';
+import { parseRecord } from './parse-record.js';
+import type { ResultsStore, RunFolder } from './results.js';
+
+/**
+ * A campaign by its id, a unique beginning of its id, its folder, or `latest`.
+ *
+ * @throws AssayError `not-found`, with names of existing campaigns, or `bad-file`
+ */
+export async function openCampaign(
+  store: ResultsStore,
+  name: string,
+): Promise<{ readonly folder: RunFolder; readonly record: CampaignRecord }> {
+  const folder = store.open(name, { noun: 'campaign', file: CAMPAIGN_FILES.json, command: 'certify' });
+  return { folder, record: readCampaign(folder.file(CAMPAIGN_FILES.json)) };
+}
+
+/** Undefined if the folder has no readable campaign: an old one that was damaged must not end a new one. */
+export function campaignIn(store: ResultsStore, id: string): CampaignRecord | undefined {
+  try {
+    return readCampaign(join(store.path, id, CAMPAIGN_FILES.json));
+  } catch {
+    return undefined;
+  }
+}
+
+/** @throws AssayError `bad-file` */
+export function readCampaign(file: string): CampaignRecord {
+  try {
+    return campaignRecordSchema.parse(parseRecord(readFileSync(file, 'utf8')));
+  } catch (error) {
+    throw new AssayError(
+      'bad-file',
+      `${file} is not the record of a campaign: ${messageOf(error)}`,
+      '`assay serve` lists all campaigns.',
+      { cause: error },
+    );
+  }
+}

@@ -1,0 +1,72 @@
+import { z } from 'zod';
+import { runOptionsSchema } from './run-record.js';
+
+const natural = z.number().int().nonnegative();
+
+/** What hunts and explorations have in common. */
+export const searchSchema = z.object({
+  /** Options that the user gave. They are the same in every run. */
+  systemOptions: z.record(z.string(), z.unknown()),
+  nodes: z.number().int().optional(),
+  /** Operations and injected faults of all runs. */
+  operations: natural,
+  faults: natural,
+  /** Id of the search that this one has resumed. */
+  continues: z.string().optional(),
+});
+
+export const huntStateSchema = z.object({
+  /** False if no checker read the nodes' traces. */
+  traces: z.boolean().optional(),
+  /** Number of the last run that is over, also if another shard made it. */
+  lastRun: natural,
+  /** What the runs reached. */
+  reached: z.array(z.string()),
+  /** Runs that reached something first in their lane, and what that was. New runs are variations of them. */
+  leads: z.array(z.object({ run: natural, options: runOptionsSchema, reached: z.array(z.string()).optional() })),
+});
+
+/** The next run of the systematic search. */
+const placeSchema = z.object({
+  /** The search is trying the schedules with up to this many faults, and has tried so many of them. */
+  faults: z.number().int().positive(),
+  tried: natural,
+  /** For each fault of the run, its index among those that could be added. */
+  path: z.array(natural),
+});
+
+export const explorationStateSchema = z.object({
+  /** Only the schedules with up to this many faults are tried. */
+  faults: natural.optional(),
+  /** All schedules with up to this many faults were tried. */
+  complete: z.object({ faults: natural, schedules: natural }).optional(),
+  /** Where the exploration goes on. */
+  position: z.object({
+    /** Hash of the moments of the run without faults. With other moments, a path would mean another schedule. */
+    fingerprint: z.number().optional(),
+    systematic: placeSchema,
+    /** Number of turns that are over, and of the runs of the next one that were counted. */
+    turns: natural,
+    runsOfTurn: natural,
+  }),
+});
+
+export const proofStateSchema = z.object({
+  /** Id of the run or campaign that failed, and the names of its violations. */
+  failed: z.string(),
+  causes: z.array(z.string()),
+  /** How often the failure was seen, or how often it is assumed to occur. */
+  rate: z.union([z.object({ failed: natural, runs: natural }), z.object({ assumed: z.number() })]),
+  /** Clean runs that give 99 % confidence, and runs with new seeds that are made. */
+  needed: natural,
+  runs: natural,
+  /** Whether to continue after a violation, in order to measure how often it occurs. */
+  measures: z.boolean(),
+  /** Titles of the runs that repeat a failed run with its own seed. */
+  again: z.array(z.string()),
+});
+
+export type HuntState = z.infer<typeof huntStateSchema>;
+export type ExplorationState = z.infer<typeof explorationStateSchema>;
+export type ProofState = z.infer<typeof proofStateSchema>;
+export type Place = z.infer<typeof placeSchema>;

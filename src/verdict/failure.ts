@@ -1,0 +1,32 @@
+import type { RunRecord } from '../store/run-record.js';
+import type { Failure } from '../store/schedule.js';
+import { type Finding, findingsOf } from './findings.js';
+
+export type { Failure };
+
+/** Whether the same checker saw the same rule broken, and at the same place if `wanted` has one. */
+export function sameFailure(wanted: Failure, seen: Failure | undefined): boolean {
+  return wanted.rule === seen?.rule && wanted.checker === seen.checker && (wanted.place ?? seen.place) === seen.place;
+}
+
+/** Only the fields that say which failure it is. */
+export function failureOf({ rule, checker, place }: Failure): Failure {
+  return { rule, checker, ...(place !== undefined && { place }) };
+}
+
+/** "LogMatching at Append" */
+export function nameOf({ rule, place }: Failure): string {
+  return place === undefined ? rule : `${rule} at ${place}`;
+}
+
+/** The rule that a run broke first. Undefined unless a check is invalid. */
+export function firstFailureOf({ checks }: Pick<RunRecord, 'checks'>): Failure | undefined {
+  const checker = checks.find(({ verdict }) => verdict === 'invalid')?.checker;
+  if (checker === undefined) return undefined;
+  const [cause] = findingsOf(checks);
+  return cause ? failureIn(cause) : { rule: checker, checker };
+}
+
+export function failureIn({ checker, anomaly }: Finding): Failure {
+  return failureOf({ rule: anomaly.kind, checker, place: anomaly.place });
+}

@@ -1,0 +1,47 @@
+import { createHash } from 'node:crypto';
+import { mkdtempSync, readFileSync, rmSync } from 'node:fs';
+import { tmpdir } from 'node:os';
+import { join } from 'node:path';
+import { expect, it } from 'vitest';
+import type { RunEvent } from '../../../src/history/events.js';
+import { Recorder } from '../../../src/run/recorder.js';
+import { RunFolder } from '../../../src/store/results.js';
+
+it('writes events until it is closed, and drops those that a slow client delivers later', () => {
+  const folder = mkdtempSync(join(tmpdir(), 'assay-recorder-'));
+  try {
+    const seen: RunEvent[] = [];
+    const recorder = new Recorder({
+      folder: new RunFolder(folder),
+      hashed: true,
+      checkers: [],
+      observer: { observe: (event) => void seen.push(event) },
+    });
+    recorder.record({ kind: 'note', timeUs: 1, text: 'in time' });
+    recorder.recordTrace({ kind: 'trace', timeUs: 1, node: 'n1', name: 'UpdateTerm', term: 1 });
+    const digest = recorder.digest();
+    recorder.close();
+    recorder.record({ kind: 'note', timeUs: 2, text: 'late' });
+    recorder.recordTrace({ kind: 'trace', timeUs: 2, node: 'n1', name: 'UpdateTerm', term: 2 });
+    expect(seen).toHaveLength(1);
+    expect(readFileSync(join(folder, 'history.ndjson'), 'utf8')).toBe('{"kind":"note","timeUs":1,"text":"in time"}\n');
+    expect(readFileSync(join(folder, 'trace.ndjson'), 'utf8').trim().split('\n')).toHaveLength(1);
+    expect(digest).toMatch(/^[0-9a-f]{64}$/);
+  } finally {
+    rmSync(folder, { recursive: true, force: true });
+  }
+});
+
+it('hashes the lines of history and trace without their newlines, as every stored hash was made', () => {
+  const recorder = new Recorder({ hashed: true, checkers: [], observer: { observe: () => {} } });
+  const entries = [{ term: 1, digest: 7607480990398562, command: 'left out' }];
+  const expected = createHash('sha256');
+  for (let timeUs = 0; timeUs < 2000; timeUs++) {
+    recorder.record({ kind: 'note', timeUs, text: '920 µs' });
+    recorder.recordTrace({ kind: 'trace', timeUs, node: 'n1', name: 'Append', term: 1, from: 2, entries });
+    expected.update(`{"kind":"note","timeUs":${timeUs},"text":"920 µs"}`);
+    expected.update(`{"kind":"trace","timeUs":${timeUs},"node":"n1","name":"Append","term":1,"from":2,`);
+    expected.update('"entries":[{"term":1,"digest":7607480990398562}]}');
+  }
+  expect(recorder.digest()).toBe(expected.digest('hex'));
+});

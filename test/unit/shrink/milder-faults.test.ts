@@ -1,0 +1,34 @@
+import { expect, it } from 'vitest';
+import { allLinks, type Fault } from '../../../src/ports/faults.js';
+import { milderThan, strengthOf } from '../../../src/shrink/milder-faults.js';
+
+const NODES = ['n1', 'n2', 'n3'];
+
+/** Takes the last of the milder faults until there is none. */
+function mildest(fault: Fault): Fault {
+  const milder = milderThan(fault);
+  for (const each of milder) expect(strengthOf(each)).toBeLessThan(strengthOf(fault));
+  const next = milder.at(-1);
+  return next ? mildest(next) : fault;
+}
+
+it('a delay shrinks to one link and a few milliseconds', () => {
+  expect(mildest({ kind: 'delay', links: allLinks(NODES), meanMs: 400, jitterMs: 200 })).toEqual({
+    ...{ kind: 'delay', meanMs: 12, jitterMs: 6 },
+    links: [{ from: 'n3', to: 'n1' }],
+  });
+});
+
+it('a fault of several nodes shrinks to one', () => {
+  const slow: Fault = { kind: 'disk-slow', nodes: NODES, byMs: 40 };
+  expect(mildest(slow)).toEqual({ kind: 'disk-slow', nodes: ['n1'], byMs: 10 });
+});
+
+it.each<Fault>([
+  { kind: 'cut', links: allLinks(NODES) },
+  { kind: 'remove-member', nodes: NODES, wipe: true },
+  { kind: 'upgrade', nodes: NODES, options: {} },
+  { kind: 'clock-jump', nodes: ['n1'], byMs: 30_000 },
+])('$kind stays as it is', (fault) => {
+  expect(milderThan(fault)).toEqual([]);
+});

@@ -1,0 +1,48 @@
+import fc from 'fast-check';
+import { expect, it } from 'vitest';
+import { runOptions } from '../../../src/run/defaults.js';
+import * as simpler from '../../../src/shrink/simplifications.js';
+import { type Schedule, type ScheduledFault, scheduleSchema } from '../../../src/store/schedule.js';
+
+const timeUs = fc.nat(6_000_000);
+const faults = fc.tuple(timeUs, fc.option(timeUs), fc.subarray(['n1', 'n2', 'n5'], { minLength: 1 })).map(
+  ([fromUs, lastsUs, nodes]): ScheduledFault => ({
+    fromUs,
+    untilUs: lastsUs === null ? null : fromUs + lastsUs,
+    nemesis: 'kill',
+    fault: { kind: 'kill', nodes },
+  }),
+);
+const schedules: fc.Arbitrary<Schedule> = fc.record({
+  faults: fc.array(faults),
+  operations: fc
+    .array(timeUs)
+    .map((times) => times.toSorted((left, right) => left - right).map((atUs, number) => ({ atUs, number }))),
+});
+/** A violation may come before the load, during it or after it, or have no time. */
+const violationTimes = fc.oneof(
+  timeUs.map((us) => -us),
+  timeUs,
+  fc.constant(Number.POSITIVE_INFINITY),
+);
+
+it.each([
+  simpler.earlierEnd(1),
+  simpler.fewerNemeses,
+  simpler.fewerFaults,
+  simpler.milderFaults,
+  simpler.fewerOperations,
+  simpler.lessTime,
+  simpler.fewerNodes(3),
+])('$name gives well-formed schedules, whenever the violation came', (way) => {
+  fc.assert(
+    fc.property(schedules, violationTimes, (schedule, atUs) => {
+      const options = { ...runOptions({ system: 'raft', nodes: 5, timeLimitMs: 5000, seed: 1 }), schedule };
+      for (const candidate of way.candidates({ options, atUs })) {
+        expect(scheduleSchema.safeParse(candidate.schedule).error).toBeUndefined();
+        expect(candidate.timeLimitMs).toBeGreaterThan(0);
+        expect(candidate.timeLimitMs).toBeLessThanOrEqual(options.timeLimitMs);
+      }
+    }),
+  );
+});
