@@ -1,6 +1,6 @@
 import { count, grouped } from '../kernel/count.js';
 import { formatDuration } from '../kernel/units.js';
-import { CAMPAIGN_FILES } from '../store/campaign-record.js';
+import { CAMPAIGN_FILES, storedRunsOf } from '../store/campaign-record.js';
 import { HISTORY_FILE, REPORT_FILE, RUN_RECORD_FILE } from '../store/results.js';
 import { scenarioOf, withOptions } from './describe-run.js';
 import { type ListEntry, recordOf, startedAt, verdictOf } from './list-results.js';
@@ -32,8 +32,7 @@ function list(entries: readonly ListEntry[]): Markup {
 
 /** The ids of the stored runs of a campaign or hunt. */
 function runsOf(entry: ListEntry): string[] {
-  if (entry.kind === 'campaign')
-    return [...entry.campaign.runs, ...(entry.campaign.replaced ?? [])].map(({ runId }) => runId);
+  if (entry.kind === 'campaign') return storedRunsOf(entry.campaign);
   const stored = entry.kind === 'hunt' ? entry.hunt.failures.flatMap(({ smallest, story }) => [smallest, story]) : [];
   return stored.flatMap((run) => run?.runId ?? []);
 }

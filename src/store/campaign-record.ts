@@ -227,3 +227,9 @@ export type Shard = NonNullable<CampaignRecord['shard']>;
 export type Doubt = z.infer<typeof doubtSchema>;
 export type Count = z.infer<typeof countSchema>;
 export type FoundFailure = z.infer<typeof foundFailureSchema>;
+
+/** The ids of all runs of a campaign that have folders. */
+export function storedRunsOf({ runs, replaced = [], failures = [], tally = [] }: CampaignRecord): string[] {
+  const listed = [...runs, ...replaced, ...failures.flatMap(({ smallest, story }) => [smallest, story])];
+  return [...new Set([...listed.flatMap((run) => run?.runId ?? []), ...tally.flatMap(({ runIds = [] }) => runIds)])];
+}
