@@ -1,5 +1,4 @@
 import { readdirSync, readFileSync, writeFileSync } from 'node:fs';
-import { basename } from 'node:path';
 import { pathToFileURL } from 'node:url';
 import { RAREST_REQUIRED } from '../src/campaign/strategies/matrix/profile-requirements.js';
 import { PROFILES } from '../src/campaign/strategies/matrix/profiles.js';
@@ -54,13 +53,13 @@ export function withTables(page: string, tables: ReadonlyMap<string, string>): s
   );
 }
 
-/** The manual's pages: every README of the project, by its path from the top. */
+/** The manual's pages: all Markdown files but the changelog, by their paths from the top. */
 export function manualPages(): string[] {
   const folders = ['src', 'spec', 'workloads', 'nemeses', 'test', 'docker'];
   const below = folders.flatMap((folder) =>
     readdirSync(new URL(folder, TOP), { recursive: true, encoding: 'utf8' }).map((path) => `${folder}/${path}`),
   );
-  return ['README.md', 'results/README.md', ...below.filter((path) => basename(path) === 'README.md').sort()];
+  return ['README.md', 'results/README.md', ...below.filter((path) => path.endsWith('.md')).sort()];
 }
 
 /** The known bugs of a system. The last column is the step checker's verdict, or the checker that notices the bug. */

@@ -5,7 +5,7 @@ import { FAULT_KINDS } from '../../src/ports/faults.js';
 import { supportedKinds, unsupportedFaults } from '../../src/run/unsupported-faults.js';
 import { campaign } from './seeds/campaign.js';
 
-/** Workloads that find real bugs of the packaged server: see src/systems/README.md. */
+/** Workloads that find real bugs of the packaged server: see src/systems/finds.md. */
 const FINDS_BUGS: Readonly<Record<string, readonly string[]>> = { etcd: ['registry', 'watch'] };
 
 /**

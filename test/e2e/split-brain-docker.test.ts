@@ -6,7 +6,7 @@ import { assay, PACKAGE_ROOT, temporaryFolder } from '../support/program.js';
 import { lacksDocker } from '../support/requirements.js';
 import { runUntil } from '../support/run-until.js';
 
-const readme = readFileSync(join(PACKAGE_ROOT, 'src/systems/README.md'), 'utf8');
+const readme = readFileSync(join(PACKAGE_ROOT, 'src/systems/finds.md'), 'utf8');
 
 /** The command of the section "A Redis with three masters", which is wrapped with backslashes. */
 const [, command = ''] = /## A Redis with three masters[\s\S]*?```sh\nnpx assay ([\s\S]*?)```/.exec(readme) ?? [];

@@ -7,11 +7,11 @@ import { removeImagesOf } from '../support/docker.js';
 import { PACKAGE_ROOT, temporaryFolder } from '../support/program.js';
 import { lacksDocker } from '../support/requirements.js';
 
-const PAGE = readFileSync(join(PACKAGE_ROOT, 'src/systems/README.md'), 'utf8');
+const PAGE = readFileSync(join(PACKAGE_ROOT, 'src/systems/tutorial.md'), 'utf8');
 
 /** What the tutorial tells its reader to do, and which verdict it announces, in the order of the text. */
 function stepsOfTutorial() {
-  const [, tutorial = ''] = /^## Certify your own system\n(.*?)^##/ms.exec(PAGE) ?? [];
+  const [, tutorial = ''] = /^# Certify your own system\n(.*?)^##/ms.exec(PAGE) ?? [];
   const steps =
     /^```(?<language>\w+)\n(?<code>.*?)^```$|Save this as `(?<path>\S+)`|The verdict is _(?<verdict>\w+)_/gms;
   return [...tutorial.matchAll(steps)].map(({ groups = {} }) => groups);
@@ -26,7 +26,7 @@ function applyDiff(text: string, diff: string): string {
   return text.replace(removed, () => linesWith('+').join(''));
 }
 
-describe.skipIf(await lacksDocker())('the tutorial of src/systems/README.md', () => {
+describe.skipIf(await lacksDocker())('the tutorial of src/systems/tutorial.md', () => {
   afterAll(() => removeImagesOf(new Engine().docker, 'tiny-store'));
 
   it('leads from an empty folder to the verdicts that it announces', async () => {
