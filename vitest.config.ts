@@ -1,6 +1,7 @@
 import { availableParallelism } from 'node:os';
 import { fileURLToPath } from 'node:url';
 import { defineConfig } from 'vitest/config';
+import { IS_NIGHTLY } from './test/support/nightly.js';
 
 const source = (path: string) => fileURLToPath(new URL(path, import.meta.url));
 
@@ -12,7 +13,9 @@ const alias = [
 ];
 
 /** Files that start containers. They run one at a time, because each compares the engine's containers before and after. */
-const DOCKER = ['e2e', 'contract', 'mutants'].map((folder) => `test/${folder}/**/*docker.test.ts`);
+const DOCKER = ['e2e', 'contract', 'mutants'].map((folder) => `test/${folder}/**/*docker{,.nightly}.test.ts`);
+/** Files that only `npm run test:nightly` runs. */
+const LEFT_OUT = IS_NIGHTLY ? [] : ['test/**/*.nightly.test.ts'];
 
 /** For each project, because projects inherit no options. On a busy machine, the default of 5 s is too short. */
 const patience = { testTimeout: 60_000, hookTimeout: 60_000 };
@@ -29,7 +32,7 @@ export default defineConfig({
     projects: [
       {
         resolve: { alias },
-        test: { ...patience, ...sharedModules, name: 'unit', include: ['test/unit/**/*.test.ts'] },
+        test: { ...patience, ...sharedModules, name: 'unit', include: ['test/unit/**/*.test.ts'], exclude: LEFT_OUT },
       },
       {
         resolve: { alias },
@@ -38,7 +41,7 @@ export default defineConfig({
           ...sharedModules,
           name: 'simulated',
           include: ['test/**/*.test.ts'],
-          exclude: ['test/unit/**', 'test/e2e/**', ...DOCKER],
+          exclude: ['test/unit/**', 'test/e2e/**', ...DOCKER, ...LEFT_OUT],
         },
       },
       {
@@ -47,7 +50,7 @@ export default defineConfig({
           ...muchPatience,
           name: 'program',
           include: ['test/e2e/**/*.test.ts'],
-          exclude: DOCKER,
+          exclude: [...DOCKER, ...LEFT_OUT],
           globalSetup,
           // These tests must not reach a Docker engine, because they would disturb the tests with containers.
           env: { DOCKER_HOST: 'unix:///no/docker.sock' },
@@ -59,6 +62,7 @@ export default defineConfig({
           ...muchPatience,
           name: 'docker',
           include: DOCKER,
+          exclude: LEFT_OUT,
           globalSetup,
           fileParallelism: false,
           sequence: { groupOrder: 1 },

@@ -3,14 +3,11 @@ import { pbft } from '../../../../spec/pbft/pbft.js';
 import type { PbftBounds } from '../../../../spec/pbft/setting.js';
 import { simulate } from '../../../../spec/search/simulate.js';
 import { Random } from '../../../../src/kernel/random.js';
+import { nightly } from '../../../support/nightly.js';
 
 /** Six views, so that every replica is primary once, with checkpoints and close watermarks. */
 const LARGE = { replicas: 4, views: 5, requests: 2, sequences: 3, interval: 1, window: 2 };
 const LARGER = { replicas: 7, views: 3, requests: 3, sequences: 4, interval: 2, window: 4 };
-
-/** These tests take minutes, so they run only on request. */
-const nightly = process.env.ASSAY_NIGHTLY === '1';
-const reason = nightly ? '' : ' (skipped: it takes some minutes; set ASSAY_NIGHTLY=1)';
 
 describe('walks through a larger model of PBFT', () => {
   it('violate no invariant, whichever replica is the traitor, and take every action', () => {
@@ -20,7 +17,7 @@ describe('walks through a larger model of PBFT', () => {
   });
 });
 
-describe.skipIf(!nightly)(`many walks through larger models of PBFT${reason}`, () => {
+nightly(describe)('many walks through larger models of PBFT', () => {
   for (const traitors of [[], [0], [1], [2], [3]]) {
     it(`keep every invariant with traitors: ${traitors}`, { timeout: 900_000 }, () => {
       expect(walk({ ...LARGE, traitors }, 2000)).toContain('HandleNewView');

@@ -8,11 +8,7 @@ import { Random } from '../../../../src/kernel/random.js';
 import { checkSpecification } from '../../../../src/model-checker/check-specification.js';
 import { expectReplay } from '../expect-replay.js';
 
-/** These tests take minutes, so they run only on request. */
-const nightly = process.env.ASSAY_NIGHTLY === '1';
-const reason = nightly ? '' : ' (skipped: it takes about a minute; set ASSAY_NIGHTLY=1)';
-
-describe.skipIf(!nightly)(`the larger model of standard-raft${reason}`, () => {
+describe('the larger model of standard-raft', () => {
   it('has as many states as TLC finds', { timeout: 900_000 }, () => {
     const specification = raft({ servers: 3, elections: 1, values: 2, restarts: 0 });
     expect(explore(specification)).toMatchObject({
@@ -54,7 +50,7 @@ describe.skipIf(!nightly)(`the larger model of standard-raft${reason}`, () => {
   });
 });
 
-describe.skipIf(!nightly)(`larger models with features${reason}`, () => {
+describe('larger models with features', () => {
   it.each<[features: Feature[], bounds: Omit<RaftBounds, 'features'>, distinct: number, generated: number]>([
     [['pre-vote'], { servers: 3, elections: 1, values: 0, restarts: 0 }, 531_977, 2_323_799],
     [['snapshots'], { servers: 3, elections: 1, values: 1, restarts: 1 }, 1_035_180, 4_241_951],

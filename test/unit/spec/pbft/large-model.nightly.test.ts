@@ -2,12 +2,8 @@ import { describe, expect, it } from 'vitest';
 import { pbft } from '../../../../spec/pbft/pbft.js';
 import { explore } from '../../../../spec/search/explore.js';
 
-/** These tests take minutes, so they run only on request. */
-const nightly = process.env.ASSAY_NIGHTLY === '1';
-const reason = nightly ? '' : ' (skipped: it takes some minutes; set ASSAY_NIGHTLY=1)';
-
 /** Models with two view changes. Symmetry exchanges the replicas that are never primary. */
-describe.skipIf(!nightly)(`larger models of PBFT${reason}`, () => {
+describe('larger models of PBFT', () => {
   it.each<[traitors: number[], distinct: number, generated: number]>([
     [[2], 5_734_461, 23_923_147],
     [[0], 7_562_000, 30_095_149],

@@ -1,0 +1,12 @@
+/** Set by `npm run test:nightly`, which also runs the files `*.nightly.test.ts`. */
+export const IS_NIGHTLY = process.env.ASSAY_NIGHTLY === '1';
+
+/** How much a test tries: seeds, cases, seconds. The small size must still show a break of what is tested. */
+export function sized<Size>(small: Size, full: Size): Size {
+  return IS_NIGHTLY ? full : small;
+}
+
+/** Defines a test or suite only at night: `nightly(it)('title', body)`, `nightly(it.each(cases))('title', body)`. */
+export function nightly<Define extends (...args: never[]) => void>(define: Define): Define {
+  return IS_NIGHTLY ? define : ((() => {}) as Define);
+}
