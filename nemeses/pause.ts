@@ -11,7 +11,7 @@ export default defineNemesis({
       .describe('in which order a simulated node handles what has waited; a real process decides that itself'),
   }),
   needs: () => ['pause'],
-  ignores: (_, { backend }) => ({ resume: backend !== 'sim' && 'a real process decides that itself' }),
+  ignores: (_, { traits }) => ({ resume: !traits.virtualTime && 'a real process decides that itself' }),
   disturbsLeader: true,
   next(context) {
     const nodes = chooseTargets(context, context.options.target);

@@ -1,17 +1,20 @@
+import { nodeTraitsOf } from '../contracts/node-traits.js';
 import type { System } from '../contracts/system.js';
 import type { Ability, ProbeResult } from '../ports/faults.js';
 import type { Reply } from '../ports/requests.js';
 import type { Behaviour } from '../ports/traitors.js';
 
 /** Whether this system's nodes can become traitors, on a backend that can run the system. */
-export function byzantineAbility({ name, node }: System): Ability {
-  if (node.kind === 'container') {
+export function byzantineAbility(system: System): Ability {
+  const { name } = system;
+  const { hosted } = nodeTraitsOf(system);
+  if (!hosted) {
     return {
       able: false,
       reason: `only Assay's own nodes can become traitors; ${name} is another project's server`,
     };
   }
-  if (node.corruptible) return { able: true };
+  if (hosted.corruptible) return { able: true };
   return {
     able: false,
     reason: `the nodes of ${name} cannot become traitors: its protocol tolerates crashes, not Byzantine faults`,

@@ -50,7 +50,7 @@ export interface ClusterOptions {
    * Receives the nodes' trace, each node's events in order: during the run or, at the latest, while the cluster stops.
    */
   readonly onTrace?: (event: TraceEvent) => void;
-  /** Called for each message between nodes, whether they record a trace or not. Only in the simulator. */
+  /** Called for each message between nodes, whether they record a trace or not. Only with the trait `seesMessages`. */
   readonly onSend?: ((timeUs: Micros, link: Link, message: unknown) => void) | undefined;
   /** Receives the log of each server in a container, while the cluster stops. */
   readonly onLog?: (node: NodeId, log: ServerLog) => void;
@@ -99,7 +99,8 @@ export interface Cluster extends AsyncDisposable {
 
 export interface Backend {
   readonly name: string;
-  readonly traits: BackendTraits;
+  /** Read them with `traitsOf`. Default: those of Assay's own backend of this name, or else none of them. */
+  readonly traits?: BackendTraits;
   /**
    * The faults that it can inject into this system. The runner rejects a run that asks for others.
    *

@@ -5,8 +5,9 @@ import { dockerBackend } from '../backends/docker/backend.js';
 import { packageFolder } from '../backends/package-files.js';
 import { simBackend } from '../backends/sim/backend.js';
 import type { Nemesis } from '../contracts/nemesis.js';
+import { nodeTraitsOf } from '../contracts/node-traits.js';
 import type { Abilities, System } from '../contracts/system.js';
-import type { BackendTraits } from '../contracts/traits.js';
+import { type BackendTraits, traitsByName } from '../contracts/traits.js';
 import type { Workload } from '../contracts/workload.js';
 import { AssayError } from '../kernel/errors.js';
 import { FAULT_KINDS } from '../ports/faults.js';
@@ -146,9 +147,9 @@ export function withPlugins(catalogue: Catalogue, keeps: (plugin: Workload | Nem
   };
 }
 
-/** @throws AssayError `unknown-name` */
+/** The traits that a backend declares. Those of its name if it declares none, or if only a stored run knows it. */
 export function traitsOf(backend: string, { backends }: Pick<Catalogue, 'backends'>): BackendTraits {
-  return find('backend', backend, backends).traits;
+  return backends.get(backend)?.traits ?? traitsByName(backend);
 }
 
 /** The names of the plugins that a run uses. */
@@ -199,8 +200,8 @@ export async function loadPluginFiles(files: PluginFiles): Promise<Catalogue> {
 const containers: Backend = {
   ...dockerBackend,
   async abilities(system, wanted) {
-    const { node, name } = system;
-    if (node.kind !== 'hosted' || !isUsers(system) || isPartOfBuiltIn(node, name)) {
+    const { hosted } = nodeTraitsOf(system);
+    if (!hosted || !isUsers(system) || isPartOfBuiltIn(hosted, system.name)) {
       return dockerBackend.abilities(system, wanted);
     }
     const reason = `the node program in containers has only the protocols of Assay's src/systems. Try --backend sim`;

@@ -1,5 +1,5 @@
 import { join } from 'node:path';
-import { type Catalogue, namesOf } from '../catalogue/catalogue.js';
+import { type Catalogue, namesOf, traitsOf } from '../catalogue/catalogue.js';
 import { catalogueForRun, storedOptions } from '../catalogue/namesakes.js';
 import { isUsers, PLUGIN_KINDS, SINGULAR } from '../catalogue/plugin-files.js';
 import { count, enumerated, grouped } from '../kernel/count.js';
@@ -51,7 +51,7 @@ export async function checkVerdicts(
         continue;
       }
       // A record that names another backend must not make the verifier start containers.
-      const isRepeated = repeats && run.events !== undefined && record.options.backend === 'sim';
+      const isRepeated = repeats && run.events !== undefined && traitsOf(record.options.backend, catalogue).replayable;
       const absent = absentPlugins(record, catalogue, isRepeated);
       if (absent.length > 0) {
         withoutPlugins.push(run);

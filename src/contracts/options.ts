@@ -1,5 +1,6 @@
 import { z } from 'zod';
 import { parseDurationMs } from '../kernel/units.js';
+import type { BackendTraits } from './traits.js';
 
 /**
  * Options of a plugin: a flat zod object. Each field must accept a string, because options come from the command line.
@@ -57,6 +58,6 @@ export interface Ignores<Options> {
    */
   ignores?(
     options: Options,
-    run: { readonly backend: string; readonly offers: readonly string[] },
+    run: { readonly backend: string; readonly traits: BackendTraits; readonly offers: readonly string[] },
   ): Readonly<Record<string, string | false>>;
 }

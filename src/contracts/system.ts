@@ -1,6 +1,4 @@
 import type { z } from 'zod';
-import type { Mutant } from '../consensus/mutants/mutant.js';
-import type { Protocol } from '../consensus/protocol.js';
 import type { NodeStatus, Operation, Outcome } from '../history/events.js';
 import { AssayError } from '../kernel/errors.js';
 import type { NodeId } from '../kernel/ids.js';
@@ -13,8 +11,11 @@ import type { AddressOf, Requests } from '../ports/requests.js';
 import type { Checker } from './checker.js';
 import type { Consistency } from './consistency.js';
 import { ISOLATION_OF, type IsolationLevel } from './isolation.js';
+import type { Mutant } from './mutant.js';
+import { nodeTraitsOf } from './node-traits.js';
 import type { NodeWords } from './node-words.js';
 import type { Ignores, OptionsSchema } from './options.js';
+import type { Protocol } from './protocol.js';
 import type { DataFile, LogSteps } from './server-logs.js';
 import type { Steadiness } from './steadiness.js';
 import type { TraceSpecification } from './trace-specification.js';
@@ -369,7 +370,7 @@ export interface System<Schema extends OptionsSchema = OptionsSchema> extends Ig
  * complete example of 90 lines.
  */
 export function defineSystem<Schema extends OptionsSchema>(system: System<Schema>): System<Schema> {
-  if (system.setUp && system.node.kind === 'hosted') {
+  if (system.setUp && !nodeTraitsOf(system).runsCommands) {
     throw new AssayError(
       'plugin',
       `The system ${system.name} has \`setUp\`, but its nodes do not run in containers`,
@@ -380,7 +381,7 @@ export function defineSystem<Schema extends OptionsSchema>(system: System<Schema
 }
 
 /** The image for nodes that run with these options, one after the other. */
-export function imageOf({ image }: ContainerNode, versions: readonly unknown[]): ServerImage {
+export function imageOf({ image }: Pick<ContainerNode, 'image'>, versions: readonly unknown[]): ServerImage {
   return typeof image === 'function' ? image(versions) : image;
 }
 

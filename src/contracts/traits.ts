@@ -8,6 +8,8 @@ export interface BackendTraits {
   readonly orderedTraces: boolean;
   /** Several runs can go on at a time without disturbing each other. */
   readonly sideBySide: boolean;
+  /** The harness carries the messages between nodes, so it can wait for one. */
+  readonly seesMessages: boolean;
 }
 
 export const SIMULATED_TRAITS: BackendTraits = {
@@ -15,6 +17,7 @@ export const SIMULATED_TRAITS: BackendTraits = {
   replayable: true,
   orderedTraces: true,
   sideBySide: true,
+  seesMessages: true,
 };
 
 export const REAL_TIME_TRAITS: BackendTraits = {
@@ -22,4 +25,21 @@ export const REAL_TIME_TRAITS: BackendTraits = {
   replayable: false,
   orderedTraces: false,
   sideBySide: false,
+  seesMessages: false,
 };
+
+const BUILT_IN: ReadonlyMap<string, BackendTraits> = new Map([
+  ['sim', SIMULATED_TRAITS],
+  ['docker', REAL_TIME_TRAITS],
+]);
+
+/** The names of Assay's own backends. */
+export const BACKEND_NAMES: readonly string[] = [...BUILT_IN.keys()];
+
+/**
+ * The traits of a backend of which only the name is known, as in a stored run of any version. Nothing is assumed of one that
+ * is not Assay's own. Code that has a catalogue asks `traitsOf`.
+ */
+export function traitsByName(backend: string): BackendTraits {
+  return BUILT_IN.get(backend) ?? REAL_TIME_TRAITS;
+}

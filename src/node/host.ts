@@ -9,7 +9,7 @@ import type {
   PersistEffect,
   Protocol,
   ProtocolStatus,
-} from '../consensus/protocol.js';
+} from '../contracts/protocol.js';
 import type { Operation } from '../history/events.js';
 import type { TraceStep } from '../history/trace.js';
 import { messageOf, unreachable } from '../kernel/errors.js';

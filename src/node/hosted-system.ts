@@ -1,3 +1,4 @@
+import { nodeTraitsOf } from '../contracts/node-traits.js';
 import type { System } from '../contracts/system.js';
 import { AssayError } from '../kernel/errors.js';
 
@@ -8,7 +9,7 @@ import { AssayError } from '../kernel/errors.js';
  */
 export async function hostedSystem(name: string): Promise<System> {
   const system = /^[a-z][a-z0-9-]*$/.test(name) ? await load(name) : undefined;
-  if (system?.node.kind === 'hosted') return system;
+  if (system && nodeTraitsOf(system).hosted) return system;
   throw new AssayError('unknown-name', `there is no hosted system "${name}"`, 'Name raft, pbft or one of src/systems.');
 }
 

@@ -1,3 +1,4 @@
+import { nodeTraitsOf } from '../contracts/node-traits.js';
 import type { System } from '../contracts/system.js';
 import { AssayError, messageOf } from '../kernel/errors.js';
 import type { NodeId } from '../kernel/ids.js';
@@ -106,12 +107,13 @@ function optionsOf(config: NodeConfig, system: System): Record<string, unknown> 
 }
 
 function createProtocol(config: NodeConfig, system: System, nodes: readonly NodeId[], options: unknown) {
-  if (system.node.kind !== 'hosted') {
+  const { hosted } = nodeTraitsOf(system);
+  if (!hosted) {
     throw new AssayError('bad-argument', `${system.name} is a server of its own, not hosted by this process`);
   }
   const random = new Random(config.seed).fork('node').fork(config.id);
-  const keys = system.node.keys ? keyringOf(config, nodes) : undefined;
-  return system.node.create({ id: config.id, nodes, random, options, ...(keys && { keys }) });
+  const keys = hosted.keys ? keyringOf(config, nodes) : undefined;
+  return hosted.create({ id: config.id, nodes, random, options, ...(keys && { keys }) });
 }
 
 function keyringOf({ id, system, keys }: NodeConfig, nodes: readonly NodeId[]): Keyring {

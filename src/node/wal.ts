@@ -1,5 +1,5 @@
 import { crc32 } from 'node:zlib';
-import type { DurableRecord } from '../consensus/protocol.js';
+import type { DurableRecord } from '../contracts/protocol.js';
 import { AssayError } from '../kernel/errors.js';
 import type { Disk, UnmadeWrite, Write } from '../ports/disk.js';
 

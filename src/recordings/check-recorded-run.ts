@@ -1,6 +1,6 @@
 import { existsSync } from 'node:fs';
 import { dirname, join } from 'node:path';
-import { type Catalogue, find } from '../catalogue/catalogue.js';
+import { type Catalogue, find, traitsOf } from '../catalogue/catalogue.js';
 import { catalogueForJudging } from '../catalogue/namesakes.js';
 import { parseOptions } from '../catalogue/parse-options.js';
 import { checkEvents } from '../checkers/check-events.js';
@@ -100,6 +100,7 @@ function checkersOfRun(
   const workload = find('workload', options.workload, catalogue.workloads);
   const system = find('system', options.system, catalogue.systems);
   const systemOptions = parseOptions(`system ${system.name}`, system.options, options.systemOptions);
+  const traits = traitsOf(options.backend, catalogue);
   let usesIsolation = false;
   const run = workload.create({
     options: parseOptions(`workload ${workload.name}`, workload.options, options.workloadOptions),
@@ -117,13 +118,13 @@ function checkersOfRun(
     ...system.traceCheckers({
       nodes: nodeIds(options.nodes),
       options: systemOptions,
-      inOrder: options.backend === 'sim',
+      inOrder: traits.orderedTraces,
       steadyClocks,
     }),
     // Old runs did not record crashes, so their histories cannot show that there were none.
     ...(checks.some(({ checker }) => checker === CRASHES) ? [crashes()] : []),
     // A run of an older release keeps the verdict of the checkers that it had.
-    ...statusCheckers(system, systemOptions, options).filter(({ name }) =>
+    ...statusCheckers(system, systemOptions, options, traits).filter(({ name }) =>
       checks.some(({ checker }) => checker === name),
     ),
     // An interrupted run had no recovery phase in which the cluster could have served again.

@@ -1,6 +1,6 @@
 import { existsSync, statSync } from 'node:fs';
 import { basename, dirname, join } from 'node:path';
-import { type Catalogue, find } from '../catalogue/catalogue.js';
+import { type Catalogue, find, traitsOf } from '../catalogue/catalogue.js';
 import { catalogueForJudging } from '../catalogue/namesakes.js';
 import { parseOptions } from '../catalogue/parse-options.js';
 import { type CheckResult, type Verdict, worstVerdict } from '../contracts/checker.js';
@@ -69,7 +69,7 @@ export async function checkTrace(targets: readonly string[], options: TraceOptio
   const checkers = system.traceCheckers({
     nodes,
     options: systemOptions,
-    inOrder: record?.backend === 'sim',
+    inOrder: record !== undefined && traitsOf(record.backend, options.catalogue).orderedTraces,
     steadyClocks: run?.steadyClocks === true,
   });
   const notes = record ? unusedForRun(record, options) : [];

@@ -143,9 +143,9 @@ class Run {
       },
       onStored: (event, bytes) => this.kept.observe(event, bytes),
       folder: this.folder,
-      hashed: plan.backend.name === 'sim' && (environment.hashed === true || this.folder !== undefined),
+      hashed: plan.traits.replayable && (environment.hashed === true || this.folder !== undefined),
       // A caller that relies on a replay for the trace can do so for the end of the history.
-      buffered: plan.backend.name === 'sim' && environment.dropReplayableTrace === true,
+      buffered: plan.traits.replayable && environment.dropReplayableTrace === true,
       checkers,
       observer: this.runCounts,
     });
@@ -269,7 +269,7 @@ class Run {
     if (!folder) return;
     folder.writeRecord(record);
     if (record.story) folder.write(STORY_FILE, storyText(record.story));
-    const dropsTrace = this.plan.backend.name === 'sim' && this.isTraceDropped(record);
+    const dropsTrace = this.plan.traits.replayable && this.isTraceDropped(record);
     const kept = dropsTrace ? [HISTORY_FILE] : [HISTORY_FILE, TRACE_FILE];
     // The report is rendered meanwhile, from the original files.
     const compressed = Promise.all(kept.map((name) => compress(folder.file(name))));

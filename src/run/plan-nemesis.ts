@@ -62,7 +62,7 @@ export function planNemesis(
   const { interval, duration } = options as RoundOptions;
   const rounds = hasOwn(nemesis, 'rounds') ? 0 : (options as RoundOptions).rounds;
   const spec = { name, options: asWritten(schema, given) };
-  const cue = cueOf(nemesis, options as RoundOptions, place.backend);
+  const cue = cueOf(nemesis, options as RoundOptions, place);
   const pace = { durationMs: duration, intervalMs: interval, ...(cue && { cue }), ...(rounds > 0 && { rounds }) };
   const upgrade = planUpgrade(nemesis, options, place);
   const needsOldNode = place.system.upgrades?.keepsMembers !== undefined;
@@ -84,12 +84,12 @@ function hasOwn({ options }: Nemesis, option: string): boolean {
   return option in options.shape && option !== 'interval' && option !== 'duration';
 }
 
-function cueOf(nemesis: Nemesis, { cue }: RoundOptions, backend: Backend): Cue | undefined {
+function cueOf(nemesis: Nemesis, { cue }: RoundOptions, { run, traits }: UpgradedRun): Cue | undefined {
   if (cue === 'none' || hasOwn(nemesis, 'cue')) return undefined;
-  if (cue === 'ack' || backend.name === 'sim') return cue;
+  if (cue === 'ack' || traits.seesMessages) return cue;
   throw new AssayError(
     'unsupported',
-    `nemesis ${nemesis.name} cannot wait for cue=message: backend ${backend.name} does not read the nodes' messages`,
+    `nemesis ${nemesis.name} cannot wait for cue=message: backend ${run.backend} does not read the nodes' messages`,
     'Try cue=ack, or --backend sim.',
   );
 }

@@ -1,8 +1,9 @@
 import type { Backend } from '../backends/cluster.js';
-import { type Catalogue, find, namesOf } from '../catalogue/catalogue.js';
+import { type Catalogue, find, namesOf, traitsOf } from '../catalogue/catalogue.js';
 import { usersPluginsAmong } from '../catalogue/namesakes.js';
 import { asWritten, parseOptions } from '../catalogue/parse-options.js';
 import type { Abilities, System } from '../contracts/system.js';
+import type { BackendTraits } from '../contracts/traits.js';
 import type { Workload } from '../contracts/workload.js';
 import { AssayError } from '../kernel/errors.js';
 import type { FaultKind } from '../ports/faults.js';
@@ -17,6 +18,7 @@ export interface RunPlan {
   /** Options as the user gave them, for the record and the replay command; durations have their unit. */
   readonly options: RunOptions;
   readonly backend: Backend;
+  readonly traits: BackendTraits;
   readonly system: System;
   readonly systemOptions: Record<string, unknown>;
   readonly workload: Workload;
@@ -34,19 +36,20 @@ export interface RunPlan {
 export async function planRun(options: RunOptions, catalogue: Catalogue): Promise<RunPlan> {
   const system = find('system', options.system, catalogue.systems);
   const backend = find('backend', options.backend, catalogue.backends);
+  const traits = traitsOf(options.backend, catalogue);
   const workload = find('workload', options.workload, catalogue.workloads);
   const systemOptions = parseOptions(`system ${system.name}`, system.options, options.systemOptions);
   const workloadOptions = parseOptions(`workload ${workload.name}`, workload.options, options.workloadOptions);
   requireOfferedFunctions(system, workload, catalogue);
   requireEnoughNodes(system, options.nodes);
-  validateRunOptions(system, systemOptions, options);
+  validateRunOptions(system, systemOptions, options, traits);
 
   const abilities = await backend.abilities(system);
   requireRunnable(system, backend, abilities);
   const planWith = (able: Abilities) =>
     options.nemeses.map((spec) =>
       planNemesis(find('nemesis', spec.name, catalogue.nemeses), spec, {
-        ...{ backend, system, abilities: able },
+        ...{ backend, traits, system, abilities: able },
         ...{ systemOptions, run: options },
       }),
     );
@@ -69,6 +72,7 @@ export async function planRun(options: RunOptions, catalogue: Catalogue): Promis
       ...(usersPlugins.length > 0 && { usersPlugins }),
     },
     backend,
+    traits,
     system,
     systemOptions,
     workload,
@@ -85,7 +89,7 @@ export function plannedKinds({ nemeses, options }: RunPlan): FaultKind[] {
 
 /** Whether the run's time is that of every node's clock. */
 export function hasSteadyClocks(plan: RunPlan): boolean {
-  return plan.backend.name === 'sim' && !plannedKinds(plan).includes('clock-rate');
+  return plan.traits.virtualTime && !plannedKinds(plan).includes('clock-rate');
 }
 
 function requireEnoughNodes({ name, leastNodes = 1, defaultNodes }: System, nodes: number): void {

@@ -1,6 +1,7 @@
 import { parseOptions } from '../catalogue/parse-options.js';
 import type { Nemesis } from '../contracts/nemesis.js';
 import type { System } from '../contracts/system.js';
+import type { BackendTraits } from '../contracts/traits.js';
 import type { OptionValues } from '../contracts/upgrades.js';
 import { AssayError } from '../kernel/errors.js';
 import type { RunOptions } from '../store/run-record.js';
@@ -12,6 +13,7 @@ export interface UpgradedRun {
   /** The system's options, as its schema parsed them. */
   readonly systemOptions: Record<string, unknown>;
   readonly run: RunOptions;
+  readonly traits: BackendTraits;
 }
 
 /**
@@ -23,7 +25,7 @@ export interface UpgradedRun {
 export function planUpgrade(
   nemesis: Nemesis,
   options: Record<string, unknown>,
-  { system, systemOptions, run }: UpgradedRun,
+  { system, systemOptions, run, traits }: UpgradedRun,
 ): OptionValues | undefined {
   const asked = nemesis.upgradesTo?.(options);
   const { upgrades } = system;
@@ -46,7 +48,7 @@ export function planUpgrade(
     );
   }
   const parsed = parseOptions(`system ${system.name}`, system.options, { ...run.systemOptions, ...changes });
-  validateRunOptions(system, parsed, run);
+  validateRunOptions(system, parsed, run, traits);
   return Object.fromEntries(Object.keys(changes).map((name) => [name, parsed[name]]));
 }
 

@@ -44,7 +44,7 @@ export function createWorkloadAndCheckers(
     system.traceCheckers({
       nodes: nodeIds(options.nodes),
       options: systemOptions,
-      inOrder: plan.backend.name === 'sim',
+      inOrder: plan.traits.orderedTraces,
       steadyClocks: hasSteadyClocks(plan),
     }),
   );
@@ -52,7 +52,7 @@ export function createWorkloadAndCheckers(
     ...created.checkers,
     ...traceCheckers,
     crashes(),
-    ...statusCheckers(system, systemOptions, options),
+    ...statusCheckers(system, systemOptions, options, plan.traits),
     availabilityChecker(system, systemOptions, options),
     evidence({
       nemeses: nemeses.map(({ nemesis, kinds }) => ({ name: nemesis.name, kinds })),

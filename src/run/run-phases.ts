@@ -112,7 +112,7 @@ export class RunPhases {
 
     enter('setup');
     void this.poller.watch().catch((error) => note(`the nodes' status is no longer polled: ${messageOf(error)}`));
-    if (cluster.syncDisk && steadinessOf(plan.system, plan.systemOptions, plan.options)) {
+    if (cluster.syncDisk && steadinessOf(plan.system, plan.systemOptions, plan.options.nodes, plan.traits)) {
       void this.syncs.watch(cluster.syncDisk.bind(cluster));
     }
     await this.waitForLeader();

@@ -4,6 +4,7 @@ import { steadyService } from '../checkers/steady-service.js';
 import type { Checker } from '../contracts/checker.js';
 import type { Steadiness } from '../contracts/steadiness.js';
 import type { System } from '../contracts/system.js';
+import { type BackendTraits, traitsByName } from '../contracts/traits.js';
 import { nodeIds } from '../kernel/ids.js';
 import type { RunOptions } from '../store/run-record.js';
 
@@ -11,10 +12,11 @@ import type { RunOptions } from '../store/run-record.js';
 export function steadinessOf(
   system: System,
   systemOptions: Record<string, unknown>,
-  { backend, nodes }: Pick<RunOptions, 'backend' | 'nodes'>,
+  nodes: number,
+  { virtualTime }: BackendTraits,
 ): Steadiness | undefined {
   const steadiness = system.steadiness?.(systemOptions, nodes);
-  return backend === 'sim' || steadiness?.toleratedStallMs !== undefined ? steadiness : undefined;
+  return virtualTime || steadiness?.toleratedStallMs !== undefined ? steadiness : undefined;
 }
 
 /** The checkers of what the nodes report of themselves: their terms, their progress and their leaders. */
@@ -22,12 +24,14 @@ export function statusCheckers(
   system: System,
   systemOptions: Record<string, unknown>,
   options: Pick<RunOptions, 'backend' | 'nodes' | 'operationTimeoutMs' | 'timeLimitMs' | 'recoveryMs'>,
+  traits = traitsByName(options.backend),
 ): Checker[] {
-  const { backend, nodes, operationTimeoutMs, timeLimitMs, recoveryMs } = options;
-  const steadiness = steadinessOf(system, systemOptions, { backend, nodes });
-  const steady = { nodes: nodeIds(nodes), operationTimeoutMs, words: system.words, isReal: backend !== 'sim' };
+  const { virtualTime } = traits;
+  const { nodes, operationTimeoutMs, timeLimitMs, recoveryMs } = options;
+  const steadiness = steadinessOf(system, systemOptions, nodes, traits);
+  const steady = { nodes: nodeIds(nodes), operationTimeoutMs, words: system.words, isReal: !virtualTime };
   // In Docker, TCP may take minutes to notice that a link works again. A longer run makes a larger snapshot.
-  const catchUpMs = backend === 'sim' ? system.catchUpMs?.(systemOptions) : undefined;
+  const catchUpMs = virtualTime ? system.catchUpMs?.(systemOptions) : undefined;
   const status = reportedStatus(system.words, system.reportedTerm);
   const reportsCounter = () => status.reportsCounter();
   return [

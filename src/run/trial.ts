@@ -1,3 +1,4 @@
+import { traitsOf } from '../catalogue/catalogue.js';
 import type { RunOptions, RunRecord } from '../store/run-record.js';
 import { executeRun, type RunEnvironment } from './execute-run.js';
 
@@ -10,7 +11,8 @@ export type TrialEnvironment = Omit<RunEnvironment, 'onProgress'> & Partial<Pick
 export async function performTrial(options: RunOptions, environment: TrialEnvironment): Promise<RunRecord> {
   const own = new AbortController();
   const stop = () => own.abort();
-  const timer = options.backend === 'sim' ? setTimeout(stop, LONGEST_SIMULATION_MS) : undefined;
+  const { virtualTime } = traitsOf(options.backend, environment.catalogue);
+  const timer = virtualTime ? setTimeout(stop, LONGEST_SIMULATION_MS) : undefined;
   if (environment.signal.aborted) stop();
   environment.signal.addEventListener('abort', stop);
   try {

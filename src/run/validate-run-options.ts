@@ -1,5 +1,6 @@
 import { asWritten } from '../catalogue/parse-options.js';
 import type { System } from '../contracts/system.js';
+import { traitsByName } from '../contracts/traits.js';
 import { AssayError } from '../kernel/errors.js';
 import { type RunOptions, runOptionsSchema } from '../store/run-record.js';
 
@@ -12,10 +13,15 @@ const MIN_OPERATION_TIMEOUT_MS = { simulated: 100, real: 500 };
  *
  * @throws AssayError `bad-argument` or `bad-option`, naming the option and the reason
  */
-export function validateRunOptions(system: System, systemOptions: Record<string, unknown>, options: RunOptions): void {
+export function validateRunOptions(
+  system: System,
+  systemOptions: Record<string, unknown>,
+  options: RunOptions,
+  { virtualTime } = traitsByName(options.backend),
+): void {
   requireWellFormed(options);
   const { timeLimitMs, recoveryMs, operationTimeoutMs } = options;
-  const place = options.backend === 'sim' ? 'simulated' : 'real';
+  const place = virtualTime ? 'simulated' : 'real';
   const minimumMs = MIN_OPERATION_TIMEOUT_MS[place];
   if (operationTimeoutMs < minimumMs) {
     throw new AssayError(

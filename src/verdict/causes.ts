@@ -1,3 +1,4 @@
+import { traitsByName } from '../contracts/traits.js';
 import type { CampaignRecord, CampaignRun } from '../store/campaign-record.js';
 import { STOPPED } from './findings.js';
 
@@ -33,7 +34,7 @@ function bySimplicity(left: CampaignRun, right: CampaignRun): number {
   const faultsOf = ({ counts }: CampaignRun) =>
     Object.values(counts.faults).reduce((sum, { injected }) => sum + injected, 0);
   return (
-    Number(right.backend === 'sim') - Number(left.backend === 'sim') ||
+    Number(traitsByName(right.backend).replayable) - Number(traitsByName(left.backend).replayable) ||
     faultsOf(left) - faultsOf(right) ||
     left.durationUs - right.durationUs
   );

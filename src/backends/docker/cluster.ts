@@ -2,6 +2,7 @@ import { mkdirSync, writeFileSync } from 'node:fs';
 import { dirname, join } from 'node:path';
 import { setTimeout as wait } from 'node:timers/promises';
 import { z } from 'zod';
+import { nodeTraitsOf } from '../../contracts/node-traits.js';
 import type { OptionValues } from '../../contracts/upgrades.js';
 import type { NodeStatus } from '../../history/events.js';
 import { AssayError, messageOf } from '../../kernel/errors.js';
@@ -28,9 +29,10 @@ import { NodeBehaviour } from './faults/node-behaviour.js';
 import { NodeClock } from './faults/node-clock.js';
 import type { NodeOptionsPorts } from './faults/node-options.js';
 import { Sidecars } from './faults/sidecars.js';
-import { HOSTED_PEER_PORT, TRACE_FILE } from './node-spec.js';
+import { TRACE_FILE } from './node-spec.js';
 import { agreedLeader, describeAnswers } from './readiness.js';
 import { RunClock } from './run-clock.js';
+import { serverOf } from './server.js';
 import { setUpCluster } from './set-up.js';
 import { ClockOffset, readTrace } from './trace.js';
 
@@ -134,7 +136,7 @@ export class DockerCluster implements Cluster {
       options: options.systemOptions as OptionValues,
       leader: { system, nodes, ...waiting, requests: this.direct, address: this.address },
       sidecars: this.sidecars,
-      peerPorts: system.node.kind === 'container' ? system.node.peerPorts : [HOSTED_PEER_PORT],
+      peerPorts: serverOf(system).peerPorts,
       dataDir: DATA_DIR,
       random: random.fork('power'),
       onDown: (node) => this.serving.delete(node),
@@ -230,7 +232,7 @@ export class DockerCluster implements Cluster {
     await Promise.all(nodes.map((node) => node.process.stop(STOP_GRACE_SECONDS)));
     await Promise.all(nodes.map((node) => this.readLog(node, stoppingUs)));
     for (const node of nodes) await this.readDataFiles(node);
-    if (this.options.system.node.kind === 'hosted') {
+    if (nodeTraitsOf(this.options.system).hosted) {
       for (const node of nodes) await this.fetchTrace(node);
     }
   }
@@ -402,7 +404,7 @@ export class DockerCluster implements Cluster {
   }
 
   private async readMachineClock(id: NodeId): Promise<void> {
-    if (this.options.system.node.kind !== 'hosted') return;
+    if (!nodeTraitsOf(this.options.system).hosted) return;
     for (let sample = 0; sample < 5; sample++) {
       const askedUs = this.clock.nowUs();
       const reply = await this.direct.request(id, { method: 'GET', path: '/status', timeoutMs: 300 });

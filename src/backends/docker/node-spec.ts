@@ -9,11 +9,11 @@ import { needsOwnDisk, ownDiskFolder } from './abilities.js';
 import { DATA_DIR } from './containers/first-files.js';
 import type { SystemImages } from './containers/images.js';
 import type { NodeSpec } from './containers/node-container.js';
+import { HOSTED_PEER_PORT } from './server.js';
 
 /** Not in the data folder, because the trace must survive when that folder is emptied. */
 export const TRACE_FILE = '/tmp/trace.ndjson';
 const HOSTED_CLIENT_PORT = 7080;
-export const HOSTED_PEER_PORT = 7081;
 
 /** Environment of a server that loads docker/wall-clock.c and docker/slow-disk.c. */
 const LIBRARIES: Readonly<Record<string, string>> = {
@@ -52,32 +52,36 @@ export function nodeSpec(
   const ownDisk = (options.kinds ?? FAULT_KINDS).some((kind) => needsOwnDisk(system, kind))
     ? ownDiskFolder(system)
     : undefined;
-  if (system.node.kind === 'container') {
-    const { env = {}, ...what } = system.node.command({ id, nodes, options: systemOptions });
-    const { clientPort, ports: namedPorts = {} } = system.node;
-    // An image by name lacks our clock library and has its own user.
-    if ('name' in imageOf(system.node, versionsOf(options)))
-      return { ...common, ...what, env, clientPort, namedPorts, foreign: true };
-    return { ...common, ...what, env: { ...env, ...LIBRARIES }, clientPort, namedPorts, ownDisk };
+  switch (system.node.kind) {
+    case 'container': {
+      const { env = {}, ...what } = system.node.command({ id, nodes, options: systemOptions });
+      const { clientPort, ports: namedPorts = {} } = system.node;
+      // An image by name lacks our clock library and has its own user.
+      if ('name' in imageOf(system.node, versionsOf(options)))
+        return { ...common, ...what, env, clientPort, namedPorts, foreign: true };
+      return { ...common, ...what, env: { ...env, ...LIBRARIES }, clientPort, namedPorts, ownDisk };
+    }
+    case 'hosted': {
+      const config: NodeConfigInput = {
+        system: system.name,
+        id,
+        nodes: nodes.map((peer) => ({ id: peer, host: peer, peerPort: HOSTED_PEER_PORT })),
+        clientPort: HOSTED_CLIENT_PORT,
+        dataDir: DATA_DIR,
+        traceFile: TRACE_FILE,
+        // All nodes get the same seed; each forks its own stream by its id.
+        seed: random.fork('nodes').int(0, 0x7fff_ffff),
+        options: systemOptions as Record<string, unknown>,
+        allowFaults: true,
+        ...(keys && { keys: keys.of(id) }),
+      };
+      return {
+        ...common,
+        command: ['node', '/assay/assay-node.mjs'],
+        env: { [CONFIG_VARIABLE]: JSON.stringify(config), ...LIBRARIES },
+        clientPort: HOSTED_CLIENT_PORT,
+        ownDisk,
+      };
+    }
   }
-  const config: NodeConfigInput = {
-    system: system.name,
-    id,
-    nodes: nodes.map((peer) => ({ id: peer, host: peer, peerPort: HOSTED_PEER_PORT })),
-    clientPort: HOSTED_CLIENT_PORT,
-    dataDir: DATA_DIR,
-    traceFile: TRACE_FILE,
-    // All nodes get the same seed; each forks its own stream by its id.
-    seed: random.fork('nodes').int(0, 0x7fff_ffff),
-    options: systemOptions as Record<string, unknown>,
-    allowFaults: true,
-    ...(keys && { keys: keys.of(id) }),
-  };
-  return {
-    ...common,
-    command: ['node', '/assay/assay-node.mjs'],
-    env: { [CONFIG_VARIABLE]: JSON.stringify(config), ...LIBRARIES },
-    clientPort: HOSTED_CLIENT_PORT,
-    ownDisk,
-  };
 }

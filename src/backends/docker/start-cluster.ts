@@ -1,3 +1,4 @@
+import { nodeTraitsOf } from '../../contracts/node-traits.js';
 import { AssayError, messageOf } from '../../kernel/errors.js';
 import type { NodeId } from '../../kernel/ids.js';
 import { RunKeys } from '../../node/keys/run-keys.js';
@@ -18,8 +19,7 @@ import { nodeSpec, versionsOf } from './node-spec.js';
 export async function startCluster(engine: Engine, options: ClusterOptions): Promise<Cluster> {
   const { system, signal, onProgress } = options;
   const images = await imagesOf(engine, system, onProgress, versionsOf(options));
-  const hasKeys = system.node.kind === 'hosted' && system.node.keys === true;
-  const keys = hasKeys ? new RunKeys(options.random.fork('keys'), options.nodes) : undefined;
+  const keys = nodeTraitsOf(system).hosted?.keys ? new RunKeys(options.random.fork('keys'), options.nodes) : undefined;
   signal.throwIfAborted();
   const run = `assay-${crypto.randomUUID().slice(0, 8)}`;
   const publishedPorts = await publishedPortsOf(engine);

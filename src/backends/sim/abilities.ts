@@ -1,3 +1,4 @@
+import { nodeTraitsOf } from '../../contracts/node-traits.js';
 import type { Abilities, System } from '../../contracts/system.js';
 import type { Ability } from '../../ports/faults.js';
 import { byzantineAbility } from '../byzantine.js';
@@ -7,7 +8,7 @@ import { upgradeAbility } from '../upgrades.js';
 
 /** The faults that the simulator can inject into a system: all of them, if it can run the system at all. */
 export function abilitiesFor(system: System): Abilities {
-  const ability: Ability = system.node.kind === 'hosted' ? { able: true } : { able: false, reason: cannotRun(system) };
+  const ability: Ability = nodeTraitsOf(system).hosted ? { able: true } : { able: false, reason: cannotRun(system) };
   return {
     cut: ability,
     kill: ability,

@@ -1,3 +1,4 @@
+import { nodeTraitsOf } from '../../contracts/node-traits.js';
 import type { Abilities, HostedNode, System } from '../../contracts/system.js';
 import { SIMULATED_TRAITS } from '../../contracts/traits.js';
 import type { OptionValues } from '../../contracts/upgrades.js';
@@ -42,10 +43,13 @@ export const simBackend: Backend = {
 
   async start(options: ClusterOptions): Promise<Cluster> {
     const { system } = options;
-    if (system.node.kind !== 'hosted') throw new AssayError('unsupported', cannotRun(system), 'Try --backend docker.');
-    return new SimCluster(options, system.node);
+    const { hosted } = nodeTraitsOf(system);
+    if (!hosted) throw new AssayError('unsupported', cannotRun(system), 'Try --backend docker.');
+    return new SimCluster(options, hosted);
   },
 };
+// A program's copy under another name may start any cluster, so it has only the traits that it declares itself.
+Object.defineProperty(simBackend, 'traits', { enumerable: false });
 
 class SimCluster implements Cluster {
   readonly nodes: readonly NodeId[];

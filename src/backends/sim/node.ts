@@ -1,4 +1,4 @@
-import type { Protocol } from '../../consensus/protocol.js';
+import type { Protocol } from '../../contracts/protocol.js';
 import type { OptionValues } from '../../contracts/upgrades.js';
 import type { TraceStep } from '../../history/trace.js';
 import type { NodeId } from '../../kernel/ids.js';

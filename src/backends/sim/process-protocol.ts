@@ -1,4 +1,4 @@
-import type { Protocol } from '../../consensus/protocol.js';
+import type { Protocol } from '../../contracts/protocol.js';
 import { AssayError } from '../../kernel/errors.js';
 import { isPromise } from '../../kernel/thrown.js';
 import { Owner } from '../stray-errors.js';

@@ -1,6 +1,7 @@
 import { type Command, Option } from 'commander';
 import { type Catalogue, find } from '../../catalogue/catalogue.js';
 import { DURATION_HELP } from '../../catalogue/parse-options.js';
+import { BACKEND_NAMES } from '../../contracts/traits.js';
 import { RUN_DEFAULTS } from '../../run/defaults.js';
 import { ResultsStore } from '../../store/results.js';
 import type { RunOptions } from '../../store/run-record.js';
@@ -39,7 +40,7 @@ export function addRun(program: Command, session: Session): void {
     .command('run <system>')
     .description('run a cluster under load and faults, and judge what happened')
     .optionsGroup('Cluster:')
-    .addOption(choiceFlag('backend', 'where the cluster runs', ['sim', 'docker']).default(RUN_DEFAULTS.backend))
+    .addOption(choiceFlag('backend', 'where the cluster runs', BACKEND_NAMES).default(RUN_DEFAULTS.backend))
     .addOption(nodesFlag())
     .optionsGroup('Clients:')
     .option('--workload <name>', 'what clients do; with options: register:keys=3,reads=0.8', RUN_DEFAULTS.workload);

@@ -1,3 +1,4 @@
+import type { ClientRequest } from '../../contracts/protocol.js';
 import type { Outcome } from '../../history/events.js';
 import type { GroupId, MultiRaftStep, SlotRange } from '../../history/multiraft/steps.js';
 import type { BugSwitches } from '../bug-switches.js';
@@ -8,7 +9,6 @@ import {
   StateMachine,
   type StateMachineOptions,
 } from '../kv/state-machine.js';
-import type { ClientRequest } from '../protocol.js';
 import type { BugName } from './bugs.js';
 import { DONE, ELSEWHERE, type RangeCommand } from './commands.js';
 import { type Move, slotOf } from './range-map.js';

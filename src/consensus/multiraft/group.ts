@@ -1,10 +1,10 @@
+import type { Protocol } from '../../contracts/protocol.js';
 import type { GroupId } from '../../history/multiraft/steps.js';
 import type { RaftStep } from '../../history/trace.js';
 import type { NodeId } from '../../kernel/ids.js';
 import { Random } from '../../kernel/random.js';
 import type { Micros } from '../../kernel/units.js';
 import type { ReplicatedMachine } from '../kv/state-machine.js';
-import type { Protocol } from '../protocol.js';
 import { createRaft, type RaftContext, type RaftMessage } from '../raft/index.js';
 
 /** This node's replica of one Raft group. */

@@ -1,8 +1,8 @@
+import type { ClientRequest } from '../../contracts/protocol.js';
 import type { Outcome } from '../../history/events.js';
 import type { MultiRaftStep } from '../../history/multiraft/steps.js';
 import { hashText, type StateHash } from '../kv/state-hash.js';
 import type { EncodedState, ReplicatedMachine } from '../kv/state-machine.js';
-import type { ClientRequest } from '../protocol.js';
 import { DONE, ELSEWHERE, type MapCommand } from './commands.js';
 import { type RangeMap, rangesOf } from './range-map.js';
 

@@ -1,9 +1,3 @@
-import type { GroupId, MultiRaftStep } from '../../history/multiraft/steps.js';
-import { unreachable } from '../../kernel/errors.js';
-import type { NodeId } from '../../kernel/ids.js';
-import type { Random } from '../../kernel/random.js';
-import { type Micros, usFromMs } from '../../kernel/units.js';
-import { BugSwitches } from '../bug-switches.js';
 import type {
   ClientRequest,
   ClientResponse,
@@ -12,7 +6,13 @@ import type {
   Input,
   Protocol,
   ProtocolStatus,
-} from '../protocol.js';
+} from '../../contracts/protocol.js';
+import type { GroupId, MultiRaftStep } from '../../history/multiraft/steps.js';
+import { unreachable } from '../../kernel/errors.js';
+import type { NodeId } from '../../kernel/ids.js';
+import type { Random } from '../../kernel/random.js';
+import { type Micros, usFromMs } from '../../kernel/units.js';
+import { BugSwitches } from '../bug-switches.js';
 import type { RaftMessage } from '../raft/index.js';
 import { type BugName, NO_BUGS } from './bugs.js';
 import { controlRequest, ELSEWHERE, type MapCommand, type RangeCommand } from './commands.js';

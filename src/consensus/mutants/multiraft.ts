@@ -1,5 +1,5 @@
+import { type KillHint, type Mutant, switchesOf } from '../../contracts/mutant.js';
 import { type BugName, type Bugs, NO_BUGS } from '../multiraft/index.js';
-import { type KillHint, type Mutant, switchesOf } from './mutant.js';
 
 const multiraft = (name: string, bug: BugName, summary: string, origin: string, kill: KillHint): Mutant<BugName> => ({
   name,

@@ -1,5 +1,5 @@
+import { type KillHint, type Mutant, switchesOf } from '../../contracts/mutant.js';
 import { type BugName, type Bugs, NO_BUGS } from '../parallel-raft/bugs.js';
-import { type KillHint, type Mutant, switchesOf } from './mutant.js';
 
 type ParallelRaftMutant = Mutant<BugName, KillHint>;
 

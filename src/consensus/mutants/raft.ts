@@ -1,5 +1,5 @@
+import { type JudgedHint, type Mutant, switchesOf } from '../../contracts/mutant.js';
 import { type BugName, type Bugs, NO_BUGS } from '../raft/index.js';
-import { type JudgedHint, type Mutant, switchesOf } from './mutant.js';
 
 export type RaftMutant = Mutant<BugName, JudgedHint>;
 

@@ -1,3 +1,12 @@
+import type {
+  ClientRequest,
+  ClientResponse,
+  DurableRecord,
+  Effect,
+  Input,
+  Protocol,
+  ProtocolStatus,
+} from '../../contracts/protocol.js';
 import type { Operation } from '../../history/events.js';
 import type { TraceStep } from '../../history/trace.js';
 import { unreachable } from '../../kernel/errors.js';
@@ -8,15 +17,6 @@ import { BugSwitches } from '../bug-switches.js';
 import { commandDigest } from '../kv/command-digest.js';
 import { StateMachine, type StateMachineOptions } from '../kv/state-machine.js';
 import { Persistence } from '../persistence.js';
-import type {
-  ClientRequest,
-  ClientResponse,
-  DurableRecord,
-  Effect,
-  Input,
-  Protocol,
-  ProtocolStatus,
-} from '../protocol.js';
 import { reachedBy } from '../raft/quorum.js';
 import { type BugName, NO_BUGS } from './bugs.js';
 import { areInConflict, touchedBy } from './conflicts.js';

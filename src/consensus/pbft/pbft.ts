@@ -1,3 +1,11 @@
+import type {
+  ClientRequest,
+  DurableRecord,
+  Effect,
+  Input,
+  Protocol,
+  ProtocolStatus,
+} from '../../contracts/protocol.js';
 import type { Outcome } from '../../history/events.js';
 import type { PbftStep, RequestRef } from '../../history/pbft/steps.js';
 import { unreachable } from '../../kernel/errors.js';
@@ -7,7 +15,6 @@ import type { Keyring, Principal } from '../../ports/keys.js';
 import { BugSwitches } from '../bug-switches.js';
 import { StateMachine, type StateMachineOptions } from '../kv/state-machine.js';
 import { Persistence } from '../persistence.js';
-import type { ClientRequest, DurableRecord, Effect, Input, Protocol, ProtocolStatus } from '../protocol.js';
 import { Authenticator, type Statement } from './authentication.js';
 import { Batches, clientExtra } from './batches.js';
 import { type BugName, NO_BUGS } from './bugs.js';

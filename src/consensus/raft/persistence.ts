@@ -1,7 +1,7 @@
+import type { Effect } from '../../contracts/protocol.js';
 import { invariant } from '../../kernel/errors.js';
 import type { NodeId } from '../../kernel/ids.js';
 import type { BugSwitches } from '../bug-switches.js';
-import type { Effect } from '../protocol.js';
 import type { BugName } from './bugs.js';
 import type { RaftLog } from './log.js';
 import type { RaftMessage } from './messages.js';

@@ -1,3 +1,13 @@
+import type {
+  ClientRequest,
+  ClientResponse,
+  DiskBug,
+  DurableRecord,
+  Effect,
+  Input,
+  Protocol,
+  ProtocolStatus,
+} from '../../contracts/protocol.js';
 import type { Operation, Outcome } from '../../history/events.js';
 import type { Configuration, RaftStep } from '../../history/trace.js';
 import { unreachable } from '../../kernel/errors.js';
@@ -8,16 +18,6 @@ import type { MembershipChange } from '../../ports/membership.js';
 import { BugSwitches } from '../bug-switches.js';
 import { commandDigest } from '../kv/command-digest.js';
 import { type EncodedState, type ReplicatedMachine, StateMachine } from '../kv/state-machine.js';
-import type {
-  ClientRequest,
-  ClientResponse,
-  DiskBug,
-  DurableRecord,
-  Effect,
-  Input,
-  Protocol,
-  ProtocolStatus,
-} from '../protocol.js';
 import { Ballot } from './ballot.js';
 import { type BugName, NO_BUGS } from './bugs.js';
 import { afterJoint, configurationDigest, hasMade, membersOf, votersOf } from './configuration.js';

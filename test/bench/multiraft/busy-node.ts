@@ -1,4 +1,4 @@
-import type { Effect, Input, Protocol } from '../../../src/consensus/protocol.js';
+import type { Effect, Input, Protocol } from '../../../src/contracts/protocol.js';
 import type { Micros } from '../../../src/kernel/units.js';
 
 const WORK_TIMER = 'work';

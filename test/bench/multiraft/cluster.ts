@@ -1,7 +1,7 @@
 import { simBackend } from '../../../src/backends/sim/backend.js';
 import { createMultiRaft, DEFAULT_MULTI_RAFT_OPTIONS } from '../../../src/consensus/multiraft/index.js';
 import type { Bundle } from '../../../src/consensus/multiraft/messages.js';
-import type { Input, Protocol } from '../../../src/consensus/protocol.js';
+import type { Input, Protocol } from '../../../src/contracts/protocol.js';
 import type { System } from '../../../src/contracts/system.js';
 import { nodeIds } from '../../../src/kernel/ids.js';
 import { Random } from '../../../src/kernel/random.js';

@@ -1,4 +1,4 @@
-import type { DurableRecord, Effect, Input, Protocol, ProtocolStatus } from '../../../src/consensus/protocol.js';
+import type { DurableRecord, Effect, Input, Protocol, ProtocolStatus } from '../../../src/contracts/protocol.js';
 import type { NodeId } from '../../../src/kernel/ids.js';
 import type { Micros } from '../../../src/kernel/units.js';
 

@@ -6,7 +6,7 @@ import {
   slotOf,
 } from '../../../src/consensus/multiraft/index.js';
 import { initialMap } from '../../../src/consensus/multiraft/range-map.js';
-import type { ClientResponse, Effect, Input, PersistEffect, Protocol } from '../../../src/consensus/protocol.js';
+import type { ClientResponse, Effect, Input, PersistEffect, Protocol } from '../../../src/contracts/protocol.js';
 import type { Value } from '../../../src/history/events.js';
 import type { TraceStep } from '../../../src/history/trace.js';
 import { type NodeId, nodeIds } from '../../../src/kernel/ids.js';

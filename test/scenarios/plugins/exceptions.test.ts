@@ -1,7 +1,7 @@
 import { describe, expect, it } from 'vitest';
 import { type Catalogue, find, loadCatalogue } from '../../../src/catalogue/catalogue.js';
 import { asPluginError } from '../../../src/catalogue/plugin-stack.js';
-import type { Protocol } from '../../../src/consensus/protocol.js';
+import type { Protocol } from '../../../src/contracts/protocol.js';
 import type { System } from '../../../src/contracts/system.js';
 import { run } from '../../../src/library.js';
 

@@ -1,5 +1,5 @@
 import { describe, expect, it } from 'vitest';
-import type { DurableRecord, Effect, Input, Protocol, ProtocolStatus } from '../../../src/consensus/protocol.js';
+import type { DurableRecord, Effect, Input, Protocol, ProtocolStatus } from '../../../src/contracts/protocol.js';
 import { Host, type HostPorts } from '../../../src/node/host.js';
 import { encodeRecord, WAL_FILE } from '../../../src/node/wal.js';
 import { bytesOf } from '../../../src/ports/disk.js';

@@ -4,6 +4,7 @@ import { imageOf, type System } from '../../../contracts/system.js';
 import { AssayError, messageOf } from '../../../kernel/errors.js';
 import { dockerScript, packageFolder, runsFromSource } from '../../package-files.js';
 import type { Engine } from '../engine/engine.js';
+import { serverOf } from '../server.js';
 import { ensureAdapterImage } from './adapter-image.js';
 import { BuildFailure, ensureBuilt, imageId } from './image-build.js';
 import type { TarFile } from './tar.js';
@@ -85,7 +86,7 @@ export async function imagesOf(
   onProgress: (text: string) => void,
   versions: readonly unknown[] = [],
 ): Promise<SystemImages> {
-  const image = node.kind === 'hosted' ? { target: 'node' } : imageOf(node, versions);
+  const image = imageOf(serverOf({ node }), versions);
   if ('target' in image) {
     const both = await ensureImage(engine, image.target, onProgress);
     return { server: both, sidecar: both };

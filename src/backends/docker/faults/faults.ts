@@ -2,12 +2,12 @@ import type { Abilities } from '../../../contracts/system.js';
 import type { OptionValues } from '../../../contracts/upgrades.js';
 import { AssayError, BrokenInvariant, invariant, unreachable } from '../../../kernel/errors.js';
 import type { NodeId } from '../../../kernel/ids.js';
-import { WAL_FILE } from '../../../node/wal.js';
 import type { Fault, Faults, InjectedFault } from '../../../ports/faults.js';
 import type { TraitorPlan } from '../../../ports/traitors.js';
 import type { LeaderPorts } from '../../ask-leader.js';
 import { NOTHING_TO_UNDO, transferLeadership } from '../../leadership-transfer.js';
 import { Removal } from '../../membership.js';
+import { serverOf } from '../server.js';
 import { injected, summarize } from './injected.js';
 import { LinkFaults, type LinkFaultsOptions } from './link-faults.js';
 import { ContainerMember } from './member.js';
@@ -59,12 +59,11 @@ export class DockerFaults implements Faults {
       probeServing: (node) => this.processes.probeReleased(node),
     };
     this.nodeOptions = new Map([...options.nodes].map(([id, node]) => [id, new NodeOptions(node, ports)]));
-    const { node: runs } = leader.system;
     const diskPorts: NodeDiskPorts = {
       ...options,
       requests: leader.requests,
       random: options.random.fork('bits'),
-      checksummedFiles: runs.kind === 'hosted' ? `${options.dataDir}/${WAL_FILE}` : runs.checksummedFiles,
+      checksummedFiles: serverOf(leader.system).checksummedFiles,
       probeServing: ports.probeServing,
     };
     this.disks = new Map([...options.nodes].map(([id, node]) => [id, new NodeDisk(node, diskPorts)]));

@@ -1,3 +1,4 @@
+import { nodeTraitsOf } from '../../../contracts/node-traits.js';
 import type { System } from '../../../contracts/system.js';
 import type { OptionValues } from '../../../contracts/upgrades.js';
 import type { NodeId } from '../../../kernel/ids.js';
@@ -72,7 +73,7 @@ export class NodeOptions {
 
   private async reported(): Promise<unknown> {
     const { system, requests } = this.ports;
-    if (system.node.kind === 'container') {
+    if (!nodeTraitsOf(system).hosted) {
       return system.upgrades?.reported ? await system.upgrades.reported(requests, this.node.id) : {};
     }
     const reply = await requests.request(this.node.id, { method: 'GET', path: '/options', timeoutMs: TIMEOUT_MS });

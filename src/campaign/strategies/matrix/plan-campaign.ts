@@ -1,6 +1,7 @@
-import { type Catalogue, find, namesOf } from '../../../catalogue/catalogue.js';
+import { type Catalogue, find, namesOf, traitsOf } from '../../../catalogue/catalogue.js';
 import { usersPluginsAmong } from '../../../catalogue/namesakes.js';
 import { asWritten, parseOptions } from '../../../catalogue/parse-options.js';
+import { replayableBackendOf } from '../../../contracts/node-traits.js';
 import type { System } from '../../../contracts/system.js';
 import { AssayError } from '../../../kernel/errors.js';
 import { hash32 } from '../../../kernel/hash.js';
@@ -68,6 +69,7 @@ export async function planCampaign(
   const faults: CampaignPlan['faults'] = [];
   for (const name of options.backends) {
     const backend = find('backend', name, catalogue.backends);
+    const traits = traitsOf(name, catalogue);
     const unavailable = await backend.unavailable();
     if (unavailable) throw new AssayError('no-engine', unavailable.reason, unavailable.wayOut);
     const abilities = await backend.abilities(system, FAULT_KINDS);
@@ -79,11 +81,11 @@ export async function planCampaign(
       const title = titleOf(name, planned);
       const { repetition } = planned;
       const run = optionsOf(options, name, planned, title, system);
-      validateRunOptions(system, systemOptions, run);
+      validateRunOptions(system, systemOptions, run, traits);
       steps.push({ title, repetition, options: run });
     }
     const first = steps.find((step) => step.options.backend === name);
-    if (name === 'sim' && first) {
+    if (name === replayableBackendOf(system) && first) {
       // If not even this run is possible, the reason is thrown now, not after all drawings have failed.
       await planRun(first.options, catalogue);
       const varied = await planVariedRuns(options, system, catalogue);

@@ -1,4 +1,4 @@
-import { type Catalogue, originOf } from '../../../catalogue/catalogue.js';
+import { type Catalogue, originOf, traitsOf } from '../../../catalogue/catalogue.js';
 import type { Nemesis } from '../../../contracts/nemesis.js';
 import type { Abilities, System } from '../../../contracts/system.js';
 import type { FaultKind } from '../../../ports/faults.js';
@@ -33,7 +33,8 @@ export function matrixOf(
   abilities: Abilities,
   catalogue: Catalogue,
 ): RunMatrix {
-  const effort = EFFORTS[profile][backend === 'sim' ? 'virtual' : 'real'];
+  const { virtualTime } = traitsOf(backend, catalogue);
+  const effort = EFFORTS[profile][virtualTime ? 'virtual' : 'real'];
   const offered = [...catalogue.workloads.values()]
     .filter((workload) => workload.needs.every((f) => system.offers.includes(f)))
     // `register` comes first, because every system offers it.
@@ -46,7 +47,7 @@ export function matrixOf(
   const combinations = combine(
     effort,
     possible.map(({ name }) => ({ name, options: {} })),
-    backend === 'sim' ? { duration: 'any' } : {},
+    virtualTime ? { duration: 'any' } : {},
   );
   const runs = workloads.flatMap((workload) =>
     (workload.onlyTogether ? combinations.slice(-1) : combinations).flatMap((combination) =>

@@ -1,5 +1,6 @@
-import { type Catalogue, find } from '../../../catalogue/catalogue.js';
+import { type Catalogue, find, traitsOf } from '../../../catalogue/catalogue.js';
 import { parseOptions } from '../../../catalogue/parse-options.js';
+import { defaultBackendOf } from '../../../contracts/node-traits.js';
 import type { System } from '../../../contracts/system.js';
 import type { Workload } from '../../../contracts/workload.js';
 import { AssayError } from '../../../kernel/errors.js';
@@ -26,9 +27,7 @@ export interface Quarry {
   readonly longFaults?: boolean;
 }
 
-export function defaultBackendOf({ node }: System): string {
-  return node.kind === 'hosted' ? 'sim' : 'docker';
-}
+export { defaultBackendOf };
 
 type NemesisSpec = RunOptions['nemeses'][number];
 
@@ -104,8 +103,9 @@ export class RunDrawer {
   ) {
     this.system = find('system', quarry.system, catalogue.systems);
     this.backend = quarry.backend ?? defaultBackendOf(this.system);
-    this.scale = this.backend === 'sim' ? SIMULATED : REAL;
-    this.isVariable = this.backend === 'sim' || this.system.intolerable !== undefined;
+    const { virtualTime } = traitsOf(this.backend, catalogue);
+    this.scale = virtualTime ? SIMULATED : REAL;
+    this.isVariable = virtualTime || this.system.intolerable !== undefined;
     this.workloads = [...catalogue.workloads.values()].filter(({ needs }) =>
       needs.every((f) => this.system.offers.includes(f)),
     );

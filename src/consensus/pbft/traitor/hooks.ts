@@ -1,6 +1,6 @@
+import type { ClientRequest, ClientResponse, Effect, Input } from '../../../contracts/protocol.js';
 import type { NodeId } from '../../../kernel/ids.js';
 import type { Micros } from '../../../kernel/units.js';
-import type { ClientRequest, ClientResponse, Effect, Input } from '../../protocol.js';
 import type { PbftMessage } from '../messages.js';
 
 export type Effects = readonly Effect<PbftMessage>[];

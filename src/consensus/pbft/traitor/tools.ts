@@ -1,10 +1,10 @@
+import type { ClientRequest, ClientResponse, Effect, Protocol } from '../../../contracts/protocol.js';
 import type { Outcome } from '../../../history/events.js';
 import type { NodeId } from '../../../kernel/ids.js';
 import type { Random } from '../../../kernel/random.js';
 import type { Micros } from '../../../kernel/units.js';
 import type { Keyring } from '../../../ports/keys.js';
 import { BugSwitches } from '../../bug-switches.js';
-import type { ClientRequest, ClientResponse, Effect, Protocol } from '../../protocol.js';
 import { Authenticator, replyText, type Statement, type Unsigned } from '../authentication.js';
 import { clientExtra } from '../batches.js';
 import type { Digest, PbftMessage, Request, Voucher } from '../messages.js';

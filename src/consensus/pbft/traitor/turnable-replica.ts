@@ -1,6 +1,13 @@
+import type {
+  ClientRequest,
+  DurableRecord,
+  Effect,
+  Input,
+  Protocol,
+  ProtocolStatus,
+} from '../../../contracts/protocol.js';
 import type { Micros } from '../../../kernel/units.js';
 import type { Behaviour, TraitorPlan } from '../../../ports/traitors.js';
-import type { ClientRequest, DurableRecord, Effect, Input, Protocol, ProtocolStatus } from '../../protocol.js';
 import type { PbftMessage } from '../messages.js';
 import { wellFormed } from '../well-formed.js';
 import { hooksOf } from './behaviours.js';

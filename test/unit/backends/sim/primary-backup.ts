@@ -1,5 +1,5 @@
 import { z } from 'zod';
-import type { DurableRecord, Effect, Input, Protocol, ProtocolStatus } from '../../../../src/consensus/protocol.js';
+import type { DurableRecord, Effect, Input, Protocol, ProtocolStatus } from '../../../../src/contracts/protocol.js';
 import { defineSystem } from '../../../../src/contracts/system.js';
 import type { NodeStatus, Value } from '../../../../src/history/events.js';
 import type { NodeId } from '../../../../src/kernel/ids.js';

@@ -1,4 +1,4 @@
-import type { ClientRequest, Effect, Input, Protocol, ProtocolStatus } from '../../../../src/consensus/protocol.js';
+import type { ClientRequest, Effect, Input, Protocol, ProtocolStatus } from '../../../../src/contracts/protocol.js';
 import { defineSystem, type NodeContext } from '../../../../src/contracts/system.js';
 import type { NodeId } from '../../../../src/kernel/ids.js';
 import type { Keyring } from '../../../../src/ports/keys.js';

@@ -7,7 +7,7 @@ import {
   replyText,
   type Voucher,
 } from '../../../../src/consensus/pbft/index.js';
-import type { ClientResponse, DurableRecord, Effect, Input, Protocol } from '../../../../src/consensus/protocol.js';
+import type { ClientResponse, DurableRecord, Effect, Input, Protocol } from '../../../../src/contracts/protocol.js';
 import type { Operation, Outcome } from '../../../../src/history/events.js';
 import type { TraceStep } from '../../../../src/history/trace.js';
 import { type NodeId, nodeIds } from '../../../../src/kernel/ids.js';

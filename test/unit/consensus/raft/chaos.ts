@@ -1,5 +1,5 @@
-import type { ClientRequest, ClientResponse } from '../../../../src/consensus/protocol.js';
 import type { RaftOptions } from '../../../../src/consensus/raft/index.js';
+import type { ClientRequest, ClientResponse } from '../../../../src/contracts/protocol.js';
 import type { Value } from '../../../../src/history/events.js';
 import { type NodeId, nodeIds } from '../../../../src/kernel/ids.js';
 import { Random } from '../../../../src/kernel/random.js';

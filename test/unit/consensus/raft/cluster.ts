@@ -1,4 +1,3 @@
-import type { ClientRequest, ClientResponse, Effect, Protocol } from '../../../../src/consensus/protocol.js';
 import {
   createRaft,
   DEFAULT_RAFT_OPTIONS,
@@ -6,6 +5,7 @@ import {
   type RaftOptions,
   type RaftRecord,
 } from '../../../../src/consensus/raft/index.js';
+import type { ClientRequest, ClientResponse, Effect, Protocol } from '../../../../src/contracts/protocol.js';
 import type { TraceStep } from '../../../../src/history/trace.js';
 import type { NodeId } from '../../../../src/kernel/ids.js';
 import { Random } from '../../../../src/kernel/random.js';

@@ -1,6 +1,6 @@
 import { describe, expect, it } from 'vitest';
-import type { ClientResponse } from '../../../../src/consensus/protocol.js';
 import type { RaftOptions } from '../../../../src/consensus/raft/index.js';
+import type { ClientResponse } from '../../../../src/contracts/protocol.js';
 import type { Configuration, TraceStep } from '../../../../src/history/trace.js';
 import { type NodeId, nodeIds } from '../../../../src/kernel/ids.js';
 import type { MembershipChange } from '../../../../src/ports/membership.js';

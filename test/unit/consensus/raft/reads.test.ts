@@ -1,5 +1,5 @@
 import { describe, expect, it } from 'vitest';
-import type { ClientResponse } from '../../../../src/consensus/protocol.js';
+import type { ClientResponse } from '../../../../src/contracts/protocol.js';
 import type { NodeId } from '../../../../src/kernel/ids.js';
 import { TestCluster } from './cluster.js';
 

@@ -1,7 +1,7 @@
 import type { PbftMessage, Request } from '../../../../../src/consensus/pbft/messages.js';
 import { DEFAULT_PBFT_OPTIONS, type PbftOptions } from '../../../../../src/consensus/pbft/options.js';
 import { TurnableReplica } from '../../../../../src/consensus/pbft/traitor/turnable-replica.js';
-import type { ClientRequest, Effect, Input, Protocol } from '../../../../../src/consensus/protocol.js';
+import type { ClientRequest, Effect, Input, Protocol } from '../../../../../src/contracts/protocol.js';
 import type { NodeId } from '../../../../../src/kernel/ids.js';
 import { Random } from '../../../../../src/kernel/random.js';
 import type { Behaviour } from '../../../../../src/ports/traitors.js';

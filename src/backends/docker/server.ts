@@ -1,0 +1,27 @@
+import type { ContainerNode, System } from '../../contracts/system.js';
+import { WAL_FILE } from '../../node/wal.js';
+import { DATA_DIR } from './containers/first-files.js';
+
+export const HOSTED_PEER_PORT = 7081;
+
+/** What this backend needs to know of the program in a container, besides its command. */
+export type Server = Pick<ContainerNode, 'image' | 'peerPorts' | 'dataFolder' | 'checksummedFiles' | 'immune'>;
+
+/** `src/node/main.ts`, described as an adapter would describe it. */
+const NODE_PROGRAM: Server = {
+  image: { target: 'node' },
+  peerPorts: [HOSTED_PEER_PORT],
+  dataFolder: DATA_DIR,
+  checksummedFiles: `${DATA_DIR}/${WAL_FILE}`,
+  immune: {},
+};
+
+/** The program that runs a node of this system in a container. */
+export function serverOf({ node }: Pick<System, 'node'>): Server {
+  switch (node.kind) {
+    case 'hosted':
+      return NODE_PROGRAM;
+    case 'container':
+      return node;
+  }
+}

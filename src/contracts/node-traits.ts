@@ -1,0 +1,44 @@
+import { AssayError } from '../kernel/errors.js';
+import type { HostedNode, System } from './system.js';
+import { traitsByName } from './traits.js';
+
+type WithNode = Pick<System, 'name' | 'node'>;
+
+/** What shared code needs to know about a system's nodes. It asks for one of these, never for their `kind`. */
+export interface NodeTraits {
+  /** The backends that can run such nodes. The first is the default. */
+  readonly backends: readonly [string, ...string[]];
+  /**
+   * Present if Assay's own host runs the node. The host records its trace, reports its options, sets the rate of its clock
+   * and drops its unsynced writes.
+   */
+  readonly hosted?: HostedNode;
+  /** Whether commands can run beside the node, as those of `setUp` do. */
+  readonly runsCommands: boolean;
+}
+
+/** @throws AssayError `plugin` if an adapter without types names another kind of node */
+export function nodeTraitsOf({ name, node }: WithNode): NodeTraits {
+  switch (node.kind) {
+    case 'hosted':
+      return { backends: ['sim', 'docker'], hosted: node, runsCommands: false };
+    case 'container':
+      return { backends: ['docker'], runsCommands: true };
+    default:
+      throw new AssayError(
+        'plugin',
+        `the system ${name} has a node of the kind ${JSON.stringify((node satisfies never as { kind: unknown }).kind)}`,
+        "Give `node` the kind 'hosted' or 'container'.",
+      );
+  }
+}
+
+/** Where the system runs unless the user names a backend. */
+export function defaultBackendOf(system: WithNode): string {
+  return nodeTraitsOf(system).backends[0];
+}
+
+/** The backend in which a seed repeats a run of this system exactly. Undefined if there is none. */
+export function replayableBackendOf(system: WithNode): string | undefined {
+  return nodeTraitsOf(system).backends.find((backend) => traitsByName(backend).replayable);
+}
