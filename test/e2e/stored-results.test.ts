@@ -1,0 +1,99 @@
+import { readdirSync, readFileSync } from 'node:fs';
+import { join } from 'node:path';
+import { execa } from 'execa';
+import { describe, expect, it } from 'vitest';
+import { assay, PACKAGE_ROOT, sendSignal, temporaryFolder, untilOutput } from '../support/program.js';
+
+const HUNT = '20261226T144503-hunt-raft-1';
+const SMALLEST = '20261226T144508-raft-sim-register-2133457324';
+const STORY = '20261226T144511-raft-sim-register-2133457324';
+const PROOF = '20261226T144618-prove-fix-raft-3';
+
+/** A folder with the results folders that `test/inputs/README.md` describes. */
+async function stored(): Promise<string> {
+  const folder = temporaryFolder();
+  await execa('tar', ['-xzf', join(PACKAGE_ROOT, 'test/inputs/campaigns-0b95538.tar.gz'), '-C', folder]);
+  return folder;
+}
+
+/** A file of the newest folder that has it. */
+function newest(results: string, name: string) {
+  const id = readdirSync(results).findLast(
+    (each) => each !== 'latest' && readdirSync(join(results, each)).includes(name),
+  );
+  return JSON.parse(readFileSync(join(results, id ?? '', name), 'utf8'));
+}
+
+const sum = (runs: Record<string, number>) => Object.values(runs).reduce((all, each) => all + each);
+
+describe('what 0b95538 stored', () => {
+  it('is listed, and a hunt and a proof are cleaned together with their runs', async () => {
+    const folder = await stored();
+    const serving = assay(folder, ['serve', '--port', '0', '--results', 'hunt-failed']);
+    const [url = ''] = /http:\S+/.exec(await untilOutput(serving, /Ctrl-C/)) ?? [];
+    const list = await (await fetch(url)).text();
+    sendSignal(serving, 'SIGINT');
+    expect(list).not.toContain('Broken');
+    expect(list).toContain(`<a href="${STORY}/report.html">VoteOnce`);
+    expect([...list.matchAll(/data-delete="([^"]+)"/g)].map(([, id]) => id)).toEqual([PROOF, HUNT]);
+
+    const { stdout } = await assay(folder, ['clean', '--results', 'hunt-failed', '--keep', '1', '--json']);
+    expect(JSON.parse(stdout).deleted.map(({ id }: { id: string }) => id)).toEqual([HUNT, SMALLEST, STORY]);
+  });
+
+  it('has runs and schedules that are reported and replayed with the same events', async () => {
+    const folder = await stored();
+    const report = await assay(folder, ['report', STORY, '--results', 'hunt-failed', '--json']);
+    expect(report.exitCode).toBe(1);
+    const replay = await assay(folder, ['replay', `hunt-failed/${STORY}/schedule.json`, '--json']);
+    const { streamHash } = JSON.parse(report.stdout);
+    expect(streamHash).toHaveLength(64);
+    expect(JSON.parse(replay.stdout)).toMatchObject({ verdict: 'invalid', streamHash });
+  });
+
+  it('has a hunt that keeps its failure when it is resumed', async () => {
+    const folder = await stored();
+    const { exitCode } = await assay(
+      folder,
+      `hunt raft --resume ${HUNT} --runs 1 --jobs 1 --results hunt-failed`.split(' '),
+    );
+    const { runs, failures } = newest(join(folder, 'hunt-failed'), 'hunt.json');
+    expect(sum(runs)).toBe(13);
+    expect(failures).toMatchObject([{ rule: 'VoteOnce', place: 'Vote', firstRun: 2, story: { runId: STORY } }]);
+    expect(exitCode).toBe(1);
+  });
+
+  it.each([
+    { command: 'hunt', results: 'hunt-valid', file: 'hunt.json', made: 66, exit: 0 },
+    { command: 'explore', results: 'exploration', file: 'exploration.json', made: 20, exit: 2 },
+  ])('has a search that `$command --resume` continues', async ({ command, results, file, made, exit }) => {
+    const folder = await stored();
+    const line = `${command} raft --resume latest --runs 2 --jobs 1 --results ${results}`;
+    const { exitCode } = await assay(folder, line.split(' '));
+    expect(sum(newest(join(folder, results), file).runs)).toBe(made + 2);
+    expect(exitCode).toBe(exit);
+  });
+
+  it.each([
+    ['an interrupted certification that is resumed', 'certify --resume latest --jobs 1'],
+    ['two shards that are merged', 'merge shard-1 shard-2'],
+  ])('has %s, with a certificate that fits the record', async (_, line) => {
+    const folder = await stored();
+    const results = ['--results', line.startsWith('merge') ? 'merged' : 'interrupted', '--json'];
+    const { exitCode, stdout } = await assay(folder, [...line.split(' '), ...results]);
+    const { finished, verdict, runs, varied } = JSON.parse(stdout);
+    expect([exitCode, finished, verdict, runs.length, varied.length]).toEqual([0, true, 'valid', 44, 10]);
+
+    const { changes, unchecked, proved } = JSON.parse((await assay(folder, ['verify', 'latest', ...results])).stdout);
+    expect(changes).toEqual([]);
+    expect(proved).toContain('campaign.json, campaign.html and junit.xml are unchanged.');
+    // The archive has no folders of these runs.
+    expect(unchecked).toEqual([expect.stringContaining('The results of 44 runs are not next to')]);
+  });
+
+  it('has a proof whose failure `prove-fix` finds again', async () => {
+    const { exitCode, stdout } = await assay(await stored(), ['prove-fix', PROOF, '--results', 'hunt-failed']);
+    expect(stdout).toContain('The failure is still there: VoteOnce');
+    expect(exitCode).toBe(1);
+  });
+});
