@@ -1,9 +1,9 @@
 import { AssayError } from '../kernel/errors.js';
 import type { Micros } from '../kernel/units.js';
-import { findingOf } from '../report/story/storyteller.js';
 import { performTrial, type TrialEnvironment } from '../run/trial.js';
 import type { RunRecord } from '../store/run-record.js';
 import type { ScheduledRun } from '../store/schedule-file.js';
+import { findingOf } from '../verdict/failure.js';
 import { provenAtUs } from '../verdict/findings.js';
 import { ScheduleRecorder } from './schedule-recorder.js';
 

@@ -27,6 +27,11 @@ export function firstFailureOf({ checks }: Pick<RunRecord, 'checks'>): Failure |
   return cause ? failureIn(cause) : { rule: checker, checker };
 }
 
+/** The finding of this failure, if the run has one. It need not be the first. */
+export function findingOf(checks: RunRecord['checks'], wanted: Failure): Finding | undefined {
+  return findingsOf(checks).find((finding) => sameFailure(wanted, failureIn(finding)));
+}
+
 export function failureIn({ checker, anomaly }: Finding): Failure {
   return failureOf({ rule: anomaly.kind, checker, place: anomaly.place });
 }

@@ -4,7 +4,7 @@ import type { TraceEvent } from '../../history/trace.js';
 import type { NodeId } from '../../kernel/ids.js';
 import { showTime } from '../../kernel/units.js';
 import type { RunRecord } from '../../store/run-record.js';
-import { type Failure, sameFailure } from '../../verdict/failure.js';
+import { type Failure, findingOf } from '../../verdict/failure.js';
 import { brokenRule, type Finding, findingsOf, provenAtUs } from '../../verdict/findings.js';
 import { restsOnStatusAlone } from '../../verdict/status-alone.js';
 import { operationText } from '../describe-operation.js';
@@ -15,13 +15,6 @@ import type { StoryEvent } from './story-event.js';
 
 /** Each picks the steps of its protocol from a trace. */
 const PROTOCOLS = [raftEvents, pbftEvents];
-
-/** The finding of this rule, if the run broke it. */
-export function findingOf(checks: RunRecord['checks'], shows: Failure): Finding | undefined {
-  return findingsOf(checks).find(({ checker, anomaly }) =>
-    sameFailure(shows, { rule: anomaly.kind, checker, place: anomaly.place }),
-  );
-}
 
 /** A story as a numbered list. */
 export function storyText(story: readonly string[]): string {
