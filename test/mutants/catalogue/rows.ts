@@ -10,7 +10,7 @@ export interface Simulated {
   readonly options: Options;
 }
 
-/** A server needs Docker, where nothing hunts, so it comes with a workload and faults. */
+/** A server needs Docker, where a hunt would take too long, so it comes with a workload and faults. */
 export interface Server {
   readonly kind: 'server';
   readonly system: string;
