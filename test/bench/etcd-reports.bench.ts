@@ -1,16 +1,12 @@
-import { spawnSync } from 'node:child_process';
 import { mkdirSync, mkdtempSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
-import { fileURLToPath } from 'node:url';
 import { Random } from '../../src/kernel/random.js';
 import { CORRUPTIONS } from '../support/etcd-reports/corrupt.js';
 import { generate, LARGE } from '../support/etcd-reports/generate.js';
 import { linesOf, type Report } from '../support/etcd-reports/records.js';
+import { measureProgram } from './measure-program.js';
 
-const PROGRAM = fileURLToPath(new URL('../../dist/src/cli/main.js', import.meta.url));
-const PRINT_USAGE =
-  'data:text/javascript,process.on("exit",()=>console.error(JSON.stringify(process.resourceUsage())))';
 const GOAL = { seconds: 5, megabytes: 500 };
 const VERDICTS = ['valid', 'invalid', 'unknown'];
 
@@ -36,7 +32,7 @@ export default async function etcdReportsBench([seed = '1']: readonly string[]):
         const [name, corrupt] = random.pick(fitting.filter(([each]) => each !== 'missing timeouts'));
         for (const corrupted of [false, true]) {
           if (corrupted) corrupt(report, random);
-          const { verdict, seconds, megabytes } = measured(report);
+          const { verdict, seconds, megabytes } = await measured(report);
           if (verdict !== 'valid' && !(corrupted && verdict === 'invalid')) wrong++;
           worst.seconds = Math.max(worst.seconds, seconds);
           worst.megabytes = Math.max(worst.megabytes, megabytes);
@@ -53,7 +49,10 @@ export default async function etcdReportsBench([seed = '1']: readonly string[]):
   if (!met) process.exitCode = 1;
 }
 
-function measured({ operations, watches }: Report): { verdict: string; seconds: number; megabytes: number } {
+async function measured({
+  operations,
+  watches,
+}: Report): Promise<{ verdict: string; seconds: number; megabytes: number }> {
   const folder = mkdtempSync(join(tmpdir(), 'assay-etcd-report-'));
   try {
     for (let client = 0; client < LARGE.clients; client++) {
@@ -63,16 +62,8 @@ function measured({ operations, watches }: Report): { verdict: string; seconds: 
       const watched = watches.filter((_, index) => index % LARGE.clients === client);
       if (watched.length > 0) writeFileSync(join(own, 'watch.json'), linesOf(watched));
     }
-    const command = ['--import', PRINT_USAGE, PROGRAM, 'check', folder];
-    const { status, stderr } = spawnSync(process.execPath, command, { encoding: 'utf8' });
-    const { userCPUTime, systemCPUTime, maxRSS } = JSON.parse(
-      stderr.trim().split('\n').at(-1) ?? '',
-    ) as NodeJS.ResourceUsage;
-    return {
-      verdict: VERDICTS[status ?? -1] ?? `exit ${status}`,
-      seconds: (userCPUTime + systemCPUTime) / 1e6,
-      megabytes: Math.round(maxRSS / 1024),
-    };
+    const { exitCode, processorS, megabytes } = await measureProgram(['check', folder]);
+    return { verdict: VERDICTS[exitCode ?? -1] ?? `exit ${exitCode}`, seconds: processorS, megabytes };
   } finally {
     rmSync(folder, { recursive: true });
   }

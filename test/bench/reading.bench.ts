@@ -1,74 +1,28 @@
-import { closeSync, existsSync, mkdtempSync, openSync, rmSync, writeSync } from 'node:fs';
+import { closeSync, mkdtempSync, openSync, rmSync, writeSync } from 'node:fs';
 import { tmpdir } from 'node:os';
-import { join, resolve } from 'node:path';
-import { execa } from 'execa';
+import { join } from 'node:path';
 import { Random } from '../../src/kernel/random.js';
+import { measureValid } from './measure-program.js';
 
 const OPERATIONS = 1_000_000;
 const PROCESSES = 5;
 const ROUNDS = 3;
-/** Makes a process print its processor time and its peak memory on standard error when it ends. */
-const METER = `data:text/javascript,process.on('exit',()=>{const u=process.resourceUsage();process.stderr.write('\\nTOOK '+JSON.stringify([(u.userCPUTime+u.systemCPUTime)/1e6,u.maxRSS/1024]))})`;
 
 /**
- * Measures `assay check` of a file with 1,000,000 operations on one register in Jepsen's format. Other checkouts, if
- * given, take turns with this one. Each must have been built.
+ * Measures `assay check` of a file with 1,000,000 operations on one register in Jepsen's format. Take the lowest figures of
+ * the three rounds, because other work on the machine can only increase them.
  *
- * `npm run bench -- reading [CHECKOUT…]`
+ * `npm run bench -- reading`
  */
-export default async function readingBench(others: readonly string[]): Promise<void> {
-  const checkouts = ['.', ...others].map((folder) => resolve(folder));
-  const programs = checkouts.map((folder) => join(folder, 'dist/src/cli/main.js'));
-  for (const program of programs) if (!existsSync(program)) throw new Error(`${program} is not there: npm run build`);
+export default async function readingBench(): Promise<void> {
   const folder = mkdtempSync(join(tmpdir(), 'assay-reading-'));
   try {
     const file = join(folder, 'history.edn');
     writeHistory(file);
-    const taken = programs.map((): Taken[] => []);
-    for (let round = 0; round < ROUNDS; round++) {
-      for (const [index, program] of programs.entries()) {
-        const one = await judge(program, file);
-        taken[index]?.push(one);
-        console.log(`  ${checkouts[index]}: ${one.seconds.toFixed(1)} s, ${one.megabytes.toFixed(0)} MB`);
-      }
-    }
-    const [own, ...rest] = taken.map(best) as [Taken, ...Taken[]];
-    for (const [index, { seconds, elapsed, megabytes }] of [own, ...rest].entries()) {
-      const ratio =
-        index === 0
-          ? ''
-          : `; this checkout takes ${(own.seconds / seconds).toFixed(2)} of the time, ${(own.megabytes / megabytes).toFixed(2)} of the memory`;
-      console.log(
-        `${checkouts[index]}: ${seconds.toFixed(1)} s of the processor (${elapsed.toFixed(1)} s), ${megabytes.toFixed(0)} MB${ratio}`,
-      );
-    }
+    for (let round = 0; round < ROUNDS; round++) await measureValid(['check', file]);
   } finally {
     rmSync(folder, { recursive: true, force: true });
   }
-}
-
-interface Taken {
-  readonly seconds: number;
-  readonly elapsed: number;
-  readonly megabytes: number;
-}
-
-/** The lowest value of each, because other work on the machine can only increase them. */
-function best(taken: readonly Taken[]): Taken {
-  const least = (of: (one: Taken) => number) => Math.min(...taken.map(of));
-  return {
-    seconds: least(({ seconds }) => seconds),
-    elapsed: least(({ elapsed }) => elapsed),
-    megabytes: least(({ megabytes }) => megabytes),
-  };
-}
-
-async function judge(program: string, file: string): Promise<Taken> {
-  const began = performance.now();
-  const { stdout, stderr } = await execa(process.execPath, ['--import', METER, program, 'check', file]);
-  if (!stdout.startsWith('valid')) throw new Error(`${program} says ${stdout}`);
-  const [seconds = 0, megabytes = 0] = JSON.parse(/TOOK (.*)$/.exec(stderr)?.[1] ?? '[]') as number[];
-  return { seconds, elapsed: (performance.now() - began) / 1000, megabytes };
 }
 
 /**

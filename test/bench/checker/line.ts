@@ -1,6 +1,5 @@
 import type { Outcome } from './child.js';
 import type { Measured } from './measure.js';
-import { notedOf } from './noted.js';
 import { GENERAL_LIMIT, type Limit, type Row } from './row.js';
 
 /** A measured row of the table. */
@@ -20,14 +19,12 @@ const COLUMNS = [
   ['explained ms, MB', 16],
   ['limit', 18],
   ['', 6],
-  ['Porcupine*', 15],
-  ['prototype*', 18],
   ['states', 9],
   ['algorithms', 10],
 ] as const;
 
 export const HEADER = formatCells(COLUMNS.map(([title]) => title));
-export const FOOTNOTE = `* Measured on another machine with 2 cores. MB: peak of the process; "explained": after a second check, with one violation explained.`;
+export const FOOTNOTE = `MB: peak of the process; "explained": after a second check, with one violation explained.`;
 
 export function lineOf(row: Row, outcome: Outcome): Line {
   const { checked, explained, failure } = outcome;
@@ -40,7 +37,6 @@ export function lineOf(row: Row, outcome: Outcome): Line {
     !mismatch &&
     within(checked, row.limit) &&
     (explained === undefined || within(explained, GENERAL_LIMIT));
-  const noted = notedOf(row.name);
   const verdict = [
     checked?.verdict,
     mismatch && `WRONG, is ${row.expected}`,
@@ -56,8 +52,6 @@ export function lineOf(row: Row, outcome: Outcome): Line {
       explained ? `${milliseconds(explained.ms)}, ${explained.peakMegabytes.toFixed(0)}` : '',
       `${row.limit.ms} ms ${row.limit.megabytes} MB`,
       met ? 'met' : 'MISSED',
-      noted.porcupine,
-      noted.prototype,
       checked ? String(checked.states) : '',
       Object.entries(checked?.algorithms ?? {})
         .map(([name, count]) => (count === 1 ? name : `${name} x${count}`))

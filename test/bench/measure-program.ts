@@ -1,0 +1,44 @@
+import { existsSync } from 'node:fs';
+import { fileURLToPath } from 'node:url';
+import { execa } from 'execa';
+
+const PROGRAM = fileURLToPath(new URL('../../dist/src/cli/main.js', import.meta.url));
+
+/** Makes a process print its use of resources as the last line of its standard error. */
+const PRINT_USAGE =
+  'data:text/javascript,process.on("exit",()=>console.error(JSON.stringify(process.resourceUsage())))';
+
+export interface MeasuredProgram {
+  readonly exitCode: number | undefined;
+  readonly output: string;
+  readonly realS: number;
+  readonly processorS: number;
+  /** Peak memory. */
+  readonly megabytes: number;
+}
+
+/** Runs the built `assay` with these arguments, and measures the whole process. */
+export async function measureProgram(args: readonly string[], cwd = process.cwd()): Promise<MeasuredProgram> {
+  if (!existsSync(PROGRAM)) throw new Error(`${PROGRAM} is not there: npm run build`);
+  const command = ['--import', PRINT_USAGE, PROGRAM, ...args];
+  const { exitCode, stdout, stderr, durationMs } = await execa(process.execPath, command, { cwd, reject: false });
+  const usage = stderr.lastIndexOf('{"userCPUTime"');
+  if (usage < 0) throw new Error(`assay ${args.join(' ')} crashed: ${stderr}`);
+  const { userCPUTime, systemCPUTime, maxRSS }: NodeJS.ResourceUsage = JSON.parse(stderr.slice(usage));
+  return {
+    exitCode,
+    output: `${stdout}\n${stderr.slice(0, usage)}`,
+    realS: durationMs / 1000,
+    processorS: (userCPUTime + systemCPUTime) / 1e6,
+    megabytes: Math.round(maxRSS / 1024),
+  };
+}
+
+/** Like {@link measureProgram}, and prints the figures. Throws unless the verdict is valid. */
+export async function measureValid(args: readonly string[], cwd?: string): Promise<MeasuredProgram> {
+  const measured = await measureProgram(args, cwd);
+  const { exitCode, output, realS, processorS, megabytes } = measured;
+  if (exitCode !== 0) throw new Error(`assay ${args.join(' ')} exits with ${exitCode}: ${output}`);
+  console.log(`${processorS.toFixed(1)} s of processor time, ${realS.toFixed(1)} s of real time, ${megabytes} MB`);
+  return measured;
+}
