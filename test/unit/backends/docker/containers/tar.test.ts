@@ -1,4 +1,5 @@
 import { spawnSync } from 'node:child_process';
+import { setImmediate } from 'node:timers/promises';
 import fc from 'fast-check';
 import { describe, expect, it } from 'vitest';
 import { firstFileOfTar, packTar } from '../../../../../src/backends/docker/containers/tar.js';
@@ -35,12 +36,37 @@ describe('tar archives', () => {
       ),
     ));
 
-  it('may have extended headers before the file', async () => {
-    const extended = packTar([{ name: 'PaxHeaders/x', content: '30 mtime=1700000000.123456789\n' }]);
-    extended.write('x', 156);
-    const file = packTar([{ name: 'trace.ndjson', content: 'kept' }]);
-    const archive = Buffer.concat([extended.subarray(0, 1024), file]);
+  it('may have a folder and extended headers before the file', async () => {
+    const archive = packTar([
+      { name: 'logs/', content: '' },
+      { name: `logs/${'long'.repeat(100)}`, content: 'kept' },
+    ]);
+    expect(archive.toString('latin1')).toContain('PaxHeader');
     expect((await read(inPieces(archive, [100, 700]))).toString()).toBe('kept');
+  });
+
+  it('that end within their file are an error, not a shorter file', async () => {
+    const archive = packTar([{ name: 'trace.ndjson', content: Buffer.alloc(100_000, 'x') }]);
+    await expect(read(inPieces(archive.subarray(0, 50_000), []))).rejects.toThrow('Unexpected end of data');
+  });
+
+  it('are read no faster than their file is, and then to their end', async () => {
+    const archive = packTar([
+      { name: 'large', content: Buffer.alloc(4_000_000) },
+      { name: 'other', content: Buffer.alloc(100_000) },
+    ]);
+    let sent = 0;
+    let received = 0;
+    async function* source() {
+      for (; sent < archive.length; sent += 10_000) yield archive.subarray(sent, sent + 10_000);
+    }
+    for await (const piece of firstFileOfTar(source())) {
+      received += piece.length;
+      await setImmediate();
+      expect(sent - received).toBeLessThan(1_000_000);
+    }
+    expect(received).toBe(4_000_000);
+    expect(sent).toBeGreaterThanOrEqual(archive.length);
   });
 
   it('without a file return nothing', async () => {
