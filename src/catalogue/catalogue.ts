@@ -16,6 +16,7 @@ import { didYouMean } from './did-you-mean.js';
 import {
   builtInFiles,
   fileOf,
+  isBuiltInFile,
   isPartOfBuiltIn,
   isUsers,
   loadPlugin,
@@ -64,33 +65,40 @@ export async function loadCatalogue(
   folder: string | undefined,
   admits: (file: string) => boolean = () => true,
 ): Promise<Catalogue> {
-  const own = (kind: PluginKind) => [...builtInFiles(kind).values()];
-  const catalogue = await loadPluginFiles({
-    systems: own('systems'),
-    workloads: own('workloads'),
-    nemeses: own('nemeses'),
+  return catalogueOf((kind) => {
+    const own = builtInFiles(kind);
+    if (folder === undefined) return [...own.values()];
+    // In a checkout of Assay, `folder` holds the sources of the plugins that are loaded from the build.
+    const isSource = (file: string) => resolve(folder) === packageFolder() && own.has(stem(file));
+    return [...own.values(), ...pluginFiles(resolve(folder, kind)).filter((file) => admits(file) && !isSource(file))];
   });
-  if (folder === undefined) return catalogue;
-  // In a checkout of Assay, `folder` holds the sources of the plugins that were loaded from the build.
-  const isCheckout = resolve(folder) === packageFolder();
-  const withUsers = <T extends Plugin>(kind: PluginKind, builtIn: ReadonlyMap<string, T>) => {
-    const files = pluginFiles(resolve(folder, kind)).filter((file) => admits(file));
-    return addPlugins(builtIn, kind, isCheckout ? files.filter((file) => !builtInFiles(kind).has(stem(file))) : files);
-  };
-  const plugins = {
-    systems: await withUsers('systems', catalogue.systems),
-    workloads: await withUsers('workloads', catalogue.workloads),
-    nemeses: await withUsers('nemeses', catalogue.nemeses),
-  };
-  return { ...catalogue, ...plugins, broken: Object.values(plugins).flatMap((map) => brokenIn.get(map) ?? []) };
 }
 
-async function addPlugins<T extends Plugin>(
-  builtIn: ReadonlyMap<string, T>,
-  kind: PluginKind,
-  files: readonly string[],
-): Promise<Map<string, T>> {
-  const plugins = new Map(builtIn);
+/**
+ * A catalogue of these plugins alone.
+ *
+ * @throws AssayError `plugin`, naming the file, if it does not load or its default export is no such plugin
+ */
+export async function loadPluginFiles(files: PluginFiles): Promise<Catalogue> {
+  return requireUnbroken(await catalogueOf((kind) => files[kind]));
+}
+
+async function catalogueOf(filesOf: (kind: PluginKind) => readonly string[]): Promise<Catalogue> {
+  const plugins = {
+    systems: await loadKind<System>('systems', filesOf('systems')),
+    workloads: await loadKind<Workload>('workloads', filesOf('workloads')),
+    nemeses: await loadKind<Nemesis>('nemeses', filesOf('nemeses')),
+  };
+  return {
+    ...plugins,
+    backends: new Map(BACKENDS.map((backend) => [backend.name, backend])),
+    broken: Object.values(plugins).flatMap((map) => brokenIn.get(map) ?? []),
+  };
+}
+
+/** A plugin of the user's takes the place of an earlier one of Assay's own. */
+async function loadKind<T extends Plugin>(kind: PluginKind, files: readonly string[]): Promise<Map<string, T>> {
+  const plugins = new Map<string, T>();
   const broken: BrokenFile[] = [];
   const failed = new Map<string, AssayError>();
   const defining = new Map<string, string>();
@@ -103,10 +111,10 @@ async function addPlugins<T extends Plugin>(
         const message = `${twin} and ${file} both define the ${SINGULAR[kind]} "${name}"`;
         broken.push({ kind, names: [name], error: new AssayError('plugin', message, 'Rename one of them.') });
       }
-      defining.set(name, file);
+      if (!isBuiltInFile(file)) defining.set(name, file);
       plugins.set(name, plugin);
     } catch (error) {
-      if (!(error instanceof AssayError)) throw error;
+      if (!(error instanceof AssayError) || isBuiltInFile(file)) throw error;
       failed.set(file, error);
     }
   }
@@ -128,14 +136,20 @@ function namesIn(file: string): string[] {
   }
 }
 
+/** @throws AssayError `plugin` if a file of one of these kinds is broken */
+export function requireUnbroken(catalogue: Catalogue, kinds: readonly PluginKind[] = PLUGIN_KINDS): Catalogue {
+  const first = catalogue.broken?.find(({ kind }) => kinds.includes(kind));
+  if (first) throw first.error;
+  return catalogue;
+}
+
 /**
  * For work that uses every workload and nemesis, and would test less without one.
  *
  * @throws AssayError `plugin` if a file with one of them is broken
  */
-export function requireAllWorkloadsAndNemeses({ broken = [] }: Catalogue): void {
-  const first = broken.find(({ kind }) => kind !== 'systems');
-  if (first) throw first.error;
+export function requireAllWorkloadsAndNemeses(catalogue: Catalogue): void {
+  requireUnbroken(catalogue, ['workloads', 'nemeses']);
 }
 
 /** The catalogue with only some of its workloads and nemeses. */
@@ -162,11 +176,12 @@ export function namesOf({
 }
 
 /**
- * The files from which another thread can load all that a run needs. Undefined if the run is not for Assay's own simulator,
- * or if one of its plugins exists only in memory.
+ * The files from which another thread can load all that a run needs. Undefined if its backend allows no runs side by side,
+ * or if the backend or one of the plugins exists only in memory.
  */
 export function pluginFilesOf(options: RunOptions, catalogue: Catalogue): PluginFiles | undefined {
-  if (catalogue.backends.get(options.backend) !== simBackend) return undefined;
+  const isOwn = BACKENDS.some((backend) => backend === catalogue.backends.get(options.backend));
+  if (!isOwn || !traitsOf(options.backend, catalogue).sideBySide) return undefined;
   const names = namesOf(options);
   const files: Record<PluginKind, string[]> = { systems: [], workloads: [], nemeses: [] };
   for (const kind of PLUGIN_KINDS) {
@@ -178,22 +193,6 @@ export function pluginFilesOf(options: RunOptions, catalogue: Catalogue): Plugin
     }
   }
   return files;
-}
-
-/**
- * A catalogue of these plugins alone.
- *
- * @throws AssayError `plugin`, naming the file, if it does not load or its default export is no such plugin
- */
-export async function loadPluginFiles(files: PluginFiles): Promise<Catalogue> {
-  const plugins = { systems: new Map(), workloads: new Map(), nemeses: new Map() };
-  for (const kind of PLUGIN_KINDS) {
-    for (const file of files[kind]) {
-      const plugin = await loadPlugin(file, kind);
-      plugins[kind].set(plugin.name, plugin);
-    }
-  }
-  return { ...plugins, backends: new Map([simBackend, containers].map((backend) => [backend.name, backend])) };
 }
 
 /** The node program finds its protocol by the system's name, so it would run Assay's own in place of a user's namesake. */
@@ -208,6 +207,8 @@ const containers: Backend = {
     return Object.fromEntries(FAULT_KINDS.map((kind) => [kind, { able: false, reason }])) as Abilities;
   },
 };
+
+const BACKENDS: readonly Backend[] = [simBackend, containers];
 
 /**
  * Looks up a plugin or backend by its name.

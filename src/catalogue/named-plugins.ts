@@ -1,6 +1,6 @@
 import { relative, resolve } from 'node:path';
 import { AssayError } from '../kernel/errors.js';
-import { type Catalogue, loadCatalogue } from './catalogue.js';
+import { type Catalogue, loadCatalogue, requireUnbroken } from './catalogue.js';
 import { didYouMean } from './did-you-mean.js';
 import { PLUGIN_KINDS, pluginFiles, stem } from './plugin-files.js';
 
@@ -23,8 +23,5 @@ export async function loadNamedPlugins(folder: string, names: readonly string[])
       didYouMean(name, [...files.map((file) => relative(folder, file)), 'all', 'none']),
     );
   });
-  const catalogue = await loadCatalogue(folder, (file) => named.includes(file));
-  const [broken] = catalogue.broken ?? [];
-  if (broken) throw broken.error;
-  return catalogue;
+  return requireUnbroken(await loadCatalogue(folder, (file) => named.includes(file)));
 }

@@ -42,11 +42,7 @@ function usersPlugin(kind: PluginKind, name: string): UsersPlugin {
 
 /** All of the user's plugins in the catalogue. */
 export function usersPluginsOf(catalogue: Catalogue): UsersPlugin[] {
-  const { systems, workloads, nemeses } = catalogue;
-  return usersPluginsAmong(
-    { systems: systems.keys(), workloads: workloads.keys(), nemeses: nemeses.keys() },
-    catalogue,
-  );
+  return usersPluginsAmong(Object.fromEntries(PLUGIN_KINDS.map((kind) => [kind, catalogue[kind].keys()])), catalogue);
 }
 
 /** The catalogue with Assay's own plugins back in the places of those namesakes that `stays` does not keep. */

@@ -1,6 +1,8 @@
 import { existsSync, readdirSync } from 'node:fs';
 import { basename, dirname, extname, join } from 'node:path';
 import { fileURLToPath, pathToFileURL } from 'node:url';
+import { flatSystem } from '../contracts/flat-system.js';
+import type { SystemDefinition } from '../contracts/system.js';
 import { AssayError, messageOf } from '../kernel/errors.js';
 import { resolveAssayImports } from './resolve-assay.js';
 
@@ -42,10 +44,8 @@ export function stem(file: string): string {
   return basename(file, extname(file));
 }
 
-const sources = new WeakMap<object, string>();
-
-/** The functions and objects that Assay's own plugins are made of, each with the plugin's name. */
-const builtInParts = new WeakMap<object, string[]>();
+/** Each plugin that was loaded, with its file. */
+const sources = new Map<object, string>();
 
 /** Undefined for a plugin that a program made or copied. */
 export function fileOf(plugin: object): string | undefined {
@@ -66,26 +66,28 @@ export function isUsers(plugin: Plugin): boolean {
   return !Object.values(plugin).some((part) => typeof part === 'function' && isPartOfBuiltIn(part, plugin.name));
 }
 
+/** Whether Assay's own plugin of this name is made of this function or object. */
 export function isPartOfBuiltIn(part: unknown, name: string): boolean {
-  return builtInParts.get(part as object)?.includes(name) === true;
+  return [...sources].some(
+    ([plugin, file]) => stem(file) === name && isBuiltInFile(file) && Object.values(plugin).includes(part),
+  );
 }
 
 /** @throws AssayError `plugin`, naming the file, if it does not load or its default export is no such plugin */
 export async function loadPlugin(path: string, kind: PluginKind): Promise<Plugin> {
-  let module: { default?: unknown };
+  for (const [plugin, file] of sources) if (file === path) return plugin as Plugin;
+  let exported: unknown;
   try {
-    module = await importModule(path);
+    exported = (await importModule(path)).default;
+    // An adapter need not call `defineSystem`.
+    if (kind === 'systems' && Object(exported).node) exported = flatSystem(exported as SystemDefinition);
   } catch (error) {
-    const wayOut = 'Fix the file, or move it out of this folder.';
+    const wayOut = (error instanceof AssayError && error.wayOut) || 'Fix the file, or move it out of this folder.';
     throw new AssayError('plugin', `${path} does not load: ${messageOf(error)}`, wayOut, { cause: error });
   }
-  const plugin = asPlugin(module.default, path, kind);
+  const plugin = asPlugin(exported, path, kind);
   // A user's file may export one of Assay's own plugins again.
-  if (sources.has(plugin)) return plugin;
-  sources.set(plugin, path);
-  for (const part of isBuiltInFile(path) ? Object.values(plugin) : []) {
-    if (part instanceof Object) builtInParts.set(part, [...(builtInParts.get(part) ?? []), plugin.name]);
-  }
+  if (!sources.has(plugin)) sources.set(plugin, path);
   return plugin;
 }
 
@@ -112,7 +114,7 @@ function asPlugin(exported: unknown, path: string, kind: PluginKind): Plugin {
   );
 }
 
-function isBuiltInFile(file: string): boolean {
+export function isBuiltInFile(file: string): boolean {
   return Object.values(OWN_FOLDERS).includes(dirname(file));
 }
 

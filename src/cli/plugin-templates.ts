@@ -185,8 +185,6 @@ export default defineSystem({
   options: z.object({}),
   offers: ['read', 'write'],
   defaultNodes: 3,
-  // Remove this if your nodes elect a leader, and let \`status\` report \`role\`, \`leader\` and \`term\`.
-  leaderless: true,
   node: {
     kind: 'container',
     // Debian packages go into \`packages\`, and shell commands into \`run\`.
@@ -212,6 +210,10 @@ export default defineSystem({
     return { up: reply.kind === 'answered' };
   },
   traceCheckers: () => [],
+  observation: {
+    // Remove this if your nodes elect a leader, and let \`status\` report \`role\`, \`leader\` and \`term\`.
+    leaderless: true,
+  },
 });
 `;
 }

@@ -170,10 +170,6 @@ export default defineSystem({
   options: z.object({}),
   offers: ['read', 'write'],
   defaultNodes: 3,
-  // No options or numbers of nodes make any fault intolerable, so a certification may vary them.
-  intolerable: () => [],
-  // Remove this if your nodes elect a leader.
-  leaderless: true,
   node: { kind: 'hosted', create: (context) => new Node(context) },
   client: (context) =>
     httpClient(context, {
@@ -190,6 +186,14 @@ export default defineSystem({
     return reply.kind === 'answered' && reply.status === 200 ? (reply.body as ProtocolStatus) : { up: false };
   },
   traceCheckers: () => [],
+  limits: {
+    // No options or numbers of nodes make any fault intolerable, so a certification may vary them.
+    intolerable: () => [],
+  },
+  observation: {
+    // Remove this if your nodes elect a leader.
+    leaderless: true,
+  },
 });
 `;
 }

@@ -4,22 +4,18 @@ import { AssayError } from '../kernel/errors.js';
 import type { NodeId } from '../kernel/ids.js';
 import type { Random } from '../kernel/random.js';
 import type { Clock } from '../ports/clock.js';
-import type { Ability, FaultKind, ProbeResult } from '../ports/faults.js';
+import type { Ability, FaultKind } from '../ports/faults.js';
 import type { Identities, Keyring } from '../ports/keys.js';
-import type { MembershipChange, MembershipReply } from '../ports/membership.js';
 import type { AddressOf, Requests } from '../ports/requests.js';
 import type { Checker } from './checker.js';
 import type { Consistency } from './consistency.js';
+import { flatSystem } from './flat-system.js';
 import { ISOLATION_OF, type IsolationLevel } from './isolation.js';
-import type { Mutant } from './mutant.js';
 import { nodeTraitsOf } from './node-traits.js';
-import type { NodeWords } from './node-words.js';
-import type { Ignores, OptionsSchema } from './options.js';
+import type { OptionsSchema } from './options.js';
 import type { Protocol } from './protocol.js';
-import type { DataFile, LogSteps } from './server-logs.js';
-import type { Steadiness } from './steadiness.js';
-import type { TraceSpecification } from './trace-specification.js';
-import type { Upgrades } from './upgrades.js';
+import type { DataFile } from './server-logs.js';
+import type { Administration, Limits, Observation, Promises } from './system-groups.js';
 
 /**
  * What a client receives when it is created. It must take time and randomness only from here, so that the simulator can
@@ -229,12 +225,8 @@ export interface Unfit {
   readonly reason: string;
 }
 
-/** The type of a method, because TypeScript then accepts a system with its own options as a `System`. */
-type PromiseByOptions<Options> = { promises(options: Options): Consistency }['promises'];
-type IsolationByOptions<Options> = { isolation(options: Options): IsolationLevel }['isolation'];
-
-/** A system under test: how to start its nodes, how clients talk to it, and how to observe it. */
-export interface System<Schema extends OptionsSchema = OptionsSchema> extends Ignores<z.output<Schema>> {
+/** What every adapter says: how to start the nodes, how clients talk to them, and how to observe them. */
+interface Essentials<Schema extends OptionsSchema> {
   /** The name for `assay run NAME`. */
   readonly name: string;
   /** One sentence for `assay list`. */
@@ -242,134 +234,49 @@ export interface System<Schema extends OptionsSchema = OptionsSchema> extends Ig
   readonly options: Schema;
   /** Every `f` of an operation that the client supports: `['read', 'write', 'cas']`. */
   readonly offers: readonly string[];
-  /**
-   * What the system promises its clients. The workload's checkers judge by this promise: where reads may be stale, a stale
-   * read is no violation. A function, if it depends on the options. Default: `linearizable`.
-   */
-  readonly promises?: Consistency | PromiseByOptions<z.output<Schema>>;
-  /**
-   * The isolation level that the system promises for transactions, if its clients offer `txn`. A function, if it depends on
-   * the options. Default: `strict-serializable` for a system that promises to be linearizable,
-   * `strong-session-serializable` for sequential consistency, and `read-committed` for eventual consistency.
-   */
-  readonly isolation?: IsolationLevel | IsolationByOptions<z.output<Schema>>;
   readonly node: HostedNode | ContainerNode;
   /** Number of nodes if the user does not set `--nodes`. */
   readonly defaultNodes: number;
-  /** Smallest number of nodes that form a cluster. Default: 1. */
-  readonly leastNodes?: number;
-  /** The protocol's terms for roles and terms, for verdicts and reports. Default: {@link LEADER_WORDS}. */
-  readonly words?: NodeWords;
-  /**
-   * Whether the system has no leader that its nodes could report. A run then starts once every node answers, and expects
-   * no leader changes. Default: false.
-   */
-  readonly leaderless?: boolean;
-  /**
-   * Prepares the cluster: for example, joins the nodes to one cluster or creates a stream. Runs once, when all nodes
-   * answer. They need not have a leader yet. If it throws, the run does not start. Only for nodes in containers.
-   */
-  setUp?(context: SetUpContext<z.output<Schema>>): Promise<void>;
   /** Creates a client. Called once for each client process. */
   client(context: ClientContext<z.output<Schema>>): Client;
   /** Asks one node for its role, leader and term. Return `{ up: false }` if it does not answer. */
   status(requests: Requests, node: NodeId, nodes: readonly NodeId[], address: AddressOf): Promise<NodeStatus>;
-  /**
-   * Asks the leader, over the server's own interface, to hand its leadership over to `target`, and waits for the outcome.
-   * The nemesis `transfer` needs this. `confirmed` tells whether the leader took the request, also if the transfer failed
-   * because the target was down. Default: the system cannot transfer its leadership.
-   */
-  transferLeadership?(requests: Requests, leader: NodeId, target: NodeId, address: AddressOf): Promise<ProbeResult>;
-  /**
-   * Asks the leader, over the server's own interface, to remove a server from the cluster or to add one, and waits until the
-   * change is committed. Confirm also if there is nothing to change. The nemesis `membership` needs this. Default: the
-   * system cannot change its membership.
-   *
-   * A removed server may end by itself. Until it is added again, this does not count as a crash, and Assay does not start it.
-   * Then Assay asks for `add`, starts the server with the `files` of the answer, waits until it answers, and asks for
-   * `promote`. If the system has no learners, confirm `promote` at once.
-   */
-  changeMembership?(
-    requests: Requests,
-    leader: NodeId,
-    change: MembershipChange,
-    address: AddressOf,
-  ): Promise<MembershipReply>;
-  /**
-   * Whether a removed server can come back only with an empty disk. Assay then always empties it before it starts again.
-   * In a container, this deletes all files in `/assay/data` and writes the first ones again ({@link NodeCommand.files}).
-   * Default: false.
-   */
-  readonly returnsEmpty?: boolean;
-  /**
-   * The meaning of `term` in a status. `current`: the node's current term, which it keeps on disk. `applied`: the term
-   * of the last entry that it applied, which is shown but says nothing about elections. Default: `current`.
-   */
-  readonly reportedTerm?: 'current' | 'applied';
-  /**
-   * Finds an option with which even a correct cluster would fail this run, such as an election timeout that is longer
-   * than the time for recovery. The run is then refused with the reason. Rules that do not depend on the run belong in
-   * the schema.
-   */
-  unfit?(options: z.output<Schema>, run: RunBounds): Unfit | undefined;
-  /**
-   * Kinds of faults under which even a correct cluster with these options breaks its promises: leases, for example, need
-   * clocks that run at about the same rate. `any` if it breaks them without faults, too. `assay hunt` draws options and faults
-   * at random, and avoids these combinations. Default: none. `assay certify` varies options and the number of nodes only
-   * for a system that has this function.
-   */
-  intolerable?(options: z.output<Schema>): readonly FaultKind[] | 'any';
-  /**
-   * What the cluster promises while a minority of its nodes is down or cut off. Checked in the simulator, and in Docker
-   * if it has `toleratedStallMs`. Default: only that the cluster recovers once all faults are healed.
-   */
-  steadiness?(options: z.output<Schema>, nodes: number): Steadiness | undefined;
-  /**
-   * Operations a second that a healthy cluster with these options surely executes. A hunt then draws no more clients than it can
-   * serve before they give up. Absent: any number.
-   */
-  leastThroughput?(options: z.output<Schema>): number;
-  /**
-   * Promises that every node reaches the `commitIndex` of the others once all faults are healed, even while no client asks for
-   * anything. Simulated runs then check that.
-   *
-   * @returns how long the system's timeouts may keep such a node from making progress, in milliseconds
-   */
-  catchUpMs?(options: z.output<Schema>): number;
   /** Checkers for the nodes' trace. Return `[]` if the system does not record one. */
   traceCheckers(context: TraceContext<z.output<Schema>>): Checker[];
-  /**
-   * Reads steps of Raft from the logs of unmodified servers. They are checked against Raft's specification at the end of a
-   * run in Docker. A log may be missing or begin in the middle, so skip lines that need earlier ones.
-   *
-   * @param logs the lines of each node's log, over all its restarts
-   * @returns the steps of the cluster, or of each Raft group if the servers run several
-   */
-  logSteps?(
-    logs: ReadonlyMap<NodeId, readonly string[]>,
-    context: LogContext<z.output<Schema>>,
-  ): LogSteps | readonly LogSteps[];
-  /**
-   * Data files that {@link System.logSteps} reads besides the logs, by absolute path: `['/assay/data/wal/*.wal']`. A `*` in
-   * a file's name stands for any characters.
-   */
-  readonly dataFiles?: readonly string[];
-  /** What the nemesis `upgrade` may change. Default: nothing, because nodes with different options may not agree. */
-  readonly upgrades?: Upgrades<z.output<Schema>>;
-  /** Lets `assay spec trace --spec NAME` check traces that other implementations of the protocol recorded. */
-  readonly traceSpecification?: TraceSpecification;
-  /**
-   * Known bugs that the system's option `mutant` switches on, one at a time, to test whether Assay notices them.
-   * Default: none.
-   */
-  readonly mutants?: readonly Mutant[];
+}
+
+/** A system under test, as Assay reads it: the fields of all groups stand beside the required ones. */
+export interface System<Schema extends OptionsSchema = OptionsSchema>
+  extends Essentials<Schema>,
+    Omit<Promises<z.output<Schema>>, 'consistency'>,
+    Limits<z.output<Schema>>,
+    Administration<z.output<Schema>>,
+    Observation<z.output<Schema>> {
+  /** {@link Promises.consistency}. Default: `linearizable`. */
+  readonly promises?: Promises<z.output<Schema>>['consistency'];
+}
+
+/** A system as its adapter writes it. An optional field stands in its group, or where {@link System} has it. */
+export interface SystemDefinition<Schema extends OptionsSchema = OptionsSchema>
+  extends Omit<System<Schema>, 'promises'> {
+  /** What Assay holds the system to, or only its consistency. Default: `linearizable`. */
+  readonly promises?: Promises<z.output<Schema>> | Promises<z.output<Schema>>['consistency'];
+  /** What Assay must not ask of the system. */
+  readonly limits?: Limits<z.output<Schema>>;
+  /** What an operator can do with the cluster. */
+  readonly administration?: Administration<z.output<Schema>>;
+  /** What Assay sees besides the clients' history. */
+  readonly observation?: Observation<z.output<Schema>>;
 }
 
 /**
  * Defines a system. A file in `systems/` exports it as its default. `test/scenarios/plugins/careless-primary.ts` is a
  * complete example of 90 lines.
+ *
+ * @throws AssayError `plugin` if a group has a field that is not its own, or that is also given outside it
  */
-export function defineSystem<Schema extends OptionsSchema>(system: System<Schema>): System<Schema> {
+export function defineSystem<Schema extends OptionsSchema>(definition: SystemDefinition<Schema>): System<Schema> {
+  const system = flatSystem(definition);
   if (system.setUp && !nodeTraitsOf(system).runsCommands) {
     throw new AssayError(
       'plugin',

@@ -31,6 +31,7 @@ export type * from '../contracts/protocol.js';
 export type * from '../contracts/server-logs.js';
 export type * from '../contracts/steadiness.js';
 export * from '../contracts/system.js';
+export type * from '../contracts/system-groups.js';
 export * from '../contracts/targets.js';
 export type { BackendTraits } from '../contracts/traits.js';
 export type * from '../contracts/upgrades.js';

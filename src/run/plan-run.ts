@@ -2,6 +2,7 @@ import type { Backend } from '../backends/cluster.js';
 import { type Catalogue, find, namesOf, traitsOf } from '../catalogue/catalogue.js';
 import { usersPluginsAmong } from '../catalogue/namesakes.js';
 import { asWritten, parseOptions } from '../catalogue/parse-options.js';
+import { flatSystem } from '../contracts/flat-system.js';
 import type { Abilities, System } from '../contracts/system.js';
 import type { BackendTraits } from '../contracts/traits.js';
 import type { Workload } from '../contracts/workload.js';
@@ -35,6 +36,7 @@ export interface RunPlan {
  */
 export async function planRun(options: RunOptions, catalogue: Catalogue): Promise<RunPlan> {
   const system = find('system', options.system, catalogue.systems);
+  requireFlat(system);
   const backend = find('backend', options.backend, catalogue.backends);
   const traits = traitsOf(options.backend, catalogue);
   const workload = find('workload', options.workload, catalogue.workloads);
@@ -90,6 +92,12 @@ export function plannedKinds({ nemeses, options }: RunPlan): FaultKind[] {
 /** Whether the run's time is that of every node's clock. */
 export function hasSteadyClocks(plan: RunPlan): boolean {
   return plan.traits.virtualTime && !plannedKinds(plan).includes('clock-rate');
+}
+
+/** A program can put a system into a catalogue without `defineSystem`. Nothing would then read its groups. */
+function requireFlat(system: System): void {
+  if (flatSystem(system) === system) return;
+  throw new AssayError('plugin', `the system ${system.name} has groups of fields`, 'Pass it through `defineSystem`.');
 }
 
 function requireEnoughNodes({ name, leastNodes = 1, defaultNodes }: System, nodes: number): void {

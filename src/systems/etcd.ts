@@ -82,36 +82,48 @@ export default defineSystem({
       'disk-slow': 'etcd is a Go program: it asks the kernel for each sync and bypasses every library',
     },
   },
-  unfit({ heartbeat, election }, run) {
-    for (const [option, value] of Object.entries({ heartbeat, election })) {
-      if (value < 1 || !Number.isInteger(value)) return { option, reason: 'etcd takes whole milliseconds' };
-    }
-    if (election > MAX_ELECTION_MS) return { option: 'election', reason: 'etcd does not start with more than 50 s' };
-    const unfit = electionTimeoutUnfit('election', election, run);
-    if (unfit) return unfit;
-    // A write waits for its answer until the timeout, because it cannot be sent again.
-    const { operationTimeoutMs, recoveryMs } = run;
-    if (operationTimeoutMs + 2 * election <= recoveryMs) return undefined;
-    const waits = `clients may wait ${operationTimeoutMs}ms for a lost answer (--operation-timeout) and an election`;
-    return { option: 'election', reason: `${waits} before they ask again, and --recovery ends after ${recoveryMs}ms` };
-  },
   client: etcdClient,
   status: readStatus,
-  transferLeadership: moveLeader,
-  changeMembership: changeMembers,
-  returnsEmpty: true,
-  upgrades: {
-    options: ['release'],
-    // A cluster of 3.5 alone accepts no member of 3.4.
-    otherVersion: ({ release }) => (release === OWN_RELEASE ? { release: 'trixie' } : undefined),
-    keepsMembers: 'without its last member of the old version, an etcd cluster does not accept that version again',
-    reported: readRelease,
-  },
-  // etcd reports the term of its last applied entry: see `setTerm` in its apply loop (server.go).
-  reportedTerm: 'applied',
-  steadiness: ({ election, heartbeat }, nodes) =>
-    raftSteadiness({ electionTimeoutMs: election, heartbeatMs: heartbeat }, nodes),
   traceCheckers: () => [],
-  logSteps: readLogSteps,
-  dataFiles: [WAL_FILES],
+  promises: {
+    consistency: 'linearizable',
+    steadiness: ({ election, heartbeat }, nodes) =>
+      raftSteadiness({ electionTimeoutMs: election, heartbeatMs: heartbeat }, nodes),
+  },
+  limits: {
+    unfit({ heartbeat, election }, run) {
+      for (const [option, value] of Object.entries({ heartbeat, election })) {
+        if (value < 1 || !Number.isInteger(value)) return { option, reason: 'etcd takes whole milliseconds' };
+      }
+      if (election > MAX_ELECTION_MS) return { option: 'election', reason: 'etcd does not start with more than 50 s' };
+      const unfit = electionTimeoutUnfit('election', election, run);
+      if (unfit) return unfit;
+      // A write waits for its answer until the timeout, because it cannot be sent again.
+      const { operationTimeoutMs, recoveryMs } = run;
+      if (operationTimeoutMs + 2 * election <= recoveryMs) return undefined;
+      const waits = `clients may wait ${operationTimeoutMs}ms for a lost answer (--operation-timeout) and an election`;
+      return {
+        option: 'election',
+        reason: `${waits} before they ask again, and --recovery ends after ${recoveryMs}ms`,
+      };
+    },
+  },
+  administration: {
+    transferLeadership: moveLeader,
+    changeMembership: changeMembers,
+    returnsEmpty: true,
+    upgrades: {
+      options: ['release'],
+      // A cluster of 3.5 alone accepts no member of 3.4.
+      otherVersion: ({ release }) => (release === OWN_RELEASE ? { release: 'trixie' } : undefined),
+      keepsMembers: 'without its last member of the old version, an etcd cluster does not accept that version again',
+      reported: readRelease,
+    },
+  },
+  observation: {
+    // etcd reports the term of its last applied entry: see `setTerm` in its apply loop (server.go).
+    reportedTerm: 'applied',
+    logSteps: readLogSteps,
+    dataFiles: [WAL_FILES],
+  },
 });

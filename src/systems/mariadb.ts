@@ -49,11 +49,8 @@ export default defineSystem({
   name: 'mariadb',
   description: 'MariaDB Galera Cluster from its Debian packages.',
   options: optionsSchema,
-  promises: ({ syncWait }) => (syncWait ? 'linearizable' : 'eventual'),
-  isolation: ({ isolation }) => isolation,
   offers: ['read', 'write', 'cas', 'txn'],
   defaultNodes: 3,
-  leaderless: true,
   node: {
     kind: 'container',
     image: { packages: ['mariadb-server', 'galera-4', 'rsync'], run: [`chown -R 10001:10001 ${DATA}`] },
@@ -70,10 +67,6 @@ export default defineSystem({
     dataFolder: DATA,
     immune: {},
   },
-  async setUp({ execute }) {
-    const { exitCode, output } = await execute('n1', ['mariadb', '--socket=/assay/data/socket', '-e', CREATE_TABLE]);
-    if (exitCode !== 0) throw new Error(output);
-  },
   client: mariadbClient,
   async status(_, node, _nodes, address) {
     const sql = await connect(address(node)).catch(() => undefined);
@@ -83,4 +76,17 @@ export default defineSystem({
     return { up: row?.Value === 'ON' };
   },
   traceCheckers: () => [],
+  promises: {
+    consistency: ({ syncWait }) => (syncWait ? 'linearizable' : 'eventual'),
+    isolation: ({ isolation }) => isolation,
+  },
+  administration: {
+    async setUp({ execute }) {
+      const { exitCode, output } = await execute('n1', ['mariadb', '--socket=/assay/data/socket', '-e', CREATE_TABLE]);
+      if (exitCode !== 0) throw new Error(output);
+    },
+  },
+  observation: {
+    leaderless: true,
+  },
 });

@@ -59,19 +59,8 @@ export default defineSystem({
       return createMultiRaft({ id, nodes, random, options: chosen });
     },
   },
-  mutants: MULTI_RAFT_MUTANTS,
   client: (context) => new MultiRaftClient(context),
   status: hostedStatus,
-  transferLeadership: hostedTransfer,
-  unfit({ electionTimeoutMs, heartbeatMs }, run) {
-    if (heartbeatMs < 1) return { option: 'heartbeatMs', reason: 'a leader would do nothing but send heartbeats' };
-    return electionTimeoutUnfit('electionTimeoutMs', electionTimeoutMs, run);
-  },
-  intolerable: ({ reads }) => (reads === 'lease' ? ['clock-rate'] : []),
-  steadiness(chosen, nodes) {
-    const ofGroup = chosen.retries ? raftSteadiness(chosen, nodes) : undefined;
-    return ofGroup && { quorum: ofGroup.quorum, electionMs: ofGroup.electionMs, sharded: true };
-  },
   traceCheckers: ({ nodes, inOrder, options: { electionTimeoutMs } }) => {
     const stickToLeaderUs = usFromMs(electionTimeoutMs);
     const steps = new GroupSteps();
@@ -86,5 +75,25 @@ export default defineSystem({
       create: () => raftSteps({ nodes, preVote: true, stickToLeader: true }, new RaftReader(nodes)),
     };
     return [multiRaftSafety(inOrder), eachGroup(safety, steps), eachGroup(specification, steps)];
+  },
+  promises: {
+    consistency: 'linearizable',
+    steadiness(chosen, nodes) {
+      const ofGroup = chosen.retries ? raftSteadiness(chosen, nodes) : undefined;
+      return ofGroup && { quorum: ofGroup.quorum, electionMs: ofGroup.electionMs, sharded: true };
+    },
+  },
+  limits: {
+    unfit({ electionTimeoutMs, heartbeatMs }, run) {
+      if (heartbeatMs < 1) return { option: 'heartbeatMs', reason: 'a leader would do nothing but send heartbeats' };
+      return electionTimeoutUnfit('electionTimeoutMs', electionTimeoutMs, run);
+    },
+    intolerable: ({ reads }) => (reads === 'lease' ? ['clock-rate'] : []),
+  },
+  administration: {
+    transferLeadership: hostedTransfer,
+  },
+  observation: {
+    mutants: MULTI_RAFT_MUTANTS,
   },
 });

@@ -48,10 +48,8 @@ export default defineSystem({
   name: 'nats',
   description: 'The key-value store of NATS JetStream, from its Debian package.',
   options: z.object({ reads: reads.describe('which node answers reads; only confirmed reads are never stale') }),
-  promises: (options) => (options.reads === 'confirmed' ? 'linearizable' : 'eventual'),
   offers: ['read', 'write', 'cas'],
   defaultNodes: 3,
-  leastNodes: 2,
   node: {
     kind: 'container',
     image: { packages: ['nats-server'] },
@@ -70,15 +68,6 @@ export default defineSystem({
       'clock-jump': 'NATS is a Go program: it reads the time from the kernel and bypasses every library',
       'disk-slow': 'NATS is a Go program: it asks the kernel for each sync and bypasses every library',
     },
-  },
-  async setUp({ nodes, address }) {
-    const { delay } = await library();
-    const { connection, stores } = await connectTo(address('n1', 'nats'));
-    // The servers refuse to create a bucket until they have found each other and elected a leader. A bucket has 5
-    // replicas at most.
-    const create = () => stores.kv('assay', { replicas: Math.min(nodes.length, 5) }).then(() => true);
-    while (!connection.isClosed() && !(await create().catch(() => delay(250)))) {}
-    await connection.close();
   },
   client: (context) =>
     connectedClient(context, {
@@ -99,5 +88,22 @@ export default defineSystem({
     return { up: true, ...(leader && { leader, role: leader === node ? 'leader' : 'follower' }) };
   },
   traceCheckers: () => [],
-  logSteps: readLogSteps,
+  promises: (options) => (options.reads === 'confirmed' ? 'linearizable' : 'eventual'),
+  limits: {
+    leastNodes: 2,
+  },
+  administration: {
+    async setUp({ nodes, address }) {
+      const { delay } = await library();
+      const { connection, stores } = await connectTo(address('n1', 'nats'));
+      // The servers refuse to create a bucket until they have found each other and elected a leader. A bucket has 5
+      // replicas at most.
+      const create = () => stores.kv('assay', { replicas: Math.min(nodes.length, 5) }).then(() => true);
+      while (!connection.isClosed() && !(await create().catch(() => delay(250)))) {}
+      await connection.close();
+    },
+  },
+  observation: {
+    logSteps: readLogSteps,
+  },
 });

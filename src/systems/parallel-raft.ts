@@ -55,21 +55,28 @@ export default defineSystem({
       return createParallelRaft({ id, nodes, random, options: { ...defaults, ...chosen, bugs } });
     },
   },
-  mutants: PARALLEL_RAFT_MUTANTS,
   client: (context) => {
     const { retries } = context.options;
     return new RaftClient({ ...context, options: { reads: 'read-index', retries } });
   },
   status: hostedStatus,
-  unfit({ electionTimeoutMs, heartbeatMs }, run) {
-    if (heartbeatMs < 1) return { option: 'heartbeatMs', reason: 'a leader would do nothing but send heartbeats' };
-    return electionTimeoutUnfit('electionTimeoutMs', electionTimeoutMs, run);
-  },
-  intolerable: () => [],
-  catchUpMs: ({ electionTimeoutMs }) => 20 * electionTimeoutMs,
-  steadiness: raftSteadiness,
   traceCheckers: ({ nodes, options: { lookBehind } }) => {
     const reader = new ParallelRaftReader(nodes);
     return [parallelRaftSafety(nodes, reader), parallelRaftSteps({ nodes, lookBehind }, reader)];
+  },
+  promises: {
+    consistency: 'linearizable',
+    steadiness: raftSteadiness,
+    catchUpMs: ({ electionTimeoutMs }) => 20 * electionTimeoutMs,
+  },
+  limits: {
+    unfit({ electionTimeoutMs, heartbeatMs }, run) {
+      if (heartbeatMs < 1) return { option: 'heartbeatMs', reason: 'a leader would do nothing but send heartbeats' };
+      return electionTimeoutUnfit('electionTimeoutMs', electionTimeoutMs, run);
+    },
+    intolerable: () => [],
+  },
+  observation: {
+    mutants: PARALLEL_RAFT_MUTANTS,
   },
 });

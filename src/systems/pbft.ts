@@ -68,16 +68,6 @@ export default defineSystem({
     ...['add', 'enqueue', 'dequeue', 'increment', 'generate'],
   ],
   defaultNodes: LEAST_NODES,
-  leastNodes: LEAST_NODES,
-  words: {
-    leader: 'primary',
-    candidate: 'waiting',
-    candidateMeans: 'waiting for a view to begin',
-    follower: 'backup',
-    term: 'view',
-    change: 'view change',
-    progress: 'executed',
-  },
   node: {
     kind: 'hosted',
     keys: true,
@@ -91,47 +81,12 @@ export default defineSystem({
       return createReplica({ id, nodes, keys, random, options: { ...defaults, ...chosen, bugs: pbftBugs(mutant) } });
     },
   },
-  unfit({ viewChangeTimeoutMs, retryMs, statusMs, batchIntervalMs }, run) {
-    const { operationTimeoutMs } = run;
-    for (const [option, value] of Object.entries({ retryMs, statusMs })) {
-      if (value < 1) return { option, reason: 'must be at least 1 ms' };
-    }
-    const givenUp = `clients give up after ${operationTimeoutMs}ms (--operation-timeout)`;
-    if (retryMs >= operationTimeoutMs) {
-      return { option: 'retryMs', reason: `${givenUp}, before they ask any other replica than the primary` };
-    }
-    if (2 * batchIntervalMs >= operationTimeoutMs) {
-      return { option: 'batchIntervalMs', reason: `${givenUp}, and may wait for two batches` };
-    }
-    return electionTimeoutUnfit('viewChangeTimeoutMs', viewChangeTimeoutMs, run);
-  },
   client: (context) => {
     const { identities } = context;
     if (!identities) throw new AssayError('harness', 'clients of pbft need keys, and this cluster makes none');
     return new PbftClient({ ...context, identities }, pbftBugs(context.options.mutant));
   },
   status: hostedStatus,
-  intolerable: () => [],
-  // A batch takes up to 30 ms to commit.
-  leastThroughput: ({ batchRequests, batchIntervalMs, batchesInFlight }) =>
-    (1000 * batchRequests) / Math.max(batchIntervalMs, 30 / batchesInFlight),
-  // A replica asks for what it lacks with each status message, and needs dozens of them to fetch a state.
-  catchUpMs: ({ statusMs }) => 100 * statusMs,
-  mutants: PBFT_MUTANTS,
-  traceSpecification: pbftTraceSpecification,
-  ignores: ({ authentication }) => ({ faultyClients: authentication !== 'macs' && 'it needs --authentication macs' }),
-  steadiness({ authentication, faultyClients, viewChangeTimeoutMs }, nodes) {
-    // A request that the primary cannot authenticate makes the backups of a correct PBFT change the view.
-    if (faultyClients && authentication === 'macs') return undefined;
-    const { quorum, faulty } = quorumsOf(nodes);
-    // The primaries of up to f views in a row may be down. Each of these views doubles the timeout.
-    return {
-      quorum,
-      electionMs: viewChangeTimeoutMs * 2 ** (faulty - 1),
-      backsOff: true,
-      toleratedStallMs: viewChangeTimeoutMs / 2,
-    };
-  },
   traceCheckers: ({ nodes, inOrder, options: { authentication, checkpointInterval, logWindow, statusMs } }) => {
     const reader = new PbftReader(nodes);
     return [
@@ -141,5 +96,57 @@ export default defineSystem({
         reader,
       ),
     ];
+  },
+  promises: {
+    consistency: 'linearizable',
+    steadiness({ authentication, faultyClients, viewChangeTimeoutMs }, nodes) {
+      // A request that the primary cannot authenticate makes the backups of a correct PBFT change the view.
+      if (faultyClients && authentication === 'macs') return undefined;
+      const { quorum, faulty } = quorumsOf(nodes);
+      // The primaries of up to f views in a row may be down. Each of these views doubles the timeout.
+      return {
+        quorum,
+        electionMs: viewChangeTimeoutMs * 2 ** (faulty - 1),
+        backsOff: true,
+        toleratedStallMs: viewChangeTimeoutMs / 2,
+      };
+    },
+    // A replica asks for what it lacks with each status message, and needs dozens of them to fetch a state.
+    catchUpMs: ({ statusMs }) => 100 * statusMs,
+  },
+  limits: {
+    leastNodes: LEAST_NODES,
+    unfit({ viewChangeTimeoutMs, retryMs, statusMs, batchIntervalMs }, run) {
+      const { operationTimeoutMs } = run;
+      for (const [option, value] of Object.entries({ retryMs, statusMs })) {
+        if (value < 1) return { option, reason: 'must be at least 1 ms' };
+      }
+      const givenUp = `clients give up after ${operationTimeoutMs}ms (--operation-timeout)`;
+      if (retryMs >= operationTimeoutMs) {
+        return { option: 'retryMs', reason: `${givenUp}, before they ask any other replica than the primary` };
+      }
+      if (2 * batchIntervalMs >= operationTimeoutMs) {
+        return { option: 'batchIntervalMs', reason: `${givenUp}, and may wait for two batches` };
+      }
+      return electionTimeoutUnfit('viewChangeTimeoutMs', viewChangeTimeoutMs, run);
+    },
+    intolerable: () => [],
+    // A batch takes up to 30 ms to commit.
+    leastThroughput: ({ batchRequests, batchIntervalMs, batchesInFlight }) =>
+      (1000 * batchRequests) / Math.max(batchIntervalMs, 30 / batchesInFlight),
+    ignores: ({ authentication }) => ({ faultyClients: authentication !== 'macs' && 'it needs --authentication macs' }),
+  },
+  observation: {
+    words: {
+      leader: 'primary',
+      candidate: 'waiting',
+      candidateMeans: 'waiting for a view to begin',
+      follower: 'backup',
+      term: 'view',
+      change: 'view change',
+      progress: 'executed',
+    },
+    traceSpecification: pbftTraceSpecification,
+    mutants: PBFT_MUTANTS,
   },
 });

@@ -80,33 +80,8 @@ export default defineSystem({
       return createRaft({ id, nodes, random, options: { ...defaults, ...chosen, bugs: raftBugs(mutant) } });
     },
   },
-  mutants: RAFT_MUTANTS,
   client: (context) => new RaftClient(context),
   status: hostedStatus,
-  transferLeadership: hostedTransfer,
-  changeMembership: hostedMembership,
-  upgrades: {
-    options: ['messageVersion', 'reads', 'heartbeatMs', 'snapshotEntries', 'trailingEntries', 'mutant'],
-    otherVersion: ({ messageVersion }) => ({ messageVersion: messageVersion === 1 ? '2' : '1' }),
-  },
-  traceSpecification: raftTraceSpecification,
-  unfit({ electionTimeoutMs, heartbeatMs, reads, clockDriftBound }, run) {
-    if (heartbeatMs < 1) return { option: 'heartbeatMs', reason: 'a leader would do nothing but send heartbeats' };
-    const timeout = electionTimeoutUnfit('electionTimeoutMs', electionTimeoutMs, run);
-    if (timeout) return timeout;
-    const leaseMs = electionTimeoutMs / clockDriftBound;
-    if (reads !== 'lease' || leaseMs > heartbeatMs) return undefined;
-    const reason = `a lease of ${Math.round(leaseMs * 10) / 10} ms would end before the next heartbeat renews it`;
-    return { option: 'clockDriftBound', reason };
-  },
-  intolerable({ reads, clockDriftBound }) {
-    if (reads === 'follower') return 'any';
-    // The nemesis `clock` lets one clock run up to four times as fast as another.
-    return reads === 'lease' && clockDriftBound < 4 ? ['clock-rate'] : [];
-  },
-  // A roaming client may spend one operation after the other with a node that is paused.
-  steadiness: (chosen, nodes) => (chosen.roaming ? undefined : raftSteadiness(chosen, nodes)),
-  catchUpMs: ({ electionTimeoutMs }) => 20 * electionTimeoutMs,
   traceCheckers: ({
     nodes,
     inOrder,
@@ -121,5 +96,39 @@ export default defineSystem({
       raftSafety({ nodes, inOrder, stickToLeaderUs, steadyClocks, leases: reads === 'lease' }, reader),
       raftSteps({ nodes, preVote, stickToLeader: checkQuorum, leaseUs }, reader),
     ];
+  },
+  promises: {
+    consistency: 'linearizable',
+    // A roaming client may spend one operation after the other with a node that is paused.
+    steadiness: (chosen, nodes) => (chosen.roaming ? undefined : raftSteadiness(chosen, nodes)),
+    catchUpMs: ({ electionTimeoutMs }) => 20 * electionTimeoutMs,
+  },
+  limits: {
+    unfit({ electionTimeoutMs, heartbeatMs, reads, clockDriftBound }, run) {
+      if (heartbeatMs < 1) return { option: 'heartbeatMs', reason: 'a leader would do nothing but send heartbeats' };
+      const timeout = electionTimeoutUnfit('electionTimeoutMs', electionTimeoutMs, run);
+      if (timeout) return timeout;
+      const leaseMs = electionTimeoutMs / clockDriftBound;
+      if (reads !== 'lease' || leaseMs > heartbeatMs) return undefined;
+      const reason = `a lease of ${Math.round(leaseMs * 10) / 10} ms would end before the next heartbeat renews it`;
+      return { option: 'clockDriftBound', reason };
+    },
+    intolerable({ reads, clockDriftBound }) {
+      if (reads === 'follower') return 'any';
+      // The nemesis `clock` lets one clock run up to four times as fast as another.
+      return reads === 'lease' && clockDriftBound < 4 ? ['clock-rate'] : [];
+    },
+  },
+  administration: {
+    transferLeadership: hostedTransfer,
+    changeMembership: hostedMembership,
+    upgrades: {
+      options: ['messageVersion', 'reads', 'heartbeatMs', 'snapshotEntries', 'trailingEntries', 'mutant'],
+      otherVersion: ({ messageVersion }) => ({ messageVersion: messageVersion === 1 ? '2' : '1' }),
+    },
+  },
+  observation: {
+    traceSpecification: raftTraceSpecification,
+    mutants: RAFT_MUTANTS,
   },
 });

@@ -49,8 +49,6 @@ export default defineSystem({
   options: optionsSchema,
   offers: ['read', 'write', 'cas', 'add'],
   defaultNodes: 3,
-  ignores: ({ failover }) => ({ sentinel: failover !== 'sentinel' && `--failover is ${failover}` }),
-  words: { ...LEADER_WORDS, leader: 'master', follower: 'replica', term: 'epoch', change: 'failover' },
   node: {
     kind: 'container',
     image: { packages: ['redis-server', 'redis-sentinel'] },
@@ -94,4 +92,10 @@ export default defineSystem({
     return { up: true, role: 'follower', ...(master !== undefined && nodes.includes(master) && { leader: master }) };
   },
   traceCheckers: () => [],
+  limits: {
+    ignores: ({ failover }) => ({ sentinel: failover !== 'sentinel' && `--failover is ${failover}` }),
+  },
+  observation: {
+    words: { ...LEADER_WORDS, leader: 'master', follower: 'replica', term: 'epoch', change: 'failover' },
+  },
 });

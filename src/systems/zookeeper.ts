@@ -56,10 +56,8 @@ export default defineSystem({
   name: 'zookeeper',
   description: 'ZooKeeper from its Debian package.',
   options: z.object({ reads: reads.describe('local reads ask one server only and may be stale') }),
-  promises: (options) => (options.reads === 'local' ? 'eventual' : 'linearizable'),
   offers: ['read', 'write', 'cas'],
   defaultNodes: 3,
-  leastNodes: 2,
   node: {
     kind: 'container',
     image: { run: [INSTALL] },
@@ -97,4 +95,8 @@ export default defineSystem({
     return { up: true, ...(leader && { leader, role: leader === node ? 'leader' : 'follower' }) };
   },
   traceCheckers: () => [],
+  promises: (options) => (options.reads === 'local' ? 'eventual' : 'linearizable'),
+  limits: {
+    leastNodes: 2,
+  },
 });

@@ -1,0 +1,90 @@
+import { AssayError } from '../kernel/errors.js';
+import { nodeTraitsOf } from './node-traits.js';
+import type { OptionsSchema } from './options.js';
+import type { System, SystemDefinition } from './system.js';
+import type { Administration, Limits, Observation, Promises } from './system-groups.js';
+
+type GroupedField = keyof (Promises<never> & Limits<never> & Administration<never> & Observation<never>);
+
+const GROUP_OF: ReadonlyMap<string, string> = new Map(
+  Object.entries({
+    consistency: 'promises',
+    isolation: 'promises',
+    steadiness: 'promises',
+    catchUpMs: 'promises',
+    leastNodes: 'limits',
+    unfit: 'limits',
+    intolerable: 'limits',
+    leastThroughput: 'limits',
+    ignores: 'limits',
+    setUp: 'administration',
+    transferLeadership: 'administration',
+    changeMembership: 'administration',
+    returnsEmpty: 'administration',
+    upgrades: 'administration',
+    leaderless: 'observation',
+    reportedTerm: 'observation',
+    words: 'observation',
+    logSteps: 'observation',
+    dataFiles: 'observation',
+    traceSpecification: 'observation',
+    mutants: 'observation',
+  } satisfies Record<GroupedField, string>),
+);
+
+const GROUPS = [...new Set(GROUP_OF.values())];
+
+/**
+ * The system with the fields of its groups beside the others. One without groups is returned as it is. Adapters are loaded
+ * without a check of their types, and a field that Assay overlooked could change a verdict, so mistakes are refused here.
+ *
+ * @throws AssayError `plugin` for an unknown kind of node, a misspelt group, and a field that is misspelt, in another group or given twice
+ */
+export function flatSystem<Schema extends OptionsSchema>(definition: SystemDefinition<Schema>): System<Schema> {
+  const refuse = (problem: string, wayOut: string) =>
+    new AssayError('plugin', `the system ${definition.name} ${problem}`, wayOut);
+  nodeTraitsOf(definition);
+  const flat: Record<string, unknown> = { ...definition };
+  if (flat.promises === undefined && (flat.consistency === 'sequential' || flat.consistency === 'eventual')) {
+    throw refuse('has `consistency` outside `promises`', `Write: promises: { consistency: '${flat.consistency}' }`);
+  }
+  const groups = Object.entries(definition).filter(([name, value]) => isGroup(name, value));
+  for (const [group, fields] of groups) {
+    if (!GROUPS.includes(group)) throw refuse(`has a group \`${group}\``, `The groups are ${GROUPS.join(', ')}.`);
+    if (!isObject(fields)) throw refuse(`has \`${group}\`, but not as an object`, fieldsOf(group));
+    delete flat[group];
+    for (const [field, value] of Object.entries(fields)) {
+      const home = GROUP_OF.get(field);
+      if (home !== group) {
+        throw refuse(`has \`${field}\` in \`${group}\``, home ? `Move it to \`${home}\`.` : fieldsOf(group));
+      }
+      const name = field === 'consistency' ? 'promises' : field;
+      if (flat[name] !== undefined) {
+        const wayOut = 'Give it once. To replace a field of a system that you spread, write it outside the group.';
+        throw refuse(`has \`${field}\` both in \`${group}\` and outside it`, wayOut);
+      }
+      flat[name] = value;
+    }
+    // With a default, this group would silently replace the weaker promise of a system that the adapter spreads.
+    if (group === 'promises' && flat.promises === undefined) {
+      throw refuse('has `promises` without `consistency`', "Add it: 'linearizable', 'sequential' or 'eventual'.");
+    }
+  }
+  return (groups.length > 0 ? flat : definition) as System<Schema>;
+}
+
+/** Adapters may have fields of their own. Under another name, only an object of nothing but grouped fields is meant as a group. */
+function isGroup(name: string, value: unknown): boolean {
+  if (name === 'promises') return isObject(value);
+  if (GROUPS.includes(name)) return value !== undefined;
+  const fields = isObject(value) ? Object.keys(value) : [];
+  return fields.length > 0 && fields.every((field) => GROUP_OF.has(field));
+}
+
+function isObject(value: unknown): value is object {
+  return typeof value === 'object' && value !== null;
+}
+
+function fieldsOf(group: string): string {
+  return `Its fields are ${[...GROUP_OF.keys()].filter((field) => GROUP_OF.get(field) === group).join(', ')}.`;
+}
