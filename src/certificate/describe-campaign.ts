@@ -1,30 +1,17 @@
 import { count, grouped } from '../kernel/count.js';
+import { sumCounts } from '../report/campaign/sum-counts.js';
 import type { CampaignRecord } from '../store/campaign-record.js';
 import { caveatsOf } from '../verdict/marks.js';
 import { STATUS_ALONE } from '../verdict/status-alone.js';
+import { byVerdict, countOf, runsIn } from '../verdict/tally.js';
 import type { Certificate } from './schema.js';
 
 /** The parts of a certificate that follow from the campaign's record alone, so that they can be compared with it. */
-export type CampaignFacts = Pick<
-  Certificate,
-  | 'system'
-  | 'verdict'
-  | 'campaign'
-  | 'command'
-  | 'startedAt'
-  | 'totals'
-  | 'faults'
-  | 'coverage'
-  | 'usersPlugins'
-  | 'notTested'
->;
-
-export function factsOf(campaign: CampaignRecord): CampaignFacts {
-  const { runs, reach } = campaign;
-  const having = (verdict: string) => runs.filter((run) => run.verdict === verdict).length;
-  const total = (figure: (counts: CampaignRecord['runs'][number]['counts']) => number) =>
-    runs.reduce((sum, { counts }) => sum + figure(counts), 0);
-  const kinds = [...new Set(runs.flatMap(({ counts }) => Object.keys(counts.faults)))].sort();
+export function factsOf(campaign: CampaignRecord) {
+  const { runs, reach, tally } = campaign;
+  // The certificates of records without a tally count only the listed runs.
+  const counted = tally ?? runs.map((run) => countOf(run, 'required'));
+  const { operations, acknowledged, acknowledgedUnderFaults, faults } = sumCounts(runs);
   const never = reach?.classes.filter(({ times }) => times === 0).map(({ name }) => name) ?? [];
   return {
     system: campaign.system,
@@ -32,44 +19,36 @@ export function factsOf(campaign: CampaignRecord): CampaignFacts {
     campaign: campaign.id,
     command: campaign.command,
     startedAt: campaign.startedAt,
-    totals: {
-      runs: runs.length,
-      valid: having('valid'),
-      invalid: having('invalid'),
-      unknown: having('unknown'),
-      operations: total(({ ok, fail, info }) => ok + fail + info),
-      acknowledged: total(({ ok }) => ok),
-      acknowledgedUnderFaults: total(({ okDuringFaults }) => okDuringFaults),
-    },
-    faults: kinds.map((kind) => ({
-      kind,
-      injected: total(({ faults }) => faults[kind]?.injected ?? 0),
-      confirmed: total(({ faults }) => faults[kind]?.confirmed ?? 0),
-      acknowledged: total(({ faults }) => faults[kind]?.ok ?? 0),
-    })),
-    ...(reach && { coverage: { reached: reach.classes.length - never.length, of: reach.classes.length, never } }),
-    ...(campaign.usersPlugins && { usersPlugins: campaign.usersPlugins }),
+    totals: { runs: runsIn(counted), ...byVerdict(counted), operations, acknowledged, acknowledgedUnderFaults },
+    tally: tally?.map(({ verdict, role, runs, reason, checker }) => ({ verdict, role, runs, reason, checker })),
+    faults,
+    coverage: reach && { reached: reach.classes.length - never.length, of: reach.classes.length, never },
+    usersPlugins: campaign.usersPlugins,
     notTested: [...campaign.leftOut, ...(campaign.budget?.leftOut.map((title) => `${title}: no time`) ?? [])],
-  };
+  } satisfies Partial<Certificate>;
 }
 
 /** What was found, in words that promise no more than the runs show. */
 export function statementOf(campaign: CampaignRecord): string {
-  const { system, verdict, totals, faults } = factsOf(campaign);
-  const confirmed = faults.reduce((sum, fault) => sum + fault.confirmed, 0);
-  const scope =
-    `${count(totals.runs, 'run')} of ${system} on ${campaign.backends.join(' and ')}, with ` +
-    `${count(totals.operations, 'operation')} and ${count(confirmed, 'confirmed fault')}`;
-  if (verdict === 'valid') return `No violation in ${scope}.`;
-  if (verdict === 'invalid') return `Violations in ${grouped(totals.invalid)} of ${scope}.`;
-  return `No violation in ${scope}, but this is too little evidence.`;
+  const { system, verdict, totals } = factsOf(campaign);
+  const { runs, backends } = campaign;
+  const { operations, confirmed } = sumCounts(runs);
+  const scope = `${count(totals.runs, 'run')} of ${system} on ${backends.join(' and ')}`;
+  const inconclusive = totals.unknown > 0 ? ` (${grouped(totals.unknown)} inconclusive)` : '';
+  const where = runs.length < totals.runs ? ` in the ${count(runs.length, 'listed run')}` : '';
+  const tested = `${scope}${inconclusive}, with ${count(operations, 'operation')} and ${count(confirmed, 'confirmed fault')}${where}`;
+  if (verdict === 'valid') return `No violation in ${tested}.`;
+  if (verdict === 'invalid') return `Violations in ${grouped(totals.invalid)} of ${tested}.`;
+  return `No violation in ${tested}, but this is too little evidence.`;
 }
 
-/** What weakens the verdict: violations that only the nodes' status shows, warnings, and checks that judged nothing. */
+/** What weakens the verdict: violations that only the nodes' status shows or that did not repeat, warnings, and checks that judged nothing. */
 export function caveatsOfCampaign({ runs }: Pick<CampaignRecord, 'runs'>): string[] {
   const byStatus = runs.filter(({ headline }) => headline.includes(STATUS_ALONE)).length;
+  const once = runs.filter(({ reproduced }) => reproduced === false).length;
   return [
     ...(byStatus > 0 ? [`Violations in ${count(byStatus, 'run')}: ${STATUS_ALONE}`] : []),
+    ...(once > 0 ? [`In ${count(once, 'run')}, the violation did not occur again with the same seed.`] : []),
     ...caveatsOf(runs).map(({ caveat, checker, share, summary }) =>
       caveat === 'warning'
         ? `Warning of ${checker} ${share}. The first: ${summary}`

@@ -1,6 +1,7 @@
 import type { KeyObject } from 'node:crypto';
 import { existsSync } from 'node:fs';
 import { join } from 'node:path';
+import { isCertification } from '../report/campaign/kind.js';
 import { CAMPAIGN_FILES, type CampaignRecord } from '../store/campaign-record.js';
 import { REPORT_FILE, RUN_RECORD_FILE, RunFolder } from '../store/results.js';
 import { CERTIFICATE_PAGES, hashPages } from './certificate-pages.js';
@@ -9,9 +10,14 @@ import { filesIn, hashFiles } from './run-files.js';
 import { CERTIFICATE_FILES, type Certificate, type CertificateContent, type CertifiedFolder } from './schema.js';
 import { certificateText, seal } from './seal.js';
 
+/** Whether the campaign gets a certificate when it ends. */
+export function isCertifiable(campaign: CampaignRecord): boolean {
+  return isCertification(campaign) && campaign.shard === undefined;
+}
+
 /**
- * Writes the certificate of a finished campaign into its folder: as JSON, HTML and text. An unfinished campaign or a
- * shard gets none, and loses one that it had.
+ * Writes the certificate of a finished certification into its folder: as JSON, HTML and text. Any other
+ * campaign gets none, and loses one that it had.
  *
  * @param results folder that holds the runs
  * @param privateKey Ed25519 key that signs it; without one, the certificate is not signed
@@ -22,13 +28,13 @@ export async function issueCertificate(
   results: string,
   privateKey?: KeyObject,
 ): Promise<Certificate | undefined> {
-  if (!campaign.finished || campaign.shard !== undefined || campaign.runs.length === 0) {
+  if (!campaign.finished || !isCertifiable(campaign) || campaign.runs.length === 0) {
     for (const file of Object.values(CERTIFICATE_FILES)) folder.remove(file);
     return undefined;
   }
   const versions = new Map<string, Set<string>>();
   const runs: Certificate['runs'] = [];
-  for (const { runId, title, seed, verdict } of campaign.runs) {
+  for (const { runId, title, seed, verdict, reproduced } of campaign.runs) {
     const run = new RunFolder(join(results, runId));
     // The shards of a merged campaign may have been kept without the folders of their runs.
     const record = existsSync(run.file(RUN_RECORD_FILE)) ? await run.readRecord() : undefined;
@@ -40,7 +46,8 @@ export async function issueCertificate(
       title,
       seed,
       verdict,
-      ...(record?.streamHash !== undefined && { events: record.streamHash }),
+      reproduced,
+      events: record?.streamHash,
       ...(await hashRun(run.path)),
     });
   }
@@ -72,5 +79,5 @@ export async function issueCertificate(
 async function hashRun(folder: string): Promise<Omit<CertifiedFolder, 'id'>> {
   const paths = filesIn(folder).filter((path) => !path.endsWith('.tmp'));
   const { [REPORT_FILE]: report, ...files } = await hashFiles(folder, paths);
-  return { files, ...(report !== undefined && { report }) };
+  return { files, report };
 }

@@ -1,10 +1,6 @@
-import { createHash, createPrivateKey, createPublicKey, type KeyObject } from 'node:crypto';
+import { createHash, createPrivateKey, createPublicKey, type JsonWebKeyInput, type KeyObject } from 'node:crypto';
 import { readFileSync } from 'node:fs';
 import { AssayError, messageOf } from '../kernel/errors.js';
-
-/** DER of an Ed25519 key up to its last 32 bytes: RFC 8410, sections 4 and 7. */
-const PUBLIC_PREFIX = Buffer.from('302a300506032b6570032100', 'hex');
-const PRIVATE_PREFIX = Buffer.from('302e020100300506032b657004220420', 'hex');
 
 const KEY_TYPE = 'ssh-ed25519';
 
@@ -45,7 +41,7 @@ export function parsePublicLine(line: string): KeyObject {
   const [, base64 = ''] = /^\s*ssh-ed25519 ([A-Za-z0-9+/]{68})(?:\s|$)/.exec(line) ?? [];
   const reader = new WireReader(Buffer.from(base64, 'base64'));
   if (reader.next().toString() !== KEY_TYPE) throw new Error('it is not an Ed25519 key');
-  return publicKeyOf(reader.next());
+  return createPublicKey(asJwk({ x: reader.next() }));
 }
 
 /** `SHA256:…`, as `ssh-keygen -l` prints it. */
@@ -82,8 +78,10 @@ function parsed(file: string, kind: 'private' | 'public', parse: () => KeyObject
   }
 }
 
-function publicKeyOf(bytes: Buffer): KeyObject {
-  return createPublicKey({ key: Buffer.concat([PUBLIC_PREFIX, bytes]), format: 'der', type: 'spki' });
+/** An Ed25519 key from its public part `x` and its private part `d`: RFC 8037, section 2. */
+function asJwk({ x, d }: { readonly x: Buffer; readonly d?: Buffer }): JsonWebKeyInput {
+  const parts = { x: x.toString('base64url'), ...(d && { d: d.toString('base64url') }) };
+  return { format: 'jwk', key: { kty: 'OKP', crv: 'Ed25519', ...parts } };
 }
 
 /** The format is described in OpenSSH's PROTOCOL.key. */
@@ -100,21 +98,13 @@ function openSshPrivateKey(bytes: Buffer): KeyObject {
   secret.skip(8); // two equal numbers, which show whether the decryption succeeded
   const type = secret.next().toString();
   if (type !== KEY_TYPE) throw new Error(`it is a key for ${type}`);
-  secret.next(); // the public key again
-  const seed = secret.next().subarray(0, 32);
-  return createPrivateKey({ key: Buffer.concat([PRIVATE_PREFIX, seed]), format: 'der', type: 'pkcs8' });
+  return createPrivateKey(asJwk({ x: secret.next(), d: secret.next().subarray(0, 32) }));
 }
 
 /** The public key in the format of the SSH protocol: RFC 8709, section 4. */
 function wireFormat(key: KeyObject): Buffer {
-  const bytes = createPublicKey(key.type === 'private' ? key.export({ format: 'pem', type: 'pkcs8' }) : publicPem(key))
-    .export({ format: 'der', type: 'spki' })
-    .subarray(PUBLIC_PREFIX.length);
+  const bytes = Buffer.from(key.export({ format: 'jwk' }).x ?? '', 'base64url');
   return Buffer.concat([Buffer.from(KEY_TYPE), bytes].flatMap((part) => [lengthOf(part), part]));
-}
-
-function publicPem(key: KeyObject): string | Buffer {
-  return key.export({ format: 'pem', type: 'spki' });
 }
 
 function lengthOf(part: Buffer): Buffer {

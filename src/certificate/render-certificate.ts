@@ -1,4 +1,5 @@
 import { count, grouped } from '../kernel/count.js';
+import { describeUnknownRuns, effectOf, unknownRows } from '../report/campaign/unknown-runs.js';
 import { html, type Markup } from '../report/page/markup.js';
 import { renderPage } from '../report/page/shell.js';
 import { VERDICT_WORDS, verdictBadge, verdictSign } from '../report/page/verdict-badge.js';
@@ -10,7 +11,8 @@ import type { Certificate } from './schema.js';
 /** The certificate for a mail or a terminal. */
 export function renderCertificateText(certificate: Certificate): string {
   const { caveats = [], faults, notTested, runs } = certificate;
-  const width = Math.max(...rowsOf(certificate).map(([name]) => name.length));
+  const rows = rowsOf(certificate);
+  const width = Math.max(...rows.map(([name]) => name.length));
   return [
     `CERTIFICATE: ${VERDICT_WORDS[certificate.verdict].toUpperCase()}`,
     '',
@@ -18,13 +20,13 @@ export function renderCertificateText(certificate: Certificate): string {
     certificate.meaning,
     ...caveats,
     '',
-    ...rowsOf(certificate).map(([name, value]) => `${name.padEnd(width)}  ${value}`),
+    ...rows.map(([name, value]) => `${name.padEnd(width)}  ${value}`),
     '',
     'Faults',
     ...faults.map((fault) => `  ${describeFault(fault)}`),
     ...(notTested.length > 0 ? ['', 'Not tested', ...notTested.map((reason) => `  ${reason}`)] : []),
     '',
-    'Runs',
+    runsHeading(certificate),
     ...runs.map(({ verdict, title, seed }) => `  ${verdict.padEnd(7)}  ${title}, seed ${seed}`),
     '',
     howToVerify(certificate),
@@ -55,7 +57,7 @@ export function renderCertificateHtml(certificate: Certificate): string {
       ]),
     )}</section>
 ${notTested.length === 0 ? undefined : html`<section id="left-out"><h2>Not tested</h2><ul>${notTested.map((reason) => html`<li>${reason}</li>`)}</ul></section>`}
-<section id="runs"><h2>Runs</h2><table class="stack"><thead><tr><th scope="col">Verdict</th><th scope="col">Run</th><th scope="col" class="number">Seed</th></tr></thead><tbody>${runs.map(
+<section id="runs"><h2>${runsHeading(certificate)}</h2><table class="stack"><thead><tr><th scope="col">Verdict</th><th scope="col">Run</th><th scope="col" class="number">Seed</th></tr></thead><tbody>${runs.map(
       (run) =>
         html`<tr><td class="nowrap">${verdictBadge(run.verdict)}</td><th scope="row">${run.title}</th><td class="number" data-label="seed">${run.seed}</td></tr>`,
     )}</tbody></table></section>
@@ -76,30 +78,37 @@ export function signerOf({ signature }: Certificate): string {
   return signature ? fingerprint(parsePublicLine(signature.publicKey)) : 'nobody';
 }
 
-function rowsOf(certificate: Certificate): [name: string, value: string][] {
-  const { totals, coverage, versions, usersPlugins } = certificate;
-  return [
+type Row = [name: string, value: string];
+
+function rowsOf(certificate: Certificate): Row[] {
+  const { totals, tally, coverage, versions, usersPlugins } = certificate;
+  const verdicts = `${grouped(totals.valid)} valid, ${grouped(totals.invalid)} invalid, ${grouped(totals.unknown)} unknown`;
+  const never = coverage?.never.length ? `; never: ${coverage.never.join(', ')}` : '';
+  const rows: [name: string, value: string | undefined][] = [
     ['Campaign', certificate.campaign],
     ['Started', certificate.startedAt],
-    ['Runs', `${grouped(totals.valid)} valid, ${grouped(totals.invalid)} invalid, ${grouped(totals.unknown)} unknown`],
+    ['Runs', verdicts],
+    ...unknownRows(tally ?? []).map((row): Row => ['Unknown', `${describeUnknownRuns(row)}: ${effectOf(row)}`]),
     [
       'Operations',
       `${grouped(totals.operations)}, of which ${grouped(totals.acknowledged)} were acknowledged, ${grouped(totals.acknowledgedUnderFaults)} under faults`,
     ],
-    ...(coverage
-      ? [
-          [
-            'Coverage',
-            `${grouped(coverage.reached)} of ${grouped(coverage.of)} actions, outcomes and states${coverage.never.length > 0 ? `; never: ${coverage.never.join(', ')}` : ''}`,
-          ] satisfies [string, string],
-        ]
-      : []),
-    ...(usersPlugins ? [['Plugins', describePlugins(usersPlugins)] satisfies [string, string]] : []),
-    ...Object.entries(versions).map(([fact, values]): [string, string] => [fact, values.join('; ')]),
+    [
+      'Coverage',
+      coverage && `${grouped(coverage.reached)} of ${grouped(coverage.of)} actions, outcomes and states${never}`,
+    ],
+    ['Plugins', usersPlugins && describePlugins(usersPlugins)],
+    ...Object.entries(versions).map(([fact, values]): Row => [fact, values.join('; ')]),
     ['Repeat', certificate.command],
     ['Digest', certificate.digest],
     ['Signed by', signerOf(certificate)],
   ];
+  return rows.filter((row): row is Row => row[1] !== undefined);
+}
+
+/** "Runs", or what else the list of runs is if it does not have all of them. */
+function runsHeading({ runs, totals }: Certificate): string {
+  return runs.length < totals.runs ? 'Listed runs, without repeated ones and varied ones that found nothing' : 'Runs';
 }
 
 function describeFault({ kind, injected, confirmed, acknowledged }: Certificate['faults'][number]): string {

@@ -1,4 +1,5 @@
 import { z } from 'zod';
+import { REASONS } from '../store/campaign-record.js';
 import { usersPluginsSchema } from '../store/users-plugins.js';
 
 /** The files of a certificate, in the campaign's folder. */
@@ -33,7 +34,7 @@ export const certificateSchema = z
       .array(z.string())
       .optional()
       .describe(
-        "What weakens the verdict: violations that only the nodes' status shows, warnings, and checks that judged nothing.",
+        "What weakens the verdict: violations that only the nodes' status shows or that did not repeat, warnings, and checks that judged nothing.",
       ),
     campaign: z.string().describe("Name of the campaign's folder."),
     command: z.string().describe('The command that repeats the campaign, with all options and the seed.'),
@@ -42,17 +43,37 @@ export const certificateSchema = z
       .record(z.string(), z.array(z.string()))
       .describe('Versions of Assay, Node and the machine; in Docker also of the engine and the image.'),
     totals: z.object({
-      runs: countSchema,
-      valid: countSchema,
-      invalid: countSchema,
-      unknown: countSchema,
-      operations: countSchema,
-      acknowledged: countSchema,
-      acknowledgedUnderFaults: countSchema,
+      runs: countSchema.describe(
+        'Every run that was made: those in `runs`, those in `replaced`, and short varied runs that left no folder. Without `tally`, only those in `runs`.',
+      ),
+      valid: countSchema.describe('Of these, the valid ones.'),
+      invalid: countSchema.describe('Those with a violation.'),
+      unknown: countSchema.describe('The inconclusive ones. A valid campaign may have some: `tally` says why.'),
+      operations: countSchema.describe('Operations of the runs in `runs`, whatever their outcome.'),
+      acknowledged: countSchema.describe('Of these, the ones that succeeded.'),
+      acknowledgedUnderFaults: countSchema.describe('Those that succeeded while a fault was in force.'),
     }),
+    tally: z
+      .array(
+        z.object({
+          verdict: verdictSchema,
+          role: z
+            .enum(['required', 'drawn', 'replaced'])
+            .describe(
+              '`required`: the campaign is valid only if these runs are. `drawn`: a random sample, whose runs may be unknown unless the harness failed. `replaced`: each was repeated.',
+            ),
+          runs: countSchema,
+          reason: z.enum(REASONS).optional().describe('Why the runs are unknown.'),
+          checker: z.string().optional().describe('The checker that said so.'),
+        }),
+      )
+      .optional()
+      .describe('Every run that was made, by verdict and reason. Absent in certificates of older versions.'),
     faults: z
       .array(z.object({ kind: z.string(), injected: countSchema, confirmed: countSchema, acknowledged: countSchema }))
-      .describe('For each kind: how many were injected, how many had a measured effect, and operations under them.'),
+      .describe(
+        'For each kind, in the runs in `runs`: how many were injected, how many had a measured effect, and operations under them.',
+      ),
     coverage: z
       .object({ reached: countSchema, of: countSchema, never: z.array(z.string()) })
       .optional()
@@ -61,17 +82,23 @@ export const certificateSchema = z
       "The systems, workloads and nemeses that took part and are not Assay's own.",
     ),
     notTested: z.array(z.string()),
-    runs: z.array(
-      runFolderSchema.extend({
-        title: z.string(),
-        seed: countSchema,
-        verdict: verdictSchema,
-        events: sha256Schema
-          .optional()
-          .describe('SHA-256 of all events of a simulated run, which a replay gives again.'),
-      }),
-    ),
-    replaced: z.array(runFolderSchema).optional().describe('Runs that tested too little and were repeated.'),
+    runs: z
+      .array(
+        runFolderSchema.extend({
+          title: z.string(),
+          seed: countSchema,
+          verdict: verdictSchema,
+          reproduced: z
+            .boolean()
+            .optional()
+            .describe('Whether the violation occurred again with the same seed. Absent if that was not tried.'),
+          events: sha256Schema
+            .optional()
+            .describe('SHA-256 of all events of a simulated run, which a replay gives again.'),
+        }),
+      )
+      .describe('The runs that have folders, but those that were repeated.'),
+    replaced: z.array(runFolderSchema).optional().describe('Inconclusive runs that were repeated.'),
     files: filesSchema.describe("SHA-256 of the campaign's own files."),
     pages: filesSchema
       .optional()

@@ -4,7 +4,7 @@ import type { Verdict } from '../contracts/checker.js';
 import { count, enumerated } from '../kernel/count.js';
 import { messageOf } from '../kernel/errors.js';
 import { isRenderedFrom } from '../report/rendered-from.js';
-import { CAMPAIGN_FILES } from '../store/campaign-record.js';
+import { CAMPAIGN_FILES, type CampaignRecord } from '../store/campaign-record.js';
 import { readCampaign } from '../store/open-campaign.js';
 import { REPORT_FILE } from '../store/results.js';
 import { CERTIFICATE_PAGES, comparePage } from './certificate-pages.js';
@@ -159,7 +159,7 @@ function unchanged(names: readonly string[]): string {
 
 /** Compares the certificate with the campaign's record, value by value. */
 function compareWithRecord(certificate: Certificate, folder: string, { changes }: Remarks): void {
-  let campaign: ReturnType<typeof readCampaign>;
+  let campaign: CampaignRecord;
   try {
     campaign = readCampaign(join(folder, CAMPAIGN_FILES.json));
   } catch (error) {

@@ -1,13 +1,13 @@
 import { join } from 'node:path';
-import { type Catalogue, namesOf, traitsOf } from '../catalogue/catalogue.js';
-import { catalogueForRun, storedOptions } from '../catalogue/namesakes.js';
-import { isUsers, PLUGIN_KINDS, SINGULAR } from '../catalogue/plugin-files.js';
+import { type Catalogue, traitsOf } from '../catalogue/catalogue.js';
+import { catalogueForRun, storedOptions, usersPluginsOf } from '../catalogue/namesakes.js';
 import { count, enumerated, grouped } from '../kernel/count.js';
 import { AssayError } from '../kernel/errors.js';
 import { checkFile } from '../recordings/check-history.js';
 import { executeRun } from '../run/execute-run.js';
 import { HISTORY_FILE, RunFolder, TRACE_FILE } from '../store/results.js';
 import type { RunRecord } from '../store/run-record.js';
+import type { UsersPlugin } from '../store/users-plugins.js';
 import type { Remarks } from './remarks.js';
 import type { CertifiedRun } from './schema.js';
 
@@ -18,9 +18,6 @@ export interface JudgingOptions {
   readonly budgetMs: number;
   readonly onProgress?: (text: string) => void;
 }
-
-/** How judging or repeating one run ended. `other`: a remark of its own says how. */
-type Outcome = 'same' | 'other';
 
 /**
  * Judges the stored histories of these runs again, and with `repeats` also repeats the simulated ones.
@@ -34,8 +31,8 @@ export async function checkVerdicts(
   remarks: Remarks,
 ): Promise<string[]> {
   const { catalogue, signal, onProgress, repeats } = options;
-  const judged: Outcome[] = [];
-  const repeated: Outcome[] = [];
+  const same = { judged: 0, repeated: 0 };
+  let repeated = 0;
   const withoutPlugins: CertifiedRun[] = [];
   const lacking = new Set<string>();
   let withoutTrace = 0;
@@ -61,21 +58,22 @@ export async function checkVerdicts(
       if (lacksTrace(run, record) && !isRepeated) withoutTrace++;
       // An unknown verdict has reasons that the history does not show, such as a failure of the harness.
       if (run.verdict === 'unknown') inconclusive++;
-      else judged.push(await judgeAgain(run, record, folder, options, remarks));
-      if (isRepeated) repeated.push(await repeat(run, record, options, remarks));
+      else if (await hasSameVerdict(run, record, folder, options, remarks)) same.judged++;
+      if (!isRepeated) continue;
+      repeated++;
+      if (await hasSameEvents(run, record, options, remarks)) same.repeated++;
     } catch (error) {
       if (!(error instanceof AssayError) || signal.aborted) throw error;
       remarks.unchecked.push(`${run.id} cannot be judged again: ${error.message}.`);
     }
   }
 
-  const same = (outcomes: readonly Outcome[]) => outcomes.filter((outcome) => outcome === 'same').length;
-  if (same(judged) > 0) {
-    remarks.proved.push(`${count(same(judged), 'history', 'histories')} judged again, with the same verdicts.`);
+  if (same.judged > 0) {
+    remarks.proved.push(`${count(same.judged, 'history', 'histories')} judged again, with the same verdicts.`);
   }
-  if (same(repeated) > 0) {
+  if (same.repeated > 0) {
     remarks.proved.push(
-      `${grouped(same(repeated))} of ${count(repeated.length, 'simulated run')} repeated, with the same events and verdicts.`,
+      `${grouped(same.repeated)} of ${count(repeated, 'simulated run')} repeated, with the same events and verdicts.`,
     );
   }
   // Whoever asks for a replay must not take its absence for a pass.
@@ -93,20 +91,13 @@ export async function checkVerdicts(
   return withoutPlugins.map(({ id }) => id);
 }
 
-/** "the system tiny-store": the plugins of a run that the catalogue lacks, or of which it has only a built-in namesake. */
+/** "the system tiny-store": the user's plugins that a run needs and the catalogue lacks. */
 function absentPlugins(record: RunRecord, catalogue: Catalogue, isRepeated: boolean): string[] {
-  const { usersPlugins = [], ...options } = storedOptions(record);
+  const named = ({ kind, name }: UsersPlugin) => `the ${kind} ${name}`;
+  const present = usersPluginsOf(catalogue).map(named);
   // Only a repetition needs the nemeses.
-  return PLUGIN_KINDS.filter((kind) => isRepeated || kind !== 'nemeses').flatMap((kind) => {
-    const isAbsent = (name: string): boolean => {
-      const plugin = catalogue[kind].get(name);
-      if (plugin === undefined) return true;
-      return !isUsers(plugin) && usersPlugins.some((used) => used.kind === SINGULAR[kind] && used.name === name);
-    };
-    return namesOf(options)
-      [kind].filter(isAbsent)
-      .map((name) => `the ${SINGULAR[kind]} ${name}`);
-  });
+  const needed = (storedOptions(record).usersPlugins ?? []).filter(({ kind }) => isRepeated || kind !== 'nemesis');
+  return needed.map(named).filter((plugin) => !present.includes(plugin));
 }
 
 /** The most runs that a sentence names. */
@@ -125,34 +116,34 @@ function lacksTrace({ files }: CertifiedRun, { counts }: RunRecord): boolean {
   return counts.traceEvents > 0 && !Object.keys(files).some((name) => name.startsWith(TRACE_FILE));
 }
 
-async function judgeAgain(
+async function hasSameVerdict(
   run: CertifiedRun,
   record: RunRecord,
   folder: RunFolder,
   { catalogue, budgetMs }: JudgingOptions,
   { changes, unchecked }: Remarks,
-): Promise<Outcome> {
+): Promise<boolean> {
   const history = Object.keys(run.files).find((name) => name.startsWith(HISTORY_FILE)) ?? HISTORY_FILE;
   const { verdict } = await checkFile(folder.file(history), { catalogue, budgetMs });
-  if (verdict === run.verdict) return 'same';
+  if (verdict === run.verdict) return true;
   if (verdict === 'unknown' || (lacksTrace(run, record) && verdict === 'valid')) {
     unchecked.push(`${run.id} was ${run.verdict}. Judged again, its history gives no verdict.`);
   } else changes.push(`${run.id} was certified as ${run.verdict}, but its history is ${verdict}.`);
-  return 'other';
+  return false;
 }
 
 /** If Assay and the plugins are the same, so is every event, and with it the deleted trace. */
-async function repeat(
+async function hasSameEvents(
   { id, verdict, events }: CertifiedRun,
   record: RunRecord,
   { catalogue: all, signal }: JudgingOptions,
   { unchecked }: Remarks,
-): Promise<Outcome> {
+): Promise<boolean> {
   const catalogue = await catalogueForRun(record, all);
   const again = await executeRun(record.options, { catalogue, signal, hashed: true, onProgress: () => {} });
-  if (again.streamHash === events && again.verdict === verdict) return 'same';
+  if (again.streamHash === events && again.verdict === verdict) return true;
   unchecked.push(
     `${id} gave other events when it was repeated. Either it was changed, or this is another version of Assay, Node or a plugin.`,
   );
-  return 'other';
+  return false;
 }

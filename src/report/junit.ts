@@ -1,26 +1,17 @@
 import { count } from '../kernel/count.js';
-import type { CampaignRecord } from '../store/campaign-record.js';
+import type { CampaignRecord, CampaignRun, Count, FoundFailure } from '../store/campaign-record.js';
 import type { RunRecord } from '../store/run-record.js';
+import { nameOf } from '../verdict/failure.js';
+import { leavesOpen } from '../verdict/judge.js';
 import { type Mark, markOf } from '../verdict/marks.js';
 import { restsOnStatusAlone, STATUS_ALONE } from '../verdict/status-alone.js';
+import { byReason, byVerdict, describeTally, runsIn, tallyOf } from '../verdict/tally.js';
+import { isCertification, kindOf } from './campaign/kind.js';
+import { describeReason, describeUnknownRuns, effectOf, unknownRows } from './campaign/unknown-runs.js';
+import { describeReproduced } from './describe-reproduced.js';
 import { describeBehaviour, describePeriod } from './describe-traitors.js';
+import { type Case, junitXml, type Suite } from './junit-xml.js';
 import { type RareOptions, testNameOf } from './test-name.js';
-
-interface Suite {
-  readonly name: string;
-  readonly timestamp: string;
-  readonly wallMs: number;
-  readonly cases: readonly Case[];
-  readonly properties?: readonly (readonly [name: string, value: string])[];
-}
-
-interface Case {
-  readonly name: string;
-  readonly className: string;
-  readonly verdict: Mark;
-  readonly message: string;
-  readonly details: string;
-}
 
 /**
  * One run as JUnit XML, with a test case for each checker. An invalid check is a failure. An unknown check is an error,
@@ -40,7 +31,7 @@ export function runJunit(run: RunRecord, usual: Partial<RareOptions> = {}): stri
       className,
       verdict: markOf(check),
       message: check.summary,
-      details: [...stories, ...basis, `run: ${run.id}`, `replay: ${run.replay}`].join('\n'),
+      details: [...stories, ...basis, ...describeReproduced(run), `run: ${run.id}`, `replay: ${run.replay}`].join('\n'),
     };
   });
   const explained = cases.some(({ verdict }) => verdict === run.verdict);
@@ -57,42 +48,65 @@ export function runJunit(run: RunRecord, usual: Partial<RareOptions> = {}): stri
         `${describeBehaviour(period)} ${describePeriod(period)}, ${count(period.misdeeds, 'misdeed')}`,
       ] as const,
   );
-  return document([{ name: test, timestamp: run.startedAt, wallMs: run.wallMs, cases, properties }]);
+  return junitXml([{ name: test, timestamp: run.startedAt, wallMs: run.wallMs, cases, properties }]);
 }
 
-/** A campaign as JUnit XML, with a suite for each run and a test case for each checker; see {@link runJunit}. */
+/**
+ * A campaign of any kind as JUnit XML: a suite for each listed run (see {@link runJunit}), and one for the campaign as a whole. It
+ * has a failure or an error exactly if the verdict is not valid. Unknown runs that the campaign tolerates are skipped.
+ */
 export function campaignJunit(campaign: CampaignRecord): string {
-  const suites = campaign.runs.map((run): Suite => {
-    const className = `assay.${campaign.system}.${run.backend}`;
-    const details = `run: ${run.runId}\nreplay: ${run.replay}`;
-    const basis = run.headline.includes(STATUS_ALONE) ? [STATUS_ALONE] : [];
-    const cases = run.checks.map(
-      (check): Case => ({
-        name: `${run.title}: ${check.checker}`,
-        className,
-        verdict: markOf(check),
-        message: check.summary,
-        details: [...(check.story ?? []).map(indented), ...basis, details].join('\n'),
-      }),
-    );
-    if (run.verdict !== 'valid' && !cases.some(({ verdict }) => verdict === run.verdict)) {
-      cases.push({ name: `${run.title}: run`, className, verdict: run.verdict, message: run.headline, details });
-    }
-    return { name: run.title, timestamp: campaign.startedAt, wallMs: run.wallMs, cases };
-  });
-  const own = ownCases(campaign);
-  if (own.length > 0) {
-    const { startedAt: timestamp, wallMs, reach } = campaign;
-    const properties = (reach?.classes ?? []).map(
-      ({ kind, name, times, runs }) =>
-        [
-          `${kind}: ${name}`,
-          `${times} ${times === 1 ? 'time' : 'times'} in ${runs} ${runs === 1 ? 'run' : 'runs'}`,
-        ] as const,
-    );
-    suites.push({ name: 'campaign', timestamp, wallMs, cases: own, properties });
+  const { startedAt: timestamp, wallMs, verdict, system, command } = campaign;
+  const tally = tallyOf(campaign);
+  const tolerated = new Set(tally.flatMap((row) => (leavesOpen(row) ? [] : (row.runIds ?? []))));
+  const suites = campaign.runs.map(
+    (run): Suite => ({
+      name: run.title,
+      timestamp,
+      wallMs: run.wallMs,
+      cases: runCases(run, system, tolerated.has(run.runId)),
+    }),
+  );
+  const listed = new Set(campaign.runs.map(({ runId }) => runId));
+  const hasSuites = ({ runs, runIds = [] }: Count) => runIds.filter((id) => listed.has(id)).length === runs;
+  const own = [
+    ...(campaign.failures ?? []).map(failureCase),
+    ...unknownRows(tally)
+      .filter((row) => !hasSuites(row))
+      .map(unknownCase),
+    ...conclusionCases(campaign),
+  ];
+  const cases = [...suites.flatMap((suite) => suite.cases), ...own];
+  if (verdict !== 'valid' && !cases.some((each) => each.verdict === verdict)) {
+    own.push({ name: 'the verdict is valid', verdict, message: describeTally(tally), details: `replay: ${command}` });
   }
-  return document(suites);
+  const properties = propertiesOf(campaign);
+  if (own.length + properties.length > 0) {
+    const cases = own.map((each) => ({ ...each, className: `assay.${system}` }));
+    suites.push({ name: 'campaign', timestamp, wallMs, cases, properties });
+  }
+  return junitXml(suites);
+}
+
+function runCases(run: CampaignRun, system: string, isTolerated: boolean): Case[] {
+  const className = `assay.${system}.${run.backend}`;
+  const basis = run.headline.includes(STATUS_ALONE) ? [STATUS_ALONE] : [];
+  const caseOf = (name: string, mark: Mark, message: string, story: readonly string[] = []): Case => ({
+    name: `${run.title}: ${name}`,
+    className,
+    verdict: isTolerated && (mark === 'unknown' || mark === 'invalid') ? 'not-judged' : mark,
+    message,
+    details: [
+      ...story.map(indented),
+      ...basis,
+      ...describeReproduced(run),
+      `run: ${run.runId}`,
+      `replay: ${run.replay}`,
+    ].join('\n'),
+  });
+  const cases = run.checks.map((check) => caseOf(check.checker, markOf(check), check.summary, check.story));
+  const isExplained = run.verdict === 'valid' || run.checks.some(({ verdict }) => verdict === run.verdict);
+  return isExplained ? cases : [...cases, caseOf('run', run.verdict, run.headline)];
 }
 
 /** A step of a story, indented. A server's log that the step quotes is indented further. */
@@ -100,80 +114,74 @@ function indented(step: string): string {
   return `  ${step.replaceAll('\n', '\n    ')}`;
 }
 
-/** Test cases of the campaign as a whole. */
-function ownCases({ finished, progress, runs, evidence, reach, system, command }: CampaignRecord): Case[] {
-  const className = `assay.${system}`;
-  const details = `replay: ${command}`;
-  if (!finished || runs.length === 0) {
-    const made = progress ? `${progress.done} of ${progress.of}` : runs.length;
-    const message = `the campaign ended after ${made} runs`;
-    return [{ name: 'every run of the campaign was made', className, verdict: 'unknown', message, details }];
-  }
-  if (evidence === undefined) return [];
-  const { summary: message, wayOut } = evidence;
-  // Only traces show what the runs reached.
-  const verdict = evidence.verdict === 'valid' && reach === undefined ? 'not-judged' : evidence.verdict;
-  const more = wayOut === undefined ? details : `${wayOut}\n${details}`;
-  return [{ name: 'the runs reached what the profile requires', className, verdict, message, details: more }];
-}
+/** A test case of the campaign as a whole. Its name has no figures, so that CI can follow it from night to night. */
+type OwnCase = Omit<Case, 'className'>;
 
-function document(suites: readonly Suite[]): string {
-  const all = suites.flatMap(({ cases }) => cases);
-  const lines = suites.flatMap((suite) => [
-    `  <testsuite name="${escaped(suite.name)}" ${counts(suite.cases)} time="${seconds(suite.wallMs)}" timestamp="${escaped(suite.timestamp)}">`,
-    ...propertyLines(suite.properties ?? []),
-    // Only the run's time is known, not each checker's: the first case carries it, so that the suite's sum is right.
-    ...suite.cases.flatMap((each, index) => caseLines(each, index === 0 ? suite.wallMs : 0)),
-    '  </testsuite>',
-  ]);
-  return [
-    '<?xml version="1.0" encoding="UTF-8"?>',
-    `<testsuites name="assay" ${counts(all)}>`,
-    ...lines,
-    '</testsuites>',
-    '',
-  ].join('\n');
-}
-
-function propertyLines(properties: NonNullable<Suite['properties']>): string[] {
-  if (properties.length === 0) return [];
-  const lines = properties.map(
-    ([name, value]) => `      <property name="${escaped(name)}" value="${escaped(value)}"/>`,
-  );
-  return ['    <properties>', ...lines, '    </properties>'];
-}
-
-function caseLines({ name, className, verdict, message, details }: Case, wallMs: number): string[] {
-  const open = `    <testcase name="${escaped(name)}" classname="${escaped(className)}" time="${seconds(wallMs)}"`;
-  if (verdict === 'valid') return [`${open}><system-out>${escaped(message)}</system-out></testcase>`];
-  if (verdict === 'warning') return [`${open}><system-err>Warning: ${escaped(message)}</system-err></testcase>`];
-  if (verdict === 'not-judged') return [`${open}><skipped message="${escaped(message)}"/></testcase>`];
-  const kind = verdict === 'invalid' ? 'failure' : 'error';
-  return [
-    `${open}>`,
-    `      <${kind} type="${verdict}" message="${escaped(message)}">${escaped(details)}</${kind}>`,
-    '    </testcase>',
+function failureCase(failure: FoundFailure): OwnCase {
+  const { story, smallest } = failure;
+  const shown = story ?? smallest;
+  const details = [
+    ...(story?.events ?? []).map(indented),
+    `Found in ${count(failure.runs, 'run')}, first in run ${failure.firstRun}.`,
+    ...describeReproduced(failure),
+    ...(shown?.runId === undefined ? [] : [`run: ${shown.runId}`]),
+    ...(shown ? [`replay: ${shown.replay}`] : []),
   ];
+  const name = `${nameOf(failure)}: ${failure.checker}`;
+  return { name, verdict: 'invalid', message: failure.headline, details: details.join('\n') };
 }
 
-function counts(cases: readonly Case[]): string {
-  const failures = cases.filter(({ verdict }) => verdict === 'invalid').length;
-  const errors = cases.filter(({ verdict }) => verdict === 'unknown').length;
-  const skipped = cases.filter(({ verdict }) => verdict === 'not-judged').length;
-  return `tests="${cases.length}" failures="${failures}" errors="${errors}"${skipped > 0 ? ` skipped="${skipped}"` : ''}`;
+function unknownCase(row: Count): OwnCase {
+  const { first } = row;
+  return {
+    name: `runs ${describeReason(row)}: ${effectOf(row)}`,
+    verdict: leavesOpen(row) ? 'unknown' : 'not-judged',
+    message: `${describeUnknownRuns(row)}.${first ? ` The first: ${first.title}: ${first.summary}` : ''}`,
+    details: first?.replay === undefined ? '' : `replay: ${first.replay}`,
+  };
 }
 
-function seconds(milliseconds: number): string {
-  return (milliseconds / 1000).toFixed(3);
+/** Whether the campaign came to its end, and whether its runs together are enough evidence. */
+function conclusionCases(campaign: CampaignRecord): OwnCase[] {
+  const { finished, verdict, progress, evidence, reach, failures = [], command } = campaign;
+  const { noun, aim } = kindOf(campaign);
+  const details = `replay: ${command}`;
+  const cases: OwnCase[] = [];
+  if (!finished) {
+    const made = progress ? `${progress.done} of ${progress.of}` : runsIn(tallyOf(campaign));
+    cases.push({
+      name: `every run of the ${noun} was made`,
+      // With a verdict, the runs that were not made are not missed: `--fail-fast` leaves them out on purpose.
+      verdict: verdict === 'unknown' ? 'unknown' : 'not-judged',
+      message: `the ${noun} ended after ${made} runs`,
+      details,
+    });
+  }
+  if (evidence && failures.length === 0) {
+    // Only traces show what the runs of a certification reached.
+    const isUnseen = evidence.verdict === 'valid' && isCertification(campaign) && reach === undefined;
+    cases.push({
+      name: aim,
+      verdict: isUnseen ? 'not-judged' : evidence.verdict,
+      message: evidence.summary,
+      details: evidence.wayOut === undefined ? details : `${evidence.wayOut}\n${details}`,
+    });
+  }
+  return cases;
 }
 
-/** Escapes markup, and replaces control characters: XML 1.0 cannot hold most of them, and a CI log would obey the others. */
-function escaped(text: string): string {
-  return text
-    .replace(/[^\t\n\r\u0020-\u007E\u00A0-\uD7FF\uE000-\uFFFD\u{10000}-\u{10FFFF}]/gu, '\uFFFD')
-    .replace(/&/g, '&amp;')
-    .replace(/</g, '&lt;')
-    .replace(/>/g, '&gt;')
-    .replace(/"/g, '&quot;')
-    .replace(/\n/g, '&#10;');
+/** The runs by verdict and by reason, and what they reached. */
+function propertiesOf({ tally, reach }: CampaignRecord): [name: string, value: string][] {
+  const runs = tally && {
+    runs: runsIn(tally),
+    ...byVerdict(tally),
+    ...Object.fromEntries(byReason(tally).map(({ reason, runs }) => [`unknown: ${reason}`, runs])),
+  };
+  return [
+    ...Object.entries(runs ?? {}).map(([name, value]): [string, string] => [name, String(value)]),
+    ...(reach?.classes ?? []).map(({ kind, name, times, runs }): [string, string] => [
+      `${kind}: ${name}`,
+      `${times} ${times === 1 ? 'time' : 'times'} in ${runs} ${runs === 1 ? 'run' : 'runs'}`,
+    ]),
+  ];
 }

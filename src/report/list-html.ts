@@ -2,8 +2,10 @@ import { count, grouped } from '../kernel/count.js';
 import { formatDuration } from '../kernel/units.js';
 import { CAMPAIGN_FILES, storedRunsOf } from '../store/campaign-record.js';
 import { HISTORY_FILE, REPORT_FILE, RUN_RECORD_FILE } from '../store/results.js';
+import { byVerdict, runsIn, tallyOf } from '../verdict/tally.js';
+import { isCertification, kindOf } from './campaign/kind.js';
 import { scenarioOf, withOptions } from './describe-run.js';
-import { type ListEntry, recordOf, startedAt, verdictOf } from './list-results.js';
+import { type ListEntry, type ListedHunt, recordOf, startedAt, verdictOf } from './list-results.js';
 import { html, type Markup } from './page/markup.js';
 import { renderPage } from './page/shell.js';
 import { verdictBadge } from './page/verdict-badge.js';
@@ -30,11 +32,10 @@ function list(entries: readonly ListEntry[]): Markup {
 <tbody>${entries.map((entry) => row(entry, parts.has(entry.id)))}</tbody></table>`;
 }
 
-/** The ids of the stored runs of a campaign or hunt. */
 function runsOf(entry: ListEntry): string[] {
-  if (entry.kind === 'campaign') return storedRunsOf(entry.campaign);
-  const stored = entry.kind === 'hunt' ? entry.hunt.failures.flatMap(({ smallest, story }) => [smallest, story]) : [];
-  return stored.flatMap((run) => run?.runId ?? []);
+  return entry.kind === 'campaign' || entry.kind === 'hunt'
+    ? storedRunsOf(entry.kind === 'hunt' ? entry.hunt : entry.campaign)
+    : [];
 }
 
 function deleteButton(entry: ListEntry): Markup {
@@ -72,21 +73,26 @@ function what(entry: ListEntry, href: (file: string) => string): Markup {
     }
     case 'campaign': {
       const { campaign } = entry;
-      const bad = campaign.runs.filter(({ verdict }) => verdict !== 'valid').length;
-      return html`<a href="${href(CAMPAIGN_FILES.html)}">Campaign: ${campaign.system} on ${campaign.backends.join(' and ')}, profile ${campaign.profile}</a>
-<div class="checkfacts">${count(campaign.runs.length, 'run')}${bad > 0 ? `, ${grouped(bad)} not valid` : campaign.runs.length > 0 ? ', all valid' : ''} · ${entry.id}</div>`;
-    }
-    case 'hunt': {
-      const found = entry.hunt.failures.map(({ rule, smallest, story: shown = smallest }) =>
-        shown?.runId === undefined
-          ? html`${rule} · `
-          : html`<a href="${encodeURIComponent(shown.runId)}/${REPORT_FILE}">${rule}</a> · `,
+      const tally = tallyOf(campaign);
+      const verdicts = Object.entries(byVerdict(tally)).flatMap(([verdict, runs]) =>
+        runs > 0 ? `${grouped(runs)} ${verdict}` : [],
       );
-      return html`${entry.title}: ${entry.hunt.system}<div class="checkfacts">${found}${entry.id}</div>`;
+      return html`<a href="${href(CAMPAIGN_FILES.html)}">${kindOf(campaign).title}: ${campaign.system} on ${campaign.backends.join(' and ')}${isCertification(campaign) ? `, profile ${campaign.profile}` : ''}</a>
+<div class="checkfacts">${failureLinks(campaign.failures ?? [])}${count(runsIn(tally), 'run')}${verdicts.length > 0 ? `: ${verdicts.join(', ')}` : ''} · ${entry.id}</div>`;
     }
+    case 'hunt':
+      return html`${entry.title}: ${entry.hunt.system}<div class="checkfacts">${failureLinks(entry.hunt.failures)}${entry.id}</div>`;
     case 'broken':
       return html`${entry.id}<div class="checkfacts">${entry.reason}</div>`;
   }
+}
+
+function failureLinks(failures: ListedHunt['failures']): Markup[] {
+  return failures.map(({ rule, smallest, story: shown = smallest }) =>
+    shown?.runId === undefined
+      ? html`${rule} · `
+      : html`<a href="${encodeURIComponent(shown.runId)}/${REPORT_FILE}">${rule}</a> · `,
+  );
 }
 
 function files(entry: ListEntry, href: (file: string) => string): Markup | undefined {

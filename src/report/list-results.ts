@@ -9,7 +9,7 @@ import { parseRecord } from '../store/parse-record.js';
 import { EXPLORATION_FILE, HUNT_FILE, type ResultsStore, RUN_RECORD_FILE, RunFolder } from '../store/results.js';
 import type { RunRecord } from '../store/run-record.js';
 
-/** Results that the list shows as it shows a hunt. */
+/** Hunts and explorations of older versions have only these files, and no page. */
 const SEARCHES = [
   { title: 'Hunt', file: HUNT_FILE },
   { title: 'Exploration', file: EXPLORATION_FILE },
@@ -30,9 +30,14 @@ const listedHuntSchema = z.object({
       story: z.object({ runId: z.string() }).optional(),
     }),
   ),
+  /** That of an exploration is a text. */
+  error: z
+    .object({ runIds: z.array(z.string()).optional() })
+    .optional()
+    .catch(undefined),
 });
 
-type ListedHunt = z.infer<typeof listedHuntSchema>;
+export type ListedHunt = z.infer<typeof listedHuntSchema>;
 
 /** One folder of the results. */
 export type ListEntry = { readonly id: string; readonly bytes: number; readonly changedAt: Date } & (

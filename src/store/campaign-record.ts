@@ -228,8 +228,22 @@ export type Doubt = z.infer<typeof doubtSchema>;
 export type Count = z.infer<typeof countSchema>;
 export type FoundFailure = z.infer<typeof foundFailureSchema>;
 
-/** The ids of all runs of a campaign that have folders. */
-export function storedRunsOf({ runs, replaced = [], failures = [], tally = [] }: CampaignRecord): string[] {
-  const listed = [...runs, ...replaced, ...failures.flatMap(({ smallest, story }) => [smallest, story])];
-  return [...new Set([...listed.flatMap((run) => run?.runId ?? []), ...tally.flatMap(({ runIds = [] }) => runIds)])];
+type WithFolder = { readonly runId?: string | undefined } | undefined;
+type WithFolders = { readonly runIds?: readonly string[] | undefined };
+
+/** Where a record names runs. In `hunt.json`, `runs` are counts, and `error` has the runs that were not judged. */
+export interface RunOwner {
+  readonly runs?: readonly WithFolder[] | Readonly<Record<string, number>>;
+  readonly replaced?: readonly WithFolder[] | undefined;
+  readonly failures?: readonly { readonly smallest?: WithFolder; readonly story?: WithFolder }[] | undefined;
+  readonly tally?: readonly WithFolders[] | undefined;
+  readonly error?: WithFolders | undefined;
+}
+
+/** The ids of all runs of a campaign that have folders, also of an older version's hunt or exploration. */
+export function storedRunsOf({ runs, replaced = [], failures = [], tally = [], error }: RunOwner): string[] {
+  const shown = failures.flatMap(({ smallest, story }) => [smallest, story]);
+  const listed: WithFolder[] = [...(Array.isArray(runs) ? runs : []), ...replaced, ...shown];
+  const counted = [...tally, error].flatMap((row) => row?.runIds ?? []);
+  return [...new Set([...listed.flatMap((run) => run?.runId ?? []), ...counted])];
 }

@@ -1,7 +1,7 @@
 import { readdirSync, readFileSync, rmSync, statSync } from 'node:fs';
 import { join } from 'node:path';
 import { AssayError } from '../kernel/errors.js';
-import { CAMPAIGN_FILES } from './campaign-record.js';
+import { CAMPAIGN_FILES, type RunOwner, storedRunsOf } from './campaign-record.js';
 import {
   EXPLORATION_FILE,
   HISTORY_FILE,
@@ -120,12 +120,7 @@ function resultIn(store: ResultsStore, id: string): StoredResult | undefined {
   return {
     id,
     ...measure(folder),
-    runs: [
-      ...(Array.isArray(record.runs) ? record.runs.map(({ runId }) => runId) : []),
-      ...(record.failures ?? []).flatMap(({ smallest, story }) => [smallest, story]).flatMap((run) => run?.runId ?? []),
-      ...(record.error?.runIds ?? []),
-      ...(record.replaced ?? []).map(({ runId }) => runId),
-    ],
+    runs: storedRunsOf(record),
     finished: record.finished === true && !isBeingReported(folder),
   };
 }
@@ -136,17 +131,10 @@ function isBeingReported(folder: string): boolean {
   return names.some((name) => name.endsWith('.tmp')) || (names.includes(HISTORY_FILE) && !names.includes(REPORT_FILE));
 }
 
-interface AnyRecord {
+interface AnyRecord extends RunOwner {
   readonly format?: unknown;
   readonly id?: unknown;
   readonly finished?: unknown;
-  /** Of a campaign. A hunt has other data here. */
-  readonly runs?: unknown;
-  readonly replaced?: readonly { readonly runId: string }[];
-  /** Of a hunt. Other records have no `runIds` here. */
-  readonly error?: { readonly runIds?: readonly string[] };
-  /** Of a hunt or an exploration. */
-  readonly failures?: readonly Partial<Record<'smallest' | 'story', { readonly runId?: string }>>[];
 }
 
 function recordIn(file: string): AnyRecord | undefined {

@@ -1,5 +1,5 @@
 import { appendFileSync, existsSync, mkdirSync, readdirSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
-import { join } from 'node:path';
+import { basename, join } from 'node:path';
 import { execa } from 'execa';
 import { describe, expect, it } from 'vitest';
 import { assay, PACKAGE_ROOT, temporaryFolder } from '../support/program.js';
@@ -21,6 +21,18 @@ describe('a certificate of 0b95538', () => {
     expect(stdout).toContain('no hash of campaign.html, junit.xml and the report.html of 2 runs');
     expect(stdout).toContain('2 histories judged again');
     expect(exitCode).toBe(0);
+  });
+
+  it('is what `latest` means if newer hunts and proofs lie next to it, and these say that they have none', async () => {
+    const { folder, campaign } = await storedCampaign();
+    const archive = join(PACKAGE_ROOT, 'test/inputs/campaigns-0b95538.tar.gz');
+    await execa('tar', ['-xzf', archive, '-C', join(folder, 'results'), '--strip-components=1', 'hunt-failed']);
+    const latest = await assay(folder, ['verify', 'latest', '--depth', 'seal']);
+    expect([latest.exitCode, latest.stderr]).toEqual([0, `The newest certification is ${basename(campaign)}.`]);
+    const verify = await assay(folder, ['verify', '20261226T144618-prove']);
+    expect(verify.stderr).toContain('has no certificate: it is the proof of a fix');
+    const report = await assay(folder, ['report', '20261226T144503']);
+    expect(report.stderr).toMatch(/is a hunt, not a run\nIts result is in \S+hunt\.json/);
   });
 
   it.each(['certificate.txt', 'certificate.html'])('does not verify if %s has other words', async (name) => {

@@ -5,10 +5,11 @@ import { showTime, usFromMs } from '../../kernel/units.js';
 import { runJunit } from '../../report/junit.js';
 import { renderHtml } from '../../report/run-html.js';
 import { RUN_DEFAULTS } from '../../run/defaults.js';
-import { REPORT_FILE, ResultsStore } from '../../store/results.js';
+import { REPORT_FILE, ResultsStore, type RunFolder } from '../../store/results.js';
 import { exitCodeOfRun } from '../exit-codes.js';
 import { resultsFlag } from '../flags/results-flag.js';
 import { durationFlag } from '../flags/typed-flags.js';
+import { namedCampaign } from '../named-campaign.js';
 import { printRun } from '../output/print-run.js';
 import type { Session } from '../session.js';
 
@@ -29,7 +30,7 @@ export function addReport(program: Command, session: Session): void {
     .option('--json', "print the run's record as JSON")
     .action(async (run: string, flags: ReportFlags) => {
       const store = new ResultsStore(flags.results);
-      const folder = store.open(run);
+      const folder = openRun(store, run);
       const record = await folder.readRecord();
       folder.write(REPORT_FILE, await renderHtml(folder.path, limitsOf(flags)));
       if (flags.junit !== undefined) writeFile(flags.junit, runJunit(record, RUN_DEFAULTS));
@@ -40,6 +41,21 @@ export function addReport(program: Command, session: Session): void {
       session.printJson(record);
       session.exitCode = exitCodeOfRun(record);
     });
+}
+
+/** @throws AssayError `not-found`; for the name of a campaign, with the place of its page */
+function openRun(store: ResultsStore, name: string): RunFolder {
+  try {
+    return store.open(name);
+  } catch (error) {
+    const campaign = store.named(name).length === 0 ? namedCampaign(store, name) : undefined;
+    if (campaign === undefined) throw error;
+    throw new AssayError(
+      'not-found',
+      `${campaign.folder.id} is ${campaign.what}, not a run`,
+      `${campaign.where} It names the runs that have reports.`,
+    );
+  }
 }
 
 function limitsOf({ around }: ReportFlags): { aroundUs?: number } {

@@ -5,16 +5,21 @@ import type { Command } from 'commander';
 import pc from 'picocolors';
 import { loadNamedPlugins } from '../../catalogue/named-plugins.js';
 import { CERTIFICATE_PAGES } from '../../certificate/certificate-pages.js';
+import { isCertifiable } from '../../certificate/issue-certificate.js';
 import { CERTIFICATE_FILES } from '../../certificate/schema.js';
 import { type Verification, type VerifyDepth, verifyCertificate } from '../../certificate/verify-certificate.js';
 import { worstVerdict } from '../../contracts/checker.js';
+import { AssayError } from '../../kernel/errors.js';
 import { RUN_DEFAULTS } from '../../run/defaults.js';
-import { openCampaign } from '../../store/open-campaign.js';
-import { ResultsStore } from '../../store/results.js';
+import { CAMPAIGN_FILES } from '../../store/campaign-record.js';
+import { campaignIn } from '../../store/open-campaign.js';
+import { ResultsStore, RunFolder } from '../../store/results.js';
+import { describeTally } from '../../verdict/tally.js';
 import { EXIT } from '../exit-codes.js';
 import { publicKeyFlag } from '../flags/key-flags.js';
 import { resultsFlag } from '../flags/results-flag.js';
 import { choiceFlag } from '../flags/typed-flags.js';
+import { CAMPAIGNS, namedCampaign } from '../named-campaign.js';
 import { verdictWord } from '../output/print-checks.js';
 import type { Session } from '../session.js';
 
@@ -62,7 +67,7 @@ export function addVerify(program: Command, session: Session): void {
     .addHelpText(
       'after',
       `
-The certificate is a file certificate.json, or a campaign: its id, its folder or latest.
+The certificate is a file certificate.json, or a campaign: its id, its folder, or latest for the newest certification.
 Results may come with other people's code, so no plugin runs unless you name it.
 The exit code is 0 only if nothing was changed and the certificate's own verdict is valid.
 
@@ -72,7 +77,7 @@ Example:
   npx assay verify latest --public-key key.pub`,
     )
     .action(async (name: string, { publicKey, depth, plugins = [], results }: VerifyFlags) => {
-      const file = await certificateFile(name, results);
+      const file = certificateFile(name, new ResultsStore(results), session);
       const judges = depth === 'histories' || depth === 'replay';
       if (!judges && plugins.length > 0) session.note(`--plugins has no effect with --depth ${depth}.`);
       const catalogue = await loadNamedPlugins(session.folder, judges ? plugins : []);
@@ -87,12 +92,29 @@ Example:
 }
 
 /** The JSON of the certificate that the user means: by that file, one of its pages, or its campaign. */
-async function certificateFile(name: string, results: string): Promise<string> {
-  if (!existsSync(name) || !statSync(name).isFile()) {
-    return (await openCampaign(new ResultsStore(results), name)).folder.file(CERTIFICATE_FILES.json);
+function certificateFile(name: string, store: ResultsStore, session: Session): string {
+  if (existsSync(name) && statSync(name).isFile()) {
+    return Object.hasOwn(CERTIFICATE_PAGES, basename(name)) ? join(dirname(name), CERTIFICATE_FILES.json) : name;
   }
-  const isPage = Object.hasOwn(CERTIFICATE_PAGES, basename(name));
-  return isPage ? join(dirname(name), CERTIFICATE_FILES.json) : name;
+  const named = namedCampaign(store, name);
+  // A damaged record is not passed over, or an older certificate would pass in its place.
+  const mayHaveCertificate = ({ path, id }: RunFolder): boolean => {
+    if (existsSync(join(path, CERTIFICATE_FILES.json))) return true;
+    if (!existsSync(join(path, CAMPAIGN_FILES.json))) return false;
+    const record = campaignIn(new ResultsStore(dirname(path)), id);
+    return record === undefined || isCertifiable(record);
+  };
+  const all = name === 'latest' ? store.names().map((id) => new RunFolder(join(store.path, id))) : [];
+  const folder = all.findLast(mayHaveCertificate) ?? named?.folder ?? store.open(name, CAMPAIGNS);
+  if (named && !mayHaveCertificate(folder)) {
+    throw new AssayError(
+      'not-found',
+      `${folder.id} has no certificate: it is ${named.what}`,
+      `${named.where} Only \`assay certify\` issues certificates, and \`assay merge\` for its shards.`,
+    );
+  }
+  if (named && named.folder.path !== folder.path) session.note(`The newest certification is ${folder.id}.`);
+  return folder.file(CERTIFICATE_FILES.json);
 }
 
 function printVerification(verification: Verification, depth: VerifyDepth, session: Session): void {
@@ -112,5 +134,6 @@ function printVerification(verification: Verification, depth: VerifyDepth, sessi
   list('–', leftOut);
   if (intact === 'invalid') return;
   session.print(`\nIt certifies: ${verdictWord(certificate.verdict)}. ${certificate.statement}`);
+  if (certificate.tally) session.print(describeTally(certificate.tally));
   for (const sentence of [certificate.meaning, ...(certificate.caveats ?? [])]) session.print(sentence);
 }

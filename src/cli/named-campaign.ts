@@ -1,0 +1,42 @@
+import { existsSync } from 'node:fs';
+import { AssayError } from '../kernel/errors.js';
+import { kindOf } from '../report/campaign/kind.js';
+import { CAMPAIGN_FILES, type CampaignRecord } from '../store/campaign-record.js';
+import { readCampaign } from '../store/open-campaign.js';
+import { EXPLORATION_FILE, HUNT_FILE, type ResultKind, type ResultsStore, type RunFolder } from '../store/results.js';
+import { shortPath } from './output/print-checks.js';
+
+export const CAMPAIGNS: ResultKind = { noun: 'campaign', file: CAMPAIGN_FILES.json, command: 'certify' };
+
+/** Hunts and explorations of older versions have only a file of their own. */
+const RECORDS = [
+  { file: CAMPAIGN_FILES.json, what: (file: string) => phraseOf(readCampaign(file)) },
+  { file: HUNT_FILE, what: () => 'a hunt' },
+  { file: EXPLORATION_FILE, what: () => 'an exploration' },
+];
+
+function phraseOf(campaign: CampaignRecord): string {
+  return `${campaign.shard ? 'a shard of ' : ''}${kindOf(campaign).phrase}`;
+}
+
+/**
+ * The campaign of any kind that a name means, for the error of a command that wants something else.
+ *
+ * @returns its folder, "a hunt" or the like, and a sentence that says where to read its result
+ */
+export function namedCampaign(
+  store: ResultsStore,
+  name: string,
+): { readonly folder: RunFolder; readonly what: string; readonly where: string } | undefined {
+  for (const { file, what } of RECORDS) {
+    try {
+      const folder = store.open(name, { ...CAMPAIGNS, file });
+      const page = folder.file(CAMPAIGN_FILES.html);
+      const where = `Its result is in ${shortPath(existsSync(page) ? page : folder.file(file))}.`;
+      return { folder, what: what(folder.file(file)), where };
+    } catch (error) {
+      if (!(error instanceof AssayError)) throw error;
+    }
+  }
+  return undefined;
+}

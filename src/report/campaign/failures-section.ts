@@ -1,0 +1,24 @@
+import { count, grouped } from '../../kernel/count.js';
+import type { CampaignRecord, FoundFailure } from '../../store/campaign-record.js';
+import { nameOf } from '../../verdict/failure.js';
+import { describeReproduced } from '../describe-reproduced.js';
+import { commandWords } from '../page/command-words.js';
+import { html, type Markup } from '../page/markup.js';
+import { reportOf } from './report-link.js';
+
+/** What a hunt or an exploration found: each failure once, with its story and the run that shows it. */
+export function failuresSection({ failures = [] }: CampaignRecord): Markup | undefined {
+  if (failures.length === 0) return undefined;
+  return html`<section id="failures"><h2>${count(failures.length, 'failure')}</h2>${failures.map(failurePart)}</section>`;
+}
+
+function failurePart(failure: FoundFailure): Markup {
+  const { story, smallest } = failure;
+  const shown = story ?? smallest;
+  const origin = smallest?.runId === shown?.runId ? undefined : smallest?.runId;
+  return html`<h3>${nameOf(failure)}<span class="kind">${failure.checker}</span></h3>
+<p class="lede">${[`Found in ${count(failure.runs, 'run')}, first in run ${grouped(failure.firstRun)}.`, ...describeReproduced(failure)].join(' ')}</p>
+${story?.events.length ? html`<ol class="story">${story.events.map((event) => html`<li>${event}</li>`)}</ol>` : html`<p>${failure.headline}</p>`}
+${shown?.runId && html`<p><a href="${reportOf(shown.runId)}">Open the report</a>${origin && html`, or <a href="${reportOf(origin)}">that of the run before it was shrunk</a>`}.</p>`}
+${shown && html`<code class="pick">${commandWords(shown.replay)}</code>`}`;
+}
