@@ -32,6 +32,8 @@ class AvailabilityChecker implements Checker {
   private readonly phases = new Map<Phase, Micros>();
   private hasUnhealedLinks = false;
   private hadFaults = false;
+  /** Whether an operation had to wait for a free client after the recovery began. */
+  private wasBusy = false;
   private lastUs: Micros = 0;
   private readonly load = { ended: 0, ok: 0, lastOkUs: 0, outageUs: 0, outageEndUs: 0 };
   /** Kinds of operations that clients invoked before the final reads. */
@@ -113,9 +115,12 @@ class AvailabilityChecker implements Checker {
       (service) => (this.askedUs.get(service) ?? boundUs) > recoveryAt + this.recoveryUs / 2,
     );
     if (untested.length > 0 && untested.length === missing.length) {
+      // Clients that were busy with a failing cluster may have had no chance to ask.
+      const wasIdle = this.servedUs.size > 0 && this.unserved.length === 0 && !this.wasBusy;
       return {
         ...base,
         verdict: 'unknown',
+        ...(wasIdle && { reason: 'thin-evidence' }),
         summary: `Clients invoked no ${untested.join(' and no ')} soon enough after all faults were healed to show whether the cluster recovers.`,
         anomalies: [],
       };
@@ -126,7 +131,7 @@ class AvailabilityChecker implements Checker {
     ];
     if (anomalies.length > 0 && this.hasUnhealedLinks) {
       const summary = 'The cluster did not recover, but no probe confirmed that its network was healed.';
-      return { ...base, verdict: 'unknown', summary, anomalies: [] };
+      return { ...base, verdict: 'unknown', reason: 'probe-failed', summary, anomalies: [] };
     }
     const unhealed = anomalies.length > 0 ? this.lasting?.withoutQuorum() : undefined;
     if (unhealed !== undefined) {
@@ -137,7 +142,8 @@ class AvailabilityChecker implements Checker {
       return { ...base, verdict: 'invalid', summary: `${anomalies[0]?.title}.`, anomalies };
     }
     if (this.asked.size === 0) {
-      return { ...base, verdict: 'unknown', summary: 'No client invoked any operation.', anomalies };
+      const summary = 'No client invoked any operation.';
+      return { ...base, verdict: 'unknown', reason: 'thin-evidence', summary, anomalies };
     }
     const summary = this.hadFaults
       ? `The cluster served clients again ${formatDuration(this.recoveredAfterUs(recoveryAt))} after all faults were healed.`
@@ -150,6 +156,7 @@ class AvailabilityChecker implements Checker {
     if (this.phases.has('final')) return;
     const service = serviceOf(invoke);
     this.asked.add(service);
+    this.wasBusy ||= this.phases.has('recovery') && invoke.dueUs !== undefined;
     if (this.phases.has('recovery') && !this.askedUs.has(service)) this.askedUs.set(service, invoke.timeUs);
   }
 
@@ -248,6 +255,8 @@ class AvailabilityChecker implements Checker {
       finalReads: this.finalReads.size,
     };
     if (outageUs > 0) facts.longestOutage = `${showTime(outageEndUs - outageUs)} to ${showTime(outageEndUs)}`;
+    const unhealed = this.hasUnhealedLinks ? 'the network' : this.lasting?.withoutQuorum();
+    if (unhealed !== undefined) facts.unhealed = unhealed;
     if (ended > 0) facts.okShare = Number((ok / ended).toFixed(4));
     if (recoveryAt !== undefined && this.servedUs.size > 0) {
       facts.recoveryMs = msFromUs(this.recoveredAfterUs(recoveryAt));

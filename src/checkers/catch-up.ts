@@ -48,6 +48,8 @@ export class CatchUp implements Checker {
   private goal: Goal | undefined;
   private lastUs: Micros = 0;
   private hadFaults = false;
+  /** Until then, no node's time is up. */
+  private graceUntilUs: Micros = 0;
 
   /**
    * @param patienceMs how long a node may stay at one commit index, for example while it receives a snapshot
@@ -70,7 +72,17 @@ export class CatchUp implements Checker {
 
   /** Whether the run must go on for a verdict: a node is behind, and its time is not up. */
   isWaiting(nowUs = this.lastUs): boolean {
-    return nowUs - this.lastUs < SILENCE_US && this.laggards().some(({ waitedUs }) => waitedUs <= this.patienceUs);
+    return nowUs - this.lastUs < SILENCE_US && this.laggards().some((laggard) => !this.isOverdue(laggard));
+  }
+
+  /** Gives the nodes that are behind more time. */
+  waitUntil(timeUs: Micros): void {
+    this.graceUntilUs = timeUs;
+  }
+
+  /** The nodes whose time is up. */
+  leftBehind(): NodeId[] {
+    return this.overdue().map(({ node }) => node);
   }
 
   conclude(): CheckResult {
@@ -79,10 +91,7 @@ export class CatchUp implements Checker {
       const summary = "Not judged: the adapter's `commitIndex` restarts with each term.";
       return { checker, verdict: 'valid', caveat: 'not-judged', summary, anomalies: [], facts: {} };
     }
-    const stuck = this.isRestless(this.lastUs)
-      ? []
-      : this.laggards().filter(({ waitedUs }) => waitedUs > this.patienceUs);
-    const anomalies = [...this.outsiders, ...stuck.map((laggard) => this.leftBehind(laggard))];
+    const anomalies = [...this.outsiders, ...this.overdue().map((laggard) => this.anomalyOf(laggard))];
     const [first] = anomalies;
     if (first) return { checker, verdict: 'invalid', summary: `${first.title}.`, anomalies, facts: {} };
     const reason = this.whyNotJudged();
@@ -165,6 +174,14 @@ export class CatchUp implements Checker {
     return nowUs - this.leadership.sinceUs < this.patienceUs / 2;
   }
 
+  private overdue(): Laggard[] {
+    return this.isRestless(this.lastUs) ? [] : this.laggards().filter((laggard) => this.isOverdue(laggard));
+  }
+
+  private isOverdue({ waitedUs }: Laggard): boolean {
+    return waitedUs > this.patienceUs && this.lastUs >= this.graceUntilUs;
+  }
+
   private laggards(): Laggard[] {
     const { goal, lastUs } = this;
     if (goal === undefined || this.excuse !== undefined) return [];
@@ -178,7 +195,7 @@ export class CatchUp implements Checker {
       }));
   }
 
-  private leftBehind({ node, standing, goal, waitedUs }: Laggard): Anomaly {
+  private anomalyOf({ node, standing, goal, waitedUs }: Laggard): Anomaly {
     const ahead = [...this.standings].filter(([, { commitIndex }]) => commitIndex >= goal.commitIndex);
     const others = enumerated(ahead.map(([other]) => other).sort());
     const traitors = [...this.traitors].sort();

@@ -34,6 +34,7 @@ class UniqueIds implements Checker {
     return {
       checker: this.name,
       verdict: repeated > 0 ? 'invalid' : generated === 0 ? 'unknown' : 'valid',
+      ...(generated === 0 && { reason: 'thin-evidence' }),
       ...(generated === 1 && { caveat: 'not-judged' }),
       summary:
         repeated > 0

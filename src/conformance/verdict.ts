@@ -14,6 +14,8 @@ interface Findings {
   readonly ifInvalid: string;
   /** Reasons why a trace without violations proves little, the most important first; false if one does not apply. */
   readonly doubts: readonly (string | false)[];
+  /** A last doubt that hides no bug: the run could not have shown more. */
+  readonly tooLittle?: string | false;
   /** The summary of a valid trace. */
   readonly ifValid: string;
   /** Further sentences for the summary, whatever the verdict. */
@@ -22,7 +24,7 @@ interface Findings {
 
 /** A violation makes the trace invalid. Without one, a doubt makes the verdict unknown. */
 export function verdictOnTrace(findings: Findings): CheckResult {
-  const { checker, facts, coverage, violations, ifInvalid, doubts, ifValid, remark = '' } = findings;
+  const { checker, facts, coverage, violations, ifInvalid, doubts, tooLittle, ifValid, remark = '' } = findings;
   const base = { checker, facts, ...(coverage && { coverage }) };
   if (violations.total > 0) {
     const anomalies = violations.anomalies();
@@ -31,6 +33,9 @@ export function verdictOnTrace(findings: Findings): CheckResult {
   }
   const doubt = doubts.find((reason) => reason !== false);
   if (doubt !== undefined) return { ...base, verdict: 'unknown', summary: `${doubt}${remark}`, anomalies: [] };
+  if (tooLittle) {
+    return { ...base, verdict: 'unknown', reason: 'thin-evidence', summary: `${tooLittle}${remark}`, anomalies: [] };
+  }
   return { ...base, verdict: 'valid', summary: `${ifValid}${remark}`, anomalies: [] };
 }
 

@@ -156,13 +156,7 @@ export class ClientLoad {
     const number = ++worker.operationNumber;
     worker.outstanding = { operation, invokedUs: timeUs, done };
     recorder.record(invokeEvent(worker.process, operation, timeUs, late ? dueUs : undefined));
-    const threw = (error: unknown) =>
-      this.complete(worker, number, { type: 'info', error: `the client threw: ${messageOf(error)}` });
-    try {
-      worker.client.invoke(operation).then((answer) => this.complete(worker, number, asOutcome(answer)), threw);
-    } catch (error) {
-      threw(error);
-    }
+    answerOf(worker.client, operation, (answer) => this.complete(worker, number, answer));
   }
 
   private complete(worker: Worker, number: number, answer: Answer): void {
@@ -189,8 +183,18 @@ export class ClientLoad {
   }
 }
 
+/** Invokes an operation. If the client throws, the outcome is unknown (`info`). */
+export function answerOf(client: Client, operation: Operation, done: (answer: Answer) => void): void {
+  const threw = (error: unknown) => done({ type: 'info', error: `the client threw: ${messageOf(error)}` });
+  try {
+    client.invoke(operation).then((answer) => done(asOutcome(answer)), threw);
+  } catch (error) {
+    threw(error);
+  }
+}
+
 /** Closes a client. Ignores errors, because the end of the cluster closes the client's connections in any case. */
-async function closeClient(client: Client): Promise<void> {
+export async function closeClient(client: Client): Promise<void> {
   try {
     await client.close?.();
   } catch {}

@@ -3,7 +3,7 @@ import type { Cluster, ClusterOptions, ServerLog } from '../backends/cluster.js'
 import type { Catalogue } from '../catalogue/catalogue.js';
 import { withPluginStack } from '../catalogue/plugin-stack.js';
 import type { CatchUp } from '../checkers/catch-up.js';
-import { causesFirst } from '../checkers/crashes.js';
+import { CRASHES, causesFirst, crashes } from '../checkers/crashes.js';
 import { RunCounts } from '../checkers/evidence/run-counts.js';
 import type { CheckResult } from '../contracts/checker.js';
 import { LEADER_WORDS } from '../contracts/node-words.js';
@@ -14,35 +14,25 @@ import { AssayError, messageOf } from '../kernel/errors.js';
 import { type NodeId, nodeIds } from '../kernel/ids.js';
 import { Random } from '../kernel/random.js';
 import { type Micros, usFromMs } from '../kernel/units.js';
-import { renderView } from '../report/run-html.js';
-import { buildRunView } from '../report/run-view/build-run-view.js';
 import { KeptEvents } from '../report/run-view/kept-events.js';
-import { Storyteller, storyText } from '../report/story/storyteller.js';
-import { compress } from '../store/compress.js';
-import {
-  HISTORY_FILE,
-  REPORT_FILE,
-  type ResultsStore,
-  type RunFolder,
-  TRACE_FILE,
-  timeStamp,
-} from '../store/results.js';
+import { Storyteller } from '../report/story/storyteller.js';
+import type { ResultsStore, RunFolder } from '../store/results.js';
 import type { RunOptions, RunRecord } from '../store/run-record.js';
-import { SCHEDULE_FILE, STORY_FILE, scheduleText } from '../store/schedule-file.js';
 import { verdictOf } from '../verdict/run-verdict.js';
+import { isOnlySlow, withSecondLook } from '../verdict/slow-service.js';
 import { checkServerLogs } from './check-server-logs.js';
 import { Cues } from './cues.js';
 import type { IsolatedChecker } from './isolated-checker.js';
 import { narrate } from './narrative.js';
+import { omissionsOf } from './omissions.js';
 import { hasSteadyClocks, plannedKinds, planRun, type RunPlan } from './plan-run.js';
 import { scheduledFaults } from './plan-schedule.js';
 import { PluginWatch } from './plugin-watch.js';
 import type { Progress } from './progress.js';
 import { Recorder } from './recorder.js';
-import { replayCommand, replayFileCommand } from './replay-command.js';
 import { createWorkloadAndCheckers } from './run-checkers.js';
+import { completeFolder, createFolder, placeOf } from './run-folder.js';
 import { RunPhases } from './run-phases.js';
-import { unusedOptions } from './unused-options.js';
 import { harnessFacts } from './versions.js';
 
 export interface RunEnvironment {
@@ -61,6 +51,8 @@ export interface RunEnvironment {
    * every valid run; a function decides for each run.
    */
   readonly dropReplayableTrace?: boolean | ((record: RunRecord) => boolean);
+  /** Changes the finished record before it is stored. */
+  readonly amend?: (record: RunRecord) => RunRecord;
 }
 
 /**
@@ -73,11 +65,6 @@ export interface RunEnvironment {
 export async function executeRun(options: RunOptions, environment: RunEnvironment): Promise<RunRecord> {
   const plan = await planRun(options, environment.catalogue);
   return new Run(plan, environment, new Date()).execute();
-}
-
-/** `20261123T140501-raft-sim-register-42`: sorts by start time. */
-function runName(options: RunOptions, startedAt: Date): string {
-  return `${timeStamp(startedAt)}-${options.system}-${options.backend}-${options.workload}-${options.seed}`;
 }
 
 /** Time between reports of progress. */
@@ -96,7 +83,9 @@ class Run {
   private readonly kept = new KeptEvents();
   private readonly cues = new Cues();
   private readonly runCounts = new RunCounts();
-  private readonly facts: Record<string, string> = harnessFacts();
+  private readonly facts: Record<string, string>;
+  /** Judges the crashes after the run's last event. */
+  private readonly lateCrashes = crashes();
   /** The nodes' logs, if the system's adapter reads them. */
   private readonly logs = new Map<NodeId, ServerLog>();
   /** The nodes' data files, if the system's adapter reads them. */
@@ -117,24 +106,16 @@ class Run {
   ) {
     const plan = this.plugins.watching(given);
     this.plan = plan;
-    const { options, leftOut, system, workload: planned } = plan;
-    const notOffered = planned.uses?.filter((f) => !system.offers.includes(f)) ?? [];
-    const notTested = [
-      ...leftOut.map(({ nemesis, kind, reason }) => `${nemesis} without ${kind} (${reason})`),
-      ...notOffered.map((f) => `${planned.name} without ${f} (the client of ${system.name} does not offer it)`),
-    ];
-    if (notTested.length > 0) this.facts.notTested = notTested.join('; ');
-    const notUsed = unusedOptions(plan);
-    if (notUsed.length > 0) this.facts.notUsed = notUsed.join('; ');
+    const { options, system } = plan;
+    this.facts = { ...harnessFacts(), ...omissionsOf(plan) };
     this.random = new Random(options.seed);
     const { workload, checkers, catchUp } = createWorkloadAndCheckers(plan, this.random.fork('workload'));
     this.workload = workload;
     this.checkers = checkers;
     this.catchUp = catchUp;
     // Created last, so that a plugin that throws leaves no empty folder.
-    this.folder = environment.store?.create(runName(options, startedAt));
+    this.folder = environment.store && createFolder(environment.store, options, startedAt);
     const { schedule } = options;
-    if (schedule) this.folder?.write(SCHEDULE_FILE, scheduleText({ ...options, schedule }));
     this.storyteller = schedule?.shows && new Storyteller(schedule.shows, system.words);
     this.recorder = new Recorder({
       onEvent: (event) => {
@@ -155,11 +136,9 @@ class Run {
     this.folder?.writeRecord(this.record(false, []));
     const ticker = setInterval(() => this.reportProgress(), PROGRESS_INTERVAL_MS);
     try {
-      await this.keepingError(() => this.runCluster());
-      await this.keepingError(() => this.recorder.close());
-      this.enter('checking');
-      const checks = await this.check();
-      const record = this.record(true, checks);
+      const checks = await this.runAndCheck();
+      const finished = this.record(true, checks);
+      const record = this.environment.amend?.(finished) ?? finished;
       this.enter('reporting');
       await this.keepingError(() => this.writeFiles(record));
       if (this.error === record.error) return record;
@@ -170,7 +149,28 @@ class Run {
     }
   }
 
-  /** Starts the cluster, takes it through the run's phases and removes it. */
+  private async runAndCheck(): Promise<CheckResult[]> {
+    const { virtualTime } = this.plan.traits;
+    const removeCluster = () => this.keepingError(() => this.cluster?.[Symbol.asyncDispose]());
+    await this.keepingError(() => this.runCluster());
+    // Real nodes hand over their logs when they are removed. Simulated ones stand still, and can be asked again.
+    if (!virtualTime) await removeCluster();
+    await this.keepingError(() => this.recorder.close());
+    this.enter('checking');
+    let checks = await this.check();
+    if (virtualTime) {
+      await this.keepingError(async () => {
+        checks = await this.tellStuckFromSlow(checks);
+      });
+      await removeCluster();
+    }
+    // Node reports a rejected promise only between tasks.
+    if (this.plan.options.usersPlugins) await setImmediate();
+    const tolerated = this.plugins.conclude();
+    return causesFirst(tolerated ? [...checks, tolerated] : checks);
+  }
+
+  /** Starts the cluster and takes it through the run's phases. */
   private async runCluster(): Promise<void> {
     const { plan, environment, random, folder, recorder, workload } = this;
     const { signal } = environment;
@@ -196,7 +196,7 @@ class Run {
       ...(plan.system.dataFiles && {
         onDataFiles: (node: NodeId, files: readonly DataFile[]) => this.files.set(node, files),
       }),
-      onCrash: (event) => recorder.record(event),
+      onCrash: (event) => (recorder.isClosed ? this.lateCrashes.observe(event) : recorder.record(event)),
       onNote: (text) => this.note(text),
       onProgress: (text) => {
         this.progressText = text;
@@ -213,7 +213,7 @@ class Run {
       workload,
       recorder,
       cues: this.cues,
-      isCatchingUp: () => this.catchUp?.isWaiting(cluster.clock.nowUs()) === true,
+      catchUp: this.catchUp,
       random,
       signal,
       enter: (phase) => this.enterRecorded(phase),
@@ -230,14 +230,14 @@ class Run {
       phases.stop();
       this.durationUs = cluster.clock.nowUs();
       this.bugEffects = cluster.bugEffects?.();
-      await cluster[Symbol.asyncDispose]();
     }
   }
 
   private sendListener(): ClusterOptions['onSend'] {
     const { onSend } = this.environment;
-    if (this.plan.nemeses.every(({ cue }) => cue !== 'message')) return onSend;
+    if (!onSend && this.plan.nemeses.every(({ cue }) => cue !== 'message')) return undefined;
     return (timeUs, link, message) => {
+      if (this.recorder.isClosed) return;
       onSend?.(timeUs, link, message);
       this.cues.sent(link, message);
     };
@@ -258,27 +258,27 @@ class Run {
       const check = checkServerLogs({ system, systemOptions, nodes: nodeIds(options.nodes), logs, files });
       if (check) checks.push(check);
     });
-    // Node reports a rejected promise only between tasks.
-    if (this.plan.options.usersPlugins) await setImmediate();
-    const tolerated = this.plugins.conclude();
-    return causesFirst(tolerated ? [...checks, tolerated] : checks);
+    return checks;
+  }
+
+  /** If only the cluster's service failed its checks, adds to them whether it serves once it is left alone. */
+  private async tellStuckFromSlow(checks: CheckResult[]): Promise<CheckResult[]> {
+    const { phases, environment } = this;
+    if (!phases || this.error || !isOnlySlow({ verdict: verdictOf(checks, undefined), checks })) return checks;
+    // A cluster whose faults were never healed need not serve.
+    if (checks.some(({ facts }) => 'unhealed' in facts)) return checks;
+    this.progressText = 'whether the cluster is stuck';
+    const look = await untilAborted(phases.lookAgain(), environment.signal);
+    const crashed = await this.lateCrashes.conclude(0);
+    return withSecondLook(checks, look, this.durationUs).map((check) =>
+      check.checker === CRASHES && crashed.verdict === 'invalid' ? crashed : check,
+    );
   }
 
   private async writeFiles(record: RunRecord): Promise<void> {
-    const { folder } = this;
-    if (!folder) return;
-    folder.writeRecord(record);
-    if (record.story) folder.write(STORY_FILE, storyText(record.story));
+    if (!this.folder) return;
     const dropsTrace = this.plan.traits.replayable && this.isTraceDropped(record);
-    const kept = dropsTrace ? [HISTORY_FILE] : [HISTORY_FILE, TRACE_FILE];
-    // The report is rendered meanwhile, from the original files.
-    const compressed = Promise.all(kept.map((name) => compress(folder.file(name))));
-    try {
-      folder.write(REPORT_FILE, await renderView(await buildRunView(folder.path, {}, this.kept.outline)));
-      if (dropsTrace) folder.remove(TRACE_FILE);
-    } finally {
-      for (const replaceOriginal of await compressed) replaceOriginal();
-    }
+    await completeFolder(this.folder, record, { dropsTrace, outline: this.kept.outline });
   }
 
   private isTraceDropped(record: RunRecord): boolean {
@@ -309,12 +309,13 @@ class Run {
   private record(finished: boolean, checks: CheckResult[]): RunRecord {
     const { options, system } = this.plan;
     const verdict = verdictOf(checks, this.error);
+    const { id, replay } = placeOf(options, this.startedAt, this.folder);
     const counts = this.counts();
     const story = this.storyteller?.tell(checks);
     const streamHash = finished ? this.recorder.digest() : undefined;
     return {
       format: 1,
-      id: this.folder?.id ?? runName(options, this.startedAt),
+      id,
       options,
       ...(system.words && { words: system.words }),
       ...(hasSteadyClocks(this.plan) && { steadyClocks: true }),
@@ -330,9 +331,7 @@ class Run {
       checks,
       counts,
       facts: this.facts,
-      replay: options.schedule
-        ? replayFileCommand(this.folder?.file(SCHEDULE_FILE) ?? SCHEDULE_FILE)
-        : replayCommand(options),
+      replay,
       ...(streamHash !== undefined && { streamHash }),
       ...(this.error && { error: this.error }),
     };

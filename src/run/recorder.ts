@@ -16,7 +16,7 @@ export class Recorder {
   private readonly observer: Pick<Checker, 'observe'>;
   private readonly onEvent: ((event: RunEvent) => void) | undefined;
   private readonly onStored: ((event: RunEvent, bytes: number) => void) | undefined;
-  private closed = false;
+  isClosed = false;
   traceEvents = 0;
 
   constructor(options: {
@@ -45,7 +45,7 @@ export class Recorder {
 
   /** Drops events after {@link close}: a slow client or probe may still deliver some while the run is being judged. */
   record(event: Exclude<RunEvent, TraceEvent>): void {
-    if (this.closed) return;
+    if (this.isClosed) return;
     this.observer.observe(event);
     for (const checker of this.historyCheckers) checker.observe(event);
     this.write(event, this.history);
@@ -53,7 +53,7 @@ export class Recorder {
 
   /** A field, not a method, so that it can be passed as a callback. */
   readonly recordTrace = (event: TraceEvent): void => {
-    if (this.closed) return;
+    if (this.isClosed) return;
     this.traceEvents++;
     for (const checker of this.traceCheckers) checker.observe(event);
     this.write(event, this.trace);
@@ -65,7 +65,7 @@ export class Recorder {
   }
 
   close(): void {
-    this.closed = true;
+    this.isClosed = true;
     this.history?.close();
     this.trace?.close();
   }

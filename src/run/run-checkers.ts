@@ -6,10 +6,9 @@ import type { WorkloadRun } from '../contracts/workload.js';
 import { AssayError, messageOf } from '../kernel/errors.js';
 import { nodeIds } from '../kernel/ids.js';
 import type { Random } from '../kernel/random.js';
-import { availabilityChecker } from './availability-checker.js';
 import { IsolatedChecker } from './isolated-checker.js';
 import { hasSteadyClocks, type RunPlan } from './plan-run.js';
-import { statusCheckers } from './status-checkers.js';
+import { availabilityChecker, statusCheckers } from './status-checkers.js';
 
 /**
  * Creates the run's workload and all checkers that judge the run: the workload's own, the system's trace checkers, and
@@ -21,19 +20,10 @@ export function createWorkloadAndCheckers(
   plan: RunPlan,
   random: Random,
 ): { workload: WorkloadRun; checkers: IsolatedChecker[]; catchUp: CatchUp | undefined } {
-  const { options, system, systemOptions, workload, workloadOptions, nemeses, leftOut } = plan;
-  const created = callPlugin(`workload ${workload.name}`, () => {
-    const run = workload.create({
-      options: workloadOptions,
-      random,
-      concurrency: options.concurrency,
-      offers: system.offers,
-      promise: promiseOf(system, systemOptions),
-      isolation: isolationOf(system, systemOptions),
-    });
-    return { run, checkers: run.checkers() };
-  });
-  if (created.checkers.length === 0) {
+  const { options, system, systemOptions, workload, nemeses, leftOut } = plan;
+  const run = createWorkload(plan, random);
+  const ofWorkload = callPlugin(`workload ${workload.name}`, () => run.checkers());
+  if (ofWorkload.length === 0) {
     throw new AssayError(
       'plugin',
       `workload ${workload.name} has no checker, so nothing would judge what its clients see`,
@@ -49,7 +39,7 @@ export function createWorkloadAndCheckers(
     }),
   );
   const checkers = [
-    ...created.checkers,
+    ...ofWorkload,
     ...traceCheckers,
     crashes(),
     ...statusCheckers(system, systemOptions, options, plan.traits),
@@ -64,10 +54,25 @@ export function createWorkloadAndCheckers(
     }),
   ];
   return {
-    workload: created.run,
+    workload: run,
     checkers: checkers.map((checker) => new IsolatedChecker(checker)),
     catchUp: checkers.find((checker) => checker instanceof CatchUp),
   };
+}
+
+/** @throws AssayError `plugin` if the workload throws */
+export function createWorkload(plan: RunPlan, random: Random): WorkloadRun {
+  const { options, system, systemOptions, workload, workloadOptions } = plan;
+  return callPlugin(`workload ${workload.name}`, () =>
+    workload.create({
+      options: workloadOptions,
+      random,
+      concurrency: options.concurrency,
+      offers: system.offers,
+      promise: promiseOf(system, systemOptions),
+      isolation: isolationOf(system, systemOptions),
+    }),
+  );
 }
 
 /** Calls a plugin's code and names the plugin in what it throws. */

@@ -1,13 +1,15 @@
 import type { Cluster } from '../backends/cluster.js';
 import { serviceOf } from '../checkers/availability.js';
-import { isolationOf, promiseOf } from '../contracts/system.js';
+import type { CatchUp } from '../checkers/catch-up.js';
+import { type Client, isolationOf, promiseOf } from '../contracts/system.js';
 import type { WorkloadRun } from '../contracts/workload.js';
-import type { Operation, Outcome, Phase } from '../history/events.js';
+import type { Operation, Outcome, Phase, ProcessId } from '../history/events.js';
 import { AssayError, messageOf } from '../kernel/errors.js';
 import type { NodeId } from '../kernel/ids.js';
 import type { Random } from '../kernel/random.js';
 import { type Micros, usFromMs } from '../kernel/units.js';
 import { sleep } from '../ports/clock.js';
+import type { SecondLook } from '../verdict/slow-service.js';
 import { ClientLoad } from './client-load.js';
 import type { Cues } from './cues.js';
 import { FaultInjector } from './fault-injector.js';
@@ -16,8 +18,10 @@ import type { RunPlan } from './plan-run.js';
 import { listedOperations, playFaults } from './play-schedule.js';
 import type { Recorder } from './recorder.js';
 import { RecoveryWatch } from './recovery-watch.js';
+import { createWorkload } from './run-checkers.js';
 import { steadinessOf } from './status-checkers.js';
 import { StatusPoller } from './status-poller.js';
+import { stuckOrSlow, Unserved } from './stuck-or-slow.js';
 import { SyncWatch } from './sync-watch.js';
 
 /** Longest wait for a first leader; after it, load and faults start without one. */
@@ -26,14 +30,16 @@ const LEADER_TIMEOUT_MS = 10_000;
 /** Time between checks for operations whose client broke its own timeout. */
 const EXPIRY_INTERVAL_US = 1_000_000;
 
+/** Higher than the id of any process of the load. */
+const FIRST_LATE_PROCESS = 1_000_000_000;
+
 interface PhasesContext {
   readonly plan: RunPlan;
   readonly cluster: Cluster;
   readonly workload: WorkloadRun;
   readonly recorder: Recorder;
   readonly cues: Cues;
-  /** Whether a node is still behind the others, and may yet catch up. */
-  readonly isCatchingUp: () => boolean;
+  readonly catchUp: CatchUp | undefined;
   readonly random: Random;
   readonly signal: AbortSignal;
   readonly enter: (phase: Phase) => void;
@@ -51,6 +57,8 @@ export class RunPhases {
   private readonly nemeses: NemesisRounds;
   private readonly poller: StatusPoller;
   private readonly syncs: SyncWatch;
+  private readonly clientRandom: Random;
+  private readonly unserved: Unserved;
   private load: ClientLoad | undefined;
   private isOver = false;
   /** Start of the `load` phase; undefined before it. */
@@ -59,6 +67,8 @@ export class RunPhases {
   constructor(private readonly context: PhasesContext) {
     const { plan, cluster, recorder, cues, random, note, signal } = context;
     const { clock, faults, nodes } = cluster;
+    this.clientRandom = random.fork('clients');
+    this.unserved = new Unserved(plan.options.operationTimeoutMs);
     this.syncs = new SyncWatch(clock);
     this.poller = new StatusPoller({
       nodes,
@@ -106,7 +116,7 @@ export class RunPhases {
   }
 
   async run(): Promise<void> {
-    const { plan, cluster, workload, enter, note, signal } = this.context;
+    const { plan, cluster, workload, catchUp, enter, note, signal } = this.context;
     const { clock } = cluster;
     const { timeLimitMs, recoveryMs, schedule } = plan.options;
 
@@ -150,9 +160,23 @@ export class RunPhases {
 
     enter('final');
     await load.performAll(workload.finalReads(), clock.nowUs() + usFromMs(recoveryMs));
-    while ((hasRecovered || recovery.isDone) && this.context.isCatchingUp()) await sleep(clock, usFromMs(50));
+    while ((hasRecovered || recovery.isDone) && catchUp?.isWaiting(clock.nowUs())) await sleep(clock, usFromMs(50));
     this.stop();
     enter('end');
+  }
+
+  /** See {@link stuckOrSlow}. Only after {@link run}, and in virtual time, where patience is cheap. */
+  lookAgain(): Promise<SecondLook> {
+    const { plan, cluster, catchUp, random } = this.context;
+    let process = FIRST_LATE_PROCESS;
+    return stuckOrSlow({
+      cluster,
+      catchUp,
+      unserved: this.unserved,
+      workload: createWorkload(plan, random.fork('second look')),
+      operationTimeoutMs: plan.options.operationTimeoutMs,
+      newClient: (timeoutMs) => this.newClient(process++, timeoutMs),
+    });
   }
 
   /** Stops polling and timers and closes the clients, also after {@link run} was interrupted. */
@@ -175,29 +199,18 @@ export class RunPhases {
 
   private startLoad(recovery: RecoveryWatch): ClientLoad {
     const { plan, cluster, recorder, cues, random, workload } = this.context;
-    const { options, system, systemOptions } = plan;
-    const { address, clock, requests, nodes, identities } = cluster;
-    const clientRandom = random.fork('clients');
+    const { options } = plan;
+    const { clock } = cluster;
     const load = new ClientLoad({
       clock,
       recorder,
       concurrency: options.concurrency,
       operationTimeoutMs: options.operationTimeoutMs,
-      newClient: (process) =>
-        system.client({
-          options: systemOptions,
-          nodes,
-          requests,
-          address,
-          clock,
-          random: clientRandom.fork(String(process)),
-          id: `c${process}`,
-          timeoutMs: options.operationTimeoutMs,
-          ...(identities && { identities }),
-        }),
+      newClient: (process) => this.newClient(process, options.operationTimeoutMs),
       onOutcome: (operation, answer, invokedUs) => {
         if (answer.type === 'ok') recovery.onSuccess(operation, invokedUs);
         if (answer.type === 'ok' && serviceOf(operation) === 'update') cues.acknowledged(answer.node);
+        if (plan.traits.virtualTime) this.unserved.observe(operation, answer, clock.nowUs() - invokedUs);
         this.tellWorkload(operation, answer);
       },
     });
@@ -222,6 +235,22 @@ export class RunPhases {
       },
     });
     return load;
+  }
+
+  private newClient(process: ProcessId, timeoutMs: number): Client {
+    const { system, systemOptions } = this.context.plan;
+    const { address, clock, requests, nodes, identities } = this.context.cluster;
+    return system.client({
+      options: systemOptions,
+      nodes,
+      requests,
+      address,
+      clock,
+      random: this.clientRandom.fork(String(process)),
+      id: `c${process}`,
+      timeoutMs,
+      ...(identities && { identities }),
+    });
   }
 
   private tellWorkload(operation: Operation, answer: Outcome): void {

@@ -1,3 +1,4 @@
+import { availability } from '../checkers/availability.js';
 import { CatchUp } from '../checkers/catch-up.js';
 import { reportedStatus } from '../checkers/reported-status.js';
 import { steadyService } from '../checkers/steady-service.js';
@@ -5,7 +6,7 @@ import type { Checker } from '../contracts/checker.js';
 import type { Steadiness } from '../contracts/steadiness.js';
 import type { System } from '../contracts/system.js';
 import { type BackendTraits, traitsByName } from '../contracts/traits.js';
-import { nodeIds } from '../kernel/ids.js';
+import { majority, nodeIds } from '../kernel/ids.js';
 import type { RunOptions } from '../store/run-record.js';
 
 /** What the system promises on this backend. On a real machine it promises nothing unless it says which stalls it tolerates. */
@@ -41,4 +42,15 @@ export function statusCheckers(
       ? []
       : [new CatchUp(steady.nodes, Math.max(catchUpMs, recoveryMs + timeLimitMs), reportsCounter)]),
   ];
+}
+
+/** The check that the cluster recovers, for a run and for judging its files again. */
+export function availabilityChecker(
+  system: System,
+  systemOptions: Record<string, unknown>,
+  { nodes, recoveryMs }: Pick<RunOptions, 'nodes' | 'recoveryMs'>,
+): Checker {
+  const quorum = system.steadiness?.(systemOptions, nodes)?.quorum ?? majority(nodes);
+  const cluster = { nodes: nodeIds(nodes), quorum, outsidersStayDown: system.returnsEmpty === true };
+  return availability({ recoveryMs, cluster });
 }

@@ -7,6 +7,12 @@ const LONGEST_SIMULATION_MS = 300_000;
 
 export type TrialEnvironment = Omit<RunEnvironment, 'onProgress'> & Partial<Pick<RunEnvironment, 'onProgress'>>;
 
+/** Whether the user or {@link LONGEST_SIMULATION_MS} ended the run. */
+export function isCutShort({ error, wallMs }: RunRecord, signal: AbortSignal): boolean {
+  // A timer may fire a little early.
+  return error !== undefined && (signal.aborted || wallMs > 0.99 * LONGEST_SIMULATION_MS);
+}
+
 /** Performs a run on this thread. A simulated one that does not end is interrupted. */
 export async function performTrial(options: RunOptions, environment: TrialEnvironment): Promise<RunRecord> {
   const own = new AbortController();

@@ -1,6 +1,12 @@
+import { isDeepStrictEqual } from 'node:util';
 import type { ResultsStore } from '../store/results.js';
 import type { RunOptions, RunRecord } from '../store/run-record.js';
-import { performTrial, type TrialEnvironment } from './trial.js';
+import { STORY_FILE } from '../store/schedule-file.js';
+import { findingOf, firstFailureOf } from '../verdict/failure.js';
+import { describeError, leadOf } from '../verdict/findings.js';
+import { HeldEvents } from './held-events.js';
+import { completeFolder, createFolder, placeOf } from './run-folder.js';
+import { isCutShort, performTrial, type TrialEnvironment } from './trial.js';
 
 export interface TriedRun {
   readonly record: RunRecord;
@@ -10,16 +16,79 @@ export interface TriedRun {
 /**
  * Performs a replayable run in memory, and gives it a folder only if `keeps` says so: a report costs more than a short run.
  *
+ * A run that is kept is performed again, unless it was cut short. For a violation or a failure of the harness, `reproduced` says
+ * whether it occurred again. The folder shows what was seen first, and is also written after the signal was aborted. The listeners
+ * see only the first performance.
+ *
  * @throws AssayError as `executeRun` does
  */
 export async function tryRun(
   options: RunOptions,
   { store, keeps, ...environment }: TrialEnvironment & { store: ResultsStore; keeps(record: RunRecord): boolean },
 ): Promise<TriedRun> {
-  const record = await performTrial(options, environment);
-  if (!keeps(record)) return { record, isStored: false };
-  // Has a signal of its own: what was found is also stored when the user stops the campaign.
-  const { signal } = new AbortController();
-  const again = await performTrial(options, { catalogue: environment.catalogue, store, signal });
-  return { record: again, isStored: true };
+  const { catalogue, onEvent, dropReplayableTrace = false } = environment;
+  const held = new HeldEvents();
+  try {
+    const first = await performTrial(options, {
+      ...environment,
+      onEvent: (event) => {
+        held.add(event);
+        onEvent?.(event);
+      },
+    });
+    if (!keeps(first)) return { record: first, isStored: false };
+    // A violation that only the second performance shows was seen once, too.
+    const stands = (second: RunRecord) =>
+      isSameRun(first, second) || (first.verdict !== 'invalid' && second.verdict === 'invalid');
+    // If the second performance cannot even start, the first is still stored.
+    const again = isCutShort(first, environment.signal)
+      ? undefined
+      : await performTrial(options, {
+          ...{ catalogue, store, signal: new AbortController().signal },
+          amend: (second) => (stands(second) ? comparedWith(second, first) : second),
+          dropReplayableTrace: (second) =>
+            isSameRun(first, second) &&
+            (typeof dropReplayableTrace === 'function'
+              ? dropReplayableTrace(second)
+              : dropReplayableTrace && second.verdict === 'valid'),
+        }).catch(() => undefined);
+    if (again && stands(again)) return { record: again, isStored: true };
+
+    const startedAt = new Date(first.startedAt);
+    const folder = again ? store.open(again.id) : createFolder(store, first.options, startedAt);
+    const record = { ...(again ? comparedWith(first, again) : first), ...placeOf(first.options, startedAt, folder) };
+    folder.remove(STORY_FILE);
+    held.moveTo(folder);
+    await completeFolder(folder, record);
+    return { record, isStored: true };
+  } finally {
+    held[Symbol.dispose]();
+  }
+}
+
+function isSameRun(left: RunRecord, right: RunRecord): boolean {
+  const outcomeOf = ({ counts, durationUs, checks, error }: RunRecord) => [
+    ...[counts, durationUs, error && describeError(error)],
+    ...checks.map(({ verdict, anomalies }) => [verdict, anomalies]),
+  ];
+  return isDeepStrictEqual(outcomeOf(left), outcomeOf(right));
+}
+
+/** The record, saying whether another performance of the same seed had its failure too. */
+function comparedWith(record: RunRecord, other: RunRecord): RunRecord {
+  const { streamHash: _, ...unhashed } = record;
+  // A hash would promise that a replay gives these events.
+  const told = isSameRun(record, other) ? record : unhashed;
+  const reproduced = hasFailureOf(record, other);
+  if (reproduced === undefined) return told;
+  const rest = record.narrative.slice(leadOf(record).length);
+  return { ...told, reproduced, narrative: [...leadOf({ ...record, reproduced }), ...rest] };
+}
+
+/** Undefined if the record has no failure. */
+function hasFailureOf(record: RunRecord, { checks, error }: RunRecord): boolean | undefined {
+  const failure = firstFailureOf(record);
+  if (!failure) return record.error && error !== undefined && describeError(error) === describeError(record.error);
+  // A checker need not describe its violation in an anomaly.
+  return findingOf(checks, failure) !== undefined || isDeepStrictEqual(failure, firstFailureOf({ checks }));
 }

@@ -39,7 +39,14 @@ export function findingsOf(checks: readonly Check[]): Finding[] {
  * The sentences with which a report opens: the cause of the verdict, and then what it led to or what is missing. The
  * terminal, the page, the JSON and the campaign all use them.
  */
-export function leadOf({ verdict, checks, error }: Pick<RunRecord, 'verdict' | 'checks' | 'error'>): string[] {
+export function leadOf(record: Pick<RunRecord, 'verdict' | 'checks' | 'error' | 'reproduced'>): string[] {
+  return [...reasonsOf(record), ...(record.reproduced === false ? [NOT_REPRODUCED] : [])];
+}
+
+const NOT_REPRODUCED =
+  'This happened in only one of two runs with the same seed, so a replay may not show it. Nodes and clients must take time and chance from their context alone.';
+
+function reasonsOf({ verdict, checks, error }: Pick<RunRecord, 'verdict' | 'checks' | 'error'>): string[] {
   const decisive = checks.filter((check) => check.verdict === verdict).map(({ summary }) => summary);
   switch (verdict) {
     case 'valid':

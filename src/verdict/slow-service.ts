@@ -1,11 +1,57 @@
+import type { Anomaly, CheckResult } from '../contracts/checker.js';
+import { formatDuration, type Micros, showTime } from '../kernel/units.js';
 import type { RunRecord } from '../store/run-record.js';
 
 const SERVICE_CHECKERS: readonly string[] = ['availability', 'steady-service', 'catch-up'];
 
-/** Whether the run is invalid only because its service was slow, which more load than the system was made for may excuse. */
+const STUCK = 'stuck';
+
+/** What a cluster that failed a check of its service did after the run, without load. */
+export interface SecondLook {
+  /** What it still did not do: "n2 did not catch up in another 5 min". Undefined if it was only slow. */
+  readonly stuck: string | undefined;
+  readonly tookUs: Micros;
+}
+
+/**
+ * Whether the run is invalid only because its service was slow, which more load than the system was made for may excuse. A cluster
+ * that is stuck is not slow. Only a run in virtual time that has no `error` has looked for that.
+ */
 export function isOnlySlow({ verdict, checks }: Pick<RunRecord, 'verdict' | 'checks'>): boolean {
+  const violated = checks.filter((check) => check.verdict === 'invalid');
+  const has = (wanted: string) => violated.some(({ anomalies }) => anomalies.some(({ kind }) => kind === wanted));
+  // Load does not explain that a node stays outside a cluster that then serves the same load in time.
+  const isShutOut = has('not-added') && !has('not-recovered');
   return (
     verdict === 'invalid' &&
-    checks.every((check) => check.verdict !== 'invalid' || SERVICE_CHECKERS.includes(check.checker))
+    violated.every(({ checker }) => SERVICE_CHECKERS.includes(checker)) &&
+    !has(STUCK) &&
+    !isShutOut
   );
+}
+
+/** The checks of a run that {@link isOnlySlow} so far. The first violated one now says whether the cluster was stuck or slow. */
+export function withSecondLook(checks: readonly CheckResult[], look: SecondLook, endUs: Micros): CheckResult[] {
+  const first = checks.find(({ verdict }) => verdict === 'invalid');
+  return checks.map((check) => {
+    if (check !== first) return check;
+    const { summary, anomalies } = check;
+    if (look.stuck === undefined) {
+      const slow = `The cluster was slow, not stuck: without load, it had done what was missing ${formatDuration(look.tookUs)} after the run.`;
+      const told = anomalies.map((anomaly) => ({ ...anomaly, story: [...anomaly.story, slow] }));
+      return { ...check, summary: `${summary} ${slow}`, anomalies: told };
+    }
+    const stuck: Anomaly = {
+      kind: STUCK,
+      title: `the cluster was stuck, not slow: without load, ${look.stuck}`,
+      story: [
+        `${showTime(endUs)}: the run ended, and with it all load. The history does not show what followed.`,
+        `${showTime(endUs + look.tookUs)}: ${look.stuck}.`,
+      ],
+      operations: anomalies[0]?.operations ?? [],
+      fromUs: endUs,
+      toUs: endUs,
+    };
+    return { ...check, summary: `${summary} The cluster was stuck, not slow.`, anomalies: [stuck, ...anomalies] };
+  });
 }

@@ -69,7 +69,12 @@ class GuaranteeChecker implements Checker {
   }
 
   private judged(): CheckResult {
-    if (this.acknowledged === 0) return this.undecided('No operation was acknowledged, so there is nothing to check.');
+    if (this.acknowledged === 0) {
+      return {
+        ...this.undecided('No operation was acknowledged, so there is nothing to check.'),
+        reason: 'thin-evidence',
+      };
+    }
     if (this.foreign !== undefined) return this.undecided(`A ${this.name} has no operation "${this.foreign}".`);
     const all = [...this.byKey].map(([key, operations]) => ({ key, ...this.checkKey(key, operations) }));
     const idle = all.every((each) => each.idle) ? [] : all.filter((each) => each.idle);

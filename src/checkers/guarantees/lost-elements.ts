@@ -47,7 +47,15 @@ export function lostElements(): Checker {
         unknown: 'No final read of a set with acknowledged elements succeeded.',
       }[verdict];
       const facts = { acknowledged: checked.length, lost: lost.length };
-      return { checker: 'lost-elements', verdict, summary, anomalies: lost.length > 0 ? [story(lost)] : [], facts };
+      const anomalies = lost.length > 0 ? [story(lost)] : [];
+      return {
+        checker: 'lost-elements',
+        verdict,
+        ...(added.length === 0 && { reason: 'thin-evidence' }),
+        summary,
+        anomalies,
+        facts,
+      };
     },
   };
 }

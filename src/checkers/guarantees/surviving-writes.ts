@@ -38,6 +38,7 @@ export function survivingWrites(): Checker {
     conclude: () => ({
       checker: 'surviving-writes',
       verdict: lost.length > 0 ? 'invalid' : reads === 0 ? 'unknown' : 'valid',
+      ...(written.size === 0 && { reason: 'thin-evidence' }),
       summary:
         lost.length > 0
           ? `${count(lost.length, 'register')} lost every write: ${lost[0]?.title}.`

@@ -159,6 +159,7 @@ class ObjectChecker<State, Input extends { readonly f: string; readonly key?: st
     const judged: CheckResult = {
       checker: this.name,
       verdict,
+      ...(result.verdict === 'legal' && !decided && { reason: 'thin-evidence' }),
       ...(verdict === 'valid' && !this.wasObserved && { caveat: 'not-judged' }),
       summary: [
         ...(this.initialValue && !decided ? ['The verdict depends on the initial value.'] : []),

@@ -31,6 +31,10 @@ export function addReplay(program: Command, session: Session): void {
       session.note(`Replaying ${earlier.id}: ${earlier.replay}`);
       const again = await performRun(earlier.options, catalogue, store, session);
       noteMissingViolation(again, session);
+      if (earlier.streamHash === undefined && again.streamHash !== undefined) {
+        session.print(pc.yellow(whyNotCompared(earlier)));
+        return;
+      }
       if (earlier.streamHash === undefined || again.streamHash === undefined) {
         session.print(pc.dim('The options and the seed are the same, but in real time no run repeats exactly.'));
         return;
@@ -55,9 +59,16 @@ function noteMissingViolation({ options, story, error }: RunRecord, session: Ses
   session.print(`This schedule did not lead to ${rule}. Other timing still may: search again to confirm a fix.`);
 }
 
+/** For a replayable run without a hash of its events. */
+function whyNotCompared({ id, finished, error }: RunRecord): string {
+  if (!finished || error) return `${id} did not finish, so the events are not compared.`;
+  return `The seed of ${id} gave other events each time, so this replay does not refute it: its folder has what was seen. Nodes and clients must take time and chance from their context alone.`;
+}
+
 /** Why the same seed gave other events. */
 function whatChanged(earlier: RunRecord, again: RunRecord): string {
   const changed = ['assay', 'node'].filter((fact) => earlier.facts[fact] !== again.facts[fact]);
-  if (changed.length === 0) return 'the code of Assay or of a plugin has changed since';
+  if (changed.length === 0)
+    return 'the code of Assay or of a plugin has changed since, or a node or client takes time or chance from outside its context';
   return changed.map((fact) => `${fact} was ${earlier.facts[fact]} and is now ${again.facts[fact]}`).join(', ');
 }

@@ -82,7 +82,15 @@ function together(
     return { checker, verdict: 'unknown', summary, anomalies: [], facts };
   }
   if (map.verdict === 'unknown') {
-    return { checker, verdict: 'unknown', summary: `Group map: ${map.summary}`, anomalies: [], facts };
+    const { reason, summary } = map;
+    return {
+      checker,
+      verdict: 'unknown',
+      ...(reason && { reason }),
+      summary: `Group map: ${summary}`,
+      anomalies: [],
+      facts,
+    };
   }
   const valid = results.filter(([, { verdict }]) => verdict === 'valid').length;
   const short =

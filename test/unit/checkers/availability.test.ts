@@ -77,3 +77,11 @@ it('the verdict is unknown if the history ends before or during the recovery', a
   expect((await judge(...LOAD)).verdict).toBe('unknown');
   expect((await judge(...LOAD, RECOVERY, invoke(1100, 1, 'write'))).verdict).toBe('unknown');
 });
+
+it('a missing update is thin evidence only if nothing kept the clients from invoking one', async () => {
+  const read = done(1100, 1200, 1, 'read');
+  const reasonAfter = async (...events: RunEvent[]) =>
+    (await judge(...LOAD, RECOVERY, ...read, ...events, ...END)).reason;
+  expect(await reasonAfter()).toBe('thin-evidence');
+  expect(await reasonAfter(invoke(1300, 2, 'read'), info(1900, 2, 'read'))).toBeUndefined();
+});

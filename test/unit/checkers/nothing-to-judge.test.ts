@@ -2,6 +2,8 @@ import { expect, it } from 'vitest';
 import { checkEvents } from '../../../src/checkers/check-events.js';
 import { leasedLocks } from '../../../src/checkers/coordination/locks.js';
 import { guarantee } from '../../../src/checkers/guarantees/checker.js';
+import { lostElements } from '../../../src/checkers/guarantees/lost-elements.js';
+import { survivingWrites } from '../../../src/checkers/guarantees/surviving-writes.js';
 import { linearizability } from '../../../src/checkers/linearizability/checker.js';
 import { uniqueIds } from '../../../src/checkers/unique-ids.js';
 import type { Checker } from '../../../src/contracts/checker.js';
@@ -53,3 +55,21 @@ it.for(Object.entries(CASES))(
     expect(await judge([...tooFew, more])).toBe('valid');
   },
 );
+
+const reasonOf = async (checker: Checker, events: Parameters<typeof checkEvents>[0]) => {
+  const [result] = await checkEvents(events, [checker], 1000);
+  return [result?.verdict, result?.reason];
+};
+
+it('a history without an acknowledged operation is thin evidence', async () => {
+  const register = linearizability({ model: 'cas-register' });
+  for (const checker of [register, guarantee('monotonic'), uniqueIds(), lostElements(), survivingWrites()]) {
+    expect(await reasonOf(checker, []), checker.name).toEqual(['unknown', 'thin-evidence']);
+  }
+});
+
+it('acknowledged updates that were never read may hide a bug', async () => {
+  const update = (f: string) => done(0, 10, 1, f, { key: 'k', value: 1 });
+  expect(await reasonOf(lostElements(), update('add'))).toEqual(['unknown', undefined]);
+  expect(await reasonOf(survivingWrites(), update('write'))).toEqual(['unknown', undefined]);
+});

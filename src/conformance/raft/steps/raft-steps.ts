@@ -318,9 +318,11 @@ class RaftSteps implements Checker {
         events === 0 && 'The trace is empty, so no step was checked.',
         doubtForeignEvents(this.foreign, events),
         doubtMissingStarts(silent, consumed),
-        (this.receipts === 0 || this.appended === 0) &&
+        ((this.receipts === 0 && nodes.length > 1) || this.appended === 0) &&
           `The trace (${consumed}) has no received message or no appended entry, so hardly any rule was checked.`,
       ],
+      tooLittle:
+        this.receipts === 0 && `A single node receives no message, so hardly any rule was checked (${consumed}).`,
       ifValid:
         this.unread === 0
           ? `All ${consumed} are steps of the specification.`

@@ -1,0 +1,185 @@
+import type { Cluster } from '../backends/cluster.js';
+import { serviceOf } from '../checkers/availability.js';
+import type { CatchUp } from '../checkers/catch-up.js';
+import type { Answer, Client } from '../contracts/system.js';
+import type { WorkloadRun } from '../contracts/workload.js';
+import type { Operation } from '../history/events.js';
+import { formatDuration, type Micros, usFromMs } from '../kernel/units.js';
+import { sleep } from '../ports/clock.js';
+import type { SecondLook } from '../verdict/slow-service.js';
+import { answerOf, closeClient } from './client-load.js';
+
+/** Operations that a working cluster completes in any state. It may rightly refuse others, such as a `cas`. */
+const UNCONDITIONAL = new Set(['read', 'write', 'append', 'add', 'increment', 'enqueue', 'generate', 'txn']);
+
+/** How long a correct cluster may need to serve again, once it is left alone. */
+const PATIENCE = {
+  leastUs: usFromMs(300_000),
+  /** A timeout that doubles may have grown as long as the run, and may expire several times. */
+  runs: 4,
+  /** For each operation that its client gave up: the cluster may still work on it. */
+  backlogUs: usFromMs(2000),
+  mostForBacklogUs: usFromMs(7_200_000),
+} as const;
+
+/** Each new client waits twice as long for an answer as the one before, within these bounds. */
+const TIMEOUT_MS = { first: 5000, last: 80_000 } as const;
+
+const TRIES_OF_A_CLIENT = 20;
+const MOST_REPEATED = 200;
+const STATUS_INTERVAL_US = usFromMs(1000);
+
+/** What the cluster did not do for the clients of a run. */
+export class Unserved {
+  /** The latest of each kind on each key. A transaction has no key. */
+  private readonly latest = new Map<string, Operation>();
+  /** Operations that the cluster may still work on. */
+  givenUp = 0;
+  hadUpdates = false;
+
+  constructor(private readonly operationTimeoutMs: number) {}
+
+  observe(operation: Operation, { type }: Answer, tookUs: Micros): void {
+    this.hadUpdates ||= serviceOf(operation) === 'update';
+    if (type === 'ok') return;
+    const isGivenUp = type === 'info' || tookUs >= usFromMs(this.operationTimeoutMs) / 2;
+    if (isGivenUp) this.givenUp++;
+    else if (!UNCONDITIONAL.has(operation.f)) return;
+    const name = `${operation.f} ${operation.key ?? JSON.stringify(operation.value)}`;
+    this.latest.delete(name);
+    this.latest.set(name, operation);
+  }
+
+  operations(): Operation[] {
+    return [...this.latest.values()].slice(-MOST_REPEATED);
+  }
+}
+
+interface Context {
+  readonly cluster: Cluster;
+  readonly unserved: Unserved;
+  /** A new one: that of the run has ended. */
+  readonly workload: WorkloadRun;
+  readonly catchUp: CatchUp | undefined;
+  readonly operationTimeoutMs: number;
+  readonly newClient: (timeoutMs: number) => Client;
+}
+
+/**
+ * Tells a cluster that is stuck from one that is slow or overloaded. Without other load, one patient client repeats what the
+ * cluster did not serve and asks for a new update, and nodes that are behind get as much time.
+ *
+ * This comes after the run's last event and is not recorded, so a seed has the same events with and without it.
+ */
+export function stuckOrSlow(context: Context): Promise<SecondLook> {
+  return context.cluster.run(() => new Inquiry(context).run());
+}
+
+class Inquiry {
+  private readonly startUs: Micros;
+  private readonly patienceUs: Micros;
+  /** By then, a correct cluster has worked off what the load left behind. */
+  private readonly drainedUs: Micros;
+
+  constructor(private readonly context: Context) {
+    this.startUs = this.nowUs();
+    this.patienceUs = Math.max(PATIENCE.leastUs, PATIENCE.runs * this.startUs);
+    this.drainedUs = this.startUs + Math.min(PATIENCE.mostForBacklogUs, context.unserved.givenUp * PATIENCE.backlogUs);
+  }
+
+  async run(): Promise<SecondLook> {
+    // New updates would hide that a node stays behind as long as there are none.
+    const wasLeftBehind = this.context.catchUp?.conclude().verdict === 'invalid';
+    const stuck =
+      (wasLeftBehind ? await this.whoStaysBehind() : undefined) ??
+      (await this.whatStaysUnserved()) ??
+      (await this.whoStaysBehind());
+    return { stuck, tookUs: this.nowUs() - this.startUs };
+  }
+
+  private async whatStaysUnserved(): Promise<string | undefined> {
+    const { unserved, workload } = this.context;
+    for (const operation of unserved.operations()) {
+      const { f, key } = operation;
+      const failure = await this.askUntil(
+        () => operation,
+        (_, { type }) => type === 'ok' || (type === 'fail' && !UNCONDITIONAL.has(f)),
+      );
+      if (failure) return `no ${f}${key === undefined ? '' : ` of ${key}`} succeeded ${failure}`;
+    }
+    if (!unserved.hadUpdates) return undefined;
+    // A refusal looks like any other failure, so some update must succeed.
+    const failure = await this.askUntil(
+      () => workload.next(),
+      (operation, answer) => {
+        workload.learn?.(operation, answer);
+        return answer.type === 'ok' && serviceOf(operation) === 'update';
+      },
+    );
+    return failure && `no update succeeded ${failure}`;
+  }
+
+  /** Invokes one operation after the other until one is served. If none is, says for how long it tried, and the last error. */
+  private async askUntil(
+    next: () => Operation,
+    isServed: (operation: Operation, answer: Answer) => boolean,
+  ): Promise<string | undefined> {
+    const { cluster, newClient, operationTimeoutMs } = this.context;
+    const sinceUs = this.nowUs();
+    const untilUs = this.deadlineUs();
+    let error = '';
+    for (let wishedMs: number = TIMEOUT_MS.first; this.nowUs() < untilUs; wishedMs *= 2) {
+      const timeoutMs = Math.max(operationTimeoutMs, Math.min(wishedMs, TIMEOUT_MS.last));
+      // A client may learn from a failure which node to ask, so it gets several tries.
+      const client = newClient(timeoutMs);
+      try {
+        for (let tries = 0; tries < TRIES_OF_A_CLIENT && this.nowUs() < untilUs; tries++) {
+          const operation = next();
+          const invokedUs = this.nowUs();
+          const answer = await this.ask(client, operation, timeoutMs);
+          if (isServed(operation, answer)) return undefined;
+          if (answer.type !== 'ok') error = ` (${answer.error})`;
+          const isTimedOut = this.nowUs() - invokedUs >= usFromMs(timeoutMs) / 2;
+          await sleep(cluster.clock, answer.type === 'ok' ? 10_000 : usFromMs(timeoutMs) / TRIES_OF_A_CLIENT);
+          if (answer.type === 'info' || isTimedOut) break;
+        }
+      } finally {
+        void closeClient(client);
+      }
+    }
+    return `although a single client tried for ${formatDuration(this.nowUs() - sinceUs)}${error}`;
+  }
+
+  /** A client that ignores its timeout must not hang the run. */
+  private async ask(client: Client, operation: Operation, timeoutMs: number): Promise<Answer> {
+    const overdue = sleep(this.context.cluster.clock, 2 * usFromMs(timeoutMs));
+    return Promise.race([
+      new Promise<Answer>((done) => answerOf(client, operation, done)),
+      overdue.then((): Answer => ({ type: 'info', error: 'no answer' })),
+    ]);
+  }
+
+  private async whoStaysBehind(): Promise<string | undefined> {
+    const { cluster, catchUp } = this.context;
+    if (!catchUp) return undefined;
+    const sinceUs = this.nowUs();
+    catchUp.waitUntil(this.deadlineUs());
+    do {
+      const statuses = await Promise.all(
+        cluster.nodes.map(async (node) => ({ node, status: await cluster.status(node) })),
+      );
+      for (const each of statuses) catchUp.observe({ kind: 'status', timeUs: this.nowUs(), ...each });
+      if (catchUp.isWaiting()) await sleep(cluster.clock, STATUS_INTERVAL_US);
+    } while (catchUp.isWaiting());
+    const [node] = catchUp.leftBehind();
+    return node && `${node} did not catch up in another ${formatDuration(this.nowUs() - sinceUs)}`;
+  }
+
+  private deadlineUs(): Micros {
+    return Math.max(this.nowUs(), this.drainedUs) + this.patienceUs;
+  }
+
+  private nowUs(): Micros {
+    return this.context.cluster.clock.nowUs();
+  }
+}

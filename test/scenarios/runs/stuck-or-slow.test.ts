@@ -1,0 +1,77 @@
+import { describe, expect, it } from 'vitest';
+import { find, loadCatalogue } from '../../../src/catalogue/catalogue.js';
+import type { Workload } from '../../../src/contracts/workload.js';
+import type { Operation } from '../../../src/history/events.js';
+import { run } from '../../../src/library.js';
+import type { RunOptions } from '../../../src/store/run-record.js';
+import { isOnlySlow } from '../../../src/verdict/slow-service.js';
+import { type Queueing, queueingSystem } from '../../support/queueing-system.js';
+
+const all = await loadCatalogue(process.cwd());
+const register = find('workload', 'register', all.workloads);
+const unread: Workload = { ...register, create: (context) => ({ ...register.create(context), finalReads: () => [] }) };
+const workloads = new Map([...all.workloads, ['unread', unread]]);
+
+/** 20 operations a second, of which a cluster with `workMs: 200` executes five. */
+const LOAD = { nodes: 3, timeLimitMs: 3000, recoveryMs: 2000, rate: 20, concurrency: 20, operationTimeoutMs: 500 };
+
+function runWith(queueing: Partial<Queueing>, options: Partial<RunOptions> = {}) {
+  const systems = new Map([['queueing', queueingSystem({ workMs: 200, ...queueing })]]);
+  return run({ system: 'queueing', ...LOAD, ...options }, { catalogue: { ...all, systems, workloads } });
+}
+
+type Case = readonly [name: string, queueing: Partial<Queueing>, options?: Partial<RunOptions>];
+
+const isUpdate = ({ f }: Operation) => f !== 'read';
+const ONLY_CAS = { workloadOptions: { cas: 1 } };
+
+describe('a cluster that does not recover in time', () => {
+  it.for<Case>([
+    ['it is overloaded', {}],
+    ['its backlog takes 10 minutes', { workMs: 5000 }],
+    ['it refuses most updates with good reason', {}, ONLY_CAS],
+    ['its clients only read', {}, { workloadOptions: { reads: 1 } }],
+    ['a node catches up late', { workMs: 1, deafUntilMs: 200_000 }],
+  ])('is only slow if $0', async ([, queueing, options]) => {
+    const record = await runWith(queueing, options);
+    expect([record.verdict, isOnlySlow(record)]).toEqual(['invalid', true]);
+    expect(record.narrative.join(' ')).toContain('The cluster was slow, not stuck');
+  });
+
+  it.for<readonly [said: string, ...Case]>([
+    ['no (read|write|cas) of k', 'everything hangs', { wedges: () => true }],
+    ['no (read|write|cas) of k', 'no final read shows it', { wedges: () => true }, { workload: 'unread' }],
+    ['no (write|cas) of k', 'only updates hang', { wedges: isUpdate }],
+    ['no read of k', 'only reads are refused', { wedges: ({ f }) => f === 'read', refuses: true }],
+    ['no update', 'every cas is refused', { wedges: isUpdate, refuses: true }, ONLY_CAS],
+    ['no \\w+ of k2', 'one key hangs', { wedges: ({ key }) => key === 'k2' }],
+    [
+      'no write of k2',
+      'one key refuses updates',
+      { wedges: (each) => isUpdate(each) && each.key === 'k2', refuses: true },
+    ],
+    ['n3 did not catch up', 'a node never catches up', { workMs: 1, deafUntilMs: Number.POSITIVE_INFINITY }],
+    ['n3 did not catch up', 'overload hides a node that never catches up', { deafUntilMs: Number.POSITIVE_INFINITY }],
+  ])('is stuck if $1', async ([said, , queueing, options]) => {
+    const record = await runWith(queueing, options);
+    expect([record.verdict, isOnlySlow(record)]).toEqual(['invalid', false]);
+    expect(record.narrative[1]).toMatch(new RegExp(`the cluster was stuck, not slow: without load, ${said}`));
+  });
+
+  it('is not excused if a node crashes while it works off its backlog', async () => {
+    const record = await runWith({ workMs: 5000, crashesAfter: 5 });
+    expect(record.checks[0]).toMatchObject({ checker: 'crashes', verdict: 'invalid' });
+    expect(record.checks[0]?.anomalies[0]?.fromUs).toBeGreaterThan(record.durationUs);
+  });
+
+  it('has the same events as before it was asked again, which no listener hears', async () => {
+    const systemOptions = { batchRequests: 1, batchesInFlight: 1, batchIntervalMs: '200ms' };
+    const sentUs: number[] = [];
+    const record = await run(
+      { system: 'pbft', systemOptions, ...LOAD, nodes: 4, recoveryMs: 4000, operationTimeoutMs: 1000 },
+      { hashed: true, onSend: (timeUs) => sentUs.push(timeUs) },
+    );
+    expect([isOnlySlow(record), record.streamHash?.slice(0, 16)]).toEqual([true, '184e57d6cabc1c6f']);
+    expect(sentUs.at(-1)).toBeLessThanOrEqual(record.durationUs);
+  });
+});
