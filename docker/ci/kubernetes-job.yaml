@@ -11,7 +11,8 @@ spec:
   completions: 8
   parallelism: 8
   # Only a failure of the harness fails a pod. A verdict does not: `assay merge` gives the one that counts.
-  backoffLimit: 0
+  # A part that failed is not started again, and the others go on. Needs Kubernetes 1.29 or newer.
+  backoffLimitPerIndex: 0
   template:
     spec:
       restartPolicy: Never

@@ -2,6 +2,7 @@ import { readdirSync, readFileSync, statSync } from 'node:fs';
 import { join } from 'node:path';
 import { execa } from 'execa';
 import { describe, expect, it } from 'vitest';
+import { nightly } from '../support/nightly.js';
 import { PACKAGE_ROOT } from '../support/program.js';
 
 interface Locked {
@@ -27,7 +28,7 @@ describe('installing Assay', () => {
     expect(Object.keys(scripts).filter((name) => /^((pre|post)?install|prepare)$/.test(name))).toEqual([]);
   });
 
-  it('adds fewer than 60 packages and 40 MB', async () => {
+  nightly(it)('adds fewer than 60 packages and 40 MB', async () => {
     expect(installed).toContain('node_modules/zod');
     expect(installed.length).toBeLessThan(60);
     const { stdout } = await execa('npm', ['pack', '--dry-run', '--ignore-scripts', '--json'], { cwd: PACKAGE_ROOT });
@@ -46,6 +47,15 @@ describe('the CI templates and workflows', () => {
 
   it.each(files)('let npx fetch nothing from the registry: %s', (file) => {
     expect(readFileSync(join(PACKAGE_ROOT, file), 'utf8')).not.toMatch(/\bnpx (?!--no\b)/);
+  });
+
+  it('let the other shards of the Kubernetes job go on if one fails', () => {
+    const job = readFileSync(join(PACKAGE_ROOT, 'docker/ci/kubernetes-job.yaml'), 'utf8');
+    for (const field of ['backoffLimitPerIndex: 0', 'completionMode: Indexed', 'restartPolicy: Never']) {
+      expect(job).toMatch(new RegExp(`^ +${field}$`, 'm'));
+    }
+    // Either limit would end the whole job.
+    expect(job).not.toMatch(/^ +(backoffLimit|maxFailedIndexes):/m);
   });
 
   it('start Assay in a form that passes on its flags', async () => {
