@@ -5,7 +5,7 @@ import type { Operation } from '../../src/history/events.js';
 import { nodeIds } from '../../src/kernel/ids.js';
 import { Random } from '../../src/kernel/random.js';
 import { sleep } from '../../src/ports/clock.js';
-import { FAULT_KINDS, type Fault } from '../../src/ports/faults.js';
+import { FAULT_KINDS, type Fault, type FaultKind } from '../../src/ports/faults.js';
 import { EXAMPLES } from './examples.js';
 
 const SECOND_US = 1_000_000;
@@ -18,6 +18,7 @@ export function describeClusterContract(
   backend: Backend,
   system: System,
   leftovers: () => Promise<readonly string[]>,
+  kinds: readonly FaultKind[] = FAULT_KINDS,
 ): void {
   describe(`a cluster of ${system.name} on ${backend.name}`, () => {
     let cluster: Cluster;
@@ -101,7 +102,7 @@ export function describeClusterContract(
       }
     });
 
-    for (const kind of FAULT_KINDS) {
+    for (const kind of kinds) {
       it(`confirms ${kind} and its undo and serves clients again, or refuses it`, async (context) => {
         const ability = abilities[kind];
         if (!ability.able) {

@@ -5,6 +5,7 @@ import etcd from '../../src/systems/etcd.js';
 import pbft from '../../src/systems/pbft.js';
 import raft from '../../src/systems/raft.js';
 import { listEverything } from '../support/docker.js';
+import { sized } from '../support/nightly.js';
 import { lacksDocker } from '../support/requirements.js';
 import { describeClusterContract } from './cluster.js';
 import { describePromises } from './promises.js';
@@ -13,7 +14,7 @@ import { witnessServer } from './witness/systems.js';
 describe.skipIf(await lacksDocker())('with a Docker engine', () => {
   const leftovers = () => listEverything(new Engine().docker);
   describeClusterContract(dockerBackend, raft, leftovers);
-  describeClusterContract(dockerBackend, pbft, leftovers);
+  describeClusterContract(dockerBackend, pbft, leftovers, sized(['byzantine'], undefined));
   describeClusterContract(dockerBackend, etcd, leftovers);
   describePromises(dockerBackend, witnessServer);
 });

@@ -3,10 +3,12 @@ import { loadCatalogue } from '../../src/catalogue/catalogue.js';
 import type { System } from '../../src/contracts/system.js';
 import { runOptions } from '../../src/run/defaults.js';
 import { executeRun } from '../../src/run/execute-run.js';
+import type { RunRecord } from '../../src/store/run-record.js';
 import etcd from '../../src/systems/etcd.js';
 import { type AnswerProxy, PLANTED_BUGS } from '../support/coordination/planted-bugs.js';
+import { nightly } from '../support/nightly.js';
+import { repeatIfUnlucky, searchFor } from '../support/repeat-run.js';
 import { lacksDocker } from '../support/requirements.js';
-import { runUntil } from '../support/run-until.js';
 
 /** etcd behind a proxy that changes some of its answers. */
 function behind(proxy: AnswerProxy): System {
@@ -19,20 +21,27 @@ function behind(proxy: AnswerProxy): System {
   };
 }
 
+async function run(system: System, workload: string, seed: number): Promise<RunRecord> {
+  const given = { system: 'etcd', backend: 'docker', nodes: 1, workload, timeLimitMs: 3000 } as const;
+  const workloadOptions = workload === 'watch' ? { compactions: 0 } : {};
+  return executeRun(runOptions({ ...given, workloadOptions, seed }), {
+    catalogue: { ...(await loadCatalogue('.')), systems: new Map([['etcd', system]]) },
+    signal: new AbortController().signal,
+    onProgress: () => {},
+  });
+}
+
 describe.skipIf(await lacksDocker())('a real etcd behind a proxy', () => {
-  it.each(['skips an event', 'lets two clients hold a lock'])('that %s is found out', async (bug) => {
+  it.each(['watch', 'lock'])('that changes nothing is valid: %s', async (workload) => {
+    const record = await repeatIfUnlucky((seed) => run(etcd as System, workload, seed));
+    expect(record.verdict, record.narrative.join(' ')).toBe('valid');
+  });
+
+  nightly(it.each(['skips an event', 'lets two clients hold a lock']))('that %s is found out', async (bug) => {
     const { workload, kind, proxy } = PLANTED_BUGS[bug] as (typeof PLANTED_BUGS)[string];
-    const given = { system: 'etcd', backend: 'docker', nodes: 1, workload, timeLimitMs: 3000 } as const;
-    const workloadOptions = workload === 'watch' ? { compactions: 0 } : {};
-    const catalogue = await loadCatalogue('.');
-    const record = await runUntil(
-      (seed) =>
-        executeRun(runOptions({ ...given, workloadOptions, seed }), {
-          catalogue: { ...catalogue, systems: new Map([['etcd', behind(proxy())]]) },
-          signal: new AbortController().signal,
-          onProgress: () => {},
-        }),
+    const record = await searchFor(
       ({ verdict }) => verdict === 'invalid',
+      (seed) => run(behind(proxy()), workload, seed),
     );
     const found = record.checks.filter(({ verdict }) => verdict === 'invalid');
     expect(found.map(({ anomalies }) => anomalies[0]?.kind)).toEqual([kind]);

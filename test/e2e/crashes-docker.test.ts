@@ -14,6 +14,7 @@ import { ResultsStore } from '../../src/store/results.js';
 import fragileServer from '../scenarios/plugins/fragile-server.js';
 import { containersOf } from '../support/docker.js';
 import { until } from '../support/net.js';
+import { nightly, sized } from '../support/nightly.js';
 import { temporaryFolder } from '../support/program.js';
 import { lacksDocker } from '../support/requirements.js';
 
@@ -74,7 +75,7 @@ describe.skipIf(await lacksDocker())('a server in a container that ends by itsel
     );
   });
 
-  it('is reported if it ends between the load and the end of the cluster', async () => {
+  nightly(it)('is reported if it ends between the load and the end of the cluster', async () => {
     const { cluster, crashes } = await start({ failure: 'exit', after: '3s' });
     await cluster.run(() => sleep(cluster.clock, SECOND_US));
     await new Promise((resolve) => setTimeout(resolve, 4000));
@@ -98,10 +99,13 @@ describe.skipIf(await lacksDocker())('a server in a container that ends by itsel
     expect(crashes).toMatchObject([{ node: 'n2', cause: 'exit', exitCode: 4 }]);
   });
 
-  it.each([
-    ['kills', 137, (n2: Docker.Container) => n2.kill()],
-    ['stops', 0, (n2: Docker.Container) => n2.stop()],
-  ])(
+  // `docker.test.ts` has the simple case.
+  nightly(
+    it.each([
+      ['kills', 137, (n2: Docker.Container) => n2.kill()],
+      ['stops', 0, (n2: Docker.Container) => n2.stop()],
+    ]),
+  )(
     'is distinguished from one that another program %s, even during the injection of a pause',
     async (_, exitCode, end) => {
       const { cluster, crashes } = await start({});
@@ -128,7 +132,7 @@ describe.skipIf(await lacksDocker())('a server in a container that ends by itsel
   it('is not reported if faults ended the server, even repeated and overlapping ones', async () => {
     const { cluster, crashes } = await start({});
     await cluster.run(async () => {
-      for (let round = 0; round < 12; round++) {
+      for (let round = 0; round < sized(1, 12); round++) {
         const kinds = (['kill', 'pause', 'kill'] as const).slice(round % 3);
         const faults = await Promise.all(kinds.map((kind) => cluster.faults.inject({ kind, nodes: ['n2', 'n3'] })));
         const undone = await Promise.all(faults.map((fault) => fault.undo()));

@@ -7,6 +7,7 @@ import { execa } from 'execa';
 import { afterAll, afterEach, beforeAll, beforeEach, describe, expect, it } from 'vitest';
 import type { Cluster, ClusterOptions } from '../../src/backends/cluster.js';
 import { dockerBackend } from '../../src/backends/docker/backend.js';
+import { imagesOf } from '../../src/backends/docker/containers/images.js';
 import { LABEL } from '../../src/backends/docker/containers/labels.js';
 import { removeLeftovers, removeRun } from '../../src/backends/docker/containers/leftovers.js';
 import type { Finding } from '../../src/backends/docker/doctor.js';
@@ -21,6 +22,7 @@ import etcd from '../../src/systems/etcd.js';
 import raft from '../../src/systems/raft.js';
 import { containersOf, listEverything } from '../support/docker.js';
 import { until } from '../support/net.js';
+import { nightly, sized } from '../support/nightly.js';
 import { assay, temporaryFolder } from '../support/program.js';
 import { lacksDocker } from '../support/requirements.js';
 
@@ -69,7 +71,7 @@ describe.skipIf(await lacksDocker())('the docker backend', () => {
 
   // The first build may have to pull a base image, which must not count as a test's time.
   beforeAll(async () => {
-    for (const system of [etcd, raft]) await (await dockerBackend.start(optionsFor(system)))[Symbol.asyncDispose]();
+    for (const system of [etcd, raft]) await imagesOf(new Engine(), system, () => undefined);
   });
   beforeEach(async () => {
     before = await listEverything(docker);
@@ -107,12 +109,12 @@ describe.skipIf(await lacksDocker())('the docker backend', () => {
     );
   });
 
-  it('starts five nodes that serve clients as soon as they are ready', async () => {
+  nightly(it)('starts five nodes that serve clients as soon as they are ready', async () => {
     await using cluster = await dockerBackend.start(optionsFor(raft, { nodes: nodeIds(5) }));
     expect(await write(cluster, raft, 1)).toBe('ok');
   });
 
-  it('runs two clusters at once, each with its own data', async () => {
+  nightly(it)('runs two clusters at once, each with its own data', async () => {
     const [first, second] = await Promise.all([etcd, etcd].map((system) => dockerBackend.start(optionsFor(system))));
     if (!first || !second) throw new Error('two were asked for');
     try {
@@ -146,7 +148,7 @@ describe.skipIf(await lacksDocker())('the docker backend', () => {
     expect(new Set(published.map(({ IP }) => IP))).toEqual(new Set(['127.0.0.1']));
   });
 
-  it('cuts the leader off: the others elect another one, and the old one follows after the heal', async () => {
+  nightly(it)('cuts the leader off: the others elect another one, and the old one follows after the heal', async () => {
     await using cluster = await dockerBackend.start(optionsFor(etcd));
     await cluster.run(async () => {
       const statusOf = (node: string) => etcd.status(cluster.requests, node, cluster.nodes, cluster.address);
@@ -170,7 +172,7 @@ describe.skipIf(await lacksDocker())('the docker backend', () => {
     });
   });
 
-  it('keeps a cut in force while its node is killed and restarted', async () => {
+  nightly(it)('keeps a cut in force while its node is killed and restarted', async () => {
     await using cluster = await dockerBackend.start(optionsFor(raft));
     await cluster.run(async () => {
       const links = ['n2', 'n3'].map((from) => ({ from, to: 'n1' }));
@@ -235,7 +237,7 @@ describe.skipIf(await lacksDocker())('the docker backend', () => {
     expect(received).toBeGreaterThan(sent - 5000);
   });
 
-  it('leaves no connection to the engine open after a power failure', async () => {
+  nightly(it)('leaves no connection to the engine open after a power failure', async () => {
     const openPipes = () => process.getActiveResourcesInfo().filter((resource) => resource === 'PipeWrap').length;
     const before = openPipes();
     {
@@ -247,7 +249,7 @@ describe.skipIf(await lacksDocker())('the docker backend', () => {
     await until(() => openPipes() <= before);
   });
 
-  it('waits for a restarted server that cannot reach a quorum, and then sends it requests', async () => {
+  nightly(it)('waits for a restarted server that cannot reach a quorum, and then sends it requests', async () => {
     await using cluster = await dockerBackend.start(optionsFor(etcd));
     const killed = await cluster.faults.inject({ kind: 'kill', nodes: ['n1'] });
     const links = ['n2', 'n3'].flatMap((peer) => [
@@ -376,7 +378,7 @@ describe.skipIf(await lacksDocker())('the docker backend', () => {
     beforeAll(() => mkdirSync(folder));
     afterAll(() => rmSync(folder, { recursive: true }));
 
-    it('the run fails within a second with engine-lost, and its containers are removed once the engine is back', async () => {
+    it('the run fails at once with engine-lost, and its containers are removed once the engine is back', async () => {
       await new Promise<void>((resolve) => server.listen(socketPath, resolve));
       const usual = process.env.DOCKER_HOST;
       process.env.DOCKER_HOST = `unix://${socketPath}`;
@@ -397,7 +399,8 @@ describe.skipIf(await lacksDocker())('the docker backend', () => {
         for (const socket of open) socket.destroy();
       }, 200);
       await expect(main).rejects.toMatchObject({ code: 'engine-lost' });
-      expect(performance.now() - lostAt).toBeLessThan(1000);
+      // A busy machine needs longer than a second, but not the minute that the run would sleep.
+      expect(performance.now() - lostAt).toBeLessThan(sized(30_000, 1000));
       await expect(cluster.faults.inject({ kind: 'kill', nodes: ['n1'] })).rejects.toMatchObject({
         code: 'engine-lost',
       });

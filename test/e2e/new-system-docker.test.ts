@@ -4,8 +4,11 @@ import { execa } from 'execa';
 import { afterAll, describe, expect, it } from 'vitest';
 import { Engine } from '../../src/backends/docker/engine/engine.js';
 import { removeImagesOf } from '../support/docker.js';
+import { IS_NIGHTLY, sized } from '../support/nightly.js';
 import { assay, PACKAGE_ROOT, temporaryFolder } from '../support/program.js';
+import { repeatIfUnlucky } from '../support/repeat-run.js';
 import { lacksDocker } from '../support/requirements.js';
+import { runInDocker } from '../support/run-in-docker.js';
 
 describe.skipIf(await lacksDocker())('assay new system', () => {
   afterAll(() => removeImagesOf(new Engine().docker, 'my-own'));
@@ -24,9 +27,15 @@ describe.skipIf(await lacksDocker())('assay new system', () => {
     const types = await execa(process.execPath, [tsc, ...flags, ...written], { cwd: folder, reject: false });
     expect(types.stdout).toBe('');
 
-    const run = await assay(folder, [...tryIt.split(' ').slice(2), '--time-limit', '15']);
-    expect(run.stdout).toMatch(/^VALID /);
+    const args = [
+      ...tryIt.split(' ').slice(3),
+      ...sized(['--nemesis', 'none', '--time-limit', '2'], ['--time-limit', '15']),
+    ];
+    const { verdict, narrative } = await repeatIfUnlucky((seed) => runInDocker(seed, args, folder));
+    expect(verdict, narrative.join(' ')).toBe('valid');
 
+    // The test that it wrote makes a whole run under faults.
+    if (!IS_NIGHTLY) return;
     const test = await execa(process.execPath, ['--import', 'assay/typescript', '--test', written[1]], {
       cwd: folder,
       reject: false,

@@ -4,8 +4,11 @@ import { labelsOf, thisProcess } from '../../src/backends/docker/containers/labe
 import { removeRun } from '../../src/backends/docker/containers/leftovers.js';
 import { OWN_DISK_SETTINGS } from '../../src/backends/docker/containers/own-disk.js';
 import { Engine } from '../../src/backends/docker/engine/engine.js';
+import { sized } from '../support/nightly.js';
 import { lacksDocker } from '../support/requirements.js';
 
+/** At night, the first start is killed before each of its commands. */
+const STRIDE = sized(7, 1);
 const TEXT = 'the first file of the server';
 
 /** A mount namespace stands for one life of the container: its mounts end with it. */
@@ -35,14 +38,14 @@ describe.skipIf(await lacksDocker())("a server's own disk", () => {
   it('is whole at the next start, before whichever command its first start was killed', async () => {
     const { exitCode, output } = await run(`
       killed='set -T; trap "((++commands != $0)) || kill -KILL $$" DEBUG; . /assay/own-disk start /assay/data true'
-      for ((step = 1; ; step++)); do
+      for ((step = 1; ; step += ${STRIDE})); do
         rm -f /assay/disk.img
         { unshare --mount bash -c "$killed" $step; } 2>/dev/null && break
         start cat /assay/data/file
       done`);
     const starts = output.trim().split('\n');
     expect({ exitCode, read: new Set(starts) }).toEqual({ exitCode: 0, read: new Set([TEXT]) });
-    expect(starts.length).toBeGreaterThan(20);
+    expect(starts.length).toBeGreaterThan(20 / STRIDE);
   });
 
   it('keeps a flipped bit restored if its power fails', async () => {

@@ -1,13 +1,32 @@
-import { describe, expect, it } from 'vitest';
+import { beforeAll, describe, expect, it } from 'vitest';
 import { dockerBackend } from '../../src/backends/docker/backend.js';
+import { imagesOf } from '../../src/backends/docker/containers/images.js';
+import { Engine } from '../../src/backends/docker/engine/engine.js';
 import type { System } from '../../src/contracts/system.js';
 import { nodeIds } from '../../src/kernel/ids.js';
 import { Random } from '../../src/kernel/random.js';
+import mariadb from '../../src/systems/mariadb.js';
 import nats from '../../src/systems/nats.js';
+import pysyncobj from '../../src/systems/pysyncobj.js';
+import redis from '../../src/systems/redis.js';
 import zookeeper from '../../src/systems/zookeeper.js';
+import { repeatIfUnlucky } from '../support/repeat-run.js';
 import { lacksDocker } from '../support/requirements.js';
+import { runInDocker } from '../support/run-in-docker.js';
 
 describe.skipIf(await lacksDocker())('a real server', () => {
+  // All at once, because a build mostly waits for its packages.
+  beforeAll(async () => {
+    const systems = [mariadb, nats, pysyncobj, redis, zookeeper] as System[];
+    await Promise.all(systems.map((system) => imagesOf(new Engine(), system, () => undefined)));
+  }, 900_000);
+
+  it.each(['mariadb', 'pysyncobj', 'redis'])('%s is valid while nothing fails', async (system) => {
+    const args = [system, '--nodes', '3', '--nemesis', 'none', '--rate', '30', '--time-limit', '2'];
+    const { verdict, narrative } = await repeatIfUnlucky((seed) => runInDocker(seed, args));
+    expect(verdict, narrative.join(' ')).toBe('valid');
+  });
+
   it.each([nats, zookeeper] as System[])(
     '$name keeps a value over a compare-and-set that fails and a restart',
     async (system) => {

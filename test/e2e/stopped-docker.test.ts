@@ -1,18 +1,22 @@
 import Docker from 'dockerode';
 import { describe, expect, it } from 'vitest';
 import { LABEL } from '../../src/backends/docker/containers/labels.js';
-import { type RunRecord, runRecordSchema } from '../../src/store/run-record.js';
+import type { RunRecord } from '../../src/store/run-record.js';
+import { nightly, sized } from '../support/nightly.js';
 import { assay, sendSignal, temporaryFolder, untilOutput } from '../support/program.js';
+import { searchFor } from '../support/repeat-run.js';
 import { lacksDocker } from '../support/requirements.js';
-import { runUntil } from '../support/run-until.js';
+import { runInDocker } from '../support/run-in-docker.js';
+
+const STOPS = [
+  ['Ctrl-C', ['SIGINT']],
+  ['a second Ctrl-C', ['SIGINT', 'SIGINT']],
+  ['SIGTERM', ['SIGTERM']],
+  ['a terminal that is closed', ['SIGHUP']],
+] as const;
 
 describe.skipIf(await lacksDocker())('a run in containers', () => {
-  it.each([
-    ['Ctrl-C', ['SIGINT']],
-    ['a second Ctrl-C', ['SIGINT', 'SIGINT']],
-    ['SIGTERM', ['SIGTERM']],
-    ['a terminal that is closed', ['SIGHUP']],
-  ] as const)('exits with 255 on %s, and leaves no container', async (_, signals) => {
+  it.each(STOPS.slice(0, sized(1, undefined)))('exits with 255 on %s, and leaves no container', async (_, signals) => {
     const running = assay(temporaryFolder(), ['run', 'raft', '--backend', 'docker', '--nodes', '3']);
     await untilOutput(running, /load \d+ s/);
     // Including containers that a fault has stopped.
@@ -27,14 +31,11 @@ describe.skipIf(await lacksDocker())('a run in containers', () => {
     expect(await containers()).toEqual([]);
   });
 
-  it('injects the packet faults that Docker supports, and names the others', async () => {
-    const args = ['--backend', 'docker', '--nemesis', 'packet:interval=1s', '--time-limit', '20', '--json'];
+  nightly(it)('injects the packet faults that Docker supports, and names the others', async () => {
+    const args = ['etcd', '--nemesis', 'packet:interval=1s', '--time-limit', '20'];
     const hasBoth = ({ verdict, counts }: RunRecord) =>
       verdict === 'invalid' || (verdict === 'valid' && Object.keys(counts.faults).length === 2);
-    const record = await runUntil(async (seed) => {
-      const { stdout } = await assay(temporaryFolder(), ['run', 'etcd', ...args, '--seed', String(seed)]);
-      return runRecordSchema.parse(JSON.parse(stdout));
-    }, hasBoth);
+    const record = await searchFor(hasBoth, (seed) => runInDocker(seed, args));
     expect(Object.keys(record.counts.faults).sort()).toEqual(['delay', 'loss']);
     expect(record.narrative.join(' ')).toContain('not supported here: duplicate and reorder of packet');
     expect(record.verdict).toBe('valid');

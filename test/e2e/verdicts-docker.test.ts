@@ -2,86 +2,63 @@ import { readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { gunzipSync } from 'node:zlib';
 import { describe, expect, it } from 'vitest';
-import { type RunRecord, runRecordSchema } from '../../src/store/run-record.js';
-import { assay, temporaryFolder } from '../support/program.js';
+import { violated } from '../support/mutants.js';
+import { nightly, sized } from '../support/nightly.js';
+import { temporaryFolder } from '../support/program.js';
+import { repeatIfUnlucky, searchFor } from '../support/repeat-run.js';
 import { lacksDocker } from '../support/requirements.js';
-import { runUntil } from '../support/run-until.js';
-
-interface Found {
-  readonly exitCode: number | undefined;
-  readonly record: RunRecord;
-  readonly report: string;
-  /** The run's folder. */
-  readonly stored: string;
-}
-
-/** Runs the program in containers and returns what it found, and its report. */
-async function verdictOf(seed: number, args: readonly string[]): Promise<Found> {
-  const folder = temporaryFolder();
-  const { exitCode, stdout } = await assay(folder, [
-    'run',
-    ...args,
-    ...['--seed', String(seed), '--backend', 'docker', '--json'],
-  ]);
-  const record = runRecordSchema.parse(JSON.parse(stdout));
-  const stored = join(folder, 'results', record.id);
-  return { exitCode, record, stored, report: readFileSync(join(stored, 'report.html'), 'utf8') };
-}
-
-const violated = (record: RunRecord) =>
-  record.checks.filter(({ verdict }) => verdict === 'invalid').map(({ checker }) => checker);
-
-/** Runs a correct system until there is enough evidence. An invalid verdict is final. */
-const judged = (...args: string[]) =>
-  runUntil(
-    (seed) => verdictOf(seed, args),
-    ({ record }) => record.verdict !== 'unknown',
-  );
+import { runInDocker } from '../support/run-in-docker.js';
 
 /** Runs a system with a bug until a checker finds something. */
-const untilFound = (checker: string, ...args: string[]) =>
-  runUntil(
-    (seed) => verdictOf(seed, args),
-    ({ record }) => violated(record).includes(checker),
+const untilFound = (checker: string, args: readonly string[], folder?: string) =>
+  searchFor(
+    (record) => violated(record).includes(checker),
+    (seed) => runInDocker(seed, args, folder),
   );
 
 describe.skipIf(await lacksDocker())('assay run --backend docker', () => {
-  it('finds the reference Raft valid, with a confirmed fault of each kind and a leader change', async () => {
-    const { exitCode, record } = await judged('raft', '--nemesis', 'partition,kill,pause,clock', '--time-limit', '25');
-    expect(record.narrative.join(' ')).toContain('No violation was found');
-    expect(exitCode).toBe(0);
-    for (const kind of ['cut', 'kill', 'pause']) expect(record.counts.faults[kind]?.confirmed).toBeGreaterThan(0);
-    expect(record.counts.leaderChanges).toBeGreaterThan(0);
-    expect(record.counts.traceEvents).toBeGreaterThan(1000);
+  // For every commit, `.ci/run` certifies the reference Raft under all faults.
+  nightly(it)('finds the reference Raft valid, with a confirmed fault of each kind and a leader change', async () => {
+    const args = ['raft', '--nemesis', 'partition,kill,pause,clock', '--time-limit', '25'];
+    const { verdict, narrative, counts } = await repeatIfUnlucky((seed) => runInDocker(seed, args));
+    expect(narrative.join(' ')).toContain('No violation was found');
+    expect(verdict).toBe('valid');
+    for (const kind of ['cut', 'kill', 'pause']) expect(counts.faults[kind]?.confirmed).toBeGreaterThan(0);
+    expect(counts.leaderChanges).toBeGreaterThan(0);
+    expect(counts.traceEvents).toBeGreaterThan(1000);
   });
 
-  it('detects a stale read if followers answer reads, and the report explains it', async () => {
-    const { exitCode, record, report } = await untilFound(
-      'linearizability',
-      ...['raft', '--reads', 'follower', '--nemesis', 'partition', '--time-limit', '15'],
-    );
-    expect(exitCode).toBe(1);
+  nightly(it)('detects a stale read if followers answer reads, and the report explains it', async () => {
+    const folder = temporaryFolder();
+    const args = ['raft', '--reads', 'follower', '--nemesis', 'partition', '--time-limit', '15'];
+    const record = await untilFound('linearizability', args, folder);
+    expect(record.verdict).toBe('invalid');
     expect(violated(record)).toEqual(['linearizability']);
-    expect(report).toContain('stale-read');
+    expect(readFileSync(join(folder, 'results', record.id, 'report.html'), 'utf8')).toContain('stale-read');
   });
 
-  it('detects acknowledgements before fsync under power failures', async () => {
-    const { exitCode, record } = await untilFound(
-      'raft-safety',
-      ...['raft', '--mutant', 'persist-ack-before-fsync', '--nemesis', 'power', '--time-limit', '15'],
-    );
-    expect(exitCode).toBe(1);
+  it('detects acknowledgements before fsync in the traces, without any fault', async () => {
+    const args = ['raft', '--mutant', 'persist-ack-before-fsync', '--nodes', '3', '--nemesis', 'none'];
+    expect(violated(await runInDocker(1, [...args, '--time-limit', '2']))).toContain('raft-safety');
+  });
+
+  nightly(it)('detects acknowledgements before fsync under power failures', async () => {
+    const args = ['raft', '--mutant', 'persist-ack-before-fsync', '--nemesis', 'power', '--time-limit', '15'];
+    const record = await untilFound('raft-safety', args);
+    expect(record.verdict).toBe('invalid');
     expect(violated(record)).toContain('raft-safety');
   });
 
   it('finds etcd valid, a server from another project', async () => {
-    const { exitCode, record, stored } = await judged(
-      ...['etcd', '--nodes', '3', '--nemesis', 'partition,kill,pause', '--time-limit', '25'],
-    );
-    expect(record.narrative.join(' ')).toContain('No violation was found');
-    expect(exitCode).toBe(0);
-    expect(record.checks.map(({ checker }) => checker)).toContain('steady-service');
+    const folder = temporaryFolder();
+    const faults = sized('kill:target=leader,interval=1s,duration=4s,rounds=1', 'partition,kill,pause');
+    const args = ['etcd', '--nodes', '3', '--nemesis', faults, '--time-limit', sized('7', '25')];
+    const { id, verdict, narrative, checks } = await repeatIfUnlucky((seed) => runInDocker(seed, args, folder));
+    expect(narrative.join(' ')).toContain('No violation was found');
+    expect(verdict).toBe('valid');
+    expect(checks.map(({ checker }) => checker)).toContain('steady-service');
     // Without this measurement, steady-service judges nothing.
-    expect(gunzipSync(readFileSync(join(stored, 'history.ndjson.gz'))).includes('"syncUs":')).toBe(true);
+    const history = gunzipSync(readFileSync(join(folder, 'results', id, 'history.ndjson.gz')));
+    expect(history.includes('"syncUs":')).toBe(true);
   });
 });

@@ -1,10 +1,10 @@
 import { readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { describe, expect, it } from 'vitest';
-import type { RunRecord } from '../../src/store/run-record.js';
-import { assay, PACKAGE_ROOT, temporaryFolder } from '../support/program.js';
+import { PACKAGE_ROOT } from '../support/program.js';
+import { searchFor } from '../support/repeat-run.js';
 import { lacksDocker } from '../support/requirements.js';
-import { runUntil } from '../support/run-until.js';
+import { runInDocker } from '../support/run-in-docker.js';
 
 const readme = readFileSync(join(PACKAGE_ROOT, 'src/systems/finds.md'), 'utf8');
 
@@ -13,13 +13,15 @@ const [, command = ''] = /## A Redis with three masters[\s\S]*?```sh\nnpx assay 
 
 describe.skipIf(await lacksDocker())('Redis in three regions whose links break', () => {
   it('has three masters at the same time and loses what two of them acknowledged', async () => {
-    const args = `${command.trim()} --json`;
-    const { stdout, stderr, exitCode } = await runUntil(
-      async (seed) => await assay(temporaryFolder(), args.replace('--seed 1', `--seed ${seed}`).split(/[\s\\]+/)),
-      (each) => each.exitCode === 1,
+    const args = command
+      .trim()
+      .replace(/^run |--backend docker | --seed 1/g, '')
+      .split(/[\s\\]+/);
+    const { verdict, narrative, checks, counts } = await searchFor(
+      (each) => each.verdict === 'invalid',
+      (seed) => runInDocker(seed, args),
     );
-    expect(exitCode, stderr).toBe(1);
-    const { checks, counts } = JSON.parse(stdout) as RunRecord;
+    expect(verdict, narrative.join(' ')).toBe('invalid');
     expect(counts.faults.delay?.confirmed).toBe(1);
     expect(counts.faults.cut?.confirmed).toBe(1);
     const status = checks.find(({ checker }) => checker === 'reported-status');

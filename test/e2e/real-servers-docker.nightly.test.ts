@@ -5,16 +5,9 @@ import { Random } from '../../src/kernel/random.js';
 import type { RunRecord } from '../../src/store/run-record.js';
 import mariadb from '../../src/systems/mariadb.js';
 import { until } from '../support/net.js';
-import { assay, temporaryFolder } from '../support/program.js';
+import { searchFor } from '../support/repeat-run.js';
 import { lacksDocker } from '../support/requirements.js';
-import { runUntil } from '../support/run-until.js';
-
-/** Runs a system in Docker and returns its record. */
-async function run(...options: string[]): Promise<RunRecord> {
-  const { stdout, stderr } = await assay(temporaryFolder(), ['run', ...options, '--backend', 'docker', '--json']);
-  expect(stdout, stderr).not.toBe('');
-  return JSON.parse(stdout) as RunRecord;
-}
+import { runInDocker } from '../support/run-in-docker.js';
 
 /** The kinds of anomalies that a checker found. */
 const kindsOf = ({ checks }: RunRecord, name: string) =>
@@ -24,16 +17,16 @@ describe.skipIf(await lacksDocker())('servers that others wrote', () => {
   it('finds from their status alone that nodes of PySyncObj forget their term in a restart', async () => {
     // Elections raise the term, and a restart of all nodes at once leaves none that remembers it.
     const nemesis = 'kill:target=leader,interval=1s,duration=500ms,kill:target=all,interval=4s,duration=500ms';
-    const record = await runUntil(
-      (seed) => run('pysyncobj', '--nemesis', nemesis, '--time-limit', '15s', '--seed', String(seed)),
+    const record = await searchFor(
       (each) => kindsOf(each, 'reported-status').includes('term-fell'),
+      (seed) => runInDocker(seed, ['pysyncobj', '--nemesis', nemesis, '--time-limit', '15s']),
     );
     expect(kindsOf(record, 'reported-status')).toContain('term-fell');
     expect(record.counts.ok).toBeGreaterThan(20);
   });
 
   it('finds nothing wrong with Redis while nothing fails', async () => {
-    const { checks, counts } = await run('redis', '--nemesis', 'none', '--time-limit', '5s');
+    const { checks, counts } = await runInDocker(1, ['redis', '--nemesis', 'none', '--time-limit', '5s']);
     expect(checks.filter(({ verdict }) => verdict === 'invalid')).toEqual([]);
     expect(counts.ok).toBeGreaterThan(200);
   });

@@ -1,0 +1,19 @@
+import { expect } from 'vitest';
+import { type RunRecord, runRecordSchema } from '../../src/store/run-record.js';
+import { assay, temporaryFolder } from './program.js';
+
+const EXIT_CODES = { valid: 0, invalid: 1, unknown: 2 };
+
+/** Runs `assay run` in containers, expects the exit code of its verdict, and returns its record. */
+export async function runInDocker(
+  seed: number,
+  args: readonly string[],
+  folder = temporaryFolder(),
+): Promise<RunRecord> {
+  const flags = ['--backend', 'docker', '--seed', String(seed), '--json'];
+  const { exitCode, stdout, stderr } = await assay(folder, ['run', ...args, ...flags]);
+  expect(stdout, stderr).not.toBe('');
+  const record = runRecordSchema.parse(JSON.parse(stdout));
+  expect(exitCode, record.narrative.join(' ')).toBe(EXIT_CODES[record.verdict]);
+  return record;
+}
