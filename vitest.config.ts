@@ -17,11 +17,11 @@ const DOCKER = ['e2e', 'contract', 'mutants'].map((folder) => `test/${folder}/**
 /** Files that only `npm run test:nightly` runs. */
 const LEFT_OUT = IS_NIGHTLY ? [] : ['test/**/*.nightly.test.ts'];
 
-/** For each project, because projects inherit no options. On a busy machine, the default of 5 s is too short. */
-const patience = { testTimeout: 60_000, hookTimeout: 60_000 };
-const muchPatience = { testTimeout: 300_000, hookTimeout: 300_000 };
+/** For each project, because projects inherit no options. Only a test that hangs may reach it, however busy the machine is. */
+const patience = { testTimeout: 300_000, hookTimeout: 300_000 };
 /** Test files share the modules of their worker. Loading and compiling them for each file would take a third of the time. */
 const sharedModules = { isolate: false, unstubEnvs: true };
+const setupFiles = ['test/support/seed-properties.ts'];
 const globalSetup = ['test/support/build.ts'];
 
 export default defineConfig({
@@ -32,7 +32,14 @@ export default defineConfig({
     projects: [
       {
         resolve: { alias },
-        test: { ...patience, ...sharedModules, name: 'unit', include: ['test/unit/**/*.test.ts'], exclude: LEFT_OUT },
+        test: {
+          ...patience,
+          ...sharedModules,
+          name: 'unit',
+          setupFiles,
+          include: ['test/unit/**/*.test.ts'],
+          exclude: LEFT_OUT,
+        },
       },
       {
         resolve: { alias },
@@ -40,6 +47,7 @@ export default defineConfig({
           ...patience,
           ...sharedModules,
           name: 'simulated',
+          setupFiles,
           include: ['test/**/*.test.ts'],
           exclude: ['test/unit/**', 'test/e2e/**', ...DOCKER, ...LEFT_OUT],
         },
@@ -47,19 +55,21 @@ export default defineConfig({
       {
         resolve: { alias },
         test: {
-          ...muchPatience,
+          ...patience,
           name: 'program',
           include: ['test/e2e/**/*.test.ts'],
           exclude: [...DOCKER, ...LEFT_OUT],
           globalSetup,
           // These tests must not reach a Docker engine, because they would disturb the tests with containers.
-          env: { DOCKER_HOST: 'unix:///no/docker.sock' },
+          env: { DOCKER_HOST: 'unix:///no/docker.sock', NO_COLOR: '1', ASSAY_DEBUG: '0' },
+          // `quickAssay` loads the built program as Node does.
+          server: { deps: { external: [/\/dist\/src\//] } },
         },
       },
       {
         resolve: { alias },
         test: {
-          ...muchPatience,
+          ...patience,
           name: 'docker',
           include: DOCKER,
           exclude: LEFT_OUT,

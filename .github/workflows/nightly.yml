@@ -171,9 +171,14 @@ jobs:
           retention-days: 30
           if-no-files-found: warn
 
-  specification:
+  # Tests in real time get a machine of their own.
+  tests:
     runs-on: ubuntu-24.04
-    timeout-minutes: 60
+    timeout-minutes: 120
+    strategy:
+      fail-fast: false
+      matrix:
+        project: [unit, simulated, program, docker]
     steps:
       - uses: actions/checkout@v6
       - uses: actions/setup-node@v6
@@ -181,7 +186,9 @@ jobs:
           node-version: 20
           cache: npm
       - run: npm ci
-      - name: Look at every state of the larger models
+      - name: A server for the tests of an engine behind SSH
+        if: matrix.project == 'docker'
+        run: sudo apt-get update -q && sudo apt-get install -q -y --no-install-recommends openssh-server
+      - run: npm run test:nightly -- --project ${{ matrix.project }}
         env:
-          ASSAY_NIGHTLY: '1'
-        run: npx --no vitest run --project unit test/unit/spec
+          ASSAY_REQUIRE: docker,chromium

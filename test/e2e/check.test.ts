@@ -2,7 +2,8 @@ import { readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { gzipSync } from 'node:zlib';
 import { describe, expect, it } from 'vitest';
-import { assay, temporaryFolder } from '../support/program.js';
+import { temporaryFolder } from '../support/program.js';
+import { quickAssay } from '../support/quick-assay.js';
 import { CORPUS, CORPUS_MISSING } from '../unit/linearizability-checker/corpus.js';
 
 const WRITTEN = `{:process 0 :type :invoke :f :write :value 1}
@@ -17,12 +18,12 @@ describe("assay check of another tool's history", () => {
     const folder = temporaryFolder();
     writeFileSync(join(folder, 'good.edn'), WRITTEN);
     writeFileSync(join(folder, 'bad.edn.gz'), gzipSync(WRITTEN + STALE));
-    const good = await assay(folder, ['check', 'good.edn']);
+    const good = await quickAssay(folder, ['check', 'good.edn']);
     expect([good.exitCode, good.stdout.split('\n')[0]]).toEqual([
       0,
       'valid: 1 operation of good.edn, checked as cas-register',
     ]);
-    const bad = await assay(folder, [
+    const bad = await quickAssay(folder, [
       'check',
       'bad.edn.gz',
       '--model',
@@ -39,7 +40,7 @@ describe("assay check of another tool's history", () => {
   it('prints all details with --json', async () => {
     const folder = temporaryFolder();
     writeFileSync(join(folder, 'history'), WRITTEN + STALE);
-    const { exitCode, stdout } = await assay(folder, ['check', 'history', '--initial', '0', '--json']);
+    const { exitCode, stdout } = await quickAssay(folder, ['check', 'history', '--initial', '0', '--json']);
     expect(exitCode).toBe(1);
     expect(JSON.parse(stdout)).toMatchObject({
       verdict: 'invalid',
@@ -81,7 +82,7 @@ describe("assay check of another tool's history", () => {
        {:process 0 :type :ok :f :txn :value [[:r 1 7]]}`,
     );
     writeFileSync(join(folder, 'text.md'), '# A text\n');
-    const { exitCode, stdout, stderr } = await assay(folder, args);
+    const { exitCode, stdout, stderr } = await quickAssay(folder, args);
     expect(stderr).toMatch(message);
     expect(stderr).toMatch(wayOut);
     expect([exitCode, stdout]).toEqual([254, '']);
@@ -100,7 +101,9 @@ describe("assay check of another tool's history", () => {
       const packed = join(folder, 'history');
       writeFileSync(packed, gzipSync(readFileSync(join(CORPUS, file))));
       for (const target of [join(CORPUS, file), packed]) {
-        expect((await assay(folder, ['check', target, ...flags, '--timeout', '60s'])).exitCode, file).toBe(exitCode);
+        expect((await quickAssay(folder, ['check', target, ...flags, '--timeout', '60s'])).exitCode, file).toBe(
+          exitCode,
+        );
       }
     }
   });

@@ -12,7 +12,9 @@ import { dirname, join } from 'node:path';
 import { execa } from 'execa';
 import { describe, expect, it } from 'vitest';
 import { runRecordSchema } from '../../src/store/run-record.js';
+import { nightly, sized } from '../support/nightly.js';
 import { assay, PACKAGE_ROOT, sendSignal, temporaryFolder, untilOutput } from '../support/program.js';
+import { quickAssay } from '../support/quick-assay.js';
 import { readRecorded } from '../support/read-recorded.js';
 
 const SHORT = ['--nodes', '3', '--time-limit', '10s', '--seed', '1'];
@@ -33,7 +35,7 @@ function installAssay(folder: string): void {
 }
 
 async function recordedRun(folder: string, ...flags: string[]) {
-  const { stdout } = await assay(folder, ['run', 'raft', ...SHORT, '--json', ...flags]);
+  const { stdout } = await quickAssay(folder, ['run', 'raft', ...SHORT, '--json', ...flags]);
   return runRecordSchema.parse(JSON.parse(stdout));
 }
 
@@ -50,20 +52,20 @@ describe('assay run', () => {
   });
 
   it('exits with 1 and explains the stale read if followers answer reads', async () => {
-    const { exitCode, stdout } = await assay(temporaryFolder(), ['run', 'raft', ...SHORT, '--reads', 'follower']);
+    const { exitCode, stdout } = await quickAssay(temporaryFolder(), ['run', 'raft', ...SHORT, '--reads', 'follower']);
     expect(stdout).toMatch(/^INVALID {2}/);
     expect(stdout).toMatch(/stale|read/);
     expect(exitCode).toBe(1);
   });
 
   it('exits with 2 if there is too little evidence', async () => {
-    const { exitCode, stdout } = await assay(temporaryFolder(), ['run', 'raft', ...SHORT, '--rate', '0.01']);
+    const { exitCode, stdout } = await quickAssay(temporaryFolder(), ['run', 'raft', ...SHORT, '--rate', '0.01']);
     expect(stdout).toMatch(/^UNKNOWN {2}/);
     expect(exitCode).toBe(2);
   });
 
   it('prints one JSON document with --json, and everything else on stderr', async () => {
-    const { stdout, stderr } = await assay(temporaryFolder(), ['run', 'raft', ...SHORT, '--json']);
+    const { stdout, stderr } = await quickAssay(temporaryFolder(), ['run', 'raft', ...SHORT, '--json']);
     const record = runRecordSchema.parse(JSON.parse(stdout));
     expect(record).toMatchObject({ verdict: 'valid', finished: true, options: { seed: 1, nodes: 3 } });
     expect(stderr).toContain('seed 1');
@@ -71,7 +73,15 @@ describe('assay run', () => {
 
   it('chooses a random seed if none is given, and prints it', async () => {
     const folder = temporaryFolder();
-    const { stdout, stderr } = await assay(folder, ['run', 'raft', '--time-limit', '2', '--nemesis', 'none', '--json']);
+    const { stdout, stderr } = await quickAssay(folder, [
+      'run',
+      'raft',
+      '--time-limit',
+      '2',
+      '--nemesis',
+      'none',
+      '--json',
+    ]);
     const { options } = runRecordSchema.parse(JSON.parse(stdout));
     expect(stderr).toContain(`seed ${options.seed}`);
   });
@@ -106,7 +116,7 @@ describe('assay run', () => {
     expect(record.narrative.join(' ')).toMatch(/ in [\d.]+ (s|min( \d+ s)?) instead of 360000 s under /);
   });
 
-  it('exits with 1 on Ctrl-C if a violation was found before', async () => {
+  nightly(it)('exits with 1 on Ctrl-C if a violation was found before', async () => {
     const running = assay(temporaryFolder(), [
       'run',
       'raft',
@@ -193,7 +203,7 @@ describe('bad arguments: exit code 254, one message, and advice', () => {
   ];
   it.each(cases)('assay %j creates no files', async (args, message, wayOut) => {
     const folder = temporaryFolder();
-    const { exitCode, stdout, stderr } = await assay(folder, args);
+    const { exitCode, stdout, stderr } = await quickAssay(folder, args);
     expect(existsSync(join(folder, 'results'))).toBe(false);
     const text = stderr;
     expect(text).toMatch(message);
@@ -226,7 +236,7 @@ describe('commands over recorded runs', () => {
   it('replay produces the same events, byte for byte', async () => {
     const folder = temporaryFolder();
     await recordedRun(folder);
-    const { exitCode, stdout } = await assay(folder, ['replay', 'latest']);
+    const { exitCode, stdout } = await quickAssay(folder, ['replay', 'latest']);
     expect(stdout).toMatch(/The events are the same as in .*, to the byte/);
     expect(exitCode).toBe(0);
   });
@@ -235,7 +245,7 @@ describe('commands over recorded runs', () => {
     const folder = temporaryFolder();
     const first = await recordedRun(folder, '--nemesis', 'partition:shape=bridge,kill', '--pre-vote', 'false');
     const args = first.replay.replace(/^npx assay /, '').split(' ');
-    const { stdout } = await assay(folder, [...args, '--json']);
+    const { stdout } = await quickAssay(folder, [...args, '--json']);
     expect(runRecordSchema.parse(JSON.parse(stdout)).streamHash).toBe(first.streamHash);
   });
 
@@ -243,7 +253,7 @@ describe('commands over recorded runs', () => {
     const folder = temporaryFolder();
     await recordedRun(folder, '--reads', 'follower');
     for (const target of ['results/latest', 'results/latest/history.ndjson']) {
-      const { exitCode, stdout } = await assay(folder, ['check', target]);
+      const { exitCode, stdout } = await quickAssay(folder, ['check', target]);
       expect(stdout).toMatch(/^invalid: [\d,]+ operations/);
       expect(exitCode).toBe(1);
     }
@@ -256,7 +266,7 @@ describe('commands over recorded runs', () => {
     const history = join(folder, 'results/latest/history.ndjson');
     writeFileSync(history, readRecorded(history).slice(0, -20));
     rmSync(`${history}.gz`);
-    const { exitCode, stderr } = await assay(folder, ['check', history, '--model', 'cas-register']);
+    const { exitCode, stderr } = await quickAssay(folder, ['check', history, '--model', 'cas-register']);
     expect(stderr).toMatch(/line \d+, the last of .*, is cut off/);
     expect(exitCode).toBe(0);
   });
@@ -266,7 +276,7 @@ describe('commands over recorded runs', () => {
     const history = join(folder, 'history.ndjson');
     writeFileSync(history, '{"kind":"invoke","timeUs":0,"process":0,"f":"read","key":"k1"}\n{"kind":"inv\n');
     appendFileSync(history, '{"kind":"ok","timeUs":9,"process":0,"f":"read","key":"k1","value":null}\n');
-    const { exitCode, stderr } = await assay(folder, ['check', history]);
+    const { exitCode, stderr } = await quickAssay(folder, ['check', history]);
     expect(stderr).toMatch(/history\.ndjson.*(line |:)2/);
     expect(exitCode).toBe(254);
   });
@@ -274,7 +284,7 @@ describe('commands over recorded runs', () => {
   it('report prints the verdict again, and writes the report and, on request, JUnit XML', async () => {
     const folder = temporaryFolder();
     const { id } = await recordedRun(folder, '--reads', 'follower');
-    const { exitCode, stdout } = await assay(folder, ['report', id, '--junit', 'junit.xml']);
+    const { exitCode, stdout } = await quickAssay(folder, ['report', id, '--junit', 'junit.xml']);
     expect(stdout).toMatch(/^INVALID {2}/);
     expect(readFileSync(join(folder, 'junit.xml'), 'utf8')).toMatch(/<failure type="invalid"/);
     expect(exitCode).toBe(1);
@@ -286,7 +296,7 @@ describe('commands over recorded runs', () => {
     const serving = assay(folder, ['serve', '--port', '0']);
     const url = /http:\/\/127\.0\.0\.1:\d+\/?/.exec(await untilOutput(serving, /http:\S+/))?.[0] ?? 'no address';
     expect(await (await fetch(url)).text()).toContain(id);
-    const taken = await assay(folder, ['serve', '--port', new URL(url).port]);
+    const taken = await quickAssay(folder, ['serve', '--port', new URL(url).port]);
     expect(String(taken.stderr)).toMatch(/port \d+/);
     expect(taken.exitCode).toBe(255);
     serving.kill('SIGINT');
@@ -300,19 +310,19 @@ describe('the help of run and certify', () => {
       ['run', 'raft', '--help'],
       ['help', 'run', 'raft'],
     ]) {
-      const { exitCode, stdout } = await assay(temporaryFolder(), args);
+      const { exitCode, stdout } = await quickAssay(temporaryFolder(), args);
       expect(stdout).toMatch(/^Options of raft:\s+--reads .*\n(.*\n)*? +--election-timeout-ms /m);
       expect(stdout).not.toMatch(/Options of (pbft|etcd)|--view-change-timeout-ms/);
       expect(exitCode).toBe(0);
     }
-    const { stdout } = await assay(temporaryFolder(), ['certify', 'pbft', '--help']);
+    const { stdout } = await quickAssay(temporaryFolder(), ['certify', 'pbft', '--help']);
     expect(stdout).toMatch(/^Options of pbft:\s+--/m);
     expect(stdout).toContain('--view-change-timeout-ms');
     expect(stdout).not.toMatch(/Options of (raft|etcd)|--election-timeout-ms/);
   });
 
   it('explains how to see the options of a system if none is chosen', async () => {
-    const { exitCode, stdout } = await assay(temporaryFolder(), ['run', '--help']);
+    const { exitCode, stdout } = await quickAssay(temporaryFolder(), ['run', '--help']);
     expect(stdout).toContain('`assay run raft --help`');
     expect(stdout).not.toContain('--election-timeout-ms');
     expect(exitCode).toBe(0);
@@ -335,7 +345,7 @@ describe('the help of run and certify', () => {
 
 describe('other commands', () => {
   it('list shows systems, workloads and nemeses with their options, and the faults that a backend does not support', async () => {
-    const { exitCode, stdout } = await assay(temporaryFolder(), ['list']);
+    const { exitCode, stdout } = await quickAssay(temporaryFolder(), ['list']);
     for (const part of ['Systems', 'raft', '--reads', 'register', 'partition', 'shape=any|halves', 'docker']) {
       expect(stdout).toContain(part);
     }
@@ -343,7 +353,7 @@ describe('other commands', () => {
   });
 
   it('list shows the same as JSON', async () => {
-    const { stdout } = await assay(temporaryFolder(), ['list', '--json']);
+    const { stdout } = await quickAssay(temporaryFolder(), ['list', '--json']);
     const inventory = JSON.parse(stdout);
     expect(inventory.nemeses).toContainEqual(
       expect.objectContaining({
@@ -364,26 +374,26 @@ describe('other commands', () => {
   });
 
   it('assay without arguments lists the commands', async () => {
-    const { stdout } = await assay(temporaryFolder(), []);
+    const { stdout } = await quickAssay(temporaryFolder(), []);
     for (const command of ['run', 'certify', 'check', 'replay', 'report', 'serve', 'list', 'new', 'doctor', 'clean']) {
       expect(stdout).toMatch(new RegExp(`^ {2}${command} `, 'm'));
     }
   });
 
   it('without a Docker engine, doctor still reports on the machine, and clean reports that it cannot look for containers', async () => {
-    const doctor = await assay(temporaryFolder(), ['doctor', '--json']);
+    const doctor = await quickAssay(temporaryFolder(), ['doctor', '--json']);
     expect([JSON.parse(doctor.stdout), doctor.exitCode]).toEqual([
       { simulator: true, docker: false, findings: expect.any(Array) },
       0,
     ]);
-    const clean = await assay(temporaryFolder(), ['clean', '--json']);
+    const clean = await quickAssay(temporaryFolder(), ['clean', '--json']);
     expect([JSON.parse(clean.stdout), clean.exitCode]).toEqual([{ removed: [] }, 0]);
     expect(clean.stderr).toMatch(/^Nothing was removed: no Docker engine answers at/);
   });
 });
 
 describe('assay certify', () => {
-  it('runs a matrix, gives one verdict, and writes JSON, HTML and JUnit XML', async () => {
+  nightly(it)('runs a matrix, gives one verdict, and writes JSON, HTML and JUnit XML', async () => {
     const folder = temporaryFolder();
     const { exitCode, stdout } = await assay(folder, [...CERTIFY, '--rate', '25']);
     expect(stdout).toMatch(/valid: (\d+) of \1 runs of raft were valid \(sim; profile quick, seed 7\)/);
@@ -396,7 +406,7 @@ describe('assay certify', () => {
     expect(exitCode).toBe(0);
   });
 
-  it.each(['SIGINT', 'SIGTERM', 'SIGHUP'] as const)(
+  it.each(sized<NodeJS.Signals[]>(['SIGTERM'], ['SIGINT', 'SIGTERM', 'SIGHUP']))(
     'exits with 255 on %s, reports the number of finished runs, and keeps their results',
     async (signal) => {
       const folder = temporaryFolder();
@@ -416,7 +426,7 @@ describe('assay certify', () => {
   );
 
   it('exits with 1 if a run found a violation, and prints that run and its replay command', async () => {
-    const args = [...CERTIFY, '--nodes', '3', '--rate', '10', '--reads', 'follower', '--shard', '1/6'];
+    const args = [...CERTIFY, '--nodes', '3', '--rate', '10', '--reads', 'follower', '--shard', sized('1/40', '1/6')];
     const { exitCode, stdout } = await assay(temporaryFolder(), args);
     expect(stdout).toMatch(/Replay: npx assay run raft .*--reads follower/);
     expect(exitCode).toBe(1);
@@ -424,31 +434,41 @@ describe('assay certify', () => {
 });
 
 describe('assay new', () => {
-  it.each(['workload', 'nemesis'])('writes a %s and its test, which work without changes', async (kind) => {
-    const folder = temporaryFolder();
-    const { stdout } = await assay(folder, ['new', kind, 'my-own', '--json']);
-    const { written, tryIt } = JSON.parse(stdout);
-    expect(written).toEqual([`${kind === 'workload' ? 'workloads' : 'nemeses'}/my-own.mts`, 'test/my-own.test.mts']);
+  it.each(sized(['workload'], ['workload', 'nemesis']))(
+    'writes a %s and its test, which work without changes',
+    async (kind) => {
+      const folder = temporaryFolder();
+      const { stdout } = await assay(folder, ['new', kind, 'my-own', '--json']);
+      const { written, tryIt } = JSON.parse(stdout);
+      expect(written).toEqual([`${kind === 'workload' ? 'workloads' : 'nemeses'}/my-own.mts`, 'test/my-own.test.mts']);
 
-    const run = await assay(folder, [...tryIt.split(' ').slice(2), '--time-limit', '20', '--seed', '1']);
-    expect(String(run.stdout)).toMatch(/^VALID {2}.*my-own/s);
-    expect(run.exitCode).toBe(0);
+      const run = await assay(folder, [
+        ...tryIt.split(' ').slice(2),
+        '--time-limit',
+        '20',
+        ...sized(['--rate', '30'], []),
+        '--seed',
+        '1',
+      ]);
+      expect(String(run.stdout)).toMatch(/^VALID {2}.*my-own/s);
+      expect(run.exitCode).toBe(0);
 
-    installAssay(folder);
-    const test = await execa(process.execPath, ['--import', 'assay/typescript', '--test', written[1]], {
-      cwd: folder,
-      reject: false,
-    });
-    expect(test.stdout).toMatch(/# fail 0/);
-    expect(test.exitCode).toBe(0);
-  });
+      installAssay(folder);
+      const test = await execa(process.execPath, ['--import', 'assay/typescript', '--test', written[1]], {
+        cwd: folder,
+        reject: false,
+      });
+      expect(test.stdout).toMatch(/# fail 0/);
+      expect(test.exitCode).toBe(0);
+    },
+  );
 
   it('writes a protocol for the simulator and its test, which pass the type checker and work at once', async () => {
     const folder = temporaryFolder();
     const { stdout } = await assay(folder, ['new', 'system', 'my-own', '--kind', 'protocol', '--json']);
     const { written, tryIt } = JSON.parse(stdout);
     expect(written).toEqual(['systems/my-own.mts', 'test/my-own.test.mts']);
-    const run = [...tryIt.split(' ').slice(2), '--time-limit', '20', '--seed', '1'];
+    const run = [...tryIt.split(' ').slice(2), '--time-limit', '20', ...sized(['--rate', '30'], []), '--seed', '1'];
     expect((await assay(folder, run)).stdout).toMatch(/^VALID /);
 
     installAssay(folder);
@@ -474,9 +494,9 @@ describe('assay new', () => {
 
   it('never overwrites a file', async () => {
     const folder = temporaryFolder();
-    await assay(folder, ['new', 'workload', 'mine']);
+    await quickAssay(folder, ['new', 'workload', 'mine']);
     writeFileSync(join(folder, 'workloads/mine.mts'), '// precious\n');
-    const { exitCode, stderr } = await assay(folder, ['new', 'workload', 'mine']);
+    const { exitCode, stderr } = await quickAssay(folder, ['new', 'workload', 'mine']);
     expect(stderr).toMatch(/would overwrite/);
     expect(readFileSync(join(folder, 'workloads/mine.mts'), 'utf8')).toBe('// precious\n');
     expect(exitCode).toBe(254);

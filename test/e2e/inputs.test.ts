@@ -2,6 +2,7 @@ import { readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { describe, expect, it } from 'vitest';
 import { assay, PACKAGE_ROOT, temporaryFolder } from '../support/program.js';
+import { quickAssay } from '../support/quick-assay.js';
 
 /** An entry of `expected.json`; see test/inputs/README.md. */
 interface Expected {
@@ -13,6 +14,12 @@ interface Expected {
   readonly why: string;
 }
 
+function withInput(path: string, args: readonly string[]) {
+  const running = assay(temporaryFolder(), args);
+  running.stdin.end(readFileSync(path));
+  return running;
+}
+
 describe.each(['histories', 'hard-cases'])('the inputs in test/inputs/%s', (name) => {
   const folder = join(PACKAGE_ROOT, 'test', 'inputs', name);
   const expected = JSON.parse(readFileSync(join(folder, 'expected.json'), 'utf8')) as Record<string, Expected>;
@@ -20,9 +27,9 @@ describe.each(['histories', 'hard-cases'])('the inputs in test/inputs/%s', (name
   it.each(Object.entries(expected))('get the right result: %s', async (input, right) => {
     const { exit, command = ['check'], args = [], says = '', stdin, why } = right;
     const path = join(folder, input);
-    const running = assay(temporaryFolder(), [...command, stdin ? '-' : path, ...args]);
-    running.stdin.end(stdin ? readFileSync(path) : undefined);
-    const { exitCode, stdout, stderr } = await running;
+    const { exitCode, stdout, stderr } = await (stdin
+      ? withInput(path, [...command, '-', ...args])
+      : quickAssay(temporaryFolder(), [...command, path, ...args]));
     // Without the path, because the name of a file may have the word that the result should say.
     const output = `${stdout}\n${stderr}`.replaceAll(path, 'INPUT');
     expect(exit, `${why}\n${output}`).toContain(exitCode);

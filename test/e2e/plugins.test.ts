@@ -1,6 +1,7 @@
-import { readFileSync } from 'node:fs';
+import { readdirSync, readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { describe, expect, it } from 'vitest';
+import { nightly } from '../support/nightly.js';
 import { copyOf, folderWith } from '../support/plugin-folder.js';
 import { assay, temporaryFolder } from '../support/program.js';
 
@@ -33,7 +34,7 @@ describe("an error that nobody can catch in a user's node is its crash", () => {
     expect(exitCode).toBe(1);
   });
 
-  it('on a thread too, and it replays to the byte', async () => {
+  nightly(it)('on a thread too, and it replays to the byte', async () => {
     const folder = faultyRaft(REJECTS);
     const flags = ['--backend', 'sim', '--seed', '1', '--varied-runs', '0', '--rate', '2', '--nodes', '3'];
     const { stdout } = await assay(folder, ['certify', 'redis', ...flags, '--shard', '1/40', '--jobs', '2']);
@@ -49,9 +50,13 @@ it('a certification names its plugins on its page and in its certificate', async
     'workloads/mine.mjs': copyOf('workloads/register', "name: 'register', onlyTogether: true", true),
   });
   const flags = ['--backend', 'sim', '--varied-runs', '0', '--rate', '2', '--nodes', '3', '--jobs', '1'];
-  const { stdout } = await assay(folder, ['certify', 'mine', ...flags, '--seed', '1', '--json']);
+  const { stdout, exitCode } = await assay(folder, ['certify', 'mine', ...flags, '--seed', '1', '--json']);
+  const { id, verdict } = JSON.parse(stdout);
+  // So few operations are too little evidence.
+  expect([verdict, exitCode]).toEqual(['unknown', 2]);
+  expect(readdirSync(join(folder, 'results', id))).toEqual(expect.arrayContaining(['campaign.json', 'junit.xml']));
   for (const file of ['campaign.html', 'certificate.txt']) {
-    const text = readFileSync(join(folder, 'results', JSON.parse(stdout).id, file), 'utf8');
+    const text = readFileSync(join(folder, 'results', id, file), 'utf8');
     expect(text).toContain('system mine, workload register (in place of');
   }
 });

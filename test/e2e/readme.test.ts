@@ -1,7 +1,9 @@
 import { readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { describe, expect, it } from 'vitest';
-import { assay, PACKAGE_ROOT, temporaryFolder } from '../support/program.js';
+import { nightly } from '../support/nightly.js';
+import { PACKAGE_ROOT, temporaryFolder } from '../support/program.js';
+import { quickAssay } from '../support/quick-assay.js';
 
 const readme = readFileSync(join(PACKAGE_ROOT, 'README.md'), 'utf8');
 const commands = readFileSync(join(PACKAGE_ROOT, 'src/cli/README.md'), 'utf8');
@@ -13,16 +15,16 @@ describe('the README', () => {
     expect(shellLines.slice(0, 2).map((line) => line.replace(/ +#.*/, ''))).toEqual(['npm ci && npm start', 'npm cit']);
   });
 
-  it.each(simulated)('gives a command that works: %s', async (line) => {
+  nightly(it.each(simulated))('gives a command that works: %s', async (line) => {
     const folder = temporaryFolder();
-    const { exitCode, stderr } = await assay(folder, line.split(' ').slice(2));
+    const { exitCode, stderr } = await quickAssay(folder, line.split(' ').slice(2));
     expect([0, 1, 2], stderr).toContain(exitCode);
-    expect((await assay(folder, ['check', 'results/latest'])).exitCode).toBeLessThanOrEqual(2);
+    expect((await quickAssay(folder, ['check', 'results/latest'])).exitCode).toBeLessThanOrEqual(2);
   });
 
   it('shows the output of its example word for word, apart from the time of the run and what "…" leaves out', async () => {
     const line = simulated[0] ?? 'no example';
-    const { stdout, exitCode } = await assay(temporaryFolder(), line.split(' ').slice(2));
+    const { stdout, exitCode } = await quickAssay(temporaryFolder(), line.split(' ').slice(2));
     expect(exitCode).toBe(1);
     const [, shown] = /```\n(INVALID [\s\S]*?)```/.exec(readme) ?? [];
     const timeless = (text = '') => text.trim().replace(/\d{8}T\d{6}/, 'TIME');
@@ -33,7 +35,7 @@ describe('the README', () => {
   });
 
   it('refers to a page that lists exactly the existing commands', async () => {
-    const { stdout } = await assay(temporaryFolder(), ['--help']);
+    const { stdout } = await quickAssay(temporaryFolder(), ['--help']);
     const existing = [...stdout.matchAll(/^ {2}([a-z-]+) /gm)].map(([, name]) => name);
     const named = new Set([...commands.matchAll(/`(?:npx )?assay ([a-z-]+)/g)].map(([, name]) => name));
     expect([...named].sort()).toEqual(existing.filter((name) => name !== undefined).sort());

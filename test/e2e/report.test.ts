@@ -9,6 +9,7 @@ import { renderCampaignHtml } from '../../src/report/campaign-html.js';
 import { renderHtml } from '../../src/report/run-html.js';
 import { serveResults } from '../../src/report/serve.js';
 import { ResultsStore } from '../../src/store/results.js';
+import { nightly, sized } from '../support/nightly.js';
 import { findChromium } from '../support/requirements.js';
 import { sampleCampaign } from '../unit/report/sample-campaign.js';
 import { addLog } from '../unit/report/sample-logs.js';
@@ -140,7 +141,7 @@ describe.skipIf(executablePath === undefined)('a report in a browser', () => {
     expect(await shown(timeline)).toEqual(whole);
   });
 
-  it('lets the page scroll past the timeline until the reader clicks the timeline', async () => {
+  nightly(it)('lets the page scroll past the timeline until the reader clicks the timeline', async () => {
     const { page } = await openRun({ verdict: 'valid', seconds: 10 });
     const timeline = timelineOf(page);
     const before = await shown(timeline);
@@ -151,7 +152,7 @@ describe.skipIf(executablePath === undefined)('a report in a browser', () => {
     expect(await shown(timeline)).toEqual(before);
   });
 
-  it('moves the timeline when the reader drags it', async () => {
+  nightly(it)('moves the timeline when the reader drags it', async () => {
     const { page } = await openRun({ verdict: 'invalid', seconds: 20 });
     const timeline = timelineOf(page);
     await timeline.scrollIntoViewIfNeeded();
@@ -316,7 +317,7 @@ describe.skipIf(executablePath === undefined)('a report in a browser', () => {
     const server = await serveResults({ store: new ResultsStore(results), port: 0 });
     try {
       const reports = ['valid', 'invalid', 'unknown', 'pbft'].map((id) => `${id}/report.html`);
-      for (const path of ['', ...reports, 'campaign/campaign.html']) {
+      for (const path of sized(['invalid/report.html'], ['', ...reports, 'campaign/campaign.html'])) {
         const { page } = await openUrl(`${server.url}${path}`, { bypassCSP: true });
         await page.evaluate(axe.source);
         for (const [colorScheme, width] of [
@@ -356,7 +357,7 @@ describe.skipIf(executablePath === undefined)('a report in a browser', () => {
     }
   });
 
-  it('draws 12,000 operations within a few frames', async () => {
+  nightly(it)('draws 12,000 operations within a few frames', async () => {
     const { page } = await openRun({ verdict: 'valid', seconds: 60 });
     const drawsMs = (await page.evaluate(DRAW_TIMES)) as number[];
     expect(drawsMs).toHaveLength(12);

@@ -1,16 +1,28 @@
 import { mkdirSync, readdirSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { describe, expect, it } from 'vitest';
-import { assay, temporaryFolder } from '../support/program.js';
+import { sized } from '../support/nightly.js';
+import { temporaryFolder } from '../support/program.js';
+import { quickAssay } from '../support/quick-assay.js';
 import { readRecorded } from '../support/read-recorded.js';
 
-const RUN = ['run', 'raft', '--nemesis', 'partition', '--time-limit', '5s', '--seed', '3'];
+const RUN = [
+  'run',
+  'raft',
+  '--nemesis',
+  'partition',
+  '--time-limit',
+  '5s',
+  '--seed',
+  '3',
+  ...sized(['--rate', '20'], []),
+];
 
 describe('assay spec trace', () => {
   it("checks a run's trace, and a file with a part of it, against the specification", async () => {
     const folder = temporaryFolder();
-    await assay(folder, RUN);
-    const whole = await assay(folder, ['spec', 'trace', 'results/latest']);
+    await quickAssay(folder, RUN);
+    const whole = await quickAssay(folder, ['spec', 'trace', 'results/latest']);
     expect(whole.stdout).toMatch(
       /^ {2}valid raft-steps: All [\d,]+ events of 5 nodes are steps of the specification\.$/m,
     );
@@ -23,26 +35,34 @@ describe('assay spec trace', () => {
       [['check'], 'latest'],
       [['check'], run],
     ] as const) {
-      const named = await assay(folder, [...command, name]);
+      const named = await quickAssay(folder, [...command, name]);
       expect(named.stdout).toMatch(/^ {2}valid raft-steps: /m);
       expect(named.stdout).toContain(run);
     }
 
-    const noted = await assay(folder, ['spec', 'trace', run, '--spec', 'raft', '--nodes', '3', '--json']);
+    const noted = await quickAssay(folder, ['spec', 'trace', run, '--spec', 'raft', '--nodes', '3', '--json']);
     expect(JSON.parse(noted.stdout).notes).toEqual([
       '--nodes 3 was not used: this run had 5 nodes',
       'checked against the specification of raft, with the options of this run of raft',
     ]);
-    const other = await assay(folder, ['spec', 'trace', 'results/latest', '--system', 'pbft', '--results', 'results']);
+    const other = await quickAssay(folder, [
+      'spec',
+      'trace',
+      'results/latest',
+      '--system',
+      'pbft',
+      '--results',
+      'results',
+    ]);
     expect(other.stderr).toMatch(/^--results was not used: .*\n--system pbft was not used: this is a run of raft$/m);
     expect(other.exitCode).toBe(0);
-    const contradicted = await assay(folder, ['spec', 'trace', 'latest', '--spec', 'pbft']);
+    const contradicted = await quickAssay(folder, ['spec', 'trace', 'latest', '--spec', 'pbft']);
     expect(contradicted.stderr).toContain('is a step of raft, so the specification of pbft cannot judge the trace');
     expect(contradicted.exitCode).toBe(254);
 
     const lines = readRecorded(join(folder, 'results/latest/trace.ndjson')).split('\n').slice(0, 2000);
     writeFileSync(join(folder, 'part.ndjson'), `${lines.join('\n')}\n`);
-    const part = await assay(folder, ['spec', 'trace', 'part.ndjson', '--json']);
+    const part = await quickAssay(folder, ['spec', 'trace', 'part.ndjson', '--json']);
     expect(JSON.parse(part.stdout)).toMatchObject({
       verdict: 'valid',
       events: 2000,
@@ -52,14 +72,14 @@ describe('assay spec trace', () => {
     const advances = lines.filter((line) => line.includes('"AdvanceCommit"')).slice(3);
     const changed = lines.filter((line) => !advances.includes(line));
     writeFileSync(join(folder, 'changed.ndjson'), `${changed.join('\n')}\n`);
-    const broken = await assay(folder, ['spec', 'trace', 'changed.ndjson']);
+    const broken = await quickAssay(folder, ['spec', 'trace', 'changed.ndjson']);
     expect(broken.stdout).toContain(
       'Allowed by the specification: to apply nothing, because it has applied everything up to its commit index.',
     );
     expect(broken.exitCode).toBe(1);
 
     writeFileSync(join(folder, 'start.ndjson'), `${lines.filter((line) => line.includes('"InitState"')).join('\n')}\n`);
-    const start = await assay(folder, ['spec', 'trace', 'start.ndjson']);
+    const start = await quickAssay(folder, ['spec', 'trace', 'start.ndjson']);
     expect(start.stdout).toContain('has too little to check any rule');
     expect(start.exitCode).toBe(2);
   });
@@ -73,7 +93,7 @@ describe('assay spec trace', () => {
     );
     writeFileSync(join(folder, 'a.ndjson'), `${a}${event('a', 'BecomeLeader', { term: 2 })}`);
     writeFileSync(join(folder, 'b.ndjson'), `${b}${event('b', 'UpdateTerm', { term: 3 })}`);
-    const valid = await assay(folder, ['spec', 'trace', 'a.ndjson', 'b.ndjson', '--spec', 'raft']);
+    const valid = await quickAssay(folder, ['spec', 'trace', 'a.ndjson', 'b.ndjson', '--spec', 'raft']);
     expect(valid.stdout).toMatch(
       /valid raft-partial: All 6 steps of 2 nodes .*\n {2}Not recorded: roles, votes, .*\n {2}Not checked: /,
     );
@@ -82,12 +102,12 @@ describe('assay spec trace', () => {
     expect(valid.exitCode).toBe(0);
 
     writeFileSync(join(folder, 'b.ndjson'), `${b}${event('b', 'BecomeLeader', { term: 2 })}`);
-    const invalid = await assay(folder, ['spec', 'trace', 'a.ndjson', 'b.ndjson']);
+    const invalid = await quickAssay(folder, ['spec', 'trace', 'a.ndjson', 'b.ndjson']);
     expect(invalid.stdout).toContain('ElectionSafety (§5.2): At most one leader can be elected in a given term.');
     expect(invalid.exitCode).toBe(1);
 
     writeFileSync(join(folder, 'b.ndjson'), '{"kind":"trace","node":"b"}\n');
-    const bad = await assay(folder, ['spec', 'trace', 'b.ndjson']);
+    const bad = await quickAssay(folder, ['spec', 'trace', 'b.ndjson']);
     expect(bad.stderr).toContain('b.ndjson, line 1 is not a line of assay-trace/1: name');
     expect(bad.exitCode).toBe(254);
   });
@@ -110,7 +130,7 @@ describe('assay spec trace', () => {
       const event = { kind: 'trace', node, name: 'InitState', term: 1 };
       writeFileSync(join(folder, `${node}.ndjson`), `${JSON.stringify(event)}\n`);
     }
-    const { exitCode, stderr, stdout } = await assay(folder, ['spec', 'trace', ...args]);
+    const { exitCode, stderr, stdout } = await quickAssay(folder, ['spec', 'trace', ...args]);
     expect(stderr).toContain(message);
     expect(stdout).toBe('');
     expect(exitCode).toBe(254);

@@ -1,11 +1,12 @@
 import { describe, expect, it } from 'vitest';
 import { PROTOCOLS } from '../../src/model-checker/protocols.js';
 import { assay, temporaryFolder, untilOutput } from '../support/program.js';
+import { quickAssay } from '../support/quick-assay.js';
 
 const SMALL = ['--nodes', '2', '--terms', '2', '--log', '1'];
 
 async function spec(...args: string[]) {
-  return assay(temporaryFolder(), ['spec', ...args]);
+  return quickAssay(temporaryFolder(), ['spec', ...args]);
 }
 
 describe('assay spec check', () => {
@@ -101,7 +102,7 @@ describe('assay spec simulate', () => {
 
   it('exits with 1 and prints the path to a violation, which the same seed repeats', async () => {
     const args = ['--terms', '3', '--walks', '5000', '--seed', '1', '--defect', 'no-up-to-date-check'];
-    const [one, again] = await Promise.all([spec('simulate', 'raft', ...args), spec('simulate', 'raft', ...args)]);
+    const [one, again] = [await spec('simulate', 'raft', ...args), await spec('simulate', 'raft', ...args)];
     expect(one.stdout).toMatch(/Violation: .* leads term 3 without entry 1, which .* has committed/);
     expect(again.stdout.replace(/[\d.]+ s$/m, '')).toBe(one.stdout.replace(/[\d.]+ s$/m, ''));
     expect(one.exitCode).toBe(1);

@@ -1,16 +1,14 @@
 import { loadCatalogue } from 'assay';
 import { describe, expect, it } from 'vitest';
 import { MULTI_RAFT_MUTANTS } from '../../src/consensus/mutants/multiraft.js';
-import { checkerOf, oneForEachHint, runHint, violated } from '../support/mutants.js';
+import { checkerOf, oneForEachHint, runHint, sampleOf, violated } from '../support/mutants.js';
 
 const SEEDS = 5;
-/** Enough for a busy machine. On an idle one, each takes a few seconds. */
-const TIMEOUT_MS = 120_000;
 
 const catalogue = await loadCatalogue(process.cwd());
 
 describe('known bugs of MultiRaft in the simulator', () => {
-  it.for(MULTI_RAFT_MUTANTS)('$name is noticed by the $kill.noticedBy', { timeout: TIMEOUT_MS }, async (mutant) => {
+  it.for(sampleOf(MULTI_RAFT_MUTANTS))('$name is noticed by the $kill.noticedBy', async (mutant) => {
     const checker = checkerOf('multiraft', mutant.kill.noticedBy);
     const found = new Set<string>();
     for (let seed = 1; seed <= (mutant.kill.seeds ?? SEEDS) && !found.has(checker); seed++) {
@@ -21,9 +19,8 @@ describe('known bugs of MultiRaft in the simulator', () => {
     expect([...found]).toContain(checker);
   });
 
-  it.for(oneForEachHint(MULTI_RAFT_MUTANTS))(
+  it.for(oneForEachHint(sampleOf(MULTI_RAFT_MUTANTS)))(
     'without its bug, every check passes under the faults for $name',
-    { timeout: TIMEOUT_MS },
     async (mutant) => {
       const record = await runHint(catalogue, 'multiraft', mutant, 1, 'correct');
       expect({ violated: violated(record), error: record.error }).toEqual({ violated: [], error: undefined });

@@ -1,15 +1,13 @@
 import { loadCatalogue } from 'assay';
 import { expect, it } from 'vitest';
 import { PARALLEL_RAFT_MUTANTS } from '../../src/consensus/mutants/parallel-raft.js';
-import { checkerOf, oneForEachHint, runHint, violated } from '../support/mutants.js';
+import { checkerOf, oneForEachHint, runHint, sampleOf, violated } from '../support/mutants.js';
 
 const SEEDS = 5;
-/** Enough for a busy machine. On an idle one, each takes a few seconds. */
-const TIMEOUT_MS = 120_000;
 
 const catalogue = await loadCatalogue(process.cwd());
 
-it.for(PARALLEL_RAFT_MUTANTS)('$name is noticed by the $kill.noticedBy', { timeout: TIMEOUT_MS }, async (mutant) => {
+it.for(sampleOf(PARALLEL_RAFT_MUTANTS))('$name is noticed by the $kill.noticedBy', async (mutant) => {
   const checker = checkerOf('parallel-raft', mutant.kill.noticedBy);
   const found = new Set<string>();
   for (let seed = 1; seed <= SEEDS && !found.has(checker); seed++) {
@@ -18,9 +16,8 @@ it.for(PARALLEL_RAFT_MUTANTS)('$name is noticed by the $kill.noticedBy', { timeo
   expect([...found]).toContain(checker);
 });
 
-it.for(oneForEachHint(PARALLEL_RAFT_MUTANTS))(
+it.for(oneForEachHint(sampleOf(PARALLEL_RAFT_MUTANTS)))(
   'the reference ParallelRaft passes every check under the faults for $name',
-  { timeout: TIMEOUT_MS },
   async (mutant) => {
     const record = await runHint(catalogue, 'parallel-raft', mutant, 1, 'correct');
     expect({ violated: violated(record), error: record.error }).toEqual({ violated: [], error: undefined });

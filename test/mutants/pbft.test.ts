@@ -1,16 +1,14 @@
 import { loadCatalogue } from 'assay';
 import { describe, expect, it } from 'vitest';
 import { PBFT_MUTANTS } from '../../src/consensus/mutants/pbft.js';
-import { checkerOf, oneForEachHint, rulesBroken, runHint, violated } from '../support/mutants.js';
+import { checkerOf, oneForEachHint, rulesBroken, runHint, sampleOf, violated } from '../support/mutants.js';
 
 const SEEDS = 5;
-/** Enough for a busy machine. On an idle one, each takes a few seconds. */
-const TIMEOUT_MS = 120_000;
 
 const catalogue = await loadCatalogue(process.cwd());
 
 describe('known bugs of PBFT in the simulator', () => {
-  it.for(PBFT_MUTANTS)('$name is noticed by the $kill.noticedBy', { timeout: TIMEOUT_MS }, async (mutant) => {
+  it.for(sampleOf(PBFT_MUTANTS))('$name is noticed by the $kill.noticedBy', async (mutant) => {
     const { seeds = SEEDS, noticedBy } = mutant.kill;
     const checker = checkerOf('pbft', noticedBy);
     const found = new Set<string>();
@@ -36,12 +34,8 @@ it('a timeout that does not grow shows in the trace, even if the cluster recover
 });
 
 describe('the reference PBFT under the same faults', () => {
-  it.for(oneForEachHint(PBFT_MUTANTS))(
-    'passes every check under the faults for $name',
-    { timeout: TIMEOUT_MS },
-    async (mutant) => {
-      const record = await runHint(catalogue, 'pbft', mutant, 1, 'correct');
-      expect({ violated: violated(record), error: record.error }).toEqual({ violated: [], error: undefined });
-    },
-  );
+  it.for(oneForEachHint(sampleOf(PBFT_MUTANTS)))('passes every check under the faults for $name', async (mutant) => {
+    const record = await runHint(catalogue, 'pbft', mutant, 1, 'correct');
+    expect({ violated: violated(record), error: record.error }).toEqual({ violated: [], error: undefined });
+  });
 });

@@ -1,13 +1,12 @@
 import { loadCatalogue, type RunRecord } from 'assay';
 import { describe, expect, it } from 'vitest';
 import { RAFT_MUTANTS, type RaftMutant } from '../../src/consensus/mutants/raft.js';
-import { checkerOf, effectsOf, oneForEachHint, rulesBroken, runHint, violated } from '../support/mutants.js';
+import { checkerOf, effectsOf, oneForEachHint, rulesBroken, runHint, sampleOf, violated } from '../support/mutants.js';
+import { sized } from '../support/nightly.js';
 
 const SEEDS = 5;
 /** Smallest number of runs in which step conformance is tested. */
-const SEEDS_AT_LEAST = 3;
-/** Enough for a busy machine. On an idle one, each takes a second or two. */
-const TIMEOUT_MS = 60_000;
+const SEEDS_AT_LEAST = sized(1, 3);
 
 /** Mutants whose entry explains why they are not noticed. They are repeated here, so that nobody adds one by mistake. */
 const EXCUSED = ['repl-reply-from-old-leadership-counted', 'lease-stickiness-to-later-terms-only'];
@@ -30,9 +29,8 @@ const expected = RAFT_MUTANTS.filter(({ kill }) => kill.notYet === undefined);
 const excused = RAFT_MUTANTS.filter(({ kill }) => kill.notYet !== undefined);
 
 describe('known bugs of Raft in the simulator', () => {
-  it.for(expected)(
+  it.for(sampleOf(expected))(
     '$name is noticed by the $kill.noticedBy, and by step conformance in every run in which it took effect',
-    { timeout: TIMEOUT_MS },
     async (mutant) => {
       const { kill } = mutant;
       const checker = checkerOf('raft', kill.noticedBy);
@@ -53,13 +51,9 @@ describe('known bugs of Raft in the simulator', () => {
     },
   );
 
-  it.for(excused)(
-    '$name violates no step in runs in which it has no effect',
-    { timeout: TIMEOUT_MS },
-    async (mutant) => {
-      expectSteps(mutant, await runHint(catalogue, 'raft', mutant, 1));
-    },
-  );
+  it.for(excused)('$name violates no step in runs in which it has no effect', async (mutant) => {
+    expectSteps(mutant, await runHint(catalogue, 'raft', mutant, 1));
+  });
 
   it('only the listed ones are not noticed under random faults, and their entries give the reason', () => {
     expect(excused.map(({ name }) => name)).toEqual(EXCUSED);
@@ -68,7 +62,7 @@ describe('known bugs of Raft in the simulator', () => {
 });
 
 describe('the reference Raft under the same faults', () => {
-  it.for(oneForEachHint(RAFT_MUTANTS))('is valid where $name is not', { timeout: TIMEOUT_MS }, async (mutant) => {
+  it.for(oneForEachHint(sampleOf(RAFT_MUTANTS)))('is valid where $name is not', async (mutant) => {
     const record = await runHint(catalogue, 'raft', mutant, 1, 'correct');
     expect({ seed: 1, violated: violated(record), error: record.error, effects: record.counts.bugEffects }).toEqual({
       seed: 1,

@@ -1,6 +1,7 @@
 import { describe, expect, it } from 'vitest';
 import { RAFT_MUTANTS } from '../../src/consensus/mutants/raft.js';
 import { asEtcd } from '../support/etcd-trace.js';
+import { sized } from '../support/nightly.js';
 import { brokenRules, judgePartial, levels } from '../support/partial-traces.js';
 import { type Simulated, simulatedTrace } from '../support/simulated-trace.js';
 
@@ -60,7 +61,7 @@ const LEVELS: Readonly<Record<Level, string>> = {
 };
 
 describe('partial traces of the reference Raft', () => {
-  it.for(RUNS)('are valid, even if parts are left out: $nemesis, seed $seed', async (run) => {
+  it.for(sized(RUNS.slice(0, 1), RUNS))('are valid, even if parts are left out: $nemesis, seed $seed', async (run) => {
     const trace = await simulatedTrace(run);
     for (const [level, strip] of STRIPPED) {
       const { verdict, anomalies } = judgePartial(strip(trace));
@@ -74,24 +75,27 @@ describe('partial traces of the reference Raft', () => {
 });
 
 describe('partial traces of known bugs', () => {
-  it.for(Object.entries(SEEN))('are invalid if they have enough to show %s', async ([name, seen]) => {
-    const { kill } = RAFT_MUTANTS.find((mutant) => mutant.name === name) ?? {};
-    const { nemesis = '', nodes, options, workload, load } = kill ?? {};
-    const trace = await simulatedTrace({
-      nemesis,
-      seed: 1,
-      timeLimitMs: 15_000,
-      ...(nodes !== undefined && { nodes }),
-      ...(workload !== undefined && { workload }),
-      systemOptions: { ...options, mutant: name },
-      load: { concurrency: 10, rate: 200, ...load },
-    });
-    const found: Partial<Record<Level, string[]>> = {};
-    for (const [level, strip] of Object.entries(LEVELS) as [Level, string][]) {
-      const rules = brokenRules(judgePartial(Object.fromEntries(STRIPPED)[strip]?.(trace) ?? []));
-      if (rules.length > 0) found[level] = rules;
-    }
-    const expected = Object.entries(seen).map(([level, rule]) => [level, expect.arrayContaining([rule])]);
-    expect(found).toEqual(Object.fromEntries(expected));
-  });
+  it.for(Object.entries(SEEN).slice(0, sized(1, undefined)))(
+    'are invalid if they have enough to show %s',
+    async ([name, seen]) => {
+      const { kill } = RAFT_MUTANTS.find((mutant) => mutant.name === name) ?? {};
+      const { nemesis = '', nodes, options, workload, load } = kill ?? {};
+      const trace = await simulatedTrace({
+        nemesis,
+        seed: 1,
+        timeLimitMs: 15_000,
+        ...(nodes !== undefined && { nodes }),
+        ...(workload !== undefined && { workload }),
+        systemOptions: { ...options, mutant: name },
+        load: { concurrency: 10, rate: 200, ...load },
+      });
+      const found: Partial<Record<Level, string[]>> = {};
+      for (const [level, strip] of Object.entries(LEVELS) as [Level, string][]) {
+        const rules = brokenRules(judgePartial(Object.fromEntries(STRIPPED)[strip]?.(trace) ?? []));
+        if (rules.length > 0) found[level] = rules;
+      }
+      const expected = Object.entries(seen).map(([level, rule]) => [level, expect.arrayContaining([rule])]);
+      expect(found).toEqual(Object.fromEntries(expected));
+    },
+  );
 });

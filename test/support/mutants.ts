@@ -1,6 +1,7 @@
 import { type Catalogue, executeRun, type RunRecord, runOptions } from 'assay';
 import { parsePluginSpec, parsePluginSpecs } from '../../src/cli/flags/parse-plugins.js';
 import type { KillHint, Mutant } from '../../src/contracts/mutant.js';
+import { sized } from './nightly.js';
 
 /** The checker of `system` that `noticedBy` means. */
 export function checkerOf(system: string, noticedBy: KillHint['noticedBy']): string {
@@ -43,6 +44,14 @@ export function runHint(
     seed,
   });
   return executeRun(options, { catalogue, signal: new AbortController().signal, onProgress: () => {} });
+}
+
+/** All mutants at night. Otherwise the first for each part of the protocol, which begins the name, and each way of noticing. */
+export function sampleOf<M extends Mutant>(mutants: readonly M[]): readonly M[] {
+  const firsts = (kindOf: (mutant: M) => unknown) =>
+    mutants.filter((mutant) => mutant === mutants.find((other) => kindOf(other) === kindOf(mutant)));
+  const sample = new Set([...firsts(({ name }) => name.split('-')[0]), ...firsts(({ kill }) => kill.noticedBy)]);
+  return sized([...sample], mutants);
 }
 
 /** Keeps one mutant for each hint. With the bug switched off, mutants that share a hint would repeat the same run. */

@@ -9,6 +9,7 @@ import { planRun } from '../../../src/run/plan-run.js';
 import { createWorkloadAndCheckers } from '../../../src/run/run-checkers.js';
 import { PLANTED_BUGS } from '../../support/coordination/planted-bugs.js';
 import { simulateRun } from '../../support/coordination/simulated-run.js';
+import { sized } from '../../support/nightly.js';
 
 const catalogue = await loadCatalogue(process.cwd());
 const raft = find('system', 'raft', catalogue.systems);
@@ -163,7 +164,9 @@ async function expectContract(
 describe('a checker accepts a correct cluster and rejects a broken one, and none of its mutants does', () => {
   const offered = [...catalogue.workloads.values()].filter(({ needs }) => needs.every((f) => raft.offers.includes(f)));
 
-  it.each(offered)('those of the workload $name', ({ name }) => expectContract({ workload: name }, splitBrain));
+  it.each(offered)('those of the workload $name', ({ name }) =>
+    expectContract({ workload: name, rate: sized(35, 70) }, splitBrain),
+  );
 
   it.each([...catalogue.workloads.values()].filter((each) => !offered.includes(each)))(
     'that of the workload $name, on a server in memory',

@@ -11,6 +11,7 @@ import type { Progress } from '../../../src/run/progress.js';
 import { recordedFile } from '../../../src/store/recorded-file.js';
 import { ResultsStore } from '../../../src/store/results.js';
 import type { RunOptions, RunRecord } from '../../../src/store/run-record.js';
+import { sized } from '../../support/nightly.js';
 
 let folder: string;
 beforeEach(() => {
@@ -26,7 +27,8 @@ async function run(
   onProgress: (progress: Progress) => void = () => {},
 ): Promise<RunRecord> {
   const nemeses = ['partition', 'kill'].map((name) => ({ name, options: {} }));
-  return executeRun(runOptions({ system: 'raft', nemeses, timeLimitMs: 20_000, seed: 3, ...given }), {
+  const load = { timeLimitMs: 20_000, ...sized({ rate: 30 }, {}) };
+  return executeRun(runOptions({ system: 'raft', nemeses, ...load, seed: 3, ...given }), {
     catalogue: await loadCatalogue(folder),
     store: new ResultsStore(folder),
     signal: new AbortController().signal,
@@ -98,7 +100,7 @@ describe('a run in the simulator', () => {
   });
 
   it('takes little room: its history and trace are compressed', async () => {
-    const { id } = await run({});
+    const { id } = await run({ rate: runOptions({ system: 'raft' }).rate });
     const names = readdirSync(join(folder, id)).sort();
     expect(names).toEqual(['history.ndjson.gz', 'report.html', 'run.json', 'trace.ndjson.gz']);
     const bytes = names.map((name) => statSync(join(folder, id, name)).size).reduce((sum, size) => sum + size, 0);

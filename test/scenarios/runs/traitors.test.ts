@@ -10,6 +10,7 @@ import { runOptions } from '../../../src/run/defaults.js';
 import { executeRun } from '../../../src/run/execute-run.js';
 import { ResultsStore } from '../../../src/store/results.js';
 import type { RunOptions, RunRecord } from '../../../src/store/run-record.js';
+import { nightly, sized } from '../../support/nightly.js';
 import { readRecorded } from '../../support/read-recorded.js';
 
 let folder: string;
@@ -41,16 +42,20 @@ function historyOf({ id }: RunRecord): RunEvent[] {
 const byzantine = (options: Record<string, unknown> = {}) => ({ name: 'byzantine', options });
 
 describe('f traitors', () => {
-  it.each(BEHAVIOURS)('%s: violate the protocol, but no property is violated', async (behaviour) => {
-    // Some misdeeds need a view change.
-    const kill = { name: 'kill', options: { target: 'leader', duration: '2s', interval: '2s' } };
-    const record = await run({ nemeses: [byzantine({ behaviour }), kill] });
-    expect(record.verdict, record.narrative.join(' ')).toBe('valid');
-    const misdeeds = historyOf(record).map((event) => (event.kind === 'status' && event.status.misdeeds) || 0);
-    expect(Math.max(...misdeeds)).toBeGreaterThan(0);
-  });
+  // Every behaviour also has tests without a whole run, in `unit/consensus/pbft`.
+  it.each(sized<readonly string[]>(['equivocate', 'bad-new-view'], BEHAVIOURS))(
+    '%s: violate the protocol, but no property is violated',
+    async (behaviour) => {
+      // Some misdeeds need a view change.
+      const kill = { name: 'kill', options: { target: 'leader', duration: '2s', interval: '2s' } };
+      const record = await run({ nemeses: [byzantine({ behaviour }), kill] });
+      expect(record.verdict, record.narrative.join(' ')).toBe('valid');
+      const misdeeds = historyOf(record).map((event) => (event.kind === 'status' && event.status.misdeeds) || 0);
+      expect(Math.max(...misdeeds)).toBeGreaterThan(0);
+    },
+  );
 
-  it('among seven replicas violate no property, even under all other faults', async () => {
+  nightly(it)('among seven replicas violate no property, even under all other faults', async () => {
     const others = ['partition', 'kill', 'pause', 'power'].map((name) => ({ name, options: {} }));
     const record = await run({ nodes: 7, nemeses: [byzantine(), ...others] });
     expect(record.verdict, record.narrative.join(' ')).toBe('valid');
@@ -79,7 +84,8 @@ describe('f+1 traitors', () => {
 });
 
 it('the seed replays a run with traitors exactly', async () => {
-  const [first, again] = [await run({ nemeses: [byzantine()] }), await run({ nemeses: [byzantine()] })];
+  const given = { nemeses: [byzantine()], rate: sized(10, 50) };
+  const [first, again] = [await run(given), await run(given)];
   expect(again.streamHash).toBe(first.streamHash);
 });
 

@@ -3,11 +3,12 @@ import { loadCatalogue } from '../../../src/catalogue/catalogue.js';
 import type { IsolationLevel } from '../../../src/contracts/isolation.js';
 import type { Answer, System } from '../../../src/contracts/system.js';
 import type { Operation, Value } from '../../../src/history/events.js';
-import { runOptions } from '../../../src/run/defaults.js';
+import { RUN_DEFAULTS, runOptions } from '../../../src/run/defaults.js';
 import { executeRun } from '../../../src/run/execute-run.js';
 import type { RunRecord } from '../../../src/store/run-record.js';
 import pbft from '../../../src/systems/pbft.js';
 import raft from '../../../src/systems/raft.js';
+import { sized } from '../../support/nightly.js';
 
 const WORKLOADS = ['list-append', 'rw-register', 'long-fork', 'monotonic'] as const;
 
@@ -114,12 +115,13 @@ const forked = withClients(() => {
 
 interface Setting {
   readonly seed?: number;
+  readonly rate?: number;
   readonly isolation?: IsolationLevel;
   readonly nemeses?: readonly string[];
 }
 
 async function run(system: System, workload: string, setting: Setting = {}): Promise<RunRecord> {
-  const { seed = 3, isolation, nemeses = ['partition'] } = setting;
+  const { seed = 3, isolation, nemeses = ['partition'], rate = sized(40, RUN_DEFAULTS.rate) } = setting;
   const tested = isolation === undefined ? system : { ...system, isolation };
   return executeRun(
     runOptions({
@@ -128,6 +130,7 @@ async function run(system: System, workload: string, setting: Setting = {}): Pro
       ...(system.name === 'raft' && { nodes: 3 }),
       nemeses: nemeses.map((name) => ({ name, options: {} })),
       timeLimitMs: 15_000,
+      rate,
       seed,
     }),
     {
@@ -147,23 +150,26 @@ const kindsIn = ({ checks }: RunRecord) => checks.flatMap(({ anomalies }) => ano
 const LEVELS = ['strict-serializable', 'strong-session-serializable', 'snapshot-isolation', 'read-committed'] as const;
 
 describe.each(WORKLOADS)('workload %s', (workload) => {
-  it.each(LEVELS)(
-    'is valid on a correct cluster that promises to be %s, and invalid if updates are lost',
-    async (isolation) => {
-      const good = await run(correct, workload, { isolation });
-      expect(good.verdict, judged(good)).toBe('valid');
-      // Where reads may be stale, an overwritten register cannot show that one of its writes was lost.
-      const mayOverwrite = workload === 'rw-register' && !isolation.startsWith('str');
-      const bad = await run(mayOverwrite ? amnesiac : forgetful, workload, { isolation });
-      expect(bad.verdict, judged(bad)).toBe('invalid');
-    },
-  );
+  // A different level for each workload, so that all are tried.
+  it.each(
+    sized(
+      LEVELS.filter((_, at) => WORKLOADS[at] === workload),
+      [...LEVELS],
+    ),
+  )('is valid on a correct cluster that promises to be %s, and invalid if updates are lost', async (isolation) => {
+    const good = await run(correct, workload, { isolation });
+    expect(good.verdict, judged(good)).toBe('valid');
+    // Where reads may be stale, an overwritten register cannot show that one of its writes was lost.
+    const mayOverwrite = workload === 'rw-register' && !isolation.startsWith('str');
+    const bad = await run(mayOverwrite ? amnesiac : forgetful, workload, { isolation });
+    expect(bad.verdict, judged(bad)).toBe('invalid');
+  });
 
-  it.each([raft, pbft] as System[])(
+  it.each(sized([raft], [raft, pbft]) as System[])(
     'raises no false alarm under faults: $name',
     async (system) => {
-      // CI tries a few seeds. SEEDS=200 tries more.
-      const seeds = Number(process.env.SEEDS ?? 3);
+      // SEEDS=200 tries more.
+      const seeds = Number(process.env.SEEDS ?? sized(1, 3));
       for (let seed = 1; seed <= seeds; seed++) {
         const record = await run(system, workload, { seed, nemeses: ['partition', 'kill', 'pause'] });
         expect(record.error).toBeUndefined();
@@ -187,7 +193,7 @@ describe('a planted bug', () => {
     ['long-fork', 'a fork', forked, 'long-fork'],
     ['monotonic', 'a fork', forked, 'not-monotonic'],
   ] as const)('is found by %s: %s', async (workload, _, system, kind) => {
-    const record = await run(system, workload);
+    const record = await run(system, workload, { rate: RUN_DEFAULTS.rate });
     expect(kindsIn(record), judged(record)).toContain(kind);
   });
 

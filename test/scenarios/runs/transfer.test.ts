@@ -1,11 +1,12 @@
 import { executeRun, loadCatalogue, type RunOptions, type RunRecord, runOptions } from 'assay';
 import { describe, expect, it } from 'vitest';
 import { effectsOf, violated } from '../../support/mutants.js';
+import { nightly, sized } from '../../support/nightly.js';
 
 const catalogue = await loadCatalogue(process.cwd());
 
 const NEMESES = ['clock', 'kill', 'packet', 'partition', 'pause', 'power'].map((name) => ({ name, options: {} }));
-const SEEDS = Array.from({ length: 20 }, (_, index) => index + 1);
+const SEEDS = Array.from({ length: sized(1, 20) }, (_, index) => index + 1);
 
 function run(seed: number, given: Partial<RunOptions>): Promise<RunRecord> {
   const options = runOptions({
@@ -42,11 +43,11 @@ describe('transfers between accounts, under all nemeses at once,', () => {
     expectSound(await run(seed, { nodes: 5, systemOptions: { retries: seed % 2 === 0 } }));
   });
 
-  it.for(SEEDS.slice(0, 3))('PBFT executes each exactly once: seed %i', async (seed) => {
+  nightly(it.for(SEEDS.slice(0, 3)))('PBFT executes each exactly once: seed %i', async (seed) => {
     expectSound(await run(seed, { system: 'pbft', nodes: 4 }));
   });
 
-  it.for(['session-no-dedup', 'session-dedup-only-on-leader'])(
+  it.for(sized(['session-no-dedup'], ['session-no-dedup', 'session-dedup-only-on-leader']))(
     'Raft with the bug %s executes some twice, and both checkers find it',
     async (mutant) => {
       const records = await Promise.all(SEEDS.slice(0, 3).map((seed) => run(seed, { systemOptions: { mutant } })));

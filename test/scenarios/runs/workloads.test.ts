@@ -7,6 +7,7 @@ import { runOptions } from '../../../src/run/defaults.js';
 import { executeRun } from '../../../src/run/execute-run.js';
 import type { RunRecord } from '../../../src/store/run-record.js';
 import raft from '../../../src/systems/raft.js';
+import { sized } from '../../support/nightly.js';
 
 const STORE = [...raft.offers, 'add', 'enqueue', 'dequeue', 'increment', 'generate'];
 const NEW_WORKLOADS = ['set', 'queue', 'counter', 'unique-ids'];
@@ -51,6 +52,7 @@ async function run(system: System, { workload, promises, options = {}, reads = '
       nodes: 3,
       nemeses: [{ name: 'partition', options: {} }],
       timeLimitMs: 15_000,
+      ...sized({ rate: 50 }, {}),
       seed: 3,
     }),
     {

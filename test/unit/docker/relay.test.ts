@@ -9,6 +9,7 @@ import { afterAll, beforeAll, describe, expect, it, onTestFinished } from 'vites
 import { Relay } from '../../../docker/relay.mjs';
 import { HEARING, hear, type Part, speak, speech } from '../../support/conversation.js';
 import { freePort, until } from '../../support/net.js';
+import { sized } from '../../support/nightly.js';
 import { temporaryFolder } from '../../support/program.js';
 
 type Delay = { meanMs: number; jitterMs: number };
@@ -104,7 +105,7 @@ describe('the relay', () => {
   }
 
   it('never changes a stream, whatever the delay, its changes, the chunks and the way of closing are', () =>
-    expectStreamsUnchanged({ numRuns: 60 }));
+    expectStreamsUnchanged({ numRuns: sized(20, 60) }));
 
   it('fails that test if a chunk may overtake another', async () => {
     const source = readFileSync('docker/relay.mjs', 'utf8');

@@ -43,9 +43,11 @@ describe.skipIf(await lacksCompiler())('the library that moves the wall clock', 
       ['7', 7],
     ] as const) {
       setOffset(text);
+      const beforeSeconds = Date.now() / 1000;
       const { stdout } = await execa('date', ['+%s.%N'], { env });
-      const offSeconds = Number(stdout) - Date.now() / 1000;
-      expect(Math.abs(offSeconds - seconds), `${text}: off by ${offSeconds} s`).toBeLessThan(1);
+      // However long the program took, it read the clock between its start and its end.
+      expect(Number(stdout) - seconds, text).toBeGreaterThan(beforeSeconds - 0.1);
+      expect(Number(stdout) - seconds, text).toBeLessThan(Date.now() / 1000 + 0.1);
     }
   });
 

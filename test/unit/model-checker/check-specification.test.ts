@@ -5,6 +5,7 @@ import {
   checkSpecification,
 } from '../../../src/model-checker/check-specification.js';
 import type { Model } from '../../../src/model-checker/model.js';
+import { nightly, sized } from '../../support/nightly.js';
 
 const SMALL: Model = { protocol: 'raft', bounds: { nodes: 3, terms: 2, log: 1, restarts: 0 } };
 /** A model with so many states that the memory for visited states has to grow. */
@@ -21,7 +22,7 @@ function figures({ elapsedMs: _, ...figures }: CheckedSpecification) {
 }
 
 describe('the exploration with several workers', () => {
-  it.each([2, 3])('finds the same states as one worker: %i workers', async (workers) => {
+  it.each(sized([2], [2, 3]))('finds the same states as one worker: %i workers', async (workers) => {
     const { verdict, distinct, generated, depth, coverage } = await check(SMALL, { workers });
     expect({ verdict, distinct, generated, depth }).toEqual({
       ...{ verdict: 'valid', distinct: 37_345, generated: 93_145, depth: 35 },
@@ -35,7 +36,7 @@ describe('the exploration with several workers', () => {
     expect({ distinct, generated }).toEqual({ distinct: 6247, generated: 15_570 });
   });
 
-  it('finds the same states as one worker in a model with traitors', async () => {
+  nightly(it)('finds the same states as one worker in a model with traitors', async () => {
     const bounds = { nodes: 4, views: 1, log: 1, traitors: [1] };
     const { distinct, generated } = await check({ protocol: 'pbft', bounds }, { workers: 2, symmetry: true });
     expect({ distinct, generated }).toEqual({ distinct: 13_586, generated: 52_726 });

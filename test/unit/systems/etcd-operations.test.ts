@@ -19,6 +19,7 @@ import set from '../../../workloads/set.js';
 import transfer from '../../../workloads/transfer.js';
 import uniqueIds from '../../../workloads/unique-ids.js';
 import { FakeEtcd, type Fate } from '../../support/fake-etcd.js';
+import { sized } from '../../support/nightly.js';
 import { noAddress } from '../../support/no-address.js';
 
 function clientOf(requests: Requests, id: number, nowUs: () => number = () => 0) {
@@ -68,7 +69,7 @@ describe("etcd's client", () => {
           expect(answer, JSON.stringify(each)).toEqual(store.execute(each));
         }
       }),
-      { numRuns: 500 },
+      { numRuns: sized(100, 500) },
     );
   });
 

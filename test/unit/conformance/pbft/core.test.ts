@@ -4,6 +4,7 @@ import { AUTHENTICATIONS } from '../../../../src/consensus/pbft/index.js';
 import type { Checker } from '../../../../src/contracts/checker.js';
 import type { TraceEvent } from '../../../../src/history/trace.js';
 import { nodeIds } from '../../../../src/kernel/ids.js';
+import { sized } from '../../../support/nightly.js';
 import type { ChaosOptions } from '../../consensus/pbft/chaos.js';
 import { traceChaos, traceTraitors } from './chaos-run.js';
 import { nodeByNode } from './trace.js';
@@ -36,26 +37,32 @@ async function readings(
 }
 
 describe.each(AUTHENTICATIONS)('the core with %s under kills, partitions and loss', (authentication) => {
-  it.each([4, 5, 6, 7])('violates no rule with %d replicas, in whichever order the trace is read', async (size) => {
-    const nodes = nodeIds(size);
-    for (let seed = 1; seed <= 2; seed++) {
-      const events: TraceEvent[] = [];
-      traceChaos({ seed: 1000 * size + seed, size, options: { authentication } }, (event) => events.push(event));
-      const results = await readings(events, nodes, authentication);
-      expect({ seed, results }).toEqual({ seed, results: results.map(() => 'valid') });
-    }
-  });
+  it.each(sized([4, 5], [4, 5, 6, 7]))(
+    'violates no rule with %d replicas, in whichever order the trace is read',
+    async (size) => {
+      const nodes = nodeIds(size);
+      for (let seed = 1; seed <= 2; seed++) {
+        const events: TraceEvent[] = [];
+        traceChaos({ seed: 1000 * size + seed, size, options: { authentication } }, (event) => events.push(event));
+        const results = await readings(events, nodes, authentication);
+        expect({ seed, results }).toEqual({ seed, results: results.map(() => 'valid') });
+      }
+    },
+  );
 
-  it.each([4, 7])('honest replicas violate no rule, even with traitors among the %d replicas', async (size) => {
-    const nodes = nodeIds(size);
-    for (let seed = 1; seed <= 4; seed++) {
-      const events: TraceEvent[] = [];
-      traceTraitors({ seed: 2000 * size + seed, size, options: { authentication } }, (event) => events.push(event));
-      expect(events.some(({ name }) => name === 'Turn')).toBe(true);
-      const results = await readings(events, nodes, authentication);
-      expect({ seed, results }).toEqual({ seed, results: results.map(() => 'valid') });
-    }
-  });
+  it.each(sized([4], [4, 7]))(
+    'honest replicas violate no rule, even with traitors among the %d replicas',
+    async (size) => {
+      const nodes = nodeIds(size);
+      for (let seed = 1; seed <= 4; seed++) {
+        const events: TraceEvent[] = [];
+        traceTraitors({ seed: 2000 * size + seed, size, options: { authentication } }, (event) => events.push(event));
+        expect(events.some(({ name }) => name === 'Turn')).toBe(true);
+        const results = await readings(events, nodes, authentication);
+        expect({ seed, results }).toEqual({ seed, results: results.map(() => 'valid') });
+      }
+    },
+  );
 
   it('honest replicas violate no rule beside a traitor without a script', async () => {
     const events: TraceEvent[] = [];

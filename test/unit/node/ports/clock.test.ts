@@ -35,18 +35,20 @@ describe('the real clock', () => {
 
   test('time never jumps when the rate changes, and runs at the new rate from then on', async () => {
     const clock = new RealClock();
-    let last = clock.nowUs();
+    // The machine's time on both sides of each reading, because the process may be held up in between.
+    const read = () => ({ beforeUs: monotonicUs(), localUs: clock.nowUs(), afterUs: monotonicUs() });
+    const expectRate = (from: ReturnType<typeof read>, least: number, most: number) => {
+      const to = read();
+      expect(to.localUs - from.localUs).toBeGreaterThanOrEqual(Math.max(0, least * (to.beforeUs - from.afterUs) - 20));
+      expect(to.localUs - from.localUs).toBeLessThanOrEqual(most * (to.afterUs - from.beforeUs) + 20);
+    };
     for (const rate of [8, 0.25, 1]) {
+      const earlier = read();
       clock.setRate(rate);
-      const startLocal = clock.nowUs();
-      const start = monotonicUs();
-      expect(startLocal).toBeGreaterThanOrEqual(last);
-      expect(startLocal - last).toBeLessThan(100_000);
+      expectRate(earlier, 0, 8);
+      const start = read();
       await pause(30);
-      const local = clock.nowUs() - startLocal;
-      const real = monotonicUs() - start;
-      expect(local / real).toBeCloseTo(rate, 1);
-      last = clock.nowUs();
+      expectRate(start, rate, rate);
     }
   });
 

@@ -2,6 +2,7 @@ import { describe, expect, it } from 'vitest';
 import { pbft } from '../../../../spec/pbft/pbft.js';
 import type { PbftBounds } from '../../../../spec/pbft/setting.js';
 import { explore } from '../../../../spec/search/explore.js';
+import { nightly, sized } from '../../../support/nightly.js';
 import { exploreNaively } from '../twin.js';
 
 interface Counted {
@@ -44,7 +45,7 @@ const COUNTED: readonly Counted[] = [
 
 describe('PBFT', () => {
   const taken = new Set<string>();
-  for (const { bounds, distinct, generated } of COUNTED) {
+  for (const { bounds, distinct, generated } of COUNTED.filter(({ distinct }) => distinct < sized(30_000, Infinity))) {
     it(`has ${distinct} states with symmetry, and all invariants hold in them: ${JSON.stringify(bounds)}`, () => {
       const found = explore(pbft(bounds), { symmetry: true });
       expect(found).toMatchObject({ verdict: 'valid', distinct, generated });
@@ -64,7 +65,7 @@ describe('PBFT', () => {
     bounds(NEXT, 2, 0),
     { ...bounds(PRIMARY, 0, 2), sequences: 1, decisions: true },
   ];
-  for (const small of plain) {
+  for (const small of sized(plain.slice(0, 2), plain)) {
     it(`has the states that a simple search finds, with and without symmetry: ${JSON.stringify(small)}`, () => {
       for (const symmetry of [false, true]) {
         const { broken, ...counts } = exploreNaively(pbft(small), symmetry);
@@ -74,10 +75,13 @@ describe('PBFT', () => {
     });
   }
 
-  it('has about twice as many states without symmetry, because two of its replicas are interchangeable', () => {
-    const [told, alike] = [false, true].map((symmetry) => explore(pbft(bounds(NEXT, 1, 1)), { symmetry }).distinct);
-    expect([told, alike]).toEqual([26_544, 13_586]);
-  });
+  nightly(it)(
+    'has about twice as many states without symmetry, because two of its replicas are interchangeable',
+    () => {
+      const [told, alike] = [false, true].map((symmetry) => explore(pbft(bounds(NEXT, 1, 1)), { symmetry }).distinct);
+      expect([told, alike]).toEqual([26_544, 13_586]);
+    },
+  );
 });
 
 function bounds(traitors: readonly number[], views: number, requests: number): PbftBounds {

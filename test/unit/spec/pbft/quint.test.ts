@@ -1,7 +1,8 @@
 import { readFile, writeFile } from 'node:fs/promises';
 import { join } from 'node:path';
-import { beforeAll, describe, expect, it, vi } from 'vitest';
+import { beforeAll, describe, expect, it } from 'vitest';
 import { pbft } from '../../../../spec/pbft/pbft.js';
+import { nightly } from '../../../support/nightly.js';
 import { temporaryFolder } from '../../../support/program.js';
 import { PBFT_MIRROR, quint, type Simulated, simulate } from '../quint.js';
 import { walks } from '../raft/walks.js';
@@ -21,10 +22,7 @@ const INVARIANTS = mirrored(SPECIFICATION.invariants);
 const INITIAL: State = { ...SPECIFICATION.initial, messages: new Map() };
 const TRACES = 12;
 
-// A run of Quint takes seconds, and on a busy machine up to a minute.
-vi.setConfig({ testTimeout: 300_000, hookTimeout: 300_000 });
-
-it('the Quint mirror of PBFT type-checks', async () => {
+nightly(it)('the Quint mirror of PBFT type-checks', async () => {
   const { all, exitCode } = await quint(['typecheck', PBFT_MIRROR]);
   expect(all).toBe('');
   expect(exitCode).toBe(0);
@@ -67,7 +65,7 @@ describe('walks through the specification of PBFT', () => {
     expect(new Set(WALKS.flat().map(({ action }) => action))).toEqual(new Set(RULES));
   });
 
-  it('are possible in the mirror, through the same states', async () => {
+  nightly(it)('are possible in the mirror, through the same states', async () => {
     const file = await written(following(await readFile(PBFT_MIRROR, 'utf8'), SPECIFICATION, RULES, WALKS));
     const maxSteps = WALKS.flat().length + WALKS.length - 1;
     const { traces } = await simulate(file, { traces: 1, maxSteps, seed: 1, init: 'begin', step: 'follow' });
@@ -78,7 +76,7 @@ describe('walks through the specification of PBFT', () => {
   });
 });
 
-describe('a mirror of PBFT with an error', () => {
+nightly(describe)('a mirror of PBFT with an error', () => {
   it('is noticed if the traitor shows certificates that honest replicas did not sign', async () => {
     const module = await readFile(PBFT_MIRROR, 'utf8');
     expect(module.split('told.forall(isShown),')).toHaveLength(2);

@@ -5,6 +5,7 @@ import { FEATURES, type Feature } from '../../../../spec/raft/features.js';
 import { raft } from '../../../../spec/raft/raft.js';
 import type { Server } from '../../../../spec/raft/server.js';
 import { explore } from '../../../../spec/search/explore.js';
+import { sized } from '../../../support/nightly.js';
 import { exploreNaively } from '../twin.js';
 import { elected, type Start, shrunk, startingFrom } from './starts.js';
 
@@ -66,7 +67,9 @@ const SMALLER: Readonly<Partial<Record<Feature, Partial<RaftBounds>>>> = {
 };
 
 describe('a model with features', () => {
-  for (const { bounds, symmetry = false, distinct, generated, never } of COUNTED) {
+  for (const { bounds, symmetry = false, distinct, generated, never } of COUNTED.filter(
+    ({ distinct }) => distinct < sized(150_000, Infinity),
+  )) {
     it(`has ${distinct} states, and all invariants hold in them: ${titleOf(bounds)}`, () => {
       const { verdict, coverage, ...counts } = explore(raft(bounds), { symmetry });
       expect({ verdict, ...counts }).toMatchObject({ verdict: 'valid', distinct, generated });
@@ -75,7 +78,7 @@ describe('a model with features', () => {
     });
   }
 
-  for (const feature of Object.keys(FEATURES) as Feature[]) {
+  for (const feature of sized(['reads', 'durability'], Object.keys(FEATURES)) as Feature[]) {
     it(`has the states that a simple search finds, with and without symmetry: ${feature}`, () => {
       const specification = raft({ ...having([feature], 2, 1, 1, 1), ...SMALLER[feature], ticks: 0, retries: 0 });
       for (const symmetry of [false, true]) {

@@ -1,7 +1,8 @@
 import { readFile, writeFile } from 'node:fs/promises';
 import { join } from 'node:path';
-import { beforeAll, describe, expect, it, vi } from 'vitest';
+import { beforeAll, describe, expect, it } from 'vitest';
 import { raft } from '../../../../spec/raft/raft.js';
+import { nightly } from '../../../support/nightly.js';
 import { temporaryFolder } from '../../../support/program.js';
 import { quint, RAFT_MIRROR, type Simulated, simulate } from '../quint.js';
 import { type Divergence, replay, type TraceState } from '../replay.js';
@@ -16,10 +17,7 @@ const INVARIANTS = SPECIFICATION.invariants.map(({ name }) => name);
 const INITIAL: State = { ...SPECIFICATION.initial, messages: new Map() };
 const TRACES = 20;
 
-// A run of Quint takes seconds, and on a busy machine up to a minute.
-vi.setConfig({ testTimeout: 300_000, hookTimeout: 300_000 });
-
-it('the Quint mirror of Raft type-checks', async () => {
+nightly(it)('the Quint mirror of Raft type-checks', async () => {
   const { all, exitCode } = await quint(['typecheck', RAFT_MIRROR]);
   expect(all).toBe('');
   expect(exitCode).toBe(0);
@@ -63,13 +61,13 @@ describe('walks through the specification', () => {
     expect(new Set(WALKS.flat().map(({ action }) => action))).toEqual(new Set(RULES));
   });
 
-  it('are possible in the mirror, through the same states', async () => {
+  nightly(it)('are possible in the mirror, through the same states', async () => {
     const states = await followed(await readFile(RAFT_MIRROR, 'utf8'), WALKS);
     const expected = WALKS.flatMap((walk) => [INITIAL, ...walk.map(({ after }) => after)]);
     expect(states.map(text)).toEqual(expected.map(text));
   });
 
-  it('stop if the mirror cannot take the step, because its candidates wait for all votes', async () => {
+  nightly(it)('stop if the mirror cannot take the step, because its candidates wait for all votes', async () => {
     const walk = WALKS.find((steps) => steps.some(({ action }) => action === 'AppendEntries')) as Walk;
     const module = changed(
       await readFile(RAFT_MIRROR, 'utf8'),
@@ -138,7 +136,7 @@ describe('a mirror with an error', () => {
     expect(inTrace).not.toBe(inSpecification);
   });
 
-  it('is noticed if it enters a later term and keeps its earlier vote', async () => {
+  nightly(it)('is noticed if it enters a later term and keeps its earlier vote', async () => {
     const module = await changedMirror('state: Follower, votedFor: None }', 'state: Follower }');
     const { traces } = await simulate(module, { traces: 8, maxSteps: 15, seed: 1 });
     expect(firstDivergence(traces)).toMatchObject({
@@ -150,7 +148,7 @@ describe('a mirror with an error', () => {
     });
   });
 
-  it('is noticed if a candidate leads without a quorum, also by its own ElectionSafety', async () => {
+  nightly(it)('is noticed if a candidate leads without a quorum, also by its own ElectionSafety', async () => {
     const module = await changedMirror('2 * some.size() > SERVERS.size()', '2 * some.size() > 1');
     const simulation = { traces: 50, maxSteps: 25, seed: 1, invariants: ['ElectionSafety'] };
     const { exitCode, output, traces } = await simulate(module, simulation);
