@@ -18,8 +18,10 @@ const PATIENCE = {
   /** A timeout that doubles may have grown as long as the run, and may expire several times. */
   runs: 4,
   /** For each operation that its client gave up: the cluster may still work on it. */
-  backlogUs: usFromMs(2000),
-  mostForBacklogUs: usFromMs(7_200_000),
+  givenUpUs: usFromMs(2000),
+  /** For each other operation: a node that is behind must receive its effect, perhaps in a snapshot of tiny pieces. */
+  answeredUs: usFromMs(500),
+  mostForOperationsUs: usFromMs(6 * 3_600_000),
 } as const;
 
 /** Each new client waits twice as long for an answer as the one before, within these bounds. */
@@ -33,18 +35,17 @@ const STATUS_INTERVAL_US = usFromMs(1000);
 export class Unserved {
   /** The latest of each kind on each key. A transaction has no key. */
   private readonly latest = new Map<string, Operation>();
-  /** Operations that the cluster may still work on. */
-  givenUp = 0;
+  /** Time in which a correct cluster works off what these operations left behind. */
+  backlogUs: Micros = 0;
   hadUpdates = false;
 
   constructor(private readonly operationTimeoutMs: number) {}
 
   observe(operation: Operation, { type }: Answer, tookUs: Micros): void {
     this.hadUpdates ||= serviceOf(operation) === 'update';
-    if (type === 'ok') return;
-    const isGivenUp = type === 'info' || tookUs >= usFromMs(this.operationTimeoutMs) / 2;
-    if (isGivenUp) this.givenUp++;
-    else if (!UNCONDITIONAL.has(operation.f)) return;
+    const isGivenUp = type === 'info' || (type === 'fail' && tookUs >= usFromMs(this.operationTimeoutMs) / 2);
+    this.backlogUs += isGivenUp ? PATIENCE.givenUpUs : PATIENCE.answeredUs;
+    if (type === 'ok' || !(isGivenUp || UNCONDITIONAL.has(operation.f))) return;
     const name = `${operation.f} ${operation.key ?? JSON.stringify(operation.value)}`;
     this.latest.delete(name);
     this.latest.set(name, operation);
@@ -84,7 +85,7 @@ class Inquiry {
   constructor(private readonly context: Context) {
     this.startUs = this.nowUs();
     this.patienceUs = Math.max(PATIENCE.leastUs, PATIENCE.runs * this.startUs);
-    this.drainedUs = this.startUs + Math.min(PATIENCE.mostForBacklogUs, context.unserved.givenUp * PATIENCE.backlogUs);
+    this.drainedUs = this.startUs + Math.min(PATIENCE.mostForOperationsUs, context.unserved.backlogUs);
   }
 
   async run(): Promise<SecondLook> {
