@@ -85,6 +85,11 @@ export class CatchUp implements Checker {
     return this.overdue().map(({ node }) => node);
   }
 
+  /** The removed nodes that made no progress while the leader was asked to add them. */
+  notAdded(): NodeId[] {
+    return this.outsiders.flatMap(({ nodes = [] }) => nodes);
+  }
+
   conclude(): CheckResult {
     const { name: checker, goal } = this;
     if (this.reportsCounter()) {

@@ -170,6 +170,7 @@ export class RunPhases {
     const { plan, cluster, catchUp, random } = this.context;
     let process = FIRST_LATE_PROCESS;
     return stuckOrSlow({
+      system: plan.system,
       cluster,
       catchUp,
       unserved: this.unserved,

@@ -1,9 +1,10 @@
 import type { Cluster } from '../backends/cluster.js';
 import { serviceOf } from '../checkers/availability.js';
 import type { CatchUp } from '../checkers/catch-up.js';
-import type { Answer, Client } from '../contracts/system.js';
+import type { Answer, Client, System } from '../contracts/system.js';
 import type { WorkloadRun } from '../contracts/workload.js';
-import type { Operation } from '../history/events.js';
+import type { NodeStatus, Operation } from '../history/events.js';
+import type { NodeId } from '../kernel/ids.js';
 import { formatDuration, type Micros, usFromMs } from '../kernel/units.js';
 import { sleep } from '../ports/clock.js';
 import type { SecondLook } from '../verdict/slow-service.js';
@@ -57,6 +58,7 @@ export class Unserved {
 }
 
 interface Context {
+  readonly system: System;
   readonly cluster: Cluster;
   readonly unserved: Unserved;
   /** A new one: that of the run has ended. */
@@ -90,11 +92,12 @@ class Inquiry {
 
   async run(): Promise<SecondLook> {
     // New updates would hide that a node stays behind as long as there are none.
-    const wasLeftBehind = this.context.catchUp?.conclude().verdict === 'invalid';
+    const wasLeftBehind = this.context.catchUp?.leftBehind().length;
     const stuck =
       (wasLeftBehind ? await this.whoStaysBehind() : undefined) ??
       (await this.whatStaysUnserved()) ??
-      (await this.whoStaysBehind());
+      (await this.whoStaysBehind()) ??
+      (await this.whoStaysOutside());
     return { stuck, tookUs: this.nowUs() - this.startUs };
   }
 
@@ -166,14 +169,43 @@ class Inquiry {
     const sinceUs = this.nowUs();
     catchUp.waitUntil(this.deadlineUs());
     do {
-      const statuses = await Promise.all(
-        cluster.nodes.map(async (node) => ({ node, status: await cluster.status(node) })),
-      );
-      for (const each of statuses) catchUp.observe({ kind: 'status', timeUs: this.nowUs(), ...each });
+      for (const each of await this.statuses()) catchUp.observe({ kind: 'status', timeUs: this.nowUs(), ...each });
       if (catchUp.isWaiting()) await sleep(cluster.clock, STATUS_INTERVAL_US);
     } while (catchUp.isWaiting());
     const [node] = catchUp.leftBehind();
     return node && `${node} did not catch up in another ${formatDuration(this.nowUs() - sinceUs)}`;
+  }
+
+  private async whoStaysOutside(): Promise<string | undefined> {
+    const sinceUs = this.nowUs();
+    for (const node of this.context.catchUp?.notAdded() ?? []) {
+      if (await this.isLetIn(node)) continue;
+      return `${node} was not added and made no progress in another ${formatDuration(this.nowUs() - sinceUs)}`;
+    }
+    return undefined;
+  }
+
+  /** Asks the leader again and again to add the node, until that is a member or has made progress. */
+  private async isLetIn(node: NodeId): Promise<boolean> {
+    const { system, cluster } = this.context;
+    const { requests, address, clock } = cluster;
+    const { commitIndex: before } = await cluster.status(node);
+    for (const untilUs = this.deadlineUs(); this.nowUs() < untilUs; await sleep(clock, STATUS_INTERVAL_US)) {
+      const { up, commitIndex } = await cluster.status(node);
+      // A node that the harness has left down cannot show anything.
+      if (!up || commitIndex !== before) return true;
+      for (const leader of (await this.statuses()).filter(({ status }) => status.role === 'leader')) {
+        await system.changeMembership?.(requests, leader.node, { change: 'add', node }, address);
+        const reply = await system.changeMembership?.(requests, leader.node, { change: 'promote', node }, address);
+        if (reply?.confirmed) return true;
+      }
+    }
+    return false;
+  }
+
+  private statuses(): Promise<{ readonly node: NodeId; readonly status: NodeStatus }[]> {
+    const { cluster } = this.context;
+    return Promise.all(cluster.nodes.map(async (node) => ({ node, status: await cluster.status(node) })));
   }
 
   private deadlineUs(): Micros {

@@ -19,14 +19,11 @@ export interface SecondLook {
  */
 export function isOnlySlow({ verdict, checks }: Pick<RunRecord, 'verdict' | 'checks'>): boolean {
   const violated = checks.filter((check) => check.verdict === 'invalid');
-  const has = (wanted: string) => violated.some(({ anomalies }) => anomalies.some(({ kind }) => kind === wanted));
-  // Load does not explain that a node stays outside a cluster that then serves the same load in time.
-  const isShutOut = has('not-added') && !has('not-recovered');
   return (
     verdict === 'invalid' &&
-    violated.every(({ checker }) => SERVICE_CHECKERS.includes(checker)) &&
-    !has(STUCK) &&
-    !isShutOut
+    violated.every(
+      ({ checker, anomalies }) => SERVICE_CHECKERS.includes(checker) && !anomalies.some(({ kind }) => kind === STUCK),
+    )
   );
 }
 

@@ -1,5 +1,6 @@
 import { describe, expect, it } from 'vitest';
 import { find, loadCatalogue } from '../../../src/catalogue/catalogue.js';
+import type { System } from '../../../src/contracts/system.js';
 import type { Workload } from '../../../src/contracts/workload.js';
 import type { Operation } from '../../../src/history/events.js';
 import { run } from '../../../src/library.js';
@@ -56,6 +57,30 @@ describe('a cluster that does not recover in time', () => {
     const record = await runWith(queueing, options);
     expect([record.verdict, isOnlySlow(record)]).toEqual(['invalid', false]);
     expect(record.narrative[1]).toMatch(new RegExp(`the cluster was stuck, not slow: without load, ${said}`));
+  });
+
+  it.for([true, false])('is only slow if a removed node is added when the harness asks later: %s', async (relents) => {
+    const raft = find('system', 'raft', all.systems);
+    let hasEnded = false;
+    const system: System = {
+      ...raft,
+      changeMembership: async (requests, leader, wish, address) =>
+        (wish.change === 'remove' || (relents && hasEnded)
+          ? await raft.changeMembership?.(requests, leader, wish, address)
+          : undefined) ?? { confirmed: false, detail: 'busy' },
+    };
+    const nemeses = [{ name: 'membership', options: { interval: '1s', duration: '1s', rounds: 1 } }];
+    const record = await run(
+      { system: 'raft', nodes: 3, nemeses, timeLimitMs: 3000, rate: 2 },
+      {
+        catalogue: { ...all, systems: new Map([['raft', system]]) },
+        onProgress: ({ phase }) => {
+          hasEnded = phase === 'checking';
+        },
+      },
+    );
+    expect(record.narrative[0]).toContain('did not become a member again');
+    expect(isOnlySlow(record)).toBe(relents);
   });
 
   it('is not excused if a node crashes while it works off its backlog', async () => {
