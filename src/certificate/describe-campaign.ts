@@ -45,7 +45,7 @@ export function statementOf(campaign: CampaignRecord): string {
 /** What weakens the verdict: violations that only the nodes' status shows or that did not repeat, warnings, and checks that judged nothing. */
 export function caveatsOfCampaign({ runs }: Pick<CampaignRecord, 'runs'>): string[] {
   const byStatus = runs.filter(({ headline }) => headline.includes(STATUS_ALONE)).length;
-  const once = runs.filter(({ reproduced }) => reproduced === false).length;
+  const once = runs.filter(({ verdict, reproduced }) => verdict === 'invalid' && reproduced === false).length;
   return [
     ...(byStatus > 0 ? [`Violations in ${count(byStatus, 'run')}: ${STATUS_ALONE}`] : []),
     ...(once > 0 ? [`In ${count(once, 'run')}, the violation did not occur again with the same seed.`] : []),

@@ -55,7 +55,7 @@ ${rows.length === 0 ? undefined : html`<table class="stack"><thead><tr><th scope
 }
 
 function headlineOf(run: CampaignRun): string {
-  return [run.headline, ...describeReproduced(run)].join(' ');
+  return [run.headline, ...describeReproduced(run, run.headline)].join(' ');
 }
 
 /** Checks that warned or judged nothing: each once, with the first run in which it did. */

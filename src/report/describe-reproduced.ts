@@ -1,7 +1,20 @@
-/** Whether a violation occurred again with its seed, in a sentence. No sentence if that was not tried. */
-export function describeReproduced({ reproduced }: { readonly reproduced?: boolean | undefined }): string[] {
-  if (reproduced === undefined) return [];
-  return reproduced
-    ? ['The violation occurred again with the same seed.']
-    : ['The violation did not occur again with the same seed, so a replay may not show it. It counts all the same.'];
+import { leadOf, NOT_REPRODUCED } from '../verdict/findings.js';
+
+/**
+ * Whether a failure occurred again with its seed. No sentence if that was not tried.
+ *
+ * @param beside the headline that the reader sees with it, which may say so already
+ */
+export function describeReproduced(
+  { reproduced }: { readonly reproduced?: boolean | undefined },
+  beside = '',
+): string[] {
+  if (reproduced === undefined || beside.includes(NOT_REPRODUCED)) return [];
+  return [reproduced ? 'This happened again with the same seed.' : NOT_REPRODUCED];
+}
+
+/** The sentences with which the report of a run opens. */
+export function openingOf(run: Parameters<typeof leadOf>[0]): string[] {
+  const lead = leadOf(run);
+  return [...lead, ...describeReproduced(run, lead.join(' '))];
 }

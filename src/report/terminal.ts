@@ -1,10 +1,10 @@
 import pc from 'picocolors';
 import { count } from '../kernel/count.js';
 import type { RunRecord } from '../store/run-record.js';
-import { describeError, findingsOf, leadOf } from '../verdict/findings.js';
+import { describeError, findingsOf } from '../verdict/findings.js';
 import { type Mark, markOf } from '../verdict/marks.js';
 import { describeBugEffects } from './describe-bug-effects.js';
-import { describeReproduced } from './describe-reproduced.js';
+import { openingOf } from './describe-reproduced.js';
 import { describeSetting } from './describe-run.js';
 import { describeTraitors } from './describe-traitors.js';
 import { headFigures } from './head-figures.js';
@@ -34,7 +34,7 @@ export function renderVerdict(run: RunRecord, style: TerminalStyle = {}): string
   const columns = style.columns ?? 100;
   const paint = paintsOf(colors);
   const word = run.finished ? run.verdict.toUpperCase() : 'UNFINISHED';
-  const lead = run.finished ? [...leadOf(run), ...describeReproduced(run)] : run.narrative;
+  const lead = run.finished ? openingOf(run) : run.narrative;
   const headline = hanging(`${word}  `, lead.join('\n'), columns);
   const lines = [headline.replace(word, colors.bold(paint[run.verdict](word)))];
 

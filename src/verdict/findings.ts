@@ -43,7 +43,7 @@ export function leadOf(record: Pick<RunRecord, 'verdict' | 'checks' | 'error' | 
   return [...reasonsOf(record), ...(record.reproduced === false ? [NOT_REPRODUCED] : [])];
 }
 
-const NOT_REPRODUCED =
+export const NOT_REPRODUCED =
   'This happened in only one of two runs with the same seed, so a replay may not show it. Nodes and clients must take time and chance from their context alone.';
 
 function reasonsOf({ verdict, checks, error }: Pick<RunRecord, 'verdict' | 'checks' | 'error'>): string[] {

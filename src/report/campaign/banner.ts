@@ -74,7 +74,7 @@ function narrative(campaign: CampaignRecord): Markup | string {
     const first = run ?? (failure && { ...failure, title: `run ${grouped(failure.firstRun)}` });
     return html`${first && html`<b>${first.headline}</b> `}${sentences(
       `${grouped(invalid)} of ${all} found a violation.`,
-      ...(first ? [`The first: ${first.title}.`, ...describeReproduced(first)] : []),
+      ...(first ? [`The first: ${first.title}.`, ...describeReproduced(first, first.headline)] : []),
       campaign.proof && evidence?.summary,
       stopped,
     )}`;

@@ -16,9 +16,11 @@ function failurePart(failure: FoundFailure): Markup {
   const { story, smallest } = failure;
   const shown = story ?? smallest;
   const origin = smallest?.runId === shown?.runId ? undefined : smallest?.runId;
+  const events = story?.events ?? [];
+  const headline = events.length === 0 ? failure.headline : '';
   return html`<h3>${nameOf(failure)}<span class="kind">${failure.checker}</span></h3>
-<p class="lede">${[`Found in ${count(failure.runs, 'run')}, first in run ${grouped(failure.firstRun)}.`, ...describeReproduced(failure)].join(' ')}</p>
-${story?.events.length ? html`<ol class="story">${story.events.map((event) => html`<li>${event}</li>`)}</ol>` : html`<p>${failure.headline}</p>`}
+<p class="lede">${[`Found in ${count(failure.runs, 'run')}, first in run ${grouped(failure.firstRun)}.`, ...describeReproduced(failure, headline)].join(' ')}</p>
+${events.length > 0 ? html`<ol class="story">${events.map((event) => html`<li>${event}</li>`)}</ol>` : html`<p>${headline}</p>`}
 ${shown?.runId && html`<p><a href="${reportOf(shown.runId)}">Open the report</a>${origin && html`, or <a href="${reportOf(origin)}">that of the run before it was shrunk</a>`}.</p>`}
 ${shown && html`<code class="pick">${commandWords(shown.replay)}</code>`}`;
 }

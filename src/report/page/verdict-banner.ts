@@ -1,7 +1,6 @@
 import { formatDuration } from '../../kernel/units.js';
-import { leadOf } from '../../verdict/findings.js';
 import { describeBugEffects } from '../describe-bug-effects.js';
-import { describeReproduced } from '../describe-reproduced.js';
+import { openingOf } from '../describe-reproduced.js';
 import { scenarioOf, withOptions } from '../describe-run.js';
 import { headFigures } from '../head-figures.js';
 import type { RunView } from '../run-view/run-view.js';
@@ -18,7 +17,7 @@ export function verdictBanner({ run }: Pick<RunView, 'run'>, { hasScript = true 
 <p class="subject"><b>${withOptions(options.system, options.systemOptions)}</b> on ${options.backend}, ${options.nodes} ${options.nodes === 1 ? 'node' : 'nodes'}: ${scenarioOf(run)}, ${formatDuration(run.durationUs)}, seed ${options.seed}</p>
 ${run.finished ? undefined : html`<p class="error">The harness stopped before the end of the run, so there is no verdict. This page shows what the harness had recorded; <code>assay check</code> judges that.</p>`}
 ${run.error ? html`<p class="error"><b>${run.error.code}:</b> ${run.error.message} ${run.error.wayOut}</p>` : undefined}
-${run.finished ? html`<p class="lead">${[...leadOf(run), ...describeReproduced(run)].map((sentence, index) => (index === 0 ? html`<b>${sentence}</b>` : html` ${sentence}`))}</p>` : undefined}
+${run.finished ? html`<p class="lead">${openingOf(run).map((sentence, index) => (index === 0 ? html`<b>${sentence}</b>` : html` ${sentence}`))}</p>` : undefined}
 <dl class="figures">${headFigures(run).map(({ label, value }) => html`<div><dt>${label}</dt><dd>${value}</dd></div>`)}</dl>
 ${run.counts.bugEffects ? html`<p>${describeBugEffects(run.counts.bugEffects)}</p>` : undefined}
 ${replayCommand(run.replay, { hasScript })}

@@ -170,9 +170,11 @@ it('a violation that did not occur again is said to be one in every report', asy
   const hunt = sampleHunt(run);
   const ofRun = [renderBriefHtml(run), runJunit(run), renderVerdict(run)];
   const ofCampaigns = [campaign, hunt].flatMap((each) => [renderCampaignHtml(each), campaignJunit(each)]);
-  for (const text of [...ofRun, ...ofCampaigns, String(certificate?.caveats)]) {
-    expect(wordsOf(text)).toContain('did not occur again with the same seed');
-  }
+  const times = (text: string) => wordsOf(text).split('in only one of two runs with the same seed').length - 1;
+  expect(ofRun.map(times)).toEqual([1, 1, 1]);
+  expect(ofCampaigns.map(times)).not.toContain(0);
+  expect(certificate?.caveats).toContain('In 1 run, the violation did not occur again with the same seed.');
+  expect(renderVerdict({ ...run, reproduced: true })).toContain('This happened again with the same seed.');
 });
 
 describe('a hunt', () => {
