@@ -1,14 +1,20 @@
 import type { KeyObject } from 'node:crypto';
 import { cpSync, existsSync, readdirSync, readFileSync, renameSync, rmSync, statSync } from 'node:fs';
 import { basename, dirname, join } from 'node:path';
-import { issueCertificate } from '../certificate/issue-certificate.js';
 import { AssayError } from '../kernel/errors.js';
-import { CAMPAIGN_FILES, type CampaignRecord } from '../store/campaign-record.js';
+import { replayFileCommand } from '../run/replay-command.js';
+import { CAMPAIGN_FILES, type CampaignRecord, type FoundFailure, storedRunsOf } from '../store/campaign-record.js';
 import { readCampaign } from '../store/open-campaign.js';
-import { type ResultsStore, RUN_RECORD_FILE, timeStamp } from '../store/results.js';
-import { CampaignCoverage } from './strategies/matrix/campaign-coverage.js';
-import { type Campaign, writeCampaign } from './strategies/matrix/certify.js';
-import { concludeCampaign } from './strategies/matrix/conclude-campaign.js';
+import { type ResultsStore, RUN_RECORD_FILE } from '../store/results.js';
+import { SCHEDULE_FILE } from '../store/schedule-file.js';
+import { sameFailure } from '../verdict/failure.js';
+import { sumOf } from '../verdict/tally.js';
+import { type Campaign, createCampaign, finishCampaign } from './campaign-files.js';
+import { EXACT } from './strategies/exact/explore.js';
+import { MATRIX } from './strategies/matrix/conclude-campaign.js';
+import { RANDOM } from './strategies/random/hunt.js';
+import { REPEAT } from './strategies/repeat/conclude-proof.js';
+import type { Rules } from './strategy.js';
 
 interface ShardOnDisk {
   /** The results folder that holds the shard's campaign and its runs. */
@@ -39,11 +45,16 @@ export async function mergeShards(
   store: ResultsStore,
   signKey?: KeyObject,
 ): Promise<MergedCampaign> {
-  const shards = [...new Set(folders.flatMap((folder) => campaignFiles(folder)))].flatMap((file): ShardOnDisk[] => {
+  const all = [...new Set(folders.flatMap((folder) => campaignFiles(folder)))].flatMap((file): ShardOnDisk[] => {
     const campaign = readCampaign(file);
     const path = dirname(file);
     return campaign.shard === undefined ? [] : [{ results: dirname(path), path, campaign }];
   });
+  // A resumed search has all runs of the earlier one.
+  const shards = all.filter(
+    ({ campaign }) =>
+      !all.some((other) => other.campaign !== campaign && other.campaign.search?.continues === campaign.id),
+  );
   const [first] = shards;
   if (first === undefined) {
     throw new AssayError(
@@ -52,55 +63,67 @@ export async function mergeShards(
       'Name the results folders that `assay certify --shard 1/8` and the others wrote.',
     );
   }
-  const { plan, shard, system, words, usersPlugins, leftOut, command } = first.campaign;
-  if (plan === undefined || shard === undefined) throw new AssayError('bad-file', `${first.path} has no plan`);
+  const { shard, plan, search, proof } = first.campaign;
+  if (shard === undefined || !(plan ?? search ?? proof)) throw new AssayError('bad-file', `${first.path} has no plan`);
   for (const other of shards) refuseStranger(first, other);
   refuseTwins(shards);
-  const runs = shards.flatMap(({ campaign }) => campaign.runs);
-  const coverage = new CampaignCoverage();
-  for (const { campaign } of shards) if (campaign.reach) coverage.addAll(campaign.reach);
-  const startMs = Math.min(...shards.map(({ campaign }) => Date.parse(campaign.startedAt)));
-  const endMs = Math.max(...shards.map(({ campaign }) => Date.parse(campaign.startedAt) + campaign.wallMs));
-  const budgets = shards.flatMap(({ campaign }) => campaign.budget ?? []);
-  const startedAt = new Date(startMs);
-  const { profile, seed } = plan.options;
-  // Before the campaign's folder is created, so that a run that is refused leaves no empty folder.
-  for (const { results, campaign } of shards) {
-    for (const { runId } of [...campaign.runs, ...(campaign.replaced ?? [])]) copyRun(results, runId, store);
-  }
-  const folder = store.create(`${timeStamp(startedAt)}-certify-${system}-${profile}-${seed}`);
-  const record = concludeCampaign(
-    {
-      id: folder.id,
-      system,
-      ...(words && { words }),
-      startedAt: startedAt.toISOString(),
-      plan,
-      ...(usersPlugins && { usersPlugins }),
-      leftOut,
-      command,
-    },
-    {
-      runs,
-      replaced: shards.flatMap(({ campaign }) => campaign.replaced ?? []),
-      varied: shards.flatMap(({ campaign }) => campaign.varied ?? []),
-      reach: coverage.summary(),
-      wallMs: endMs - startMs,
-      ...(budgets.length > 0 && {
-        budget: {
-          limitMs: Math.max(...budgets.map(({ limitMs }) => limitMs)),
-          leftOut: budgets.flatMap(({ leftOut: titles }) => titles),
-        },
-      }),
-    },
-  );
-  const present = new Set(shards.map(({ campaign }) => campaign.shard?.index));
+  const parts = shards.map(({ campaign }) => campaign);
+  const present = new Set(parts.map((part) => part.shard?.index));
   const missing = Array.from({ length: shard.of }, (_, index) => index + 1).filter((index) => !present.has(index));
-  const written = writeCampaign(folder, record, store);
-  await issueCertificate(folder, written, store.path, signKey);
-  const isShard = (file: string) => shards.some(({ path }) => path === dirname(file));
+  const rules = RULES[first.campaign.profile] ?? MATRIX;
+  const startMs = Math.min(...parts.map(({ startedAt }) => Date.parse(startedAt)));
+  const endMs = Math.max(...parts.map(({ startedAt, wallMs }) => Date.parse(startedAt) + wallMs));
+  const whole = {
+    ...first.campaign,
+    ...joinedRuns(parts),
+    ...rules.merge?.(parts, missing.length === 0),
+    ...{ shard: undefined, wallMs: endMs - startMs, leftOut: [...new Set(parts.flatMap(({ leftOut }) => leftOut))] },
+    finished: missing.length === 0 && parts.every(({ finished }) => finished),
+  };
+  // Before the campaign's folder is created, so that a run that is refused leaves no empty folder.
+  const needed = new Set(storedRunsOf(whole));
+  for (const { results, campaign } of shards) {
+    for (const runId of storedRunsOf(campaign)) if (needed.has(runId)) copyRun(results, runId, store);
+  }
+  for (const { story } of whole.failures ?? []) {
+    const file = join(store.path, story?.runId ?? '', SCHEDULE_FILE);
+    if (story && existsSync(file)) story.replay = replayFileCommand(file);
+  }
+  const { folder, record } = createCampaign(store, whole, new Date(startMs));
+  const merged = await finishCampaign(folder, record, rules, { store, signKey });
+  const isShard = (file: string) => all.some(({ path }) => path === dirname(file));
   const withoutShards = folders.filter((given) => !campaignFiles(given).some(isShard));
-  return { record: written, folder: folder.path, missing, shards: shard.of, withoutShards };
+  return { ...merged, missing, shards: shard.of, withoutShards };
+}
+
+/** By the record's `profile`. Any other is that of a certification. */
+const RULES: Readonly<Record<string, Rules>> = { hunt: RANDOM, explore: EXACT, 'prove-fix': REPEAT };
+
+/** What the ledgers of all shards have entered. */
+function joinedRuns(parts: readonly CampaignRecord[]): Partial<CampaignRecord> {
+  const search = parts[0]?.search;
+  if (search === undefined) {
+    const unlessEmpty = <Run>(runs: Run[]) => (runs.length > 0 ? runs : undefined);
+    return {
+      runs: parts.flatMap(({ runs }) => runs),
+      replaced: unlessEmpty(parts.flatMap(({ replaced = [] }) => replaced)),
+      varied: unlessEmpty(parts.flatMap(({ varied = [] }) => varied)),
+    };
+  }
+  const failures: FoundFailure[] = [];
+  for (const seen of parts
+    .flatMap((part) => part.failures ?? [])
+    .sort((left, right) => left.firstRun - right.firstRun)) {
+    const known = failures.find((each) => sameFailure(each, seen));
+    if (known) known.runs += seen.runs;
+    else failures.push(seen);
+  }
+  const total = (figure: 'operations' | 'faults') => parts.reduce((sum, part) => sum + (part.search?.[figure] ?? 0), 0);
+  return {
+    failures,
+    tally: sumOf(parts.flatMap(({ tally = [] }) => tally)),
+    search: { ...search, operations: total('operations'), faults: total('faults'), continues: undefined },
+  };
 }
 
 /** How deep below a named folder the campaigns may lie: CI systems download each shard into a folder of its own. */
@@ -121,8 +144,30 @@ function campaignFiles(folder: string, depth = 0): string[] {
 }
 
 function refuseStranger(first: ShardOnDisk, other: ShardOnDisk): void {
-  const identity = ({ campaign: { plan, shard, usersPlugins = [] } }: ShardOnDisk) =>
-    JSON.stringify([plan, shard?.of, usersPlugins.filter(({ replacesBuiltIn }) => replacesBuiltIn)]);
+  const identity = ({ campaign }: ShardOnDisk) => {
+    const {
+      system,
+      backends,
+      profile,
+      seed,
+      plan,
+      proof,
+      search,
+      hunt,
+      exploration,
+      shard,
+      usersPlugins = [],
+    } = campaign;
+    const namesakes = usersPlugins.filter(({ replacesBuiltIn }) => replacesBuiltIn);
+    const ofSearch = [
+      search?.systemOptions,
+      search?.nodes,
+      hunt?.traces,
+      exploration?.faults,
+      exploration?.position.fingerprint,
+    ];
+    return JSON.stringify([system, backends, profile, seed, plan, proof, ofSearch, shard?.of, namesakes]);
+  };
   if (identity(first) === identity(other)) return;
   const describe = ({ path, campaign }: ShardOnDisk) => `${path}: ${campaign.command} --shard x/${campaign.shard?.of}`;
   throw new AssayError(
@@ -142,7 +187,7 @@ function refuseTwins(shards: readonly ShardOnDisk[]): void {
       throw new AssayError(
         'bad-argument',
         `shard ${index} is there twice: ${twin} and ${path}`,
-        'Name only one of them. `assay certify --resume` continues a shard that was stopped.',
+        'Name only one of them. `--resume` continues a shard that was stopped.',
       );
     }
     seen.set(index, path);

@@ -7,16 +7,19 @@ export class TimeBudget {
   private readonly longestMs = new Map<string, number>();
 
   constructor(
-    readonly limitMs: number,
+    private readonly limitMs: number,
     private readonly nowMs: () => number,
   ) {
     this.startMs = nowMs();
   }
 
-  /** Before the first run on a backend in real time, the estimate is its time limit; in the simulator, nothing. */
-  hasTimeFor({ backend, timeLimitMs }: Pick<RunOptions, 'backend' | 'timeLimitMs'>): boolean {
-    const expectedMs = this.longestMs.get(backend) ?? (backend === 'sim' ? 0 : timeLimitMs);
-    return this.nowMs() - this.startMs + expectedMs < this.limitMs;
+  hasTime(forMs = 0): boolean {
+    return this.nowMs() - this.startMs + forMs < this.limitMs;
+  }
+
+  /** Whether the run would end in time. Before the first run on a backend, the estimate is its time limit; in virtual time, nothing. */
+  hasTimeFor({ backend, timeLimitMs }: RunOptions, isVirtual: boolean): boolean {
+    return this.hasTime(this.longestMs.get(backend) ?? (isVirtual ? 0 : timeLimitMs));
   }
 
   took(backend: string, wallMs: number): void {

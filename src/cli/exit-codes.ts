@@ -1,5 +1,6 @@
 import type { Verdict } from '../contracts/checker.js';
 import { AssayError, type ErrorCode } from '../kernel/errors.js';
+import type { CampaignRecord } from '../store/campaign-record.js';
 
 /** Exit codes of `assay`: one for each verdict, and two for commands that end without one. */
 export const EXIT = {
@@ -52,4 +53,10 @@ export function exitCodeOfError(error: unknown): ExitCode {
 export function exitCodeOfRun(run: { readonly verdict: Verdict; readonly error?: unknown }): ExitCode {
   if (run.verdict === 'invalid') return EXIT.invalid;
   return run.error === undefined ? EXIT[run.verdict] : EXIT.harnessFailure;
+}
+
+/** A hunt goes on after a failure of the harness in one of its runs, and is then unknown. */
+export function exitCodeOfCampaign({ verdict, finished, tally = [], hunt }: CampaignRecord): ExitCode {
+  const hasFailed = !hunt && tally.some(({ reason, role }) => reason === 'harness' && role !== 'replaced');
+  return exitCodeOfRun({ verdict, error: finished && !hasFailed ? undefined : 'incomplete' });
 }

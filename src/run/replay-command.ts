@@ -26,7 +26,7 @@ export function replayFileCommand(file: string): string {
   return `npx assay replay ${quote(near.startsWith('..') ? file : near)}`;
 }
 
-export type Flag = [name: string, value: string];
+export type Flag = [name: string, value?: string];
 
 export function commandLine(
   command: string,
@@ -34,7 +34,9 @@ export function commandLine(
   flags: readonly Flag[],
 ): string {
   const ofSystem = Object.entries(systemOptions).map(([name, value]): Flag => [flagName(name), String(value)]);
-  const given = [...flags, ...ofSystem].map(([name, value]) => `--${name} ${quote(value)}`);
+  const given = [...flags, ...ofSystem].map(([name, value]) =>
+    value === undefined ? `--${name}` : `--${name} ${quote(value)}`,
+  );
   return `npx assay ${command} ${system} ${given.join(' ')}`;
 }
 

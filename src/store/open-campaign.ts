@@ -8,13 +8,18 @@ import type { ResultsStore, RunFolder } from './results.js';
 /**
  * A campaign by its id, a unique beginning of its id, its folder, or `latest`.
  *
+ * @param command `latest` is the newest campaign that this command made, if there is one
  * @throws AssayError `not-found`, with names of existing campaigns, or `bad-file`
  */
 export async function openCampaign(
   store: ResultsStore,
   name: string,
+  command?: 'certify' | 'prove-fix',
 ): Promise<{ readonly folder: RunFolder; readonly record: CampaignRecord }> {
-  const folder = store.open(name, { noun: 'campaign', file: CAMPAIGN_FILES.json, command: 'certify' });
+  const kind = { noun: 'campaign', file: CAMPAIGN_FILES.json, command: 'certify' };
+  const latest =
+    name === 'latest' ? store.named('', kind).findLast((id) => id.startsWith(`-${command}-`, 15)) : undefined;
+  const folder = store.open(latest ?? name, kind);
   return { folder, record: readCampaign(folder.file(CAMPAIGN_FILES.json)) };
 }
 
@@ -39,4 +44,19 @@ export function readCampaign(file: string): CampaignRecord {
       { cause: error },
     );
   }
+}
+
+/** The error for a campaign that another command made, or a version that stored no plan. */
+export function cannotResume(
+  { id, system, profile, command, search, proof, plan }: CampaignRecord,
+  by: string,
+): AssayError {
+  if (!search && !proof && !plan)
+    return new AssayError('unsupported', `${id} does not say which runs it planned`, `Repeat it: ${command}`);
+  const other = search ? `${profile} ${system}` : plan ? 'certify' : profile;
+  return new AssayError(
+    'unsupported',
+    `${id} was not made by \`assay ${by}\``,
+    `Continue it: npx assay ${other} --resume ${id}`,
+  );
 }

@@ -1,5 +1,6 @@
 import { traitsByName } from '../contracts/traits.js';
 import type { CampaignRecord, CampaignRun } from '../store/campaign-record.js';
+import { nameOf, sameFailure } from './failure.js';
 import { STOPPED } from './findings.js';
 
 /** The runs of a campaign that have the same cause for their verdict. */
@@ -13,14 +14,16 @@ export interface Cause {
 
 /** Why runs were not valid: violations first, and of these the most frequent cause. */
 export function causesOf(runs: readonly CampaignRun[]): Cause[] {
-  const byName = new Map<string, CampaignRun[]>();
+  const groups: CampaignRun[][] = [];
   for (const run of runs.filter(({ verdict }) => verdict !== 'valid')) {
-    const key = `${run.verdict} ${causeOf(run)}`;
-    byName.set(key, [...(byName.get(key) ?? []), run]);
+    const alike = groups.find(([first]) => first && haveSameCause(first, run));
+    if (alike) alike.push(run);
+    else groups.push([run]);
   }
-  const causes = [...byName.values()].map((alike): Cause => {
+  const causes = groups.map((alike): Cause => {
     const shortest = alike.reduce((best, run) => (bySimplicity(run, best) < 0 ? run : best));
-    return { name: causeOf(shortest), verdict: shortest.verdict, runs: alike, shortest };
+    const { failure, verdict } = shortest;
+    return { name: failure ? nameOf(failure) : causeOf(shortest), verdict, runs: alike, shortest };
   });
   const rank = ({ verdict }: Cause) => (verdict === 'invalid' ? 0 : 1);
   return causes.sort((left, right) => rank(left) - rank(right) || right.runs.length - left.runs.length);
@@ -40,8 +43,23 @@ function bySimplicity(left: CampaignRun, right: CampaignRun): number {
   );
 }
 
+/** Records of older versions name only the rule. */
+export function haveSameCause(left: Omit<CampaignRun, 'runId'>, right: Omit<CampaignRun, 'runId'>): boolean {
+  if (left.failure && right.failure) return sameFailure(left.failure, right.failure);
+  return (
+    left.verdict === right.verdict && causeOf(left) === causeOf(right) && left.doubt?.reason === right.doubt?.reason
+  );
+}
+
+/** The rules that the runs broke first, the most frequent cause first. */
+export function brokenRules(runs: readonly CampaignRun[]): string[] {
+  return [
+    ...new Set(causesOf(runs).flatMap(({ verdict, shortest }) => (verdict === 'invalid' ? [causeOf(shortest)] : []))),
+  ];
+}
+
 /** Older records do not name the cause. Then it is the checker that decided. */
-function causeOf({ cause, checks, verdict }: CampaignRun): string {
+export function causeOf({ cause, checks, verdict }: Omit<CampaignRun, 'runId'>): string {
   return cause ?? checks.find((check) => check.verdict === verdict)?.checker ?? STOPPED;
 }
 
@@ -50,10 +68,8 @@ export function changesSince(
   earlier: CampaignRecord,
   runs: readonly CampaignRun[],
 ): NonNullable<CampaignRecord['since']> {
-  const violations = (of: readonly CampaignRun[]) =>
-    causesOf(of).flatMap(({ name, verdict }) => (verdict === 'invalid' ? [name] : []));
-  const before = violations(earlier.runs);
-  const now = violations(runs);
+  const before = brokenRules(earlier.runs);
+  const now = brokenRules(runs);
   return {
     id: earlier.id,
     new: now.filter((name) => !before.includes(name)),

@@ -35,3 +35,18 @@ export function findingOf(checks: RunRecord['checks'], wanted: Failure): Finding
 export function failureIn({ checker, anomaly }: Finding): Failure {
   return failureOf({ rule: anomaly.kind, checker, place: anomaly.place });
 }
+
+/** The rule that was broken first, the worst that its checker saw later, and what clients saw, each at whichever place. */
+export function causeAndHarm({ checks }: Pick<RunRecord, 'checks'>): Failure[] {
+  const findings = findingsOf(checks);
+  const [cause] = findings;
+  if (cause === undefined) return [firstFailureOf({ checks }) ?? []].flat();
+  const worst = checks.find(({ checker }) => checker === cause.checker)?.anomalies[0];
+  const seen = findings.find(({ anomaly }) => anomaly.operations.length > 0);
+  return findings
+    .filter(
+      (each) =>
+        each === cause || each === seen || (each.checker === cause.checker && each.anomaly.kind === worst?.kind),
+    )
+    .map(({ checker, anomaly }) => ({ rule: anomaly.kind, checker }));
+}

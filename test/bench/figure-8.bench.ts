@@ -1,7 +1,12 @@
+import { mkdtempSync, rmSync } from 'node:fs';
+import { tmpdir } from 'node:os';
+import { join } from 'node:path';
 import { explore } from '../../src/campaign/strategies/exact/explore.js';
 import { loadCatalogue } from '../../src/catalogue/catalogue.js';
 import { storyText } from '../../src/report/story/storyteller.js';
-import { shrinkSimulated } from '../../src/shrink/shrink-run.js';
+import { shrinkFailure } from '../../src/shrink/shrink-failure.js';
+import type { FoundFailure } from '../../src/store/campaign-record.js';
+import { ResultsStore } from '../../src/store/results.js';
 import { cpuSeconds } from './cpu-seconds.js';
 
 const GOAL_SECONDS = 300;
@@ -13,28 +18,38 @@ const GOAL_SECONDS = 300;
  */
 export default async function figure8([seeds = '5']: readonly string[]): Promise<void> {
   const catalogue = await loadCatalogue(process.cwd());
+  const store = new ResultsStore(mkdtempSync(join(tmpdir(), 'assay-bench-')));
   for (let seed = 1; seed <= Number(seeds); seed++) {
     const stop = new AbortController();
-    const { signal } = stop;
     const began = cpuSeconds();
-    let outcome = `not found within ${GOAL_SECONDS} s`;
-    const { runs } = await explore(
+    const { record } = await explore(
       { system: 'raft', systemOptions: { mutant: 'commit-old-term-by-counting' }, seed },
       {
-        catalogue,
-        signal,
-        onProgress() {
-          if (cpuSeconds() - began > GOAL_SECONDS) stop.abort();
-        },
-        async onViolation(broken, run) {
-          if (signal.aborted || !['StateMachineSafety', 'LeaderCompleteness'].includes(broken.rule)) return;
-          outcome = `${broken.rule} after ${(cpuSeconds() - began).toFixed(0)} s of processor time`;
-          const shrunk = await shrinkSimulated(run, broken, { catalogue, signal, mostRuns: 300 });
-          outcome += `\n${storyText(shrunk?.story ?? [])}`;
-          stop.abort();
-        },
+        ...{ catalogue, store, signal: stop.signal },
+        onCounted: ({ failures }) => (failures?.some(isLoss) || cpuSeconds() - began > GOAL_SECONDS) && stop.abort(),
       },
     );
-    console.log(`seed ${seed}, ${runs.valid + runs.invalid + runs.unknown} runs: ${outcome}`);
+    const loss = record.failures?.find(isLoss);
+    if (loss?.smallest?.runId === undefined) {
+      console.log(`seed ${seed}: not found within ${GOAL_SECONDS} s`);
+      continue;
+    }
+    console.log(
+      `seed ${seed}, ${loss.firstRun} runs: ${loss.rule} after ${(cpuSeconds() - began).toFixed(0)} s of processor time`,
+    );
+    const found = await store.open(loss.smallest.runId).readRecord();
+    const settings = {
+      catalogue,
+      store,
+      signal: new AbortController().signal,
+      keptOptions: ['mutant'],
+      tellsStory: true,
+    };
+    console.log(storyText((await shrinkFailure(found, loss, settings)).story?.events ?? []));
   }
+  rmSync(store.path, { recursive: true });
+}
+
+function isLoss({ rule }: FoundFailure): boolean {
+  return ['StateMachineSafety', 'LeaderCompleteness'].includes(rule);
 }

@@ -1,6 +1,6 @@
-import { performHunted } from '../../src/campaign/strategies/random/hunted-run.js';
 import { loadCatalogue } from '../../src/catalogue/catalogue.js';
 import { runOptions } from '../../src/run/defaults.js';
+import { performHunted } from '../support/campaign-runs.js';
 import { cpuSeconds } from './cpu-seconds.js';
 
 /**
@@ -21,9 +21,9 @@ export default async function shortRuns([runs = '1000']: readonly string[]): Pro
         runOptions({ system: 'raft', nodes: 3, nemeses, timeLimitMs: 2000, rate: 8, concurrency: 3, seed }),
         catalogue,
       );
-      if (run.error ?? run.violation) throw new Error(`seed ${seed}: ${run.error ?? run.violation?.headline}`);
-      sum.operations += run.operations;
-      sum.faults += run.faults;
+      if (run.stoppedBy ?? run.failure) throw new Error(`seed ${seed}: ${run.headline}`);
+      sum.operations += run.counts.ok + run.counts.fail + run.counts.info;
+      sum.faults += Object.values(run.counts.faults).reduce((all, { injected }) => all + injected, 0);
     }
     const mean = (total: number) => (total / Number(runs)).toFixed(1);
     const speed = Math.round(Number(runs) / (cpuSeconds() - began));

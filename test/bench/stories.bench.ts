@@ -1,9 +1,9 @@
 import { RunDrawer } from '../../src/campaign/strategies/random/draw-run.js';
-import { performHunted } from '../../src/campaign/strategies/random/hunted-run.js';
 import { type Catalogue, find, loadCatalogue } from '../../src/catalogue/catalogue.js';
 import { storyText } from '../../src/report/story/storyteller.js';
 import { performTrial } from '../../src/run/trial.js';
 import { shrinkSimulated } from '../../src/shrink/shrink-run.js';
+import { performHunted } from '../support/campaign-runs.js';
 import { cpuSeconds } from './cpu-seconds.js';
 
 /** A bug that does not show in so many drawn runs is left out. */
@@ -53,7 +53,7 @@ async function firstFailure(system: string, mutant: string, catalogue: Catalogue
   const drawer = new RunDrawer({ system, systemOptions: { mutant } }, catalogue);
   for (let seed = 1; seed <= SEARCH_RUNS; seed++) {
     const options = await drawer.draw(seed);
-    const { violation } = await performHunted(options, catalogue);
+    const { failure: violation } = await performHunted(options, catalogue);
     if (violation) return { options, broken: { rule: violation.rule, checker: violation.checker } };
   }
   return undefined;

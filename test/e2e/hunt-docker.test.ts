@@ -1,5 +1,5 @@
 import { describe, expect, it } from 'vitest';
-import { huntRecordSchema } from '../../src/campaign/strategies/random/hunt-record.js';
+import { huntFileSchema } from '../../src/campaign/strategies/random/hunt-file.js';
 import { assay, temporaryFolder } from '../support/program.js';
 import { lacksDocker } from '../support/requirements.js';
 
@@ -16,7 +16,7 @@ describe.skipIf(await lacksDocker())('a hunt of a server', () => {
     ]);
     // One short run may be too little evidence.
     expect([0, 2], stderr).toContain(exitCode);
-    const { backend, runs, faults, operations } = huntRecordSchema.parse(JSON.parse(stdout));
+    const { backend, runs, faults, operations } = huntFileSchema.parse(JSON.parse(stdout));
     expect({ backend, runs: runs.valid + runs.unknown }).toEqual({ backend: 'docker', runs: 1 });
     expect(faults).toBeGreaterThan(0);
     expect(operations).toBeGreaterThan(20);

@@ -1,6 +1,6 @@
 import { readdirSync } from 'node:fs';
 import { expect, it } from 'vitest';
-import { huntRecordSchema } from '../../src/campaign/strategies/random/hunt-record.js';
+import { huntFileSchema } from '../../src/campaign/strategies/random/hunt-file.js';
 import { assay, temporaryFolder } from '../support/program.js';
 
 const HUNT = ['hunt', 'raft', '--jobs', '2', '--json'];
@@ -18,7 +18,7 @@ it('a hunt stores a run that shows the bug, and its replay has the same events',
     '--mutant',
     'persist-nothing',
   ]);
-  const { failures } = huntRecordSchema.parse(JSON.parse(stdout));
+  const { failures } = huntFileSchema.parse(JSON.parse(stdout));
   expect(exitCode).toBe(1);
   const runId = failures[0]?.smallest?.runId ?? 'none';
   const replayed = await assay(folder, ['replay', runId]);
@@ -35,7 +35,7 @@ it('a hunt continues where an earlier one ended', async () => {
   // Three short runs may be too little evidence.
   expect([0, 2]).toContain(first.exitCode);
   const { stdout } = await assay(folder, [...HUNT, '--runs', '2', '--resume', 'latest']);
-  const { runs, seed, nodes, traces } = huntRecordSchema.parse(JSON.parse(stdout));
+  const { runs, seed, nodes, traces } = huntFileSchema.parse(JSON.parse(stdout));
   expect({ runs: runs.valid + runs.invalid + runs.unknown, seed, nodes }).toEqual({ runs: 5, seed: 2, nodes: 3 });
   expect(traces).toBe(false);
   const other = await assay(folder, ['hunt', 'raft', '--runs', '1', '--resume', 'latest', '--seed', '3']);
@@ -45,10 +45,42 @@ it('a hunt continues where an earlier one ended', async () => {
   expect(elsewhere.stderr).toContain('had another value for --backend');
 });
 
-it('a hunt says how many of its runs were inconclusive', async () => {
-  const { stdout } = await assay(temporaryFolder(), ['hunt', 'raft', '--runs', '12', '--seed', '3', '--nodes', '3']);
-  const [, valid, inconclusive] = /Valid by themselves: (\d+)\. Inconclusive: (\d+)\./.exec(stdout) ?? [];
-  expect(Number(valid) + Number(inconclusive), stdout).toBe(12);
+it('a hunt in which most runs are inconclusive is unknown, says why, and how to replay one', async () => {
+  const { stdout, exitCode } = await assay(temporaryFolder(), [
+    'hunt',
+    'raft',
+    '--runs',
+    '4',
+    '--seed',
+    '3',
+    '--nodes',
+    '1',
+  ]);
+  expect(stdout).toContain('4 runs were made: 0 valid, 0 invalid, 4 unknown (4 with thin evidence).');
+  expect(stdout).toMatch(/with thin evidence .*, first in run 1\n.*\n {2}Replay: npx assay run raft /);
+  expect(exitCode).toBe(2);
+});
+
+it('the shards of a hunt are merged, and --shard needs a seed', async () => {
+  const folder = temporaryFolder();
+  const shard = (part: string) => [
+    ...HUNT,
+    '--runs',
+    '3',
+    '--nodes',
+    '3',
+    '--shard',
+    part,
+    '--results',
+    part[0] as string,
+  ];
+  expect((await assay(folder, shard('1/2'))).stderr).toContain('--shard needs --seed');
+  await Promise.all(['1/2', '2/2'].map((part) => assay(folder, [...shard(part), '--seed', '3'])));
+  const { stdout, exitCode } = await assay(folder, ['merge', '1', '2']);
+  expect([exitCode, stdout]).toEqual([0, expect.stringContaining('no violation in 3 runs of raft')]);
+  expect((await assay(folder, ['certify', '--resume', 'latest'])).stderr).toContain(
+    'Continue it: npx assay hunt raft --resume',
+  );
 });
 
 it('a hunt of a server says what it needs, and leaves no folder', async () => {

@@ -2,7 +2,8 @@ import { mkdtempSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { onTestFinished } from 'vitest';
-import type { CertifyEnvironment, CertifyOptions } from '../../src/campaign/strategies/matrix/certify.js';
+import type { CampaignEnvironment } from '../../src/campaign/campaign.js';
+import type { CertifyOptions } from '../../src/campaign/strategies/matrix/certify.js';
 import { type Catalogue, loadCatalogue } from '../../src/catalogue/catalogue.js';
 import type { CampaignRecord } from '../../src/store/campaign-record.js';
 import { ResultsStore } from '../../src/store/results.js';
@@ -33,15 +34,13 @@ export async function smallCatalogue(): Promise<Catalogue> {
 }
 
 /** An environment with a results folder of its own, which is removed after the test. */
-export async function smallEnvironment(overrides: Partial<CertifyEnvironment> = {}): Promise<CertifyEnvironment> {
+export async function smallEnvironment(overrides: Partial<CampaignEnvironment> = {}): Promise<CampaignEnvironment> {
   const folder = mkdtempSync(join(tmpdir(), 'assay-campaign-'));
   onTestFinished(() => rmSync(folder, { recursive: true, force: true }));
   return {
     catalogue: await smallCatalogue(),
     store: new ResultsStore(folder),
     signal: new AbortController().signal,
-    onProgress: () => {},
-    onRun: () => {},
     ...overrides,
   };
 }
@@ -54,6 +53,8 @@ export function outcomeOf({ runs, varied, verdict, evidence, reach, finished }: 
     evidence,
     finished,
     runs: runs.map(({ runId: _, wallMs: __, ...run }) => run),
-    reach: reach?.classes.map(({ example: _, ...each }) => each),
+    reach: reach?.classes
+      .map(({ example: _, ...each }) => each)
+      .sort((left, right) => left.name.localeCompare(right.name)),
   };
 }

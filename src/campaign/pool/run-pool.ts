@@ -1,43 +1,111 @@
-import type { RunOptions } from '../../store/run-record.js';
-import type { ScheduledRun } from '../../store/schedule-file.js';
-import { type ExploredRun, notExplored } from '../strategies/exact/explored-run.js';
-import { type HuntedRun, notPerformed } from '../strategies/random/hunted-run.js';
-import type { ExploredJob, HuntedJob } from './jobs.js';
-import { type JobOptions, ThreadPool } from './thread-pool.js';
+import { MessageChannel } from 'node:worker_threads';
+import { Piscina } from 'piscina';
+import { pluginFilesOf, traitsOf } from '../../catalogue/catalogue.js';
+import { asPluginError, withPluginStack } from '../../catalogue/plugin-stack.js';
+import { AssayError, messageOf } from '../../kernel/errors.js';
+import { replayCommand } from '../../run/replay-command.js';
+import { performRequest, type RequestEnvironment, type RunRequest } from '../run-request.js';
+import { notPerformed, type RunSummary } from '../run-summary.js';
+import type { Job } from './run-worker.js';
+
+/** Where the runs of a campaign are performed. */
+export interface Pool {
+  /** Number of runs that may be under way together with this one, itself included. */
+  width(request: RunRequest): number;
+  /** @throws AssayError if the run cannot start, or if its thread dies. A run of a search gets a summary that says so instead. */
+  perform(request: RunRequest, environment: RequestEnvironment): Promise<RunSummary>;
+  close(): Promise<void>;
+}
 
 /**
- * Real time after which a run is given up. Nodes of a faulty system may send each other messages without end while virtual
- * time stands still. Long enough for a busy machine.
+ * Real time after which the thread of a search's run is ended, because faulty nodes may compute without end; and the time that
+ * such a run still gets after an interruption, because it may have found something.
  */
-const LONGEST_RUN_MS = 300_000;
+const PATIENCE_MS = { run: 600_000, interrupted: 10_000 } as const;
 
-/** Performs simulated runs side by side, without files. */
-export class RunPool extends ThreadPool {
+/**
+ * Performs runs on up to `threads` threads, which load the plugins from their files. The calling thread performs the others, one at a
+ * time: a run in real time, whose nodes a busy core would delay, and one whose plugins exist only in memory.
+ */
+export class RunPool implements Pool {
+  private piscina: Piscina<Job, RunSummary | undefined> | undefined;
+
   constructor(
-    size: number,
-    private readonly settings: Omit<HuntedJob, 'kind' | 'options'>,
-  ) {
-    super(size);
+    private readonly threads: number,
+    private readonly catalogue: RequestEnvironment['catalogue'],
+  ) {}
+
+  width(request: RunRequest): number {
+    // With a second short run waiting, no thread is idle while the next one is drawn.
+    return this.filesOf(request) ? this.threads * (request.observes ? 2 : 1) : 1;
   }
 
-  /**
-   * Performs a run as soon as a thread is free. Never rejects: if the run cannot be performed, the result has an `error`.
-   * After {@link close}, it stays pending. Undefined if {@link dropWaiting} was called before the run began.
-   *
-   * @param urgent whether the run goes before those that wait
-   */
-  async run(options: RunOptions, urgent = false): Promise<HuntedRun | undefined> {
-    const job: HuntedJob = { kind: 'hunted', options, ...this.settings };
-    const outcome = await this.perform(job, { urgent, limitMs: LONGEST_RUN_MS });
-    if (outcome.kind === 'dropped') return undefined;
-    return outcome.kind === 'done' ? outcome.result : notPerformed(outcome.reason);
+  async perform(request: RunRequest, environment: RequestEnvironment): Promise<RunSummary> {
+    const plugins = this.filesOf(request);
+    try {
+      // A plugin may load on the main thread only. Any other reason why the run could not start is thrown here again.
+      const summary =
+        plugins && (await this.onThread({ request, plugins, results: environment.store.path }, environment));
+      return summary ?? (await performRequest(request, environment));
+    } catch (error) {
+      if (request.observes) return notPerformed(request, messageOf(error), environment.signal.aborted);
+      throw error;
+    }
   }
 
-  /** Like {@link run}, for a run of an exploration. */
-  async explore(options: ScheduledRun, how: Pick<JobOptions, 'urgent' | 'signal'>): Promise<ExploredRun | undefined> {
-    const job: ExploredJob = { kind: 'explored', options, ...this.settings };
-    const outcome = await this.perform(job, { ...how, limitMs: LONGEST_RUN_MS });
-    if (outcome.kind === 'dropped') return undefined;
-    return outcome.kind === 'done' ? outcome.result : notExplored(outcome.reason);
+  async close(): Promise<void> {
+    await this.piscina?.destroy();
   }
+
+  private filesOf({ options }: RunRequest): Job['plugins'] | undefined {
+    const isPossible = this.threads > 0 && traitsOf(options.backend, this.catalogue).sideBySide;
+    return isPossible ? pluginFilesOf(options, this.catalogue) : undefined;
+  }
+
+  private async onThread(job: Job, { signal, onProgress }: RequestEnvironment): Promise<RunSummary | undefined> {
+    this.piscina ??= startThreads(this.threads);
+    const channel = job.request.observes ? undefined : new MessageChannel();
+    const kill = new AbortController();
+    const giveUp = (afterMs: number) =>
+      setTimeout(() => kill.abort(`the run did not end within ${afterMs / 1000} s`), afterMs);
+    const timers = channel ? [] : [giveUp(PATIENCE_MS.run)];
+    const stop = () => (channel ? channel.port1.postMessage('stop') : timers.push(giveUp(PATIENCE_MS.interrupted)));
+    channel?.port1.on('message', onProgress);
+    if (signal.aborted) stop();
+    signal.addEventListener('abort', stop);
+    try {
+      const port = channel?.port2;
+      return await this.piscina.run({ ...job, port }, { transferList: port ? [port] : [], signal: kill.signal });
+    } catch (error) {
+      const ofPlugin = asPluginError(error);
+      throw new AssayError(
+        'harness',
+        kill.signal.reason ?? `the thread of a run died: ${ofPlugin ? withPluginStack(ofPlugin) : messageOf(error)}`,
+        `The other runs are kept, and --resume continues with them; --jobs 1 needs no threads. The run was: ${replayCommand(job.request.options)}`,
+      );
+    } finally {
+      for (const timer of timers) clearTimeout(timer);
+      signal.removeEventListener('abort', stop);
+      channel?.port1.close();
+    }
+  }
+}
+
+/** Each thread runs the compiled worker program, or in a checkout its TypeScript source. */
+function startThreads(threads: number): Piscina<Job, RunSummary | undefined> {
+  const program = import.meta.url.endsWith('.ts') ? './run-worker-from-source.mjs' : './run-worker.js';
+  const piscina = new Piscina<Job, RunSummary | undefined>({
+    filename: new URL(program, import.meta.url).href,
+    // Only up to the minimum is a thread that died replaced. Without one, the runs that wait would never begin.
+    minThreads: threads,
+    maxThreads: threads,
+    atomics: 'disabled',
+    recordTiming: false,
+    // A thread must not inherit this process's flags, for example a test runner's loader.
+    execArgv: [],
+    // A run allocates some megabytes that live as long as it does. With more room, they are never copied.
+    resourceLimits: { maxYoungGenerationSizeMb: 64 },
+  });
+  // A thread that dies between two runs is replaced, and no run is lost.
+  return piscina.on('error', () => {});
 }

@@ -3,4 +3,4 @@ import { register } from 'tsx/esm/api';
 
 // For the whole thread, because the program also loads plugins, which are TypeScript, too.
 register();
-await import('./run-worker.ts');
+export default (await import('./run-worker.ts')).default;

@@ -1,56 +1,37 @@
-import { parentPort } from 'node:worker_threads';
-import { type Catalogue, loadCatalogue, loadPluginFiles } from '../../catalogue/catalogue.js';
+import type { MessagePort } from 'node:worker_threads';
+import { type Catalogue, loadPluginFiles, type PluginFiles } from '../../catalogue/catalogue.js';
 import { AssayError } from '../../kernel/errors.js';
 import { ResultsStore } from '../../store/results.js';
-import { performCampaignRun } from '../campaign-run.js';
-import { performExplored } from '../strategies/exact/explored-run.js';
-import { performHunted } from '../strategies/random/hunted-run.js';
-import type { CampaignJob, FromWorker, Job, ResultOf, ToWorker } from './jobs.js';
+import { performRequest, type RunRequest } from '../run-request.js';
+import type { RunSummary } from '../run-summary.js';
+
+export interface Job {
+  readonly request: RunRequest;
+  readonly plugins: PluginFiles;
+  /** The folder of all results. */
+  readonly results: string;
+  /** Gets the run's progress. Any message from it interrupts the run. */
+  readonly port?: MessagePort | undefined;
+}
 
 const catalogues = new Map<string, Catalogue>();
-let running: AbortController | undefined;
 
-parentPort?.on('message', async (message: ToWorker) => {
-  if (message.kind === 'abort') running?.abort();
-  else send({ kind: 'done', result: await perform(message) });
-});
-
-function send(message: FromWorker): void {
-  parentPort?.postMessage(message);
-}
-
-async function perform(job: Job): Promise<ResultOf[Job['kind']]> {
-  running = new AbortController();
-  const { signal } = running;
-  switch (job.kind) {
-    case 'hunted':
-      return performHunted(job.options, await catalogueOf(job.folder));
-    case 'explored':
-      return performExplored(job.options, await catalogueOf(job.folder), signal);
-    case 'campaign':
-      return ofCampaign(job, signal);
-  }
-}
-
-async function catalogueOf(folder: string): Promise<Catalogue> {
-  const catalogue = catalogues.get(folder) ?? (await loadCatalogue(folder));
-  catalogues.set(folder, catalogue);
-  return catalogue;
-}
-
-async function ofCampaign(
-  { plugins, results, ...run }: CampaignJob,
-  signal: AbortSignal,
-): Promise<ResultOf['campaign']> {
+/** Undefined if the run could not start on this thread. */
+export default async function perform({ request, plugins, results, port }: Job): Promise<RunSummary | undefined> {
+  const stop = new AbortController();
+  port?.on('message', () => stop.abort());
   try {
-    const ended = await performCampaignRun(run, {
-      catalogue: await loadPluginFiles(plugins),
+    const key = JSON.stringify(plugins);
+    const catalogue = catalogues.get(key) ?? (await loadPluginFiles(plugins));
+    catalogues.set(key, catalogue);
+    const summary = await performRequest(request, {
+      catalogue,
       store: new ResultsStore(results),
-      signal,
-      onProgress: (progress) => send({ kind: 'progress', progress }),
+      signal: stop.signal,
+      onProgress: (progress) => port?.postMessage(progress),
     });
     // As in run.json. The result of a plugin's checker may hold what cannot pass between threads, such as a function.
-    return JSON.parse(JSON.stringify(ended));
+    return summary.record ? JSON.parse(JSON.stringify(summary)) : summary;
   } catch (error) {
     if (error instanceof AssayError) return undefined;
     throw error;

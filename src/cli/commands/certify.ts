@@ -1,26 +1,18 @@
 import type { KeyObject } from 'node:crypto';
-import { dirname, resolve } from 'node:path';
-import { type Command, Option } from 'commander';
-import { defaultJobs } from '../../campaign/pool/default-jobs.js';
-import {
-  type Campaign,
-  type CertifyEnvironment,
-  type CertifyOptions,
-  certify,
-  resumeCampaign,
-} from '../../campaign/strategies/matrix/certify.js';
+import type { Command } from 'commander';
+import { type CertifyOptions, certify, resumeCampaign } from '../../campaign/strategies/matrix/certify.js';
 import { PROFILES, type ProfileName } from '../../campaign/strategies/matrix/profiles.js';
 import { type Catalogue, find, originOf } from '../../catalogue/catalogue.js';
 import { didYouMean } from '../../catalogue/did-you-mean.js';
 import { catalogueFor } from '../../catalogue/namesakes.js';
 import { DURATION_HELP } from '../../catalogue/parse-options.js';
+import { traitsByName } from '../../contracts/traits.js';
 import { AssayError } from '../../kernel/errors.js';
 import { whyNotRunnable } from '../../run/unsupported-faults.js';
-import { LOAD_OPTIONS, type Shard } from '../../store/campaign-record.js';
+import { type CampaignRecord, LOAD_OPTIONS } from '../../store/campaign-record.js';
 import { openCampaign } from '../../store/open-campaign.js';
 import { ResultsStore } from '../../store/results.js';
-import { causeNameOf, STOPPED } from '../../verdict/findings.js';
-import { exitCodeOfRun } from '../exit-codes.js';
+import { addCampaignFlags, type CampaignFlags, refuseOtherFlags, requireSameShards } from '../flags/campaign-flags.js';
 import { noteUnusedKey, signKeyFlag } from '../flags/key-flags.js';
 import {
   checkBudgetFlag,
@@ -29,17 +21,14 @@ import {
   nodesFlag,
   randomSeed,
   recoveryFlag,
-  seedFlag,
 } from '../flags/load-flags.js';
-import { resultsFlag } from '../flags/results-flag.js';
 import { givenSystemOptions } from '../flags/system-flags.js';
-import { badValue, choiceFlag, durationFlag, integerFlag } from '../flags/typed-flags.js';
+import { choiceFlag, integerFlag } from '../flags/typed-flags.js';
 import { loadPlugins } from '../load-plugins.js';
-import { printCampaign } from '../output/print-campaign.js';
-import { withProgress } from '../output/with-progress.js';
+import { performCampaign } from '../perform-campaign.js';
 import type { Session } from '../session.js';
 
-interface CertifyFlags extends LoadFlags {
+interface CertifyFlags extends LoadFlags, CampaignFlags {
   readonly profile: ProfileName;
   readonly backend?: string;
   readonly nodes?: number;
@@ -47,13 +36,7 @@ interface CertifyFlags extends LoadFlags {
   readonly variedRuns?: number;
   readonly recovery: number;
   readonly checkBudget: number;
-  readonly seed?: number;
-  readonly budget?: number;
-  readonly jobs?: number;
-  readonly shard?: Shard;
-  readonly resume?: string;
   readonly signKey?: KeyObject;
-  readonly results: string;
 }
 
 /** `assay certify <system>`: many runs with different workloads, faults and seeds, and one verdict over all. */
@@ -82,91 +65,50 @@ export function addCertify(program: Command, session: Session): void {
     )
     .addOption(nodesFlag());
   for (const flag of loadFlags()) command.addOption(flag);
-  command
-    .addOption(recoveryFlag())
-    .optionsGroup('Time and machines:')
-    .addOption(durationFlag('budget', 'start no run that would end later than this; the report names those left out'))
-    .addOption(
-      integerFlag('jobs', 'number of simulated runs at a time (default: the number of cores)', { min: 1, max: 256 }),
-    )
-    .addOption(shardFlag())
-    .option('--resume <campaign>', 'continue a campaign (its id, its folder or latest) with its own options')
-    .optionsGroup('Verdict and results:')
-    .addOption(checkBudgetFlag())
-    .addOption(seedFlag())
+  command.addOption(recoveryFlag()).addOption(checkBudgetFlag());
+  addCampaignFlags(command, 'campaign', 'start no run that would end later than this; the report names those left out')
     .addOption(signKeyFlag())
-    .addOption(resultsFlag())
-    .option('--json', "print the campaign's record as JSON")
-    .addHelpOption(new Option('-h, --help', 'show this help'))
     .addHelpText('after', `\n${DURATION_HELP}\n\n${EXAMPLES}`)
     .action(async (systemName: string | undefined, flags: CertifyFlags) => {
-      const store = new ResultsStore(flags.results);
-      const { resume } = flags;
+      const { resume, signKey } = flags;
       if (resume !== undefined) refuseOtherFlags(command, systemName);
       const catalogue = await loadPlugins(
         session,
         async (all) => {
           if (resume === undefined) return all;
-          const { record } = await openCampaign(store, resume);
+          const { record } = await openCampaign(new ResultsStore(flags.results), resume, 'certify');
           return catalogueFor(record.id, record.usersPlugins, all);
         },
         flags.plugins?.includes('all') ? undefined : flags.plugins,
       );
       const given = resume === undefined ? await optionsOf(systemName, flags, command, catalogue, session) : undefined;
-      const failures: unknown[] = [];
-      const seen = new Set<string>();
-      const campaign = await withProgress(session, (signal, view) => {
-        const environment: CertifyEnvironment = {
-          catalogue,
-          store,
-          signal,
-          shard: flags.shard,
-          budgetMs: flags.budget,
-          jobs: flags.jobs ?? defaultJobs(),
-          signKey: flags.signKey,
-          onProgress: (progress, { number, of, title }) => view.update(progress, `${number} of ${of} ${title} · `),
-          onRun: (run, title) => {
-            if (run.error) failures.push(run.error);
-            const cause = `${run.verdict}: ${causeNameOf(run) ?? STOPPED}`;
-            // Only the first run with a cause: the summary counts the others.
-            if (run.verdict === 'valid' || seen.has(cause)) return;
-            seen.add(cause);
-            view.clear();
-            session.note(`${cause} in ${title}`);
-          },
-        };
-        return given ? certify(given, environment) : resumeCampaign(resume ?? '', environment);
-      });
-      printCampaign(campaign, session);
-      const { record } = campaign;
-      noteUnusedFlags(flags, campaign, catalogue, command, session);
-      session.printJson(record);
-      const stopped = record.finished ? undefined : 'stopped';
-      session.exitCode = exitCodeOfRun({ verdict: record.verdict, error: failures[0] ?? stopped });
+      const campaign = await performCampaign({ session, command, catalogue }, (environment) =>
+        given ? certify(given, { ...environment, signKey }) : resumeCampaign(resume ?? '', { ...environment, signKey }),
+      );
+      noteUnusedFlags(flags, campaign.record, catalogue, session);
+      noteUnusedKey(signKey, campaign, session);
+      session.printJson(campaign.record);
     });
 }
 
 function noteUnusedFlags(
   flags: CertifyFlags,
-  campaign: Campaign,
+  { backends }: CampaignRecord,
   { workloads, nemeses }: Catalogue,
-  command: Command,
   session: Session,
 ): void {
-  if (!campaign.record.backends.includes('sim')) {
-    if (flags.variedRuns) session.noteUnused('--varied-runs', 'only the simulator makes varied runs');
-    if ((flags.jobs ?? 1) > 1) session.noteUnused('--jobs', 'a run in Docker runs alone');
-  }
+  if (flags.variedRuns && !hasVariedRuns(backends))
+    session.noteUnused('--varied-runs', 'only the simulator makes varied runs');
   for (const name of flags.plugins ?? []) {
     const plugins = [workloads.get(name), nemeses.get(name)].filter((plugin) => plugin !== undefined);
     if (plugins.length > 0 && plugins.every((plugin) => originOf(plugin) === 'assay')) {
       session.noteUnused(`${name} in --plugins`, 'all built-in workloads and nemeses join anyway');
     }
   }
-  if (command.getOptionValueSource('results') === 'cli' && dirname(campaign.folder) !== resolve(flags.results)) {
-    session.noteUnused('--results', 'the runs of a resumed campaign are stored next to it');
-  }
-  noteUnusedKey(flags.signKey, campaign, session);
+}
+
+function hasVariedRuns(backends: readonly string[]): boolean {
+  return backends.some((backend) => traitsByName(backend).replayable);
 }
 
 const EXAMPLES = `Examples:
@@ -185,13 +127,7 @@ async function optionsOf(
     throw new AssayError('bad-argument', 'the name of a system is missing', '`assay list` shows all systems.');
   }
   const system = find('system', systemName, catalogue.systems);
-  if (flags.shard && (flags.seed === undefined || flags.backend === undefined)) {
-    throw new AssayError(
-      'bad-argument',
-      '--shard needs --seed and --backend',
-      'Give every shard the same, so that all plan the same campaign: --seed 7 --backend sim',
-    );
-  }
+  requireSameShards(flags, { backend: flags.backend });
   const backends = flags.backend
     ? namedBackends(flags.backend, catalogue)
     : await usableBackends(systemName, catalogue, session);
@@ -211,36 +147,11 @@ async function optionsOf(
     plugins: flags.plugins,
     variedRuns: flags.variedRuns,
     drawnLoad: LOAD_OPTIONS.filter(
-      (name) => backends.includes('sim') && command.getOptionValueSource(name.replace(/Ms$/, '')) === 'default',
+      (name) => hasVariedRuns(backends) && command.getOptionValueSource(name.replace(/Ms$/, '')) === 'default',
     ),
   };
   session.note(`Certifying ${system.name} in ${backends.join(' and ')}, profile ${flags.profile}, seed ${seed}`);
   return options;
-}
-
-/** Flags that a resumed campaign may have. Its record has all others. */
-const WITH_RESUME: ReadonlySet<string> = new Set(['resume', 'budget', 'jobs', 'signKey', 'results', 'json']);
-
-function refuseOtherFlags(command: Command, system: string | undefined): void {
-  const other = command.options.find((option) => {
-    const name = option.attributeName();
-    return command.getOptionValueSource(name) === 'cli' && !WITH_RESUME.has(name);
-  });
-  const refused = other?.long ?? system;
-  if (refused === undefined) return;
-  throw new AssayError(
-    'bad-argument',
-    `${refused} cannot be combined with --resume`,
-    'A resumed campaign keeps its system and its options.',
-  );
-}
-
-function shardFlag(): Option {
-  return new Option('--shard <part>', 'only a part of the runs, such as 3/8: the third of eight').argParser((text) => {
-    const [, index = 0, of = 0] = (/^(\d{1,5})\/(\d{1,5})$/.exec(text) ?? []).map(Number);
-    if (index < 1 || index > of) throw badValue('shard', text, 'Give the number of the part and of all parts: 3/8');
-    return { index, of };
-  });
 }
 
 function namedBackends(text: string, catalogue: Catalogue): string[] {

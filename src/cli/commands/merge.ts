@@ -2,7 +2,7 @@ import type { KeyObject } from 'node:crypto';
 import type { Command } from 'commander';
 import { mergeShards } from '../../campaign/merge-shards.js';
 import { ResultsStore } from '../../store/results.js';
-import { exitCodeOfRun } from '../exit-codes.js';
+import { exitCodeOfCampaign } from '../exit-codes.js';
 import { noteUnusedKey, signKeyFlag } from '../flags/key-flags.js';
 import { resultsFlag } from '../flags/results-flag.js';
 import { printCampaign } from '../output/print-campaign.js';
@@ -12,7 +12,7 @@ import type { Session } from '../session.js';
 export function addMerge(program: Command, session: Session): void {
   program
     .command('merge <folder...>')
-    .description('join the parts of a campaign that `assay certify --shard` ran, and give one verdict')
+    .description('join the parts of a campaign that ran with --shard, and give one verdict')
     .addOption(signKeyFlag())
     .addOption(resultsFlag())
     .option('--json', "print the whole campaign's record as JSON")
@@ -35,10 +35,6 @@ Example, after each of two machines ran its part:
       for (const folder of merged.withoutShards) session.noteUnused(folder, 'it has no shard of a campaign');
       noteUnusedKey(flags.signKey, merged, session);
       session.printJson(record);
-      const failed = record.runs.some(({ stoppedBy }) => stoppedBy !== undefined);
-      session.exitCode = exitCodeOfRun({
-        verdict: record.verdict,
-        error: record.finished && !failed ? undefined : 'incomplete',
-      });
+      session.exitCode = exitCodeOfCampaign(record);
     });
 }

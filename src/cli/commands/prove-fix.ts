@@ -1,42 +1,44 @@
+import { dirname } from 'node:path';
 import { type Command, Option } from 'commander';
-import { type ProofPlan, percent, planProof, proveFix } from '../../campaign/strategies/repeat/prove-fix.js';
+import { percent } from '../../campaign/strategies/repeat/conclude-proof.js';
+import { type ProofPlan, planProof, proveFix, resumeProof } from '../../campaign/strategies/repeat/prove-fix.js';
 import { findFailure } from '../../campaign/strategies/repeat/seen-failure.js';
 import { catalogueFor } from '../../catalogue/namesakes.js';
 import { count, grouped } from '../../kernel/count.js';
-import { ResultsStore } from '../../store/results.js';
-import { exitCodeOfRun } from '../exit-codes.js';
-import { randomSeed, seedFlag } from '../flags/load-flags.js';
-import { resultsFlag } from '../flags/results-flag.js';
+import { AssayError } from '../../kernel/errors.js';
+import type { CampaignRecord } from '../../store/campaign-record.js';
+import { cannotResume, openCampaign } from '../../store/open-campaign.js';
+import { ResultsStore, type RunFolder } from '../../store/results.js';
+import { addCampaignFlags, type CampaignFlags, refuseOtherFlags, requireSameShards } from '../flags/campaign-flags.js';
+import { randomSeed } from '../flags/load-flags.js';
 import { badValue, integerFlag } from '../flags/typed-flags.js';
 import { loadPlugins } from '../load-plugins.js';
-import { printCampaign } from '../output/print-campaign.js';
-import { withProgress } from '../output/with-progress.js';
+import { performCampaign } from '../perform-campaign.js';
 import type { Session } from '../session.js';
 
-interface ProveFixFlags {
+interface ProveFixFlags extends CampaignFlags {
   readonly failureRate?: number;
   readonly runs?: number;
-  readonly seed?: number;
-  readonly results: string;
 }
 
 /** `assay prove-fix <failed>`: repeats a failure with new seeds until it is most likely gone. */
 export function addProveFix(program: Command, session: Session): void {
-  program
-    .command('prove-fix <failed>')
+  const command = program
+    .command('prove-fix [failed]')
+    // Only `--resume` needs no failure.
+    .usage('[options] <failed>')
     .description(
       'after a fix: repeat a failed run or campaign with new seeds, until the failure is gone with 99 % confidence',
     )
+    .optionsGroup('Runs:')
     .addOption(failureRateFlag())
     .addOption(
       integerFlag('runs', 'make this many runs, and do not stop at a failure: measures how often it occurs', {
         min: 1,
         max: 100_000,
       }),
-    )
-    .addOption(seedFlag())
-    .addOption(resultsFlag())
-    .option('--json', "print the statistics and the campaign's record as JSON")
+    );
+  addCampaignFlags(command, 'proof', 'time after which no further run begins')
     .addHelpText(
       'after',
       `
@@ -46,34 +48,58 @@ Examples:
   npx assay prove-fix 20261221T123553     after the fix: as many runs as needed
   npx assay prove-fix latest --runs 50    before the fix: how often does the failure occur?`,
     )
-    .action(async (name: string, flags: ProveFixFlags) => {
+    .action(async (name: string | undefined, flags: ProveFixFlags) => {
       const store = new ResultsStore(flags.results);
-      const failure = await findFailure(store, name);
-      const used = [...failure.failed, ...failure.population].flatMap(({ usersPlugins = [] }) => usersPlugins);
-      const catalogue = await loadPlugins(session, (all) => catalogueFor(failure.id, used, all));
-      const { failureRate: rate, runs, seed = randomSeed() } = flags;
-      const plan = planProof(failure, { rate, runs, seed });
+      // The failure may be named, because the proof finds it only if it lies in the same folder.
+      if (flags.resume !== undefined) refuseOtherFlags(command, undefined);
+      const earlier = flags.resume === undefined ? undefined : await openCampaign(store, flags.resume, 'prove-fix');
+      const plan = earlier ? await earlierPlan(earlier, name) : await newPlan(store, name, flags);
+      const { id, failed, population } = plan.failure;
+      const used = [...failed, ...population].flatMap(({ usersPlugins = [] }) => usersPlugins);
+      const catalogue = await loadPlugins(session, (all) => catalogueFor(id, used, all));
       session.note(explain(plan));
-      const errors: unknown[] = [];
-      const campaign = await withProgress(session, (signal, view) =>
-        proveFix(plan, {
-          catalogue,
-          store,
-          signal,
-          onProgress: (progress, { number, of, title }) => view.update(progress, `${number} of ${of} ${title} · `),
-          onRun: (run) => {
-            if (run.error) errors.push(run.error);
-          },
-        }),
+      const { record } = await performCampaign({ session, command, catalogue }, (environment) =>
+        earlier ? resumeProof(earlier, plan, environment) : proveFix(plan, environment),
       );
-      printCampaign(campaign, session);
-      const { record } = campaign;
       session.printJson({ rate: plan.rate, needed: plan.needed, campaign: record });
-      session.exitCode = exitCodeOfRun({
-        verdict: record.verdict,
-        error: errors[0] ?? (record.finished ? undefined : 'stopped'),
-      });
     });
+}
+
+async function newPlan(store: ResultsStore, name: string | undefined, flags: ProveFixFlags): Promise<ProofPlan> {
+  if (name === undefined) {
+    throw new AssayError(
+      'bad-argument',
+      'the failed run or campaign is missing',
+      'Name it: npx assay prove-fix latest',
+    );
+  }
+  requireSameShards(flags);
+  const { failureRate: rate, runs, seed = randomSeed() } = flags;
+  return planProof(await findFailure(store, name), { rate, runs, seed });
+}
+
+async function earlierPlan(
+  { folder, record }: { folder: RunFolder; record: CampaignRecord },
+  name: string | undefined,
+): Promise<ProofPlan> {
+  const { proof, seed } = record;
+  if (proof === undefined) throw cannotResume(record, 'prove-fix');
+  const failure = await findFailure(new ResultsStore(dirname(folder.path)), name ?? proof.failed).catch(
+    (error: unknown) => {
+      if (!(error instanceof AssayError) || error.code !== 'not-found') throw error;
+      throw new AssayError(
+        error.code,
+        error.message,
+        `Name the folder of ${proof.failed}: npx assay prove-fix FOLDER --resume ${folder.path}`,
+      );
+    },
+  );
+  if (failure.id === proof.failed) return { ...proof, failure, seed };
+  throw new AssayError(
+    'bad-argument',
+    `${record.id} repeats ${proof.failed}, not ${failure.id}`,
+    'Leave that name out.',
+  );
 }
 
 /** What is known about the failure's rate, what is assumed, and what follows. */

@@ -1,6 +1,6 @@
 import type { KeyObject } from 'node:crypto';
 import { Option } from 'commander';
-import type { Campaign } from '../../campaign/strategies/matrix/certify.js';
+import type { Campaign } from '../../campaign/campaign-files.js';
 import { readPrivateKey, readPublicKey } from '../../certificate/keys.js';
 import type { Session } from '../session.js';
 
@@ -12,7 +12,8 @@ export function signKeyFlag(): Option {
 /** Only a whole campaign that has ended gets a certificate. */
 export function noteUnusedKey(key: KeyObject | undefined, { record }: Campaign, session: Session): void {
   if (key === undefined) return;
-  if (record.shard) session.noteUnused('--sign-key', 'a shard has no certificate; give the key to `assay merge`');
+  if (!record.plan) session.noteUnused('--sign-key', 'only a certification has a certificate');
+  else if (record.shard) session.noteUnused('--sign-key', 'a shard has no certificate; give the key to `assay merge`');
   else if (!record.finished)
     session.noteUnused('--sign-key', 'an unfinished campaign has no certificate; give the key to --resume');
 }

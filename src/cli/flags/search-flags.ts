@@ -1,44 +1,82 @@
-import { type Command, Option } from 'commander';
-import { seedFlag } from './load-flags.js';
-import { resultsFlag } from './results-flag.js';
-import { durationFlag, integerFlag } from './typed-flags.js';
+import type { Command, Option } from 'commander';
+import { earlierSearch, type SearchEnvironment, type SearchKind } from '../../campaign/search.js';
+import type { ExploreOptions } from '../../campaign/strategies/exact/explore.js';
+import type { Catalogue } from '../../catalogue/catalogue.js';
+import type { System } from '../../contracts/system.js';
+import { ResultsStore } from '../../store/results.js';
+import { addCampaignFlags, type CampaignFlags, requireSameShards } from './campaign-flags.js';
+import { randomSeed } from './load-flags.js';
+import { givenSystemOptions } from './system-flags.js';
+import { integerFlag } from './typed-flags.js';
 
 /** Duration of a search to which no flag sets a limit. */
-export const DEFAULT_BUDGET_MS = 5 * 60_000;
+const DEFAULT_BUDGET_MS = 5 * 60_000;
 
-export interface SearchFlags {
-  readonly budget?: number;
+export interface SearchFlags extends CampaignFlags {
   readonly runs?: number;
-  readonly jobs?: number;
   readonly nodes?: number;
-  readonly seed?: number;
-  readonly resume?: string;
-  readonly results: string;
+  /** Of a hunt. */
+  readonly backend?: string;
+  readonly withoutTraces?: boolean;
+  /** Of an exploration. */
+  readonly faults?: number;
 }
 
-interface Search {
-  readonly noun: string;
-  /** The default of `--nodes`, in words. */
-  readonly defaultNodes: string;
-  /** The command's own flags about its runs. */
-  readonly own: readonly Option[];
-}
-
-/** Adds the flags that `assay hunt` and `assay explore` share. */
-export function addSearchFlags(command: Command, { noun, defaultNodes, own }: Search): Command {
+/**
+ * Adds the flags that `assay hunt` and `assay explore` share.
+ *
+ * @param defaultNodes the default of `--nodes`, in words
+ * @param own the command's own flags about its runs
+ */
+export function addSearchFlags(
+  command: Command,
+  { noun }: SearchKind,
+  defaultNodes: string,
+  own: readonly Option[],
+): Command {
   command
-    .optionsGroup('Effort:')
-    .addOption(durationFlag('budget', `time after which the ${noun} ends (default: ${DEFAULT_BUDGET_MS / 60_000}m)`))
-    .addOption(integerFlag('runs', `number of runs after which the ${noun} ends`, { min: 1, max: 1_000_000_000 }))
-    .addOption(integerFlag('jobs', 'number of runs at a time (default: the number of cores)', { min: 1, max: 256 }))
     .optionsGroup('Runs:')
-    .addOption(integerFlag('nodes', `number of nodes (default: ${defaultNodes})`, { min: 1, max: 99 }))
-    .addOption(seedFlag());
+    .addOption(integerFlag('runs', `number of runs after which the ${noun} ends`, { min: 1, max: 1_000_000_000 }))
+    .addOption(integerFlag('nodes', `number of nodes (default: ${defaultNodes})`, { min: 1, max: 99 }));
   for (const flag of own) command.addOption(flag);
-  return command
-    .optionsGroup('Results:')
-    .option(`--resume <${noun}>`, `continue an earlier ${noun}: its id, its folder or latest`)
-    .addOption(resultsFlag())
-    .option('--json', 'print the result as JSON')
-    .addHelpOption(new Option('-h, --help', 'show this help'));
+  return addCampaignFlags(command, noun, `time after which the ${noun} ends (default: ${DEFAULT_BUDGET_MS / 60_000}m)`);
+}
+
+/** The search that the command line asks for: a new one, or an earlier one with its own options. */
+export function chosenSearch(
+  command: Command,
+  kind: SearchKind,
+  system: System,
+  catalogue: Catalogue,
+): {
+  options: ExploreOptions;
+  limits: Pick<SearchEnvironment, 'earlier' | 'runs' | 'budgetMs' | 'shrinks'>;
+} {
+  const flags = command.opts<SearchFlags>();
+  const { resume, runs, nodes, seed, backend, shard } = flags;
+  requireSameShards(flags);
+  const traces = flags.withoutTraces ? false : undefined;
+  const given = {
+    system: system.name,
+    systemOptions: givenSystemOptions(command, system),
+    nodes,
+    seed,
+    backend,
+    traces,
+  };
+  const store = new ResultsStore(flags.results);
+  const earlier =
+    resume === undefined ? undefined : earlierSearch(resume, kind, { ...given, shard }, { store, catalogue });
+  const { faults = earlier?.exploration?.faults } = flags;
+  const kept = earlier && {
+    ...earlier.search,
+    seed: earlier.seed,
+    backend: earlier.backends[0],
+    traces: earlier.hunt?.traces,
+  };
+  const budgetMs = flags.budget ?? ((runs ?? faults) === undefined ? DEFAULT_BUDGET_MS : undefined);
+  return {
+    options: { ...given, seed: seed ?? randomSeed(), ...kept, faults },
+    limits: { earlier, runs, budgetMs, shrinks: true },
+  };
 }

@@ -1,72 +1,155 @@
 import { existsSync } from 'node:fs';
 import { dirname } from 'node:path';
 import pc from 'picocolors';
-import type { Campaign } from '../../campaign/strategies/matrix/certify.js';
-import { isRepeatedByResume } from '../../campaign/strategies/matrix/conclude-campaign.js';
+import type { Campaign } from '../../campaign/campaign-files.js';
+import { isInterrupted, isRepeatedByResume } from '../../campaign/run-summary.js';
+import { hasRunsLeft } from '../../campaign/strategies/repeat/conclude-proof.js';
 import { CERTIFICATE_FILES } from '../../certificate/schema.js';
-import { count } from '../../kernel/count.js';
+import type { System } from '../../contracts/system.js';
+import { count, grouped } from '../../kernel/count.js';
 import { formatDuration, usFromMs } from '../../kernel/units.js';
-import { CAMPAIGN_FILES, type CampaignRun } from '../../store/campaign-record.js';
+import { renderStory } from '../../report/terminal.js';
+import { ownFlagName } from '../../run/replay-command.js';
+import { CAMPAIGN_FILES, type CampaignRecord, type FoundFailure } from '../../store/campaign-record.js';
+import { HUNT_FILE, REPORT_FILE } from '../../store/results.js';
 import { describePlugins } from '../../store/users-plugins.js';
 import { causesOf, describeChanges } from '../../verdict/causes.js';
+import { REASON_WORDS } from '../../verdict/doubt.js';
+import { nameOf } from '../../verdict/failure.js';
 import { caveatsOf } from '../../verdict/marks.js';
+import { byVerdict, describeTally, runsIn, tallyOf } from '../../verdict/tally.js';
 import type { Session } from '../session.js';
 import { shortPath, verdictWord } from './print-checks.js';
 
-/** The most causes and the most untested combinations that the terminal shows, so that all fits on one screen. */
-const MAX_CAUSES = 4;
-const MAX_LEFT_OUT = 3;
+/** The most of each that the terminal shows, so that all fits on about one screen. */
+const MOST = { causes: 4, failures: 6, leftOut: 3 } as const;
 
-/** Prints the verdict of a campaign, its causes with commands to copy, and where the report is. */
-export function printCampaign({ record, folder }: Campaign, session: Session): void {
-  const { shard, progress, budget } = record;
-  // An interrupted run says nothing about the system.
-  const runs = record.runs.filter(({ stoppedBy, verdict }) => stoppedBy !== 'user' || verdict === 'invalid');
-  const { done, of } = progress ?? { done: runs.length, of: runs.length };
-  const valid = runs.filter(({ verdict }) => verdict === 'valid').length;
-  const time = formatDuration(usFromMs(record.wallMs));
+const NOT_REPRODUCED = '  It did not occur again with the same seed. The report shows what was seen.';
+
+/**
+ * Prints the verdict of a campaign, how its runs ended, its causes with commands to copy, and where the report is.
+ *
+ * @param system its options may have the names of the command's flags
+ */
+export function printCampaign({ record, folder }: Campaign, session: Session, system?: System): void {
+  const { shard, progress, evidence, leftOut } = record;
+  const results = dirname(folder);
+  const tally = tallyOf(record);
+  const profile = record.search ? record.profile : `profile ${record.profile}`;
   const part = shard ? `; shard ${shard.index} of ${shard.of}` : '';
-  session.print(
-    `${pc.bold(verdictWord(record.verdict))}: ${valid} of ${count(runs.length, 'run')} of ${record.system} ${runs.length === 1 ? 'was' : 'were'} valid ` +
-      `(${record.backends.join(', ')}; profile ${record.profile}, seed ${record.seed}${part}), in ${time}.`,
-  );
-  if (!record.finished) session.print(`Stopped after ${done} of ${count(of, 'run')}. Their results are kept.`);
-  if (record.evidence) session.print(record.evidence.summary);
-  if (record.evidence?.wayOut !== undefined) session.print(record.evidence.wayOut);
-  printCauses(runs, dirname(folder), session);
+  const time = formatDuration(usFromMs(record.wallMs));
   const changes = record.since && describeChanges(record.since);
-  if (changes !== undefined) session.print(`\n${changes}`);
-  if (record.usersPlugins) session.print(`Your plugins: ${describePlugins(record.usersPlugins)}`);
-  for (const { caveat, checker, share, summary } of caveatsOf(runs)) {
-    session.print(
-      `${verdictWord(caveat)}: ${checker} ${share}${caveat === 'warning' ? `. The first: ${summary}` : ''}`,
-    );
-  }
-  for (const text of record.leftOut.slice(0, MAX_LEFT_OUT)) session.print(pc.dim(`Not tested: ${text}`));
-  if (record.leftOut.length > MAX_LEFT_OUT) {
-    session.print(pc.dim(`Not tested: ${record.leftOut.length - MAX_LEFT_OUT} more, which the report lists`));
-  }
-  session.print(`Report: ${shortPath(`${folder}/${CAMPAIGN_FILES.html}`)}`);
   const certificate = `${folder}/${CERTIFICATE_FILES.json}`;
-  if (existsSync(certificate)) session.print(`Certificate: ${shortPath(certificate)}`);
-  if (record.plan && (!record.finished || budget?.leftOut.length || record.runs.some(isRepeatedByResume))) {
+  const resume = resumeCommand(record, system);
+  const lines = [
+    `${pc.bold(verdictWord(record.verdict))}: ${headlineOf(record)} (${record.backends.join(', ')}; ${profile}, seed ${record.seed}${part}), in ${time}.`,
+    tally.some(({ verdict }) => verdict === 'unknown') && describeTally(tally),
+    !record.finished &&
+      `Stopped${progress ? ` after ${progress.done} of ${count(progress.of, 'run')}` : ''}. The results so far are kept.`,
+    evidence?.summary,
+    evidence?.wayOut,
+    ...failureLines(record, results),
+    ...causeLines(record, results),
+    ...doubtLines(record, results),
+    changes && `\n${changes}`,
+    record.verdict !== 'valid' && '',
+    record.usersPlugins && `Your plugins: ${describePlugins(record.usersPlugins)}`,
+    ...caveatsOf(record.runs.filter((run) => !isInterrupted(run))).map(
+      ({ caveat, checker, share, summary }) =>
+        `${verdictWord(caveat)}: ${checker} ${share}${caveat === 'warning' ? `. The first: ${summary}` : ''}`,
+    ),
+    ...leftOut.slice(0, MOST.leftOut).map((text) => pc.dim(`Not tested: ${text}`)),
+    leftOut.length > MOST.leftOut &&
+      pc.dim(`Not tested: ${leftOut.length - MOST.leftOut} more, which the report lists`),
+    `Report: ${shortPath(`${folder}/${CAMPAIGN_FILES.html}`)}`,
+    existsSync(certificate) && `Certificate: ${shortPath(certificate)}`,
+    record.hunt && pc.dim(`Record: ${shortPath(`${folder}/${HUNT_FILE}`)}`),
     // The folder, not the id: the command must also find a campaign that `--results` put elsewhere.
-    session.print(`Continue: npx assay certify --resume ${shortPath(folder)}`);
-  }
-  session.print(pc.dim(`Repeat: ${record.command}`));
+    resume && `Continue: ${resume} ${shortPath(folder)}`,
+    pc.dim(`Repeat: ${record.command}`),
+  ];
+  for (const line of lines) if (typeof line === 'string') session.print(line);
 }
 
-function printCauses(runs: readonly CampaignRun[], results: string, session: Session): void {
-  const causes = causesOf(runs);
-  for (const [index, { name, verdict, runs: alike, shortest }] of causes.slice(0, MAX_CAUSES).entries()) {
-    session.print(`\n${verdictWord(verdict)}: ${name} in ${count(alike.length, 'run')}, first in ${alike[0]?.title}`);
-    session.print(`  ${shortest.headline}`);
-    session.print(`  Report: ${shortPath(`${results}/${shortest.runId}/report.html`)}`);
-    // The whole command also works on other machines, but takes several lines.
-    session.print(`  Replay: ${index === 0 ? shortest.replay : `npx assay replay ${shortest.runId}`}`);
-  }
-  if (causes.length > MAX_CAUSES) {
-    session.print(`\nThe report shows ${count(causes.length - MAX_CAUSES, 'more cause')}.`);
-  }
-  if (causes.length > 0) session.print();
+export function reportLine(results: string, runId: string): string {
+  return `  Report: ${shortPath(`${results}/${runId}/${REPORT_FILE}`)}`;
+}
+
+function headlineOf(record: CampaignRecord): string {
+  const { system, search, failures = [] } = record;
+  const tally = tallyOf(record);
+  const all = runsIn(tally);
+  const { valid, invalid } = byVerdict(tally);
+  const runs = `${count(all, 'run')} of ${system}`;
+  if (!search) return `${grouped(valid)} of ${runs} ${all === 1 ? 'was' : 'were'} valid`;
+  return invalid > 0
+    ? `${count(failures.length, 'different violation')} in ${grouped(invalid)} of ${runs}`
+    : `no violation in ${runs}`;
+}
+
+/** The failures of a search, the most frequent first. */
+function failureLines({ failures = [] }: CampaignRecord, results: string): (string | false | undefined)[] {
+  const byRuns = failures.toSorted((left, right) => right.runs - left.runs);
+  const others = byRuns.slice(MOST.failures);
+  const linesOf = (failure: FoundFailure) => {
+    const { checker, headline, runs, firstRun, reproduced, smallest, story } = failure;
+    const shown = story ?? smallest;
+    const origin = smallest?.runId;
+    return [
+      `\n${pc.bold(nameOf(failure))} (${checker}) in ${count(runs, 'run')}, first in run ${grouped(firstRun)}`,
+      story ? renderStory(story.events) : `  ${headline}`,
+      reproduced === false && NOT_REPRODUCED,
+      shown?.runId && reportLine(results, shown.runId),
+      shown && `  Replay: ${shown.replay}`,
+      origin && (shown?.runId === origin ? `  Shrink: npx assay shrink ${origin}` : `  Shrunk from: ${origin}`),
+    ];
+  };
+  return [
+    ...byRuns.slice(0, MOST.failures).flatMap(linesOf),
+    others.length > 0 && `\n${count(others.length, 'more violation')}: ${others.map(nameOf).join(', ')}`,
+  ];
+}
+
+/** Why the listed runs were not valid. */
+function causeLines({ runs }: CampaignRecord, results: string): (string | false)[] {
+  const causes = causesOf(runs.filter((run) => !isInterrupted(run)));
+  return [
+    ...causes.slice(0, MOST.causes).flatMap(({ name, verdict, runs: alike, shortest }, index) => [
+      `\n${verdictWord(verdict)}: ${name} in ${count(alike.length, 'run')}, first in ${alike[0]?.title}`,
+      `  ${shortest.headline}`,
+      shortest.reproduced === false && NOT_REPRODUCED,
+      reportLine(results, shortest.runId),
+      // The whole command also works on other machines, but takes several lines.
+      `  Replay: ${index === 0 ? shortest.replay : `npx assay replay ${shortest.runId}`}`,
+    ]),
+    causes.length > MOST.causes && `\nThe report shows ${count(causes.length - MOST.causes, 'more cause')}.`,
+  ];
+}
+
+/** The inconclusive runs that are not listed. Bad luck is worth a replay only if it decides the verdict of a search. */
+function doubtLines(record: CampaignRecord, results: string): (string | undefined)[] {
+  const showsAll = record.search !== undefined && record.verdict === 'unknown';
+  return tallyOf(record).flatMap(({ reason, checker, runs, first, runIds = [] }) => {
+    const isListed = !record.search && runIds.length > 0;
+    if (!reason || !first || isListed || (!showsAll && (reason === 'thin-evidence' || reason === 'probe-failed')))
+      return [];
+    return [
+      `\n${count(runs, 'run')} ${REASON_WORDS[reason]}${checker ? ` (${checker})` : ''}, first in ${first.title}`,
+      `  ${first.summary}`,
+      ...runIds.slice(0, MOST.failures).map((runId) => reportLine(results, runId)),
+      first.replay && `  Replay: ${first.replay}`,
+    ];
+  });
+}
+
+/** Undefined if nothing is left to do. */
+function resumeCommand(record: CampaignRecord, system: System | undefined): string | undefined {
+  const { profile, search, exploration, proof, finished, budget, runs } = record;
+  if (proof) return hasRunsLeft(record) ? 'npx assay prove-fix --resume' : undefined;
+  if (!search)
+    return !finished || budget?.leftOut.length || runs.some(isRepeatedByResume)
+      ? 'npx assay certify --resume'
+      : undefined;
+  const isExplored = exploration?.faults !== undefined && exploration.position.systematic.faults > exploration.faults;
+  return isExplored ? undefined : `npx assay ${profile} ${record.system} --${ownFlagName('resume', system)}`;
 }

@@ -1,18 +1,17 @@
 import { mkdtempSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
-import { RunPool } from '../../../src/campaign/pool/run-pool.js';
+import { type Pool, RunPool } from '../../../src/campaign/pool/run-pool.js';
+import type { RunRequest } from '../../../src/campaign/run-request.js';
+import { notPerformed, type RunSummary } from '../../../src/campaign/run-summary.js';
 import { hunt } from '../../../src/campaign/strategies/random/hunt.js';
-import type { HuntedOptions, HuntedRun } from '../../../src/campaign/strategies/random/hunted-run.js';
-import { SHRINKING, STORY_RUNS } from '../../../src/campaign/strategies/random/simulated-runs.js';
-import { type Catalogue, find } from '../../../src/catalogue/catalogue.js';
+import type { Catalogue } from '../../../src/catalogue/catalogue.js';
 import { runOptions } from '../../../src/run/defaults.js';
-import { replayCommand } from '../../../src/run/replay-command.js';
-import { type FailingRun, shrink } from '../../../src/shrink/shrink-options.js';
-import { shrinkSimulated } from '../../../src/shrink/shrink-run.js';
+import { performTrial } from '../../../src/run/trial.js';
+import { shrinkFailure } from '../../../src/shrink/shrink-failure.js';
 import { ResultsStore } from '../../../src/store/results.js';
 import type { RunOptions } from '../../../src/store/run-record.js';
-import { sameFailure } from '../../../src/verdict/failure.js';
+import { huntedRequest, inMemory } from '../../support/campaign-runs.js';
 import type { Simulated } from './rows.js';
 
 export interface Search extends Omit<Simulated, 'kind'> {
@@ -33,7 +32,7 @@ export interface Kill {
   /** Whether the same run is invalid without the bug, too. */
   readonly isFalseAlarm: boolean;
   /** Absent in older journals, whose kills get no story. */
-  readonly run?: FailingRun;
+  readonly run?: { readonly options: RunOptions };
 }
 
 /** What shrinking a kill gave, and what it took. */
@@ -54,15 +53,17 @@ export interface Effort {
 /** CPU time beyond the budget after which a run that has not ended is given up. */
 const OVERTIME_S = 10;
 
-/** CPU time for a story. The search for simpler options may use half of it, and the schedule gets the rest. */
+/** CPU time for a story. */
 const STORY_S = 30;
 
 /** Makes the runs of `assay hunt`, one at a time, until the first violation. Counts the CPU time of the whole process. */
 export class Hunter {
-  private pool = newPool();
+  private pool: Pool;
   private readonly warm = new Set<string>();
 
-  constructor(private readonly catalogue: Catalogue) {}
+  constructor(private readonly catalogue: Catalogue) {
+    this.pool = new RunPool(1, catalogue);
+  }
 
   async search({
     system,
@@ -75,73 +76,41 @@ export class Hunter {
     await this.warmUp(system);
     const beganS = cpuSeconds();
     let effort: Effort = { runs: 0, cpuS: 0 };
-    // A hunt ends at the first run without a result. So it never learns of the violation, and shrinks nothing.
-    const perform = async (drawn: RunOptions): Promise<HuntedRun | undefined> => {
-      if (effort.kill || effort.cpuS >= budgetS) return undefined;
-      const run = await this.runUntil(beganS + budgetS + OVERTIME_S, drawn);
-      const error = run === undefined ? 'the run did not end' : run.error;
+    const stop = new AbortController();
+    const perform = async (request: RunRequest): Promise<RunSummary> => {
+      const run = await this.runUntil(beganS + budgetS + OVERTIME_S, { ...request, keeps: 'never' });
       effort = {
-        ...(error && { error: `${error}: ${replayCommand(drawn)}` }),
+        ...(run.stoppedBy && { error: `${run.doubt?.summary ?? run.headline}: ${run.replay}` }),
         ...effort,
         runs: effort.runs + 1,
         cpuS: cpuSeconds() - beganS,
       };
-      if (run?.violation === undefined) return run;
-      const { checker, rule, atUs } = run.violation;
-      const examined = await this.examine(drawn, Object.keys(options));
-      effort = { ...effort, kill: { checker, rule, run: { options: drawn, atUs }, ...examined } };
-      return undefined;
+      if (run.failure) {
+        const { checker, rule } = run.failure;
+        const examined = await this.examine(run.options, traces, Object.keys(options));
+        effort = { ...effort, kill: { checker, rule, replay: run.replay, run: { options: run.options }, ...examined } };
+      }
+      if (effort.kill || effort.cpuS >= budgetS) stop.abort();
+      return run;
     };
-    let last: Promise<HuntedRun | undefined> = Promise.resolve(undefined);
-    const run = (drawn: RunOptions): typeof last => {
-      last = last.then(() => perform(drawn));
-      return last;
-    };
-    const folder = mkdtempSync(join(tmpdir(), 'assay-mutants-'));
-    try {
-      await hunt(
-        { system, systemOptions: options, seed, traces, runs: mostRuns },
-        {
-          catalogue: this.catalogue,
-          store: new ResultsStore(folder),
-          signal: new AbortController().signal,
-          pool: { run, dropWaiting: () => {} },
-          onProgress: () => {},
-          onFailure: () => {},
-        },
-      );
-    } finally {
-      rmSync(folder, { recursive: true, force: true });
-    }
+    const pool = { width: () => 1, perform, async close() {} };
+    const environment = { catalogue: this.catalogue, signal: stop.signal, pool, runs: mostRuns };
+    await withStore((store) => hunt({ system, systemOptions: options, seed, traces }, { ...environment, store }));
     return effort;
   }
 
   /** Shrinks a kill as `assay hunt` does: first its options, then its schedule. */
-  async tell({ system, options }: Search, { rule, checker }: Kill, found: FailingRun): Promise<Story> {
+  async tell({ options }: Search, { rule, checker }: Kill, found: NonNullable<Kill['run']>): Promise<Story> {
     const { catalogue } = this;
-    await this.warmUp(system);
     const beganS = cpuSeconds();
-    const halfTimeS = beganS + STORY_S / 2;
-    let attempts = 0;
-    const smallest = await shrink(found, {
-      attempt: async (simpler) => {
-        attempts++;
-        const violation = (await this.runUntil(halfTimeS, simpler))?.violation;
-        return sameFailure({ rule, checker }, violation) ? { options: simpler, atUs: violation?.atUs } : undefined;
-      },
-      keptOptions: Object.keys(options),
-      leastNodes: find('system', system, catalogue.systems).leastNodes ?? 1,
-      mayContinue: () => attempts < SHRINKING.attempts && cpuSeconds() < halfTimeS,
-    });
     const late = new AbortController();
     const watch = setInterval(() => cpuSeconds() > beganS + STORY_S && late.abort(), 50);
-    const limits = { signal: late.signal, mostRuns: STORY_RUNS, budgetMs: Number.POSITIVE_INFINITY };
-    try {
-      const run = await shrinkSimulated(smallest.options, { rule, checker }, { catalogue, ...limits });
-      return { ...(run?.story && { events: run.story.length }), cpuS: cpuSeconds() - beganS };
-    } finally {
-      clearInterval(watch);
-    }
+    const { story } = await withStore(async (store) => {
+      const environment = { catalogue, store, signal: late.signal };
+      const settings = { ...environment, keptOptions: Object.keys(options), tellsStory: true };
+      return shrinkFailure(await performTrial(found.options, environment), { rule, checker }, settings);
+    }).finally(() => clearInterval(watch));
+    return { ...(story && { events: story.events.length }), cpuS: cpuSeconds() - beganS };
   }
 
   close(): Promise<void> {
@@ -149,41 +118,52 @@ export class Hunter {
   }
 
   /** Repeats an invalid run without traces, and without the options that make the bug. */
-  private async examine(run: HuntedOptions, ofBug: readonly string[]): Promise<Omit<Kill, 'checker' | 'rule'>> {
-    const fails = async (changes: Partial<HuntedOptions>) =>
-      (await this.pool.run({ ...run, ...changes }))?.verdict === 'invalid';
+  private async examine(
+    run: RunOptions,
+    traces: boolean,
+    ofBug: readonly string[],
+  ): Promise<Pick<Kill, 'showsWithoutTraces' | 'isFalseAlarm'>> {
+    const fails = async (request: RunRequest) => (await this.perform(request)).verdict === 'invalid';
     const others = Object.entries(run.systemOptions).filter(([name]) => !ofBug.includes(name));
     return {
-      replay: replayCommand(run),
-      showsWithoutTraces: run.traces === false || (await fails({ traces: false })),
-      isFalseAlarm: await fails({ systemOptions: Object.fromEntries(others) }),
+      showsWithoutTraces: !traces || (await fails(huntedRequest(run, false))),
+      isFalseAlarm: await fails(huntedRequest({ ...run, systemOptions: Object.fromEntries(others) }, traces)),
     };
   }
 
   /** The first run of a system loads and compiles the program, which does not count. */
   private async warmUp(system: string): Promise<void> {
-    if (!this.warm.has(system)) await this.pool.run(runOptions({ system, timeLimitMs: 3000, seed: 1 }));
+    if (!this.warm.has(system)) await this.perform(huntedRequest(runOptions({ system, timeLimitMs: 3000, seed: 1 })));
     this.warm.add(system);
   }
 
-  /** Undefined if the run is given up: faulty nodes may send each other messages without end. */
-  private async runUntil(deadlineS: number, options: RunOptions): Promise<HuntedRun | undefined> {
+  private perform(request: RunRequest): Promise<RunSummary> {
+    return this.pool.perform(request, inMemory(this.catalogue));
+  }
+
+  /** Gives the run up at the deadline: faulty nodes may send each other messages without end. */
+  private async runUntil(deadlineS: number, request: RunRequest): Promise<RunSummary> {
     let watch: NodeJS.Timeout | undefined;
     const late = new Promise<undefined>((resolve) => {
       watch = setInterval(() => cpuSeconds() > deadlineS && resolve(undefined), 1000);
     });
-    const run = await Promise.race([this.pool.run(options), late]);
+    const run = await Promise.race([this.perform(request), late]);
     clearInterval(watch);
     if (run !== undefined) return run;
     await this.close();
-    this.pool = newPool();
+    this.pool = new RunPool(1, this.catalogue);
     this.warm.clear();
-    return undefined;
+    return notPerformed(request, 'the run did not end', false);
   }
 }
 
-function newPool(): RunPool {
-  return new RunPool(1, { folder: process.cwd() });
+async function withStore<Result>(work: (store: ResultsStore) => Promise<Result>): Promise<Result> {
+  const folder = mkdtempSync(join(tmpdir(), 'assay-mutants-'));
+  try {
+    return await work(new ResultsStore(folder));
+  } finally {
+    rmSync(folder, { recursive: true, force: true });
+  }
 }
 
 function cpuSeconds(): number {

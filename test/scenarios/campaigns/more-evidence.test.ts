@@ -3,6 +3,7 @@ import type { Backend } from '../../../src/backends/cluster.js';
 import { certify, resumeCampaign } from '../../../src/campaign/strategies/matrix/certify.js';
 import { find, loadCatalogue } from '../../../src/catalogue/catalogue.js';
 import type { Nemesis } from '../../../src/contracts/nemesis.js';
+import { SIMULATED_TRAITS } from '../../../src/contracts/traits.js';
 import { SMALL, smallEnvironment } from '../../support/small-campaign.js';
 import { unreliable } from '../../support/unreliable-backend.js';
 
@@ -93,7 +94,7 @@ describe('a simulated campaign', () => {
   });
 
   it('keeps a run whose probe failed', async () => {
-    const { record } = await certified({ ...unreliable((run) => run === 2), name: 'sim' });
+    const { record } = await certified({ ...unreliable((run) => run === 2), name: 'sim', traits: SIMULATED_TRAITS });
     expect([record.verdict, record.replaced]).toEqual(['unknown', undefined]);
   });
 });

@@ -20,7 +20,7 @@ describe('a campaign in parts', () => {
     const stop = new AbortController();
     const first = await smallEnvironment({ signal: stop.signal, onRun: () => stop.abort() });
     const stopped = await certify(VARIED, first);
-    expect(stopped.record).toMatchObject({ finished: false, verdict: 'unknown', progress: { done: 1, of: 7 } });
+    expect(stopped.record).toMatchObject({ finished: false, verdict: 'unknown', progress: { done: 4, of: 7 } });
     const rest: string[] = [];
     // By its folder, from a place with other results.
     const elsewhere = await smallEnvironment({ onRun: (_, title) => rest.push(title) });

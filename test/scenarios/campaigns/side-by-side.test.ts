@@ -1,8 +1,12 @@
 import { mkdirSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { describe, expect, it } from 'vitest';
-import { RunQueue } from '../../../src/campaign/run-queue.js';
+import { runCampaign } from '../../../src/campaign/campaign.js';
+import { createCampaign } from '../../../src/campaign/campaign-files.js';
+import { type Pool, RunPool } from '../../../src/campaign/pool/run-pool.js';
 import { certify } from '../../../src/campaign/strategies/matrix/certify.js';
+import { hunt } from '../../../src/campaign/strategies/random/hunt.js';
+import { oneRun, type Turn } from '../../../src/campaign/strategy.js';
 import { type Catalogue, find, loadCatalogue } from '../../../src/catalogue/catalogue.js';
 import { runOptions } from '../../../src/run/defaults.js';
 import type { RunOptions, RunRecord } from '../../../src/store/run-record.js';
@@ -27,23 +31,41 @@ function withNemesis(onThread: string): Promise<Catalogue> {
 
 const MINE = { nemeses: [{ name: 'mine', options: {} }] };
 
-/** Performs short runs, and notes when each began and was reported. */
+/** Performs short runs, and notes when each began and was counted. */
 async function perform(runs: readonly Partial<RunOptions>[], catalogue: Catalogue, jobs: number) {
-  const queue = new RunQueue(await smallEnvironment({ catalogue, jobs }));
   const events: string[] = [];
   const records: RunRecord[] = [];
-  for (const [seed, given] of runs.entries()) {
-    await queue.add({
-      options: runOptions({ system: 'raft', nodes: 3, rate: 20, timeLimitMs: 1000, seed, ...given }),
-      mayBegin: () => events.push(`begin ${seed}`) > 0,
-      onProgress: () => {},
-      onEnd: ({ record }) => {
-        events.push(`end ${seed}`);
-        records.push({ ...record, id: '', startedAt: '', wallMs: 0 });
-      },
-    });
-  }
-  const error = await queue.finish().catch((thrown: unknown) => thrown);
+  const threads = new RunPool(jobs > 1 ? jobs : 0, catalogue);
+  const pool: Pool = {
+    width: (request) => threads.width(request),
+    close: () => threads.close(),
+    perform(request, environment) {
+      events.push(`begin ${request.title}`);
+      return threads.perform(request, environment);
+    },
+  };
+  const onRun = (run: RunRecord, title: string) => {
+    events.push(`end ${title}`);
+    records.push({ ...run, id: '', startedAt: '', wallMs: 0 });
+  };
+  const environment = await smallEnvironment({ catalogue, pool, onRun });
+  const turns = runs.map((given, seed): Turn => {
+    const options = runOptions({ system: 'raft', nodes: 3, rate: 20, timeLimitMs: 1000, seed, ...given });
+    return { propose: oneRun(() => ({ title: `${seed}`, options, keeps: 'always' })), learn() {} };
+  });
+  const { folder, record } = createCampaign(environment.store, {
+    system: 'raft',
+    backends: [],
+    profile: '',
+    seed: 0,
+    command: '',
+  });
+  const strategy = { rules: { conclude: () => ({ finished: true }) }, turns: () => turns };
+  const error = await runCampaign(folder, record, strategy, environment).then(
+    () => undefined,
+    (thrown: unknown) => thrown,
+  );
+  await pool.close();
   return { events, records, error };
 }
 
@@ -75,6 +97,16 @@ describe('runs side by side', () => {
   it('end with the command of the run whose thread died', async () => {
     const { error } = await perform([MINE], await withNemesis('process.exit(3)'), 2);
     expect(error).toMatchObject({ code: 'harness', wayOut: expect.stringContaining('--nemesis mine') });
+  });
+
+  it('of a hunt go on after a thread has died, and leave it unknown', async () => {
+    const loaded = await withNemesis('process.exit(3)');
+    const catalogue = { ...loaded, nemeses: new Map([...loaded.nemeses].filter(([name]) => name === 'mine')) };
+    const { record } = await hunt(
+      { system: 'raft', systemOptions: {}, nodes: 3, seed: 1 },
+      await smallEnvironment({ catalogue, runs: 2 }),
+    );
+    expect(record).toMatchObject({ verdict: 'unknown', finished: true, tally: [{ reason: 'harness', runs: 2 }] });
   });
 
   it.each([0, 1.5, Number.NaN])('cannot be %s', async (jobs) => {

@@ -1,5 +1,6 @@
+import { readdirSync } from 'node:fs';
 import { describe, expect, it } from 'vitest';
-import { performCampaignRun } from '../../../src/campaign/campaign-run.js';
+import { performRequest } from '../../../src/campaign/run-request.js';
 import { certify } from '../../../src/campaign/strategies/matrix/certify.js';
 import { planProof, proveFix } from '../../../src/campaign/strategies/repeat/prove-fix.js';
 import { findFailure } from '../../../src/campaign/strategies/repeat/seen-failure.js';
@@ -47,35 +48,35 @@ describe('a varied run', () => {
     expect(record.varied?.map(({ verdict }) => verdict)).toContain('unknown');
     expect(record).toMatchObject({ verdict: 'valid', finished: true, progress: { done: 4, of: 4 } });
     expect(record.evidence?.summary).toContain('3 short varied runs found nothing');
-    expect(record.evidence?.summary).not.toContain('could not decide');
+    expect(record.tally?.flatMap(({ reason }) => reason ?? [])).not.toContain('undecided');
   });
 
   it('that a checker could not decide is named, with its replay command', async () => {
     let runs = 0;
-    // The matrix and the first varied run pass.
-    const environment = await brokenWhen('slow', () => ++runs > 2, 'unknown');
+    // The first varied run and the matrix pass.
+    const environment = await brokenWhen('slow', () => [2, 3].includes(++runs), 'unknown');
     const { record } = await certify({ ...SMALL, variedRuns: 3 }, environment);
     expect(record.verdict).toBe('valid');
-    expect(record.evidence?.summary).toContain('The check slow could not decide varied run 2 (sim) and 1 more');
+    expect(record.tally).toContainEqual(expect.objectContaining({ reason: 'undecided', checker: 'slow', runs: 2 }));
     expect(record.varied?.[1]?.doubt?.replay).toContain(`--seed ${record.varied?.[1]?.options.seed}`);
   });
 
   const options = runOptions({ system: 'raft', nodes: 3, timeLimitMs: 1000, rate: 30 });
 
   it.each([true, false])('fails by slow service only if it judges that: %s', async (judgesService) => {
-    const environment = { ...(await brokenWhen('availability', () => true)), onProgress: () => {} };
-    expect(await performCampaignRun({ options, trial: { judgesService } }, environment)).toMatchObject({
-      isStored: judgesService,
-    });
+    const environment = { ...(await brokenWhen('steady-service', () => true)), onProgress: () => {} };
+    const run = await performRequest({ title: 'varied', options, keeps: 'failed', judgesService }, environment);
+    expect([run.verdict, run.doubt?.reason]).toEqual(judgesService ? ['invalid', undefined] : ['unknown', 'excused']);
+    expect(environment.store.names()).toHaveLength(judgesService ? 1 : 0);
   });
 
   it('that does not judge slow service does not refute a fix by it', async () => {
     let runs = 0;
-    // The matrix and the first varied run pass. The user's recovery is shorter than the drawn one.
-    const broken = await brokenWhen('safety', () => ++runs > 2);
-    const { record } = await certify({ ...SMALL, variedRuns: 2 }, broken);
+    // The first varied run and the matrix pass. The user's recovery is shorter than the drawn one.
+    const broken = await brokenWhen('safety', () => runs === 1 || runs > 2);
+    const { record } = await certify({ ...SMALL, variedRuns: 2 }, { ...broken, onCounted: () => runs++ });
     const failure = await findFailure(broken.store, record.runs[1]?.runId ?? '');
-    const slow = await brokenWhen('availability', () => true);
+    const slow = await brokenWhen('steady-service', () => true);
     const proof = await proveFix(planProof(failure, { seed: 1, runs: 1 }), slow);
     expect(proof.record).toMatchObject({ verdict: 'unknown', finished: true, progress: { done: 2, of: 2 } });
     expect(record.varied).toMatchObject([{ judgesService: false }]);
@@ -84,15 +85,11 @@ describe('a varied run', () => {
     expect(still.record.runs).toMatchObject([{ verdict: 'invalid', judgesService: false }]);
   });
 
-  it('is not valid if its violation does not occur again', async () => {
+  it('makes its campaign invalid although its violation does not occur again, and keeps its history', async () => {
     let runs = 0;
-    const environment = { ...(await brokenWhen('once', () => ++runs === 1)), onProgress: () => {} };
-    const { record } = await performCampaignRun({ options, trial: { judgesService: true } }, environment);
-    expect(record).toMatchObject({
-      verdict: 'unknown',
-      narrative: [expect.stringContaining('did not occur again')],
-    });
-    // With an error, `--resume` would drop the run.
-    expect(record.error).toBeUndefined();
+    const environment = await brokenWhen('once', () => ++runs === 1);
+    const { record } = await certify({ ...SMALL, variedRuns: 1 }, { ...environment, failFast: true });
+    expect(record).toMatchObject({ verdict: 'invalid', runs: [{ verdict: 'invalid', reproduced: false }] });
+    expect(readdirSync(environment.store.open(record.runs[0]?.runId ?? '').path)).toContain('history.ndjson.gz');
   });
 });

@@ -1,32 +1,33 @@
 import { describe, expect, it } from 'vitest';
 import type { Backend } from '../../../src/backends/cluster.js';
 import { simBackend } from '../../../src/backends/sim/backend.js';
+import type { SearchOptions } from '../../../src/campaign/search.js';
 import { RunDrawer } from '../../../src/campaign/strategies/random/draw-run.js';
-import { type HuntOptions, hunt } from '../../../src/campaign/strategies/random/hunt.js';
+import { hunt } from '../../../src/campaign/strategies/random/hunt.js';
+import { huntFileOf } from '../../../src/campaign/strategies/random/hunt-file.js';
 import { loadCatalogue } from '../../../src/catalogue/catalogue.js';
+import { REAL_TIME_TRAITS } from '../../../src/contracts/traits.js';
 import { messageOf } from '../../../src/kernel/errors.js';
 import { ResultsStore } from '../../../src/store/results.js';
 import { temporaryFolder } from '../../support/program.js';
 
 const all = await loadCatalogue('.');
 
-/** The simulator under another name is a backend whose runs a hunt does not expect to repeat. */
+/** The simulator with the traits of real time is a backend whose runs a hunt does not expect to repeat. */
 function catalogueWith(start: Backend['start'] = simBackend.start) {
-  return { ...all, backends: new Map([...all.backends, ['other', { ...simBackend, name: 'other', start }]]) };
+  return {
+    ...all,
+    backends: new Map([...all.backends, ['other', { ...simBackend, name: 'other', traits: REAL_TIME_TRAITS, start }]]),
+  };
 }
 
-async function hunted(given: Partial<HuntOptions>, start?: Backend['start']) {
+async function hunted({ runs, ...given }: Partial<SearchOptions> & { runs: number }, start?: Backend['start']) {
   const store = new ResultsStore(temporaryFolder());
   const { record } = await hunt(
     { system: 'raft', systemOptions: {}, backend: 'other', nodes: 3, seed: 1, ...given },
-    {
-      ...{ catalogue: catalogueWith(start), store, signal: new AbortController().signal, tellsStories: true },
-      pool: { run: () => expect.unreachable('a run in real time went to the threads'), dropWaiting() {} },
-      onProgress: () => {},
-      onFailure: () => {},
-    },
+    { catalogue: catalogueWith(start), store, signal: new AbortController().signal, shrinks: true, runs },
   );
-  return { record, store, runs: store.names().filter((name) => name !== record.id) };
+  return { record: huntFileOf(record), store, runs: store.named('') };
 }
 
 describe('a hunt in real time', () => {

@@ -1,6 +1,6 @@
 import { loadCatalogue, runOptions } from 'assay';
 import { expect, it } from 'vitest';
-import { performHunted } from '../../../src/campaign/strategies/random/hunted-run.js';
+import { performHunted } from '../../support/campaign-runs.js';
 
 const catalogue = await loadCatalogue('.');
 
@@ -12,7 +12,7 @@ async function seenBy(options: Record<string, string>): Promise<number> {
   let seen = 0;
   for (let seed = 1; seed <= 5; seed++) {
     const run = runOptions({ system: 'raft', nodes: 3, systemOptions, nemeses, seed, ...load });
-    if ((await performHunted({ ...run, traces: false }, catalogue)).violation) seen++;
+    if ((await performHunted(run, catalogue, false)).failure) seen++;
   }
   return seen;
 }
@@ -28,6 +28,6 @@ it('a roaming client that keeps meeting a paused node is no outage', async () =>
   const nemeses = [{ name: 'pause', options: { target: 'one', duration: '60s', interval: '1s' } }];
   const load = { timeLimitMs: 20_000, rate: 50, concurrency: 1, operationTimeoutMs: 200 };
   const run = runOptions({ system: 'raft', nodes: 3, systemOptions, nemeses, seed: 1, ...load });
-  const { violation, faults } = await performHunted(run, catalogue);
-  expect({ violation, faults }).toEqual({ violation: undefined, faults: 1 });
+  const { failure, counts } = await performHunted(run, catalogue);
+  expect([failure, counts.faults.pause?.injected]).toEqual([undefined, 1]);
 });

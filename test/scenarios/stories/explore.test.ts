@@ -1,32 +1,37 @@
 import { assert, describe, expect, it } from 'vitest';
+import { Moments } from '../../../src/campaign/observers/moments.js';
+import { RunPool } from '../../../src/campaign/pool/run-pool.js';
+import { explorationFileOf } from '../../../src/campaign/strategies/exact/exploration-file.js';
 import { type ExploreOptions, explore } from '../../../src/campaign/strategies/exact/explore.js';
-import { Moments } from '../../../src/campaign/strategies/exact/moments.js';
 import { extended, MOVES } from '../../../src/campaign/strategies/exact/moves.js';
 import { find, loadCatalogue } from '../../../src/catalogue/catalogue.js';
 import type { RunEvent } from '../../../src/history/events.js';
 import { runOptions } from '../../../src/run/defaults.js';
 import { performTrial } from '../../../src/run/trial.js';
+import { ResultsStore } from '../../../src/store/results.js';
 import type { ScheduledRun } from '../../../src/store/schedule-file.js';
+import { nightly } from '../../support/nightly.js';
+import { temporaryFolder } from '../../support/program.js';
 
 const catalogue = await loadCatalogue('.');
 
 /** Explores until the rule breaks. */
-async function explored(options: Partial<ExploreOptions>, rule?: string) {
+async function explored(
+  { runs, ...options }: Partial<ExploreOptions> & { runs?: number },
+  rule?: string,
+  plugins = catalogue,
+) {
   const stop = new AbortController();
-  let found: ScheduledRun | undefined;
-  const result = await explore(
+  const { record } = await explore(
     { system: 'raft', systemOptions: {}, seed: 1, ...options },
     {
-      catalogue,
+      ...{ catalogue: plugins, store: new ResultsStore(temporaryFolder()), pool: new RunPool(0, plugins), runs },
       signal: stop.signal,
-      onViolation(broken, run) {
-        if (broken.rule !== rule) return;
-        found = run;
-        stop.abort();
-      },
+      onFailure: (failure) => failure.rule === rule && stop.abort(),
     },
   );
-  return { ...result, moves: found?.schedule.faults.map(({ nemesis }) => nemesis) };
+  const file = explorationFileOf(record);
+  return { ...file, moves: file.failures.find((each) => each.rule === rule)?.smallest?.options.schedule?.faults };
 }
 
 it.each(['isolate', 'lose', 'overtake', 'hold'])('the move %s hits the very message of its moment', async (name) => {
@@ -64,12 +69,16 @@ describe('an exploration', () => {
     expect(await explored({ faults: 1, runs: 5 })).toMatchObject({ verdict: 'unknown', runs: { valid: 5 } });
   });
 
-  it('finds figure 8 of the Raft paper: three leaders in a row fail at exact steps', async () => {
-    const systemOptions = { mutant: 'commit-old-term-by-counting', maxEntriesPerMessage: '1' };
-    const { verdict, moves } = await explored({ systemOptions, runs: 5000 }, 'StateMachineSafety');
-    expect(verdict).toBe('invalid');
-    expect(moves?.length).toBeGreaterThanOrEqual(3);
-  }, 300_000);
+  nightly(it)(
+    'finds figure 8 of the Raft paper: three leaders in a row fail at exact steps',
+    async () => {
+      const systemOptions = { mutant: 'commit-old-term-by-counting', maxEntriesPerMessage: '1' };
+      const { verdict, moves } = await explored({ systemOptions, runs: 5000 }, 'StateMachineSafety');
+      expect(verdict).toBe('invalid');
+      expect(moves?.length).toBeGreaterThanOrEqual(3);
+    },
+    300_000,
+  );
 
   it('makes its runs long enough for slow elections', async () => {
     const systemOptions = { electionTimeoutMs: '3s', checkQuorum: 'false' };
@@ -84,10 +93,7 @@ describe('an exploration', () => {
       return raft.client(context);
     };
     const systems = new Map([['raft', { ...raft, client }]]);
-    await explore(
-      { system: 'raft', systemOptions: {}, seed: 1, runs: 30 },
-      { catalogue: { ...catalogue, systems }, signal: new AbortController().signal, onViolation() {} },
-    );
+    await explored({ runs: 30 }, undefined, { ...catalogue, systems });
     expect(seen.size).toBe(1);
   });
 

@@ -47,7 +47,7 @@ function certification(...more: Count[]): CampaignRecord {
     unknown(3, 'drawn', 'excused', { checker: 'availability' }),
     ...more,
   ];
-  const { verdict, evidence } = judge(tally, { evidence: { verdict: 'valid', summary: 'Enough.' } });
+  const { verdict, evidence } = judge(tally, { finished: true, evidence: { verdict: 'valid', summary: 'Enough.' } });
   return sampleCampaign([samples.valid], { tally, verdict, evidence });
 }
 
@@ -152,7 +152,7 @@ it('JUnit fails exactly if the verdict is not valid', () => {
         const tally = sumOf(all.map((run) => countOf(run, run.role)));
         const listed = all.filter(({ isListed, role }) => isListed && role !== 'replaced');
         const records = listed.map(({ verdict, runId }) => ({ ...samples[verdict], id: runId }));
-        const judged = judge(tally, { evidence: given, leastValid: profile === 'hunt' ? 0.5 : 0 });
+        const judged = judge(tally, { finished, evidence: given, leastValid: profile === 'hunt' ? 0.5 : 0 });
         const xml = campaignJunit(sampleCampaign(records, { ...judged, tally, profile, finished }));
         expect(xml.includes('<failure')).toBe(judged.verdict === 'invalid');
         expect(/<failure|<error/.test(xml)).toBe(judged.verdict !== 'valid');

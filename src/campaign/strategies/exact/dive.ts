@@ -1,6 +1,6 @@
 import type { Random } from '../../../kernel/random.js';
 import type { ScheduledRun } from '../../../store/schedule-file.js';
-import { type Moment, VIOLATION } from './moments.js';
+import { type Moment, VIOLATION } from '../../observers/moments.js';
 import { extended } from './moves.js';
 import type { Start } from './starts.js';
 

@@ -3,7 +3,7 @@ import { msFromUs, usFromMs } from '../../../kernel/units.js';
 import { type Fault, type FaultKind, linksBetween } from '../../../ports/faults.js';
 import type { ScheduledFault } from '../../../store/schedule.js';
 import type { ScheduledRun } from '../../../store/schedule-file.js';
-import type { Moment } from './moments.js';
+import type { Moment } from '../../observers/moments.js';
 
 /** What can happen at a moment. */
 export interface Move {

@@ -1,29 +1,21 @@
 import { AssayError } from '../../../kernel/errors.js';
 import type { ScheduledRun } from '../../../store/schedule-file.js';
-import type { ExploredRun, Perform } from './explored-run.js';
-import type { Moment } from './moments.js';
+import type { ExplorationState, Place } from '../../../store/strategy-states.js';
+import type { Moment } from '../../observers/moments.js';
 import { extended } from './moves.js';
-import type { Place } from './position.js';
 import type { Start } from './starts.js';
 
-/** All schedules with up to this many faults were tried. */
-export interface Complete {
-  readonly faults: number;
-  readonly schedules: number;
-}
-
-/** A run of the systematic search that has begun. */
+/** A run of the systematic search. */
 export interface Visit {
   readonly run: ScheduledRun;
-  readonly outcome: Promise<ExploredRun | undefined>;
   readonly next: Place;
   /** What holds when this run and all before it have ended. */
-  readonly complete?: Complete;
+  readonly complete?: ExplorationState['complete'];
 }
 
 /**
  * Tries every move at every moment, then every second move after each of them, and so on. It deepens step by step and repeats
- * the shorter schedules, so that it needs no memory for them. It waits only for the runs to which it adds faults.
+ * the shorter schedules, so that it needs no memory for them.
  *
  * @throws AssayError `unsupported` if there is no run at `from`
  */
@@ -31,26 +23,23 @@ export async function* systematic(
   start: Start,
   from: Place,
   mostFaults: number,
-  perform: Perform,
+  momentsOf: (run: ScheduledRun) => Promise<readonly Moment[]>,
 ): AsyncGenerator<Visit> {
   let next = from;
 
   /** @param after the path that follows this run and all its extensions */
   async function* visit(run: ScheduledRun, path: number[], after: number[] | undefined): AsyncGenerator<Visit> {
     const { faults, tried } = next;
-    const isExtended = path.length < faults;
-    const outcome = perform(run, isExtended);
-    const ended = isExtended ? await outcome : undefined;
-    const children = extensionsOf(run, ended?.moments ?? [], start);
+    const children = path.length < faults ? extensionsOf(run, await momentsOf(run), start) : [];
     const pathOf = (child: number) => (child < children.length ? [...path, child] : after);
-    // A resumed search repeats the runs on the way to its place for their moments. They were counted before.
+    // A resumed search passes the runs on the way to its place. They were counted before.
     const resumedAt = next.path[path.length];
-    if (resumedAt === undefined || (isExtended && ended === undefined)) {
+    if (resumedAt === undefined) {
       const following = pathOf(0);
       next = following ? { faults, tried: tried + 1, path: following } : { faults: faults + 1, tried: 0, path: [] };
       // If the cluster neither took a step nor sent a message, nothing was tested.
-      yield { run, outcome, next, ...(!following && tried > 0 && { complete: { faults, schedules: tried + 1 } }) };
-    } else if (resumedAt >= children.length) throw cannotContinue(ended?.error);
+      yield { run, next, ...(!following && tried > 0 && { complete: { faults, schedules: tried + 1 } }) };
+    } else if (resumedAt >= children.length) throw cannotContinue();
     for (const [index, child] of children.entries()) {
       if (index >= (resumedAt ?? 0)) yield* visit(child, [...path, index], pathOf(index + 1));
     }

@@ -1,50 +1,40 @@
 import type { CampaignReach } from '../../../store/campaign-record.js';
 import type { RunRecord } from '../../../store/run-record.js';
 
-/** Adds up which actions, outcomes of guards and cluster states the runs of a campaign reached. */
-export class CampaignCoverage {
-  private runs = 0;
-  private readonly classes = new Map<string, CampaignReach['classes'][number]>();
+/**
+ * Which actions, outcomes of guards and cluster states a run reached. Undefined if it has no trace.
+ *
+ * @param runId undefined if the run has no folder
+ * @param isVaried whether its options were drawn. What they make possible is then not required of the campaign.
+ */
+export function reachOf(
+  checks: RunRecord['checks'],
+  runId: string | undefined,
+  isVaried = false,
+): CampaignReach | undefined {
+  const classes = checks
+    .flatMap(({ coverage }) => coverage ?? [])
+    .map(({ rarity, ...reached }) => ({
+      ...reached,
+      ...(rarity !== undefined && !isVaried && { rarity }),
+      runs: reached.times > 0 ? 1 : 0,
+      ...(reached.times > 0 && runId !== undefined && { example: runId }),
+    }));
+  return classes.length > 0 ? { runs: 1, classes } : undefined;
+}
 
-  /**
-   * @param run without an id if it has no folder
-   * @param isVaried whether its options were drawn. What they make possible is then not required of the campaign.
-   */
-  add({ id, checks }: Pick<RunRecord, 'checks'> & { readonly id?: string }, isVaried = false): void {
-    const reached = checks.flatMap(({ coverage }) => coverage ?? []);
-    if (reached.length > 0) this.runs++;
-    for (const { rarity, ...coverageClass } of reached) {
-      this.addClass({
-        ...coverageClass,
-        ...(rarity !== undefined && !isVaried && { rarity }),
-        runs: coverageClass.times > 0 ? 1 : 0,
-        ...(coverageClass.times > 0 && id !== undefined && { example: id }),
-      });
-    }
-  }
-
-  /** Adds what other runs of the campaign reached: those before an interruption, or those of another shard. */
-  addAll({ runs, classes }: CampaignReach): void {
-    this.runs += runs;
-    for (const each of classes) this.addClass(each);
-  }
-
-  /** Undefined if no run had coverage: the system records no trace, or no run finished. */
-  summary(): CampaignReach | undefined {
-    return this.runs === 0 ? undefined : { runs: this.runs, classes: [...this.classes.values()] };
-  }
-
-  private addClass(added: CampaignReach['classes'][number]): void {
+/** What several runs or shards reached together. Undefined if none had a trace. */
+export function sumOfReaches(all: readonly (CampaignReach | undefined)[]): CampaignReach | undefined {
+  const reaches = all.filter((reach) => reach !== undefined);
+  const classes = new Map<string, CampaignReach['classes'][number]>();
+  for (const added of reaches.flatMap((reach) => reach.classes)) {
     const key = `${added.kind} ${added.name}`;
-    const before = this.classes.get(key);
-    if (before === undefined) {
-      this.classes.set(key, { ...added });
-      return;
-    }
-    before.times += added.times;
-    before.runs += added.runs;
-    if (added.rarity !== undefined) before.rarity ??= added.rarity;
-    const example = before.example ?? added.example;
-    if (example !== undefined) before.example = example;
+    const before = classes.get(key);
+    classes.set(
+      key,
+      before ? { ...added, ...before, times: before.times + added.times, runs: before.runs + added.runs } : added,
+    );
   }
+  const runs = reaches.reduce((sum, reach) => sum + reach.runs, 0);
+  return runs === 0 ? undefined : { runs, classes: [...classes.values()] };
 }

@@ -1,23 +1,18 @@
-import { type Catalogue, find } from '../../../catalogue/catalogue.js';
+import { type Catalogue, find, traitsOf } from '../../../catalogue/catalogue.js';
 import { count } from '../../../kernel/count.js';
 import { hash32 } from '../../../kernel/hash.js';
 import type { FaultKind } from '../../../ports/faults.js';
 import { withOptions } from '../../../run/replay-command.js';
 import { kindChoices } from '../../../run/unsupported-faults.js';
-import type { CampaignPlan, CampaignRun } from '../../../store/campaign-record.js';
+import type { CampaignPlan, CampaignRecord, CampaignRun } from '../../../store/campaign-record.js';
 import type { RunOptions } from '../../../store/run-record.js';
-import { lacksOnlyEvidence } from '../../only-evidence.js';
+import { mayRepeat } from '../../../verdict/doubt.js';
+import { doubtOfListed } from '../../../verdict/tally.js';
 import { hardlyTested } from './operations-under-faults.js';
 import type { CampaignStep } from './plan-campaign.js';
 
 /** How often a run is repeated, and how many runs are added for one kind of fault. */
 const MOST_AGAIN = 2;
-
-interface Made {
-  readonly runs: readonly CampaignRun[];
-  /** Runs that a repetition has replaced. */
-  readonly replaced: readonly CampaignRun[];
-}
 
 /**
  * The next run that a campaign needs because its runs tested too little. That happens by chance: no fault lasts long enough to
@@ -29,14 +24,15 @@ interface Made {
 export function nextForEvidence(
   steps: readonly CampaignStep[],
   faults: CampaignPlan['faults'],
-  { runs, replaced }: Made,
+  { runs, replaced = [] }: Pick<CampaignRecord, 'runs' | 'replaced'>,
   catalogue: Catalogue,
 ): CampaignStep | undefined {
   const repetitions = ({ title }: CampaignRun) => replaced.filter((run) => run.title === title).length;
+  const wasUnlucky = (run: CampaignRun) => mayRepeat(doubtOfListed(run), traitsOf(run.backend, catalogue));
   const open = runs.filter(({ verdict }) => verdict !== 'valid');
   if (!open.every((run) => wasUnlucky(run) && repetitions(run) < MOST_AGAIN)) return undefined;
   const extras = (backend: string, kind: FaultKind) =>
-    backend === 'sim' ? [] : runsWithOnly(kind, backend, steps, catalogue);
+    traitsOf(backend, catalogue).virtualTime ? [] : runsWithOnly(kind, backend, steps, catalogue);
   const [first] = open;
   if (first) {
     const all = [...steps, ...faults.flatMap(({ backend, kinds }) => kinds.flatMap((kind) => extras(backend, kind)))];
@@ -49,15 +45,10 @@ export function nextForEvidence(
   return unused.includes(undefined) ? undefined : unused[0];
 }
 
-/** "1 run tested too little and was repeated …" */
+/** "1 inconclusive run was repeated: …" */
 export function describeReplaced(replaced: readonly CampaignRun[]): string {
   const ids = replaced.map(({ runId }) => runId).join(', ');
-  return `${count(replaced.length, 'run')} tested too little and ${replaced.length === 1 ? 'was' : 'were'} repeated with another seed: ${ids}.`;
-}
-
-/** No busy machine spoils a probe in the simulator. If one fails there, the system or the fault may have a bug. */
-function wasUnlucky(run: CampaignRun): boolean {
-  return lacksOnlyEvidence(run) && !(run.backend === 'sim' && run.probeFailed);
+  return `${count(replaced.length, 'inconclusive run')} ${replaced.length === 1 ? 'was' : 'were'} repeated: ${ids}.`;
 }
 
 /** Runs with the one nemesis of the campaign that injects this kind of fault and the fewest others. */
@@ -83,6 +74,6 @@ function runsWithOnly(
   return Array.from({ length: MOST_AGAIN }, (_, repetition) => {
     const title = `${like.workload} × ${withOptions(best.spec.name, best.spec.options)} (${backend}, added run ${repetition + 1})`;
     const options: RunOptions = { ...like, nemeses: [best.spec], seed: hash32(title, like.seed) };
-    return { title, repetition, options };
+    return { title, repetition, options, keeps: 'always' };
   });
 }

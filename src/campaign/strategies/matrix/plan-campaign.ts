@@ -12,7 +12,7 @@ import { validateRunOptions } from '../../../run/validate-run-options.js';
 import type { CampaignPlan } from '../../../store/campaign-record.js';
 import type { RunOptions } from '../../../store/run-record.js';
 import type { UsersPlugin } from '../../../store/users-plugins.js';
-import type { Trial } from '../../campaign-run.js';
+import type { RunRequest } from '../../run-request.js';
 import type { CertifyOptions } from './certify.js';
 import { certifyCommand } from './certify-command.js';
 import { choosePlugins } from './chosen-plugins.js';
@@ -21,14 +21,14 @@ import { matrixOf, type PlannedRun } from './run-matrix.js';
 import { planVariedRuns } from './varied-runs.js';
 
 /** A run that a campaign will perform. */
-export interface CampaignStep {
-  /** "register × partition (sim, seed 2)": unique in the campaign. */
-  readonly title: string;
-  readonly options: RunOptions;
+export interface CampaignStep extends RunRequest {
   /** Index among the runs that differ by their seeds alone. */
   readonly repetition: number;
-  /** Only in a varied run. */
-  readonly trial?: Trial;
+}
+
+/** Whether the run's options were drawn. It gets a folder only if it fails. */
+export function isVaried({ keeps }: RunRequest): boolean {
+  return keeps === 'failed';
 }
 
 export interface PlannedCampaign {
@@ -82,7 +82,7 @@ export async function planCampaign(
       const { repetition } = planned;
       const run = optionsOf(options, name, planned, title, system);
       validateRunOptions(system, systemOptions, run, traits);
-      steps.push({ title, repetition, options: run });
+      steps.push({ title, repetition, options: run, keeps: 'always' });
     }
     const first = steps.find((step) => step.options.backend === name);
     if (name === replayableBackendOf(system) && first) {

@@ -1,11 +1,12 @@
 import { type Catalogue, originOf, withPlugins } from '../../../catalogue/catalogue.js';
+import { replayableBackendOf } from '../../../contracts/node-traits.js';
 import type { System } from '../../../contracts/system.js';
 import { count, grouped } from '../../../kernel/count.js';
 import { AssayError } from '../../../kernel/errors.js';
 import { hash32 } from '../../../kernel/hash.js';
 import { RUN_DEFAULTS } from '../../../run/defaults.js';
 import { planRun } from '../../../run/plan-run.js';
-import { CAMPAIGN_FILES, LOAD_OPTIONS, type VariedRun } from '../../../store/campaign-record.js';
+import { LOAD_OPTIONS, type VariedRun } from '../../../store/campaign-record.js';
 import type { RunOptions } from '../../../store/run-record.js';
 import { RunDrawer } from '../random/draw-run.js';
 import type { CertifyOptions } from './certify.js';
@@ -33,7 +34,7 @@ export async function planVariedRuns(
   const isVariable = system.intolerable !== undefined;
   const nodes = options.nodes ?? (isVariable ? undefined : system.defaultNodes);
   const drawer = new RunDrawer(
-    { system: system.name, systemOptions, backend: 'sim', longFaults: true, ...(nodes !== undefined && { nodes }) },
+    { system: system.name, systemOptions, backend: replayableBackendOf(system), longFaults: true, nodes },
     catalogue,
   );
   const chosen: Partial<RunOptions> = isVariable ? {} : { systemOptions };
@@ -46,7 +47,13 @@ export async function planVariedRuns(
       try {
         const drawn = await drawer.draw(hash32(`${title} #${attempt}`, options.seed % 0x1_0000_0000));
         const { options: run } = await planRun({ ...drawn, ...chosen }, catalogue);
-        return { title, options: run, repetition: 1, trial: { judgesService: isVariable && !isHarder(run, drawn) } };
+        return {
+          title,
+          options: run,
+          repetition: 1,
+          keeps: 'failed',
+          judgesService: isVariable && !isHarder(run, drawn),
+        };
       } catch (error) {
         if (!(error instanceof AssayError) || error.code === 'plugin') throw error;
       }
@@ -79,22 +86,13 @@ function isHarder(run: RunOptions, drawn: RunOptions): boolean {
   );
 }
 
-/** What the varied runs without a violation covered, and which checkers could not decide. */
+/** What the varied runs without a violation covered. Only those with enough evidence count. */
 export function describeVariedRuns(varied: readonly VariedRun[]): string {
-  const checkers = new Set(varied.flatMap(({ doubt }) => doubt?.checker ?? []));
-  const doubts = [...checkers].map((checker) => {
-    const titles = varied.filter(({ doubt }) => doubt?.checker === checker).map(({ title }) => title);
-    const more = titles.length > 1 ? ` and ${grouped(titles.length - 1)} more` : '';
-    return `The check ${checker} could not decide ${titles[0]}${more}; see "doubt" in ${CAMPAIGN_FILES.json}.`;
-  });
-  return [describeCovered(varied), ...doubts].join(' ');
-}
-
-/** Only runs with enough evidence count. */
-function describeCovered(varied: readonly VariedRun[]): string {
   const valid = varied.filter(({ verdict }) => verdict === 'valid').map(({ options }) => options);
-  const all = `${count(varied.length, 'short varied run')} found nothing`;
-  if (valid.length === 0) return `${all}, but none had enough evidence.`;
+  const excused = varied.filter(({ doubt }) => doubt?.reason === 'excused').length;
+  const slow = excused > 0 ? ` but slow service in ${grouped(excused)}, which their load may excuse` : '';
+  const all = `${count(varied.length, 'short varied run')} found nothing${slow}`;
+  if (valid.length === 0) return `${all}; none had enough evidence.`;
   const distinct = (of: (run: RunOptions) => number) => [...new Set(valid.map(of))].sort((a, b) => a - b);
   const clients = distinct(({ concurrency }) => concurrency);
   const changed = [...new Set(valid.flatMap(({ systemOptions }) => Object.keys(systemOptions)))].filter(

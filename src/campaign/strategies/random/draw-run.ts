@@ -20,14 +20,12 @@ export interface Quarry {
   /** Options that the user gave. They are the same in every run. */
   readonly systemOptions: Readonly<Record<string, unknown>>;
   /** Nodes of each cluster. Undefined: each run draws a number. */
-  readonly nodes?: number;
+  readonly nodes?: number | undefined;
   /** Default: the simulator if the system runs there, otherwise Docker. */
   readonly backend?: string | undefined;
   /** Whether a few runs get a fault that outlasts the harness's own time limits. Default: false. */
   readonly longFaults?: boolean;
 }
-
-export { defaultBackendOf };
 
 type NemesisSpec = RunOptions['nemeses'][number];
 

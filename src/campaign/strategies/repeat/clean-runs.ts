@@ -1,5 +1,6 @@
-/** How often a failure was seen, or how often it is assumed to occur. */
-export type FailureRate = { readonly failed: number; readonly runs: number } | { readonly assumed: number };
+import type { ProofState } from '../../../store/strategy-states.js';
+
+type FailureRate = ProofState['rate'];
 
 export const CONFIDENCE = 0.99;
 

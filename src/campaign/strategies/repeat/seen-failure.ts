@@ -6,7 +6,7 @@ import { CAMPAIGN_FILES, type CampaignRun } from '../../../store/campaign-record
 import { campaignIn, openCampaign } from '../../../store/open-campaign.js';
 import { ResultsStore, RunFolder } from '../../../store/results.js';
 import type { RunOptions } from '../../../store/run-record.js';
-import { causesOf } from '../../../verdict/causes.js';
+import { brokenRules, causeOf, causesOf } from '../../../verdict/causes.js';
 import { causeNameOf } from '../../../verdict/findings.js';
 
 /** The options of a run, and whether its campaign counted slow service as a failure. Default: it did. */
@@ -26,7 +26,7 @@ export interface SeenFailure {
   readonly population: readonly SeenRun[];
 }
 
-/** The title of a run that repeats a failed run, also with its seed, begins with this. */
+/** The title of a run that repeats a failed run, also with its seed, begins with this. Older proofs mark these runs in no other way. */
 export const AGAIN = 'again: ';
 
 /**
@@ -77,27 +77,38 @@ function inItsCampaign(run: RunFolder): CampaignRun | undefined {
 
 async function failureOfCampaign(store: ResultsStore, name: string): Promise<SeenFailure> {
   const { folder, record } = await openCampaign(store, name);
+  const [found] = record.failures ?? [];
+  if (found) {
+    const wayOut = `Name one of its runs, such as ${found.smallest?.runId}, or repeat the search: ${record.command}`;
+    throw new AssayError('bad-argument', `${record.id} is a search, which keeps no list of its runs`, wayOut);
+  }
   const causes = causesOf(record.runs).filter(({ verdict }) => verdict === 'invalid');
   if (causes.length === 0) throw noViolation(record.id);
   const backends = new Set(causes.flatMap(({ runs }) => runs.map(({ backend }) => backend)));
   // A run that repeated a failure with its own seed was not drawn at random.
+  const isAgain = (title: string) => record.proof?.again.includes(title) ?? title.startsWith(AGAIN);
   const isDrawn = ({ backend, title, verdict }: CampaignRun) =>
-    backends.has(backend) && verdict !== 'unknown' && !title.startsWith(AGAIN);
+    backends.has(backend) && verdict !== 'unknown' && !isAgain(title);
   const drawn = record.runs.filter(isDrawn);
   const optionsOf = async ({ runId, judgesService }: CampaignRun): Promise<SeenRun> => ({
     ...storedOptions(await new RunFolder(join(dirname(folder.path), runId)).readRecord()),
     judgesService,
   });
   const failed = await Promise.all(causes.map(({ shortest }) => optionsOf(shortest)));
-  const varied = backends.has('sim') ? (record.varied ?? []).filter(({ verdict }) => verdict === 'valid') : [];
+  const varied = (record.varied ?? []).filter(
+    ({ verdict, options }) => verdict === 'valid' && backends.has(options.backend),
+  );
   const population = [
     ...(await Promise.all(drawn.map(optionsOf))),
     ...varied.map(({ options, judgesService }) => ({ ...options, judgesService })),
   ];
-  const rarest = Math.min(...causes.map(({ runs }) => runs.filter(isDrawn).length));
+  const rules = brokenRules(record.runs);
+  const rarest = Math.min(
+    ...rules.map((rule) => drawn.filter((run) => run.verdict === 'invalid' && causeOf(run) === rule).length),
+  );
   return {
     id: record.id,
-    causes: causes.map((cause) => cause.name),
+    causes: rules,
     seen: rarest > 0 && population.length > 1 ? { failed: rarest, runs: population.length } : undefined,
     failed,
     population: population.length > 0 ? population : failed,

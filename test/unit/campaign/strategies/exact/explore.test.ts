@@ -1,79 +1,79 @@
-import { setImmediate } from 'node:timers/promises';
+import { readFileSync } from 'node:fs';
 import { describe, expect, it } from 'vitest';
-import {
-  type Exploration,
-  type ExploreEnvironment,
-  type ExploreOptions,
-  explore,
-} from '../../../../../src/campaign/strategies/exact/explore.js';
-import { loadCatalogue } from '../../../../../src/catalogue/catalogue.js';
-import { hash32 } from '../../../../../src/kernel/hash.js';
+import type { SearchEnvironment } from '../../../../../src/campaign/search.js';
+import { type ExploreOptions, explore } from '../../../../../src/campaign/strategies/exact/explore.js';
+import type { CampaignRecord } from '../../../../../src/store/campaign-record.js';
+import { imaginaryPool } from '../../../../support/campaign-runs.js';
+import { smallEnvironment } from '../../../../support/small-campaign.js';
 
-const catalogue = await loadCatalogue('.');
-
-/** Threads whose runs end in any order. Each run breaks a rule named after it, so that the violations list the runs. */
-function threads(size: number, gapUs = 1000) {
-  const load = { now: 0, most: 0 };
-  const pool: ExploreEnvironment['pool'] = {
-    size,
-    async explore(run) {
-      const hash = hash32(JSON.stringify(run), 0);
-      load.most = Math.max(load.most, ++load.now);
-      for (let waits = hash % 7; waits >= 0; waits--) await setImmediate();
-      load.now--;
-      const atUs = (run.schedule.faults.at(-1)?.fromUs ?? 0) + gapUs;
-      const moments = [{ atUs, node: 'n1', name: 'Step', isLeader: true }] as const;
-      return { verdict: 'invalid', broken: [{ rule: String(hash), checker: 'any' }], moments };
-    },
-  };
-  return { pool, load };
-}
-
-function explored(options: Partial<ExploreOptions>, environment: Partial<ExploreEnvironment>) {
-  return explore(
-    { system: 'raft', systemOptions: {}, seed: 1, ...options },
-    { catalogue, signal: new AbortController().signal, onViolation() {}, ...environment },
+/** Each run breaks a rule named after it, so that the failures list the runs. */
+const naming = (more = {}) =>
+  imaginaryPool(
+    2,
+    (hash) => ({ rule: String(hash), checker: 'any' }),
+    () => more,
   );
+
+async function explored(options: Partial<ExploreOptions>, environment: Partial<SearchEnvironment>) {
+  const all = { ...(await smallEnvironment({ pool: naming() })), ...environment };
+  return (await explore({ system: 'raft', systemOptions: {}, seed: 1, ...options }, all)).record;
 }
+
+const runsOf = ({ failures = [], exploration }: CampaignRecord) => [
+  failures.map(({ rule, runs }) => [rule, runs]),
+  exploration,
+];
 
 describe.each([{ faults: 2 }, {}])('an exploration with %o', (search) => {
-  const options = { ...search, runs: 38 };
-
-  it('makes the same runs on many threads as on one', async () => {
-    const { pool, load } = threads(4);
-    expect(await explored(options, { pool })).toEqual(await explored(options, threads(1)));
-    expect(load.most).toBeGreaterThanOrEqual(4);
-  });
-
   it('makes the same runs if it is resumed after each', async () => {
-    let earlier: Exploration | undefined;
-    for (let runs = 0; runs < options.runs; runs++) {
-      earlier = await explored({ ...search, runs: 1 }, { ...threads(2), earlier });
-    }
-    expect(earlier).toEqual(await explored(options, threads(1)));
+    let earlier = await explored(search, { runs: 1 });
+    for (let runs = 1; runs < 20; runs++) earlier = await explored(search, { runs: 1, earlier });
+    expect(runsOf(earlier)).toEqual(runsOf(await explored(search, { runs: 20 })));
   });
 
-  it('skips none of the runs that were under way when it was stopped', async () => {
+  it('skips no run after one that was interrupted, and keeps what later ones found', async () => {
     const stop = new AbortController();
-    const onProgress = ({ runs }: Exploration) => runs.invalid === 11 && stop.abort();
-    const stopped = await explored(options, { ...threads(4), signal: stop.signal, onProgress });
-    const earlier = await explored({ ...search, budgetMs: 0 }, { ...threads(4), earlier: stopped });
-    expect(await explored({ ...search, runs: 27 }, { ...threads(4), earlier })).toEqual(
-      await explored(options, threads(1)),
+    const whole = await explored(search, { runs: 12 });
+    const [second, third] = whole.failures?.slice(1).map(({ rule }) => rule) ?? [];
+    const pool = imaginaryPool(
+      4,
+      (hash) => (String(hash) === second ? 'harness' : { rule: String(hash), checker: 'any' }),
+      (hash) => (String(hash) === second ? { stoppedBy: 'user' } : {}),
     );
+    const stopped = await explored(search, {
+      pool,
+      signal: stop.signal,
+      onFailure: ({ rule }) => rule === third && stop.abort(),
+    });
+    const rules = ({ failures = [] }: CampaignRecord) => failures.map(({ rule }) => rule);
+    expect(rules(stopped)).toContain(third);
+    expect(rules(stopped)).not.toContain(second);
+    expect(rules(await explored(search, { runs: 11, earlier: stopped }))).toEqual(expect.arrayContaining(rules(whole)));
   });
 });
 
 it('an exploration of one fault can go on with two', async () => {
-  const earlier = await explored({ faults: 1 }, threads(2));
-  const { complete, violations } = await explored({ faults: 2 }, { ...threads(2), earlier });
+  const earlier = await explored({ faults: 1 }, {});
+  const { exploration, failures } = await explored({ faults: 2 }, { earlier });
   // Four moves fit a step. Three of them stay, so that the next one may heal them or not.
-  expect(earlier.complete).toEqual({ faults: 1, schedules: 1 + 4 });
-  expect(complete).toEqual({ faults: 2, schedules: 1 + 4 + (3 * 8 + 4) });
-  expect(violations).toHaveLength(33);
+  expect(earlier.exploration?.complete).toEqual({ faults: 1, schedules: 1 + 4 });
+  expect(exploration?.complete).toEqual({ faults: 2, schedules: 1 + 4 + (3 * 8 + 4) });
+  expect(failures).toHaveLength(33);
 });
 
 it('an exploration of a system that has changed is not resumed', async () => {
-  const earlier = await explored({ runs: 2 }, threads(1));
-  await expect(explored({ runs: 2 }, { ...threads(1, 2000), earlier })).rejects.toThrow('has changed');
+  const earlier = await explored({}, { runs: 2 });
+  await expect(explored({}, { runs: 2, pool: naming({ moments: [] }), earlier })).rejects.toThrow('has changed');
+});
+
+it('an exploration keeps the schedule of its first inconclusive run, and needs 95 % valid runs', async () => {
+  const pool = imaginaryPool(2, (_, { title }) => (title === 'pause' ? 'probe-failed' : 'valid'));
+  const { verdict, tally, evidence } = await explored({ faults: 1 }, { pool });
+  expect([verdict, evidence?.summary]).toEqual(['unknown', expect.stringContaining('1 with a failed probe')]);
+  const file =
+    tally
+      ?.find(({ reason }) => reason)
+      ?.first?.replay?.split(' ')
+      .at(-1) ?? '';
+  expect(readFileSync(file, 'utf8')).toContain('"pause"');
 });

@@ -3,7 +3,7 @@ import { join } from 'node:path';
 import { describe, expect, it } from 'vitest';
 import { simBackend } from '../../../../../src/backends/sim/backend.js';
 import type { CertifyOptions } from '../../../../../src/campaign/strategies/matrix/certify.js';
-import { planCampaign } from '../../../../../src/campaign/strategies/matrix/plan-campaign.js';
+import { isVaried, planCampaign } from '../../../../../src/campaign/strategies/matrix/plan-campaign.js';
 import { type Catalogue, find, loadCatalogue } from '../../../../../src/catalogue/catalogue.js';
 import { planRun } from '../../../../../src/run/plan-run.js';
 import { type CampaignPlan, LOAD_OPTIONS } from '../../../../../src/store/campaign-record.js';
@@ -15,7 +15,7 @@ const NOTHING_CHOSEN = { nodes: undefined, variedRuns: undefined, drawnLoad: LOA
 
 async function plan(given: Partial<CertifyOptions>, catalogue = own) {
   const planned = await planCampaign({ ...SMALL, ...given }, catalogue);
-  const varied = planned.steps.filter(({ trial }) => trial).map(({ options, trial }) => ({ ...options, ...trial }));
+  const varied = planned.steps.filter(isVaried).map(({ options, judgesService }) => ({ ...options, judgesService }));
   return { ...planned, varied, titles: planned.steps.map(({ title }) => title).join('\n') };
 }
 
@@ -42,7 +42,7 @@ describe('the varied runs of a campaign', () => {
 
   it('give their checkers less time than the long runs do', async () => {
     const { steps } = await plan({ variedRuns: 1 });
-    const budgets = steps.map(({ trial, options }) => `${trial ? 'varied' : 'long'} ${options.checkBudgetMs}`);
+    const budgets = steps.map((step) => `${isVaried(step) ? 'varied' : 'long'} ${step.options.checkBudgetMs}`);
     expect(new Set(budgets)).toEqual(new Set(['long 60000', 'varied 5000']));
   });
 

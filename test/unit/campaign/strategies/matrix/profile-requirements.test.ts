@@ -1,5 +1,8 @@
 import { describe, expect, it } from 'vitest';
-import { CampaignCoverage } from '../../../../../src/campaign/strategies/matrix/campaign-coverage.js';
+import {
+  reachOf as reachOfRun,
+  sumOfReaches,
+} from '../../../../../src/campaign/strategies/matrix/campaign-coverage.js';
 import { campaignEvidence } from '../../../../../src/campaign/strategies/matrix/profile-requirements.js';
 import type { Rarity, Reached } from '../../../../../src/contracts/coverage.js';
 import type { CampaignReach } from '../../../../../src/store/campaign-record.js';
@@ -15,12 +18,8 @@ const reached = (name: string, times: number, rarity?: Rarity): Reached => ({
 
 /** Coverage of a campaign whose runs reached these; each list is one run's. */
 function reachOf(...runs: Reached[][]): CampaignReach | undefined {
-  const coverage = new CampaignCoverage();
-  for (const [index, classes] of runs.entries()) {
-    const check = { checker: 'raft-steps', verdict: 'valid' as const, summary: '', anomalies: [], facts: {} };
-    coverage.add({ id: `run-${index + 1}`, checks: [check, { ...check, coverage: classes }] });
-  }
-  return coverage.summary();
+  const check = { checker: 'raft-steps', verdict: 'valid' as const, summary: '', anomalies: [], facts: {} };
+  return sumOfReaches(runs.map((coverage, index) => reachOfRun([check, { ...check, coverage }], `run-${index + 1}`)));
 }
 
 describe('the coverage of a campaign', () => {

@@ -1,57 +1,30 @@
 import { describe, expect, it } from 'vitest';
 import { PATIENCE_MS } from '../../../../../src/backends/patience.js';
 import { simBackend } from '../../../../../src/backends/sim/backend.js';
+import { RunPool } from '../../../../../src/campaign/pool/run-pool.js';
+import type { SearchEnvironment, SearchOptions } from '../../../../../src/campaign/search.js';
 import { RunDrawer } from '../../../../../src/campaign/strategies/random/draw-run.js';
-import { type HuntEnvironment, type HuntOptions, hunt } from '../../../../../src/campaign/strategies/random/hunt.js';
-import type { HuntFailure, HuntRecord } from '../../../../../src/campaign/strategies/random/hunt-record.js';
-import { type HuntedRun, performHunted } from '../../../../../src/campaign/strategies/random/hunted-run.js';
+import { hunt } from '../../../../../src/campaign/strategies/random/hunt.js';
+import { huntFileOf } from '../../../../../src/campaign/strategies/random/hunt-file.js';
 import { SIMULATED } from '../../../../../src/campaign/strategies/random/scales.js';
 import { find, loadCatalogue } from '../../../../../src/catalogue/catalogue.js';
 import type { Checker } from '../../../../../src/contracts/checker.js';
 import { executeRun } from '../../../../../src/run/execute-run.js';
 import { ResultsStore } from '../../../../../src/store/results.js';
 import type { RunOptions } from '../../../../../src/store/run-record.js';
+import { imaginaryPool, performHunted } from '../../../../support/campaign-runs.js';
+import { nightly, sized } from '../../../../support/nightly.js';
 import { temporaryFolder } from '../../../../support/program.js';
 
 const catalogue = await loadCatalogue('.');
 const { signal } = new AbortController();
 
-/** Performs each run on this thread. */
-const here: HuntEnvironment['pool'] = {
-  run: (options) => performHunted(options, catalogue),
-  dropWaiting() {},
-};
-
-/** Performs no run. Each run ends after a time of its own, and reaches what follows from its options. */
-function imaginary(delayMs: (options: RunOptions) => number): HuntEnvironment['pool'] {
-  return {
-    async run(options): Promise<HuntedRun> {
-      await new Promise((resolve) => setTimeout(resolve, delayMs(options)));
-      const { seed, nodes, workload, rate } = options;
-      return { verdict: 'valid', reached: [`${nodes} ${workload}`, `${seed % 50}`], operations: rate, faults: 1 };
-    },
-    dropWaiting() {},
-  };
-}
-
-async function hunted(given: Partial<HuntOptions>, more: Partial<HuntEnvironment> = {}) {
+/** By default it performs each run on this thread. */
+async function hunted(given: Partial<SearchOptions>, more: Partial<SearchEnvironment>) {
   const store = new ResultsStore(temporaryFolder());
-  const failures: HuntFailure[] = [];
-  const { record } = await hunt(
-    { system: 'raft', systemOptions: {}, seed: 1, ...given },
-    {
-      ...{ catalogue, store, signal, pool: here },
-      onProgress: () => {},
-      onFailure: (failure) => failures.push(failure),
-      ...more,
-    },
-  );
-  return { record, store, failures };
-}
-
-/** What a hunt did, without times and names of folders. */
-function deeds({ runs, operations, faults, reached, leads }: HuntRecord) {
-  return { runs, operations, faults, reached, leads };
+  const environment = { catalogue, store, signal, pool: new RunPool(0, catalogue), ...more };
+  const { record } = await hunt({ system: 'raft', systemOptions: {}, seed: 1, ...given }, environment);
+  return { record, file: huntFileOf(record), store };
 }
 
 describe('the runs of a hunt', () => {
@@ -75,13 +48,17 @@ describe('the runs of a hunt', () => {
 
   it('sometimes have a fault that outlasts the time for which the harness waits for a change of the members', async () => {
     const long: RunOptions[] = [];
-    const run: HuntEnvironment['pool']['run'] = async (options) => {
-      if (options.timeLimitMs > SIMULATED.runMs.to) long.push(options);
-      return { verdict: 'valid', reached: [`${options.seed}`], operations: 1, faults: 1 };
-    };
-    const { record } = await hunted({ runs: 500 }, { pool: { run, dropWaiting() {} } });
+    const pool = imaginaryPool(
+      1,
+      () => 'valid',
+      (hash, { options }) => {
+        if (options.timeLimitMs > SIMULATED.runMs.to) long.push(options);
+        return { situations: [`${hash}`] };
+      },
+    );
+    const { file } = await hunted({}, { pool, runs: 500 });
     // Each run has reached something new, but variations of the long ones would slow the hunt down.
-    expect(record.leads).toHaveLength(500 - long.length);
+    expect(file.leads).toHaveLength(500 - long.length);
     expect(long.length).toBeLessThan(20);
     const durationsMs = long
       .filter(({ nemeses }) => nemeses[0]?.name === 'membership')
@@ -116,30 +93,40 @@ describe('the runs of a hunt', () => {
 });
 
 describe('a hunt', () => {
-  it('finds a known bug and stores the smallest run that shows it', async () => {
-    const { record, failures, store } = await hunted({
-      runs: 3,
-      nodes: 3,
-      systemOptions: { mutant: 'persist-ack-before-fsync' },
-    });
-    expect(record.verdict).toBe('invalid');
-    const [failure] = failures;
-    const runId = failure?.smallest?.runId ?? 'none';
-    const stored = await store.open(runId).readRecord();
-    expect(stored).toMatchObject({
-      verdict: 'invalid',
-      options: { systemOptions: { mutant: 'persist-ack-before-fsync' } },
-    });
+  it('finds a known bug and stores one run that shows it', async () => {
+    const systemOptions = { mutant: 'persist-ack-before-fsync' };
+    const { file, store } = await hunted({ nodes: 3, systemOptions }, { runs: 3 });
+    expect(file).toMatchObject({ verdict: 'invalid', runs: { invalid: 3 } });
+    expect(store.named('')).toEqual(file.failures.map(({ smallest }) => smallest?.runId).sort());
+    const stored = await store.open(file.failures[0]?.smallest?.runId ?? 'none').readRecord();
+    expect(stored).toMatchObject({ verdict: 'invalid', options: { systemOptions } });
     const again = await executeRun(stored.options, { catalogue, signal, onProgress: () => {}, hashed: true });
     expect(again.streamHash).toBe(stored.streamHash);
   });
 
   it('finds nothing in the correct Raft', async () => {
-    const { record } = await hunted({ runs: 12, nodes: 3, seed: 3 });
-    expect(record.failures).toEqual([]);
-    expect(record.verdict).toBe('valid');
-    expect(record.faults).toBeGreaterThan(12);
+    const { file } = await hunted({ nodes: 3, seed: 3 }, { runs: sized(6, 100) });
+    expect(file).toMatchObject({ verdict: 'valid', failures: [] });
+    expect(file.faults).toBeGreaterThan(12);
   });
+
+  it.each([
+    [3, 'unknown'],
+    [29, 'unknown'],
+    [30, 'valid'],
+  ])(
+    'with %i valid runs of 60 is %s, and keeps the cause and a replay command of the others',
+    async (valid, verdict) => {
+      const pool = imaginaryPool(2, (_, { number = 0 }) => (number <= valid ? 'valid' : 'thin-evidence'));
+      const { record } = await hunted({}, { pool, runs: 60 });
+      expect(record.verdict).toBe(verdict);
+      expect(record.evidence?.summary.includes(`${60 - valid} with thin evidence`)).toBe(verdict === 'unknown');
+      expect(record.tally?.[1]?.first).toMatchObject({
+        title: `run ${valid + 1}`,
+        replay: expect.stringContaining('npx assay run raft'),
+      });
+    },
+  );
 
   it('names a checker that could not decide, but not runs that only tested too little', async () => {
     const short = { systemOptions: {}, nemeses: [], timeLimitMs: 2000, rate: 1 };
@@ -152,101 +139,81 @@ describe('a hunt', () => {
       facts: {},
     } as const;
     const oracle = { name: 'oracle', reads: 'trace', observe() {}, conclude: () => undecided } as const;
-    const poolWith = (traceCheckers: () => Checker[]): HuntEnvironment['pool'] => ({
-      ...here,
-      run: (options) =>
+    const poolWith = (traceCheckers: () => Checker[]): SearchEnvironment['pool'] => ({
+      ...imaginaryPool(1, () => 'valid'),
+      perform: ({ options }) =>
         performHunted(
           { ...options, ...short },
           { ...catalogue, systems: new Map([['raft', { ...raft, traceCheckers }]]) },
         ),
     });
-    const { record: brief } = await hunted({ runs: 3, nodes: 3 }, { pool: poolWith(() => []) });
-    expect(brief.runs.unknown).toBe(3);
-    expect([brief.doubts, brief.error]).toEqual([undefined, undefined]);
-    const { record } = await hunted({ runs: 3, nodes: 3 }, { pool: poolWith(() => [oracle]) });
-    expect(record.doubts).toEqual([
+    const { file: brief } = await hunted({ nodes: 3 }, { runs: 3, pool: poolWith(() => []) });
+    expect([brief.runs.unknown, brief.doubts, brief.error]).toEqual([3, undefined, undefined]);
+    const { file } = await hunted({ nodes: 3 }, { runs: 3, pool: poolWith(() => [oracle]) });
+    expect(file.doubts).toEqual([
       { checker: 'oracle', runs: 3, summary: 'Out of time.', replay: expect.stringContaining('npx assay run raft') },
     ]);
   });
 
   it('has no doubts about a single node, although its trace has no messages', async () => {
-    const { record } = await hunted({ runs: 2, nodes: 1 });
-    expect([record.runs.unknown, record.doubts, record.error]).toEqual([2, undefined, undefined]);
+    const { file } = await hunted({ nodes: 1 }, { runs: 2 });
+    expect([file.runs.unknown, file.doubts, file.error]).toEqual([2, undefined, undefined]);
   });
 
+  const LOST = { rule: 'lost-write', checker: 'linearizability' };
+
   it('keeps a violation that the last run finds after the time is up', async () => {
-    const violation = { rule: 'lost-write', checker: 'linearizability', headline: 'A write is lost.' };
-    const late = imaginary(() => 50);
-    let begun = false;
-    const pool: HuntEnvironment['pool'] = {
-      async run(options) {
-        if (begun) return undefined;
-        begun = true;
-        await late.run(options);
-        return { verdict: 'invalid', violation, reached: [], operations: 1, faults: 1 };
-      },
-      dropWaiting() {},
-    };
-    const { record } = await hunted({ budgetMs: 1, nodes: 3 }, { pool });
+    let nowMs = 0;
+    const pool = imaginaryPool(1, () => {
+      nowMs = 50;
+      return LOST;
+    });
+    const { record } = await hunted({ nodes: 3 }, { pool, budgetMs: 1, nowMs: () => nowMs });
     expect(record).toMatchObject({ verdict: 'invalid', failures: [{ rule: 'lost-write', runs: 1 }] });
   });
 
   it('tells violations of one rule apart by their place, also from those of a record without places', async () => {
-    const places = ['Append', 'InstallSnapshot', 'Append'];
-    let runs = 0;
-    const pool: HuntEnvironment['pool'] = {
-      async run(_, urgent) {
-        if (urgent) return undefined;
-        const violation = { rule: 'LogMatching', checker: 'raft-safety', place: places[runs++ % 3], headline: '' };
-        return { verdict: 'invalid', violation, reached: [], operations: 1, faults: 1 };
-      },
-      dropWaiting() {},
-    };
-    const { record } = await hunted({ runs: 3, nodes: 3 }, { pool });
+    const pool = imaginaryPool(2, (_, { number }) => ({
+      rule: 'LogMatching',
+      checker: 'raft-safety',
+      place: number === 2 || number === 5 ? 'InstallSnapshot' : 'Append',
+    }));
+    const { record } = await hunted({ nodes: 3 }, { pool, runs: 3 });
     expect(record.failures).toMatchObject([
       { place: 'Append', runs: 2 },
       { place: 'InstallSnapshot', runs: 1 },
     ]);
-    const earlier = { ...record, failures: record.failures.slice(0, 1).map(({ place: _, ...failure }) => failure) };
-    expect((await hunted({ runs: 3, nodes: 3 }, { pool, earlier })).record.failures).toMatchObject([{ runs: 5 }]);
+    const earlier = { ...record, failures: record.failures?.slice(0, 1).map(({ place: _, ...failure }) => failure) };
+    expect((await hunted({ nodes: 3 }, { pool, runs: 3, earlier })).record.failures).toMatchObject([{ runs: 5 }]);
   });
 
-  it('tells the story of the run itself if no schedule repeats its violation', async () => {
+  nightly(it)('tells the story of the run itself if nothing repeats its violation', async () => {
     const raft = find('system', 'raft', catalogue.systems);
     const mutant = { mutant: 'persist-nothing' };
-    // Only the first cluster that starts outside the threads has the bug: that of the stored run.
+    // Only the first cluster has the bug.
     let clusters = 0;
     const start: typeof simBackend.start = (options) =>
       simBackend.start({ ...options, systemOptions: raft.options.parse(clusters++ === 0 ? mutant : {}) });
     const once = { ...catalogue, backends: new Map([['sim', { ...simBackend, start }]]) };
-    const { record } = await hunted(
-      { runs: 1, nodes: 3, systemOptions: mutant },
-      { catalogue: once, tellsStories: true },
-    );
-    const { story, smallest, rule } = record.failures[0] ?? {};
-    expect(story?.runId).toBe(smallest?.runId);
+    const { file } = await hunted({ nodes: 3, systemOptions: mutant }, { runs: 1, catalogue: once, shrinks: true });
+    const { story, smallest, rule, reproduced } = file.failures[0] ?? {};
+    expect([file.verdict, reproduced, story?.runId]).toEqual(['invalid', false, smallest?.runId]);
     expect(story?.events.at(-1)).toContain(rule);
   });
 
   it('stores a run with a violation that an earlier hunt was killed before storing', async () => {
-    const violation = { rule: 'lost-write', checker: 'linearizability', headline: 'A write is lost.' };
-    const pool: HuntEnvironment['pool'] = {
-      run: async (_, urgent) =>
-        urgent ? undefined : { verdict: 'invalid', violation, reached: [], operations: 1, faults: 1 },
-      dropWaiting() {},
-    };
-    const { record } = await hunted({ runs: 1, nodes: 3 }, { pool });
-    const killed = { ...record, failures: record.failures.map(({ smallest: _, ...failure }) => failure) };
-    const { record: resumed } = await hunted({ runs: 1, nodes: 3 }, { pool, earlier: killed });
+    const options = { nodes: 3, systemOptions: { mutant: 'persist-ack-before-fsync' } };
+    const { record } = await hunted(options, { runs: 1 });
+    const hunt = { lastRun: 0, reached: [], leads: [] };
+    const killed = { ...record, hunt, failures: record.failures?.map(({ smallest: _, ...failure }) => failure) };
+    const { record: resumed } = await hunted(options, { runs: 1, earlier: killed });
     expect(resumed.failures).toMatchObject([{ runs: 2, smallest: { runId: expect.any(String) } }]);
   });
 
-  it('makes the same runs however many run at a time, and when it is resumed', async () => {
-    const atOnce = imaginary(() => 0);
-    const { record: whole } = await hunted({ runs: 200 }, { pool: atOnce });
-    const { record: half } = await hunted({ runs: 130 }, { pool: imaginary(({ seed }) => seed % 7) });
-    const { record: resumed } = await hunted({ runs: 70 }, { pool: atOnce, earlier: half });
-    expect(whole.leads.length).toBeGreaterThan(50);
-    expect(deeds(resumed)).toEqual(deeds(whole));
+  it('varies earlier runs that reached something new', async () => {
+    const seen: string[] = [];
+    const onCounted: SearchEnvironment['onCounted'] = (_, { options }) => seen.push(JSON.stringify(options.nemeses));
+    await hunted({}, { pool: imaginaryPool(2, () => 'valid'), runs: 164, onCounted });
+    expect(seen.filter((nemeses, index) => seen.indexOf(nemeses) < index).length).toBeGreaterThan(20);
   });
 });

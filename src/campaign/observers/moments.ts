@@ -1,9 +1,13 @@
-import type { RunEvent } from '../../../history/events.js';
-import { nodeChangeOf } from '../../../history/protocols.js';
-import type { NodeId } from '../../../kernel/ids.js';
-import type { Micros } from '../../../kernel/units.js';
-import type { Link } from '../../../ports/faults.js';
-import { messageType } from '../../../run/message-type.js';
+import type { RunEvent } from '../../history/events.js';
+import { nodeChangeOf } from '../../history/protocols.js';
+import type { NodeId } from '../../kernel/ids.js';
+import { nodeIds } from '../../kernel/ids.js';
+import type { Micros } from '../../kernel/units.js';
+import { usFromMs } from '../../kernel/units.js';
+import type { Link } from '../../ports/faults.js';
+import { messageType } from '../../run/message-type.js';
+import { findingsOf, provenAtUs } from '../../verdict/findings.js';
+import type { Observer, RunRequest } from '../run-request.js';
 
 /** A point of a run at which a fault may matter: a node takes a step, or sends a message. */
 export interface Moment {
@@ -68,4 +72,19 @@ export class Moments {
     this.seen.set(key, times + 1);
     this.all.push({ atUs, node, name, to, isLeader });
   }
+}
+
+/** Collects the moments after the last fault of a run's schedule. */
+export function momentsObserver({ options }: RunRequest): Observer {
+  const afterUs = (options.schedule?.faults.at(-1)?.fromUs ?? 0) + 1;
+  const moments = new Moments(nodeIds(options.nodes), afterUs, usFromMs(options.timeLimitMs));
+  return {
+    onEvent: moments.onEvent,
+    onSend: moments.onSend,
+    conclude({ checks }) {
+      const cause = findingsOf(checks)[0]?.anomaly;
+      if (cause?.nodes?.[0] !== undefined) moments.addViolation(provenAtUs(cause), cause.nodes[0]);
+      return { moments: moments.all };
+    },
+  };
 }

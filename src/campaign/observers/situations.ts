@@ -1,7 +1,31 @@
-import type { NodeId } from '../../../kernel/ids.js';
-import type { Micros } from '../../../kernel/units.js';
-import type { Link } from '../../../ports/faults.js';
-import { messageType } from '../../../run/message-type.js';
+import type { Catalogue } from '../../catalogue/catalogue.js';
+import type { NodeId } from '../../kernel/ids.js';
+import type { Micros } from '../../kernel/units.js';
+import type { Link } from '../../ports/faults.js';
+import { messageType } from '../../run/message-type.js';
+import type { RunRecord } from '../../store/run-record.js';
+import type { Observer, RunRequest } from '../run-request.js';
+
+/** Collects the actions, outcomes of guards and states that a run reaches, each with a magnitude: `state split vote ×4`. */
+export function situationsObserver({ options, traces = true }: RunRequest, { systems }: Catalogue): Observer {
+  const orders = traces && systems.get(options.system)?.traceSpecification ? undefined : new MessageOrders();
+  return {
+    onSend: orders?.onSend,
+    conclude: (record) => ({ situations: [...reachedBy(record), ...(orders?.reached ?? [])] }),
+  };
+}
+
+function reachedBy({ checks, counts }: RunRecord): string[] {
+  const classes = checks.flatMap(({ coverage = [] }) =>
+    coverage.filter(({ times }) => times > 0).map(({ kind, name, times }) => `${kind} ${name} ×${magnitude(times)}`),
+  );
+  return [...classes, `leader changes ×${magnitude(counts.leaderChanges)}`];
+}
+
+/** 0, 1 or 4 for "several". Larger numbers would only favour long runs, of which a hunt can make few. */
+function magnitude(times: number): number {
+  return times < 4 ? Math.min(times, 1) : 4;
+}
 
 /**
  * What a run reaches if there is no trace: which kinds of messages a node sent one after the other. A vote right after a

@@ -1,17 +1,17 @@
 import { loadCatalogue, runOptions } from 'assay';
 import { expect, it } from 'vitest';
-import { performHunted } from '../../../../../src/campaign/strategies/random/hunted-run.js';
+import { performHunted } from '../../../support/campaign-runs.js';
 
 it("without traces, the order of each node's messages guides a hunt", async () => {
   const catalogue = await loadCatalogue('.');
   const run = runOptions({ system: 'raft', nodes: 3, nemeses: [], timeLimitMs: 3000, rate: 10, seed: 1 });
   const order = 'sent RequestVoteResponse granted, then AppendEntriesResponse success';
-  expect((await performHunted({ ...run, traces: false }, catalogue)).reached).toContain(order);
-  expect((await performHunted(run, catalogue)).reached).not.toContain(order);
+  expect((await performHunted(run, catalogue, false)).situations).toContain(order);
+  expect((await performHunted(run, catalogue)).situations).not.toContain(order);
 });
 
 it('the messages in a bundle guide a hunt, not the bundle', async () => {
   const run = runOptions({ system: 'multiraft', nodes: 3, nemeses: [], timeLimitMs: 3000, rate: 10, seed: 1 });
-  const { reached } = await performHunted(run, await loadCatalogue('.'));
-  expect(reached).toContain('sent RequestVoteResponse granted, then AppendEntriesResponse success');
+  const { situations } = await performHunted(run, await loadCatalogue('.'));
+  expect(situations).toContain('sent RequestVoteResponse granted, then AppendEntriesResponse success');
 });

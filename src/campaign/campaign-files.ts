@@ -1,0 +1,90 @@
+import type { KeyObject } from 'node:crypto';
+import { issueCertificate } from '../certificate/issue-certificate.js';
+import { renderCampaignHtml } from '../report/campaign-html.js';
+import { campaignJunit } from '../report/junit.js';
+import { CAMPAIGN_FILES, type CampaignRecord } from '../store/campaign-record.js';
+import { type ResultsStore, type RunFolder, timeStamp } from '../store/results.js';
+import { changesSince } from '../verdict/causes.js';
+import { judge } from '../verdict/judge.js';
+import { tallyOfLists } from '../verdict/tally.js';
+import { earlierCampaign } from './earlier-campaign.js';
+import type { Rules } from './strategy.js';
+
+export interface Campaign {
+  readonly record: CampaignRecord;
+  readonly folder: string;
+}
+
+/** What is known of a campaign before its first run. */
+export type CampaignFrame = Pick<CampaignRecord, 'system' | 'backends' | 'profile' | 'seed' | 'command'> &
+  Partial<CampaignRecord>;
+
+/** Creates the folder and the record of a campaign. Check its options first, so that a wrong one leaves no empty folder. */
+export function createCampaign(
+  store: ResultsStore,
+  frame: CampaignFrame,
+  startedAt = new Date(),
+): { readonly folder: RunFolder; readonly record: CampaignRecord } {
+  const { system, profile, seed, shard } = frame;
+  const what = frame.plan ? `certify-${system}-${profile}` : `${profile}-${system}`;
+  const part = shard ? `-shard-${shard.index}-of-${shard.of}` : '';
+  const folder = store.create(`${timeStamp(startedAt)}-${what}-${seed}${part}`);
+  const empty = {
+    format: 1 as const,
+    id: '',
+    finished: false,
+    wallMs: 0,
+    verdict: 'unknown' as const,
+    runs: [],
+    leftOut: [],
+  };
+  return { folder, record: { ...empty, ...frame, id: folder.id, startedAt: startedAt.toISOString() } };
+}
+
+/** Judges the runs so far, and writes the record as JSON, HTML and JUnit. Returns what it wrote. */
+export function writeCampaign(
+  folder: RunFolder,
+  draft: CampaignRecord,
+  rules: Rules,
+  store: ResultsStore,
+): CampaignRecord {
+  const { evidence: _, since: __, ...counted } = inPlannedOrder(draft);
+  const tally = draft.search ? (draft.tally ?? []) : tallyOfLists(counted);
+  const { progress, ...standard } = rules.conclude({ ...counted, tally });
+  const { verdict, evidence } = judge(tally, standard);
+  const { finished } = standard;
+  const earlier = finished && draft.plan && !draft.shard ? earlierCampaign(store, draft.id, draft.command) : undefined;
+  const record = {
+    ...{ ...counted, finished, verdict, tally },
+    ...(progress && { progress }),
+    ...(evidence && { evidence }),
+    ...(earlier && { since: changesSince(earlier, counted.runs) }),
+  };
+  const asJson = (content: object): string => `${JSON.stringify(content, null, record.hunt ? 0 : 2)}\n`;
+  folder.write(CAMPAIGN_FILES.json, asJson(record));
+  if (rules.file) folder.write(rules.file.name, asJson(rules.file.of(record)));
+  folder.write(CAMPAIGN_FILES.html, renderCampaignHtml(record));
+  folder.write(CAMPAIGN_FILES.junit, campaignJunit(record));
+  return record;
+}
+
+/** Writes the campaign for the last time. A certification also gets its certificate. */
+export async function finishCampaign(
+  folder: RunFolder,
+  draft: CampaignRecord,
+  rules: Rules,
+  { store, signKey }: { readonly store: ResultsStore; readonly signKey?: KeyObject | undefined },
+): Promise<Campaign> {
+  const record = writeCampaign(folder, draft, rules, store);
+  if (record.plan) await issueCertificate(folder, record, store.path, signKey);
+  return { record, folder: folder.path };
+}
+
+/** So that the record depends neither on the order in which the runs were made, nor on which shard made them. */
+function inPlannedOrder(record: CampaignRecord): CampaignRecord {
+  const order = new Map(record.plan?.runs.map(({ title }, index) => [title, index]));
+  const placeOf = ({ title }: { title: string }): number => order.get(title) ?? order.size;
+  const sorted = <Run extends { title: string }>(runs: Run[]) =>
+    runs.toSorted((left, right) => placeOf(left) - placeOf(right));
+  return { ...record, runs: sorted(record.runs), ...(record.varied && { varied: sorted(record.varied) }) };
+}

@@ -1,0 +1,245 @@
+import type { KeyObject } from 'node:crypto';
+import { setMaxListeners } from 'node:events';
+import { type Catalogue, traitsOf } from '../catalogue/catalogue.js';
+import { AssayError } from '../kernel/errors.js';
+import type { Progress } from '../run/progress.js';
+import type { CampaignRecord, FoundFailure, Shard } from '../store/campaign-record.js';
+import type { ResultsStore, RunFolder } from '../store/results.js';
+import type { RunRecord } from '../store/run-record.js';
+import { type Campaign, finishCampaign, writeCampaign } from './campaign-files.js';
+import type { Ledger } from './ledgers/ledger.js';
+import { ListingLedger } from './ledgers/listing-ledger.js';
+import { SearchLedger } from './ledgers/search-ledger.js';
+import { type Pool, RunPool } from './pool/run-pool.js';
+import type { RunRequest } from './run-request.js';
+import { isInterrupted, type RunSummary } from './run-summary.js';
+import type { Strategy, Turn } from './strategy.js';
+import { TimeBudget } from './time-budget.js';
+
+export interface CampaignEnvironment {
+  readonly catalogue: Catalogue;
+  readonly store: ResultsStore;
+  readonly signal: AbortSignal;
+  /** Performs only this part of the campaign. `mergeShards` joins the parts. */
+  readonly shard?: Shard | undefined;
+  /** Real time after which no further run begins. */
+  readonly budgetMs?: number | undefined;
+  /** Number of runs after which a search ends, those of other shards included. */
+  readonly runs?: number | undefined;
+  /** Whether no further run begins after the first violation. */
+  readonly failFast?: boolean | undefined;
+  /**
+   * Number of simulated runs at a time. Default: 1, on the calling thread. Other threads load plugins from their files; a
+   * run with a plugin that has no file stays on the calling thread.
+   */
+  readonly jobs?: number | undefined;
+  /** Performs the runs instead of `jobs` threads. The caller closes it. */
+  readonly pool?: Pool | undefined;
+  /** Whether a search shrinks its failures and tells their stories. Default: false. */
+  readonly shrinks?: boolean | undefined;
+  /** Ed25519 private key that signs the certificate. */
+  readonly signKey?: KeyObject | undefined;
+  /** Default: the machine's clock. */
+  readonly nowMs?: () => number;
+  /** Reports the progress of the oldest run that is under way. `of` is 0 in a search. */
+  readonly onProgress?: (
+    progress: Progress,
+    position: { readonly number: number; readonly of: number; readonly title: string },
+  ) => void;
+  /** Called for each run that a certification or a proof stores. A varied run is stored only if it failed. */
+  readonly onRun?: (record: RunRecord, title: string) => void;
+  /** Called as soon as a search has found a new failure. */
+  readonly onFailure?: (failure: FoundFailure) => void;
+  /** Called after each run. */
+  readonly onCounted?: (record: CampaignRecord, run: RunSummary) => void;
+}
+
+/** @throws AssayError `bad-argument` unless `jobs` is a number of runs */
+export function requireJobs({ jobs = 1 }: CampaignEnvironment): void {
+  if (Number.isInteger(jobs) && jobs >= 1) return;
+  throw new AssayError('bad-argument', `jobs cannot be ${jobs}`, 'Give a whole number of at least 1.');
+}
+
+/** Whether a turn or run with this number is the shard's: of eight shards, the third has the third, the eleventh, and so on. */
+export function isOfShard(share: number, shard: Shard | undefined): boolean {
+  return shard === undefined || share % shard.of === shard.index - 1;
+}
+
+/**
+ * Performs the runs that the strategy proposes, side by side, and counts them in the strategy's order. The folder gets the record as
+ * JSON, HTML and JUnit, again and again.
+ *
+ * @param record the campaign so far. The strategy and the loop change it.
+ * @throws AssayError if a run cannot start or its thread dies, after the runs under way have been counted
+ */
+export function runCampaign(
+  folder: RunFolder,
+  record: CampaignRecord,
+  strategy: Strategy,
+  environment: CampaignEnvironment,
+): Promise<Campaign> {
+  return folder.whileInUse(() => new Loop(folder, record, strategy, environment).run());
+}
+
+/** Time between two writes of the record while no run is stored. Writing takes longer than a short run. */
+const WRITE_MS = 5000;
+
+/** A turn that has begun and has not been learnt. */
+interface Begun {
+  readonly turn: Turn;
+  readonly runs: RunSummary[];
+  isOver: boolean;
+}
+
+class Loop {
+  private readonly pool: Pool;
+  private readonly ledger: Ledger;
+  private readonly budget: TimeBudget | undefined;
+  private readonly elapsedMs: () => number;
+  /** Oldest first. */
+  private readonly begun: Begun[] = [];
+  private readonly running = new Set<Promise<void>>();
+  private readonly errors: unknown[] = [];
+  private runsLeft: number;
+  private hasViolation = false;
+  private dueMs = 0;
+
+  constructor(
+    private readonly folder: RunFolder,
+    private readonly record: CampaignRecord,
+    private readonly strategy: Strategy,
+    private readonly environment: CampaignEnvironment,
+  ) {
+    const { catalogue, jobs = 1, budgetMs, nowMs = () => performance.now() } = environment;
+    // Each run that is under way listens.
+    setMaxListeners(0, environment.signal);
+    const startMs = nowMs() - record.wallMs;
+    this.elapsedMs = () => Math.round(nowMs() - startMs);
+    // A search may meet nodes that compute without end. Only a thread can be ended then.
+    this.pool = environment.pool ?? new RunPool(jobs > 1 || record.search ? jobs : 0, catalogue);
+    this.budget = budgetMs === undefined ? undefined : new TimeBudget(budgetMs, nowMs);
+    this.runsLeft = environment.runs ?? Number.POSITIVE_INFINITY;
+    const clock = { elapsedMs: this.elapsedMs, hasTime: () => this.budget?.hasTime() ?? true };
+    this.ledger = record.search
+      ? new SearchLedger(folder, record, { ...environment, ...clock })
+      : new ListingLedger(record, environment);
+  }
+
+  async run(): Promise<Campaign> {
+    const { folder, record, strategy, environment } = this;
+    record.finished = false;
+    this.write();
+    await this.takeTurns().catch((error: unknown) => this.errors.push(error));
+    await this.until(() => this.begun.length === 0);
+    if (this.pool !== environment.pool) await this.pool.close();
+    await this.ledger.settled();
+    record.finished = !environment.signal.aborted && this.errors.length === 0;
+    record.wallMs = this.elapsedMs();
+    const campaign = await finishCampaign(folder, record, strategy.rules, environment);
+    if (this.errors.length > 0) throw this.errors[0];
+    return campaign;
+  }
+
+  private async takeTurns(): Promise<void> {
+    const { begun, strategy, environment } = this;
+    const { ahead = Number.POSITIVE_INFINITY, runsPerTurn = 1 } = strategy;
+    const peek = (request: RunRequest) => this.pool.perform(request, { ...environment, onProgress: () => {} });
+    for await (const turn of strategy.turns(peek)) {
+      // Near the end, a turn waits until it is known how many runs are left for it.
+      const mayBegin = () =>
+        turn !== 'wait' && begun.length < ahead && (begun.length + 1) * runsPerTurn <= this.runsLeft;
+      await this.until(() => begun.length === 0 || mayBegin());
+      if (this.isEnding() || (turn !== 'wait' && !(await this.begin(turn)))) return;
+    }
+  }
+
+  private isEnding(): boolean {
+    const { signal, failFast = false } = this.environment;
+    return signal.aborted || this.errors.length > 0 || this.runsLeft <= 0 || (failFast && this.hasViolation);
+  }
+
+  /** Resolves when the next turn may be asked for. False if the campaign ends without this one. */
+  private async begin(turn: Turn): Promise<boolean> {
+    const { budget, running } = this;
+    const isOwn = turn.share === undefined || isOfShard(turn.share, this.record.shard);
+    const request = isOwn ? await turn.propose() : undefined;
+    if (request === undefined) {
+      if (!isOwn) this.runsLeft--;
+      this.begun.push({ turn, runs: [], isOver: true });
+      this.learn();
+      return true;
+    }
+    const width = this.pool.width(request);
+    await this.until(() => running.size < width);
+    const { virtualTime } = traitsOf(request.options.backend, this.environment.catalogue);
+    // Shrinking an earlier failure would take the machine from a run in real time.
+    if (!virtualTime) await this.ledger.settled();
+    if (this.isEnding()) return false;
+    if (budget && !(turn.leaveOut ? budget.hasTimeFor(request.options, virtualTime) : budget.hasTime())) {
+      turn.leaveOut?.();
+      return turn.leaveOut !== undefined;
+    }
+    const begun: Begun = { turn, runs: [], isOver: false };
+    this.begun.push(begun);
+    const performing: Promise<void> = this.perform(begun, request)
+      .catch((error: unknown) => void this.errors.push(error))
+      .then(() => {
+        begun.isOver = true;
+        running.delete(performing);
+        this.learn();
+      });
+    running.add(performing);
+    await this.until(() => running.size < width);
+    return true;
+  }
+
+  /** A turn that has begun goes on to its end, so that the later ones can be counted. */
+  private async perform(begun: Begun, first: RunRequest): Promise<void> {
+    const { environment, ledger, record } = this;
+    const most = this.runsLeft;
+    for (let request: RunRequest | undefined = first; request; ) {
+      const { title } = request;
+      const onProgress = (progress: Progress): void => {
+        const number = ledger.made() + 1;
+        const of = record.progress ? Math.max(number, record.progress.of) : 0;
+        if (this.begun[0] === begun) environment.onProgress?.(progress, { number, of, title });
+      };
+      const run = await this.pool.perform(ledger.prepare(request), { ...environment, onProgress });
+      begun.runs.push(run);
+      request = begun.runs.length < most && !isInterrupted(run) ? await begun.turn.propose(run) : undefined;
+    }
+  }
+
+  /** Counts the turns that are over, in their order. */
+  private learn(): void {
+    const { begun, ledger, record, environment } = this;
+    for (let oldest = begun[0]; oldest?.isOver; oldest = begun[0]) {
+      begun.shift();
+      const { turn, runs } = oldest;
+      try {
+        for (const run of runs) {
+          this.budget?.took(run.backend, run.wallMs);
+          this.hasViolation ||= run.verdict === 'invalid';
+          ledger.count(run);
+        }
+        this.runsLeft -= runs.length;
+        if (!ledger.hasGap) turn.learn(runs);
+        if (runs.some(({ runId }) => runId !== undefined) || Date.now() >= this.dueMs) this.write();
+        for (const run of runs) environment.onCounted?.(record, run);
+      } catch (error) {
+        this.errors.push(error);
+      }
+    }
+  }
+
+  private async until(holds: () => boolean): Promise<void> {
+    while (!holds()) await Promise.race(this.running);
+  }
+
+  private write(): void {
+    const { folder, record, strategy, environment } = this;
+    record.wallMs = this.elapsedMs();
+    record.progress = writeCampaign(folder, record, strategy.rules, environment.store).progress;
+    this.dueMs = Date.now() + WRITE_MS;
+  }
+}

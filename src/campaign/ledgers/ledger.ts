@@ -1,0 +1,15 @@
+import type { RunRequest } from '../run-request.js';
+import type { RunSummary } from '../run-summary.js';
+
+/** Enters every run in the campaign's record, whatever the strategy does with it. */
+export interface Ledger {
+  /** Adds to a request what the runs so far have shown. */
+  prepare(request: RunRequest): RunRequest;
+  count(run: RunSummary): void;
+  /** Number of the runs so far. */
+  made(): number;
+  /** Whether the strategy must learn nothing more, because it would skip an interrupted run when it is resumed. */
+  readonly hasGap: boolean;
+  /** Resolves when no failure is being shrunk. */
+  settled(): Promise<unknown>;
+}

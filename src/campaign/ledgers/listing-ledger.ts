@@ -1,0 +1,47 @@
+import { BrokenInvariant } from '../../kernel/errors.js';
+import type { CampaignRecord } from '../../store/campaign-record.js';
+import type { CampaignEnvironment } from '../campaign.js';
+import type { RunRequest } from '../run-request.js';
+import { isInterrupted, isRepeatedByResume, type RunSummary } from '../run-summary.js';
+import type { Ledger } from './ledger.js';
+
+/** Lists each run of a certification or a proof. A run takes the place of an earlier one with its title. */
+export class ListingLedger implements Ledger {
+  readonly hasGap = false;
+
+  constructor(
+    private readonly record: CampaignRecord,
+    private readonly environment: Pick<CampaignEnvironment, 'onRun'>,
+  ) {}
+
+  prepare(request: RunRequest): RunRequest {
+    return request;
+  }
+
+  count({ runId, record: stored, options, failures: _, ...run }: RunSummary): void {
+    const { record } = this;
+    const { title, verdict, judgesService, doubt, replay } = run;
+    if (runId === undefined && isInterrupted(run)) return;
+    const place = record.runs.findIndex((each) => each.title === title);
+    const [earlier] = place < 0 ? [] : record.runs.splice(place, 1);
+    if (earlier && !isInterrupted(earlier)) record.replaced = [...(record.replaced ?? []), earlier];
+    if (runId === undefined) {
+      if (verdict === 'invalid') throw new BrokenInvariant(`${title} found a violation, but has no folder`);
+      record.varied ??= [];
+      record.varied.push({ title, verdict, options, judgesService, ...(doubt && { doubt: { ...doubt, replay } }) });
+    } else record.runs.push({ runId, ...run });
+    if (stored && runId !== undefined) this.environment.onRun?.(stored, title);
+  }
+
+  made(): number {
+    const { runs, replaced = [], varied = [] } = this.record;
+    return runs.length + replaced.length + varied.length;
+  }
+
+  async settled(): Promise<void> {}
+}
+
+/** Titles of the runs that a resumed campaign does not make again. */
+export function titlesMade({ runs, varied = [] }: CampaignRecord, isOpen = isRepeatedByResume): Set<string> {
+  return new Set([...runs.filter((run) => !isOpen(run)), ...varied].map(({ title }) => title));
+}

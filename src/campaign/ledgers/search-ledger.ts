@@ -1,0 +1,132 @@
+import { traitsOf } from '../../catalogue/catalogue.js';
+import { messageOf } from '../../kernel/errors.js';
+import { replayFileCommand } from '../../run/replay-command.js';
+import { shrinkFailure } from '../../shrink/shrink-failure.js';
+import { type CampaignRecord, type FoundFailure, storedRunsOf } from '../../store/campaign-record.js';
+import { deleteResult } from '../../store/clean-results.js';
+import type { RunFolder } from '../../store/results.js';
+import type { RunRecord } from '../../store/run-record.js';
+import { scheduleText } from '../../store/schedule-file.js';
+import { mayRepeat } from '../../verdict/doubt.js';
+import { type Failure, failureOf, nameOf, sameFailure } from '../../verdict/failure.js';
+import { countOf, runsIn, sumOf } from '../../verdict/tally.js';
+import type { CampaignEnvironment } from '../campaign.js';
+import { type RunRequest, withoutTraceCheckers } from '../run-request.js';
+import { isInterrupted, type RunSummary } from '../run-summary.js';
+import type { Ledger } from './ledger.js';
+
+/** A hunt's later failures are mostly consequences of the first ones. So only this many are shrunk, and get a story. */
+const MOST = { shrunk: 8, stories: 3 } as const;
+
+interface SearchEnvironment extends CampaignEnvironment {
+  elapsedMs(): number;
+  hasTime(): boolean;
+}
+
+/** Counts the runs of a hunt or an exploration, which are too many to list. It keeps and shrinks one run for each failure. */
+export class SearchLedger implements Ledger {
+  hasGap = false;
+  private readonly shrinking: Promise<void>[] = [];
+
+  constructor(
+    private readonly folder: RunFolder,
+    private readonly record: CampaignRecord,
+    private readonly environment: SearchEnvironment,
+  ) {}
+
+  prepare(request: RunRequest): RunRequest {
+    return { ...request, keeps: { unless: (this.record.failures ?? []).filter(isStored).map(failureOf) } };
+  }
+
+  count(run: RunSummary): void {
+    this.hasGap ||= isInterrupted(run);
+    // After an interruption, only what is new counts: `--resume` makes these runs again.
+    if (!this.hasGap || run.failures.some((seen) => !isStored(this.known(seen)))) {
+      this.addToTally(run);
+      for (const seen of run.failures) this.addFailure(seen, run);
+    }
+    this.discardUnused(run.runId);
+  }
+
+  made(): number {
+    return runsIn(this.record.tally ?? []);
+  }
+
+  settled(): Promise<unknown> {
+    return Promise.all(this.shrinking);
+  }
+
+  private addToTally(run: RunSummary): void {
+    const { record, folder } = this;
+    const { tally = [], search } = record;
+    const { doubt, options, counts } = run;
+    const traits = traitsOf(run.backend, this.environment.catalogue);
+    // No seed repeats such a run, and it may show a bug. So its folder stays, and somebody must look at it.
+    const isOpen = doubt !== undefined && !traits.replayable && !mayRepeat(doubt, traits);
+    const row = countOf({ ...run, runId: isOpen ? run.runId : undefined }, isOpen ? 'required' : 'drawn');
+    record.tally = sumOf([...tally, row]);
+    if (row.first && options.schedule && record.tally.length > tally.length) {
+      const name = `unknown-${this.made()}.schedule.json`;
+      folder.write(name, scheduleText({ ...options, schedule: options.schedule }));
+      row.first.replay = replayFileCommand(folder.file(name));
+    }
+    if (search === undefined) return;
+    search.operations += counts.ok + counts.fail + counts.info;
+    search.faults += Object.values(counts.faults).reduce((sum, { injected }) => sum + injected, 0);
+  }
+
+  private known(seen: Failure): FoundFailure | undefined {
+    return this.record.failures?.find((each) => sameFailure(each, seen));
+  }
+
+  private addFailure(
+    seen: Failure,
+    { number, headline, reproduced, options, runId, replay, record: found }: RunSummary,
+  ): void {
+    const { record, environment } = this;
+    const first = { firstRun: number ?? this.made(), afterMs: environment.elapsedMs() };
+    const failure = this.known(seen) ?? {
+      ...seen,
+      headline,
+      runs: 0,
+      ...first,
+      ...(reproduced !== undefined && { reproduced }),
+    };
+    if (failure.runs++ === 0) record.failures = [...(record.failures ?? []), failure];
+    // An earlier search may have been killed before it stored a run with a known failure.
+    if (isStored(failure)) return;
+    failure.smallest = { options, runId, replay };
+    environment.onFailure?.(failure);
+    if (found && environment.shrinks) this.shrinking.push(this.shrink(failure, found));
+  }
+
+  private async shrink(failure: FoundFailure, found: RunRecord): Promise<void> {
+    const { record } = this;
+    const { catalogue, store, signal, hasTime, onProgress } = this.environment;
+    // An exploration looks for the consequences, too.
+    const rank = record.hunt ? (record.failures?.indexOf(failure) ?? 0) : 0;
+    if (rank >= MOST.shrunk) return;
+    const position = { number: failure.firstRun, of: 0, title: `shrinking ${nameOf(failure)}` };
+    try {
+      const shrunk = await shrinkFailure(found, failureOf(failure), {
+        catalogue: record.hunt?.traces === false ? withoutTraceCheckers(catalogue) : catalogue,
+        ...{ store, signal, hasTime, onProgress: (progress) => onProgress?.(progress, position) },
+        keptOptions: Object.keys(record.search?.systemOptions ?? {}),
+        leastNodes: record.search?.nodes,
+        tellsStory: rank < MOST.stories,
+      });
+      Object.assign(failure, shrunk);
+      this.discardUnused(found.id);
+    } catch (error) {
+      record.leftOut.push(`smaller runs with ${nameOf(failure)} (shrinking failed: ${messageOf(error)})`);
+    }
+  }
+
+  private discardUnused(runId: string | undefined): void {
+    if (runId !== undefined && !storedRunsOf(this.record).includes(runId)) deleteResult(this.environment.store, runId);
+  }
+}
+
+function isStored(failure: FoundFailure | undefined): boolean {
+  return (failure?.smallest ?? failure?.story) !== undefined;
+}

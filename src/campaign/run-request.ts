@@ -1,0 +1,94 @@
+import { type Catalogue, traitsOf } from '../catalogue/catalogue.js';
+import { executeRun, type RunEnvironment } from '../run/execute-run.js';
+import { tryRun } from '../run/try-run.js';
+import type { ResultsStore } from '../store/results.js';
+import type { RunOptions, RunRecord } from '../store/run-record.js';
+import { causeAndHarm, type Failure, firstFailureOf, sameFailure } from '../verdict/failure.js';
+import { isOnlySlow } from '../verdict/slow-service.js';
+import { momentsObserver } from './observers/moments.js';
+import { situationsObserver } from './observers/situations.js';
+import { type RunSummary, summaryOfRun } from './run-summary.js';
+
+/** A run that a strategy proposes. It passes between threads. */
+export interface RunRequest {
+  /** "register × partition (sim)": unique in the campaign. */
+  readonly title: string;
+  /** Its place among the runs of all shards, if the strategy knows it. */
+  readonly number?: number | undefined;
+  readonly options: RunOptions;
+  /**
+   * When the run gets a folder: a report costs more than a short run. `failed`: if it finds a violation or the harness fails.
+   * `unless`: if it finds another failure than these. A run that no seed repeats always gets one.
+   */
+  readonly keeps: 'always' | 'failed' | 'never' | { readonly unless: readonly Failure[] };
+  /** False: its load and limits may be too hard for a correct system, so slow service is excused. Default: true. */
+  readonly judgesService?: boolean | undefined;
+  /** False: no checker reads the nodes' traces. Default: true. */
+  readonly traces?: boolean | undefined;
+  /** What the strategy learns from, instead of the whole record. That would cost more to pass between threads than a short run. */
+  readonly observes?: keyof typeof OBSERVERS;
+}
+
+/** Watches a run for a strategy. */
+export interface Observer extends Pick<RunEnvironment, 'onEvent' | 'onSend'> {
+  conclude(record: RunRecord): Partial<RunSummary>;
+}
+
+const OBSERVERS = { situations: situationsObserver, moments: momentsObserver };
+
+export type RequestEnvironment = Pick<RunEnvironment, 'catalogue' | 'signal' | 'onProgress'> & {
+  readonly store: ResultsStore;
+};
+
+/**
+ * Performs a run of a campaign on the calling thread. A valid run loses its trace if a replay restores it.
+ *
+ * @throws AssayError as {@link executeRun} does
+ */
+export async function performRequest(request: RunRequest, given: RequestEnvironment): Promise<RunSummary> {
+  const { title, options, keeps, judgesService = true, observes } = request;
+  const { signal } = given;
+  const catalogue = request.traces === false ? withoutTraceCheckers(given.catalogue) : given.catalogue;
+  const observer: Observer | undefined = observes && OBSERVERS[observes](request, catalogue);
+  const { conclude = (record: RunRecord) => ({ record }), ...listeners } = observer ?? {};
+  const environment = { ...given, ...listeners, catalogue, dropReplayableTrace: true };
+  // Faults at exact moments aim at the harm that a broken rule can do.
+  const failuresOf = (record: RunRecord): Failure[] =>
+    observes === 'moments' ? causeAndHarm(record) : [firstFailureOf(record) ?? []].flat();
+  const isExcused = (record: RunRecord): boolean => !judgesService && isOnlySlow(record);
+  const isKept = (record: RunRecord): boolean => {
+    if (keeps === 'never' || isExcused(record)) return false;
+    if (keeps === 'always') return true;
+    if (keeps === 'failed') return record.verdict === 'invalid' || (record.error !== undefined && !signal.aborted);
+    return failuresOf(record).some((seen) => !keeps.unless.some((each) => sameFailure(each, seen)));
+  };
+  const isTried = traitsOf(options.backend, catalogue).replayable && (keeps !== 'always' || !judgesService);
+  const { record, isStored } = isTried
+    ? await tryRun(options, { ...environment, keeps: isKept })
+    : { record: await executeRun(options, environment), isStored: true };
+  const { runId, ...run } = summaryOfRun(record, title, signal.aborted);
+  const summary = {
+    ...run,
+    options,
+    ...(request.number && { number: request.number }),
+    ...(!judgesService && { judgesService }),
+    failures: failuresOf(record),
+    ...conclude(record),
+  };
+  if (isStored) return { ...summary, runId, record };
+  if (!isExcused(record)) return summary;
+  // A run that ended early has not looked whether its cluster was stuck.
+  const doubt = {
+    reason: record.error ? 'harness' : 'excused',
+    checker: run.failure?.checker,
+    summary: run.headline,
+  } as const;
+  return { ...summary, verdict: 'unknown', failure: undefined, failures: [], doubt };
+}
+
+export function withoutTraceCheckers(catalogue: Catalogue): Catalogue {
+  const systems = [...catalogue.systems].map(
+    ([name, system]) => [name, { ...system, traceCheckers: () => [] }] as const,
+  );
+  return { ...catalogue, systems: new Map(systems) };
+}

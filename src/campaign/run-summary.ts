@@ -1,0 +1,87 @@
+import type { DoubtReason } from '../contracts/checker.js';
+import { replayCommand, withOptions } from '../run/replay-command.js';
+import type { CampaignRun } from '../store/campaign-record.js';
+import type { RunOptions, RunRecord } from '../store/run-record.js';
+import { doubtOf } from '../verdict/doubt.js';
+import { type Failure, firstFailureOf } from '../verdict/failure.js';
+import { causeNameOf, leadOf } from '../verdict/findings.js';
+import type { Moment } from './observers/moments.js';
+import type { RunRequest } from './run-request.js';
+
+/** How a run of a campaign ended. It passes between threads. */
+export interface RunSummary extends Omit<CampaignRun, 'runId'> {
+  /** Only if the run has a folder. */
+  readonly runId?: string | undefined;
+  readonly number?: number;
+  readonly options: RunOptions;
+  /** The failures for which the run counts. */
+  readonly failures: readonly Failure[];
+  /** Only if the run has a folder, or if the request names nothing else to observe. */
+  readonly record?: RunRecord;
+  readonly situations?: readonly string[];
+  readonly moments?: readonly Moment[];
+}
+
+/** What a campaign records of a run. */
+export function summaryOfRun(run: RunRecord, title: string, stopped: boolean): CampaignRun {
+  const cause = causeNameOf(run);
+  const failure = firstFailureOf(run);
+  const doubt = doubtOf(run);
+  const has = (reason: DoubtReason): boolean => run.checks.some((check) => check.reason === reason);
+  return {
+    runId: run.id,
+    ...cellOf(run.options, title),
+    verdict: run.verdict,
+    headline: (run.verdict === 'valid' ? run.checks[0]?.summary : undefined) ?? leadOf(run).join(' '),
+    ...(cause !== undefined && { cause }),
+    ...(failure && { failure }),
+    ...(doubt && { doubt }),
+    ...(run.reproduced !== undefined && { reproduced: run.reproduced }),
+    checks: run.checks.map(({ checker, verdict, caveat, summary, anomalies: [worst] }) => ({
+      checker,
+      verdict,
+      ...(caveat && { caveat }),
+      summary,
+      ...(worst && { story: [...worst.story] }),
+    })),
+    replay: run.replay,
+    durationUs: run.durationUs,
+    wallMs: run.wallMs,
+    counts: run.counts,
+    ...(has('node-not-back') && { nodesNotBack: true }),
+    ...((has('node-not-back') || has('probe-failed')) && { probeFailed: true }),
+    ...(run.error && { stoppedBy: stopped ? 'user' : 'harness' }),
+  };
+}
+
+/** The summary of a run that could not start, or whose thread was lost. */
+export function notPerformed({ title, options }: RunRequest, message: string, stopped: boolean): RunSummary {
+  const counts = { ok: 0, fail: 0, info: 0, shed: 0, okDuringFaults: 0, leaderChanges: 0, faults: {}, traceEvents: 0 };
+  return {
+    ...{ ...cellOf(options, title), options, replay: replayCommand(options), verdict: 'unknown', headline: message },
+    ...{ failures: [], checks: [], durationUs: 0, wallMs: 0, counts },
+    doubt: { reason: 'harness', summary: message },
+    stoppedBy: stopped ? 'user' : 'harness',
+  };
+}
+
+/** Whether `--resume` repeats the run: it ended early, and had found no violation by then. */
+export function isRepeatedByResume({ stoppedBy, verdict }: Pick<CampaignRun, 'stoppedBy' | 'verdict'>): boolean {
+  return stoppedBy !== undefined && verdict !== 'invalid';
+}
+
+/** Whether the user stopped the run before it found anything. It says nothing about the system. */
+export function isInterrupted(run: Pick<CampaignRun, 'stoppedBy' | 'verdict'>): boolean {
+  return run.stoppedBy === 'user' && isRepeatedByResume(run);
+}
+
+/** The place of a run in the campaign's matrix. */
+export function cellOf(options: RunOptions, title: string) {
+  return {
+    title,
+    workload: withOptions(options.workload, options.workloadOptions),
+    nemesis: options.nemeses.map(({ name, options: own }) => withOptions(name, own)).join(',') || 'none',
+    backend: options.backend,
+    seed: options.seed,
+  };
+}

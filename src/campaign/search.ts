@@ -1,0 +1,195 @@
+import { existsSync, readFileSync } from 'node:fs';
+import { z } from 'zod';
+import { type Catalogue, find } from '../catalogue/catalogue.js';
+import { usersSystem } from '../catalogue/namesakes.js';
+import { asWritten } from '../catalogue/parse-options.js';
+import { AssayError, messageOf } from '../kernel/errors.js';
+import { RUN_DEFAULTS } from '../run/defaults.js';
+import { commandLine, type Flag, ownFlagName } from '../run/replay-command.js';
+import {
+  CAMPAIGN_FILES,
+  type CampaignRecord,
+  type Count,
+  campaignRecordSchema,
+  type Shard,
+} from '../store/campaign-record.js';
+import { readCampaign } from '../store/open-campaign.js';
+import { parseRecord } from '../store/parse-record.js';
+import type { ResultKind, ResultsStore } from '../store/results.js';
+import { searchSchema } from '../store/strategy-states.js';
+import { byVerdict, runsIn } from '../verdict/tally.js';
+import type { CampaignEnvironment } from './campaign.js';
+import type { CampaignFrame } from './campaign-files.js';
+
+/** What the user chooses for a hunt or an exploration. */
+export interface SearchOptions {
+  readonly system: string;
+  /** They are the same in every run. */
+  readonly systemOptions: Readonly<Record<string, unknown>>;
+  readonly nodes?: number | undefined;
+  readonly seed: number;
+  /** Of a hunt. Default: the simulator if the system runs there, otherwise Docker. */
+  readonly backend?: string | undefined;
+  /** Of a hunt. False: runs are judged as if the system recorded no traces. */
+  readonly traces?: boolean | undefined;
+}
+
+export interface SearchEnvironment extends CampaignEnvironment {
+  /** The search to continue, in a new folder. Its options must be those of this one. */
+  readonly earlier?: CampaignRecord | undefined;
+}
+
+/**
+ * The record with which a search begins: empty, or a copy of the earlier one.
+ *
+ * @param flags the command's own flags that choose its runs
+ */
+export function searchFrame(
+  profile: 'hunt' | 'explore',
+  { system: name, systemOptions: given, nodes, seed, backend }: SearchOptions & { readonly backend: string },
+  flags: readonly Flag[],
+  { catalogue, earlier, runs, budgetMs, shard = earlier?.shard }: SearchEnvironment,
+): CampaignFrame {
+  const system = find('system', name, catalogue.systems);
+  const systemOptions = asWritten(system.options, given);
+  const before = earlier?.hunt?.lastRun ?? runsIn(earlier?.tally ?? []);
+  const limits = {
+    runs: runs && before + runs,
+    budget: budgetMs && `${budgetMs + (earlier?.wallMs ?? 0)}ms`,
+    nodes,
+    seed,
+  };
+  const all = [
+    ...flags,
+    ...Object.entries(limits).flatMap(([flag, value]): Flag[] => (value === undefined ? [] : [[flag, String(value)]])),
+  ];
+  const command = commandLine(
+    profile,
+    { system: name, systemOptions },
+    all.map(([flag, ...value]): Flag => [ownFlagName(flag, system), ...value]),
+  );
+  return {
+    ...structuredClone(earlier),
+    ...{ system: name, backends: [backend], profile, seed, command, ...usersSystem(name, catalogue) },
+    ...(system.words && { words: system.words }),
+    ...(shard && { shard }),
+    search: { operations: 0, faults: 0, ...earlier?.search, systemOptions, nodes, continues: earlier?.id },
+  };
+}
+
+/** The fields that `hunt.json` and `exploration.json` share. Older versions wrote only these files, and scripts read them. */
+export const searchFileSchema = campaignRecordSchema
+  .pick({
+    format: true,
+    id: true,
+    system: true,
+    usersPlugins: true,
+    seed: true,
+    startedAt: true,
+    finished: true,
+    wallMs: true,
+    verdict: true,
+  })
+  .extend(searchSchema.pick({ systemOptions: true, nodes: true }).shape)
+  .extend({ runs: z.object({ valid: z.number().int(), invalid: z.number().int(), unknown: z.number().int() }) });
+
+type SearchFile = z.infer<typeof searchFileSchema>;
+
+export function searchFileOf(
+  record: CampaignRecord,
+): SearchFile & Pick<CampaignRecord, 'tally' | 'evidence' | 'shard'> {
+  const { tally = [], evidence, shard, search } = record;
+  return { ...searchFileSchema.parse({ ...record, ...search, runs: byVerdict(tally) }), tally, evidence, shard };
+}
+
+/**
+ * A search of an older version as a campaign.
+ *
+ * @param doubts the unknown runs whose reason the file gives. The others had thin evidence.
+ */
+export function campaignOfFile(
+  { runs, systemOptions, nodes, ...file }: SearchFile,
+  profile: string,
+  doubts: readonly Count[],
+): CampaignRecord {
+  const thin = { reason: 'thin-evidence', checker: 'evidence', runs: runs.unknown - runsIn(doubts) } as const;
+  const tally: Count[] = [
+    { verdict: 'valid', role: 'drawn', runs: runs.valid },
+    { verdict: 'invalid', role: 'drawn', runs: runs.invalid },
+    { verdict: 'unknown', role: 'drawn', ...thin },
+    ...doubts,
+  ];
+  const search = { systemOptions, nodes, operations: 0, faults: 0 };
+  return {
+    ...file,
+    profile,
+    backends: [RUN_DEFAULTS.backend],
+    runs: [],
+    leftOut: [],
+    command: '',
+    search,
+    tally: tally.filter((row) => row.runs > 0),
+  };
+}
+
+export interface SearchKind extends ResultKind {
+  /** Reads the file of an older version. */
+  migrate(content: unknown): CampaignRecord;
+}
+
+/**
+ * The hunt or exploration to continue: by its id, the beginning of its id, its folder, or `latest`.
+ *
+ * @param given must not differ from the earlier choices
+ * @throws AssayError `not-found`, `bad-file`, or `bad-argument` if the searches differ
+ */
+export function earlierSearch(
+  name: string,
+  kind: SearchKind,
+  given: Omit<SearchOptions, 'seed'> & { readonly seed?: number | undefined; readonly shard?: Shard | undefined },
+  { store, catalogue }: { readonly store: ResultsStore; readonly catalogue: Catalogue },
+): CampaignRecord {
+  const { noun } = kind;
+  const record = readSearch(store, name, kind);
+  const wasUsers = record.usersPlugins !== undefined;
+  const [isUsers] = usersSystem(given.system, catalogue).usersPlugins ?? [];
+  if (given.system === record.system && (wasUsers ? !isUsers : isUsers?.replacesBuiltIn)) {
+    throw new AssayError(
+      'bad-argument',
+      `the ${noun} ${record.id} was of ${wasUsers ? "a user's" : "Assay's own"} system "${record.system}", but here the name means ${wasUsers ? "Assay's own" : 'yours'}`,
+      `Continue it in a folder ${wasUsers ? 'with' : 'without'} that plugin, or leave out --resume to start a new ${noun}.`,
+    );
+  }
+  const choices: [what: string, now: unknown, before: unknown][] = [
+    ['the system', given.system, record.system],
+    ...Object.entries(given.systemOptions).map(([option, value]): [string, unknown, unknown] => [
+      `the option ${option}`,
+      value,
+      record.search?.systemOptions[option],
+    ]),
+    ['--nodes', given.nodes, record.search?.nodes],
+    ['--backend', given.backend, record.backends[0]],
+    ['--seed', given.seed, record.seed],
+    ['--shard', JSON.stringify(given.shard), JSON.stringify(record.shard)],
+    ['--without-traces', given.traces, record.hunt?.traces],
+  ];
+  const changed = choices.filter(([, now, before]) => now !== undefined && now !== before).map(([what]) => what);
+  if (changed.length === 0) return record;
+  throw new AssayError(
+    'bad-argument',
+    `the ${noun} ${record.id} had another value for ${changed.join(', ')}`,
+    `Leave these options out to continue it, or leave out --resume to start a new ${noun}.`,
+  );
+}
+
+function readSearch(store: ResultsStore, name: string, kind: SearchKind): CampaignRecord {
+  const folder = store.open(name, kind);
+  if (existsSync(folder.file(CAMPAIGN_FILES.json))) return readCampaign(folder.file(CAMPAIGN_FILES.json));
+  const file = folder.file(kind.file);
+  try {
+    return kind.migrate(parseRecord(readFileSync(file, 'utf8')));
+  } catch (error) {
+    const message = `${file} is no ${kind.noun}'s record: ${messageOf(error)}`;
+    throw new AssayError('bad-file', message, `Start a new ${kind.noun}.`, { cause: error });
+  }
+}

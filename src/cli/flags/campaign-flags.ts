@@ -1,0 +1,88 @@
+import { type Command, Option } from 'commander';
+import { AssayError } from '../../kernel/errors.js';
+import type { Shard } from '../../store/campaign-record.js';
+import { seedFlag } from './load-flags.js';
+import { resultsFlag } from './results-flag.js';
+import { badValue, durationFlag, integerFlag } from './typed-flags.js';
+
+export interface CampaignFlags {
+  readonly budget?: number;
+  readonly jobs?: number;
+  readonly failFast?: boolean;
+  readonly shard?: Shard;
+  readonly resume?: string;
+  readonly seed?: number;
+  readonly results: string;
+}
+
+/**
+ * Adds the flags that every campaign has.
+ *
+ * @param noun what the command makes: `hunt`
+ * @param budget what `--budget` does
+ */
+export function addCampaignFlags(command: Command, noun: string, budget: string): Command {
+  return command
+    .optionsGroup('Time and machines:')
+    .addOption(durationFlag('budget', budget))
+    .option('--fail-fast', 'start no further run after the first violation')
+    .addOption(
+      integerFlag('jobs', 'number of simulated runs at a time (default: the number of cores)', { min: 1, max: 256 }),
+    )
+    .addOption(shardFlag())
+    .option(`--resume <${noun}>`, `continue an earlier ${noun} (its id, its folder or latest) with its own options`)
+    .optionsGroup('Results:')
+    .addOption(seedFlag())
+    .addOption(resultsFlag())
+    .option('--json', `print the ${noun}'s record as JSON`)
+    .addHelpOption(new Option('-h, --help', 'show this help'));
+}
+
+function shardFlag(): Option {
+  return new Option(
+    '--shard <part>',
+    'only a part of the runs, such as 3/8: the third of eight; `assay merge` joins them',
+  ).argParser((text) => {
+    const [, index = 0, of = 0] = (/^(\d{1,5})\/(\d{1,5})$/.exec(text) ?? []).map(Number);
+    if (index < 1 || index > of) throw badValue('shard', text, 'Give the number of the part and of all parts: 3/8');
+    return { index, of };
+  });
+}
+
+/** @throws AssayError `bad-argument` for a new shard without `--seed`, or without another flag that it needs */
+export function requireSameShards({ shard, resume, seed }: CampaignFlags, others: Record<string, unknown> = {}): void {
+  const needed = { seed, ...others };
+  if (!shard || resume !== undefined || !Object.values(needed).includes(undefined)) return;
+  const flags = Object.keys(needed).map((name) => `--${name}`);
+  throw new AssayError(
+    'bad-argument',
+    `--shard needs ${flags.join(' and ')}`,
+    `Give every shard the same, so that all plan the same campaign: --seed 7${'backend' in others ? ' --backend sim' : ''}`,
+  );
+}
+
+/** Flags that a resumed campaign may have. Its record has all others. */
+const WITH_RESUME: ReadonlySet<string> = new Set([
+  'resume',
+  'budget',
+  'jobs',
+  'failFast',
+  'signKey',
+  'results',
+  'json',
+]);
+
+/** @throws AssayError `bad-argument` for the command's argument, or for a flag that would change a resumed campaign */
+export function refuseOtherFlags(command: Command, argument: string | undefined): void {
+  const other = command.options.find((option) => {
+    const name = option.attributeName();
+    return command.getOptionValueSource(name) === 'cli' && !WITH_RESUME.has(name);
+  });
+  const refused = other?.long ?? argument;
+  if (refused === undefined) return;
+  throw new AssayError(
+    'bad-argument',
+    `${refused} cannot be combined with --resume`,
+    'A resumed campaign keeps its system and its options.',
+  );
+}

@@ -1,0 +1,78 @@
+import { dirname, resolve } from 'node:path';
+import type { Command } from 'commander';
+import pc from 'picocolors';
+import type { CampaignEnvironment } from '../campaign/campaign.js';
+import type { Campaign } from '../campaign/campaign-files.js';
+import { defaultJobs } from '../campaign/pool/default-jobs.js';
+import { type Catalogue, traitsOf } from '../catalogue/catalogue.js';
+import { count, grouped } from '../kernel/count.js';
+import { formatDuration, usFromMs } from '../kernel/units.js';
+import type { CampaignRecord } from '../store/campaign-record.js';
+import { ResultsStore } from '../store/results.js';
+import { causeOf, haveSameCause } from '../verdict/causes.js';
+import { nameOf } from '../verdict/failure.js';
+import { runsIn } from '../verdict/tally.js';
+import { exitCodeOfCampaign } from './exit-codes.js';
+import type { CampaignFlags } from './flags/campaign-flags.js';
+import { printCampaign, reportLine } from './output/print-campaign.js';
+import { verdictWord } from './output/print-checks.js';
+import { withProgress } from './output/with-progress.js';
+import type { Session } from './session.js';
+
+/** Performs a campaign with its progress, names each cause when it is found, prints the result and sets the exit code. */
+export async function performCampaign(
+  {
+    session,
+    command,
+    catalogue,
+  }: { readonly session: Session; readonly command: Command; readonly catalogue: Catalogue },
+  perform: (environment: CampaignEnvironment) => Promise<Campaign>,
+): Promise<Campaign> {
+  const { results, shard, budget, failFast, jobs } = command.opts<CampaignFlags>();
+  const campaign = await withProgress(session, (signal, view) => {
+    const tell = (...lines: string[]): void => {
+      view.clear();
+      session.note(lines.join('\n'));
+    };
+    return perform({
+      ...{ catalogue, store: new ResultsStore(results), signal, shard, budgetMs: budget, failFast },
+      jobs: jobs ?? defaultJobs(),
+      onProgress: (progress, { number, of, title }) =>
+        view.update(progress, `${of > 0 ? `${number} of ${of} ` : ''}${title} · `),
+      onFailure: (failure) =>
+        tell(
+          `${verdictWord('invalid')}: ${nameOf(failure)} in run ${grouped(failure.firstRun)}`,
+          `  ${failure.headline}`,
+        ),
+      onCounted(record, run) {
+        if (record.search) return view.show(describeSearch(record));
+        const { runId, verdict, failure, title, headline } = run;
+        // Only the first run with a cause: the summary counts the others.
+        if (
+          runId === undefined ||
+          verdict === 'valid' ||
+          record.runs.find((each) => haveSameCause(each, run))?.runId !== runId
+        )
+          return;
+        const details = verdict === 'invalid' ? [`  ${headline}`, pc.dim(reportLine(results, runId))] : [];
+        tell(`${verdict}: ${failure ? nameOf(failure) : causeOf(run)} in ${title}`, ...details);
+      },
+    });
+  });
+  const { record, folder } = campaign;
+  printCampaign(campaign, session, catalogue.systems.get(record.system));
+  if ((jobs ?? 1) > 1 && !record.backends.some((backend) => traitsOf(backend, catalogue).sideBySide)) {
+    session.noteUnused('--jobs', 'a run in Docker runs alone');
+  }
+  if (command.getOptionValueSource('results') === 'cli' && dirname(folder) !== resolve(results)) {
+    session.noteUnused('--results', 'the runs of a resumed campaign are stored next to it');
+  }
+  session.exitCode = exitCodeOfCampaign(record);
+  return campaign;
+}
+
+function describeSearch({ failures = [], tally = [], wallMs, hunt }: CampaignRecord): string {
+  const found = failures.length > 0 ? `${count(failures.length, 'violation')} found` : 'no violation';
+  const time = formatDuration(usFromMs(Math.floor(wallMs / 1000) * 1000));
+  return `${count(runsIn(tally), 'run')} in ${time} · ${found}${hunt ? ` · ${count(hunt.reached.length, 'situation')} reached` : ''}`;
+}

@@ -1,0 +1,71 @@
+import { setImmediate } from 'node:timers/promises';
+import type { Pool } from '../../src/campaign/pool/run-pool.js';
+import { performRequest, type RequestEnvironment, type RunRequest } from '../../src/campaign/run-request.js';
+import { notPerformed, type RunSummary } from '../../src/campaign/run-summary.js';
+import type { Catalogue } from '../../src/catalogue/catalogue.js';
+import { hash32 } from '../../src/kernel/hash.js';
+import type { Doubt } from '../../src/store/campaign-record.js';
+import { ResultsStore } from '../../src/store/results.js';
+import type { RunOptions } from '../../src/store/run-record.js';
+import type { Failure } from '../../src/verdict/failure.js';
+
+/** What a run needs that leaves no files. */
+export function inMemory(catalogue: Catalogue): RequestEnvironment {
+  const { signal } = new AbortController();
+  return { catalogue, signal, store: new ResultsStore('/nowhere'), onProgress: () => {} };
+}
+
+/** The request of a hunt for a run that leaves no files. */
+export function huntedRequest(options: RunOptions, traces = true): RunRequest {
+  return { title: 'run', options, traces, keeps: 'never', observes: 'situations' };
+}
+
+/** Performs a run as a hunt does, on this thread. */
+export function performHunted(options: RunOptions, catalogue: Catalogue, traces = true): Promise<RunSummary> {
+  return performRequest(huntedRequest(options, traces), inMemory(catalogue));
+}
+
+/** How an imaginary run ends. */
+export type Ending = 'valid' | Doubt['reason'] | Failure;
+
+/**
+ * Performs no run: `decide` says how each ends. They end in an order of their own, as on threads.
+ *
+ * @param decide gets a number that follows from the run's options
+ */
+export function imaginaryPool(
+  width: number,
+  decide: (hash: number, request: RunRequest) => Ending,
+  more: (hash: number, request: RunRequest) => Partial<RunSummary> = () => ({}),
+): Pool & { readonly load: { now: number; most: number } } {
+  const load = { now: 0, most: 0 };
+  return {
+    load,
+    width: () => width,
+    async perform(request) {
+      const hash = hash32(JSON.stringify(request.options), 0);
+      load.most = Math.max(load.most, ++load.now);
+      for (let waits = hash % 7; waits >= 0; waits--) await setImmediate();
+      load.now--;
+      return { ...imagined(request, hash, decide(hash, request)), ...more(hash, request) };
+    },
+    async close() {},
+  };
+}
+
+function imagined(request: RunRequest, hash: number, ending: Ending): RunSummary {
+  const { keeps, number, options } = request;
+  const { doubt: _, stoppedBy: __, counts, ...run } = notPerformed(request, 'Imagined.', false);
+  const faults = Object.fromEntries(['kill', 'pause'].map((kind) => [kind, { injected: 1, confirmed: 1, ok: 50 }]));
+  const isStored = keeps === 'always' ? ending !== 'excused' : keeps === 'failed' && typeof ending !== 'string';
+  const atUs = (options.schedule?.faults.at(-1)?.fromUs ?? 0) + 1000;
+  const summary: RunSummary = {
+    ...{ ...run, counts: { ...counts, ok: 100, faults }, ...(number && { number }) },
+    ...(isStored && { runId: `run-${hash}` }),
+    ...(request.observes === 'situations' && { situations: [`${options.nodes} nodes`, `${hash % 20}`] }),
+    ...(request.observes === 'moments' && { moments: [{ atUs, node: 'n1', name: 'Step', isLeader: true }] }),
+  };
+  if (ending === 'valid') return { ...summary, verdict: 'valid' };
+  if (typeof ending === 'string') return { ...summary, doubt: { reason: ending, summary: 'Imagined.' } };
+  return { ...summary, verdict: 'invalid', cause: ending.rule, failure: ending, failures: [ending] };
+}

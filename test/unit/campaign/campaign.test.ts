@@ -1,0 +1,207 @@
+import { existsSync, readFileSync } from 'node:fs';
+import { join } from 'node:path';
+import fc from 'fast-check';
+import { describe, expect, it } from 'vitest';
+import type { CampaignEnvironment } from '../../../src/campaign/campaign.js';
+import type { Campaign } from '../../../src/campaign/campaign-files.js';
+import { mergeShards } from '../../../src/campaign/merge-shards.js';
+import { explore } from '../../../src/campaign/strategies/exact/explore.js';
+import { certify, resumeCampaign } from '../../../src/campaign/strategies/matrix/certify.js';
+import { hunt } from '../../../src/campaign/strategies/random/hunt.js';
+import { planProof, proveFix, resumeProof } from '../../../src/campaign/strategies/repeat/prove-fix.js';
+import { runOptions } from '../../../src/run/defaults.js';
+import { type CampaignRecord, REASONS } from '../../../src/store/campaign-record.js';
+import { openCampaign, readCampaign } from '../../../src/store/open-campaign.js';
+import { byReason, byVerdict, runsIn, tallyOf } from '../../../src/verdict/tally.js';
+import { type Ending, imaginaryPool } from '../../support/campaign-runs.js';
+import { sized } from '../../support/nightly.js';
+import { SMALL, smallEnvironment } from '../../support/small-campaign.js';
+
+interface Kind {
+  /** @param runs how many a search makes. Default: a number that suits it. */
+  start(environment: CampaignEnvironment, runs?: number): Promise<Campaign>;
+  resume(stopped: Campaign, environment: CampaignEnvironment): Promise<Campaign>;
+}
+
+const RAFT = { system: 'raft', systemOptions: {}, nodes: 3, seed: 1 };
+const FAILED = runOptions({ system: 'raft', nodes: 3, nemeses: [], seed: 1 });
+const FAILURE = { id: 'seen', causes: ['A'], seen: undefined, failed: [FAILED], population: [FAILED] };
+
+function proof(given: { runs?: number }): Kind {
+  const plan = planProof(FAILURE, { seed: 1, rate: 0.3, ...given });
+  return {
+    start: (environment) => proveFix(plan, environment),
+    resume: async ({ folder }, environment) =>
+      resumeProof(await openCampaign(environment.store, folder), plan, environment),
+  };
+}
+
+function search(perform: typeof explore, options: Parameters<typeof explore>[0], all?: number): Kind {
+  return {
+    start: (environment, runs = all) => perform(options, { ...environment, runs }),
+    resume({ folder }, environment) {
+      const earlier = readCampaign(join(folder, 'campaign.json'));
+      return perform(options, { ...environment, earlier, runs: all && all - runsIn(tallyOf(earlier)) });
+    },
+  };
+}
+
+const KINDS = {
+  certification: {
+    start: (environment) => certify({ ...SMALL, variedRuns: 8 }, environment),
+    resume: ({ folder }, environment) => resumeCampaign(folder, environment),
+  },
+  // Enough runs that many vary earlier ones.
+  hunt: search(hunt, RAFT, 150),
+  'systematic exploration': search(explore, { ...RAFT, faults: 2 }),
+  'exploration with dives': search(explore, RAFT, 40),
+  proof: proof({}),
+  measurement: proof({ runs: 12 }),
+} satisfies Record<string, Kind>;
+
+const failure = (rule: string): Ending => ({ rule, checker: 'any' });
+
+/** Mostly valid, with some bad luck and, if there are bugs, several failures. */
+function endingOf(hasBugs: boolean): (hash: number) => Ending {
+  return (hash) =>
+    hash % 5 === 0 ? 'thin-evidence' : hasBugs && hash % 3 === 0 ? failure(`Rule${hash % 11}`) : 'valid';
+}
+
+/** All but the names of folders, real time, and the order in which runs were counted. */
+function outcomeOf({ verdict, finished, evidence, failures, hunt: state, exploration, ...record }: CampaignRecord) {
+  const titles = (runs: readonly { title: string; verdict: string }[] = []) =>
+    runs.map((run) => `${run.title} ${run.verdict}`).sort();
+  const tally = record.tally ?? [];
+  return {
+    ...{ verdict, finished, evidence, exploration, counts: [byVerdict(tally), byReason(tally)] },
+    runs: [titles(record.runs), titles(record.varied), titles(record.replaced)],
+    failures: failures?.map(({ rule, runs }) => `${rule} in ${runs}`).sort(),
+    hunt: state && { ...state, reached: state.reached.toSorted() },
+  };
+}
+
+describe.each(Object.entries<Kind>(KINDS))('the %s', (name, kind) => {
+  // A proof ends at its first violation, and a certification then repeats nothing: what else they make depends on the order.
+  const decide = endingOf(name !== 'proof' && name !== 'certification');
+  const environment = (more: Partial<CampaignEnvironment> = {}) =>
+    smallEnvironment({ pool: imaginaryPool(3, decide), ...more });
+
+  it('counts every run that it made, and is invalid exactly if one of them is', async () => {
+    const ending = fc.oneof(
+      { arbitrary: fc.constant<Ending>('valid'), weight: 12 },
+      { arbitrary: fc.constantFrom<Ending>(...REASONS), weight: 4 },
+      { arbitrary: fc.constantFrom(failure('A'), failure('B')), weight: 1 },
+    );
+    const property = fc.asyncProperty(
+      fc.array(ending, { minLength: 1, maxLength: 20 }),
+      fc.integer({ min: 1, max: 4 }),
+      fc.boolean(),
+      async (endings, jobs, failFast) => {
+        const made: Ending[] = [];
+        const pool = imaginaryPool(jobs, (_, { keeps }) => {
+          // An exploration looks ahead at a run that it then makes again.
+          if (keeps === 'never') return 'valid';
+          made.push(endings[made.length % endings.length] as Ending);
+          return made.at(-1) as Ending;
+        });
+        const { record, folder } = await kind.start(await environment({ pool, failFast }), 20);
+        const tally = tallyOf(readCampaign(join(folder, 'campaign.json')));
+        const invalid = made.filter((each) => typeof each !== 'string').length;
+        const valid = made.filter((each) => each === 'valid').length;
+        expect(byVerdict(tally)).toEqual({ valid, invalid, unknown: made.length - valid - invalid });
+        for (const reason of REASONS) {
+          expect(runsIn(tally, (row) => row.reason === reason)).toBe(made.filter((each) => each === reason).length);
+        }
+        expect(record.verdict === 'invalid').toBe(invalid > 0);
+        if (made.includes('harness') || valid === 0) expect(record.verdict).not.toBe('valid');
+      },
+    );
+    await fc.assert(property, { numRuns: sized(8, 200), seed: 1 });
+  });
+
+  it('is the same on one thread, on many, and after an interruption', async () => {
+    const whole = await kind.start(await environment({ pool: imaginaryPool(1, decide) }));
+    const pool = imaginaryPool(4, decide);
+    expect(outcomeOf((await kind.start(await environment({ pool }))).record)).toEqual(outcomeOf(whole.record));
+    expect(pool.load.most).toBeGreaterThanOrEqual(4);
+    for (const file of ['campaign.html', 'junit.xml']) expect(existsSync(join(whole.folder, file))).toBe(true);
+
+    const stop = new AbortController();
+    let counted = 0;
+    const first = await environment({ signal: stop.signal, onCounted: () => ++counted === 4 && stop.abort() });
+    const stopped = await kind.start(first);
+    expect(stopped.record.finished).toBe(false);
+    expect(stopped.record.verdict).not.toBe('valid');
+    const resumed = await kind.resume(stopped, await environment({ store: first.store }));
+    expect(outcomeOf(resumed.record)).toEqual(outcomeOf(whole.record));
+  });
+
+  it('ends when its budget is used up, and can go on from there', async () => {
+    let counted = 0;
+    const first = await environment({ budgetMs: 5, nowMs: () => counted, onCounted: () => counted++ });
+    const short = await kind.start(first);
+    const resumed = await kind.resume(short, await environment({ store: first.store }));
+    const whole = await kind.start(await environment());
+    expect(runsIn(tallyOf(short.record))).toBeLessThan(runsIn(tallyOf(whole.record)));
+    expect(outcomeOf(resumed.record)).toEqual(outcomeOf(whole.record));
+  });
+
+  it('starts no run after its first violation if it is to fail fast', async () => {
+    let runs = 0;
+    const pool = imaginaryPool(1, (_, { keeps }) => (keeps !== 'never' && ++runs === 2 ? failure('A') : 'valid'));
+    const { record, folder } = await kind.start(await environment({ pool, failFast: true }));
+    expect([record.verdict, runs]).toEqual(['invalid', 2]);
+    expect(readFileSync(join(folder, 'junit.xml'), 'utf8')).toContain('<failure');
+  });
+
+  // Only its runs show how long a dive is, so shards cannot know where a number of runs ends.
+  if (name === 'exploration with dives') return;
+
+  it.each([2, 3])('merged from %i shards is the whole, and unknown at best without one of them', async (of) => {
+    const whole = await kind.start(await environment());
+    const shards: Campaign[] = [];
+    for (let index = of; index > 0; index--) shards.push(await kind.start(await environment({ shard: { index, of } })));
+    const folders = shards.map(({ folder }) => folder);
+    const merged = await mergeShards(folders, (await environment()).store);
+    expect(outcomeOf(merged.record)).toEqual(outcomeOf(whole.record));
+    const part = await mergeShards(folders.slice(1), (await environment()).store);
+    expect(part).toMatchObject({ missing: [of], record: { finished: false } });
+    expect(part.record.verdict).not.toBe('valid');
+  });
+});
+
+it('a shard of a hunt that was resumed takes the place of the earlier one in a merge', async () => {
+  const part = await smallEnvironment({ pool: imaginaryPool(2, endingOf(true)) });
+  const stopped = await hunt(RAFT, { ...part, runs: 5, shard: { index: 1, of: 2 } });
+  await hunt(RAFT, { ...part, runs: 15, earlier: stopped.record });
+  await hunt(RAFT, { ...part, runs: 20, shard: { index: 2, of: 2 } });
+  const { record } = await mergeShards([part.store.path], (await smallEnvironment()).store);
+  expect(outcomeOf(record)).toEqual(outcomeOf((await hunt(RAFT, { ...part, runs: 20 })).record));
+  await hunt({ ...RAFT, seed: 2 }, { ...part, runs: 2, shard: { index: 2, of: 2 } });
+  await expect(mergeShards([part.store.path], part.store)).rejects.toThrow('shards of different campaigns');
+});
+
+it('a certification makes its varied runs first', async () => {
+  const titles: string[] = [];
+  const pool = imaginaryPool(1, () => 'valid');
+  await KINDS.certification.start(await smallEnvironment({ pool, onCounted: (_, { title }) => titles.push(title) }));
+  expect(titles.map((title) => title.startsWith('varied run'))).toEqual([
+    ...Array(8).fill(true),
+    ...Array(4).fill(false),
+  ]);
+});
+
+it.each([
+  ['thin-evidence', 1],
+  ['probe-failed', 0],
+  ['node-not-back', 0],
+  ['undecided', 0],
+  ['harness', 0],
+] as const)('in the simulator, a certification repeats a run whose doubt is %s %i times', async (reason, times) => {
+  let runs = 0;
+  const { record } = await certify(
+    SMALL,
+    await smallEnvironment({ pool: imaginaryPool(1, () => (++runs === 2 ? reason : 'valid')) }),
+  );
+  expect([runs, record.verdict]).toEqual([4 + times, times > 0 ? 'valid' : 'unknown']);
+});
