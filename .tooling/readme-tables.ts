@@ -9,7 +9,7 @@ import type { CoverageClass } from '../src/contracts/coverage.js';
 import type { KillHint, Mutant, StepVerdict } from '../src/contracts/mutant.js';
 import type { OptionsSchema } from '../src/contracts/options.js';
 import { FORMATS } from '../src/history/importers/formats.js';
-import { MODELS } from '../src/recordings/check-history.js';
+import { MODELS } from '../src/recordings/history-models.js';
 import { flagName } from '../src/run/replay-command.js';
 
 const TOP = new URL('../', import.meta.url);

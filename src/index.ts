@@ -15,7 +15,8 @@ export { type CertifyEnvironment, type CertifyOptions, certify } from './campaig
 export { type Catalogue, loadCatalogue } from './catalogue/catalogue.js';
 export { AssayError, type ErrorCode } from './kernel/errors.js';
 export { check, run } from './library.js';
-export { type CheckedHistory, checkFile } from './recordings/check-history.js';
+export { checkFile } from './recordings/check-history.js';
+export type { CheckedHistory } from './recordings/checked-history.js';
 export { RUN_DEFAULTS, runOptions } from './run/defaults.js';
 export { executeRun, type RunEnvironment } from './run/execute-run.js';
 export type { Progress } from './run/progress.js';

@@ -1,5 +1,7 @@
 import { type Catalogue, loadCatalogue } from './catalogue/catalogue.js';
-import { type CheckedHistory, type CheckOptions, checkFile } from './recordings/check-history.js';
+import { checkFile } from './recordings/check-history.js';
+import type { CheckOptions } from './recordings/check-options.js';
+import type { CheckedHistory } from './recordings/checked-history.js';
 import { RUN_DEFAULTS, runOptions } from './run/defaults.js';
 import { executeRun, type RunEnvironment } from './run/execute-run.js';
 import type { RunRecord } from './store/run-record.js';

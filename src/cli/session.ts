@@ -1,6 +1,7 @@
 import pc from 'picocolors';
 import { asPluginError, withPluginStack } from '../catalogue/plugin-stack.js';
 import { AssayError } from '../kernel/errors.js';
+import { notUsed } from '../kernel/notes.js';
 import { EXIT, type ExitCode, exitCodeOfError } from './exit-codes.js';
 
 /**
@@ -45,7 +46,7 @@ export class Session {
 
   /** Says that something on the command line had no effect. */
   noteUnused(what: string, reason: string): void {
-    this.note(`Not used: ${what}, because ${reason}.`);
+    this.note(notUsed(what, reason));
   }
 
   /** Prints a remark unless it was printed before. */

@@ -59,5 +59,21 @@ export interface PartialTraceChecker {
    * @param unread how many lines could not be understood
    * @param kinds what these lines are, in words
    */
-  conclude(unread: number, kinds?: string): CheckResult;
+  conclude(unread: number, kinds?: string): PartialTraceResult;
+}
+
+export interface PartialTraceResult extends CheckResult {
+  readonly parts?: SummaryParts;
+}
+
+/** A summary that is too long for one line, because the trace has too little for some rules. */
+export interface SummaryParts {
+  /** The sentence with the verdict. */
+  readonly lead: string;
+  /** The sentences that follow it. */
+  readonly remarks: readonly string[];
+  /** The rules that were checked in full. */
+  readonly checked: readonly string[];
+  /** What the trace lacks, once for each rule that needs it: "starts", "all commits". */
+  readonly needs: readonly string[];
 }

@@ -1,50 +1,22 @@
-import { existsSync, statSync } from 'node:fs';
-import { basename, dirname, join } from 'node:path';
-import type { LinearizabilityDetails } from '../checkers/linearizability/details.js';
 import { outOfMemory } from '../checkers/linearizability/limits.js';
 import { UnreadableOperation } from '../checkers/models/event-pairs.js';
 import { type InferredModel, inferModel } from '../checkers/models/infer-model.js';
 import { RepeatedRequests } from '../checkers/models/repeated-requests.js';
-import { type CheckResult, type Verdict, worstVerdict } from '../contracts/checker.js';
+import { worstVerdict } from '../contracts/checker.js';
 import type { RunEvent } from '../history/events.js';
-import type { HistoryFormat } from '../history/importers/formats.js';
 import type { ImportOptions } from '../history/importers/importer.js';
 import { type Order, OutOfOrder } from '../history/importers/order.js';
 import { count } from '../kernel/count.js';
 import { AssayError } from '../kernel/errors.js';
 import { watchNodeMemory } from '../parallel-checker/node-memory.js';
 import { openHistory } from '../store/history-reader.js';
-import { recordedFile } from '../store/recorded-file.js';
+import { fileOfRun, HISTORY_FILE, recordedFile } from '../store/recorded-file.js';
 import { findHistory } from '../store/sources/find.js';
 import type { Source } from '../store/sources/source.js';
-import type { CheckOptions } from './check-options.js';
-import {
-  checkerFor,
-  DEPENDS_ON_INITIAL,
-  isTransactional,
-  MODELS,
-  type ModelName,
-  modelNamed,
-} from './history-models.js';
-import { noOperations } from './no-operations.js';
+import { type CheckOptions, knownLevel, knownOptions, unusedByModel, unusedByRun } from './check-options.js';
+import { type CheckedHistory, noOperations } from './checked-history.js';
+import { checkerFor, DEPENDS_ON_INITIAL, isTransactional, MODELS, type ModelName } from './history-models.js';
 import { UnjudgedEvents } from './unjudged-events.js';
-import { knownLevel, knownOptions, unusedByModel, unusedByRun } from './unused-options.js';
-
-export { type CheckOptions, MODELS, type ModelName, modelNamed };
-
-export interface CheckedHistory {
-  readonly file: string;
-  readonly verdict: Verdict;
-  readonly format: HistoryFormat;
-  /** Model by which the operations were judged; undefined if the run's own checkers judged them. */
-  readonly model?: ModelName;
-  readonly checks: readonly CheckResult[];
-  readonly operations: number;
-  /** For each key: algorithm, effort, and operations that contradict each other. */
-  readonly linearizability?: LinearizabilityDetails;
-  /** Remarks for the reader: an incomplete last line, a missing trace, assumptions, and what was not used. */
-  readonly notes: readonly string[];
-}
 
 /**
  * Judges a recorded history. The target is either
@@ -57,22 +29,17 @@ export interface CheckedHistory {
 export async function checkFile(target: string | readonly string[], given: CheckOptions): Promise<CheckedHistory> {
   const { options, notes } = knownOptions(given);
   const targets = (typeof target === 'string' ? [target] : target).map(recordedFile);
-  const recorded = targets.length === 1 ? historyOfRun(targets[0] as string) : undefined;
+  const recorded = targets.length === 1 ? fileOfRun(targets[0] as string, HISTORY_FILE) : undefined;
   if (options.model === undefined && recorded !== undefined) {
     const { checkRecordedRun } = await import('./check-recorded-run.js');
-    const { catalogue, budgetMs, isolation } = options;
-    const checked = await checkRecordedRun(recorded, {
-      catalogue: typeof catalogue === 'function' ? await catalogue() : catalogue,
-      budgetMs,
-      isolation,
-    });
+    const checked = await checkRecordedRun(recorded, options);
     return { ...checked, notes: [...notes, ...checked.notes, ...unusedByRun(options)] };
   }
   const files = await findHistory(targets, {
     ...(options.format && { format: options.format }),
     note: (text) => notes.push(text),
   });
-  if (files.some(({ name }) => historyOfRun(name) !== undefined)) {
+  if (files.some(({ name }) => fileOfRun(name, HISTORY_FILE) !== undefined)) {
     notes.push("the run's own checkers and its trace were not used; for them, name only its folder, without --model");
   }
   try {
@@ -98,18 +65,6 @@ async function checkInOrder(files: readonly Source[], options: ReadOptions): Pro
 }
 
 type ReadOptions = CheckOptions & Pick<ImportOptions, 'refused'>;
-
-/** The history file, if the target is an Assay run: its folder, or a history beside a `run.json`. */
-function historyOfRun(target: string): string | undefined {
-  const isFolder = existsSync(target) && statSync(target).isDirectory();
-  const file = isFolder ? recordedFile(join(target, HISTORY_FILE)) : target;
-  const isRun = basename(file).startsWith(HISTORY_FILE) && existsSync(join(dirname(file), RUN_RECORD_FILE));
-  return isRun ? file : undefined;
-}
-
-// Repeated from store/results.ts: importing it would load schemas that a history alone does not need.
-const HISTORY_FILE = 'history.ndjson';
-const RUN_RECORD_FILE = 'run.json';
 
 /** Models of numbers, to which additions are made. */
 const SUMS: readonly ModelName[] = ['counter', 'bounded-counter', 'final-reads', 'monotonic'];

@@ -1,7 +1,6 @@
 import { existsSync } from 'node:fs';
 import { dirname, join } from 'node:path';
-import { type Catalogue, find, traitsOf } from '../catalogue/catalogue.js';
-import { catalogueForJudging } from '../catalogue/namesakes.js';
+import { find } from '../catalogue/catalogue.js';
 import { parseOptions } from '../catalogue/parse-options.js';
 import { checkEvents } from '../checkers/check-events.js';
 import { CRASHES, causesFirst, crashes } from '../checkers/crashes.js';
@@ -9,38 +8,29 @@ import { type Checker, type CheckResult, worstVerdict } from '../contracts/check
 import type { IsolationLevel } from '../contracts/isolation.js';
 import { isolationOf, promiseOf } from '../contracts/system.js';
 import type { RunEvent } from '../history/events.js';
-import { nodeIds } from '../kernel/ids.js';
+import { cutOffNote, notUsed } from '../kernel/notes.js';
 import { Random } from '../kernel/random.js';
 import { checkServerLogs } from '../run/check-server-logs.js';
 import { availabilityChecker, statusCheckers } from '../run/status-checkers.js';
 import { readEvents } from '../store/event-reader.js';
-import { recordedFile } from '../store/recorded-file.js';
-import { RunFolder, TRACE_FILE } from '../store/results.js';
+import { recordedFile, TRACE_FILE } from '../store/recorded-file.js';
 import type { RunRecord } from '../store/run-record.js';
-import type { CheckedHistory } from './check-history.js';
-import { cutOffNote } from './cut-off-note.js';
-import { noOperations } from './no-operations.js';
+import { type CheckOptions, knownLevel } from './check-options.js';
+import { type CheckedHistory, noOperations } from './checked-history.js';
 import { recordedDataFiles, recordedLogs } from './recorded-logs.js';
-import { knownLevel, noEffect } from './unused-options.js';
-
-interface RecordedRunOptions {
-  readonly catalogue: Catalogue;
-  readonly budgetMs: number;
-  /** Replaces the level that the run's system promises. */
-  readonly isolation?: IsolationLevel | undefined;
-}
+import { openStoredRun, type StoredRun } from './stored-run.js';
 
 /** Judges the history and the trace of a run's folder again, with the checkers that the run had. */
 export async function checkRecordedRun(
   historyFile: string,
-  { catalogue: all, budgetMs, isolation }: RecordedRunOptions,
+  { catalogue, budgetMs, isolation }: CheckOptions,
 ): Promise<CheckedHistory> {
   const folder = dirname(historyFile);
   const notes: string[] = [];
-  const record = await new RunFolder(folder).readRecord();
-  const catalogue = await catalogueForJudging(record, all);
-  const { checkers, usesIsolation } = checkersOfRun(record, catalogue, isolation);
-  if (isolation && !usesIsolation) notes.push(noEffect('--isolation', "the run's workload has no isolation level"));
+  const run = await openStoredRun(folder, typeof catalogue === 'function' ? await catalogue() : catalogue);
+  const { record, nodes } = run;
+  const { checkers, usesIsolation } = checkersOfRun(run, isolation);
+  if (isolation && !usesIsolation) notes.push(notUsed('--isolation', "the run's workload has no isolation level"));
   const traceFile = recordedFile(join(folder, TRACE_FILE));
   const hasTrace = existsSync(traceFile);
   const needsTrace = checkers.some((checker) => checker.reads === 'trace');
@@ -62,7 +52,8 @@ export async function checkRecordedRun(
   const judging = hasTrace ? checkers : checkers.filter((checker) => checker.reads === 'history');
   const checks = await checkEvents(recorded(), judging, budgetMs);
   if (!hasTrace) checks.push(...violationsInTrace(record, checkers));
-  const fromLogs = checkLogsOfRun(folder, record, catalogue);
+  const logs = recordedLogs(folder, record, nodes);
+  const fromLogs = checkServerLogs({ ...run, logs, files: recordedDataFiles(folder, nodes) });
   if (fromLogs) checks.push(fromLogs);
   notes.push(...notJudgedAgain(record, checks));
   const verdict = worstVerdict(checks.map((check) => check.verdict));
@@ -83,23 +74,13 @@ function violationsInTrace({ checks }: RunRecord, checkers: readonly Checker[]):
   ) as readonly CheckResult[];
 }
 
-function checkLogsOfRun(folder: string, record: RunRecord, catalogue: Catalogue): CheckResult | undefined {
-  const system = find('system', record.options.system, catalogue.systems);
-  const systemOptions = parseOptions(`system ${system.name}`, system.options, record.options.systemOptions);
-  const nodes = nodeIds(record.options.nodes);
-  const logs = recordedLogs(folder, record, nodes);
-  return checkServerLogs({ system, systemOptions, nodes, logs, files: recordedDataFiles(folder, nodes) });
-}
-
+/** @param isolation replaces the level that the run's system promises */
 function checkersOfRun(
-  { options, checks, finished, error, steadyClocks = false }: RunRecord,
-  catalogue: Catalogue,
+  { record, catalogue, system, systemOptions, traits, traceCheckers }: StoredRun,
   isolation: IsolationLevel | undefined,
 ): { readonly checkers: readonly Checker[]; readonly usesIsolation: boolean } {
+  const { options, checks, finished, error } = record;
   const workload = find('workload', options.workload, catalogue.workloads);
-  const system = find('system', options.system, catalogue.systems);
-  const systemOptions = parseOptions(`system ${system.name}`, system.options, options.systemOptions);
-  const traits = traitsOf(options.backend, catalogue);
   let usesIsolation = false;
   const run = workload.create({
     options: parseOptions(`workload ${workload.name}`, workload.options, options.workloadOptions),
@@ -114,12 +95,7 @@ function checkersOfRun(
   });
   const checkers = [
     ...run.checkers(),
-    ...system.traceCheckers({
-      nodes: nodeIds(options.nodes),
-      options: systemOptions,
-      inOrder: traits.orderedTraces,
-      steadyClocks,
-    }),
+    ...traceCheckers,
     // Old runs did not record crashes, so their histories cannot show that there were none.
     ...(checks.some(({ checker }) => checker === CRASHES) ? [crashes()] : []),
     // A run of an older release keeps the verdict of the checkers that it had.

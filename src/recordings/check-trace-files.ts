@@ -1,7 +1,6 @@
 import { resolve } from 'node:path';
 import type { Catalogue } from '../catalogue/catalogue.js';
 import { didYouMean } from '../catalogue/did-you-mean.js';
-import { worstVerdict } from '../contracts/checker.js';
 import type { PartialTraceSurvey, TraceSurvey } from '../contracts/trace-specification.js';
 import { ofOtherProtocol, TraceFileReader } from '../history/raft/reader.js';
 import type { PartialTraceEvent } from '../history/raft/schema.js';
@@ -10,8 +9,7 @@ import { protocolStartedBy, UnknownWords } from '../history/trace-vocabulary.js'
 import { count } from '../kernel/count.js';
 import { AssayError } from '../kernel/errors.js';
 import { type NodeId, nodeIds } from '../kernel/ids.js';
-import type { CheckedTrace } from './check-trace.js';
-import { checkTraceSteps, inOrder, requireFewNodes } from './check-trace-steps.js';
+import { type CheckedTrace, checkedTrace, checkTraceSteps, inOrder, requireFewNodes } from './check-trace-steps.js';
 import { TraceFiles } from './trace-files.js';
 
 export interface TraceFilesOptions {
@@ -54,22 +52,17 @@ export async function checkTraceFiles(files: readonly string[], options: TraceFi
     );
   }
   const trace = new TraceFiles(files);
-  const checked =
-    specification.accepts === 'complete-traces'
-      ? await checkCompleteTrace(trace, specification.survey(), specification.leastNodes, options)
-      : await checkPartialTrace(trace, specification.survey(), options);
-  const verdict = worstVerdict(checked.checks.map((check) => check.verdict));
-  return { file: files.join(', '), verdict, ...checked, notes: [...trace.notes] };
+  return specification.accepts === 'complete-traces'
+    ? checkCompleteTrace(trace, specification.survey(), specification.leastNodes, options)
+    : checkPartialTrace(trace, specification.survey(), options);
 }
-
-type Checked = Pick<CheckedTrace, 'nodes' | 'events' | 'checks'>;
 
 /** Checks a trace of Raft as far as it goes. If it turns out to be complete, it is checked as such. */
 async function checkPartialTrace(
   files: TraceFiles,
   survey: PartialTraceSurvey,
   { nodes: size, budgetMs }: TraceFilesOptions,
-): Promise<Checked> {
+): Promise<CheckedTrace> {
   const recording = new Set<NodeId>();
   const first = await eachStep(files, (event) => {
     requireFewNodes(files, recording.add(event.node).size, TRACE_LIMITS.nodes);
@@ -84,7 +77,7 @@ async function checkPartialTrace(
       files.notes.add('checked as a partial trace, because its header has "recorded"; without that, it is complete');
     } else if (nodes.length > TRACE_LIMITS.nodesIfComplete) {
       files.notes.add(`checked as a partial trace, because it has more than ${TRACE_LIMITS.nodesIfComplete} nodes`);
-    } else return { nodes, ...(await checkTraceSteps(files, survey.checkers(nodes), { budgetMs, wasSurveyed: true })) };
+    } else return checkTraceSteps(files, nodes, survey.checkers(nodes), { budgetMs, wasSurveyed: true });
   }
   const checker = survey.partialChecker(nodes);
   let events = 0;
@@ -92,7 +85,8 @@ async function checkPartialTrace(
     events++;
     checker.observe(event);
   });
-  return { nodes, events, checks: [checker.conclude(first.foreign, first.foreignEvents.inWords())] };
+  const { parts, ...check } = checker.conclude(first.foreign, first.foreignEvents.inWords());
+  return { ...checkedTrace(files, { nodes, events, checks: [check] }), ...(parts && { parts }) };
 }
 
 /** Reads the files once. Returns the reader, which knows what else they had. */
@@ -113,7 +107,7 @@ async function checkCompleteTrace(
   survey: TraceSurvey,
   leastNodes: number,
   { spec, nodes: size, budgetMs }: TraceFilesOptions,
-): Promise<Checked> {
+): Promise<CheckedTrace> {
   const unknown = spec === 'pbft' ? new UnknownWords(spec) : undefined;
   await files.eachEvent((event, file, line) => {
     const protocol = protocolStartedBy(event.name) ?? spec;
@@ -139,7 +133,7 @@ async function checkCompleteTrace(
       'Name the files of all nodes, or give the number of nodes with --nodes.',
     );
   }
-  return { nodes, ...(await checkTraceSteps(files, survey.checkers(nodes), { budgetMs })) };
+  return checkTraceSteps(files, nodes, survey.checkers(nodes), { budgetMs });
 }
 
 /**

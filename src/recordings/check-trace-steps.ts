@@ -1,11 +1,31 @@
-import type { Checker, CheckResult } from '../contracts/checker.js';
-import type { TraceEvent } from '../history/trace.js';
+import { type Checker, type CheckResult, type Verdict, worstVerdict } from '../contracts/checker.js';
+import type { SummaryParts } from '../contracts/trace-specification.js';
 import { beyondLimit, TRACE_LIMITS } from '../history/trace-limits.js';
 import { protocolCheckedBy, UnknownWords } from '../history/trace-vocabulary.js';
 import { count, grouped } from '../kernel/count.js';
 import { AssayError, messageOf } from '../kernel/errors.js';
 import type { NodeId } from '../kernel/ids.js';
 import type { TraceFiles } from './trace-files.js';
+
+export interface CheckedTrace {
+  readonly file: string;
+  readonly verdict: Verdict;
+  readonly nodes: readonly NodeId[];
+  /** Number of trace events in the files. */
+  readonly events: number;
+  readonly checks: readonly CheckResult[];
+  readonly notes: readonly string[];
+  /** Of the one check of a partial trace, if some rules were not checked. */
+  readonly parts?: SummaryParts;
+}
+
+export function checkedTrace(
+  files: TraceFiles,
+  found: Pick<CheckedTrace, 'nodes' | 'events' | 'checks'>,
+): CheckedTrace {
+  const verdict = worstVerdict(found.checks.map((check) => check.verdict));
+  return { file: files.names.join(', '), verdict, ...found, notes: [...files.notes] };
+}
 
 interface Options {
   readonly budgetMs: number;
@@ -20,9 +40,10 @@ interface Options {
  */
 export async function checkTraceSteps(
   files: TraceFiles,
+  nodes: readonly NodeId[],
   checkers: readonly Checker[],
   { budgetMs, wasSurveyed = false }: Options,
-): Promise<{ readonly events: number; readonly checks: readonly CheckResult[] }> {
+): Promise<CheckedTrace> {
   const protocol = wasSurveyed ? undefined : protocolCheckedBy(checkers);
   const unknown = protocol && new UnknownWords(protocol);
   const ofTrace = checkers.filter(({ reads }) => reads === 'trace');
@@ -39,7 +60,7 @@ export async function checkTraceSteps(
       try {
         checker.observe(event);
       } catch (error) {
-        throw unchecked(`${file}, line ${line}, ${stepInWords(event)},`, checker, error);
+        throw unchecked(`${file}, line ${line}, a ${event.name} of ${event.node},`, checker, error);
       }
     }
   }, wasSurveyed);
@@ -56,17 +77,13 @@ export async function checkTraceSteps(
   const remark = isPartlyRead
     ? ` Not checked, because ${protocol} has no such events: ${unknown.events.inWords()}.`
     : '';
-  return { events, checks: checks.map((check) => withRemark(check, remark)) };
+  return checkedTrace(files, { nodes, events, checks: checks.map((check) => withRemark(check, remark)) });
 }
 
 /** Only a checker of steps claims to have judged every event. */
 function withRemark(check: CheckResult, remark: string): CheckResult {
   if (remark === '' || !check.checker.endsWith('-steps')) return check;
   return { ...check, summary: `${check.summary}${remark}`, ...(check.verdict === 'valid' && { caveat: 'warning' }) };
-}
-
-function stepInWords({ name, node }: TraceEvent): string {
-  return `a ${name} of ${node}`;
 }
 
 /** The checkers trust the fields of a step, because they also judge running clusters, where that is faster. */

@@ -1,17 +1,15 @@
-import { existsSync, statSync } from 'node:fs';
-import { basename, dirname, join } from 'node:path';
-import { type Catalogue, find, traitsOf } from '../catalogue/catalogue.js';
-import { catalogueForJudging } from '../catalogue/namesakes.js';
+import { dirname, join } from 'node:path';
+import { type Catalogue, find } from '../catalogue/catalogue.js';
 import { parseOptions } from '../catalogue/parse-options.js';
-import { type CheckResult, type Verdict, worstVerdict } from '../contracts/checker.js';
 import { TRACE_LIMITS } from '../history/trace-limits.js';
 import { count } from '../kernel/count.js';
 import { AssayError } from '../kernel/errors.js';
 import { type NodeId, nodeIds } from '../kernel/ids.js';
-import { recordedFile } from '../store/recorded-file.js';
-import { RUN_RECORD_FILE, RunFolder, TRACE_FILE } from '../store/results.js';
+import { notUsed } from '../kernel/notes.js';
+import { fileOfRun, isFolder, recordedFile, TRACE_FILE } from '../store/recorded-file.js';
 import { checkTraceFiles } from './check-trace-files.js';
-import { checkTraceSteps, inOrder, requireFewNodes } from './check-trace-steps.js';
+import { type CheckedTrace, checkTraceSteps, inOrder, requireFewNodes } from './check-trace-steps.js';
+import { openStoredRun } from './stored-run.js';
 import { TraceFiles } from './trace-files.js';
 
 export interface TraceOptions {
@@ -26,16 +24,6 @@ export interface TraceOptions {
   readonly nodes?: number;
   readonly budgetMs: number;
   readonly catalogue: Catalogue;
-}
-
-export interface CheckedTrace {
-  readonly file: string;
-  readonly verdict: Verdict;
-  readonly nodes: readonly NodeId[];
-  /** Number of trace events in the files. */
-  readonly events: number;
-  readonly checks: readonly CheckResult[];
-  readonly notes: readonly string[];
 }
 
 /**
@@ -55,49 +43,45 @@ export async function checkTrace(targets: readonly string[], options: TraceOptio
     requireFiles(targets, options);
     return checkTraceFiles(targets, forFiles);
   }
+  const ofRun = fileOfRun(target, TRACE_FILE);
+  if (ofRun !== undefined) return checkTraceOfRun(ofRun, options);
   const file = recordedFile(isFolder(target) ? join(target, TRACE_FILE) : target);
-  const folder = dirname(file);
-  const recorded = basename(file).startsWith(TRACE_FILE) && existsSync(join(folder, RUN_RECORD_FILE));
-  if (!recorded && options.system === undefined) return checkTraceFiles([file], forFiles);
-  const run = recorded ? await new RunFolder(folder).readRecord() : undefined;
-  const record = run?.options;
-  const { systems } = run ? await catalogueForJudging(run, options.catalogue) : options.catalogue;
-  const system = find('system', record?.system ?? options.system ?? '', systems);
-  const systemOptions = parseOptions(`system ${system.name}`, system.options, record?.systemOptions ?? {});
-  const trace = new TraceFiles([file]);
-  const nodes = record ? nodeIds(record.nodes) : await nodesOf(trace, options.nodes);
-  const checkers = system.traceCheckers({
-    nodes,
-    options: systemOptions,
-    inOrder: record !== undefined && traitsOf(record.backend, options.catalogue).orderedTraces,
-    steadyClocks: run?.steadyClocks === true,
-  });
-  const notes = record ? unusedForRun(record, options) : [];
-  const { spec } = options;
-  if (record && spec !== undefined) {
-    if (!checkers.some(({ name }) => name === `${spec}-steps` || name === `${spec}-safety`)) {
-      const checked = await checkTraceFiles([file], { ...options, spec, nodes: record.nodes });
+  if (options.system === undefined) return checkTraceFiles([file], forFiles);
+  return checkTraceOfSystem(file, options.system, options);
+}
+
+/** The run's record decides, so options that contradict it are only noted. */
+async function checkTraceOfRun(file: string, options: TraceOptions): Promise<CheckedTrace> {
+  const { system, nodes, traceCheckers } = await openStoredRun(dirname(file), options.catalogue);
+  const { spec, system: name = system.name, nodes: size = nodes.length } = options;
+  const notes: string[] = [];
+  if (name !== system.name) notes.push(notUsed(`--system ${name}`, `this is a run of ${system.name}`));
+  if (size !== nodes.length) notes.push(notUsed(`--nodes ${size}`, `this run had ${count(nodes.length, 'node')}`));
+  if (spec !== undefined) {
+    if (!traceCheckers.some((checker) => [`${spec}-steps`, `${spec}-safety`].includes(checker.name))) {
+      const checked = await checkTraceFiles([file], { ...options, spec, nodes: nodes.length });
       return { ...checked, notes: [...notes, ...checked.notes] };
     }
     notes.push(`checked against the specification of ${spec}, with the options of this run of ${system.name}`);
   }
-  if (checkers.length === 0) {
-    const wayOut = record ? '`assay check` judges the rest of the run.' : 'Choose another system with --system.';
-    throw new AssayError('bad-argument', `${system.name} records no trace`, wayOut);
-  }
-  if (!record) notes.push(`checked as a cluster of ${nodes.length} nodes of ${system.name} with its default options`);
-  const { events, checks } = await checkTraceSteps(trace, checkers, options);
-  const verdict = worstVerdict(checks.map((check) => check.verdict));
-  return { file, verdict, nodes, events, checks, notes: [...notes, ...trace.notes] };
+  if (traceCheckers.length === 0) throw noTrace(system.name, '`assay check` judges the rest of the run.');
+  return checkTraceSteps(new TraceFiles([file], notes), nodes, traceCheckers, options);
 }
 
-/** Notes on the options that contradict a run's record, which decides. */
-function unusedForRun(record: { readonly system: string; readonly nodes: number }, given: TraceOptions): string[] {
-  const { system = record.system, nodes = record.nodes } = given;
-  return [
-    ...(system === record.system ? [] : [`--system ${system} was not used: this is a run of ${record.system}`]),
-    ...(nodes === record.nodes ? [] : [`--nodes ${nodes} was not used: this run had ${count(record.nodes, 'node')}`]),
-  ];
+async function checkTraceOfSystem(file: string, name: string, options: TraceOptions): Promise<CheckedTrace> {
+  const system = find('system', name, options.catalogue.systems);
+  const defaults = parseOptions(`system ${system.name}`, system.options, {});
+  const trace = new TraceFiles([file]);
+  const nodes = await nodesOf(trace, options.nodes);
+  const checkers = system.traceCheckers({ nodes, options: defaults, inOrder: false, steadyClocks: false });
+  if (checkers.length === 0) throw noTrace(system.name, 'Choose another system with --system.');
+  const checked = await checkTraceSteps(trace, nodes, checkers, options);
+  const note = `checked as a cluster of ${nodes.length} nodes of ${system.name} with its default options`;
+  return { ...checked, notes: [note, ...checked.notes] };
+}
+
+function noTrace(system: string, wayOut: string): AssayError {
+  return new AssayError('bad-argument', `${system} records no trace`, wayOut);
 }
 
 /** Several targets must be the files of one trace. */
@@ -109,10 +93,6 @@ function requireFiles(targets: readonly string[], { system }: TraceOptions): voi
   if (system !== undefined) {
     throw new AssayError('bad-argument', '--system takes a single file', 'Name one file, or use --spec instead.');
   }
-}
-
-function isFolder(path: string): boolean {
-  return existsSync(path) && statSync(path).isDirectory();
 }
 
 /**

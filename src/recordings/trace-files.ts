@@ -5,9 +5,9 @@ import { Filler } from '../history/importers/filler.js';
 import type { TraceEvent } from '../history/trace.js';
 import { beyondLimit, TRACE_LIMITS } from '../history/trace-limits.js';
 import { grouped } from '../kernel/count.js';
+import { cutOffNote } from '../kernel/notes.js';
 import { type Line, readLineBatches } from '../store/line-reader.js';
 import { checkNesting } from '../store/nesting-limit.js';
-import { cutOffNote } from './cut-off-note.js';
 
 /** Reads one line, and returns whether it had a step. It throws if the line is malformed. */
 type LineReader = (text: string, file: string, line: number) => boolean;
@@ -15,10 +15,15 @@ type LineReader = (text: string, file: string, line: number) => boolean;
 /** The files of one trace. They can be read more than once, even if they are pipes. */
 export class TraceFiles {
   /** What was skipped or ignored. Each reading adds the same. */
-  readonly notes = new Set<string>();
+  readonly notes: Set<string>;
   private readonly piped = new Map<string, readonly (readonly Line[])[]>();
 
-  constructor(readonly names: readonly string[]) {}
+  constructor(
+    readonly names: readonly string[],
+    notes: readonly string[] = [],
+  ) {
+    this.notes = new Set(notes);
+  }
 
   /**
    * Passes each line to `read`. A last line that is cut off is skipped, with a note.
@@ -35,7 +40,7 @@ export class TraceFiles {
           try {
             isStep = read(text, file, number);
           } catch (error) {
-            if (!open || number === 1 || isJson(text)) throw error;
+            if (!open || number === 1 || parsed(text) !== undefined) throw error;
             this.notes.add(cutOffNote(file, number));
           }
           if (isStep) filler.keep(text.length);
@@ -93,8 +98,4 @@ function parsed(text: string): unknown {
   } catch {
     return undefined;
   }
-}
-
-function isJson(text: string): boolean {
-  return parsed(text) !== undefined;
 }

@@ -88,17 +88,18 @@ export function checkServerLogs({
   const steps = groups.reduce((sum, group) => sum + group.steps.length, 0);
   const clusters = groups.length > 1 ? [count(groups.length, 'Raft group')] : [];
   const checked = [...clusters, count(steps, 'step'), count(rules, 'rule')].join(', ');
+  const agree = `The servers' logs agree with Raft's specification (${checked}).`;
   return {
     ...common,
     verdict,
-    summary: `The servers' logs agree with Raft's specification (${checked}).${excusedInWords(excused)}${limits}${missing}`,
+    summary: `${[agree, ...excusedInWords(excused)].join(' ')}${limits}${missing}`,
     ...(excused.length > 0 && { caveat: 'warning' }),
     facts,
   };
 }
 
 /** The facts whose names begin with `prefix`, by the rest of their names. */
-export function factsNamed(prefix: string, facts: CheckResult['facts']): [name: string, value: string][] {
+function factsNamed(prefix: string, facts: CheckResult['facts']): [name: string, value: string][] {
   const found = Object.entries(facts).filter(([fact]) => fact.startsWith(prefix));
   return found.map(([fact, value]) => [fact.slice(prefix.length), `${value}`]);
 }

@@ -3,6 +3,7 @@ import { detectFormat, type HistoryFormat, importer } from '../history/importers
 import type { ImportOptions } from '../history/importers/importer.js';
 import { inTimeOrder, type Order, OutOfOrder } from '../history/importers/order.js';
 import { AssayError } from '../kernel/errors.js';
+import { cutOffNote } from '../kernel/notes.js';
 import { eventBatches } from './event-reader.js';
 import { checkMemory } from './memory-limit.js';
 import { unreadable } from './sources/read-error.js';
@@ -92,8 +93,7 @@ async function* ownEvents(
   let latestUs = 0;
   let line = 0;
   for (const { file, text } of files) {
-    const onTornTail = (torn: number) =>
-      notes.push(`line ${torn}, the last of ${file}, is cut off and was skipped: its writer was probably killed`);
+    const onTornTail = (torn: number) => notes.push(cutOffNote(file, torn));
     for await (const events of eventBatches(text.pieces, file, { onTornTail })) {
       if (order === 'times') {
         for (const event of events) all.push(event);

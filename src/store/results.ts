@@ -16,12 +16,11 @@ import { basename, dirname, join, resolve } from 'node:path';
 import { ByteBatch } from '../kernel/byte-batch.js';
 import { AssayError, messageOf } from '../kernel/errors.js';
 import { parseRecord } from './parse-record.js';
-import { COMPRESSED } from './recorded-file.js';
+import { COMPRESSED, RUN_RECORD_FILE } from './recorded-file.js';
 import { type RunRecord, runRecordSchema } from './run-record.js';
 
-export const RUN_RECORD_FILE = 'run.json';
-export const HISTORY_FILE = 'history.ndjson';
-export const TRACE_FILE = 'trace.ndjson';
+export { HISTORY_FILE, RUN_RECORD_FILE, TRACE_FILE } from './recorded-file.js';
+
 export const HUNT_FILE = 'hunt.json';
 export const EXPLORATION_FILE = 'exploration.json';
 export const REPORT_FILE = 'report.html';

@@ -42,7 +42,7 @@ describe('assay spec trace', () => {
 
     const noted = await quickAssay(folder, ['spec', 'trace', run, '--spec', 'raft', '--nodes', '3', '--json']);
     expect(JSON.parse(noted.stdout).notes).toEqual([
-      '--nodes 3 was not used: this run had 5 nodes',
+      'Not used: --nodes 3, because this run had 5 nodes.',
       'checked against the specification of raft, with the options of this run of raft',
     ]);
     const other = await quickAssay(folder, [
@@ -54,7 +54,9 @@ describe('assay spec trace', () => {
       '--results',
       'results',
     ]);
-    expect(other.stderr).toMatch(/^--results was not used: .*\n--system pbft was not used: this is a run of raft$/m);
+    expect(other.stderr).toMatch(
+      /^Not used: --results, .*\nNot used: --system pbft, because this is a run of raft\.$/m,
+    );
     expect(other.exitCode).toBe(0);
     const contradicted = await quickAssay(folder, ['spec', 'trace', 'latest', '--spec', 'pbft']);
     expect(contradicted.stderr).toContain('is a step of raft, so the specification of pbft cannot judge the trace');

@@ -43,8 +43,8 @@ describe('assay spec check', () => {
 
   it('says so if --symmetry has no effect', async () => {
     const { stdout, stderr } = await spec('check', 'raft', '--nodes', '1', '--symmetry', '--json');
-    expect(JSON.parse(stdout).notes).toEqual([expect.stringContaining('--symmetry had no effect')]);
-    expect(stderr).toContain('--symmetry had no effect');
+    expect(JSON.parse(stdout).notes).toEqual([expect.stringContaining('Not used: --symmetry, because')]);
+    expect(stderr).toContain('Not used: --symmetry, because');
   });
 
   it('models PBFT with the given traitors', async () => {

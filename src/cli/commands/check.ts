@@ -6,11 +6,12 @@ import type { DialectOptions } from '../../history/importers/dialects.js';
 import { FORMATS, type HistoryFormat } from '../../history/importers/formats.js';
 import { count } from '../../kernel/count.js';
 import { AssayError } from '../../kernel/errors.js';
-import { checkFile, MODELS, type ModelName, modelNamed } from '../../recordings/check-history.js';
-import { noEffect } from '../../recordings/unused-options.js';
+import { notUsed } from '../../kernel/notes.js';
+import { checkFile } from '../../recordings/check-history.js';
+import { MODELS, type ModelName, modelNamed } from '../../recordings/history-models.js';
 import { RUN_DEFAULTS } from '../../run/defaults.js';
 import { EXIT } from '../exit-codes.js';
-import { fileOrRun } from '../flags/file-or-run.js';
+import { filesOrRuns } from '../flags/file-or-run.js';
 import { resultsFlag } from '../flags/results-flag.js';
 import { choiceFlag, durationFlag } from '../flags/typed-flags.js';
 import { printChecks, verdictWord } from '../output/print-checks.js';
@@ -27,7 +28,6 @@ interface CheckFlags {
   readonly failedCas?: DialectOptions['failedCas'];
   readonly nilRead?: DialectOptions['nilRead'];
   readonly independent?: 'yes' | 'no';
-  readonly results: string;
 }
 
 /** `assay check <history>`: gives a verdict on a recorded history, also on that of a run whose harness was killed. */
@@ -74,7 +74,7 @@ export function addCheck(program: Command, session: Session): void {
     .option('--json', 'print the verdict and all details as JSON')
     .action(async (history: readonly string[], flags: CheckFlags, command: Command) => {
       const { model, initial, format, isolation } = flags;
-      const targets = await Promise.all(history.map((name) => fileOrRun(name, flags.results)));
+      const { targets, unused } = await filesOrRuns(history, command);
       const judged = await checkFile(targets, {
         ...(model && { model }),
         ...(initial && { initial: initial.value }),
@@ -85,12 +85,7 @@ export function addCheck(program: Command, session: Session): void {
         catalogue: async () => (await import('../../catalogue/catalogue.js')).loadCatalogue(session.folder),
       });
       const isGiven = (flag: string) => command.getOptionValueSource(flag) === 'cli';
-      const unused = [
-        isGiven('timeout') && isGiven('budget') && noEffect('--timeout', '--budget replaces it'),
-        isGiven('results') &&
-          targets.every((target, index) => target === history[index]) &&
-          noEffect('--results', 'it says where to look for a run that is named by its id, and a check stores nothing'),
-      ].filter((note) => typeof note === 'string');
+      if (isGiven('timeout') && isGiven('budget')) unused.unshift(notUsed('--timeout', '--budget replaces it'));
       const checked = { ...judged, notes: [...judged.notes, ...unused] };
       for (const note of checked.notes) session.note(note);
       const as = checked.model === undefined ? '' : `, checked as ${checked.model}`;

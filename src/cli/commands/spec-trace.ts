@@ -4,7 +4,7 @@ import { count } from '../../kernel/count.js';
 import { checkTrace } from '../../recordings/check-trace.js';
 import { RUN_DEFAULTS } from '../../run/defaults.js';
 import { EXIT } from '../exit-codes.js';
-import { fileOrRun } from '../flags/file-or-run.js';
+import { filesOrRuns } from '../flags/file-or-run.js';
 import { resultsFlag } from '../flags/results-flag.js';
 import { integerFlag } from '../flags/typed-flags.js';
 import { verdictWord } from '../output/print-checks.js';
@@ -15,7 +15,6 @@ interface TraceFlags {
   readonly spec?: string;
   readonly system?: string;
   readonly nodes?: number;
-  readonly results: string;
 }
 
 /** `assay spec trace <trace...>`: checks that the specification allows every step of every node. */
@@ -43,25 +42,22 @@ export function addTrace(spec: Command, session: Session): void {
     )
     .addOption(resultsFlag())
     .option('--json', 'print the verdict and all details as JSON')
-    .action(async (traces: string[], { spec: protocol, system, nodes, results }: TraceFlags, command: Command) => {
+    .action(async (traces: string[], { spec: protocol, system, nodes }: TraceFlags, command: Command) => {
       const catalogue = await loadCatalogue(session.folder);
-      const targets = await Promise.all(traces.map((trace) => fileOrRun(trace, results)));
-      const found = await checkTrace(targets, {
+      const { targets, unused } = await filesOrRuns(traces, command);
+      const { parts, ...found } = await checkTrace(targets, {
         spec: protocol,
         system,
         budgetMs: RUN_DEFAULTS.checkBudgetMs,
         catalogue,
         ...(nodes !== undefined && { nodes }),
       });
-      const isUnused =
-        command.getOptionValueSource('results') === 'cli' && targets.every((target, place) => target === traces[place]);
-      const unused = isUnused ? ['--results was not used: it is for a run that is named by its id or as latest'] : [];
       const checked = { ...found, notes: [...unused, ...found.notes] };
       for (const note of checked.notes) session.note(note);
       session.print(
         `${verdictWord(checked.verdict)}: ${count(checked.events, 'trace event')} of ${count(checked.nodes.length, 'node')} in ${checked.file}`,
       );
-      printTraceChecks(checked.checks, session);
+      printTraceChecks(checked.checks, parts, session);
       session.printJson(checked);
       session.exitCode = EXIT[checked.verdict];
     });

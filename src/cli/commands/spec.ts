@@ -4,6 +4,7 @@ import type { AnySpecification } from '../../../spec/protocol.js';
 import { collisionProbability } from '../../../spec/search/fingerprints.js';
 import { count } from '../../kernel/count.js';
 import { AssayError } from '../../kernel/errors.js';
+import { notUsed } from '../../kernel/notes.js';
 import { checkSpecification } from '../../model-checker/check-specification.js';
 import { specificationOf } from '../../model-checker/model.js';
 import { simulateSpecification } from '../../model-checker/simulate-specification.js';
@@ -42,7 +43,7 @@ const CALM = { phase: 'checking', elapsedUs: 0, totalUs: 0, ok: 0, fail: 0, info
 const MAX_SEED = 2 ** 32 - 1;
 /** Largest number of nodes for `--symmetry`, which compares all permutations of the nodes. */
 const MOST_SYMMETRIC = 6;
-const NO_SYMMETRY = '--symmetry had no effect: no two nodes of this model are interchangeable';
+const NO_SYMMETRY = notUsed('--symmetry', 'no two nodes of this model are interchangeable');
 
 /** `assay spec`: explores the specifications in `spec/`, and checks traces against them. */
 export function addSpec(program: Command, session: Session): void {

@@ -1,4 +1,18 @@
 import { existsSync } from 'node:fs';
+import type { Command } from 'commander';
+import { notUsed } from '../../kernel/notes.js';
+
+/** The paths of the files and runs that a command is to judge, and a note if its `--results` had no effect. */
+export async function filesOrRuns(
+  names: readonly string[],
+  command: Command,
+): Promise<{ targets: string[]; unused: string[] }> {
+  const targets = await Promise.all(names.map((name) => fileOrRun(name, command.getOptionValue('results'))));
+  const isUnused =
+    command.getOptionValueSource('results') === 'cli' && targets.every((path, place) => path === names[place]);
+  const because = 'it only says where to look for a run that is named by its id or as latest';
+  return { targets, unused: isUnused ? [notUsed('--results', because)] : [] };
+}
 
 /**
  * The path of what the user named: a file or folder, or else the run of that name.
@@ -6,7 +20,7 @@ import { existsSync } from 'node:fs';
  * @returns the path; if there is neither, the name itself, so that the reader reports it
  * @throws AssayError `not-found` if several runs begin with the name
  */
-export async function fileOrRun(name: string, results: string): Promise<string> {
+async function fileOrRun(name: string, results: string): Promise<string> {
   if (name === '-' || existsSync(name)) return name;
   // Imported only here, because a history of another tool does not need the store's schemas, which take long to load.
   const { ResultsStore } = await import('../../store/results.js');

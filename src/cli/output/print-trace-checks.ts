@@ -1,6 +1,6 @@
 import type { CheckResult } from '../../contracts/checker.js';
+import type { SummaryParts } from '../../contracts/trace-specification.js';
 import { count } from '../../kernel/count.js';
-import { factsNamed } from '../../run/check-server-logs.js';
 import type { Session } from '../session.js';
 import { printChecks } from './print-checks.js';
 
@@ -8,28 +8,22 @@ import { printChecks } from './print-checks.js';
 const MOST_NEEDS = 4;
 
 /** Prints the checks of a trace. For a partial trace, the verdict and the violations come first, and then its limits. */
-export function printTraceChecks(checks: readonly CheckResult[], session: Session): void {
-  for (const check of checks) {
-    const reasons = factsNamed('not checked: ', check.facts).map(([, reason]) => reason);
-    if (reasons.length === 0) {
-      printChecks([check], session);
-      continue;
-    }
-    const [summary = '', ...remarks] = check.summary.split(/(?<=\.) (?=[A-Z])/);
-    printChecks([{ ...check, summary }], session);
-    const checked = factsNamed('checked ', check.facts).map(([rule]) => rule);
-    for (const remark of remarks) session.print(`  ${remark}`);
-    if (checked.length > 0) session.print(`  Checked: ${checked.join(', ')}.`);
-    session.print(`  Needed most: ${neededMost(reasons)}. --json says what each rule needs.`);
-  }
+export function printTraceChecks(
+  checks: readonly CheckResult[],
+  parts: SummaryParts | undefined,
+  session: Session,
+): void {
+  printChecks(parts ? checks.map((check) => ({ ...check, summary: parts.lead })) : checks, session);
+  if (parts === undefined) return;
+  for (const remark of parts.remarks) session.print(`  ${remark}`);
+  if (parts.checked.length > 0) session.print(`  Checked: ${parts.checked.join(', ')}.`);
+  session.print(`  Needed most: ${neededMost(parts.needs)}. --json says what each rule needs.`);
 }
 
-/** "starts (20 rules), all commits (8 rules)", from reasons such as "needs starts; all commits". */
-function neededMost(reasons: readonly string[]): string {
+/** "starts (20 rules), all commits (8 rules)" */
+function neededMost(needs: readonly string[]): string {
   const rules = new Map<string, number>();
-  for (const need of reasons.flatMap((reason) => reason.replace(/^needs /, '').split('; '))) {
-    rules.set(need, (rules.get(need) ?? 0) + 1);
-  }
+  for (const need of needs) rules.set(need, (rules.get(need) ?? 0) + 1);
   const most = [...rules].sort(([, one], [, other]) => other - one).slice(0, MOST_NEEDS);
   return most.map(([need, times]) => `${need} (${count(times, 'rule')})`).join(', ');
 }

@@ -1,4 +1,5 @@
 import { count } from '../../kernel/count.js';
+import { notUsed } from '../../kernel/notes.js';
 import type { CompletionEvent, InvokeEvent, OperationEvent, Value } from '../events.js';
 import {
   CAS_MISMATCH,
@@ -126,9 +127,9 @@ export class JepsenEvents {
     const { nilRead, failedCas, independent } = this.options;
     const { seen } = this;
     return [
-      nilRead && !seen.nilRead && '--nil-read had no effect: no read outside a transaction returned nil',
-      failedCas && !seen.failedCas && '--failed-cas had no effect: no compare-and-set failed without giving a reason',
-      independent && !seen.unkeyed && '--independent had no effect: each record with a value already has a key',
+      nilRead && !seen.nilRead && notUsed('--nil-read', 'no read outside a transaction returned nil'),
+      failedCas && !seen.failedCas && notUsed('--failed-cas', 'no compare-and-set failed without giving a reason'),
+      independent && !seen.unkeyed && notUsed('--independent', 'each record with a value already has a key'),
     ].filter((note) => typeof note === 'string');
   }
 

@@ -1,6 +1,7 @@
 import { existsSync, lstatSync, readdirSync, realpathSync, statSync } from 'node:fs';
 import { basename, dirname, join, sep } from 'node:path';
 import { AssayError } from '../../kernel/errors.js';
+import { isFolder } from '../recorded-file.js';
 import { type Choice, filesOfOneRun, historyAmong } from './choose-history.js';
 import { archiveKind, headOf } from './decompress.js';
 import { unreadable } from './read-error.js';
@@ -115,4 +116,3 @@ function fileOnce(name: string, seen: Set<string>): Candidate[] {
 
 const realPath = (path: string): string => realpathSync(path).replaceAll(sep, '/');
 const isEntry = (path: string): boolean => lstatSync(path, { throwIfNoEntry: false }) !== undefined;
-const isFolder = (path: string): boolean => existsSync(path) && statSync(path).isDirectory();

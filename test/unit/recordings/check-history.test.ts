@@ -3,7 +3,9 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { afterEach, beforeEach, describe, expect, it } from 'vitest';
 import { type Catalogue, loadCatalogue } from '../../../src/catalogue/catalogue.js';
-import { type CheckOptions, checkFile, modelNamed } from '../../../src/recordings/check-history.js';
+import { checkFile } from '../../../src/recordings/check-history.js';
+import type { CheckOptions } from '../../../src/recordings/check-options.js';
+import { modelNamed } from '../../../src/recordings/history-models.js';
 import { CORPUS, CORPUS_MISSING, expectations } from '../linearizability-checker/corpus.js';
 
 let folder: string;

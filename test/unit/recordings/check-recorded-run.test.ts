@@ -3,7 +3,9 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { expect, it, onTestFinished } from 'vitest';
 import { loadCatalogue } from '../../../src/catalogue/catalogue.js';
-import { type CheckedHistory, type CheckOptions, checkFile } from '../../../src/recordings/check-history.js';
+import { checkFile } from '../../../src/recordings/check-history.js';
+import type { CheckOptions } from '../../../src/recordings/check-options.js';
+import type { CheckedHistory } from '../../../src/recordings/checked-history.js';
 import { runOptions } from '../../../src/run/defaults.js';
 import { executeRun } from '../../../src/run/execute-run.js';
 import { ResultsStore } from '../../../src/store/results.js';
@@ -47,7 +49,8 @@ it('uses the options that apply to a stored run, and names the others', async ()
     format: 'jepsen-edn',
     dialect: { nilRead: 'anything' },
   } as const;
-  const unused = ({ notes }: CheckedHistory) => notes.flatMap((note) => /^(\S+) had no effect/.exec(note)?.[1] ?? []);
+  const unused = ({ notes }: CheckedHistory) =>
+    notes.flatMap((note) => /^Not used: (\S+), because/.exec(note)?.[1] ?? []);
   const lists = await checked('list-append', options);
   expect(lists.checks[0]?.facts.isolation).toBe('read committed');
   expect(unused(lists)).toEqual(['--initial', '--format', '--nil-read']);

@@ -2,7 +2,8 @@ import { mkdtempSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { afterAll, describe, expect, it } from 'vitest';
-import { type CheckOptions, checkFile } from '../../../src/recordings/check-history.js';
+import { checkFile } from '../../../src/recordings/check-history.js';
+import type { CheckOptions } from '../../../src/recordings/check-options.js';
 
 const folder = mkdtempSync(join(tmpdir(), 'assay-used-'));
 afterAll(() => rmSync(folder, { recursive: true, force: true }));
@@ -296,14 +297,14 @@ describe('what is not used', () => {
   const lists = [txn('[[:append :x 1] [:r :x nil]]', '[[:append :x 1] [:r :x [1]]]')];
 
   it.each<[string, readonly Step[], object]>([
-    ['--isolation had no effect', register, { isolation: 'serializable' }],
-    ['--initial had no effect', lists, { initial: 0 }],
-    ['--initial had no effect', register, { model: 'monotonic', initial: 0 }],
-    ['--nil-read had no effect', lists, { dialect: { nilRead: 'anything' } }],
-    ['--failed-cas had no effect', register, { dialect: { failedCas: 'mismatch' } }],
-    ['--independent had no effect', [['write', '1 :key 1']], { dialect: { independent: true } }],
-    ['the option "timeout" had no effect', register, { timeout: 5 }],
-    ['the option "dialect.independent" had no effect', register, { dialect: { independent: 'no' } }],
+    ['Not used: --isolation, because', register, { isolation: 'serializable' }],
+    ['Not used: --initial, because', lists, { initial: 0 }],
+    ['Not used: --initial, because', register, { model: 'monotonic', initial: 0 }],
+    ['Not used: --nil-read, because', lists, { dialect: { nilRead: 'anything' } }],
+    ['Not used: --failed-cas, because', register, { dialect: { failedCas: 'mismatch' } }],
+    ['Not used: --independent, because', [['write', '1 :key 1']], { dialect: { independent: true } }],
+    ['Not used: the option "timeout", because', register, { timeout: 5 }],
+    ['Not used: the option "dialect.independent", because', register, { dialect: { independent: 'no' } }],
     ['did not judge 1 operation (scan)', [...lists, ['scan', 'nil']], { model: 'list-append' }],
     ['ignored the fields "node", "version"', [['write', '1 :node "n1"', '1 :version 2']], {}],
   ])('is named: %s', async (note, steps, options) => {

@@ -35,14 +35,16 @@ export interface Excuse {
   readonly needs: Need;
 }
 
+const A_STEP = 'a step to which it applies';
+
 /** The reason for a rule that would have been checked, had there been a step for it. */
-export const NEVER_APPLIED = 'needs a step to which it applies';
+export const NEVER_APPLIED = `needs ${A_STEP}`;
 
 /** A rule whose violation may have passed. */
 export interface Unchecked {
   readonly name: string;
-  /** "needs starts and terms" */
-  readonly reason: string;
+  /** What the trace lacks: "starts", "all commits". */
+  readonly needs: readonly string[];
   /** Number of steps that were checked against a part of the rule. */
   readonly inPart: number;
 }
@@ -113,9 +115,15 @@ export class Findings {
       const excuse = this.excuses.get(rule);
       if (excuse !== undefined) lacking.add(excuse.needs);
       if (violated.includes(rule.name) || (inPart > 0 && lacking.size === 0)) return [];
-      const needs = [...lacking].map(({ words }) => words).join('; ');
-      return [{ name: rule.name, reason: needs === '' ? NEVER_APPLIED : `needs ${needs}`, inPart }];
+      const needs = [...lacking].map(({ words }) => words);
+      return [{ name: rule.name, needs: needs.length === 0 ? [A_STEP] : needs, inPart }];
     });
+  }
+
+  /** The names of the rules that were checked, apart from those that were checked only in part. */
+  checkedInFull(): string[] {
+    const unchecked = this.unchecked().map(({ name }) => name);
+    return [...this.checks.keys()].map(({ name }) => name).filter((name) => !unchecked.includes(name));
   }
 
   /** How often each rule was checked, violated or excused, and why the others were not checked. */
@@ -125,22 +133,22 @@ export class Findings {
     for (const [{ name }, times] of this.checks) {
       facts[unchecked.some((rule) => rule.name === name) ? `in part: ${name}` : `checked ${name}`] = times;
     }
-    for (const { name, reason } of unchecked) facts[`not checked: ${name}`] = reason;
+    for (const { name, needs } of unchecked) facts[`not checked: ${name}`] = `needs ${needs.join('; ')}`;
     for (const [name, what] of this.excused()) facts[`excused: ${name}`] = what;
     return { ...facts, ...this.violations.byRule() };
   }
 }
 
-/** Sentences for the summary, each with a space before it. */
-export function excusedInWords(excused: Iterable<readonly [rule: string, what: string]>): string {
-  return [...excused].map(([rule, what]) => ` Possible violation of ${rule}: ${what}.`).join('');
+/** Sentences for the summary. */
+export function excusedInWords(excused: Iterable<readonly [rule: string, what: string]>): string[] {
+  return [...excused].map(([rule, what]) => `Possible violation of ${rule}: ${what}.`);
 }
 
-/** A sentence for the summary, with a space before it. Empty if all rules were checked. */
+/** A sentence for the summary. Empty if all rules were checked. */
 export function uncheckedInWords(unchecked: readonly Unchecked[]): string {
   const names = (rules: readonly Unchecked[]) => rules.map(({ name }) => name).join(', ');
   const none = names(unchecked.filter(({ inPart }) => inPart === 0));
   const some = names(unchecked.filter(({ inPart }) => inPart > 0));
-  if (some === '') return none === '' ? '' : ` Not checked: ${none}.`;
-  return ` Not checked: ${none || 'no rule as a whole'}; checked only in part: ${some}.`;
+  if (some === '') return none === '' ? '' : `Not checked: ${none}.`;
+  return `Not checked: ${none || 'no rule as a whole'}; checked only in part: ${some}.`;
 }

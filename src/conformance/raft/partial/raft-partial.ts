@@ -1,4 +1,4 @@
-import type { CheckResult } from '../../../contracts/checker.js';
+import type { PartialTraceResult } from '../../../contracts/trace-specification.js';
 import type { PartialTraceEvent } from '../../../history/raft/schema.js';
 import { count } from '../../../kernel/count.js';
 import type { NodeId } from '../../../kernel/ids.js';
@@ -206,7 +206,7 @@ export class RaftPartial {
    * @param unread number of lines that could not be read
    * @param kinds what these lines are, in words
    */
-  conclude(unread: number, kinds = ''): CheckResult {
+  conclude(unread: number, kinds = ''): PartialTraceResult {
     this.receivedWasSent();
     this.foreign += unread;
     this.events += unread;
@@ -217,13 +217,17 @@ export class RaftPartial {
     for (const [step, times] of this.taken) facts[`step ${step}`] = times;
     Object.assign(facts, findings.facts());
     for (const what of missing) facts[`not recorded: ${what}`] = '';
-    const notObservable = missing.length === 0 ? '' : ` Not recorded: ${missing.join(', ')}.`;
     const excused = findings.excused();
-    const unknown =
-      kinds === '' ? '' : ` Unknown events: ${kinds}. Nothing that their nodes record counts as complete.`;
+    const unchecked = findings.unchecked();
     const ignored = observations.unread().join(', ');
     if (ignored !== '') facts.ignored = ignored;
-    const notRead = ignored === '' ? '' : ` Ignored, because the trace is partial: ${ignored}.`;
+    const remarks = [
+      kinds === '' ? '' : `Unknown events: ${kinds}. Nothing that their nodes record counts as complete.`,
+      ...excusedInWords(excused),
+      ignored === '' ? '' : `Ignored, because the trace is partial: ${ignored}.`,
+      missing.length === 0 ? '' : `Not recorded: ${missing.join(', ')}.`,
+      uncheckedInWords(unchecked),
+    ].filter((remark) => remark !== '');
     const consumed = `${count(events, 'step')} of ${count(this.nodes.size, 'node')}`;
     const strangers = this.strangers.size > 0 ? ` (their nodes: ${[...this.strangers].sort().join(', ')})` : '';
     const silent = [...this.nodes.values()].filter(({ eventNumber }) => eventNumber === 0).map(({ id }) => id);
@@ -240,9 +244,14 @@ export class RaftPartial {
         cluster.leaders.size === 0 && `The trace (${consumed}) has no leader, so hardly any rule was checked.`,
       ],
       ifValid: `All ${consumed} are steps of the specification, as far as the trace records them.`,
-      remark: `${unknown}${excusedInWords(excused)}${notRead}${notObservable}${uncheckedInWords(findings.unchecked())}`,
     });
-    return result.verdict === 'valid' && excused.size > 0 ? { ...result, caveat: 'warning' } : result;
+    const needs = unchecked.flatMap((rule) => rule.needs);
+    return {
+      ...result,
+      summary: [result.summary, ...remarks].join(' '),
+      ...(result.verdict === 'valid' && excused.size > 0 && { caveat: 'warning' }),
+      ...(needs.length > 0 && { parts: { lead: result.summary, remarks, checked: findings.checkedInFull(), needs } }),
+    };
   }
 
   /** The network neither forges nor changes messages (§2). */

@@ -1,0 +1,32 @@
+import { type Catalogue, find, traitsOf } from '../catalogue/catalogue.js';
+import { catalogueForJudging } from '../catalogue/namesakes.js';
+import { parseOptions } from '../catalogue/parse-options.js';
+import type { Checker } from '../contracts/checker.js';
+import type { System } from '../contracts/system.js';
+import type { BackendTraits } from '../contracts/traits.js';
+import { type NodeId, nodeIds } from '../kernel/ids.js';
+import { RunFolder } from '../store/results.js';
+import type { RunRecord } from '../store/run-record.js';
+
+/** A stored run with the plugins that it had, to be judged again. */
+export interface StoredRun {
+  readonly record: RunRecord;
+  readonly catalogue: Catalogue;
+  readonly system: System;
+  readonly systemOptions: Record<string, unknown>;
+  readonly nodes: readonly NodeId[];
+  readonly traits: BackendTraits;
+  readonly traceCheckers: readonly Checker[];
+}
+
+export async function openStoredRun(folder: string, all: Catalogue): Promise<StoredRun> {
+  const record = await new RunFolder(folder).readRecord();
+  const { options, steadyClocks = false } = record;
+  const catalogue = await catalogueForJudging(record, all);
+  const system = find('system', options.system, catalogue.systems);
+  const systemOptions = parseOptions(`system ${system.name}`, system.options, options.systemOptions);
+  const nodes = nodeIds(options.nodes);
+  const traits = traitsOf(options.backend, catalogue);
+  const context = { nodes, options: systemOptions, inOrder: traits.orderedTraces, steadyClocks };
+  return { record, catalogue, system, systemOptions, nodes, traits, traceCheckers: system.traceCheckers(context) };
+}
