@@ -79,7 +79,7 @@ Example:
     .action(async (name: string, { publicKey, depth, plugins = [], results }: VerifyFlags) => {
       const file = certificateFile(name, new ResultsStore(results), session);
       const judges = depth === 'histories' || depth === 'replay';
-      if (!judges && plugins.length > 0) session.note(`--plugins has no effect with --depth ${depth}.`);
+      if (!judges && plugins.length > 0) session.noteUnused('--plugins', `--depth ${depth} runs no plugin`);
       const catalogue = await loadNamedPlugins(session.folder, judges ? plugins : []);
       const verification = await session.interruptible((signal) =>
         verifyCertificate(file, { catalogue, signal, publicKey, depth, budgetMs: RUN_DEFAULTS.checkBudgetMs }),
