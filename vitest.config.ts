@@ -26,8 +26,9 @@ const globalSetup = ['test/support/build.ts'];
 
 export default defineConfig({
   test: {
-    // By default, Vitest uses one core less than there are: on two cores, only one.
-    maxWorkers: Math.max(2, availableParallelism() - 1),
+    // By default, Vitest uses one core less than there are: on two cores, only one. A third worker uses the time
+    // in which another one waits.
+    maxWorkers: Math.max(3, availableParallelism() - 1),
     // The projects share the workers. Those with the longest files come first, so that no core is idle at the end.
     projects: [
       {

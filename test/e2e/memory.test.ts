@@ -1,7 +1,7 @@
 import { writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { describe, expect, it } from 'vitest';
-import { nightly } from '../support/nightly.js';
+import { sized } from '../support/nightly.js';
 import { assay, temporaryFolder } from '../support/program.js';
 
 /** Concurrent enqueues of repeated, long values, and one dequeue too many: only a search through all orders refutes it. */
@@ -35,9 +35,10 @@ describe('assay check with a small heap', () => {
   });
 });
 
-nightly(describe)('assay spec trace with a small heap', () => {
+describe('assay spec trace with a small heap', () => {
   it('refuses a trace that does not fit, and names the way out', async () => {
     const folder = temporaryFolder();
+    const megabytes = sized(40, 64);
     // The checker remembers the term and the digest of every applied entry.
     const entries = Array.from({ length: 1000 }, () => ({ term: 1, digest: 7 }));
     const lines = Array.from({ length: 600 }, (_, at) =>
@@ -45,9 +46,9 @@ nightly(describe)('assay spec trace with a small heap', () => {
     );
     writeFileSync(join(folder, 'trace.ndjson'), lines.join('\n'));
     const { exitCode, stderr } = await assay(folder, ['spec', 'trace', 'trace.ndjson'], {
-      NODE_OPTIONS: '--max-old-space-size=64',
+      NODE_OPTIONS: `--max-old-space-size=${megabytes}`,
     });
-    expect(stderr).toContain('trace.ndjson is too large for the 64 MB of memory that Node may use');
+    expect(stderr).toContain(`trace.ndjson is too large for the ${megabytes} MB of memory that Node may use`);
     expect(exitCode).toBe(254);
   });
 });

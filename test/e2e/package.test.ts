@@ -28,9 +28,12 @@ describe('installing Assay', () => {
     expect(Object.keys(scripts).filter((name) => /^((pre|post)?install|prepare)$/.test(name))).toEqual([]);
   });
 
-  nightly(it)('adds fewer than 60 packages and 40 MB', async () => {
+  it('adds fewer than 60 packages', () => {
     expect(installed).toContain('node_modules/zod');
     expect(installed.length).toBeLessThan(60);
+  });
+
+  nightly(it)('adds less than 40 MB', async () => {
     const { stdout } = await execa('npm', ['pack', '--dry-run', '--ignore-scripts', '--json'], { cwd: PACKAGE_ROOT });
     const [packed] = Object.values(JSON.parse(stdout)) as { readonly files: { readonly size: number }[] }[];
     const own = (packed?.files ?? []).map(({ size }) => onDisk(size));

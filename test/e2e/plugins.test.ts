@@ -1,7 +1,6 @@
 import { readdirSync, readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { describe, expect, it } from 'vitest';
-import { nightly } from '../support/nightly.js';
 import { copyOf, folderWith } from '../support/plugin-folder.js';
 import { assay, temporaryFolder } from '../support/program.js';
 
@@ -34,7 +33,7 @@ describe("an error that nobody can catch in a user's node is its crash", () => {
     expect(exitCode).toBe(1);
   });
 
-  nightly(it)('on a thread too, and it replays to the byte', async () => {
+  it('on a thread too, and it replays to the byte', async () => {
     const folder = faultyRaft(REJECTS);
     const flags = ['--backend', 'sim', '--seed', '1', '--varied-runs', '0', '--rate', '2', '--nodes', '3'];
     const { stdout } = await assay(folder, ['certify', 'redis', ...flags, '--shard', '1/40', '--jobs', '2']);

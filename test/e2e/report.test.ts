@@ -141,7 +141,7 @@ describe.skipIf(executablePath === undefined)('a report in a browser', () => {
     expect(await shown(timeline)).toEqual(whole);
   });
 
-  nightly(it)('lets the page scroll past the timeline until the reader clicks the timeline', async () => {
+  it('lets the page scroll past the timeline until the reader clicks the timeline', async () => {
     const { page } = await openRun({ verdict: 'valid', seconds: 10 });
     const timeline = timelineOf(page);
     const before = await shown(timeline);
@@ -152,7 +152,7 @@ describe.skipIf(executablePath === undefined)('a report in a browser', () => {
     expect(await shown(timeline)).toEqual(before);
   });
 
-  nightly(it)('moves the timeline when the reader drags it', async () => {
+  it('moves the timeline when the reader drags it', async () => {
     const { page } = await openRun({ verdict: 'invalid', seconds: 20 });
     const timeline = timelineOf(page);
     await timeline.scrollIntoViewIfNeeded();

@@ -2,20 +2,21 @@ import { readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { expect, it } from 'vitest';
 import { runRecordSchema } from '../../src/store/run-record.js';
-import { assay, PACKAGE_ROOT, temporaryFolder } from '../support/program.js';
+import { PACKAGE_ROOT, temporaryFolder } from '../support/program.js';
+import { quickAssay } from '../support/quick-assay.js';
 
 const FIGURE_8 = readFileSync(join(PACKAGE_ROOT, 'test/scenarios/stories/figure_8.json'), 'utf8');
 
 function replayed(content: string | Buffer) {
   const folder = temporaryFolder();
   writeFileSync(join(folder, 'bug.json'), content);
-  return assay(folder, ['replay', 'bug.json']);
+  return quickAssay(folder, ['replay', 'bug.json']);
 }
 
 it('a failed run shrinks to a story, a report and a file that repeats it anywhere', async () => {
   const folder = temporaryFolder();
-  await assay(folder, 'run raft --nodes 3 --time-limit 2s --seed 1 --reads follower'.split(' '));
-  const { stdout, exitCode } = await assay(folder, ['shrink', 'latest', '--budget', '1s', '--json']);
+  await quickAssay(folder, 'run raft --nodes 3 --time-limit 2s --seed 1 --reads follower'.split(' '));
+  const { stdout, exitCode } = await quickAssay(folder, ['shrink', 'latest', '--budget', '1s', '--json']);
   expect(exitCode).toBe(1);
   const { id, story } = runRecordSchema.parse(JSON.parse(stdout).smallest);
   const file = (name: string) => readFileSync(join(folder, 'results', id, name), 'utf8');
@@ -23,7 +24,7 @@ it('a failed run shrinks to a story, a report and a file that repeats it anywher
   expect(file('story.txt')).toContain(story?.at(-1));
   expect(file('report.html')).toContain('How it happened');
   expect(await replayed(file('schedule.json'))).toMatchObject({ exitCode: 1 });
-  expect((await assay(folder, ['prove-fix', id])).stderr).toContain('follows a schedule');
+  expect((await quickAssay(folder, ['prove-fix', id])).stderr).toContain('follows a schedule');
 });
 
 it('a schedule that Windows saved is played, and says so if its violation is gone', async () => {
@@ -45,15 +46,15 @@ it.each([
 
 it('an exploration prints the story of each violation, with a command that repeats it', async () => {
   const folder = temporaryFolder();
-  const { stdout, exitCode } = await assay(
+  const { stdout, exitCode } = await quickAssay(
     folder,
     'explore raft --mutant persist-nothing --faults 1 --runs 4 --seed 1 --jobs 2'.split(' '),
   );
   expect(stdout).toMatch(/asks for votes.*before the vote was durable/s);
   expect(exitCode).toBe(1);
   const [, command = ''] = /Replay: npx assay (.*)/.exec(stdout) ?? [];
-  expect((await assay(folder, command.split(' '))).exitCode).toBe(1);
-  const resumed = await assay(folder, 'explore raft --resume latest --runs 1 --jobs 1'.split(' '));
+  expect((await quickAssay(folder, command.split(' '))).exitCode).toBe(1);
+  const resumed = await quickAssay(folder, 'explore raft --resume latest --runs 1 --jobs 1'.split(' '));
   expect(resumed.stdout).toContain(command);
   expect(resumed.stdout).toContain('in 5 runs of raft (seed 1)');
   expect(resumed.exitCode).toBe(1);

@@ -2,7 +2,9 @@ import { appendFileSync, existsSync, mkdirSync, readdirSync, readFileSync, rmSyn
 import { basename, join } from 'node:path';
 import { execa } from 'execa';
 import { describe, expect, it } from 'vitest';
+import { sized } from '../support/nightly.js';
 import { assay, PACKAGE_ROOT, temporaryFolder } from '../support/program.js';
+import { quickAssay } from '../support/quick-assay.js';
 
 /** A folder whose `results` hold the campaign that commit 0b95538 wrote. */
 async function storedCampaign(): Promise<{ folder: string; campaign: string }> {
@@ -16,7 +18,7 @@ async function storedCampaign(): Promise<{ folder: string; campaign: string }> {
 describe('a certificate of 0b95538', () => {
   it('verifies, with its histories, and the result names the files that it does not cover', async () => {
     const { folder } = await storedCampaign();
-    const { exitCode, stdout } = await assay(folder, ['verify', 'latest']);
+    const { exitCode, stdout } = await quickAssay(folder, ['verify', 'latest']);
     expect(stdout).toMatch(/^valid: What the certificate covers is unchanged\. It does not cover every file here\./);
     expect(stdout).toContain('no hash of campaign.html, junit.xml and the report.html of 2 runs');
     expect(stdout).toContain('2 histories judged again');
@@ -27,11 +29,11 @@ describe('a certificate of 0b95538', () => {
     const { folder, campaign } = await storedCampaign();
     const archive = join(PACKAGE_ROOT, 'test/inputs/campaigns-0b95538.tar.gz');
     await execa('tar', ['-xzf', archive, '-C', join(folder, 'results'), '--strip-components=1', 'hunt-failed']);
-    const latest = await assay(folder, ['verify', 'latest', '--depth', 'seal']);
+    const latest = await quickAssay(folder, ['verify', 'latest', '--depth', 'seal']);
     expect([latest.exitCode, latest.stderr]).toEqual([0, `The newest certification is ${basename(campaign)}.`]);
-    const verify = await assay(folder, ['verify', '20261226T144618-prove']);
+    const verify = await quickAssay(folder, ['verify', '20261226T144618-prove']);
     expect(verify.stderr).toContain('has no certificate: it is the proof of a fix');
-    const report = await assay(folder, ['report', '20261226T144503']);
+    const report = await quickAssay(folder, ['report', '20261226T144503']);
     expect(report.stderr).toMatch(/is a hunt, not a run\nIts result is in \S+hunt\.json/);
   });
 
@@ -39,7 +41,7 @@ describe('a certificate of 0b95538', () => {
     const { folder, campaign } = await storedCampaign();
     const page = join(campaign, name);
     writeFileSync(page, readFileSync(page, 'utf8').replace('in 2 runs', 'in 2,000 runs'));
-    const { exitCode, stdout } = await assay(folder, ['verify', page, '--depth', 'seal']);
+    const { exitCode, stdout } = await quickAssay(folder, ['verify', page, '--depth', 'seal']);
     expect(stdout).toContain(`✗ ${name} is not the page of this certificate.`);
     expect(exitCode).toBe(1);
   });
@@ -56,10 +58,12 @@ await certify(
   { catalogue, store: new ResultsStore('results'), signal: new AbortController().signal, onProgress() {}, onRun() {} },
 );`;
 
+const SYSTEMS = sized(['redis'], ['theirs', 'redis']);
+
 describe("a vendor's results", () => {
   const dist = (path: string) => JSON.stringify(join(PACKAGE_ROOT, 'dist/src', path));
 
-  it.each(['theirs', 'redis'])('run the code of their system %s only if the user names it', async (name) => {
+  it.each(SYSTEMS)('run the code of their system %s only if the user names it', async (name) => {
     const folder = temporaryFolder();
     const mark = join(folder, 'imported');
     for (const kind of ['systems', 'workloads']) mkdirSync(join(folder, kind));

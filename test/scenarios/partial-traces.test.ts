@@ -10,7 +10,7 @@ const STRIPPED = Object.entries({ ...levels, 'as etcd-io/raft records': asEtcd }
 type Level = 'whole' | 'log contents' | 'messages alone' | 'without messages' | 'roles' | 'etcd';
 
 const RUNS: readonly Simulated[] = [
-  { nemesis: 'partition,kill,pause,clock', seed: 11, timeLimitMs: 8000, nodes: 3 },
+  { nemesis: 'partition,kill,pause,clock', seed: 11, timeLimitMs: sized(4000, 8000), nodes: 3 },
   { nemesis: 'packet,kill', seed: 12, timeLimitMs: 8000 },
   { nemesis: 'power,partition', seed: 13, timeLimitMs: 8000, systemOptions: { preVote: false, checkQuorum: false } },
   {
@@ -83,7 +83,7 @@ describe('partial traces of known bugs', () => {
       const trace = await simulatedTrace({
         nemesis,
         seed: 1,
-        timeLimitMs: 15_000,
+        timeLimitMs: sized(5000, 15_000),
         ...(nodes !== undefined && { nodes }),
         ...(workload !== undefined && { workload }),
         systemOptions: { ...options, mutant: name },

@@ -7,11 +7,12 @@ import {
   counter,
   type Operation,
 } from '../../../src/linearizability-checker/index.js';
+import { sized } from '../../support/nightly.js';
 import { compareWithBruteForce } from './agreement.js';
 import { coreIsIllegal, monitored } from './core.js';
 import { anyShape, type CounterHistory, counterHistory, spoilCounter } from './object-histories.js';
 
-const CASES = 3_000;
+const CASES = sized(1000, 3_000);
 
 const families: Record<string, readonly (readonly number[])[]> = {
   'whose adds are all equal': [[1], [1], [1, 0], [-1], [3]],

@@ -7,13 +7,14 @@ import {
   type QueueInput,
   type QueueOutput,
 } from '../../../src/linearizability-checker/index.js';
+import { sized } from '../../support/nightly.js';
 import { compareWithBruteForce } from './agreement.js';
 import { queueHistory, spoilContainer, tangledHistory, uncertainHistory } from './container-histories.js';
 import { coreIsIllegal, judgedWithout, judgedWithoutReturns, monitored } from './core.js';
 
 type Op = Operation<QueueInput, QueueOutput>;
 
-const CASES = 2000;
+const CASES = sized(600, 2000);
 
 const enqueue = (value: number, call: number, returned?: number): Op => ({
   input: { f: 'enqueue', value },

@@ -9,12 +9,13 @@ import {
   set,
 } from '../../../src/linearizability-checker/index.js';
 import { NumberSet } from '../../../src/linearizability-checker/models/number-set.js';
+import { sized } from '../../support/nightly.js';
 import { compareWithBruteForce } from './agreement.js';
 import { isLinearizable } from './brute-force.js';
 import { coreIsIllegal, monitored } from './core.js';
 import { anyShape, type SetHistory, setHistory, spoilSet } from './object-histories.js';
 
-const CASES = 3_000;
+const CASES = sized(1000, 3_000);
 
 const families = {
   'of few values, with and without answers': (seed: number) => {

@@ -13,6 +13,7 @@ import {
   type Scalar,
 } from '../../../src/linearizability-checker/index.js';
 import { checkInParallel } from '../../../src/parallel-checker/index.js';
+import { sized } from '../../support/nightly.js';
 import { isLinearizable } from '../linearizability-checker/brute-force.js';
 import { registerHistory, spoilRegister } from '../linearizability-checker/histories.js';
 import { hardQueue } from './hard-queue.js';
@@ -78,7 +79,7 @@ async function measured<T>(work: () => Promise<T>): Promise<{ result: T; cpuMs: 
 describe('checkInParallel', () => {
   it('gives the same verdicts as `check`, on this thread for easy keys and on workers for the others', async () => {
     const decided = { legal: 0, illegal: 0 };
-    for (let seed = 1; seed <= 4; seed++) {
+    for (const seed of sized([1, 3], [1, 2, 3, 4])) {
       const operations = manyKeys(seed, 60, seed <= 2 ? 0 : 20);
       const alone = check(casRegister(), operations, { explain: 100 });
       const here = await checkInParallel(casRegister(), operations, { workers: 2, explain: 100 });
@@ -101,7 +102,7 @@ describe('checkInParallel', () => {
         else expect(partition.violation).toEqual(alone.partitions[index]?.violation);
       }
     }
-    expect(decided.legal).toBeGreaterThan(80);
+    expect(decided.legal).toBeGreaterThan(sized(40, 80));
     expect(decided.illegal).toBeGreaterThan(0);
   });
 

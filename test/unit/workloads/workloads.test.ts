@@ -13,6 +13,7 @@ import register from '../../../workloads/register.js';
 import rwRegister from '../../../workloads/rw-register.js';
 import set from '../../../workloads/set.js';
 import transfer from '../../../workloads/transfer.js';
+import { sized } from '../../support/nightly.js';
 
 function start(workload: Workload, given: object, seed: number): WorkloadRun {
   return workload.create({ options: workload.options.parse(given), random: new Random(seed), concurrency: 10 });
@@ -41,6 +42,7 @@ describe.each([
         for (const { f } of operations) expect([...workload.needs, ...(workload.uses ?? [])]).toContain(f);
         expect(draw(workload, {}, seed, 200)).toEqual(operations);
       }),
+      { numRuns: sized(20, 100) },
     );
   });
 
@@ -53,6 +55,7 @@ describe.each([
         expect(new Set(run.finalReads().map(({ key }) => key))).toEqual(keys);
         expect(keys.size).toBeGreaterThan(5);
       }),
+      { numRuns: sized(20, 100) },
     );
   });
 });
@@ -71,6 +74,7 @@ describe.each([
         );
         expect(new Set(values).size).toBe(values.length);
       }),
+      { numRuns: sized(20, 100) },
     );
   });
 });
@@ -91,6 +95,7 @@ describe.each([listAppend, rwRegister, longFork, monotonic] as Workload[])('work
         expect(new Set(read.map(([f]) => f))).toEqual(new Set(['r']));
         for (const key of used) expect(read.map(([, each]) => each)).toContain(key);
       }),
+      { numRuns: sized(20, 100) },
     );
   });
 });

@@ -13,6 +13,7 @@ import {
 import type { Checkpoint, Commit, Prepare } from '../../../../src/consensus/pbft/messages.js';
 import { Random } from '../../../../src/kernel/random.js';
 import { HOSTILITIES, type Hostility, hostileMessages, malformedMessages } from '../../../support/hostile-messages.js';
+import { sized } from '../../../support/nightly.js';
 import { Cast, NODES } from './cast.js';
 import { TestKeyring } from './keys.js';
 import { PbftWorld, type Sent } from './world.js';
@@ -143,7 +144,7 @@ describe.each(AUTHENTICATIONS)('replicas with %s, sent what no correct replica s
           expect(sizeOf(world.core(to))).toBeLessThan(300_000);
         },
       ),
-      { numRuns: 200 },
+      { numRuns: sized(70, 200) },
     );
     return seen;
   }

@@ -8,6 +8,7 @@ import type { Bookkeeping, Entry, Server } from '../../../../spec/raft/server.js
 import { explore } from '../../../../spec/search/explore.js';
 import { simulate } from '../../../../spec/search/simulate.js';
 import { Random } from '../../../../src/kernel/random.js';
+import { sized } from '../../../support/nightly.js';
 import { expectReplay } from '../expect-replay.js';
 
 const value = (term: number, value = 0): Entry => ({ term, value });
@@ -143,7 +144,7 @@ describe('a model with membership changes', () => {
   it('violates no invariant on random walks with four servers, five terms and three changes', () => {
     const random = new Random(1);
     const specification = model({ servers: 4, elections: 4, values: 3, members: 3, changes: 3 });
-    const found = simulate(specification, { walks: 100, steps: 100, random: () => random.float() });
+    const found = simulate(specification, { walks: sized(30, 100), steps: 100, random: () => random.float() });
     expect(found.violation).toBeUndefined();
     for (const { name, generated } of found.coverage) expect(generated, name).toBeGreaterThan(0);
   });
