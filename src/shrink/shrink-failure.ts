@@ -1,106 +1,80 @@
 import { existsSync } from 'node:fs';
-import { type Catalogue, find, traitsOf } from '../catalogue/catalogue.js';
 import { Storyteller } from '../report/story/storyteller.js';
-import type { Progress } from '../run/progress.js';
-import { performTrial } from '../run/trial.js';
 import type { FoundFailure } from '../store/campaign-record.js';
 import { deleteResult } from '../store/clean-results.js';
 import { readEvents } from '../store/event-reader.js';
 import { recordedFile } from '../store/recorded-file.js';
 import { HISTORY_FILE, type ResultsStore, TRACE_FILE } from '../store/results.js';
 import type { RunRecord } from '../store/run-record.js';
-import { type Failure, failureOf, firstFailureOf, sameFailure } from '../verdict/failure.js';
-import { findingsOf, leadOf, shownAtUs } from '../verdict/findings.js';
-import { type FailingRun, shrink } from './shrink-options.js';
-import { scheduleOfStored, shrinkRun } from './shrink-run.js';
-import { withSchedule } from './simplifications.js';
+import { type Failure, findingOf, firstFailureOf, sameFailure } from '../verdict/failure.js';
+import { leadOf } from '../verdict/findings.js';
+import { type FailingRun, readFailingRun } from './attempt.js';
+import { shrinkOptions, shrinkSchedule, stored } from './shrink-run.js';
+import type { ShrinkEnvironment } from './shrinker.js';
 
-export interface ShrinkSettings {
-  readonly catalogue: Catalogue;
+export interface ShrinkSettings
+  extends Pick<ShrinkEnvironment, 'catalogue' | 'signal' | 'keptOptions' | 'leastNodes' | 'hasTime' | 'onProgress'> {
   readonly store: ResultsStore;
-  readonly signal: AbortSignal;
-  /** Options of the system that the user chose. They stay; the others may get their defaults. */
-  readonly keptOptions: readonly string[];
-  /** Nodes that the user asked for. */
-  readonly leastNodes?: number | undefined;
   /** Whether the failure also gets a schedule and its story. */
   readonly tellsStory: boolean;
-  /** Asked before each run in real time. */
-  readonly hasTime?: () => boolean;
-  readonly onProgress?: (progress: Progress) => void;
 }
 
 /** The stored runs that show a failure best. The headline is that of `smallest`, unless that is the run that was found. */
 export type ShrunkFailure = Required<Pick<FoundFailure, 'smallest'>> &
   Pick<FoundFailure, 'story'> & { headline?: string };
 
+/** The most runs for one story. */
+const STORY_RUNS = 1000;
+
+/** Time after which no further run in real time begins. `assay shrink` can go on from there. */
+const STORY_MS = 3 * 60_000;
+
 /**
- * Finds a smaller run with the same failure, and its story. It deletes the runs that it stored on the way, except those in real
- * time that show another violation. It never deletes `found`.
+ * Shrinks a failure that a campaign found: first its options, then its schedule.
+ * Of the runs that it stores on the way, it keeps those that it returns, and those that
+ * show another violation, which may never come again. It never deletes `found`.
  *
- * @param found a stored run that showed `failure`
+ * @param found a stored run that showed `failure`, perhaps after another
  */
 export async function shrinkFailure(
   found: RunRecord,
   failure: Failure,
   settings: ShrinkSettings,
 ): Promise<ShrunkFailure> {
-  const shows = failureOf(failure);
-  const { replayable } = traitsOf(found.options.backend, settings.catalogue);
-  const run = replayable && !found.options.schedule ? await withSimplerOptions(found, shows, settings) : found;
-  return {
-    smallest: { options: run.options, runId: run.id, replay: run.replay },
-    ...(run !== found && { headline: leadOf(run).join(' ') }),
-    ...(settings.tellsStory && { story: await storyOf(run, shows, settings) }),
-  };
-}
-
-async function withSimplerOptions(found: RunRecord, shows: Failure, settings: ShrinkSettings): Promise<RunRecord> {
-  const { catalogue, store, signal, keptOptions } = settings;
-  const failing = ({ options, checks }: RunRecord): FailingRun => {
-    const [cause] = findingsOf(checks);
-    return { options, atUs: cause && shownAtUs(cause.anomaly) };
-  };
-  const untilMs = performance.now() + 30_000;
-  let attempts = 0;
-  const { options } = await shrink(failing(found), {
-    async attempt(simpler) {
-      attempts++;
-      const run = await performTrial(simpler, { catalogue, signal }).catch(() => undefined);
-      return run && !run.error && sameFailure(shows, firstFailureOf(run)) ? failing(run) : undefined;
-    },
-    keptOptions,
-    leastNodes: settings.leastNodes ?? find('system', found.options.system, catalogue.systems).leastNodes ?? 1,
-    mayContinue: () => !signal.aborted && attempts < 200 && performance.now() < untilMs,
-  });
-  if (options === found.options) return found;
-  const stored = await performTrial(options, { catalogue, store, signal: new AbortController().signal });
-  if (sameFailure(shows, firstFailureOf(stored))) return stored;
-  deleteResult(store, stored.id);
-  return found;
-}
-
-async function storyOf(run: RunRecord, shows: Failure, settings: ShrinkSettings): Promise<FoundFailure['story']> {
-  const { catalogue, store, keptOptions } = settings;
-  const folder = store.open(run.id);
-  const untilMs = performance.now() + 3 * 60_000;
-  const trials: string[] = [];
-  const told = await shrinkRun(withSchedule(await scheduleOfStored(folder), { shows }), {
+  const { store } = settings;
+  const untilMs = performance.now() + STORY_MS;
+  const trials: RunRecord[] = [];
+  const environment: ShrinkEnvironment = {
     ...settings,
-    mostRuns: 1000,
-    drawnOptions: Object.keys(run.options.systemOptions).filter((name) => !keptOptions.includes(name)),
+    mostRuns: STORY_RUNS,
     hasTime: () => settings.hasTime?.() !== false && performance.now() < untilMs,
-    onStored(record) {
-      const seen = firstFailureOf(record);
-      if (seen === undefined || sameFailure(shows, seen)) trials.push(record.id);
-    },
-  });
-  for (const id of trials) if (id !== told?.id) deleteResult(store, id);
-  if (told?.story) return { runId: told.id, replay: told.replay, events: told.story };
-  const teller = new Storyteller(shows, find('system', run.options.system, catalogue.systems).words);
+    onStored: (record) => trials.push(record),
+  };
+  const given = await readFailingRun(store.open(found.id), failure);
+  const smallest = (await stored(await shrinkOptions(given, environment), environment)) ?? given;
+  // A story ends with an anomaly, and a user's checker may name none.
+  const tellsStory = settings.tellsStory && findingOf(smallest.record.checks, failure) !== undefined;
+  const scheduled = tellsStory ? await shrinkSchedule(smallest, environment) : undefined;
+  const told = (await stored(scheduled, environment)) ?? smallest;
+  for (const trial of trials) {
+    const isNeedless = sameFailure(failure, firstFailureOf(trial) ?? failure);
+    if (isNeedless && trial !== smallest.record && trial !== told.record) deleteResult(store, trial.id);
+  }
+  const events = tellsStory ? await storyOf(told, store) : undefined;
+  return {
+    smallest: { options: smallest.record.options, runId: smallest.record.id, replay: smallest.record.replay },
+    ...(smallest !== given && smallest.isFirst && { headline: leadOf(smallest.record).join(' ') }),
+    ...(events && { story: { runId: told.record.id, replay: told.record.replay, events } }),
+  };
+}
+
+/** Told from the stored events, so that a failure has a story also if no schedule repeats it. */
+async function storyOf({ record, failure }: FailingRun, store: ResultsStore): Promise<string[] | undefined> {
+  if (record.story && sameFailure(failure, record.options.schedule?.shows)) return record.story;
+  const teller = new Storyteller(failure, record.words);
+  const folder = store.open(record.id);
   for (const file of [HISTORY_FILE, TRACE_FILE].map((name) => recordedFile(folder.file(name)))) {
     if (existsSync(file)) for await (const event of readEvents(file)) teller.observe(event);
   }
-  const events = teller.tell(run.checks);
-  return events && { runId: run.id, replay: run.replay, events };
+  return teller.tell(record.checks);
 }

@@ -1,92 +1,118 @@
-import type { ScheduledRun } from '../store/schedule-file.js';
-import { strengthOf } from './milder-faults.js';
-import { type Simplification, withSchedule } from './simplifications.js';
-import type { FailingSchedule } from './trial.js';
+import { find, traitsOf } from '../catalogue/catalogue.js';
+import type { RunOptions } from '../store/run-record.js';
+import type { Failure } from '../verdict/failure.js';
+import { type AttemptEnvironment, attempt, type FailingRun } from './attempt.js';
+import { sizeOf } from './size.js';
 
-/** A success of the shrinker. */
-export interface ShrinkStep {
-  /** "fewer faults" */
-  readonly name: string;
-  /** Number of runs since the success before. */
-  readonly runs: number;
-  readonly failing: FailingSchedule;
+/** What no simplification may take away. */
+interface Limits {
+  /** Options of the system that the user chose. They stay; the others may get their defaults. */
+  readonly keptOptions: readonly string[];
+  readonly leastNodes: number;
 }
 
-export interface ShrinkerSettings {
-  readonly attempt: (options: ScheduledRun) => Promise<FailingSchedule | undefined>;
-  /** Asked before each run, with the number of runs so far. */
-  readonly mayContinue: (runs: number) => boolean;
-  readonly onStep?: ((step: ShrinkStep) => void) | undefined;
+/** One way to make a run simpler. */
+export interface Simplification<Options extends RunOptions> {
+  /** "fewer faults" */
+  readonly name: string;
+  /** Simpler runs to try, the boldest first. */
+  candidates(failing: Pick<FailingRun<Options>, 'options' | 'atUs'>, limits: Limits): Options[];
+}
+
+/** What is simplified, and with how much patience. */
+export interface Stage<Options extends RunOptions> {
+  readonly ways: readonly Simplification<Options>[];
+  /** How often a run is tried before the next one: the given one, and each simpler one. */
+  readonly tries: { readonly given: number; readonly simpler: number };
+  /** Number of passes through all ways, in a row and without a success, after which it ends. */
+  readonly idlePasses: number;
+  /** Real time after which no further run begins. There is always time for the first. */
+  readonly budgetMs: number;
+  /** The same as a number of runs, which gives the same result on every machine. */
+  readonly mostRuns?: number;
+  /** Smallest cluster to try, unless the system needs more. */
+  readonly leastNodes?: number;
+}
+
+/** Its limits replace those of each stage. Only runs that cannot be replayed go to its store. */
+export interface ShrinkEnvironment extends AttemptEnvironment, Pick<Limits, 'keptOptions'> {
+  readonly budgetMs?: number | undefined;
+  readonly mostRuns?: number;
+  readonly leastNodes?: number | undefined;
+  /** Asked before each run in real time. Unlike the signal, it interrupts none. */
+  readonly hasTime?: () => boolean;
+  /** Called after each success, with the number of runs since the one before. */
+  readonly onStep?: (step: { name: string; runs: number; options: RunOptions }) => void;
 }
 
 /**
- * Makes a schedule simpler as long as it breaks the same rule. Any change also shifts the timeouts and delays after it, so a
- * simpler schedule that shows nothing is tried again with other timing.
+ * Makes a run simpler as long as it shows a failure. Any change also shifts the timeouts and delays after it, so a run that shows
+ * nothing is tried again with another seed, or with another timing if it has a schedule.
+ *
+ * @param given it starts from the first of these that shows the failure. Undefined if none does
  */
-export class Shrinker {
-  runs = 0;
-  private runsAtSuccess = 0;
+export async function shrink<Options extends RunOptions>(
+  given: readonly [Options, ...Options[]],
+  failure: Failure,
+  stage: Stage<Options>,
+  environment: ShrinkEnvironment,
+): Promise<FailingRun<Options> | undefined> {
+  const { catalogue, signal, keptOptions, hasTime, onStep } = environment;
+  const [{ backend, system }] = given;
+  const { replayable, virtualTime } = traitsOf(backend, catalogue);
+  const { leastNodes: needed = 1 } = find('system', system, catalogue.systems);
+  const limits = { keptOptions, leastNodes: Math.max(needed, environment.leastNodes ?? stage.leastNodes ?? 1) };
+  const untilMs = performance.now() + (environment.budgetMs ?? stage.budgetMs);
+  const mostRuns = Math.min(stage.mostRuns ?? Infinity, environment.mostRuns ?? Infinity);
+  let runs = 0;
+  let runsAtSuccess = 0;
 
-  constructor(private readonly settings: ShrinkerSettings) {}
+  const hasBudget = () => runs < mostRuns && (runs === 0 || performance.now() < untilMs);
+  const mayContinue = () => !signal.aborted && hasBudget() && (virtualTime || hasTime?.() !== false);
 
-  /** Tries the runs as they are, and then with other timing, until one breaks its rule. */
-  async reproduce(
-    name: string,
-    candidates: readonly ScheduledRun[],
-    tries: number,
-  ): Promise<FailingSchedule | undefined> {
+  /** Tries the candidates as they are, unless that was done before, and then varied. */
+  async function firstFailing(candidates: readonly Options[], tries: number, wereTried: boolean) {
     for (let round = 0; round < tries; round++) {
       for (const candidate of candidates) {
-        const failing = await this.attempt(candidate, round > 0);
-        if (failing) return this.success(name, failing);
+        if (!mayContinue()) return undefined;
+        runs++;
+        const options = wereTried || round > 0 ? varied(candidate, runs) : candidate;
+        const failing = await attempt(options, failure, replayable ? { catalogue, signal } : environment);
+        if (failing) return failing;
       }
     }
     return undefined;
   }
 
-  /** @param tries number of passes in a row without a success after which it ends */
-  async shrink(found: FailingSchedule, ways: readonly Simplification[], tries: number): Promise<FailingSchedule> {
-    let best = found;
-    for (let idle = 0; idle < tries && this.settings.mayContinue(this.runs); ) {
-      const before = best;
-      for (const way of ways) best = await this.simplify(best, way, idle > 0);
-      idle = best === before ? idle + 1 : 0;
-    }
-    return best;
-  }
-
-  private async simplify(found: FailingSchedule, way: Simplification, retimed: boolean): Promise<FailingSchedule> {
-    let best = found;
-    let candidates = way.candidates(best);
-    // After a success it stays at the same place in the list: the bolder candidates before it have just failed.
-    for (let place = 0; place < candidates.length; ) {
-      const failing = await this.attempt(candidates[place] as ScheduledRun, retimed);
-      if (failing && sizeOf(failing) < sizeOf(best)) {
-        best = this.success(way.name, failing);
-        candidates = way.candidates(best);
-      } else place++;
-    }
-    return best;
-  }
-
-  private async attempt(options: ScheduledRun, retimed: boolean): Promise<FailingSchedule | undefined> {
-    if (!this.settings.mayContinue(this.runs)) return undefined;
-    this.runs++;
-    return await this.settings.attempt(retimed ? withSchedule(options, { timing: this.runs }) : options);
-  }
-
-  private success(name: string, failing: FailingSchedule): FailingSchedule {
-    this.settings.onStep?.({ name, runs: this.runs - this.runsAtSuccess, failing });
-    this.runsAtSuccess = this.runs;
+  function success(name: string, failing: FailingRun<Options>): FailingRun<Options> {
+    onStep?.({ name, runs: runs - runsAtSuccess, options: failing.options });
+    runsAtSuccess = runs;
     return failing;
   }
+
+  const found = await firstFailing(given, stage.tries.given, false);
+  if (found === undefined) return undefined;
+  let best = success(`repeated in ${backend}`, found);
+  for (let idle = 0; idle < stage.idlePasses && mayContinue(); ) {
+    const before = best;
+    for (const way of stage.ways) {
+      let candidates = way.candidates(best, limits);
+      // After a success it stays at the same place in the list: the bolder candidates before it have just failed.
+      for (let place = 0; place < candidates.length; ) {
+        const failing = await firstFailing(candidates.slice(place, place + 1), stage.tries.simpler, idle > 0);
+        if (failing && sizeOf(failing, replayable) < sizeOf(best, replayable)) {
+          best = success(way.name, failing);
+          candidates = way.candidates(best, limits);
+        } else place++;
+      }
+    }
+    idle = best === before ? idle + 1 : 0;
+  }
+  return best;
 }
 
-/** How much a reader must understand. In real time, the story and the operations differ by chance and do not count. */
-function sizeOf({ options, record, operations }: FailingSchedule): number {
-  const { schedule, nodes, systemOptions, timeLimitMs } = options;
-  const planned = 2 * (schedule.faults.length + nodes) + Object.keys(systemOptions).length / 2 + timeLimitMs / 10_000;
-  if (options.backend !== 'sim') return planned;
-  const strength = schedule.faults.reduce((sum, { fault }) => sum + strengthOf(fault), 0);
-  return planned + strength + (record.story?.length ?? 0) + (operations + (schedule.operations?.length ?? 0)) / 20;
+function varied<Options extends RunOptions>(options: Options, number: number): Options {
+  const { schedule, seed } = options;
+  if (schedule) return { ...options, schedule: { ...schedule, timing: number } };
+  return { ...options, seed: (seed + number) % 2 ** 32 };
 }

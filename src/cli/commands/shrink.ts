@@ -1,11 +1,17 @@
 import type { Command } from 'commander';
+import { traitsOf } from '../../catalogue/catalogue.js';
 import { catalogueForRun } from '../../catalogue/namesakes.js';
 import { count } from '../../kernel/count.js';
 import { AssayError } from '../../kernel/errors.js';
 import { formatDuration, usFromMs } from '../../kernel/units.js';
-import { SHRINK_BUDGET_MS, scheduleOfStored, shrinkRun } from '../../shrink/shrink-run.js';
+import { planRun } from '../../run/plan-run.js';
+import { readFailingRun } from '../../shrink/attempt.js';
+import { SHRINK_BUDGET_MS, shrinkSchedule, stored } from '../../shrink/shrink-run.js';
+import type { ShrinkEnvironment } from '../../shrink/shrinker.js';
 import { ResultsStore } from '../../store/results.js';
-import type { ScheduledRun } from '../../store/schedule-file.js';
+import type { RunOptions, RunRecord } from '../../store/run-record.js';
+import type { Failure } from '../../verdict/failure.js';
+import { findingsOf } from '../../verdict/findings.js';
 import { exitCodeOfRun } from '../exit-codes.js';
 import { resultsFlag } from '../flags/results-flag.js';
 import { durationFlag } from '../flags/typed-flags.js';
@@ -36,29 +42,35 @@ export function addShrink(program: Command, session: Session): void {
     .action(async (name: string, flags: ShrinkFlags) => {
       const store = new ResultsStore(flags.results);
       const folder = store.open(name);
-      const found = await scheduleOfStored(folder, flags.rule);
-      const rule = found.schedule.shows?.rule;
-      const catalogue = await loadPlugins(session, async (all) => catalogueForRun(await folder.readRecord(), all));
+      const record = await folder.readRecord();
+      const found = await readFailingRun(folder, chosenFailure(record, flags.rule));
+      const { rule } = found.failure;
+      const catalogue = await loadPlugins(session, async (all) => catalogueForRun(record, all));
       session.note(
-        `Shrinking ${folder.id} while it shows ${rule}: ${sizeOf(found)}. Ctrl-C keeps the smallest so far.`,
+        `Shrinking ${folder.id} while it shows ${rule}: ${sizeOf(found.scheduled)}. Ctrl-C keeps the smallest so far.`,
       );
       const steps: { name: string; runs: number; left: string }[] = [];
-      const smallest = await withProgress(session, (signal, view) =>
-        shrinkRun(found, {
+      const smallest = await withProgress(session, async (signal, view) => {
+        const environment: ShrinkEnvironment = {
           ...{ catalogue, store, signal, budgetMs: flags.budget },
-          onStep({ name: step, runs, failing: { options } }) {
-            steps.push({ name: step, runs, left: sizeOf(options) });
-            const line = `${step} after ${count(runs, 'run')}: ${sizeOf(options)}`;
+          keptOptions: Object.keys(record.options.systemOptions),
+          onStep({ name: step, runs, options }) {
+            const left = sizeOf(options);
+            steps.push({ name: step, runs, left });
+            const line = `${step} after ${count(runs, 'run')}: ${left}`;
             // The simulator takes dozens of steps.
-            if (options.backend === 'sim' && steps.length > 1) view.show(line);
+            if (traitsOf(options.backend, catalogue).virtualTime && steps.length > 1) view.show(line);
             else session.note(line);
           },
-        }).then((record) => {
-          if (record === undefined && signal.aborted)
-            throw new AssayError('harness', 'interrupted before anything was shrunk');
-          return record;
-        }),
-      );
+        };
+        // The user chose the options of this run, so they stay.
+        const told = await stored(await shrinkSchedule(found, environment), environment);
+        if (told) return told.record;
+        // Throws the reason if the run is not possible at all.
+        await planRun(found.scheduled, catalogue);
+        if (signal.aborted) throw new AssayError('harness', 'interrupted before anything was shrunk');
+        return undefined;
+      });
       if (smallest) printRun(smallest, store.open(smallest.id), session);
       else
         session.print(
@@ -69,7 +81,21 @@ export function addShrink(program: Command, session: Session): void {
     });
 }
 
-function sizeOf({ nodes, timeLimitMs, schedule: { faults, operations } }: ScheduledRun): string {
+/** The violation that `--rule` names. Default: that of the run's schedule, or the first. */
+function chosenFailure({ id, checks, options }: RunRecord, wanted: string | undefined): Failure {
+  const broken = findingsOf(checks).map(({ checker, anomaly }) => ({ rule: anomaly.kind, checker }));
+  const [first] = broken;
+  if (first === undefined) {
+    throw new AssayError('bad-argument', `${id} has no anomaly`, 'Name a run whose verdict is invalid.');
+  }
+  const chosen = broken.find(({ rule }) => rule === (wanted ?? options.schedule?.shows?.rule));
+  if (chosen || wanted === undefined) return chosen ?? first;
+  const rules = [...new Set(broken.map(({ rule }) => rule))];
+  throw new AssayError('bad-argument', `${id} did not break ${wanted}`, `Give --rule one of: ${rules.join(', ')}.`);
+}
+
+function sizeOf({ nodes, timeLimitMs, schedule }: RunOptions): string {
+  const { faults = [], operations } = schedule ?? {};
   const listed = operations ? [count(operations.length, 'operation')] : [];
   return [count(nodes, 'node'), count(faults.length, 'fault'), ...listed, formatDuration(usFromMs(timeLimitMs))].join(
     ', ',

@@ -1,28 +1,92 @@
-import { readdirSync } from 'node:fs';
 import { describe, expect, it } from 'vitest';
+import type { Backend } from '../../../src/backends/cluster.js';
+import { simBackend } from '../../../src/backends/sim/backend.js';
 import { loadCatalogue } from '../../../src/catalogue/catalogue.js';
+import { REAL_TIME_TRAITS } from '../../../src/contracts/traits.js';
 import { runOptions } from '../../../src/run/defaults.js';
 import { performTrial } from '../../../src/run/trial.js';
-import { shrinkFailure } from '../../../src/shrink/shrink-failure.js';
+import { type ShrinkSettings, shrinkFailure } from '../../../src/shrink/shrink-failure.js';
 import { ResultsStore } from '../../../src/store/results.js';
+import { firstFailureOf } from '../../../src/verdict/failure.js';
 import { temporaryFolder } from '../../support/program.js';
 
-const catalogue = await loadCatalogue('.');
+const all = await loadCatalogue('.');
 const failure = { rule: 'LogSurvivesRestart', checker: 'raft-safety' };
-const options = runOptions({
-  ...{ system: 'raft', systemOptions: { mutant: 'persist-ignores-failed-write' }, nodes: 3, seed: 1 },
-  ...{ nemeses: [{ name: 'disk', options: { kind: 'full', duration: '300ms', interval: '300ms' } }] },
-  ...{ timeLimitMs: 2000, rate: 20 },
-});
+const BUG = { mutant: 'persist-ignores-failed-write' };
+const STORY = /leader.* out of disk space.*LogSurvivesRestart\.$/s;
+
+/** Stores a failing run. The backend is the only one, so that nothing moves to the simulator. */
+async function foundOn(backend: Backend) {
+  const store = new ResultsStore(temporaryFolder());
+  const catalogue = { ...all, backends: new Map([[backend.name, backend]]) };
+  const { signal } = new AbortController();
+  const options = runOptions({
+    ...{ system: 'raft', systemOptions: BUG, backend: backend.name, nodes: 3, seed: 1, timeLimitMs: 2000, rate: 20 },
+    nemeses: [{ name: 'disk', options: { kind: 'full', duration: '300ms', interval: '300ms' } }],
+  });
+  const found = await performTrial(options, { catalogue, store, signal });
+  const shrink = (settings: Partial<ShrinkSettings> = {}) =>
+    shrinkFailure(found, failure, { catalogue, store, signal, keptOptions: ['mutant'], tellsStory: true, ...settings });
+  return { found, store, shrink };
+}
+
+/** The simulator with other options of the system in some runs. The first run has the number 0. */
+function changing(optionsOf: (run: number, isStored: boolean) => Record<string, unknown>): Backend {
+  let runs = 0;
+  const start: Backend['start'] = (options) =>
+    simBackend.start({ ...options, systemOptions: optionsOf(runs++, options.folder !== undefined) });
+  return { ...simBackend, start };
+}
+
+const inRealTime = (backend: Backend): Backend => ({ ...backend, name: 'other', traits: REAL_TIME_TRAITS });
 
 describe('a failure that a campaign found', () => {
-  it('is told from its stored events if the user has stopped the campaign', async () => {
-    const store = new ResultsStore(temporaryFolder());
-    const found = await performTrial(options, { catalogue, store, signal: new AbortController().signal });
-    const settings = { catalogue, store, signal: AbortSignal.abort(), keptOptions: ['mutant'], tellsStory: true };
-    const { smallest, story } = await shrinkFailure(found, failure, settings);
+  it('gets a run with simpler options and a schedule with its story, and nothing else is stored', async () => {
+    const { found, store, shrink } = await foundOn(simBackend);
+    const { smallest, story, headline } = await shrink();
+    expect(smallest?.options.timeLimitMs).toBeLessThan(2000);
+    expect(smallest?.options.schedule).toBeUndefined();
+    expect(headline).toContain('LogSurvivesRestart');
+    expect(story?.events.join('\n')).toMatch(STORY);
+    expect(story?.replay).toContain('schedule.json');
+    expect(store.names()).toEqual([found.id, smallest?.runId, story?.runId].sort());
+    for (const id of store.names()) expect(firstFailureOf(await store.open(id).readRecord())).toMatchObject(failure);
+  });
+
+  it.each([
+    ['the user has stopped the campaign', simBackend, { signal: AbortSignal.abort() }],
+    ['the smaller runs fail only until they are stored', changing((run, kept) => (run > 0 && kept ? {} : BUG)), {}],
+    ['no run in real time shows it again', inRealTime(changing((run) => (run > 0 ? {} : BUG))), {}],
+    ['there is no time for another run', inRealTime(simBackend), { hasTime: () => false }],
+  ])('keeps its run and is told from its events if %s', async (_, backend, settings) => {
+    const { found, store, shrink } = await foundOn(backend);
+    const { smallest, story } = await shrink(settings);
     expect([smallest?.runId, story?.runId]).toEqual([found.id, found.id]);
-    expect(story?.events.join('\n')).toMatch(/becomes leader.* out of disk space.*LogSurvivesRestart\.$/s);
-    expect(readdirSync(store.path).sort()).toEqual([found.id, 'latest']);
+    expect(story?.events.join('\n')).toMatch(STORY);
+    expect(store.names()).toEqual([found.id]);
+  });
+
+  it('stores the best run so far when the user stops the campaign', async () => {
+    const stop = new AbortController();
+    const { found, store, shrink } = await foundOn(
+      changing((run) => {
+        if (run === 8) stop.abort();
+        return BUG;
+      }),
+    );
+    const { smallest, story } = await shrink({ signal: stop.signal });
+    expect(smallest?.options.timeLimitMs).toBeLessThan(2000);
+    expect(story?.events.join('\n')).toMatch(STORY);
+    expect(store.names()).toEqual([found.id, smallest?.runId].sort());
+  });
+
+  it('keeps a run in real time that shows another violation on the way', async () => {
+    const backend = changing((run) => (run === 1 ? { mutant: 'persist-vote-not-durable' } : BUG));
+    const { found, store, shrink } = await foundOn(inRealTime(backend));
+    const { smallest, story } = await shrink();
+    expect(smallest?.runId).toBe(found.id);
+    const others = store.names().filter((id) => id !== found.id && id !== story?.runId);
+    expect(others).toHaveLength(1);
+    expect(firstFailureOf(await store.open(others[0] ?? '').readRecord())?.rule).toMatch(/Vote/);
   });
 });

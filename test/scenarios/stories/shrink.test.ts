@@ -1,13 +1,16 @@
 import { describe, expect, it } from 'vitest';
 import { simBackend } from '../../../src/backends/sim/backend.js';
 import { loadCatalogue } from '../../../src/catalogue/catalogue.js';
+import { REAL_TIME_TRAITS } from '../../../src/contracts/traits.js';
 import type { RunEvent } from '../../../src/history/events.js';
 import { FAULT_KINDS } from '../../../src/ports/faults.js';
 import { runOptions } from '../../../src/run/defaults.js';
 import { performTrial } from '../../../src/run/trial.js';
+import { attempt, readFailingRun } from '../../../src/shrink/attempt.js';
 import { ScheduleRecorder } from '../../../src/shrink/schedule-recorder.js';
-import { scheduleOfStored, shrinkRun } from '../../../src/shrink/shrink-run.js';
+import { shrinkOptions, shrinkSchedule } from '../../../src/shrink/shrink-run.js';
 import { ResultsStore } from '../../../src/store/results.js';
+import type { RunOptions } from '../../../src/store/run-record.js';
 import { type ScheduledFault, scheduleSchema } from '../../../src/store/schedule.js';
 import { temporaryFolder } from '../../support/program.js';
 
@@ -76,62 +79,83 @@ it('the schedule of an interrupted run heals the faults that were in force', () 
 });
 
 describe('shrinking', () => {
+  const failure = { rule: 'LogSurvivesRestart', checker: 'raft-safety' };
+  const systemOptions = { mutant: 'persist-ignores-failed-write' };
+  const settings = { ...environment, keptOptions: ['mutant'], budgetMs: Number.POSITIVE_INFINITY };
+
+  /** With a backend whose runs no seed is expected to repeat. */
+  function withOther(start = simBackend.start) {
+    const other = { ...simBackend, name: 'other', traits: REAL_TIME_TRAITS, start };
+    return { ...settings, catalogue: { ...catalogue, backends: new Map([...catalogue.backends, ['other', other]]) } };
+  }
+
+  async function failing(options: RunOptions, where = settings) {
+    return (await attempt(options, failure, where)) ?? expect.unreachable('the run does not fail');
+  }
+
   it('moves a failure of another backend to the simulator, and leaves only what the violation needs', async () => {
-    const backends = new Map([...catalogue.backends, ['other', { ...simBackend, name: 'other' }]]);
     const store = new ResultsStore(temporaryFolder());
-    const stored = { ...environment, catalogue: { ...catalogue, backends }, store };
-    const failing = runOptions({
-      ...{ system: 'raft', backend: 'other', systemOptions: { mutant: 'persist-ignores-failed-write' } },
+    const options = runOptions({
+      ...{ system: 'raft', backend: 'other', systemOptions },
       ...{ nemeses: briefly('partition', 'disk', 'clock'), timeLimitMs: 9000, rate: 20 },
     });
-    const found = await scheduleOfStored(store.open((await performTrial(failing, stored)).id), 'LogSurvivesRestart');
-    expect(found.schedule.faults.length).toBeGreaterThan(5);
-    const smallest = await shrinkRun(found, { ...stored, mostRuns: 150, budgetMs: Number.POSITIVE_INFINITY });
-    expect(smallest?.options).toMatchObject({
+    const { id } = await performTrial(options, { ...withOther(), store });
+    const found = await readFailingRun(store.open(id), failure);
+    expect(found.scheduled.schedule.faults.length).toBeGreaterThan(5);
+    expect(await shrinkOptions(found, withOther())).toBeUndefined();
+    const told = await shrinkSchedule(found, { ...withOther(), store, mostRuns: 150 });
+    expect(told?.options).toMatchObject({
       ...{ backend: 'sim', nodes: 3 },
       schedule: { faults: [{ fault: { kind: 'disk-full' } }] },
     });
-    expect(smallest?.options.schedule?.operations?.length).toBeLessThan(10);
-    expect(smallest?.story?.join('\n')).toMatch(/becomes leader.* out of disk space.* restart.*LogSurvivesRestart\.$/s);
+    expect(told?.options.schedule?.operations?.length).toBeLessThan(10);
+    expect(told?.record.story?.join('\n')).toMatch(
+      /becomes leader.* out of disk space.* restart.*LogSurvivesRestart\.$/s,
+    );
+    expect(store.names()).toEqual([id]);
   });
 
   it('stays on the other backend if the simulator shows nothing, and counts the runs of each step', async () => {
-    const start: typeof simBackend.start = (options) =>
-      simBackend.start({ ...options, systemOptions: { mutant: 'persist-ignores-failed-write' } });
-    const backends = new Map([...catalogue.backends, ['other', { ...simBackend, name: 'other', start }]]);
+    const other = withOther((options) => simBackend.start({ ...options, systemOptions }));
     const faults: ScheduledFault[] = [
       { fromUs: 0, untilUs: 100_000, nemesis: 'pause', fault: { kind: 'pause', nodes: ['n2'] } },
       { fromUs: 1_000_000, untilUs: 2_000_000, nemesis: 'disk', fault: { kind: 'disk-full', nodes: ['n1'] } },
     ];
-    const schedule = { faults, shows: { rule: 'LogSurvivesRestart', checker: 'raft-safety' } };
     const options = runOptions({ system: 'raft', backend: 'other', nodes: 3, timeLimitMs: 3000, rate: 20 });
     const steps: string[] = [];
-    const smallest = await shrinkRun(
-      { ...options, schedule },
-      {
-        ...environment,
-        catalogue: { ...catalogue, backends },
-        mostRuns: 6,
-        onStep: ({ name, runs }) => steps.push(`${name}: ${runs}`),
-      },
-    );
-    expect(smallest?.options).toMatchObject({ backend: 'other', schedule: { faults: [{ nemesis: 'disk' }] } });
+    const told = await shrinkSchedule(await failing({ ...options, schedule: { faults } }, other), {
+      ...other,
+      mostRuns: 6,
+      onStep: ({ name, runs }) => steps.push(`${name}: ${runs}`),
+    });
+    expect(told?.options).toMatchObject({ backend: 'other', schedule: { faults: [{ nemesis: 'disk' }] } });
     expect(steps).toEqual(['repeated in other: 1', 'fewer nemeses: 2']);
   });
 
   it('takes nodes out of a fault that the violation does not need', async () => {
     const fault = { kind: 'disk-full', nodes: ['n1', 'n2', 'n3'] } as const;
     const faults: ScheduledFault[] = [{ fromUs: 100_000, untilUs: 400_000, nemesis: 'disk', fault }];
-    const schedule = { faults, shows: { rule: 'LogSurvivesRestart', checker: 'raft-safety' } };
-    const systemOptions = { mutant: 'persist-ignores-failed-write' };
     const options = runOptions({ system: 'raft', systemOptions, nodes: 3, timeLimitMs: 600, rate: 20 });
-    const smallest = await shrinkRun({ ...options, schedule }, { ...environment, mostRuns: 60 });
-    expect(smallest?.options.schedule?.faults).toMatchObject([{ fault: { nodes: [expect.any(String)] } }]);
+    const told = await shrinkSchedule(await failing({ ...options, schedule: { faults } }), {
+      ...settings,
+      mostRuns: 60,
+    });
+    expect(told?.options.schedule?.faults).toMatchObject([{ fault: { nodes: [expect.any(String)] } }]);
   });
 
-  it('gives nothing for a schedule that does not break its rule', async () => {
-    const schedule = { faults: [], shows: { rule: 'VoteOnce', checker: 'raft-safety' } };
+  it('drops needless options that follow a needed one, and keeps those of the user', async () => {
+    const options = runOptions({
+      ...{ system: 'raft', systemOptions: { ...systemOptions, preVote: false, reads: 'log', retries: false } },
+      ...{ nemeses: briefly('disk'), nodes: 3, timeLimitMs: 9000, rate: 20 },
+    });
+    const simplest = await shrinkOptions(await failing(options), { ...settings, keptOptions: ['reads'], mostRuns: 40 });
+    expect(simplest?.options.systemOptions).toEqual({ ...systemOptions, reads: 'log' });
+  });
+
+  it('gives nothing for a schedule that breaks only another rule', async () => {
     const options = runOptions({ system: 'raft', systemOptions: { reads: 'follower' }, timeLimitMs: 1500 });
-    expect(await shrinkRun({ ...options, schedule }, { ...environment, mostRuns: 4 })).toBeUndefined();
+    const stale = { rule: 'stale-read', checker: 'linearizability' };
+    const found = (await attempt({ ...options, schedule: { faults: [] } }, stale, settings)) ?? expect.unreachable();
+    expect(await shrinkSchedule({ ...found, failure }, { ...settings, mostRuns: 4 })).toBeUndefined();
   });
 });

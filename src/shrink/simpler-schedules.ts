@@ -4,15 +4,7 @@ import type { Fault, FaultKind } from '../ports/faults.js';
 import type { Schedule, ScheduledFault } from '../store/schedule.js';
 import type { ScheduledRun } from '../store/schedule-file.js';
 import { milderThan } from './milder-faults.js';
-import type { FailingSchedule } from './trial.js';
-
-/** One way to make a schedule simpler. */
-export interface Simplification {
-  /** "fewer faults" */
-  readonly name: string;
-  /** Simpler runs to try, the boldest first. */
-  candidates(failing: Pick<FailingSchedule, 'options' | 'atUs'>): ScheduledRun[];
-}
+import type { Simplification } from './shrinker.js';
 
 /** The most parts into which a list is divided, to leave out one of them. */
 const MOST_PARTS = 32;
@@ -24,7 +16,7 @@ const SHORTEST_GAP_US = 200_000;
 const COUNTED: ReadonlySet<FaultKind> = new Set(['byzantine', 'remove-member', 'upgrade']);
 
 /** @param marginMs how much later the violation may come in the next run */
-export function earlierEnd(marginMs: number): Simplification {
+export function earlierEnd(marginMs: number): Simplification<ScheduledRun> {
   return {
     name: 'an earlier end',
     candidates({ options, atUs }) {
@@ -42,7 +34,7 @@ export function earlierEnd(marginMs: number): Simplification {
   };
 }
 
-export const fewerNemeses: Simplification = {
+export const fewerNemeses: Simplification<ScheduledRun> = {
   name: 'fewer nemeses',
   candidates({ options }) {
     const { faults } = options.schedule;
@@ -52,12 +44,12 @@ export const fewerNemeses: Simplification = {
   },
 };
 
-export const fewerFaults: Simplification = {
+export const fewerFaults: Simplification<ScheduledRun> = {
   name: 'fewer faults',
   candidates: ({ options }) => shorterLists(options.schedule.faults).map((faults) => withSchedule(options, { faults })),
 };
 
-export const milderFaults: Simplification = {
+export const milderFaults: Simplification<ScheduledRun> = {
   name: 'milder faults',
   candidates({ options }) {
     const { faults } = options.schedule;
@@ -67,7 +59,7 @@ export const milderFaults: Simplification = {
   },
 };
 
-export const fewerOperations: Simplification = {
+export const fewerOperations: Simplification<ScheduledRun> = {
   name: 'fewer operations',
   candidates({ options }) {
     const { operations: all = [] } = options.schedule;
@@ -80,7 +72,7 @@ export const fewerOperations: Simplification = {
 };
 
 /** Leaves out the beginning of the run with its faults, or half of the time between two changes of the faults. */
-export const lessTime: Simplification = {
+export const lessTime: Simplification<ScheduledRun> = {
   name: 'less time',
   candidates({ options, atUs }) {
     const { faults } = options.schedule;
@@ -105,35 +97,19 @@ export const lessTime: Simplification = {
 };
 
 /** Leaves out one node or two. The others move up. */
-export function fewerNodes(leastNodes: number): Simplification {
-  return {
-    name: 'fewer nodes',
-    candidates({ options }) {
-      const nodes = nodeIds(options.nodes);
-      if (options.schedule.faults.some(({ fault }) => COUNTED.has(fault.kind))) return [];
-      return [2, 1]
-        .filter((fewer) => nodes.length - fewer >= leastNodes)
-        .flatMap((fewer) => nodes.slice(fewer - 1).map((_, at) => withNodes(options, nodes.toSpliced(at, fewer))))
-        .sort((left, right) => left.nodes - right.nodes);
-    },
-  };
-}
+export const fewerNodes: Simplification<ScheduledRun> = {
+  name: 'fewer nodes',
+  candidates({ options }, { leastNodes }) {
+    const nodes = nodeIds(options.nodes);
+    if (options.schedule.faults.some(({ fault }) => COUNTED.has(fault.kind))) return [];
+    return [2, 1]
+      .filter((fewer) => nodes.length - fewer >= leastNodes)
+      .flatMap((fewer) => nodes.slice(fewer - 1).map((_, at) => withNodes(options, nodes.toSpliced(at, fewer))))
+      .sort((left, right) => left.nodes - right.nodes);
+  },
+};
 
-/** Gives one of these options of the system its default. */
-export function fewerOptions(names: readonly string[]): Simplification {
-  return {
-    name: 'fewer options',
-    candidates: ({ options }) =>
-      names
-        .filter((name) => name in options.systemOptions)
-        .map((name) => {
-          const { [name]: _, ...systemOptions } = options.systemOptions;
-          return { ...options, systemOptions };
-        }),
-  };
-}
-
-export function withSchedule(options: ScheduledRun, change: Partial<Schedule>): ScheduledRun {
+function withSchedule(options: ScheduledRun, change: Partial<Schedule>): ScheduledRun {
   return { ...options, schedule: { ...options.schedule, ...change } };
 }
 

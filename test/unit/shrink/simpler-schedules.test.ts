@@ -1,7 +1,7 @@
 import fc from 'fast-check';
 import { expect, it } from 'vitest';
 import { runOptions } from '../../../src/run/defaults.js';
-import * as simpler from '../../../src/shrink/simplifications.js';
+import * as simpler from '../../../src/shrink/simpler-schedules.js';
 import { type Schedule, type ScheduledFault, scheduleSchema } from '../../../src/store/schedule.js';
 
 const timeUs = fc.nat(6_000_000);
@@ -33,12 +33,12 @@ it.each([
   simpler.milderFaults,
   simpler.fewerOperations,
   simpler.lessTime,
-  simpler.fewerNodes(3),
+  simpler.fewerNodes,
 ])('$name gives well-formed schedules, whenever the violation came', (way) => {
   fc.assert(
     fc.property(schedules, violationTimes, (schedule, atUs) => {
       const options = { ...runOptions({ system: 'raft', nodes: 5, timeLimitMs: 5000, seed: 1 }), schedule };
-      for (const candidate of way.candidates({ options, atUs })) {
+      for (const candidate of way.candidates({ options, atUs }, { keptOptions: [], leastNodes: 3 })) {
         expect(scheduleSchema.safeParse(candidate.schedule).error).toBeUndefined();
         expect(candidate.timeLimitMs).toBeGreaterThan(0);
         expect(candidate.timeLimitMs).toBeLessThanOrEqual(options.timeLimitMs);

@@ -1,0 +1,76 @@
+import { AssayError } from '../kernel/errors.js';
+import type { Micros } from '../kernel/units.js';
+import { performTrial, type TrialEnvironment } from '../run/trial.js';
+import { readEvents } from '../store/event-reader.js';
+import { recordedFile } from '../store/recorded-file.js';
+import { HISTORY_FILE, type RunFolder } from '../store/results.js';
+import type { RunOptions, RunRecord } from '../store/run-record.js';
+import type { ScheduledRun } from '../store/schedule-file.js';
+import { type Failure, failureOf, findingOf, firstFailureOf, sameFailure } from '../verdict/failure.js';
+import { provenAtUs } from '../verdict/findings.js';
+import { ScheduleRecorder } from './schedule-recorder.js';
+
+/** A run that showed a failure. */
+export interface FailingRun<Options extends RunOptions = RunOptions> {
+  readonly options: Options;
+  readonly record: RunRecord;
+  readonly failure: Failure;
+  /** Whether the run broke no other rule before. */
+  readonly isFirst: boolean;
+  /** The same run with a schedule in the place of its nemeses. */
+  readonly scheduled: ScheduledRun;
+  /** When the violation was complete, from the start of the load. Negative before the load; Infinity if it has no time. */
+  readonly atUs: Micros;
+  /** Number of operations until then. */
+  readonly operations: number;
+}
+
+export interface AttemptEnvironment extends TrialEnvironment {
+  /** Called with each run that was stored, whatever it shows. */
+  readonly onStored?: (record: RunRecord) => void;
+}
+
+/** Performs a run. Undefined unless it ends and shows the failure, and also if it is impossible, as with too few nodes. */
+export async function attempt<Options extends RunOptions>(
+  options: Options,
+  failure: Failure,
+  environment: AttemptEnvironment,
+): Promise<FailingRun<Options> | undefined> {
+  const recorder = new ScheduleRecorder();
+  const record = await performTrial(options, { ...environment, onEvent: recorder.observe }).catch((error) => {
+    if (error instanceof AssayError && error.code !== 'no-space') return undefined;
+    throw error;
+  });
+  if (record === undefined) return undefined;
+  if (environment.store) environment.onStored?.(record);
+  const run = failingRun(options, record, failure, recorder);
+  return !record.error && (run.isFirst || findingOf(record.checks, failure)) ? run : undefined;
+}
+
+/**
+ * A stored run that showed the failure.
+ *
+ * @throws AssayError if its files are unreadable
+ */
+export async function readFailingRun(folder: RunFolder, failure: Failure): Promise<FailingRun> {
+  const record = await folder.readRecord();
+  const recorder = new ScheduleRecorder();
+  for await (const event of readEvents(recordedFile(folder.file(HISTORY_FILE)))) recorder.observe(event);
+  return failingRun(record.options, record, failureOf(failure), recorder);
+}
+
+function failingRun<Options extends RunOptions>(
+  options: Options,
+  record: RunRecord,
+  failure: Failure,
+  recorder: ScheduleRecorder,
+): FailingRun<Options> {
+  const finding = findingOf(record.checks, failure);
+  const atUs = finding ? provenAtUs(finding.anomaly) - recorder.startUs : Number.POSITIVE_INFINITY;
+  return {
+    ...{ options, record, failure, atUs },
+    isFirst: sameFailure(failure, firstFailureOf(record)),
+    scheduled: recorder.scheduled(options, failure),
+    operations: recorder.operationsUntil(atUs),
+  };
+}

@@ -1,0 +1,30 @@
+import { expect, it } from 'vitest';
+import { runOptions } from '../../../src/run/defaults.js';
+import type { FailingRun } from '../../../src/shrink/attempt.js';
+import * as simpler from '../../../src/shrink/simpler-options.js';
+import { sizeOf } from '../../../src/shrink/size.js';
+import type { RunOptions } from '../../../src/store/run-record.js';
+
+const options = runOptions({
+  ...{ system: 'raft', systemOptions: { preVote: false }, workloadOptions: { keys: 2 }, nodes: 5, timeLimitMs: 5000 },
+  nemeses: ['kill', 'pause'].map((name) => ({ name, options: {} })),
+});
+const size = (run: RunOptions, isFirst = true) => sizeOf({ options: run, isFirst } as FailingRun, true);
+
+it.each([
+  simpler.earlierEnd,
+  simpler.fewerNemeses,
+  simpler.fewerNodes,
+  simpler.fewerOptions('systemOptions'),
+  simpler.fewerOptions('workloadOptions'),
+  simpler.halved('concurrency', 1),
+  simpler.halved('rate', 5),
+  simpler.oneRound,
+])('$name gives runs that count as smaller, unless they break another rule first', (way) => {
+  const candidates = way.candidates({ options, atUs: 1_000_000 }, { keptOptions: [], leastNodes: 1 });
+  expect(candidates).not.toEqual([]);
+  for (const candidate of candidates) {
+    expect(size(candidate)).toBeLessThan(size(options));
+    expect(size(candidate, false)).toBeGreaterThan(size(options));
+  }
+});
