@@ -2,7 +2,8 @@ import { RunDrawer } from '../../src/campaign/strategies/random/draw-run.js';
 import { type Catalogue, find, loadCatalogue } from '../../src/catalogue/catalogue.js';
 import { storyText } from '../../src/report/story/storyteller.js';
 import { performTrial } from '../../src/run/trial.js';
-import { shrinkSimulated } from '../../src/shrink/shrink-run.js';
+import { attempt } from '../../src/shrink/attempt.js';
+import { shrinkSchedule } from '../../src/shrink/shrink-run.js';
 import { performHunted } from '../support/campaign-runs.js';
 import { cpuSeconds } from './cpu-seconds.js';
 
@@ -24,7 +25,9 @@ export default async function stories([system = 'raft', nth = '1']: readonly str
   for (const { name } of bugs) {
     const found = await firstFailure(system, name, catalogue);
     const began = cpuSeconds();
-    const run = found && (await shrinkSimulated(found.options, found.broken, { ...environment, mostRuns: 1000 }));
+    const failing = found && (await attempt(found.options, found.broken, environment));
+    const limits = { keptOptions: Object.keys(failing?.options.systemOptions ?? {}), mostRuns: 1000 };
+    const run = failing && (await shrinkSchedule(failing, { ...environment, ...limits }))?.record;
     const seconds = cpuSeconds() - began;
     if (run?.story === undefined) {
       console.log(`${name}: ${found ? 'its schedule does not repeat it' : `not found in ${SEARCH_RUNS} runs`}\n`);
