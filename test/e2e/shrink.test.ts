@@ -56,6 +56,6 @@ it('an exploration prints the story of each violation, with a command that repea
   expect((await quickAssay(folder, command.split(' '))).exitCode).toBe(1);
   const resumed = await quickAssay(folder, 'explore raft --resume latest --runs 1 --jobs 1'.split(' '));
   expect(resumed.stdout).toContain(command);
-  expect(resumed.stdout).toContain('in 5 runs of raft (seed 1)');
+  expect(resumed.stdout).toContain('in 5 of 5 runs of raft (sim; explore, seed 1)');
   expect(resumed.exitCode).toBe(1);
 });
