@@ -84,6 +84,9 @@ export function runCampaign(
 /** Time between two writes of the record while no run is stored. Writing takes longer than a short run. */
 const WRITE_MS = 5000;
 
+/** Time in which the simulated runs of a search can still end after the search has. They may have found something. */
+const GRACE_MS = 10_000;
+
 /** A turn that has begun and has not been learnt. */
 interface Begun {
   readonly turn: Turn;
@@ -100,6 +103,8 @@ class Loop {
   private readonly begun: Begun[] = [];
   private readonly running = new Set<Promise<void>>();
   private readonly errors: unknown[] = [];
+  /** Aborted when the grace of a search is over. */
+  private readonly late = new AbortController();
   private runsLeft: number;
   private hasViolation = false;
   private dueMs = 0;
@@ -112,7 +117,7 @@ class Loop {
   ) {
     const { catalogue, jobs = 1, budgetMs, nowMs = () => performance.now() } = environment;
     // Each run that is under way listens.
-    setMaxListeners(0, environment.signal);
+    setMaxListeners(0, environment.signal, this.late.signal);
     const startMs = nowMs() - record.wallMs;
     this.elapsedMs = () => Math.round(nowMs() - startMs);
     // A search may meet nodes that compute without end. Only a thread can be ended then.
@@ -129,8 +134,10 @@ class Loop {
     const { folder, record, strategy, environment } = this;
     record.finished = false;
     this.write();
+    const stopWatch = record.search && this.watchForEnd();
     await this.takeTurns().catch((error: unknown) => this.errors.push(error));
     await this.until(() => this.begun.length === 0);
+    stopWatch?.();
     if (this.pool !== environment.pool) await this.pool.close();
     await this.ledger.settled();
     record.finished = !environment.signal.aborted && this.errors.length === 0;
@@ -140,11 +147,21 @@ class Loop {
     return campaign;
   }
 
+  /** Ends the grace some time after the budget or an interruption. Returns what stops the watch. */
+  private watchForEnd(): () => void {
+    const { signal } = this.environment;
+    let endedMs: number | undefined;
+    const watch = setInterval(() => {
+      if (signal.aborted || this.budget?.hasTime() === false) endedMs ??= this.elapsedMs();
+      if (endedMs !== undefined && this.elapsedMs() - endedMs >= GRACE_MS) this.late.abort();
+    }, 250);
+    return () => clearInterval(watch);
+  }
+
   private async takeTurns(): Promise<void> {
-    const { begun, strategy, environment } = this;
+    const { begun, strategy } = this;
     const { ahead = Number.POSITIVE_INFINITY, runsPerTurn = 1 } = strategy;
-    const peek = (request: RunRequest) => this.pool.perform(request, { ...environment, onProgress: () => {} });
-    for await (const turn of strategy.turns(peek)) {
+    for await (const turn of strategy.turns((request) => this.onPool(request, () => {}))) {
       // Near the end, a turn waits until it is known how many runs are left for it.
       const mayBegin = () =>
         turn !== 'wait' && begun.length < ahead && (begun.length + 1) * runsPerTurn <= this.runsLeft;
@@ -155,7 +172,13 @@ class Loop {
 
   private isEnding(): boolean {
     const { signal, failFast = false } = this.environment;
-    return signal.aborted || this.errors.length > 0 || this.runsLeft <= 0 || (failFast && this.hasViolation);
+    return (
+      signal.aborted ||
+      this.late.signal.aborted ||
+      this.errors.length > 0 ||
+      this.runsLeft <= 0 ||
+      (failFast && this.hasViolation)
+    );
   }
 
   /** Resolves when the next turn may be asked for. False if the campaign ends without this one. */
@@ -204,10 +227,16 @@ class Loop {
         const of = record.progress ? Math.max(number, record.progress.of) : 0;
         if (this.begun[0] === begun) environment.onProgress?.(progress, { number, of, title });
       };
-      const run = await this.pool.perform(ledger.prepare(request), { ...environment, onProgress });
+      const run = await this.onPool(ledger.prepare(request), onProgress);
       begun.runs.push(run);
       request = begun.runs.length < most && !isInterrupted(run) ? await begun.turn.propose(run) : undefined;
     }
+  }
+
+  private onPool(request: RunRequest, onProgress: (progress: Progress) => void): Promise<RunSummary> {
+    const { catalogue, store, signal } = this.environment;
+    const hasGrace = this.record.search && traitsOf(request.options.backend, catalogue).virtualTime;
+    return this.pool.perform(request, { catalogue, store, signal: hasGrace ? this.late.signal : signal, onProgress });
   }
 
   /** Counts the turns that are over, in their order. */
@@ -223,7 +252,7 @@ class Loop {
           ledger.count(run);
         }
         this.runsLeft -= runs.length;
-        if (!ledger.hasGap) turn.learn(runs);
+        turn.learn(runs);
         if (runs.some(({ runId }) => runId !== undefined) || Date.now() >= this.dueMs) this.write();
         for (const run of runs) environment.onCounted?.(record, run);
       } catch (error) {

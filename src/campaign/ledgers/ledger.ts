@@ -8,8 +8,6 @@ export interface Ledger {
   count(run: RunSummary): void;
   /** Number of the runs so far. */
   made(): number;
-  /** Whether the strategy must learn nothing more, because it would skip an interrupted run when it is resumed. */
-  readonly hasGap: boolean;
   /** Resolves when no failure is being shrunk. */
   settled(): Promise<unknown>;
 }

@@ -7,8 +7,6 @@ import type { Ledger } from './ledger.js';
 
 /** Lists each run of a certification or a proof. A run takes the place of an earlier one with its title. */
 export class ListingLedger implements Ledger {
-  readonly hasGap = false;
-
   constructor(
     private readonly record: CampaignRecord,
     private readonly environment: Pick<CampaignEnvironment, 'onRun'>,

@@ -18,6 +18,8 @@ import type { Ledger } from './ledger.js';
 /** A hunt's later failures are mostly consequences of the first ones. So only this many are shrunk, and get a story. */
 const MOST = { shrunk: 8, stories: 3 } as const;
 
+const UNENDED = { reason: 'undecided', summary: 'The run still went on when the search ended.' } as const;
+
 interface SearchEnvironment extends CampaignEnvironment {
   elapsedMs(): number;
   hasTime(): boolean;
@@ -25,7 +27,6 @@ interface SearchEnvironment extends CampaignEnvironment {
 
 /** Counts the runs of a hunt or an exploration, which are too many to list. It keeps and shrinks one run for each failure. */
 export class SearchLedger implements Ledger {
-  hasGap = false;
   private readonly shrinking: Promise<void>[] = [];
 
   constructor(
@@ -39,12 +40,10 @@ export class SearchLedger implements Ledger {
   }
 
   count(run: RunSummary): void {
-    this.hasGap ||= isInterrupted(run);
-    // After an interruption, only what is new counts: `--resume` makes these runs again.
-    if (!this.hasGap || run.failures.some((seen) => !isStored(this.known(seen)))) {
-      this.addToTally(run);
-      for (const seen of run.failures) this.addFailure(seen, run);
-    }
+    // The user stops a run in real time at once, so it says nothing. A simulated one was given time to end.
+    if (!isInterrupted(run)) this.addToTally(run);
+    else if (traitsOf(run.backend, this.environment.catalogue).virtualTime) this.addToTally({ ...run, doubt: UNENDED });
+    for (const seen of run.failures) this.addFailure(seen, run);
     this.discardUnused(run.runId);
   }
 

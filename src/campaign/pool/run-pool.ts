@@ -17,11 +17,8 @@ export interface Pool {
   close(): Promise<void>;
 }
 
-/**
- * Real time after which the thread of a search's run is ended, because faulty nodes may compute without end; and the time that
- * such a run still gets after an interruption, because it may have found something.
- */
-const PATIENCE_MS = { run: 600_000, interrupted: 10_000 } as const;
+/** Real time after which the thread of a search's run is ended, because faulty nodes may compute without end. */
+const LONGEST_RUN_MS = 600_000;
 
 /**
  * Performs runs on up to `threads` threads, which load the plugins from their files. The calling thread performs the others, one at a
@@ -64,12 +61,13 @@ export class RunPool implements Pool {
 
   private async onThread(job: Job, { signal, onProgress }: RequestEnvironment): Promise<RunSummary | undefined> {
     this.piscina ??= startThreads(this.threads);
+    // A search has no use for the progress of its runs, or for half a run.
     const channel = job.request.observes ? undefined : new MessageChannel();
     const kill = new AbortController();
-    const giveUp = (afterMs: number) =>
-      setTimeout(() => kill.abort(`the run did not end within ${afterMs / 1000} s`), afterMs);
-    const timers = channel ? [] : [giveUp(PATIENCE_MS.run)];
-    const stop = () => (channel ? channel.port1.postMessage('stop') : timers.push(giveUp(PATIENCE_MS.interrupted)));
+    const timer = channel
+      ? undefined
+      : setTimeout(() => kill.abort(`the run did not end within ${LONGEST_RUN_MS / 1000} s`), LONGEST_RUN_MS);
+    const stop = () => (channel ? channel.port1.postMessage('stop') : kill.abort('the run was interrupted'));
     channel?.port1.on('message', onProgress);
     if (signal.aborted) stop();
     signal.addEventListener('abort', stop);
@@ -84,7 +82,7 @@ export class RunPool implements Pool {
         `The other runs are kept, and --resume continues with them; --jobs 1 needs no threads. The run was: ${replayCommand(job.request.options)}`,
       );
     } finally {
-      for (const timer of timers) clearTimeout(timer);
+      clearTimeout(timer);
       signal.removeEventListener('abort', stop);
       channel?.port1.close();
     }

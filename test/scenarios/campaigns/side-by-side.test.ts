@@ -109,6 +109,30 @@ describe('runs side by side', () => {
     expect(record).toMatchObject({ verdict: 'unknown', finished: true, tally: [{ reason: 'harness', runs: 2 }] });
   });
 
+  it('of a hunt that compute without end do not outlast its budget for long, and are counted', async () => {
+    const loaded = await withNemesis('for (;;)');
+    const catalogue = { ...loaded, nemeses: new Map([...loaded.nemeses].filter(([name]) => name === 'mine')) };
+    // The time stands still until the run has begun, and then races.
+    let nowMs = 0;
+    const threads = new RunPool(1, catalogue);
+    const pool: Pool = {
+      width: () => 1,
+      close: () => threads.close(),
+      perform(request, environment) {
+        nowMs = 1;
+        return threads.perform(request, environment);
+      },
+    };
+    const faster = () => {
+      if (nowMs > 0) nowMs += 5000;
+      return nowMs;
+    };
+    const environment = await smallEnvironment({ catalogue, pool, budgetMs: 1, nowMs: faster });
+    const { record } = await hunt({ system: 'raft', systemOptions: {}, nodes: 3, seed: 1 }, environment);
+    await pool.close();
+    expect(record).toMatchObject({ verdict: 'unknown', finished: true, tally: [{ reason: 'undecided', runs: 1 }] });
+  });
+
   it.each([0, 1.5, Number.NaN])('cannot be %s', async (jobs) => {
     await expect(certify(SMALL, await smallEnvironment({ jobs }))).rejects.toThrow(/jobs cannot be/);
   });

@@ -72,12 +72,13 @@ async function fingerprintOf(
   earlier: number | undefined,
   environment: SearchEnvironment,
 ): Promise<number | undefined> {
-  const { pool = new RunPool(0, environment.catalogue), signal } = environment;
+  const { catalogue, store, signal, pool = new RunPool(1, catalogue) } = environment;
   const {
     moments = [],
     stoppedBy,
     doubt,
-  } = await pool.perform(requestOf(run), { ...environment, onProgress: () => {} });
+  } = await pool.perform(requestOf(run), { catalogue, store, signal, onProgress() {} });
+  if (pool !== environment.pool) await pool.close();
   if (signal.aborted) return earlier;
   const fingerprint = hash32(JSON.stringify(moments), 0);
   if (fingerprint !== (earlier ?? fingerprint)) throw cannotContinue(stoppedBy && doubt?.summary);

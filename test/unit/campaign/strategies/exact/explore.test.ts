@@ -30,26 +30,6 @@ describe.each([{ faults: 2 }, {}])('an exploration with %o', (search) => {
     for (let runs = 1; runs < 20; runs++) earlier = await explored(search, { runs: 1, earlier });
     expect(runsOf(earlier)).toEqual(runsOf(await explored(search, { runs: 20 })));
   });
-
-  it('skips no run after one that was interrupted, and keeps what later ones found', async () => {
-    const stop = new AbortController();
-    const whole = await explored(search, { runs: 12 });
-    const [second, third] = whole.failures?.slice(1).map(({ rule }) => rule) ?? [];
-    const pool = imaginaryPool(
-      4,
-      (hash) => (String(hash) === second ? 'harness' : { rule: String(hash), checker: 'any' }),
-      (hash) => (String(hash) === second ? { stoppedBy: 'user' } : {}),
-    );
-    const stopped = await explored(search, {
-      pool,
-      signal: stop.signal,
-      onFailure: ({ rule }) => rule === third && stop.abort(),
-    });
-    const rules = ({ failures = [] }: CampaignRecord) => failures.map(({ rule }) => rule);
-    expect(rules(stopped)).toContain(third);
-    expect(rules(stopped)).not.toContain(second);
-    expect(rules(await explored(search, { runs: 11, earlier: stopped }))).toEqual(expect.arrayContaining(rules(whole)));
-  });
 });
 
 it('an exploration of one fault can go on with two', async () => {
