@@ -1,5 +1,5 @@
 import type { KeyObject } from 'node:crypto';
-import { readFileSync, statSync } from 'node:fs';
+import { existsSync, readFileSync, statSync } from 'node:fs';
 import { dirname, resolve } from 'node:path';
 import type { Verdict } from '../contracts/checker.js';
 import { AssayError, messageOf } from '../kernel/errors.js';
@@ -63,7 +63,7 @@ function readBytes(file: string): Buffer {
   } catch (error) {
     throw new AssayError(
       'not-found',
-      `cannot read ${file}: ${messageOf(error)}`,
+      existsSync(file) ? `cannot read ${file}: ${messageOf(error)}` : `there is no ${file}`,
       'Every finished certification has a certificate.json; `assay certify --resume` finishes one that was stopped.',
       { cause: error },
     );

@@ -11,7 +11,7 @@ import { serveResults } from '../../src/report/serve.js';
 import { ResultsStore } from '../../src/store/results.js';
 import { nightly, sized } from '../support/nightly.js';
 import { findChromium } from '../support/requirements.js';
-import { sampleCampaign } from '../unit/report/sample-campaign.js';
+import { sampleCampaign, sampleHunt } from '../unit/report/sample-campaign.js';
 import { addLog } from '../unit/report/sample-logs.js';
 import { addMessages } from '../unit/report/sample-messages.js';
 import { writePbftRun } from '../unit/report/sample-pbft-run.js';
@@ -310,14 +310,19 @@ describe.skipIf(executablePath === undefined)('a report in a browser', () => {
     addLog(join(results, 'invalid'), 'n1', ['ready', 'elected'], 1_650_000);
     writeSampleRun(join(results, 'unknown'), { verdict: 'unknown', seconds: 3 });
     writePbftRun(join(results, 'pbft'));
-    mkdirSync(join(results, 'campaign'));
-    const campaign = sampleCampaign([{ ...record, id: 'valid' }]);
-    writeFileSync(join(results, 'campaign', 'campaign.json'), JSON.stringify(campaign));
-    writeFileSync(join(results, 'campaign', 'campaign.html'), renderCampaignHtml(campaign));
+    const campaigns = { campaign: sampleCampaign([{ ...record, id: 'valid' }]), hunt: sampleHunt(record) };
+    for (const [id, campaign] of Object.entries(campaigns)) {
+      mkdirSync(join(results, id));
+      writeFileSync(join(results, id, 'campaign.json'), JSON.stringify(campaign));
+      writeFileSync(join(results, id, 'campaign.html'), renderCampaignHtml(campaign));
+    }
     const server = await serveResults({ store: new ResultsStore(results), port: 0 });
     try {
       const reports = ['valid', 'invalid', 'unknown', 'pbft'].map((id) => `${id}/report.html`);
-      for (const path of sized(['invalid/report.html'], ['', ...reports, 'campaign/campaign.html'])) {
+      for (const path of sized(
+        ['invalid/report.html'],
+        ['', ...reports, 'campaign/campaign.html', 'hunt/campaign.html'],
+      )) {
         const { page } = await openUrl(`${server.url}${path}`, { bypassCSP: true });
         await page.evaluate(axe.source);
         for (const [colorScheme, width] of [

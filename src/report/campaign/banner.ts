@@ -93,13 +93,13 @@ function narrative(campaign: CampaignRecord): Markup | string {
   const first = open[0]?.first;
   if (first) {
     const leave = runsIn(open) === 1 ? 'leaves' : 'leave';
-    return sentences(
+    const why = sentences(
       `No violation was found, but ${grouped(runsIn(open))} of ${all} ${leave} the verdict open: ${describeReasons(open)}.`,
       `The first: ${first.title}.`,
       asSentence(first.summary),
       stopped,
-      evidence?.summary,
     );
+    return evidence ? `${why}\n${evidence.summary}` : why;
   }
   if (evidence?.verdict !== 'unknown') return sentences('There is no verdict yet.', stopped);
   return sentences(

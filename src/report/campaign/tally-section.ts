@@ -29,5 +29,5 @@ function rowOf(row: Count): Markup {
 ${first && html`<div class="checkfacts">${first.title}: ${first.summary}</div>`}
 ${links.length === 0 ? undefined : html`<div class="checkfacts">Open${links}${more}</div>`}
 ${first?.replay && html`<code class="pick">${commandWords(first.replay)}</code>`}</th>
-<td class="nowrap${leavesOpen(row) ? ' odd' : ''}">${effectOf(row)}</td></tr>`;
+<td class="nowrap${leavesOpen(row) ? ' odd' : ''}" data-label="effect">${effectOf(row)}</td></tr>`;
 }
