@@ -6,14 +6,13 @@ import type { CatchUp } from '../checkers/catch-up.js';
 import { CRASHES, causesFirst, crashes } from '../checkers/crashes.js';
 import { RunCounts } from '../checkers/evidence/run-counts.js';
 import type { CheckResult } from '../contracts/checker.js';
-import { LEADER_WORDS } from '../contracts/node-words.js';
 import type { DataFile } from '../contracts/server-logs.js';
 import type { WorkloadRun } from '../contracts/workload.js';
-import type { Phase, RunEvent } from '../history/events.js';
+import type { RunEvent } from '../history/events.js';
 import { AssayError, messageOf } from '../kernel/errors.js';
 import { type NodeId, nodeIds } from '../kernel/ids.js';
 import { Random } from '../kernel/random.js';
-import { type Micros, usFromMs } from '../kernel/units.js';
+import type { Micros } from '../kernel/units.js';
 import { KeptEvents } from '../report/run-view/kept-events.js';
 import { Storyteller } from '../report/story/storyteller.js';
 import type { ResultsStore, RunFolder } from '../store/results.js';
@@ -28,7 +27,7 @@ import { omissionsOf } from './omissions.js';
 import { hasSteadyClocks, plannedKinds, planRun, type RunPlan } from './plan-run.js';
 import { scheduledFaults } from './plan-schedule.js';
 import { PluginWatch } from './plugin-watch.js';
-import type { Progress } from './progress.js';
+import { type Progress, ProgressReporter } from './progress.js';
 import { Recorder } from './recorder.js';
 import { createWorkloadAndCheckers } from './run-checkers.js';
 import { completeFolder, createFolder, placeOf } from './run-folder.js';
@@ -67,8 +66,13 @@ export async function executeRun(options: RunOptions, environment: RunEnvironmen
   return new Run(plan, environment, new Date()).execute();
 }
 
-/** Time between reports of progress. */
-const PROGRESS_INTERVAL_MS = 200;
+/** Whether the caller relies on a replay for the trace of this run. */
+export function dropsTrace(
+  { dropReplayableTrace: drop }: Pick<RunEnvironment, 'dropReplayableTrace'>,
+  record: RunRecord,
+): boolean {
+  return typeof drop === 'function' ? drop(record) : drop === true && record.verdict === 'valid';
+}
 
 class Run {
   private readonly plan: RunPlan;
@@ -90,10 +94,9 @@ class Run {
   private readonly logs = new Map<NodeId, ServerLog>();
   /** The nodes' data files, if the system's adapter reads them. */
   private readonly files = new Map<NodeId, readonly DataFile[]>();
+  private readonly progress: ProgressReporter;
   private cluster: Cluster | undefined;
   private phases: RunPhases | undefined;
-  private phase: Progress['phase'] = 'starting';
-  private progressText: string | undefined;
   private durationUs: Micros = 0;
   /** Effects of a known bug, counted by the backend. If undefined, the nodes' statuses are counted instead. */
   private bugEffects: RunRecord['counts']['bugEffects'];
@@ -108,6 +111,7 @@ class Run {
     this.plan = plan;
     const { options, system } = plan;
     this.facts = { ...harnessFacts(), ...omissionsOf(plan) };
+    this.progress = new ProgressReporter(plan, this.runCounts, environment.onProgress);
     this.random = new Random(options.seed);
     const { workload, checkers, catchUp } = createWorkloadAndCheckers(plan, this.random.fork('workload'));
     this.workload = workload;
@@ -120,6 +124,8 @@ class Run {
     this.recorder = new Recorder({
       onEvent: (event) => {
         this.storyteller?.observe(event);
+        // The crash of a traitor is no violation.
+        if (event.kind === 'fault') this.lateCrashes.observe(event);
         environment.onEvent?.(event);
       },
       onStored: (event, bytes) => this.kept.observe(event, bytes),
@@ -134,12 +140,12 @@ class Run {
 
   async execute(): Promise<RunRecord> {
     this.folder?.writeRecord(this.record(false, []));
-    const ticker = setInterval(() => this.reportProgress(), PROGRESS_INTERVAL_MS);
+    const ticker = this.progress.keepReporting();
     try {
       const checks = await this.runAndCheck();
       const finished = this.record(true, checks);
       const record = this.environment.amend?.(finished) ?? finished;
-      this.enter('reporting');
+      this.progress.enter('reporting');
       await this.keepingError(() => this.writeFiles(record));
       if (this.error === record.error) return record;
       // The harness failed to write the report, so the run cannot be valid. A violation outranks this failure.
@@ -156,7 +162,7 @@ class Run {
     // Real nodes hand over their logs when they are removed. Simulated ones stand still, and can be asked again.
     if (!virtualTime) await removeCluster();
     await this.keepingError(() => this.recorder.close());
-    this.enter('checking');
+    this.progress.enter('checking');
     let checks = await this.check();
     if (virtualTime) {
       await this.keepingError(async () => {
@@ -174,7 +180,7 @@ class Run {
   private async runCluster(): Promise<void> {
     const { plan, environment, random, folder, recorder, workload } = this;
     const { signal } = environment;
-    this.reportProgress();
+    this.progress.enter('starting');
     const scheduled = scheduledFaults(plan.options);
     const timing = plan.options.schedule?.timing;
     const cluster = await plan.backend.start({
@@ -198,13 +204,9 @@ class Run {
       }),
       onCrash: (event) => (recorder.isClosed ? this.lateCrashes.observe(event) : recorder.record(event)),
       onNote: (text) => this.note(text),
-      onProgress: (text) => {
-        this.progressText = text;
-        this.reportProgress();
-      },
+      onProgress: (text) => this.progress.say(text),
       signal,
     });
-    this.progressText = undefined;
     this.cluster = cluster;
     Object.assign(this.facts, cluster.facts);
     const phases = new RunPhases({
@@ -216,11 +218,15 @@ class Run {
       catchUp: this.catchUp,
       random,
       signal,
-      enter: (phase) => this.enterRecorded(phase),
+      enter: (phase) => {
+        recorder.record({ kind: 'phase', timeUs: cluster.clock.nowUs(), phase });
+        this.progress.enter(phase);
+      },
       note: (text) => this.note(text),
       onWorkloadError: (error) => this.keepError(error),
     });
     this.phases = phases;
+    this.progress.follow(phases);
     try {
       await untilAborted(
         cluster.run(() => phases.run()),
@@ -246,8 +252,7 @@ class Run {
   private async check(): Promise<CheckResult[]> {
     const checks: CheckResult[] = [];
     for (const checker of this.checkers) {
-      this.progressText = checker.name;
-      this.reportProgress();
+      this.progress.say(checker.name);
       await this.keepingError(async () => {
         checks.push(await checker.conclude(this.plan.options.checkBudgetMs, this.environment.signal));
       });
@@ -267,7 +272,7 @@ class Run {
     if (!phases || this.error || !isOnlySlow({ verdict: verdictOf(checks, undefined), checks })) return checks;
     // A cluster whose faults were never healed need not serve.
     if (checks.some(({ facts }) => 'unhealed' in facts)) return checks;
-    this.progressText = 'whether the cluster is stuck';
+    this.progress.say('whether the cluster is stuck');
     const look = await untilAborted(phases.lookAgain(), environment.signal);
     const crashed = await this.lateCrashes.conclude(0);
     return withSecondLook(checks, look, this.durationUs).map((check) =>
@@ -277,13 +282,10 @@ class Run {
 
   private async writeFiles(record: RunRecord): Promise<void> {
     if (!this.folder) return;
-    const dropsTrace = this.plan.traits.replayable && this.isTraceDropped(record);
-    await completeFolder(this.folder, record, { dropsTrace, outline: this.kept.outline });
-  }
-
-  private isTraceDropped(record: RunRecord): boolean {
-    const { dropReplayableTrace: drop = false } = this.environment;
-    return typeof drop === 'function' ? drop(record) : drop && record.verdict === 'valid';
+    await completeFolder(this.folder, record, {
+      dropsTrace: this.plan.traits.replayable && dropsTrace(this.environment, record),
+      outline: this.kept.outline,
+    });
   }
 
   /** Runs a step and keeps its error for the record, which then cannot be valid. */
@@ -361,37 +363,8 @@ class Run {
     };
   }
 
-  private enterRecorded(phase: Phase): void {
-    this.recorder.record({ kind: 'phase', timeUs: this.cluster?.clock.nowUs() ?? 0, phase });
-    this.enter(phase);
-  }
-
-  private enter(phase: Progress['phase']): void {
-    this.phase = phase;
-    this.progressText = undefined;
-    this.reportProgress();
-  }
-
   private note(text: string): void {
     this.recorder.record({ kind: 'note', timeUs: this.cluster?.clock.nowUs() ?? 0, text });
-  }
-
-  private reportProgress(): void {
-    const { options, system } = this.plan;
-    const { ok, fail, info } = this.runCounts;
-    const leader = this.phases?.leader();
-    const loadStartUs = this.phases?.loadStartUs;
-    this.environment.onProgress({
-      phase: this.phase,
-      ...(this.progressText !== undefined && { text: this.progressText }),
-      elapsedUs: loadStartUs === undefined ? 0 : (this.cluster?.clock.nowUs() ?? loadStartUs) - loadStartUs,
-      totalUs: usFromMs(options.timeLimitMs),
-      ok,
-      fail,
-      info,
-      faults: this.phases?.faultsInForce() ?? [],
-      ...(leader !== undefined && { leader: { word: (system.words ?? LEADER_WORDS).leader, node: leader } }),
-    });
   }
 }
 

@@ -1,6 +1,10 @@
+import type { RunCounts } from '../checkers/evidence/run-counts.js';
+import { LEADER_WORDS } from '../contracts/node-words.js';
 import type { Phase } from '../history/events.js';
 import type { NodeId } from '../kernel/ids.js';
-import type { Micros } from '../kernel/units.js';
+import { type Micros, usFromMs } from '../kernel/units.js';
+import type { RunPlan } from './plan-run.js';
+import type { RunPhases } from './run-phases.js';
 
 /** State of a run, reported a few times a second. */
 export interface Progress {
@@ -18,4 +22,54 @@ export interface Progress {
   readonly faults: readonly string[];
   /** The current leader, and the system's word for that role: `leader`, `primary`. */
   readonly leader?: { readonly word: string; readonly node: NodeId };
+}
+
+const INTERVAL_MS = 200;
+
+/** Reports the state of a run whenever it takes a step, and in between. */
+export class ProgressReporter {
+  private step: Pick<Progress, 'phase' | 'text'> = { phase: 'starting' };
+  private phases: RunPhases | undefined;
+
+  constructor(
+    private readonly plan: RunPlan,
+    private readonly counts: RunCounts,
+    private readonly onProgress: (progress: Progress) => void,
+  ) {}
+
+  /** Reports until the timer is cleared. */
+  keepReporting(): NodeJS.Timeout {
+    return setInterval(() => this.report(), INTERVAL_MS);
+  }
+
+  /** Adds time, faults and leader to the reports, once the cluster has started. */
+  follow(phases: RunPhases): void {
+    this.phases = phases;
+  }
+
+  enter(phase: Progress['phase']): void {
+    this.step = { phase };
+    this.report();
+  }
+
+  say(text: string): void {
+    this.step = { ...this.step, text };
+    this.report();
+  }
+
+  private report(): void {
+    const { options, system } = this.plan;
+    const { ok, fail, info } = this.counts;
+    const leader = this.phases?.leader();
+    this.onProgress({
+      ...this.step,
+      elapsedUs: this.phases?.elapsedUs() ?? 0,
+      totalUs: usFromMs(options.timeLimitMs),
+      ok,
+      fail,
+      info,
+      faults: this.phases?.faultsInForce() ?? [],
+      ...(leader !== undefined && { leader: { word: (system.words ?? LEADER_WORDS).leader, node: leader } }),
+    });
+  }
 }

@@ -96,6 +96,12 @@ export class RunPhases {
     );
   }
 
+  /** Time since the load began; 0 before that. */
+  elapsedUs(): Micros {
+    const nowUs = this.context.cluster.clock.nowUs();
+    return nowUs - (this.loadStartUs ?? nowUs);
+  }
+
   leader(): NodeId | undefined {
     return this.poller.leader();
   }

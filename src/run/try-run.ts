@@ -4,6 +4,7 @@ import type { RunOptions, RunRecord } from '../store/run-record.js';
 import { STORY_FILE } from '../store/schedule-file.js';
 import { findingOf, firstFailureOf } from '../verdict/failure.js';
 import { describeError, leadOf } from '../verdict/findings.js';
+import { dropsTrace } from './execute-run.js';
 import { HeldEvents } from './held-events.js';
 import { completeFolder, createFolder, placeOf } from './run-folder.js';
 import { isCutShort, performTrial, type TrialEnvironment } from './trial.js';
@@ -26,7 +27,7 @@ export async function tryRun(
   options: RunOptions,
   { store, keeps, ...environment }: TrialEnvironment & { store: ResultsStore; keeps(record: RunRecord): boolean },
 ): Promise<TriedRun> {
-  const { catalogue, onEvent, dropReplayableTrace = false } = environment;
+  const { catalogue, onEvent } = environment;
   const held = new HeldEvents();
   try {
     const first = await performTrial(options, {
@@ -46,11 +47,7 @@ export async function tryRun(
       : await performTrial(options, {
           ...{ catalogue, store, signal: new AbortController().signal },
           amend: (second) => (stands(second) ? comparedWith(second, first) : second),
-          dropReplayableTrace: (second) =>
-            isSameRun(first, second) &&
-            (typeof dropReplayableTrace === 'function'
-              ? dropReplayableTrace(second)
-              : dropReplayableTrace && second.verdict === 'valid'),
+          dropReplayableTrace: (second) => isSameRun(first, second) && dropsTrace(environment, second),
         }).catch(() => undefined);
     if (again && stands(again)) return { record: again, isStored: true };
 
