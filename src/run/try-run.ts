@@ -40,7 +40,7 @@ export async function tryRun(
     if (!keeps(first)) return { record: first, isStored: false };
     // A violation that only the second performance shows was seen once, too.
     const stands = (second: RunRecord) =>
-      isSameRun(first, second) || (first.verdict !== 'invalid' && second.verdict === 'invalid');
+      isSameRun(first, second) || (first.verdict !== 'invalid' && second.verdict === 'invalid' && keeps(second));
     // If the second performance cannot even start, the first is still stored.
     const again = isCutShort(first, environment.signal)
       ? undefined
