@@ -67,7 +67,7 @@ export class SimLink {
   }
 
   /** The longest delay without faults. */
-  private get maxDelayUs(): Micros {
+  get maxDelayUs(): Micros {
     return 2 * this.meanDelayUs;
   }
 

@@ -52,11 +52,12 @@ export async function delayLinks(
   for (const link of links) change(link, (faults) => removals.push(addTo(faults.delays, delay)));
   /**
    * Confirmed if the delay rose (`sign` 1) or fell (-1) by at least half of the fault's mean. The jitter of other faults can
-   * hide a part of that.
+   * hide a part of that. So can a link's own jitter, which is excused if the links together show the change.
    */
   const compare = async (sign: 1 | -1): Promise<ProbeResult> => {
     const after = await measure();
     const earlier = before;
+    const isSeenOverall = sign * (meanOwnUs(after) - meanOwnUs(earlier)) >= delay.meanUs / 4;
     const hasChanged = (measurement: (typeof after)[number]) => {
       if (measurement.link.isSilent) return measurement.arrived === 0;
       // Another fault may have lost all packets of this link. The other links then show the delay.
@@ -65,7 +66,8 @@ export async function delayLinks(
       const was = earlier.find(({ link }) => link === measurement.link);
       // A link that was silent before has no earlier delay to compare with.
       if (was === undefined || Number.isNaN(was.ownUs)) return true;
-      return sign * (measurement.ownUs - was.ownUs) >= delay.meanUs / 2 - was.errorUs - measurement.errorUs;
+      const errorUs = was.errorUs + measurement.errorUs + (isSeenOverall ? measurement.link.maxDelayUs : 0);
+      return sign * (measurement.ownUs - was.ownUs) >= delay.meanUs / 2 - errorUs;
     };
     return summarize(after, hasChanged, `median delay ${medianDelay(earlier)} before, ${medianDelay(after)} after`);
   };
@@ -178,6 +180,11 @@ function total(measurements: readonly LinkMeasurement[], count: (measurement: Li
 function arrivals(measurements: readonly LinkMeasurement[]): string {
   const sent = total(measurements, (each) => each.sent);
   return `${total(measurements, (each) => each.arrived)} of ${sent} probe packets arrived`;
+}
+
+function meanOwnUs(measurements: readonly { readonly ownUs: Micros }[]): Micros {
+  const known = measurements.map(({ ownUs }) => ownUs).filter((ownUs) => !Number.isNaN(ownUs));
+  return known.reduce((sum, ownUs) => sum + ownUs, 0) / known.length;
 }
 
 function medianDelay(measurements: readonly LinkMeasurement[]): string {

@@ -115,6 +115,17 @@ describe('faults in the simulator', () => {
     }
   });
 
+  it("a delay of all links is confirmed although a link's own jitter is as long", async () => {
+    const { cluster } = await startCluster();
+    await cluster.run(async () => {
+      for (let count = 0; count < 100; count++) {
+        const links = allLinks(['n1', 'n2', 'n3']);
+        const delay = await cluster.faults.inject({ kind: 'delay', links, meanMs: 5, jitterMs: 2 });
+        expect([delay.probe, await delay.undo()].filter(({ confirmed }) => !confirmed)).toEqual([]);
+      }
+    });
+  });
+
   it('a short delay is confirmed although the jitter of a longer one on the same link can hide it', async () => {
     for (let seed = 1; seed <= 50; seed++) {
       const { cluster } = await startCluster(seed);
