@@ -23,8 +23,9 @@ const CERTIFY = ['certify', 'raft', '--backend', 'sim', '--seed', '7', '--jobs',
 
 /** Waits until a campaign has recorded its first run. */
 async function untilFirstRun(results: string): Promise<void> {
+  const hasRun = (file: string) => existsSync(file) && JSON.parse(readFileSync(file, 'utf8')).runs.length > 0;
   const recorded = () =>
-    existsSync(results) && readdirSync(results).some((name) => existsSync(join(results, name, 'campaign.json')));
+    existsSync(results) && readdirSync(results).some((name) => hasRun(join(results, name, 'campaign.json')));
   while (!recorded()) await new Promise((resolve) => setTimeout(resolve, 50));
 }
 
@@ -420,7 +421,8 @@ describe('assay certify', () => {
       const report = /^Report: (.*)$/m.exec(stdout)?.[1] ?? 'no report';
       const record = JSON.parse(readFileSync(join(folder, dirname(report), 'campaign.json'), 'utf8'));
       expect(record).toMatchObject({ finished: false, progress: { done: Number(done), of: Number(of) } });
-      expect(record.runs.filter(({ verdict }: { verdict: string }) => verdict === 'valid')).toHaveLength(Number(done));
+      const valid = record.runs.filter(({ verdict }: { verdict: string }) => verdict === 'valid');
+      expect(valid.length + record.varied.length).toBe(Number(done));
       expect(exitCode).toBe(255);
     },
   );

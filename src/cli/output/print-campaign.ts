@@ -16,6 +16,7 @@ import { describePlugins } from '../../store/users-plugins.js';
 import { causesOf, describeChanges } from '../../verdict/causes.js';
 import { REASON_WORDS } from '../../verdict/doubt.js';
 import { nameOf } from '../../verdict/failure.js';
+import { NOT_REPRODUCED } from '../../verdict/findings.js';
 import { caveatsOf } from '../../verdict/marks.js';
 import { byVerdict, describeTally, runsIn, tallyOf } from '../../verdict/tally.js';
 import type { Session } from '../session.js';
@@ -23,8 +24,6 @@ import { shortPath, verdictWord } from './print-checks.js';
 
 /** The most of each that the terminal shows, so that all fits on about one screen. */
 const MOST = { causes: 4, failures: 6, leftOut: 3 } as const;
-
-const NOT_REPRODUCED = '  It did not occur again with the same seed. The report shows what was seen.';
 
 /**
  * Prints the verdict of a campaign, how its runs ended, its causes with commands to copy, and where the report is.
@@ -45,7 +44,7 @@ export function printCampaign({ record, folder }: Campaign, session: Session, sy
     `${pc.bold(verdictWord(record.verdict))}: ${headlineOf(record)} (${record.backends.join(', ')}; ${profile}, seed ${record.seed}${part}), in ${time}.`,
     tally.some(({ verdict }) => verdict === 'unknown') && describeTally(tally),
     !record.finished &&
-      `Stopped${progress ? ` after ${progress.done} of ${count(progress.of, 'run')}` : ''}. The results so far are kept.`,
+      `Stopped after ${progress ? `${progress.done} of ${count(progress.of, 'run')}` : count(runsIn(tally), 'run')}. Their results are kept.`,
     evidence?.summary,
     evidence?.wayOut,
     ...failureLines(record, results),
@@ -98,7 +97,7 @@ function failureLines({ failures = [] }: CampaignRecord, results: string): (stri
     return [
       `\n${pc.bold(nameOf(failure))} (${checker}) in ${count(runs, 'run')}, first in run ${grouped(firstRun)}`,
       story ? renderStory(story.events) : `  ${headline}`,
-      reproduced === false && NOT_REPRODUCED,
+      story && reproduced === false && `  ${NOT_REPRODUCED}`,
       shown?.runId && reportLine(results, shown.runId),
       shown && `  Replay: ${shown.replay}`,
       origin && (shown?.runId === origin ? `  Shrink: npx assay shrink ${origin}` : `  Shrunk from: ${origin}`),
@@ -117,7 +116,6 @@ function causeLines({ runs }: CampaignRecord, results: string): (string | false)
     ...causes.slice(0, MOST.causes).flatMap(({ name, verdict, runs: alike, shortest }, index) => [
       `\n${verdictWord(verdict)}: ${name} in ${count(alike.length, 'run')}, first in ${alike[0]?.title}`,
       `  ${shortest.headline}`,
-      shortest.reproduced === false && NOT_REPRODUCED,
       reportLine(results, shortest.runId),
       // The whole command also works on other machines, but takes several lines.
       `  Replay: ${index === 0 ? shortest.replay : `npx assay replay ${shortest.runId}`}`,

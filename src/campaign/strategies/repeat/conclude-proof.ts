@@ -52,8 +52,8 @@ function evidenceOf({ rate, needed, causes, again }: ProofState, runs: readonly 
         : `There is another violation: ${[...names].sort().join(', ')}`;
     const failedAnew = drawn.filter(({ verdict }) => verdict === 'invalid').length;
     const extent =
-      drawn.length === 0
-        ? 'The failed run showed it again, with its own seed.'
+      failedAnew === 0
+        ? `The failed run showed it again with its own seed${drawn.length > 0 ? `, and none of ${count(drawn.length, 'run')} with new seeds did` : ''}.`
         : `It was seen in ${grouped(failedAnew)} of ${count(drawn.length, 'run')} with new seeds.`;
     return { verdict: 'invalid', summary: `${what}. ${extent}` };
   }
