@@ -9,7 +9,7 @@ const options = runOptions({
   ...{ system: 'raft', systemOptions: { preVote: false }, workloadOptions: { keys: 2 }, nodes: 5, timeLimitMs: 5000 },
   nemeses: ['kill', 'pause'].map((name) => ({ name, options: {} })),
 });
-const size = (run: RunOptions, isFirst = true) => sizeOf({ options: run, isFirst } as FailingRun, true);
+const size = (run: RunOptions, isFirst = true, atUs = 0) => sizeOf({ options: run, isFirst, atUs } as FailingRun, true);
 
 it.each([
   simpler.earlierEnd,
@@ -27,4 +27,8 @@ it.each([
     expect(size(candidate)).toBeLessThan(size(options));
     expect(size(candidate, false)).toBeGreaterThan(size(options));
   }
+});
+
+it('a shorter run is not smaller if its violation comes long after the load', () => {
+  expect(size({ ...options, timeLimitMs: 2500 }, true, 9_000_000)).toBeGreaterThan(size(options));
 });
