@@ -70,10 +70,9 @@ it('no code compares the name of a backend or the kind of a node: it asks for a 
   const comparison = new RegExp(
     `([=!]== |case |(includes|has)\\()${name}|${name} [=!]==|[=!]== 'hosted'|node\\.kind [=!]== 'container'`,
   );
-  const notYet = /^src\/(shrink|cli\/commands\/shrink\.ts)/;
   const found = ['src', 'workloads', 'nemeses']
     .flatMap((folder) => readdirSync(folder, { recursive: true }).map((file) => `${folder}/${file}`))
-    .filter((file) => file.endsWith('.ts') && !notYet.test(file))
+    .filter((file) => file.endsWith('.ts'))
     .flatMap((file) =>
       readFileSync(file, 'utf8')
         .split('\n')
