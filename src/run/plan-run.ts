@@ -109,12 +109,15 @@ function requireEnoughNodes({ name, leastNodes = 1, defaultNodes }: System, node
   );
 }
 
+/** The workloads whose functions the system's client offers. */
+export function workloadsFor({ offers }: System, { workloads }: Catalogue): Workload[] {
+  return [...workloads.values()].filter(({ needs }) => needs.every((f) => offers.includes(f)));
+}
+
 function requireOfferedFunctions(system: System, workload: Workload, catalogue: Catalogue): void {
   const missing = workload.needs.filter((f) => !system.offers.includes(f));
   if (missing.length === 0) return;
-  const possible = [...catalogue.workloads.values()].filter((each) =>
-    each.needs.every((f) => system.offers.includes(f)),
-  );
+  const possible = workloadsFor(system, catalogue);
   throw new AssayError(
     'unsupported',
     `workload ${workload.name} needs ${missing.join(', ')}, which the client of ${system.name} does not offer`,

@@ -6,9 +6,10 @@ import type { Workload } from '../../../contracts/workload.js';
 import { AssayError } from '../../../kernel/errors.js';
 import { Random } from '../../../kernel/random.js';
 import { RUN_DEFAULTS, runOptions } from '../../../run/defaults.js';
-import { planRun } from '../../../run/plan-run.js';
+import { planRun, workloadsFor } from '../../../run/plan-run.js';
 import type { RunOptions } from '../../../store/run-record.js';
-import { BACKGROUNDS, DIRECTED_SCHEDULES, type DirectedNemesis, OUTAGE_SCHEDULES } from './directed-schedules.js';
+import type { DirectedNemesis, Range } from './directed-nemesis.js';
+import { BACKGROUNDS, DIRECTED_SCHEDULES, OUTAGE_SCHEDULES } from './directed-schedules.js';
 import { drawLongFault } from './long-faults.js';
 import { asMs, between, drawOptions, type Spread } from './option-space.js';
 import { REAL, type Scale, SIMULATED } from './scales.js';
@@ -27,13 +28,11 @@ export interface Quarry {
   readonly longFaults?: boolean;
 }
 
-type NemesisSpec = RunOptions['nemeses'][number];
-
 /** The nemeses of a run, and the time that they need. */
 interface Schedule {
-  readonly nemeses: NemesisSpec[];
+  readonly nemeses: RunOptions['nemeses'];
   readonly lastsMs: number;
-  readonly outrunsLog: boolean;
+  readonly outrunsLog?: boolean;
   readonly isQuiet?: boolean;
   readonly isWaitedOut?: boolean;
   readonly favours?: DirectedNemesis['favours'];
@@ -104,9 +103,7 @@ export class RunDrawer {
     const { virtualTime } = traitsOf(this.backend, catalogue);
     this.scale = virtualTime ? SIMULATED : REAL;
     this.isVariable = virtualTime || this.system.intolerable !== undefined;
-    this.workloads = [...catalogue.workloads.values()].filter(({ needs }) =>
-      needs.every((f) => this.system.offers.includes(f)),
-    );
+    this.workloads = workloadsFor(this.system, catalogue);
   }
 
   /** The same seed gives the same options, whatever was drawn before. */
@@ -222,35 +219,17 @@ export class RunDrawer {
     const tempo = withDefaults ? { system: 1, faults: 1 } : this.tempo(random);
     const wishedMs = tempo.system * between(random.fork('time'), runMs);
     const usualMs = Math.max(runMs.least, Math.min(wishedMs, (1000 * scale.mostOperations) / wishedRate));
-    const { nemeses, lastsMs, outrunsLog, isQuiet, isWaitedOut, favours } = this.drawSchedule(
-      random.fork('nemeses'),
-      tempo.faults,
-      usualMs,
-    );
-    const timeLimitMs = Math.round(lastsMs);
-    const rate = isQuiet
-      ? QUIET_RATE
-      : Math.max(rates.from, Math.round(wishedRate * Math.min(1, usualMs / timeLimitMs)));
+    const schedule = this.drawSchedule(random.fork('nemeses'), tempo.faults, usualMs);
+    const timeLimitMs = Math.round(schedule.lastsMs);
+    const rate = Math.max(rates.from, Math.round(wishedRate * Math.min(1, usualMs / timeLimitMs)));
     // Register workloads find most bugs, and their histories are checked fastest.
     const own = random.fork('workload');
     const register = this.workloads.find(({ name }) => name === RUN_DEFAULTS.workload);
     const workload = register && own.chance(0.4) ? register : own.pick(this.workloads);
+    const drawn = this.isVariable && !withDefaults ? this.drawSystemOptions(random, schedule, tempo.system) : {};
     return {
       system: system.name,
-      systemOptions: {
-        ...(!withDefaults &&
-          this.isVariable &&
-          drawOptions(system.options, random.fork('system'), {
-            share: random.fork('share').pick([0, 0.3, 0.6, 0.9, 0.9]),
-            isTiny: outrunsLog || random.fork('tiny').chance(TINY_LIMITS),
-            durations: scale.systemDurations,
-            numbers: SYSTEM_NUMBERS,
-            least: 0.15,
-            tempo: tempo.system,
-          })),
-        ...(!withDefaults && this.isVariable && random.fork('favours').chance(FAVOURED) && this.acceptedOf(favours)),
-        ...quarry.systemOptions,
-      },
+      systemOptions: { ...drawn, ...quarry.systemOptions },
       backend: this.backend,
       nodes: quarry.nodes ?? random.fork('nodes').pick(this.sizes()),
       workload: workload.name,
@@ -259,16 +238,34 @@ export class RunDrawer {
         durations: NEAR_DEFAULT,
         numbers: NEAR_DEFAULT,
       }),
-      nemeses,
+      nemeses: schedule.nemeses,
       timeLimitMs,
       recoveryMs: RECOVERY_MS,
       concurrency: Math.round(between(load, scale.clients)),
-      rate,
+      rate: schedule.isQuiet ? QUIET_RATE : rate,
       // An outage counts only once clients give up.
-      operationTimeoutMs: isWaitedOut ? Math.min(...operationTimeoutsMs) : load.pick(operationTimeoutsMs),
+      operationTimeoutMs: schedule.isWaitedOut ? Math.min(...operationTimeoutsMs) : load.pick(operationTimeoutsMs),
       checkBudgetMs: scale.checkBudgetMs,
       seed: 0,
     };
+  }
+
+  private drawSystemOptions(
+    random: Random,
+    { outrunsLog, favours = {} }: Schedule,
+    tempo: number,
+  ): Record<string, string> {
+    const { options } = this.system;
+    const drawn = drawOptions(options, random.fork('system'), {
+      share: random.fork('share').pick([0, 0.3, 0.6, 0.9, 0.9]),
+      isTiny: outrunsLog || random.fork('tiny').chance(TINY_LIMITS),
+      durations: this.scale.systemDurations,
+      numbers: SYSTEM_NUMBERS,
+      least: 0.15,
+      tempo,
+    });
+    const accepted = Object.entries(favours).filter(([name, value]) => options.shape[name]?.safeParse(value).success);
+    return random.fork('favours').chance(FAVOURED) ? { ...drawn, ...Object.fromEntries(accepted) } : drawn;
   }
 
   /** For a few runs, a long fault in place of the drawn ones. With shorter timeouts, such a run would cost several times as much. */
@@ -307,14 +304,8 @@ export class RunDrawer {
     return leastNodes === 1 ? this.scale.sizes : this.scale.moreNodes.map((more) => leastNodes + more);
   }
 
-  /** Those of the options that the system has, with a value that it takes. */
-  private acceptedOf(options: Schedule['favours'] = {}): Record<string, string> {
-    const { shape } = this.system.options;
-    return Object.fromEntries(Object.entries(options).filter(([name, value]) => shape[name]?.safeParse(value).success));
-  }
-
   private directed(random: Random, tempo: number, usualMs: number): Schedule {
-    const range = ([from, to]: readonly [number, number]) => between(random, { from, to });
+    const range = ([from, to]: Range) => between(random, { from, to });
     const withoutTraitors = random.fork('outage').chance(OUTAGES) ? OUTAGE_SCHEDULES : DIRECTED_SCHEDULES;
     const family = this.supports('byzantine') && random.chance(TREASON) ? TRAITOR_SCHEDULES : withoutTraitors;
     const possible = family.filter(([first]) => first && this.supports(first.name));
@@ -322,19 +313,17 @@ export class RunDrawer {
     chosen.push(...this.backgroundFor(chosen, random.fork('background')));
     const { outageFactor, runMs: limitsMs } = this.scale;
     let runMs = usualMs;
-    const nemeses = chosen.map(
-      ({ name, options, lastsMs, pausesMs, isWaitedOut, rounds, durationsMs = {}, shares = {} }) => {
-        const durationMs = range(lastsMs) * (isWaitedOut ? outageFactor : tempo);
-        const intervalMs = range(pausesMs) * (isWaitedOut ? 1 : tempo);
-        if (rounds !== undefined) runMs = Math.max(limitsMs.least, rounds * (intervalMs + durationMs));
-        const drawn = [
-          ...Object.entries(durationsMs).map(([option, each]) => [option, asMs(tempo * range(each))]),
-          ...Object.entries(shares).map(([option, each]) => [option, range(each).toFixed(2)]),
-        ];
-        const pace = { duration: asMs(durationMs), interval: asMs(intervalMs) };
-        return { name, options: { ...options, ...Object.fromEntries(drawn), ...pace }, ifPossible: true };
-      },
-    );
+    const nemeses = chosen.map(({ name, options, lastsMs, pausesMs, isWaitedOut, rounds }) => {
+      const durationMs = range(lastsMs) * (isWaitedOut ? outageFactor : tempo);
+      const intervalMs = range(pausesMs) * (isWaitedOut ? 1 : tempo);
+      if (rounds !== undefined) runMs = Math.max(limitsMs.least, rounds * (intervalMs + durationMs));
+      const drawn = Object.entries(options).map(([option, value]) => {
+        if (typeof value === 'string') return [option, value];
+        return [option, option === 'probability' ? range(value).toFixed(2) : asMs(tempo * range(value))];
+      });
+      const pace = { duration: asMs(durationMs), interval: asMs(intervalMs) };
+      return { name, options: { ...Object.fromEntries(drawn), ...pace }, ifPossible: true };
+    });
     return {
       nemeses,
       lastsMs: Math.min(limitsMs.to, runMs),
@@ -355,18 +344,14 @@ export class RunDrawer {
   private drawSchedule(random: Random, tempo: number, timeLimitMs: number): Schedule {
     if (random.chance(DIRECTED)) return this.directed(random.fork('directed'), tempo, timeLimitMs);
     const all = random.shuffle([...this.catalogue.nemeses.values()].filter(({ name }) => this.supports(name)));
-    const nemeses = all.slice(0, random.pick([1, 1, 2, 2, 3, 4])).map(({ name, options }): NemesisSpec => {
+    const nemeses = all.slice(0, random.pick([1, 1, 2, 2, 3, 4])).map(({ name, options }) => {
       const own = random.fork(name);
       // The first fault must begin before the run ends, and most must end before it too.
-      const duration = Math.round(between(own, { ...FAULTS_MS, to: Math.min(FAULTS_MS.to, timeLimitMs) }));
-      const interval = Math.round(between(own, { ...PAUSES_MS, to: Math.min(PAUSES_MS.to, timeLimitMs / 2) }));
-      const drawn = drawOptions(options, own, {
-        share: 0.4,
-        durations: FAULT_DURATIONS,
-        numbers: NEAR_DEFAULT,
-      });
-      return { name, options: { ...drawn, duration: `${duration}ms`, interval: `${interval}ms` }, ifPossible: true };
+      const duration = asMs(between(own, { ...FAULTS_MS, to: Math.min(FAULTS_MS.to, timeLimitMs) }));
+      const interval = asMs(between(own, { ...PAUSES_MS, to: Math.min(PAUSES_MS.to, timeLimitMs / 2) }));
+      const drawn = drawOptions(options, own, { share: 0.4, durations: FAULT_DURATIONS, numbers: NEAR_DEFAULT });
+      return { name, options: { ...drawn, duration, interval }, ifPossible: true };
     });
-    return { nemeses, lastsMs: timeLimitMs, outrunsLog: false };
+    return { nemeses, lastsMs: timeLimitMs };
   }
 }

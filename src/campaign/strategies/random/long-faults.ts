@@ -4,10 +4,9 @@ import type { RunOptions } from '../../../store/run-record.js';
 import { asMs, between } from './option-space.js';
 
 type NemesisSpec = RunOptions['nemeses'][number];
-type Choice = Pick<NemesisSpec, 'name' | 'options'>;
 
 /** For each time limit of the harness: nemeses whose injections or undos wait under it. */
-const WAITING: Readonly<Record<keyof typeof PATIENCE_MS, readonly Choice[]>> = {
+const WAITING: Readonly<Record<keyof typeof PATIENCE_MS, readonly NemesisSpec[]>> = {
   membership: [
     { name: 'membership', options: {} },
     { name: 'membership', options: { change: 'replace' } },
@@ -18,7 +17,7 @@ const WAITING: Readonly<Record<keyof typeof PATIENCE_MS, readonly Choice[]>> = {
 };
 
 /** Faults that keep a correct cluster from doing what the harness waits for. */
-const OBSTACLES: readonly Choice[] = [
+const OBSTACLES: readonly NemesisSpec[] = [
   { name: 'partition', options: { shape: 'isolate-all' } },
   { name: 'partition', options: { shape: 'tie' } },
   { name: 'kill', options: { target: 'majority' } },
@@ -54,11 +53,6 @@ export function drawLongFault(random: Random, supports: (nemesis: string) => boo
   if (limits.length === 0 || obstacles.length === 0) return undefined;
   const { limitMs, choices } = random.pick(limits);
   const durationMs = Math.round(limitMs * between(random, BEYOND));
-  const paced = ({ name, options }: Choice, pace: NemesisSpec['options']): NemesisSpec => ({
-    name,
-    options: { ...options, ...pace },
-    ifPossible: true,
-  });
   const short = { duration: asMs(between(random, ROUNDS_MS)), interval: asMs(between(random, PAUSES_MS)) };
   const long = { duration: asMs(durationMs), interval: asMs(MARGIN_MS), rounds: '1' };
   return {
@@ -66,4 +60,8 @@ export function drawLongFault(random: Random, supports: (nemesis: string) => boo
     durationMs,
     timeLimitMs: durationMs + 2 * MARGIN_MS,
   };
+}
+
+function paced({ name, options }: NemesisSpec, pace: NemesisSpec['options']): NemesisSpec {
+  return { name, options: { ...options, ...pace }, ifPossible: true };
 }

@@ -7,12 +7,7 @@ type Range =
   | { readonly kind: 'choice'; readonly values: readonly string[] }
   | { readonly kind: 'share'; readonly defaultValue: number }
   | { readonly kind: 'duration'; readonly defaultMs: number }
-  | {
-      readonly kind: 'number';
-      readonly defaultValue: number;
-      readonly min: number;
-      readonly max: number;
-    };
+  | { readonly kind: 'number'; readonly defaultValue: number; readonly min: number; readonly max: number };
 
 /** How far durations go from their default, as powers of two. */
 export interface Spread {
@@ -84,13 +79,11 @@ function drawValue(
       const { defaultValue, min, max } = range;
       const room = min > 0 ? Math.log2(defaultValue / min) : numbers.shorter;
       const spread = { shorter: Math.min(numbers.shorter, room), longer: numbers.longer };
-      const isCount = isTiny && Number.isInteger(defaultValue);
-      const value = random.chance(least)
-        ? min
-        : isCount
-          ? scaled(Math.max(1, min), random, TINY)
-          : scaled(defaultValue, random, spread);
-      const rounded = Number.isInteger(defaultValue) ? Math.round(value) : Number(value.toFixed(2));
+      const isWhole = Number.isInteger(defaultValue);
+      const draw = () =>
+        isTiny && isWhole ? scaled(Math.max(1, min), random, TINY) : scaled(defaultValue, random, spread);
+      const value = random.chance(least) ? min : draw();
+      const rounded = isWhole ? Math.round(value) : Number(value.toFixed(2));
       return String(Math.min(max, Math.max(min, rounded)));
     }
   }
@@ -126,10 +119,11 @@ function rangeOf(field: z.ZodType): Range | undefined {
   if (typeof parsed.data === 'boolean') return { kind: 'choice', values: ['true', 'false'] };
   if (typeof parsed.data !== 'number') return undefined;
   if (json.unit === 'ms') return parsed.data > 0 ? { kind: 'duration', defaultMs: parsed.data } : undefined;
+  // An infinite bound is null in JSON.
   const min = json.minimum ?? undefined;
-  const max = json.maximum ?? undefined;
+  const max = json.maximum ?? Number.MAX_SAFE_INTEGER;
   if (min === 0 && max === 1) return { kind: 'share', defaultValue: parsed.data };
   // Without a lower bound, the smallest value that makes sense is unknown. A default of 0 often means "draw one".
   if (min === undefined || parsed.data === 0) return undefined;
-  return { kind: 'number', defaultValue: parsed.data, min, max: max ?? Number.MAX_SAFE_INTEGER };
+  return { kind: 'number', defaultValue: parsed.data, min, max };
 }
