@@ -11,7 +11,7 @@ import type { RunOptions } from '../store/run-record.js';
 import type { Cue } from './cues.js';
 import { planUpgrade, type UpgradedRun } from './plan-upgrade.js';
 import { ROUND_OPTIONS, type RoundOptions } from './round-options.js';
-import { ownCauses, supportedKinds, type UnsupportedFault, unsupportedFaults } from './unsupported-faults.js';
+import { ownCauses, supportedKinds, supportOf, type UnsupportedFault } from './unsupported-faults.js';
 
 export interface PlannedNemesis {
   readonly nemesis: Nemesis;
@@ -54,10 +54,8 @@ export function planNemesis(
   const { name } = nemesis;
   const schema = schemaOf(nemesis);
   const options = parseOptions(`nemesis ${name}`, schema, given);
-  const needed = nemesis.needs(options);
-  requireKnownKinds(nemesis, needed);
-  const leftOut = unsupportedFaults(nemesis, options, place.abilities);
-  const kinds = needed.filter((kind) => leftOut.every((unsupported) => unsupported.kind !== kind));
+  requireKnownKinds(nemesis, nemesis.needs(options));
+  const { kinds, leftOut } = supportOf(nemesis, options, place.abilities);
   if (kinds.length === 0 && leftOut.length > 0 && !ifPossible) throw unsupportedNemesis(nemesis, leftOut, place);
   const { interval, duration } = options as RoundOptions;
   const rounds = hasOwn(nemesis, 'rounds') ? 0 : (options as RoundOptions).rounds;

@@ -26,6 +26,12 @@ export function unsupportedFaults(
   });
 }
 
+/** Divides the faults that the nemesis needs into the kinds that the backend can inject, and the others. */
+export function supportOf(nemesis: Nemesis, options: Record<string, unknown>, abilities: Abilities) {
+  const leftOut = unsupportedFaults(nemesis, options, abilities);
+  return { kinds: nemesis.needs(options).filter((kind) => leftOut.every((fault) => fault.kind !== kind)), leftOut };
+}
+
 /** The faults to name as not tested. Other nemeses may well inject the pointless ones. */
 export function ownCauses(faults: readonly UnsupportedFault[]): UnsupportedFault[] {
   return faults.filter(({ isPointless }) => !isPointless);
@@ -50,12 +56,6 @@ export function kindChoices(nemesis: Nemesis): string[] {
 
 /** Why the backend cannot run the system at all. In that case it gives the same reason for every kind of fault. */
 export function whyNotRunnable(abilities: Abilities): string | undefined {
-  const reasons = new Set(
-    FAULT_KINDS.map((kind) => {
-      const ability = abilities[kind];
-      return ability.able ? undefined : ability.reason;
-    }),
-  );
-  const [only] = reasons;
-  return reasons.size === 1 ? only : undefined;
+  const reasons = FAULT_KINDS.map((kind) => abilities[kind]).map((each) => (each.able ? undefined : each.reason));
+  return new Set(reasons).size === 1 ? reasons[0] : undefined;
 }

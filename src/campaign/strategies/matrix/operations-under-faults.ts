@@ -1,15 +1,11 @@
 import { count } from '../../../kernel/count.js';
 import type { FaultKind } from '../../../ports/faults.js';
-import type { CampaignEvidence, CampaignRun } from '../../../store/campaign-record.js';
+import type { CampaignEvidence, CampaignPlan, CampaignRun } from '../../../store/campaign-record.js';
 
 /** Acknowledged operations that a certification needs under each kind of fault. */
 const MIN_ACKNOWLEDGED = 20;
 
-/** Kinds of fault that the runs on a backend inject. */
-export interface FaultsOfBackend {
-  readonly backend: string;
-  readonly kinds: readonly FaultKind[];
-}
+type Runs = readonly Pick<CampaignRun, 'backend' | 'counts'>[];
 
 /**
  * Checks that the cluster served clients under every kind of fault, on each backend. The operations of all runs on a
@@ -17,11 +13,8 @@ export interface FaultsOfBackend {
  *
  * @returns undefined if it did
  */
-export function tooFewOperationsUnderFaults(
-  backends: readonly FaultsOfBackend[],
-  runs: readonly Pick<CampaignRun, 'backend' | 'counts'>[],
-): CampaignEvidence | undefined {
-  const tooFew = hardlyTested(backends, runs).map(
+export function tooFewOperationsUnderFaults(faults: CampaignPlan['faults'], runs: Runs): CampaignEvidence | undefined {
+  const tooFew = hardlyTested(faults, runs).map(
     ({ backend, kind, acknowledged }) => `${count(acknowledged, 'operation')} under ${kind} in ${backend}`,
   );
   if (tooFew.length === 0) return undefined;
@@ -34,10 +27,10 @@ export function tooFewOperationsUnderFaults(
 
 /** The kinds of fault under which too few operations were acknowledged. */
 export function hardlyTested(
-  backends: readonly FaultsOfBackend[],
-  runs: readonly Pick<CampaignRun, 'backend' | 'counts'>[],
+  faults: CampaignPlan['faults'],
+  runs: Runs,
 ): { backend: string; kind: FaultKind; acknowledged: number }[] {
-  return backends.flatMap(({ backend, kinds }) =>
+  return faults.flatMap(({ backend, kinds }) =>
     kinds.flatMap((kind) => {
       const counts = runs.flatMap((run) => (run.backend === backend ? (run.counts.faults[kind] ?? []) : []));
       const acknowledged = counts.reduce((sum, { ok = 0 }) => sum + ok, 0);

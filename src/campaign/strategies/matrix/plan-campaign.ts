@@ -78,11 +78,9 @@ export async function planCampaign(
     const wasPlanned = ({ workload }: PlannedRun) =>
       earlier?.runs.some((run) => run.backend === name && run.workload === workload) ?? true;
     for (const planned of matrix.runs.filter(wasPlanned)) {
-      const title = titleOf(name, planned);
-      const { repetition } = planned;
-      const run = optionsOf(options, name, planned, title, system);
+      const run = optionsOf(options, system, name, planned);
       validateRunOptions(system, systemOptions, run, traits);
-      steps.push({ title, repetition, options: run, keeps: 'always' });
+      steps.push({ title: titleOf(name, planned), repetition: planned.repetition, options: run, keeps: 'always' });
     }
     const first = steps.find((step) => step.options.backend === name);
     if (name === replayableBackendOf(system) && first) {
@@ -100,36 +98,28 @@ export async function planCampaign(
   const workloads = used.flatMap((names) => names.workloads);
   const nemeses = used.flatMap((names) => names.nemeses);
   const usersPlugins = usersPluginsAmong({ systems: [system.name], workloads, nemeses }, catalogue);
-  const command = certifyCommand(
-    isNarrowed && plugins.length === 0 ? { ...options, plugins: ['none'] } : options,
-    system,
-  );
+  const named = isNarrowed && plugins.length === 0 ? ['none'] : plugins;
+  const command = certifyCommand({ ...options, plugins: named }, system);
   return { options, command, words: system.words, catalogue, usersPlugins, steps, faults, leftOut };
 }
 
-function optionsOf(
-  options: CertifyOptions,
-  backend: string,
-  planned: PlannedRun,
-  title: string,
-  system: System,
-): RunOptions {
+function optionsOf(options: CertifyOptions, system: System, backend: string, run: PlannedRun): RunOptions {
   return {
     system: options.system,
     systemOptions: { ...options.systemOptions },
     backend,
     nodes: options.nodes ?? system.defaultNodes,
-    workload: planned.workload,
+    workload: run.workload,
     workloadOptions: {},
-    nemeses: [...planned.nemeses],
-    timeLimitMs: planned.timeLimitMs,
+    nemeses: [...run.nemeses],
+    timeLimitMs: run.timeLimitMs,
     recoveryMs: options.recoveryMs,
     concurrency: options.concurrency,
     rate: options.rate,
     operationTimeoutMs: options.operationTimeoutMs,
     checkBudgetMs: options.checkBudgetMs,
     // Depends on the campaign's seed and the run's title only, so that a new workload or nemesis changes no other run.
-    seed: hash32(`${title} #${planned.repetition}`, options.seed % 0x1_0000_0000),
+    seed: hash32(`${titleOf(backend, run)} #${run.repetition}`, options.seed % 0x1_0000_0000),
   };
 }
 

@@ -36,7 +36,7 @@ function judgeReach(profile: ProfileName, reach: CampaignReach | undefined): Cam
   }
   const withRarity = reach.classes.filter(({ rarity }) => rarity !== undefined);
   const neverReached = withRarity.filter(({ times }) => times === 0);
-  const missing = neverReached.filter(({ rarity }) => isRequired(rarity, profile));
+  const missing = neverReached.filter(({ rarity }) => rarity && RANK[rarity] <= RANK[RAREST_REQUIRED[profile]]);
   if (missing.length > 0) {
     return {
       verdict: 'unknown',
@@ -54,10 +54,6 @@ function judgeReach(profile: ProfileName, reach: CampaignReach | undefined): Cam
   return { verdict: 'valid', summary: `${share}. ${describeMissing(neverReached, requiring)}` };
 }
 
-function isRequired(rarity: Rarity | undefined, profile: ProfileName): boolean {
-  return rarity !== undefined && RANK[rarity] <= RANK[RAREST_REQUIRED[profile]];
-}
-
 function describeMissing(classes: readonly ReachedInRuns[], requiring: ProfileName): string {
   const names = classes.map(({ name }) => name).join(', ');
   const pronoun = classes.length === 1 ? 'it' : 'them';
@@ -66,9 +62,7 @@ function describeMissing(classes: readonly ReachedInRuns[], requiring: ProfileNa
 
 /** Suggests another seed, and the nemesis that reaches the first missing state. */
 function wayOut([first]: readonly ReachedInRuns[]): string {
-  const directed =
-    first?.by === undefined
-      ? ''
-      : ` To reach ${first.name} in a single run, try \`assay run\` with --nemesis ${first.by}.`;
-  return `Certify again with another --seed: its runs differ.${directed}`;
+  const otherSeed = 'Certify again with another --seed: its runs differ.';
+  if (first?.by === undefined) return otherSeed;
+  return `${otherSeed} To reach ${first.name} in a single run, try \`assay run\` with --nemesis ${first.by}.`;
 }

@@ -1,8 +1,8 @@
 import { type Catalogue, originOf, traitsOf } from '../../../catalogue/catalogue.js';
-import type { Nemesis } from '../../../contracts/nemesis.js';
 import type { Abilities, System } from '../../../contracts/system.js';
 import type { FaultKind } from '../../../ports/faults.js';
-import { ownCauses, unsupportedFaults } from '../../../run/unsupported-faults.js';
+import { workloadsFor } from '../../../run/plan-run.js';
+import { ownCauses, supportOf } from '../../../run/unsupported-faults.js';
 import type { RunOptions } from '../../../store/run-record.js';
 import { EFFORTS, type Effort, type ProfileName } from './profiles.js';
 
@@ -35,20 +35,19 @@ export function matrixOf(
 ): RunMatrix {
   const { virtualTime } = traitsOf(backend, catalogue);
   const effort = EFFORTS[profile][virtualTime ? 'virtual' : 'real'];
-  const offered = [...catalogue.workloads.values()]
-    .filter((workload) => workload.needs.every((f) => system.offers.includes(f)))
+  const offered = workloadsFor(system, catalogue)
     // `register` comes first, because every system offers it.
     .sort((a, b) => Number(b.name === 'register') - Number(a.name === 'register') || a.name.localeCompare(b.name));
   const workloads = offered.filter(
     (workload, index) => effort.workloads === 'all' || index === 0 || originOf(workload) === 'folder',
   );
-  const nemeses = [...catalogue.nemeses.values()].map((nemesis) => supportOf(nemesis, abilities));
+  const nemeses = [...catalogue.nemeses.values()].map((nemesis) => ({
+    name: nemesis.name,
+    ...supportOf(nemesis, nemesis.options.parse({}), abilities),
+  }));
   const possible = nemeses.filter(({ kinds }) => kinds.length > 0);
-  const combinations = combine(
-    effort,
-    possible.map(({ name }) => ({ name, options: {} })),
-    virtualTime ? { duration: 'any' } : {},
-  );
+  const specs = possible.map(({ name }) => ({ name, options: {} }));
+  const combinations = combine(effort, specs, virtualTime ? { duration: 'any' } : {});
   const runs = workloads.flatMap((workload) =>
     (workload.onlyTogether ? combinations.slice(-1) : combinations).flatMap((combination) =>
       Array.from({ length: effort.seeds }, (_, repetition) => ({
@@ -62,18 +61,10 @@ export function matrixOf(
   return {
     runs,
     kinds: [...new Set(possible.flatMap(({ kinds }) => kinds))],
-    leftOut: nemeses.flatMap(({ name, unsupported }) =>
-      ownCauses(unsupported).map(({ kind, reason }) => `${name} on ${backend}: no ${kind} (${reason})`),
+    leftOut: nemeses.flatMap(({ name, leftOut }) =>
+      ownCauses(leftOut).map(({ kind, reason }) => `${name} on ${backend}: no ${kind} (${reason})`),
     ),
   };
-}
-
-/** Which faults of a nemesis with its default options the backend can inject, and which not. */
-function supportOf(nemesis: Nemesis, abilities: Abilities) {
-  const options = nemesis.options.parse({});
-  const unsupported = unsupportedFaults(nemesis, options, abilities);
-  const kinds = nemesis.needs(options).filter((kind) => unsupported.every((fault) => fault.kind !== kind));
-  return { name: nemesis.name, kinds, unsupported };
 }
 
 /**

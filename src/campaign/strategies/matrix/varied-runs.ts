@@ -5,7 +5,7 @@ import { count, grouped } from '../../../kernel/count.js';
 import { AssayError } from '../../../kernel/errors.js';
 import { hash32 } from '../../../kernel/hash.js';
 import { RUN_DEFAULTS } from '../../../run/defaults.js';
-import { planRun } from '../../../run/plan-run.js';
+import { planRun, workloadsFor } from '../../../run/plan-run.js';
 import { LOAD_OPTIONS, type VariedRun } from '../../../store/campaign-record.js';
 import type { RunOptions } from '../../../store/run-record.js';
 import { RunDrawer } from '../random/draw-run.js';
@@ -27,16 +27,14 @@ export async function planVariedRuns(
   if (options.variedRuns === 0) return { steps: [], leftOut: [] };
   // Nothing says which options of other plugins a correct system survives.
   const catalogue = withPlugins(all, (plugin) => originOf(plugin) === 'assay');
-  if (![...catalogue.workloads.values()].some(({ needs }) => needs.every((f) => system.offers.includes(f)))) {
+  if (workloadsFor(system, catalogue).length === 0) {
     return { steps: [], leftOut: ["varied runs (they need one of Assay's own workloads)"] };
   }
   const { systemOptions, checkBudgetMs, drawnLoad = [] } = options;
   const isVariable = system.intolerable !== undefined;
   const nodes = options.nodes ?? (isVariable ? undefined : system.defaultNodes);
-  const drawer = new RunDrawer(
-    { system: system.name, systemOptions, backend: replayableBackendOf(system), longFaults: true, nodes },
-    catalogue,
-  );
+  const backend = replayableBackendOf(system);
+  const drawer = new RunDrawer({ system: system.name, systemOptions, backend, longFaults: true, nodes }, catalogue);
   const chosen: Partial<RunOptions> = isVariable ? {} : { systemOptions };
   // The default budget is meant for long runs. With it, one short history that no checker can decide would cost a minute.
   if (checkBudgetMs !== RUN_DEFAULTS.checkBudgetMs) chosen.checkBudgetMs = checkBudgetMs;
@@ -47,13 +45,8 @@ export async function planVariedRuns(
       try {
         const drawn = await drawer.draw(hash32(`${title} #${attempt}`, options.seed % 0x1_0000_0000));
         const { options: run } = await planRun({ ...drawn, ...chosen }, catalogue);
-        return {
-          title,
-          options: run,
-          repetition: 1,
-          keeps: 'failed',
-          judgesService: isVariable && !isHarder(run, drawn),
-        };
+        const judgesService = isVariable && !isHarder(run, drawn);
+        return { title, options: run, repetition: 1, keeps: 'failed', judgesService };
       } catch (error) {
         if (!(error instanceof AssayError) || error.code === 'plugin') throw error;
       }

@@ -1,5 +1,6 @@
 import { expect, it } from 'vitest';
 import { tooFewOperationsUnderFaults } from '../../../../../src/campaign/strategies/matrix/operations-under-faults.js';
+import type { CampaignPlan } from '../../../../../src/store/campaign-record.js';
 
 const run = (backend: string, faults: Record<string, number>) => ({
   backend,
@@ -8,7 +9,7 @@ const run = (backend: string, faults: Record<string, number>) => ({
     faults: Object.fromEntries(Object.entries(faults).map(([kind, ok]) => [kind, { injected: 1, confirmed: 1, ok }])),
   },
 });
-const required = [{ backend: 'docker', kinds: ['kill', 'loss'] }] as const;
+const required: CampaignPlan['faults'] = [{ backend: 'docker', kinds: ['kill', 'loss'] }];
 
 it('operations of all runs on a backend count together', () => {
   expect(
