@@ -135,20 +135,23 @@ describe('assay run', () => {
 });
 
 describe('a plugin that throws during a run', () => {
-  it.each(['workload', 'nemesis'])('is a failure of the harness, not a violation: %s', async (kind) => {
-    const folder = temporaryFolder();
-    await assay(folder, ['new', kind, 'throws']);
-    const file = join(folder, kind === 'workload' ? 'workloads/throws.mts' : 'nemeses/throws.mts');
-    const broken = readFileSync(file, 'utf8').replace(
-      /(context\.)?random\.pick\(/,
-      '(() => { throw new Error("bang"); })(',
-    );
-    writeFileSync(file, broken);
-    const { exitCode, stdout } = await assay(folder, ['run', 'raft', ...SHORT, `--${kind}`, 'throws']);
-    // The terminal breaks lines anywhere.
-    expect(stdout).toMatch(/The\s+harness\s+stopped:\s+bang/);
-    expect(exitCode).toBe(255);
-  });
+  it.each(sized(['nemesis'], ['workload', 'nemesis']))(
+    'is a failure of the harness, not a violation: %s',
+    async (kind) => {
+      const folder = temporaryFolder();
+      await assay(folder, ['new', kind, 'throws']);
+      const file = join(folder, kind === 'workload' ? 'workloads/throws.mts' : 'nemeses/throws.mts');
+      const broken = readFileSync(file, 'utf8').replace(
+        /(context\.)?random\.pick\(/,
+        '(() => { throw new Error("bang"); })(',
+      );
+      writeFileSync(file, broken);
+      const { exitCode, stdout } = await assay(folder, ['run', 'raft', ...SHORT, `--${kind}`, 'throws']);
+      // The terminal breaks lines anywhere.
+      expect(stdout).toMatch(/The\s+harness\s+stopped:\s+bang/);
+      expect(exitCode).toBe(255);
+    },
+  );
 });
 
 describe('bad arguments: exit code 254, one message, and advice', () => {
@@ -465,34 +468,37 @@ describe('assay new', () => {
     },
   );
 
-  it('writes a protocol for the simulator and its test, which pass the type checker and work at once', async () => {
-    const folder = temporaryFolder();
-    const { stdout } = await assay(folder, ['new', 'system', 'my-own', '--kind', 'protocol', '--json']);
-    const { written, tryIt } = JSON.parse(stdout);
-    expect(written).toEqual(['systems/my-own.mts', 'test/my-own.test.mts']);
-    const run = [...tryIt.split(' ').slice(2), '--time-limit', '20', ...sized(['--rate', '30'], []), '--seed', '1'];
-    expect((await assay(folder, run)).stdout).toMatch(/^VALID /);
+  nightly(it)(
+    'writes a protocol for the simulator and its test, which pass the type checker and work at once',
+    async () => {
+      const folder = temporaryFolder();
+      const { stdout } = await assay(folder, ['new', 'system', 'my-own', '--kind', 'protocol', '--json']);
+      const { written, tryIt } = JSON.parse(stdout);
+      expect(written).toEqual(['systems/my-own.mts', 'test/my-own.test.mts']);
+      const run = [...tryIt.split(' ').slice(2), '--time-limit', '20', ...sized(['--rate', '30'], []), '--seed', '1'];
+      expect((await assay(folder, run)).stdout).toMatch(/^VALID /);
 
-    installAssay(folder);
-    mkdirSync(join(folder, 'node_modules/@types'));
-    symlinkSync(join(PACKAGE_ROOT, 'node_modules/@types/node'), join(folder, 'node_modules/@types/node'));
-    const tsc = join(PACKAGE_ROOT, 'node_modules/typescript/bin/tsc');
-    const flags = ['--noEmit', '--strict', '--skipLibCheck', '--module', 'nodenext', '--types', 'node'];
-    const types = await execa(process.execPath, [tsc, ...flags, ...written], { cwd: folder, reject: false });
-    expect(types.stdout).toBe('');
-    const test = await execa(process.execPath, ['--import', 'assay/typescript', '--test', written[1]], {
-      cwd: folder,
-      reject: false,
-    });
-    expect(test.stdout).toMatch(/# pass 2\n# fail 0/);
+      installAssay(folder);
+      mkdirSync(join(folder, 'node_modules/@types'));
+      symlinkSync(join(PACKAGE_ROOT, 'node_modules/@types/node'), join(folder, 'node_modules/@types/node'));
+      const tsc = join(PACKAGE_ROOT, 'node_modules/typescript/bin/tsc');
+      const flags = ['--noEmit', '--strict', '--skipLibCheck', '--module', 'nodenext', '--types', 'node'];
+      const types = await execa(process.execPath, [tsc, ...flags, ...written], { cwd: folder, reject: false });
+      expect(types.stdout).toBe('');
+      const test = await execa(process.execPath, ['--import', 'assay/typescript', '--test', written[1]], {
+        cwd: folder,
+        reject: false,
+      });
+      expect(test.stdout).toMatch(/# pass 2\n# fail 0/);
 
-    const file = join(folder, written[0]);
-    const source = readFileSync(file, 'utf8');
-    const withBug = source.replace("// if (f === 'read')", "if (f === 'read')");
-    expect(withBug).not.toBe(source);
-    writeFileSync(file, withBug);
-    expect((await assay(folder, run)).stdout).toMatch(/^INVALID /);
-  });
+      const file = join(folder, written[0]);
+      const source = readFileSync(file, 'utf8');
+      const withBug = source.replace("// if (f === 'read')", "if (f === 'read')");
+      expect(withBug).not.toBe(source);
+      writeFileSync(file, withBug);
+      expect((await assay(folder, run)).stdout).toMatch(/^INVALID /);
+    },
+  );
 
   it('never overwrites a file', async () => {
     const folder = temporaryFolder();

@@ -2,6 +2,7 @@ import { loadCatalogue } from 'assay';
 import { describe, expect, it } from 'vitest';
 import { PBFT_MUTANTS } from '../../src/consensus/mutants/pbft.js';
 import { checkerOf, oneForEachHint, rulesBroken, runHint, sampleOf, violated } from '../support/mutants.js';
+import { sized } from '../support/nightly.js';
 
 const SEEDS = 5;
 
@@ -34,8 +35,11 @@ it('a timeout that does not grow shows in the trace, even if the cluster recover
 });
 
 describe('the reference PBFT under the same faults', () => {
-  it.for(oneForEachHint(sampleOf(PBFT_MUTANTS)))('passes every check under the faults for $name', async (mutant) => {
-    const record = await runHint(catalogue, 'pbft', mutant, 1, 'correct');
-    expect({ violated: violated(record), error: record.error }).toEqual({ violated: [], error: undefined });
-  });
+  it.for(oneForEachHint(PBFT_MUTANTS).slice(0, sized(1, undefined)))(
+    'passes every check under the faults for $name',
+    async (mutant) => {
+      const record = await runHint(catalogue, 'pbft', mutant, 1, 'correct');
+      expect({ violated: violated(record), error: record.error }).toEqual({ violated: [], error: undefined });
+    },
+  );
 });

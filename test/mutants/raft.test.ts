@@ -62,7 +62,7 @@ describe('known bugs of Raft in the simulator', () => {
 });
 
 describe('the reference Raft under the same faults', () => {
-  it.for(oneForEachHint(sampleOf(RAFT_MUTANTS)))('is valid where $name is not', async (mutant) => {
+  it.for(oneForEachHint(RAFT_MUTANTS).slice(0, sized(3, undefined)))('is valid where $name is not', async (mutant) => {
     const record = await runHint(catalogue, 'raft', mutant, 1, 'correct');
     expect({ seed: 1, violated: violated(record), error: record.error, effects: record.counts.bugEffects }).toEqual({
       seed: 1,

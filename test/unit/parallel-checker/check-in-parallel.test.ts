@@ -13,7 +13,7 @@ import {
   type Scalar,
 } from '../../../src/linearizability-checker/index.js';
 import { checkInParallel } from '../../../src/parallel-checker/index.js';
-import { sized } from '../../support/nightly.js';
+import { nightly, sized } from '../../support/nightly.js';
 import { isLinearizable } from '../linearizability-checker/brute-force.js';
 import { registerHistory, spoilRegister } from '../linearizability-checker/histories.js';
 import { hardQueue } from './hard-queue.js';
@@ -178,7 +178,7 @@ describe('checkInParallel', () => {
     expect(result.partitions.map(({ undecided }) => undecided?.reason)).toEqual(['memory', 'memory']);
   });
 
-  it('a worker whose heap is full loses its key only', async () => {
+  nightly(it)('a worker whose heap is full loses its key only', async () => {
     const operations = [
       write('full', 13, 0),
       write('x', 1, 0),

@@ -120,7 +120,7 @@ describe('replay', () => {
   });
 });
 
-describe('a mirror with an error', () => {
+nightly(describe)('a mirror with an error', () => {
   it('is noticed if it votes twice, with the action, the variable and both values', async () => {
     const module = await changedMirror('node.votedFor == None or node.votedFor == Some(message.from)', 'true');
     const { traces } = await simulate(module, { traces: 12, maxSteps: 15, seed: 1 });
@@ -136,7 +136,7 @@ describe('a mirror with an error', () => {
     expect(inTrace).not.toBe(inSpecification);
   });
 
-  nightly(it)('is noticed if it enters a later term and keeps its earlier vote', async () => {
+  it('is noticed if it enters a later term and keeps its earlier vote', async () => {
     const module = await changedMirror('state: Follower, votedFor: None }', 'state: Follower }');
     const { traces } = await simulate(module, { traces: 8, maxSteps: 15, seed: 1 });
     expect(firstDivergence(traces)).toMatchObject({
@@ -148,7 +148,7 @@ describe('a mirror with an error', () => {
     });
   });
 
-  nightly(it)('is noticed if a candidate leads without a quorum, also by its own ElectionSafety', async () => {
+  it('is noticed if a candidate leads without a quorum, also by its own ElectionSafety', async () => {
     const module = await changedMirror('2 * some.size() > SERVERS.size()', '2 * some.size() > 1');
     const simulation = { traces: 50, maxSteps: 25, seed: 1, invariants: ['ElectionSafety'] };
     const { exitCode, output, traces } = await simulate(module, simulation);
