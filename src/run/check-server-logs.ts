@@ -1,7 +1,7 @@
 import { type ServerLog, savedDataFile } from '../backends/cluster.js';
 import { excusedInWords, NEVER_APPLIED } from '../conformance/raft/partial/findings.js';
 import { raftTraceSpecification } from '../conformance/raft/trace-specification.js';
-import type { CheckResult } from '../contracts/checker.js';
+import type { CheckResult, Verdict } from '../contracts/checker.js';
 import type { DataFile, LogStep, LogSteps } from '../contracts/server-logs.js';
 import type { System } from '../contracts/system.js';
 import { type PartialTraceEvent, parseTraceLine, TRACE_FORMAT } from '../history/raft/schema.js';
@@ -30,13 +30,8 @@ interface LogCheck {
  *
  * @throws AssayError `plugin` if the adapter throws or returns malformed steps
  */
-export function checkServerLogs({
-  system,
-  systemOptions,
-  nodes,
-  logs,
-  files = new Map(),
-}: LogCheck): CheckResult | undefined {
+export function checkServerLogs(check: LogCheck): CheckResult | undefined {
+  const { system, systemOptions, nodes, logs, files = new Map() } = check;
   if (!system.logSteps || logs.size === 0) return undefined;
   const texts = new Map([...logs].map(([node, { lines }]) => [node, lines.map(({ text }) => text)]));
   let groups: { readonly read: LogSteps; readonly steps: readonly LogStep[] }[];
@@ -44,9 +39,8 @@ export function checkServerLogs({
     const read = system.logSteps(texts, { nodes, options: systemOptions, files });
     groups = ('steps' in read ? [read] : read).map((each) => ({ read: each, steps: [...each.steps] }));
   } catch (error) {
-    throw new AssayError('plugin', `system ${system.name} threw in logSteps: ${messageOf(error)}`, undefined, {
-      cause: error,
-    });
+    const message = `system ${system.name} threw in logSteps: ${messageOf(error)}`;
+    throw new AssayError('plugin', message, undefined, { cause: error });
   }
   const cutOff = [...logs].filter(([, log]) => log.isCutOff).map(([node]) => node);
   const results = groups.map(({ read, steps }) => {
@@ -61,11 +55,8 @@ export function checkServerLogs({
     ];
     return inGroup(judge(events, read, members), read.group);
   });
-  const verdict = results.some((result) => result.verdict === 'invalid')
-    ? 'invalid'
-    : results.some((result) => result.verdict === 'valid')
-      ? 'valid'
-      : 'unknown';
+  const someGroupIs = (verdict: Verdict) => results.some((result) => result.verdict === verdict);
+  const verdict = (['invalid', 'valid'] as const).find(someGroupIs) ?? 'unknown';
   const decisive = results.filter((result) => result.verdict === verdict);
   const facts = { ...sumOf(results), ...(cutOff.length > 0 && { [CUT_OFF]: cutOff.join(', ') }) };
   const missing = cutOff.length > 0 ? ` The beginning of the log is missing on ${cutOff.join(', ')}.` : '';
@@ -89,13 +80,8 @@ export function checkServerLogs({
   const clusters = groups.length > 1 ? [count(groups.length, 'Raft group')] : [];
   const checked = [...clusters, count(steps, 'step'), count(rules, 'rule')].join(', ');
   const agree = `The servers' logs agree with Raft's specification (${checked}).`;
-  return {
-    ...common,
-    verdict,
-    summary: `${[agree, ...excusedInWords(excused)].join(' ')}${limits}${missing}`,
-    ...(excused.length > 0 && { caveat: 'warning' }),
-    facts,
-  };
+  const summary = `${[agree, ...excusedInWords(excused)].join(' ')}${limits}${missing}`;
+  return { ...common, verdict, summary, ...(excused.length > 0 && { caveat: 'warning' }), facts };
 }
 
 /** The facts whose names begin with `prefix`, by the rest of their names. */

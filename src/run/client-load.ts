@@ -16,6 +16,8 @@ const MAX_WAIT_US = 1_000_000;
  */
 const RETRY_PAUSE_US = 10_000;
 
+const OVERDUE: Answer = { type: 'info', error: 'the client did not answer within twice the timeout' };
+
 interface ClientLoadContext {
   readonly clock: Clock;
   readonly recorder: Recorder;
@@ -29,11 +31,13 @@ interface ClientLoadContext {
 interface Worker {
   process: ProcessId;
   client: Client;
-  /** Number of its current operation. An answer to an earlier one comes too late and is ignored. */
-  operationNumber: number;
-  outstanding:
-    | { readonly operation: Operation; readonly invokedUs: Micros; readonly done: (type: Answer['type']) => void }
-    | undefined;
+  outstanding: Invocation | undefined;
+}
+
+interface Invocation {
+  readonly operation: Operation;
+  readonly invokedUs: Micros;
+  readonly done: (type: Answer['type']) => void;
 }
 
 /**
@@ -57,7 +61,6 @@ export class ClientLoad {
     this.workers = Array.from({ length: context.concurrency }, (_, process) => ({
       process,
       client: context.newClient(process),
-      operationNumber: 0,
       outstanding: undefined,
     }));
     this.idle = [...this.workers].reverse();
@@ -120,12 +123,8 @@ export class ClientLoad {
   expireOverdue(): void {
     const overdueUs = this.context.clock.nowUs() - 2 * usFromMs(this.context.operationTimeoutMs);
     for (const worker of this.workers) {
-      if (worker.outstanding && worker.outstanding.invokedUs < overdueUs) {
-        this.complete(worker, worker.operationNumber, {
-          type: 'info',
-          error: 'the client did not answer within twice the timeout',
-        });
-      }
+      const { outstanding } = worker;
+      if (outstanding && outstanding.invokedUs < overdueUs) this.complete(worker, outstanding, OVERDUE);
     }
   }
 
@@ -146,24 +145,24 @@ export class ClientLoad {
   private release(worker: Worker): void {
     this.idle.push(worker);
     if (this.nextOperation) this.startWaiting();
-    else if (this.onAllIdle && this.idle.length === this.workers.length) this.onAllIdle();
+    else if (this.idle.length === this.workers.length) this.onAllIdle?.();
   }
 
-  private perform(worker: Worker, operation: Operation, done: (type: Answer['type']) => void, dueUs?: Micros): void {
+  private perform(worker: Worker, operation: Operation, done: Invocation['done'], dueUs?: Micros): void {
     const { clock, recorder } = this.context;
     const timeUs = clock.nowUs();
     const late = dueUs !== undefined && timeUs > dueUs;
-    const number = ++worker.operationNumber;
-    worker.outstanding = { operation, invokedUs: timeUs, done };
+    const invocation = { operation, invokedUs: timeUs, done };
+    worker.outstanding = invocation;
     recorder.record(invokeEvent(worker.process, operation, timeUs, late ? dueUs : undefined));
-    answerOf(worker.client, operation, (answer) => this.complete(worker, number, answer));
+    answerOf(worker.client, operation, (answer) => this.complete(worker, invocation, answer));
   }
 
-  private complete(worker: Worker, number: number, answer: Answer): void {
+  private complete(worker: Worker, invocation: Invocation, answer: Answer): void {
     const { clock, recorder, newClient, onOutcome, concurrency } = this.context;
-    const { outstanding } = worker;
-    if (number !== worker.operationNumber || !outstanding) return;
-    const { operation, invokedUs, done } = outstanding;
+    // An answer to an earlier operation comes too late.
+    if (worker.outstanding !== invocation) return;
+    const { operation, invokedUs, done } = invocation;
     worker.outstanding = undefined;
     recorder.record(completionEvent(worker.process, operation, clock.nowUs(), answer));
     onOutcome(operation, answer, invokedUs);

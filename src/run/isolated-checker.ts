@@ -47,50 +47,34 @@ export class IsolatedChecker implements Checker {
   async conclude(budgetMs: number, signal?: AbortSignal): Promise<CheckResult> {
     if (this.failure !== undefined) throw this.failed('in observe', this.failure);
     if (this.isStopped) return outOfMemory(this.name, count(this.events, 'event'));
-    let result: CheckResult | undefined;
-    try {
-      result = await this.withinBudget(budgetMs, signal);
-    } catch (error) {
+    const result = await this.withinBudget(budgetMs, signal).catch((error) => {
       throw this.failed('in conclude', error);
-    }
+    });
     if (result === undefined) {
-      return {
-        checker: this.name,
-        verdict: 'unknown',
-        summary: `The checker ${this.name} exceeded its budget of ${budgetMs / 1000} s.`,
-        anomalies: [],
-        facts: {},
-      };
+      const summary = `The checker ${this.name} exceeded its budget of ${budgetMs / 1000} s.`;
+      return { checker: this.name, verdict: 'unknown', summary, anomalies: [], facts: {} };
     }
-    const parsed = checkResultSchema.safeParse(result);
-    if (!parsed.success) {
-      const issue = parsed.error.issues[0];
-      const problem = `${issue?.path.join('.') || 'result'}: ${issue?.message}`;
-      throw new AssayError('plugin', `the checker ${this.name} returned a malformed result (${problem})`, RESULT_FORM);
-    }
-    return result;
+    const issue = checkResultSchema.safeParse(result).error?.issues[0];
+    if (issue === undefined) return result;
+    const problem = `${issue.path.join('.') || 'result'}: ${issue.message}`;
+    throw new AssayError('plugin', `the checker ${this.name} returned a malformed result (${problem})`, RESULT_FORM);
   }
 
   private async withinBudget(budgetMs: number, signal: AbortSignal | undefined): Promise<CheckResult | undefined> {
     let timer: NodeJS.Timeout | undefined;
-    let abort: (() => void) | undefined;
+    let abort = (): void => {};
+    const givenUp = new Promise<undefined>((resolve, reject) => {
+      timer = setTimeout(() => resolve(undefined), budgetMs + GRACE_MS);
+      abort = () => reject(new AssayError('harness', 'the check was interrupted'));
+    });
+    // A signal that was aborted earlier does not end the check. An interrupted run is still judged, because a
+    // violation outranks the interruption.
+    signal?.addEventListener('abort', abort);
     try {
-      return await Promise.race([
-        // Called inside `then`, so that an error thrown synchronously is a rejection, too.
-        Promise.resolve().then(() => this.checker.conclude(budgetMs)),
-        new Promise<undefined>((resolve) => {
-          timer = setTimeout(() => resolve(undefined), budgetMs + GRACE_MS);
-        }),
-        new Promise<never>((_, reject) => {
-          abort = () => reject(new AssayError('harness', 'the check was interrupted'));
-          // A signal that was aborted earlier does not end the check. An interrupted run is still judged, because a
-          // violation outranks the interruption.
-          signal?.addEventListener('abort', abort, { once: true });
-        }),
-      ]);
+      return await Promise.race([this.checker.conclude(budgetMs), givenUp]);
     } finally {
       clearTimeout(timer);
-      if (abort) signal?.removeEventListener('abort', abort);
+      signal?.removeEventListener('abort', abort);
     }
   }
 
@@ -98,9 +82,8 @@ export class IsolatedChecker implements Checker {
     // Not a violation: the adapter of a correct system may have decoded the answer wrongly.
     if (error instanceof UnreadableOperation) return new AssayError(error.code, error.message, FIND_OPERATION);
     if (error instanceof AssayError || error instanceof BrokenInvariant) return error;
-    return new AssayError('plugin', `the checker ${this.name} threw ${where}: ${messageOf(error)}`, undefined, {
-      cause: error,
-    });
+    const message = `the checker ${this.name} threw ${where}: ${messageOf(error)}`;
+    return new AssayError('plugin', message, undefined, { cause: error });
   }
 }
 

@@ -50,10 +50,8 @@ function describeRun(options: RunOptions, counts: RunRecord['counts'], servedUs:
   const nemeses = faultSources(options, withOptions);
   const under = nemeses.length > 0 ? `under ${nemeses.join(', ')}` : 'without faults';
   const outcomes = `${grouped(counts.ok)} ok, ${grouped(counts.fail)} failed, ${grouped(counts.info)} unknown`;
-  const dropped =
-    counts.shed > 0
-      ? `; ${grouped(counts.shed)} more ${counts.shed === 1 ? 'was' : 'were'} dropped because every client was busy`
-      : '';
+  const more = count(counts.shed, 'more was', 'more were');
+  const dropped = counts.shed > 0 ? `; ${more} dropped because every client was busy` : '';
   return (
     `${count(options.nodes, 'node')} of ${options.system} (${options.backend}, seed ${options.seed}) served ${count(total, 'operation')} ` +
     `of ${withOptions(options.workload, options.workloadOptions)} in ${length} ${under}: ${outcomes}${dropped}.`

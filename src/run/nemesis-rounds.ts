@@ -16,7 +16,7 @@ interface RoundsContext {
   readonly random: Random;
   readonly leader: () => NodeId | undefined;
   readonly cues: Cues;
-  readonly leaderless?: boolean;
+  readonly leaderless: boolean;
   readonly note: (text: string) => void;
   readonly signal: AbortSignal;
 }
@@ -69,7 +69,7 @@ export class NemesisRounds {
     index: number,
     untilUs: Micros,
   ): Promise<() => Episode | undefined> {
-    const { clock, random, nodes, cues, leader, leaderless = false, note, signal } = this.context;
+    const { clock, random, nodes, cues, leader, leaderless, note, signal } = this.context;
     const { nemesis, options, upgrade, needsOldNode, durationMs, intervalMs } = planned;
     const { cue, rounds = Number.POSITIVE_INFINITY } = planned;
     const own = random.fork(`${nemesis.name} ${index}`);

@@ -1,9 +1,8 @@
-import type { Backend } from '../backends/cluster.js';
 import { didYouMean } from '../catalogue/did-you-mean.js';
 import { asWritten, parseOptions } from '../catalogue/parse-options.js';
 import type { Nemesis } from '../contracts/nemesis.js';
 import type { OptionsSchema } from '../contracts/options.js';
-import type { Abilities, System } from '../contracts/system.js';
+import type { Abilities } from '../contracts/system.js';
 import type { OptionValues } from '../contracts/upgrades.js';
 import { AssayError } from '../kernel/errors.js';
 import { FAULT_KINDS, type FaultKind } from '../ports/faults.js';
@@ -49,14 +48,16 @@ export interface LeftOut extends UnsupportedFault {
 export function planNemesis(
   nemesis: Nemesis,
   { options: given, ifPossible = false }: RunOptions['nemeses'][number],
-  place: UpgradedRun & { readonly backend: Backend; readonly abilities: Abilities },
+  place: UpgradedRun,
+  abilities: Abilities,
 ): PlannedNemesis {
   const { name } = nemesis;
   const schema = schemaOf(nemesis);
   const options = parseOptions(`nemesis ${name}`, schema, given);
   requireKnownKinds(nemesis, nemesis.needs(options));
-  const { kinds, leftOut } = supportOf(nemesis, options, place.abilities);
-  if (kinds.length === 0 && leftOut.length > 0 && !ifPossible) throw unsupportedNemesis(nemesis, leftOut, place);
+  const { kinds, leftOut } = supportOf(nemesis, options, abilities);
+  const isImpossible = kinds.length === 0 && leftOut.length > 0;
+  if (isImpossible && !ifPossible) throw unsupportedNemesis(nemesis, leftOut, place, abilities);
   const { interval, duration } = options as RoundOptions;
   const rounds = hasOwn(nemesis, 'rounds') ? 0 : (options as RoundOptions).rounds;
   const spec = { name, options: asWritten(schema, given) };
@@ -96,30 +97,25 @@ export function leftOutOf({ nemesis, leftOut }: PlannedNemesis): LeftOut[] {
   return ownCauses(leftOut).map((unsupported) => ({ nemesis: nemesis.name, ...unsupported }));
 }
 
-function requireKnownKinds({ name }: Nemesis, kinds: readonly string[]): void {
-  const known: readonly string[] = FAULT_KINDS;
-  const unknown = kinds.find((kind) => !known.includes(kind));
+function requireKnownKinds({ name }: Nemesis, kinds: readonly FaultKind[]): void {
+  const unknown = kinds.find((kind) => !FAULT_KINDS.includes(kind));
   if (unknown === undefined) return;
-  throw new AssayError(
-    'plugin',
-    `nemesis ${name} needs "${unknown}", which is no kind of fault`,
-    didYouMean(unknown, known),
-  );
+  const message = `nemesis ${name} needs "${unknown}", which is no kind of fault`;
+  throw new AssayError('plugin', message, didYouMean(unknown, FAULT_KINDS));
 }
 
 function unsupportedNemesis(
   nemesis: Nemesis,
   unsupported: readonly UnsupportedFault[],
-  { backend, system, abilities }: { backend: Backend; system: System; abilities: Abilities },
+  { run, system }: UpgradedRun,
+  abilities: Abilities,
 ): AssayError {
   const { name } = nemesis;
-  const reasons = ownCauses(unsupported)
-    .map(({ kind, reason }) => `${kind} (${reason})`)
-    .join('; ');
+  const reasons = ownCauses(unsupported).map(({ kind, reason }) => `${kind} (${reason})`);
   const kinds = supportedKinds(nemesis, abilities);
   return new AssayError(
     'unsupported',
-    `backend ${backend.name} cannot inject the faults of nemesis ${name} into ${system.name}: ${reasons}`,
+    `backend ${run.backend} cannot inject the faults of nemesis ${name} into ${system.name}: ${reasons.join('; ')}`,
     kinds.length > 0
       ? `Try --nemesis ${name}:kind=${kinds[0]} (possible here: ${kinds.join(', ')}).`
       : `Leave ${name} out, or see \`assay list\` for what each backend supports.`,

@@ -48,13 +48,9 @@ export async function planRun(options: RunOptions, catalogue: Catalogue): Promis
 
   const abilities = await backend.abilities(system);
   requireRunnable(system, backend, abilities);
+  const place = { traits, system, systemOptions, run: options };
   const planWith = (able: Abilities) =>
-    options.nemeses.map((spec) =>
-      planNemesis(find('nemesis', spec.name, catalogue.nemeses), spec, {
-        ...{ backend, traits, system, abilities: able },
-        ...{ systemOptions, run: options },
-      }),
-    );
+    options.nemeses.map((spec) => planNemesis(find('nemesis', spec.name, catalogue.nemeses), spec, place, able));
   const wanted = planWith(abilities).flatMap(({ kinds }) => kinds);
   const tried = await backend.abilities(system, [...wanted, ...scheduledFaults(options).map(({ kind }) => kind)]);
   requirePlayable(options, tried);

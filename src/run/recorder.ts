@@ -1,4 +1,4 @@
-import { createHash, type Hash } from 'node:crypto';
+import { createHash } from 'node:crypto';
 import type { Checker } from '../contracts/checker.js';
 import { eventBytes } from '../history/codec.js';
 import type { RunEvent } from '../history/events.js';
@@ -6,39 +6,37 @@ import type { TraceEvent } from '../history/trace.js';
 import { ByteBatch } from '../kernel/byte-batch.js';
 import { HISTORY_FILE, LineWriter, type RunFolder, TRACE_FILE } from '../store/results.js';
 
+interface RecorderOptions {
+  readonly folder?: RunFolder | undefined;
+  readonly hashed: boolean;
+  /** Whether the history is written in pieces, so that a killed harness may lose its end. */
+  readonly buffered?: boolean;
+  readonly checkers: readonly Checker[];
+  readonly observer: Pick<Checker, 'observe'>;
+  /** Receives every event, also those of the trace. */
+  readonly onEvent?: ((event: RunEvent) => void) | undefined;
+  /** Receives every event that was written to a file, with the length of its line. */
+  readonly onStored?: (event: RunEvent, bytes: number) => void;
+}
+
 /** Passes each event of a run to the checkers, the run's files, and the hash of the event stream. */
 export class Recorder {
   private readonly history: LineWriter | undefined;
   private readonly trace: LineWriter | undefined;
-  private readonly hash: StreamHash | undefined;
+  private readonly hash = createHash('sha256');
+  /** Lines on their way to the hash. Hashing each by itself takes several times as long. */
+  private readonly unhashed: ByteBatch | undefined;
   private readonly historyCheckers: readonly Checker[];
   private readonly traceCheckers: readonly Checker[];
-  private readonly observer: Pick<Checker, 'observe'>;
-  private readonly onEvent: ((event: RunEvent) => void) | undefined;
-  private readonly onStored: ((event: RunEvent, bytes: number) => void) | undefined;
   isClosed = false;
   traceEvents = 0;
 
-  constructor(options: {
-    folder?: RunFolder | undefined;
-    hashed: boolean;
-    /** Whether the history is written in pieces, so that a killed harness may lose its end. */
-    buffered?: boolean;
-    checkers: readonly Checker[];
-    observer: Pick<Checker, 'observe'>;
-    /** Receives every event, also those of the trace. */
-    onEvent?: ((event: RunEvent) => void) | undefined;
-    /** Receives every event that was written to a file, with the length of its line. */
-    onStored?: (event: RunEvent, bytes: number) => void;
-  }) {
-    this.onStored = options.onStored;
-    this.onEvent = options.onEvent;
-    this.observer = options.observer;
+  constructor(private readonly options: RecorderOptions) {
     if (options.folder) {
       this.history = new LineWriter(options.folder.file(HISTORY_FILE), options.buffered ? 'buffered' : 'immediate');
       this.trace = new LineWriter(options.folder.file(TRACE_FILE), 'buffered');
     }
-    if (options.hashed) this.hash = new StreamHash();
+    if (options.hashed) this.unhashed = new ByteBatch((bytes) => this.hash.update(bytes));
     this.historyCheckers = options.checkers.filter((checker) => checker.reads === 'history');
     this.traceCheckers = options.checkers.filter((checker) => checker.reads === 'trace');
   }
@@ -46,7 +44,7 @@ export class Recorder {
   /** Drops events after {@link close}: a slow client or probe may still deliver some while the run is being judged. */
   record(event: Exclude<RunEvent, TraceEvent>): void {
     if (this.isClosed) return;
-    this.observer.observe(event);
+    this.options.observer.observe(event);
     for (const checker of this.historyCheckers) checker.observe(event);
     this.write(event, this.history);
   }
@@ -61,7 +59,8 @@ export class Recorder {
 
   /** SHA-256 of all events in the order of recording; undefined unless `hashed`. May be called once only. */
   digest(): string | undefined {
-    return this.hash?.digest();
+    this.unhashed?.flush();
+    return this.unhashed && this.hash.digest('hex');
   }
 
   close(): void {
@@ -71,28 +70,12 @@ export class Recorder {
   }
 
   private write(event: RunEvent, file: LineWriter | undefined): void {
-    this.onEvent?.(event);
-    if (!file && !this.hash) return;
+    this.options.onEvent?.(event);
+    if (!file && !this.unhashed) return;
     const line = eventBytes(event);
-    this.hash?.update(line);
+    this.unhashed?.add(line);
     if (!file) return;
     file.write(line);
-    this.onStored?.(event, line.length);
-  }
-}
-
-/** SHA-256 of the concatenated lines. Hashing each line by itself takes several times as long. */
-class StreamHash {
-  private readonly hash: Hash = createHash('sha256');
-  private readonly pending = new ByteBatch((bytes) => this.hash.update(bytes));
-
-  update(line: Uint8Array): void {
-    this.pending.add(line);
-  }
-
-  /** May be called once only. */
-  digest(): string {
-    this.pending.flush();
-    return this.hash.digest('hex');
+    this.options.onStored?.(event, line.length);
   }
 }

@@ -4,7 +4,7 @@ import type { RunOptions } from '../store/run-record.js';
 
 /** The command that repeats the run, with every option, so that changed defaults make no difference. */
 export function replayCommand(options: RunOptions): string {
-  const flags: Flag[] = [
+  return commandLine('run', options, [
     ['backend', options.backend],
     ['nodes', String(options.nodes)],
     ['workload', withOptions(options.workload, options.workloadOptions)],
@@ -16,8 +16,7 @@ export function replayCommand(options: RunOptions): string {
     ['operation-timeout', `${options.operationTimeoutMs}ms`],
     ['check-budget', `${options.checkBudgetMs}ms`],
     ['seed', String(options.seed)],
-  ];
-  return commandLine('run', options, flags);
+  ]);
 }
 
 /** The command that repeats a run with a schedule, which does not fit on a command line. */
