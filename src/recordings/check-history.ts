@@ -35,10 +35,8 @@ export async function checkFile(target: string | readonly string[], given: Check
     const checked = await checkRecordedRun(recorded, options);
     return { ...checked, notes: [...notes, ...checked.notes, ...unusedByRun(options)] };
   }
-  const files = await findHistory(targets, {
-    ...(options.format && { format: options.format }),
-    note: (text) => notes.push(text),
-  });
+  const { format } = options;
+  const files = await findHistory(targets, { ...(format && { format }), note: (text) => notes.push(text) });
   if (files.some(({ name }) => fileOfRun(name, HISTORY_FILE) !== undefined)) {
     notes.push("the run's own checkers and its trace were not used; for them, name only its folder, without --model");
   }

@@ -3,7 +3,7 @@ import { dirname, join } from 'node:path';
 import { find } from '../catalogue/catalogue.js';
 import { parseOptions } from '../catalogue/parse-options.js';
 import { checkEvents } from '../checkers/check-events.js';
-import { CRASHES, causesFirst, crashes } from '../checkers/crashes.js';
+import { causesFirst, crashes } from '../checkers/crashes.js';
 import { type Checker, type CheckResult, worstVerdict } from '../contracts/checker.js';
 import type { IsolationLevel } from '../contracts/isolation.js';
 import { isolationOf, promiseOf } from '../contracts/system.js';
@@ -69,9 +69,7 @@ function notJudgedAgain({ checks }: RunRecord, judged: readonly CheckResult[]): 
 /** The violations that the run's checkers found in its trace. They remain violations after the trace was deleted. */
 function violationsInTrace({ checks }: RunRecord, checkers: readonly Checker[]): readonly CheckResult[] {
   const ofTrace = checkers.filter((checker) => checker.reads === 'trace').map(({ name }) => name);
-  return checks.filter(
-    ({ checker, verdict }) => verdict === 'invalid' && ofTrace.includes(checker),
-  ) as readonly CheckResult[];
+  return checks.filter(({ checker, verdict }) => verdict === 'invalid' && ofTrace.includes(checker)) as CheckResult[];
 }
 
 /** @param isolation replaces the level that the run's system promises */
@@ -93,15 +91,13 @@ function checkersOfRun(
       return isolation ? knownLevel(isolation) : isolationOf(system, systemOptions);
     },
   });
+  // A run of an older release keeps the verdict of the checkers that it had. Old runs did not record crashes, so their
+  // histories cannot show that there were none.
+  const wasUsed = ({ name }: Checker) => checks.some(({ checker }) => checker === name);
   const checkers = [
     ...run.checkers(),
     ...traceCheckers,
-    // Old runs did not record crashes, so their histories cannot show that there were none.
-    ...(checks.some(({ checker }) => checker === CRASHES) ? [crashes()] : []),
-    // A run of an older release keeps the verdict of the checkers that it had.
-    ...statusCheckers(system, systemOptions, options, traits).filter(({ name }) =>
-      checks.some(({ checker }) => checker === name),
-    ),
+    ...[crashes(), ...statusCheckers(system, systemOptions, options, traits)].filter(wasUsed),
     // An interrupted run had no recovery phase in which the cluster could have served again.
     ...(finished && !error ? [availabilityChecker(system, systemOptions, options)] : []),
   ];

@@ -31,17 +31,11 @@ export interface TraceFilesOptions {
  * specification; `bad-argument` if the trace mentions more nodes than `nodes`
  */
 export async function checkTraceFiles(files: readonly string[], options: TraceFilesOptions): Promise<CheckedTrace> {
-  const specification = options.catalogue.systems.get(options.spec)?.traceSpecification;
+  const { spec, catalogue } = options;
+  const specification = catalogue.systems.get(spec)?.traceSpecification;
   if (specification === undefined) {
-    const names = [...options.catalogue.systems.values()].filter((system) => system.traceSpecification);
-    throw new AssayError(
-      'unknown-name',
-      `there is no specification "${options.spec}" for traces`,
-      didYouMean(
-        options.spec,
-        names.map(({ name }) => name),
-      ),
-    );
+    const names = [...catalogue.systems.values()].filter((each) => each.traceSpecification).map(({ name }) => name);
+    throw new AssayError('unknown-name', `there is no specification "${spec}" for traces`, didYouMean(spec, names));
   }
   const twice = files.find((file, place) => files.findIndex((other) => resolve(other) === resolve(file)) < place);
   if (twice !== undefined) {
@@ -141,15 +135,13 @@ async function checkCompleteTrace(
  *
  * @throws AssayError `bad-argument` if the trace mentions more than `size`
  */
-function membersOf(mentioned: readonly NodeId[], size?: number): NodeId[] {
-  const nodes = [...mentioned];
-  if (size !== undefined && nodes.length > size) {
+function membersOf(nodes: readonly NodeId[], size = nodes.length): NodeId[] {
+  if (nodes.length > size) {
     throw new AssayError(
       'bad-argument',
       `the trace mentions ${count(nodes.length, 'node')} (${nodes.join(', ')}), more than --nodes ${size}`,
       'Leave --nodes out, or give the number of nodes of the cluster.',
     );
   }
-  for (const id of nodeIds(size ?? 0)) if (nodes.length < (size ?? 0) && !nodes.includes(id)) nodes.push(id);
-  return nodes;
+  return [...nodes, ...nodeIds(size).filter((id) => !nodes.includes(id))].slice(0, size);
 }

@@ -73,16 +73,14 @@ export async function checkTraceSteps(
       throw unchecked(files.names.join(', '), checker, error);
     }
   }
-  const isPartlyRead = unknown !== undefined && unknown.events.total > 0;
-  const remark = isPartlyRead
-    ? ` Not checked, because ${protocol} has no such events: ${unknown.events.inWords()}.`
-    : '';
+  if (!unknown?.events.total) return checkedTrace(files, { nodes, events, checks });
+  const remark = ` Not checked, because ${protocol} has no such events: ${unknown.events.inWords()}.`;
   return checkedTrace(files, { nodes, events, checks: checks.map((check) => withRemark(check, remark)) });
 }
 
 /** Only a checker of steps claims to have judged every event. */
 function withRemark(check: CheckResult, remark: string): CheckResult {
-  if (remark === '' || !check.checker.endsWith('-steps')) return check;
+  if (!check.checker.endsWith('-steps')) return check;
   return { ...check, summary: `${check.summary}${remark}`, ...(check.verdict === 'valid' && { caveat: 'warning' }) };
 }
 

@@ -7,23 +7,20 @@ const MAX_NAMED = 8;
 
 /** Counts the events of a history that its model passes over. */
 export class UnjudgedEvents {
-  private readonly onlyTransactions: boolean;
   private readonly functions = new Set<string>();
   private operations = 0;
   private readonly kinds = new Set<string>();
   private others = 0;
 
-  constructor(private readonly model: ModelName) {
-    // The other models refuse an operation that they do not have.
-    this.onlyTransactions = isTransactional(model);
-  }
+  constructor(private readonly model: ModelName) {}
 
   observe(event: RunEvent): void {
     if (event.kind === 'ok' || event.kind === 'fail' || event.kind === 'info') return;
     if (event.kind !== 'invoke') {
       this.others++;
       this.kinds.add(event.kind);
-    } else if (this.onlyTransactions && event.f !== 'txn') {
+    } else if (isTransactional(this.model) && event.f !== 'txn') {
+      // The other models refuse an operation that they do not have.
       this.operations++;
       if (this.functions.size < MAX_NAMED) this.functions.add(event.f);
     }
