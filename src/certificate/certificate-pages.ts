@@ -1,5 +1,5 @@
-import { createHash } from 'node:crypto';
 import { renderCertificateHtml, renderCertificateText, signerOf } from './render-certificate.js';
+import { sha256 } from './run-files.js';
 import { CERTIFICATE_FILES, type Certificate } from './schema.js';
 
 /** The pages that show a certificate to a reader, by the names of their files. */
@@ -14,9 +14,7 @@ const NO_DIGEST = '0'.repeat(64);
 /** The field `pages` of a certificate that is complete but for that field and its digest. */
 export function hashPages(certificate: Certificate): Record<string, string> {
   const draft = { ...certificate, pages: {}, digest: NO_DIGEST };
-  return Object.fromEntries(
-    Object.entries(CERTIFICATE_PAGES).map(([name, render]) => [name, sha256(Buffer.from(render(draft)))]),
-  );
+  return Object.fromEntries(Object.entries(CERTIFICATE_PAGES).map(([name, render]) => [name, sha256(render(draft))]));
 }
 
 /**
@@ -39,8 +37,4 @@ export function comparePage(certificate: Certificate, name: string, bytes: Buffe
 
 function wordsOf(page: string): string {
   return page.replace(/<style>[^<]*<\/style>|<[^<>]*>|\s/g, '');
-}
-
-function sha256(bytes: Buffer): string {
-  return createHash('sha256').update(bytes).digest('hex');
 }

@@ -41,15 +41,8 @@ export async function issueCertificate(
     for (const [fact, value] of Object.entries(record?.facts ?? {})) {
       if (fact !== 'notTested' && fact !== 'notUsed') versions.set(fact, (versions.get(fact) ?? new Set()).add(value));
     }
-    runs.push({
-      id: runId,
-      title,
-      seed,
-      verdict,
-      reproduced,
-      events: record?.streamHash,
-      ...(await hashRun(run.path)),
-    });
+    const hashes = await hashRun(run.path);
+    runs.push({ id: runId, title, seed, verdict, reproduced, events: record?.streamHash, ...hashes });
   }
   const { system, verdict, ...facts } = factsOf(campaign);
   const replaced: CertifiedFolder[] = [];

@@ -10,8 +10,7 @@ const KEY_TYPE = 'ssh-ed25519';
  * @throws AssayError `bad-file` for another kind of key, or an encrypted one
  */
 export function readPrivateKey(file: string): KeyObject {
-  const text = readKey(file);
-  return parsed(file, 'private', () => {
+  return readKey(file, 'private', (text) => {
     const [, openSsh] = /-----BEGIN OPENSSH PRIVATE KEY-----([\s\S]*?)-----END/.exec(text) ?? [];
     if (openSsh !== undefined) return openSshPrivateKey(Buffer.from(openSsh, 'base64'));
     if (text.includes('ENCRYPTED')) throw new Error('it is encrypted');
@@ -25,8 +24,7 @@ export function readPrivateKey(file: string): KeyObject {
  * @throws AssayError `bad-file` for another kind of key
  */
 export function readPublicKey(file: string): KeyObject {
-  const text = readKey(file);
-  return parsed(file, 'public', () =>
+  return readKey(file, 'public', (text) =>
     text.trimStart().startsWith('ssh-') ? parsePublicLine(text) : createPublicKey(text),
   );
 }
@@ -49,7 +47,7 @@ export function fingerprint(key: KeyObject): string {
   return `SHA256:${createHash('sha256').update(wireFormat(key)).digest('base64').replace(/=+$/, '')}`;
 }
 
-function readKey(file: string): string {
+function textOf(file: string): string {
   try {
     return readFileSync(file, 'utf8');
   } catch (error) {
@@ -60,9 +58,10 @@ function readKey(file: string): string {
 const HOW_TO_MAKE_A_KEY =
   'Make a pair of keys: openssl genpkey -algorithm ed25519 -out key.pem && openssl pkey -in key.pem -pubout -out key.pub';
 
-function parsed(file: string, kind: 'private' | 'public', parse: () => KeyObject): KeyObject {
+function readKey(file: string, kind: 'private' | 'public', parse: (text: string) => KeyObject): KeyObject {
+  const text = textOf(file);
   try {
-    const key = parse();
+    const key = parse(text);
     if (key.asymmetricKeyType !== 'ed25519') throw new Error(`it is a key for ${key.asymmetricKeyType}`);
     return key;
   } catch (error) {

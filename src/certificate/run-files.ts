@@ -12,6 +12,10 @@ export function filesIn(folder: string): string[] {
     .sort();
 }
 
+export function sha256(contents: string | Buffer): string {
+  return createHash('sha256').update(contents).digest('hex');
+}
+
 /** SHA-256 of each of these files of a folder that exists. */
 export async function hashFiles(folder: string, paths: readonly string[]): Promise<Record<string, string>> {
   const hashes: [path: string, hash: string][] = [];

@@ -1,7 +1,8 @@
-import { createHash, type KeyObject, sign, verify } from 'node:crypto';
+import { type KeyObject, sign, verify } from 'node:crypto';
 import { AssayError, messageOf } from '../kernel/errors.js';
 import { parseRecord } from '../store/parse-record.js';
 import { parsePublicLine, publicLine } from './keys.js';
+import { sha256 } from './run-files.js';
 import { type Certificate, type CertificateContent, certificateSchema } from './schema.js';
 
 /** Adds the digest and, with a key, the signature. */
@@ -73,9 +74,7 @@ function keyOf(line: string): KeyObject | undefined {
 }
 
 function digestOf(content: CertificateContent): string {
-  return createHash('sha256')
-    .update(JSON.stringify(content, null, 2))
-    .digest('hex');
+  return sha256(JSON.stringify(content, null, 2));
 }
 
 function signedText(digest: string): Buffer {
