@@ -1,11 +1,12 @@
 import type { KeyObject } from 'node:crypto';
-import { cpSync, existsSync, readdirSync, readFileSync, renameSync, rmSync, statSync } from 'node:fs';
-import { basename, dirname, join } from 'node:path';
+import { existsSync, readdirSync, statSync } from 'node:fs';
+import { dirname, join } from 'node:path';
 import { AssayError } from '../kernel/errors.js';
 import { replayFileCommand } from '../run/replay-command.js';
 import { CAMPAIGN_FILES, type CampaignRecord, type FoundFailure, storedRunsOf } from '../store/campaign-record.js';
+import { copyRun } from '../store/copy-run.js';
 import { readCampaign } from '../store/open-campaign.js';
-import { type ResultsStore, RUN_RECORD_FILE } from '../store/results.js';
+import type { ResultsStore } from '../store/results.js';
 import { SCHEDULE_FILE } from '../store/schedule-file.js';
 import { sameFailure } from '../verdict/failure.js';
 import { sumOf } from '../verdict/tally.js';
@@ -85,9 +86,12 @@ export async function mergeShards(
   for (const { results, campaign } of shards) {
     for (const runId of storedRunsOf(campaign)) if (needed.has(runId)) copyRun(results, runId, store);
   }
-  for (const { story } of whole.failures ?? []) {
-    const file = join(store.path, story?.runId ?? '', SCHEDULE_FILE);
-    if (story && existsSync(file)) story.replay = replayFileCommand(file);
+  // The command that replays a schedule names its file, and the shard's folder may have been on another machine.
+  for (const { story, smallest } of whole.failures ?? []) {
+    for (const run of [story, smallest?.options.schedule && smallest]) {
+      const file = join(store.path, run?.runId ?? '', SCHEDULE_FILE);
+      if (run && existsSync(file)) run.replay = replayFileCommand(file);
+    }
   }
   const { folder, record } = createCampaign(store, whole, new Date(startMs));
   const merged = await finishCampaign(folder, record, rules, { store, signKey });
@@ -191,25 +195,5 @@ function refuseTwins(shards: readonly ShardOnDisk[]): void {
       );
     }
     seen.set(index, path);
-  }
-}
-
-/** Does nothing if only the records of a shard were kept, or if the run is in the store already. */
-function copyRun(results: string, runId: string, store: ResultsStore): void {
-  // The record may come from another machine: its names must not lead out of the folder.
-  if (basename(runId) !== runId) throw new AssayError('bad-file', `"${runId}" in ${results} is not the id of a run`);
-  const from = join(results, runId);
-  const to = join(store.path, runId);
-  if (from === to || !existsSync(join(from, RUN_RECORD_FILE))) return;
-  if (!existsSync(to)) {
-    // Renamed at the end, so that an interrupted copy is not taken for the run.
-    const aside = `${to}.tmp`;
-    rmSync(aside, { recursive: true, force: true });
-    cpSync(from, aside, { recursive: true });
-    renameSync(aside, to);
-  }
-  const record = (folder: string) => readFileSync(join(folder, RUN_RECORD_FILE), 'utf8');
-  if (record(from) !== record(to)) {
-    throw new AssayError('bad-argument', `${to} is another run than ${from}`, 'Name an empty folder with --results.');
   }
 }

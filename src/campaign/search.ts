@@ -1,4 +1,5 @@
 import { existsSync, readFileSync } from 'node:fs';
+import { dirname } from 'node:path';
 import { z } from 'zod';
 import { type Catalogue, find } from '../catalogue/catalogue.js';
 import { usersSystem } from '../catalogue/namesakes.js';
@@ -12,10 +13,12 @@ import {
   type Count,
   campaignRecordSchema,
   type Shard,
+  storedRunsOf,
 } from '../store/campaign-record.js';
+import { copyRun } from '../store/copy-run.js';
 import { readCampaign } from '../store/open-campaign.js';
 import { parseRecord } from '../store/parse-record.js';
-import type { ResultKind, ResultsStore } from '../store/results.js';
+import type { ResultKind, ResultsStore, RunFolder } from '../store/results.js';
 import { searchSchema } from '../store/strategy-states.js';
 import { byVerdict, runsIn } from '../verdict/tally.js';
 import type { CampaignEnvironment } from './campaign.js';
@@ -52,7 +55,7 @@ export function searchFrame(
 ): CampaignFrame {
   const system = find('system', name, catalogue.systems);
   const systemOptions = asWritten(system.options, given);
-  const before = earlier?.hunt?.lastRun ?? runsIn(earlier?.tally ?? []);
+  const before = (shard && earlier?.hunt?.lastRun) ?? runsIn(earlier?.tally ?? []);
   const limits = {
     runs: runs && before + runs,
     budget: budgetMs && `${budgetMs + (earlier?.wallMs ?? 0)}ms`,
@@ -138,7 +141,8 @@ export interface SearchKind extends ResultKind {
 }
 
 /**
- * The hunt or exploration to continue: by its id, the beginning of its id, its folder, or `latest`.
+ * The hunt or exploration to continue: by its id, the beginning of its id, its folder, or `latest`. If it lies in another results folder,
+ * its runs are copied into the store, so that the new page can link to them.
  *
  * @param given must not differ from the earlier choices
  * @throws AssayError `not-found`, `bad-file`, or `bad-argument` if the searches differ
@@ -150,7 +154,8 @@ export function earlierSearch(
   { store, catalogue }: { readonly store: ResultsStore; readonly catalogue: Catalogue },
 ): CampaignRecord {
   const { noun } = kind;
-  const record = readSearch(store, name, kind);
+  const folder = store.open(name, kind);
+  const record = readSearch(folder, kind);
   const wasUsers = record.usersPlugins !== undefined;
   const [isUsers] = usersSystem(given.system, catalogue).usersPlugins ?? [];
   if (given.system === record.system && (wasUsers ? !isUsers : isUsers?.replacesBuiltIn)) {
@@ -174,16 +179,18 @@ export function earlierSearch(
     ['--without-traces', given.traces, record.hunt?.traces],
   ];
   const changed = choices.filter(([, now, before]) => now !== undefined && now !== before).map(([what]) => what);
-  if (changed.length === 0) return record;
-  throw new AssayError(
-    'bad-argument',
-    `the ${noun} ${record.id} had another value for ${changed.join(', ')}`,
-    `Leave these options out to continue it, or leave out --resume to start a new ${noun}.`,
-  );
+  if (changed.length > 0) {
+    throw new AssayError(
+      'bad-argument',
+      `the ${noun} ${record.id} had another value for ${changed.join(', ')}`,
+      `Leave these options out to continue it, or leave out --resume to start a new ${noun}.`,
+    );
+  }
+  for (const runId of storedRunsOf(record)) copyRun(dirname(folder.path), runId, store);
+  return record;
 }
 
-function readSearch(store: ResultsStore, name: string, kind: SearchKind): CampaignRecord {
-  const folder = store.open(name, kind);
+function readSearch(folder: RunFolder, kind: SearchKind): CampaignRecord {
   if (existsSync(folder.file(CAMPAIGN_FILES.json))) return readCampaign(folder.file(CAMPAIGN_FILES.json));
   const file = folder.file(kind.file);
   try {

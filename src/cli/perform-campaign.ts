@@ -73,6 +73,6 @@ export async function performCampaign(
 
 function describeSearch({ failures = [], tally = [], wallMs, hunt }: CampaignRecord): string {
   const found = failures.length > 0 ? `${count(failures.length, 'violation')} found` : 'no violation';
-  const time = formatDuration(usFromMs(Math.floor(wallMs / 1000) * 1000));
+  const time = formatDuration(usFromMs(Math.ceil(wallMs / 1000) * 1000));
   return `${count(runsIn(tally), 'run')} in ${time} · ${found}${hunt ? ` · ${count(hunt.reached.length, 'situation')} reached` : ''}`;
 }

@@ -59,6 +59,7 @@ export function ownFlagName(name: string, system: Pick<System, 'options'> | unde
   return isTaken ? OWN_FLAG_PREFIX + name : name;
 }
 
-function quote(text: string): string {
+/** The text as one word of a command line. */
+export function quote(text: string): string {
   return /^[\w.:=,@%+/-]+$/.test(text) ? text : `'${text.replaceAll("'", `'\\''`)}'`;
 }

@@ -20,6 +20,8 @@ export const huntStateSchema = z.object({
   traces: z.boolean().optional(),
   /** Number of the last run that is over, also if another shard made it. */
   lastRun: natural,
+  /** The last run of each shard, if the hunt was merged from shards that ended at different runs. 0: the shard was missing. */
+  ends: z.array(natural).optional(),
   /** What the runs reached. */
   reached: z.array(z.string()),
   /** Runs that reached something first in their lane, and what that was. New runs are variations of them. */

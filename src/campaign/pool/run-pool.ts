@@ -20,6 +20,9 @@ export interface Pool {
 /** Real time after which the thread of a search's run is ended, because faulty nodes may compute without end. */
 const LONGEST_RUN_MS = 600_000;
 
+/** A run that has taken this long when its search ends was not merely cut off. It must not pass as one of many inconclusive runs. */
+const SUSPECT_RUN_MS = 60_000;
+
 /**
  * Performs runs on up to `threads` threads, which load the plugins from their files. The calling thread performs the others, one at a
  * time: a run in real time, whose nodes a busy core would delay, and one whose plugins exist only in memory.
@@ -39,14 +42,18 @@ export class RunPool implements Pool {
 
   async perform(request: RunRequest, environment: RequestEnvironment): Promise<RunSummary> {
     const plugins = this.filesOf(request);
+    const startMs = performance.now();
     try {
       // A plugin may load on the main thread only. Any other reason why the run could not start is thrown here again.
       const summary =
         plugins && (await this.onThread({ request, plugins, results: environment.store.path }, environment));
       return summary ?? (await performRequest(request, environment));
     } catch (error) {
-      if (request.observes) return notPerformed(request, messageOf(error), environment.signal.aborted);
-      throw error;
+      if (!request.observes) throw error;
+      const { aborted } = environment.signal;
+      return aborted && plugins && performance.now() - startMs > SUSPECT_RUN_MS
+        ? notPerformed(request, `the run did not end within ${SUSPECT_RUN_MS / 1000} s`, false)
+        : notPerformed(request, messageOf(error), aborted);
     }
   }
 

@@ -1,5 +1,5 @@
 import { existsSync } from 'node:fs';
-import { dirname } from 'node:path';
+import { dirname, resolve } from 'node:path';
 import pc from 'picocolors';
 import type { Campaign } from '../../campaign/campaign-files.js';
 import { isInterrupted, isRepeatedByResume } from '../../campaign/run-summary.js';
@@ -8,13 +8,13 @@ import { CERTIFICATE_FILES } from '../../certificate/schema.js';
 import type { System } from '../../contracts/system.js';
 import { count, grouped } from '../../kernel/count.js';
 import { formatDuration, usFromMs } from '../../kernel/units.js';
+import { describeUnknownRuns } from '../../report/campaign/unknown-runs.js';
 import { renderStory } from '../../report/terminal.js';
-import { ownFlagName } from '../../run/replay-command.js';
+import { ownFlagName, quote } from '../../run/replay-command.js';
 import { CAMPAIGN_FILES, type CampaignRecord, type FoundFailure } from '../../store/campaign-record.js';
 import { HUNT_FILE, REPORT_FILE } from '../../store/results.js';
 import { describePlugins } from '../../store/users-plugins.js';
 import { causesOf, describeChanges } from '../../verdict/causes.js';
-import { REASON_WORDS } from '../../verdict/doubt.js';
 import { nameOf } from '../../verdict/failure.js';
 import { NOT_REPRODUCED } from '../../verdict/findings.js';
 import { caveatsOf } from '../../verdict/marks.js';
@@ -40,6 +40,8 @@ export function printCampaign({ record, folder }: Campaign, session: Session, sy
   const changes = record.since && describeChanges(record.since);
   const certificate = `${folder}/${CERTIFICATE_FILES.json}`;
   const resume = resumeCommand(record, system);
+  // A search continues in a new folder. `assay merge` must find that of a shard where the earlier one is.
+  const keepsResults = record.search && shard ? ` --results ${pathWord(results)}` : '';
   const lines = [
     `${pc.bold(verdictWord(record.verdict))}: ${headlineOf(record)} (${record.backends.join(', ')}; ${profile}, seed ${record.seed}${part}), in ${time}.`,
     tally.some(({ verdict }) => verdict === 'unknown') && describeTally(tally),
@@ -64,7 +66,7 @@ export function printCampaign({ record, folder }: Campaign, session: Session, sy
     existsSync(certificate) && `Certificate: ${shortPath(certificate)}`,
     record.hunt && pc.dim(`Record: ${shortPath(`${folder}/${HUNT_FILE}`)}`),
     // The folder, not the id: the command must also find a campaign that `--results` put elsewhere.
-    resume && `Continue: ${resume} ${shortPath(folder)}`,
+    resume && `Continue: ${resume} ${pathWord(folder)}${keepsResults}`,
     pc.dim(`Repeat: ${record.command}`),
   ];
   for (const line of lines) if (typeof line === 'string') session.print(line);
@@ -72,6 +74,15 @@ export function printCampaign({ record, folder }: Campaign, session: Session, sy
 
 export function reportLine(results: string, runId: string): string {
   return `  Report: ${shortPath(`${results}/${runId}/${REPORT_FILE}`)}`;
+}
+
+function pathWord(path: string): string {
+  return quote(shortPath(path) || '.');
+}
+
+/** How another command finds the run: by its id, unless `--results` put it elsewhere. */
+function runWord(results: string, runId: string): string {
+  return results === resolve(process.env.ASSAY_RESULTS ?? 'results') ? runId : pathWord(`${results}/${runId}`);
 }
 
 function headlineOf(record: CampaignRecord): string {
@@ -82,7 +93,7 @@ function headlineOf(record: CampaignRecord): string {
   const runs = `${count(all, 'run')} of ${system}`;
   if (!search) return `${grouped(valid)} of ${runs} ${all === 1 ? 'was' : 'were'} valid`;
   return invalid > 0
-    ? `${count(failures.length, 'different violation')} in ${grouped(invalid)} of ${runs}`
+    ? `${count(failures.length, 'violation', 'different violations')} in ${grouped(invalid)} of ${runs}`
     : `no violation in ${runs}`;
 }
 
@@ -100,7 +111,10 @@ function failureLines({ failures = [] }: CampaignRecord, results: string): (stri
       story && reproduced === false && `  ${NOT_REPRODUCED}`,
       shown?.runId && reportLine(results, shown.runId),
       shown && `  Replay: ${shown.replay}`,
-      origin && (shown?.runId === origin ? `  Shrink: npx assay shrink ${origin}` : `  Shrunk from: ${origin}`),
+      origin &&
+        (shown?.runId === origin
+          ? `  Shrink: npx assay shrink ${runWord(results, origin)}`
+          : `  Shrunk from: ${origin}`),
     ];
   };
   return [
@@ -118,7 +132,7 @@ function causeLines({ runs }: CampaignRecord, results: string): (string | false)
       `  ${shortest.headline}`,
       reportLine(results, shortest.runId),
       // The whole command also works on other machines, but takes several lines.
-      `  Replay: ${index === 0 ? shortest.replay : `npx assay replay ${shortest.runId}`}`,
+      `  Replay: ${index === 0 ? shortest.replay : `npx assay replay ${runWord(results, shortest.runId)}`}`,
     ]),
     causes.length > MOST.causes && `\nThe report shows ${count(causes.length - MOST.causes, 'more cause')}.`,
   ];
@@ -127,12 +141,13 @@ function causeLines({ runs }: CampaignRecord, results: string): (string | false)
 /** The inconclusive runs that are not listed. Bad luck is worth a replay only if it decides the verdict of a search. */
 function doubtLines(record: CampaignRecord, results: string): (string | undefined)[] {
   const showsAll = record.search !== undefined && record.verdict === 'unknown';
-  return tallyOf(record).flatMap(({ reason, checker, runs, first, runIds = [] }) => {
+  return tallyOf(record).flatMap((row) => {
+    const { reason, first, runIds = [] } = row;
     const isListed = !record.search && runIds.length > 0;
     if (!reason || !first || isListed || (!showsAll && (reason === 'thin-evidence' || reason === 'probe-failed')))
       return [];
     return [
-      `\n${count(runs, 'run')} ${REASON_WORDS[reason]}${checker ? ` (${checker})` : ''}, first in ${first.title}`,
+      `\n${describeUnknownRuns(row)}, first in ${first.title}`,
       `  ${first.summary}`,
       ...runIds.slice(0, MOST.failures).map((runId) => reportLine(results, runId)),
       first.replay && `  Replay: ${first.replay}`,

@@ -1,19 +1,25 @@
 import { existsSync, readFileSync } from 'node:fs';
-import { join } from 'node:path';
+import { join, resolve } from 'node:path';
 import fc from 'fast-check';
-import { describe, expect, it } from 'vitest';
+import { describe, expect, it, onTestFinished, vi } from 'vitest';
 import type { CampaignEnvironment } from '../../../src/campaign/campaign.js';
 import type { Campaign } from '../../../src/campaign/campaign-files.js';
 import { mergeShards } from '../../../src/campaign/merge-shards.js';
+import { RunPool } from '../../../src/campaign/pool/run-pool.js';
+import { earlierSearch } from '../../../src/campaign/search.js';
 import { explore } from '../../../src/campaign/strategies/exact/explore.js';
 import { certify, resumeCampaign } from '../../../src/campaign/strategies/matrix/certify.js';
 import { hunt } from '../../../src/campaign/strategies/random/hunt.js';
+import { HUNTS } from '../../../src/campaign/strategies/random/hunt-file.js';
 import { planProof, proveFix, resumeProof } from '../../../src/campaign/strategies/repeat/prove-fix.js';
+import { printCampaign } from '../../../src/cli/output/print-campaign.js';
+import type { Session } from '../../../src/cli/session.js';
 import { runOptions } from '../../../src/run/defaults.js';
 import { type CampaignRecord, REASONS } from '../../../src/store/campaign-record.js';
 import { openCampaign, readCampaign } from '../../../src/store/open-campaign.js';
+import { RUN_RECORD_FILE } from '../../../src/store/results.js';
 import { byReason, byVerdict, runsIn, tallyOf } from '../../../src/verdict/tally.js';
-import { type Ending, imaginaryPool } from '../../support/campaign-runs.js';
+import { type Ending, huntedRequest, imaginaryPool } from '../../support/campaign-runs.js';
 import { sized } from '../../support/nightly.js';
 import { SMALL, smallEnvironment } from '../../support/small-campaign.js';
 
@@ -179,6 +185,71 @@ it('a shard of a hunt that was resumed takes the place of the earlier one in a m
   expect(outcomeOf(record)).toEqual(outcomeOf((await hunt(RAFT, { ...part, runs: 20 })).record));
   await hunt({ ...RAFT, seed: 2 }, { ...part, runs: 2, shard: { index: 2, of: 2 } });
   await expect(mergeShards([part.store.path], part.store)).rejects.toThrow('shards of different campaigns');
+});
+
+it.each([
+  ['a shard was missing', [150, 0, 150]],
+  ['its shards ended at different runs', [20, 140, 70]],
+])('a merged hunt that is resumed makes the runs of the whole, if %s', async (_, ends) => {
+  const part = await smallEnvironment({ pool: imaginaryPool(4, endingOf(true)) });
+  for (const [index, runs] of ends.entries()) {
+    if (runs > 0) await hunt(RAFT, { ...part, runs, shard: { index: index + 1, of: 3 } });
+  }
+  const merged = await mergeShards([part.store.path], part.store);
+  const { record } = await KINDS.hunt.resume(merged, part);
+  const { record: whole } = await KINDS.hunt.start(part);
+  expect({ ...outcomeOf(record), hunt: undefined }).toEqual({ ...outcomeOf(whole), hunt: undefined });
+  expect(record.command).toBe(whole.command);
+});
+
+/** For a search of one run, which finds a violation and is stored. */
+const failingPool = () =>
+  imaginaryPool(
+    1,
+    () => failure('A'),
+    () => ({ runId: 'failed' }),
+  );
+
+it('a hunt that is resumed in another results folder takes its failed runs with it', async () => {
+  const first = await smallEnvironment({ pool: failingPool() });
+  const { folder } = await hunt(RAFT, { ...first, runs: 1 });
+  first.store.create('failed').write(RUN_RECORD_FILE, '{}');
+  const other = await smallEnvironment();
+  earlierSearch(folder, HUNTS, RAFT, other);
+  expect(existsSync(join(other.store.path, 'failed', RUN_RECORD_FILE))).toBe(true);
+});
+
+it('a run that a search cuts off after more than a minute is a failure of the harness', async () => {
+  const { catalogue, store } = await smallEnvironment();
+  const pool = new RunPool(1, catalogue);
+  onTestFinished(() => pool.close());
+  const cutOff = () =>
+    pool.perform(huntedRequest(FAILED), { catalogue, store, signal: AbortSignal.abort(), onProgress() {} });
+  expect(await cutOff()).toMatchObject({ stoppedBy: 'user' });
+  const clock = vi.spyOn(performance, 'now').mockReturnValueOnce(performance.now() - 61_000);
+  onTestFinished(() => clock.mockRestore());
+  expect(await cutOff()).toMatchObject({ stoppedBy: 'harness', doubt: { summary: 'the run did not end within 60 s' } });
+});
+
+it('the title of a run of a proof keeps the options of each nemesis together', async () => {
+  const nemeses = [
+    { name: 'kill', options: { duration: '1s', interval: '2s' } },
+    { name: 'pause', options: {} },
+  ];
+  const plan = planProof({ ...FAILURE, failed: [{ ...FAILED, nemeses }] }, { seed: 1, runs: 1 });
+  const { record } = await proveFix(plan, await smallEnvironment({ pool: imaginaryPool(1, () => 'valid') }));
+  expect(record.runs[0]?.title).toBe('again: register × kill:duration=1s,interval=2s + pause (sim, seed 1)');
+});
+
+it('the commands that a hunt prints find their folders anywhere, and keep a shard where it is merged from', async () => {
+  const environment = await smallEnvironment({ pool: failingPool() });
+  const { record } = await hunt(RAFT, { ...environment, runs: 1, shard: { index: 1, of: 2 } });
+  const lines: string[] = [];
+  const session = { print: (line = '') => void lines.push(line) } as Session;
+  printCampaign({ record, folder: resolve('part 1', 'hunt') }, session);
+  expect(lines[0]).toContain('1 violation in 1 of 1 run');
+  expect(lines).toContain("  Shrink: npx assay shrink 'part 1/failed'");
+  expect(lines).toContain("Continue: npx assay hunt raft --resume 'part 1/hunt' --results 'part 1'");
 });
 
 it('a certification makes its varied runs first', async () => {

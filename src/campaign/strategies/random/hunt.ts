@@ -36,7 +36,7 @@ export async function hunt(options: SearchOptions, environment: SearchEnvironmen
   const state = frame.hunt ?? { traces: options.traces, lastRun: 0, reached: [], leads: [] };
   const { folder, record } = createCampaign(store, { ...frame, hunt: state });
   const pace = traitsOf(backend, catalogue).replayable
-    ? { ...REPLAYABLE, lanes: Math.max(REPLAYABLE.lanes, record.shard?.of ?? 1) }
+    ? { ...REPLAYABLE, lanes: Math.max(REPLAYABLE.lanes, record.shard?.of ?? state.ends?.length ?? 1) }
     : UNREPEATABLE;
   return runCampaign(folder, record, new RandomStrategy(state, options.seed, drawer, pace), environment);
 }
@@ -49,10 +49,12 @@ export const RANDOM: Rules = {
   },
   merge(shards) {
     const states = shards.flatMap(({ hunt: state }) => state ?? []);
-    const lastRun = Math.max(...states.map((state) => state.lastRun));
+    const ends = Array<number>(shards[0]?.shard?.of ?? 1).fill(0);
+    for (const { shard, hunt: state } of shards) if (shard && state) ends[shard.index - 1] = state.lastRun;
+    const lastRun = Math.min(...ends);
     const reached = [...new Set(states.flatMap((state) => state.reached))];
     const leads = states.flatMap((state) => state.leads).sort((left, right) => left.run - right.run);
-    return { hunt: { traces: states[0]?.traces, lastRun, reached, leads } };
+    return { hunt: { traces: states[0]?.traces, lastRun, ...(new Set(ends).size > 1 && { ends }), reached, leads } };
   },
   file: { name: HUNT_FILE, of: huntFileOf },
 };
@@ -96,6 +98,7 @@ class RandomStrategy implements Strategy {
 
   *turns(): Generator<Turn> {
     const { state, pace } = this;
+    const { ends = [0] } = state;
     for (let number = state.lastRun + 1; this.errorsInARow < pace.mostErrors; number++) {
       const request = {
         title: `run ${number}`,
@@ -104,9 +107,11 @@ class RandomStrategy implements Strategy {
         traces: state.traces,
         observes: 'situations',
       } as const;
+      const share = pace.lanes > 1 ? this.laneOf(number) : number - 1;
+      const isMade = number <= (ends[share % ends.length] ?? 0);
       yield {
-        share: pace.lanes > 1 ? this.laneOf(number) : number - 1,
-        propose: oneRun(async () => ({ ...request, options: await this.draw(number) })),
+        share,
+        propose: isMade ? () => undefined : oneRun(async () => ({ ...request, options: await this.draw(number) })),
         learn: ([run]) => {
           state.lastRun = number;
           if (run) this.learn(number, run);

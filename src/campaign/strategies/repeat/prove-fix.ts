@@ -3,6 +3,7 @@ import { traitsOf } from '../../../catalogue/catalogue.js';
 import { AssayError } from '../../../kernel/errors.js';
 import { hash32 } from '../../../kernel/hash.js';
 import { planRun } from '../../../run/plan-run.js';
+import { withOptions } from '../../../run/replay-command.js';
 import type { CampaignRecord } from '../../../store/campaign-record.js';
 import { ResultsStore, type RunFolder } from '../../../store/results.js';
 import type { ProofState } from '../../../store/strategy-states.js';
@@ -11,7 +12,6 @@ import { type CampaignEnvironment, isOfShard, requireJobs, runCampaign } from '.
 import { type Campaign, createCampaign } from '../../campaign-files.js';
 import { titlesMade } from '../../ledgers/listing-ledger.js';
 import type { RunRequest } from '../../run-request.js';
-import { cellOf } from '../../run-summary.js';
 import { oneRun, type Strategy, type Turn } from '../../strategy.js';
 import { cleanRunsNeeded } from './clean-runs.js';
 import { hasRunsLeft, MOST_REPLACED, REPEAT } from './conclude-proof.js';
@@ -152,8 +152,9 @@ class RepeatStrategy implements Strategy {
 }
 
 function requestOf({ judgesService, ...options }: SeenRun, prefix = ''): RunRequest {
-  const { workload, nemesis, backend } = cellOf(options, '');
-  const title = `${prefix}${workload} × ${nemesis.replaceAll(',', ' + ')} (${backend}, seed ${options.seed})`;
+  const workload = withOptions(options.workload, options.workloadOptions);
+  const nemeses = options.nemeses.map(({ name, options: own }) => withOptions(name, own)).join(' + ') || 'none';
+  const title = `${prefix}${workload} × ${nemeses} (${options.backend}, seed ${options.seed})`;
   return { title, options, judgesService, keeps: 'always' };
 }
 

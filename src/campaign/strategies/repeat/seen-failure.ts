@@ -77,9 +77,9 @@ function inItsCampaign(run: RunFolder): CampaignRun | undefined {
 
 async function failureOfCampaign(store: ResultsStore, name: string): Promise<SeenFailure> {
   const { folder, record } = await openCampaign(store, name);
-  const [found] = record.failures ?? [];
-  if (found) {
-    const wayOut = `Name one of its runs, such as ${found.smallest?.runId}, or repeat the search: ${record.command}`;
+  if (record.failures?.length) {
+    const run = record.failures.find(({ smallest }) => smallest?.runId && !smallest.options.schedule)?.smallest;
+    const wayOut = `${run ? `Name one of its runs, such as ${run.runId}, or repeat` : 'Repeat'} the search: ${record.command}`;
     throw new AssayError('bad-argument', `${record.id} is a search, which keeps no list of its runs`, wayOut);
   }
   const causes = causesOf(record.runs).filter(({ verdict }) => verdict === 'invalid');
