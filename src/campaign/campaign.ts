@@ -253,6 +253,7 @@ class Loop {
         }
         this.runsLeft -= runs.length;
         turn.learn(runs);
+        record.wallMs = this.elapsedMs();
         if (runs.some(({ runId }) => runId !== undefined) || Date.now() >= this.dueMs) this.write();
         for (const run of runs) environment.onCounted?.(record, run);
       } catch (error) {
