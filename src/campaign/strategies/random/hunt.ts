@@ -15,6 +15,7 @@ import { type SearchEnvironment, type SearchOptions, searchFrame } from '../../s
 import { oneRun, type Rules, type Strategy, type Turn } from '../../strategy.js';
 import { RunDrawer } from './draw-run.js';
 import { huntFileOf } from './hunt-file.js';
+import { withoutLeader } from './without-leader.js';
 
 /**
  * Performs many short and different runs, and keeps a small run for each failure. It ends after the environment's `runs` or `budgetMs`.
@@ -27,7 +28,8 @@ export async function hunt(options: SearchOptions, environment: SearchEnvironmen
   if (runs === undefined && budgetMs === undefined) {
     throw new AssayError('bad-argument', 'a hunt needs a number of runs or a time after which it ends');
   }
-  const systemOptions = asWritten(find('system', options.system, catalogue.systems).options, options.systemOptions);
+  const system = find('system', options.system, catalogue.systems);
+  const systemOptions = asWritten(system.options, options.systemOptions);
   const drawer = new RunDrawer({ ...options, systemOptions, longFaults: true }, catalogue);
   await drawer.draw(options.seed);
   const { backend } = drawer;
@@ -38,7 +40,8 @@ export async function hunt(options: SearchOptions, environment: SearchEnvironmen
   const pace = traitsOf(backend, catalogue).replayable
     ? { ...REPLAYABLE, lanes: Math.max(REPLAYABLE.lanes, record.shard?.of ?? state.ends?.length ?? 1) }
     : UNREPEATABLE;
-  return runCampaign(folder, record, new RandomStrategy(state, options.seed, drawer, pace), environment);
+  const aim = (run: RunOptions) => (system.leaderless ? withoutLeader(run, catalogue) : run);
+  return runCampaign(folder, record, new RandomStrategy(state, options.seed, drawer, pace, aim), environment);
 }
 
 export const RANDOM: Rules = {
@@ -88,6 +91,8 @@ class RandomStrategy implements Strategy {
     private readonly seed: number,
     private readonly drawer: RunDrawer,
     private readonly pace: Pace,
+    /** Fits the nemeses of a drawn run to the system. */
+    private readonly aim: (run: RunOptions) => RunOptions,
   ) {
     this.ahead = pace.ahead;
     this.lanes = Array.from(
@@ -111,7 +116,9 @@ class RandomStrategy implements Strategy {
       const isMade = number <= (ends[share % ends.length] ?? 0);
       yield {
         share,
-        propose: isMade ? () => undefined : oneRun(async () => ({ ...request, options: await this.draw(number) })),
+        propose: isMade
+          ? () => undefined
+          : oneRun(async () => ({ ...request, options: this.aim(await this.draw(number)) })),
         learn: ([run]) => {
           state.lastRun = number;
           if (run) this.learn(number, run);

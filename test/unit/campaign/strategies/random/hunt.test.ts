@@ -36,6 +36,20 @@ describe('the runs of a hunt', () => {
     expect(await again.draw(9)).not.toEqual({ ...(await first.draw(8)), seed: 9 });
   });
 
+  it('aim no fault at the leader of a system that has none', async () => {
+    const aimsAtLeader = async (leaderless: boolean) => {
+      const systems = new Map([['raft', { ...find('system', 'raft', catalogue.systems), leaderless }]]);
+      const drawn: unknown[] = [];
+      const pool = imaginaryPool(1, (_, { options }) => {
+        drawn.push(...options.nemeses.map(({ options: { target, shape } }) => target ?? shape));
+        return 'valid';
+      });
+      await hunted({}, { catalogue: { ...catalogue, systems }, pool, runs: 20 });
+      return drawn.join().includes('leader');
+    };
+    expect([await aimsAtLeader(false), await aimsAtLeader(true)]).toEqual([true, false]);
+  });
+
   it('keep what the user chose and differ in the rest', async () => {
     const drawer = new RunDrawer({ system: 'raft', systemOptions: { reads: 'lease' }, nodes: 5 }, catalogue);
     const runs = await Promise.all(Array.from({ length: 30 }, (_, seed) => drawer.draw(seed)));

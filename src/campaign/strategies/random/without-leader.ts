@@ -1,0 +1,22 @@
+import type { Catalogue } from '../../../catalogue/catalogue.js';
+import type { RunOptions } from '../../../store/run-record.js';
+
+/** The values of options that aim a nemesis at the leader, and those that aim it at any one node. */
+const AT_ONE_NODE: ReadonlyMap<unknown, string> = new Map([
+  ['leader', 'one'],
+  ['isolate-leader', 'isolate-one'],
+  ['leader-minority', 'isolate-one'],
+]);
+
+/** The run for a system without a leader. A nemesis that waited for one would inject nothing, and the run would be inconclusive. */
+export function withoutLeader(run: RunOptions, catalogue: Catalogue): RunOptions {
+  const nemeses = run.nemeses.map((nemesis) => {
+    const schemas = catalogue.nemeses.get(nemesis.name)?.options.shape;
+    const options = Object.entries(nemesis.options).map(([name, value]) => {
+      const other = AT_ONE_NODE.get(value);
+      return [name, other && schemas?.[name]?.safeParse(other).success ? other : value];
+    });
+    return { ...nemesis, options: Object.fromEntries(options) };
+  });
+  return { ...run, nemeses };
+}
