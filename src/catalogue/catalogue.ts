@@ -53,6 +53,13 @@ export type PluginFiles = Readonly<Record<PluginKind, readonly string[]>>;
 /** The broken files of each loaded map of plugins, for {@link find}. */
 const brokenIn = new WeakMap<object, readonly BrokenFile[]>();
 
+/** A map of these plugins in the place of `original`. {@link find} still names the broken files of that. */
+export function inPlaceOf<T>(original: object, plugins: Iterable<readonly [string, T]>): Map<string, T> {
+  const map = new Map(plugins);
+  brokenIn.set(map, brokenIn.get(original) ?? []);
+  return map;
+}
+
 /**
  * Loads Assay's own plugins and the user's: the default export of each file in `systems/`, `workloads/` and `nemeses/`
  * of `folder`. Both are loaded in the same way, so a user's plugin can do whatever Assay's own can. It also takes the place
@@ -154,11 +161,12 @@ export function requireAllWorkloadsAndNemeses(catalogue: Catalogue): void {
 
 /** The catalogue with only some of its workloads and nemeses. */
 export function withPlugins(catalogue: Catalogue, keeps: (plugin: Workload | Nemesis) => boolean): Catalogue {
-  return {
-    ...catalogue,
-    workloads: new Map([...catalogue.workloads].filter(([, plugin]) => keeps(plugin))),
-    nemeses: new Map([...catalogue.nemeses].filter(([, plugin]) => keeps(plugin))),
-  };
+  const kept = <T extends Workload | Nemesis>(all: ReadonlyMap<string, T>) =>
+    inPlaceOf(
+      all,
+      [...all].filter(([, plugin]) => keeps(plugin)),
+    );
+  return { ...catalogue, workloads: kept(catalogue.workloads), nemeses: kept(catalogue.nemeses) };
 }
 
 /** The traits that a backend declares. Those of its name if it declares none, or if only a stored run knows it. */

@@ -2,7 +2,7 @@ import { CRASHES } from '../checkers/crashes.js';
 import { AssayError } from '../kernel/errors.js';
 import type { RunOptions, RunRecord } from '../store/run-record.js';
 import type { UsersPlugin } from '../store/users-plugins.js';
-import { type Catalogue, namesOf } from './catalogue.js';
+import { type Catalogue, inPlaceOf, namesOf } from './catalogue.js';
 import {
   builtInFiles,
   isUsers,
@@ -63,7 +63,7 @@ export async function withBuiltIns(
     // The order of the nemeses is part of a campaign's plan.
     const order = [...builtInFiles(kind).keys(), ...plugins.keys()];
     const sorted = [...plugins].sort(([left], [right]) => order.indexOf(left) - order.indexOf(right));
-    restored = { ...restored, [kind]: new Map(sorted) };
+    restored = { ...restored, [kind]: inPlaceOf(catalogue[kind], sorted) };
   }
   return restored;
 }

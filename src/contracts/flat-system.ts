@@ -1,3 +1,4 @@
+import { distance } from 'fastest-levenshtein';
 import { AssayError } from '../kernel/errors.js';
 import { nodeTraitsOf } from './node-traits.js';
 import type { OptionsSchema } from './options.js';
@@ -51,7 +52,6 @@ export function flatSystem<Schema extends OptionsSchema>(definition: SystemDefin
   const groups = Object.entries(definition).filter(([name, value]) => isGroup(name, value));
   for (const [group, fields] of groups) {
     if (!GROUPS.includes(group)) throw refuse(`has a group \`${group}\``, `The groups are ${GROUPS.join(', ')}.`);
-    if (!isObject(fields)) throw refuse(`has \`${group}\`, but not as an object`, fieldsOf(group));
     delete flat[group];
     for (const [field, value] of Object.entries(fields)) {
       const home = GROUP_OF.get(field);
@@ -73,16 +73,20 @@ export function flatSystem<Schema extends OptionsSchema>(definition: SystemDefin
   return (groups.length > 0 ? flat : definition) as System<Schema>;
 }
 
-/** Adapters may have fields of their own. Under another name, only an object of nothing but grouped fields is meant as a group. */
+/**
+ * Adapters may have fields of their own, also under the name of a group. Such a field is meant as the group if it has a grouped field,
+ * perhaps misspelt. Under another name, only an object of nothing but grouped fields is.
+ */
 function isGroup(name: string, value: unknown): boolean {
-  if (name === 'promises') return isObject(value);
-  if (GROUPS.includes(name)) return value !== undefined;
-  const fields = isObject(value) ? Object.keys(value) : [];
+  if (typeof value !== 'object' || value === null) return false;
+  if (name === 'promises') return true;
+  const fields = Object.keys(value);
+  if (GROUPS.includes(name)) return fields.some(resemblesGrouped);
   return fields.length > 0 && fields.every((field) => GROUP_OF.has(field));
 }
 
-function isObject(value: unknown): value is object {
-  return typeof value === 'object' && value !== null;
+function resemblesGrouped(field: string): boolean {
+  return [...GROUP_OF.keys()].some((grouped) => distance(field, grouped) <= Math.ceil(grouped.length / 4));
 }
 
 function fieldsOf(group: string): string {

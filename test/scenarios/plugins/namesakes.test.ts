@@ -4,7 +4,7 @@ import { describe, expect, it } from 'vitest';
 import { certify, resumeCampaign } from '../../../src/campaign/strategies/matrix/certify.js';
 import { planCampaign } from '../../../src/campaign/strategies/matrix/plan-campaign.js';
 import { find, loadCatalogue, withPlugins } from '../../../src/catalogue/catalogue.js';
-import { catalogueForRun } from '../../../src/catalogue/namesakes.js';
+import { catalogueForRun, withBuiltIns } from '../../../src/catalogue/namesakes.js';
 import { verifyCertificate } from '../../../src/certificate/verify-certificate.js';
 import { check, run } from '../../../src/library.js';
 import { ResultsStore } from '../../../src/store/results.js';
@@ -103,6 +103,14 @@ describe('a file that gives no plugin', () => {
     await expect(planCampaign({ ...SMALL, plugins: ['none'] }, catalogue)).resolves.toBeDefined();
     rmSync(join(folder, 'nemeses'), { recursive: true });
     await expect(planCampaign(SMALL, await loadCatalogue(folder))).resolves.toBeDefined();
+  });
+
+  it('is still named when only some plugins are kept, or built-in ones restored', async () => {
+    const files = { 'workloads/half.mjs': 'export default {', ...COUNTER };
+    const catalogue = await loadCatalogue(folderWith(files));
+    for (const { workloads } of [withPlugins(catalogue, () => true), await withBuiltIns(catalogue, () => false)]) {
+      expect(() => find('workload', 'half', workloads)).toThrow('half.mjs does not load');
+    }
   });
 
   it('is either of two that define one name', async () => {

@@ -30,6 +30,11 @@ describe('the groups of an adapter', () => {
     expect(defineSystem(flat)).toBe(flat);
   });
 
+  it('leave an adapter a field of its own with the name of a group', () => {
+    const flat = { ...raft, limits: { maxKeys: 100 }, administration: 'http://n1:8080', observation: () => [] };
+    expect(defineSystem(flat as System)).toBe(flat);
+  });
+
   it('can add to a system that is spread', () => {
     const system = defineSystem({ ...zookeeper, limits: { intolerable: () => 'any' } });
     expect(system.leastNodes).toBe(2);
@@ -38,10 +43,9 @@ describe('the groups of an adapter', () => {
 
   it.each([
     [{ limits: { leastNode: 3 } }, 'has `leastNode` in `limits`', 'Its fields are leastNodes, unfit,'],
-    [{ limits: { constructor: 3 } }, 'has `constructor` in `limits`', 'Its fields are'],
+    [{ limits: { leastNodes: 3, constructor: 3 } }, 'has `constructor` in `limits`', 'Its fields are'],
     [{ limits: { leaderless: true } }, 'has `leaderless` in `limits`', 'Move it to `observation`.'],
     [{ limit: { leastNodes: 3 } }, 'has a group `limit`', 'The groups are promises, limits,'],
-    [{ limits: 3 }, 'has `limits`, but not as an object', 'Its fields are'],
     [{ leastNodes: 2, limits: { leastNodes: 3 } }, 'has `leastNodes` both in `limits` and outside it', 'Give it once.'],
     [{ promises: { isolation: 'serializable' } }, 'has `promises` without `consistency`', "'eventual'"],
     [{ consistency: 'eventual' }, 'has `consistency` outside `promises`', "promises: { consistency: 'eventual' }"],
