@@ -50,7 +50,8 @@ export async function checkRecordedRun(
     if (needsTrace && hasTrace) yield* readEvents(traceFile, { onTornTail: onTornTail(traceFile) });
   }
   const judging = hasTrace ? checkers : checkers.filter((checker) => checker.reads === 'history');
-  const checks = await checkEvents(recorded(), judging, budgetMs);
+  const judged = await checkEvents(recorded(), judging, budgetMs);
+  const checks = judged.map((check) => violationAfterHistory(record, check) ?? check);
   if (!hasTrace) checks.push(...violationsInTrace(record, checkers));
   const logs = recordedLogs(folder, record, nodes);
   const fromLogs = checkServerLogs({ ...run, logs, files: recordedDataFiles(folder, nodes) });
@@ -64,6 +65,15 @@ function notJudgedAgain({ checks }: RunRecord, judged: readonly CheckResult[]): 
   const others = checks.filter(({ checker }) => !judged.some((check) => check.checker === checker));
   if (others.length === 0) return [];
   return [`not judged again: ${others.map(({ checker, verdict }) => `${checker} (${verdict} in the run)`).join(', ')}`];
+}
+
+/** What the run's checker found when the cluster was asked again after the run. No file has these events. */
+function violationAfterHistory({ checks, durationUs }: RunRecord, judged: CheckResult): CheckResult | undefined {
+  if (judged.verdict === 'invalid') return undefined;
+  const { checker } = judged;
+  return (checks as readonly CheckResult[]).find(
+    (check) => check.checker === checker && check.anomalies.some(({ fromUs = -1 }) => fromUs >= durationUs),
+  );
 }
 
 /** The violations that the run's checkers found in its trace. They remain violations after the trace was deleted. */

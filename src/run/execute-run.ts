@@ -18,7 +18,7 @@ import { Storyteller } from '../report/story/storyteller.js';
 import type { ResultsStore, RunFolder } from '../store/results.js';
 import type { RunOptions, RunRecord } from '../store/run-record.js';
 import { verdictOf } from '../verdict/run-verdict.js';
-import { isOnlySlow, withSecondLook } from '../verdict/slow-service.js';
+import { availabilityIn, isOnlySlow, withSecondLook } from '../verdict/slow-service.js';
 import { checkServerLogs } from './check-server-logs.js';
 import { Cues } from './cues.js';
 import type { IsolatedChecker } from './isolated-checker.js';
@@ -266,14 +266,20 @@ class Run {
     return checks;
   }
 
-  /** If only the cluster's service failed its checks, adds to them whether it serves once it is left alone. */
+  /** Unless the run broke a rule of safety, adds to its checks whether the cluster serves once it is left alone. */
   private async tellStuckFromSlow(checks: CheckResult[]): Promise<CheckResult[]> {
     const { phases, environment } = this;
-    if (!phases || this.error || !isOnlySlow({ verdict: verdictOf(checks, undefined), checks })) return checks;
+    const verdict = verdictOf(checks, undefined);
+    const wasSlow = isOnlySlow({ verdict, checks });
+    if (!phases || this.error || (verdict === 'invalid' && !wasSlow)) return checks;
+    // A user's workload may ask for what a correct cluster never does, such as a write to a key that is read-only.
+    const isUsers = this.plan.options.usersPlugins?.some(({ kind }) => kind === 'workload');
+    const mayRefuse = isUsers && availabilityIn(checks)?.verdict === 'valid';
+    if (!wasSlow && (mayRefuse || phases.unserved.unconditional().length === 0)) return checks;
     // A cluster whose faults were never healed need not serve.
     if (checks.some(({ facts }) => 'unhealed' in facts)) return checks;
     this.progress.say('whether the cluster is stuck');
-    const look = await untilAborted(phases.lookAgain(), environment.signal);
+    const look = await untilAborted(phases.lookAgain(wasSlow), environment.signal);
     const crashed = await this.lateCrashes.conclude(0);
     return withSecondLook(checks, look, this.durationUs).map((check) =>
       check.checker === CRASHES && crashed.verdict === 'invalid' ? crashed : check,

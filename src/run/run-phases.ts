@@ -58,9 +58,9 @@ export class RunPhases {
   private readonly poller: StatusPoller;
   private readonly syncs: SyncWatch;
   private readonly clientRandom: Random;
-  private readonly unserved: Unserved;
   private load: ClientLoad | undefined;
   private isOver = false;
+  readonly unserved: Unserved;
   /** Start of the `load` phase; undefined before it. */
   loadStartUs: Micros | undefined;
 
@@ -172,7 +172,7 @@ export class RunPhases {
   }
 
   /** See {@link stuckOrSlow}. Only after {@link run}, and in virtual time, where patience is cheap. */
-  lookAgain(): Promise<SecondLook> {
+  lookAgain(wasSlow: boolean): Promise<SecondLook> {
     const { plan, cluster, catchUp, random } = this.context;
     let process = FIRST_LATE_PROCESS;
     return stuckOrSlow({
@@ -180,6 +180,7 @@ export class RunPhases {
       cluster,
       catchUp,
       unserved: this.unserved,
+      wasSlow,
       workload: createWorkload(plan, random.fork('second look')),
       operationTimeoutMs: plan.options.operationTimeoutMs,
       newClient: (timeoutMs) => this.newClient(process++, timeoutMs),
@@ -217,7 +218,7 @@ export class RunPhases {
       onOutcome: (operation, answer, invokedUs) => {
         if (answer.type === 'ok') recovery.onSuccess(operation, invokedUs);
         if (answer.type === 'ok' && serviceOf(operation) === 'update') cues.acknowledged(answer.node);
-        if (plan.traits.virtualTime) this.unserved.observe(operation, answer, clock.nowUs() - invokedUs);
+        if (plan.traits.virtualTime) this.unserved.observe(operation, answer, invokedUs, clock.nowUs());
         this.tellWorkload(operation, answer);
       },
     });

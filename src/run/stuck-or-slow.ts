@@ -10,8 +10,8 @@ import { sleep } from '../ports/clock.js';
 import type { SecondLook } from '../verdict/slow-service.js';
 import { answerOf, closeClient } from './client-load.js';
 
-/** Operations that a working cluster completes in any state. It may rightly refuse others, such as a `cas`. */
-const UNCONDITIONAL = new Set(['read', 'write', 'append', 'add', 'increment', 'enqueue', 'generate', 'txn']);
+/** Operations that a working cluster completes in any state. It may rightly refuse others, such as a `cas` or an `enqueue`. */
+const UNCONDITIONAL = new Set(['read', 'write', 'append', 'add', 'increment', 'generate', 'txn']);
 
 /** How long a correct cluster may need to serve again, once it is left alone. */
 const PATIENCE = {
@@ -34,26 +34,32 @@ const STATUS_INTERVAL_US = usFromMs(1000);
 
 /** What the cluster did not do for the clients of a run. */
 export class Unserved {
-  /** The latest of each kind on each key. A transaction has no key. */
-  private readonly latest = new Map<string, Operation>();
+  /** The latest of each kind on each key, unless a later one succeeded. A transaction has no key. */
+  private readonly latest = new Map<string, { readonly operation: Operation; readonly endUs: Micros }>();
   /** Time in which a correct cluster works off what these operations left behind. */
   backlogUs: Micros = 0;
   hadUpdates = false;
 
   constructor(private readonly operationTimeoutMs: number) {}
 
-  observe(operation: Operation, { type }: Answer, tookUs: Micros): void {
+  observe(operation: Operation, { type }: Answer, invokedUs: Micros, endUs: Micros): void {
     this.hadUpdates ||= serviceOf(operation) === 'update';
-    const isGivenUp = type === 'info' || (type === 'fail' && tookUs >= usFromMs(this.operationTimeoutMs) / 2);
+    const isGivenUp =
+      type === 'info' || (type === 'fail' && endUs - invokedUs >= usFromMs(this.operationTimeoutMs) / 2);
     this.backlogUs += isGivenUp ? PATIENCE.givenUpUs : PATIENCE.answeredUs;
-    if (type === 'ok' || !(isGivenUp || UNCONDITIONAL.has(operation.f))) return;
+    if (type === 'ok' ? this.latest.size === 0 : !(isGivenUp || UNCONDITIONAL.has(operation.f))) return;
     const name = `${operation.f} ${operation.key ?? JSON.stringify(operation.value)}`;
+    if (type === 'ok' && invokedUs < (this.latest.get(name)?.endUs ?? 0)) return;
     this.latest.delete(name);
-    this.latest.set(name, operation);
+    if (type !== 'ok') this.latest.set(name, { operation, endUs });
   }
 
   operations(): Operation[] {
-    return [...this.latest.values()].slice(-MOST_REPEATED);
+    return [...this.latest.values()].slice(-MOST_REPEATED).map(({ operation }) => operation);
+  }
+
+  unconditional(): Operation[] {
+    return this.operations().filter(({ f }) => UNCONDITIONAL.has(f));
   }
 }
 
@@ -61,6 +67,8 @@ interface Context {
   readonly system: System;
   readonly cluster: Cluster;
   readonly unserved: Unserved;
+  /** Whether the run failed a check of its service. If not, the cluster is asked only for what it can never rightly refuse. */
+  readonly wasSlow: boolean;
   /** A new one: that of the run has ended. */
   readonly workload: WorkloadRun;
   readonly catchUp: CatchUp | undefined;
@@ -91,19 +99,20 @@ class Inquiry {
   }
 
   async run(): Promise<SecondLook> {
+    const { unserved, wasSlow, catchUp } = this.context;
     // New updates would hide that a node stays behind as long as there are none.
-    const wasLeftBehind = this.context.catchUp?.leftBehind().length;
-    const stuck =
-      (wasLeftBehind ? await this.whoStaysBehind() : undefined) ??
-      (await this.whatStaysUnserved()) ??
-      (await this.whoStaysBehind()) ??
-      (await this.whoStaysOutside());
+    const stuck = wasSlow
+      ? ((catchUp?.leftBehind().length ? await this.whoStaysBehind() : undefined) ??
+        (await this.whatStaysUnserved(unserved.operations())) ??
+        (await this.whyNoUpdate()) ??
+        (await this.whoStaysBehind()) ??
+        (await this.whoStaysOutside()))
+      : await this.whatStaysUnserved(unserved.unconditional());
     return { stuck, tookUs: this.nowUs() - this.startUs };
   }
 
-  private async whatStaysUnserved(): Promise<string | undefined> {
-    const { unserved, workload } = this.context;
-    for (const operation of unserved.operations()) {
+  private async whatStaysUnserved(operations: readonly Operation[]): Promise<string | undefined> {
+    for (const operation of operations) {
       const { f, key } = operation;
       const failure = await this.askUntil(
         () => operation,
@@ -111,8 +120,13 @@ class Inquiry {
       );
       if (failure) return `no ${f}${key === undefined ? '' : ` of ${key}`} succeeded ${failure}`;
     }
+    return undefined;
+  }
+
+  /** A refusal looks like any other failure, so some update must succeed. */
+  private async whyNoUpdate(): Promise<string | undefined> {
+    const { unserved, workload } = this.context;
     if (!unserved.hadUpdates) return undefined;
-    // A refusal looks like any other failure, so some update must succeed.
     const failure = await this.askUntil(
       () => workload.next(),
       (operation, answer) => {

@@ -6,7 +6,7 @@ const SERVICE_CHECKERS: readonly string[] = ['availability', 'steady-service', '
 
 const STUCK = 'stuck';
 
-/** What a cluster that failed a check of its service did after the run, without load. */
+/** What a cluster did after the run, without load. */
 export interface SecondLook {
   /** What it still did not do: "n2 did not catch up in another 5 min". Undefined if it was only slow. */
   readonly stuck: string | undefined;
@@ -27,16 +27,24 @@ export function isOnlySlow({ verdict, checks }: Pick<RunRecord, 'verdict' | 'che
   );
 }
 
-/** The checks of a run that {@link isOnlySlow} so far. The first violated one now says whether the cluster was stuck or slow. */
+export function availabilityIn(checks: readonly CheckResult[]): CheckResult | undefined {
+  return checks.find(({ checker }) => checker === 'availability');
+}
+
+/**
+ * The checks of a run that {@link isOnlySlow} so far, or not invalid. The first violated one now says whether the cluster was stuck or
+ * slow. If there is none, a stuck cluster violates `availability`.
+ */
 export function withSecondLook(checks: readonly CheckResult[], look: SecondLook, endUs: Micros): CheckResult[] {
-  const first = checks.find(({ verdict }) => verdict === 'invalid');
+  const violated = checks.find(({ verdict }) => verdict === 'invalid');
+  const told = violated ?? (look.stuck === undefined ? undefined : availabilityIn(checks));
   return checks.map((check) => {
-    if (check !== first) return check;
-    const { summary, anomalies } = check;
+    if (check !== told) return check;
+    const { checker, summary, anomalies, facts } = check;
     if (look.stuck === undefined) {
       const slow = `The cluster was slow, not stuck: without load, it had done what was missing ${formatDuration(look.tookUs)} after the run.`;
-      const told = anomalies.map((anomaly) => ({ ...anomaly, story: [...anomaly.story, slow] }));
-      return { ...check, summary: `${summary} ${slow}`, anomalies: told };
+      const retold = anomalies.map((anomaly) => ({ ...anomaly, story: [...anomaly.story, slow] }));
+      return { ...check, summary: `${summary} ${slow}`, anomalies: retold };
     }
     const stuck: Anomaly = {
       kind: STUCK,
@@ -49,6 +57,10 @@ export function withSecondLook(checks: readonly CheckResult[], look: SecondLook,
       fromUs: endUs,
       toUs: endUs,
     };
+    if (!violated) {
+      const alone = `After all faults were healed and the load had ended, ${look.stuck}.`;
+      return { checker, verdict: 'invalid', summary: alone, anomalies: [stuck], facts };
+    }
     return { ...check, summary: `${summary} The cluster was stuck, not slow.`, anomalies: [stuck, ...anomalies] };
   });
 }

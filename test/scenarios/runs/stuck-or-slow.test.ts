@@ -4,8 +4,11 @@ import type { System } from '../../../src/contracts/system.js';
 import type { Workload } from '../../../src/contracts/workload.js';
 import type { Operation } from '../../../src/history/events.js';
 import { run } from '../../../src/library.js';
+import { checkFile } from '../../../src/recordings/check-history.js';
+import { ResultsStore } from '../../../src/store/results.js';
 import type { RunOptions } from '../../../src/store/run-record.js';
 import { isOnlySlow } from '../../../src/verdict/slow-service.js';
+import { temporaryFolder } from '../../support/program.js';
 import { type Queueing, queueingSystem } from '../../support/queueing-system.js';
 
 const all = await loadCatalogue(process.cwd());
@@ -16,9 +19,12 @@ const workloads = new Map([...all.workloads, ['unread', unread]]);
 /** 20 operations a second, of which a cluster with `workMs: 200` executes five. */
 const LOAD = { nodes: 3, timeLimitMs: 3000, recoveryMs: 2000, rate: 20, concurrency: 20, operationTimeoutMs: 500 };
 
+function catalogueWith(queueing: Partial<Queueing>) {
+  return { ...all, workloads, systems: new Map([['queueing', queueingSystem({ workMs: 200, ...queueing })]]) };
+}
+
 function runWith(queueing: Partial<Queueing>, options: Partial<RunOptions> = {}) {
-  const systems = new Map([['queueing', queueingSystem({ workMs: 200, ...queueing })]]);
-  return run({ system: 'queueing', ...LOAD, ...options }, { catalogue: { ...all, systems, workloads } });
+  return run({ system: 'queueing', ...LOAD, ...options }, { catalogue: catalogueWith(queueing) });
 }
 
 type Case = readonly [name: string, queueing: Partial<Queueing>, options?: Partial<RunOptions>];
@@ -57,6 +63,35 @@ describe('a cluster that does not recover in time', () => {
     const record = await runWith(queueing, options);
     expect([record.verdict, isOnlySlow(record)]).toEqual(['invalid', false]);
     expect(record.narrative[1]).toMatch(new RegExp(`the cluster was stuck, not slow: without load, ${said}`));
+  });
+
+  const WRITES_OF_K2 = ({ f, key }: Operation) => f === 'write' && key === 'k2';
+  /** No client asks in the time for recovery. */
+  const UNASKED = { nodes: 1, rate: 3, recoveryMs: 10, operationTimeoutMs: 100 };
+
+  it.for<Case>([
+    ['valid', { workMs: 20, wedges: WRITES_OF_K2, refuses: true }, { rate: 40 }],
+    ['unknown', { workMs: 2000, wedges: () => true }, UNASKED],
+  ])('is stuck although its history shows availability as $0', async ([shown, queueing, options]) => {
+    const catalogue = catalogueWith(queueing);
+    const store = new ResultsStore(temporaryFolder());
+    const record = await run({ system: 'queueing', ...LOAD, ...options }, { catalogue, store });
+    expect(record.narrative[0]).toContain('without load, no ');
+    expect([record.verdict, isOnlySlow(record)]).toEqual(['invalid', false]);
+
+    const folder = store.open(record.id);
+    const judged = async () => {
+      const { checks } = await checkFile(folder.path, { catalogue, budgetMs: 60_000 });
+      return checks.find(({ checker }) => checker === 'availability')?.verdict;
+    };
+    expect(await judged()).toBe('invalid');
+    folder.writeRecord({ ...record, checks: [] });
+    expect(await judged()).toBe(shown);
+  });
+
+  it('stays unknown if it is correct and no client asked in time', async () => {
+    const record = await runWith({ workMs: 2000 }, UNASKED);
+    expect([record.verdict, record.counts.info > 0]).toEqual(['unknown', true]);
   });
 
   it.for([true, false])('is only slow if a removed node is added when the harness asks later: %s', async (relents) => {
