@@ -48,7 +48,13 @@ export async function checkVerdicts(
         continue;
       }
       // A record that names another backend must not make the verifier start containers.
-      const isRepeated = repeats && run.events !== undefined && traitsOf(record.options.backend, catalogue).replayable;
+      const isWished = repeats && traitsOf(record.options.backend, catalogue).replayable;
+      const isRepeated = isWished && run.events !== undefined;
+      if (isWished && !isRepeated) {
+        remarks.leftOut.push(
+          `${run.id} was not repeated: the certificate does not promise that its seed gives the same events.`,
+        );
+      }
       const absent = absentPlugins(record, catalogue, isRepeated);
       if (absent.length > 0) {
         withoutPlugins.push(run);
@@ -143,7 +149,7 @@ async function hasSameEvents(
   const again = await executeRun(record.options, { catalogue, signal, hashed: true, onProgress: () => {} });
   if (again.streamHash === events && again.verdict === verdict) return true;
   unchecked.push(
-    `${id} gave other events when it was repeated. Either it was changed, or this is another version of Assay, Node or a plugin.`,
+    `${id} gave other events when it was repeated. Either it was changed, this is another version of Assay, Node or a plugin, or a plugin does not take time and chance from its context.`,
   );
   return false;
 }

@@ -1,10 +1,12 @@
 import { readdirSync } from 'node:fs';
+import { join } from 'node:path';
 import { describe, expect, it } from 'vitest';
 import { performRequest } from '../../../src/campaign/run-request.js';
 import { certify } from '../../../src/campaign/strategies/matrix/certify.js';
 import { planProof, proveFix } from '../../../src/campaign/strategies/repeat/prove-fix.js';
 import { findFailure } from '../../../src/campaign/strategies/repeat/seen-failure.js';
 import { find } from '../../../src/catalogue/catalogue.js';
+import { verifyCertificate } from '../../../src/certificate/verify-certificate.js';
 import type { Verdict } from '../../../src/contracts/checker.js';
 import { runOptions } from '../../../src/run/defaults.js';
 import { LOAD_OPTIONS } from '../../../src/store/campaign-record.js';
@@ -88,8 +90,13 @@ describe('a varied run', () => {
   it('makes its campaign invalid although its violation does not occur again, and keeps its history', async () => {
     let runs = 0;
     const environment = await brokenWhen('once', () => ++runs === 1);
-    const { record } = await certify({ ...SMALL, variedRuns: 1 }, { ...environment, failFast: true });
-    expect(record).toMatchObject({ verdict: 'invalid', runs: [{ verdict: 'invalid', reproduced: false }] });
-    expect(readdirSync(environment.store.open(record.runs[0]?.runId ?? '').path)).toContain('history.ndjson.gz');
+    const { record, folder } = await certify({ ...SMALL, variedRuns: 1 }, environment);
+    expect(record).toMatchObject({ verdict: 'invalid', runs: [{ verdict: 'valid' }, { reproduced: false }] });
+    const { runId = '' } = record.runs[1] ?? {};
+    expect(readdirSync(environment.store.open(runId).path)).toContain('history.ndjson.gz');
+
+    const options = { catalogue: environment.catalogue, signal: environment.signal, budgetMs: 60_000 };
+    const { leftOut } = await verifyCertificate(join(folder, 'certificate.json'), { ...options, depth: 'replay' });
+    expect(leftOut).toContainEqual(expect.stringContaining(`${runId} was not repeated`));
   });
 });
