@@ -43,7 +43,7 @@ export function mayRepeat(
 /** Each reason as it follows a number of runs: "3 with thin evidence". */
 export const REASON_WORDS: Readonly<Record<Doubt['reason'], string>> = {
   'thin-evidence': 'with thin evidence',
-  undecided: 'undecided by a checker',
+  undecided: 'undecided',
   'node-not-back': 'with a node that did not come back',
   'probe-failed': 'with a failed probe',
   harness: 'not finished by the harness',

@@ -11,12 +11,12 @@ export function unknownRows(tally: Tally): Count[] {
     .sort((left, right) => Number(leavesOpen(right)) - Number(leavesOpen(left)) || right.runs - left.runs);
 }
 
-/** "3 runs undecided by a checker (linearizability)" */
+/** "3 runs undecided (linearizability)" */
 export function describeUnknownRuns(row: Count): string {
   return `${count(row.runs, 'run')} ${describeReason(row)}`;
 }
 
-/** "undecided by a checker (linearizability)" */
+/** "undecided (linearizability)" */
 export function describeReason({ reason = 'undecided', checker = 'evidence' }: Count): string {
   return `${REASON_WORDS[reason]}${checker === 'evidence' ? '' : ` (${checker})`}`;
 }
