@@ -10,8 +10,8 @@ import { sleep } from '../ports/clock.js';
 import type { SecondLook } from '../verdict/slow-service.js';
 import { answerOf, closeClient } from './client-load.js';
 
-/** Operations that a working cluster completes in any state. It may rightly refuse others, such as a `cas` or an `enqueue`. */
-const UNCONDITIONAL = new Set(['read', 'write', 'append', 'add', 'increment', 'generate', 'txn']);
+/** Operations that a working cluster completes in any state. It may rightly refuse others, such as a `cas`, an `enqueue` or a transaction across shards. */
+const UNCONDITIONAL = new Set(['read', 'write', 'append', 'add', 'increment', 'generate']);
 
 /** How long a correct cluster may need to serve again, once it is left alone. */
 const PATIENCE = {

@@ -89,6 +89,30 @@ describe('a cluster that does not recover in time', () => {
     expect(await judged()).toBe(shown);
   });
 
+  it('is not stuck because it refuses some kinds of transactions', async () => {
+    const raft = find('system', 'raft', all.systems);
+    const client: System['client'] = (context) => {
+      const real = raft.client(context);
+      const invoke: typeof real.invoke = async (operation) =>
+        operation.f === 'txn' && (operation.value as unknown[]).length === 3
+          ? { type: 'fail', error: 'spans two shards' }
+          : real.invoke(operation);
+      return { invoke, close: () => real.close?.() };
+    };
+    const catalogue = { ...all, systems: new Map([['raft', { ...raft, client }]]) };
+    const options = {
+      system: 'raft',
+      nodes: 3,
+      workload: 'rw-register',
+      nemeses: [],
+      timeLimitMs: 2000,
+      rate: 20,
+      seed: 1,
+    };
+    const record = await run(options, { catalogue });
+    expect([record.verdict, record.counts.fail > 0]).toEqual(['valid', true]);
+  });
+
   it('stays unknown if it is correct and no client asked in time', async () => {
     const record = await runWith({ workMs: 2000 }, UNASKED);
     expect([record.verdict, record.counts.info > 0]).toEqual(['unknown', true]);
