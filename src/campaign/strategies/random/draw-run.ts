@@ -14,6 +14,7 @@ import { drawLongFault } from './long-faults.js';
 import { asMs, between, drawOptions, type Spread } from './option-space.js';
 import { REAL, type Scale, SIMULATED } from './scales.js';
 import { TRAITOR_SCHEDULES } from './traitor-schedules.js';
+import { withoutLeader } from './without-leader.js';
 
 /** What all runs of a hunt have in common. */
 export interface Quarry {
@@ -152,7 +153,9 @@ export class RunDrawer {
     this.unsupported ??= await this.findUnsupported();
     for (let attempt = 1; ; attempt++) {
       const options = { ...drawing(new Random(seed).fork(`drawing ${attempt}`), attempt === MAX_DRAWINGS), seed };
-      const tolerable = await this.withoutIntolerable(options);
+      const tolerable = await this.withoutIntolerable(
+        this.system.leaderless ? withoutLeader(options, this.catalogue) : options,
+      );
       if (tolerable && (tolerable.nemeses.length > 0 || attempt > MAX_DRAWINGS / 2)) return tolerable;
       if (attempt === MAX_DRAWINGS) {
         // Throws the reason why even the defaults are not possible.

@@ -15,7 +15,6 @@ import { type SearchEnvironment, type SearchOptions, searchFrame } from '../../s
 import { oneRun, type Rules, type Strategy, type Turn } from '../../strategy.js';
 import { RunDrawer } from './draw-run.js';
 import { huntFileOf } from './hunt-file.js';
-import { withoutLeader } from './without-leader.js';
 
 /**
  * Performs many short and different runs, and keeps a small run for each failure. It ends after the environment's `runs` or `budgetMs`.
@@ -40,8 +39,7 @@ export async function hunt(options: SearchOptions, environment: SearchEnvironmen
   const pace = traitsOf(backend, catalogue).replayable
     ? { ...REPLAYABLE, lanes: Math.max(REPLAYABLE.lanes, record.shard?.of ?? state.ends?.length ?? 1) }
     : UNREPEATABLE;
-  const aim = (run: RunOptions) => (system.leaderless ? withoutLeader(run, catalogue) : run);
-  return runCampaign(folder, record, new RandomStrategy(state, options.seed, drawer, pace, aim), environment);
+  return runCampaign(folder, record, new RandomStrategy(state, options.seed, drawer, pace), environment);
 }
 
 export const RANDOM: Rules = {
@@ -91,8 +89,6 @@ class RandomStrategy implements Strategy {
     private readonly seed: number,
     private readonly drawer: RunDrawer,
     private readonly pace: Pace,
-    /** Fits the nemeses of a drawn run to the system. */
-    private readonly aim: (run: RunOptions) => RunOptions,
   ) {
     this.ahead = pace.ahead;
     this.lanes = Array.from(
@@ -116,9 +112,7 @@ class RandomStrategy implements Strategy {
       const isMade = number <= (ends[share % ends.length] ?? 0);
       yield {
         share,
-        propose: isMade
-          ? () => undefined
-          : oneRun(async () => ({ ...request, options: this.aim(await this.draw(number)) })),
+        propose: isMade ? () => undefined : oneRun(async () => ({ ...request, options: await this.draw(number) })),
         learn: ([run]) => {
           state.lastRun = number;
           if (run) this.learn(number, run);
