@@ -149,6 +149,9 @@ describe('a plugin that throws during a run', () => {
       const { exitCode, stdout } = await assay(folder, ['run', 'raft', ...SHORT, `--${kind}`, 'throws']);
       // The terminal breaks lines anywhere.
       expect(stdout).toMatch(/The\s+harness\s+stopped:\s+bang/);
+      expect(stdout).toContain(
+        `With varied and repeated runs, ${record.runs.length + record.varied.length} runs were made: `,
+      );
       expect(exitCode).toBe(255);
     },
   );

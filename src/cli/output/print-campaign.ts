@@ -34,6 +34,7 @@ export function printCampaign({ record, folder }: Campaign, session: Session, sy
   const { shard, progress, evidence, leftOut } = record;
   const results = dirname(folder);
   const tally = tallyOf(record);
+  const hasOthers = !record.search && runsIn(tally) > record.runs.length;
   const profile = record.search ? record.profile : `profile ${record.profile}`;
   const part = shard ? `; shard ${shard.index} of ${shard.of}` : '';
   const time = formatDuration(usFromMs(record.wallMs));
@@ -44,7 +45,9 @@ export function printCampaign({ record, folder }: Campaign, session: Session, sy
   const keepsResults = record.search && shard ? ` --results ${pathWord(results)}` : '';
   const lines = [
     `${pc.bold(verdictWord(record.verdict))}: ${headlineOf(record)} (${record.backends.join(', ')}; ${profile}, seed ${record.seed}${part}), in ${time}.`,
-    tally.some(({ verdict }) => verdict === 'unknown') && describeTally(tally),
+    hasOthers
+      ? `With varied and repeated runs, ${describeTally(tally)}`
+      : byVerdict(tally).unknown > 0 && describeTally(tally),
     !record.finished &&
       `Stopped after ${progress ? `${progress.done} of ${count(progress.of, 'run')}` : count(runsIn(tally), 'run')}. Their results are kept.`,
     evidence?.summary,
@@ -87,11 +90,14 @@ function runWord(results: string, runId: string): string {
 
 function headlineOf(record: CampaignRecord): string {
   const { system, search, failures = [] } = record;
-  const tally = tallyOf(record);
-  const all = runsIn(tally);
-  const { valid, invalid } = byVerdict(tally);
-  const runs = `${count(all, 'run')} of ${system}`;
-  if (!search) return `${grouped(valid)} of ${runs} ${all === 1 ? 'was' : 'were'} valid`;
+  if (!search) {
+    // An interrupted run says nothing about the system.
+    const listed = record.runs.filter((run) => !isInterrupted(run));
+    const valid = listed.filter(({ verdict }) => verdict === 'valid').length;
+    return `${valid} of ${count(listed.length, 'run')} of ${system} ${listed.length === 1 ? 'was' : 'were'} valid`;
+  }
+  const { invalid } = byVerdict(tallyOf(record));
+  const runs = `${count(runsIn(tallyOf(record)), 'run')} of ${system}`;
   return invalid > 0
     ? `${count(failures.length, 'violation', 'different violations')} in ${grouped(invalid)} of ${runs}`
     : `no violation in ${runs}`;
