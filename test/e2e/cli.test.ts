@@ -149,9 +149,6 @@ describe('a plugin that throws during a run', () => {
       const { exitCode, stdout } = await assay(folder, ['run', 'raft', ...SHORT, `--${kind}`, 'throws']);
       // The terminal breaks lines anywhere.
       expect(stdout).toMatch(/The\s+harness\s+stopped:\s+bang/);
-      expect(stdout).toContain(
-        `With varied and repeated runs, ${record.runs.length + record.varied.length} runs were made: `,
-      );
       expect(exitCode).toBe(255);
     },
   );
@@ -429,13 +426,19 @@ describe('assay certify', () => {
       expect(record).toMatchObject({ finished: false, progress: { done: Number(done), of: Number(of) } });
       const valid = record.runs.filter(({ verdict }: { verdict: string }) => verdict === 'valid');
       expect(valid.length + record.varied.length).toBe(Number(done));
+      expect(stdout).toContain(
+        `With varied and repeated runs, ${record.runs.length + record.varied.length} runs were made: `,
+      );
       expect(exitCode).toBe(255);
     },
   );
 
   it('exits with 1 if a run found a violation, and prints that run and its replay command', async () => {
     const args = [...CERTIFY, '--nodes', '3', '--rate', '10', '--reads', 'follower', '--shard', sized('1/40', '1/6')];
-    const { exitCode, stdout } = await assay(temporaryFolder(), args);
+    const { exitCode, stdout } = await assay(temporaryFolder(), [
+      ...args,
+      ...sized(['--fail-fast', '--jobs', '1'], []),
+    ]);
     expect(stdout).toMatch(/Replay: npx assay run raft .*--reads follower/);
     expect(exitCode).toBe(1);
   });

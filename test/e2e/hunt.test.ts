@@ -1,13 +1,15 @@
 import { readdirSync } from 'node:fs';
 import { expect, it } from 'vitest';
 import { huntFileSchema } from '../../src/campaign/strategies/random/hunt-file.js';
+import { nightly, sized } from '../support/nightly.js';
 import { assay, temporaryFolder } from '../support/program.js';
+import { quickAssay } from '../support/quick-assay.js';
 
-const HUNT = ['hunt', 'raft', '--jobs', '2', '--json'];
+const HUNT = ['hunt', 'raft', '--jobs', sized('1', '2'), '--json'];
 
 it('a hunt stores a run that shows the bug, and its replay has the same events', async () => {
   const folder = temporaryFolder();
-  const { exitCode, stdout } = await assay(folder, [
+  const { exitCode, stdout } = await quickAssay(folder, [
     ...HUNT,
     '--runs',
     '4',
@@ -21,32 +23,32 @@ it('a hunt stores a run that shows the bug, and its replay has the same events',
   const { failures } = huntFileSchema.parse(JSON.parse(stdout));
   expect(exitCode).toBe(1);
   const runId = failures[0]?.smallest?.runId ?? 'none';
-  const replayed = await assay(folder, ['replay', runId]);
+  const replayed = await quickAssay(folder, ['replay', runId]);
   expect(replayed.exitCode).toBe(1);
   expect(replayed.stdout).toContain(`The events are the same as in ${runId}, to the byte.`);
   const { story, rule } = failures[0] ?? {};
   expect(story?.events.at(-1)).toContain(rule);
-  expect((await assay(folder, story?.replay.split(' ').slice(2) ?? [])).exitCode).toBe(1);
+  expect((await quickAssay(folder, story?.replay.split(' ').slice(2) ?? [])).exitCode).toBe(1);
 });
 
 it('a hunt continues where an earlier one ended', async () => {
   const folder = temporaryFolder();
-  const first = await assay(folder, [...HUNT, '--runs', '3', '--seed', '2', '--nodes', '3', '--without-traces']);
+  const first = await quickAssay(folder, [...HUNT, '--runs', '3', '--seed', '2', '--nodes', '3', '--without-traces']);
   // Three short runs may be too little evidence.
   expect([0, 2]).toContain(first.exitCode);
-  const { stdout } = await assay(folder, [...HUNT, '--runs', '2', '--resume', 'latest']);
+  const { stdout } = await quickAssay(folder, [...HUNT, '--runs', '2', '--resume', 'latest']);
   const { runs, seed, nodes, traces } = huntFileSchema.parse(JSON.parse(stdout));
   expect({ runs: runs.valid + runs.invalid + runs.unknown, seed, nodes }).toEqual({ runs: 5, seed: 2, nodes: 3 });
   expect(traces).toBe(false);
-  const other = await assay(folder, ['hunt', 'raft', '--runs', '1', '--resume', 'latest', '--seed', '3']);
+  const other = await quickAssay(folder, ['hunt', 'raft', '--runs', '1', '--resume', 'latest', '--seed', '3']);
   expect(other.stderr).toContain('had another value for --seed');
   expect(other.exitCode).toBe(254);
-  const elsewhere = await assay(folder, ['hunt', 'raft', '--resume', 'latest', '--backend', 'docker']);
+  const elsewhere = await quickAssay(folder, ['hunt', 'raft', '--resume', 'latest', '--backend', 'docker']);
   expect(elsewhere.stderr).toContain('had another value for --backend');
 });
 
 it('a hunt in which most runs are inconclusive is unknown, says why, and how to replay one', async () => {
-  const { stdout, exitCode } = await assay(temporaryFolder(), [
+  const { stdout, exitCode } = await quickAssay(temporaryFolder(), [
     'hunt',
     'raft',
     '--runs',
@@ -63,7 +65,7 @@ it('a hunt in which most runs are inconclusive is unknown, says why, and how to 
   expect(exitCode).toBe(2);
 });
 
-it('the shards of a hunt are merged, and --shard needs a seed', async () => {
+nightly(it)('the shards of a hunt are merged, and --shard needs a seed', async () => {
   const folder = temporaryFolder();
   const shard = (part: string) => [
     ...HUNT,
@@ -76,20 +78,20 @@ it('the shards of a hunt are merged, and --shard needs a seed', async () => {
     '--results',
     part[0] as string,
   ];
-  expect((await assay(folder, shard('1/2'))).stderr).toContain('--shard needs --seed');
+  expect((await quickAssay(folder, shard('1/2'))).stderr).toContain('--shard needs --seed');
   await Promise.all(['1/2', '2/2'].map((part) => assay(folder, [...shard(part), '--seed', '3'])));
-  const { stdout, exitCode } = await assay(folder, ['merge', '1', '2']);
+  const { stdout, exitCode } = await quickAssay(folder, ['merge', '1', '2']);
   expect([exitCode, stdout]).toEqual([0, expect.stringContaining('no violation in 3 runs of raft')]);
-  expect((await assay(folder, ['certify', '--resume', 'latest'])).stderr).toContain(
+  expect((await quickAssay(folder, ['certify', '--resume', 'latest'])).stderr).toContain(
     'Continue it: npx assay hunt raft --resume',
   );
 });
 
 it('a hunt of a server says what it needs, and leaves no folder', async () => {
   const folder = temporaryFolder();
-  const several = await assay(folder, ['hunt', 'etcd', '--jobs', '2']);
+  const several = await quickAssay(folder, ['hunt', 'etcd', '--jobs', '2']);
   expect(several.stderr).toContain('--jobs must be 1 with backend docker');
   expect(several.exitCode).toBe(254);
-  expect((await assay(folder, ['hunt', 'etcd', '--seed', '624347280'])).stderr).toMatch(/no Docker engine/i);
+  expect((await quickAssay(folder, ['hunt', 'etcd', '--seed', '624347280'])).stderr).toMatch(/no Docker engine/i);
   expect(readdirSync(folder)).toEqual([]);
 });

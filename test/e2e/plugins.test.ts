@@ -1,6 +1,7 @@
 import { readdirSync, readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { describe, expect, it } from 'vitest';
+import { nightly } from '../support/nightly.js';
 import { copyOf, folderWith } from '../support/plugin-folder.js';
 import { assay, temporaryFolder } from '../support/program.js';
 
@@ -33,7 +34,7 @@ describe("an error that nobody can catch in a user's node is its crash", () => {
     expect(exitCode).toBe(1);
   });
 
-  it('on a thread too, and it replays to the byte', async () => {
+  nightly(it)('on a thread too, and it replays to the byte', async () => {
     const folder = faultyRaft(REJECTS);
     const flags = ['--backend', 'sim', '--seed', '1', '--varied-runs', '0', '--rate', '2', '--nodes', '3'];
     const { stdout } = await assay(folder, ['certify', 'redis', ...flags, '--shard', '1/40', '--jobs', '2']);
@@ -60,13 +61,16 @@ it('a certification names its plugins on its page and in its certificate', async
   }
 });
 
-it('the nemesis of `assay new` gives a verdict on the protocol of `assay new`, whose certification it joins', async () => {
-  const folder = temporaryFolder();
-  await assay(folder, ['new', 'system', 'mine', '--kind', 'protocol']);
-  await assay(folder, ['new', 'nemesis', 'flaky']);
-  const flags = ['--nemesis', 'flaky:interval=1s,duration=1s', '--time-limit', '6', '--rate', '30', '--seed', '1'];
-  expect((await assay(folder, ['run', 'mine', ...flags])).stdout).toMatch(/^VALID/);
-});
+nightly(it)(
+  'the nemesis of `assay new` gives a verdict on the protocol of `assay new`, whose certification it joins',
+  async () => {
+    const folder = temporaryFolder();
+    await assay(folder, ['new', 'system', 'mine', '--kind', 'protocol']);
+    await assay(folder, ['new', 'nemesis', 'flaky']);
+    const flags = ['--nemesis', 'flaky:interval=1s,duration=1s', '--time-limit', '6', '--rate', '30', '--seed', '1'];
+    expect((await assay(folder, ['run', 'mine', ...flags])).stdout).toMatch(/^VALID/);
+  },
+);
 
 it('what was given but not used is named', async () => {
   const folder = temporaryFolder();

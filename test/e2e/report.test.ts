@@ -5,6 +5,7 @@ import { pathToFileURL } from 'node:url';
 import axe from 'axe-core';
 import { type Browser, type BrowserContextOptions, chromium, type Locator, type Page } from 'playwright-core';
 import { afterAll, afterEach, beforeAll, describe, expect, it } from 'vitest';
+import type { Verdict } from '../../src/contracts/checker.js';
 import { renderCampaignHtml } from '../../src/report/campaign-html.js';
 import { renderHtml } from '../../src/report/run-html.js';
 import { serveResults } from '../../src/report/serve.js';
@@ -152,7 +153,7 @@ describe.skipIf(executablePath === undefined)('a report in a browser', () => {
     expect(await shown(timeline)).toEqual(before);
   });
 
-  it('moves the timeline when the reader drags it', async () => {
+  nightly(it)('moves the timeline when the reader drags it', async () => {
     const { page } = await openRun({ verdict: 'invalid', seconds: 20 });
     const timeline = timelineOf(page);
     await timeline.scrollIntoViewIfNeeded();
@@ -222,7 +223,7 @@ describe.skipIf(executablePath === undefined)('a report in a browser', () => {
     expect(content).toBeLessThanOrEqual(screen ?? 0);
   });
 
-  it('shows messages on the timeline, and beside it the logs of the same time', async () => {
+  nightly(it)('shows messages on the timeline, and beside it the logs of the same time', async () => {
     const text = '<img src=x onerror=alert(1)>';
     const { folder } = writeSampleRun(mkdtempSync(join(root, 'run-')), { verdict: 'invalid', seconds: 4 });
     addMessages(folder, 4, text);
@@ -281,7 +282,7 @@ describe.skipIf(executablePath === undefined)('a report in a browser', () => {
     expect(await page.locator('.pinned').textContent()).toBe(first);
   });
 
-  it('finds operations, and opens the same place from a copied address', async () => {
+  nightly(it)('finds operations, and opens the same place from a copied address', async () => {
     const { page } = await openRun({ verdict: 'invalid', seconds: 10 });
     const find = page.getByRole('search');
     const found = find.getByRole('status');
@@ -355,7 +356,7 @@ describe.skipIf(executablePath === undefined)('a report in a browser', () => {
     ['a phone', { viewport: { width: 390, height: 844 } }],
     ['a laptop', { viewport: { width: 1280, height: 800 } }],
   ])('fits the width of %s', async (_, context) => {
-    for (const verdict of ['valid', 'invalid', 'unknown'] as const) {
+    for (const verdict of sized<Verdict[]>(['invalid'], ['valid', 'invalid', 'unknown'])) {
       const { page } = await openRun({ verdict, seconds: 10 }, context);
       const [content, screen] = (await page.evaluate('[document.documentElement.scrollWidth, innerWidth]')) as number[];
       expect(content).toBeLessThanOrEqual(screen ?? 0);

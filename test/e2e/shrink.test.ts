@@ -2,6 +2,7 @@ import { readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { expect, it } from 'vitest';
 import { runRecordSchema } from '../../src/store/run-record.js';
+import { nightly } from '../support/nightly.js';
 import { PACKAGE_ROOT, temporaryFolder } from '../support/program.js';
 import { quickAssay } from '../support/quick-assay.js';
 
@@ -44,7 +45,7 @@ it.each([
   expect(exitCode).toBe(254);
 });
 
-it('an exploration prints the story of each violation, with a command that repeats it', async () => {
+nightly(it)('an exploration prints the story of each violation, with a command that repeats it', async () => {
   const folder = temporaryFolder();
   const { stdout, exitCode } = await quickAssay(
     folder,

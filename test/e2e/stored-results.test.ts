@@ -3,6 +3,7 @@ import { join } from 'node:path';
 import { execa } from 'execa';
 import { describe, expect, it } from 'vitest';
 import { assay, PACKAGE_ROOT, sendSignal, temporaryFolder, untilOutput } from '../support/program.js';
+import { quickAssay } from '../support/quick-assay.js';
 
 const HUNT = '20261226T144503-hunt-raft-1';
 const SMALLEST = '20261226T144508-raft-sim-register-2133457324';
@@ -37,15 +38,15 @@ describe('what 0b95538 stored', () => {
     expect(list).toContain(`<a href="${STORY}/report.html">VoteOnce`);
     expect([...list.matchAll(/data-delete="([^"]+)"/g)].map(([, id]) => id)).toEqual([PROOF, HUNT]);
 
-    const { stdout } = await assay(folder, ['clean', '--results', 'hunt-failed', '--keep', '1', '--json']);
+    const { stdout } = await quickAssay(folder, ['clean', '--results', 'hunt-failed', '--keep', '1', '--json']);
     expect(JSON.parse(stdout).deleted.map(({ id }: { id: string }) => id)).toEqual([HUNT, SMALLEST, STORY]);
   });
 
   it('has runs and schedules that are reported and replayed with the same events', async () => {
     const folder = await stored();
-    const report = await assay(folder, ['report', STORY, '--results', 'hunt-failed', '--json']);
+    const report = await quickAssay(folder, ['report', STORY, '--results', 'hunt-failed', '--json']);
     expect(report.exitCode).toBe(1);
-    const replay = await assay(folder, ['replay', `hunt-failed/${STORY}/schedule.json`, '--json']);
+    const replay = await quickAssay(folder, ['replay', `hunt-failed/${STORY}/schedule.json`, '--json']);
     const { streamHash } = JSON.parse(report.stdout);
     expect(streamHash).toHaveLength(64);
     expect(JSON.parse(replay.stdout)).toMatchObject({ verdict: 'invalid', streamHash });
@@ -53,7 +54,7 @@ describe('what 0b95538 stored', () => {
 
   it('has a hunt that keeps its failure when it is resumed', async () => {
     const folder = await stored();
-    const { exitCode } = await assay(
+    const { exitCode } = await quickAssay(
       folder,
       `hunt raft --resume ${HUNT} --runs 1 --jobs 1 --results hunt-failed`.split(' '),
     );
@@ -69,7 +70,7 @@ describe('what 0b95538 stored', () => {
   ])('has a search that `$command --resume` continues', async ({ command, results, file, made, exit }) => {
     const folder = await stored();
     const line = `${command} raft --resume latest --runs 2 --jobs 1 --results ${results}`;
-    const { exitCode } = await assay(folder, line.split(' '));
+    const { exitCode } = await quickAssay(folder, line.split(' '));
     expect(sum(newest(join(folder, results), file).runs)).toBe(made + 2);
     expect(exitCode).toBe(exit);
   });
@@ -80,11 +81,13 @@ describe('what 0b95538 stored', () => {
   ])('has %s, with a certificate that fits the record', async (_, line) => {
     const folder = await stored();
     const results = ['--results', line.startsWith('merge') ? 'merged' : 'interrupted', '--json'];
-    const { exitCode, stdout } = await assay(folder, [...line.split(' '), ...results]);
+    const { exitCode, stdout } = await quickAssay(folder, [...line.split(' '), ...results]);
     const { finished, verdict, runs, varied } = JSON.parse(stdout);
     expect([exitCode, finished, verdict, runs.length, varied.length]).toEqual([0, true, 'valid', 44, 10]);
 
-    const { changes, unchecked, proved } = JSON.parse((await assay(folder, ['verify', 'latest', ...results])).stdout);
+    const { changes, unchecked, proved } = JSON.parse(
+      (await quickAssay(folder, ['verify', 'latest', ...results])).stdout,
+    );
     expect(changes).toEqual([]);
     expect(proved).toContain('campaign.json, campaign.html and junit.xml are unchanged.');
     // The archive has no folders of these runs.
@@ -92,7 +95,7 @@ describe('what 0b95538 stored', () => {
   });
 
   it('has a proof whose failure `prove-fix` finds again', async () => {
-    const { exitCode, stdout } = await assay(await stored(), ['prove-fix', PROOF, '--results', 'hunt-failed']);
+    const { exitCode, stdout } = await quickAssay(await stored(), ['prove-fix', PROOF, '--results', 'hunt-failed']);
     expect(stdout).toContain('The failure is still there: VoteOnce');
     expect(exitCode).toBe(1);
   });

@@ -3,7 +3,16 @@ import { join } from 'node:path';
 import { execa } from 'execa';
 
 const BUILT = 'dist/src/cli/main.js';
-const SOURCES = ['src', 'workloads', 'nemeses', '.tooling', 'package.json', 'tsconfig.json', 'tsconfig.build.json'];
+const SOURCES = [
+  'src',
+  'spec',
+  'workloads',
+  'nemeses',
+  '.tooling',
+  'package.json',
+  'tsconfig.json',
+  'tsconfig.build.json',
+];
 
 /** Builds `dist/` before the tests that use the program, unless it is newer than all sources. */
 export default async function setup(): Promise<void> {

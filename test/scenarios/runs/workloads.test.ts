@@ -117,7 +117,7 @@ describe('a register that promises less than linearizability', () => {
 });
 
 describe('reads from any follower', () => {
-  it.each(['register', 'append', 'set', 'counter', 'transfer'])(
+  it.each(sized(['register', 'append', 'transfer'], ['register', 'append', 'set', 'counter', 'transfer']))(
     'violate linearizability, but not eventual consistency: %s',
     async (workload) => {
       const strict = await run(correct, { workload, reads: 'follower' });

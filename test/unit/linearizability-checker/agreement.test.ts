@@ -1,11 +1,12 @@
 import { describe, expect, it } from 'vitest';
 import { Random } from '../../../src/kernel/random.js';
 import { appendList, casRegister } from '../../../src/linearizability-checker/index.js';
+import { sized } from '../../support/nightly.js';
 import { compareWithBruteForce } from './agreement.js';
 import { coreIsIllegal } from './core.js';
 import { listHistory, registerHistory, spoilList, spoilRegister } from './histories.js';
 
-const CASES = 10_000;
+const CASES = sized(2500, 10_000);
 
 describe('check agrees with a search through all orders', () => {
   const registers = (values: (random: Random) => number) => (seed: number) => {
@@ -58,7 +59,7 @@ describe('check agrees with a search through all orders', () => {
     const census = compareWithBruteForce(CASES, () => appendList(), lists);
     expect(census.legal).toBeGreaterThan(CASES / 4);
     expect(census.illegal).toBeGreaterThan(CASES / 10);
-    expect(census.monitored).toBeGreaterThanOrEqual(8_565);
+    expect(census.monitored).toBeGreaterThanOrEqual(sized(2134, 8565));
   });
 
   it('on the contradictory operations that it names for a list', () => {

@@ -8,11 +8,12 @@ import {
   check,
   type Operation,
 } from '../../../src/linearizability-checker/index.js';
+import { sized } from '../../support/nightly.js';
 import { compareWithBruteForce } from './agreement.js';
 import { type BankHistory, bankHistory, FIRST, open, read, spoilBank, transfer } from './bank-histories.js';
 import { anyShape } from './object-histories.js';
 
-const CASES = 3_000;
+const CASES = sized(1000, 3_000);
 function history(seed: number): BankHistory {
   const random = new Random(seed);
   const options = {

@@ -26,6 +26,7 @@ import { queues, stacks } from '../../support/history-families/queues.js';
 import { sets } from '../../support/history-families/sets.js';
 import type { Shape } from '../../support/history-families/shape.js';
 import type { Subject } from '../../support/history-families/subject.js';
+import { sized } from '../../support/nightly.js';
 
 const SIZE = 20_000;
 const SHAPE = { operations: SIZE, clients: 5, overlap: 'light' } as const;
@@ -148,7 +149,7 @@ describe('a time limit', () => {
     it(`ends the check of ${name} at any point`, () => {
       const whole = counting();
       run({ now: whole.now });
-      for (let part = 1; part < 12; part++) {
+      for (let part = 1; part < 12; part += sized(2, 1)) {
         const clock = counting();
         const timeoutMs = Math.floor((whole.looks() * part) / 12);
         expect(run({ now: clock.now, timeoutMs })).toBe(false);
@@ -163,7 +164,7 @@ describe('a time limit', () => {
       const whole = counting();
       expect(run({ now: whole.now }).partitions[0]?.violation?.minimal).toBe(true);
       let told = 0;
-      for (let part = 1; part < 12; part++) {
+      for (let part = 1; part < 12; part += sized(2, 1)) {
         const clock = counting();
         const timeoutMs = Math.floor((whole.looks() * part) / 12);
         const { verdict, partitions } = run({ now: clock.now, timeoutMs });

@@ -14,12 +14,13 @@ import {
   type Scalar,
   type StreamOptions,
 } from '../../../src/linearizability-checker/index.js';
+import { nightly } from '../../support/nightly.js';
 import { heldBy } from './held.js';
 import { listHistory, type RegisterHistory, registerHistory, spoilList, spoilRegister } from './histories.js';
 import { feed, streamed } from './streamed.js';
 
 describe('a stream', () => {
-  it('agrees with a check of the whole history on registers, even if a faster algorithm gives up', () => {
+  nightly(it)('agrees with a check of the whole history on registers, even if a faster algorithm gives up', () => {
     const seen = new Map<string, number>();
     for (let seed = 1; seed <= 6000; seed++) {
       const random = new Random(seed);

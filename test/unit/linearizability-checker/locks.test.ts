@@ -14,6 +14,7 @@ import {
   type Operation,
   reentrantLock,
 } from '../../../src/linearizability-checker/index.js';
+import { sized } from '../../support/nightly.js';
 import { compareWithBruteForce } from './agreement.js';
 import { isLinearizable } from './brute-force.js';
 import { coreIsIllegal, monitored } from './core.js';
@@ -29,7 +30,7 @@ import {
 } from './object-histories.js';
 import { prefix } from './prefix.js';
 
-const CASES = 3_000;
+const CASES = sized(1000, 3_000);
 const REFUSALS = [0, 0.2, 0.5];
 
 /** Counts the contradictions that a monitor names. Fails at the first one that is not a contradiction. */
@@ -152,7 +153,7 @@ describe('a reentrant lock', () => {
     const census = compareWithBruteForce(CASES, (seed) => reentrantLock(limitOf(seed)), history);
     expect(census.legal).toBeGreaterThan(CASES / 4);
     expect(census.illegal).toBeGreaterThan(CASES / 10);
-    expect(census.monitored).toBeGreaterThanOrEqual(2_481);
+    expect(census.monitored).toBeGreaterThanOrEqual(sized(824, 2481));
     expect(census.monitored).toBeLessThan(CASES);
   });
 
@@ -222,7 +223,7 @@ describe('a lock with fencing tokens', () => {
     const census = compareWithBruteForce(CASES, (seed) => fencedLock({ reentrant: limitOf(seed) }), history);
     expect(census.legal).toBeGreaterThan(CASES / 4);
     expect(census.illegal).toBeGreaterThan(CASES / 10);
-    expect(census.monitored).toBeGreaterThanOrEqual(2_283);
+    expect(census.monitored).toBeGreaterThanOrEqual(sized(771, 2283));
     expect(census.monitored).toBeLessThan(CASES);
   });
 

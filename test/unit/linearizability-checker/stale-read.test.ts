@@ -11,11 +11,12 @@ import {
   WRITE,
 } from '../../../src/linearizability-checker/register/register-history.js';
 import { findStaleRead, type StaleRead } from '../../../src/linearizability-checker/register/stale-read.js';
+import { sized } from '../../support/nightly.js';
 import { registerHistory, spoilRegister } from './histories.js';
 
 type View = NonNullable<ReturnType<typeof viewOf>>;
 
-const CASES = 4000;
+const CASES = sized(1500, 4000);
 
 /**
  * A simple counterpart: for every result, it looks at all operations that may have written the value, and at all

@@ -15,13 +15,14 @@ import { registerHistory as viewOf } from '../../../src/linearizability-checker/
 import { RegisterSweep } from '../../../src/linearizability-checker/register/sweep/register-sweep.js';
 import { uniqueWritesMonitor } from '../../../src/linearizability-checker/register/unique-writes.js';
 import { isLinearization } from '../../../src/linearizability-checker/replay.js';
+import { sized } from '../../support/nightly.js';
 import { isLinearizable } from './brute-force.js';
 import { coreIsIllegal } from './core.js';
 import { type RegisterHistory, registerHistory, spoilRegister } from './histories.js';
 import { prefix } from './prefix.js';
 import { streamed } from './streamed.js';
 
-const CASES = 3000;
+const CASES = sized(1000, 3000);
 
 function smallHistory(seed: number) {
   const random = new Random(seed);

@@ -42,7 +42,7 @@ describe('the exploration with several workers', () => {
     expect({ distinct, generated }).toEqual({ distinct: 13_586, generated: 52_726 });
   });
 
-  it('finds the same states as one worker if the memory has to grow', async () => {
+  nightly(it)('finds the same states as one worker if the memory has to grow', async () => {
     const [one, two] = await Promise.all([check(GROWING), check(GROWING, { workers: 2 })]);
     expect(one.distinct).toBeGreaterThan(2 ** 16);
     for (const figure of ['verdict', 'distinct', 'generated', 'depth'] as const) expect(two[figure]).toBe(one[figure]);

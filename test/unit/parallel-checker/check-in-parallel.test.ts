@@ -145,21 +145,24 @@ describe('checkInParallel', () => {
     expect(turns).toBeGreaterThan(states / 20_000);
   });
 
-  it('reports at the time limit which keys are undecided, and how long a linearizable prefix each has', async () => {
-    const operations = [...hardQueue('a', 24), ...hardQueue('b', 24), ...hardQueue('c', 24)];
-    const prefixes: number[] = [];
-    // On a busy machine, a search may not have begun before the first time limit. So the limit is doubled until it has.
-    for (let timeoutMs = 500; Math.min(...prefixes) < 24 || prefixes.length === 0; timeoutMs *= 2) {
-      const { result, cpuMs } = await measured(() =>
-        checkInParallel(fifoQueue(), operations, { workers: 2, timeoutMs }),
-      );
-      // Without the limit, this would take hours.
-      expect(cpuMs).toBeLessThan(2 * timeoutMs + OVERHEAD_MS);
-      expect(result.verdict).toBe('unknown');
-      expect(result.partitions.map(({ undecided }) => undecided?.reason)).toEqual(['time', 'time', 'time']);
-      prefixes.splice(0, 3, ...result.partitions.map(({ undecided }) => undecided?.linearizablePrefix ?? 0));
-    }
-  });
+  nightly(it)(
+    'reports at the time limit which keys are undecided, and how long a linearizable prefix each has',
+    async () => {
+      const operations = [...hardQueue('a', 24), ...hardQueue('b', 24), ...hardQueue('c', 24)];
+      const prefixes: number[] = [];
+      // On a busy machine, a search may not have begun before the first time limit. So the limit is doubled until it has.
+      for (let timeoutMs = 500; Math.min(...prefixes) < 24 || prefixes.length === 0; timeoutMs *= 2) {
+        const { result, cpuMs } = await measured(() =>
+          checkInParallel(fifoQueue(), operations, { workers: 2, timeoutMs }),
+        );
+        // Without the limit, this would take hours.
+        expect(cpuMs).toBeLessThan(2 * timeoutMs + OVERHEAD_MS);
+        expect(result.verdict).toBe('unknown');
+        expect(result.partitions.map(({ undecided }) => undecided?.reason)).toEqual(['time', 'time', 'time']);
+        prefixes.splice(0, 3, ...result.partitions.map(({ undecided }) => undecided?.linearizablePrefix ?? 0));
+      }
+    },
+  );
 
   it('ends a model that never returns at the time limit', async () => {
     const source = { module: USERS, factory: 'endlessRegister' };

@@ -4,6 +4,7 @@ import { dirname, join } from 'node:path';
 import { fileURLToPath } from 'node:url';
 import { execa } from 'execa';
 import { describe, expect, it, onTestFinished } from 'vitest';
+import { nightly } from '../../support/nightly.js';
 
 const ROOT = fileURLToPath(new URL('../../..', import.meta.url));
 /** The folders that `npm run layers` reads. */
@@ -29,7 +30,7 @@ async function layersOf(files: Readonly<Record<string, string>>) {
 const EGG = "import { hen } from './hen.js';\nexport const egg = () => hen;\n";
 
 describe('npm run layers', () => {
-  it('fails on modules that import each other, and names them', async () => {
+  nightly(it)('fails on modules that import each other, and names them', async () => {
     const { exitCode, text } = await layersOf({
       'src/kernel/egg.ts': EGG,
       'src/kernel/hen.ts': "import { egg } from './egg.js';\nexport const hen = () => egg;\n",
@@ -47,7 +48,7 @@ describe('npm run layers', () => {
     expect(exitCode).not.toBe(0);
   });
 
-  it('passes modules of which only one imports the other', async () => {
+  nightly(it)('passes modules of which only one imports the other', async () => {
     const { exitCode, text } = await layersOf({
       'src/kernel/egg.ts': EGG,
       'src/kernel/hen.ts': 'export const hen = 1;\n',

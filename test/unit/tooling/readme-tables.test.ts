@@ -3,6 +3,7 @@ import { existsSync, readFileSync } from 'node:fs';
 import { dirname, join } from 'node:path';
 import { describe, expect, it } from 'vitest';
 import { manualPages, readmeTables, withTables } from '../../../.tooling/readme-tables.js';
+import { nightly } from '../../support/nightly.js';
 import { PACKAGE_ROOT } from '../../support/program.js';
 
 const tables = await readmeTables();
@@ -30,7 +31,7 @@ describe('the pages of the manual', () => {
     }
   });
 
-  it('are all in the package, with their pictures', () => {
+  nightly(it)('are all in the package, with their pictures', () => {
     const packed = execFileSync('npm', ['pack', '--dry-run', '--ignore-scripts', '--json'], { cwd: PACKAGE_ROOT });
     const [{ files }] = JSON.parse(packed.toString()) as [{ files: { path: string }[] }];
     const pictures = pages.flatMap((page) =>

@@ -1,9 +1,10 @@
 import { describe, expect, it } from 'vitest';
 import { Random } from '../../../../src/kernel/random.js';
 import { BEHAVIOURS } from '../../../../src/ports/traitors.js';
+import { sized } from '../../../support/nightly.js';
 import { runWithTraitors } from './traitor-run.js';
 
-const SEEDS = Array.from({ length: 50 }, (_, index) => index + 1);
+const SEEDS = Array.from({ length: sized(12, 50) }, (_, index) => index + 1);
 
 describe('a cluster with f traitors under kills, partitions and loss', () => {
   it.each(BEHAVIOURS)(
@@ -21,7 +22,7 @@ describe('a cluster with f traitors under kills, partitions and loss', () => {
       }
       // The traitors must have done something, or the test proves nothing.
       expect(misdeeds).toBeGreaterThan(SEEDS.length);
-      expect(views).toBeGreaterThan(SEEDS.length);
+      expect(views).toBeGreaterThan(sized(6, SEEDS.length));
       expect(answered).toBeGreaterThan(10 * SEEDS.length);
     },
   );

@@ -18,10 +18,11 @@ import {
   type KeyValueOutput,
   keyValue,
 } from '../../../../src/linearizability-checker/models/key-value.js';
+import { sized } from '../../../support/nightly.js';
 import { isSequential, sessionsHold } from './brute-force.js';
 import { laggingHistory } from './histories.js';
 
-const CASES = Number(process.env.CASES ?? 1000);
+const CASES = Number(process.env.CASES ?? sized(500, 1000));
 
 const shape = (random: Random) => ({
   operations: random.int(2, 7),

@@ -119,7 +119,10 @@ describe('the verdict', () => {
     ];
     const events = alone.map(([node, step], index) => ({ ...step, kind: 'trace', timeUs: index, node }) as const);
     const { verdict, summary } = await judgeEvents(events, {}, ['n1']);
-    expect([verdict, summary]).toEqual(['unknown', `The trace (6 events of 1 node) ${trivial}`]);
+    expect([verdict, summary]).toEqual([
+      'unknown',
+      'A single node receives no message, so hardly any rule was checked (6 events of 1 node).',
+    ]);
     // Messages of other protocols do not count as received.
     const foreign: Line = ['n1', { name: 'Receive', from: 'n2', message: { type: 'Ping' } }];
     const silent = LEGAL.filter(([, { name }]) => name === 'InitState');
