@@ -1,7 +1,7 @@
 import { writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { describe, expect, it } from 'vitest';
-import { nightly, sized } from '../support/nightly.js';
+import { sized } from '../support/nightly.js';
 import { assay, temporaryFolder } from '../support/program.js';
 
 /** Concurrent enqueues of repeated, long values, and one dequeue too many: only a search through all orders refutes it. */
@@ -36,7 +36,7 @@ describe('assay check with a small heap', () => {
 });
 
 describe('assay spec trace with a small heap', () => {
-  nightly(it)('refuses a trace that does not fit, and names the way out', async () => {
+  it('refuses a trace that does not fit, and names the way out', async () => {
     const folder = temporaryFolder();
     const megabytes = sized(40, 64);
     // The checker remembers the term and the digest of every applied entry.

@@ -77,7 +77,7 @@ describe('f traitors', () => {
 });
 
 describe('f+1 traitors', () => {
-  nightly(it)('that act together violate a property, which is found', async () => {
+  it('that act together violate a property, which is found', async () => {
     const record = await run({ nemeses: [byzantine({ behaviour: 'collude', traitors: 'f+1' })], seed: 3 });
     expect(record.verdict, record.narrative.join(' ')).toBe('invalid');
   });
