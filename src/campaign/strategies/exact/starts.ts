@@ -3,7 +3,7 @@ import { parseOptions } from '../../../catalogue/parse-options.js';
 import type { System } from '../../../contracts/system.js';
 import { hash32 } from '../../../kernel/hash.js';
 import { RUN_DEFAULTS, runOptions } from '../../../run/defaults.js';
-import { planRun } from '../../../run/plan-run.js';
+import { planRun, workloadsFor } from '../../../run/plan-run.js';
 import type { RunOptions } from '../../../store/run-record.js';
 import type { ScheduledRun } from '../../../store/schedule-file.js';
 import { RunDrawer } from '../random/draw-run.js';
@@ -66,9 +66,9 @@ function startOf(system: System, options: RunOptions): Start {
 }
 
 /** Leaves out the plugins of the working folder, which may be experiments, unless the system can run no other workload. */
-function withOwnWorkloads(all: Catalogue, { offers }: System): Catalogue {
+function withOwnWorkloads(all: Catalogue, system: System): Catalogue {
   const own = withPlugins(all, (plugin) => originOf(plugin) !== 'folder');
-  return [...own.workloads.values()].some(({ needs }) => needs.every((f) => offers.includes(f))) ? own : all;
+  return workloadsFor(system, own).length > 0 ? own : all;
 }
 
 function horizonOf(system: System, parsed: Record<string, unknown>, { nodes, operationTimeoutMs }: RunOptions): number {
