@@ -65,7 +65,7 @@ function evidenceOf({ rate, needed, causes, again }: ProofState, runs: readonly 
   return {
     verdict: 'unknown',
     summary,
-    wayOut: `For ${percent(CONFIDENCE)}, ${count(needed, 'clean run')} are needed. --runs makes more.`,
+    wayOut: `For ${percent(CONFIDENCE)}, ${count(needed, 'clean run')} are needed. Repeat the proof with --runs and a higher number.`,
   };
 }
 
