@@ -1,3 +1,4 @@
+import type { TraceMapping } from './mapping.js';
 import type { Addressed, Specification } from './specification.js';
 
 export type AnySpecification = Specification<unknown, Addressed, unknown>;
@@ -62,6 +63,8 @@ export interface Protocol {
   readonly others: readonly (keyof Bounds)[];
   /** @param defect one of {@link defects} */
   specification(bounds: Bounds, defect?: string): AnySpecification;
+  /** How a trace of these nodes is checked. Default: the specification for as many nodes, without a mapping. */
+  mapping?(nodes: readonly string[]): TraceMapping<unknown, Addressed, unknown>;
 }
 
 /** Leaves out undefined bounds, so that the specification uses its defaults. */

@@ -1,9 +1,9 @@
 /**
  * A protocol, specified by the steps that its nodes can take. A step depends only on the variables of one node and on
- * at most one message. So the same actions serve to explore the states of a whole cluster (`search/explore.ts`) and to
- * check the trace of a single node.
+ * its parameters or one message. So the same steps serve to explore the states of a whole cluster (`search/`) and to
+ * check the trace of a single node (`mapping.ts`).
  *
- * All values are immutable and plain: numbers, texts, `null`, arrays and objects of these. Two values are equal if
+ * All values are immutable and plain: numbers, texts, `null`, arrays, logs and objects of these. Two values are equal if
  * their JSON texts are. Nodes are numbered from 0, and shown as n1, n2, …
  *
  * @typeParam Node variables of one node
@@ -15,9 +15,9 @@ export interface Specification<Node, Message extends Addressed, Shared> {
   readonly name: string;
   readonly initial: Cluster<Node, Shared>;
   /** Steps that a node can take without a message. */
-  readonly actions: readonly Action<Node, Message, Shared>[];
+  readonly actions: readonly (Action<Node, Message, Shared> | ListingAction<Node, Message, Shared>)[];
   /** Steps by which a node handles a message. */
-  readonly handlers: readonly Handler<Node, Message>[];
+  readonly handlers: readonly (Handler<Node, Message> | ListingHandler<Node, Message>)[];
   /** Whether a message can be sent only once: steps that would send it again are disabled. */
   sentOnce(message: Message): boolean;
   /** The new value of the shared variables after a message was sent. Absent if messages do not change them. */
@@ -42,6 +42,7 @@ export interface Words<Node, Message, Shared> {
 }
 
 export interface Addressed {
+  readonly type: string;
   readonly from: number;
   readonly to: number;
 }
@@ -67,31 +68,90 @@ export interface Rule {
   readonly statement: string;
 }
 
-export interface Action<Node, Message, Shared> extends Rule {
-  /** All steps that node `self` can take by this action. None if its guard is false. */
-  steps(node: Node, self: number, shared: Shared): readonly Step<Node, Message, Shared>[];
+/** One condition of a step. A refusal quotes the first that fails. */
+export interface Guard<Node, Input> {
+  /** Unique among the guards of its step: `HasQuorum`. */
+  readonly name: string;
+  /** What must be true, in a sentence for people. */
+  readonly statement: string;
+  holds(node: Node, input: Input, self: number): boolean;
+  /** What the node may do instead, with the numbers: "to campaign in term 4". Called only if the guard fails. */
+  allows?(node: Node, input: Input, self: number): string;
 }
 
-export interface Step<Node, Message, Shared> {
-  readonly node: Node;
-  readonly sends?: readonly Message[];
-  readonly shared?: Shared;
-  /** The choice that distinguishes this step from others of the same action, for people: `to n2`, `v1`. */
-  readonly choice?: string;
+/** A copy of a node's variables, to which an effect assigns new values. The values themselves stay immutable. */
+export type Draft<Node> = { -readonly [Name in keyof Node]: Node[Name] };
+
+/** A step, while its effect runs and afterwards. */
+export interface Step<Node, Message> {
+  readonly self: number;
+  readonly before: Node;
+  readonly after: Node;
+  /** The first of a handler's {@link Handler.conditions} that fails. */
+  readonly unmet: Guard<Node, never> | undefined;
+  /** The messages that the step sends. An effect adds to them. */
+  sends: Message[];
 }
 
-export interface Handler<Node, Message> extends Rule {
-  /** Whether the message is delivered by this step. If not, another handler can still handle it. */
+/** What actions and handlers have in common. The input is an action's parameters, or a handler's message. */
+export interface Transition<Node, Message, Input> extends Rule {
+  /** The step is enabled if all hold. Each may rely on those before it. */
+  readonly guards: readonly Guard<Node, Input>[];
+  effect(node: Draft<Node>, input: Input, step: Step<Node, Message>): void;
+}
+
+/** A step that a node takes by itself. A trace supplies its parameters; the model checker tries its choices. */
+// biome-ignore lint/suspicious/noExplicitAny: a list of actions has many types of parameters
+export interface Action<Node, Message, Shared, Parameters = any> extends Transition<Node, Message, Parameters> {
+  /** The parameters that are within the model's bounds. Default: one choice without parameters. */
+  choices?(node: Node, self: number, shared: Shared): readonly Parameters[];
+  /** What distinguishes this choice from others, for people: `to n2`, `v1`. */
+  label?(parameters: Parameters): string;
+  /** The shared variables after the step. Absent if they do not change. */
+  note?(shared: Shared, parameters: Parameters, step: Step<Node, Message>): Shared;
+}
+
+/** A step by which a node handles a message. */
+// biome-ignore lint/suspicious/noExplicitAny: a list of handlers has many types of messages
+export interface Handler<Node, Message, Received = any> extends Transition<Node, Message, Received> {
+  /** The types of the messages. Default: all. */
+  readonly on?: readonly string[];
+  /** Whether the message is delivered by this step. If not, another handler can still handle it. Default: true. */
+  readonly consumes?: boolean;
+  /** The guards of a positive answer. The step is enabled without them; its effect reads {@link Step.unmet}. */
+  readonly conditions?: readonly Guard<Node, Received>[];
+}
+
+export interface ListingSpecification<Node, Message extends Addressed, Shared>
+  extends Specification<Node, Message, Shared> {
+  readonly actions: readonly ListingAction<Node, Message, Shared>[];
+  readonly handlers: readonly ListingHandler<Node, Message>[];
+}
+
+/** An action that lists its steps itself. It cannot judge a trace. */
+export interface ListingAction<Node, Message, Shared> extends Rule {
+  steps(node: Node, self: number, shared: Shared): readonly Successor<Node, Message, Shared>[];
+}
+
+/** A handler without guards of its own. It cannot judge a trace. */
+export interface ListingHandler<Node, Message> extends Rule {
   readonly consumes: boolean;
-  /** Undefined if the guard is false. */
   handle(node: Node, message: Message): Handled<Node, Message> | undefined;
 }
 
 export interface Handled<Node, Message> {
   readonly node: Node;
   readonly reply?: Message;
-  /** Messages that the step sends in addition to the reply. */
   readonly sends?: readonly Message[];
+}
+
+/** The result of an enabled step. */
+export interface Successor<Node, Message, Shared> {
+  readonly node: Node;
+  readonly sends?: readonly Message[];
+  readonly shared?: Shared;
+  /** See {@link Action.label}. */
+  readonly choice?: string;
 }
 
 /** A property of every reachable state. */

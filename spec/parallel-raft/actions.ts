@@ -1,4 +1,4 @@
-import type { Action } from '../specification.js';
+import type { ListingAction } from '../specification.js';
 import type { Defect } from './defects.js';
 import type { ParallelRaftMessage } from './messages.js';
 import {
@@ -25,7 +25,7 @@ export interface ParallelRaftBounds {
   readonly window: number;
 }
 
-type ParallelRaftAction = Action<Node, ParallelRaftMessage, Shared>;
+type ParallelRaftAction = ListingAction<Node, ParallelRaftMessage, Shared>;
 
 /** Steps that a node can take without a message. */
 export function parallelRaftActions(bounds: ParallelRaftBounds, defect: Defect | undefined): ParallelRaftAction[] {

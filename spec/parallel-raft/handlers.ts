@@ -1,11 +1,11 @@
-import type { Handler } from '../specification.js';
+import type { ListingHandler } from '../specification.js';
 import { withIndex } from './actions.js';
 import type { Defect } from './defects.js';
 import type { ParallelRaftMessage } from './messages.js';
 import { NOT_ELECTED, type Node, union, withEntry, withMember } from './node.js';
 import { stepRule } from './rules.js';
 
-type ParallelRaftHandler = Handler<Node, ParallelRaftMessage>;
+type ParallelRaftHandler = ListingHandler<Node, ParallelRaftMessage>;
 
 /** Steps by which a node handles a message. It handles a message from a later term only after it has entered that term. */
 export function parallelRaftHandlers(defect: Defect | undefined): ParallelRaftHandler[] {

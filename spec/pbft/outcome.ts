@@ -1,11 +1,11 @@
-import type { Action, Handled, Handler } from '../specification.js';
+import type { Handled, ListingAction, ListingHandler } from '../specification.js';
 import type { Facts } from './facts.js';
 import type { Content, PbftMessage } from './messages.js';
 import type { Node, Replica } from './replica.js';
 import type { Setting } from './setting.js';
 
-export type PbftAction = Action<Node, PbftMessage, Facts>;
-export type PbftHandler = Handler<Node, PbftMessage>;
+export type PbftAction = ListingAction<Node, PbftMessage, Facts>;
+export type PbftHandler = ListingHandler<Node, PbftMessage>;
 
 /** The replica after a step, and what it multicasts to all others. */
 export interface Outcome {

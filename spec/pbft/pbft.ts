@@ -1,4 +1,4 @@
-import type { Specification } from '../specification.js';
+import type { ListingSpecification } from '../specification.js';
 import { viewChangeActions, viewChangeHandlers } from './changing-views.js';
 import { checkpointHandlers } from './checkpoints.js';
 import { decisionActions } from './decisions.js';
@@ -15,7 +15,7 @@ import { pbftStepInvariants } from './step-invariants.js';
 import { traitorActions } from './traitor-rules.js';
 import { PBFT_WORDS } from './words.js';
 
-export type PbftSpecification = Specification<Node, PbftMessage, Facts>;
+export type PbftSpecification = ListingSpecification<Node, PbftMessage, Facts>;
 
 /**
  * A bounded model of PBFT as in Castro and Liskov's paper of 1999: requests, checkpoints and view changes, with

@@ -1,12 +1,12 @@
-import type { Action, Handler, Renaming, Rule } from '../specification.js';
+import type { ListingAction, ListingHandler, Renaming, Rule } from '../specification.js';
 import type { RaftBounds } from './actions.js';
 import type { Defect } from './defects.js';
 import type { RaftMessage } from './messages.js';
 import type { RaftSpecification } from './raft.js';
 import type { Bookkeeping, Server } from './server.js';
 
-export type RaftAction = Action<Server, RaftMessage, Bookkeeping>;
-export type RaftHandler = Handler<Server, RaftMessage>;
+export type RaftAction = ListingAction<Server, RaftMessage, Bookkeeping>;
+export type RaftHandler = ListingHandler<Server, RaftMessage>;
 type Steps = RaftAction['steps'];
 type Handle = RaftHandler['handle'];
 type Variables = Readonly<Record<string, string>>;

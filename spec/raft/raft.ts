@@ -1,4 +1,4 @@
-import type { Specification } from '../specification.js';
+import type { ListingSpecification } from '../specification.js';
 import { type RaftBounds, raftActions, volatileState } from './actions.js';
 import type { Defect } from './defects.js';
 import { FEATURES, type Feature } from './features.js';
@@ -9,7 +9,7 @@ import { RAFT_RENAMED } from './renaming.js';
 import type { Bookkeeping, Server } from './server.js';
 import { RAFT_WORDS } from './words.js';
 
-export type RaftSpecification = Specification<Server, RaftMessage, Bookkeeping>;
+export type RaftSpecification = ListingSpecification<Server, RaftMessage, Bookkeeping>;
 
 /**
  * Raft as a bounded model, with the features in `bounds`.

@@ -1,4 +1,6 @@
+import { canonicalText } from '../canonical-text.js';
 import type { Addressed, Cluster, Specification } from '../specification.js';
+import { handled, successors } from '../steps.js';
 import { fingerprintOf, mix } from './fingerprints.js';
 
 /** A step of one node, with numbers for the node's new variables and for the messages. */
@@ -149,7 +151,7 @@ export class CompiledSpecification<Node, Message extends Addressed, Shared> {
   private computeOwnSteps(self: number, node: number, shared: number): CompiledStep[] {
     const before = this.nodes.value(node);
     return this.specification.actions.flatMap((action, rule) =>
-      action.steps(before, self, this.shareds.value(shared)).map((step) => ({
+      successors(action, before, self, this.shareds.value(shared)).map((step) => ({
         rule,
         choice: step.choice,
         node: this.nodes.number(step.node),
@@ -166,18 +168,18 @@ export class CompiledSpecification<Node, Message extends Addressed, Shared> {
     const before = this.nodes.value(node);
     const content = this.messages.value(message);
     return handlers.flatMap((handler, index) => {
-      const handled = handler.handle(before, content);
-      if (handled === undefined) return [];
-      const sends = [...(handled.reply ? [handled.reply] : []), ...(handled.sends ?? [])];
+      const step = handled(handler, before, content);
+      if (step === undefined) return [];
+      const { node: after, sends = [] } = step;
       return [
         {
           rule: actions.length + index,
           choice: undefined,
-          node: this.nodes.number(handled.node),
+          node: this.nodes.number(after),
           shared: -1,
           ...this.numbersOf(sends),
-          consumes: handler.consumes,
-          violation: this.stepViolation(before, handled.node, content.to, sends),
+          consumes: handler.consumes ?? true,
+          violation: this.stepViolation(before, after, content.to, sends),
         },
       ];
     });
@@ -285,12 +287,4 @@ export class Values<Value> {
   low(number: number, renaming: number, key: number): number {
     return mix(this.fingerprints[number * this.width + 2 * renaming + 1] as number, key);
   }
-}
-
-/** JSON with sorted keys, so that equal values have equal texts. */
-export function canonicalText(value: unknown): string {
-  return JSON.stringify(value, (_, part: unknown) => {
-    if (typeof part !== 'object' || part === null || Array.isArray(part)) return part;
-    return Object.fromEntries(Object.entries(part).sort(([left], [right]) => (left < right ? -1 : 1)));
-  });
 }

@@ -13,7 +13,10 @@ export async function checkEvents(
 ): Promise<CheckResult[]> {
   for await (const event of events) {
     const stream = event.kind === 'trace' ? 'trace' : 'history';
-    for (const checker of checkers) if (checker.reads === stream) checker.observe(event);
+    for (const checker of checkers) {
+      if (checker.reads === stream) checker.observe(event);
+      else if (event.kind === 'fault') checker.afterFault?.(event);
+    }
   }
   const results: CheckResult[] = [];
   for (const checker of checkers) results.push(await checker.conclude(budgetMs));

@@ -10,11 +10,14 @@ export const NONE = -1;
  * Reads each event once for all checkers that share the reader. Events and messages have many shapes, so reading one of
  * their fields costs many times what it costs to read a field of this object.
  */
-export abstract class TraceReader {
+export class TraceReader {
+  name = '';
   /** Place in the cluster of the node that recorded the event. */
   node = NONE;
   /** Place of the node at the other end of the message, if the event is a `Send` or a `Receive`. */
   peer = NONE;
+  /** The message, as the event has it. */
+  content: unknown;
   /** Type of the message; '' if it has none. */
   type = '';
   timeUs: Micros = 0;
@@ -33,6 +36,7 @@ export abstract class TraceReader {
     this.timeUs = event.timeUs;
     this.node = this.placeOf(event.node);
     const { name } = event;
+    this.name = name;
     if (name === 'Send') this.readEnvelope(event.to, event.message);
     else if (name === 'Receive') this.readEnvelope(event.from, event.message);
     return event;
@@ -44,9 +48,10 @@ export abstract class TraceReader {
 
   private readEnvelope(peer: NodeId, message: unknown): void {
     this.peer = this.placeOf(peer);
-    this.readMessage(message, peer);
+    this.content = message;
+    this.readMessage?.(message, peer);
   }
 
   /** Sets `type` and the protocol's own fields. */
-  protected abstract readMessage(message: unknown, peer: NodeId): void;
+  protected readMessage?(message: unknown, peer: NodeId): void;
 }

@@ -1,4 +1,4 @@
-import type { RunEvent } from '../history/events.js';
+import type { FaultEvent, RunEvent } from '../history/events.js';
 import type { NodeId } from '../kernel/ids.js';
 import type { Micros } from '../kernel/units.js';
 import type { Reached } from './coverage.js';
@@ -118,6 +118,8 @@ export interface Checker {
   /** `history`: operations, faults, phases and the nodes' status. `trace`: the protocol steps that the nodes recorded. */
   readonly reads: 'history' | 'trace';
   observe(event: RunEvent): void;
+  /** For a checker that reads the trace: a fault was injected or healed. The trace may be read earlier or later. */
+  afterFault?(event: FaultEvent): void;
   /**
    * Called once, after the last event.
    *

@@ -46,6 +46,7 @@ export class Recorder {
     if (this.isClosed) return;
     this.options.observer.observe(event);
     for (const checker of this.historyCheckers) checker.observe(event);
+    if (event.kind === 'fault') for (const checker of this.traceCheckers) checker.afterFault?.(event);
     this.write(event, this.history);
   }
 

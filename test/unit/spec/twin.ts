@@ -1,4 +1,5 @@
 import type { Addressed, Specification } from '../../../spec/specification.js';
+import { handled, successors } from '../../../spec/steps.js';
 
 export interface State {
   readonly nodes: readonly unknown[];
@@ -66,9 +67,9 @@ export function steps(
   { nodes, shared, messages }: State,
 ): TwinStep[] {
   const own = [...nodes.entries()].flatMap(([self, node]) =>
-    actions.flatMap(({ name, steps }) =>
-      steps(node, self, shared).map((step) => ({
-        rule: { action: name, node: self },
+    actions.flatMap((action) =>
+      successors(action, node, self, shared).map((step) => ({
+        rule: { action: action.name, node: self },
         taken: undefined,
         shared,
         ...step,
@@ -78,12 +79,13 @@ export function steps(
   );
   const received = [...messages].flatMap(([message, count]) => {
     const content = JSON.parse(message) as Addressed;
-    return handlers.flatMap(({ name, consumes, handle }) => {
-      const handled = consumes && count === 0 ? undefined : handle(nodes[content.to], content);
-      if (handled === undefined) return [];
-      const sends = [...(handled.reply ? [handled.reply] : []), ...(handled.sends ?? [])];
+    return handlers.flatMap((handler) => {
+      const { name, consumes = true } = handler;
+      const step = consumes && count === 0 ? undefined : handled(handler, nodes[content.to], content);
+      if (step === undefined) return [];
+      const { sends = [] } = step;
       const rule = { action: name, node: content.to, message };
-      return [{ rule, taken: consumes ? message : undefined, shared, sends, node: handled.node }];
+      return [{ rule, taken: consumes ? message : undefined, shared, sends, node: step.node }];
     });
   });
   return [...own, ...received].flatMap(({ rule, taken, shared: sharedAfter, sends, node }) => {

@@ -1,0 +1,94 @@
+import type { Addressed, Specification } from './specification.js';
+
+/**
+ * How the events of a trace are steps of a specification. All fields but the first are optional. Without them:
+ *
+ * - `{ name: 'Receive', from, message }`: the node takes the handlers that are enabled for the message.
+ * - `{ name: 'Send', to, message }`: a step of the node must have sent this message.
+ * - `{ name: ACTION, …parameters }`: the node takes this action, which must be enabled.
+ * - `{ name: HANDLER }`: this handler must have handled the last message.
+ * - Each of these but `Send` may have `state`, with the values of some variables after the step. They are compared.
+ */
+export interface TraceMapping<Node, Message extends Addressed, Shared> {
+  /** With as many nodes as the trace has. Its bounds do not matter, because the trace supplies the parameters. */
+  readonly specification: Specification<Node, Message, Shared>;
+  /** What the node does in the specification when it records an event, by the event's name. */
+  // biome-ignore lint/suspicious/noExplicitAny: each name has its own type of event
+  readonly events?: Readonly<Record<string, (node: TracedNode<Node, Message>, event: any) => void>>;
+  /** The specification's message for the one in a `Send` or `Receive`. Undefined if it cannot be read. */
+  message?(content: unknown, from: number, to: number): Message | undefined;
+  /** Replaces {@link TracedNode.receive}, which it may call. */
+  receive?(node: TracedNode<Node, Message>, message: Message): void;
+  /** Replaces {@link TracedNode.send}, which it may call: for example after the action that sends the message. */
+  send?(node: TracedNode<Node, Message>, message: Message): void;
+  /** Whether a recorded message is the one that a step sent. Default: their JSON is equal. */
+  same?(specified: Message, recorded: Message): boolean;
+  /** A 32-bit hash of a message with its sender and receiver. Default: that of its JSON, which is slow. */
+  digest?(message: Message): number;
+  /** Whether a node may send a message again that it has sent before. Default: true. */
+  readonly resends?: boolean;
+  /** Whether each node's trace begins with an event that calls {@link TracedNode.start}. Default: false. */
+  readonly starts?: boolean;
+  /**
+   * Actions and handlers after which the invariants judge the cluster, in addition to faults and the end. Default: every
+   * step of a short trace, and about a thousand for each doubling of a longer one.
+   */
+  readonly cutsAfter?: readonly string[];
+  /** The kind of an anomaly, by the name of the guard, variable or rule, in this order. Default: the rule's name. */
+  readonly kinds?: Readonly<Record<string, string>>;
+  /** What a node did, without its subject: "voted for n2 in term 4". */
+  describeEvent?(event: TracedEvent): string | undefined;
+  /** Completes "it was …": "follower in term 3". Default: all variables. */
+  describeState?(node: Node): string;
+}
+
+export interface TracedEvent {
+  readonly name: string;
+}
+
+/**
+ * One node of the specification, which follows one node's trace. A refused step is reported, and the node then goes on
+ * with the state that the trace claims.
+ */
+export interface TracedNode<Node, Message> {
+  readonly self: number;
+  readonly state: Node;
+  /** The number of the node that the trace calls so; -1 if the cluster has none. */
+  numberOf(id: unknown): number;
+  /** A process starts. What the one before it still had to record or send is forgotten. */
+  start(): void;
+  /** Takes an action with its parameters, or a handler with its message. Refused if a guard fails. */
+  take(rule: string, input?: unknown): void;
+  /** Whether {@link take} would accept this step. */
+  allows(rule: string, input?: unknown): boolean;
+  /** Takes each handler that is enabled for the message, in their order, until one consumes it. There may be none. */
+  receive(message: Message): void;
+  /**
+   * Refused unless a step has sent this message.
+   *
+   * @param rule the rule that a refusal names. Default: the one that sent the most similar message.
+   */
+  send(message: Message, rule?: string): void;
+  /**
+   * The trace gives the value of a variable. Refused if the specification has another.
+   *
+   * @param rule the rule that a refusal names. Default: the last one that was taken or tried.
+   */
+  shows<Name extends keyof Node & string>(variable: Name, value: Node[Name], rule?: string): void;
+  /** The trace must show the value of this variable before {@link settle}. Otherwise it goes back to `former`. */
+  expect<Name extends keyof Node & string>(variable: Name, former: Node[Name], rule: string): void;
+  /** The former value of a variable that the trace has yet to show; otherwise its current one. */
+  shown<Name extends keyof Node & string>(variable: Name): Node[Name];
+  /** The node has its next input, so it must have shown what was expected. Each `Receive` does this too. */
+  settle(): void;
+  /** Postpones a choice that only the node's next event shows. At the end of the trace, nothing is called. */
+  beforeNext(choose: (next: TracedEvent) => void): void;
+  /**
+   * Reports that the event does not match the step that the specification took. The report has the guard of this rule
+   * that failed for the last message, if there is one.
+   *
+   * @param allowed what the specification allows instead: "to append 2 entries at index 7"
+   * @param claimed the values with which the node goes on
+   */
+  refuse(rule: string, allowed: string, claimed?: Partial<Node>): void;
+}

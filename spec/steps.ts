@@ -1,0 +1,78 @@
+import type {
+  Action,
+  Addressed,
+  Draft,
+  Guard,
+  Handler,
+  ListingAction,
+  ListingHandler,
+  Step,
+  Successor,
+  Transition,
+} from './specification.js';
+
+// How a step of a specification is taken. The model checker and the check of traces both take their steps here.
+
+/** The first guard that does not hold; undefined if all do. */
+export function failedGuard<Node, Input>(
+  guards: readonly Guard<Node, Input>[],
+  node: Node,
+  input: Input,
+  self: number,
+): Guard<Node, Input> | undefined {
+  for (const guard of guards) if (!guard.holds(node, input, self)) return guard;
+  return undefined;
+}
+
+/** Runs the effect on a copy of the node, whether the guards hold or not. */
+export function takeStep<Node, Message, Input>(
+  rule: Transition<Node, Message, Input> & Pick<Handler<Node, Message, Input>, 'conditions'>,
+  before: Node,
+  input: Input,
+  self: number,
+): Step<Node, Message> {
+  const after = { ...before };
+  const { conditions } = rule;
+  const unmet = conditions && failedGuard(conditions, before, input, self);
+  const step: Step<Node, Message> = { self, before, after, unmet, sends: [] };
+  rule.effect(after as Draft<Node>, input, step);
+  return step;
+}
+
+const NO_PARAMETERS: readonly unknown[] = [{}];
+
+/** All steps that node `self` can take by this action within the model's bounds. */
+export function successors<Node, Message, Shared>(
+  action: Action<Node, Message, Shared> | ListingAction<Node, Message, Shared>,
+  node: Node,
+  self: number,
+  shared: Shared,
+): readonly Successor<Node, Message, Shared>[] {
+  if ('steps' in action) return action.steps(node, self, shared);
+  return (action.choices?.(node, self, shared) ?? NO_PARAMETERS).flatMap((parameters) => {
+    if (failedGuard(action.guards, node, parameters, self)) return [];
+    const step = takeStep(action, node, parameters, self);
+    return {
+      node: step.after,
+      sends: step.sends,
+      ...(action.note && { shared: action.note(shared, parameters, step) }),
+      ...(action.label && { choice: action.label(parameters) }),
+    };
+  });
+}
+
+/** The step by which the receiver handles the message. Undefined if the handler is not enabled. */
+export function handled<Node, Message extends Addressed>(
+  handler: Handler<Node, Message> | ListingHandler<Node, Message>,
+  node: Node,
+  message: Message,
+): Successor<Node, Message, never> | undefined {
+  if ('handle' in handler) {
+    const step = handler.handle(node, message);
+    return step && { node: step.node, sends: [...(step.reply ? [step.reply] : []), ...(step.sends ?? [])] };
+  }
+  if (handler.on?.includes(message.type) === false) return undefined;
+  if (failedGuard(handler.guards, node, message, message.to)) return undefined;
+  const { after, sends } = takeStep(handler, node, message, message.to);
+  return { node: after, sends };
+}

@@ -1,0 +1,94 @@
+import type { Addressed } from '../../../spec/specification.js';
+import type { TraceEvent } from '../../history/trace.js';
+import type { Micros } from '../../kernel/units.js';
+
+/** An event, with what the engine has read of it. */
+export interface ReadEvent<Message> {
+  readonly event: TraceEvent;
+  readonly name: string;
+  readonly node: number;
+  readonly timeUs: Micros;
+  /** Of a `Send` or `Receive` whose message can be read. */
+  readonly message: Message | undefined;
+  readonly digest: number;
+}
+
+/** Limit on the events that wait. Beyond it, a receipt goes ahead without its send. */
+const HELD = 1 << 17;
+/** The latest sends of each link are remembered: at least so many, and at most twice as many. */
+const RECENT = 1 << 12;
+
+/**
+ * Orders the events of nodes whose traces arrive independently, so that each receipt follows its send. After each event,
+ * the nodes' states are then a consistent cut.
+ */
+export class CausalOrder<Message extends Addressed> {
+  /** For each node, the events from its first receipt whose send was not read yet. Those before `next` are done. */
+  private readonly queues: { events: ReadEvent<Message>[]; next: number }[];
+  private readonly links: { newer: Set<number>; older: Set<number> }[] = [];
+  private held = 0;
+
+  constructor(
+    private readonly size: number,
+    private readonly deliver: (event: ReadEvent<Message>) => void,
+  ) {
+    this.queues = Array.from({ length: size }, () => ({ events: [], next: 0 }));
+  }
+
+  add(event: ReadEvent<Message>): void {
+    this.queues[event.node]?.events.push(event);
+    this.held++;
+    this.drain(event.node, false);
+    if (this.held > HELD) this.releaseEarliest();
+  }
+
+  /** Delivers all that still waits. */
+  flush(): void {
+    while (this.held > 0) this.releaseEarliest();
+  }
+
+  get isEmpty(): boolean {
+    return this.held === 0;
+  }
+
+  private releaseEarliest(): void {
+    const heads = this.queues.flatMap(({ events, next }) => events[next] ?? []);
+    this.drain(heads.reduce((one, other) => (other.timeUs < one.timeUs ? other : one)).node, true);
+  }
+
+  /** Delivers what this node can take, and what its sends let others take. */
+  private drain(first: number, force: boolean): void {
+    const woken = [first];
+    let forced = force;
+    for (let node = woken.pop(); node !== undefined; node = woken.pop()) {
+      const queue = this.queues[node] as (typeof this.queues)[number];
+      for (let event = queue.events[queue.next]; event !== undefined; event = queue.events[queue.next]) {
+        const { name, message, digest } = event;
+        if (message !== undefined && name === 'Receive' && !forced && !this.wasSent(message, digest)) break;
+        forced = false;
+        queue.next++;
+        this.held--;
+        this.deliver(event);
+        if (message === undefined || name !== 'Send') continue;
+        this.remember(message, digest);
+        if (!woken.includes(message.to)) woken.push(message.to);
+      }
+      if (2 * queue.next < queue.events.length) continue;
+      queue.events = queue.events.slice(queue.next);
+      queue.next = 0;
+    }
+  }
+
+  private wasSent({ from, to }: Message, digest: number): boolean {
+    const link = this.links[from * this.size + to];
+    return link !== undefined && (link.newer.has(digest | 0) || link.older.has(digest | 0));
+  }
+
+  private remember({ from, to }: Message, digest: number): void {
+    const place = from * this.size + to;
+    let link = this.links[place] ?? { newer: new Set(), older: new Set() };
+    if (link.newer.size === RECENT) link = { newer: new Set(), older: link.newer };
+    this.links[place] = link;
+    link.newer.add(digest | 0);
+  }
+}

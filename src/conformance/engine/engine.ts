@@ -1,0 +1,283 @@
+import { canonicalText } from '../../../spec/canonical-text.js';
+import type { TraceMapping } from '../../../spec/mapping.js';
+import { type Addressed, nodeName, type Rule, type Step } from '../../../spec/specification.js';
+import type { RunEvent } from '../../history/events.js';
+import { hash32 } from '../../kernel/hash.js';
+import type { NodeId } from '../../kernel/ids.js';
+import type { Micros } from '../../kernel/units.js';
+import { NONE, TraceReader } from '../trace-reader.js';
+import { CausalOrder, type ReadEvent } from './causal-order.js';
+import { FollowedNode, type Surroundings } from './followed-node.js';
+import { Invariants } from './invariants.js';
+import { Refusals } from './refusals.js';
+import { type CountedRule, Rules } from './rules.js';
+import { SentMessages } from './sent-messages.js';
+
+export interface EngineOptions<Node, Message extends Addressed, Shared> {
+  readonly nodes: readonly NodeId[];
+  readonly mapping: TraceMapping<Node, Message, Shared>;
+  /** Whether the events of all nodes come in the order in which they happened. Default: only those of each node do. */
+  readonly inOrder?: boolean | undefined;
+  /** Whether one clock gives the times of all nodes; default: true. Without it, the check cannot find forged messages. */
+  readonly oneClock?: boolean | undefined;
+  /** A reader that other checkers share. */
+  readonly reader?: TraceReader | undefined;
+  /** Called after each step of the specification. */
+  onStep?(rule: string, input: unknown, step: Step<Node, Message>, timeUs: Micros): void;
+}
+
+const RECEIVED_WAS_SENT: Rule = {
+  name: 'ReceivedWasSent',
+  section: '',
+  statement: 'The network may delay, lose, reorder and duplicate messages, but neither forges nor changes them.',
+};
+
+/** Without {@link TraceMapping.cutsAfter}, the distance between two cuts is the number of steps divided by this. */
+const CUTS_PER_DOUBLING = 1024;
+
+/**
+ * Takes the steps of a trace in a specification. It knows no protocol. A behaviour of the whole cluster is one of the
+ * specification exactly if each node's steps are, and each received message was sent. So nothing searches over
+ * interleavings, and time is linear in the trace's length.
+ */
+export class Engine<Node, Message extends Addressed, Shared> implements Surroundings<Node, Message, Shared> {
+  readonly rules: Rules<Node, Message, Shared>;
+  readonly refusals: Refusals<Node, Message>;
+  readonly invariants: Invariants<Node, Message, Shared>;
+  readonly nodes: readonly FollowedNode<Node, Message, Shared>[];
+  readonly sent = new SentMessages<Message>();
+  readonly same: (specified: Message, recorded: Message) => boolean;
+  events = 0;
+  steps = 0;
+  receipts = 0;
+  /** Events that the mapping does not know, or whose node is not in the cluster, and their first names. */
+  foreign = 0;
+  readonly foreignNames = new Set<string>();
+  /** Messages that the mapping cannot read. */
+  unread = 0;
+  uncompared = 0;
+  /** Receipts whose sends may be missing from the trace. */
+  unobserved = 0;
+  /** Cuts that were due, but not known to be consistent. */
+  skippedCuts = 0;
+  /** Events that were not judged, because the specification could not go on from a refused step of their node. */
+  unjudged = 0;
+  /** What the specification or the mapping threw although no step was refused. Nothing is judged after it. */
+  failure: string | undefined;
+  private readonly mapping: TraceMapping<Node, Message, Shared>;
+  private readonly reader: TraceReader;
+  private readonly handlers: ReadonlyMap<string, (node: FollowedNode<Node, Message, Shared>, event: unknown) => void>;
+  private readonly order: CausalOrder<Message> | undefined;
+  private readonly lost = new Set<number>();
+  private shared: Shared;
+  private cutIsDue = false;
+  private nextCutAtStep: number;
+  /** Times of the faults after which no cut was taken yet, and of each node's latest start. */
+  private readonly faultsUs: Micros[] = [];
+  private readonly startsUs: Micros[] = [];
+  private nowUs: Micros = 0;
+
+  constructor(private readonly options: EngineOptions<Node, Message, Shared>) {
+    const { nodes: ids, mapping, inOrder = false, reader = new TraceReader(ids) } = options;
+    const { specification, cutsAfter } = mapping;
+    this.mapping = mapping;
+    this.reader = reader;
+    this.same = mapping.same ?? ((one, other) => canonicalText(one) === canonicalText(other));
+    this.rules = new Rules(specification, cutsAfter ?? []);
+    this.refusals = new Refusals(mapping as TraceMapping<Node, Message, unknown>, ids);
+    this.invariants = new Invariants(specification, ids, this.refusals);
+    this.nodes = specification.initial.nodes.map((state, self) => new FollowedNode(self, state, this));
+    this.shared = specification.initial.shared;
+    this.handlers = new Map(Object.entries(mapping.events ?? {}));
+    this.order = inOrder ? undefined : new CausalOrder(ids.length, (event) => this.deliver(event));
+    this.nextCutAtStep = cutsAfter === undefined ? 0 : Number.POSITIVE_INFINITY;
+  }
+
+  observe(observed: RunEvent): void {
+    const { reader, mapping } = this;
+    const event = reader.read(observed);
+    if (event === undefined) return;
+    this.events++;
+    const { name, node, peer, content, timeUs } = reader;
+    if (node === NONE) {
+      this.foreign++;
+      return;
+    }
+    let message: Message | undefined;
+    if ((name === 'Send' || name === 'Receive') && peer !== NONE) {
+      const [from, to] = name === 'Send' ? [node, peer] : [peer, node];
+      message = mapping.message ? mapping.message(content, from, to) : addressed(content, from, to);
+    }
+    const digest = message === undefined ? 0 : (mapping.digest?.(message) ?? hash32(canonicalText(message)));
+    const read = { event, name, node, timeUs, message, digest };
+    if (this.order === undefined) this.deliver(read);
+    else this.order.add(read);
+  }
+
+  afterFault(timeUs: Micros): void {
+    this.faultsUs.push(timeUs);
+  }
+
+  /** Called once, after the last event. */
+  finish(): void {
+    const { order } = this;
+    this.guarded(() => {
+      // The last consistent cut may be before a receipt whose send a killed process did not record.
+      if (order?.isEmpty === false) this.cut();
+      order?.flush();
+      this.refusals.violations.step = undefined;
+      this.cut();
+    });
+    this.receivedWasSent();
+  }
+
+  private guarded(work: () => void): void {
+    try {
+      if (this.failure === undefined) work();
+    } catch (error) {
+      this.failure = `an invariant threw: ${messageOf(error)}`;
+    }
+  }
+
+  private deliver(read: ReadEvent<Message>): void {
+    if (this.failure !== undefined) return;
+    const node = this.nodes[read.node] as FollowedNode<Node, Message, Shared>;
+    const { faultsUs } = this;
+    const { starts } = node;
+    if (read.name === 'Send' && read.message !== undefined && this.lost.size > 0) this.sent.add(read.digest);
+    if (this.lost.size > 0 && this.lost.has(read.node)) {
+      this.unjudged++;
+      return;
+    }
+    this.nowUs = read.timeUs;
+    this.refusals.violations.step = read.event;
+    try {
+      node.begin(read);
+      this.step(node, read);
+      if (node.starts !== starts) this.startsUs[read.node] = read.timeUs;
+      for (; faultsUs.length > 0 && (faultsUs[0] as Micros) <= read.timeUs; faultsUs.shift()) this.cutIsDue = true;
+      if (this.cutIsDue) this.cut();
+    } catch (error) {
+      if (this.refusals.total > 0) this.lost.add(read.node);
+      else {
+        const at = `event ${node.eventNumber} of ${this.options.nodes[read.node]} (${read.name})`;
+        this.failure = `at ${at}, it threw: ${messageOf(error)}`;
+      }
+    }
+  }
+
+  private step(node: FollowedNode<Node, Message, Shared>, read: ReadEvent<Message>): void {
+    const { mapping, sent } = this;
+    const { event, name, message, digest, timeUs } = read;
+    if (name === 'Send' || name === 'Receive') {
+      if (name === 'Receive') node.settle();
+      if (message === undefined) this.unread++;
+      else if (name === 'Send') {
+        if (mapping.send) mapping.send(node, message);
+        else node.send(message);
+        sent.add(digest);
+      } else {
+        this.receipts++;
+        if (!sent.has(digest)) sent.await({ digest, eventNumber: node.eventNumber, timeUs, message });
+        if (mapping.receive) mapping.receive(node, message);
+        else {
+          node.receive(message);
+          compareState(node, event);
+        }
+      }
+      return;
+    }
+    const handler = this.handlers.get(name);
+    if (handler !== undefined) {
+      handler(node, event);
+      return;
+    }
+    const rule = this.rules.find(name);
+    if (rule === undefined) {
+      this.foreign++;
+      if (this.foreignNames.size < NAMED) this.foreignNames.add(name);
+      return;
+    }
+    if (rule.isHandler) node.handledBy(name);
+    else node.take(name, event);
+    compareState(node, event);
+  }
+
+  numberOf(id: unknown): number {
+    return this.reader.placeOf(id);
+  }
+
+  mayResend({ digest }: ReadEvent<Message>): boolean {
+    return this.mapping.resends !== false && this.sent.has(digest);
+  }
+
+  taken(counted: CountedRule<Node, Message, Shared>, input: unknown, step: Step<Node, Message>, timeUs: Micros): void {
+    const { rule, cuts } = counted;
+    const { overhear } = this.mapping.specification;
+    if (rule.note) this.shared = rule.note(this.shared, input, step);
+    if (overhear) for (const message of step.sends) this.shared = overhear(this.shared, message);
+    this.invariants.judgeStep(step, timeUs);
+    this.options.onStep?.(rule.name, input, step, timeUs);
+    if (++this.steps > this.nextCutAtStep) {
+      this.nextCutAtStep = this.steps + Math.floor(this.steps / CUTS_PER_DOUBLING);
+      this.cutIsDue = true;
+    } else if (cuts) this.cutIsDue = true;
+  }
+
+  /**
+   * Judges the nodes' states if they are a consistent cut: all have started, and each received message was sent, or its
+   * sender has restarted since and so may have lost the end of its trace.
+   */
+  private cut(): void {
+    const { nodes, shared, sent, startsUs } = this;
+    this.cutIsDue = false;
+    const isConsistent =
+      (!this.mapping.starts || nodes.every(({ starts }) => starts > 0)) &&
+      sent.dropped === 0 &&
+      sent.unsent().every(({ message, timeUs }) => (startsUs[message.from] ?? timeUs) > timeUs);
+    if (isConsistent) this.invariants.judgeCut({ nodes: nodes.map(({ state }) => state), shared }, this.nowUs);
+    else this.skippedCuts++;
+  }
+
+  /**
+   * A receipt without a send is refused, unless the send may be missing from the sender's trace: the sender was restarted,
+   * or it recorded nothing after the receipt, so it may have been killed.
+   */
+  private receivedWasSent(): void {
+    const { refusals, nodes, sent, options } = this;
+    this.unobserved += sent.dropped;
+    for (const { message, timeUs, eventNumber } of this.failure === undefined ? sent.unsent() : []) {
+      const { starts, current } = nodes[message.from] as FollowedNode<Node, Message, Shared>;
+      if (starts > 1 || options.oneClock === false || current === undefined || current.timeUs <= timeUs) {
+        this.unobserved++;
+        continue;
+      }
+      const sender = nodeName(message.from);
+      refusals.add({
+        ...{ node: message.to, eventNumber, timeUs, rule: RECEIVED_WAS_SENT },
+        before: (nodes[message.to] as FollowedNode<Node, Message, Shared>).state,
+        allowed: () => `to receive only messages that ${sender} sent to it`,
+        did: () =>
+          refusals.named(`received ${refusals.message(message)} from ${sender}, which never sent it with this content`),
+      });
+    }
+  }
+}
+
+/** Number of unknown names of events that a summary lists. */
+const NAMED = 3;
+
+function addressed<Message>(content: unknown, from: number, to: number): Message | undefined {
+  const isMessage = typeof content === 'object' && content !== null && 'type' in content;
+  return isMessage ? ({ ...content, from, to } as Message) : undefined;
+}
+
+function compareState<Node>(node: Pick<FollowedNode<Node, Addressed, unknown>, 'shows'>, event: object): void {
+  const { state } = event as { readonly state?: Partial<Node> | null };
+  for (const [variable, value] of Object.entries(state ?? {}))
+    node.shows(variable as keyof Node & string, value as never);
+}
+
+function messageOf(error: unknown): string {
+  return error instanceof Error ? error.message : String(error);
+}

@@ -1,0 +1,235 @@
+import { canonicalText } from '../../../spec/canonical-text.js';
+import type { TracedEvent, TracedNode } from '../../../spec/mapping.js';
+import { type Addressed, type Guard, nodeName, type Step } from '../../../spec/specification.js';
+import { failedGuard, takeStep } from '../../../spec/steps.js';
+import type { Micros } from '../../kernel/units.js';
+import type { ReadEvent } from './causal-order.js';
+import { Outbox } from './outbox.js';
+import type { Refusal, Refusals } from './refusals.js';
+import type { CountedRule, Rules } from './rules.js';
+
+/** What a node needs of the engine. */
+export interface Surroundings<Node, Message extends Addressed, Shared> {
+  readonly rules: Rules<Node, Message, Shared>;
+  readonly refusals: Refusals<Node, Message>;
+  /** Number of sends that could not be compared with the specification's. */
+  uncompared: number;
+  numberOf(id: unknown): number;
+  same(specified: Message, recorded: Message): boolean;
+  mayResend(event: ReadEvent<Message>): boolean;
+  /** Called after each step. */
+  taken(rule: CountedRule<Node, Message, Shared>, input: unknown, step: Step<Node, Message>, timeUs: Micros): void;
+}
+
+/** A new value of a variable that the trace has yet to show. */
+interface Expected<Node, Message> {
+  readonly variable: keyof Node & string;
+  readonly former: unknown;
+  readonly rule: string;
+  /** The event whose step changed it. */
+  readonly cause: ReadEvent<Message>;
+  readonly eventNumber: number;
+}
+
+const NO_PARAMETERS = {};
+
+/** One node's state in the specification, which follows its trace. */
+export class FollowedNode<Node, Message extends Addressed, Shared> implements TracedNode<Node, Message> {
+  /** Number of its starts in the trace. */
+  starts = 0;
+  /** The current event, and its number in this node's trace, starting at 1. */
+  current!: ReadEvent<Message>;
+  eventNumber = 0;
+  /** The state before the current event's first step. */
+  private before: Node;
+  /** The last rule that was taken. */
+  private taken: string | undefined;
+  /** The last message, the state in which its last handler was tried, and whether no action was taken since. */
+  private received: Message | undefined;
+  private receivedIn: Node;
+  private expected: Expected<Node, Message>[] = [];
+  private postponed: ((next: TracedEvent) => void) | undefined;
+  private readonly outbox: Outbox<Node, Message>;
+
+  constructor(
+    readonly self: number,
+    public state: Node,
+    private readonly engine: Surroundings<Node, Message, Shared>,
+  ) {
+    this.before = state;
+    this.receivedIn = state;
+    this.outbox = new Outbox(engine.same);
+  }
+
+  /** Called before the mapping gets the event. */
+  begin(event: ReadEvent<Message>): void {
+    const { postponed } = this;
+    if (postponed !== undefined) {
+      this.postponed = undefined;
+      postponed(event.event);
+    }
+    this.current = event;
+    this.eventNumber++;
+    this.before = this.state;
+  }
+
+  numberOf(id: unknown): number {
+    return this.engine.numberOf(id);
+  }
+
+  start(): void {
+    this.starts++;
+    this.expected = [];
+    this.received = undefined;
+    this.outbox.clear();
+  }
+
+  take(name: string, input: unknown = NO_PARAMETERS): void {
+    const { state, self } = this;
+    const counted = this.engine.rules.named(name);
+    const { rule } = counted;
+    const guard = failedGuard(rule.guards, state, input, self);
+    if (guard !== undefined) {
+      const allowed = (): string => guard.allows?.(state, input, self) ?? `not to take ${name} in this state`;
+      this.report({ rule, guard, allowed });
+    }
+    this.step(counted, input);
+  }
+
+  allows(name: string, input: unknown = NO_PARAMETERS): boolean {
+    return failedGuard(this.engine.rules.named(name).rule.guards, this.state, input, this.self) === undefined;
+  }
+
+  receive(message: Message): void {
+    this.received = message;
+    this.taken = undefined;
+    for (const counted of this.engine.rules.handlersOf(message.type)) {
+      const { rule, failures } = counted;
+      this.receivedIn = this.state;
+      const guard = failedGuard(rule.guards, this.state, message, this.self);
+      const failed = guard ?? this.step(counted, message).unmet;
+      if (failed !== undefined) (failures.get(failed) as { times: number }).times++;
+      if (guard === undefined && rule.consumes !== false) return;
+    }
+  }
+
+  /** Refused unless this handler took the last step. */
+  handledBy(name: string): void {
+    if (this.taken !== name) this.refuse(name, `not to take ${name} for the last message`);
+  }
+
+  private step(counted: CountedRule<Node, Message, Shared>, input: unknown): Step<Node, Message> {
+    const { rule } = counted;
+    const step = takeStep(rule, this.state, input, this.self);
+    counted.times++;
+    this.state = step.after;
+    this.taken = rule.name;
+    for (const message of step.sends) this.outbox.add({ message, rule: rule.name, unmet: step.unmet });
+    this.engine.taken(counted, input, step, this.current.timeUs);
+    return step;
+  }
+
+  send(message: Message, rule?: string): void {
+    const { outbox, engine } = this;
+    if (outbox.take(message) || engine.mayResend(this.current)) return;
+    if (outbox.mayHaveDropped(message)) {
+      engine.uncompared++;
+      return;
+    }
+    const similar = outbox.takeSimilar(message);
+    const to = nodeName(message.to);
+    const allowed = (): string =>
+      similar
+        ? `to send ${to} ${engine.refusals.message(similar.message)}`
+        : `to send ${to} no ${message.type}, because no step has sent one`;
+    const blamed = this.blame(rule ?? similar?.rule);
+    this.report({ ...blamed, ...(similar?.unmet && { guard: similar.unmet }), allowed });
+  }
+
+  shows<Name extends keyof Node & string>(variable: Name, value: Node[Name], rule?: string): void {
+    const { state, expected } = this;
+    const own = state[variable];
+    if (own !== value && (typeof own !== 'object' || canonicalText(own) !== canonicalText(value))) {
+      const allowed = (): string => `to have ${this.engine.refusals.variable(state, variable)}`;
+      this.report({ ...this.blame(rule), variable, allowed });
+      this.state = { ...state, [variable]: value };
+    }
+    const place = expected.findIndex((each) => each.variable === variable);
+    if (place === expected.length - 1) expected.pop();
+    else if (place >= 0) expected.splice(place, 1);
+  }
+
+  expect<Name extends keyof Node & string>(variable: Name, former: Node[Name], rule: string): void {
+    this.expected.push({ variable, former, rule, cause: this.current, eventNumber: this.eventNumber });
+  }
+
+  shown<Name extends keyof Node & string>(variable: Name): Node[Name] {
+    for (const each of this.expected) if (each.variable === variable) return each.former as Node[Name];
+    return this.state[variable];
+  }
+
+  settle(): void {
+    if (this.expected.length === 0) return;
+    const { state, current, engine } = this;
+    const { refusals } = engine;
+    // The others usually follow from the first.
+    const { variable, rule, cause, eventNumber } = this.expected[0] as Expected<Node, Message>;
+    const due = (): string => refusals.variable(state, variable);
+    this.report({
+      ...{ rule: engine.rules.words(rule), variable, eventNumber, timeUs: cause.timeUs },
+      allowed: () => `only to go on with ${due()}`,
+      did: () =>
+        `${refusals.event(cause)}, and did not record ${refusals.named(due())}, but next ${refusals.event(current)}`,
+    });
+    this.state = this.asShown(state);
+    this.before = this.state;
+    this.expected = [];
+  }
+
+  beforeNext(choose: (next: TracedEvent) => void): void {
+    this.postponed = choose;
+  }
+
+  refuse(rule: string, allowed: string, claimed: Partial<Node> = {}): void {
+    this.report({ ...this.blame(rule), allowed: () => allowed });
+    this.state = { ...this.state, ...claimed };
+    this.expected = this.expected.filter(({ variable }) => !(variable in claimed));
+  }
+
+  /** The rule that a refusal names, and its guard that failed for the last message. */
+  private blame(given: string | undefined): Pick<Refusal<Node>, 'rule' | 'guard'> {
+    const { received, receivedIn, self } = this;
+    const { rules } = this.engine;
+    const handlers = received === undefined ? [] : rules.handlersOf(received.type);
+    const name = given ?? this.taken ?? handlers.at(-1)?.rule.name;
+    if (name === undefined) return { rule: NO_STEP };
+    const handler = handlers.find(({ rule }) => rule.name === name)?.rule;
+    const guards: readonly Guard<Node, unknown>[] = handler ? [...handler.guards, ...(handler.conditions ?? [])] : [];
+    return { rule: rules.words(name), guard: failedGuard(guards, receivedIn, received, self) };
+  }
+
+  /** The state without the changes that the trace has yet to show. */
+  private asShown(state: Node): Node {
+    return { ...state, ...Object.fromEntries(this.expected.map(({ variable, former }) => [variable, former])) };
+  }
+
+  private report(refusal: Pick<Refusal<Node>, 'rule' | 'allowed'> & Partial<Refusal<Node>>): void {
+    const { self, eventNumber, current } = this;
+    const { refusals } = this.engine;
+    const did = (): string => refusals.event(current);
+    refusals.add({
+      node: self,
+      eventNumber,
+      timeUs: current.timeUs,
+      before: this.asShown(this.before),
+      did,
+      ...refusal,
+    });
+  }
+}
+
+const NO_STEP = {
+  name: 'NoStep',
+  section: '',
+  statement: 'A node changes its state and sends messages only in a step.',
+};

@@ -1,0 +1,55 @@
+import type { Addressed, Cluster, Rule, Specification, Step } from '../../../spec/specification.js';
+import type { NodeId } from '../../kernel/ids.js';
+import { type Micros, showTime } from '../../kernel/units.js';
+import { Violations } from '../violations.js';
+import { type Refusals, ruleInWords } from './refusals.js';
+
+/**
+ * Lets the invariants of a specification judge a trace: those of steps each step, and those of states the cuts that the
+ * engine chooses. After a refused step they judge no more, because the nodes' states are then only claims.
+ */
+export class Invariants<Node, Message extends Addressed, Shared> {
+  readonly violations = new Violations();
+  /** Number of cuts that were judged. */
+  cuts = 0;
+
+  constructor(
+    private readonly specification: Specification<Node, Message, Shared>,
+    private readonly ids: readonly NodeId[],
+    private readonly refusals: Refusals<Node, Message>,
+  ) {}
+
+  judgeStep({ before, after, self, sends }: Step<Node, Message>, timeUs: Micros): void {
+    if (this.refusals.total > 0) return;
+    for (const invariant of this.specification.stepInvariants) {
+      const what = invariant.violation(before, after, self, sends);
+      if (what !== undefined) this.report(invariant, what, timeUs, [[self, before]]);
+    }
+  }
+
+  judgeCut(cluster: Cluster<Node, Shared>, timeUs: Micros): void {
+    if (this.refusals.total > 0) return;
+    this.cuts++;
+    for (const invariant of this.specification.invariants) {
+      const what = invariant.violation(cluster);
+      if (what !== undefined) this.report(invariant, what, timeUs, [...cluster.nodes.entries()]);
+    }
+  }
+
+  private report(rule: Rule, what: string, timeUs: Micros, nodes: readonly (readonly [number, Node])[]): void {
+    const { refusals, ids } = this;
+    this.violations.add(rule.name, () => ({
+      kind: rule.name,
+      title: refusals.named(what),
+      story: [
+        ...nodes.map(([self, node]) => `${ids[self]} was ${refusals.state(node)}.`),
+        `${showTime(timeUs)}: ${refusals.named(what)}.`,
+        ruleInWords(rule),
+      ],
+      operations: [],
+      nodes: nodes.map(([self]) => ids[self] as NodeId),
+      fromUs: timeUs,
+      toUs: timeUs,
+    }));
+  }
+}

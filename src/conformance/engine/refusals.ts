@@ -1,0 +1,97 @@
+import type { TraceMapping } from '../../../spec/mapping.js';
+import { type Addressed, type Guard, nodeName, type Rule } from '../../../spec/specification.js';
+import type { NodeId } from '../../kernel/ids.js';
+import { type Micros, showTime } from '../../kernel/units.js';
+import { Violations } from '../violations.js';
+import type { ReadEvent } from './causal-order.js';
+
+/** A step that the specification does not allow. */
+export interface Refusal<Node> {
+  readonly node: number;
+  readonly eventNumber: number;
+  readonly timeUs: Micros;
+  readonly rule: Rule;
+  /** The guard that failed, or the variable that differs. */
+  readonly guard?: Pick<Guard<Node, never>, 'name' | 'statement'> | undefined;
+  readonly variable?: string;
+  readonly before: Node;
+  /** What the specification allows instead: "only to enter term 4". */
+  allowed(): string;
+  /** What the node did: a clause without its subject, the node. */
+  did(): string;
+}
+
+const OF_EVERY_EVENT: readonly string[] = ['kind', 'timeUs', 'node', 'name'];
+
+/** The refused steps of a trace, in words. */
+export class Refusals<Node, Message extends Addressed> {
+  readonly violations = new Violations();
+  total = 0;
+
+  constructor(
+    private readonly mapping: TraceMapping<Node, Message, unknown>,
+    private readonly ids: readonly NodeId[],
+  ) {}
+
+  add(refusal: Refusal<Node>): void {
+    const { node, eventNumber, timeUs, rule, guard, variable = '', before } = refusal;
+    const { kinds = {} } = this.mapping;
+    const kind = kinds[guard?.name ?? ''] ?? kinds[variable] ?? kinds[rule.name] ?? rule.name;
+    const id = this.ids[node] as NodeId;
+    this.total++;
+    this.violations.add(kind, () => ({
+      kind,
+      title: `${id} ${refusal.did()} (its event ${eventNumber})`,
+      story: [
+        `Before event ${eventNumber} of ${id}, at ${showTime(timeUs)}, it was ${this.state(before)}.`,
+        `Allowed by the specification: ${this.named(refusal.allowed())}.`,
+        `What happened: ${id} ${refusal.did()}.`,
+        ruleInWords(rule),
+        ...(guard ? [`The guard that failed is ${guard.name}: ${guard.statement}`] : []),
+      ],
+      operations: [],
+      nodes: [id],
+      fromUs: timeUs,
+      toUs: timeUs,
+    }));
+  }
+
+  /** Gives the nodes in a text of the specification the names that they have in the trace. */
+  named(text: string): string {
+    return text.replace(/\bn(\d+)\b/g, (name, number: string) => this.ids[Number(number) - 1] ?? name);
+  }
+
+  state(node: Node): string {
+    const { describeState, specification } = this.mapping;
+    if (describeState) return this.named(describeState(node));
+    const variables = Object.entries(specification.words.node(node));
+    return this.named(`in the state ${variables.map(([name, value]) => `${name} = ${value}`).join(', ')}`);
+  }
+
+  /** "commitIndex = 5" */
+  variable(node: Node, name: string): string {
+    const value = this.mapping.specification.words.node(node)[name] ?? JSON.stringify(node[name as keyof Node]);
+    return `${name} = ${value}`;
+  }
+
+  message(message: Message): string {
+    const { kind, content } = this.mapping.specification.words.message(message);
+    return content === '' ? kind : `${kind} (${content})`;
+  }
+
+  event({ event, name, message }: ReadEvent<Message>): string {
+    const described = this.mapping.describeEvent?.(event);
+    if (described !== undefined) return described;
+    if (message !== undefined) {
+      const [to, from, content] = [nodeName(message.to), nodeName(message.from), this.message(message)];
+      return this.named(name === 'Send' ? `sent ${to} ${content}` : `received ${content} from ${from}`);
+    }
+    const fields = Object.entries(event).filter(([field]) => !OF_EVERY_EVENT.includes(field));
+    const given = fields.map(([field, value]) => `${field} = ${JSON.stringify(value)}`).join(', ');
+    return `recorded ${name}${given === '' ? '' : ` with ${given}`}`;
+  }
+}
+
+export function ruleInWords({ name, section, statement }: Rule): string {
+  return `${name}${section === '' ? '' : ` (${section})`}: ${statement}`;
+}

@@ -1,0 +1,73 @@
+import type { Micros } from '../../kernel/units.js';
+
+/** Words of the Bloom filter: 1 MiB. Each digest sets two bits of one word. */
+const WORDS = 1 << 18;
+
+/** Limit on the receipts that wait for their sends. One node's trace may be read long before another's. */
+const WAITING = 1 << 17;
+
+/** The receipt of a message whose send was not read yet. */
+export interface Unsent<Message> {
+  readonly digest: number;
+  /** Number of the event in the receiver's trace. */
+  readonly eventNumber: number;
+  readonly timeUs: Micros;
+  readonly message: Message;
+}
+
+/**
+ * The messages that were sent: a Bloom filter of their digests, in constant memory. Such a filter recognizes every
+ * message that was sent, so none is reported as forged. A forged message is missed with probability
+ * {@link chanceUnnoticed}. The network may duplicate messages, so it does not matter how often each was sent or received.
+ */
+export class SentMessages<Message> {
+  private readonly words = new Int32Array(WORDS);
+  private waiting: Unsent<Message>[] = [];
+  /** Number of receipts that were dropped before their sends were read. */
+  dropped = 0;
+
+  add(digest: number): void {
+    (this.words[digest >>> 14] as number) |= bitsOf(digest);
+  }
+
+  has(digest: number): boolean {
+    const bits = bitsOf(digest);
+    return ((this.words[digest >>> 14] as number) & bits) === bits;
+  }
+
+  /** Keeps a receipt until its send is read. */
+  await(receipt: Unsent<Message>): void {
+    if (this.waiting.length === WAITING && this.unsent().length > WAITING / 2) {
+      this.dropped += this.waiting.length - WAITING / 2;
+      this.waiting = this.waiting.slice(-WAITING / 2);
+    }
+    this.waiting.push(receipt);
+  }
+
+  /** Receipts without a send so far. */
+  unsent(): readonly Unsent<Message>[] {
+    if (this.waiting.length > 0) this.waiting = this.waiting.filter(({ digest }) => !this.has(digest));
+    return this.waiting;
+  }
+
+  /** Probability that a forged message is not noticed. */
+  get chanceUnnoticed(): number {
+    let squares = 0;
+    for (let place = 0; place < WORDS; place += SAMPLED) squares += ones(this.words[place] as number) ** 2;
+    return (squares * SAMPLED) / 32 ** 2 / WORDS;
+  }
+}
+
+/** The chance is estimated from one word in so many. */
+const SAMPLED = 16;
+
+/** The two bits that a digest sets in its word. Other bits of the digest choose the word. */
+function bitsOf(digest: number): number {
+  return (1 << (digest & 31)) | (1 << ((digest >>> 5) & 31));
+}
+
+function ones(word: number): number {
+  let count = 0;
+  for (let rest = word; rest !== 0; rest &= rest - 1) count++;
+  return count;
+}

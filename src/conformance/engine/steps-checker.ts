@@ -1,0 +1,125 @@
+import type { Addressed } from '../../../spec/specification.js';
+import type { Checker, CheckResult } from '../../contracts/checker.js';
+import type { Reached } from '../../contracts/coverage.js';
+import { count, grouped } from '../../kernel/count.js';
+import { doubtForeignEvents, doubtMissingStarts, verdictOnTrace } from '../verdict.js';
+import { Engine, type EngineOptions } from './engine.js';
+
+export interface StepsOptions<Node, Message extends Addressed, Shared> extends EngineOptions<Node, Message, Shared> {
+  /** The checker's name: `raft-steps`. */
+  readonly name: string;
+  /** The protocol's name in a sentence: `Raft`. */
+  readonly title: string;
+  /** The result of an independent check of the same invariants: see {@link withSecondOpinion}. */
+  secondOpinion?(budgetMs: number): CheckResult | Promise<CheckResult>;
+  /** The classes that the trace reached, given those of the specification's steps and guards. Default: these. */
+  coverage?(ofSpecification: Reached[], engine: Engine<Node, Message, Shared>): Reached[];
+  /**
+   * Why the trace proves little, although no step was refused.
+   *
+   * @param consumed "120 events of 3 nodes"
+   */
+  doubts?(
+    consumed: string,
+    engine: Engine<Node, Message, Shared>,
+  ): { doubt?: string | false; tooLittle?: string | false };
+}
+
+/** Checks that each event of a trace is a step of a specification, and that its invariants hold. */
+export function stepsChecker<Node, Message extends Addressed, Shared>(
+  options: StepsOptions<Node, Message, Shared>,
+): Checker {
+  const engine = new Engine(options);
+  return {
+    name: options.name,
+    reads: 'trace',
+    observe: (event) => engine.observe(event),
+    afterFault: ({ timeUs }) => engine.observeFault(timeUs),
+    conclude(budgetMs) {
+      engine.finish();
+      const second = options.secondOpinion?.(budgetMs);
+      return second instanceof Promise
+        ? second.then((result) => verdictOf(engine, options, result))
+        : verdictOf(engine, options, second);
+    },
+  };
+}
+
+/** A hand-written check of the invariants, and the check of the steps, which fails as a harness if the two disagree. */
+export function withSecondOpinion(
+  safety: Checker,
+  steps: (secondOpinion: Checker['conclude']) => Checker,
+): [safety: Checker, steps: Checker] {
+  let result: CheckResult | Promise<CheckResult> | undefined;
+  const conclude: Checker['conclude'] = (budgetMs) => {
+    result ??= safety.conclude(budgetMs);
+    return result;
+  };
+  return [{ name: safety.name, reads: safety.reads, observe: safety.observe.bind(safety), conclude }, steps(conclude)];
+}
+
+function verdictOf<Node, Message extends Addressed, Shared>(
+  engine: Engine<Node, Message, Shared>,
+  options: StepsOptions<Node, Message, Shared>,
+  second: CheckResult | undefined,
+): CheckResult {
+  const { name, title, nodes: ids, mapping } = options;
+  const { events, foreign, unread, uncompared, unjudged, refusals, invariants, skippedCuts } = engine;
+  const violations = refusals.total > 0 ? refusals.violations : invariants.violations;
+  const facts = {
+    consumed: events - foreign - unjudged,
+    foreign,
+    unobserved: engine.unobserved + unread + uncompared,
+    chanceUnsentUnnoticed: Number(engine.sent.chanceUnnoticed.toFixed(4)),
+    cuts: invariants.cuts,
+    ...(skippedCuts > 0 && { skippedCuts }),
+    ...(unjudged > 0 && { unjudged }),
+    ...violations.byRule(),
+  };
+  const ofSpecification = engine.rules.coverage();
+  const coverage = options.coverage?.(ofSpecification, engine) ?? ofSpecification;
+  const failure = refusals.total > 0 ? undefined : harnessFailure(engine, options, second);
+  if (failure !== undefined) {
+    return { checker: name, verdict: 'unknown', reason: 'harness', summary: failure, anomalies: [], facts, coverage };
+  }
+  const consumed = `${count(events, 'event')} of ${count(ids.length, 'node')}`;
+  const silent = mapping.starts ? ids.filter((_, node) => engine.nodes[node]?.starts === 0) : [];
+  const { doubt = false, tooLittle = false } = options.doubts?.(consumed, engine) ?? {};
+  const names = engine.foreignNames.size === 0 ? '' : ` (${[...engine.foreignNames].join(', ')})`;
+  const steps =
+    unread + uncompared === 0
+      ? `All ${consumed} are steps of the specification.`
+      : `Of ${consumed}, ${grouped(unread + uncompared)} had a message that could not be ${unread > 0 ? 'read' : 'compared'}. The others are steps of the specification.`;
+  return verdictOnTrace({
+    ...{ checker: name, facts, coverage, violations, tooLittle },
+    ifInvalid: refusals.total > 0 ? `Not steps of ${title}` : `Against the invariants of ${title}`,
+    doubts: [
+      events === 0 && 'The trace is empty, so no step was checked.',
+      doubtForeignEvents(foreign, events, names),
+      doubtMissingStarts(silent, consumed),
+      doubt,
+      engine.steps === 0 && `No event of the trace (${consumed}) took a step of the specification.`,
+    ],
+    ifValid: invariants.cuts > 0 ? steps : `${steps} No consistent cut was found for its invariants.`,
+  });
+}
+
+/** Why the check itself cannot be trusted, in a trace without a refused step. */
+function harnessFailure<Node, Message extends Addressed, Shared>(
+  { failure, invariants, skippedCuts, foreign, unread }: Engine<Node, Message, Shared>,
+  { title, mapping: { specification } }: StepsOptions<Node, Message, Shared>,
+  second: CheckResult | undefined,
+): string | undefined {
+  if (failure !== undefined) return `The specification of ${title} or its mapping failed: ${failure}.`;
+  if (second === undefined) return undefined;
+  const [violated] = invariants.violations.anomalies();
+  if (violated !== undefined) {
+    if (second.verdict === 'invalid') return undefined;
+    return `The two checks disagree: by the specification, ${violated.title} (${violated.kind}), but ${second.checker} finds no violation.`;
+  }
+  const names = [...specification.invariants, ...specification.stepInvariants].map(({ name }) => name);
+  const found = second.anomalies.find(({ kind }) => names.includes(kind));
+  // A check that saw only a part of the trace contradicts nothing.
+  if (found === undefined || skippedCuts + foreign + unread > 0) return undefined;
+  return `The two checks disagree: by ${second.checker}, ${found.title} (${found.kind}), but the specification allows every step and its invariants hold.`;
+}

@@ -1,0 +1,135 @@
+import { describe, expect, it } from 'vitest';
+import type { TraceMapping } from '../../../../spec/mapping.js';
+import { explore } from '../../../../spec/search/explore.js';
+import { type StepsOptions, stepsChecker } from '../../../../src/conformance/engine/steps-checker.js';
+import type { CheckResult } from '../../../../src/contracts/checker.js';
+import type { FaultEvent } from '../../../../src/history/events.js';
+import type { TraceEvent } from '../../../../src/history/trace.js';
+import { type Holder, type Token, token } from './token.js';
+
+type Mapping = TraceMapping<Holder, Token, null>;
+type Step = readonly [node: string, step: object] | 'fault';
+
+const pass = (from: string, to: string, passes: number): Step[] => [
+  [from, { name: 'Pass', to: ['a', 'b', 'c'].indexOf(to) }],
+  [from, { name: 'Send', to, message: { type: 'Token', passes } }],
+  [to, { name: 'Receive', from, message: { type: 'Token', passes } }],
+];
+const ROUND = [...pass('a', 'b', 1), ...pass('b', 'c', 2), ...pass('c', 'a', 3)];
+
+function judge(
+  steps: readonly Step[],
+  mapping: Partial<Mapping> = {},
+  options: Partial<StepsOptions<Holder, Token, null>> = {},
+): CheckResult {
+  const nodes = ['a', 'b', 'c'];
+  const checker = stepsChecker({
+    ...{ name: 'token-steps', title: 'the token ring', nodes, mapping: { specification: token(3), ...mapping } },
+    ...options,
+  });
+  steps.forEach((step, timeUs) => {
+    if (step === 'fault') checker.afterFault?.({ timeUs } as FaultEvent);
+    else checker.observe({ kind: 'trace', timeUs, node: step[0], ...step[1] } as TraceEvent);
+  });
+  return checker.conclude(0) as CheckResult;
+}
+
+const second = (kind?: string) => (): CheckResult => ({
+  ...{ checker: 'token-safety', verdict: kind ? 'invalid' : 'valid', summary: '', facts: {} },
+  anomalies: kind ? [{ kind, title: 'two have it', story: [], operations: [] }] : [],
+});
+
+/** Its holders keep the token when they pass it. */
+function keeping(): Partial<Mapping> {
+  const specification = token(3);
+  const actions = specification.actions.map((action) => ({
+    ...action,
+    effect(node: Holder, { to }: { to: number }, { self, sends }: { self: number; sends: Token[] }) {
+      sends.push({ type: 'Token', from: self, to, passes: node.passes + 1 });
+    },
+  }));
+  return { specification: { ...specification, actions } };
+}
+
+describe('the engine', () => {
+  it('takes the steps that the model checker explores', () => {
+    expect(explore(token(3))).toMatchObject({ verdict: 'valid', distinct: 29 });
+    const result = judge(ROUND);
+    expect(result).toMatchObject({ verdict: 'valid', facts: { consumed: 9, cuts: 7 } });
+    expect(result.coverage?.map(({ name, times }) => `${name} ${times}`)).toEqual([
+      'Take: not IsNew 0',
+      'Pass 3',
+      'Take 3',
+    ]);
+  });
+
+  it('refuses a step whose guard fails, with the names of the trace', () => {
+    expect(judge([...ROUND, ['b', { name: 'Pass', to: 0 }]]).anomalies[0]?.story).toEqual([
+      'Before event 4 of b, at 0.000 s, it was in the state holds = false, passes = 2.',
+      'Allowed by the specification: not to take Pass in this state.',
+      'What happened: b recorded Pass with to = 0.',
+      'Pass (§1): The holder passes the token on.',
+      'The guard that failed is Holds: The node has the token.',
+    ]);
+  });
+
+  it('refuses a message that no step sent, and allows one to be sent again', () => {
+    const send = (passes: number): Step => ['a', { name: 'Send', to: 'b', message: { type: 'Token', passes } }];
+    expect(judge([['a', { name: 'Pass', to: 1 }], send(2)]).anomalies[0]?.story[1]).toBe(
+      'Allowed by the specification: to send b Token (passes 1).',
+    );
+    expect(judge([...ROUND, send(1)]).verdict).toBe('valid');
+    expect(judge([...ROUND, send(1)], { resends: false }).verdict).toBe('invalid');
+  });
+
+  it('compares the variables that an event gives, and names the guard that failed for the message', () => {
+    const again: Step = [
+      'b',
+      { name: 'Receive', from: 'a', message: { type: 'Token', passes: 1 }, state: { holds: true } },
+    ];
+    const { story = [] } = judge([...ROUND, again]).anomalies[0] ?? {};
+    expect(story[1]).toBe('Allowed by the specification: to have holds = false.');
+    expect(story[4]).toBe('The guard that failed is IsNew: The token is new.');
+  });
+
+  it('refuses a message that was never sent, unless the trace of its sender ends before', () => {
+    const forged: Step = ['c', { name: 'Receive', from: 'a', message: { type: 'Token', passes: 0 } }];
+    expect(judge([forged, ...ROUND]).anomalies[0]?.kind).toBe('ReceivedWasSent');
+    expect(judge([...ROUND, forged])).toMatchObject({ verdict: 'valid', facts: { unobserved: 1, skippedCuts: 1 } });
+  });
+
+  it('judges only consistent cuts, also if it reads one node after the other', () => {
+    const byNode = ['c', 'b', 'a'].flatMap((node) => ROUND.filter((step) => step[0] === node));
+    expect(judge(byNode)).toMatchObject({ verdict: 'valid', facts: { cuts: 7 } });
+  });
+
+  it('judges a cut after the named steps, after each fault, and at the end', () => {
+    expect(judge(ROUND, { cutsAfter: [] }).facts.cuts).toBe(1);
+    expect(judge(ROUND, { cutsAfter: ['Take'] }).facts.cuts).toBe(4);
+    expect(judge(['fault', ...ROUND], { cutsAfter: [] }).facts.cuts).toBe(2);
+  });
+
+  it('reports a violated invariant, unless the second opinion differs', () => {
+    const twice = pass('a', 'b', 1);
+    expect(judge(twice, keeping()).summary).toBe(
+      'Against the invariants of the token ring (OneHolder): a and b have the token.',
+    );
+    expect(judge(twice, keeping(), { secondOpinion: second('OneHolder') }).verdict).toBe('invalid');
+    expect(judge(twice, keeping(), { secondOpinion: second() })).toMatchObject({
+      verdict: 'unknown',
+      reason: 'harness',
+    });
+  });
+
+  it('fails as a harness if only the second opinion finds an invariant violated', () => {
+    expect(judge(ROUND, {}, { secondOpinion: second('OneHolder') })).toMatchObject({ reason: 'harness' });
+    expect(judge(ROUND, {}, { secondOpinion: second('OwnRule') }).verdict).toBe('valid');
+  });
+
+  it('fails as a harness if the mapping throws, and doubts events that it does not know', () => {
+    expect(judge(ROUND, { events: { Pass: (node) => node.take('Give') } }).summary).toBe(
+      'The specification of the token ring or its mapping failed: at event 1 of a (Pass), it threw: token has no action or handler Give.',
+    );
+    expect(judge([...ROUND, ['a', { name: 'Drop' }]])).toMatchObject({ verdict: 'unknown', facts: { foreign: 1 } });
+  });
+});
