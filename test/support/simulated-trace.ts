@@ -9,6 +9,8 @@ import { recordedFile } from '../../src/store/recorded-file.js';
 import { TRACE_FILE } from '../../src/store/results.js';
 
 export interface Simulated {
+  /** Default: our Raft. */
+  readonly system?: string;
   readonly nemesis: string;
   readonly seed: number;
   readonly timeLimitMs: number;
@@ -20,7 +22,7 @@ export interface Simulated {
 
 const catalogue = loadCatalogue(process.cwd());
 
-/** The trace of a run of our Raft in the simulator. */
+/** The trace of a run in the simulator. */
 export async function simulatedTrace(simulated: Simulated): Promise<TraceEvent[]> {
   const { nemesis, seed, timeLimitMs, nodes = 5, workload = 'register', systemOptions = {}, load } = simulated;
   const folder = mkdtempSync(join(tmpdir(), 'assay-trace-'));
@@ -28,7 +30,7 @@ export async function simulatedTrace(simulated: Simulated): Promise<TraceEvent[]
     const store = new ResultsStore(folder);
     const { name, options: workloadOptions } = parsePluginSpec('workload', workload);
     const options = runOptions({
-      system: 'raft',
+      system: simulated.system ?? 'raft',
       systemOptions,
       nodes,
       workload: name,

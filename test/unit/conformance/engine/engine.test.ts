@@ -5,6 +5,7 @@ import { type StepsOptions, stepsChecker } from '../../../../src/conformance/eng
 import type { CheckResult } from '../../../../src/contracts/checker.js';
 import type { FaultEvent } from '../../../../src/history/events.js';
 import type { TraceEvent } from '../../../../src/history/trace.js';
+import { breakagesOf } from '../../../support/broken-specifications.js';
 import { type Holder, type Token, token } from './token.js';
 
 type Mapping = TraceMapping<Holder, Token, null>;
@@ -61,6 +62,10 @@ describe('the engine', () => {
       'Pass 3',
       'Take 3',
     ]);
+  });
+
+  it.for(breakagesOf(token(3)))('no longer accepts a correct trace if $title', ({ applyTo }) => {
+    expect(judge(ROUND, { specification: applyTo(token(3)) }).verdict).not.toBe('valid');
   });
 
   it('refuses a step whose guard fails, with the names of the trace', () => {
