@@ -1,9 +1,5 @@
 import { defineSystem, durationMs, flag, usFromMs, wholeNumber, z } from 'assay/plugin';
-import { eachGroup, GroupSteps } from '../conformance/multiraft/each-group.js';
-import { multiRaftSafety } from '../conformance/multiraft/multiraft-safety.js';
-import { RaftReader } from '../conformance/raft/reader.js';
-import { raftSafety } from '../conformance/raft/safety/raft-safety.js';
-import { raftSteps } from '../conformance/raft/steps/raft-steps.js';
+import { multiRaftCheckers } from '../conformance/multiraft/checkers.js';
 import { createMultiRaft, DEFAULT_MULTI_RAFT_OPTIONS } from '../consensus/multiraft/index.js';
 import { MULTI_RAFT_MUTANTS, multiRaftBugs } from '../consensus/mutants/multiraft.js';
 import { MultiRaftClient } from './multiraft/client.js';
@@ -61,21 +57,8 @@ export default defineSystem({
   },
   client: (context) => new MultiRaftClient(context),
   status: hostedStatus,
-  traceCheckers: ({ nodes, inOrder, options: { electionTimeoutMs } }) => {
-    const stickToLeaderUs = usFromMs(electionTimeoutMs);
-    const steps = new GroupSteps();
-    const safety = {
-      name: 'raft-safety',
-      ifValid: "Raft's safety properties hold",
-      create: () => raftSafety({ nodes, inOrder, stickToLeaderUs }, new RaftReader(nodes)),
-    };
-    const specification = {
-      name: 'raft-steps',
-      ifValid: "All steps are those of Raft's specification",
-      create: () => raftSteps({ nodes, preVote: true, stickToLeader: true }, new RaftReader(nodes)),
-    };
-    return [multiRaftSafety(inOrder), eachGroup(safety, steps), eachGroup(specification, steps)];
-  },
+  traceCheckers: ({ options: { electionTimeoutMs }, ...context }) =>
+    multiRaftCheckers(context, { preVote: true, stickToLeader: true, stickToLeaderUs: usFromMs(electionTimeoutMs) }),
   promises: {
     consistency: 'linearizable',
     steadiness(chosen, nodes) {

@@ -1,7 +1,5 @@
 import { defineSystem, durationMs, flag, numberOption, z } from 'assay/plugin';
-import { ParallelRaftReader } from '../conformance/parallel-raft/reader.js';
-import { parallelRaftSafety } from '../conformance/parallel-raft/safety/parallel-raft-safety.js';
-import { parallelRaftSteps } from '../conformance/parallel-raft/steps/parallel-raft-steps.js';
+import { parallelRaftCheckers } from '../conformance/parallel-raft/checkers.js';
 import { PARALLEL_RAFT_MUTANTS, parallelRaftBugs } from '../consensus/mutants/parallel-raft.js';
 import { createParallelRaft, DEFAULT_PARALLEL_RAFT_OPTIONS } from '../consensus/parallel-raft/index.js';
 import { RaftClient } from './raft/client.js';
@@ -60,10 +58,7 @@ export default defineSystem({
     return new RaftClient({ ...context, options: { reads: 'read-index', retries } });
   },
   status: hostedStatus,
-  traceCheckers: ({ nodes, options: { lookBehind } }) => {
-    const reader = new ParallelRaftReader(nodes);
-    return [parallelRaftSafety(nodes, reader), parallelRaftSteps({ nodes, lookBehind }, reader)];
-  },
+  traceCheckers: (context) => parallelRaftCheckers(context, context.options),
   promises: {
     consistency: 'linearizable',
     steadiness: raftSteadiness,

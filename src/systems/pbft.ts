@@ -1,5 +1,6 @@
 import { AssayError, defineSystem, durationMs, flag, numberOption, z } from 'assay/plugin';
-import { PbftReader, pbftSafety, pbftSteps, pbftTraceSpecification } from '../conformance/pbft/index.js';
+import { pbftCheckers } from '../conformance/pbft/checkers.js';
+import { pbftTraceSpecification } from '../conformance/pbft/trace-specification.js';
 import { PBFT_MUTANTS, pbftBugs } from '../consensus/mutants/pbft.js';
 import {
   AUTHENTICATIONS,
@@ -87,16 +88,7 @@ export default defineSystem({
     return new PbftClient({ ...context, identities }, pbftBugs(context.options.mutant));
   },
   status: hostedStatus,
-  traceCheckers: ({ nodes, inOrder, options: { authentication, checkpointInterval, logWindow, statusMs } }) => {
-    const reader = new PbftReader(nodes);
-    return [
-      pbftSafety({ nodes, inOrder, logWindow }, reader),
-      pbftSteps(
-        { nodes, inOrder, authentication, logWindow, checkpointInterval, statusMs, isReference: inOrder },
-        reader,
-      ),
-    ];
-  },
+  traceCheckers: (context) => pbftCheckers(context, context.options),
   promises: {
     consistency: 'linearizable',
     steadiness({ authentication, faultyClients, viewChangeTimeoutMs }, nodes) {

@@ -1,7 +1,5 @@
 import { defineSystem, durationMs, flag, numberOption, usFromMs, wholeNumber, z } from 'assay/plugin';
-import { RaftReader } from '../conformance/raft/reader.js';
-import { raftSafety } from '../conformance/raft/safety/raft-safety.js';
-import { raftSteps } from '../conformance/raft/steps/raft-steps.js';
+import { raftCheckers } from '../conformance/raft/checkers.js';
 import { raftTraceSpecification } from '../conformance/raft/trace-specification.js';
 import { RAFT_MUTANTS, raftBugs } from '../consensus/mutants/raft.js';
 import { createRaft, DEFAULT_RAFT_OPTIONS, MEMBERSHIP_CHANGES, READ_MODES } from '../consensus/raft/index.js';
@@ -82,21 +80,14 @@ export default defineSystem({
   },
   client: (context) => new RaftClient(context),
   status: hostedStatus,
-  traceCheckers: ({
-    nodes,
-    inOrder,
-    steadyClocks,
-    options: { checkQuorum, clockDriftBound, electionTimeoutMs, preVote, reads },
-  }) => {
-    // Any other trace may come from nodes with other timeouts than these options.
-    const leaseUs = inOrder ? Math.ceil(usFromMs(electionTimeoutMs) / clockDriftBound) : undefined;
-    const stickToLeaderUs = checkQuorum ? usFromMs(electionTimeoutMs) : undefined;
-    const reader = new RaftReader(nodes);
-    return [
-      raftSafety({ nodes, inOrder, stickToLeaderUs, steadyClocks, leases: reads === 'lease' }, reader),
-      raftSteps({ nodes, preVote, stickToLeader: checkQuorum, leaseUs }, reader),
-    ];
-  },
+  traceCheckers: ({ options: { checkQuorum, clockDriftBound, electionTimeoutMs, preVote, reads }, ...context }) =>
+    raftCheckers(context, {
+      preVote,
+      stickToLeader: checkQuorum,
+      stickToLeaderUs: checkQuorum ? usFromMs(electionTimeoutMs) : undefined,
+      leases: reads === 'lease',
+      leaseUs: Math.ceil(usFromMs(electionTimeoutMs) / clockDriftBound),
+    }),
   promises: {
     consistency: 'linearizable',
     // A roaming client may spend one operation after the other with a node that is paused.

@@ -1,0 +1,29 @@
+import type { Checker } from '../../contracts/checker.js';
+import type { TraceContext } from '../../contracts/system.js';
+import { PbftReader } from './reader.js';
+import { pbftSafety } from './safety/pbft-safety.js';
+import { pbftSteps } from './steps/pbft-steps.js';
+
+/** What the check of a trace must know about an implementation of PBFT. Rules that need an absent setting are not checked. */
+export interface PbftCheckSettings {
+  readonly authentication: 'signatures' | 'macs';
+  /** The most sequence numbers in use above the stable checkpoint. */
+  readonly logWindow?: number;
+  /** Batches between checkpoints. */
+  readonly checkpointInterval?: number;
+  /** Time between the status messages of Assay's reference. It also holds a simulated trace to the reference's own rules. */
+  readonly statusMs?: number;
+}
+
+/** The checkers for a complete trace of PBFT. */
+export function pbftCheckers(
+  { nodes, inOrder }: Omit<TraceContext<unknown>, 'options'>,
+  { authentication, logWindow, checkpointInterval, statusMs }: PbftCheckSettings,
+): Checker[] {
+  const reader = new PbftReader(nodes);
+  const isReference = inOrder && statusMs !== undefined;
+  return [
+    pbftSafety({ nodes, inOrder, logWindow }, reader),
+    pbftSteps({ nodes, inOrder, authentication, logWindow, checkpointInterval, statusMs, isReference }, reader),
+  ];
+}

@@ -1,0 +1,33 @@
+import type { Checker } from '../../contracts/checker.js';
+import type { TraceContext } from '../../contracts/system.js';
+import type { Micros } from '../../kernel/units.js';
+import { RaftReader } from './reader.js';
+import { raftSafety } from './safety/raft-safety.js';
+import { raftSteps } from './steps/raft-steps.js';
+
+/** What the check of a trace must know about an implementation of Raft. */
+export interface RaftCheckSettings {
+  /** Whether nodes ask for votes before they raise their term. */
+  readonly preVote: boolean;
+  /** Whether voters ignore candidates while they hear a leader. */
+  readonly stickToLeader: boolean;
+  /** For how long after they heard it. Absent: this time is not checked. */
+  readonly stickToLeaderUs?: Micros | undefined;
+  /** Whether leaders answer reads by lease. */
+  readonly leases?: boolean | undefined;
+  /** The longest lease. Absent: its end is not checked. */
+  readonly leaseUs?: Micros | undefined;
+}
+
+/** The checkers for a complete trace of one Raft cluster. */
+export function raftCheckers(
+  { nodes, inOrder, steadyClocks }: Omit<TraceContext<unknown>, 'options'>,
+  { preVote, stickToLeader, stickToLeaderUs, leases, leaseUs }: RaftCheckSettings,
+): [safety: Checker, steps: Checker] {
+  const reader = new RaftReader(nodes);
+  return [
+    raftSafety({ nodes, inOrder, stickToLeaderUs, steadyClocks, leases }, reader),
+    // Any other trace may come from nodes with other timeouts than these settings.
+    raftSteps({ nodes, preVote, stickToLeader, leaseUs: inOrder ? leaseUs : undefined }, reader),
+  ];
+}
