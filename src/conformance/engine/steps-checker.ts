@@ -34,7 +34,7 @@ export function stepsChecker<Node, Message extends Addressed, Shared>(
     name: options.name,
     reads: 'trace',
     observe: (event) => engine.observe(event),
-    afterFault: ({ timeUs }) => engine.observeFault(timeUs),
+    afterFault: ({ timeUs }) => engine.afterFault(timeUs),
     conclude(budgetMs) {
       engine.finish();
       const second = options.secondOpinion?.(budgetMs);
