@@ -19,6 +19,7 @@ const MAY_IMPORT = {
   clients: ['kernel', 'ports', 'history', 'contracts'],
   checkers: ['kernel', 'ports', 'history', 'linearizability-checker', 'contracts'],
   conformance: ['kernel', 'ports', 'history', 'consensus', 'contracts'],
+  spec: ['kernel', 'history', 'contracts', 'conformance'],
   plugin: ['kernel', 'ports', 'history', 'generator', 'contracts', 'clients', 'checkers'],
   systems: ['kernel', 'ports', 'history', 'consensus', 'contracts', 'conformance', 'checkers', 'plugin'],
   node: ['kernel', 'ports', 'history', 'consensus', 'contracts', 'systems'],
@@ -45,6 +46,7 @@ const PURE = [
   'clients',
   'checkers',
   'conformance',
+  'spec',
   'plugin',
   'systems',
 ];
@@ -58,7 +60,7 @@ const layers = Object.entries(MAY_IMPORT).map(([folder, below]) => ({
 }));
 
 /** Folders of src that may import spec/: `model-checker` explores it, and `conformance` checks traces against it. */
-const KNOW_THE_SPECIFICATIONS = ['cli', 'conformance', 'model-checker'];
+const KNOW_THE_SPECIFICATIONS = ['cli', 'conformance', 'model-checker', 'spec', 'recordings'];
 
 module.exports = {
   forbidden: [

@@ -9,6 +9,7 @@ const source = (path: string) => fileURLToPath(new URL(path, import.meta.url));
 const alias = [
   { find: /^assay$/, replacement: source('./src/index.ts') },
   { find: /^assay\/plugin$/, replacement: source('./src/plugin/index.ts') },
+  { find: /^assay\/spec$/, replacement: source('./src/spec/index.ts') },
   { find: /^assay\/linearizability-checker$/, replacement: source('./src/linearizability-checker/index.ts') },
 ];
 

@@ -36,7 +36,7 @@ const [, , dockerode] = await Promise.all([
     format: 'esm',
     target: 'node20',
     // Without the alias, the bundle would import dist as well, and so have two copies of some modules.
-    alias: { 'assay/plugin': './src/plugin/index.ts' },
+    alias: { 'assay/plugin': './src/plugin/index.ts', 'assay/spec': './src/spec/index.ts' },
     legalComments: 'none',
   }),
   build({

@@ -1,18 +1,107 @@
-import type { Addressed, Specification, Words } from './specification.js';
+import type { TraceMapping } from './mapping.js';
+import type { AnyMapping, AnySpecification, DefectOfProtocol, Protocol, Sized } from './protocol.js';
+import type { Action, Addressed, Handler, Invariant, Specification, StepInvariant, Words } from './specification.js';
 
-type Essential = 'name' | 'initial' | 'actions' | 'handlers' | 'invariants';
+type Optional<Whole, Name extends PropertyKey> = Omit<Whole, Name> & Partial<Pick<Whole, Name & keyof Whole>>;
+type Rules<Kind> = readonly Optional<Kind, 'section' | 'guards'>[];
+
+/** A specification as one writes it. A rule needs no `section`, and a step no `guards`. */
+export interface SpecificationDefinition<Node, Message extends Addressed, Shared>
+  extends Partial<
+    Omit<
+      Specification<Node, Message, Shared>,
+      'initial' | 'actions' | 'handlers' | 'invariants' | 'stepInvariants' | 'words'
+    >
+  > {
+  /** The variables of each node at the start. */
+  readonly initial: { readonly nodes: readonly Node[]; readonly shared?: Shared };
+  readonly actions: Rules<Action<Node, Message, Shared>>;
+  readonly handlers?: Rules<Handler<Node, Message>>;
+  readonly invariants: Rules<Invariant<Node, Shared>>;
+  readonly stepInvariants?: Rules<StepInvariant<Node, Message>>;
+  /** Default: the values as JSON. */
+  readonly words?: Partial<Words<Node, Message, Shared>>;
+}
 
 /** Fills in what a specification leaves out. Without `renamed`, no two nodes are alike, so symmetry reduces nothing. */
-export function defineSpecification<Node, Message extends Addressed, Shared>(
-  given: Pick<Specification<Node, Message, Shared>, Essential> & Partial<Specification<Node, Message, Shared>>,
+export function defineSpecification<Node, Message extends Addressed = never, Shared = null>(
+  given: SpecificationDefinition<Node, Message, Shared>,
 ): Specification<Node, Message, Shared> {
+  const { initial, actions = [], handlers = [], invariants = [], stepInvariants = [], words } = given;
   return {
+    name: 'the specification',
     sentOnce: () => false,
-    stepInvariants: [],
-    words: JSON_WORDS as Words<Node, Message, Shared>,
     renamed: { node: (node) => node, message: (message) => message, shared: (shared) => shared },
     ...(given.renamed === undefined && { alike: () => false }),
     ...given,
+    initial: { shared: null as Shared, ...initial },
+    actions: actions.map((rule) => ({ section: '', guards: [], ...rule })),
+    handlers: handlers.map((rule) => ({ section: '', guards: [], ...rule })),
+    invariants: invariants.map((rule) => ({ section: '', ...rule })),
+    stepInvariants: stepInvariants.map((rule) => ({ section: '', ...rule })),
+    words: { ...JSON_WORDS, ...words },
+  };
+}
+
+/** A mapping whose specification is, by default, the protocol's for as many nodes as the trace has. */
+export type MappingDefinition<Node, Message extends Addressed, Shared> = Optional<
+  TraceMapping<Node, Message, Shared>,
+  'specification'
+>;
+
+export interface ProtocolDefinition<
+  Node,
+  Message extends Addressed,
+  Shared,
+  Size extends Sized,
+  Defect extends string,
+> {
+  /** Lower case, with hyphens: `two-phase-commit`. */
+  readonly name: string;
+  /** The default size of the model: `nodes`, and numbers with names of your choice. `--bound NAME=N` changes one. */
+  readonly bounds: Size;
+  /** The smallest number of nodes. Default: 1. */
+  readonly leastNodes?: number;
+  /** Errors that the specification can have on purpose, each with a sentence, to test that its invariants notice them. */
+  readonly defects?: Readonly<Record<Defect, string | DefectOfProtocol>>;
+  specification(bounds: Size, defect: NoInfer<Defect> | undefined): Specification<Node, Message, Shared>;
+  /** Needed only if the events of a trace are not the specification's own actions and messages. */
+  readonly mapping?: NoInfer<
+    MappingDefinition<Node, Message, Shared> | ((nodes: readonly string[]) => MappingDefinition<Node, Message, Shared>)
+  >;
+}
+
+/** The default export of a file with a specification. `assay spec` takes the file, and an adapter this object. */
+export function defineProtocol<
+  Node,
+  Message extends Addressed,
+  Shared,
+  Size extends Sized,
+  Defect extends string = never,
+>(given: ProtocolDefinition<Node, Message, Shared, Size, Defect>): Protocol<Size> {
+  const { name, bounds, leastNodes = 1, defects = {}, mapping } = given;
+  const specification = (size: Size, defect?: string): AnySpecification =>
+    ({ ...given.specification(size, defect as Defect | undefined), name }) as AnySpecification;
+  const described = Object.entries<string | DefectOfProtocol>(defects).map(([defect, what]) => [
+    defect,
+    typeof what === 'string' ? { statement: what } : what,
+  ]);
+  return {
+    ...{
+      features: {},
+      defects: Object.fromEntries(described),
+      leastNodes,
+      defaults: bounds,
+      others: [],
+      specification,
+    },
+    mapping(nodes) {
+      const own = (typeof mapping === 'function' ? mapping(nodes) : mapping) as Partial<AnyMapping> | undefined;
+      return {
+        ...own,
+        specification: { ...(own?.specification ?? specification({ ...bounds, nodes: nodes.length })), name },
+      };
+    },
   };
 }
 

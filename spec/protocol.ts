@@ -2,6 +2,7 @@ import type { TraceMapping } from './mapping.js';
 import type { Addressed, Specification } from './specification.js';
 
 export type AnySpecification = Specification<unknown, Addressed, unknown>;
+export type AnyMapping = TraceMapping<unknown, Addressed, unknown>;
 
 /**
  * The size of a bounded model. Each protocol uses some of these bounds; most have a default.
@@ -47,24 +48,41 @@ export interface DefectOfProtocol {
   readonly with?: string;
 }
 
+/** What the bounds of every protocol have. */
+export interface Sized {
+  readonly nodes: number;
+}
+
 /**
- * A protocol for `assay spec check` and `assay spec simulate`. It is the default export of `spec/NAME/protocol.ts`, where
- * the commands find it by its name.
+ * A specification for any bounds, and how traces are checked against it. It is the default export of a user's file, made by
+ * `defineProtocol`, or of `spec/NAME/protocol.ts`, where the commands find it by its name.
  */
-export interface Protocol {
+export interface Protocol<Size extends Sized = Bounds> {
   /** Optional parts of the model, by name. */
   readonly features: Readonly<Record<string, { readonly statement: string }>>;
   readonly defects: Readonly<Record<string, DefectOfProtocol>>;
   /** The smallest number of nodes. */
   readonly leastNodes: number;
   /** The bounds that a model has by default. */
-  readonly defaults: Bounds;
+  readonly defaults: Size;
   /** Further bounds that can be set. By default they follow from the others. */
-  readonly others: readonly (keyof Bounds)[];
+  readonly others: readonly (keyof Size & string)[];
   /** @param defect one of {@link defects} */
-  specification(bounds: Bounds, defect?: string): AnySpecification;
+  specification(bounds: Size, defect?: string): AnySpecification;
   /** How a trace of these nodes is checked. Default: the specification for as many nodes, without a mapping. */
-  mapping?(nodes: readonly string[]): TraceMapping<unknown, Addressed, unknown>;
+  mapping?(nodes: readonly string[]): AnyMapping;
+}
+
+// biome-ignore lint/suspicious/noExplicitAny: each protocol has its own bounds
+export type AnyProtocol = Protocol<any>;
+
+/** How a trace of these nodes is checked against a protocol. The name of its specification is the protocol's. */
+export function mappingOf(protocol: AnyProtocol, nodes: readonly string[]): AnyMapping {
+  return (
+    protocol.mapping?.(nodes) ?? {
+      specification: protocol.specification({ ...protocol.defaults, nodes: nodes.length }),
+    }
+  );
 }
 
 /** Leaves out undefined bounds, so that the specification uses its defaults. */

@@ -20,6 +20,7 @@ export function resolveAssayImports(): void {
   const modules: AssayModules = {
     assay: url('../index.js'),
     'assay/plugin': url('../plugin/index.js'),
+    'assay/spec': url('../spec/index.js'),
     'assay/linearizability-checker': url('../linearizability-checker/index.js'),
   };
   const { registerHooks } = module as SyncHooks;

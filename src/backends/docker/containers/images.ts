@@ -142,7 +142,10 @@ async function nodeBundle(): Promise<Uint8Array> {
       platform: 'node',
       format: 'esm',
       target: 'node20',
-      alias: { 'assay/plugin': join(folder, 'src', 'plugin', 'index.ts') },
+      alias: {
+        'assay/plugin': join(folder, 'src', 'plugin', 'index.ts'),
+        'assay/spec': join(folder, 'src', 'spec', 'index.ts'),
+      },
       write: false,
       logLevel: 'silent',
     });
