@@ -30,6 +30,7 @@ const MAY_IMPORT = {
   catalogue: [...BASE, 'typescript', 'checkers', 'backends'],
   run: [...BASE, 'generator', 'parallel-checker', 'checkers', 'conformance', 'backends', 'report', 'catalogue'],
   recordings: [...BASE, 'parallel-checker', 'checkers', 'conformance', 'backends', 'catalogue', 'run'],
+  quint: ['kernel', 'history', 'contracts', 'store', 'catalogue'],
   shrink: [...BASE, 'report', 'catalogue', 'run'],
   certificate: [...BASE, 'report', 'catalogue', 'run', 'recordings'],
   campaign: [...BASE, 'backends', 'report', 'catalogue', 'run', 'shrink', 'certificate'],

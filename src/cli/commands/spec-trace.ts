@@ -2,9 +2,11 @@ import { type Command, Option } from 'commander';
 import { loadCatalogue } from '../../catalogue/catalogue.js';
 import { count } from '../../kernel/count.js';
 import { checkTrace } from '../../recordings/check-trace.js';
+import type { CheckedTrace } from '../../recordings/check-trace-steps.js';
 import { RUN_DEFAULTS } from '../../run/defaults.js';
 import { EXIT } from '../exit-codes.js';
 import { filesOrRuns } from '../flags/file-or-run.js';
+import { addQuintFlags, quintOptionsOf } from '../flags/quint-flags.js';
 import { resultsFlag } from '../flags/results-flag.js';
 import { integerFlag } from '../flags/typed-flags.js';
 import { verdictWord } from '../output/print-checks.js';
@@ -19,14 +21,14 @@ interface TraceFlags {
 
 /** `assay spec trace <trace...>`: checks that the specification allows every step of every node. */
 export function addTrace(spec: Command, session: Session): void {
-  spec
+  const trace = spec
     .command('trace <trace...>')
     .description(
       'check every step that nodes recorded against the specification: the steps of a run (its id, its folder or latest), or those in trace files (format: spec/trace/README.md)',
     )
     .option(
       '--spec <protocol>',
-      'protocol whose specification the trace must satisfy (default: that of the run; for files raft)',
+      'protocol whose specification the trace must satisfy, or a Quint file (default: that of the run; for files raft)',
     )
     .addOption(
       new Option(
@@ -45,20 +47,25 @@ export function addTrace(spec: Command, session: Session): void {
     .action(async (traces: string[], { spec: protocol, system, nodes }: TraceFlags, command: Command) => {
       const catalogue = await loadCatalogue(session.folder);
       const { targets, unused } = await filesOrRuns(traces, command);
-      const { parts, ...found } = await checkTrace(targets, {
-        spec: protocol,
-        system,
-        budgetMs: RUN_DEFAULTS.checkBudgetMs,
-        catalogue,
-        ...(nodes !== undefined && { nodes }),
-      });
+      const quint = quintOptionsOf(command);
+      const { parts, ...found }: CheckedTrace = quint
+        ? await (await import('../../quint/check-quint-trace.js')).checkQuintTrace(targets, quint)
+        : await checkTrace(targets, {
+            spec: protocol,
+            system,
+            budgetMs: RUN_DEFAULTS.checkBudgetMs,
+            catalogue,
+            ...(nodes !== undefined && { nodes }),
+          });
       const checked = { ...found, notes: [...unused, ...found.notes] };
       for (const note of checked.notes) session.note(note);
+      const ofNodes = quint && checked.nodes.length === 0 ? '' : ` of ${count(checked.nodes.length, 'node')}`;
       session.print(
-        `${verdictWord(checked.verdict)}: ${count(checked.events, 'trace event')} of ${count(checked.nodes.length, 'node')} in ${checked.file}`,
+        `${verdictWord(checked.verdict)}: ${count(checked.events, 'trace event')}${ofNodes} in ${checked.file}`,
       );
       printTraceChecks(checked.checks, parts, session);
       session.printJson(checked);
       session.exitCode = EXIT[checked.verdict];
     });
+  addQuintFlags(trace);
 }

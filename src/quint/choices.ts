@@ -1,0 +1,131 @@
+import type { QuintOpDef } from '@informalsystems/quint/dist/src/ir/quintIr.js';
+import type { LookupDefinition } from '@informalsystems/quint/dist/src/names/base.js';
+import type { QuintError } from '@informalsystems/quint/dist/src/quintError.js';
+import type { Value } from './values.js';
+
+export interface Call {
+  readonly name: string;
+  readonly definition: LookupDefinition;
+  readonly args: readonly Value[];
+}
+
+/** For the name of a `nondet`, its value in each definition of that name whose type fits, by the definition's id. */
+export type Picks = ReadonlyMap<string, ReadonlyMap<bigint, Value>>;
+
+/** What a trace says about the choices within a step. */
+export interface Guide {
+  readonly picks?: Picks | undefined;
+  /** A call that the step makes. */
+  readonly call?: Call | undefined;
+  /** Values of variables after the step, by their place in the state. */
+  readonly after?: readonly (Value | undefined)[];
+}
+
+/** Why an action was not taken, or an invariant does not hold. Ids are those of expressions. */
+export type Failure = (
+  | { readonly kind: 'guard'; readonly id: bigint; readonly operands: readonly Operand[] }
+  | { readonly kind: 'empty-set'; readonly id: bigint }
+  | { readonly kind: 'not-in-set'; readonly id: bigint; readonly name: string; readonly value: Value }
+  | { readonly kind: 'large-set'; readonly id: bigint; readonly name: string }
+  | { readonly kind: 'error'; readonly error: QuintError }
+) & {
+  /** False if the step failed before it made the guide's call. */
+  readonly isGuided: boolean;
+};
+
+interface Operand {
+  readonly id: bigint;
+  readonly value: Value;
+}
+
+/**
+ * Goes through all combinations of the choices of one action in one state, depth first. Each evaluation of the action
+ * repeats the choices of the one before, up to the last that has another option.
+ */
+export class Choices {
+  /** Why the current evaluation is false. */
+  failure: Failure | undefined;
+  /** Names of the actions that the current evaluation has called, without their modules. */
+  called = new Set<string>();
+  madeCall: boolean;
+  private readonly picked = new Set<string>();
+  private readonly made: { readonly options: readonly unknown[]; chosen: number }[] = [];
+  private depth = 0;
+
+  /** @param most size of the largest set whose elements are tried */
+  constructor(
+    private readonly guide: Guide,
+    private readonly most: number,
+  ) {
+    this.madeCall = guide.call === undefined;
+  }
+
+  /** Prepares the next combination. Returns false if there is none. */
+  advance(): boolean {
+    this.depth = 0;
+    this.failure = undefined;
+    this.called = new Set();
+    this.madeCall = this.guide.call === undefined;
+    this.picked.clear();
+    for (let last = this.made.at(-1); last !== undefined; last = this.made.at(-1)) {
+      if (++last.chosen < last.options.length) return true;
+      this.made.pop();
+    }
+    return false;
+  }
+
+  choose<Option>(options: () => readonly Option[]): Option | undefined {
+    const choice = this.made[this.depth] ?? { options: options(), chosen: 0 };
+    this.made[this.depth++] = choice;
+    return choice.options[choice.chosen] as Option | undefined;
+  }
+
+  /**
+   * The value of a `nondet`. If there is none, {@link failure} says why.
+   *
+   * @param id of the set's expression
+   * @param places of the variables that get the value
+   */
+  pick({ name, id: nondet }: QuintOpDef, id: bigint, set: Value, places: readonly number[]): Value | undefined {
+    const named = this.guide.picks?.get(name)?.get(nondet);
+    if (named !== undefined) this.picked.add(name);
+    const value = named ?? places.map((place) => this.guide.after?.[place]).find((each) => each !== undefined);
+    if (value !== undefined && set.contains(value)) return value;
+    const size = set.cardinality();
+    const isGuided = this.madeCall;
+    if (value !== undefined) this.failure = { kind: 'not-in-set', id, name, value, isGuided };
+    else if (size.isLeft() || size.unwrap() > this.most) this.failure = { kind: 'large-set', id, name, isGuided };
+    else if (size.unwrap() === 0n) this.failure = { kind: 'empty-set', id, isGuided };
+    else return this.choose(() => [...set]);
+    return undefined;
+  }
+
+  noteCall(name: string, definition: LookupDefinition, args: () => readonly Value[]): void {
+    this.called.add(withoutModules(name));
+    const { call } = this.guide;
+    if (call?.definition.id !== definition.id) return;
+    // Instances of one module share their definitions, and differ in their names.
+    if (!isSameName(call.name, name) && !isSameName(name, call.name)) return;
+    this.madeCall ||= args().every((arg, place) => arg.equals(call.args[place]));
+  }
+
+  /** @param passesOn whether a failure within the expression is the better reason */
+  blame(id: bigint, passesOn: boolean, operands: readonly Operand[] = []): void {
+    if (!passesOn || this.failure === undefined)
+      this.failure = { kind: 'guard', id, operands, isGuided: this.madeCall };
+  }
+
+  /** Whether the current evaluation made the guide's call and all its picks. */
+  followedGuide(): boolean {
+    return this.madeCall && this.picked.size === (this.guide.picks?.size ?? 0);
+  }
+}
+
+/** Whether `short` is `full`, perhaps without some of the modules before it. */
+export function isSameName(short: string, full: string): boolean {
+  return full === short || full.endsWith(`::${short}`);
+}
+
+export function withoutModules(name: string): string {
+  return name.slice(name.lastIndexOf(':') + 1);
+}

@@ -1,0 +1,233 @@
+import type { LookupDefinition } from '@informalsystems/quint/dist/src/names/base.js';
+import { type Call, type Failure, type Guide, withoutModules } from './choices.js';
+import type { Evaluator, State } from './evaluator.js';
+import type { Observed, Step } from './steps.js';
+import type { Value, Values } from './values.js';
+
+/** A state in which the specification may be after the events so far. */
+export interface Candidate {
+  readonly state: State;
+  /** Whether some way to this state satisfies all invariants. */
+  readonly isClean: boolean;
+  /** The first violation on some way to this state. */
+  readonly violation?: Violation | undefined;
+}
+
+export interface Violation {
+  readonly kind: 'violation';
+  readonly invariant: string;
+  readonly failure: Failure;
+  readonly step: Step;
+  readonly state: State;
+}
+
+/** Why one combination of choices in the state `before` is not the event's step. */
+export type Reason = { readonly before: State } & (
+  | { readonly kind: 'failed'; readonly failure: Failure }
+  | { readonly kind: 'differs'; readonly differences: readonly Difference[] }
+  | { readonly kind: 'unassigned'; readonly variable: number }
+  | { readonly kind: 'other-action' }
+  | { readonly kind: 'elsewhere' }
+);
+
+export interface Difference {
+  readonly observed: Observed;
+  /** Undefined if the specification's state has no such part. */
+  readonly specified: Value | undefined;
+}
+
+/** Why the trace cannot be followed beyond a step. */
+export type Stop =
+  | Violation
+  | { readonly kind: 'refused'; readonly step: Step; readonly reasons: readonly Reason[]; readonly from: number }
+  /** Without a reason, the step has too many choices or results. */
+  | { readonly kind: 'undecided'; readonly step: Step; readonly reason?: Reason | undefined };
+
+export interface Rules {
+  readonly invariants: ReadonlyMap<string, LookupDefinition>;
+  /** The specification's action for all steps, if it has one. */
+  readonly step: Call | undefined;
+  /** Whether each event is taken through `step`. Otherwise only those are that cannot be taken alone. */
+  readonly alwaysThroughStep: boolean;
+  readonly maxStates: number;
+}
+
+/** Combinations of choices that one event may have, for each state that may be kept. */
+const CHOICES_PER_STATE = 20;
+const MOST_REASONS = 200;
+/** Codes of Quint's errors for what has no value, such as a missing key or a division by zero, and for `assert`. */
+const UNDEFINED = ['QNT503', 'QNT505', 'QNT506', 'QNT507', 'QNT508', 'QNT510'];
+const NOT_SET = 'QNT502';
+
+/** Takes the steps of a trace in the specification, from all states in which it may be. */
+export class Follower {
+  /** Largest number of candidates so far. */
+  mostCandidates = 1;
+  /** Combinations of choices that were evaluated. */
+  evaluations = 0;
+  /** Steps of ITF that are possible, but not with the recorded picks. */
+  readonly withOtherPicks = new Set<Step>();
+  /** Actions that do not assign all variables, in a specification without `step`. The others kept their values. */
+  readonly partialActions = new Set<string>();
+
+  constructor(
+    private readonly evaluator: Evaluator,
+    private readonly values: Values,
+    private readonly rules: Rules,
+  ) {}
+
+  /** The candidates after a step. Before `init`, there is one, with an empty state. */
+  take(candidates: readonly Candidate[], step: Step): readonly Candidate[] | Stop {
+    const through = candidates[0]?.state.length === 0 ? undefined : this.rules.step;
+    const isOther = through !== undefined && through.definition.id !== step.call.definition.id;
+    const mustBeCalled = isOther && (step.isHidden || this.rules.alwaysThroughStep);
+    let found = mustBeCalled ? undefined : this.search(candidates, step, step.call, { picks: step.picks }, isOther);
+    found ??= this.search(candidates, step, through as Call, { picks: step.picks, call: step.call }, false) as Found;
+    if ('kind' in found && step.event.isItf && step.picks.size > 0) {
+      const unguided = this.search(candidates, step, step.call, {}, false) as Found;
+      if (!('kind' in unguided)) {
+        this.withOtherPicks.add(step);
+        found = unguided;
+      }
+    }
+    if ('kind' in found) return found;
+    this.mostCandidates = Math.max(this.mostCandidates, found.length);
+    return this.rules.invariants.size === 0 ? found : this.judge(found, step);
+  }
+
+  /** @param mustBeWhole whether to return undefined if the action turns out to be only a part of a step */
+  private search(
+    from: readonly Candidate[],
+    step: Step,
+    call: Call,
+    guide: Guide,
+    mustBeWhole: boolean,
+  ): Found | undefined {
+    const { maxStates } = this.rules;
+    const after = this.evaluator.variables.map(
+      (_, place) =>
+        step.observed.find(({ variable, selectors }) => variable === place && selectors.length === 0)?.value,
+    );
+    // If the event gives all variables, one way to their values is enough.
+    const isComplete = !after.includes(undefined);
+    const found = new Candidates();
+    const reasons: Reason[] = [];
+    const limit = this.evaluations + maxStates * CHOICES_PER_STATE;
+    let doubt: Reason | undefined;
+    for (const candidate of from) {
+      const before = candidate.state;
+      for (const outcome of this.evaluator.outcomes(before, call, { ...guide, after }, maxStates * CHOICES_PER_STATE)) {
+        if (++this.evaluations > limit || found.all.length > maxStates) return { kind: 'undecided', step };
+        let reason: Reason | undefined;
+        if (outcome.kind === 'taken') {
+          const unassigned = outcome.after.indexOf(undefined);
+          if (unassigned >= 0 && mustBeWhole) return undefined;
+          if (unassigned >= 0 && before.length > 0) this.partialActions.add(call.name);
+          const state = outcome.after.map((value, place) => value ?? (before[place] as Value));
+          reason =
+            unassigned >= 0 && before.length === 0
+              ? { kind: 'unassigned', variable: unassigned, before }
+              : this.mismatch(step, before, state, outcome.called);
+          if (reason === undefined) found.add({ ...candidate, state });
+          if (reason === undefined && isComplete) break;
+        } else reason = { ...outcome, before };
+        if (reason === undefined) continue;
+        if (mustBeWhole && codeOf(reason) === NOT_SET) return undefined;
+        if (leavesDoubt(reason)) doubt ??= reason;
+        else keep(reasons, reason);
+      }
+    }
+    if (found.all.length > maxStates) return { kind: 'undecided', step };
+    if (doubt !== undefined && !(isComplete && found.all.length > 0)) return { kind: 'undecided', step, reason: doubt };
+    return found.all.length > 0 ? found.all : { kind: 'refused', step, reasons, from: from.length };
+  }
+
+  private mismatch(step: Step, before: State, state: State, called: ReadonlySet<string>): Reason | undefined {
+    const { label } = step.event;
+    const isLabelled =
+      label === undefined || [...called, withoutModules(step.call.name)].includes(withoutModules(label));
+    if (!isLabelled) return { kind: 'other-action', before };
+    const differences = step.observed.flatMap((observed) => {
+      const specified = observed.selectors.reduce((whole, select) => whole && select(whole), state[observed.variable]);
+      return specified && this.values.equal(specified, observed.value) ? [] : [{ observed, specified }];
+    });
+    return differences.length === 0 ? undefined : { kind: 'differs', differences, before };
+  }
+
+  /** An invariant is violated only if it is on every way that fits the events. */
+  private judge(candidates: readonly Candidate[], step: Step): readonly Candidate[] | Stop {
+    const judged: Candidate[] = [];
+    for (const candidate of candidates) {
+      const violation = candidate.isClean ? this.violationIn(candidate.state, step) : undefined;
+      const reason = violation && ({ kind: 'failed', failure: violation.failure, before: candidate.state } as const);
+      if (reason !== undefined && reason.failure.kind !== 'guard') return { kind: 'undecided', step, reason };
+      judged.push(violation ? { ...candidate, isClean: false, violation } : candidate);
+    }
+    return judged.some(({ isClean }) => isClean) ? judged : (judged[0]?.violation as Violation);
+  }
+
+  private violationIn(state: State, step: Step): Violation | undefined {
+    for (const [invariant, definition] of this.rules.invariants) {
+      const failure = this.evaluator.violation(state, definition);
+      if (failure !== undefined) return { kind: 'violation', invariant, failure, step, state };
+    }
+    return undefined;
+  }
+}
+
+type Found = readonly Candidate[] | Stop;
+
+/** Candidates with distinct states. */
+class Candidates {
+  readonly all: Candidate[] = [];
+  private readonly places = new Map<number, number[]>();
+
+  add(candidate: Candidate): void {
+    // Most steps have one result. Its hash would cost the size of what the step has changed.
+    if (this.all.length === 0) {
+      this.all.push(candidate);
+      return;
+    }
+    if (this.places.size === 0) this.places.set(hashOf((this.all[0] as Candidate).state), [0]);
+    const hash = hashOf(candidate.state);
+    const places = this.places.get(hash) ?? [];
+    const place = places.find((each) => isSameState((this.all[each] as Candidate).state, candidate.state));
+    if (place === undefined) this.places.set(hash, [...places, this.all.push(candidate) - 1]);
+    else {
+      const { state, isClean, violation = candidate.violation } = this.all[place] as Candidate;
+      this.all[place] = { state, isClean: isClean || candidate.isClean, violation };
+    }
+  }
+}
+
+export function hashOf(state: State): number {
+  return state.reduce((hash, value) => (Math.imul(hash, 0x01000193) ^ value.hashCode()) | 0, 0);
+}
+
+export function isSameState(one: State, other: State): boolean {
+  return one.every((value, place) => value === other[place] || value.equals(other[place]));
+}
+
+function codeOf(reason: Reason): string | undefined {
+  return reason.kind === 'failed' && reason.failure.kind === 'error' ? reason.failure.error.code : undefined;
+}
+
+/** Whether the specification might allow the step, although the evaluator could not take it. */
+function leavesDoubt(reason: Reason): boolean {
+  if (reason.kind !== 'failed') return reason.kind === 'unassigned';
+  const { failure } = reason;
+  return failure.kind === 'large-set' || (failure.kind === 'error' && !UNDEFINED.includes(failure.error.code));
+}
+
+/** Keeps only the reasons of the combinations that came closest to the event. */
+function keep(reasons: Reason[], reason: Reason): void {
+  const lead = reasons[0] === undefined ? 1 : closeness(reason) - closeness(reasons[0]);
+  if (lead > 0) reasons.length = 0;
+  if (lead >= 0 && reasons.length < MOST_REASONS) reasons.push(reason);
+}
+
+function closeness(reason: Reason): number {
+  if (reason.kind === 'differs') return 3 + 1 / reason.differences.length;
+  if (reason.kind === 'failed') return reason.failure.isGuided ? 2 : 0;
+  return 1;
+}

@@ -1,0 +1,112 @@
+import { type Candidate, type Follower, hashOf, isSameState, type Stop } from './follower.js';
+import type { Step } from './steps.js';
+
+/** How far the files of a trace could be followed. */
+export type Followed =
+  | { readonly kind: 'followed'; readonly candidates: readonly Candidate[] }
+  | {
+      readonly kind: 'stopped';
+      /** Largest number of steps that any order has taken. */
+      readonly taken: number;
+      /** What stopped the next step of each file there. */
+      readonly stops: readonly Stop[];
+      /** Why another order may still fit. */
+      readonly doubt?: Stop | 'too-many-orders' | undefined;
+    };
+
+/** A point of the search: how many steps of each file are taken, and to which candidates they led. */
+interface Point {
+  readonly cursors: readonly number[];
+  readonly candidates: readonly Candidate[];
+  /** Files whose next step has not been tried here. */
+  readonly untried: number[];
+  readonly stops: Stop[];
+}
+
+/**
+ * Looks for an order of the steps of all files that the specification allows, depth first. It keeps the order within
+ * each file, and that of `seq`. With one file, there is nothing to search, and no earlier state is kept.
+ *
+ * @param maxDeadEnds number of points from which no step leads on, after which it gives up
+ */
+export function follow(
+  follower: Follower,
+  initial: readonly Candidate[],
+  files: readonly (readonly Step[])[],
+  maxDeadEnds: number,
+): Followed {
+  const total = files.reduce((sum, steps) => sum + steps.length, 0);
+  const pointAt = (cursors: readonly number[], candidates: readonly Candidate[]): Point => ({
+    cursors,
+    candidates,
+    untried: nextFiles(files, cursors),
+    stops: [],
+  });
+  const seen = new Map<string, (readonly Candidate[])[]>();
+  let furthest = pointAt(
+    files.map(() => 0),
+    initial,
+  );
+  const open = [furthest];
+  let deadEnds = 0;
+  let doubt: Stop | 'too-many-orders' | undefined;
+  while (takenAt(furthest) < total) {
+    const point = open.at(-1);
+    if (point === undefined || deadEnds > maxDeadEnds) {
+      if (point !== undefined) doubt = 'too-many-orders';
+      return { kind: 'stopped', taken: takenAt(furthest), stops: furthest.stops, doubt };
+    }
+    const file = point.untried.pop() as number;
+    if (point.untried.length === 0) open.pop();
+    const cursors = point.cursors.with(file, (point.cursors[file] as number) + 1);
+    const result = follower.take(point.candidates, files[file]?.[point.cursors[file] as number] as Step);
+    if ('kind' in result) {
+      point.stops.push(result);
+      if (result.kind === 'undecided') doubt ??= result;
+    }
+    if ('kind' in result || ((open.length > 0 || seen.size > 0) && !isNew(seen, cursors, result))) {
+      if (point.untried.length === 0) deadEnds++;
+      continue;
+    }
+    const next = pointAt(cursors, result);
+    if (takenAt(next) > takenAt(furthest)) furthest = next;
+    open.push(next);
+  }
+  return { kind: 'followed', candidates: furthest.candidates };
+}
+
+function takenAt({ cursors }: Point): number {
+  return cursors.reduce((sum, cursor) => sum + cursor, 0);
+}
+
+/** The files whose step may come next. The last is tried first: the one that has come least far. */
+function nextFiles(files: readonly (readonly Step[])[], cursors: readonly number[]): number[] {
+  const waiting = files.flatMap((steps, file) => {
+    const cursor = cursors[file] as number;
+    const step = steps[cursor];
+    return step === undefined ? [] : [{ file, seq: step.event.seq ?? undefined, share: (cursor + 0.5) / steps.length }];
+  });
+  return waiting
+    .filter(({ seq }) => seq === undefined || !waiting.some((other) => other.seq !== undefined && other.seq < seq))
+    .sort((one, other) => other.share - one.share || other.file - one.file)
+    .map(({ file }) => file);
+}
+
+/** Different orders often lead to the same point. */
+function isNew(
+  seen: Map<string, (readonly Candidate[])[]>,
+  cursors: readonly number[],
+  candidates: readonly Candidate[],
+): boolean {
+  const key = `${cursors} ${candidates.reduce((sum, { state }) => sum + hashOf(state), 0)}`;
+  const earlier = seen.get(key) ?? [];
+  const isSame = (others: readonly Candidate[]) =>
+    others.length === candidates.length &&
+    others.every(({ state, isClean }, place) => {
+      const candidate = candidates[place] as Candidate;
+      return isClean === candidate.isClean && isSameState(state, candidate.state);
+    });
+  if (earlier.some(isSame)) return false;
+  seen.set(key, [...earlier, candidates]);
+  return true;
+}
