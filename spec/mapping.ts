@@ -26,7 +26,7 @@ export interface TraceMapping<Node, Message extends Addressed, Shared> {
   /** A 32-bit hash of a message with its sender and receiver. Default: that of its JSON, which is slow. */
   digest?(message: Message): number;
   /** Whether a node may send a message again that it has sent before. Default: true. */
-  readonly resends?: boolean;
+  readonly resends?: boolean | ((message: Message) => boolean);
   /** Whether each node's trace begins with an event that calls {@link TracedNode.start}. Default: false. */
   readonly starts?: boolean;
   /**
@@ -34,12 +34,14 @@ export interface TraceMapping<Node, Message extends Addressed, Shared> {
    * step of a short trace, and about a thousand for each doubling of a longer one.
    */
   readonly cutsAfter?: readonly string[];
-  /** The kind of an anomaly, by the name of the guard, variable or rule, in this order. Default: the rule's name. */
+  /** The kind of an anomaly, by the name of the guard, by `RULE.variable`, by variable or by rule. Default: the rule's name. */
   readonly kinds?: Readonly<Record<string, string>>;
   /** What a node did, without its subject: "voted for n2 in term 4". */
   describeEvent?(event: TracedEvent): string | undefined;
   /** Completes "it was …": "follower in term 3". Default: all variables. */
   describeState?(node: Node): string;
+  /** What a node does when the variable gets the value that it has in this state: "enter term 4". */
+  describeChange?(variable: keyof Node & string, node: Node): string | undefined;
 }
 
 export interface TracedEvent {

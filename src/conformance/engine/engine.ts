@@ -207,8 +207,9 @@ export class Engine<Node, Message extends Addressed, Shared> implements Surround
     return this.reader.placeOf(id);
   }
 
-  mayResend({ digest }: ReadEvent<Message>): boolean {
-    return this.mapping.resends !== false && this.sent.has(digest);
+  mayResend({ message, digest }: ReadEvent<Message>): boolean {
+    const { resends = true } = this.mapping;
+    return (typeof resends === 'function' ? resends(message as Message) : resends) && this.sent.has(digest);
   }
 
   taken(counted: CountedRule<Node, Message, Shared>, input: unknown, step: Step<Node, Message>, timeUs: Micros): void {

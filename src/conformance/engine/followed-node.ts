@@ -174,12 +174,11 @@ export class FollowedNode<Node, Message extends Addressed, Shared> implements Tr
     const { refusals } = engine;
     // The others usually follow from the first.
     const { variable, rule, cause, eventNumber } = this.expected[0] as Expected<Node, Message>;
-    const due = (): string => refusals.variable(state, variable);
+    const due = (): string => refusals.change(state, variable);
     this.report({
       ...{ rule: engine.rules.words(rule), variable, eventNumber, timeUs: cause.timeUs },
-      allowed: () => `only to go on with ${due()}`,
-      did: () =>
-        `${refusals.event(cause)}, and did not record ${refusals.named(due())}, but next ${refusals.event(current)}`,
+      allowed: () => `only to ${due()}`,
+      did: () => `${refusals.event(cause)}, and did not ${due()}, but next ${refusals.event(current)}`,
     });
     this.state = this.asShown(state);
     this.before = this.state;

@@ -36,7 +36,8 @@ export class Refusals<Node, Message extends Addressed> {
   add(refusal: Refusal<Node>): void {
     const { node, eventNumber, timeUs, rule, guard, variable = '', before } = refusal;
     const { kinds = {} } = this.mapping;
-    const kind = kinds[guard?.name ?? ''] ?? kinds[variable] ?? kinds[rule.name] ?? rule.name;
+    const kind =
+      kinds[guard?.name ?? ''] ?? kinds[`${rule.name}.${variable}`] ?? kinds[variable] ?? kinds[rule.name] ?? rule.name;
     const id = this.ids[node] as NodeId;
     this.total++;
     this.violations.add(kind, () => ({
@@ -72,6 +73,11 @@ export class Refusals<Node, Message extends Addressed> {
   variable(node: Node, name: string): string {
     const value = this.mapping.specification.words.node(node)[name] ?? JSON.stringify(node[name as keyof Node]);
     return `${name} = ${value}`;
+  }
+
+  /** "enter term 4" */
+  change(node: Node, name: keyof Node & string): string {
+    return this.named(this.mapping.describeChange?.(name, node) ?? `record ${this.variable(node, name)}`);
   }
 
   message(message: Message): string {
