@@ -15,16 +15,23 @@ export interface TraceMapping<Node, Message extends Addressed, Shared> {
   /** What the node does in the specification when it records an event, by the event's name. */
   // biome-ignore lint/suspicious/noExplicitAny: each name has its own type of event
   readonly events?: Readonly<Record<string, (node: TracedNode<Node, Message>, event: any) => void>>;
-  /** The specification's message for the one in a `Send` or `Receive`. Undefined if it cannot be read. */
+  /**
+   * The specification's message for the one in a `Send` or `Receive`. Undefined if it cannot be read. If nodes forward
+   * signed messages, its `from` is the author, and {@link digest} must leave out the receiver.
+   */
   message?(content: unknown, from: number, to: number): Message | undefined;
   /** Replaces {@link TracedNode.receive}, which it may call. */
-  receive?(node: TracedNode<Node, Message>, message: Message): void;
+  receive?(node: TracedNode<Node, Message>, message: Message, event: TracedEvent): void;
   /** Replaces {@link TracedNode.send}, which it may call: for example after the action that sends the message. */
   send?(node: TracedNode<Node, Message>, message: Message): void;
   /** Whether a recorded message is the one that a step sent. Default: their JSON is equal. */
   same?(specified: Message, recorded: Message): boolean;
   /** A 32-bit hash of a message with its sender and receiver. Default: that of its JSON, which is slow. */
   digest?(message: Message): number;
+  /** Whether a received message must have been sent by its `from`, unless that node is a traitor. Default: true. */
+  isAuthentic?(message: Message): boolean;
+  /** Further messages of the sender inside this one. They count as sent with it. */
+  inside?(message: Message): readonly Message[] | undefined;
   /** Whether a node may send a message again that it has sent before. Default: true. */
   readonly resends?: boolean | ((message: Message) => boolean);
   /** Whether each node's trace begins with an event that calls {@link TracedNode.start}. Default: false. */
@@ -59,12 +66,18 @@ export interface TracedNode<Node, Message> {
   numberOf(id: unknown): number;
   /** A process starts. What the one before it still had to record or send is forgotten. */
   start(): void;
+  /** The node becomes a traitor. Its later events are not judged, and others may receive anything in its name. */
+  turn(): void;
   /** Takes an action with its parameters, or a handler with its message. Refused if a guard fails. */
   take(rule: string, input?: unknown): void;
   /** Whether {@link take} would accept this step. */
   allows(rule: string, input?: unknown): boolean;
   /** Takes each handler that is enabled for the message, in their order, until one consumes it. There may be none. */
   receive(message: Message): void;
+  /** Leaves a received message in the network, for a later {@link take}. Coverage counts the guard that fails for it now. */
+  defer(message: Message): void;
+  /** Like {@link send}, but returns false instead of a refusal. */
+  trySend(message: Message): boolean;
   /**
    * Refused unless a step has sent this message.
    *

@@ -11,7 +11,7 @@ import { FollowedNode, type Surroundings } from './followed-node.js';
 import { Invariants } from './invariants.js';
 import { Refusals } from './refusals.js';
 import { type CountedRule, Rules } from './rules.js';
-import { SentMessages } from './sent-messages.js';
+import { SentMessages, type Unsent } from './sent-messages.js';
 
 export interface EngineOptions<Node, Message extends Addressed, Shared> {
   readonly nodes: readonly NodeId[];
@@ -20,11 +20,25 @@ export interface EngineOptions<Node, Message extends Addressed, Shared> {
   readonly inOrder?: boolean | undefined;
   /** Whether one clock gives the times of all nodes; default: true. Without it, the check cannot find forged messages. */
   readonly oneClock?: boolean | undefined;
+  /** Whether, besides {@link inOrder}, no event is missing. Then a receipt without a send is refused at once. */
+  readonly isComplete?: boolean | undefined;
   /** A reader that other checkers share. */
   readonly reader?: TraceReader | undefined;
   /** Called after each step of the specification. */
   onStep?(rule: string, input: unknown, step: Step<Node, Message>, timeUs: Micros): void;
+  /** Called around each event that is judged, for checks that read the specification's states. */
+  readonly watcher?: Watcher<Node, Message> | undefined;
 }
+
+/** The node's `current` is the event. */
+export interface Watcher<Node, Message extends Addressed> {
+  beforeEvent(node: Watched<Node, Message>): void;
+  afterEvent(node: Watched<Node, Message>): void;
+}
+
+export type Watched<Node, Message extends Addressed> = Readonly<
+  Pick<FollowedNode<Node, Message, unknown>, 'self' | 'state' | 'current' | 'eventNumber'>
+>;
 
 const RECEIVED_WAS_SENT: Rule = {
   name: 'ReceivedWasSent',
@@ -62,6 +76,8 @@ export class Engine<Node, Message extends Addressed, Shared> implements Surround
   skippedCuts = 0;
   /** Events that were not judged, because the specification could not go on from a refused step of their node. */
   unjudged = 0;
+  /** Events that were not judged, because their node had become a traitor. */
+  ofTraitors = 0;
   /** What the specification or the mapping threw although no step was refused. Nothing is judged after it. */
   failure: string | undefined;
   private readonly mapping: TraceMapping<Node, Message, Shared>;
@@ -108,10 +124,14 @@ export class Engine<Node, Message extends Addressed, Shared> implements Surround
       const [from, to] = name === 'Send' ? [node, peer] : [peer, node];
       message = mapping.message ? mapping.message(content, from, to) : addressed(content, from, to);
     }
-    const digest = message === undefined ? 0 : (mapping.digest?.(message) ?? hash32(canonicalText(message)));
+    const digest = message === undefined ? 0 : this.digestOf(message);
     const read = { event, name, node, timeUs, message, digest };
     if (this.order === undefined) this.deliver(read);
     else this.order.add(read);
+  }
+
+  private digestOf(message: Message): number {
+    return this.mapping.digest?.(message) ?? hash32(canonicalText(message));
   }
 
   afterFault(timeUs: Micros): void {
@@ -144,6 +164,11 @@ export class Engine<Node, Message extends Addressed, Shared> implements Surround
     const node = this.nodes[read.node] as FollowedNode<Node, Message, Shared>;
     const { faultsUs } = this;
     const { starts } = node;
+    const { watcher } = this.options;
+    if (node.isTraitor) {
+      this.ofTraitors++;
+      return;
+    }
     if (read.name === 'Send' && read.message !== undefined && this.lost.size > 0) this.sent.add(read.digest);
     if (this.lost.size > 0 && this.lost.has(read.node)) {
       this.unjudged++;
@@ -153,7 +178,10 @@ export class Engine<Node, Message extends Addressed, Shared> implements Surround
     this.refusals.violations.step = read.event;
     try {
       node.begin(read);
+      watcher?.beforeEvent(node);
       this.step(node, read);
+      watcher?.afterEvent(node);
+      if (node.isTraitor) this.sent.excuse(read.node);
       if (node.starts !== starts) this.startsUs[read.node] = read.timeUs;
       for (; faultsUs.length > 0 && (faultsUs[0] as Micros) <= read.timeUs; faultsUs.shift()) this.cutIsDue = true;
       if (this.cutIsDue) this.cut();
@@ -168,18 +196,20 @@ export class Engine<Node, Message extends Addressed, Shared> implements Surround
 
   private step(node: FollowedNode<Node, Message, Shared>, read: ReadEvent<Message>): void {
     const { mapping, sent } = this;
-    const { event, name, message, digest, timeUs } = read;
+    const { event, name, message, digest } = read;
     if (name === 'Send' || name === 'Receive') {
       if (name === 'Receive') node.settle();
       if (message === undefined) this.unread++;
       else if (name === 'Send') {
         if (mapping.send) mapping.send(node, message);
         else node.send(message);
+        if (message.from !== read.node) return;
         sent.add(digest);
+        for (const part of mapping.inside?.(message) ?? NO_MESSAGES) sent.add(this.digestOf(part));
       } else {
         this.receipts++;
-        if (!sent.has(digest)) sent.await({ digest, eventNumber: node.eventNumber, timeUs, message });
-        if (mapping.receive) mapping.receive(node, message);
+        if (!sent.has(digest)) this.receivedUnsent(node, read, message);
+        if (mapping.receive) mapping.receive(node, message, event);
         else {
           node.receive(message);
           compareState(node, event);
@@ -201,6 +231,15 @@ export class Engine<Node, Message extends Addressed, Shared> implements Surround
     if (rule.isHandler) node.handledBy(name);
     else node.take(name, event);
     compareState(node, event);
+  }
+
+  private receivedUnsent(node: FollowedNode<Node, Message, Shared>, read: ReadEvent<Message>, message: Message): void {
+    if (this.nodes[message.from]?.isTraitor || this.mapping.isAuthentic?.(message) === false) return;
+    const { digest, timeUs, event } = read;
+    const carrier = (event as { readonly from: NodeId }).from;
+    const receipt = { digest, eventNumber: node.eventNumber, timeUs, message, carrier };
+    if (this.options.isComplete) this.refuseReceipt(receipt);
+    else this.sent.await(receipt);
   }
 
   numberOf(id: unknown): number {
@@ -233,7 +272,7 @@ export class Engine<Node, Message extends Addressed, Shared> implements Surround
     const { nodes, shared, sent, startsUs } = this;
     this.cutIsDue = false;
     const isConsistent =
-      (!this.mapping.starts || nodes.every(({ starts }) => starts > 0)) &&
+      (!this.mapping.starts || nodes.every(({ starts, isTraitor }) => starts > 0 || isTraitor)) &&
       sent.dropped === 0 &&
       sent.unsent().every(({ message, timeUs }) => (startsUs[message.from] ?? timeUs) > timeUs);
     if (isConsistent) this.invariants.judgeCut({ nodes: nodes.map(({ state }) => state), shared }, this.nowUs);
@@ -245,28 +284,35 @@ export class Engine<Node, Message extends Addressed, Shared> implements Surround
    * or it recorded nothing after the receipt, so it may have been killed.
    */
   private receivedWasSent(): void {
-    const { refusals, nodes, sent, options } = this;
+    const { nodes, sent, options } = this;
     this.unobserved += sent.dropped;
-    for (const { message, timeUs, eventNumber } of this.failure === undefined ? sent.unsent() : []) {
+    for (const receipt of this.failure === undefined ? sent.unsent() : []) {
+      const { message, timeUs } = receipt;
       const { starts, current } = nodes[message.from] as FollowedNode<Node, Message, Shared>;
       if (starts > 1 || options.oneClock === false || current === undefined || current.timeUs <= timeUs) {
         this.unobserved++;
-        continue;
-      }
-      const sender = nodeName(message.from);
-      refusals.add({
-        ...{ node: message.to, eventNumber, timeUs, rule: RECEIVED_WAS_SENT },
-        before: (nodes[message.to] as FollowedNode<Node, Message, Shared>).state,
-        allowed: () => `to receive only messages that ${sender} sent to it`,
-        did: () =>
-          refusals.named(`received ${refusals.message(message)} from ${sender}, which never sent it with this content`),
-      });
+      } else this.refuseReceipt(receipt);
     }
+  }
+
+  private refuseReceipt({ message, timeUs, eventNumber, carrier }: Unsent<Message>): void {
+    const { refusals, nodes, options } = this;
+    const sender = nodeName(message.from);
+    const through = carrier === options.nodes[message.from] ? '' : `, through ${carrier},`;
+    refusals.add({
+      ...{ node: message.to, eventNumber, timeUs, rule: RECEIVED_WAS_SENT },
+      before: (nodes[message.to] as FollowedNode<Node, Message, Shared>).state,
+      allowed: () => `to receive only messages that ${sender} sent to it`,
+      did: () =>
+        `${refusals.named(`received ${refusals.message(message)}`)}${through} from ${options.nodes[message.from]}, which never sent it with this content`,
+    });
   }
 }
 
 /** Number of unknown names of events that a summary lists. */
 const NAMED = 3;
+
+const NO_MESSAGES: readonly never[] = [];
 
 function addressed<Message>(content: unknown, from: number, to: number): Message | undefined {
   const isMessage = typeof content === 'object' && content !== null && 'type' in content;

@@ -37,6 +37,7 @@ const NO_PARAMETERS = {};
 export class FollowedNode<Node, Message extends Addressed, Shared> implements TracedNode<Node, Message> {
   /** Number of its starts in the trace. */
   starts = 0;
+  isTraitor = false;
   /** The current event, and its number in this node's trace, starting at 1. */
   current!: ReadEvent<Message>;
   eventNumber = 0;
@@ -84,6 +85,10 @@ export class FollowedNode<Node, Message extends Addressed, Shared> implements Tr
     this.outbox.clear();
   }
 
+  turn(): void {
+    this.isTraitor = true;
+  }
+
   take(name: string, input: unknown = NO_PARAMETERS): void {
     const { state, self } = this;
     const counted = this.engine.rules.named(name);
@@ -113,6 +118,13 @@ export class FollowedNode<Node, Message extends Addressed, Shared> implements Tr
     }
   }
 
+  defer(message: Message): void {
+    for (const { rule, failures } of this.engine.rules.handlersOf(message.type)) {
+      const guard = failedGuard(rule.guards, this.state, message, this.self);
+      if (guard !== undefined) (failures.get(guard) as { times: number }).times++;
+    }
+  }
+
   /** Refused unless this handler took the last step. */
   handledBy(name: string): void {
     if (this.taken !== name) this.refuse(name, `not to take ${name} for the last message`);
@@ -129,9 +141,13 @@ export class FollowedNode<Node, Message extends Addressed, Shared> implements Tr
     return step;
   }
 
+  trySend(message: Message): boolean {
+    return this.outbox.take(message) || this.engine.mayResend(this.current);
+  }
+
   send(message: Message, rule?: string): void {
     const { outbox, engine } = this;
-    if (outbox.take(message) || engine.mayResend(this.current)) return;
+    if (this.trySend(message)) return;
     if (outbox.mayHaveDropped(message)) {
       engine.uncompared++;
       return;

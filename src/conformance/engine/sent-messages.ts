@@ -1,3 +1,5 @@
+import type { Addressed } from '../../../spec/specification.js';
+import type { NodeId } from '../../kernel/ids.js';
 import type { Micros } from '../../kernel/units.js';
 
 /** Words of the Bloom filter: 1 MiB. Each digest sets two bits of one word. */
@@ -13,6 +15,8 @@ export interface Unsent<Message> {
   readonly eventNumber: number;
   readonly timeUs: Micros;
   readonly message: Message;
+  /** The node from which it came. It may have forwarded the message. */
+  readonly carrier: NodeId;
 }
 
 /**
@@ -20,7 +24,7 @@ export interface Unsent<Message> {
  * message that was sent, so none is reported as forged. A forged message is missed with probability
  * {@link chanceUnnoticed}. The network may duplicate messages, so it does not matter how often each was sent or received.
  */
-export class SentMessages<Message> {
+export class SentMessages<Message extends Addressed> {
   private readonly words = new Int32Array(WORDS);
   private waiting: Unsent<Message>[] = [];
   /** Number of receipts that were dropped before their sends were read. */
@@ -42,6 +46,11 @@ export class SentMessages<Message> {
       this.waiting = this.waiting.slice(-WAITING / 2);
     }
     this.waiting.push(receipt);
+  }
+
+  /** Forgets the receipts of messages in the name of this node. */
+  excuse(sender: number): void {
+    this.waiting = this.waiting.filter(({ message }) => message.from !== sender);
   }
 
   /** Receipts without a send so far. */

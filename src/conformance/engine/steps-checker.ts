@@ -64,16 +64,17 @@ function verdictOf<Node, Message extends Addressed, Shared>(
   second: CheckResult | undefined,
 ): CheckResult {
   const { name, title, nodes: ids, mapping } = options;
-  const { events, foreign, unread, uncompared, unjudged, refusals, invariants, skippedCuts } = engine;
+  const { events, foreign, unread, uncompared, unjudged, ofTraitors, refusals, invariants, skippedCuts } = engine;
   const violations = refusals.total > 0 ? refusals.violations : invariants.violations;
   const facts = {
-    consumed: events - foreign - unjudged,
+    consumed: events - foreign - unjudged - ofTraitors,
     foreign,
     unobserved: engine.unobserved + unread + uncompared,
     chanceUnsentUnnoticed: Number(engine.sent.chanceUnnoticed.toFixed(4)),
     cuts: invariants.cuts,
     ...(skippedCuts > 0 && { skippedCuts }),
     ...(unjudged > 0 && { unjudged }),
+    ...(ofTraitors > 0 && { ofTraitors }),
     ...violations.byRule(),
   };
   const ofSpecification = engine.rules.coverage();
@@ -82,14 +83,17 @@ function verdictOf<Node, Message extends Addressed, Shared>(
   if (failure !== undefined) {
     return { checker: name, verdict: 'unknown', reason: 'harness', summary: failure, anomalies: [], facts, coverage };
   }
-  const consumed = `${count(events, 'event')} of ${count(ids.length, 'node')}`;
-  const silent = mapping.starts ? ids.filter((_, node) => engine.nodes[node]?.starts === 0) : [];
+  const consumed = `${count(events - ofTraitors, 'event')} of ${count(ids.length, 'node')}`;
+  const silent = mapping.starts
+    ? ids.filter((_, node) => engine.nodes[node]?.starts === 0 && !engine.nodes[node].isTraitor)
+    : [];
   const { doubt = false, tooLittle = false } = options.doubts?.(consumed, engine) ?? {};
   const names = engine.foreignNames.size === 0 ? '' : ` (${[...engine.foreignNames].join(', ')})`;
   const steps =
     unread + uncompared === 0
       ? `All ${consumed} are steps of the specification.`
       : `Of ${consumed}, ${grouped(unread + uncompared)} had a message that could not be ${unread > 0 ? 'read' : 'compared'}. The others are steps of the specification.`;
+  const left = ofTraitors === 0 ? '' : ` Not judged: ${count(ofTraitors, 'event')} of traitors.`;
   return verdictOnTrace({
     ...{ checker: name, facts, coverage, violations, tooLittle },
     ifInvalid: refusals.total > 0 ? `Not steps of ${title}` : `Against the invariants of ${title}`,
@@ -100,7 +104,7 @@ function verdictOf<Node, Message extends Addressed, Shared>(
       doubt,
       engine.steps === 0 && `No event of the trace (${consumed}) took a step of the specification.`,
     ],
-    ifValid: invariants.cuts > 0 ? steps : `${steps} No consistent cut was found for its invariants.`,
+    ifValid: invariants.cuts > 0 ? steps + left : `${steps}${left} No consistent cut was found for its invariants.`,
   });
 }
 

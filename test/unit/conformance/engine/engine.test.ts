@@ -68,6 +68,36 @@ describe('the engine', () => {
     expect(judge(ROUND, { specification: applyTo(token(3)) }).verdict).not.toBe('valid');
   });
 
+  it('judges no event of a traitor, and lets others receive anything in its name', () => {
+    const mapping: Partial<Mapping> = { events: { Turn: (node) => node.turn() } };
+    const lies: Step[] = [
+      ['b', { name: 'Turn' }],
+      ['b', { name: 'Pass', to: 0 }],
+      ['c', { name: 'Receive', from: 'b', message: { type: 'Token', passes: 0 } }],
+    ];
+    const { verdict, summary } = judge([...ROUND, ...lies], mapping, { inOrder: true, isComplete: true });
+    expect([verdict, summary]).toEqual([
+      'valid',
+      'All 11 events of 3 nodes are steps of the specification. Not judged: 1 event of traitors.',
+    ]);
+  });
+
+  it('refuses a message in the name of an honest node, even if a traitor has recorded its send', () => {
+    const message = { type: 'Token', passes: 0 };
+    const mapping: Partial<Mapping> = {
+      events: { Turn: (node) => node.turn() },
+      message: (content, _, to) => ({ ...(content as Token), from: 0, to }),
+    };
+    const forged: Step[] = [
+      ['b', { name: 'Turn' }],
+      ['b', { name: 'Send', to: 'c', message }],
+      ['c', { name: 'Receive', from: 'b', message }],
+    ];
+    expect(judge(forged, mapping, { inOrder: true, isComplete: true }).anomalies[0]?.title).toBe(
+      'c received Token (passes 0), through b, from a, which never sent it with this content (its event 1)',
+    );
+  });
+
   it('refuses a step whose guard fails, with the names of the trace', () => {
     expect(judge([...ROUND, ['b', { name: 'Pass', to: 0 }]]).anomalies[0]?.story).toEqual([
       'Before event 4 of b, at 0.000 s, it was in the state holds = false, passes = 2.',
