@@ -20,14 +20,14 @@ const MAY_IMPORT = {
   checkers: ['kernel', 'ports', 'history', 'linearizability-checker', 'contracts'],
   conformance: ['kernel', 'ports', 'history', 'consensus', 'contracts'],
   spec: ['kernel', 'history', 'contracts', 'conformance'],
-  plugin: ['kernel', 'ports', 'history', 'generator', 'contracts', 'clients', 'checkers'],
-  systems: ['kernel', 'ports', 'history', 'consensus', 'contracts', 'conformance', 'checkers', 'plugin'],
+  plugin: ['kernel', 'ports', 'history', 'generator', 'contracts', 'clients', 'checkers', 'conformance'],
+  systems: ['kernel', 'ports', 'history', 'consensus', 'contracts', 'checkers', 'plugin'],
   node: ['kernel', 'ports', 'history', 'consensus', 'contracts', 'systems'],
   backends: ['kernel', 'ports', 'history', 'consensus', 'contracts', 'systems', 'node'],
   store: ['kernel', 'ports', 'history', 'contracts'],
   verdict: ['kernel', 'ports', 'history', 'contracts', 'store'],
   report: ['kernel', 'ports', 'history', 'contracts', 'store', 'verdict'],
-  catalogue: [...BASE, 'typescript', 'checkers', 'backends'],
+  catalogue: [...BASE, 'typescript', 'checkers', 'plugin', 'backends'],
   run: [...BASE, 'generator', 'parallel-checker', 'checkers', 'conformance', 'backends', 'report', 'catalogue'],
   recordings: [...BASE, 'parallel-checker', 'checkers', 'conformance', 'backends', 'catalogue', 'run'],
   quint: ['kernel', 'history', 'contracts', 'store', 'catalogue'],
@@ -61,7 +61,7 @@ const layers = Object.entries(MAY_IMPORT).map(([folder, below]) => ({
 }));
 
 /** Folders of src that may import spec/: `model-checker` explores it, and `conformance` checks traces against it. */
-const KNOW_THE_SPECIFICATIONS = ['cli', 'conformance', 'model-checker', 'spec', 'recordings'];
+const KNOW_THE_SPECIFICATIONS = ['cli', 'plugin', 'conformance', 'model-checker', 'spec', 'recordings'];
 
 module.exports = {
   forbidden: [

@@ -4,6 +4,7 @@ import { fileURLToPath, pathToFileURL } from 'node:url';
 import { flatSystem } from '../contracts/flat-system.js';
 import type { SystemDefinition } from '../contracts/system.js';
 import { AssayError, messageOf } from '../kernel/errors.js';
+import { withSpecification } from '../plugin/define-system.js';
 import { resolveAssayImports } from './resolve-assay.js';
 
 /** The kinds of plugins, named as their folders are. */
@@ -80,7 +81,8 @@ export async function loadPlugin(path: string, kind: PluginKind): Promise<Plugin
   try {
     exported = (await importModule(path)).default;
     // An adapter need not call `defineSystem`.
-    if (kind === 'systems' && Object(exported).node) exported = flatSystem(exported as SystemDefinition);
+    if (kind === 'systems' && Object(exported).node)
+      exported = withSpecification(flatSystem(exported as SystemDefinition));
   } catch (error) {
     const wayOut = (error instanceof AssayError && error.wayOut) || 'Fix the file, or move it out of this folder.';
     throw new AssayError('plugin', `${path} does not load: ${messageOf(error)}`, wayOut, { cause: error });

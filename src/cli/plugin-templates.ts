@@ -209,7 +209,6 @@ export default defineSystem({
     const reply = await requests.request(node, { method: 'GET', path: '/', timeoutMs: 1000 });
     return { up: reply.kind === 'answered' };
   },
-  traceCheckers: () => [],
   observation: {
     // Remove this if your nodes elect a leader, and let \`status\` report \`role\`, \`leader\` and \`term\`.
     leaderless: true,

@@ -185,7 +185,6 @@ export default defineSystem({
     const reply = await requests.request(node, { method: 'GET', path: '/status', timeoutMs: 1000 });
     return reply.kind === 'answered' && reply.status === 200 ? (reply.body as ProtocolStatus) : { up: false };
   },
-  traceCheckers: () => [],
   limits: {
     // No options or numbers of nodes make any fault intolerable, so a certification may vary them.
     intolerable: () => [],

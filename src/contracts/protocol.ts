@@ -11,34 +11,35 @@ import type { TraitorPlan } from '../ports/traitors.js';
  * the time with each input, and its random numbers from a seeded source.
  *
  * @typeParam Message type of the messages between nodes: JSON values that never change once sent
+ * @typeParam Step type of the steps that the node records; default: any
  */
-export interface Protocol<Message> {
+export interface Protocol<Message, Step extends TraceStep = TraceStep> {
   /** Called once per process, before any `step`. `recovered` has the records from disk, in the order of writing. */
-  start(recovered: readonly DurableRecord[], nowUs: Micros): Effect<Message>[];
-  step(input: Input<Message>, nowUs: Micros): Effect<Message>[];
+  start(recovered: readonly DurableRecord[], nowUs: Micros): Effect<Message, Step>[];
+  step(input: Input<Message>, nowUs: Micros): Effect<Message, Step>[];
   /** The node's own view of its state, for probes, metrics and the report. */
   status(): ProtocolStatus;
   /**
    * Makes this node a traitor, or honest again if `plan` is undefined. Absent if no node of the protocol can be
    * one.
    */
-  turn?(plan: TraitorPlan | undefined, nowUs: Micros): Effect<Message>[];
+  turn?(plan: TraitorPlan | undefined, nowUs: Micros): Effect<Message, Step>[];
   /**
    * Asks this node to hand its leadership over to `target`. A `reply` effect with the same `id` has the outcome: `ok`
    * once the node has made way for the next leader, `info` if it gave up waiting. Absent if the protocol has no such
    * transfer.
    */
-  transferLeadership?(id: number, target: NodeId, nowUs: Micros): Effect<Message>[];
+  transferLeadership?(id: number, target: NodeId, nowUs: Micros): Effect<Message, Step>[];
   /**
    * Asks this node, which leads, to change which nodes belong to the cluster. A `reply` effect with the same `id` has the
    * outcome: `ok` once the change is committed, `info` if nobody knows whether it will be. If a node was added, the value of
    * `ok` is the number that a new disk of the node needs (`JoinedRecord`). Absent if the membership cannot change.
    */
-  changeMembership?(id: number, change: MembershipChange, nowUs: Micros): Effect<Message>[];
+  changeMembership?(id: number, change: MembershipChange, nowUs: Micros): Effect<Message, Step>[];
   /** Whether the host shall have this known bug. The host asks where the bug has an effect. Absent: it has none. */
   hasDiskBug?(bug: DiskBug): boolean;
   /** For a known bug: what the node does after a failed write. Undefined or absent: it ends, as a correct node does. */
-  surviveFailedWrite?(nowUs: Micros): Effect<Message>[] | undefined;
+  surviveFailedWrite?(nowUs: Micros): Effect<Message, Step>[] | undefined;
   /** For a known bug: `nowUs` follows the wall clock, which may jump. */
   readonly readsWallClock?: boolean;
 }
@@ -64,22 +65,23 @@ export type Input<Message> =
  * Something that the host must do. A `persist` effect contains the effects that depend on its records (`then`), so that
  * no host can send a promise that is not durable yet.
  */
-export type Effect<Message> =
+export type Effect<Message, Step extends TraceStep = TraceStep> =
   | { readonly kind: 'send'; readonly to: NodeId; readonly message: Message }
-  | PersistEffect<Message>
+  | PersistEffect<Message, Step>
   /** Starts the timer with this name, or restarts it. */
   | { readonly kind: 'set-timer'; readonly timer: string; readonly afterUs: Micros }
   | { readonly kind: 'clear-timer'; readonly timer: string }
   | { readonly kind: 'reply'; readonly id: number; readonly response: ClientResponse }
-  | { readonly kind: 'trace'; readonly step: TraceStep };
+  /** Records a step in the node's trace, which the system's `specification` judges. */
+  | { readonly kind: 'trace'; readonly step: Step };
 
-export interface PersistEffect<Message> {
+export interface PersistEffect<Message, Step extends TraceStep = TraceStep> {
   readonly kind: 'persist';
   /** `append` adds the records to those on disk. `replace` atomically replaces all of them. */
   readonly mode: 'append' | 'replace';
   readonly records: readonly DurableRecord[];
   /** Effects to carry out once the records of this and of all earlier `persist` effects are durable. */
-  readonly then: readonly Effect<Message>[];
+  readonly then: readonly Effect<Message, Step>[];
   /** If present, the host gives the node a `persisted` input with this token, after `then`. */
   readonly token?: number;
 }

@@ -13,6 +13,7 @@ import { flatSystem } from './flat-system.js';
 import { ISOLATION_OF, type IsolationLevel } from './isolation.js';
 import { nodeTraitsOf } from './node-traits.js';
 import type { OptionsSchema } from './options.js';
+import type { OwnSteps } from './own-steps.js';
 import type { Protocol } from './protocol.js';
 import type { DataFile } from './server-logs.js';
 import type { Administration, Limits, Observation, Promises } from './system-groups.js';
@@ -241,7 +242,7 @@ interface Essentials<Schema extends OptionsSchema> {
   client(context: ClientContext<z.output<Schema>>): Client;
   /** Asks one node for its role, leader and term. Return `{ up: false }` if it does not answer. */
   status(requests: Requests, node: NodeId, nodes: readonly NodeId[], address: AddressOf): Promise<NodeStatus>;
-  /** Checkers for the nodes' trace. Return `[]` if the system does not record one. */
+  /** All checkers for the nodes' trace, also those of the specification that the adapter names. */
   traceCheckers(context: TraceContext<z.output<Schema>>): Checker[];
 }
 
@@ -254,6 +255,8 @@ export interface System<Schema extends OptionsSchema = OptionsSchema>
     Observation<z.output<Schema>> {
   /** {@link Promises.consistency}. Default: `linearizable`. */
   readonly promises?: Promises<z.output<Schema>>['consistency'];
+  /** Set by `defineSystem`. Gives undefined unless the adapter names a user's specification for these options. */
+  ownSteps?(options: z.output<Schema>): OwnSteps | undefined;
 }
 
 /** A system as its adapter writes it. An optional field stands in its group, or where {@link System} has it. */
@@ -270,8 +273,7 @@ export interface SystemDefinition<Schema extends OptionsSchema = OptionsSchema>
 }
 
 /**
- * Defines a system. A file in `systems/` exports it as its default. `test/scenarios/plugins/careless-primary.ts` is a
- * complete example of 90 lines.
+ * Defines a system that brings its own trace checkers. `assay/plugin` exports a wider form, which can name a specification.
  *
  * @throws AssayError `plugin` if a group has a field that is not its own, or that is also given outside it
  */

@@ -10,9 +10,13 @@ export function encodeEvent(event: RunEvent): string {
   return JSON.stringify(storedEvent(event));
 }
 
-/** {@link encodeEvent} in UTF-8, and faster. The next call overwrites the result. */
-export function eventBytes(event: RunEvent): Uint8Array {
-  return jsonBytes(storedEvent(event));
+/**
+ * {@link encodeEvent} in UTF-8, and faster. The next call overwrites the result.
+ *
+ * @param hasOwnSteps whether the trace is one of a user's specification, from whose steps nothing is left out
+ */
+export function eventBytes(event: RunEvent, hasOwnSteps = false): Uint8Array {
+  return jsonBytes(hasOwnSteps ? event : storedEvent(event));
 }
 
 function storedEvent(event: RunEvent): object {

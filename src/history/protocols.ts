@@ -9,9 +9,10 @@ import { pbftTrace } from './pbft/trace.js';
 import type { RaftStep } from './raft/steps.js';
 import { raftTrace } from './raft/trace.js';
 import type { TraceEvent } from './trace.js';
+import { isBuiltInStep } from './trace-vocabulary.js';
 
-/** Steps of all protocols that record traces. A new protocol adds its steps here, and its trace below. */
-export type TraceStep = RaftStep | PbftStep | ParallelRaftStep | MultiRaftStep;
+/** Steps of Assay's own protocols. A new protocol adds its steps here, and its trace below. */
+export type BuiltInStep = RaftStep | PbftStep | ParallelRaftStep | MultiRaftStep;
 
 export const PROTOCOL_TRACES: readonly ProtocolTrace[] = [raftTrace, pbftTrace, parallelRaftTrace, multiRaftTrace];
 
@@ -19,16 +20,16 @@ export const PROTOCOL_TRACES: readonly ProtocolTrace[] = [raftTrace, pbftTrace, 
 export interface ProtocolTrace {
   /**
    * A copy of the step, or of its event, for the trace's file: commands, signatures or the bytes of snapshots are left out.
-   * Undefined if the step is another protocol's, or if nothing is left out.
+   * Undefined if the step is another protocol's, even under the same name, or if nothing is left out.
    */
-  shorten(step: TraceStep): object | undefined;
+  shorten(step: BuiltInStep): object | undefined;
   /** How steps change the role, term or progress of the node that takes them. Other steps are absent. */
   readonly nodeChanges: NodeChanges;
 }
 
 export type NodeChanges = {
-  readonly [Name in TraceStep['name']]?: (
-    step: Extract<TraceStep, { readonly name: Name }>,
+  readonly [Name in BuiltInStep['name']]?: (
+    step: Extract<BuiltInStep, { readonly name: Name }>,
     node: NodeId,
     nodes: readonly NodeId[],
   ) => NodeChange;
@@ -43,7 +44,7 @@ export interface NodeChange {
   readonly progress?: number;
 }
 
-const CHANGES: ReadonlyMap<string, (step: TraceStep, node: NodeId, nodes: readonly NodeId[]) => NodeChange> = new Map(
+const CHANGES: ReadonlyMap<string, (step: BuiltInStep, node: NodeId, nodes: readonly NodeId[]) => NodeChange> = new Map(
   PROTOCOL_TRACES.flatMap(({ nodeChanges }) => Object.entries(nodeChanges)) as [],
 );
 
@@ -53,5 +54,6 @@ export function changesNode(name: string): boolean {
 }
 
 export function nodeChangeOf(event: TraceEvent, nodes: readonly NodeId[]): NodeChange | undefined {
-  return CHANGES.get(event.name)?.(event, event.node, nodes);
+  const change = CHANGES.get(event.name);
+  return change && isBuiltInStep(event) ? change(event, event.node, nodes) : undefined;
 }

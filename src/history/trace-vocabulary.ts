@@ -76,12 +76,63 @@ export function protocolCheckedBy(checkers: readonly { readonly name: string }[]
 
 const OF_EVERY_EVENT: readonly string[] = ['kind', 'timeUs', 'node', 'name'];
 
+const isNumber = (value: unknown): boolean => typeof value === 'number';
+const isObject = (value: unknown): value is object => typeof value === 'object' && value !== null;
+const areObjects = (value: unknown): boolean => Array.isArray(value) && value.every(isObject);
+
+/** The fields that reports and stories read, each with a test of its value. */
+const READ: Readonly<Record<string, (value: unknown) => boolean>> = {
+  ...{ term: isNumber, view: isNumber, sequence: isNumber, stable: isNumber },
+  ...{ index: isNumber, commitIndex: isNumber, snapshotIndex: isNumber },
+  ...{ entries: areObjects, log: areObjects, proposals: areObjects, voters: Array.isArray, indexes: Array.isArray },
+  step: (value) => isObject(value) && isBuiltInStep(value),
+};
+
+const FIELDS: ReadonlyMap<unknown, readonly string[]> = new Map(
+  Object.values<Vocabulary>(VOCABULARIES).flatMap(({ steps }) => [...steps]),
+);
+
+/**
+ * Whether this is a step of a built-in protocol, and not a user's step of the same name: it has no other fields than the
+ * protocol's, or all of these. Only steps of Raft may lack fields that reports read.
+ */
+export function isBuiltInStep(step: object): boolean {
+  const given = step as Readonly<Record<string, unknown>>;
+  const fields = FIELDS.get(given.name);
+  if (fields === undefined) return false;
+  const mayLack = RAFT_FIELDS.has(given.name as string);
+  for (const field of fields) {
+    if (READ[field]?.(given[field]) === false && !(mayLack && given[field] === undefined)) return false;
+  }
+  const isKnown = (field: string): boolean => fields.includes(field) || OF_EVERY_EVENT.includes(field);
+  return Object.keys(step).every(isKnown) || lackingField(step) === undefined;
+}
+
+/** The first field that the built-in step of this name has, and this one lacks. */
+export function lackingField(step: object): string | undefined {
+  const given = step as Readonly<Record<string, unknown>>;
+  return FIELDS.get(given.name)?.find((field) => given[field] === undefined && !OPTIONAL.includes(field));
+}
+
+/** The name of a step. For a step in a Raft group, it is the name of Raft's step. */
+export function nameInGroup(event: TraceEvent): string {
+  return (event.name === 'GroupStep' && event.step?.name) || event.name;
+}
+
+/** What a complete step need not have. */
+const OPTIONAL: readonly string[] = ['stateHash', 'configuration', 'joinedIndex', 'timeoutUs'];
+
 /** Collects the steps, messages and fields of a complete trace that its protocol does not have. */
 export class UnknownWords {
   readonly events = new Ignored();
   private readonly fields = new Ignored();
 
   constructor(private readonly protocol: TracedProtocol) {}
+
+  /** Raft's partial traces also have the step `State`. */
+  hasStep(name: string): boolean {
+    return VOCABULARIES[this.protocol].steps.has(name) || (this.protocol === 'raft' && name === 'State');
+  }
 
   note(event: TraceEvent, file: string, line: number): void {
     this.noteStep(VOCABULARIES[this.protocol], event, file, line);

@@ -43,7 +43,10 @@ export async function startNode(
   const trace =
     traceFile === undefined
       ? undefined
-      : openOrExplain(`the trace file ${traceFile}`, () => new TraceFile(traceFile, config.id));
+      : openOrExplain(
+          `the trace file ${traceFile}`,
+          () => new TraceFile(traceFile, config.id, system.ownSteps?.(options) !== undefined),
+        );
   const clock = new RealClock();
   const network = new TcpNetwork({
     self: config.id,

@@ -79,7 +79,10 @@ function violationAfterHistory({ checks, durationUs }: RunRecord, judged: CheckR
 /** The violations that the run's checkers found in its trace. They remain violations after the trace was deleted. */
 function violationsInTrace({ checks }: RunRecord, checkers: readonly Checker[]): readonly CheckResult[] {
   const ofTrace = checkers.filter((checker) => checker.reads === 'trace').map(({ name }) => name);
-  return checks.filter(({ checker, verdict }) => verdict === 'invalid' && ofTrace.includes(checker)) as CheckResult[];
+  // The checker of steps hands a trace that lacks some to that of partial traces.
+  const isOfTrace = (checker: string) =>
+    ofTrace.includes(checker) || ofTrace.includes(checker.replace(/-partial$/, '-steps'));
+  return checks.filter(({ checker, verdict }) => verdict === 'invalid' && isOfTrace(checker)) as CheckResult[];
 }
 
 /** @param isolation replaces the level that the run's system promises */

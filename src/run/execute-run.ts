@@ -6,6 +6,7 @@ import type { CatchUp } from '../checkers/catch-up.js';
 import { CRASHES, causesFirst, crashes } from '../checkers/crashes.js';
 import { RunCounts } from '../checkers/evidence/run-counts.js';
 import type { CheckResult } from '../contracts/checker.js';
+import type { OwnSteps } from '../contracts/own-steps.js';
 import type { DataFile } from '../contracts/server-logs.js';
 import type { WorkloadRun } from '../contracts/workload.js';
 import type { RunEvent } from '../history/events.js';
@@ -83,6 +84,7 @@ class Run {
   private readonly catchUp: CatchUp | undefined;
   private readonly folder: RunFolder | undefined;
   private readonly recorder: Recorder;
+  private readonly ownSteps: OwnSteps | undefined;
   private readonly storyteller: Storyteller | undefined;
   private readonly kept = new KeptEvents();
   private readonly cues = new Cues();
@@ -115,12 +117,14 @@ class Run {
     this.random = new Random(options.seed);
     const { workload, checkers, catchUp } = createWorkloadAndCheckers(plan, this.random.fork('workload'));
     this.workload = workload;
+    this.ownSteps = system.ownSteps?.(plan.systemOptions);
     this.checkers = checkers;
     this.catchUp = catchUp;
     // Created last, so that a plugin that throws leaves no empty folder.
     this.folder = environment.store && createFolder(environment.store, options, startedAt);
     const { schedule } = options;
-    this.storyteller = schedule?.shows && new Storyteller(schedule.shows, system.words);
+    this.storyteller =
+      schedule?.shows && new Storyteller(schedule.shows, system.words, this.ownSteps?.teller(nodeIds(options.nodes)));
     this.recorder = new Recorder({
       onEvent: (event) => {
         this.storyteller?.observe(event);
@@ -133,6 +137,7 @@ class Run {
       hashed: plan.traits.replayable && (environment.hashed === true || this.folder !== undefined),
       // A caller that relies on a replay for the trace can do so for the end of the history.
       buffered: plan.traits.replayable && environment.dropReplayableTrace === true,
+      hasOwnSteps: this.ownSteps !== undefined,
       checkers,
       observer: this.runCounts,
     });
@@ -326,6 +331,7 @@ class Run {
       id,
       options,
       ...(system.words && { words: system.words }),
+      ...(this.ownSteps && { ownSpecification: this.ownSteps.specification }),
       ...(hasSteadyClocks(this.plan) && { steadyClocks: true }),
       startedAt: this.startedAt.toISOString(),
       finished,

@@ -13,7 +13,11 @@ export class HeldEvents implements Disposable {
   private events: RunEvent[] = [];
   private overflow: RunFolder | undefined;
 
-  constructor(private readonly mostInMemory = MOST_IN_MEMORY) {}
+  /** @param hasOwnSteps whether the nodes' steps are those of a user's specification */
+  constructor(
+    private readonly mostInMemory = MOST_IN_MEMORY,
+    private readonly hasOwnSteps = false,
+  ) {}
 
   add(event: RunEvent): void {
     if (this.events.push(event) < this.mostInMemory) return;
@@ -38,7 +42,9 @@ export class HeldEvents implements Disposable {
     const history = new LineWriter(folder.file(HISTORY_FILE), 'buffered');
     const trace = new LineWriter(folder.file(TRACE_FILE), 'buffered');
     try {
-      for (const event of this.events.splice(0)) (event.kind === 'trace' ? trace : history).write(eventBytes(event));
+      for (const event of this.events.splice(0)) {
+        (event.kind === 'trace' ? trace : history).write(eventBytes(event, this.hasOwnSteps));
+      }
     } finally {
       history.close();
       trace.close();

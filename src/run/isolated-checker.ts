@@ -1,7 +1,7 @@
 import { outOfMemory } from '../checkers/linearizability/limits.js';
 import { UnreadableOperation } from '../checkers/models/event-pairs.js';
 import type { Checker, CheckResult } from '../contracts/checker.js';
-import type { RunEvent } from '../history/events.js';
+import type { FaultEvent, RunEvent } from '../history/events.js';
 import { count } from '../kernel/count.js';
 import { AssayError, BrokenInvariant, messageOf } from '../kernel/errors.js';
 import { watchNodeMemory } from '../parallel-checker/node-memory.js';
@@ -38,6 +38,15 @@ export class IsolatedChecker implements Checker {
     if ((++this.events & HEAP_LOOK) === 0) this.isStopped = this.memory.isFull();
     try {
       this.forward(event);
+    } catch (error) {
+      this.failure = error ?? new Error('it threw undefined');
+    }
+  }
+
+  afterFault(event: FaultEvent): void {
+    if (this.failure !== undefined || this.isStopped) return;
+    try {
+      this.checker.afterFault?.(event);
     } catch (error) {
       this.failure = error ?? new Error('it threw undefined');
     }

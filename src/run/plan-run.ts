@@ -90,10 +90,12 @@ export function hasSteadyClocks(plan: RunPlan): boolean {
   return plan.traits.virtualTime && !plannedKinds(plan).includes('clock-rate');
 }
 
-/** A program can put a system into a catalogue without `defineSystem`. Nothing would then read its groups. */
+/** A program can put a system into a catalogue without `defineSystem`. Nothing would then read its groups or its specification. */
 function requireFlat(system: System): void {
-  if (flatSystem(system) === system) return;
-  throw new AssayError('plugin', `the system ${system.name} has groups of fields`, 'Pass it through `defineSystem`.');
+  const names = (system as { readonly specification?: unknown }).specification !== undefined;
+  if (flatSystem(system) === system && !names) return;
+  const what = names ? 'names a specification' : 'has groups of fields';
+  throw new AssayError('plugin', `the system ${system.name} ${what}`, 'Pass it through `defineSystem`.');
 }
 
 function requireEnoughNodes({ name, leastNodes = 1, defaultNodes }: System, nodes: number): void {

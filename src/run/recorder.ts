@@ -11,6 +11,8 @@ interface RecorderOptions {
   readonly hashed: boolean;
   /** Whether the history is written in pieces, so that a killed harness may lose its end. */
   readonly buffered?: boolean;
+  /** Whether the nodes' steps are those of a user's specification. */
+  readonly hasOwnSteps?: boolean;
   readonly checkers: readonly Checker[];
   readonly observer: Pick<Checker, 'observe'>;
   /** Receives every event, also those of the trace. */
@@ -73,7 +75,7 @@ export class Recorder {
   private write(event: RunEvent, file: LineWriter | undefined): void {
     this.options.onEvent?.(event);
     if (!file && !this.unhashed) return;
-    const line = eventBytes(event);
+    const line = eventBytes(event, this.options.hasOwnSteps);
     this.unhashed?.add(line);
     if (!file) return;
     file.write(line);

@@ -6,6 +6,7 @@ import { findingOf, firstFailureOf } from '../verdict/failure.js';
 import { describeError, leadOf } from '../verdict/findings.js';
 import { dropsTrace } from './execute-run.js';
 import { HeldEvents } from './held-events.js';
+import { ownStepsOf } from './own-steps.js';
 import { completeFolder, createFolder, placeOf } from './run-folder.js';
 import { isCutShort, performTrial, type TrialEnvironment } from './trial.js';
 
@@ -28,7 +29,7 @@ export async function tryRun(
   { store, keeps, ...environment }: TrialEnvironment & { store: ResultsStore; keeps(record: RunRecord): boolean },
 ): Promise<TriedRun> {
   const { catalogue, onEvent } = environment;
-  const held = new HeldEvents();
+  const held = new HeldEvents(undefined, ownStepsOf(options, catalogue) !== undefined);
   try {
     const first = await performTrial(options, {
       ...environment,

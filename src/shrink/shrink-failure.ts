@@ -1,5 +1,7 @@
 import { existsSync } from 'node:fs';
+import { nodeIds } from '../kernel/ids.js';
 import { Storyteller } from '../report/story/storyteller.js';
+import { ownStepsOf } from '../run/own-steps.js';
 import type { FoundFailure } from '../store/campaign-record.js';
 import { deleteResult } from '../store/clean-results.js';
 import { readEvents } from '../store/event-reader.js';
@@ -60,7 +62,7 @@ export async function shrinkFailure(
     const isNeedless = sameFailure(failure, firstFailureOf(trial) ?? failure);
     if (isNeedless && trial !== smallest.record && trial !== told.record) deleteResult(store, trial.id);
   }
-  const events = tellsStory ? await storyOf(told, store) : undefined;
+  const events = tellsStory ? await storyOf(told, settings) : undefined;
   return {
     smallest: { options: smallest.record.options, runId: smallest.record.id, replay: smallest.record.replay },
     ...(smallest !== given && smallest.isFirst && { headline: leadOf(smallest.record).join(' ') }),
@@ -69,9 +71,13 @@ export async function shrinkFailure(
 }
 
 /** Told from the stored events, so that a failure has a story also if no schedule repeats it. */
-async function storyOf({ record, failure }: FailingRun, store: ResultsStore): Promise<string[] | undefined> {
+async function storyOf(
+  { record, failure }: FailingRun,
+  { store, catalogue }: ShrinkSettings,
+): Promise<string[] | undefined> {
   if (record.story && sameFailure(failure, record.options.schedule?.shows)) return record.story;
-  const teller = new Storyteller(failure, record.words);
+  const ofOwnSteps = ownStepsOf(record.options, catalogue)?.teller(nodeIds(record.options.nodes));
+  const teller = new Storyteller(failure, record.words, ofOwnSteps);
   const folder = store.open(record.id);
   for (const file of [HISTORY_FILE, TRACE_FILE].map((name) => recordedFile(folder.file(name)))) {
     if (existsSync(file)) for await (const event of readEvents(file)) teller.observe(event);

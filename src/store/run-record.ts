@@ -122,9 +122,11 @@ export const runRecordSchema = z.object({
   options: runOptionsSchema,
   /** Absent for the default words (`LEADER_WORDS`). */
   words: nodeWordsSchema.optional(),
-  /** ISO time of the start. */
+  /** Name of the user's specification whose steps the trace has. None of them is then a built-in protocol's. */
+  ownSpecification: z.string().optional(),
   /** True if the checkers of the trace could take the run's time for that of the nodes' clocks. */
   steadyClocks: z.boolean().optional(),
+  /** ISO time of the start. */
   startedAt: z.string(),
   finished: z.boolean(),
   /** Duration of the run in its own time, which is virtual in the simulator. `wallMs` is the real time that it took. */

@@ -84,7 +84,6 @@ export default defineSystem({
   },
   client: etcdClient,
   status: readStatus,
-  traceCheckers: () => [],
   promises: {
     consistency: 'linearizable',
     steadiness: ({ election, heartbeat }, nodes) =>

@@ -75,7 +75,6 @@ export default defineSystem({
     sql?.destroy();
     return { up: row?.Value === 'ON' };
   },
-  traceCheckers: () => [],
   promises: {
     consistency: ({ syncWait }) => (syncWait ? 'linearizable' : 'eventual'),
     isolation: ({ isolation }) => isolation,

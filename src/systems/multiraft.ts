@@ -1,5 +1,4 @@
-import { defineSystem, durationMs, flag, usFromMs, wholeNumber, z } from 'assay/plugin';
-import { multiRaftCheckers } from '../conformance/multiraft/checkers.js';
+import { defineSystem, durationMs, flag, wholeNumber, z } from 'assay/plugin';
 import { createMultiRaft, DEFAULT_MULTI_RAFT_OPTIONS } from '../consensus/multiraft/index.js';
 import { MULTI_RAFT_MUTANTS, multiRaftBugs } from '../consensus/mutants/multiraft.js';
 import { MultiRaftClient } from './multiraft/client.js';
@@ -57,8 +56,12 @@ export default defineSystem({
   },
   client: (context) => new MultiRaftClient(context),
   status: hostedStatus,
-  traceCheckers: ({ options: { electionTimeoutMs }, ...context }) =>
-    multiRaftCheckers(context, { preVote: true, stickToLeader: true, stickToLeaderUs: usFromMs(electionTimeoutMs) }),
+  specification: ({ electionTimeoutMs }) => ({
+    name: 'multiraft',
+    complete: true,
+    preVote: true,
+    stickToLeaderMs: electionTimeoutMs,
+  }),
   promises: {
     consistency: 'linearizable',
     steadiness(chosen, nodes) {

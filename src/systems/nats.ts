@@ -87,7 +87,6 @@ export default defineSystem({
     const leader = statusSchema.parse(reply.body).account_details[0]?.stream_detail[0]?.cluster.leader;
     return { up: true, ...(leader && { leader, role: leader === node ? 'leader' : 'follower' }) };
   },
-  traceCheckers: () => [],
   promises: (options) => (options.reads === 'confirmed' ? 'linearizable' : 'eventual'),
   limits: {
     leastNodes: 2,

@@ -1,5 +1,4 @@
 import { defineSystem, durationMs, flag, numberOption, z } from 'assay/plugin';
-import { parallelRaftCheckers } from '../conformance/parallel-raft/checkers.js';
 import { PARALLEL_RAFT_MUTANTS, parallelRaftBugs } from '../consensus/mutants/parallel-raft.js';
 import { createParallelRaft, DEFAULT_PARALLEL_RAFT_OPTIONS } from '../consensus/parallel-raft/index.js';
 import { RaftClient } from './raft/client.js';
@@ -58,7 +57,7 @@ export default defineSystem({
     return new RaftClient({ ...context, options: { reads: 'read-index', retries } });
   },
   status: hostedStatus,
-  traceCheckers: (context) => parallelRaftCheckers(context, context.options),
+  specification: ({ lookBehind }) => ({ name: 'parallel-raft', complete: true, lookBehind }),
   promises: {
     consistency: 'linearizable',
     steadiness: raftSteadiness,

@@ -1,6 +1,4 @@
-import { AssayError, defineSystem, durationMs, flag, numberOption, z } from 'assay/plugin';
-import { pbftCheckers } from '../conformance/pbft/checkers.js';
-import { pbftTraceSpecification } from '../conformance/pbft/trace-specification.js';
+import { AssayError, defineSystem, durationMs, flag, numberOption, pbftTraceSpecification, z } from 'assay/plugin';
 import { PBFT_MUTANTS, pbftBugs } from '../consensus/mutants/pbft.js';
 import {
   AUTHENTICATIONS,
@@ -88,7 +86,14 @@ export default defineSystem({
     return new PbftClient({ ...context, identities }, pbftBugs(context.options.mutant));
   },
   status: hostedStatus,
-  traceCheckers: (context) => pbftCheckers(context, context.options),
+  specification: ({ authentication, checkpointInterval, logWindow, statusMs }) => ({
+    name: 'pbft',
+    complete: true,
+    authentication,
+    checkpointInterval,
+    logWindow,
+    statusMs,
+  }),
   promises: {
     consistency: 'linearizable',
     steadiness({ authentication, faultyClients, viewChangeTimeoutMs }, nodes) {

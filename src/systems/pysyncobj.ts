@@ -95,5 +95,4 @@ export default defineSystem({
     const name = leader.split(':')[0];
     return { up: true, role: ROLES[state], ...(name !== 'None' && { leader: name }), term, commitIndex };
   },
-  traceCheckers: () => [],
 });

@@ -1,6 +1,4 @@
-import { defineSystem, durationMs, flag, numberOption, usFromMs, wholeNumber, z } from 'assay/plugin';
-import { raftCheckers } from '../conformance/raft/checkers.js';
-import { raftTraceSpecification } from '../conformance/raft/trace-specification.js';
+import { defineSystem, durationMs, flag, numberOption, raftTraceSpecification, wholeNumber, z } from 'assay/plugin';
 import { RAFT_MUTANTS, raftBugs } from '../consensus/mutants/raft.js';
 import { createRaft, DEFAULT_RAFT_OPTIONS, MEMBERSHIP_CHANGES, READ_MODES } from '../consensus/raft/index.js';
 import { RaftClient } from './raft/client.js';
@@ -80,14 +78,15 @@ export default defineSystem({
   },
   client: (context) => new RaftClient(context),
   status: hostedStatus,
-  traceCheckers: ({ options: { checkQuorum, clockDriftBound, electionTimeoutMs, preVote, reads }, ...context }) =>
-    raftCheckers(context, {
-      preVote,
-      stickToLeader: checkQuorum,
-      stickToLeaderUs: checkQuorum ? usFromMs(electionTimeoutMs) : undefined,
-      leases: reads === 'lease',
-      leaseUs: Math.ceil(usFromMs(electionTimeoutMs) / clockDriftBound),
-    }),
+  specification: ({ checkQuorum, clockDriftBound, electionTimeoutMs, preVote, reads }) => ({
+    name: 'raft',
+    complete: true,
+    preVote,
+    stickToLeader: checkQuorum,
+    stickToLeaderMs: checkQuorum ? electionTimeoutMs : undefined,
+    leases: reads === 'lease',
+    leaseMs: electionTimeoutMs / clockDriftBound,
+  }),
   promises: {
     consistency: 'linearizable',
     // A roaming client may spend one operation after the other with a node that is paused.

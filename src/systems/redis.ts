@@ -91,7 +91,6 @@ export default defineSystem({
     const { master } = role;
     return { up: true, role: 'follower', ...(master !== undefined && nodes.includes(master) && { leader: master }) };
   },
-  traceCheckers: () => [],
   limits: {
     ignores: ({ failover }) => ({ sentinel: failover !== 'sentinel' && `--failover is ${failover}` }),
   },

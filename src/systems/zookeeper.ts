@@ -94,7 +94,6 @@ export default defineSystem({
     const leader = nodes[z.object({ leader_id: z.number().default(0) }).parse(reply.body).leader_id - 1];
     return { up: true, ...(leader && { leader, role: leader === node ? 'leader' : 'follower' }) };
   },
-  traceCheckers: () => [],
   promises: (options) => (options.reads === 'local' ? 'eventual' : 'linearizable'),
   limits: {
     leastNodes: 2,

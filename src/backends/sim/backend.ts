@@ -3,7 +3,8 @@ import type { Abilities, HostedNode, System } from '../../contracts/system.js';
 import { SIMULATED_TRAITS } from '../../contracts/traits.js';
 import type { OptionValues } from '../../contracts/upgrades.js';
 import type { NodeStatus } from '../../history/events.js';
-import type { TraceStep } from '../../history/trace.js';
+import type { TraceEvent, TraceStep } from '../../history/trace.js';
+import { eventOfStep } from '../../history/trace-codec.js';
 import { AssayError } from '../../kernel/errors.js';
 import type { NodeId } from '../../kernel/ids.js';
 import { RunKeys } from '../../node/keys/run-keys.js';
@@ -77,8 +78,23 @@ class SimCluster implements Cluster {
     const { nodes, random, systemOptions } = options;
     const { world, simNodes } = this;
     const network = new SimNetwork(world, nodes, random.fork('network'));
+    const toEvent = options.system.ownSteps?.(systemOptions as OptionValues) ? eventOfStep : traceEvent;
     const events = {
-      trace: (id: NodeId, step: TraceStep) => options.onTrace?.(traceEvent(world.nowUs, id, step)),
+      trace(id: NodeId, step: TraceStep): void {
+        let event: TraceEvent;
+        try {
+          event = toEvent(world.nowUs, id, step);
+        } catch (error) {
+          // Thrown here, it would be a crash of the node, and so a violation.
+          world.at(world.nowUs, {
+            happen() {
+              throw error;
+            },
+          });
+          return;
+        }
+        options.onTrace?.(event);
+      },
       crash: (id: NodeId, error: Error) => options.onCrash?.(crashEvent(world.nowUs, id, error)),
       send: (link: Link, message: unknown) => options.onSend?.(world.nowUs, link, message),
       note: options.onNote,

@@ -1,4 +1,5 @@
-import type { TraceEvent, TraceStep } from '../../history/trace.js';
+import type { BuiltInStep, TraceEvent, TraceStep } from '../../history/trace.js';
+import { eventOfStep } from '../../history/trace-codec.js';
 import type { NodeId } from '../../kernel/ids.js';
 import type { Micros } from '../../kernel/units.js';
 
@@ -7,6 +8,17 @@ import type { Micros } from '../../kernel/units.js';
  * field, which is many times as fast as a spread and keeps the simulator's trace cheap.
  */
 export function traceEvent(timeUs: Micros, node: NodeId, step: TraceStep): TraceEvent {
+  const event = frequentEvent(timeUs, node, step as BuiltInStep);
+  return event !== undefined && hasAllFields(event, step) ? event : eventOfStep(timeUs, node, step);
+}
+
+/** A user's step may have a built-in name and other fields. */
+function hasAllFields(event: TraceEvent, step: TraceStep): boolean {
+  for (const field in step) if (!(field in event)) return false;
+  return true;
+}
+
+function frequentEvent(timeUs: Micros, node: NodeId, step: BuiltInStep): TraceEvent | undefined {
   const kind = 'trace';
   const { name } = step;
   switch (name) {
@@ -49,6 +61,6 @@ export function traceEvent(timeUs: Micros, node: NodeId, step: TraceStep): Trace
       return { kind, timeUs, node, name, view, sequence, digest, requests, skipped, stateHash };
     }
     default:
-      return { kind, timeUs, node, ...step };
+      return undefined;
   }
 }

@@ -1,5 +1,6 @@
 import type { RunEvent } from '../../history/events.js';
 import { nodeChangeOf } from '../../history/protocols.js';
+import { nameInGroup } from '../../history/trace-vocabulary.js';
 import type { NodeId } from '../../kernel/ids.js';
 import { nodeIds } from '../../kernel/ids.js';
 import type { Micros } from '../../kernel/units.js';
@@ -45,7 +46,7 @@ export class Moments {
     if (event.kind === 'status') this.setRole(event.node, event.status.role);
     if (event.kind !== 'trace' || event.name === 'Send' || event.name === 'Receive') return;
     this.setRole(event.node, nodeChangeOf(event, this.nodes)?.role);
-    this.add(event.timeUs, event.node, 'step' in event ? event.step.name : event.name);
+    this.add(event.timeUs, event.node, nameInGroup(event));
   };
 
   readonly onSend = (timeUs: Micros, { from, to }: Link, message: unknown): void => {

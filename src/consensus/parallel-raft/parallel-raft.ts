@@ -8,7 +8,7 @@ import type {
   ProtocolStatus,
 } from '../../contracts/protocol.js';
 import type { Operation } from '../../history/events.js';
-import type { TraceStep } from '../../history/trace.js';
+import type { BuiltInStep } from '../../history/trace.js';
 import { unreachable } from '../../kernel/errors.js';
 import { majority, type NodeId } from '../../kernel/ids.js';
 import type { Random } from '../../kernel/random.js';
@@ -778,7 +778,7 @@ export class ParallelRaft implements Protocol<ParallelRaftMessage> {
     this.persistence.hold({ kind: 'send', to, message });
   }
 
-  private trace(step: TraceStep): void {
+  private trace(step: BuiltInStep): void {
     this.emit({ kind: 'trace', step });
   }
 

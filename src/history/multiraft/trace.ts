@@ -7,7 +7,7 @@ import { raftTrace } from '../raft/trace.js';
  */
 export const multiRaftTrace: ProtocolTrace = {
   shorten(step) {
-    if (step.name !== 'GroupStep') return undefined;
+    if (step.name !== 'GroupStep' || !step.step) return undefined;
     const short = raftTrace.shorten(step.step);
     return short && { ...step, step: short };
   },

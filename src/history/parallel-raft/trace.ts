@@ -1,5 +1,6 @@
 import { sizeInPlaceOf } from '../data-size.js';
 import type { ProtocolTrace } from '../protocols.js';
+import { areEntries } from '../raft/trace.js';
 import type { PlacedEntryRef } from './steps.js';
 
 /** ParallelRaft's trace. It leaves out the commands of entries and the bytes of snapshots. */
@@ -10,7 +11,7 @@ export const parallelRaftTrace: ProtocolTrace = {
       case 'MergeLogs':
       case 'AdoptLog':
       case 'AcceptEntries':
-        return { ...step, entries: step.entries.map(refOf) };
+        return arePlaced(step.entries) ? { ...step, entries: step.entries.map(refOf) } : undefined;
       case 'Send':
       case 'Receive': {
         const message = shortMessage(step.message);
@@ -29,16 +30,21 @@ export const parallelRaftTrace: ProtocolTrace = {
 /** Undefined if the message has no entries of this protocol. */
 function shortMessage(message: unknown): object | undefined {
   if (typeof message !== 'object' || message === null || !('placed' in message)) return undefined;
-  const { placed } = message as { readonly placed: readonly PlacedEntryRef[] };
+  const { placed } = message;
+  if (!arePlaced(placed)) return undefined;
   // `AcceptEntries` of sender and receiver has the conflicts. Repeated in each message, they were a third of the trace.
   const isReplication = 'type' in message && message.type === 'SendEntries';
   const short = {
     ...message,
     placed: placed.map(isReplication ? ({ index, term, digest }) => ({ index, term, digest }) : refOf),
   };
-  if (!('snapshot' in message) || message.snapshot === null) return short;
-  const { index, data } = message.snapshot as { readonly index: number; readonly data: string };
-  return { ...short, snapshot: { index, data: sizeInPlaceOf(data) } };
+  if (!('snapshot' in message) || !message.snapshot) return short;
+  const { index, data } = message.snapshot as { readonly index: number; readonly data: unknown };
+  return typeof data === 'string' ? { ...short, snapshot: { index, data: sizeInPlaceOf(data) } } : short;
+}
+
+function arePlaced(list: unknown): list is readonly PlacedEntryRef[] {
+  return areEntries(list) && list.every((entry) => 'index' in entry);
 }
 
 function refOf({ index, term, digest, touches, conflicts }: PlacedEntryRef): PlacedEntryRef {

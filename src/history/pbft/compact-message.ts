@@ -13,12 +13,22 @@ const compacted = new WeakMap<object, object>();
  */
 export function compactMessage(message: object): object | undefined {
   if (!('auth' in message || 'requests' in message || ('proof' in message && 'sequence' in message))) return undefined;
+  if (!isOfPbft(message as Fields)) return undefined;
   let compact = compacted.get(message);
   if (compact === undefined) {
     compact = compactFields(message);
     compacted.set(message, compact);
   }
   return compact;
+}
+
+/** Tells PBFT's messages from a user's of the same type, such as the `Prepare` of Paxos. */
+function isOfPbft({ type, replica, timestamp, requests, sequence, prePrepared }: Fields): boolean {
+  if (type === 'Request') return timestamp !== undefined;
+  if (type === 'Batch') return Array.isArray(requests) && requests.every((request) => request?.timestamp !== undefined);
+  return type === 'StableProof' || type === 'StateChunk'
+    ? sequence !== undefined
+    : (replica ?? prePrepared) !== undefined;
 }
 
 /** A message that is already compact stays unchanged. */

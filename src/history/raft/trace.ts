@@ -1,5 +1,5 @@
 import { sizeInPlaceOf } from '../data-size.js';
-import type { ProtocolTrace, TraceStep } from '../protocols.js';
+import type { BuiltInStep, ProtocolTrace } from '../protocols.js';
 import type { EntryRef } from './steps.js';
 
 /** Raft's trace. It leaves out the commands of entries and the bytes of snapshots. */
@@ -8,10 +8,10 @@ export const raftTrace: ProtocolTrace = {
     switch (step.name) {
       case 'Append':
       case 'Apply':
-        return { ...step, entries: step.entries.map(refOf) };
+        return areEntries(step.entries) ? { ...step, entries: step.entries.map(refOf) } : undefined;
       case 'InitState':
       case 'InstallSnapshot':
-        return { ...step, log: step.log.map(refOf) };
+        return areEntries(step.log) ? { ...step, log: step.log.map(refOf) } : undefined;
       case 'Send':
       case 'Receive':
         return shortenMessage(step);
@@ -30,17 +30,29 @@ export const raftTrace: ProtocolTrace = {
   },
 };
 
-function shortenMessage(step: Extract<TraceStep, { readonly message: unknown }>): object | undefined {
+function shortenMessage(step: Extract<BuiltInStep, { readonly message: unknown }>): object | undefined {
   const { message } = step;
   if (typeof message !== 'object' || message === null || !('type' in message)) return undefined;
-  if (message.type === 'AppendEntries' && 'entries' in message && Array.isArray(message.entries)) {
+  if (message.type === 'AppendEntries' && 'entries' in message && areEntries(message.entries)) {
     if (message.entries.length === 0) return undefined;
-    return { ...step, message: { ...message, entries: (message.entries as EntryRef[]).map(refOf) } };
+    return { ...step, message: { ...message, entries: message.entries.map(refOf) } };
   }
-  if (message.type === 'InstallSnapshot' && 'data' in message && typeof message.data === 'string') {
+  if (
+    message.type === 'InstallSnapshot' &&
+    'offset' in message &&
+    'data' in message &&
+    typeof message.data === 'string'
+  ) {
     return { ...step, message: { ...message, data: sizeInPlaceOf(message.data) } };
   }
   return undefined;
+}
+
+/** A user's step of the same name may have anything else there. */
+export function areEntries(list: unknown): list is readonly EntryRef[] {
+  return (
+    Array.isArray(list) && list.every((entry) => typeof entry?.term === 'number' && typeof entry.digest === 'number')
+  );
 }
 
 function refOf({ term, digest, configuration }: EntryRef): EntryRef {

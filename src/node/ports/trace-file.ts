@@ -1,6 +1,6 @@
 import { closeSync, fstatSync, ftruncateSync, openSync, readSync, writeSync } from 'node:fs';
 import type { TraceStep } from '../../history/trace.js';
-import { encodeTraceEvent } from '../../history/trace-codec.js';
+import { encodeTraceEvent, eventOfStep } from '../../history/trace-codec.js';
 import { AssayError, messageOf } from '../../kernel/errors.js';
 import type { NodeId } from '../../kernel/ids.js';
 import { monotonicUs } from './clock.js';
@@ -19,13 +19,16 @@ export class TraceFile {
   constructor(
     private readonly path: string,
     private readonly node: NodeId,
+    /** Whether the steps are those of a user's specification, from which nothing is left out. */
+    private readonly hasOwnSteps = false,
   ) {
     this.descriptor = openSync(path, 'a+');
     cutTornLine(this.descriptor);
   }
 
   record(step: TraceStep): void {
-    this.lines.push(encodeTraceEvent({ kind: 'trace', timeUs: monotonicUs(), node: this.node, ...step }));
+    const event = eventOfStep(monotonicUs(), this.node, step);
+    this.lines.push(this.hasOwnSteps ? JSON.stringify(event) : encodeTraceEvent(event));
     if (this.lines.length === 1) queueMicrotask(() => this.flush());
   }
 

@@ -34,6 +34,7 @@ export function messageOn(line: TraceLine): Omit<Message, 'sentUs' | 'receivedUs
   const event = eventOn(line);
   const step = event?.name === 'GroupStep' ? event.step : event;
   if (!event || (step?.name !== 'Send' && step?.name !== 'Receive')) return undefined;
+  if (typeof (step.name === 'Send' ? step.to : step.from) !== 'string') return undefined;
   const { type } = (step.message ?? {}) as { type?: unknown };
   const content = event.name === 'GroupStep' ? { group: event.group, message: step.message } : step.message;
   return {

@@ -1,3 +1,4 @@
+import { isBuiltInStep } from '../../history/trace-vocabulary.js';
 import type { TraitorPeriod } from '../../history/traitors.js';
 import type { NodeId } from '../../kernel/ids.js';
 import type { RunRecord } from '../../store/run-record.js';
@@ -56,7 +57,7 @@ export async function readPhases(
   if (highest === 0 && changes.length === 0) return undefined;
   const chosen = survey.choose();
   const table = new PhaseTable(nodes, chosen, turnedUs);
-  await visitEvents(traceFile, (event) => table.observe(event), isAbout(chosen));
+  await visitEvents(traceFile, (event) => isBuiltInStep(event) && table.observe(event), isAbout(chosen));
   return {
     nodes,
     highest,

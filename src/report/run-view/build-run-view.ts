@@ -2,6 +2,7 @@ import { existsSync } from 'node:fs';
 import { join } from 'node:path';
 import { LEADER_WORDS } from '../../contracts/node-words.js';
 import type { RunEvent } from '../../history/events.js';
+import { isBuiltInStep } from '../../history/trace-vocabulary.js';
 import { count } from '../../kernel/count.js';
 import { nodeIds } from '../../kernel/ids.js';
 import { recordedFile } from '../../store/recorded-file.js';
@@ -53,6 +54,7 @@ export async function buildRunView(folder: string, limits: ViewLimits = {}, outl
   const groups = new GroupSurvey(nodes);
   const phaseSurvey = new PhaseSurvey(nodes, momentsOf(run, traitors, limits.aroundUs));
   const traceDamage = await visitSteps((event) => {
+    if (run.ownSpecification !== undefined || !isBuiltInStep(event)) return;
     tracks.observe(event);
     groups.observe(event);
     phaseSurvey.observe(event);

@@ -9,7 +9,17 @@ import { type Line, readLineBatches } from '../../store/line-reader.js';
  */
 export function stepName(line: string): string {
   const name = nameAfter(line, 0);
-  return name === 'GroupStep' ? nameAfter(line, line.indexOf('"step":')) : name;
+  // In a user's step, an object with a `name` of its own may come first.
+  if (line.lastIndexOf('{', line.indexOf('"name":"')) > 0) return decodedName(line) ?? name;
+  return name === 'GroupStep' && line.includes('"step":{') ? nameAfter(line, line.indexOf('"step":')) : name;
+}
+
+function decodedName(line: string): string | undefined {
+  try {
+    return JSON.parse(line).name;
+  } catch {
+    return undefined;
+  }
 }
 
 function nameAfter(line: string, from: number): string {

@@ -1,5 +1,6 @@
 import type { RunEvent } from '../../history/events.js';
 import { changesNode } from '../../history/protocols.js';
+import { nameInGroup } from '../../history/trace-vocabulary.js';
 import { isSurveyed } from '../phases/phase-steps.js';
 
 /** Enough for a few minutes of a busy run. */
@@ -31,7 +32,7 @@ export class KeptEvents {
   observe(event: RunEvent, bytes: number): void {
     if (this.kept === undefined) return;
     if (event.kind !== 'trace') this.kept.history.push(event);
-    else if (isOutlined(event.name === 'GroupStep' ? event.step.name : event.name)) this.kept.steps.push(event);
+    else if (isOutlined(nameInGroup(event))) this.kept.steps.push(event);
     else return;
     this.bytes += bytes;
     if (this.bytes > MAX_BYTES) this.kept = undefined;

@@ -39,6 +39,7 @@ export function raftEvents(trace: readonly TraceEvent[]): StoryEvent[] {
 
   for (const event of trace) {
     const { node, timeUs } = event;
+    if (!isTellable(event)) continue;
     switch (event.name) {
       case 'InitState':
         logs.set(node, termsAfter(event.snapshotIndex, event.log));
@@ -48,9 +49,9 @@ export function raftEvents(trace: readonly TraceEvent[]): StoryEvent[] {
         break;
       case 'BecomeLeader': {
         const { term } = event;
-        const voters = new Set(event.voters.filter((voter) => voter !== node));
+        const voters = new Set(event.voters?.filter((voter) => voter !== node));
         const votes = voters.size === 0 ? 'its own vote' : `the vote${voters.size > 1 ? 's' : ''} of ${named(voters)}`;
-        events.push({ timeUs, text: `${node} becomes leader of term ${term} with ${votes}` });
+        events.push({ timeUs, text: `${node} becomes leader of term ${term}${event.voters ? ` with ${votes}` : ''}` });
         const committed = commits.get(node) ?? 0;
         leaderships.push({ leader: node, term, entries: new Map(), committedBefore: committed, committed });
         campaigns.clear();
@@ -74,6 +75,24 @@ export function raftEvents(trace: readonly TraceEvent[]): StoryEvent[] {
     }
   }
   return [...events, ...campaigns.values(), ...leaderships.flatMap(entryEvents)];
+}
+
+/** The fields without which a step cannot be told. A user's Raft need not record them. */
+const NEEDED: Readonly<Record<string, readonly string[]>> = {
+  InitState: ['snapshotIndex', 'log'],
+  BecomeCandidate: ['term'],
+  BecomeLeader: ['term'],
+  Append: ['term', 'from', 'entries'],
+  AdvanceCommit: ['term', 'commitIndex'],
+  InstallSnapshot: ['index', 'log'],
+};
+
+function isTellable(event: TraceEvent): boolean {
+  if (!NEEDED[event.name]?.every((field) => event[field as keyof TraceEvent] !== undefined)) return false;
+  return (
+    event.name !== 'Append' ||
+    (Number.isInteger(event.from) && event.from > 0 && event.entries.every(({ term }) => term !== undefined))
+  );
 }
 
 function termsAfter(snapshotIndex: number, entries: readonly { readonly term: number }[]): number[] {

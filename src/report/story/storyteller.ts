@@ -1,6 +1,8 @@
 import { LEADER_WORDS, type NodeWords } from '../../contracts/node-words.js';
+import type { StepTeller } from '../../contracts/own-steps.js';
 import type { CompletionEvent, FaultEvent, InvokeEvent, RunEvent, StatusEvent } from '../../history/events.js';
 import type { TraceEvent } from '../../history/trace.js';
+import { isBuiltInStep } from '../../history/trace-vocabulary.js';
 import type { NodeId } from '../../kernel/ids.js';
 import { showTime } from '../../kernel/units.js';
 import type { RunRecord } from '../../store/run-record.js';
@@ -33,14 +35,17 @@ export class Storyteller {
   private readonly reportedLeaders: StoryEvent[] = [];
   private readonly leading = new Map<NodeId, string>();
 
+  /** @param ownSteps tells the trace, if its steps are those of a user's specification */
   constructor(
     private readonly shows: Failure,
     private readonly words: NodeWords = LEADER_WORDS,
+    private readonly ownSteps?: StepTeller,
   ) {}
 
   observe(event: RunEvent): void {
     if (event.kind === 'trace') {
-      if (event.name !== 'Send' && event.name !== 'Receive') this.trace.push(event);
+      if (this.ownSteps) this.ownSteps.observe(event);
+      else if (event.name !== 'Send' && event.name !== 'Receive' && isBuiltInStep(event)) this.trace.push(event);
     } else if (event.kind === 'fault') this.faults.push(event);
     else if (event.kind === 'status') this.observeStatus(event);
     else if ('process' in event) this.operations.push(event);
@@ -54,7 +59,7 @@ export class Storyteller {
     const until = <Event extends { timeUs: number }>(events: readonly Event[]) =>
       events.filter(({ timeUs }) => timeUs <= ending.timeUs).sort((left, right) => left.timeUs - right.timeUs);
     const trace = until(this.trace);
-    const steps = PROTOCOLS.flatMap((eventsOf) => eventsOf(trace));
+    const steps = this.ownSteps?.tell(ending.timeUs) ?? PROTOCOLS.flatMap((eventsOf) => eventsOf(trace));
     const [cause = end] = findingsOf(checks);
     const events = until([
       ...faultEvents(this.faults),
@@ -103,7 +108,9 @@ function endingOf(ended: CompletionEvent | undefined): string {
 
 function violationEvent({ anomaly }: Finding): StoryEvent {
   // "FollowerCommit (Figure 2): If leaderCommit > commitIndex, …"
-  const quoted = anomaly.story.find((sentence) => sentence.startsWith(`${anomaly.kind} (`));
+  const quoted = anomaly.story.find((sentence) =>
+    [' (', ': '].some((next) => sentence.startsWith(anomaly.kind + next)),
+  );
   const rule = quoted === undefined ? brokenRule(anomaly) : `, which breaks ${quoted.replace(/\.$/, '')}`;
   return { timeUs: provenAtUs(anomaly), text: anomaly.title + rule };
 }

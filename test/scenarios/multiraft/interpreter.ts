@@ -8,7 +8,7 @@ import {
 import { initialMap } from '../../../src/consensus/multiraft/range-map.js';
 import type { ClientResponse, Effect, Input, PersistEffect, Protocol } from '../../../src/contracts/protocol.js';
 import type { Value } from '../../../src/history/events.js';
-import type { TraceStep } from '../../../src/history/trace.js';
+import type { BuiltInStep } from '../../../src/history/trace.js';
 import { type NodeId, nodeIds } from '../../../src/kernel/ids.js';
 import { Random } from '../../../src/kernel/random.js';
 
@@ -110,7 +110,7 @@ export class Interpreter {
       if (effect.kind === 'send') this.input(effect.to, { kind: 'receive', from: node, message: effect.message });
       else if (effect.kind === 'persist') this.persist(node, effect);
       else if (effect.kind === 'reply') this.response = effect.response;
-      else if (effect.kind === 'trace') this.tell(node, effect.step);
+      else if (effect.kind === 'trace') this.tell(node, effect.step as BuiltInStep);
       else {
         const name = `${node} ${effect.timer}`;
         this.timers.delete(name);
@@ -126,7 +126,7 @@ export class Interpreter {
   }
 
   /** Tells what a leader or the only node with a client does. The other replicas do the same. */
-  private tell(node: NodeId, step: TraceStep): void {
+  private tell(node: NodeId, step: BuiltInStep): void {
     const line = describe(step);
     if (line === undefined) return;
     const told = `${step.name === 'ServeKey' || step.name === 'GroupStep' ? `${node} ` : ''}${line}`;
@@ -134,7 +134,7 @@ export class Interpreter {
   }
 }
 
-function describe(step: TraceStep): string | undefined {
+function describe(step: BuiltInStep): string | undefined {
   switch (step.name) {
     case 'GroupStep':
       return step.step.name === 'BecomeLeader' ? `leads ${step.group}` : undefined;

@@ -2,7 +2,7 @@ import { pbftSafety } from '../../../src/conformance/pbft/index.js';
 import { AUTHENTICATIONS, createReplica } from '../../../src/consensus/pbft/index.js';
 import type { Operation, Outcome } from '../../../src/history/events.js';
 import type { RequestRef } from '../../../src/history/pbft/steps.js';
-import type { TraceStep } from '../../../src/history/trace.js';
+import type { BuiltInStep } from '../../../src/history/trace.js';
 import { type NodeId, nodeIds } from '../../../src/kernel/ids.js';
 import { Random } from '../../../src/kernel/random.js';
 import type { Keyring } from '../../../src/ports/keys.js';
@@ -147,7 +147,7 @@ export class Interpreter {
     return this.clients.size === 0 ? 0 : this.world.nowUs;
   }
 
-  private observe(node: NodeId, step: TraceStep): void {
+  private observe(node: NodeId, step: BuiltInStep): void {
     this.checker.observe({ kind: 'trace', timeUs: this.nowUs, node, ...step });
     if (this.traitors.has(node)) return;
     switch (step.name) {

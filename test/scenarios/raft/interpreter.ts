@@ -1,6 +1,6 @@
 import type { RaftMessage, RaftOptions } from '../../../src/consensus/raft/index.js';
 import { READ_MODES } from '../../../src/consensus/raft/index.js';
-import type { TraceStep } from '../../../src/history/trace.js';
+import type { BuiltInStep } from '../../../src/history/trace.js';
 import { type NodeId, nodeIds } from '../../../src/kernel/ids.js';
 import { usFromMs } from '../../../src/kernel/units.js';
 import { type InFlight, TestCluster } from '../../unit/consensus/raft/cluster.js';
@@ -136,7 +136,7 @@ export class Interpreter {
   /** Each node's log according to its trace, for `status`. */
   private readonly logs = new Map<NodeId, { base: number; terms: number[] }>();
 
-  private note(id: NodeId, step: TraceStep): void {
+  private note(id: NodeId, step: BuiltInStep): void {
     const log = this.logs.get(id) ?? { base: 0, terms: [] };
     const terms = (entries: readonly { term: number }[]) => entries.map(({ term }) => term);
     if (step.name === 'InitState') this.logs.set(id, { base: step.snapshotIndex, terms: terms(step.log) });
@@ -165,7 +165,7 @@ function onLink({ from, to }: InFlight, link: string): boolean {
 }
 
 /** One line for a step; undefined for steps that the transcript omits. */
-function describeStep(step: TraceStep): string | undefined {
+function describeStep(step: BuiltInStep): string | undefined {
   switch (step.name) {
     case 'Receive':
     case 'Durable':

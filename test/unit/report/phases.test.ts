@@ -2,7 +2,7 @@ import { mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { afterAll, beforeAll, describe, expect, it } from 'vitest';
-import type { TraceEvent, TraceStep } from '../../../src/history/trace.js';
+import type { BuiltInStep, TraceEvent } from '../../../src/history/trace.js';
 import { nodeIds } from '../../../src/kernel/ids.js';
 import { isAbout } from '../../../src/report/phases/phase-steps.js';
 import { type Moment, PhaseSurvey } from '../../../src/report/phases/phase-survey.js';
@@ -19,7 +19,7 @@ beforeAll(() => {
 });
 afterAll(() => rmSync(root, { recursive: true, force: true }));
 
-const at = (timeUs: number, node: string, step: TraceStep): TraceEvent =>
+const at = (timeUs: number, node: string, step: BuiltInStep): TraceEvent =>
   ({ kind: 'trace', timeUs, node, ...step }) as TraceEvent;
 const accept = (timeUs: number, node: string, sequence: number, digest = `d${sequence}`, view = 0): TraceEvent =>
   at(timeUs, node, { name: 'AcceptPrePrepare', view, sequence, digest, requests: [] });

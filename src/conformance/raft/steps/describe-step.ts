@@ -1,11 +1,11 @@
-import type { TraceStep } from '../../../history/trace.js';
+import type { BuiltInStep } from '../../../history/trace.js';
 import { count } from '../../../kernel/count.js';
 import { describeMessage, readMessage } from './message.js';
 
 const entries = (number: number): string => count(number, 'entry', 'entries');
 
 /** What a node did, without its subject, the node: "voted for n2 in term 4". */
-export function describeStep(event: TraceStep): string {
+export function describeStep(event: BuiltInStep): string {
   switch (event.name) {
     case 'InitState':
       return `started in term ${event.term}`;

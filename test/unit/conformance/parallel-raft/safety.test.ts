@@ -1,12 +1,12 @@
 import { expect, it } from 'vitest';
 import { parallelRaftSafety } from '../../../../src/conformance/parallel-raft/safety/parallel-raft-safety.js';
-import type { TraceStep } from '../../../../src/history/trace.js';
+import type { BuiltInStep } from '../../../../src/history/trace.js';
 
-function start(snapshotIndex: number): TraceStep {
+function start(snapshotIndex: number): BuiltInStep {
   return { name: 'StartNode', term: 1, votedFor: null, mergeTerm: 1, snapshotIndex, entries: [], stateHash: 0 };
 }
 
-async function violationsOf(...steps: TraceStep[]): Promise<string[]> {
+async function violationsOf(...steps: BuiltInStep[]): Promise<string[]> {
   const checker = parallelRaftSafety(['n1', 'n2']);
   for (const [timeUs, step] of steps.entries()) checker.observe({ kind: 'trace', timeUs, node: 'n1', ...step });
   return (await checker.conclude(1000)).anomalies.map(({ title }) => title);

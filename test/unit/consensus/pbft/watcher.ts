@@ -2,11 +2,11 @@ import { StateMachine } from '../../../../src/consensus/kv/state-machine.js';
 import { DEFAULT_PBFT_OPTIONS } from '../../../../src/consensus/pbft/index.js';
 import type { Outcome } from '../../../../src/history/events.js';
 import type { RequestRef } from '../../../../src/history/pbft/steps.js';
-import type { TraceStep } from '../../../../src/history/trace.js';
+import type { BuiltInStep } from '../../../../src/history/trace.js';
 import type { NodeId } from '../../../../src/kernel/ids.js';
 import type { Asked } from './world.js';
 
-type Execute = Extract<TraceStep, { name: 'Execute' }>;
+type Execute = Extract<BuiltInStep, { name: 'Execute' }>;
 
 /**
  * Checks during a run that correct replicas agree and that clients accept only true results. It is a simple counterpart
@@ -32,7 +32,7 @@ export class Watcher {
     this.requests.set(nameOf(asked.client.owner, asked.timestamp), asked);
   }
 
-  observe(node: NodeId, step: TraceStep): void {
+  observe(node: NodeId, step: BuiltInStep): void {
     if (this.traitors.includes(node)) return;
     switch (step.name) {
       case 'InitReplica':

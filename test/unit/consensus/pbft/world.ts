@@ -9,7 +9,7 @@ import {
 } from '../../../../src/consensus/pbft/index.js';
 import type { ClientResponse, DurableRecord, Effect, Input, Protocol } from '../../../../src/contracts/protocol.js';
 import type { Operation, Outcome } from '../../../../src/history/events.js';
-import type { TraceStep } from '../../../../src/history/trace.js';
+import type { BuiltInStep } from '../../../../src/history/trace.js';
 import { type NodeId, nodeIds } from '../../../../src/kernel/ids.js';
 import { Random } from '../../../../src/kernel/random.js';
 import { RunKeys } from '../../../../src/node/keys/run-keys.js';
@@ -58,7 +58,7 @@ export interface WorldOptions {
   readonly seed?: number;
   readonly options?: Partial<PbftOptions>;
   /** Called for every step, from the start of the replicas on. */
-  readonly onTrace?: (node: NodeId, step: TraceStep) => void;
+  readonly onTrace?: (node: NodeId, step: BuiltInStep) => void;
   /** Keys of replicas and clients. Default: real ones. */
   readonly keys?: WorldKeys;
   /** Creates a replica. Default: a correct one. */
@@ -82,7 +82,7 @@ export class PbftWorld {
   nowUs = 0;
   /** Called for each message. Returns the message to deliver, or undefined to lose it. */
   onSend: (sent: Sent) => Sent | undefined = (sent) => sent;
-  onTrace: (node: NodeId, step: TraceStep) => void = () => {};
+  onTrace: (node: NodeId, step: BuiltInStep) => void = () => {};
   delayUs: () => number;
   private readonly replicas = new Map<NodeId, Replica>();
   private readonly queue: Happening[] = [];
@@ -264,7 +264,7 @@ export class PbftWorld {
     for (const effect of effects) {
       switch (effect.kind) {
         case 'trace':
-          this.onTrace(replica.id, effect.step);
+          this.onTrace(replica.id, effect.step as BuiltInStep);
           break;
         case 'send': {
           const sent = this.onSend({ from: replica.id, to: effect.to, message: effect.message });

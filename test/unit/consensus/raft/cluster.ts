@@ -6,7 +6,7 @@ import {
   type RaftRecord,
 } from '../../../../src/consensus/raft/index.js';
 import type { ClientRequest, ClientResponse, Effect, Protocol } from '../../../../src/contracts/protocol.js';
-import type { TraceStep } from '../../../../src/history/trace.js';
+import type { BuiltInStep } from '../../../../src/history/trace.js';
 import type { NodeId } from '../../../../src/kernel/ids.js';
 import { Random } from '../../../../src/kernel/random.js';
 import type { MembershipChange } from '../../../../src/ports/membership.js';
@@ -48,7 +48,7 @@ export class TestCluster {
   private readonly options: RaftOptions;
 
   /** Observers that a test can set. */
-  onTrace: (node: TestNode, step: TraceStep) => void = () => {};
+  onTrace: (node: TestNode, step: BuiltInStep) => void = () => {};
   onReply: (node: TestNode, id: number, response: ClientResponse) => void = () => {};
 
   constructor(
@@ -198,7 +198,7 @@ export class TestCluster {
           this.onReply(node, effect.id, effect.response);
           break;
         case 'trace':
-          this.onTrace(node, effect.step);
+          this.onTrace(node, effect.step as BuiltInStep);
           break;
       }
     }

@@ -1,7 +1,7 @@
 import { describe, expect, it } from 'vitest';
 import type { RaftOptions } from '../../../../src/consensus/raft/index.js';
 import type { ClientResponse } from '../../../../src/contracts/protocol.js';
-import type { Configuration, TraceStep } from '../../../../src/history/trace.js';
+import type { BuiltInStep, Configuration } from '../../../../src/history/trace.js';
 import { type NodeId, nodeIds } from '../../../../src/kernel/ids.js';
 import type { MembershipChange } from '../../../../src/ports/membership.js';
 import { TestCluster } from './cluster.js';
@@ -21,7 +21,7 @@ class Membership extends TestCluster {
     this.elect('n1', this.ids);
   }
 
-  private record(id: NodeId, step: TraceStep): void {
+  private record(id: NodeId, step: BuiltInStep): void {
     if (step.name !== 'Append' || this.node(id).core?.status().role !== 'leader') return;
     for (const { configuration } of step.entries) if (configuration) this.configurations.push(configuration);
   }

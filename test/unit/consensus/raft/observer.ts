@@ -1,5 +1,5 @@
 import type { RaftMessage, RaftRecord } from '../../../../src/consensus/raft/index.js';
-import type { EntryRef, TraceStep } from '../../../../src/history/trace.js';
+import type { BuiltInStep, EntryRef } from '../../../../src/history/trace.js';
 import type { NodeId } from '../../../../src/kernel/ids.js';
 import type { TestCluster, TestNode } from './cluster.js';
 
@@ -29,7 +29,7 @@ export class Observer {
     cluster.onTrace = (node, step) => this.observe(node, step);
   }
 
-  private observe(node: TestNode, step: TraceStep): void {
+  private observe(node: TestNode, step: BuiltInStep): void {
     const { id } = node;
     const log = this.logs.get(id) ?? [];
     switch (step.name) {

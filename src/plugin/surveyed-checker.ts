@@ -1,0 +1,82 @@
+import { type Checker, type CheckResult, worstVerdict } from '../contracts/checker.js';
+import { Ignored } from '../history/ignored.js';
+import type { TraceEvent } from '../history/trace.js';
+import { encodeTraceEvent } from '../history/trace-codec.js';
+import { type TracedProtocol, UnknownWords } from '../history/trace-vocabulary.js';
+
+/** Finds out what a trace records, and chooses its judge. */
+export interface Survey {
+  /** @param line the event's line in the run's trace */
+  note(event: TraceEvent, line: number): void;
+  /** The checkers for a complete trace. Or the result for a trace that lacks something. */
+  judge(events: Iterable<NumberedEvent>): Checker[] | CheckResult;
+}
+
+export type NumberedEvent = readonly [event: TraceEvent, line: number];
+
+/** The file in which a run stores its trace. */
+export const RUN_TRACE = 'trace.ndjson';
+
+const EMPTY = 'The trace is empty, so no step was checked.';
+
+/**
+ * Checks the trace of a user's implementation of a built-in protocol. The checkers of complete traces would take a step that
+ * is not recorded for one that was not taken. So this one keeps the trace until its end shows what the nodes record.
+ * Steps that the protocol does not have are the user's own: they are left out, and named in the summary.
+ */
+export function surveyedChecker(protocol: TracedProtocol, survey: Survey): Checker {
+  const name = `${protocol}-steps`;
+  const unknown = new UnknownWords(protocol);
+  const own = new Ignored();
+  /** As text, because a node may change a list after it has recorded it. Undefined for a step of the user's own. */
+  const lines: (string | undefined)[] = [];
+  function* events(): Generator<NumberedEvent> {
+    for (const [place, text] of lines.entries()) if (text !== undefined) yield [JSON.parse(text), place + 1];
+  }
+  return {
+    name,
+    reads: 'trace',
+    observe(event) {
+      if (event.kind !== 'trace') return;
+      const isKnown = unknown.hasStep(event.name);
+      const text = isKnown ? encodeTraceEvent(event) : undefined;
+      const line = lines.push(text);
+      if (text === undefined) return own.add(event.name, RUN_TRACE, line);
+      const stored = JSON.parse(text);
+      if (stored.name !== 'State') unknown.note(stored, RUN_TRACE, line);
+      survey.note(stored, line);
+    },
+    async conclude(budgetMs) {
+      if (lines.length === 0) return { checker: name, verdict: 'unknown', summary: EMPTY, anomalies: [], facts: {} };
+      const judge = survey.judge(events());
+      const result = Array.isArray(judge) ? await checkComplete(name, judge, events(), budgetMs) : judge;
+      const notes = [...own.notes(`did not check steps that ${protocol} does not have`), ...unknown.notes()];
+      if (notes.length === 0) return result;
+      const summary = [result.summary, ...notes.map((note) => `Assay ${note}.`)].join(' ');
+      return { ...result, summary, ...(result.verdict === 'valid' && { caveat: 'warning' }) };
+    },
+  };
+}
+
+/** One result for all checkers. The worst comes first. */
+async function checkComplete(
+  checker: string,
+  checkers: readonly Checker[],
+  events: Iterable<NumberedEvent>,
+  budgetMs: number,
+): Promise<CheckResult> {
+  for (const [event] of events) for (const each of checkers) each.observe(event);
+  const results: CheckResult[] = [];
+  for (const each of checkers) results.push(await each.conclude(budgetMs));
+  const verdict = worstVerdict(results.map((result) => result.verdict));
+  const worst = results.filter((result) => result.verdict === verdict);
+  const { reason, caveat } = Object.assign({}, ...worst) as CheckResult;
+  return {
+    ...{ checker, verdict, ...(reason && { reason }), ...(caveat && { caveat }) },
+    summary: [...new Set(worst.map(({ summary }) => summary))].join(' '),
+    anomalies: worst.flatMap(({ anomalies }) => anomalies),
+    facts: Object.assign({}, ...results.map(({ facts }) => facts)),
+    // A certification must not require snapshots or transfers of an implementation that has none.
+    coverage: results.flatMap(({ coverage = [] }) => coverage.map(({ rarity: _, ...reached }) => reached)),
+  };
+}
