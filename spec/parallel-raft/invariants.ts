@@ -1,49 +1,33 @@
-import { type Invariant, nodeName } from '../specification.js';
-import { areInConflict, isMajority, type Node, type Shared, sameEntry } from './node.js';
-import { invariantRule } from './rules.js';
+import { entriesOf, firstDifference } from '../log.js';
+import { type Invariant, nodeName, type StepInvariant } from '../specification.js';
+import { areInConflict, entryOf, has, held, type Indexes, sameEntry } from './entries.js';
+import type { Message } from './messages.js';
+import { isElected, isMajority, type Node, type Shared } from './node.js';
 import { entryName } from './words.js';
 
-type ParallelRaftInvariant = Invariant<Node, Shared>;
-
-export const PARALLEL_RAFT_INVARIANTS: readonly ParallelRaftInvariant[] = [
+export const INVARIANTS: readonly Invariant<Node, Shared>[] = [
   {
-    ...invariantRule('ElectionSafety'),
-    violation({ nodes }) {
-      for (const [one, other] of pairs(nodes)) {
-        const [first, second] = [nodes[one] as Node, nodes[other] as Node];
-        if (first.currentTerm === second.currentTerm && isElected(first) && isElected(second)) {
-          return `${nodeName(one)} and ${nodeName(other)} were both elected in term ${first.currentTerm}`;
-        }
-      }
-      return undefined;
-    },
+    name: 'ElectionSafety',
+    section: 'Raft §5.2',
+    statement: 'A term has at most one leader.',
+    violation: ofPairs((one, other, first, second) => {
+      if (one.currentTerm !== other.currentTerm || !isElected(one) || !isElected(other)) return undefined;
+      return `${first} and ${second} were both elected in term ${one.currentTerm}`;
+    }),
   },
   {
-    ...invariantRule('LogMatching'),
-    violation({ nodes }) {
-      for (const [one, other] of pairs(nodes)) {
-        const [first, second] = [nodes[one] as Node, nodes[other] as Node];
-        if (first.mergeTerm !== second.mergeTerm) continue;
-        const place = first.log.findIndex((entry, at) => entry && second.log[at] && !sameEntry(entry, second.log[at]));
-        if (place >= 0) return `${nodeName(one)} and ${nodeName(other)} have different entries at index ${place + 1}`;
-      }
-      return undefined;
-    },
+    name: 'LogMatching',
+    section: 'CE',
+    statement: 'Logs that continue the same merged log have no different entries at one index.',
+    violation: ofPairs((one, other, first, second) => {
+      const index = one.mergeTerm === other.mergeTerm ? difference(one, other, held(one), held(other)) : undefined;
+      return index === undefined ? undefined : `${first} and ${second} have different entries at index ${index}`;
+    }),
   },
   {
-    ...invariantRule('NoGhosts'),
-    violation({ shared: { merges } }) {
-      for (const { term, former, log } of merges) {
-        const earlier = merges.find((merge) => merge.term === former);
-        const place = log.findIndex((entry, at) => entry && entry.term < former && !sameEntry(entry, earlier?.log[at]));
-        if (place < 0) continue;
-        return `the merged log of term ${term} has ${entryName(log[place])} at index ${place + 1}, which that of term ${former} had left out`;
-      }
-      return undefined;
-    },
-  },
-  {
-    ...invariantRule('MergedByMajority'),
+    name: 'MergedByMajority',
+    section: '§4.3',
+    statement: 'A majority has adopted the merged log of a leader, or a later one.',
     violation({ nodes }) {
       for (const [place, { state, currentTerm }] of nodes.entries()) {
         const adopters = nodes.filter(({ mergeTerm }) => mergeTerm >= currentTerm).length;
@@ -54,56 +38,86 @@ export const PARALLEL_RAFT_INVARIANTS: readonly ParallelRaftInvariant[] = [
     },
   },
   {
-    ...invariantRule('StateMachineSafety'),
-    violation({ nodes }) {
-      for (const [one, other] of pairs(nodes)) {
-        const [first, second] = [nodes[one] as Node, nodes[other] as Node];
-        for (const index of first.executed) {
-          const [entry, counterpart] = [first.log[index - 1], second.log[index - 1]];
-          if (!second.executed.includes(index) || sameEntry(entry, counterpart)) continue;
-          return `at index ${index}, ${nodeName(one)} executed ${entryName(entry)}, and ${nodeName(other)} ${entryName(counterpart)}`;
-        }
-      }
-      return undefined;
+    name: 'StateMachineSafety',
+    section: '§4.4',
+    statement: 'Two nodes never execute different entries at the same index.',
+    violation: ofPairs((one, other, first, second) => {
+      const index = difference(one, other, one.executed, other.executed);
+      if (index === undefined) return undefined;
+      return `at index ${index}, ${first} executed ${entryName(entryOf(one, index))}, and ${second} ${entryName(entryOf(other, index))}`;
+    }),
+  },
+  {
+    name: 'LeaderCompleteness',
+    section: '§4.3',
+    statement: 'An elected node has every entry that was committed in earlier terms.',
+    violation: ofPairs((leader, other, first, second) => {
+      // What a node has learned in a later term, an old leader need not have.
+      if (!isElected(leader) || other.currentTerm > leader.currentTerm) return undefined;
+      const index = difference(other, leader, other.committed, held(other));
+      if (index === undefined) return undefined;
+      return `${first} was elected in term ${leader.currentTerm} without ${entryName(entryOf(other, index))} at index ${index}, which ${second} knows to be committed`;
+    }),
+  },
+];
+
+export const STEP_INVARIANTS: readonly StepInvariant<Node, Message>[] = [
+  {
+    name: 'NoGhosts',
+    section: 'CE',
+    statement: 'An entry that was left out of a merged log is in no later one, even if a node still has it.',
+    violation({ state, log, mergeTerm }, after, self) {
+      if (state !== 'Candidate' || !isElected(after)) return undefined;
+      // The candidate had all of the former merged log, so an older entry after it was left out of that.
+      const ghost = entriesOf(after.log, log.length + 1).find(({ term }) => term < mergeTerm);
+      return (
+        ghost &&
+        `${nodeName(self)} merged ${entryName(ghost)} at index ${ghost.index}, which the merged log of term ${mergeTerm} had left out`
+      );
     },
   },
   {
-    ...invariantRule('LeaderCompleteness'),
-    violation({ nodes }) {
-      for (const [place, leader] of nodes.entries()) {
-        if (leader.state !== 'Leader') continue;
-        for (const [at, { currentTerm, committed, log }] of nodes.entries()) {
-          // What a node has learned in a later term, an old leader need not have.
-          if (currentTerm > leader.currentTerm) continue;
-          const lacked = committed.find((index) => log[index - 1] && !sameEntry(log[index - 1], leader.log[index - 1]));
-          if (lacked === undefined) continue;
-          return `${nodeName(place)} leads term ${leader.currentTerm} without ${entryName(log[lacked - 1])} at index ${lacked}, which ${nodeName(at)} knows to be committed`;
-        }
-      }
-      return undefined;
-    },
-  },
-  {
-    ...invariantRule('ConflictsInOrder'),
-    violation({ nodes }) {
-      for (const [place, { executed, log }] of nodes.entries()) {
-        for (const [at, index] of executed.entries()) {
-          const value = log[index - 1]?.value;
-          const late = executed
-            .slice(at + 1)
-            .find((other) => other < index && areInConflict(log[other - 1]?.value, value));
-          if (late !== undefined) return `${nodeName(place)} executed entry ${index} before entry ${late}`;
-        }
-      }
-      return undefined;
+    name: 'ConflictsInOrder',
+    section: '§4.2',
+    statement: 'Every node executes entries that are in conflict in the order of the log.',
+    violation({ executed, log }, after, self) {
+      if (executed.beyond.length === 0 || executed === after.executed || log !== after.log) return undefined;
+      const { to, beyond } = after.executed;
+      const entry = entryOf(
+        after,
+        to > executed.to ? executed.to + 1 : (beyond.find((at, place) => at !== executed.beyond[place]) ?? 0),
+      );
+      const early = executed.beyond.find((index) => {
+        const other = entry && index > entry.index && entryOf(after, index);
+        return other && areInConflict(entry, other);
+      });
+      return early === undefined ? undefined : `${nodeName(self)} executed entry ${early} before entry ${entry?.index}`;
     },
   },
 ];
 
-function isElected({ state }: Node): boolean {
-  return state === 'Merging' || state === 'Leader';
+/** The first violation that any two nodes have, in either order. */
+function ofPairs(
+  violation: (one: Node, other: Node, oneName: string, otherName: string) => string | undefined,
+): Invariant<Node, Shared>['violation'] {
+  return ({ nodes }) => {
+    for (const [first, one] of nodes.entries()) {
+      for (const [second, other] of nodes.entries()) {
+        const found = first === second ? undefined : violation(one, other, nodeName(first), nodeName(second));
+        if (found !== undefined) return found;
+      }
+    }
+    return undefined;
+  };
 }
 
-function* pairs({ length }: readonly unknown[]): Generator<[one: number, other: number]> {
-  for (let one = 0; one < length; one++) for (let other = one + 1; other < length; other++) yield [one, other];
+/** An index in both sets at which `other` lacks the entry of `one`. A forgotten entry differs from none. */
+function difference(one: Node, other: Node, some: Indexes, others: Indexes): number | undefined {
+  const differs = (index: number): boolean => {
+    const [entry, counterpart] = [entryOf(one, index), entryOf(other, index)];
+    if (entry === undefined || !has(some, index) || !has(others, index)) return false;
+    return counterpart === undefined ? index > other.log.length : !sameEntry(entry, counterpart);
+  };
+  const end = Math.min(some.to, others.to);
+  return firstDifference(one.log, other.log, end, sameEntry) ?? [...some.beyond, ...others.beyond].find(differs);
 }

@@ -1,20 +1,30 @@
-import type { Entry, Log } from './node.js';
+import type { Log } from '../log.js';
+import type { Entry, Indexes } from './entries.js';
 
-interface Envelope {
-  readonly from: number;
-  readonly to: number;
-  readonly term: number;
+type Of<Type, Fields = unknown> = Readonly<{ type: Type; from: number; to: number; term: number } & Fields>;
+
+/** The candidate has all entries up to `completeTo`. */
+export type AskForVote = Of<'AskForVote', { mergeTerm: number; completeTo: number }>;
+/** Grants a vote, with the voter's entries that the candidate may lack. */
+export type AnswerVote = Of<'AnswerVote', { entries: readonly Entry[] }>;
+/** Any entries of the leader. Without entries, a heartbeat. */
+export type SendEntries = Of<'SendEntries', { committed: Indexes; entries: readonly Entry[] }>;
+/** The leader's log from index `first` on. A snapshot stands for the log before it, whose entries may be forgotten. */
+export type SendLog = Of<
+  'SendLog',
+  { committed: Indexes; entries: readonly Entry[]; first: number; snapshot: Log<Entry> | null }
+>;
+/** The sender has adopted the merged log of this term, and has these entries. */
+export type ReportEntries = Of<'ReportEntries', { held: Indexes }>;
+
+/** `Rejection` is any negative answer. It only tells the sender's term. */
+export type Message = AskForVote | AnswerVote | SendEntries | SendLog | ReportEntries | Of<'Rejection'>;
+
+/** In place of a receiver: all other nodes. */
+export const ALL = -1;
+
+/** The message for each of its receivers. */
+export function addressed(message: Message, nodes: number): Message[] {
+  if (message.to !== ALL) return [message];
+  return [...Array(nodes).keys()].flatMap((to) => (to === message.from ? [] : { ...message, to }));
 }
-
-export type ParallelRaftMessage = Envelope &
-  (
-    | { readonly type: 'AskForVote'; readonly mergeTerm: number }
-    /** Grants a vote. A node that does not vote for the candidate sends no answer. */
-    | { readonly type: 'AnswerVote'; readonly mergeTerm: number; readonly log: Log }
-    | { readonly type: 'SendLog'; readonly log: Log }
-    | { readonly type: 'SendEntry'; readonly index: number; readonly entry: Entry }
-    /** The sender has the entry at `index`. 0: it has adopted the merged log. */
-    | { readonly type: 'ReportEntry'; readonly index: number }
-    /** Entries that are committed. */
-    | { readonly type: 'Commit'; readonly indexes: readonly number[] }
-  );

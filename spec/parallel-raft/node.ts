@@ -1,89 +1,84 @@
-/** An entry. Its value is `null` if it fills a hole. */
-export interface Entry {
-  readonly term: number;
-  readonly value: number | null;
-  /** Indexes within the look-behind window whose values are in conflict with this one. */
-  readonly conflicts: readonly number[];
-}
-
-/** A log by index, starting at 1. `null` is a hole. */
-export type Log = readonly (Entry | null)[];
+import type { Action, Guard, Handler } from '../specification.js';
+import type { Defect } from './defects.js';
+import type { Entries, Entry, Indexes } from './entries.js';
+import type { Message } from './messages.js';
 
 /** One node's variables. */
-export interface Node {
-  /** A `Merging` node was elected, but not enough others have adopted its merged log yet. */
+export interface Node extends Entries {
+  /** A `Merging` node was elected, but its merged log is not committed and executed yet. */
   readonly state: 'Follower' | 'Candidate' | 'Merging' | 'Leader';
   readonly currentTerm: number;
   readonly votedFor: number | null;
   /** Term whose merged log this node has adopted last. */
   readonly mergeTerm: number;
-  readonly log: Log;
-  /** Indexes of the entries that it knows to be committed, in ascending order. */
-  readonly committed: readonly number[];
-  /** Indexes of the entries that it has executed, in that order. */
-  readonly executed: readonly number[];
-  /** Of a candidate: the voters, and the entries that their logs and its own have together. */
+  readonly snapshotIndex: number;
+  readonly committed: Indexes;
+  readonly executed: Indexes;
+  /** Of a candidate: its voters, and the entries that they have sent. */
   readonly votes: readonly number[];
-  readonly gathered: Log;
-  /** Of an elected node: the nodes that have adopted its log, and for each later entry the nodes that have it. */
-  readonly adopters: readonly number[];
-  readonly holders: readonly (readonly number[])[];
+  readonly gathered: readonly Entry[];
+  /** Of an elected node: the end of its merged log, and for each node the entries that it has reported. */
+  readonly mergedTo: number;
+  readonly reported: readonly Indexes[];
 }
 
-/** A merged log, as its leader proposed it. */
-export interface Merge {
-  readonly term: number;
-  /** Term of the merged log that it continues. */
-  readonly former: number;
-  readonly log: Log;
-}
-
+/** How often something has happened in a bounded model. */
 export interface Shared {
   readonly elections: number;
-  /** Number of values that clients have requested. They request them in order. */
-  readonly requested: number;
-  readonly merges: readonly Merge[];
+  readonly requests: number;
+  readonly restarts: number;
 }
 
-/** Variables of a node that is not elected. */
-export const NOT_ELECTED = { votes: [], gathered: [], adopters: [], holders: [] } as const;
+/** A cluster, and the bounds of its model. A trace needs only `nodes` and `window`. */
+export interface Setting {
+  readonly nodes: number;
+  /** Length of the look-behind window. */
+  readonly window: number;
+  /** Numbers of elections, of values that clients request, and of restarts. Default: 0. */
+  readonly terms?: number;
+  readonly values?: number;
+  readonly restarts?: number;
+  /** Further steps that the model takes: `snapshots`, `step-downs`. */
+  readonly features?: readonly string[];
+  /** An error that the specification has on purpose. */
+  readonly defect?: Defect | undefined;
+}
 
-/** v1 is in conflict with all others, v2 with v1 alone, v3 with all except v2, and so on. */
-export function areInConflict(one: number | null | undefined, other: number | null | undefined): boolean {
-  return typeof one === 'number' && typeof other === 'number' && Math.min(one, other) % 2 === 0;
+export type Acts<Parameters = unknown> = Action<Node, Message, Shared, Parameters>;
+export type Handles<Received> = Handler<Node, Message, Received>;
+
+export const FOLLOWER = { state: 'Follower', votes: [], gathered: [], mergedTo: 0, reported: [] } as const;
+
+export function isElected({ state }: Node): boolean {
+  return state === 'Merging' || state === 'Leader';
 }
 
 export function isMajority(count: number, nodes: number): boolean {
   return 2 * count > nodes;
 }
 
-export function withMember(members: readonly number[], member: number): readonly number[] {
-  return members.includes(member) ? members : [...members, member].sort((left, right) => left - right);
-}
+export const IS_ELECTED: Guard<Node, unknown> = {
+  name: 'IsElected',
+  statement: 'The node has won the election of its term.',
+  holds: isElected,
+};
 
-/** All entries that either log has. The first log wins where both have one. */
-export function union(first: Log, second: Log): Log {
-  const length = Math.max(first.length, second.length);
-  return Array.from({ length }, (_, place) => first[place] ?? second[place] ?? null);
-}
+export const IS_NOT_ELECTED: Guard<Node, unknown> = {
+  name: 'IsNotElected',
+  statement: 'The node has not won the election of its term.',
+  holds: (node) => !isElected(node),
+};
 
-export function withEntry(log: Log, index: number, entry: Entry): Log {
-  const length = Math.max(log.length, index);
-  return Array.from({ length }, (_, place) => (place === index - 1 ? entry : (log[place] ?? null)));
-}
+export const HAS_ADOPTED: Guard<Node, unknown> = {
+  name: 'HasAdopted',
+  statement: 'The node is a follower that has adopted the merged log of its term.',
+  holds: ({ state, mergeTerm, currentTerm }) => state === 'Follower' && mergeTerm === currentTerm,
+  allows: ({ currentTerm }) => `to do so only as a follower with the merged log of term ${currentTerm}`,
+};
 
-export function sameEntry(one: Entry | null | undefined, other: Entry | null | undefined): boolean {
-  return one?.term === other?.term && one?.value === other?.value;
-}
-
-/**
- * Whether the entry at `index` may be executed: all entries before it are executed, or are within its look-behind window
- * and have no conflict with it.
- */
-export function mayExecute({ log, executed }: Node, index: number, window: number): boolean {
-  const conflicts = log[index - 1]?.conflicts ?? [];
-  for (let other = 1; other < index; other++) {
-    if (!executed.includes(other) && (other < index - window || conflicts.includes(other))) return false;
-  }
-  return true;
-}
+export const IN_TERM: Guard<Node, { readonly term: number }> = {
+  name: 'InTerm',
+  statement: 'The message is of the current term of the node.',
+  holds: ({ currentTerm }, { term }) => term === currentTerm,
+  allows: ({ currentTerm }) => `to do so only with a message of term ${currentTerm}`,
+};

@@ -1,35 +1,33 @@
 import type { Specification } from '../specification.js';
-import { type ParallelRaftBounds, parallelRaftActions } from './actions.js';
-import type { Defect } from './defects.js';
-import { parallelRaftHandlers } from './handlers.js';
-import { PARALLEL_RAFT_INVARIANTS } from './invariants.js';
-import type { ParallelRaftMessage } from './messages.js';
-import { NOT_ELECTED, type Node, type Shared } from './node.js';
-import { PARALLEL_RAFT_RENAMED, PARALLEL_RAFT_WORDS } from './words.js';
+import { elections } from './elections.js';
+import { upTo } from './entries.js';
+import { execution } from './execution.js';
+import { follower } from './follower.js';
+import { INVARIANTS, STEP_INVARIANTS } from './invariants.js';
+import { leader } from './leader.js';
+import type { Message } from './messages.js';
+import { FOLLOWER, type Node, type Setting, type Shared } from './node.js';
+import { RENAMED, WORDS } from './words.js';
 
 /**
- * A bounded model of ParallelRaft (Cao et al., "PolarFS", VLDB 2018), with the merge stage that `src/consensus` has. The
- * network delays, reorders and loses messages.
- *
- * @param defect an error that the specification has on purpose
+ * ParallelRaft (Cao et al., "PolarFS", VLDB 2018), with the merge stage that `src/consensus` has. Sections are those of
+ * that paper; `CE` is ParallelRaft-CE in Gu et al., "Raft with Out-of-Order Executions".
  */
-export function parallelRaft(
-  bounds: ParallelRaftBounds,
-  defect?: Defect,
-): Specification<Node, ParallelRaftMessage, Shared> {
+export function parallelRaft(setting: Setting): Specification<Node, Message, Shared> {
   const node: Node = {
-    ...{ state: 'Follower', currentTerm: 0, votedFor: null, mergeTerm: 0 },
-    ...{ log: [], committed: [], executed: [], ...NOT_ELECTED },
+    ...{ ...FOLLOWER, currentTerm: 0, votedFor: null, mergeTerm: 0 },
+    ...{ log: [], beyond: [], snapshotIndex: 0, committed: upTo(0), executed: upTo(0) },
   };
+  const parts = [elections(setting), leader(setting), follower(setting), execution(setting)];
   return {
     name: 'parallel-raft',
-    initial: { nodes: Array<Node>(bounds.nodes).fill(node), shared: { elections: 0, requested: 0, merges: [] } },
-    actions: parallelRaftActions(bounds, defect),
-    handlers: parallelRaftHandlers(defect),
-    sentOnce: () => false,
-    invariants: PARALLEL_RAFT_INVARIANTS,
-    stepInvariants: [],
-    renamed: PARALLEL_RAFT_RENAMED,
-    words: PARALLEL_RAFT_WORDS,
+    initial: { nodes: Array<Node>(setting.nodes).fill(node), shared: { elections: 0, requests: 0, restarts: 0 } },
+    actions: parts.flatMap((part): Specification<Node, Message, Shared>['actions'] => part.actions),
+    handlers: parts.flatMap((part): Specification<Node, Message, Shared>['handlers'] => part.handlers),
+    sentOnce: () => true,
+    invariants: INVARIANTS,
+    stepInvariants: STEP_INVARIANTS,
+    renamed: RENAMED,
+    words: WORDS,
   };
 }

@@ -3,12 +3,23 @@ import { DEFECTS, type Defect } from './defects.js';
 import { parallelRaft } from './parallel-raft.js';
 
 export default {
-  features: {},
+  features: {
+    snapshots: { statement: 'nodes take snapshots, and a leader sends its own to followers' },
+    'step-downs': { statement: 'nodes step down by themselves, and tell others their terms in rejections' },
+  },
   defects: DEFECTS,
   leastNodes: 1,
   defaults: { nodes: 3, terms: 1, log: 2 },
-  others: ['window'],
-  specification({ nodes, terms = 1, log, window = 1 }, defect) {
-    return parallelRaft({ nodes, terms, values: log, window }, defect as Defect | undefined);
+  others: ['window', 'restarts', 'features'],
+  specification({ nodes, terms = 1, log, window = 1, restarts = 0, features = [] }, defect) {
+    return parallelRaft({
+      nodes,
+      window,
+      terms,
+      values: log,
+      restarts,
+      features,
+      defect: defect as Defect | undefined,
+    });
   },
 } satisfies Protocol;

@@ -1,78 +1,68 @@
+import { entriesOf } from '../log.js';
 import { nodeName, type Renaming, type Words } from '../specification.js';
-import type { ParallelRaftMessage } from './messages.js';
-import type { Entry, Log, Node, Shared } from './node.js';
+import type { Entry, Indexes } from './entries.js';
+import type { Message } from './messages.js';
+import type { Node, Shared } from './node.js';
 
-export const PARALLEL_RAFT_WORDS: Words<Node, ParallelRaftMessage, Shared> = {
+export const WORDS: Words<Node, Message, Shared> = {
   node: (node) => ({
     state: node.state,
     currentTerm: `${node.currentTerm}`,
     votedFor: node.votedFor === null ? 'none' : nodeName(node.votedFor),
     mergeTerm: `${node.mergeTerm}`,
-    log: logInWords(node.log),
-    committed: listed(node.committed),
-    executed: listed(node.executed),
-    votes: listed(node.votes.map(nodeName)),
-    gathered: logInWords(node.gathered),
-    adopters: listed(node.adopters.map(nodeName)),
-    holders: listed(node.holders.map((having, place) => `${place + 1}: ${having.map(nodeName).join(' ')}`)),
+    log: entriesInWords([...entriesOf(node.log), ...node.beyond]),
+    snapshotIndex: `${node.snapshotIndex}`,
+    committed: indexesInWords(node.committed),
+    executed: indexesInWords(node.executed),
+    votes: node.votes.map(nodeName).join(', ') || 'none',
+    gathered: entriesInWords(node.gathered),
+    reported: node.reported.map((held, peer) => `${nodeName(peer)}: ${indexesInWords(held)}`).join('; ') || 'none',
   }),
   shared: () => ({}),
   message(message) {
-    const term = `term ${message.term}`;
-    switch (message.type) {
-      case 'AskForVote':
-        return { kind: message.type, content: `${term}, has the merged log of term ${message.mergeTerm}` };
-      case 'AnswerVote':
-      case 'SendLog':
-        return { kind: message.type, content: `${term}, ${logInWords(message.log)}` };
-      case 'SendEntry':
-        return { kind: message.type, content: `${term}, ${entryName(message.entry)} at index ${message.index}` };
-      case 'ReportEntry':
-        return {
-          kind: message.type,
-          content: `${term}, has ${message.index === 0 ? 'the merged log' : `entry ${message.index}`}`,
-        };
-      case 'Commit':
-        return { kind: message.type, content: `${term}, entries ${listed(message.indexes)}` };
-    }
+    const parts = [
+      `term ${message.term}`,
+      'mergeTerm' in message &&
+        `has the merged log of term ${message.mergeTerm} and entries up to ${message.completeTo}`,
+      'snapshot' in message && message.snapshot && `a snapshot up to ${message.snapshot.length}`,
+      'entries' in message && entriesInWords(message.entries),
+      'committed' in message && `committed: ${indexesInWords(message.committed)}`,
+      'held' in message && `has ${indexesInWords(message.held)}`,
+    ];
+    return { kind: message.type, content: parts.filter(Boolean).join(', ') };
   },
 };
 
 /** Permutes the nodes in the variables and messages. */
-export const PARALLEL_RAFT_RENAMED: Renaming<Node, ParallelRaftMessage, Shared> = {
+export const RENAMED: Renaming<Node, Message, Shared> = {
   node: (node, to) => ({
     ...node,
     votedFor: node.votedFor === null ? null : (to[node.votedFor] as number),
-    votes: renamed(node.votes, to),
-    adopters: renamed(node.adopters, to),
-    holders: node.holders.map((having) => renamed(having, to)),
+    votes: node.votes.map((voter) => to[voter] as number).sort((left, right) => left - right),
+    reported: node.reported.map((_, peer) => node.reported[to.indexOf(peer)] as Indexes),
   }),
   message: (message, to) => ({ ...message, from: to[message.from] as number, to: to[message.to] as number }),
   shared: (shared) => shared,
 };
 
-function renamed(nodes: readonly number[], to: readonly number[]): readonly number[] {
-  return nodes.map((node) => to[node] as number).sort((left, right) => left - right);
+/** Longer lists are cut off. */
+export function listed(items: readonly (string | number)[]): string {
+  return items.length > 8 ? `${items.slice(0, 8).join(', ')} and ${items.length - 8} more` : items.join(', ');
 }
 
-function listed(items: readonly (string | number)[]): string {
-  return items.join(', ') || 'none';
+/** "1 to 4, 6" */
+export function indexesInWords({ to, beyond }: Indexes): string {
+  return listed([...(to > 1 ? [`1 to ${to}`] : to === 1 ? [1] : []), ...beyond]) || 'none';
 }
 
-/** A log with the term and the value of each entry: `[1:v1 hole 1:v2]`. */
-function logInWords(log: Log): string {
-  return log.length === 0 ? 'no entries' : `[${log.map((entry) => (entry ? shortName(entry) : 'hole')).join(' ')}]`;
+/** "[1: a no-op of term 1, 3: v2 of term 1]" */
+export function entriesInWords(entries: readonly Entry[]): string {
+  return entries.length === 0
+    ? 'no entries'
+    : `[${listed(entries.map((each) => `${each.index}: ${entryName(each)}`))}]`;
 }
 
-function shortName({ term, value }: Entry): string {
-  return `${term}:${value === null ? 'no-op' : valueName(value)}`;
-}
-
-export function entryName(entry: Entry | null | undefined): string {
-  if (!entry) return 'nothing';
-  return `${entry.value === null ? 'a no-op' : valueName(entry.value)} of term ${entry.term}`;
-}
-
-export function valueName(value: number): string {
-  return `v${value + 1}`;
+export function entryName(entry: Entry | undefined): string {
+  if (entry === undefined) return 'nothing';
+  return `${entry.digest === 0 ? 'a no-op' : `v${entry.digest}`} of term ${entry.term}`;
 }

@@ -1,20 +1,43 @@
 import type { Checker } from '../../contracts/checker.js';
 import type { TraceContext } from '../../contracts/system.js';
+import { stepsChecker, withSecondOpinion } from '../engine/steps-checker.js';
+import { parallelRaftMapping } from './mapping.js';
 import { ParallelRaftReader } from './reader.js';
 import { parallelRaftSafety } from './safety/parallel-raft-safety.js';
-import { parallelRaftSteps } from './steps/parallel-raft-steps.js';
 
 /** What the check of a trace must know about an implementation of ParallelRaft. */
 export interface ParallelRaftCheckSettings {
   /** Preceding entries that an entry may overtake if it has no conflict with them. */
   readonly lookBehind: number;
+  /** Entries that a snapshot covers and the log keeps. Default: all. */
+  readonly trailingEntries?: number;
 }
+
+/** The check keeps at least so many entries of a snapshot, because a trace file comes without the options of its nodes. */
+const KEPT = 4096;
+
+/** Handlers that each message is tried with. Only of these does a trace show which guard turned a message down. */
+const TRIED = /^Handle(AnswerVote|ReportEntry):/;
 
 /** The checkers for a complete trace of ParallelRaft. */
 export function parallelRaftCheckers(
-  { nodes }: Omit<TraceContext<unknown>, 'options'>,
-  { lookBehind }: ParallelRaftCheckSettings,
-): Checker[] {
+  { nodes, inOrder }: Omit<TraceContext<unknown>, 'options'>,
+  { lookBehind, trailingEntries = Number.POSITIVE_INFINITY }: ParallelRaftCheckSettings,
+  mapping = parallelRaftMapping(
+    { nodes: nodes.length, window: lookBehind },
+    Math.max(lookBehind, trailingEntries, KEPT),
+  ),
+): [safety: Checker, steps: Checker] {
   const reader = new ParallelRaftReader(nodes);
-  return [parallelRaftSafety(nodes, reader), parallelRaftSteps({ nodes, lookBehind }, reader)];
+  return withSecondOpinion(parallelRaftSafety(nodes, reader), (secondOpinion) =>
+    stepsChecker({
+      ...{ name: 'parallel-raft-steps', title: 'ParallelRaft', nodes, inOrder, reader, mapping, secondOpinion },
+      coverage: (classes) => classes.filter(({ kind, name }) => kind === 'action' || TRIED.test(name)),
+      doubts: (consumed, { rules }) => ({
+        doubt:
+          rules.named('ExecuteEntry').times === 0 &&
+          `In the trace (${consumed}), no node executed an entry, so it matched trivially.`,
+      }),
+    }),
+  );
 }

@@ -1,0 +1,83 @@
+import { appended, entriesOf, entryAt, type Log } from '../log.js';
+
+export interface Entry {
+  readonly index: number;
+  readonly term: number;
+  /** Stands for the command. 0 is a no-op. */
+  readonly digest: number;
+  /** The keys that the command reads or writes. */
+  readonly touches: readonly string[];
+  /** Indexes within the look-behind window whose entries must be executed before this one. */
+  readonly conflicts: readonly number[];
+}
+
+/** A log with holes. Only the entries after the first hole are ever copied, and the window limits their number. */
+export interface Entries {
+  /** The entries before the first hole. */
+  readonly log: Log<Entry>;
+  /** The others, in ascending order. */
+  readonly beyond: readonly Entry[];
+}
+
+/** A set of indexes: all up to `to`, and single ones after the first that is missing, in ascending order. */
+export interface Indexes {
+  readonly to: number;
+  readonly beyond: readonly number[];
+}
+
+export function sameEntry(one: Entry | undefined, other: Entry | undefined): boolean {
+  return one?.index === other?.index && one?.term === other?.term && one?.digest === other?.digest;
+}
+
+export function areInConflict(one: Entry, other: Entry): boolean {
+  return one.touches.some((key) => other.touches.includes(key));
+}
+
+export function entryOf({ log, beyond }: Entries, index: number): Entry | undefined {
+  return index <= log.length ? entryAt(log, index) : beyond.find((entry) => entry.index === index);
+}
+
+export function entriesAfter({ log, beyond }: Entries, index: number): Entry[] {
+  return [...entriesOf(log, index + 1), ...beyond.filter((entry) => entry.index > index)];
+}
+
+/** All entries that either list has, in ascending order. The first list wins where both have one. */
+export function union(first: readonly Entry[], second: readonly Entry[]): Entry[] {
+  const all = [...first, ...second].sort((left, right) => left.index - right.index);
+  return all.filter(({ index }, place) => place === 0 || all[place - 1]?.index !== index);
+}
+
+/** Adds the entries at whose indexes the log has none. */
+export function withEntries({ log, beyond }: Entries, entries: readonly Entry[]): Entries {
+  const later = union(beyond, entries).filter(({ index }) => index > log.length);
+  const next = later.filter(({ index }, place) => index === log.length + 1 + place);
+  return { log: appended(log, next), beyond: later.slice(next.length) };
+}
+
+export function held({ log, beyond }: Entries): Indexes {
+  return { to: log.length, beyond: beyond.map(({ index }) => index) };
+}
+
+export function upTo(to: number): Indexes {
+  return { to, beyond: [] };
+}
+
+export function has({ to, beyond }: Indexes, index: number): boolean {
+  return index <= to || beyond.includes(index);
+}
+
+/** The set with these indexes, and with all up to `allTo`. */
+export function withIndexes(set: Indexes, indexes: readonly number[], allTo = 0): Indexes {
+  let to = Math.max(set.to, allTo);
+  const beyond: number[] = [];
+  for (const index of [...set.beyond, ...indexes].sort((left, right) => left - right)) {
+    if (index === to + 1) to++;
+    else if (index > to && index !== beyond.at(-1)) beyond.push(index);
+  }
+  return { to, beyond };
+}
+
+/** The first of the wanted indexes that the set lacks. */
+export function firstMissing(set: Indexes, wanted: Indexes): number | undefined {
+  return wanted.to > set.to ? set.to + 1 : wanted.beyond.find((index) => !has(set, index));
+}
