@@ -91,7 +91,7 @@ function traitors(text: string): number[] {
 }
 
 function featureNames(): string[] {
-  return [...PROTOCOLS.values()].flatMap(({ features }) => Object.keys(features));
+  return [...new Set([...PROTOCOLS.values()].flatMap(({ features }) => Object.keys(features)))];
 }
 
 /** The features that a defect needs. */
