@@ -11,7 +11,9 @@ export interface CompiledStep {
   readonly node: number;
   /** Number of the new value of the shared variables. Negative if the step does not change them. */
   readonly shared: number;
+  /** The different messages that the step sends, and how often it sends each. */
   readonly sends: readonly number[];
+  readonly copies: readonly number[];
   /** For each message in `sends`: whether the step is disabled if that message was sent before. */
   readonly once: readonly boolean[];
   readonly consumes: boolean;
@@ -185,10 +187,13 @@ export class CompiledSpecification<Node, Message extends Addressed, Shared> {
     });
   }
 
-  private numbersOf(messages: readonly Message[]): Pick<CompiledStep, 'sends' | 'once'> {
+  private numbersOf(messages: readonly Message[]): Pick<CompiledStep, 'sends' | 'copies' | 'once'> {
+    const numbers = messages.map((message) => this.messages.number(message));
+    const sends = numbers.filter((number, place) => numbers.indexOf(number) === place);
     return {
-      sends: messages.map((message) => this.messages.number(message)),
-      once: messages.map((message) => this.specification.sentOnce(message)),
+      sends,
+      copies: sends.map((number) => numbers.filter((other) => other === number).length),
+      once: sends.map((number) => this.specification.sentOnce(this.messages.value(number))),
     };
   }
 

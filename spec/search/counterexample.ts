@@ -70,7 +70,9 @@ export function pathStep<Node, Message extends Addressed, Shared>(
     node,
     ...(step.choice !== undefined && { choice: step.choice }),
     ...(messagePlace >= 0 && { message: system.messageAt(from, messagePlace) }),
-    sent: step.sends.map((message) => system.compiled.messages.value(message)),
+    sent: step.sends.flatMap((message, place) =>
+      Array(step.copies[place]).fill(system.compiled.messages.value(message)),
+    ),
     cluster: system.cluster(after, 0),
     messages: system.messages(after),
   };

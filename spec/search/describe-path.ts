@@ -38,7 +38,7 @@ export function describePath(
       ],
       sent: sent.map((each) => {
         const { kind, content } = words.message(each as Addressed);
-        return `${kind} to ${nodeName((each as Addressed).to)}: ${content}`;
+        return `${kind} to ${nodeName((each as Addressed).to)}${content && `: ${content}`}`;
       }),
     };
   });
@@ -46,7 +46,7 @@ export function describePath(
 
 /** Describes a handled message. Leaves out its type if the name of the action ends with it. */
 function received({ kind, content }: { kind: string; content: string }, { from }: Addressed, action: string): string {
-  return `${action.endsWith(kind) ? '' : `on ${kind} `}from ${nodeName(from)}: ${content}`;
+  return `${action.endsWith(kind) ? '' : `on ${kind} `}from ${nodeName(from)}${content && `: ${content}`}`;
 }
 
 function changes(before: Readonly<Record<string, string>>, after: Readonly<Record<string, string>>): string[] {

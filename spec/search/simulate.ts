@@ -1,5 +1,5 @@
 import type { Addressed, Specification } from '../specification.js';
-import type { RuleViolation } from './compiled-specification.js';
+import type { CompiledStep, RuleViolation } from './compiled-specification.js';
 import { type Counterexample, initialStep, type PathStep, pathStep } from './counterexample.js';
 import { Coverage, type Findings } from './findings.js';
 import { type Choice, type Move, TransitionSystem } from './transition-system.js';
@@ -47,11 +47,12 @@ export function* simulateInWalks<Node, Message extends Addressed, Shared>(
     walks++;
     stopped = yield { walks, distinct: walker.distinct, generated: walker.generated };
   }
+  const violation = violated && walker.counterexample();
   const { distinct, generated, depth } = walker;
   const verdict = violated ? 'invalid' : walks < options.walks ? 'unknown' : 'valid';
   return {
     ...{ verdict, walks, distinct, generated, depth, coverage: walker.coverage.byAction() },
-    ...(violated && { violation: walker.counterexample() }),
+    ...(violation && { violation }),
   };
 }
 
@@ -68,9 +69,8 @@ export function simulate<Node, Message extends Addressed, Shared>(
 
 /** Identifies a step independently of the state in which it is taken. */
 interface StepKey {
-  readonly rule: number;
   readonly node: number;
-  readonly choice: string | undefined;
+  readonly step: CompiledStep;
   /** Number of the handled message. Negative if there is none. */
   readonly message: number;
 }
@@ -165,7 +165,7 @@ class Walker<Node, Message extends Addressed, Shared> {
 
   private keyOf(state: Int32Array, { node, messagePlace, step }: Choice | Move): StepKey {
     const message = messagePlace < 0 ? -1 : this.system.messageNumber(state, messagePlace);
-    return { rule: step.rule, node, choice: step.choice, message };
+    return { node, step, message };
   }
 
   /** Marks a state as visited. Returns whether it is new. */
@@ -205,12 +205,13 @@ class Walker<Node, Message extends Addressed, Shared> {
       if (violation !== undefined) break;
       let chosen: Choice | undefined;
       system.eachStep(state, 0, state.length, (move) => {
-        if (same(this.keyOf(state, move), key))
+        // Several choices may have the same label, or none.
+        if (same(this.keyOf(state, move), key) && (chosen === undefined || sameResult(move.step, key.step)))
           chosen = { node: move.node, messagePlace: move.messagePlace, step: move.step };
       });
       if (chosen === undefined) continue;
       const after = system.after(system.moveOf(state, chosen));
-      taken.push(key);
+      taken.push({ ...key, step: chosen.step });
       path.push(pathStep(system, state, chosen, after));
       violation = chosen.step.violation ?? system.violation(after, 0);
       state = after;
@@ -227,11 +228,16 @@ interface Replayed {
 
 function same(left: StepKey, right: StepKey): boolean {
   return (
-    left.rule === right.rule &&
+    left.step.rule === right.step.rule &&
     left.node === right.node &&
-    left.choice === right.choice &&
+    left.step.choice === right.step.choice &&
     left.message === right.message
   );
+}
+
+function sameResult(left: CompiledStep, right: CompiledStep): boolean {
+  const result = ({ node, shared, sends, copies }: CompiledStep): string => `${node} ${shared} ${sends} ${copies}`;
+  return result(left) === result(right);
 }
 
 function allocate(bytes: number): ArrayBuffer {

@@ -148,7 +148,7 @@ export class TransitionSystem<Node, Message extends Addressed, Shared> {
       }
       if (place >= 0 && step.once[index]) return false;
       places[index] = place;
-      shared = this.compiled.overheard(shared, message);
+      for (let left = step.copies[index] as number; left > 0; left--) shared = this.compiled.overheard(shared, message);
     }
     move.shared = shared;
     return true;
@@ -168,15 +168,20 @@ export class TransitionSystem<Node, Message extends Addressed, Shared> {
       compiled.shareds.toggle(fingerprints, sharedBefore, SHARED_KEY);
       compiled.shareds.toggle(fingerprints, shared, SHARED_KEY);
     }
-    if (messagePlace >= 0 && step.consumes) this.recount(states[messagePlace] as number, -1);
-    const { sends } = step;
+    const { sends, copies } = step;
+    let consumed = messagePlace >= 0 && step.consumes ? 1 : 0;
     for (let index = 0; index < sends.length; index++) {
       const at = places[index] as number;
-      this.recount(at < 0 ? ((sends[index] as number) << COUNT_BITS) | ABSENT : (states[at] as number), 1);
+      // A node may send itself the message that it handles.
+      const less = at === messagePlace ? consumed : 0;
+      consumed -= less;
+      const entry = at < 0 ? ((sends[index] as number) << COUNT_BITS) | ABSENT : (states[at] as number);
+      this.recount(entry, (copies[index] as number) - less);
     }
+    if (consumed > 0) this.recount(states[messagePlace] as number, -1);
   }
 
-  /** Updates {@link fingerprints} for a message that has one undelivered copy more or less. */
+  /** Updates {@link fingerprints} for a message whose number of undelivered copies changes. */
   private recount(entry: number, change: number): void {
     const { compiled, fingerprints } = this;
     const message = entry >> COUNT_BITS;
@@ -209,14 +214,10 @@ export class TransitionSystem<Node, Message extends Addressed, Shared> {
     let last = at + end - start;
     for (let index = 0; index < step.sends.length; index++) {
       const place = places[index] as number;
-      if (place < 0) {
-        target[last++] = ((step.sends[index] as number) << COUNT_BITS) | 1;
-      } else {
-        if (((states[place] as number) & COUNT_MASK) === ABSENT - 1) {
-          throw new RangeError(`a message is on its way more than ${ABSENT - 1} times`);
-        }
-        (target[at + place - start] as number)++;
-      }
+      const to = place < 0 ? last++ : at + place - start;
+      const count = (place < 0 ? 0 : (target[to] as number) & COUNT_MASK) + (step.copies[index] as number);
+      if (count >= ABSENT) throw new RangeError(`a message is on its way more than ${ABSENT - 1} times`);
+      target[to] = ((step.sends[index] as number) << COUNT_BITS) | count;
     }
   }
 
@@ -368,6 +369,7 @@ const NO_STEP: CompiledStep = {
   node: 0,
   shared: -1,
   sends: [],
+  copies: [],
   once: [],
   consumes: false,
   violation: undefined,
