@@ -1,6 +1,9 @@
+import { checked } from './checked.js';
+import { fieldsInWords, jsonWords } from './json-words.js';
 import type { TraceMapping } from './mapping.js';
 import type { AnyMapping, AnySpecification, DefectOfProtocol, Protocol, Sized } from './protocol.js';
 import type { Action, Addressed, Handler, Invariant, Specification, StepInvariant, Words } from './specification.js';
+import { SpecificationError } from './specification-error.js';
 
 type Optional<Whole, Name extends PropertyKey> = Omit<Whole, Name> & Partial<Pick<Whole, Name & keyof Whole>>;
 type Rules<Kind> = readonly Optional<Kind, 'section' | 'guards'>[];
@@ -27,19 +30,20 @@ export interface SpecificationDefinition<Node, Message extends Addressed, Shared
 export function defineSpecification<Node, Message extends Addressed = never, Shared = null>(
   given: SpecificationDefinition<Node, Message, Shared>,
 ): Specification<Node, Message, Shared> {
-  const { initial, actions = [], handlers = [], invariants = [], stepInvariants = [], words } = given;
+  const { initial, actions = [], handlers = [], invariants = [], stepInvariants = [], words, nodeFields = [] } = given;
+  const label = (parameters: unknown): string => fieldsInWords(parameters, nodeFields);
   return {
     name: 'the specification',
     sentOnce: () => false,
     renamed: { node: (node) => node, message: (message) => message, shared: (shared) => shared },
     ...(given.renamed === undefined && { alike: () => false }),
     ...given,
-    initial: { shared: null as Shared, ...initial },
-    actions: actions.map((rule) => ({ section: '', guards: [], ...rule })),
+    initial: { ...initial, shared: initial?.shared ?? (null as Shared) },
+    actions: actions.map((rule) => ({ section: '', guards: [], ...(rule.choices && { label }), ...rule })),
     handlers: handlers.map((rule) => ({ section: '', guards: [], ...rule })),
     invariants: invariants.map((rule) => ({ section: '', ...rule })),
     stepInvariants: stepInvariants.map((rule) => ({ section: '', ...rule })),
-    words: { ...JSON_WORDS, ...words },
+    words: { ...jsonWords(nodeFields), ...words },
   };
 }
 
@@ -71,7 +75,10 @@ export interface ProtocolDefinition<
   >;
 }
 
-/** The default export of a file with a specification. `assay spec` takes the file, and an adapter this object. */
+/**
+ * The default export of a file with a specification. `assay spec` takes the file, and an adapter this object. Its
+ * specifications throw a {@link SpecificationError} if they are malformed, or if a step changes a value in place.
+ */
 export function defineProtocol<
   Node,
   Message extends Addressed,
@@ -80,8 +87,15 @@ export function defineProtocol<
   Defect extends string = never,
 >(given: ProtocolDefinition<Node, Message, Shared, Size, Defect>): Protocol<Size> {
   const { name, bounds, leastNodes = 1, defects = {}, mapping } = given;
+  if (typeof name !== 'string' || name === '') throw new SpecificationError('defineProtocol needs a name');
+  if (!(Number.isInteger(bounds?.nodes) && bounds.nodes > 0)) {
+    throw new SpecificationError('defineProtocol needs bounds with a number of nodes, such as { nodes: 3 }');
+  }
+  if (typeof given.specification !== 'function') {
+    throw new SpecificationError('defineProtocol needs specification: (bounds) => defineSpecification({ … })');
+  }
   const specification = (size: Size, defect?: string): AnySpecification =>
-    ({ ...given.specification(size, defect as Defect | undefined), name }) as AnySpecification;
+    checked(given.specification(size, defect as Defect | undefined) as AnySpecification, name, size.nodes);
   const described = Object.entries<string | DefectOfProtocol>(defects).map(([defect, what]) => [
     defect,
     typeof what === 'string' ? { statement: what } : what,
@@ -99,23 +113,10 @@ export function defineProtocol<
       const own = (typeof mapping === 'function' ? mapping(nodes) : mapping) as Partial<AnyMapping> | undefined;
       return {
         ...own,
-        specification: { ...(own?.specification ?? specification({ ...bounds, nodes: nodes.length })), name },
+        specification: own?.specification
+          ? checked(own.specification, name, nodes.length)
+          : specification({ ...bounds, nodes: nodes.length }),
       };
     },
   };
-}
-
-const JSON_WORDS: Words<unknown, Addressed, unknown> = {
-  node: fieldsInWords,
-  shared: fieldsInWords,
-  message({ type, from: _from, to: _to, ...fields }) {
-    const content = Object.entries(fieldsInWords(fields)).map(([name, value]) => `${name} ${value}`);
-    return { kind: type, content: content.join(', ') };
-  },
-};
-
-function fieldsInWords(fields: unknown): Record<string, string> {
-  return Object.fromEntries(
-    Object.entries(fields ?? {}).map(([name, value]) => [name, JSON.stringify(value) ?? 'none']),
-  );
 }

@@ -7,6 +7,7 @@ import type { Addressed, Specification } from './specification.js';
  * - `{ name: 'Send', to, message }`: a step of the node must have sent this message.
  * - `{ name: ACTION, …parameters }`: the node takes this action, which must be enabled.
  * - `{ name: HANDLER }`: this handler must have handled the last message.
+ * - `{ name: 'State', state }`: no step.
  * - Each of these but `Send` may have `state`, with the values of some variables after the step. They are compared.
  */
 export interface TraceMapping<Node, Message extends Addressed, Shared> {
@@ -38,7 +39,7 @@ export interface TraceMapping<Node, Message extends Addressed, Shared> {
   readonly starts?: boolean;
   /**
    * Actions and handlers after which the invariants judge the cluster, in addition to faults and the end. Default: every
-   * step of a short trace, and about a thousand for each doubling of a longer one.
+   * step, unless both the trace and the nodes' states are large.
    */
   readonly cutsAfter?: readonly string[];
   /** The kind of an anomaly, by the name of the guard, by `RULE.variable`, by variable or by rule. Default: the rule's name. */

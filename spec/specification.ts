@@ -29,6 +29,11 @@ export interface Specification<Node, Message extends Addressed, Shared> {
   /** Permutes the nodes in a value: `to[i]` is the new number of node i. */
   readonly renamed: Renaming<Node, Message, Shared>;
   readonly words: Words<Node, Message, Shared>;
+  /**
+   * The variables, parameters and fields of messages whose values are nodes, or lists of nodes. A trace gives these by the
+   * names of its nodes.
+   */
+  readonly nodeFields?: readonly string[];
 }
 
 /** Describes values for people. */

@@ -10,6 +10,7 @@ import type {
   Successor,
   Transition,
 } from './specification.js';
+import { SpecificationError } from './specification-error.js';
 
 // How a step of a specification is taken. The model checker and the check of traces both take their steps here.
 
@@ -20,7 +21,13 @@ export function failedGuard<Node, Input>(
   input: Input,
   self: number,
 ): Guard<Node, Input> | undefined {
-  for (const guard of guards) if (!guard.holds(node, input, self)) return guard;
+  for (const guard of guards) {
+    try {
+      if (!guard.holds(node, input, self)) return guard;
+    } catch (error) {
+      throw SpecificationError.from(`the guard ${guard.name}`, error);
+    }
+  }
   return undefined;
 }
 

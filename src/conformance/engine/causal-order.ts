@@ -27,10 +27,14 @@ export class CausalOrder<Message extends Addressed> {
   private readonly queues: { events: ReadEvent<Message>[]; next: number }[];
   private readonly links: { newer: Set<number>; older: Set<number> }[] = [];
   private held = 0;
+  /** Nodes that may be able to go on. */
+  private readonly woken: number[] = [];
 
+  /** @param isLimited whether memory is bounded, at the price that some receipts go ahead without their sends */
   constructor(
     private readonly size: number,
     private readonly deliver: (event: ReadEvent<Message>) => void,
+    private readonly isLimited = true,
   ) {
     this.queues = Array.from({ length: size }, () => ({ events: [], next: 0 }));
   }
@@ -39,7 +43,7 @@ export class CausalOrder<Message extends Addressed> {
     this.queues[event.node]?.events.push(event);
     this.held++;
     this.drain(event.node, false);
-    if (this.held > HELD) this.releaseEarliest();
+    if (this.held > HELD && this.isLimited) this.releaseEarliest();
   }
 
   /** Delivers all that still waits. */
@@ -58,7 +62,8 @@ export class CausalOrder<Message extends Addressed> {
 
   /** Delivers what this node can take, and what its sends let others take. */
   private drain(first: number, force: boolean): void {
-    const woken = [first];
+    const { woken } = this;
+    woken.push(first);
     let forced = force;
     for (let node = woken.pop(); node !== undefined; node = woken.pop()) {
       const queue = this.queues[node] as (typeof this.queues)[number];
@@ -69,9 +74,7 @@ export class CausalOrder<Message extends Addressed> {
         queue.next++;
         this.held--;
         this.deliver(event);
-        if (message === undefined || name !== 'Send') continue;
-        this.remember(message, digest);
-        if (!woken.includes(message.to)) woken.push(message.to);
+        if (message !== undefined && name === 'Send') this.noteSent(message, digest);
       }
       if (2 * queue.next < queue.events.length) continue;
       queue.events = queue.events.slice(queue.next);
@@ -84,10 +87,12 @@ export class CausalOrder<Message extends Addressed> {
     return link !== undefined && (link.newer.has(digest | 0) || link.older.has(digest | 0));
   }
 
-  private remember({ from, to }: Message, digest: number): void {
+  /** From now on, the message may be received. */
+  noteSent({ from, to }: Message, digest: number): void {
+    if (!this.woken.includes(to)) this.woken.push(to);
     const place = from * this.size + to;
     let link = this.links[place] ?? { newer: new Set(), older: new Set() };
-    if (link.newer.size === RECENT) link = { newer: new Set(), older: link.newer };
+    if (link.newer.size === RECENT && this.isLimited) link = { newer: new Set(), older: link.newer };
     this.links[place] = link;
     link.newer.add(digest | 0);
   }

@@ -1,6 +1,7 @@
 import { canonicalText } from '../../../spec/canonical-text.js';
 import type { TraceMapping } from '../../../spec/mapping.js';
 import { type Addressed, nodeName, type Rule, type Step } from '../../../spec/specification.js';
+import { thrownInWords } from '../../../spec/specification-error.js';
 import type { RunEvent } from '../../history/events.js';
 import { hash32 } from '../../kernel/hash.js';
 import type { NodeId } from '../../kernel/ids.js';
@@ -9,7 +10,8 @@ import { NONE, TraceReader } from '../trace-reader.js';
 import { CausalOrder, type ReadEvent } from './causal-order.js';
 import { FollowedNode, type Surroundings } from './followed-node.js';
 import { Invariants } from './invariants.js';
-import { Refusals } from './refusals.js';
+import { PlainEvents, UnreadableEvent } from './plain-events.js';
+import { type PlaceOf, Refusals } from './refusals.js';
 import { type CountedRule, Rules } from './rules.js';
 import { SentMessages, type Unsent } from './sent-messages.js';
 
@@ -24,6 +26,8 @@ export interface EngineOptions<Node, Message extends Addressed, Shared> {
   readonly isComplete?: boolean | undefined;
   /** A reader that other checkers share. */
   readonly reader?: TraceReader | undefined;
+  /** Of a trace that was written down earlier. Its places are then shown instead of its times, which decide nothing. */
+  readonly written?: WrittenTrace | undefined;
   /** Called after each step of the specification. */
   onStep?(rule: string, input: unknown, step: Step<Node, Message>, timeUs: Micros): void;
   /** Called around each event that is judged, for checks that read the specification's states. */
@@ -40,14 +44,23 @@ export type Watched<Node, Message extends Addressed> = Readonly<
   Pick<FollowedNode<Node, Message, unknown>, 'self' | 'state' | 'current' | 'eventNumber'>
 >;
 
+export interface WrittenTrace {
+  readonly placeOf: PlaceOf;
+  /** Whether the sender's trace is known to go on beyond this event of the receiver. */
+  outlasts(sender: number, receiver: number, eventNumber: number): boolean;
+}
+
 const RECEIVED_WAS_SENT: Rule = {
   name: 'ReceivedWasSent',
   section: '',
   statement: 'The network may delay, lose, reorder and duplicate messages, but neither forges nor changes them.',
 };
 
-/** Without {@link TraceMapping.cutsAfter}, the distance between two cuts is the number of steps divided by this. */
-const CUTS_PER_DOUBLING = 1024;
+/**
+ * Without {@link TraceMapping.cutsAfter}, a cut follows each step as long as the steps are fewer than this, or the JSON of the
+ * cluster is shorter. Then the cuts thin out, so that time stays linear although the invariants read ever more.
+ */
+const SMALL = 2048;
 
 /**
  * Takes the steps of a trace in a specification. It knows no protocol. A behaviour of the whole cluster is one of the
@@ -66,7 +79,7 @@ export class Engine<Node, Message extends Addressed, Shared> implements Surround
   receipts = 0;
   /** Events that the mapping does not know, or whose node is not in the cluster, and their first names. */
   foreign = 0;
-  readonly foreignNames = new Set<string>();
+  readonly foreignNames = new Map<string, string>();
   /** Messages that the mapping cannot read. */
   unread = 0;
   uncompared = 0;
@@ -74,6 +87,10 @@ export class Engine<Node, Message extends Addressed, Shared> implements Surround
   unobserved = 0;
   /** Cuts that were due, but not known to be consistent. */
   skippedCuts = 0;
+  /** Steps after which the default took no cut, because the states were large. */
+  thinned = 0;
+  /** The first receipt whose send may be missing, in a written trace. */
+  firstUnsent: string | undefined;
   /** Events that were not judged, because the specification could not go on from a refused step of their node. */
   unjudged = 0;
   /** Events that were not judged, because their node had become a traitor. */
@@ -84,28 +101,37 @@ export class Engine<Node, Message extends Addressed, Shared> implements Surround
   private readonly reader: TraceReader;
   private readonly handlers: ReadonlyMap<string, (node: FollowedNode<Node, Message, Shared>, event: unknown) => void>;
   private readonly order: CausalOrder<Message> | undefined;
+  /** Number of events of each node so far. */
+  private readonly observed: number[];
   private readonly lost = new Set<number>();
   private shared: Shared;
   private cutIsDue = false;
   private nextCutAtStep: number;
+  private size = { characters: 0, atStep: SMALL / 2 };
+  private readonly plain: PlainEvents<Node, Message, Shared>;
+  private current: FollowedNode<Node, Message, Shared> | undefined;
+  /** Of a written trace: by link, the receiver's latest event that received a message which was sent. */
+  private readonly heard: number[] = [];
   /** Times of the faults after which no cut was taken yet, and of each node's latest start. */
   private readonly faultsUs: Micros[] = [];
   private readonly startsUs: Micros[] = [];
   private nowUs: Micros = 0;
 
   constructor(private readonly options: EngineOptions<Node, Message, Shared>) {
-    const { nodes: ids, mapping, inOrder = false, reader = new TraceReader(ids) } = options;
+    const { nodes: ids, mapping, inOrder = false, reader = new TraceReader(ids), written } = options;
     const { specification, cutsAfter } = mapping;
     this.mapping = mapping;
     this.reader = reader;
     this.same = mapping.same ?? ((one, other) => canonicalText(one) === canonicalText(other));
     this.rules = new Rules(specification, cutsAfter ?? []);
-    this.refusals = new Refusals(mapping as TraceMapping<Node, Message, unknown>, ids);
-    this.invariants = new Invariants(specification, ids, this.refusals);
+    this.refusals = new Refusals(mapping as TraceMapping<Node, Message, unknown>, ids, written?.placeOf);
+    this.invariants = new Invariants(specification, ids, this.refusals, () => this.place());
+    this.plain = new PlainEvents(specification, ids);
     this.nodes = specification.initial.nodes.map((state, self) => new FollowedNode(self, state, this));
+    this.observed = ids.map(() => 0);
     this.shared = specification.initial.shared;
     this.handlers = new Map(Object.entries(mapping.events ?? {}));
-    this.order = inOrder ? undefined : new CausalOrder(ids.length, (event) => this.deliver(event));
+    this.order = inOrder ? undefined : new CausalOrder(ids.length, (event) => this.deliver(event), !written);
     this.nextCutAtStep = cutsAfter === undefined ? 0 : Number.POSITIVE_INFINITY;
   }
 
@@ -120,9 +146,14 @@ export class Engine<Node, Message extends Addressed, Shared> implements Surround
       return;
     }
     let message: Message | undefined;
+    const eventNumber = ++(this.observed[node] as number);
     if ((name === 'Send' || name === 'Receive') && peer !== NONE) {
       const [from, to] = name === 'Send' ? [node, peer] : [peer, node];
-      message = mapping.message ? mapping.message(content, from, to) : addressed(content, from, to);
+      try {
+        message = mapping.message ? mapping.message(content, from, to) : this.plain.message(content, from, to);
+      } catch (error) {
+        this.fail(error, node, eventNumber, name);
+      }
     }
     const digest = message === undefined ? 0 : this.digestOf(message);
     const read = { event, name, node, timeUs, message, digest };
@@ -155,7 +186,7 @@ export class Engine<Node, Message extends Addressed, Shared> implements Surround
     try {
       if (this.failure === undefined) work();
     } catch (error) {
-      this.failure = `an invariant threw: ${messageOf(error)}`;
+      this.failure = `at the end of the trace, ${thrownInWords(error)}`;
     }
   }
 
@@ -175,6 +206,7 @@ export class Engine<Node, Message extends Addressed, Shared> implements Surround
       return;
     }
     this.nowUs = read.timeUs;
+    this.current = node;
     this.refusals.violations.step = read.event;
     try {
       node.begin(read);
@@ -187,11 +219,19 @@ export class Engine<Node, Message extends Addressed, Shared> implements Surround
       if (this.cutIsDue) this.cut();
     } catch (error) {
       if (this.refusals.total > 0) this.lost.add(read.node);
-      else {
-        const at = `event ${node.eventNumber} of ${this.options.nodes[read.node]} (${read.name})`;
-        this.failure = `at ${at}, it threw: ${messageOf(error)}`;
-      }
+      else this.fail(error, read.node, node.eventNumber, read.name);
     }
+  }
+
+  private fail(error: unknown, node: number, eventNumber: number, name: string): void {
+    const { nodes, written } = this.options;
+    const at = written?.placeOf(node, eventNumber) ?? `event ${eventNumber} of ${nodes[node]}`;
+    this.failure ??= `at ${at} (${name}), ${error instanceof UnreadableEvent ? error.message : thrownInWords(error)}`;
+  }
+
+  private place(): string | undefined {
+    const { current } = this;
+    return current && this.options.written?.placeOf(current.self, current.eventNumber);
   }
 
   private step(node: FollowedNode<Node, Message, Shared>, read: ReadEvent<Message>): void {
@@ -209,10 +249,11 @@ export class Engine<Node, Message extends Addressed, Shared> implements Surround
       } else {
         this.receipts++;
         if (!sent.has(digest)) this.receivedUnsent(node, read, message);
+        else if (this.options.written) this.heard[message.from * this.nodes.length + message.to] = node.eventNumber;
         if (mapping.receive) mapping.receive(node, message, event);
         else {
           node.receive(message);
-          compareState(node, event);
+          this.plain.compareState(node, event);
         }
       }
       return;
@@ -223,27 +264,30 @@ export class Engine<Node, Message extends Addressed, Shared> implements Surround
       return;
     }
     const rule = this.rules.find(name);
-    if (rule === undefined) {
+    if (rule === undefined && !(name === 'State' && 'state' in event)) {
       this.foreign++;
-      if (this.foreignNames.size < NAMED) this.foreignNames.add(name);
+      const { foreignNames } = this;
+      if (foreignNames.size === NAMED || foreignNames.has(name)) return;
+      const place = this.place();
+      foreignNames.set(name, place === undefined ? name : `${name} at ${place}`);
       return;
     }
-    if (rule.isHandler) node.handledBy(name);
-    else node.take(name, event);
-    compareState(node, event);
+    if (rule?.isHandler) node.handledBy(name);
+    else if (rule) node.take(name, this.plain.parameters(rule.rule, event, node, this.shared));
+    this.plain.compareState(node, event);
   }
 
   private receivedUnsent(node: FollowedNode<Node, Message, Shared>, read: ReadEvent<Message>, message: Message): void {
     if (this.nodes[message.from]?.isTraitor || this.mapping.isAuthentic?.(message) === false) return;
     const { digest, timeUs, event } = read;
     const carrier = (event as { readonly from: NodeId }).from;
-    const receipt = { digest, eventNumber: node.eventNumber, timeUs, message, carrier };
+    const receipt = { digest, eventNumber: node.eventNumber, timeUs, message, carrier, before: node.state };
     if (this.options.isComplete) this.refuseReceipt(receipt);
     else this.sent.await(receipt);
   }
 
   numberOf(id: unknown): number {
-    return this.reader.placeOf(id);
+    return this.reader.placeOf(typeof id === 'number' ? String(id) : id);
   }
 
   mayResend({ message, digest }: ReadEvent<Message>): boolean {
@@ -256,12 +300,26 @@ export class Engine<Node, Message extends Addressed, Shared> implements Surround
     const { overhear } = this.mapping.specification;
     if (rule.note) this.shared = rule.note(this.shared, input, step);
     if (overhear) for (const message of step.sends) this.shared = overhear(this.shared, message);
+    // A trace need not record its sends. Mappings with digests of their own are for nodes that do.
+    if (this.mapping.digest === undefined) for (const message of step.sends) this.noteSent(message);
     this.invariants.judgeStep(step, timeUs);
     this.options.onStep?.(rule.name, input, step, timeUs);
     if (++this.steps > this.nextCutAtStep) {
-      this.nextCutAtStep = this.steps + Math.floor(this.steps / CUTS_PER_DOUBLING);
+      if (this.steps >= 2 * this.size.atStep) {
+        const { length } = JSON.stringify([this.shared, this.nodes.map(({ state }) => state)]);
+        this.size = { characters: length, atStep: this.steps };
+      }
+      const without = Math.floor(Math.min(this.steps, this.size.characters) / SMALL);
+      this.thinned += without;
+      this.nextCutAtStep = this.steps + without;
       this.cutIsDue = true;
     } else if (cuts) this.cutIsDue = true;
+  }
+
+  private noteSent(message: Message): void {
+    const digest = this.digestOf(message);
+    this.sent.add(digest);
+    this.order?.noteSent(message, digest);
   }
 
   /**
@@ -287,21 +345,26 @@ export class Engine<Node, Message extends Addressed, Shared> implements Surround
     const { nodes, sent, options } = this;
     this.unobserved += sent.dropped;
     for (const receipt of this.failure === undefined ? sent.unsent() : []) {
-      const { message, timeUs } = receipt;
+      const { message, timeUs, eventNumber } = receipt;
       const { starts, current } = nodes[message.from] as FollowedNode<Node, Message, Shared>;
-      if (starts > 1 || options.oneClock === false || current === undefined || current.timeUs <= timeUs) {
+      const { from, to } = message;
+      const wentOn = options.written
+        ? (this.heard[from * nodes.length + to] ?? 0) > eventNumber || options.written.outlasts(from, to, eventNumber)
+        : options.oneClock !== false && current !== undefined && current.timeUs > timeUs;
+      if (starts > 1 || !wentOn) {
+        if (starts <= 1) this.firstUnsent ??= options.written?.placeOf(to, eventNumber);
         this.unobserved++;
       } else this.refuseReceipt(receipt);
     }
   }
 
-  private refuseReceipt({ message, timeUs, eventNumber, carrier }: Unsent<Message>): void {
-    const { refusals, nodes, options } = this;
+  private refuseReceipt({ message, timeUs, eventNumber, carrier, before }: Unsent<Message>): void {
+    const { refusals, options } = this;
     const sender = nodeName(message.from);
     const through = carrier === options.nodes[message.from] ? '' : `, through ${carrier},`;
     refusals.add({
       ...{ node: message.to, eventNumber, timeUs, rule: RECEIVED_WAS_SENT },
-      before: (nodes[message.to] as FollowedNode<Node, Message, Shared>).state,
+      before: before as Node,
       allowed: () => `to receive only messages that ${sender} sent to it`,
       did: () =>
         `${refusals.named(`received ${refusals.message(message)}`)}${through} from ${options.nodes[message.from]}, which never sent it with this content`,
@@ -313,18 +376,3 @@ export class Engine<Node, Message extends Addressed, Shared> implements Surround
 const NAMED = 3;
 
 const NO_MESSAGES: readonly never[] = [];
-
-function addressed<Message>(content: unknown, from: number, to: number): Message | undefined {
-  const isMessage = typeof content === 'object' && content !== null && 'type' in content;
-  return isMessage ? ({ ...content, from, to } as Message) : undefined;
-}
-
-function compareState<Node>(node: Pick<FollowedNode<Node, Addressed, unknown>, 'shows'>, event: object): void {
-  const { state } = event as { readonly state?: Partial<Node> | null };
-  for (const [variable, value] of Object.entries(state ?? {}))
-    node.shows(variable as keyof Node & string, value as never);
-}
-
-function messageOf(error: unknown): string {
-  return error instanceof Error ? error.message : String(error);
-}

@@ -17,6 +17,8 @@ export class Invariants<Node, Message extends Addressed, Shared> {
     private readonly specification: Specification<Node, Message, Shared>,
     private readonly ids: readonly NodeId[],
     private readonly refusals: Refusals<Node, Message>,
+    /** The place of the current event in its file, if there is one. */
+    private readonly place: () => string | undefined,
   ) {}
 
   judgeStep({ before, after, self, sends }: Step<Node, Message>, timeUs: Micros): void {
@@ -38,12 +40,13 @@ export class Invariants<Node, Message extends Addressed, Shared> {
 
   private report(rule: Rule, what: string, timeUs: Micros, nodes: readonly (readonly [number, Node])[]): void {
     const { refusals, ids } = this;
+    const place = this.place();
     this.violations.add(rule.name, () => ({
       kind: rule.name,
-      title: refusals.named(what),
+      title: `${refusals.named(what)}${place === undefined ? '' : ` (${place})`}`,
       story: [
         ...nodes.map(([self, node]) => `${ids[self]} was ${refusals.state(node)}.`),
-        `${showTime(timeUs)}: ${refusals.named(what)}.`,
+        `${place ?? showTime(timeUs)}: ${refusals.named(what)}.`,
         ruleInWords(rule),
       ],
       operations: [],

@@ -21,7 +21,10 @@ export interface Refusal<Node> {
   did(): string;
 }
 
-const OF_EVERY_EVENT: readonly string[] = ['kind', 'timeUs', 'node', 'name'];
+/** Where an event is in its file: "a.ndjson, line 4". Its number counts the events of its node, from 1. */
+export type PlaceOf = (node: number, eventNumber: number) => string;
+
+export const OF_EVERY_EVENT: readonly string[] = ['kind', 'timeUs', 'node', 'name'];
 
 /** The refused steps of a trace, in words. */
 export class Refusals<Node, Message extends Addressed> {
@@ -31,6 +34,7 @@ export class Refusals<Node, Message extends Addressed> {
   constructor(
     private readonly mapping: TraceMapping<Node, Message, unknown>,
     private readonly ids: readonly NodeId[],
+    private readonly placeOf?: PlaceOf,
   ) {}
 
   add(refusal: Refusal<Node>): void {
@@ -39,12 +43,13 @@ export class Refusals<Node, Message extends Addressed> {
     const kind =
       kinds[guard?.name ?? ''] ?? kinds[`${rule.name}.${variable}`] ?? kinds[variable] ?? kinds[rule.name] ?? rule.name;
     const id = this.ids[node] as NodeId;
+    const place = this.placeOf?.(node, eventNumber);
     this.total++;
     this.violations.add(kind, () => ({
       kind,
-      title: `${id} ${refusal.did()} (its event ${eventNumber})`,
+      title: `${id} ${refusal.did()} (${place ?? `its event ${eventNumber}`})`,
       story: [
-        `Before event ${eventNumber} of ${id}, at ${showTime(timeUs)}, it was ${this.state(before)}.`,
+        `Before event ${eventNumber} of ${id}, at ${place ?? showTime(timeUs)}, it was ${this.state(before)}.`,
         `Allowed by the specification: ${this.named(refusal.allowed())}.`,
         `What happened: ${id} ${refusal.did()}.`,
         ruleInWords(rule),
@@ -90,7 +95,9 @@ export class Refusals<Node, Message extends Addressed> {
     if (described !== undefined) return described;
     if (message !== undefined) {
       const [to, from, content] = [nodeName(message.to), nodeName(message.from), this.message(message)];
-      return this.named(name === 'Send' ? `sent ${to} ${content}` : `received ${content} from ${from}`);
+      if (name === 'Send') return this.named(`sent ${to} ${content}`);
+      const shown = 'state' in event ? ` and recorded the state ${JSON.stringify(event.state)}` : '';
+      return `${this.named(`received ${content} from ${from}`)}${shown}`;
     }
     const fields = Object.entries(event).filter(([field]) => !OF_EVERY_EVENT.includes(field));
     const given = fields.map(([field, value]) => `${field} = ${JSON.stringify(value)}`).join(', ');

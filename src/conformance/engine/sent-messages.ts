@@ -17,6 +17,8 @@ export interface Unsent<Message> {
   readonly message: Message;
   /** The node from which it came. It may have forwarded the message. */
   readonly carrier: NodeId;
+  /** The receiver's state. */
+  readonly before: unknown;
 }
 
 /**

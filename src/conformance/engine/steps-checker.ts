@@ -88,7 +88,7 @@ function verdictOf<Node, Message extends Addressed, Shared>(
     ? ids.filter((_, node) => engine.nodes[node]?.starts === 0 && !engine.nodes[node].isTraitor)
     : [];
   const { doubt = false, tooLittle = false } = options.doubts?.(consumed, engine) ?? {};
-  const names = engine.foreignNames.size === 0 ? '' : ` (${[...engine.foreignNames].join(', ')})`;
+  const names = engine.foreignNames.size === 0 ? '' : ` (${[...engine.foreignNames.values()].join(', ')})`;
   const steps =
     unread + uncompared === 0
       ? `All ${consumed} are steps of the specification.`
@@ -104,7 +104,13 @@ function verdictOf<Node, Message extends Addressed, Shared>(
       doubt,
       engine.steps === 0 && `No event of the trace (${consumed}) took a step of the specification.`,
     ],
-    ifValid: invariants.cuts > 0 ? steps + left : `${steps}${left} No consistent cut was found for its invariants.`,
+    ifValid: [
+      steps + left,
+      ...(invariants.cuts === 0 ? ['No consistent cut was found for its invariants.'] : []),
+      ...(engine.thinned > 0
+        ? [`The states are large, so its invariants judged only ${count(invariants.cuts, 'cut')}.`]
+        : []),
+    ].join(' '),
   });
 }
 

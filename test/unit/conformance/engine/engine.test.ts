@@ -162,8 +162,8 @@ describe('the engine', () => {
   });
 
   it('fails as a harness if the mapping throws, and doubts events that it does not know', () => {
-    expect(judge(ROUND, { events: { Pass: (node) => node.take('Give') } }).summary).toBe(
-      'The specification of the token ring or its mapping failed: at event 1 of a (Pass), it threw: token has no action or handler Give.',
+    expect(judge(ROUND, { events: { Pass: (node) => node.take('Give') } }).summary).toMatch(
+      /failed: at event 1 of a \(Pass\), it \(engine.test.ts:\d+\) threw: token has no action or handler Give/,
     );
     expect(judge([...ROUND, ['a', { name: 'Drop' }]])).toMatchObject({ verdict: 'unknown', facts: { foreign: 1 } });
   });

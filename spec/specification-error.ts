@@ -1,0 +1,40 @@
+/** A mistake in a specification or its mapping, as opposed to one in what it describes. */
+export class SpecificationError extends Error {
+  override readonly name = 'SpecificationError';
+
+  /** Whether this was thrown because of code that is not Assay's own. */
+  static isOfUser(thrown: unknown): boolean {
+    return thrown instanceof SpecificationError || sourceOf(thrown) !== '';
+  }
+
+  /** @param part "the guard HasQuorum" */
+  static from(part: string, thrown: unknown): SpecificationError {
+    if (thrown instanceof SpecificationError) return thrown;
+    const text = thrown instanceof Error ? thrown.message : String(thrown);
+    const what =
+      thrown instanceof TypeError && FROZEN.test(text)
+        ? 'changes a value in place, which other states share. Assign a new one: node.votes = [...node.votes, vote]'
+        : `threw: ${text}`;
+    return new SpecificationError(`${part}${sourceOf(thrown)} ${what}`, { cause: thrown });
+  }
+}
+
+/** What JavaScript says about a change to a frozen value. */
+const FROZEN = /read only property|not extensible|Cannot delete property/;
+
+/** "the guard HasQuorum (paxos.ts:31) threw: …" */
+export function thrownInWords(thrown: unknown): string {
+  return SpecificationError.from('it', thrown).message;
+}
+
+/** The innermost line that is not Node's or Assay's own, such as " (paxos.ts:31)". */
+function sourceOf(thrown: unknown): string {
+  const own = new URL('..', import.meta.url).pathname;
+  const isOwn = (frame: string): boolean =>
+    [`${own}spec/`, `${own}src/`, 'node:', `${own}node_modules/`].some((part) => frame.includes(part));
+  const frames = (thrown instanceof Error ? (thrown.stack ?? '') : '')
+    .split('\n')
+    .filter((line) => /^ +at .*:\d+\)?$/.test(line));
+  const [, source] = /([^/\\]+:\d+):\d+\)?$/.exec(frames.find((frame) => !isOwn(frame)) ?? '') ?? [];
+  return source === undefined ? '' : ` (${source})`;
+}

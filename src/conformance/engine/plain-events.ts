@@ -1,0 +1,123 @@
+import type { TracedNode } from '../../../spec/mapping.js';
+import type { Action, Addressed, Specification } from '../../../spec/specification.js';
+import type { NodeId } from '../../kernel/ids.js';
+import { OF_EVERY_EVENT } from './refusals.js';
+
+/** An event that is neither a step nor a refused one, because it lacks something. The message follows its place. */
+export class UnreadableEvent extends Error {}
+
+type Fields = Readonly<Record<string, unknown>>;
+
+/** Number of an action's events at which its choices are consulted without need. They may be many in large states. */
+const CONSULTED = 8;
+
+/** Reads the events that need no mapping, because they name the specification's own actions, messages and variables. */
+export class PlainEvents<Node, Message extends Addressed, Shared> {
+  /** By action: the types that each parameter has in the model's choices, and how often these were consulted. */
+  private readonly known = new Map<string, { readonly types: Map<string, Set<string>>; consulted: number }>();
+
+  constructor(
+    private readonly specification: Specification<Node, Message, Shared>,
+    private readonly ids: readonly NodeId[],
+  ) {}
+
+  /** Undefined if the content has no type. */
+  message(content: unknown, from: number, to: number): Message | undefined {
+    if (typeOf(content) !== 'an object' || !('type' in (content as Fields))) return undefined;
+    const { from: _from, to: _to, ...fields } = content as Fields;
+    return { ...(this.numbered(fields) as Fields), from, to } as Message;
+  }
+
+  /**
+   * The parameters of an action. The event must have those that all the model's choices have. Numbers, booleans and
+   * lists must be such in the trace too; a text or an object of the model may stand for any value.
+   */
+  parameters(
+    action: Action<Node, Message, Shared>,
+    event: object,
+    node: TracedNode<Node, Message>,
+    shared: Shared,
+  ): Fields {
+    const fields = Object.entries(event).filter(([field]) => field !== 'state' && !OF_EVERY_EVENT.includes(field));
+    const parameters = this.numbered(Object.fromEntries(fields)) as Fields;
+    const known = this.known.get(action.name) ?? { types: new Map<string, Set<string>>(), consulted: 0 };
+    this.known.set(action.name, known);
+    const misfit = (): [string, Set<string>] | undefined =>
+      [...known.types].find(([name, types]) => !fits(parameters[name], types));
+    if (known.consulted++ < CONSULTED || misfit()) {
+      const { initial } = this.specification;
+      learn(known.types, () => action.choices?.(initial.nodes[node.self] as Node, node.self, initial.shared));
+      learn(known.types, () => action.choices?.(node.state, node.self, shared));
+    }
+    const [name, types] = misfit() ?? [];
+    if (name === undefined || types === undefined) return parameters;
+    if (name === 'state' || OF_EVERY_EVENT.includes(name)) {
+      throw new UnreadableEvent(`no event can give a parameter that is called ${name}: rename it`);
+    }
+    if (parameters[name] === undefined) throw new UnreadableEvent(`the event lacks the parameter ${name}`);
+    const value = `${name} is ${JSON.stringify(parameters[name])}`;
+    throw new UnreadableEvent(
+      `${value}, but in the specification ${[...types].join(' or ')}${this.hint(name, parameters[name])}`,
+    );
+  }
+
+  /** Compares the variables that the event gives in `state`. */
+  compareState(node: TracedNode<Node, Message>, event: object): void {
+    const { state } = event as { readonly state?: unknown };
+    if (state === undefined || state === null) return;
+    if (typeOf(state) !== 'an object')
+      throw new UnreadableEvent('state must be an object with the values of variables');
+    const own = (node.state ?? {}) as Fields;
+    for (const [variable, value] of Object.entries(this.numbered(state) as Fields)) {
+      if (!Object.hasOwn(own, variable)) {
+        throw new UnreadableEvent(`state has ${variable}, but the variables are ${Object.keys(own).join(', ')}`);
+      }
+      const hint = typeof own[variable] === 'number' ? this.hint(variable, value) : '';
+      if (hint) throw new UnreadableEvent(`${variable} is "${value}", but in the specification a number${hint}`);
+      if (value !== undefined) node.shows(variable as keyof Node & string, value as never);
+    }
+  }
+
+  private hint(field: string, value: unknown): string {
+    return this.ids.includes(value as NodeId) ? `. If it is a node, list ${field} in nodeFields` : '';
+  }
+
+  /** The value with the specification's numbers in place of the names of nodes. */
+  private numbered(value: unknown, field = ''): unknown {
+    const { nodeFields } = this.specification;
+    if (nodeFields === undefined || value === undefined || value === null) return value;
+    if (Array.isArray(value)) return value.map((item) => this.numbered(item, field));
+    if (typeof value === 'object') {
+      return Object.fromEntries(Object.entries(value).map(([name, part]) => [name, this.numbered(part, name)]));
+    }
+    if (!nodeFields.includes(field)) return value;
+    const number = this.ids.indexOf(String(value));
+    if (number >= 0) return number;
+    throw new UnreadableEvent(`${field} is ${JSON.stringify(value)}, but the nodes are ${this.ids.join(', ')}`);
+  }
+}
+
+function typeOf(value: unknown): string {
+  if (value === undefined || value === null) return String(value);
+  return Array.isArray(value) ? 'a list' : typeof value === 'object' ? 'an object' : `a ${typeof value}`;
+}
+
+function fits(value: unknown, types: ReadonlySet<string>): boolean {
+  if (types.has(typeOf(value))) return true;
+  return value !== undefined && ['a string', 'an object', 'null'].some((open) => types.has(open));
+}
+
+function learn(types: Map<string, Set<string>>, choices: () => readonly Fields[] | undefined): void {
+  let listed: readonly Fields[] = [];
+  try {
+    listed = choices() ?? [];
+  } catch {
+    // The choices are written for the model's bounds, which a trace may leave.
+  }
+  for (const choice of listed) {
+    if (typeOf(choice) !== 'an object') continue;
+    const before = types.size === 0 ? [] : ['undefined'];
+    for (const name of Object.keys(choice)) if (!types.has(name)) types.set(name, new Set(before));
+    for (const [name, known] of types) known.add(typeOf(choice[name]));
+  }
+}
