@@ -1,4 +1,4 @@
-import { existsSync, readdirSync } from 'node:fs';
+import { existsSync, readdirSync, readFileSync } from 'node:fs';
 import { basename, dirname, extname, join } from 'node:path';
 import { fileURLToPath, pathToFileURL } from 'node:url';
 import { flatSystem } from '../contracts/flat-system.js';
@@ -123,12 +123,14 @@ export function isBuiltInFile(file: string): boolean {
 /**
  * Loads TypeScript too, so that a plugin needs no build. When Assay runs from its sources, tsx or vitest does so already.
  */
-async function importModule(path: string): Promise<{ default?: unknown }> {
+export async function importModule(path: string, asModule = false): Promise<{ default?: unknown }> {
   const url = pathToFileURL(path).href;
   if (import.meta.url.endsWith('.ts')) return import(url);
   // Assay's own plugins find `assay/plugin` in their own package. The hooks cost a thread, and time for every import.
   if (!isBuiltInFile(path)) resolveAssayImports();
   // Loads the compiler, which takes long, only if there is a plugin in TypeScript.
   if (/\.m?ts$/.test(path)) await import('../typescript/index.js');
-  return import(url);
+  // Older versions of Node take such a file for CommonJS, unless a package.json says otherwise.
+  const isModule = asModule && path.endsWith('.js') && /^export default /m.test(readFileSync(path, 'utf8'));
+  return import(isModule ? `${url}?module` : url);
 }

@@ -30,5 +30,5 @@ function assayModule(modules: AssayModules, specifier: string): ResolveFnOutput 
 /** Treats a plugin's TypeScript as an ES module, even if no package.json says so. */
 function asModule(resolved: ResolveFnOutput): ResolveFnOutput {
   const isPlugin = /^file:.*\.ts(\?|$)/.test(resolved.url) && !resolved.url.includes('/node_modules/');
-  return isPlugin ? { ...resolved, format: 'module' } : resolved;
+  return isPlugin || resolved.url.endsWith('.js?module') ? { ...resolved, format: 'module' } : resolved;
 }

@@ -239,7 +239,7 @@ test('${name} is linearizable while the network cuts off single nodes', ${surrou
 }
 
 /** The extension under which TypeScript imports a file. */
-function scriptOf({ extension }: Surroundings): string {
+export function scriptOf({ extension }: Surroundings): string {
   return extension.replace('ts', 'js');
 }
 

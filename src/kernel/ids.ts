@@ -15,3 +15,9 @@ export function mostTraitors(count: number): number {
 export function majority(count: number): number {
   return Math.floor(count / 2) + 1;
 }
+
+/** In the order of their numbers, n2 before n10, because the primaries of PBFT take turns in this order. */
+export function inOrder(nodes: Iterable<NodeId>): NodeId[] {
+  const padded = (id: NodeId) => id.replace(/\d+/g, (digits) => digits.padStart(20, '0'));
+  return [...nodes].sort((one, other) => (padded(one) < padded(other) ? -1 : 1));
+}

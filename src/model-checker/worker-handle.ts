@@ -1,4 +1,5 @@
 import { Worker } from 'node:worker_threads';
+import { SpecificationError } from '../../spec/specification-error.js';
 import { boundsTooWide } from './run-with-limits.js';
 import type { Answer, Request, WorkerSettings } from './worker-messages.js';
 
@@ -36,7 +37,9 @@ export class WorkerHandle {
   private receive(answer: Answer): void {
     const { error } = answer;
     if (error) {
-      this.fail(error.tooWide ? boundsTooWide(new RangeError(error.message)) : new Error(error.message));
+      const { name, message } = error;
+      if (name === 'RangeError') this.fail(boundsTooWide(new RangeError(message)));
+      else this.fail(name === 'SpecificationError' ? new SpecificationError(message) : new Error(message));
       return;
     }
     this.latest = answer;

@@ -54,5 +54,5 @@ export interface Answer {
   /** States that the worker gave away. Present only after `give`. */
   readonly given?: PortableStates;
   /** The error that the worker threw. If present, all other fields are meaningless. */
-  readonly error?: { readonly message: string; readonly tooWide: boolean };
+  readonly error?: { readonly message: string; readonly name: string };
 }

@@ -4,12 +4,14 @@ import type { PortableStates } from '../../spec/search/portable-states.js';
 import { VisitedStates } from '../../spec/search/visited-states.js';
 import { messageOf } from '../kernel/errors.js';
 import { specificationOf } from './model.js';
+import { loadProtocol } from './protocol-file.js';
 import { type Answer, COUNTERS, type Request, type WorkerSettings } from './worker-messages.js';
 
 /** Number of states to expand between two checks of `stop`. */
 const SLICE = 1000;
 
 const settings = workerData as WorkerSettings;
+if (settings.model.file !== undefined) await loadProtocol(settings.model.file);
 const stop = new Int32Array(settings.stop);
 const counters = new Float64Array(settings.counters, settings.index * COUNTERS.count * 8, COUNTERS.count);
 const nothingYet = VisitedStates.for(1, (bytes) => new ArrayBuffer(bytes));
@@ -19,7 +21,7 @@ parentPort?.on('message', (request: Request) => {
   try {
     sendAnswer(handle(request));
   } catch (error) {
-    sendAnswer(undefined, { message: messageOf(error), tooWide: error instanceof RangeError });
+    sendAnswer(undefined, { message: messageOf(error), name: error instanceof Error ? error.name : '' });
   }
 });
 

@@ -1,4 +1,3 @@
-import { resolve } from 'node:path';
 import type { Catalogue } from '../catalogue/catalogue.js';
 import { didYouMean } from '../catalogue/did-you-mean.js';
 import type { PartialTraceSurvey, TraceSurvey } from '../contracts/trace-specification.js';
@@ -8,8 +7,8 @@ import { TRACE_LIMITS } from '../history/trace-limits.js';
 import { protocolStartedBy, UnknownWords } from '../history/trace-vocabulary.js';
 import { count } from '../kernel/count.js';
 import { AssayError } from '../kernel/errors.js';
-import { type NodeId, nodeIds } from '../kernel/ids.js';
-import { type CheckedTrace, checkedTrace, checkTraceSteps, inOrder, requireFewNodes } from './check-trace-steps.js';
+import { inOrder, type NodeId, nodeIds } from '../kernel/ids.js';
+import { type CheckedTrace, checkedTrace, checkTraceSteps, requireFewNodes } from './check-trace-steps.js';
 import { TraceFiles } from './trace-files.js';
 
 export interface TraceFilesOptions {
@@ -35,14 +34,10 @@ export async function checkTraceFiles(files: readonly string[], options: TraceFi
   const specification = catalogue.systems.get(spec)?.traceSpecification;
   if (specification === undefined) {
     const names = [...catalogue.systems.values()].filter((each) => each.traceSpecification).map(({ name }) => name);
-    throw new AssayError('unknown-name', `there is no specification "${spec}" for traces`, didYouMean(spec, names));
-  }
-  const twice = files.find((file, place) => files.findIndex((other) => resolve(other) === resolve(file)) < place);
-  if (twice !== undefined) {
     throw new AssayError(
-      'bad-argument',
-      `${twice} is named twice`,
-      'Name each file once: otherwise its steps would count twice.',
+      'unknown-name',
+      `there is no specification "${spec}" for traces`,
+      `${didYouMean(spec, names)} Your own is a file, such as ./paxos.ts.`,
     );
   }
   const trace = new TraceFiles(files);
@@ -135,7 +130,7 @@ async function checkCompleteTrace(
  *
  * @throws AssayError `bad-argument` if the trace mentions more than `size`
  */
-function membersOf(nodes: readonly NodeId[], size = nodes.length): NodeId[] {
+export function membersOf(nodes: readonly NodeId[], size = nodes.length): NodeId[] {
   if (nodes.length > size) {
     throw new AssayError(
       'bad-argument',

@@ -7,6 +7,8 @@ import { AssayError, messageOf } from '../kernel/errors.js';
 import type { NodeId } from '../kernel/ids.js';
 import type { TraceFiles } from './trace-files.js';
 
+export { inOrder } from '../kernel/ids.js';
+
 export interface CheckedTrace {
   readonly file: string;
   readonly verdict: Verdict;
@@ -102,10 +104,4 @@ export function requireFewNodes({ names }: TraceFiles, nodes: number, most: numb
     `${names.join(', ')} mentions more than ${count(most, 'node')}`,
     'Check that each node has the same name in all events.',
   );
-}
-
-/** In the order of their numbers, n2 before n10, because the primaries of PBFT take turns in this order. */
-export function inOrder(nodes: Iterable<NodeId>): NodeId[] {
-  const padded = (id: NodeId) => id.replace(/\d+/g, (digits) => digits.padStart(20, '0'));
-  return [...nodes].sort((one, other) => (padded(one) < padded(other) ? -1 : 1));
 }

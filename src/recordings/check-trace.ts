@@ -4,11 +4,13 @@ import { parseOptions } from '../catalogue/parse-options.js';
 import { TRACE_LIMITS } from '../history/trace-limits.js';
 import { count } from '../kernel/count.js';
 import { AssayError } from '../kernel/errors.js';
-import { type NodeId, nodeIds } from '../kernel/ids.js';
+import { inOrder, type NodeId, nodeIds } from '../kernel/ids.js';
 import { notUsed } from '../kernel/notes.js';
+import { namesFile } from '../model-checker/protocol-file.js';
 import { fileOfRun, isFolder, recordedFile, TRACE_FILE } from '../store/recorded-file.js';
+import { checkOwnTrace } from './check-own-trace.js';
 import { checkTraceFiles } from './check-trace-files.js';
-import { type CheckedTrace, checkTraceSteps, inOrder, requireFewNodes } from './check-trace-steps.js';
+import { type CheckedTrace, checkTraceSteps, requireFewNodes } from './check-trace-steps.js';
 import { openStoredRun } from './stored-run.js';
 import { TraceFiles } from './trace-files.js';
 
@@ -16,7 +18,7 @@ export interface TraceOptions {
   /** System whose trace checkers judge a single file. A run's folder names its own system. */
   readonly system?: string | undefined;
   /**
-   * The protocol against whose specification the trace is checked: `raft`, `pbft`. Default: for a run that of its system,
+   * The protocol against whose specification the trace is checked: `raft`, `pbft`, or a user's file. Default: for a run that of its system,
    * for files `raft`.
    */
   readonly spec?: string | undefined;
@@ -38,6 +40,11 @@ export interface TraceOptions {
  */
 export async function checkTrace(targets: readonly string[], options: TraceOptions): Promise<CheckedTrace> {
   const [target, ...more] = targets;
+  if (options.spec !== undefined && namesFile(options.spec)) {
+    if (more.length > 0) requireFiles(targets, options);
+    const files = targets.map((each) => recordedFile(isFolder(each) ? join(each, TRACE_FILE) : each));
+    return checkOwnTrace(files, options.spec, options.nodes);
+  }
   const forFiles = { ...options, spec: options.spec ?? 'raft' };
   if (target === undefined || more.length > 0) {
     requireFiles(targets, options);

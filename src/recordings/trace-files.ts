@@ -1,10 +1,12 @@
 import { statSync } from 'node:fs';
+import { resolve } from 'node:path';
 import { decodeEvent } from '../history/codec.js';
 import { Ignored } from '../history/ignored.js';
 import { Filler } from '../history/importers/filler.js';
 import type { TraceEvent } from '../history/trace.js';
 import { beyondLimit, TRACE_LIMITS } from '../history/trace-limits.js';
 import { grouped } from '../kernel/count.js';
+import { AssayError } from '../kernel/errors.js';
 import { cutOffNote } from '../kernel/notes.js';
 import { type Line, readLineBatches } from '../store/line-reader.js';
 import { checkNesting } from '../store/nesting-limit.js';
@@ -22,6 +24,14 @@ export class TraceFiles {
     readonly names: readonly string[],
     notes: readonly string[] = [],
   ) {
+    const twice = names.find((file, place) => names.findIndex((other) => resolve(other) === resolve(file)) < place);
+    if (twice !== undefined) {
+      throw new AssayError(
+        'bad-argument',
+        `${twice} is named twice`,
+        'Name each file once: otherwise its steps would count twice.',
+      );
+    }
     this.notes = new Set(notes);
   }
 

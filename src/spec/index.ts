@@ -42,3 +42,6 @@ export {
   type StepInvariant,
   type Words,
 } from '../../spec/specification.js';
+export { SpecificationError } from '../../spec/specification-error.js';
+export { type CheckedEvents, checkEvents, type WrittenEvent } from './check-events.js';
+export { checkModel, type ModelOptions, type SearchedModel, simulateModel } from './search-model.js';

@@ -90,5 +90,6 @@ function codeOf(error: unknown): unknown {
 
 function syntaxError(error: unknown, filename: string): Error {
   const message = typeof error === 'object' && error !== null && 'message' in error ? error.message : error;
-  return new SyntaxError(`${filename}: ${message}`, { cause: error });
+  const line = typeof error === 'object' && error !== null && 'startLine' in error ? ` (line ${error.startLine})` : '';
+  return new SyntaxError(`${filename}: ${message}${line}`, { cause: error });
 }

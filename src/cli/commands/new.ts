@@ -16,25 +16,32 @@ import {
 } from '../plugin-templates.js';
 import { protocolSource, protocolTestSource } from '../protocol-templates.js';
 import type { Session } from '../session.js';
+import { specificationSource, specificationTestSource } from '../specification-templates.js';
 
 const KINDS = {
   workload: {
     folder: 'workloads',
     source: workloadSource,
     test: workloadTestSource,
-    tryIt: (name: string) => `raft --workload ${name}`,
+    tryIt: (name: string) => `run raft --workload ${name}`,
   },
   nemesis: {
     folder: 'nemeses',
     source: nemesisSource,
     test: nemesisTestSource,
-    tryIt: (name: string) => `raft --nemesis ${name}`,
+    tryIt: (name: string) => `run raft --nemesis ${name}`,
   },
   system: {
     folder: 'systems',
     source: systemSource,
     test: systemTestSource,
-    tryIt: (name: string) => `${name} --backend docker --nemesis partition:shape=isolate-one`,
+    tryIt: (name: string) => `run ${name} --backend docker --nemesis partition:shape=isolate-one`,
+  },
+  spec: {
+    folder: 'specs',
+    source: specificationSource,
+    test: specificationTestSource,
+    tryIt: (name: string, extension: string) => `spec check specs/${name}${extension}`,
   },
 } as const;
 type Kind = keyof typeof KINDS;
@@ -46,15 +53,15 @@ const PROTOCOL = {
   folder: 'systems',
   source: protocolSource,
   test: protocolTestSource,
-  tryIt: (name: string) => name,
+  tryIt: (name: string) => `run ${name}`,
 } as const;
 
-/** `assay new workload|nemesis|system NAME`: a plugin and its test, in the user's folder, that work at once. */
+/** `assay new workload|nemesis|system|spec NAME`: a plugin or specification and its test, in the user's folder, that work at once. */
 export function addNew(program: Command, session: Session): void {
   program
     .command('new')
-    .description('write a plugin and its test here, ready to run and to change')
-    .addArgument(new Argument('<kind>', 'workload, nemesis or system').argParser(parseKind))
+    .description('write a plugin or a specification and its test here, ready to run and to change')
+    .addArgument(new Argument('<kind>', 'workload, nemesis, system or spec').argParser(parseKind))
     .addArgument(new Argument('<name>', 'such as transfers or flaky-leader').argParser(parseName))
     .addOption(choiceFlag('kind', "what a system's nodes run, by default a server in a container", SYSTEM_KINDS))
     .option('--json', 'print the written files as JSON')
@@ -62,21 +69,23 @@ export function addNew(program: Command, session: Session): void {
       if (systemKind !== undefined && kind !== 'system') {
         throw new AssayError('bad-argument', `a ${kind} has no --kind`, 'Only `assay new system NAME` takes it.');
       }
-      const { folder, source, test, tryIt: runArguments } = systemKind === 'protocol' ? PROTOCOL : KINDS[kind];
+      const { folder, source, test, tryIt: command } = systemKind === 'protocol' ? PROTOCOL : KINDS[kind];
       const surroundings = surroundingsOf(session.folder);
       const { runner, extension } = surroundings;
+      // A system and its specification often have one name.
+      const testName = kind === 'spec' ? `${name}-spec` : name;
       const files = [
         { path: join(session.folder, folder, `${name}${extension}`), text: source(name) },
-        { path: join(session.folder, 'test', `${name}.test${extension}`), text: test(name, surroundings) },
+        { path: join(session.folder, 'test', `${testName}.test${extension}`), text: test(name, surroundings) },
       ];
       refuseToOverwrite(files.map(({ path }) => path));
       for (const { path, text } of files) write(path, text);
       const written = files.map(({ path }) => relative(session.folder, path));
-      const tryIt = `npx assay run ${runArguments(name)}`;
+      const tryIt = `npx assay ${command(name, extension)}`;
       const testIt =
         runner === 'vitest' ? `npx vitest run ${written[1]}` : `node --import assay/typescript --test ${written[1]}`;
       for (const path of written) session.print(`Wrote ${path}`);
-      if (builtInFiles(folder).has(name)) {
+      if (folder !== 'specs' && builtInFiles(folder).has(name)) {
         session.note(`In this folder, your ${kind} "${name}" takes the place of the built-in one of that name.`);
       }
       session.print(`Try it:  ${tryIt}\nTest it: ${testIt}`);

@@ -28,7 +28,7 @@ export function addTrace(spec: Command, session: Session): void {
     )
     .option(
       '--spec <protocol>',
-      'protocol whose specification the trace must satisfy, or a Quint file (default: that of the run; for files raft)',
+      'protocol whose specification the trace must satisfy, or your own file in TypeScript, JavaScript or Quint (default: that of the run; for files raft)',
     )
     .addOption(
       new Option(

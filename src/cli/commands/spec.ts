@@ -1,13 +1,17 @@
 import { randomInt } from 'node:crypto';
 import type { Command } from 'commander';
+import pc from 'picocolors';
 import type { AnySpecification } from '../../../spec/protocol.js';
 import { collisionProbability } from '../../../spec/search/fingerprints.js';
 import { count } from '../../kernel/count.js';
 import { AssayError } from '../../kernel/errors.js';
 import { notUsed } from '../../kernel/notes.js';
 import { checkSpecification } from '../../model-checker/check-specification.js';
-import { specificationOf } from '../../model-checker/model.js';
+import { type Model, specificationOf } from '../../model-checker/model.js';
+import { blamingFile, namesFile } from '../../model-checker/protocol-file.js';
 import { simulateSpecification } from '../../model-checker/simulate-specification.js';
+import { requireInvariants } from '../../spec/search-model.js';
+import { violationStory } from '../../spec/violation-story.js';
 import { EXIT } from '../exit-codes.js';
 import { type ModelFlags, modelFlags, modelOf, namesInWords } from '../flags/specification-flags.js';
 import { durationFlag, integerFlag } from '../flags/typed-flags.js';
@@ -18,7 +22,6 @@ import {
   modelInWords,
   neverHappened,
   simulationSummary,
-  violationStory,
 } from '../output/print-exploration.js';
 import { withProgress } from '../output/with-progress.js';
 import type { Session } from '../session.js';
@@ -44,6 +47,7 @@ const MAX_SEED = 2 ** 32 - 1;
 /** Largest number of nodes for `--symmetry`, which compares all permutations of the nodes. */
 const MOST_SYMMETRIC = 6;
 const NO_SYMMETRY = notUsed('--symmetry', 'no two nodes of this model are interchangeable');
+const NO_RENAMING = notUsed('--symmetry', 'the specification has no `renamed`, or no two nodes that are `alike`');
 
 /** `assay spec`: explores the specifications in `spec/`, and checks traces against them. */
 export function addSpec(program: Command, session: Session): void {
@@ -60,7 +64,7 @@ function addCheckOfSpecification(spec: Command, session: Session): void {
   const command = spec
     .command('check <protocol>')
     .description(
-      'explore every state of a bounded model. If a state violates an invariant, print a shortest path to it',
+      'explore every state of a bounded model: of a built-in protocol, or of your own file, such as ./paxos.ts. If a state violates an invariant, print a shortest path to it',
     );
   for (const flag of modelFlags()) command.addOption(flag);
   command
@@ -70,64 +74,70 @@ function addCheckOfSpecification(spec: Command, session: Session): void {
     .addOption(integerFlag('max-states', 'largest number of distinct states (default: no limit)', { min: 1, max: 1e9 }))
     .option('--json', 'print the verdict and all details as JSON')
     .addHelpText('after', namesInWords)
-    .action(async (protocol: string, flags: CheckFlags) => {
-      const model = modelOf(protocol, flags);
-      const symmetry = flags.symmetry ?? false;
-      const { nodes } = model.bounds;
-      if (symmetry && nodes > MOST_SYMMETRIC) {
-        throw new AssayError(
-          'bad-argument',
-          `--symmetry does not work with ${nodes} nodes`,
-          `Use at most ${MOST_SYMMETRIC} nodes, or leave --symmetry out.`,
+    .action(
+      withModel(async (model, flags: CheckFlags) => {
+        const symmetry = flags.symmetry ?? false;
+        const { nodes } = model.bounds;
+        if (symmetry && nodes > MOST_SYMMETRIC) {
+          throw new AssayError(
+            'bad-argument',
+            `--symmetry does not work with ${nodes} nodes`,
+            `Use at most ${MOST_SYMMETRIC} nodes, or leave --symmetry out.`,
+          );
+        }
+        session.note(`${modelInWords(model)}${symmetry ? ', with symmetry' : ''}`);
+        const checked = await withProgress(session, (signal, view) =>
+          checkSpecification({
+            model,
+            symmetry,
+            workers: flags.workers,
+            ...(flags.timeout !== undefined && { timeoutMs: flags.timeout }),
+            ...(flags.maxStates !== undefined && { maxStates: flags.maxStates }),
+            signal,
+            onProgress: ({ depth, distinct, open }) =>
+              view.update({
+                ...CALM,
+                text: `level ${depth}, ${count(distinct, 'distinct state')}, ${count(open, 'unexplored one')}`,
+              }),
+          }).then((result) => ({ ...result, signal })),
         );
-      }
-      session.note(`${modelInWords(model)}${symmetry ? ', with symmetry' : ''}`);
-      const checked = await withProgress(session, (signal, view) =>
-        checkSpecification({
-          model,
+        const { signal, ...result } = checked;
+        const specification = specificationOf(model);
+        const notes =
+          symmetry && !hasAlikeNodes(specification) ? [model.file === undefined ? NO_SYMMETRY : NO_RENAMING] : [];
+        for (const note of notes) session.note(note);
+        const renamings = symmetry ? factorial(model.bounds.nodes) : 1;
+        const collision = collisionProbability(result.distinct, renamings);
+        session.print(`${verdictWord(result.verdict)}: ${explorationSummary(specification, result)}`);
+        session.print(
+          `  ${count(result.distinct, 'distinct state')}, ${count(result.generated, 'step')} generated, ${count(result.depth, 'level')}; ${seconds(result.elapsedMs)}`,
+        );
+        session.print(
+          `  The probability that two states were mistaken for one is about ${collision.toExponential(1)}.`,
+        );
+        for (const line of violationStory(specification, result.violation, 'A shortest path', pc)) session.print(line);
+        session.print();
+        for (const line of coverageTable(specification, result.coverage)) session.print(line);
+        session.printJson({
+          ...model,
           symmetry,
-          workers: flags.workers,
-          ...(flags.timeout !== undefined && { timeoutMs: flags.timeout }),
-          ...(flags.maxStates !== undefined && { maxStates: flags.maxStates }),
-          signal,
-          onProgress: ({ depth, distinct, open }) =>
-            view.update({
-              ...CALM,
-              text: `level ${depth}, ${count(distinct, 'distinct state')}, ${count(open, 'unexplored one')}`,
-            }),
-        }).then((result) => ({ ...result, signal })),
-      );
-      const { signal, ...result } = checked;
-      const specification = specificationOf(model);
-      const notes = symmetry && !hasAlikeNodes(specification) ? [NO_SYMMETRY] : [];
-      for (const note of notes) session.note(note);
-      const renamings = symmetry ? factorial(model.bounds.nodes) : 1;
-      const collision = collisionProbability(result.distinct, renamings);
-      session.print(`${verdictWord(result.verdict)}: ${explorationSummary(specification, result)}`);
-      session.print(
-        `  ${count(result.distinct, 'distinct state')}, ${count(result.generated, 'step')} generated, ${count(result.depth, 'level')}; ${seconds(result.elapsedMs)}`,
-      );
-      session.print(`  The probability that two states were mistaken for one is about ${collision.toExponential(1)}.`);
-      for (const line of violationStory(specification, result.violation, 'A shortest path')) session.print(line);
-      session.print();
-      for (const line of coverageTable(specification, result.coverage)) session.print(line);
-      session.printJson({
-        ...model,
-        symmetry,
-        ...result,
-        collisionProbability: collision,
-        ...(notes.length > 0 && { notes }),
-        neverHappened: neverHappened(result.coverage),
-      });
-      session.exitCode = EXIT[result.verdict];
-      if (result.verdict === 'unknown') signal.throwIfAborted();
-    });
+          ...result,
+          collisionProbability: collision,
+          ...(notes.length > 0 && { notes }),
+          neverHappened: neverHappened(result.coverage),
+        });
+        session.exitCode = EXIT[result.verdict];
+        if (result.verdict === 'unknown') signal.throwIfAborted();
+      }),
+    );
 }
 
 function addSimulate(spec: Command, session: Session): void {
   const command = spec
     .command('simulate <protocol>')
-    .description('take random walks through a bounded model that has too many states to explore');
+    .description(
+      'take random walks through a bounded model that has too many states to explore, also of your own file',
+    );
   for (const flag of modelFlags()) command.addOption(flag);
   command
     .addOption(integerFlag('walks', 'number of walks', { min: 1, max: 1e9 }).default(1000))
@@ -136,40 +146,53 @@ function addSimulate(spec: Command, session: Session): void {
     .addOption(durationFlag('timeout', 'time limit (default: none)', 60_000).default(undefined))
     .option('--json', 'print the verdict and all details as JSON')
     .addHelpText('after', namesInWords)
-    .action(async (protocol: string, flags: SimulateFlags) => {
-      const model = modelOf(protocol, flags);
-      const seed = flags.seed ?? randomInt(1, 1_000_000_000);
-      session.note(`${modelInWords(model)}, seed ${seed}`);
-      const { signal, ...result } = await withProgress(session, (signal, view) =>
-        simulateSpecification({
-          model,
-          walks: flags.walks,
-          steps: flags.steps,
+    .action(
+      withModel(async (model, flags: SimulateFlags) => {
+        const seed = flags.seed ?? randomInt(1, 1_000_000_000);
+        session.note(`${modelInWords(model)}, seed ${seed}`);
+        const { signal, ...result } = await withProgress(session, (signal, view) =>
+          simulateSpecification({
+            model,
+            walks: flags.walks,
+            steps: flags.steps,
+            seed,
+            ...(flags.timeout !== undefined && { timeoutMs: flags.timeout }),
+            signal,
+            onProgress: ({ walks, distinct }) =>
+              view.update({ ...CALM, text: `${count(walks, 'walk')}, ${count(distinct, 'distinct state')}` }),
+          }).then((simulated) => ({ ...simulated, signal })),
+        );
+        const specification = specificationOf(model);
+        session.print(`${verdictWord(result.verdict)}: ${simulationSummary(result)}`);
+        session.print(
+          `  ${count(result.distinct, 'distinct state')}, ${count(result.depth, 'state')} on the longest walk; ${seconds(result.elapsedMs)}`,
+        );
+        for (const line of violationStory(specification, result.violation, 'The path', pc)) session.print(line);
+        session.print();
+        for (const line of coverageTable(specification, result.coverage)) session.print(line);
+        session.printJson({
+          ...model,
           seed,
-          ...(flags.timeout !== undefined && { timeoutMs: flags.timeout }),
-          signal,
-          onProgress: ({ walks, distinct }) =>
-            view.update({ ...CALM, text: `${count(walks, 'walk')}, ${count(distinct, 'distinct state')}` }),
-        }).then((simulated) => ({ ...simulated, signal })),
-      );
-      const specification = specificationOf(model);
-      session.print(`${verdictWord(result.verdict)}: ${simulationSummary(result)}`);
-      session.print(
-        `  ${count(result.distinct, 'distinct state')}, ${count(result.depth, 'state')} on the longest walk; ${seconds(result.elapsedMs)}`,
-      );
-      for (const line of violationStory(specification, result.violation, 'The path')) session.print(line);
-      session.print();
-      for (const line of coverageTable(specification, result.coverage)) session.print(line);
-      session.printJson({
-        ...model,
-        seed,
-        steps: flags.steps,
-        ...result,
-        neverHappened: neverHappened(result.coverage),
-      });
-      session.exitCode = EXIT[result.verdict];
-      if (result.verdict === 'unknown') signal.throwIfAborted();
-    });
+          steps: flags.steps,
+          ...result,
+          neverHappened: neverHappened(result.coverage),
+        });
+        session.exitCode = EXIT[result.verdict];
+        if (result.verdict === 'unknown') signal.throwIfAborted();
+      }),
+    );
+}
+
+/** The action of a command that searches a model. What a user's specification throws is an error in its file. */
+function withModel<Flags extends ModelFlags>(search: (model: Model, flags: Flags) => Promise<void>) {
+  return (protocol: string, flags: Flags): Promise<void> => {
+    const run = async (): Promise<void> => {
+      const model = await modelOf(protocol, flags);
+      requireInvariants(specificationOf(model));
+      await search(model, flags);
+    };
+    return namesFile(protocol) ? blamingFile(protocol, run) : run();
+  };
 }
 
 function hasAlikeNodes({ initial, alike = () => true }: AnySpecification): boolean {

@@ -4,11 +4,17 @@ import { nodeName } from '../../../spec/specification.js';
 import { didYouMean } from '../../catalogue/did-you-mean.js';
 import { AssayError } from '../../kernel/errors.js';
 import type { Model } from '../../model-checker/model.js';
+import { loadProtocol, namesFile } from '../../model-checker/protocol-file.js';
 import { PROTOCOLS } from '../../model-checker/protocols.js';
 import { badValue, integerFlag } from './typed-flags.js';
 
 /** The flags of a bounded model. Absent ones have a default or follow from the others. */
-export type ModelFlags = Partial<Bounds> & { readonly defect?: string };
+export type ModelFlags = Partial<Bounds> & {
+  readonly defect?: string;
+  readonly bound?: Readonly<Record<string, number>>;
+};
+
+const MOST_NODES = 9;
 
 /** Features that change the configuration. */
 const CHANGING = ['membership', 'joint-consensus', 'learners'] as const;
@@ -25,7 +31,7 @@ const OF_FEATURES: Partial<Record<keyof Bounds, readonly [string, ...string[]]>>
 /** The bounds of all protocols, each as a flag. */
 export function modelFlags(): Option[] {
   return [
-    number('nodes', 'number of nodes', 1, 9),
+    number('nodes', 'number of nodes', 1, MOST_NODES),
     number('log', 'number of values that clients request, each once', 0, 16),
     number('terms', 'highest term; the first is 1', 1, 16),
     number('restarts', 'total number of restarts', 0, 16),
@@ -51,6 +57,10 @@ export function modelFlags(): Option[] {
     number('sequences', 'highest sequence number (default: the value of --log)', 0, 16),
     number('interval', 'number of sequence numbers between checkpoints (default: no checkpoints)', 1, 16),
     number('window', 'distance between the watermarks (default: the value of --sequences)', 1, 32),
+    new Option(
+      '--bound <name=number>',
+      'bound of your own specification, such as ballots=2; may be repeated',
+    ).argParser(ownBounds),
     new Option(
       '--defect <name>',
       'error that the specification has on purpose, to see which invariant notices it; listed below',
@@ -90,6 +100,15 @@ function traitors(text: string): number[] {
   return [...new Set(names.map((name) => Number(name.slice(1)) - 1))].sort((left, right) => left - right);
 }
 
+function ownBounds(text: string, before: ModelFlags['bound']): Record<string, number> {
+  const given = text.split(',').map((each) => {
+    const [, name, value] = /^\s*([^=\s]+)\s*=\s*(\d{1,9})\s*$/.exec(each) ?? [];
+    if (name === undefined) throw badValue('bound', text, 'Give a name and a whole number, such as ballots=2.');
+    return [name, Number(value)];
+  });
+  return { ...before, ...Object.fromEntries(given) };
+}
+
 function featureNames(): string[] {
   return [...new Set([...PROTOCOLS.values()].flatMap(({ features }) => Object.keys(features)))];
 }
@@ -118,20 +137,27 @@ export function namesInWords(): string {
 }
 
 /**
- * The model that the flags describe.
+ * The model that the flags describe, of a built-in protocol or of a user's file.
  *
  * @throws AssayError `unknown-name`, with a suggestion; `bad-argument` if the protocol does not have a bound, if a bound
  * or a defect needs a feature that is not on, or if there are too few nodes
  */
-export function modelOf(name: string, flags: ModelFlags): Model {
+export async function modelOf(given: string, flags: ModelFlags): Promise<Model> {
   const { features = [], defect } = flags;
-  const protocol = PROTOCOLS.get(name);
+  const file = namesFile(given) ? given : undefined;
+  const protocol: Protocol | undefined = file === undefined ? PROTOCOLS.get(given) : await loadProtocol(file);
   if (protocol === undefined) {
-    throw new AssayError('unknown-name', `there is no specification "${name}"`, didYouMean(name, PROTOCOLS.keys()));
+    const wayOut = `${didYouMean(given, PROTOCOLS.keys())} Your own is a file, such as ./paxos.ts.`;
+    throw new AssayError('unknown-name', `there is no specification "${given}"`, wayOut);
   }
+  const name = file === undefined ? given : protocol.specification(protocol.defaults).name;
   for (const feature of features) mustBeKnown(name, 'feature', feature, protocol.features);
-  const bounds = { ...protocol.defaults, ...boundsGiven(name, protocol, flags) };
-  mustHaveNodes(name, protocol, bounds);
+  const bounds = {
+    ...protocol.defaults,
+    ...boundsGiven(name, protocol, flags),
+    ...ownBoundsGiven(name, protocol, flags, file),
+  };
+  mustHaveNodes(name, protocol, file === undefined ? bounds : { nodes: bounds.nodes });
   if (defect !== undefined) {
     mustBeKnown(name, 'defect', defect, protocol.defects);
     const missing = featuresOf(protocol.defects[defect]).filter((feature) => !features.includes(feature));
@@ -140,7 +166,7 @@ export function modelOf(name: string, flags: ModelFlags): Model {
       throw without(`--defect ${defect}`, `${word} ${missing.join(' and ')}`, [...features, ...missing]);
     }
   }
-  return { protocol: name, bounds, ...(defect !== undefined && { defect }) };
+  return { protocol: name, ...(file !== undefined && { file }), bounds, ...(defect !== undefined && { defect }) };
 }
 
 function boundsGiven(name: string, protocol: Protocol, flags: ModelFlags): Partial<Bounds> {
@@ -149,16 +175,33 @@ function boundsGiven(name: string, protocol: Protocol, flags: ModelFlags): Parti
   const given = [...all].filter((bound) => flags[bound] !== undefined);
   for (const bound of given) {
     if (!boundsOf(protocol).includes(bound)) {
-      const known = boundsOf(protocol).map((each) => `--${each}`);
+      const known = boundsOf(protocol).map((each) => (all.has(each) ? `--${each}` : `--bound ${each}=N`));
       const message = `${name} has no option --${bound}`;
       throw new AssayError('bad-argument', message, `Leave it out. ${name} has ${known.join(', ')}.`);
     }
     const among = OF_FEATURES[bound];
-    if (among && !among.some((feature) => features.includes(feature))) {
+    if (
+      among?.some((feature) => feature in protocol.features) &&
+      !among.some((feature) => features.includes(feature))
+    ) {
       throw without(`--${bound}`, `feature ${among.join(' or ')}`, [...features, among[0]]);
     }
   }
   return Object.fromEntries(given.map((bound) => [bound, flags[bound]]));
+}
+
+function ownBoundsGiven(name: string, { defaults }: Protocol, flags: ModelFlags, file: string | undefined): object {
+  const { bound = {} } = flags;
+  for (const [word, value] of Object.entries(bound)) {
+    const text = `${word}=${value}`;
+    if (file === undefined) throw badValue('bound', text, `Each bound of ${name} has its own option: see --help.`);
+    mustBeKnown(name, 'bound', word, defaults);
+    if (typeof defaults[word as keyof Bounds] !== 'number') throw badValue('bound', text, `${word} is not a number.`);
+    if (word in flags && [...PROTOCOLS.values()].flatMap(boundsOf).includes(word as keyof Bounds))
+      throw badValue('bound', text, `Give it or --${word}, but not both.`);
+    if (word === 'nodes' && value > MOST_NODES) throw badValue('bound', text, `Give at most ${MOST_NODES} nodes.`);
+  }
+  return bound;
 }
 
 function mustBeKnown(protocol: string, what: string, word: string, known: object): void {
@@ -167,7 +210,11 @@ function mustBeKnown(protocol: string, what: string, word: string, known: object
   throw new AssayError('unknown-name', message, didYouMean(word, Object.keys(known), 'assay spec check --help'));
 }
 
-function mustHaveNodes(name: string, { leastNodes }: Protocol, { nodes, members = 1, traitors = [] }: Bounds): void {
+function mustHaveNodes(
+  name: string,
+  { leastNodes }: Protocol,
+  { nodes, members = 1, traitors = [] }: Omit<Bounds, 'log'>,
+): void {
   if (nodes < leastNodes) {
     throw new AssayError(
       'bad-argument',

@@ -1,7 +1,5 @@
 import pc from 'picocolors';
 import type { AnySpecification } from '../../../spec/protocol.js';
-import type { Counterexample } from '../../../spec/search/counterexample.js';
-import { describePath } from '../../../spec/search/describe-path.js';
 import type { ActionCoverage } from '../../../spec/search/findings.js';
 import { nodeName } from '../../../spec/specification.js';
 import { count, grouped } from '../../kernel/count.js';
@@ -10,7 +8,12 @@ import type { Model } from '../../model-checker/model.js';
 import type { SimulatedSpecification } from '../../model-checker/simulate-specification.js';
 
 /** "raft with 3 nodes, terms up to 2, 1 value, no restarts, features reads + leases, 2 reads, defect double-vote" */
-export function modelInWords({ protocol, bounds, defect }: Model): string {
+export function modelInWords({ protocol, bounds, defect, file }: Model): string {
+  if (file !== undefined) {
+    const { nodes, ...others } = bounds;
+    const named = Object.entries({ ...others, ...(defect !== undefined && { defect }) }).map((each) => each.join(' '));
+    return [`${protocol} with ${count(nodes, 'node')}`, ...named].join(', ');
+  }
   const { nodes, traitors, terms, views, log, restarts, features = [], reads, retries, ticks } = bounds;
   const { members, changes, sequences, interval, window } = bounds;
   const said = <Value>(value: Value | undefined, inWords: (value: Value) => string) =>
@@ -47,7 +50,7 @@ export function explorationSummary(
   switch (verdict) {
     case 'valid': {
       const rules = specification.invariants.length + specification.stepInvariants.length;
-      return `all ${rules} invariants hold in every reachable state`;
+      return `${rules === 1 ? 'the invariant holds' : `all ${rules} invariants hold`} in every reachable state`;
     }
     case 'invalid':
       return `${violation?.rule} is violated`;
@@ -73,43 +76,20 @@ export function simulationSummary({ verdict, violation, walks }: SimulatedSpecif
   }
 }
 
-/** The violated rule, then the steps that lead to the violation. */
-export function violationStory(
-  specification: AnySpecification,
-  violation: Counterexample | undefined,
-  path: string,
-): string[] {
-  if (violation === undefined) return [];
-  const { invariants, stepInvariants } = specification;
-  const rule = [...invariants, ...stepInvariants].find(({ name }) => name === violation.rule);
-  const steps = describePath(specification, violation.path);
-  const lines = [
-    '',
-    `${pc.bold(violation.rule)} (${rule?.section}): ${rule?.statement}`,
-    `  Violation: ${violation.what}. ${path} to it has ${count(steps.length, 'step')}:`,
-    '',
-  ];
-  for (const [index, { node, action, section, about, changes, sent }] of steps.entries()) {
-    const title = about === undefined ? '' : ` ${about}`;
-    lines.push(`${`${index + 1}`.padStart(3)}. ${pc.cyan(node)} ${pc.bold(action)}${title} ${pc.dim(`(${section})`)}`);
-    if (changes.length > 0) lines.push(`       ${changes.join(', ')}`);
-    for (const message of sent) lines.push(`       sends ${message}`);
-  }
-  return lines;
-}
-
 /** How often each action happened. An action that never happened was not tested. */
 export function coverageTable(specification: AnySpecification, coverage: readonly ActionCoverage[]): string[] {
   const sections = new Map(
     [...specification.actions, ...specification.handlers].map(({ name, section }) => [name, section]),
   );
-  const width = Math.max(...coverage.map(({ name }) => name.length));
+  const width = Math.max('action'.length, ...coverage.map(({ name }) => name.length));
   const never = neverHappened(coverage);
   return [
-    pc.dim(`${'action'.padEnd(width)}  ${'steps'.padStart(12)}  ${'new states'.padStart(12)}  section`),
+    pc.dim(
+      `${'action'.padEnd(width)}  ${'steps'.padStart(12)}  ${'new states'.padStart(12)}${[...sections.values()].some(Boolean) ? '  section' : ''}`,
+    ),
     ...coverage.map(({ name, generated, distinct }) => {
       const figures = `${grouped(generated).padStart(12)}  ${grouped(distinct).padStart(12)}`;
-      return `${name.padEnd(width)}  ${figures}  ${sections.get(name)}`;
+      return `${name.padEnd(width)}  ${figures}  ${sections.get(name)}`.trimEnd();
     }),
     ...(never.length === 0 ? [] : ['', pc.yellow(`Never happened: ${never.join(', ')}.`)]),
   ];
