@@ -2,6 +2,7 @@ import { statSync } from 'node:fs';
 import { resolve } from 'node:path';
 import type { AnyProtocol } from '../../spec/protocol.js';
 import { SpecificationError, thrownInWords } from '../../spec/specification-error.js';
+import { didYouMean } from '../catalogue/did-you-mean.js';
 import { importModule } from '../catalogue/plugin-files.js';
 import { AssayError, messageOf } from '../kernel/errors.js';
 
@@ -13,6 +14,12 @@ const loaded = new Map<string, AnyProtocol>();
 /** Whether the user names a file, and not a built-in protocol. */
 export function namesFile(name: string): boolean {
   return /[./\\]/.test(name);
+}
+
+/** The way out for a name that is neither a file nor one of these protocols. */
+export function otherProtocols(name: string, known: Iterable<string>): string {
+  const wayOut = didYouMean(name, known);
+  return wayOut.endsWith('?') ? wayOut : `${wayOut} Your own is a file, such as ./paxos.ts.`;
 }
 
 /** Undefined unless this thread has loaded the file. */

@@ -1,5 +1,4 @@
 import type { Catalogue } from '../catalogue/catalogue.js';
-import { didYouMean } from '../catalogue/did-you-mean.js';
 import type { PartialTraceSurvey, TraceSurvey } from '../contracts/trace-specification.js';
 import { ofOtherProtocol, TraceFileReader } from '../history/raft/reader.js';
 import type { PartialTraceEvent } from '../history/raft/schema.js';
@@ -8,6 +7,7 @@ import { protocolStartedBy, UnknownWords } from '../history/trace-vocabulary.js'
 import { count } from '../kernel/count.js';
 import { AssayError } from '../kernel/errors.js';
 import { inOrder, type NodeId, nodeIds } from '../kernel/ids.js';
+import { otherProtocols } from '../model-checker/protocol-file.js';
 import { type CheckedTrace, checkedTrace, checkTraceSteps, requireFewNodes } from './check-trace-steps.js';
 import { TraceFiles } from './trace-files.js';
 
@@ -34,11 +34,7 @@ export async function checkTraceFiles(files: readonly string[], options: TraceFi
   const specification = catalogue.systems.get(spec)?.traceSpecification;
   if (specification === undefined) {
     const names = [...catalogue.systems.values()].filter((each) => each.traceSpecification).map(({ name }) => name);
-    throw new AssayError(
-      'unknown-name',
-      `there is no specification "${spec}" for traces`,
-      `${didYouMean(spec, names)} Your own is a file, such as ./paxos.ts.`,
-    );
+    throw new AssayError('unknown-name', `there is no specification "${spec}" for traces`, otherProtocols(spec, names));
   }
   const trace = new TraceFiles(files);
   return specification.accepts === 'complete-traces'

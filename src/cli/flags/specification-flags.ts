@@ -4,7 +4,7 @@ import { nodeName } from '../../../spec/specification.js';
 import { didYouMean } from '../../catalogue/did-you-mean.js';
 import { AssayError } from '../../kernel/errors.js';
 import type { Model } from '../../model-checker/model.js';
-import { loadProtocol, namesFile } from '../../model-checker/protocol-file.js';
+import { loadProtocol, namesFile, otherProtocols } from '../../model-checker/protocol-file.js';
 import { PROTOCOLS } from '../../model-checker/protocols.js';
 import { badValue, integerFlag } from './typed-flags.js';
 
@@ -147,7 +147,7 @@ export async function modelOf(given: string, flags: ModelFlags): Promise<Model> 
   const file = namesFile(given) ? given : undefined;
   const protocol: Protocol | undefined = file === undefined ? PROTOCOLS.get(given) : await loadProtocol(file);
   if (protocol === undefined) {
-    const wayOut = `${didYouMean(given, PROTOCOLS.keys())} Your own is a file, such as ./paxos.ts.`;
+    const wayOut = otherProtocols(given, PROTOCOLS.keys());
     throw new AssayError('unknown-name', `there is no specification "${given}"`, wayOut);
   }
   const name = file === undefined ? given : protocol.specification(protocol.defaults).name;
