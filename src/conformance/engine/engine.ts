@@ -290,6 +290,10 @@ export class Engine<Node, Message extends Addressed, Shared> implements Surround
     return this.reader.placeOf(typeof id === 'number' ? String(id) : id);
   }
 
+  knowsUnsent({ digest }: ReadEvent<Message>): boolean {
+    return this.mapping.digest === undefined && this.mapping.same === undefined && !this.sent.has(digest);
+  }
+
   mayResend({ message, digest }: ReadEvent<Message>): boolean {
     const { resends = true } = this.mapping;
     return (typeof resends === 'function' ? resends(message as Message) : resends) && this.sent.has(digest);

@@ -17,6 +17,8 @@ export interface Surroundings<Node, Message extends Addressed, Shared> {
   numberOf(id: unknown): number;
   same(specified: Message, recorded: Message): boolean;
   mayResend(event: ReadEvent<Message>): boolean;
+  /** Whether it is certain, even without the outbox, that no step sent this message. */
+  knowsUnsent(event: ReadEvent<Message>): boolean;
   /** Called after each step. */
   taken(rule: CountedRule<Node, Message, Shared>, input: unknown, step: Step<Node, Message>, timeUs: Micros): void;
 }
@@ -148,7 +150,7 @@ export class FollowedNode<Node, Message extends Addressed, Shared> implements Tr
   send(message: Message, rule?: string): void {
     const { outbox, engine } = this;
     if (this.trySend(message)) return;
-    if (outbox.mayHaveDropped(message)) {
+    if (outbox.mayHaveDropped(message) && !engine.knowsUnsent(this.current)) {
       engine.uncompared++;
       return;
     }

@@ -74,6 +74,16 @@ describe('checkEvents', () => {
     expect(check([PASS, { node: 'a', name: 'Rest' }]).summary).toContain('(Rest at events[1])');
   });
 
+  it('refuses a wrong send after many that the trace left out', () => {
+    const laps = Array.from({ length: 300 }, (_, lap) => [
+      ...passing('a', 'b', 2 * lap),
+      ...passing('b', 'a', 2 * lap + 1),
+    ]);
+    const events = laps.flat().filter(({ name }) => name !== 'Send');
+    expect(check([...events, passing('a', 'b', 0)[1]]).verdict).toBe('valid');
+    expect(check([...events, passing('a', 'b', 1)[1]]).verdict).toBe('invalid');
+  });
+
   it('finds a violation that lasts for one step of a long trace', () => {
     const laps = (lap: number) => (lap % 2 === 1 ? passing('a', 'b', lap) : passing('b', 'a', lap));
     const events = Array.from({ length: 3000 }, (_, lap) => laps(lap + 1)).flat();
