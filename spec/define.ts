@@ -70,9 +70,9 @@ export interface ProtocolDefinition<
   readonly defects?: Readonly<Record<Defect, string | DefectOfProtocol>>;
   specification(bounds: Size, defect: NoInfer<Defect> | undefined): Specification<Node, Message, Shared>;
   /** Needed only if the events of a trace are not the specification's own actions and messages. */
-  readonly mapping?: NoInfer<
-    MappingDefinition<Node, Message, Shared> | ((nodes: readonly string[]) => MappingDefinition<Node, Message, Shared>)
-  >;
+  readonly mapping?:
+    | MappingDefinition<Node, Message, Shared>
+    | ((nodes: readonly string[]) => MappingDefinition<Node, Message, Shared>);
 }
 
 /**

@@ -13,7 +13,7 @@ import { execa } from 'execa';
 import { describe, expect, it } from 'vitest';
 import { runRecordSchema } from '../../src/store/run-record.js';
 import { nightly, sized } from '../support/nightly.js';
-import { assay, PACKAGE_ROOT, sendSignal, temporaryFolder, untilOutput } from '../support/program.js';
+import { assay, installAssay, PACKAGE_ROOT, sendSignal, temporaryFolder, untilOutput } from '../support/program.js';
 import { quickAssay } from '../support/quick-assay.js';
 import { readRecorded } from '../support/read-recorded.js';
 
@@ -27,12 +27,6 @@ async function untilFirstRun(results: string): Promise<void> {
   const recorded = () =>
     existsSync(results) && readdirSync(results).some((name) => hasRun(join(results, name, 'campaign.json')));
   while (!recorded()) await new Promise((resolve) => setTimeout(resolve, 50));
-}
-
-/** As `npm install assay` would. */
-function installAssay(folder: string): void {
-  mkdirSync(join(folder, 'node_modules'));
-  symlinkSync(PACKAGE_ROOT, join(folder, 'node_modules/assay'));
 }
 
 async function recordedRun(folder: string, ...flags: string[]) {

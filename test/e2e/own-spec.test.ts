@@ -1,16 +1,25 @@
-import { readFileSync, writeFileSync } from 'node:fs';
+import { mkdirSync, readFileSync, symlinkSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
+import { execa } from 'execa';
 import { expect, it } from 'vitest';
-import { assay, temporaryFolder } from '../support/program.js';
+import { nightly } from '../support/nightly.js';
+import { assay, installAssay, PACKAGE_ROOT, temporaryFolder } from '../support/program.js';
 
 const FILE = 'specs/vote.mts';
+const TEST = 'test/vote-spec.test.mts';
+
+/** The code of spec/writing.md, in its order. */
+const [TOKEN = '', TRACE = '', MAPPING = '', IN_A_TEST = ''] = [
+  ...readFileSync(join(PACKAGE_ROOT, 'spec/writing.md'), 'utf8').matchAll(/```(?:ts|json)\n(.*?)```/gs),
+].map(([, code]) => code);
+const MAPPED = TOKEN.replace(/\}\);\n$/, `${MAPPING}});`);
 
 async function project() {
   const folder = temporaryFolder();
   const created = await assay(folder, ['new', 'spec', 'vote']);
   const write = (name: string, text: string) => writeFileSync(join(folder, name), text);
   const spec = (...args: string[]) => assay(folder, ['spec', ...args]);
-  return { created, write, spec, source: readFileSync(join(folder, FILE), 'utf8') };
+  return { folder, created, write, spec, source: readFileSync(join(folder, FILE), 'utf8') };
 }
 
 it('the specification of `assay new spec` is explored, walked through, and judges a trace', async () => {
@@ -44,4 +53,32 @@ it('a mistake in the file or its options is named, with exit code 254', async ()
     const { exitCode, stderr } = await spec('check', ...args);
     expect([exitCode, stderr]).toEqual([254, expect.stringMatching(message)]);
   }
+});
+
+it('the test of `assay new spec` and the examples of the manual pass with the installed package', async () => {
+  const { folder, write, spec } = await project();
+  installAssay(folder);
+  write('specs/token.ts', TOKEN);
+  const assertions = `import assert from 'node:assert/strict';
+    const expect = (actual, message) => ({ toBe: (expected) => assert.equal(actual, expected, message) });`;
+  write('test/token.test.mts', `${assertions}\n${IN_A_TEST}`);
+  const tests = ['--import', 'assay/typescript', '--test-reporter=tap', '--test', TEST, 'test/token.test.mts'];
+  expect((await execa(process.execPath, tests, { cwd: folder, reject: false })).stdout).toMatch(/# pass 5\n# fail 0/);
+  write('t.ndjson', TRACE);
+  expect((await spec('trace', 't.ndjson', '--spec', 'specs/token.ts')).stdout).toMatch(/^valid: 3 trace events of 3/);
+  write('mapped.ts', MAPPED);
+  write('t.ndjson', TRACE.replace('"Pass","to"', '"handover","peer"').replaceAll('"passes"', '"seq"'));
+  expect((await spec('trace', 't.ndjson', '--spec', 'mapped.ts')).stdout).toMatch(/^valid: 3 trace events of 3/);
+});
+
+nightly(it)('what `assay new spec` writes and the examples of the manual pass the type checker', async () => {
+  const { folder, write } = await project();
+  installAssay(folder);
+  mkdirSync(join(folder, 'node_modules/@types'));
+  symlinkSync(join(PACKAGE_ROOT, 'node_modules/@types/node'), join(folder, 'node_modules/@types/node'));
+  write('mapped.mts', MAPPED);
+  const tsc = join(PACKAGE_ROOT, 'node_modules/typescript/bin/tsc');
+  const flags = ['--noEmit', '--strict', '--skipLibCheck', '--module', 'nodenext', '--types', 'node'];
+  const files = [FILE, TEST, 'mapped.mts'];
+  expect((await execa(process.execPath, [tsc, ...flags, ...files], { cwd: folder, reject: false })).stdout).toBe('');
 });
