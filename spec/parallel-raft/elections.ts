@@ -1,7 +1,7 @@
 import { appended, firstKnown } from '../log.js';
 import { nodeName } from '../specification.js';
 import { type Entry, entriesAfter, sameEntry, union, upTo } from './entries.js';
-import { ALL, type AnswerVote, type AskForVote, addressed, type Message } from './messages.js';
+import { ALL, type AnswerVote, type AskForVote, type Message, send } from './messages.js';
 import {
   type Acts,
   FOLLOWER,
@@ -28,7 +28,7 @@ export function elections({ nodes, terms = 0, features = [], defect }: Setting) 
       const term = node.currentTerm + 1;
       const ask = { term, mergeTerm: node.mergeTerm, completeTo: node.log.length };
       Object.assign(node, FOLLOWER, { state: 'Candidate', currentTerm: term, votedFor: self, votes: [self] });
-      sends.push(...addressed({ type: 'AskForVote', from: self, to: ALL, ...ask }, nodes));
+      send(sends, { type: 'AskForVote', from: self, to: ALL, ...ask }, nodes);
     },
     note: (shared) => ({ ...shared, elections: shared.elections + 1 }),
   };
@@ -118,7 +118,7 @@ export function elections({ nodes, terms = 0, features = [], defect }: Setting) 
         holds: ({ currentTerm }, { term }) => term <= currentTerm,
       },
     ],
-    effect: (_node, rejection, { sends }) => sends.push(...addressed(rejection, nodes)),
+    effect: (_node, rejection, { sends }) => send(sends, rejection, nodes),
   };
 
   const updateTerm: Handles<Message> = {

@@ -29,8 +29,11 @@ export function sameEntry(one: Entry | undefined, other: Entry | undefined): boo
   return one?.index === other?.index && one?.term === other?.term && one?.digest === other?.digest;
 }
 
-export function areInConflict(one: Entry, other: Entry): boolean {
-  return one.touches.some((key) => other.touches.includes(key));
+/** A forgotten entry may have touched any key. */
+export function areInConflict(one: Entry, other: Entry | undefined): boolean {
+  if (other === undefined) return true;
+  for (const key of one.touches) for (const each of other.touches) if (key === each) return true;
+  return false;
 }
 
 export function entryOf({ log, beyond }: Entries, index: number): Entry | undefined {
@@ -49,17 +52,21 @@ export function union(first: readonly Entry[], second: readonly Entry[]): Entry[
 
 /** Adds the entries at whose indexes the log has none. */
 export function withEntries({ log, beyond }: Entries, entries: readonly Entry[]): Entries {
+  const isNext = ({ index }: Entry, place: number): boolean => index === log.length + 1 + place;
+  if (beyond.length === 0 && entries.every(isNext)) return { log: appended(log, entries), beyond };
   const later = union(beyond, entries).filter(({ index }) => index > log.length);
-  const next = later.filter(({ index }, place) => index === log.length + 1 + place);
+  const next = later.filter(isNext);
   return { log: appended(log, next), beyond: later.slice(next.length) };
 }
 
 export function held({ log, beyond }: Entries): Indexes {
-  return { to: log.length, beyond: beyond.map(({ index }) => index) };
+  return { to: log.length, beyond: beyond.length === 0 ? NONE : beyond.map(({ index }) => index) };
 }
 
+const NONE: readonly number[] = [];
+
 export function upTo(to: number): Indexes {
-  return { to, beyond: [] };
+  return { to, beyond: NONE };
 }
 
 export function has({ to, beyond }: Indexes, index: number): boolean {
@@ -69,8 +76,10 @@ export function has({ to, beyond }: Indexes, index: number): boolean {
 /** The set with these indexes, and with all up to `allTo`. */
 export function withIndexes(set: Indexes, indexes: readonly number[], allTo = 0): Indexes {
   let to = Math.max(set.to, allTo);
+  if (set.beyond.length + indexes.length === 0) return upTo(to);
   const beyond: number[] = [];
-  for (const index of [...set.beyond, ...indexes].sort((left, right) => left - right)) {
+  const isSorted = set.beyond.length === 0 && indexes.length < 2;
+  for (const index of isSorted ? indexes : [...set.beyond, ...indexes].sort((left, right) => left - right)) {
     if (index === to + 1) to++;
     else if (index > to && index !== beyond.at(-1)) beyond.push(index);
   }

@@ -13,7 +13,9 @@ export interface Restart {
 /** The steps of every node's state machine. */
 export function execution({ window, restarts = 0, features = [], defect }: Setting) {
   const awaited = (node: Node, index: number) =>
-    entryOf(node, index)?.conflicts.find((other) => !has(node.executed, other));
+    index === node.executed.to + 1
+      ? undefined
+      : entryOf(node, index)?.conflicts.find((other) => !has(node.executed, other));
 
   const executeEntry: Acts<number> = {
     name: 'ExecuteEntry',

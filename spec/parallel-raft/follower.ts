@@ -1,6 +1,6 @@
 import { prefix } from '../log.js';
 import { entriesAfter, firstMissing, held, upTo, withEntries, withIndexes } from './entries.js';
-import { ALL, addressed, type ReportEntries, type SendEntries, type SendLog } from './messages.js';
+import { ALL, type ReportEntries, type SendEntries, type SendLog, send } from './messages.js';
 import {
   type Acts,
   FOLLOWER,
@@ -64,7 +64,7 @@ export function follower({ nodes, window, restarts = 0, defect }: Setting) {
       },
     ],
     effect(node, { from, entries }, { self, sends }) {
-      Object.assign(node, withEntries(node, entries));
+      ({ log: node.log, beyond: node.beyond } = withEntries(node, entries));
       sends.push(report(node, self, from));
     },
   };
@@ -96,7 +96,7 @@ export function follower({ nodes, window, restarts = 0, defect }: Setting) {
     // Without restarts, this would only repeat the answer to the last entry.
     choices: ({ mergeTerm }) => (restarts > 0 && mergeTerm > 0 ? [ALL] : []),
     guards: [HAS_ADOPTED],
-    effect: (node, to, { self, sends }) => sends.push(...addressed(report(node, self, to), nodes)),
+    effect: (node, to, { self, sends }) => send(sends, report(node, self, to), nodes),
   };
 
   return { actions: [reportEntries], handlers: [handleSendLog, handleSendEntry, handleCommit] };

@@ -1,6 +1,6 @@
 import { appended, entriesOf, entryAt, firstKnown, prefix } from '../log.js';
 import { areInConflict, type Entry, firstMissing, has, sameEntry, upTo, withIndexes } from './entries.js';
-import { ALL, addressed, type ReportEntries, type SendEntries, type SendLog } from './messages.js';
+import { ALL, type ReportEntries, type SendEntries, type SendLog, send } from './messages.js';
 import { type Acts, type Handles, IN_TERM, IS_ELECTED, isMajority, type Node, type Setting } from './node.js';
 import { entryName, indexesInWords } from './words.js';
 
@@ -9,17 +9,16 @@ const KEYS = [['x', 'y'], ['x'], ['y']];
 
 /** The steps by which an elected node adds, sends and commits entries. */
 export function leader({ nodes, window, values = 0 }: Setting) {
-  /** The indexes in the entry's window with which it has a conflict. What a forgotten entry touched is unknown. */
-  function conflictsOf({ log }: Node, entry: Entry): number[] {
-    const conflicts: number[] = [];
-    for (let index = Math.max(1, entry.index - window); index < entry.index; index++) {
-      const other = entryAt(log, index);
-      if (other === undefined || areInConflict(entry, other)) conflicts.push(index);
+  /** The conflicts in the entry's window that it does not list. */
+  function unlisted({ log }: Node, entry: Entry): number[] {
+    const { conflicts } = entry;
+    const found: number[] = [];
+    for (let index = Math.max(1, entry.index - window), place = 0; index < entry.index; index++) {
+      if (conflicts[place] === index) place++;
+      else if (areInConflict(entry, entryAt(log, index)) && !conflicts.includes(index)) found.push(index);
     }
-    return conflicts;
+    return found;
   }
-
-  const unlisted = (node: Node, entry: Entry) => conflictsOf(node, entry).find((at) => !entry.conflicts.includes(at));
 
   const clientRequest: Acts<Entry> = {
     name: 'ClientRequest',
@@ -34,7 +33,7 @@ export function leader({ nodes, window, values = 0 }: Setting) {
         touches,
         conflicts: [],
       };
-      return requests < values ? [{ ...entry, conflicts: conflictsOf(node, entry) }] : [];
+      return requests < values ? [{ ...entry, conflicts: unlisted(node, entry) }] : [];
     },
     guards: [
       { name: 'IsLeader', statement: 'The node serves as leader.', holds: ({ state }) => state === 'Leader' },
@@ -47,8 +46,8 @@ export function leader({ nodes, window, values = 0 }: Setting) {
       {
         name: 'ListsConflicts',
         statement: 'The entry lists each entry in its window that touches one of its keys, or whose keys are unknown.',
-        holds: (node, entry) => unlisted(node, entry) === undefined,
-        allows: (node, entry) => `to add entry ${entry.index} with its conflict with entry ${unlisted(node, entry)}`,
+        holds: (node, entry) => unlisted(node, entry).length === 0,
+        allows: (node, entry) => `to add entry ${entry.index} with its conflict with entry ${unlisted(node, entry)[0]}`,
       },
     ],
     effect(node, entry) {
@@ -109,7 +108,7 @@ export function leader({ nodes, window, values = 0 }: Setting) {
         allows: ({ committed }) => `to announce as committed: ${indexesInWords(committed)}`,
       },
     ],
-    effect: (_node, news, { sends }) => sends.push(...addressed(news, nodes)),
+    effect: (_node, news, { sends }) => send(sends, news, nodes),
   };
 
   const holders = ({ log, reported }: Node, index: number) =>

@@ -23,8 +23,8 @@ export type Message = AskForVote | AnswerVote | SendEntries | SendLog | ReportEn
 /** In place of a receiver: all other nodes. */
 export const ALL = -1;
 
-/** The message for each of its receivers. */
-export function addressed(message: Message, nodes: number): Message[] {
-  if (message.to !== ALL) return [message];
-  return [...Array(nodes).keys()].flatMap((to) => (to === message.from ? [] : { ...message, to }));
+/** Adds the message to those of a step, once for each of its receivers. */
+export function send(sends: Message[], message: Message, nodes: number): void {
+  if (message.to !== ALL) sends.push(message);
+  else for (let to = 0; to < nodes; to++) if (to !== message.from) sends.push({ ...message, to });
 }

@@ -104,13 +104,16 @@ export function parallelRaftMapping(setting: Setting, keptEntries: number): Trac
         return;
       }
       const message = handling(node, 'HandleSendEntry', 'SendEntries') as SendEntries | undefined;
-      // A stored message lacks the keys and conflicts of its entries. Then only this event has them.
-      const accepted = entries.flatMap((entry): Entry | [] => {
-        const sent = message?.entries.find((each) => sameEntry(each, entry));
-        return sent === undefined ? [] : sent.conflicts ? sent : entry;
-      });
       if (message === undefined) return;
-      if (accepted.length === entries.length) node.take('HandleSendEntry', { ...message, entries: accepted });
+      const { type, from, to, term, committed } = message;
+      const accepted: Entry[] = [];
+      for (const entry of entries) {
+        const sent = message.entries.find((each) => sameEntry(each, entry));
+        // A stored message lacks the keys and conflicts of its entries. Then only this event has them.
+        if (sent !== undefined) accepted.push(sent.conflicts ? sent : entry);
+      }
+      if (accepted.length === entries.length)
+        node.take('HandleSendEntry', { type, from, to, term, committed, entries: accepted });
       else {
         const allowed = `to accept what its leader sent: ${entriesInWords(message.entries)}`;
         node.refuse('HandleSendEntry', allowed, withEntries(node.state, entries));

@@ -4,45 +4,40 @@ import type { Message } from '../../../spec/parallel-raft/messages.js';
 import type { ParallelRaftMessage } from '../../consensus/parallel-raft/messages.js';
 import { mix32 } from '../../kernel/hash.js';
 
+const NO_INDEXES = upTo(0);
+
 /** The specification's message for a recorded one, without what serves only timing, reads and retransmission. */
 export function specifiedMessage(content: unknown, from: number, to: number): Message | undefined {
-  if (!isReadable(content)) return undefined;
-  const { type, term } = content;
+  const sent = content as ParallelRaftMessage | null | undefined;
+  if (!sent) return undefined;
+  const { type, term } = sent;
   switch (type) {
     case 'AskForVote':
-      return { type, from, to, term, mergeTerm: content.mergeTerm, completeTo: content.completeTo };
+      return { type, from, to, term, mergeTerm: sent.mergeTerm, completeTo: sent.completeTo };
     case 'AnswerVote':
-      if (content.granted) return { type, from, to, term, entries: content.placed };
-      break;
+      if (!sent.granted) break;
+      return isList(sent.placed) ? { type, from, to, term, entries: sent.placed } : undefined;
     case 'ReportEntries':
-      if (content.merged) return { type, from, to, term, held: withIndexes(upTo(content.completeTo), content.beyond) };
-      break;
+      if (!sent.merged) break;
+      if (!isList(sent.beyond)) return undefined;
+      return { type, from, to, term, held: withIndexes(NO_INDEXES, sent.beyond, sent.completeTo) };
     case 'SendEntries':
     case 'SendLog': {
-      const committed = withIndexes(upTo(content.committedTo), content.committedBeyond);
-      if (type === 'SendEntries') return { type, from, to, term, committed, entries: content.placed };
-      const snapshot = content.snapshot ? logFrom<never>(content.snapshot.index + 1, []) : null;
-      return { type, from, to, term, committed, entries: content.placed, first: content.from, snapshot };
+      const { placed: entries, committedBeyond, committedTo } = sent;
+      if (!isList(entries) || !isList(committedBeyond)) return undefined;
+      const committed = withIndexes(NO_INDEXES, committedBeyond, committedTo);
+      if (type === 'SendEntries') return { type, from, to, term, committed, entries };
+      const snapshot = sent.snapshot ? logFrom<never>(sent.snapshot.index + 1, []) : null;
+      return { type, from, to, term, committed, entries, first: sent.from, snapshot };
     }
     default:
+      if (type !== 'RejectTerm') return undefined;
   }
   return { type: 'Rejection', from, to, term };
 }
 
-/** The lists that each type of message has. */
-const LISTS = new Map<unknown, readonly string[]>([
-  ['AskForVote', []],
-  ['AnswerVote', ['placed']],
-  ['SendEntries', ['placed', 'committedBeyond']],
-  ['SendLog', ['placed', 'committedBeyond']],
-  ['ReportEntries', ['beyond']],
-  ['RejectTerm', []],
-]);
-
-function isReadable(content: unknown): content is ParallelRaftMessage {
-  const fields = (content ?? {}) as Readonly<Record<string, unknown>>;
-  const isList = (list: unknown): boolean => Array.isArray(list) && !list.includes(null);
-  return LISTS.get(fields.type)?.every((name) => isList(fields[name])) ?? false;
+function isList(list: unknown): boolean {
+  return Array.isArray(list) && !list.includes(null);
 }
 
 /** Leaves out the keys and conflicts of entries, which a stored trace does not repeat in each message. */
