@@ -1,11 +1,12 @@
 import { join, resolve } from 'node:path';
 import type { CheckResult, Verdict } from '../contracts/checker.js';
-import { count } from '../kernel/count.js';
+import { count, grouped } from '../kernel/count.js';
 import { AssayError } from '../kernel/errors.js';
 import { notUsed } from '../kernel/notes.js';
 import { isFolder, recordedFile, TRACE_FILE } from '../store/recorded-file.js';
 import { type CheckerOptions, checkEvents } from './checker.js';
 import { eventsOf, eventsOfItf, itfStatesOf, type QuintEvent, type Recorded, readRecords } from './events.js';
+import { type Converted, convertRaft, isOwnTrace } from './reference-raft.js';
 import { type ModuleChoice, QuintSpecification } from './specification.js';
 
 export interface QuintTraceOptions extends ModuleChoice, CheckerOptions {
@@ -37,19 +38,61 @@ export async function checkQuintTrace(
   const twice = names.find((file, place) => names.findIndex((other) => resolve(other) === resolve(file)) < place);
   if (twice !== undefined) throw new AssayError('bad-argument', `${twice} is named twice`, 'Name each file once.');
   const notes: string[] = [];
-  const files: QuintEvent[][] = [];
-  for (const name of names) files.push(eventsIn(name, await readRecords(name, notes), names.length, options, notes));
-  const events = files.flat();
-  const nodes = [...new Set(events.flatMap(({ node }) => node ?? []))].sort();
-  if (options.nodes !== undefined && nodes.length > options.nodes) {
-    const message = `the trace mentions ${count(nodes.length, 'node')} (${nodes.join(', ')}), more than --nodes ${options.nodes}`;
+  const recorded: Recorded[][] = [];
+  for (const name of names) recorded.push(await readRecords(name, notes));
+  const converted = recorded.length === 1 && recorded.every(isOwnTrace) ? convertRaft(recorded.flat()) : undefined;
+  const files = converted
+    ? [converted.events]
+    : names.map((name, place) => eventsIn(name, recorded[place] ?? [], names.length, options, notes));
+  const nodes = [...new Set(files.flat().flatMap(({ node }) => node ?? []))].sort();
+  requireNodes(nodes, options.nodes, notes);
+  const check = converted
+    ? checkConverted(converted, options, notes)
+    : checkEvents(new QuintSpecification(options.spec, options), files, options, notes);
+  const events = (converted ? recorded : files).flat().length;
+  return { file: names.join(', '), verdict: check.verdict, nodes, events, checks: [check], notes };
+}
+
+/** What could not be converted is not checked, so such a trace is not valid. */
+function checkConverted(converted: Converted, options: QuintTraceOptions, notes: string[]): CheckResult {
+  const { events, constants, read, used, end } = converted;
+  let specification: QuintSpecification;
+  try {
+    specification = new QuintSpecification(options.spec, {
+      ...options,
+      constants: { ...constants, ...options.constants },
+    });
+  } catch (error) {
+    const isOther =
+      error instanceof AssayError &&
+      Object.keys(constants).some((name) => error.message.startsWith(`--const ${name}: the module`));
+    if (!isOther) throw error;
+    throw new AssayError(
+      'bad-argument',
+      `the trace has steps of Assay's Raft, which are converted only to the actions of spec/raft/raft.qnt`,
+      `Name that file or a copy of it, or convert the trace to the actions of ${options.spec}.`,
+    );
+  }
+  notes.push(
+    `converted ${grouped(used)} of ${count(read, 'event')} to ${count(events.length, 'step')} of plain Raft; the others change no term, vote or log, and were not checked (src/quint/README.md)`,
+  );
+  const check = checkEvents(specification, [events], options, notes);
+  if (end === undefined || check.verdict !== 'valid') return check;
+  return {
+    ...check,
+    verdict: 'unknown',
+    reason: 'undecided',
+    summary: `The check ends at ${end}. Up to there: ${check.summary}`,
+  };
+}
+
+function requireNodes(nodes: readonly string[], most: number | undefined, notes: string[]): void {
+  if (most === undefined || nodes.length === most) return;
+  if (nodes.length > most) {
+    const message = `the trace mentions ${count(nodes.length, 'node')} (${nodes.join(', ')}), more than --nodes ${most}`;
     throw new AssayError('bad-argument', message, 'Leave --nodes out, or give the number of nodes of the cluster.');
   }
-  if (options.nodes !== undefined && nodes.length < options.nodes) {
-    notes.push(notUsed(`--nodes ${options.nodes}`, 'the specification says which nodes there are'));
-  }
-  const check = checkEvents(new QuintSpecification(options.spec, options), files, options, notes);
-  return { file: names.join(', '), verdict: check.verdict, nodes, events: events.length, checks: [check], notes };
+  notes.push(notUsed(`--nodes ${most}`, 'the specification says which nodes there are'));
 }
 
 function eventsIn(

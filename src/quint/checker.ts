@@ -96,7 +96,7 @@ export function checkEvents(
     }
     if (doubt !== 'too-many-orders') return result('unknown', `After ${progress}, ${stories.doubt(doubt, maxStates)}`);
     const ends = anomalies.map(({ title, story }) => ` ${title}. ${story[0]}`).join('');
-    const wayOut = 'Give the events "seq", or raise --max-states.';
+    const wayOut = 'Give the events "order", or raise --max-states.';
     return result(
       'unknown',
       `The files have too many orders to try. ${wayOut} The best one ends after ${progress}.${ends}`,

@@ -54,7 +54,7 @@ export class Choices {
 
   /** @param most size of the largest set whose elements are tried */
   constructor(
-    private readonly guide: Guide,
+    readonly guide: Guide,
     private readonly most: number,
   ) {
     this.madeCall = guide.call === undefined;
@@ -84,12 +84,12 @@ export class Choices {
    * The value of a `nondet`. If there is none, {@link failure} says why.
    *
    * @param id of the set's expression
-   * @param places of the variables that get the value
+   * @param implied the only value with which the step can fit the guide's call or variables
    */
-  pick({ name, id: nondet }: QuintOpDef, id: bigint, set: Value, places: readonly number[]): Value | undefined {
+  pick({ name, id: nondet }: QuintOpDef, id: bigint, set: Value, implied: Value | undefined): Value | undefined {
     const named = this.guide.picks?.get(name)?.get(nondet);
     if (named !== undefined) this.picked.add(name);
-    const value = named ?? places.map((place) => this.guide.after?.[place]).find((each) => each !== undefined);
+    const value = named ?? implied;
     if (value !== undefined && set.contains(value)) return value;
     const size = set.cardinality();
     const isGuided = this.madeCall;
@@ -106,7 +106,8 @@ export class Choices {
     if (call?.definition.id !== definition.id) return;
     // Instances of one module share their definitions, and differ in their names.
     if (!isSameName(call.name, name) && !isSameName(name, call.name)) return;
-    this.madeCall ||= args().every((arg, place) => arg.equals(call.args[place]));
+    const given = args();
+    this.madeCall ||= call.args.every((arg, place) => arg.equals(given[place]));
   }
 
   /** @param passesOn whether a failure within the expression is the better reason */

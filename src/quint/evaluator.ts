@@ -6,13 +6,13 @@ import type { Builder, EvalFunction } from '@informalsystems/quint/dist/src/runt
 import type { Context, Register } from '@informalsystems/quint/dist/src/runtime/impl/Context.js';
 import { messageOf } from '../kernel/errors.js';
 import { type Call, Choices, type Failure, type Guide } from './choices.js';
+import { shortcut } from './shortcuts.js';
 import type { QuintSpecification } from './specification.js';
+import type { State } from './states.js';
+import { Syntax } from './syntax.js';
 import type { Value } from './values.js';
 
 type Result = ReturnType<EvalFunction>;
-
-/** The value of each variable, in the order of {@link Evaluator.variables}. Empty before `init`. */
-export type State = readonly Value[];
 
 export interface Variable {
   /** As in ITF: a variable of an instance has the names of modules before its own, `main::ring::token`. */
@@ -40,10 +40,13 @@ export class Evaluator {
   private readonly builder: Builder;
   private readonly context: Context;
   private readonly built = new Map<LookupDefinition, EvalFunction>();
-  private readonly choosing = new Map<bigint, boolean>();
+  private readonly syntax: Syntax;
   private readonly yes: Result;
   private readonly no: Result;
+  private readonly unassigned: Result;
   private choices = new Choices({}, 0);
+  /** Body of the action that is being taken. */
+  private action: QuintEx | undefined;
 
   /** @param init the action whose variables make up a state */
   constructor(
@@ -53,6 +56,7 @@ export class Evaluator {
     const { quint, table } = specification;
     const builder = new quint.Builder(table, false);
     this.builder = builder;
+    this.syntax = new Syntax(table);
     this.context = new quint.Context(quint.noExecutionListener as Context['recorder'], () => 0n, builder.varStorage);
     // The builder has one memo for the main module, and one for each instance.
     const newMemo = () => new Memo((id) => this.replacement(id));
@@ -60,28 +64,29 @@ export class Evaluator {
     builder.memoByInstance = new Memo(newMemo);
     this.yes = quint.buildExpr(builder, { id: -1n, kind: 'bool', value: true })(this.context);
     this.no = this.yes.map(() => quint.rv.mkBool(false));
+    this.unassigned = this.yes.map(() => undefined as never);
     this.build(init);
     const { vars, nextVars } = builder.varStorage;
     const sorted = [...vars].sort(([, one], [, other]) => (one.name < other.name ? -1 : 1));
-    this.registers = sorted.map(([key, now]) => ({
-      id: BigInt(key.split('#')[0] as string),
+    // A key is the id of the variable's definition, followed by its instances.
+    const ids = sorted.map(([key]) => BigInt(key.split('#')[0] as string));
+    this.registers = sorted.map(([key, now], place) => ({
+      id: ids[place] as bigint,
       now,
       next: nextVars.get(key) as Register,
     }));
-    this.variables = sorted.map(([key, { name }]) => ({
-      name,
-      type: specification.typeOf(BigInt(key.split('#')[0] as string)),
-    }));
+    this.variables = sorted.map(([, { name }], place) => ({ name, type: specification.typeOf(ids[place] as bigint) }));
   }
 
   /** Takes an action once for each combination of its choices, of which a `nondet` may have at most `most`. */
   *outcomes(state: State, { definition, args }: Call, guide: Guide, most: number): Generator<Outcome> {
     const action = this.build(definition);
     const choices = new Choices(guide, most);
+    this.choices = choices;
+    this.action = definition.kind === 'def' ? definition.expr : undefined;
     this.enter(state);
     do {
-      this.choices = choices;
-      for (const { next } of this.registers) next.value = this.no.map(() => undefined as never);
+      for (const { next } of this.registers) next.value = this.unassigned;
       const failure = this.failureOf(action, definition, args);
       if (failure !== undefined) yield { kind: 'failed', failure };
       else if (!choices.followedGuide()) yield { kind: 'elsewhere' };
@@ -123,7 +128,7 @@ export class Evaluator {
     } catch (error) {
       return failed({ code: 'QNT501', message: messageOf(error) });
     }
-    if (body !== undefined) choices.blame(body.kind === 'lambda' ? body.expr.id : body.id, this.passesOn(body));
+    if (body !== undefined) choices.blame(body.kind === 'lambda' ? body.expr.id : body.id, this.syntax.passesOn(body));
     return choices.failure;
   }
 
@@ -137,19 +142,25 @@ export class Evaluator {
     if (ex.kind === 'name') return undefined;
     if (ex.opcode === 'actionAll' || ex.opcode === 'and') return this.all(ex);
     // Without assignments, `any` is a plain disjunction, which may also be negated.
-    if (ex.opcode === 'actionAny' && this.isAction(ex)) return this.any(ex);
-    if (ex.opcode === 'contains' || ex.opcode === 'in') return this.hasKey(ex);
+    if (ex.opcode === 'actionAny' && this.syntax.isAction(ex)) return this.any(ex);
+
     // It would print to stdout.
-    return ex.opcode === 'q::debug' ? this.expression(ex.args.at(-1) as QuintEx) : undefined;
+    if (ex.opcode === 'q::debug') return this.expression(ex.args.at(-1) as QuintEx);
+    return shortcut(ex, this.specification.quint, (operand) => this.expression(operand));
   }
 
   private expression(ex: QuintEx): EvalFunction {
     return this.specification.quint.buildExpr(this.builder, ex);
   }
 
-  private any({ args }: QuintApp): EvalFunction {
-    const branches = args.map((branch) => this.guard(branch, true));
-    return (context) => this.choices.choose(() => branches)?.(context) ?? this.no;
+  private any(ex: QuintApp): EvalFunction {
+    const branches = ex.args.map((branch) => ({ branch, take: this.guard(branch, true) }));
+    const options = () => {
+      const { call } = this.choices.guide;
+      if (call === undefined || this.requiredCalls(ex).length === 0) return branches;
+      return branches.filter(({ branch }) => this.syntax.callsOf(call.definition, branch).length > 0);
+    };
+    return (context) => this.choices.choose(options)?.take(context) ?? this.no;
   }
 
   private all({ opcode, args }: QuintApp): EvalFunction {
@@ -166,7 +177,7 @@ export class Evaluator {
   /** Evaluates a condition, and blames it if it is false. */
   private guard(ex: QuintEx, withOperands: boolean): EvalFunction {
     const holds = this.expression(ex);
-    const passesOn = this.passesOn(ex);
+    const passesOn = this.syntax.passesOn(ex);
     const compared = withOperands && ex.kind === 'app' && COMPARISONS.includes(ex.opcode) ? ex.args : [];
     const operands = compared
       .filter(({ kind }) => kind === 'name' || kind === 'app')
@@ -190,11 +201,18 @@ export class Evaluator {
     const from = choice.args[0] as QuintEx;
     const set = this.expression(from);
     const body = this.guard(expr, true);
-    const assigned = this.assignedTo(opdef.id, expr);
+    const assigned = this.syntax.assignedTo(opdef.id, expr);
     return (context) =>
       set(context).chain((elements) => {
-        const places = assigned.flatMap((id) => this.placeOf(id) ?? []);
-        const value = this.choices.pick(opdef, from.id, elements, places);
+        const { call, after } = this.choices.guide;
+        const argument = this.syntax.argumentFor(opdef.id, this.requiredCalls(expr));
+        const implied = [call?.args[argument ?? -1], ...assigned.map((id) => after?.[this.placeOf(id) ?? -1])];
+        const value = this.choices.pick(
+          opdef,
+          from.id,
+          elements,
+          implied.find((each) => each !== undefined),
+        );
         if (value === undefined) return this.no;
         picked = this.yes.map(() => value);
         return body(context);
@@ -212,52 +230,12 @@ export class Evaluator {
     };
   }
 
-  /** `map.keys().contains(key)` without making the set, which would cost each step the size of the map. */
-  private hasKey({ opcode, args }: QuintApp): EvalFunction | undefined {
-    const [keys, element] = opcode === 'in' ? args.toReversed() : args;
-    if (keys?.kind !== 'app' || keys.opcode !== 'keys') return undefined;
-    const map = this.expression(keys.args[0] as QuintEx);
-    const key = this.expression(element as QuintEx);
-    return (context) =>
-      map(context).chain((entries) =>
-        key(context).chain((value) => (entries.toMap().has(value.normalForm()) ? this.yes : this.no)),
-      );
-  }
-
-  /** Whether the expression assigns a variable or has a `nondet`. */
-  private isAction(ex: QuintEx): boolean {
-    const known = this.choosing.get(ex.id);
-    if (known !== undefined) return known;
-    const isItself =
-      (ex.kind === 'app' && ex.opcode === 'assign') || (ex.kind === 'let' && ex.opdef.qualifier === 'nondet');
-    const parts = [...(ex.kind === 'app' ? ex.args : []), this.bodyOf(ex)];
-    const result = isItself || parts.some((part) => part !== undefined && this.isAction(part));
-    this.choosing.set(ex.id, result);
-    return result;
-  }
-
-  /** Whether the expression is false because one of its own conditions is, which then tells more. */
-  private passesOn(ex: QuintEx): boolean {
-    if (this.isAction(ex) || (ex.kind === 'app' && ['and', 'actionAll'].includes(ex.opcode))) return true;
-    const body = this.bodyOf(ex);
-    return body !== undefined && this.passesOn(body);
-  }
-
-  /** What a `let`, a lambda, or the name or call of a definition evaluates. */
-  private bodyOf(ex: QuintEx): QuintEx | undefined {
-    if (ex.kind === 'let' || ex.kind === 'lambda') return ex.expr;
-    const definition = this.specification.table.get(ex.id);
-    return definition?.kind === 'def' && definition.qualifier !== 'nondet' ? definition.expr : undefined;
-  }
-
-  /** Ids of the variables that `ex` always sets to the pick: `x' = pick`. */
-  private assignedTo(pick: bigint, ex: QuintEx): bigint[] {
-    if (ex.kind === 'let') return this.assignedTo(pick, ex.expr);
-    if (ex.kind !== 'app') return [];
-    if (ex.opcode === 'actionAll') return ex.args.flatMap((conjunct) => this.assignedTo(pick, conjunct));
-    if (ex.opcode !== 'assign') return [];
-    const [variable, value] = ex.args.map(({ id }) => this.specification.table.get(id)?.id);
-    return variable !== undefined && value === pick ? [variable] : [];
+  /** The calls of the guide's action within `ex`, if the step has no other, so that it must make one of these. */
+  private requiredCalls(ex: QuintEx): readonly QuintEx[] {
+    const { call } = this.choices.guide;
+    if (call === undefined || this.action === undefined) return [];
+    const calls = this.syntax.callsOf(call.definition, ex);
+    return calls.length === this.syntax.callsOf(call.definition, this.action).length ? calls : [];
   }
 
   /** The place of a variable in a state, unless several instances have it. */

@@ -14,9 +14,9 @@ const EVENT = z.object({
   picks: fields('an object with the values of nondet definitions').nullish(),
   state: fields('an object with the values of variables').nullish(),
   node: z.union([z.string(), z.number().transform(String)], 'must be a string or a number').nullish(),
-  seq: z
+  order: z
     .union(
-      [z.number(), z.object({ '#bigint': z.string() }).transform((big) => BigInt(big['#bigint']))],
+      [z.number(), z.object({ '#bigint': z.string().regex(/^-?\d+$/) }).transform((big) => BigInt(big['#bigint']))],
       'must be a number',
     )
     .nullish(),
@@ -86,7 +86,8 @@ export function eventsOf(file: string, records: readonly Recorded[], notes: stri
       if (!Object.hasOwn(EVENT.shape, field)) ignored.add(field, file, line);
     return { ...data, place };
   });
-  notes.push(...ignored.notes('ignored fields, because events have only action, args, picks, state, node and seq'));
+  requireRisingOrder(events);
+  notes.push(...ignored.notes('ignored fields, because events have only action, args, picks, state, node and order'));
   return events;
 }
 
@@ -118,6 +119,20 @@ export function eventsOfItf(file: string, states: readonly unknown[], init: stri
       state: Object.fromEntries(Object.entries(json).filter(([name]) => !/^(#|mbt::)/.test(name))),
     };
   });
+}
+
+function requireRisingOrder(events: readonly QuintEvent[]): void {
+  let last: number | bigint = Number.NEGATIVE_INFINITY;
+  for (const { order, place } of events) {
+    if (order === undefined || order === null) continue;
+    if (order < last)
+      throw new AssayError(
+        'bad-file',
+        `${place}: "order" falls from ${last} to ${order}`,
+        'Sort the events of each file.',
+      );
+    last = order;
+  }
 }
 
 function wholeJson(file: string, lines: readonly Line[]): unknown {

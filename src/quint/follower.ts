@@ -1,6 +1,7 @@
 import type { LookupDefinition } from '@informalsystems/quint/dist/src/names/base.js';
 import { type Call, type Failure, type Guide, withoutModules } from './choices.js';
-import type { Evaluator, State } from './evaluator.js';
+import type { Evaluator } from './evaluator.js';
+import { hashOf, isSameState, type State } from './states.js';
 import type { Observed, Step } from './steps.js';
 import type { Value, Values } from './values.js';
 
@@ -183,7 +184,7 @@ class Candidates {
   private readonly places = new Map<number, number[]>();
 
   add(candidate: Candidate): void {
-    // Most steps have one result. Its hash would cost the size of what the step has changed.
+    // Most steps have one result, which needs no hash.
     if (this.all.length === 0) {
       this.all.push(candidate);
       return;
@@ -198,14 +199,6 @@ class Candidates {
       this.all[place] = { state, isClean: isClean || candidate.isClean, violation };
     }
   }
-}
-
-export function hashOf(state: State): number {
-  return state.reduce((hash, value) => (Math.imul(hash, 0x01000193) ^ value.hashCode()) | 0, 0);
-}
-
-export function isSameState(one: State, other: State): boolean {
-  return one.every((value, place) => value === other[place] || value.equals(other[place]));
 }
 
 function codeOf(reason: Reason): string | undefined {
@@ -228,6 +221,6 @@ function keep(reasons: Reason[], reason: Reason): void {
 
 function closeness(reason: Reason): number {
   if (reason.kind === 'differs') return 3 + 1 / reason.differences.length;
-  if (reason.kind === 'failed') return reason.failure.isGuided ? 2 : 0;
-  return 1;
+  if (reason.kind !== 'failed') return 0;
+  return reason.failure.isGuided ? 2 : 1;
 }

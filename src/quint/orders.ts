@@ -1,4 +1,5 @@
-import { type Candidate, type Follower, hashOf, isSameState, type Stop } from './follower.js';
+import type { Candidate, Follower, Stop } from './follower.js';
+import { hashOf, isSameState } from './states.js';
 import type { Step } from './steps.js';
 
 /** How far the files of a trace could be followed. */
@@ -25,9 +26,9 @@ interface Point {
 
 /**
  * Looks for an order of the steps of all files that the specification allows, depth first. It keeps the order within
- * each file, and that of `seq`. With one file, there is nothing to search, and no earlier state is kept.
+ * each file, and that of `order`. With one file, there is nothing to search, and no earlier state is kept.
  *
- * @param maxDeadEnds number of points from which no step leads on, after which it gives up
+ * @param maxDeadEnds number of points from which no step leads on, after which it gives up unless it has come further
  */
 export function follow(
   follower: Follower,
@@ -69,7 +70,10 @@ export function follow(
       continue;
     }
     const next = pointAt(cursors, result);
-    if (takenAt(next) > takenAt(furthest)) furthest = next;
+    if (takenAt(next) > takenAt(furthest)) {
+      furthest = next;
+      deadEnds = 0;
+    }
     open.push(next);
   }
   return { kind: 'followed', candidates: furthest.candidates };
@@ -84,10 +88,14 @@ function nextFiles(files: readonly (readonly Step[])[], cursors: readonly number
   const waiting = files.flatMap((steps, file) => {
     const cursor = cursors[file] as number;
     const step = steps[cursor];
-    return step === undefined ? [] : [{ file, seq: step.event.seq ?? undefined, share: (cursor + 0.5) / steps.length }];
+    return step === undefined
+      ? []
+      : [{ file, order: step.event.order ?? undefined, share: (cursor + 0.5) / steps.length }];
   });
   return waiting
-    .filter(({ seq }) => seq === undefined || !waiting.some((other) => other.seq !== undefined && other.seq < seq))
+    .filter(
+      ({ order }) => order === undefined || !waiting.some((other) => other.order !== undefined && other.order < order),
+    )
     .sort((one, other) => other.share - one.share || other.file - one.file)
     .map(({ file }) => file);
 }

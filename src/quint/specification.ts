@@ -210,7 +210,6 @@ function mainModule(file: string, own: QuintModule[], all: QuintModule[], main: 
   if (module !== undefined) return module;
   const names = own.map((each) => each.name);
   if (main !== undefined) throw new AssayError('unknown-name', `${file} has no module "${main}"`, nearest(main, names));
-  if (own.length === 0) throw new AssayError('bad-file', `${file} has no module`, 'Name a Quint specification.');
   throw new AssayError('bad-argument', `${file} has the modules ${enumerated(names)}`, 'Choose one with --main.');
 }
 

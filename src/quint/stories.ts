@@ -2,9 +2,9 @@ import type { Anomaly } from '../contracts/checker.js';
 import { count, grouped } from '../kernel/count.js';
 import { unreachable } from '../kernel/errors.js';
 import type { Failure } from './choices.js';
-import type { State } from './evaluator.js';
 import type { Difference, Reason, Stop } from './follower.js';
 import type { QuintSpecification } from './specification.js';
+import type { State } from './states.js';
 import type { Step } from './steps.js';
 import type { Value, Values } from './values.js';
 
@@ -93,10 +93,10 @@ export class Stories {
         return [`It does not assign the variable ${this.variables[reason.variable]}.`];
       case 'other-action':
         return [`Here, ${this.stepName} does not take ${event.label}.`];
-      case 'failed':
-        if (reason.failure.isGuided || reason.failure.kind !== 'guard')
-          return [this.failure(reason.failure, 'The guard')];
-        return [`Here, ${this.stepName} does not call ${call.name} with these arguments.`];
+      case 'failed': {
+        const way = reason.failure.isGuided ? '' : `${this.stepName} does not get to this call. `;
+        return [`${way}${this.failure(reason.failure, 'The guard')}`];
+      }
       case 'elsewhere':
         if (picks.size > 0) return ['No possible branch has all these picks.'];
         return [`Here, ${this.stepName} does not call ${call.name} with these arguments.`];

@@ -27,6 +27,7 @@ export interface Simulation {
   /** Names of the initial action and of the action for each step. Default: `init` and `step`. */
   readonly init?: string;
   readonly step?: string;
+  readonly main?: string;
 }
 
 export interface Simulated {
@@ -40,7 +41,7 @@ export interface Simulated {
 /** Takes random walks through a module. It uses the `typescript` back end, because Quint would download the others. */
 export async function simulate(
   module: string,
-  { traces, maxSteps, seed, invariants, init = 'init', step = 'step' }: Simulation,
+  { traces, maxSteps, seed, invariants, init = 'init', step = 'step', main }: Simulation,
 ): Promise<Simulated> {
   const folder = await mkdtemp(join(tmpdir(), 'assay-quint-'));
   try {
@@ -48,6 +49,7 @@ export async function simulate(
       ...['run', module, '--backend', 'typescript', '--verbosity', '1', '--mbt', '--init', init, '--step', step],
       ...['--seed', `${seed}`, '--max-steps', `${maxSteps}`, '--max-samples', `${traces}`, '--n-traces', `${traces}`],
       ...['--out-itf', join(folder, '{seq}.itf.json')],
+      ...(main ? ['--main', main] : []),
       ...(invariants ? ['--invariants', ...invariants] : []),
     ]);
     const files = (await readdir(folder)).sort();

@@ -1,0 +1,45 @@
+import type { QuintApp, QuintEx } from '@informalsystems/quint/dist/src/ir/quintIr.js';
+import type { EvalFunction } from '@informalsystems/quint/dist/src/runtime/impl/builder.js';
+import type { Quint } from './library.js';
+import type { Value } from './values.js';
+
+/** Smaller sets are copied as Quint does, which keeps the order in which it folds them. */
+const LARGE = 32;
+
+/**
+ * Quint copies a whole set for `set.union(few)`, `set.exclude(few)` and `map.keys().contains(key)`. Specifications do
+ * this in each step with all messages so far, which would make the time quadratic. These give the same values without
+ * a copy.
+ */
+export function shortcut(
+  { opcode, args }: QuintApp,
+  { rv }: Quint,
+  build: (ex: QuintEx) => EvalFunction,
+): EvalFunction | undefined {
+  const binary = (
+    operands: readonly (QuintEx | undefined)[],
+    apply: (left: Value, right: Value) => Value,
+  ): EvalFunction => {
+    const [left, right] = (operands as QuintEx[]).map(build) as [EvalFunction, EvalFunction];
+    return (context) => left(context).chain((one) => right(context).map((other) => apply(one, other)));
+  };
+  const setOf = (set: ReturnType<Value['toSet']>) =>
+    set.size < LARGE ? rv.mkSet(set) : Object.assign(rv.mkSet([]), { set });
+  switch (opcode) {
+    case 'union':
+      return binary(args, (left, right) => {
+        const [one, other] = [left.toSet(), right.toSet()];
+        return setOf(other.size > Math.max(LARGE, one.size) ? other.union(one) : one.union(other));
+      });
+    case 'exclude':
+      return binary(args, (left, right) => setOf(left.toSet().subtract(right.toSet())));
+    case 'in':
+    case 'contains': {
+      const [keys, key] = opcode === 'in' ? args.toReversed() : args;
+      if (keys?.kind !== 'app' || keys.opcode !== 'keys') return undefined;
+      return binary([keys.args[0], key], (map, value) => rv.mkBool(map.toMap().has(value.normalForm())));
+    }
+    default:
+      return undefined;
+  }
+}

@@ -1,0 +1,68 @@
+import type { QuintEx } from '@informalsystems/quint/dist/src/ir/quintIr.js';
+import type { LookupDefinition, LookupTable } from '@informalsystems/quint/dist/src/names/base.js';
+
+/** What an expression does in every state, as its text shows. */
+export class Syntax {
+  private readonly actions = new Map<bigint, boolean>();
+  private readonly calls = new Map<string, readonly QuintEx[]>();
+
+  constructor(private readonly table: LookupTable) {}
+
+  /** Whether the expression assigns a variable or has a `nondet`. */
+  isAction(ex: QuintEx): boolean {
+    const known = this.actions.get(ex.id);
+    if (known !== undefined) return known;
+    const isItself =
+      (ex.kind === 'app' && ex.opcode === 'assign') || (ex.kind === 'let' && ex.opdef.qualifier === 'nondet');
+    const result = isItself || this.partsOf(ex).some((part) => this.isAction(part));
+    this.actions.set(ex.id, result);
+    return result;
+  }
+
+  /** Whether the expression is false because one of its own conditions is, which then tells more. */
+  passesOn(ex: QuintEx): boolean {
+    if (this.isAction(ex) || (ex.kind === 'app' && ['and', 'actionAll'].includes(ex.opcode))) return true;
+    const body = this.bodyOf(ex);
+    return body !== undefined && this.passesOn(body);
+  }
+
+  /** Ids of the variables that `ex` always sets to the pick: `x' = pick`. */
+  assignedTo(pick: bigint, ex: QuintEx): bigint[] {
+    if (ex.kind === 'let') return this.assignedTo(pick, ex.expr);
+    if (ex.kind !== 'app') return [];
+    if (ex.opcode === 'actionAll') return ex.args.flatMap((conjunct) => this.assignedTo(pick, conjunct));
+    if (ex.opcode !== 'assign') return [];
+    const [variable, value] = ex.args.map(({ id }) => this.table.get(id)?.id);
+    return variable !== undefined && value === pick ? [variable] : [];
+  }
+
+  /** The calls of an action within `ex` and the definitions that it uses, once for each way to them. */
+  callsOf(action: LookupDefinition, ex: QuintEx): readonly QuintEx[] {
+    const key = `${action.id} ${ex.id}`;
+    const calls =
+      this.calls.get(key) ??
+      (this.table.get(ex.id)?.id === action.id ? [ex] : this.partsOf(ex).flatMap((part) => this.callsOf(action, part)));
+    this.calls.set(key, calls);
+    return calls;
+  }
+
+  /** The place of the argument for which all these calls pass the pick itself. */
+  argumentFor(pick: bigint, calls: readonly QuintEx[]): number | undefined {
+    const [place = -1, ...others] = calls.map((call) =>
+      call.kind === 'app' ? call.args.findIndex(({ id }) => this.table.get(id)?.id === pick) : -1,
+    );
+    return place >= 0 && others.every((other) => other === place) ? place : undefined;
+  }
+
+  private partsOf(ex: QuintEx): QuintEx[] {
+    const body = this.bodyOf(ex);
+    return [...(ex.kind === 'app' ? ex.args : []), ...(body ? [body] : [])];
+  }
+
+  /** What a `let`, a lambda, or the name or call of a definition evaluates. */
+  private bodyOf(ex: QuintEx): QuintEx | undefined {
+    if (ex.kind === 'let' || ex.kind === 'lambda') return ex.expr;
+    const definition = this.table.get(ex.id);
+    return definition?.kind === 'def' && definition.qualifier !== 'nondet' ? definition.expr : undefined;
+  }
+}

@@ -1,0 +1,46 @@
+import { copyFileSync, readFileSync, writeFileSync } from 'node:fs';
+import { join } from 'node:path';
+import { describe, expect, it } from 'vitest';
+import { assay, PACKAGE_ROOT, temporaryFolder } from '../support/program.js';
+import { COMMIT } from '../unit/quint/support.js';
+
+const [, EXAMPLE = ''] =
+  /```json\n(.*?)```/s.exec(readFileSync(join(PACKAGE_ROOT, 'src/quint/README.md'), 'utf8')) ?? [];
+
+function check(log: string, ...args: string[]) {
+  const folder = temporaryFolder();
+  copyFileSync(COMMIT, join(folder, 'commit.qnt'));
+  writeFileSync(join(folder, 'log.ndjson'), log);
+  return assay(folder, ['spec', 'trace', 'log.ndjson', ...args]);
+}
+
+describe('assay spec trace --spec FILE.qnt', () => {
+  it('accepts the example of the manual', async () => {
+    const invariants = ['--invariant', 'Agreement', '--invariant', 'NobodyAborts'];
+    const { all, exitCode } = await check(EXAMPLE, '--spec', 'commit.qnt', '--main', 'two', ...invariants);
+    expect(all).toBe(`valid: 4 trace events of 2 nodes in log.ndjson
+  valid quint-steps: All 4 steps are allowed by two in commit.qnt. Values of variables that agree: 2. Agreement and NobodyAborts hold in every state.`);
+    expect(exitCode).toBe(0);
+  });
+
+  it('prints a refusal as JSON', async () => {
+    const log = `${EXAMPLE}{"node": "b", "action": "learn", "args": ["b", "Abort"]}\n`;
+    const { stdout, exitCode } = await check(
+      log,
+      '--spec',
+      './commit.qnt',
+      '--const',
+      'PARTICIPANTS=Set("a", "b")',
+      '--json',
+    );
+    const title = 'log.ndjson, line 5: learn("b", Abort) of node b is not a step of the specification';
+    expect(JSON.parse(stdout)).toMatchObject({ verdict: 'invalid', events: 5, checks: [{ anomalies: [{ title }] }] });
+    expect(exitCode).toBe(1);
+  });
+
+  it('has options that other specifications refuse', async () => {
+    const { all, exitCode } = await check(EXAMPLE, '--invariant', 'Agreement');
+    expect(all).toContain('--invariant needs a Quint specification');
+    expect(exitCode).toBe(254);
+  });
+});
