@@ -226,6 +226,8 @@ class Conversion {
   }
 
   private append(server: Server, { from, entries }: Step<'Append'>): string | undefined {
+    if (!Number.isInteger(from) || from > server.log.length + 1)
+      throw new Error(`the log does not reach index ${from}`);
     if (entries.some(({ configuration }) => configuration))
       return 'the membership changes, which the specification does not have';
     if (server.role !== 'leader') {
