@@ -39,7 +39,7 @@ export function defineSystem<Schema extends OptionsSchema>(definition: SystemDef
  */
 const GIVEN = new WeakMap<object, System['traceCheckers'] | undefined>();
 
-/** Turns the field `specification` into what Assay reads of a system: `traceCheckers` and `ownSteps`. */
+/** Turns the field `specification` into what Assay reads of a system: `traceCheckers`, `ownSteps` and `leastNodes`. */
 export function withSpecification<Schema extends OptionsSchema>(flat: System<Schema>): System<Schema> {
   const { specification, ...system } = flat as System<Schema> & Pick<SystemDefinition<Schema>, 'specification'>;
   if (Object((flat as Fields<Schema>).observation).specification !== undefined) {
@@ -57,5 +57,6 @@ export function withSpecification<Schema extends OptionsSchema>(flat: System<Sch
     ...(given?.call(flat, context) ?? []),
   ];
   GIVEN.set(traceCheckers, given as System['traceCheckers'] | undefined);
-  return { ...system, traceCheckers, ownSteps: (options) => ownStepsOf(named(options)) };
+  const leastNodes = Math.max(flat.leastNodes ?? 1, Object(specification).leastNodes ?? 1);
+  return { ...system, ...(leastNodes > 1 && { leastNodes }), traceCheckers, ownSteps: (options) => ownStepsOf(named(options)) };
 }

@@ -60,9 +60,9 @@ export class TakenSteps implements StepTeller {
     ];
   }
 
-  /** A message that changes nothing and gets no answer is left out. */
-  private matters({ rule, step }: Taken): boolean {
-    return !this.engine.rules.named(rule).isHandler || step.sends.length > 0 || this.changes(step).length > 0;
+  /** A step that changes nothing and sends nothing is left out. */
+  private matters({ step }: Taken): boolean {
+    return step.sends.length > 0 || this.changes(step).length > 0;
   }
 
   /** "n2 takes Promise for Prepare (ballot 1) from n1, sets promised = 1 and sends Promise to n1" */
