@@ -16,7 +16,7 @@ export function failureOf({ rule, checker, place }: Failure): Failure {
 
 /** "LogMatching at Append" */
 export function nameOf({ rule, place }: Failure): string {
-  return place === undefined ? rule : `${rule} at ${place}`;
+  return place === undefined || place === rule ? rule : `${rule} at ${place}`;
 }
 
 /** The rule that a run broke first. Undefined unless a check is invalid. */

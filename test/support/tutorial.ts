@@ -1,0 +1,87 @@
+import { mkdirSync, readFileSync, symlinkSync, writeFileSync } from 'node:fs';
+import { dirname, join } from 'node:path';
+import { execa } from 'execa';
+import { expect, onTestFinished } from 'vitest';
+import { IS_NIGHTLY } from './nightly.js';
+import { PACKAGE_ROOT, temporaryFolder } from './program.js';
+
+/** What a tutorial tells its reader to do, and what it announces. */
+const STEPS =
+  /^```(?<language>\w+)\n(?<code>.*?)^```$|Save this as `(?<path>\S+)`|The verdict is _(?<verdict>\w+)_/gms;
+
+/**
+ * Follows a tutorial in an empty folder, beside Assay's package: saves its files, applies its diffs to the last of them, runs
+ * its commands, and compares their output with the verdicts and texts that it announces.
+ */
+export async function followTutorial(page: string): Promise<{ folder: string; verdicts: string[] }> {
+  const parent = temporaryFolder();
+  const folder = join(parent, 'mine');
+  for (const name of ['assay', 'mine']) mkdirSync(join(parent, name));
+  // The global set-up has built the program already.
+  await execa('npm', ['pack', '--ignore-scripts', '--pack-destination', join(parent, 'assay')], { cwd: PACKAGE_ROOT });
+
+  let file = '';
+  let output = '';
+  const verdicts: string[] = [];
+  for (const { groups: { language, code = '', path, verdict } = {} } of page.matchAll(STEPS)) {
+    if (path) {
+      file = join(folder, path);
+      mkdirSync(dirname(file), { recursive: true });
+    } else if (language === 'ts') {
+      writeFileSync(file, code);
+    } else if (language === 'diff') {
+      writeFileSync(file, applyDiff(readFileSync(file, 'utf8'), code));
+    } else if (language === 'sh' && code.startsWith('npm install ') && !IS_NIGHTLY) {
+      await unpack(folder, code.slice('npm install '.length).trim());
+    } else if (language === 'sh') {
+      output = await shell(folder, code);
+    } else if (language === 'text') {
+      for (const part of code.split(/[\n…]/)) expect(withoutNumbers(output)).toContain(withoutNumbers(part));
+    } else if (verdict) {
+      expect(output).toMatch(new RegExp(`^(${verdict.toUpperCase()} |${verdict}: )`, 'm'));
+      verdicts.push(verdict);
+    }
+  }
+  return { folder, verdicts };
+}
+
+/** Times, nodes and ballots depend on how far a run was shrunk. */
+function withoutNumbers(text: string): string {
+  return text.replace(/\d+/g, '0').replace(/\s+/g, ' ').trim();
+}
+
+function applyDiff(text: string, diff: string): string {
+  const linesWithout = (sign: string) =>
+    diff.split(/(?<=\n)/).flatMap((line) => (line.startsWith(sign) ? [] : [line.slice(1)]));
+  const before = linesWithout('+').join('');
+  expect(text.split(before), `the file has these lines once:\n${before}`).toHaveLength(2);
+  return text.replace(before, () => linesWithout('-').join(''));
+}
+
+/** Installs the package without a registry: its dependencies are links to those of this checkout. */
+async function unpack(folder: string, tarball: string): Promise<void> {
+  const installed = join(folder, 'node_modules/assay');
+  for (const path of [installed, join(folder, 'node_modules/.bin')]) mkdirSync(path, { recursive: true });
+  await execa('sh', ['-c', `tar -xzf ${tarball} -C node_modules/assay --strip-components 1`], { cwd: folder });
+  const { bin, dependencies } = JSON.parse(readFileSync(join(installed, 'package.json'), 'utf8'));
+  symlinkSync(join(installed, bin.assay), join(folder, 'node_modules/.bin/assay'));
+  for (const name of Object.keys(dependencies)) {
+    const link = join(folder, 'node_modules', name);
+    mkdirSync(dirname(link), { recursive: true });
+    symlinkSync(join(PACKAGE_ROOT, 'node_modules', name), link);
+  }
+}
+
+/** Runs the commands as a user would. npm takes from its cache what it can. */
+async function shell(folder: string, commands: string): Promise<string> {
+  const running = execa('sh', ['-c', commands], {
+    cwd: folder,
+    reject: false,
+    all: true,
+    env: { NO_COLOR: '1', CI: 'true', npm_config_prefer_offline: 'true', npm_config_ignore_scripts: 'true' },
+  });
+  onTestFinished(() => {
+    running.kill();
+  });
+  return (await running).all;
+}
