@@ -16,6 +16,7 @@ import type { Node, Setting, Shared } from '../../../spec/parallel-raft/node.js'
 import { parallelRaft } from '../../../spec/parallel-raft/parallel-raft.js';
 import { entriesInWords, entryName, indexesInWords, listed } from '../../../spec/parallel-raft/words.js';
 import type { TraceEvent } from '../../history/trace.js';
+import { count } from '../../kernel/count.js';
 import { digestOf, specifiedMessage } from './messages.js';
 
 type Traced = TracedNode<Node, Message>;
@@ -190,7 +191,7 @@ function report(node: Traced, news: Message, { name }: TracedEvent): void {
 function describeEvent(event: TraceEvent): string | undefined {
   switch (event.name) {
     case 'StartNode':
-      return `started in term ${event.term} with a vote for ${event.votedFor ?? 'nobody'}, the merged log of term ${event.mergeTerm}, a snapshot up to ${event.snapshotIndex} and ${entriesInWords(event.entries)}`;
+      return `started in term ${event.term} with a vote for ${event.votedFor ?? 'nobody'}, the merged log of term ${event.mergeTerm}, a snapshot up to ${event.snapshotIndex} and ${count(event.entries.length, 'entry')}`;
     case 'UpdateTerm':
       return `entered term ${event.term}`;
     case 'BecomeCandidate':
