@@ -4,7 +4,7 @@ import { RAREST_REQUIRED } from '../src/campaign/strategies/matrix/profile-requi
 import { PROFILES } from '../src/campaign/strategies/matrix/profiles.js';
 import { loadCatalogue } from '../src/catalogue/catalogue.js';
 import { describeOptions, formatOption, formatValue } from '../src/cli/describe-options.js';
-import { CLASSES } from '../src/conformance/raft/reach/coverage.js';
+import { CLASSES } from '../src/conformance/raft/reach/classes.js';
 import type { CoverageClass } from '../src/contracts/coverage.js';
 import type { KillHint, Mutant, StepVerdict } from '../src/contracts/mutant.js';
 import type { OptionsSchema } from '../src/contracts/options.js';

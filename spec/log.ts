@@ -28,6 +28,11 @@ export function logFrom<Entry>(first: number, entries: readonly Entry[]): Log<En
   return new LongLog([...entries], first, first - 1 + entries.length);
 }
 
+/** Whether the log is a plain array, which has all its entries. */
+export function isShort(log: Log<unknown>): boolean {
+  return !(log instanceof LongLog);
+}
+
 /** Index of the first entry that the log has not forgotten. */
 export function firstKnown(log: Log<unknown>): number {
   return log instanceof LongLog ? log.first : 1;

@@ -48,8 +48,14 @@ export interface TraceMapping<Node, Message extends Addressed, Shared> {
   describeEvent?(event: TracedEvent): string | undefined;
   /** Completes "it was …": "follower in term 3". Default: all variables. */
   describeState?(node: Node): string;
+  /**
+   * What a node may do in place of a send that is refused: "accept the entries up to index 7".
+   *
+   * @param specified the most similar message that a step has sent, if there is one
+   */
+  describeSend?(specified: Message | undefined, recorded: Message): string;
   /** What a node does when the variable gets the value that it has in this state: "enter term 4". */
-  describeChange?(variable: keyof Node & string, node: Node): string | undefined;
+  describeChange?(variable: keyof Node & string, node: Node, former: unknown): string | undefined;
 }
 
 export interface TracedEvent {
@@ -63,6 +69,8 @@ export interface TracedEvent {
 export interface TracedNode<Node, Message> {
   readonly self: number;
   readonly state: Node;
+  /** The last message that this process got through {@link receive}. */
+  readonly received: Message | undefined;
   /** The number of the node that the trace calls so; -1 if the cluster has none. */
   numberOf(id: unknown): number;
   /** A process starts. What the one before it still had to record or send is forgotten. */
@@ -91,8 +99,19 @@ export interface TracedNode<Node, Message> {
    * @param rule the rule that a refusal names. Default: the last one that was taken or tried.
    */
   shows<Name extends keyof Node & string>(variable: Name, value: Node[Name], rule?: string): void;
-  /** The trace must show the value of this variable before {@link settle}. Otherwise it goes back to `former`. */
-  expect<Name extends keyof Node & string>(variable: Name, former: Node[Name], rule: string): void;
+  /**
+   * The trace must show the value of this variable before {@link settle}. Otherwise it goes back to `former`.
+   *
+   * @param along the former values of variables that changed with it, and that the trace need not show
+   */
+  expect<Name extends keyof Node & string>(
+    variable: Name,
+    former: Node[Name],
+    rule: string,
+    along?: Partial<Node>,
+  ): void;
+  /** The node must answer the last message with one of this type before {@link settle}. */
+  expectAnswer(type: string, rule: string): void;
   /** The former value of a variable that the trace has yet to show; otherwise its current one. */
   shown<Name extends keyof Node & string>(variable: Name): Node[Name];
   /** The node has its next input, so it must have shown what was expected. Each `Receive` does this too. */
@@ -104,7 +123,7 @@ export interface TracedNode<Node, Message> {
    * that failed for the last message, if there is one.
    *
    * @param allowed what the specification allows instead: "to append 2 entries at index 7"
-   * @param claimed the values with which the node goes on
+   * @param claimed the values with which the node goes on. The first is the variable for {@link TraceMapping.kinds}.
    */
   refuse(rule: string, allowed: string, claimed?: Partial<Node>): void;
 }

@@ -31,14 +31,14 @@ export function failedGuard<Node, Input>(
   return undefined;
 }
 
-/** Runs the effect on a copy of the node, whether the guards hold or not. */
+/** Runs the effect on `after`, a copy of the node, whether the guards hold or not. */
 export function takeStep<Node, Message, Input>(
   rule: Transition<Node, Message, Input> & Pick<Handler<Node, Message, Input>, 'conditions'>,
   before: Node,
   input: Input,
   self: number,
+  after: Node = { ...before },
 ): Step<Node, Message> {
-  const after = { ...before };
   const { conditions } = rule;
   const unmet = conditions && failedGuard(conditions, before, input, self);
   const step: Step<Node, Message> = { self, before, after, unmet, sends: [] };

@@ -1,9 +1,23 @@
+import { appended, entriesOf, firstKnown, prefix } from '../log.js';
 import { nodeName } from '../specification.js';
 import type { Defect } from './defects.js';
 import type { RaftAction } from './extend.js';
 import type { Feature } from './features.js';
-import { electoratesOf, isQuorum, lastTerm, ownMatchIndex, type Server, termAt } from './server.js';
-import { valueName } from './words.js';
+import { APPENDS, CURRENT_TERM, IS_LEADER, IS_NOT_LEADER, type NewEntry } from './guards.js';
+import type { AppendEntriesRequest } from './messages.js';
+import { agreedIndex, decides, quorumInWords } from './quorums.js';
+import {
+  difference,
+  diskOf,
+  durableIndexOf,
+  endOf,
+  firstLacking,
+  type Persistent,
+  peersOf,
+  type Server,
+  termAt,
+} from './server.js';
+import { names, roleOf, valueName, voteInWords } from './words.js';
 
 /** Bounds of a model. */
 export interface RaftBounds {
@@ -26,55 +40,41 @@ export interface RaftBounds {
   readonly members?: number;
   /** If the configuration can change: number of changes. Default 1. */
   readonly changes?: number;
+  /** With `leases`, for traces: how long a lease lasts by the leader's clock. The rules about ticks are then left out. */
+  readonly lease?: number;
+  /** For traces: the state machine is known only by its hashes, and a log may forget what a snapshot covers. */
+  readonly stateHashes?: boolean;
 }
-
-const NOTHING: readonly never[] = [];
 
 /** Steps that a server can take without a message. */
 export function raftActions(bounds: RaftBounds, defect: Defect | undefined): RaftAction[] {
-  const { servers } = bounds;
-  const all = [...Array(servers).keys()];
-  const quorum = (count: number, members: number) =>
-    defect === 'half-is-a-quorum' ? count >= Math.floor(members / 2) : isQuorum(count, members);
-
-  /**
-   * Whether a majority of the node's configuration votes for something, or has it; in joint consensus, a majority of both
-   * lists.
-   *
-   * @param also servers that count too, though they need not be voters; only defects want this
-   */
-  const agree = (node: Server, has: (server: number) => boolean, also: readonly number[] = NOTHING) => {
-    const electorates = electoratesOf(node);
-    const others = defect === 'learners-count' ? [...also, ...(node.learners ?? NOTHING)] : also;
-    const decide = (voters: readonly number[]) => {
-      const counted = others.length === 0 ? voters : new Set([...voters, ...others]);
-      let count = 0;
-      for (const server of counted) if (has(server)) count++;
-      return quorum(count, voters.length);
-    };
-    return defect === 'joint-needs-new-majority-only'
-      ? decide(electorates.at(-1) ?? NOTHING)
-      : electorates.every(decide);
-  };
-
-  const restart: RaftAction = {
+  const restart: RaftAction<Persistent> = {
     name: 'Restart',
     section: 'Figure 2',
     statement: 'A server restarts. It keeps only its term, its vote and its log.',
-    steps(node, _, shared) {
-      if (shared.restarts >= bounds.restarts) return NOTHING;
-      return [
-        {
-          node: {
-            currentTerm: node.currentTerm,
-            votedFor: defect === 'vote-lost-on-restart' ? null : node.votedFor,
-            log: node.log,
-            ...volatileState(servers),
-          },
-          shared: { ...shared, restarts: shared.restarts + 1 },
-        },
-      ];
+    choices: (node, _, { restarts }) =>
+      restarts < bounds.restarts
+        ? [{ ...diskOf(node), ...(defect === 'vote-lost-on-restart' && { votedFor: null }) }]
+        : [],
+    guards: [
+      ...KEEPS_TERM_AND_VOTE,
+      {
+        name: 'KeepsLog',
+        statement: 'The server has every durable entry, unless a write that was not synced yet has replaced it.',
+        holds: (node, { log }) =>
+          log.length >= durableIndexOf(node) || difference(node.log, log, log.length) !== undefined,
+        allows: (node) => `to start with its log up to index ${durableIndexOf(node)}, which was on its disk`,
+      },
+    ],
+    effect(node, { currentTerm, votedFor, log }) {
+      Object.assign(node, { currentTerm, votedFor, log }, volatileState(bounds.servers));
     },
+    // A trace may begin after some elections.
+    note: (shared, { currentTerm }) => ({
+      ...shared,
+      restarts: shared.restarts + 1,
+      elections: Math.max(shared.elections, currentTerm - 1),
+    }),
   };
 
   /** Combines the actions Timeout and RequestVote of ongardie/raft.tla: the server asks all others in one step. */
@@ -83,132 +83,207 @@ export function raftActions(bounds: RaftBounds, defect: Defect | undefined): Raf
     section: '§5.2',
     statement:
       'A server that is not the leader enters the next term as a candidate, votes for itself and asks the others for their votes.',
-    steps(node, self, shared) {
-      if (node.state === 'Leader' || shared.elections >= bounds.elections) return NOTHING;
-      const term = node.currentTerm + 1;
-      return [
-        {
-          node: { ...node, state: 'Candidate', currentTerm: term, votedFor: self, votesGranted: [self] },
-          sends: all
-            .filter((peer) => peer !== self)
-            .map((to) => ({
-              type: 'RequestVoteRequest',
-              from: self,
-              to,
-              term,
-              lastLogTerm: lastTerm(node.log),
-              lastLogIndex: node.log.length,
-            })),
-          shared: { ...shared, elections: shared.elections + 1 },
-        },
-      ];
+    choices: (_node, _self, { elections }) => (elections < bounds.elections ? [{}] : []),
+    guards: [IS_NOT_LEADER],
+    effect(node, _, { self, sends }) {
+      node.state = 'Candidate';
+      node.currentTerm++;
+      node.votedFor = self;
+      node.votesGranted = [self];
+      for (const to of peersOf(node, self)) {
+        sends.push({ type: 'RequestVoteRequest', from: self, to, term: node.currentTerm, ...endOf(node.log) });
+      }
     },
+    note: (shared) => ({ ...shared, elections: shared.elections + 1 }),
   };
 
-  const becomeLeader: RaftAction = {
+  const becomeLeader: RaftAction<{ readonly voters: readonly number[] }> = {
     name: 'BecomeLeader',
     section: '§5.2',
     statement:
       'A candidate with the votes of a quorum becomes leader. At first it assumes that the others have its whole log.',
-    steps(node) {
-      if (node.state !== 'Candidate') return NOTHING;
-      if (!agree(node, (server) => node.votesGranted.includes(server))) return NOTHING;
-      const log = defect === 'leader-overwrites' ? node.log.slice(0, node.commitIndex) : node.log;
-      return [
-        {
-          node: {
-            ...node,
-            state: 'Leader',
-            log,
-            nextIndex: all.map(() => log.length + 1),
-            matchIndex: all.map(() => 0),
-            pendingResponse: all.map(() => false),
-          },
-        },
-      ];
+    choices: ({ votesGranted }) => [{ voters: votesGranted }],
+    guards: [
+      {
+        name: 'IsCandidate',
+        statement: 'The server is a candidate.',
+        holds: ({ state }) => state === 'Candidate',
+        allows: (node) => `to stay ${roleOf(node)}, because only a candidate becomes leader`,
+      },
+      {
+        name: 'HasVotes',
+        statement: 'Each vote that the candidate counts was granted to it in this term, and they are a quorum.',
+        holds: (node, { voters }) =>
+          voters.every((voter) => node.votesGranted.includes(voter)) &&
+          decides(node, (server) => voters.includes(server), defect),
+        allows: (node) =>
+          `to become leader of term ${node.currentTerm} with the votes of ${quorumInWords(node)}; it had those of ${names(node.votesGranted, 'nobody')}`,
+      },
+    ],
+    effect(node) {
+      const { nextIndex, matchIndex, pendingResponse } = volatileState(bounds.servers);
+      if (defect === 'leader-overwrites') node.log = prefix(node.log, node.commitIndex);
+      node.state = 'Leader';
+      node.nextIndex = nextIndex.map(() => node.log.length + 1);
+      node.matchIndex = matchIndex;
+      node.pendingResponse = pendingResponse;
     },
   };
 
-  const clientRequest: RaftAction = {
+  const clientRequest: RaftAction<NewEntry> = {
     name: 'ClientRequest',
     section: '§5.3',
     statement: 'A client requests a value, and the leader appends it to its log.',
-    steps(node, _, shared) {
-      if (node.state !== 'Leader') return NOTHING;
-      return shared.acked.flatMap((known, value) =>
-        known !== null
-          ? []
-          : [
-              {
-                node: { ...node, log: [...node.log, { term: node.currentTerm, value }] },
-                shared: { ...shared, acked: shared.acked.with(value, false) },
-                choice: valueName(value),
-              },
-            ],
-      );
-    },
+    ...appending((known) => known === null),
+    note: (shared, { entry: { value } }) =>
+      shared.acked.includes(null) && value !== null ? { ...shared, acked: shared.acked.with(value, false) } : shared,
   };
 
-  const advanceCommitIndex: RaftAction = {
+  const advanceCommitIndex: RaftAction<{ readonly index: number }> = {
     name: 'AdvanceCommitIndex',
     section: '§5.3, §5.4.2',
     statement:
       'A leader commits all entries up to the highest one that a quorum has, if that entry is from its own term.',
-    steps(node, self, shared) {
-      if (node.state !== 'Leader') return NOTHING;
-      const own = ownMatchIndex(node);
-      let agreed = 0;
-      for (let index = 1; index <= node.log.length; index++) {
-        const has = (server: number) => (server === self ? own : (node.matchIndex[server] as number)) >= index;
-        if (agree(node, has, defect === 'removed-leader-counts-itself' ? [self] : NOTHING)) agreed = index;
-      }
-      const ofThisTerm = termAt(node.log, agreed) === node.currentTerm || defect === 'commits-old-terms';
-      if (agreed <= node.commitIndex || !ofThisTerm) return NOTHING;
-      const committed = node.log.slice(node.commitIndex, agreed).map(({ value }) => value);
-      return [
-        {
-          node: { ...node, commitIndex: agreed },
-          shared: {
-            ...shared,
-            acked: shared.acked.map((known, value) => (known === false ? committed.includes(value) : known)),
-          },
+    choices: (node, self) => [{ index: agreedIndex(node, self, defect) }],
+    guards: [
+      IS_LEADER,
+      {
+        name: 'HighestOnQuorum',
+        statement: 'The index is the highest that a quorum has on disk, and is not committed yet.',
+        holds: (node, { index }, self) => index > node.commitIndex && index === agreedIndex(node, self, defect),
+        allows(node, _, self) {
+          const agreed = agreedIndex(node, self, defect);
+          return agreed > node.commitIndex && termAt(node.log, agreed) === node.currentTerm
+            ? `to advance its commit index to ${agreed}, up to which ${quorumInWords(node)} has the log on disk`
+            : `to keep its commit index: ${quorumInWords(node)} has the log on disk only up to index ${agreed}`;
         },
-      ];
+      },
+      {
+        name: 'OfOwnTerm',
+        statement: "The entry at the index is from the leader's own term.",
+        holds: ({ log, currentTerm }, { index }) => termAt(log, index) === currentTerm,
+        allows: ({ log }, { index }) => `to keep its commit index: entry ${index} is from term ${termAt(log, index)}`,
+      },
+    ],
+    effect(node, { index }) {
+      node.commitIndex = index;
+    },
+    note(shared, { index }, { before }) {
+      if (!shared.acked.includes(false)) return shared;
+      const committed = entriesOf(before.log, before.commitIndex + 1, index).map(({ value }) => value);
+      return {
+        ...shared,
+        acked: shared.acked.map((known, value) => (known === false ? committed.includes(value) : known)),
+      };
     },
   };
 
-  const appendEntries: RaftAction = {
+  const appendEntries: RaftAction<AppendEntriesRequest> = {
     name: 'AppendEntries',
     section: '§5.3',
-    statement: 'A leader sends a follower the next entry, if there is one, with index and term of the preceding entry.',
-    steps(node, self) {
-      if (node.state !== 'Leader') return NOTHING;
-      return all
-        .filter((peer) => peer !== self && !node.pendingResponse[peer])
-        .map((to) => {
-          const next = node.nextIndex[to] as number;
-          const last = Math.min(node.log.length, next);
-          return {
-            node: { ...node, pendingResponse: node.pendingResponse.with(to, true) },
-            sends: [
-              {
-                type: 'AppendEntriesRequest',
-                from: self,
-                to,
-                term: node.currentTerm,
-                prevLogIndex: next - 1,
-                prevLogTerm: termAt(node.log, next - 1),
-                entries: node.log.slice(next - 1, last),
-                commitIndex: Math.min(node.commitIndex, last),
-              },
-            ],
-            choice: `to ${nodeName(to)}`,
-          };
-        });
+    statement:
+      'A leader sends a follower entries of its log, if there are any, with index and term of the preceding entry.',
+    choices: (node, self) =>
+      peersOf(node, self).flatMap((to) => {
+        const next = node.nextIndex[to] as number;
+        const last = Math.min(node.log.length, next);
+        const request = {
+          ...entriesFor(node, self, to, next - 1, last),
+          commitIndex: Math.min(node.commitIndex, last),
+        };
+        return node.pendingResponse[to] ? [] : [request];
+      }),
+    label: ({ to }) => `to ${nodeName(to)}`,
+    guards: [
+      IS_LEADER,
+      CURRENT_TERM,
+      {
+        name: 'CommitIsOwn',
+        statement: 'The leader has committed what the message says is committed.',
+        holds: (node, { commitIndex }) => commitIndex <= node.commitIndex,
+        allows: ({ commitIndex }) => `a leaderCommit of at most ${commitIndex}, its own commit index`,
+      },
+      {
+        name: 'PreviousIsOwn',
+        statement: "The preceding entry is in the leader's log, with this term.",
+        holds: ({ log }, { prevLogIndex: index, prevLogTerm }) =>
+          index <= log.length && (termAt(log, index) === prevLogTerm || (index > 0 && index < firstKnown(log))),
+        allows: ({ log }, { prevLogIndex: index }) =>
+          index > log.length
+            ? `to send only entries of its log, which ends at index ${log.length}`
+            : `term ${termAt(log, index)} for the entry at index ${index}`,
+      },
+      {
+        name: 'EntriesAreOwn',
+        statement: "The entries are those of the leader's log.",
+        holds: ({ log }, { prevLogIndex, entries }) => firstLacking(log, prevLogIndex + 1, entries) === undefined,
+        allows({ log }, { prevLogIndex, entries }) {
+          const index = firstLacking(log, prevLogIndex + 1, entries) as number;
+          return index > log.length
+            ? `to send only entries of its log, which ends at index ${log.length}`
+            : `its own entry at index ${index}`;
+        },
+      },
+    ],
+    effect(node, request, { sends }) {
+      node.pendingResponse = node.pendingResponse.with(request.to, true);
+      sends.push(request);
     },
   };
 
   return [restart, requestVote, becomeLeader, clientRequest, advanceCommitIndex, appendEntries];
+}
+
+/** Neither a restart nor a sync takes back what is on disk. */
+export const KEEPS_TERM_AND_VOTE: RaftAction<Pick<Persistent, 'currentTerm' | 'votedFor'>>['guards'] = [
+  {
+    name: 'KeepsTerm',
+    statement: 'The term is the one on disk, or a later one.',
+    holds: (node, { currentTerm }) => currentTerm >= diskOf(node).currentTerm,
+    allows: (node) => `to keep term ${diskOf(node).currentTerm}, which was on its disk`,
+  },
+  {
+    name: 'KeepsVote',
+    statement: 'A vote that is on disk stays there until a later term.',
+    holds(node, { currentTerm, votedFor }) {
+      const disk = diskOf(node);
+      return currentTerm > disk.currentTerm || disk.votedFor === null || votedFor === disk.votedFor;
+    },
+    allows: (node) =>
+      `to keep term ${diskOf(node).currentTerm} with ${voteInWords(diskOf(node).votedFor)}, which was on its disk`,
+  },
+];
+
+/**
+ * A leader appends a client's value.
+ *
+ * @param isOffered whether the model tries a value, given whether it was acknowledged
+ */
+export function appending(
+  isOffered: (known: boolean | null) => boolean,
+): Pick<Required<RaftAction<NewEntry>>, 'choices' | 'label' | 'guards' | 'effect'> {
+  return {
+    choices: ({ log, currentTerm: term }, _, { acked }) =>
+      acked.flatMap((known, value) => (isOffered(known) ? { index: log.length + 1, entry: { term, value } } : [])),
+    label: ({ entry }) => valueName(entry.value as number),
+    guards: APPENDS,
+    effect(node, { entry }) {
+      node.log = appended(node.log, [entry]);
+    },
+  };
+}
+
+/** A leader's message with its entries after `prevLogIndex`, up to `last`. */
+export function entriesFor(
+  node: Server,
+  from: number,
+  to: number,
+  prevLogIndex: number,
+  last: number,
+): AppendEntriesRequest {
+  const { currentTerm: term, log, commitIndex } = node;
+  const [prevLogTerm, entries] = [termAt(log, prevLogIndex), entriesOf(log, prevLogIndex + 1, last)];
+  return { type: 'AppendEntriesRequest', from, to, term, prevLogIndex, prevLogTerm, entries, commitIndex };
 }
 
 /** The variables of a server that are not persistent, after a start. */

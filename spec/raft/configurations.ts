@@ -1,171 +1,217 @@
-import { type Extension, extend, type RaftAction, type RaftHandler, type Setting } from './extend.js';
+import { appended, entriesOf, entryAt, firstKnown, type Log } from '../log.js';
+import type { Draft } from '../specification.js';
+import { type Change, each, extend, type RaftAction, type RaftGuard, type Setting } from './extend.js';
+import { APPENDS, type NewEntry } from './guards.js';
 import type { RaftMessage } from './messages.js';
+import { electoratesOf, isVoter } from './quorums.js';
 import type { RaftSpecification } from './raft.js';
-import { committedInTerm } from './reads.js';
-import { type Bookkeeping, type Entry, electoratesOf, type Server } from './server.js';
-import { snapshotIndexOf } from './snapshots.js';
-import { configurationInWords } from './words.js';
+import { renamedServers } from './renaming.js';
+import { committedInTerm, difference, type Entry, range, type Server, sameServers, snapshotIndexOf } from './server.js';
+import { configurationInWords, names } from './words.js';
 
-/** A configuration of the cluster. All lists of servers are in ascending order. */
+/**
+ * A configuration of the cluster. All lists of servers are in ascending order. A server's configuration follows from its
+ * log, so it changes back when the entry with it is removed.
+ */
 export interface Configuration {
   /** The servers that vote and whose copies of an entry count. */
   readonly configuration: readonly number[];
   /** With the feature `joint-consensus`: the voters of the next configuration, while both decide. */
-  readonly next?: readonly number[];
+  readonly next?: readonly number[] | undefined;
   /** With the feature `learners`: servers that get entries, but do not vote yet. */
-  readonly learners?: readonly number[];
+  readonly learners?: readonly number[] | undefined;
 }
-
-/** It follows from the log, so it changes back when the entry with the configuration is removed. */
-export type ConfigurationVariables = Configuration;
 
 export interface ChangesBookkeeping {
   /** Number of changes of the configuration so far. The end of joint consensus belongs to the change that it ends. */
   readonly changes: number;
 }
 
-/** What the features that change the configuration have in common. */
-export interface Changes {
-  /** All servers, also those outside the configuration. */
-  readonly all: readonly number[];
-  /** Whether a leader may change the configuration. */
-  mayChange(node: Server, shared: Bookkeeping): boolean;
-  /** The leader appends the configuration and uses it. */
-  append(node: Server, configuration: Configuration): Server;
-  /** The bookkeeping after a change. */
-  counted(shared: Bookkeeping): Bookkeeping;
+/** The actions by which a leader appends a configuration. */
+export const CHANGES = [
+  ...['AddServer', 'RemoveServer', 'EnterJointConsensus', 'LeaveJointConsensus', 'AddLearner', 'PromoteLearner'],
+];
+
+export const CHANGE_COMMITTED: RaftGuard = {
+  name: 'ChangeCommitted',
+  statement: "The leader's latest configuration is committed.",
+  holds: (node) => uncommittedChange(node) === 0,
+  allows: (node) =>
+    `to keep its configuration until the previous change, at index ${uncommittedChange(node)}, is committed; its commit index was ${node.commitIndex}`,
+};
+
+/**
+ * Without this guard an earlier leader could still be elected by its own uncommitted configuration. The changes of both
+ * leaders start from the same configuration, so their majorities need not overlap (Ongaro, "bug in single-server
+ * membership changes", raft-dev, 2015-07-10). Whoever leads may end joint consensus: the result is the same in every term.
+ */
+const COMMITTED_IN_TERM: RaftGuard<NewEntry> = {
+  name: 'CommittedInTerm',
+  statement: 'The leader has committed an entry of its own term, or only ends joint consensus.',
+  holds: (node, { entry }) =>
+    committedInTerm(node) || (entry.next === undefined && sameServers(node.next, entry.configuration)),
+  allows: ({ commitIndex }) =>
+    `to keep its configuration until it has committed an entry of its own term; its commit index was ${commitIndex}`,
+};
+
+const QUORUMS_OVERLAP: RaftGuard<NewEntry> = {
+  name: 'QuorumsOverlap',
+  statement: 'Every majority after the change has a server in common with every majority before it.',
+  holds: (node, { entry }) => disjointQuorums(node, entry) === undefined,
+  allows(node, { entry }) {
+    const [one = [], other = []] = disjointQuorums(node, entry) ?? [];
+    return `only a change after which every majority has a node in common with every earlier majority. ${names(one)} could still elect one leader, and ${names(other)} another`;
+  },
+};
+
+interface Labelled {
+  readonly label?: string;
 }
 
 /**
- * The rules of changes: a server uses the latest configuration in its log, committed or not (thesis §4.1). This is safe
- * because majorities of successive configurations overlap.
+ * An action by which a leader appends a configuration and uses it at once, committed or not (thesis §4.1).
  *
- * A leader must first commit an entry of its own term. Otherwise an earlier leader could still be elected by its own
- * uncommitted configuration. The changes of both leaders start from the same configuration, so their majorities need not
- * overlap (Ongaro, "bug in single-server membership changes", raft-dev, 2015-07-10).
+ * @param offers the configurations that the model tries, outside joint consensus
  */
-export function changesOf({ bounds, defect }: Setting): Changes {
-  const { servers, changes: most = 1 } = bounds;
+export function changing(
+  setting: Setting,
+  offers: (node: Server & Configuration) => readonly (Configuration & Labelled)[],
+): Pick<Required<RaftAction<NewEntry & Labelled>>, 'choices' | 'label' | 'guards' | 'effect' | 'note'> {
+  const { changes: most = 1 } = setting.bounds;
   return {
-    all: [...Array(servers).keys()],
-    mayChange: (node, { changes = 0 }) =>
-      node.state === 'Leader' &&
-      node.next === undefined &&
-      changes < most &&
-      (committedInTerm(node) || defect === 'changes-before-term-commit') &&
-      (hasCommittedConfiguration(node) || defect === 'changes-overlap'),
-    append: (node, configuration) =>
-      configured(
-        { ...node, log: [...node.log, { term: node.currentTerm, value: null, ...configuration }] },
-        { bounds, defect },
-      ),
-    counted: (shared) => ({ ...shared, changes: (shared.changes ?? 0) + 1 }),
+    choices: (node, _, { changes = 0 }) =>
+      changes < most && node.next === undefined
+        ? offers(node as Server & Configuration).map((offer) => entryWith(node, offer))
+        : [],
+    label: ({ label = '' }) => label,
+    guards: [...APPENDS, CHANGE_COMMITTED, COMMITTED_IN_TERM, QUORUMS_OVERLAP],
+    effect(node, { entry }) {
+      node.log = appended(node.log, [entry]);
+      configure(node, setting);
+    },
+    note: (shared) => ({ ...shared, changes: (shared.changes ?? 0) + 1 }),
   };
 }
 
-/** Whether the server knows that its configuration is committed. */
-export function hasCommittedConfiguration({ log, commitIndex }: Server): boolean {
-  return latestIn(log) <= commitIndex;
-}
-
-/** The servers of the initial configuration. */
-function firstOf({ servers, members = Math.max(1, servers - 1) }: Setting['bounds']): readonly number[] {
-  return [...Array(servers).keys()].slice(0, members);
-}
-
-/** The server with the configuration that follows from its log. */
-function configured(node: Server, { bounds, defect }: Setting): Server {
-  const end = defect === 'uses-committed-configuration' ? node.commitIndex : node.log.length;
-  const begin = defect === 'snapshot-omits-configuration' ? snapshotIndexOf(node) : 0;
-  const log = node.log.slice(begin, end);
-  const latest = log[latestIn(log) - 1];
-  const { configuration: _, next: __, learners: ___, ...others } = node;
-  return { ...others, ...configurationIn(latest, firstOf(bounds)) };
-}
-
-function configurationIn(entry: Entry | undefined, first: readonly number[]): Configuration {
-  if (entry?.configuration === undefined) return { configuration: first };
-  const { configuration, next, learners } = entry;
-  return { configuration, ...(next && { next }), ...(learners && { learners }) };
+export function entryWith(
+  { log, currentTerm: term }: Server,
+  { label, ...configuration }: Configuration & Labelled,
+): NewEntry & Labelled {
+  return { index: log.length + 1, entry: { term, value: null, ...configuration }, ...(label && { label }) };
 }
 
 /**
- * Adds configurations to a specification, unless another feature has done so. Servers outside their configuration also
- * vote, follow and campaign (thesis §4.2.2), but do not count.
+ * Adds configurations and these actions to a specification. Servers outside their configuration also vote, follow and
+ * campaign (thesis §4.2.2), but do not count.
  */
-export function withConfigurations(base: RaftSpecification, setting: Setting): RaftSpecification {
-  if (base.initial.nodes[0]?.configuration !== undefined) return base;
+export function withConfigurations(
+  base: RaftSpecification,
+  setting: Setting,
+  actions: readonly RaftAction[],
+): RaftSpecification {
+  if (base.initial.nodes[0]?.configuration !== undefined) return extend(base, { actions });
   const first = firstOf(setting.bounds);
+  /** With some defects, the configuration depends on more than the log. */
+  const always = setting.defect !== undefined;
 
+  const follow: Change = {
+    effect(node, _, { before: { log } }) {
+      if (node.log === log && !always) return;
+      const onlyGrew = difference(log, node.log, log.length) === undefined;
+      if (always || !onlyGrew || latestChange(node.log, log.length + 1, node.log.length) > 0) configure(node, setting);
+    },
+  };
   /** A leader that has committed its own removal becomes a follower. */
-  const steppedDown = (node: Server, self: number): Server => {
-    const removed = electoratesOf(node).every((voters) => !voters.includes(self)) && hasCommittedConfiguration(node);
-    return removed ? { ...node, state: 'Follower' } : node;
+  const stepDownIfRemoved: Change = {
+    effect(node, _, { self }) {
+      if (always) configure(node, setting);
+      if (!isVoter(node, self) && uncommittedChange(node) === 0) node.state = 'Follower';
+    },
   };
 
-  /** Every step may change the log, so the configuration is read from the log again. */
-  const configuring =
-    (steps: RaftAction['steps']): RaftAction['steps'] =>
-    (node, self, shared) =>
-      steps(node, self, shared).map((step) => ({ ...step, node: configured(step.node, setting) }));
-  const configuringHandler =
-    (handle: RaftHandler['handle']): RaftHandler['handle'] =>
-    (node, message) => {
-      const handled = handle(node, message);
-      return handled && { ...handled, node: configured(handled.node, setting) };
-    };
-
-  const extension: Extension = {
-    // After a restart, the changed action `Restart` reads the configuration from the log.
-    restarted: () => ({ configuration: first }),
+  const extended = extend(base, {
+    restarted: () => ({ configuration: first, next: undefined, learners: undefined }),
     shared: { changes: 0 },
-    changedActions: {
-      ...Object.fromEntries(base.actions.map(({ name }) => [name, configuring])),
-      AdvanceCommitIndex: (steps) => (node, self, shared) =>
-        configuring(steps)(node, self, shared).map((step) => ({ ...step, node: steppedDown(step.node, self) })),
+    actions,
+    changes: {
+      ...each(base, ['BecomeLeader', 'AcceptAppendEntriesRequest', 'Compact'], follow),
+      ...each(base, ['Restart', 'InstallSnapshot'], { effect: (node) => configure(node, setting) }),
+      AdvanceCommitIndex: stepDownIfRemoved,
     },
-    changedHandlers: Object.fromEntries(base.handlers.map(({ name }) => [name, configuringHandler])),
     renamed: {
       node: (node, to) => ({ ...renamedConfiguration(node, to), log: renamedEntries(node.log, to) }),
       message: renamedMessage,
     },
     words: { node: (node) => ({ configuration: configurationInWords(node) }) },
-  };
-  return {
-    ...extend(base, extension),
-    // The initial configuration distinguishes its members from the other servers.
-    alike: (one, other) => first.includes(one) === first.includes(other),
-  };
+  });
+  // The initial configuration distinguishes its members from the other servers.
+  return { ...extended, alike: (one, other) => first.includes(one) === first.includes(other) };
 }
 
-/** An action that changes the configuration, once for each choice. */
-export function changing(
-  changes: Changes,
-  choices: (node: Server) => readonly (Configuration & { readonly choice: string })[],
-): RaftAction['steps'] {
-  return (node, _, shared) =>
-    changes.mayChange(node, shared)
-      ? choices(node).map(({ choice, ...configuration }) => ({
-          node: changes.append(node, configuration),
-          shared: changes.counted(shared),
-          choice,
-        }))
-      : [];
+/** The latest configuration in the log up to this index; undefined if that is the initial one. */
+export function configurationAt(log: Log<Entry>, index: number, from = 1): Configuration | undefined {
+  const { configuration, next, learners } = entryAt(log, latestChange(log, from, index)) ?? {};
+  return configuration && { configuration, next, learners };
 }
 
-/** The learners of a configuration after `server` became a voter or left; absent if there are none. */
-export function learnersWithout({ learners = [] }: Server, server?: number): Pick<Configuration, 'learners'> {
+/** The servers that get entries. */
+export function membersOf({ configuration = [], next = [], learners = [] }: Partial<Configuration>): number[] {
+  return [...new Set([...configuration, ...next, ...learners])];
+}
+
+/** The learners of a configuration after `server` became a voter or left; undefined if there are none. */
+export function learnersWithout({ learners = [] }: Server, server: number): readonly number[] | undefined {
   const others = learners.filter((learner) => learner !== server);
-  return others.length === 0 ? {} : { learners: others };
+  return others.length === 0 ? undefined : others;
 }
 
-export function ascending(servers: readonly number[]): number[] {
-  return [...servers].sort((left, right) => left - right);
+/** Index of the last entry with a configuration from `from` to `to`; 0 if there is none. */
+export function latestChange(log: Log<Entry>, from: number, to: number): number {
+  for (let index = Math.min(to, log.length); index >= Math.max(from, firstKnown(log)); index--) {
+    if (entryAt(log, index)?.configuration !== undefined) return index;
+  }
+  return 0;
 }
 
-/** Index of the latest configuration in the log; 0 for the initial one. */
-function latestIn(log: readonly Entry[]): number {
-  return log.findLastIndex(({ configuration }) => configuration !== undefined) + 1;
+function uncommittedChange({ log, commitIndex }: Server): number {
+  return latestChange(log, commitIndex + 1, log.length);
+}
+
+/** The servers of the initial configuration. */
+function firstOf({ servers, members = Math.max(1, servers - 1) }: Setting['bounds']): readonly number[] {
+  return range(0, Math.min(servers, members) - 1);
+}
+
+/** Gives the server the configuration that follows from its log. */
+function configure(node: Draft<Server>, { bounds, defect }: Setting): void {
+  const end = defect === 'uses-committed-configuration' ? node.commitIndex : node.log.length;
+  const from = defect === 'snapshot-omits-configuration' ? snapshotIndexOf(node) + 1 : 1;
+  const latest = configurationAt(node.log, end, from);
+  node.configuration = latest?.configuration ?? firstOf(bounds);
+  node.next = latest?.next;
+  node.learners = latest?.learners;
+}
+
+/**
+ * Two sets without a common server, of which the first can decide before a change and the second after it. Majorities of
+ * two lists contain a majority of each, so one pair of lists whose majorities always overlap is enough.
+ */
+function disjointQuorums(node: Server, { configuration = [], next }: Entry): (readonly number[])[] | undefined {
+  const after = next === undefined ? [configuration] : [configuration, next];
+  const pairs = electoratesOf(node).flatMap((one) =>
+    after.map((other) => {
+      const first = majorityAvoiding(one, other);
+      const second = majorityAvoiding(other, first);
+      return second.some((server) => first.includes(server)) ? undefined : [first, second];
+    }),
+  );
+  return pairs.includes(undefined) ? undefined : pairs[0];
+}
+
+/** The majority of the voters that has the fewest of the avoided servers. */
+function majorityAvoiding(voters: readonly number[], avoided: readonly number[]): number[] {
+  const rank = (server: number) => Number(avoided.includes(server));
+  return voters.toSorted((left, right) => rank(left) - rank(right)).slice(0, Math.floor(voters.length / 2) + 1);
 }
 
 function renamedMessage(message: RaftMessage, to: readonly number[]): RaftMessage {
@@ -179,18 +225,19 @@ function renamedMessage(message: RaftMessage, to: readonly number[]): RaftMessag
   }
 }
 
-function renamedEntries(entries: readonly Entry[], to: readonly number[]): readonly Entry[] {
-  return entries.map((entry) => (entry.configuration ? { ...entry, ...renamedConfiguration(entry, to) } : entry));
+function renamedEntries(log: Log<Entry>, to: readonly number[]): readonly Entry[] {
+  return entriesOf(log).map((entry) =>
+    entry.configuration ? { ...entry, ...renamedConfiguration(entry, to) } : entry,
+  );
 }
 
 function renamedConfiguration(
   { configuration = [], next, learners }: Partial<Configuration>,
   to: readonly number[],
 ): Configuration {
-  const renamed = (servers: readonly number[]) => ascending(servers.map((server) => to[server] as number));
   return {
-    configuration: renamed(configuration),
-    ...(next && { next: renamed(next) }),
-    ...(learners && { learners: renamed(learners) }),
+    configuration: renamedServers(configuration, to),
+    next: next && renamedServers(next, to),
+    learners: learners && renamedServers(learners, to),
   };
 }

@@ -1,24 +1,34 @@
 import type { Feature } from './features.js';
 
-interface DefectOfRaft {
+export interface DefectOfRaft {
   readonly statement: string;
   /** The feature that has the defect. Absent for Raft without features. */
   readonly of?: Feature;
   /** Another feature that the defect needs. */
   readonly with?: Feature;
+  /** The guard that the specification lacks, in all rules or as `RULE.GUARD` in one. Other defects change effects. */
+  readonly without?: string;
 }
 
 /** Defects that the specification can have on purpose, to test that its invariants notice them. */
 export const DEFECTS = {
-  'double-vote': { statement: 'a server votes for every candidate, even if it has voted in this term (against §5.2)' },
+  'double-vote': {
+    without: 'NotVotedYet',
+    statement: 'a server votes for every candidate, even if it has voted in this term (against §5.2)',
+  },
   'no-up-to-date-check': {
+    without: 'UpToDate',
     statement: "a server votes without comparing the candidate's log with its own (against §5.4.1)",
   },
-  'vote-lost-on-restart': { statement: 'votedFor is not persistent (against Figure 2)' },
+  'vote-lost-on-restart': {
+    without: 'KeepsVote',
+    statement: 'votedFor is not persistent (against Figure 2)',
+  },
   'half-is-a-quorum': {
     statement: 'half of the servers, rounded down, can elect a leader and commit entries (against §5.2)',
   },
   'commits-old-terms': {
+    without: 'OfOwnTerm',
     statement: 'a leader commits entries of earlier terms by counting their copies (against §5.4.2)',
   },
   'no-previous-term-check': {
@@ -31,6 +41,7 @@ export const DEFECTS = {
     statement: 'a new leader drops entries that it does not know to be committed (against §5.3)',
   },
   'pre-vote-raises-terms': {
+    without: 'TermHasBegun',
     statement: 'a server that is asked for a pre-vote enters the term of the request (against thesis §9.6)',
     of: 'pre-vote',
   },
@@ -39,10 +50,12 @@ export const DEFECTS = {
     of: 'pre-vote',
   },
   'campaigns-without-pre-votes': {
+    without: 'HasPreVotes',
     statement: 'a server starts an election without the pre-votes of a quorum (against thesis §9.6)',
     of: 'pre-vote',
   },
   'compacts-uncommitted': {
+    without: 'CoversApplied',
     statement: 'a snapshot contains entries that are not committed (against §7)',
     of: 'snapshots',
   },
@@ -55,6 +68,7 @@ export const DEFECTS = {
     of: 'snapshots',
   },
   'installs-older-snapshot': {
+    without: 'IsNewer',
     statement: "a follower installs a snapshot that is older than the follower's state (against §7)",
     of: 'snapshots',
   },
@@ -77,6 +91,7 @@ export const DEFECTS = {
     of: 'reads',
   },
   'reads-before-term-commit': {
+    without: 'ReadsOwnTerm',
     statement: 'a leader answers reads before it has committed an entry of its term (against thesis §6.4)',
     of: 'reads',
   },
@@ -93,10 +108,12 @@ export const DEFECTS = {
     of: 'leases',
   },
   'no-stickiness': {
+    without: 'HearsNoLeader',
     statement: 'a server that hears from a leader votes for another candidate (against thesis §4.2.3)',
     of: 'leases',
   },
   'sticks-to-leader-of-its-term-only': {
+    without: 'HandleRequestVoteRequest.HearsNoLeader',
     statement:
       "a server that hears from a leader votes for another candidate if it is already in that candidate's term (against thesis §4.2.3)",
     of: 'leases',
@@ -106,11 +123,13 @@ export const DEFECTS = {
     of: 'leases',
   },
   'changes-before-term-commit': {
+    without: 'CommittedInTerm',
     statement:
       'a leader changes the configuration before it has committed an entry of its term (against the correction of 2015 to thesis §4.1)',
     of: 'membership',
   },
   'changes-overlap': {
+    without: 'ChangeCommitted',
     statement: 'a leader changes the configuration again before the last change is committed (against thesis §4.1)',
     of: 'membership',
   },
@@ -123,6 +142,7 @@ export const DEFECTS = {
     of: 'membership',
   },
   'snapshot-omits-configuration': {
+    without: 'HasConfiguration',
     statement: 'a snapshot does not record the configuration, so a server returns to the initial one (against §7)',
     of: 'membership',
     with: 'snapshots',
@@ -132,6 +152,7 @@ export const DEFECTS = {
     of: 'joint-consensus',
   },
   'leaves-joint-uncommitted': {
+    without: 'JointCommitted',
     statement: 'a leader ends joint consensus before the joint configuration is committed (against §6)',
     of: 'joint-consensus',
   },
@@ -140,6 +161,7 @@ export const DEFECTS = {
     of: 'learners',
   },
   'asks-server-behind': {
+    without: 'HasWholeLog',
     statement: 'a leader tells a server to campaign that lacks entries of its log (against thesis §3.10)',
     of: 'transfer',
   },
@@ -149,6 +171,7 @@ export const DEFECTS = {
     of: 'transfer',
   },
   'serves-while-transferring': {
+    without: 'NoTransfer',
     statement: 'a leader takes requests while it transfers its leadership (against thesis §3.10)',
     of: 'transfer',
   },
@@ -164,6 +187,7 @@ export const DEFECTS = {
     with: 'transfer',
   },
   'votes-before-sync': {
+    without: 'OwnVoteDurable',
     statement: 'a server sends its vote before the vote is on disk (against Figure 2)',
     of: 'durability',
   },

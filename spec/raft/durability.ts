@@ -1,18 +1,26 @@
-import { nodeName } from '../specification.js';
-import { type Extension, extend, type RaftAction, type Setting } from './extend.js';
+import { prefix } from '../log.js';
+import { type Draft, nodeName } from '../specification.js';
+import { KEEPS_TERM_AND_VOTE } from './actions.js';
+import { type Change, each, extend, type RaftAction, type RaftGuard, type RaftStep, type Setting } from './extend.js';
 import { reachesMajority } from './invariants.js';
 import type { RaftMessage } from './messages.js';
 import type { RaftSpecification } from './raft.js';
-import { type Entry, type Server, sameEntry } from './server.js';
-import { logInWords } from './words.js';
-
-type Persistent = Pick<Server, 'currentTerm' | 'votedFor' | 'log' | 'snapshotIndex'>;
+import { difference, diskOf, durableIndexOf, type Persistent, type Server, snapshotIndexOf } from './server.js';
+import { contains, type InstallSnapshotRequest } from './snapshots.js';
+import { logInWords, voteInWords } from './words.js';
 
 export interface Disk {
   /** The persistent state on disk, which survives a crash. */
   readonly disk: Persistent;
-  /** Messages that wait until the state is on disk, sorted by their texts. */
+  /** Index up to which the log in memory is the one on disk. */
+  readonly durableIndex: number;
+  /** Messages that wait until what they promise is on disk. */
   readonly held: readonly RaftMessage[];
+}
+
+/** What a sync makes durable. It may have begun before the latest changes. */
+interface Synced extends Omit<Persistent, 'log'> {
+  readonly lastIndex: number;
 }
 
 /**
@@ -21,69 +29,87 @@ export interface Disk {
  * §10.2.1).
  */
 export function durability(base: RaftSpecification, { defect }: Setting): RaftSpecification {
-  const durable: RaftAction = {
+  const durable: RaftAction<Synced> = {
     name: 'Durable',
     section: 'Figure 2',
-    statement: "A sync makes the server's current term, vote and log durable.",
-    steps(node) {
-      const { held = [] } = node;
-      const disk = persistent(node);
-      if (held.length === 0 && same(disk, diskOf(node))) return [];
-      return [{ node: { ...node, disk, held: [] }, sends: held }];
+    statement: "A sync makes the server's term, vote and log durable, and lets the messages leave that waited for it.",
+    choices(node) {
+      const { log, ...synced } = persistent(node);
+      return isSynced(node) ? [] : [{ ...synced, lastIndex: log.length }];
+    },
+    guards: [
+      ...KEEPS_TERM_AND_VOTE,
+      {
+        name: 'SyncsOwnState',
+        statement: 'The server has had the term, the vote and the entries that it syncs.',
+        holds: (node, { currentTerm, votedFor, lastIndex }) =>
+          lastIndex <= node.log.length &&
+          (currentTerm < node.currentTerm ||
+            (currentTerm === node.currentTerm && (votedFor === null || votedFor === node.votedFor))),
+        allows: ({ currentTerm, votedFor, log }) =>
+          `to sync at most term ${currentTerm}, ${voteInWords(votedFor)} and its log up to index ${log.length}`,
+      },
+    ],
+    effect(node, synced, { sends }) {
+      const { currentTerm, votedFor, lastIndex, snapshotIndex = diskOf(node).snapshotIndex } = synced;
+      const { log, held = NONE } = node;
+      node.disk = { currentTerm, votedFor, log: prefix(log, lastIndex), snapshotIndex };
+      node.durableIndex = Math.min(lastIndex, log.length);
+      for (const message of held) if (unsynced(message, node, true) === undefined) sends.push(message);
+      node.held = sends.length === held.length ? NONE : held.filter((message) => !sends.includes(message));
     },
   };
 
-  /** Holds back messages that promise state which is not on disk yet. */
-  const holding = (node: Server, messages: readonly RaftMessage[]) => {
-    const waits = messages.filter((message) => {
-      if (defect === 'votes-before-sync' && isVote(message)) return false;
-      if (defect === 'acknowledges-before-sync' && !isVote(message)) return false;
-      return broken(message, node) !== undefined;
-    });
-    return {
-      node: { ...node, held: inOrder([...(node.held ?? []), ...waits]) },
-      sends: messages.filter((message) => !waits.includes(message)),
-    };
+  const waits = (message: RaftMessage, node: Server): boolean =>
+    defect !== (isVote(message) ? 'votes-before-sync' : 'acknowledges-before-sync') &&
+    unsynced(message, node, false) !== undefined;
+
+  /** Holds back the messages of a step if they promise state which is not on disk yet. They all promise the same. */
+  const hold = (node: Draft<Server>, _: unknown, step: RaftStep): void => {
+    const { sends } = step;
+    if (sends[0] === undefined || !waits(sends[0], node)) return;
+    node.held = node.held?.length ? inOrder([...node.held, ...sends]) : sends;
+    step.sends = [];
   };
 
-  const holdingActions = Object.fromEntries(
-    base.actions.map(({ name }) => [
-      name,
-      (steps: RaftAction['steps']): RaftAction['steps'] =>
-        (node, self, shared) =>
-          steps(node, self, shared).map((step) => ({ ...step, ...holding(step.node, step.sends ?? []) })),
-    ]),
-  );
-  const holdingHandlers: Extension['changedHandlers'] = Object.fromEntries(
-    base.handlers.map(({ name, handle }) => [
-      name,
-      (): typeof handle => (node, message) => {
-        const handled = handle(node, message);
-        if (handled?.reply === undefined) return handled;
-        const { node: after, sends } = holding(handled.node, [handled.reply]);
-        const [reply] = sends;
-        return { node: after, ...(reply && { reply }) };
-      },
-    ]),
-  );
+  const restart: Change<Persistent> = {
+    effect(node, recovered, { before }) {
+      // A trace shows a snapshot on disk only now, and a server may fall back to an older one.
+      node.disk = { ...persistent(recovered), snapshotIndex: diskOf(before).snapshotIndex };
+    },
+  };
+  const accept: Change = {
+    effect(node, request, step) {
+      const replaced = difference(step.before.log, node.log, durableIndexOf(node));
+      if (replaced !== undefined) node.durableIndex = replaced - 1;
+      hold(node, request, step);
+    },
+  };
+  const install: Change<InstallSnapshotRequest> = {
+    effect(node, request, step) {
+      const { before, unmet } = step;
+      const kept = contains(before, request) ? node.log.length : Math.min(before.commitIndex, node.log.length);
+      if (!unmet) node.durableIndex = Math.min(durableIndexOf(before), kept);
+      hold(node, request, step);
+    },
+  };
+  const ownVoteDurable: RaftGuard = {
+    name: 'OwnVoteDurable',
+    statement: "The candidate's term and its own vote are on its disk.",
+    holds: (node, _, self) => diskOf(node).currentTerm === node.currentTerm && diskOf(node).votedFor === self,
+    allows: ({ currentTerm }) => `to become leader of term ${currentTerm} only once its own vote is durable`,
+  };
 
-  const extension: Extension = {
-    restarted: (node) => ({ disk: diskOf(node), held: [] }),
+  return extend(base, {
+    restarted: (node) => ({ disk: persistent(node), durableIndex: node.log.length, held: NONE }),
     actions: [durable],
-    changedActions: {
-      ...holdingActions,
-      Restart: (steps) => (node, self, shared) => steps({ ...node, ...diskOf(node) }, self, shared),
-      BecomeLeader: (steps) => (node, self, shared) => {
-        const { currentTerm, votedFor } = diskOf(node);
-        const counts = currentTerm === node.currentTerm && votedFor === self;
-        return counts || defect === 'votes-before-sync' ? steps(node, self, shared) : [];
-      },
-      AdvanceCommitIndex: (steps) => (node, self, shared) =>
-        steps(defect === 'counts-unsynced-self' ? { ...node, disk: persistent(node) } : node, self, shared).map(
-          (step) => ({ ...step, node: { ...step.node, disk: diskOf(node) } }),
-        ),
+    changes: {
+      Restart: restart,
+      BecomeLeader: { guards: [ownVoteDurable] },
+      AcceptAppendEntriesRequest: accept,
+      ...each(base, ['InstallSnapshot'], install),
+      ...each(base, ['RequestVote', 'HandleRequestVoteRequest'], { effect: hold }),
     },
-    changedHandlers: holdingHandlers,
     invariants: [
       {
         name: 'CommittedIsDurable',
@@ -99,21 +125,24 @@ export function durability(base: RaftSpecification, { defect }: Setting): RaftSp
       },
     ],
     stepInvariants: [
-      ...base.stepInvariants.map((rule) => (OF_PERSISTENT_STATE.has(rule.name) ? onDisk(rule) : rule)),
       {
         name: 'PersistentBeforeAnswer',
         section: 'Figure 2',
         statement: 'Persistent state is updated on stable storage before responding to RPCs.',
         violation(_, after, self, sent) {
-          const early = sent.find((message) => broken(message, after) !== undefined);
-          return early && `${nodeName(self)} sends ${early.type} before ${broken(early, after)} is on its disk`;
+          for (const message of sent) {
+            const promise = unsynced(message, after, true);
+            if (promise !== undefined)
+              return `${nodeName(self)} sends ${message.type} before ${promise} is on its disk`;
+          }
+          return undefined;
         },
       },
     ],
     renamed: {
       node: (node, to) => ({
-        disk: persistent(base.renamed.node({ ...node, ...diskOf(node) }, to)),
-        held: inOrder((node.held ?? []).map((message) => base.renamed.message(message, to))),
+        disk: persistent(base.renamed.node({ ...node, ...diskOf(node) } as Server, to)),
+        held: inOrder((node.held ?? NONE).map((message) => base.renamed.message(message, to))),
       }),
     },
     words: {
@@ -126,43 +155,42 @@ export function durability(base: RaftSpecification, { defect }: Setting): RaftSp
         };
       },
     },
-  };
-  return extend(base, extension);
+  });
 }
 
-const OF_PERSISTENT_STATE: ReadonlySet<string> = new Set(['TermMonotonic', 'VoteOnce', 'SnapshotMonotonic']);
+const NONE: readonly RaftMessage[] = [];
 
-/** Applies an invariant to the state on disk. A crash may lose the state in memory, which no other server knows yet. */
-function onDisk(rule: RaftSpecification['stepInvariants'][number]): typeof rule {
-  return {
-    ...rule,
-    violation: (before, after, self, sent) =>
-      rule.violation({ ...before, ...diskOf(before) }, { ...after, ...diskOf(after) }, self, sent),
-  };
-}
-
-/** What a message promises that its sender could lose in a crash. Undefined if the sender's disk has a later term. */
-function broken(message: RaftMessage, node: Server): string | undefined {
-  const { currentTerm, votedFor, log } = diskOf(node);
-  switch (message.type) {
-    // A leader's own vote is durable, and a pre-vote changes no state.
-    case 'AppendEntriesRequest':
-    case 'InstallSnapshotRequest':
-    case 'TimeoutNow':
-    case 'PreVoteRequest':
-    case 'PreVoteResponse':
-      return undefined;
-  }
-  if (currentTerm !== message.term) return currentTerm > message.term ? undefined : 'its term';
+/**
+ * What a message promises that its sender could lose in a crash. A refusal promises nothing. Nor do a leader's messages,
+ * because its own vote is durable, nor those about pre-votes, which change no state.
+ *
+ * @param hasWaited whether a sync has ended since the message was made. If a later leader or a snapshot has replaced the
+ *   entries that it acknowledges, that sync wrote them first.
+ */
+export function unsynced(message: RaftMessage, node: Server, hasWaited: boolean): string | undefined {
+  const { currentTerm, votedFor } = diskOf(node);
+  if (currentTerm > message.term) return undefined;
+  const hasTerm = currentTerm === message.term;
   switch (message.type) {
     case 'RequestVoteRequest':
-      return votedFor === message.from ? undefined : 'its own vote';
+      // After a crash it may campaign in this term again, and count votes that were given for a longer log.
+      return (hasTerm && votedFor === message.from) || message.lastLogIndex <= durableIndexOf(node)
+        ? undefined
+        : 'its log';
     case 'RequestVoteResponse':
-      return message.voteGranted && votedFor !== message.to ? 'its vote' : undefined;
+      return !message.voteGranted || (hasTerm && votedFor === message.to) ? undefined : 'its vote';
     case 'AppendEntriesResponse':
-      return message.success && !sameUpTo(message.matchIndex, node.log, log) ? 'what it acknowledges' : undefined;
-    case 'InstallSnapshotResponse':
-      return sameUpTo(message.lastIncludedIndex, node.log, log) ? undefined : 'what it acknowledges';
+    case 'InstallSnapshotResponse': {
+      const ofEntries = message.type === 'AppendEntriesResponse';
+      const index = ofEntries ? message.matchIndex : message.lastIncludedIndex;
+      if (ofEntries ? !message.success : index === 0) return undefined;
+      if (!hasTerm) return 'its term';
+      const isCovered = ofEntries ? index <= snapshotIndexOf(node) : index < snapshotIndexOf(node);
+      const isReplaced = hasWaited && (isCovered || message.term < node.currentTerm);
+      return index <= durableIndexOf(node) || isReplaced ? undefined : 'what it acknowledges';
+    }
+    default:
+      return undefined;
   }
 }
 
@@ -171,28 +199,22 @@ function isVote({ type }: RaftMessage): boolean {
 }
 
 function persistent({ currentTerm, votedFor, log, snapshotIndex }: Persistent): Persistent {
-  return { currentTerm, votedFor, log, ...(snapshotIndex !== undefined && { snapshotIndex }) };
+  return { currentTerm, votedFor, log, snapshotIndex };
 }
 
-/** The state on disk. In the initial state, it equals the state in memory. */
-export function diskOf(node: Server): Persistent {
-  return node.disk ?? persistent(node);
-}
-
-function same(left: Persistent, right: Persistent): boolean {
+function isSynced(node: Server): boolean {
+  const { currentTerm, votedFor, log, snapshotIndex } = diskOf(node);
   return (
-    left.currentTerm === right.currentTerm &&
-    left.votedFor === right.votedFor &&
-    left.snapshotIndex === right.snapshotIndex &&
-    left.log.length === right.log.length &&
-    sameUpTo(left.log.length, left.log, right.log)
+    currentTerm === node.currentTerm &&
+    votedFor === node.votedFor &&
+    snapshotIndex === node.snapshotIndex &&
+    log.length === node.log.length &&
+    durableIndexOf(node) === log.length &&
+    node.held?.length === 0
   );
 }
 
-function sameUpTo(index: number, left: readonly Entry[], right: readonly Entry[]): boolean {
-  return left.slice(0, index).every((entry, place) => sameEntry(entry, right[place]));
-}
-
-function inOrder(messages: readonly RaftMessage[]): RaftMessage[] {
-  return [...messages].sort((left, right) => (JSON.stringify(left) < JSON.stringify(right) ? -1 : 1));
+/** The order of held messages does not matter. A model has fewer states if it is mostly the same. */
+function inOrder(messages: RaftMessage[]): RaftMessage[] {
+  return messages.sort((left, right) => left.to - right.to || left.term - right.term);
 }

@@ -1,29 +1,44 @@
-import type { ListingAction, ListingHandler, Renaming, Rule } from '../specification.js';
+import type { Action, Draft, Guard, Handler, Renaming, Rule, Step } from '../specification.js';
 import type { RaftBounds } from './actions.js';
 import type { Defect } from './defects.js';
 import type { RaftMessage } from './messages.js';
 import type { RaftSpecification } from './raft.js';
 import type { Bookkeeping, Server } from './server.js';
 
-export type RaftAction = ListingAction<Server, RaftMessage, Bookkeeping>;
-export type RaftHandler = ListingHandler<Server, RaftMessage>;
-type Steps = RaftAction['steps'];
-type Handle = RaftHandler['handle'];
+// biome-ignore lint/suspicious/noExplicitAny: lists and tables of rules have many types of inputs
+type AnyInput = any;
+export type RaftAction<Parameters = AnyInput> = Action<Server, RaftMessage, Bookkeeping, Parameters>;
+export type RaftHandler<Message = AnyInput> = Handler<Server, RaftMessage, Message>;
+export type RaftGuard<Input = unknown> = Guard<Server, Input>;
+export type RaftStep = Step<Server, RaftMessage>;
 type Variables = Readonly<Record<string, string>>;
+
+/** How a feature changes an action or a handler. */
+export interface Change<Input = AnyInput> {
+  /** Further guards and conditions. One with the name of an existing one replaces it. */
+  readonly guards?: readonly RaftGuard<Input>[];
+  readonly conditions?: readonly RaftGuard<Input>[];
+  /** Runs after the rule's effect. */
+  readonly effect?: RaftAction<Input>['effect'];
+  /** Runs in its place. */
+  readonly instead?: RaftAction<Input>['effect'];
+  /** The model's choices, given those of the rule. */
+  choices?(choices: readonly Input[], node: Server, self: number): readonly Input[];
+  /** Replaces the label, which must tell the choices apart: a random walk is replayed by its labels. */
+  label?(input: Input): string;
+}
 
 /** A feature of Raft: what it adds to a specification, and which rules it changes. */
 export interface Extension {
-  /** The feature's variables after the first start, or after a restart of a server in the given state. */
-  restarted(node: Server): Partial<Server>;
+  /** The feature's variables after the first start, or after a restart of a server that has recovered this state. */
+  restarted?(node: Server): Partial<Server>;
   readonly shared?: Partial<Bookkeeping>;
   readonly actions?: readonly RaftAction[];
   readonly handlers?: readonly RaftHandler[];
-  /** Changes to existing rules, by name: they can have another guard or more effects. */
-  readonly changedActions?: Readonly<Record<string, (steps: Steps) => Steps>>;
-  readonly changedHandlers?: Readonly<Record<string, (handle: Handle) => Handle>>;
+  /** Changes to existing actions and handlers, by their names. */
+  readonly changes?: Readonly<Record<string, Change>>;
   readonly sentOnce?: (message: RaftMessage) => boolean;
   readonly invariants?: RaftSpecification['invariants'];
-  /** Replaces all invariants of steps. */
   readonly stepInvariants?: RaftSpecification['stepInvariants'];
   /** Permutes the servers in the feature's own variables, and in fields that it adds to messages. */
   readonly renamed?: {
@@ -32,8 +47,8 @@ export interface Extension {
     shared?(shared: Bookkeeping, to: readonly number[]): Partial<Bookkeeping>;
   };
   /** Describes the feature's own variables and messages. */
-  readonly words: {
-    node(node: Server): Variables;
+  readonly words?: {
+    node?(node: Server): Variables;
     shared?(shared: Bookkeeping): Variables;
     /** Text to add to the description of a message. */
     message?(message: RaftMessage): string | undefined;
@@ -48,50 +63,86 @@ export interface Setting {
 
 /** Adds a feature to a specification. Throws if the feature changes a rule that does not exist. */
 export function extend(base: RaftSpecification, extension: Extension): RaftSpecification {
-  const { restarted, shared, actions = [], handlers = [], sentOnce, invariants = [] } = extension;
-  const [first] = base.initial.nodes;
-  const restart =
-    (steps: Steps): Steps =>
-    (node, self, bookkeeping) =>
-      steps(node, self, bookkeeping).map((step) => ({ ...step, node: { ...step.node, ...restarted(node) } }));
-  const restarting = changeRules(base.actions, { Restart: (rule) => ({ ...rule, steps: restart(rule.steps) }) });
+  const { restarted, shared, actions = [], handlers = [], changes = {}, sentOnce, words } = extension;
+  const unknown = Object.keys(changes).find((name) => !hasRule(base, name));
+  if (unknown !== undefined) throw new Error(`there is no rule ${unknown} to change`);
+  const restart: Change | undefined = restarted && { effect: (node) => Object.assign(node, restarted(node)) };
+  const change = <Kind extends RaftAction | RaftHandler>(rule: Kind): Kind =>
+    changed(rule.name === 'Restart' ? changed(rule, restart) : rule, changes[rule.name]);
   return {
     ...base,
     initial: {
-      nodes: base.initial.nodes.map(() => ({ ...(first as Server), ...restarted(first as Server) })),
+      nodes: base.initial.nodes.map((node) => ({ ...node, ...restarted?.(node) })),
       shared: { ...base.initial.shared, ...shared },
     },
-    actions: [
-      ...changeRules(
-        restarting,
-        mapped(extension.changedActions, (change) => (rule: RaftAction) => ({ ...rule, steps: change(rule.steps) })),
-      ),
-      ...actions,
-    ],
-    handlers: [
-      ...changeRules(
-        base.handlers,
-        mapped(extension.changedHandlers, (change) => (rule: RaftHandler) => ({
-          ...rule,
-          handle: change(rule.handle),
-        })),
-      ),
-      ...handlers,
-    ],
+    actions: [...base.actions.map(change), ...actions],
+    handlers: [...base.handlers.map(change), ...handlers],
     sentOnce: sentOnce ? (message) => base.sentOnce(message) || sentOnce(message) : base.sentOnce,
-    invariants: [...base.invariants, ...invariants],
-    stepInvariants: extension.stepInvariants ?? base.stepInvariants,
+    invariants: merged(base.invariants, extension.invariants),
+    stepInvariants: merged(base.stepInvariants, extension.stepInvariants),
     renamed: renaming(base.renamed, extension),
     words: {
-      node: (node) => ({ ...base.words.node(node), ...extension.words.node(node) }),
-      shared: (bookkeeping) => ({ ...base.words.shared(bookkeeping), ...extension.words.shared?.(bookkeeping) }),
+      node: (node) => ({ ...base.words.node(node), ...words?.node?.(node) }),
+      shared: (bookkeeping) => ({ ...base.words.shared(bookkeeping), ...words?.shared?.(bookkeeping) }),
       message(message) {
         const { kind, content } = base.words.message(message);
-        const more = extension.words.message?.(message);
+        const more = words?.message?.(message);
         return { kind, content: more === undefined ? content : `${content}, ${more}` };
       },
     },
   };
+}
+
+function hasRule({ actions, handlers }: RaftSpecification, name: string): boolean {
+  return [...actions, ...handlers].some((rule) => rule.name === name);
+}
+
+/** The same change for those of these rules that exist: some come with other features. */
+export function each<Input>(
+  base: RaftSpecification,
+  names: readonly string[],
+  change: Change<Input>,
+): Record<string, Change> {
+  return Object.fromEntries(names.filter((name) => hasRule(base, name)).map((name) => [name, change]));
+}
+
+/** The specification without a guard or condition: in all rules, or as `RULE.GUARD` in one. */
+export function without(base: RaftSpecification, removed: string): RaftSpecification {
+  const lacking = <Kind extends RaftHandler>(rule: Kind): Kind => {
+    const stays = ({ name }: RaftGuard) => name !== removed && `${rule.name}.${name}` !== removed;
+    const { guards, conditions } = rule;
+    return { ...rule, guards: guards.filter(stays), ...(conditions && { conditions: conditions.filter(stays) }) };
+  };
+  return { ...base, actions: base.actions.map(lacking), handlers: base.handlers.map(lacking) };
+}
+
+/** The answer that a handler has just made, to which a feature adds fields. */
+export function answerOf<Answer extends RaftMessage>({ sends }: RaftStep): Draft<Answer> {
+  return sends[0] as Answer;
+}
+
+function changed<Kind extends RaftAction & RaftHandler>(rule: Kind, change: Change | undefined): Kind {
+  if (change === undefined) return rule;
+  const { guards, conditions, effect: then, instead: first = rule.effect, choices, label } = change;
+  const both: Kind['effect'] = (node, input, step) => {
+    first(node, input, step);
+    then?.(node, input, step);
+  };
+  const chosen: Kind['choices'] = (node, self, shared) =>
+    choices?.(rule.choices?.(node, self, shared) ?? [{}], node, self) ?? [];
+  return {
+    ...rule,
+    guards: merged(rule.guards, guards),
+    effect: then ? both : first,
+    ...(conditions && { conditions: merged(rule.conditions ?? [], conditions) }),
+    ...(choices && { choices: chosen }),
+    ...(label && { label }),
+  };
+}
+
+/** Adds items to a list. Each replaces one of the same name. */
+function merged<Item extends Pick<Rule, 'name'>>(list: readonly Item[], added: readonly Item[] = []): Item[] {
+  return [...new Map([...list, ...added].map((item) => [item.name, item])).values()];
 }
 
 function renaming(
@@ -103,18 +154,4 @@ function renaming(
     message: (message, to) => base.message(renamed?.message?.(message, to) ?? message, to),
     shared: (shared, to) => ({ ...base.shared(shared, to), ...renamed?.shared?.(shared, to) }),
   };
-}
-
-function changeRules<Kind extends Rule>(
-  rules: readonly Kind[],
-  changes: Readonly<Record<string, (rule: Kind) => Kind>>,
-): Kind[] {
-  for (const name of Object.keys(changes)) {
-    if (!rules.some((rule) => rule.name === name)) throw new Error(`there is no rule ${name} to change`);
-  }
-  return rules.map((rule) => changes[rule.name]?.(rule) ?? rule);
-}
-
-function mapped<From, To>(record: Readonly<Record<string, From>> = {}, to: (value: From) => To): Record<string, To> {
-  return Object.fromEntries(Object.entries(record).map(([name, value]) => [name, to(value)]));
 }

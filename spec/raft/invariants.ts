@@ -1,6 +1,8 @@
+import { entriesOf, entryAt, firstKnown, type Log } from '../log.js';
 import { type Invariant, nodeName, type StepInvariant } from '../specification.js';
 import type { RaftMessage } from './messages.js';
-import { type Bookkeeping, type Entry, includesQuorum, isQuorum, type Server, sameEntry } from './server.js';
+import { isQuorumOf } from './quorums.js';
+import { type Bookkeeping, difference, diskOf, type Entry, type Server, sameEntry, termAt } from './server.js';
 import { valueName } from './words.js';
 
 /** Invariants of states: the properties of Figure 3, and some of the bounded model. */
@@ -26,11 +28,12 @@ export const RAFT_INVARIANTS: readonly Invariant<Server, Bookkeeping>[] = [
     violation({ nodes }) {
       for (const [one, other] of pairs(nodes.length)) {
         const [left, right] = [(nodes[one] as Server).log, (nodes[other] as Server).log];
-        for (let index = Math.min(left.length, right.length); index > 0; index--) {
-          if (left[index - 1]?.term !== right[index - 1]?.term) continue;
-          const difference = firstDifference(left, right, index);
-          if (difference === undefined) break;
-          return `logs of ${nodeName(one)} and ${nodeName(other)} have the same term at index ${index}, but differ at index ${difference}`;
+        const first = Math.max(firstKnown(left), firstKnown(right));
+        for (let index = Math.min(left.length, right.length); index >= first; index--) {
+          if (termAt(left, index) !== termAt(right, index)) continue;
+          const differing = difference(left, right, index);
+          if (differing === undefined) break;
+          return `logs of ${nodeName(one)} and ${nodeName(other)} have the same term at index ${index}, but differ at index ${differing}`;
         }
       }
       return undefined;
@@ -43,9 +46,9 @@ export const RAFT_INVARIANTS: readonly Invariant<Server, Bookkeeping>[] = [
     violation({ nodes }) {
       for (const [one, other] of pairs(nodes.length)) {
         const [left, right] = [nodes[one] as Server, nodes[other] as Server];
-        const difference = firstDifference(left.log, right.log, Math.min(left.commitIndex, right.commitIndex));
-        if (difference === undefined) continue;
-        return `${nodeName(one)} and ${nodeName(other)} have committed different entries at index ${difference}`;
+        const differing = difference(left.log, right.log, Math.min(left.commitIndex, right.commitIndex));
+        if (differing === undefined) continue;
+        return `${nodeName(one)} and ${nodeName(other)} have committed different entries at index ${differing}`;
       }
       return undefined;
     },
@@ -61,9 +64,9 @@ export const RAFT_INVARIANTS: readonly Invariant<Server, Bookkeeping>[] = [
         for (const [server, other] of nodes.entries()) {
           // A server in a later term may have entries that were committed in that term.
           if (other.currentTerm > currentTerm) continue;
-          const difference = firstDifference(log, other.log, other.commitIndex);
-          if (difference === undefined) continue;
-          return `${nodeName(leader)} leads term ${currentTerm} without entry ${difference}, which ${nodeName(server)} has committed`;
+          const differing = difference(log, other.log, other.commitIndex);
+          if (differing === undefined) continue;
+          return `${nodeName(leader)} leads term ${currentTerm} without entry ${differing}, which ${nodeName(server)} has committed`;
         }
       }
       return undefined;
@@ -90,7 +93,7 @@ export const RAFT_INVARIANTS: readonly Invariant<Server, Bookkeeping>[] = [
           ({ state, currentTerm, log }) =>
             state === 'Leader' &&
             nodes.every((other) => other.currentTerm <= currentTerm) &&
-            !log.some((entry) => entry.value === value),
+            !entriesOf(log).some((entry) => entry.value === value),
         );
         if (missing >= 0)
           return `${nodeName(missing)}, the newest leader, lacks ${valueName(value)}, which was acknowledged`;
@@ -100,27 +103,28 @@ export const RAFT_INVARIANTS: readonly Invariant<Server, Bookkeeping>[] = [
   },
 ];
 
-/** Invariants of steps of a server. */
+/** Invariants of steps of a server. A crash may lose the term and the vote in memory, which no other server knows yet. */
 export const RAFT_STEP_INVARIANTS: readonly StepInvariant<Server, RaftMessage>[] = [
   {
     name: 'TermMonotonic',
     section: '§5.1',
     statement: "A server's term never decreases.",
-    violation: (before, after, self) =>
-      after.currentTerm >= before.currentTerm
-        ? undefined
-        : `${nodeName(self)} went from term ${before.currentTerm} back to ${after.currentTerm}`,
+    violation(before, after, self) {
+      const [was, is] = [diskOf(before).currentTerm, diskOf(after).currentTerm];
+      return is >= was ? undefined : `${nodeName(self)} went from term ${was} back to ${is}`;
+    },
   },
   {
     name: 'VoteOnce',
     section: '§5.2',
     statement: 'A server votes for at most one candidate per term, and does not forget its vote.',
-    violation: (before, after, self) =>
-      after.currentTerm !== before.currentTerm || before.votedFor === null || after.votedFor === before.votedFor
-        ? undefined
-        : `${nodeName(self)} voted for ${nodeName(before.votedFor)} in term ${before.currentTerm}, and then ${
-            after.votedFor === null ? 'forgot its vote' : `for ${nodeName(after.votedFor)}`
-          }`,
+    violation(before, after, self) {
+      const { currentTerm, votedFor: was } = diskOf(before);
+      const { currentTerm: term, votedFor: is } = diskOf(after);
+      if (term !== currentTerm || was === null || is === was) return undefined;
+      const then = is === null ? 'forgot its vote' : `for ${nodeName(is)}`;
+      return `${nodeName(self)} voted for ${nodeName(was)} in term ${term}, and then ${then}`;
+    },
   },
   {
     name: 'LeaderAppendOnly',
@@ -128,8 +132,8 @@ export const RAFT_STEP_INVARIANTS: readonly StepInvariant<Server, RaftMessage>[]
     statement: 'A leader never overwrites or deletes entries in its log; it only appends new ones.',
     violation(before, after, self) {
       if (after.state !== 'Leader') return undefined;
-      const difference = firstDifference(before.log, after.log, before.log.length);
-      return difference === undefined ? undefined : `${nodeName(self)}, a leader, changed its entry ${difference}`;
+      const differing = difference(before.log, after.log, before.log.length);
+      return differing === undefined ? undefined : `${nodeName(self)}, a leader, changed its entry ${differing}`;
     },
   },
 ];
@@ -142,22 +146,16 @@ export const RAFT_STEP_INVARIANTS: readonly StepInvariant<Server, RaftMessage>[]
 export function reachesMajority(
   leader: Server,
   nodes: readonly Server[],
-  logOf: (node: Server) => readonly Entry[],
+  logOf: (node: Server) => Log<Entry>,
 ): boolean {
-  const { configuration, log, commitIndex } = leader;
-  const last = commitIndex - 1;
-  const has = (node: Server) => sameEntry(logOf(node)[last], log[last]);
-  if (configuration === undefined) return isQuorum(nodes.filter(has).length, nodes.length);
-  const lacking = [...nodes.keys()].filter((server) => !has(nodes[server] as Server));
-  return !includesQuorum(lacking, leader);
-}
-
-/** The first index up to `end` at which two logs differ. */
-function firstDifference(left: readonly Entry[], right: readonly Entry[], end: number): number | undefined {
-  for (let index = 1; index <= end; index++) {
-    if (!sameEntry(left[index - 1], right[index - 1])) return index;
-  }
-  return undefined;
+  const { configuration, log, commitIndex: index } = leader;
+  const has = (server: number) => {
+    const node = nodes[server] as Server;
+    // A snapshot has only committed entries. A server loses its disk only after others have taken its place.
+    if (index < firstKnown(node.log) || entryAt(node.log, index)?.covered || node.lostAt) return true;
+    return sameEntry(entryAt(logOf(node), index), entryAt(log, index));
+  };
+  return configuration === undefined ? isQuorumOf(leader, has) : !isQuorumOf(leader, (server) => !has(server));
 }
 
 function* pairs(count: number): Generator<[one: number, other: number]> {

@@ -1,12 +1,7 @@
-import {
-  changesOf,
-  changing,
-  hasCommittedConfiguration,
-  learnersWithout,
-  withConfigurations,
-} from './configurations.js';
+import { CHANGE_COMMITTED, changing, entryWith, withConfigurations } from './configurations.js';
 import type { RaftAction, Setting } from './extend.js';
 import type { RaftSpecification } from './raft.js';
+import { range, sameServers } from './server.js';
 import { serversInWords } from './words.js';
 
 /**
@@ -14,42 +9,33 @@ import { serversInWords } from './words.js';
  * configuration and one of the new one.
  */
 export function jointConsensus(base: RaftSpecification, setting: Setting): RaftSpecification {
-  const changes = changesOf(setting);
-  const { defect } = setting;
-  const configurations = subsets(changes.all);
+  const change = changing(setting, ({ configuration, learners }) =>
+    subsets(setting.bounds.servers)
+      .filter((next) => !sameServers(next, configuration))
+      .map((next) => ({ configuration, next, learners, label: serversInWords(next) })),
+  );
 
   const enterJoint: RaftAction = {
     name: 'EnterJointConsensus',
     section: '§6, thesis §4.3',
     statement:
       'A leader appends a joint configuration, the old one and any new one, once it has committed the previous configuration and an entry of its own term. Decisions then need majorities of both.',
-    steps: changing(changes, (node) => {
-      const { configuration = [] } = node;
-      return configurations
-        .filter((next) => `${next}` !== `${configuration}`)
-        .map((next) => ({ configuration, next, ...learnersWithout(node), choice: serversInWords(next) }));
-    }),
+    ...change,
   };
 
   const leaveJoint: RaftAction = {
     name: 'LeaveJointConsensus',
     section: '§6, thesis §4.3',
     statement: 'When the joint configuration is committed, a leader of any term appends the new one.',
-    steps(node) {
-      const { state, next } = node;
-      if (state !== 'Leader' || next === undefined) return [];
-      if (!hasCommittedConfiguration(node) && defect !== 'leaves-joint-uncommitted') return [];
-      return [{ node: changes.append(node, { configuration: next, ...learnersWithout(node) }) }];
-    },
+    choices: (node) => (node.next ? [entryWith(node, { configuration: node.next, learners: node.learners })] : []),
+    guards: change.guards.map((guard) => (guard === CHANGE_COMMITTED ? { ...guard, name: 'JointCommitted' } : guard)),
+    effect: change.effect,
   };
 
-  const configured = withConfigurations(base, setting);
-  return { ...configured, actions: [...configured.actions, enterJoint, leaveJoint] };
+  return withConfigurations(base, setting, [enterJoint, leaveJoint]);
 }
 
 /** All sets of servers except the empty one. */
-function subsets(servers: readonly number[]): number[][] {
-  return Array.from({ length: 2 ** servers.length - 1 }, (_, place) =>
-    servers.filter((server) => ((place + 1) >> server) & 1),
-  );
+function subsets(servers: number): number[][] {
+  return range(1, 2 ** servers - 1).map((bits) => range(0, servers - 1).filter((server) => (bits >> server) & 1));
 }

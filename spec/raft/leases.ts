@@ -1,14 +1,26 @@
 import { nodeName } from '../specification.js';
-import { type Extension, extend, type RaftAction, type RaftHandler, type Setting } from './extend.js';
-import type { RaftMessage } from './messages.js';
+import { answerOf, type Change, each, extend, type RaftAction, type RaftGuard, type Setting } from './extend.js';
+import { IS_LEADER } from './guards.js';
+import type { AppendEntriesRequest, AppendEntriesResponse, Envelope, RaftMessage, Stamp } from './messages.js';
+import { isQuorumOf, quorumInWords, whoHad } from './quorums.js';
 import type { RaftSpecification } from './raft.js';
-import { acknowledged, answered, committedInTerm, LINEARIZABLE_READS, missedInWords } from './reads.js';
+import {
+  acknowledged,
+  answered,
+  ECHOING,
+  HEARING_ECHOES,
+  LINEARIZABLE_READS,
+  missedInWords,
+  SERVES_APPLIED,
+  type Served,
+  STAMPING,
+} from './reads.js';
 import { byNewNumber } from './renaming.js';
-import { appliedIndex, includesQuorum, type Server } from './server.js';
+import { appliedIndex, type Server, termAt } from './server.js';
 import { byServer } from './words.js';
 
 export interface LeaseVariables {
-  /** The server's clock, in ticks. It continues during a restart. */
+  /** The server's clock, in ticks. It continues during a restart. In a trace, the time of its latest message. */
   readonly clock: number;
   /** Time at which the server last heard from a leader, by its own clock. */
   readonly heardAt: number;
@@ -32,129 +44,155 @@ const DRIFT = 1;
  * behind at the beginning and ahead at the end.
  */
 const LEASE = ELECTION_TIMEOUT - 2 * DRIFT;
-export const LONG_AGO = -ELECTION_TIMEOUT;
+export const LONG_AGO = Number.MIN_SAFE_INTEGER;
 
 /**
  * Leases (thesis §6.4.1): after a quorum has answered a leader, no other leader is elected for a while, so the leader
  * can answer reads alone. This relies on §4.2.3: a server that hears from a leader does not vote for an election
  * timeout.
  */
-export function leases(base: RaftSpecification, { bounds, defect }: Setting): RaftSpecification {
-  const { servers, reads: mostReads = 1, ticks = 4 } = bounds;
-  const all = [...Array(servers).keys()];
-  const lease = defect === 'lease-without-drift-bound' ? ELECTION_TIMEOUT : LEASE;
+export function leases(base: RaftSpecification, setting: Setting): RaftSpecification {
+  const { bounds, defect } = setting;
+  const { servers, reads: mostReads = 1, lease: safe = LEASE } = bounds;
+  const lease = defect === 'lease-without-drift-bound' ? (safe * ELECTION_TIMEOUT) / LEASE : safe;
 
-  /** Whether a quorum followed the leader less than the duration of a lease ago. */
-  const holdsLease = (node: Server, self: number) => {
-    const { state, clock = 0, echoedSentAt = [], leaseGivenUp = false } = node;
-    const valid = all.filter((server) => server === self || clock - (echoedSentAt[server] as number) < lease);
-    return state === 'Leader' && !leaseGivenUp && includesQuorum(valid, node);
+  const leaseRead: RaftAction<Served> = {
+    name: 'LeaseRead',
+    section: 'thesis §6.4.1',
+    statement:
+      'A leader answers a read at once while its lease lasts. The lease begins when it sends messages of its term that a majority then answers, and is valid only after the leader has committed an entry of its term.',
+    // The model acknowledges a value when it is committed. A real server does so only when it is applied.
+    choices: (node, _, { readsBegun = 0 }) =>
+      readsBegun < mostReads && appliedIndex(node) >= node.commitIndex ? [{ index: appliedIndex(node) }] : [],
+    guards: [
+      SERVES_APPLIED,
+      IS_LEADER,
+      {
+        name: 'AppliedOwnTerm',
+        statement: 'The leader has applied an entry of its term.',
+        holds: ({ log, currentTerm }, { index }) => termAt(log, index) === currentTerm,
+        allows: ({ currentTerm }) =>
+          `to serve reads by its lease only once it has applied an entry of its term ${currentTerm}`,
+      },
+      {
+        name: 'LeaseLasts',
+        statement: 'A quorum has answered messages that were sent less than the duration of a lease ago.',
+        holds: (node, _, self) => isQuorumOf(node, hasRenewed(node, self, lease)),
+        allows: (node, _, self) =>
+          `to serve reads by its lease only while ${quorumInWords(node)} has answered a message that is younger than the lease, by its own clock; ${whoHad(node, hasRenewed(node, self, lease))}`,
+      },
+    ],
+    effect() {},
+    note: (shared, _, { before }) =>
+      answered({ ...shared, readsBegun: (shared.readsBegun ?? 0) + 1 }, before, acknowledged(shared)),
   };
+
+  const never = Array<number>(servers).fill(LONG_AGO);
+  const forget: Change = { effect: (node) => Object.assign(node, { echoedSentAt: never }) };
+  const stamp: Change<AppendEntriesRequest> = {
+    choices: (requests, { clock = 0 }) => requests.map((request) => ({ ...request, sentAt: clock })),
+    effect(node, { sentAt }) {
+      if (sentAt !== undefined) node.clock = sentAt;
+    },
+  };
+  const echo: Change<Envelope & Stamp> = {
+    effect({ currentTerm }, { term, sentAt }, step) {
+      // A server that rejects a message from an earlier term makes no promise to the sender.
+      if (sentAt !== undefined) answerOf<AppendEntriesResponse>(step).sentAt = term === currentTerm ? sentAt : LONG_AGO;
+    },
+  };
+  const hear: Change<Envelope & Stamp> = {
+    effect(node, { from, sentAt = LONG_AGO }) {
+      const { clock = 0, echoedSentAt = [] } = node;
+      const since = defect === 'lease-from-answer' ? clock : sentAt;
+      if (since > (echoedSentAt[from] as number)) node.echoedSentAt = echoedSentAt.with(from, since);
+    },
+  };
+
+  const leasing = extend(base, {
+    restarted: ({ clock = 0 }) => ({ clock, echoedSentAt: never }),
+    shared: { readsBegun: 0, missed: [] },
+    actions: [leaseRead],
+    changes: {
+      ...each(base, ['BecomeLeader', 'UpdateTerm'], forget),
+      ...each(base, STAMPING, stamp),
+      ...each(base, ECHOING, echo),
+      ...each(base, HEARING_ECHOES, hear),
+    },
+    invariants: [LINEARIZABLE_READS],
+    renamed: { node: ({ echoedSentAt = [] }, to) => ({ echoedSentAt: byNewNumber(echoedSentAt, to) }) },
+    words: {
+      node: ({ clock, echoedSentAt = [] }) => ({
+        clock: `${clock}`,
+        ...byServer('echoedSentAt', echoedSentAt.map(time)),
+      }),
+      shared: missedInWords,
+      message: (message) =>
+        'sentAt' in message && message.sentAt !== undefined ? `sent at ${time(message.sentAt)}` : undefined,
+    },
+  });
+  return bounds.lease === undefined ? withTicks(leasing, setting, lease) : leasing;
+}
+
+/** The rules that compare the clocks of several servers. A trace does not show those clocks. */
+function withTicks(base: RaftSpecification, { bounds, defect }: Setting, lease: number): RaftSpecification {
+  const { servers, ticks = 4 } = bounds;
 
   const tick: RaftAction = {
     name: 'Tick',
     section: 'thesis §6.4.1',
     statement: 'A clock advances, but is never ahead of another one by more than the bound on drift.',
-    steps(node, self, shared) {
-      const clock = (node.clock ?? 0) + 1;
-      const { clocks = [] } = shared;
-      if (clock > ticks || clock - Math.min(...clocks) > DRIFT) return [];
-      return [{ node: { ...node, clock }, shared: { ...shared, clocks: clocks.with(self, clock) } }];
+    choices: ({ clock = 0 }, _, { clocks = [] }) => (clock < ticks && clock - Math.min(...clocks) < DRIFT ? [{}] : []),
+    guards: [],
+    effect(node) {
+      node.clock = (node.clock ?? 0) + 1;
     },
+    note: (shared, _, { self, after }) => ({ ...shared, clocks: (shared.clocks ?? []).with(self, after.clock ?? 0) }),
   };
 
-  const leaseRead: RaftAction = {
-    name: 'LeaseRead',
-    section: 'thesis §6.4.1',
-    statement:
-      'A leader answers a read at once while its lease lasts. The lease begins when it sends messages of its term that a majority then answers, and is valid only after the leader has committed an entry of its term.',
-    steps(node, self, shared) {
-      const { readsBegun = 0 } = shared;
-      if (readsBegun >= mostReads || !holdsLease(node, self) || !committedInTerm(node)) return [];
-      if (appliedIndex(node) < node.commitIndex) return [];
-      const begun = { ...shared, readsBegun: readsBegun + 1 };
-      return [{ node, shared: answered(begun, node, acknowledged(shared)) }];
-    },
+  const timedOut: RaftGuard = {
+    name: 'TimedOut',
+    statement: 'The server has not heard from a leader for an election timeout, or was told to campaign.',
+    holds: (node) => node.toldToCampaign === true || !hearsLeader(node),
   };
 
-  const ignores = (node: Server, { type }: RaftMessage) =>
-    (type === 'RequestVoteRequest' || type === 'PreVoteRequest') && hearsLeader(node) && defect !== 'no-stickiness';
+  // The server may already be in the candidate's term: another message can have brought it there after it last heard
+  // from the leader. Then it must not vote either.
+  const hearsNoLeader: RaftGuard<RaftMessage> = {
+    name: 'HearsNoLeader',
+    statement: 'A server that hears from a leader ignores candidates, unless that leader told them to campaign.',
+    holds: (node, message) =>
+      !hearsLeader(node) ||
+      (message.type === 'RequestVoteRequest' ? message.transfer === true : message.type !== 'PreVoteRequest'),
+  };
 
-  const ignoreVotes =
-    (handle: RaftHandler['handle']): RaftHandler['handle'] =>
-    (node, message) =>
-      ignores(node, message) ? undefined : handle(node, message);
-
-  /** Records that the server hears from a leader of its term, and copies the time of the message to the response. */
-  const hear =
-    (handle: RaftHandler['handle']): RaftHandler['handle'] =>
-    (node, message) => {
-      const handled = handle(node, message);
-      if (handled?.reply?.type !== 'AppendEntriesResponse' || message.type !== 'AppendEntriesRequest') return handled;
-      // A server that rejects a message from an earlier term makes no promise to the sender.
-      if (message.term !== handled.node.currentTerm)
-        return { ...handled, reply: { ...handled.reply, sentAt: LONG_AGO } };
-      const { sentAt = LONG_AGO } = message;
-      return { node: { ...handled.node, heardAt: handled.node.clock ?? 0 }, reply: { ...handled.reply, sentAt } };
-    };
-
-  const hasPreVote = base.actions.some(({ name }) => name === 'PreVote');
-  const electing =
-    (steps: RaftAction['steps']): RaftAction['steps'] =>
-    (node, self, shared) =>
-      hearsLeader(node) ? [] : steps(node, self, shared);
-
-  const never = all.map(() => LONG_AGO);
-  const extension: Extension = {
-    restarted: ({ clock }) => ({
-      clock: clock ?? 0,
+  return extend(base, {
+    restarted: () => ({ heardAt: LONG_AGO }),
+    shared: { clocks: Array<number>(servers).fill(0) },
+    actions: [tick],
+    changes: {
       // The server may have answered a leader just before it restarted, and does not remember.
-      heardAt: clock === undefined || defect === 'restart-forgets-leader' ? LONG_AGO : clock,
-      echoedSentAt: never,
-    }),
-    shared: { clocks: all.map(() => 0), readsBegun: 0, missed: [] },
-    actions: [tick, leaseRead],
-    changedActions: {
-      RequestVote: electing,
-      ...(hasPreVote && { PreVote: electing }),
-      BecomeLeader: (steps) => (node, self, shared) =>
-        steps(node, self, shared).map((step) => ({ ...step, node: { ...step.node, echoedSentAt: never } })),
-      AppendEntries: (steps) => (node, self, shared) =>
-        steps(node, self, shared).map((step) => ({
-          ...step,
-          sends: step.sends?.map((message) => ({ ...message, sentAt: node.clock ?? 0 })) ?? [],
-        })),
-    },
-    changedHandlers: {
-      UpdateTerm: (handle) => (node, message) => {
-        const handled = ignores(node, message) ? undefined : handle(node, message);
-        return handled && { ...handled, node: { ...handled.node, echoedSentAt: never } };
+      Restart: {
+        effect(node) {
+          if (defect !== 'restart-forgets-leader') node.heardAt = node.clock ?? 0;
+        },
       },
-      // The server may already be in the candidate's term: another message can have brought it there after it last
-      // heard from the leader. Then it must not vote either.
-      HandleRequestVoteRequest: (handle) =>
-        defect === 'sticks-to-leader-of-its-term-only' ? handle : ignoreVotes(handle),
-      ...(hasPreVote && { HandlePreVoteRequest: ignoreVotes }),
-      RejectAppendEntriesRequest: hear,
-      AcceptAppendEntriesRequest: hear,
-      HandleAppendEntriesResponse: (handle) => (node, message) => {
-        const handled = handle(node, message);
-        if (handled === undefined || message.type !== 'AppendEntriesResponse') return handled;
-        const { clock = 0, echoedSentAt = [] } = handled.node;
-        const since = defect === 'lease-from-answer' ? clock : (message.sentAt ?? LONG_AGO);
-        const newest = Math.max(echoedSentAt[message.from] as number, since);
-        return { ...handled, node: { ...handled.node, echoedSentAt: echoedSentAt.with(message.from, newest) } };
-      },
+      ...each(base, ['RequestVote', 'PreVote'], { guards: [timedOut] }),
+      ...each(base, ['UpdateTerm', 'HandleRequestVoteRequest', 'HandlePreVoteRequest'], { guards: [hearsNoLeader] }),
+      ...each<Envelope>(base, ECHOING, {
+        effect(node, { term }) {
+          if (term === node.currentTerm) node.heardAt = node.clock ?? 0;
+        },
+      }),
     },
     invariants: [
-      ...(base.invariants.includes(LINEARIZABLE_READS) ? [] : [LINEARIZABLE_READS]),
       {
         name: 'LeaseDisjoint',
         section: 'thesis §6.4.1',
         statement: 'While a leader holds a lease, no later term has a leader.',
         violation({ nodes }) {
           for (const [holder, node] of nodes.entries()) {
-            if (!holdsLease(node, holder)) continue;
+            if (!holdsLease(node, holder, lease)) continue;
             const newer = nodes.findIndex(
               ({ state, currentTerm }) => state === 'Leader' && currentTerm > node.currentTerm,
             );
@@ -165,21 +203,23 @@ export function leases(base: RaftSpecification, { bounds, defect }: Setting): Ra
         },
       },
     ],
-    renamed: {
-      node: ({ echoedSentAt = [] }, to) => ({ echoedSentAt: byNewNumber(echoedSentAt, to) }),
-      shared: ({ clocks = [] }, to) => ({ clocks: byNewNumber(clocks, to) }),
-    },
-    words: {
-      node: ({ clock, heardAt, echoedSentAt = [] }) => ({
-        clock: `${clock}`,
-        heardAt: time(heardAt),
-        ...byServer('echoedSentAt', echoedSentAt.map(time)),
-      }),
-      shared: missedInWords,
-      message: (message) => ('sentAt' in message ? `sent at ${time(message.sentAt)}` : undefined),
-    },
-  };
-  return extend(base, extension);
+    renamed: { shared: ({ clocks = [] }, to) => ({ clocks: byNewNumber(clocks, to) }) },
+    words: { node: ({ heardAt }) => ({ heardAt: time(heardAt) }) },
+  });
+}
+
+/** Whether a server followed the leader less than the duration of a lease ago. */
+function hasRenewed(
+  { clock = 0, echoedSentAt = [] }: Server,
+  self: number,
+  lease: number,
+): (server: number) => boolean {
+  return (server) =>
+    server === self || (echoedSentAt[server] !== LONG_AGO && clock - (echoedSentAt[server] as number) < lease);
+}
+
+function holdsLease(node: Server, self: number, lease: number): boolean {
+  return node.state === 'Leader' && !node.leaseGivenUp && isQuorumOf(node, hasRenewed(node, self, lease));
 }
 
 function hearsLeader({ clock = 0, heardAt = LONG_AGO }: Server): boolean {

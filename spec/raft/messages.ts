@@ -37,7 +37,7 @@ export interface AppendEntriesRequest extends Envelope, Stamp {
   readonly type: 'AppendEntriesRequest';
   readonly prevLogIndex: number;
   readonly prevLogTerm: number;
-  /** At most one entry. A batch of entries is modelled as several messages. */
+  /** At most one entry, except with the feature `pipelining`. */
   readonly entries: readonly Entry[];
   readonly commitIndex: number;
 }
@@ -46,12 +46,18 @@ export interface AppendEntriesResponse extends Envelope, Stamp {
   readonly type: 'AppendEntriesResponse';
   readonly success: boolean;
   readonly matchIndex: number;
+  /** With `pipelining`, in a rejection: `prevLogIndex` of the request. */
+  readonly prevLogIndex?: number | undefined;
+  /** The term of the sender's own entry there; 0 if its log is shorter (end of §5.3). */
+  readonly conflictTerm?: number | undefined;
+  /** The first index with that term; if the log is shorter, the first index that it lacks. */
+  readonly conflictIndex?: number | undefined;
 }
 
 /** Fields that a follower copies from a leader's message to its response, with the features `reads` and `leases`. */
 export interface Stamp {
   /** Number of the leader's round of confirmation (thesis §6.4). */
-  readonly round?: number;
+  readonly round?: number | undefined;
   /** Time at which the leader sent the message, by its own clock (thesis §6.4.1). */
-  readonly sentAt?: number;
+  readonly sentAt?: number | undefined;
 }

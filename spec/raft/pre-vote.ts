@@ -1,8 +1,12 @@
 import { nodeName } from '../specification.js';
-import { type Extension, extend, type RaftAction, type RaftHandler, type Setting } from './extend.js';
-import type { Envelope } from './messages.js';
+import { type Change, each, extend, type RaftAction, type RaftHandler, type Setting } from './extend.js';
+import { IS_NOT_LEADER, UP_TO_DATE } from './guards.js';
+import type { Envelope, RaftMessage, RequestVoteRequest } from './messages.js';
+import { isQuorumOf, quorumInWords } from './quorums.js';
 import type { RaftSpecification } from './raft.js';
-import { includesQuorum, isUpToDate, lastTerm } from './server.js';
+import { renamedServers } from './renaming.js';
+import { ascending, endOf, peersOf, type Server } from './server.js';
+import { names } from './words.js';
 
 export interface PreVoteVariables {
   /** Pre-candidates: the servers that granted a pre-vote, in ascending order. */
@@ -30,105 +34,120 @@ export interface PreVoteResponse extends Envelope {
  * clocks, they may do so at any time.
  */
 export function preVote(base: RaftSpecification, { bounds, defect }: Setting): RaftSpecification {
-  const all = [...Array(bounds.servers).keys()];
-
   const askPreVotes: RaftAction = {
     name: 'PreVote',
     section: 'thesis §9.6',
     statement:
       'Before an election, a server asks the others whether they would vote for it. This changes no term and no vote.',
-    steps(node, self, shared) {
-      if (node.state === 'Leader' || shared.elections >= bounds.elections) return [];
-      return [
-        {
-          node: { ...node, state: 'PreCandidate', preVotesGranted: [self] },
-          sends: all
-            .filter((peer) => peer !== self)
-            .map((to) => ({
-              type: 'PreVoteRequest',
-              from: self,
-              to,
-              term: node.currentTerm + 1,
-              lastLogTerm: lastTerm(node.log),
-              lastLogIndex: node.log.length,
-            })),
-        },
-      ];
+    choices: (_node, _self, { elections }) => (elections < bounds.elections ? [{}] : []),
+    guards: [IS_NOT_LEADER],
+    effect(node, _, { self, sends }) {
+      node.state = 'PreCandidate';
+      node.preVotesGranted = [self];
+      for (const to of peersOf(node, self)) {
+        sends.push({ type: 'PreVoteRequest', from: self, to, term: node.currentTerm + 1, ...endOf(node.log) });
+      }
     },
   };
 
-  const handlePreVoteRequest: RaftHandler = {
+  const handlePreVoteRequest: RaftHandler<PreVoteRequest> = {
     name: 'HandlePreVoteRequest',
     section: 'thesis §9.6',
     statement:
       'A server grants a pre-vote for a later term if the log of the sender is at least as up-to-date as its own. Its state does not change.',
-    consumes: true,
-    handle(node, message) {
-      if (message.type !== 'PreVoteRequest') return undefined;
-      const voteGranted = message.term > node.currentTerm && isUpToDate(message, node.log);
-      const term = voteGranted ? message.term : node.currentTerm;
-      return { node, reply: { type: 'PreVoteResponse', from: message.to, to: message.from, term, voteGranted } };
+    on: ['PreVoteRequest'],
+    guards: [],
+    conditions: [
+      {
+        name: 'AsksLaterTerm',
+        statement: "The request is for a later term than the server's.",
+        holds: ({ currentTerm }, { term }) => term > currentTerm,
+      },
+      UP_TO_DATE,
+    ],
+    effect({ currentTerm }, { from, term }, { self, unmet, sends }) {
+      sends.push({
+        type: 'PreVoteResponse',
+        from: self,
+        to: from,
+        term: unmet ? currentTerm : term,
+        voteGranted: !unmet,
+      });
     },
   };
 
-  const handlePreVoteResponse: RaftHandler = {
+  const handlePreVoteResponse: RaftHandler<PreVoteResponse> = {
     name: 'HandlePreVoteResponse',
     section: 'thesis §9.6',
     statement: 'A pre-candidate records who would vote for it in the next term.',
-    consumes: true,
-    handle(node, message) {
-      if (message.type !== 'PreVoteResponse' || !message.voteGranted) return undefined;
-      const { state, currentTerm, preVotesGranted = [] } = node;
-      if (state !== 'PreCandidate' || message.term !== currentTerm + 1) return undefined;
-      if (preVotesGranted.includes(message.from)) return { node };
-      return { node: { ...node, preVotesGranted: ascending([...preVotesGranted, message.from]) } };
+    on: ['PreVoteResponse'],
+    guards: [
+      {
+        name: 'GrantsNextTerm',
+        statement: 'The server is a pre-candidate, and the response grants a pre-vote for its next term.',
+        holds: ({ state, currentTerm }, { voteGranted, term }) =>
+          voteGranted && state === 'PreCandidate' && term === currentTerm + 1,
+      },
+    ],
+    effect(node, { from }) {
+      node.preVotesGranted = ascending([...new Set([...(node.preVotesGranted ?? []), from])]);
     },
   };
 
-  const ignoreVoteRequest: RaftHandler = {
+  const ignoreVoteRequest: RaftHandler<RequestVoteRequest | PreVoteRequest> = {
     name: 'IgnoreVoteRequest',
     section: 'thesis §4.2.3',
     statement: 'A leader, or a server that hears from one, may deny its vote without entering the later term.',
-    consumes: true,
-    handle(node, message) {
-      const asks = message.type === 'RequestVoteRequest' || message.type === 'PreVoteRequest';
-      const hears = node.state === 'Follower' || node.state === 'Leader';
-      if (!asks || !hears || message.term < node.currentTerm) return undefined;
-      const answer = { from: message.to, to: message.from, term: node.currentTerm, voteGranted: false };
-      return message.type === 'PreVoteRequest'
-        ? { node, reply: { type: 'PreVoteResponse', ...answer } }
-        : { node, reply: { type: 'RequestVoteResponse', ...answer } };
+    on: ['RequestVoteRequest', 'PreVoteRequest'],
+    guards: [
+      {
+        name: 'NotEarlierTerm',
+        statement: "The request is for the server's term or a later one.",
+        holds: ({ currentTerm }, { term }) => term >= currentTerm,
+      },
+    ],
+    effect({ currentTerm: term }, request, { self, sends }) {
+      const type = request.type === 'PreVoteRequest' ? 'PreVoteResponse' : 'RequestVoteResponse';
+      sends.push({ type, from: self, to: request.from, term, voteGranted: false });
     },
   };
 
-  const extension: Extension = {
-    restarted: () => ({ preVotesGranted: [] }),
+  const campaign: Change = {
+    guards: [
+      {
+        name: 'HasPreVotes',
+        statement: 'A quorum has granted the server its pre-vote, or the leader has told the server to campaign.',
+        holds: mayCampaign,
+        allows: (node) =>
+          `to campaign in term ${node.currentTerm + 1} only with the pre-votes of ${quorumInWords(node)}; it had those of ${names(node.preVotesGranted ?? [], 'nobody')}`,
+      },
+    ],
+    effect(node) {
+      if (defect === 'pre-votes-count-as-votes') node.votesGranted = node.preVotesGranted ?? [];
+      node.preVotesGranted = NOBODY;
+    },
+  };
+
+  const enterTerm: Change<RaftMessage> = {
+    ...FORGETS_PRE_VOTES,
+    guards: [
+      {
+        name: 'TermHasBegun',
+        statement: 'The message neither asks for a pre-vote nor grants one: those have the term of a future election.',
+        holds: (_, message) =>
+          message.type !== 'PreVoteRequest' && !(message.type === 'PreVoteResponse' && message.voteGranted),
+      },
+    ],
+  };
+
+  return extend(base, {
+    restarted: () => ({ preVotesGranted: NOBODY }),
     actions: [askPreVotes],
     handlers: [handlePreVoteRequest, handlePreVoteResponse, ignoreVoteRequest],
-    changedActions: {
-      RequestVote: (steps) => (node, self, shared) => {
-        const { state, preVotesGranted = [] } = node;
-        const may = state === 'PreCandidate' && includesQuorum(preVotesGranted, node);
-        if (!may && defect !== 'campaigns-without-pre-votes') return [];
-        return steps(node, self, shared).map((step) => {
-          const votesGranted = defect === 'pre-votes-count-as-votes' ? preVotesGranted : step.node.votesGranted;
-          return { ...step, node: { ...step.node, votesGranted, preVotesGranted: [] } };
-        });
-      },
-    },
-    changedHandlers: {
-      // A pre-vote request and the response that grants it have the term of a future election. They raise no term.
-      UpdateTerm: (handle) => (node, message) => {
-        const wouldBe =
-          message.type === 'PreVoteRequest' || (message.type === 'PreVoteResponse' && message.voteGranted);
-        return wouldBe && defect !== 'pre-vote-raises-terms' ? undefined : forgets(handle(node, message));
-      },
-      // A pre-candidate has not left its term, so it answers that term's leader as a follower does.
-      RejectAppendEntriesRequest: (handle) => (node, message) => {
-        if (node.state !== 'PreCandidate') return handle(node, message);
-        return forgets(handle({ ...node, state: 'Follower' }, message));
-      },
-      AcceptAppendEntriesRequest: (handle) => (node, message) => forgets(handle(node, message)),
+    changes: {
+      RequestVote: campaign,
+      UpdateTerm: enterTerm,
+      ...each(base, ['RejectAppendEntriesRequest', 'AcceptAppendEntriesRequest'], FORGETS_PRE_VOTES),
     },
     sentOnce: ({ type }) => type === 'PreVoteRequest',
     invariants: [
@@ -144,39 +163,31 @@ export function preVote(base: RaftSpecification, { bounds, defect }: Setting): R
       },
     ],
     stepInvariants: [
-      ...base.stepInvariants,
       {
         name: 'PreVoteQuorum',
         section: 'thesis §9.6',
         statement: 'A server starts an election only with the pre-votes of a quorum.',
         violation(before, after, self) {
           const campaigns = after.state === 'Candidate' && after.currentTerm > before.currentTerm;
-          const { state, preVotesGranted = [] } = before;
-          if (!campaigns || (state === 'PreCandidate' && includesQuorum(preVotesGranted, before))) return undefined;
-          return `${nodeName(self)} started an election in term ${after.currentTerm} with the pre-votes of ${names(preVotesGranted)}`;
+          if (!campaigns || mayCampaign(before)) return undefined;
+          return `${nodeName(self)} started an election in term ${after.currentTerm} with the pre-votes of ${names(before.preVotesGranted ?? [])}`;
         },
       },
     ],
-    renamed: {
-      node: ({ preVotesGranted = [] }, to) => ({
-        preVotesGranted: ascending(preVotesGranted.map((server) => to[server] as number)),
-      }),
-    },
+    renamed: { node: ({ preVotesGranted = [] }, to) => ({ preVotesGranted: renamedServers(preVotesGranted, to) }) },
     words: { node: ({ preVotesGranted = [] }) => ({ preVotesGranted: names(preVotesGranted) }) },
-  };
-  return extend(base, extension);
+  });
 }
 
-/** Clears the pre-votes of a server that is not a pre-candidate any more. */
-function forgets(handled: ReturnType<RaftHandler['handle']>): ReturnType<RaftHandler['handle']> {
-  if (handled === undefined || handled.node.state === 'PreCandidate') return handled;
-  return { ...handled, node: { ...handled.node, preVotesGranted: [] } };
-}
+const NOBODY: readonly number[] = [];
 
-function names(servers: readonly number[]): string {
-  return servers.map(nodeName).join(', ') || 'none';
-}
+const FORGETS_PRE_VOTES: Change = {
+  effect(node) {
+    if (node.state !== 'PreCandidate') node.preVotesGranted = NOBODY;
+  },
+};
 
-function ascending(servers: readonly number[]): number[] {
-  return [...servers].sort((left, right) => left - right);
+function mayCampaign(node: Server): boolean {
+  const { state, preVotesGranted = [], toldToCampaign = false } = node;
+  return toldToCampaign || (state === 'PreCandidate' && isQuorumOf(node, (server) => preVotesGranted.includes(server)));
 }

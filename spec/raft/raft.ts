@@ -1,6 +1,7 @@
-import type { ListingSpecification } from '../specification.js';
+import type { Specification } from '../specification.js';
 import { type RaftBounds, raftActions, volatileState } from './actions.js';
-import type { Defect } from './defects.js';
+import { DEFECTS, type Defect, type DefectOfRaft } from './defects.js';
+import { type RaftAction, type RaftHandler, without } from './extend.js';
 import { FEATURES, type Feature } from './features.js';
 import { raftHandlers } from './handlers.js';
 import { RAFT_INVARIANTS, RAFT_STEP_INVARIANTS } from './invariants.js';
@@ -9,7 +10,10 @@ import { RAFT_RENAMED } from './renaming.js';
 import type { Bookkeeping, Server } from './server.js';
 import { RAFT_WORDS } from './words.js';
 
-export type RaftSpecification = ListingSpecification<Server, RaftMessage, Bookkeeping>;
+export interface RaftSpecification extends Specification<Server, RaftMessage, Bookkeeping> {
+  readonly actions: readonly RaftAction[];
+  readonly handlers: readonly RaftHandler[];
+}
 
 /**
  * Raft as a bounded model, with the features in `bounds`.
@@ -18,9 +22,15 @@ export type RaftSpecification = ListingSpecification<Server, RaftMessage, Bookke
  *   feature.
  */
 export function raft(bounds: RaftBounds, defect?: Defect): RaftSpecification {
-  const { features = [] } = bounds;
-  const wanted = (Object.keys(FEATURES) as Feature[]).filter((name) => features.includes(name));
-  return wanted.reduce((raft, name) => FEATURES[name].extend(raft, { bounds, defect }), plainRaft(bounds, defect));
+  const features = new Set(bounds.features);
+  if (features.has('chunks')) features.add('snapshots');
+  const wanted = (Object.keys(FEATURES) as Feature[]).filter((name) => features.has(name));
+  const whole = wanted.reduce(
+    (raft, name) => FEATURES[name].extend(raft, { bounds, defect }),
+    plainRaft(bounds, defect),
+  );
+  const guard = defect && (DEFECTS[defect] as DefectOfRaft).without;
+  return guard === undefined ? whole : without(whole, guard);
 }
 
 /**

@@ -1,12 +1,16 @@
+import { entriesOf } from '../log.js';
 import type { Invariant } from '../specification.js';
-import { type Extension, extend, type RaftAction, type RaftHandler, type Setting } from './extend.js';
+import { answerOf, type Change, each, extend, type RaftAction, type RaftGuard, type Setting } from './extend.js';
+import { IS_LEADER } from './guards.js';
+import type { AppendEntriesRequest, AppendEntriesResponse, Envelope, Stamp } from './messages.js';
+import { isQuorumOf, quorumInWords, whoHad } from './quorums.js';
 import type { RaftSpecification } from './raft.js';
 import { byNewNumber } from './renaming.js';
-import { appliedIndex, type Bookkeeping, includesQuorum, type Server, termAt } from './server.js';
+import { appliedIndex, ascending, type Bookkeeping, type Server, termAt } from './server.js';
 import { byServer, valueName } from './words.js';
 
 export interface ReadVariables {
-  /** Leaders: number of the newest round of confirmation. */
+  /** Leaders: the newest round of confirmation of which a message was sent. */
   readonly round: number;
   /** Leaders: for each server, the newest round that it has echoed. */
   readonly echoedRound: readonly number[];
@@ -15,11 +19,17 @@ export interface ReadVariables {
 }
 
 interface Read {
+  readonly id: number;
   readonly readIndex: number;
   /** The round that a quorum must echo. */
   readonly round: number;
-  /** Values that were acknowledged before the read began. */
-  readonly mustSee: readonly number[];
+  /** In a model: values that were acknowledged before the read began. */
+  readonly mustSee?: readonly number[];
+}
+
+/** A read is answered from the state after this index. */
+export interface Served {
+  readonly index: number;
 }
 
 export interface ReadsBookkeeping {
@@ -29,91 +39,148 @@ export interface ReadsBookkeeping {
   readonly missed: readonly number[];
 }
 
+/** The rules that send, answer and handle the answers to a leader's messages. These have a {@link Stamp}. */
+export const STAMPING = ['AppendEntries', 'SendSnapshot'];
+export const ECHOING = [
+  ...['RejectAppendEntriesRequest', 'AcceptAppendEntriesRequest'],
+  ...['RejectSnapshot', 'InstallSnapshot', 'KeepSnapshotPiece'],
+];
+export const HEARING_ECHOES = ['HandleAppendEntriesResponse', 'HandleInstallSnapshotResponse'];
+
+export const SERVES_APPLIED: RaftGuard<Served> = {
+  name: 'ServesApplied',
+  statement: 'The answer is from the state after the last entry that the server has applied.',
+  holds: (node, { index }) => index === appliedIndex(node),
+  allows: (node) => `to serve reads from the state after index ${appliedIndex(node)}, the last that it has applied`,
+};
+
 /** Reads without the log (thesis §6.4): a round of messages shows that the leader is still the leader. */
 export function reads(base: RaftSpecification, { bounds, defect }: Setting): RaftSpecification {
   const { servers, reads: most = 1 } = bounds;
-  const all = [...Array(servers).keys()];
 
-  const readRequest: RaftAction = {
+  const readRequest: RaftAction<Read> = {
     name: 'ReadRequest',
     section: 'thesis §6.4',
     statement:
-      'A leader that has committed an entry of its term records its commitIndex for a read, and starts a round of messages.',
-    steps(node, _, shared) {
-      const { readsBegun = 0 } = shared;
-      const { state, commitIndex, round: before = 0, reads = [] } = node;
-      if (state !== 'Leader' || readsBegun >= most) return [];
-      if (!committedInTerm(node) && defect !== 'reads-before-term-commit') return [];
-      const round = before + 1;
-      const read: Read = { readIndex: commitIndex, round, mustSee: acknowledged(shared) };
-      return [{ node: { ...node, round, reads: [...reads, read] }, shared: { ...shared, readsBegun: readsBegun + 1 } }];
+      'A leader records for a read its commitIndex, or a later index if it has committed no entry of its term, and starts a round of messages.',
+    choices({ commitIndex: readIndex, round = 0 }, _, shared) {
+      const { readsBegun: id = 0 } = shared;
+      return id < most ? [{ id, readIndex, round: round + 1, mustSee: acknowledged(shared) }] : [];
     },
+    guards: [
+      IS_LEADER,
+      {
+        name: 'ReadsCommitted',
+        statement: 'The read waits for all that the leader has committed.',
+        holds: ({ commitIndex }, { readIndex }) => readIndex >= commitIndex,
+        allows: ({ commitIndex }) => `to give the read at least index ${commitIndex}, its commit index`,
+      },
+      {
+        name: 'ReadsOwnTerm',
+        statement: "The read waits for an entry of the leader's term, and so for all that earlier leaders committed.",
+        holds: ({ log, currentTerm }, { readIndex }) =>
+          readIndex > log.length || termAt(log, readIndex) === currentTerm,
+        allows: ({ currentTerm }) => `to give the read at least the first index of its term ${currentTerm}`,
+      },
+      {
+        name: 'NewRound',
+        statement: "No message of the read's round was sent before the read arrived.",
+        holds: (node, { round }) => round > (node.round ?? 0),
+        allows: ({ round }) =>
+          `to give the read a later round than ${round}, because messages of that round left before the read arrived`,
+      },
+    ],
+    effect(node, read) {
+      node.reads = [...(node.reads ?? []), read];
+    },
+    note: (shared, { mustSee }) => (mustSee ? { ...shared, readsBegun: (shared.readsBegun ?? 0) + 1 } : shared),
   };
 
-  const readIndex: RaftAction = {
+  const waiting = ({ reads = [] }: Server, id: number) => reads.find((read) => read.id === id) as Read;
+  const hasEchoed = ({ echoedRound = [] }: Server, self: number, { round }: Read) => {
+    return (server: number) => server === self || (echoedRound[server] as number) >= round;
+  };
+
+  const isConfirmed: readonly RaftGuard<{ readonly id: number }>[] = [
+    {
+      name: 'ReadWaits',
+      statement: 'The read arrived in this leadership, and was not answered yet.',
+      holds: (node, { id }) => waiting(node, id) !== undefined,
+      allows: (_, { id }) => `to serve only reads that are waiting; read ${id} is not`,
+    },
+    {
+      name: 'ReadIndexApplied',
+      statement: "The server has applied the read's index.",
+      holds: (node, { id }) => waiting(node, id).readIndex <= appliedIndex(node),
+      allows: (node, { id }) => `to serve read ${id} only once it has applied index ${waiting(node, id).readIndex}`,
+    },
+    {
+      name: 'RoundConfirmed',
+      statement: "A quorum has answered messages of the read's round or a later one.",
+      holds: (node, { id }, self) => isQuorumOf(node, hasEchoed(node, self, waiting(node, id))),
+      allows: (node, { id }, self) =>
+        `to serve read ${id} only once ${quorumInWords(node)} has answered round ${waiting(node, id).round} or a later one; ${whoHad(node, hasEchoed(node, self, waiting(node, id)))}`,
+    },
+  ];
+
+  /** A leader that has just committed its own removal is a follower, but may still answer what was confirmed. */
+  const readIndex: RaftAction<Served & { readonly id: number }> = {
     name: 'ReadIndex',
     section: 'thesis §6.4',
     statement:
       'A leader answers a read without the log when it has committed an entry of its term, a majority has answered messages sent after the read arrived, and every entry that was committed at that time is applied.',
-    steps(node, self, shared) {
-      const { state, reads = [], echoedRound = [] } = node;
-      // With `membership`, a leader can become a follower without entering a later term.
-      if (state !== 'Leader') return [];
-      return reads.flatMap((read, place) => {
-        const { round, mustSee } = read;
-        const confirmed = all.filter((server) => server === self || (echoedRound[server] as number) >= round);
-        const isLeader = includesQuorum(confirmed, node) || defect === 'reads-leader-locally';
-        if (!isLeader || appliedIndex(node) < read.readIndex) return [];
-        return [
-          {
-            node: { ...node, reads: reads.toSpliced(place, 1) },
-            shared: answered(shared, node, mustSee),
-            choice: `of index ${read.readIndex}`,
-          },
-        ];
-      });
+    choices: (node) => (node.reads ?? []).map(({ id }) => ({ id, index: appliedIndex(node) })),
+    label: ({ id, index }) => `read ${id + 1} at index ${index}`,
+    guards: [SERVES_APPLIED, ...(defect === 'reads-leader-locally' ? [] : isConfirmed)],
+    effect(node, { id }) {
+      node.reads = (node.reads ?? []).filter((read) => read.id !== id);
+    },
+    note: (shared, { id }, { before }) => answered(shared, before, waiting(before, id)?.mustSee),
+  };
+
+  const followerRead: RaftAction<Served> = {
+    name: 'FollowerRead',
+    section: 'thesis §6.4',
+    statement: 'A server answers from the state that it has applied, which may be old.',
+    // It changes no state and promises nothing, so a model need not try it.
+    choices: () => [],
+    guards: [SERVES_APPLIED],
+    effect() {},
+  };
+
+  const none = { round: 0, echoedRound: Array<number>(servers).fill(0), reads: [] };
+  const forget: Change = { effect: (node) => Object.assign(node, none) };
+  const stamp: Change<AppendEntriesRequest> = {
+    choices: (requests, { round = 0, reads = [] }) =>
+      requests.map((request) => ({ ...request, round: Math.max(round, ...reads.map((read) => read.round)) })),
+    effect(node, { round = 0 }) {
+      if (round > (node.round ?? 0)) node.round = round;
+    },
+  };
+  const echo: Change<Envelope & Stamp> = {
+    effect({ currentTerm }, { term, round }, step) {
+      // A server that rejects a message from an earlier term must not echo its round: the sender may be the leader of
+      // the current term too, in which its rounds start at 1 again.
+      if (round !== undefined) answerOf<AppendEntriesResponse>(step).round = term === currentTerm ? round : 0;
+    },
+  };
+  const hear: Change<Envelope & Stamp> = {
+    effect(node, { from, round = 0 }) {
+      const { echoedRound = [], reads = [] } = node;
+      const echoed = defect === 'counts-old-rounds' ? Math.max(round, ...reads.map((read) => read.round)) : round;
+      if (echoed > (echoedRound[from] as number)) node.echoedRound = echoedRound.with(from, echoed);
     },
   };
 
-  const none = { round: 0, echoedRound: all.map(() => 0), reads: [] } as const;
-  const echoes =
-    (handle: RaftHandler['handle']): RaftHandler['handle'] =>
-    (node, message) => {
-      const handled = handle(node, message);
-      if (handled?.reply?.type !== 'AppendEntriesResponse' || message.type !== 'AppendEntriesRequest') return handled;
-      // A server that rejects a message from an earlier term must not echo its round: the sender may be the leader of
-      // the current term too, in which its rounds start at 1 again.
-      const { round = 0 } = message.term === handled.node.currentTerm ? message : none;
-      return { ...handled, reply: { ...handled.reply, round } };
-    };
-  const extension: Extension = {
+  return extend(base, {
     restarted: () => none,
     shared: { readsBegun: 0, missed: [] },
-    actions: [readRequest, readIndex],
-    changedActions: {
-      BecomeLeader: (steps) => (node, self, shared) =>
-        steps(node, self, shared).map((step) => ({ ...step, node: { ...step.node, ...none } })),
-      AppendEntries: (steps) => (node, self, shared) =>
-        steps(node, self, shared).map((step) => ({
-          ...step,
-          sends: step.sends?.map((message) => ({ ...message, round: node.round ?? 0 })) ?? [],
-        })),
-    },
-    changedHandlers: {
-      UpdateTerm: (handle) => (node, message) => {
-        const handled = handle(node, message);
-        return handled && { ...handled, node: { ...handled.node, ...none } };
-      },
-      RejectAppendEntriesRequest: echoes,
-      AcceptAppendEntriesRequest: echoes,
-      HandleAppendEntriesResponse: (handle) => (node, message) => {
-        const handled = handle(node, message);
-        if (handled === undefined || message.type !== 'AppendEntriesResponse') return handled;
-        const { echoedRound = [], round: own = 0 } = handled.node;
-        const echoed = defect === 'counts-old-rounds' ? own : (message.round ?? 0);
-        const newest = Math.max(echoedRound[message.from] as number, echoed);
-        return { ...handled, node: { ...handled.node, echoedRound: echoedRound.with(message.from, newest) } };
-      },
+    actions: [readRequest, readIndex, followerRead],
+    changes: {
+      ...each(base, ['BecomeLeader', 'StepDown', 'RequestVote', 'UpdateTerm'], forget),
+      ...each(base, STAMPING, stamp),
+      ...each(base, ECHOING, echo),
+      ...each(base, HEARING_ECHOES, hear),
     },
     invariants: [LINEARIZABLE_READS],
     renamed: { node: ({ echoedRound = [] }, to) => ({ echoedRound: byNewNumber(echoedRound, to) }) },
@@ -124,17 +191,9 @@ export function reads(base: RaftSpecification, { bounds, defect }: Setting): Raf
         reads: reads.map(({ readIndex, round }) => `of index ${readIndex} in round ${round}`).join(', ') || 'none',
       }),
       shared: missedInWords,
-      message: (message) => ('round' in message ? `round ${message.round}` : undefined),
+      message: (message) => ('round' in message && message.round !== undefined ? `round ${message.round}` : undefined),
     },
-  };
-  return extend(base, extension);
-}
-
-/**
- * Whether a leader has committed an entry of its term. Before that, its commitIndex may be too low (§8, thesis §6.4).
- */
-export function committedInTerm({ log, commitIndex, currentTerm }: Server): boolean {
-  return termAt(log, commitIndex) === currentTerm;
+  });
 }
 
 export function acknowledged({ acked }: Bookkeeping): number[] {
@@ -142,10 +201,11 @@ export function acknowledged({ acked }: Bookkeeping): number[] {
 }
 
 /** The shared variables after a read was answered from the state machine of `node`. */
-export function answered(shared: Bookkeeping, node: Server, mustSee: readonly number[]): Bookkeeping {
-  const seen = node.log.slice(0, appliedIndex(node)).map(({ value }) => value);
+export function answered(shared: Bookkeeping, node: Server, mustSee: readonly number[] = []): Bookkeeping {
+  if (mustSee.length === 0) return shared;
+  const seen = entriesOf(node.log, 1, appliedIndex(node)).map(({ value }) => value);
   const missed = new Set([...(shared.missed ?? []), ...mustSee.filter((value) => !seen.includes(value))]);
-  return { ...shared, missed: [...missed].sort((left, right) => left - right) };
+  return { ...shared, missed: ascending([...missed]) };
 }
 
 /**

@@ -1,13 +1,13 @@
 import type { Renaming } from '../specification.js';
 import type { RaftMessage } from './messages.js';
-import type { Bookkeeping, Server } from './server.js';
+import { ascending, type Bookkeeping, type Server } from './server.js';
 
 /** Permutes the servers in the variables and messages of Raft without features. */
 export const RAFT_RENAMED: Renaming<Server, RaftMessage, Bookkeeping> = {
   node: (node, to) => ({
     ...node,
     votedFor: node.votedFor === null ? null : (to[node.votedFor] as number),
-    votesGranted: node.votesGranted.map((server) => to[server] as number).sort((left, right) => left - right),
+    votesGranted: renamedServers(node.votesGranted, to),
     nextIndex: byNewNumber(node.nextIndex, to),
     matchIndex: byNewNumber(node.matchIndex, to),
     pendingResponse: byNewNumber(node.pendingResponse, to),
@@ -23,4 +23,8 @@ export function byNewNumber<Item>(list: readonly Item[], to: readonly number[]):
     renamed[to[server] as number] = item;
   });
   return renamed;
+}
+
+export function renamedServers(servers: readonly number[], to: readonly number[]): number[] {
+  return ascending(servers.map((server) => to[server] as number));
 }

@@ -1,8 +1,11 @@
-import type { ChangesBookkeeping, Configuration, ConfigurationVariables } from './configurations.js';
+import { entryAt, firstDifference, firstKnown, type Log } from '../log.js';
+import type { ChunkVariables } from './chunks.js';
+import type { ChangesBookkeeping, Configuration } from './configurations.js';
 import type { Disk } from './durability.js';
 import type { ClocksBookkeeping, LeaseVariables } from './leases.js';
 import type { PreVoteVariables } from './pre-vote.js';
 import type { ReadsBookkeeping, ReadVariables } from './reads.js';
+import type { RejoinVariables } from './rejoin.js';
 import type { SessionsBookkeeping, StateMachineVariables } from './sessions.js';
 import type { SnapshotVariables } from './snapshots.js';
 import type { TransferVariables } from './transfer.js';
@@ -11,16 +14,18 @@ import type { TransferVariables } from './transfer.js';
 export interface Server
   extends Partial<PreVoteVariables>,
     Partial<SnapshotVariables>,
+    Partial<ChunkVariables>,
+    Partial<RejoinVariables>,
     Partial<StateMachineVariables>,
     Partial<ReadVariables>,
     Partial<LeaseVariables>,
-    Partial<ConfigurationVariables>,
+    Partial<Configuration>,
     Partial<TransferVariables>,
     Partial<Disk> {
   // Figure 2: persistent state on all servers.
   readonly currentTerm: number;
   readonly votedFor: number | null;
-  readonly log: readonly Entry[];
+  readonly log: Log<Entry>;
   // Volatile state on all servers.
   readonly state: 'Follower' | 'PreCandidate' | 'Candidate' | 'Leader';
   readonly commitIndex: number;
@@ -30,9 +35,8 @@ export interface Server
   readonly nextIndex: readonly number[];
   readonly matchIndex: readonly number[];
   /**
-   * Leaders: for each server, whether the leader waits for its response. In the paper, a leader may send more messages
-   * meanwhile. Here it waits, as in Vanlightly/raft-tlaplus: it could only repeat the message, or send later entries
-   * early.
+   * Leaders: for each server, whether the leader waits for its response. It does so, as in Vanlightly/raft-tlaplus,
+   * unless it has the feature `pipelining`.
    */
   readonly pendingResponse: readonly boolean[];
 }
@@ -40,8 +44,10 @@ export interface Server
 /** With a feature that changes the configuration, an entry may have a new one. */
 export interface Entry extends Partial<Configuration> {
   readonly term: number;
-  /** Null if the entry contains a configuration. */
+  /** In a trace, the digest of the command. In a model, null if the entry contains a configuration. */
   readonly value: number | null;
+  /** Stands for the last entry that a snapshot covers. It has that entry's term, and the configuration up to it. */
+  readonly covered?: true;
 }
 
 /** Variables of a bounded model that belong to no server: counters for its bounds, and the clients' knowledge. */
@@ -61,61 +67,83 @@ export function appliedIndex({ lastApplied, commitIndex }: Server): number {
   return lastApplied ?? commitIndex;
 }
 
-/** Index up to which a leader may count its own log. With `durability`, this is the part that would survive a crash. */
-export function ownMatchIndex({ log, disk }: Server): number {
-  if (disk === undefined) return log.length;
-  const lost = log.findIndex((entry, place) => !sameEntry(entry, disk.log[place]));
-  return lost < 0 ? log.length : lost;
+/** What survives a crash (Figure 2). */
+export interface Persistent extends Pick<Server, 'currentTerm' | 'votedFor' | 'log'> {
+  readonly snapshotIndex?: number | undefined;
+}
+
+/** The state on disk. Without `durability`, it is always the state in memory. */
+export function diskOf(node: Server): Persistent {
+  return node.disk ?? node;
+}
+
+/** Index up to which the current log survives a crash. */
+export function durableIndexOf({ durableIndex, log }: Server): number {
+  return durableIndex ?? log.length;
+}
+
+export function snapshotIndexOf({ snapshotIndex = 0 }: Pick<Persistent, 'snapshotIndex'>): number {
+  return snapshotIndex;
 }
 
 export function sameEntry(left: Entry | undefined, right: Entry | undefined): boolean {
+  if (left === undefined || right === undefined) return left === right;
+  if (left.term !== right.term) return false;
+  return left.covered || right.covered || (left.value === right.value && sameConfiguration(left, right));
+}
+
+export function sameConfiguration(left: Partial<Configuration>, right: Partial<Configuration>): boolean {
   return (
-    left?.term === right?.term &&
-    left?.value === right?.value &&
-    sameServers(left?.configuration, right?.configuration) &&
-    sameServers(left?.next, right?.next) &&
-    sameServers(left?.learners, right?.learners)
+    sameServers(left.configuration, right.configuration) &&
+    sameServers(left.next, right.next) &&
+    sameServers(left.learners, right.learners)
   );
 }
 
-function sameServers(left: readonly number[] | undefined, right: readonly number[] | undefined): boolean {
+export function sameServers(left: readonly number[] | undefined, right: readonly number[] | undefined): boolean {
   return left === right || `${left}` === `${right}`;
 }
 
-/** The term of the entry at an index; 0 for index 0. */
-export function termAt(log: readonly Entry[], index: number): number {
-  return log[index - 1]?.term ?? 0;
+/** The first index up to `end` at which two logs differ. */
+export function difference(left: Log<Entry>, right: Log<Entry>, end: number): number | undefined {
+  return firstDifference(left, right, end, sameEntry);
 }
 
-export function lastTerm(log: readonly Entry[]): number {
-  return termAt(log, log.length);
+/** The first index from `from` on at which the log lacks its entry of this list. Forgotten entries cannot be compared. */
+export function firstLacking(log: Log<Entry>, from: number, entries: readonly Entry[]): number | undefined {
+  for (let index = Math.max(from, firstKnown(log)); index < from + entries.length; index++) {
+    if (!sameEntry(entryAt(log, index), entries[index - from])) return index;
+  }
+  return undefined;
 }
 
-export function isQuorum(count: number, servers: number): boolean {
-  return 2 * count > servers;
+/** The term of the entry at an index; 0 if the log has none there. */
+export function termAt(log: Log<Entry>, index: number): number {
+  return entryAt(log, index)?.term ?? 0;
+}
+
+/** The end of a log, as a candidate describes it. */
+export function endOf(log: Log<Entry>): { readonly lastLogTerm: number; readonly lastLogIndex: number } {
+  return { lastLogTerm: termAt(log, log.length), lastLogIndex: log.length };
 }
 
 /**
- * The servers that vote and whose copies of an entry count: one list, or in joint consensus two, of which each needs a
- * majority. If the configuration never changes, these are all servers.
+ * Whether a leader has committed an entry of its term. Before that, its commitIndex may be too low (§8, thesis §6.4).
  */
-export function electoratesOf({ configuration, next, matchIndex }: Server): readonly (readonly number[])[] {
-  const voters = configuration ?? [...matchIndex.keys()];
-  return next === undefined ? [voters] : [voters, next];
+export function committedInTerm({ log, commitIndex, currentTerm }: Server): boolean {
+  return termAt(log, commitIndex) === currentTerm;
 }
 
-/** Whether the given servers include a majority of the node's configuration. */
-export function includesQuorum(servers: readonly number[], node: Server): boolean {
-  return electoratesOf(node).every((voters) =>
-    isQuorum(voters.filter((voter) => servers.includes(voter)).length, voters.length),
-  );
+/** The numbers from `first` to `last`. */
+export function range(first: number, last: number): number[] {
+  return Array.from({ length: Math.max(0, last - first + 1) }, (_, place) => first + place);
 }
 
-/** §5.4.1: the log whose last term is later is more up-to-date; if the last terms are equal, the longer log is. */
-export function isUpToDate(
-  candidate: { readonly lastLogTerm: number; readonly lastLogIndex: number },
-  log: readonly Entry[],
-): boolean {
-  const own = lastTerm(log);
-  return candidate.lastLogTerm > own || (candidate.lastLogTerm === own && candidate.lastLogIndex >= log.length);
+/** All servers but one, also those outside the configuration. */
+export function peersOf({ matchIndex }: Server, self: number): number[] {
+  return [...matchIndex.keys()].filter((server) => server !== self);
+}
+
+export function ascending(servers: readonly number[]): number[] {
+  return [...servers].sort((left, right) => left - right);
 }

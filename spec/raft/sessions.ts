@@ -1,8 +1,11 @@
+import { entriesOf } from '../log.js';
 import { nodeName } from '../specification.js';
-import { type Extension, extend, type RaftAction, type Setting } from './extend.js';
+import { appending } from './actions.js';
+import { each, extend, type RaftAction, type Setting } from './extend.js';
+import type { NewEntry } from './guards.js';
+import { COMMIT_NEVER_FALLS } from './handlers.js';
 import type { RaftSpecification } from './raft.js';
-import type { Entry, Server } from './server.js';
-import { snapshotIndexOf } from './snapshots.js';
+import { appliedIndex, type Entry, firstLacking, type Server, snapshotIndexOf } from './server.js';
 import { valueName } from './words.js';
 
 export interface StateMachineVariables {
@@ -11,6 +14,15 @@ export interface StateMachineVariables {
   readonly executed: readonly number[];
   /** Sessions whose request was executed, in ascending order. Each value is the only request of its own session. */
   readonly sessions: readonly number[];
+  /** In a trace, in place of these two: a hash of the state. Undefined if the trace has given none since it changed. */
+  readonly stateHash: number | undefined;
+}
+
+/** Entries that a server applies in one step. */
+interface Applied {
+  readonly from: number;
+  readonly entries: readonly Entry[];
+  readonly stateHash?: number | undefined;
 }
 
 export interface SessionsBookkeeping {
@@ -24,7 +36,7 @@ const EMPTY: StateMachine = { executed: [], sessions: [] };
 
 /** Client sessions (thesis §6.3): the state machine remembers executed requests, and executes a retry only once. */
 export function sessions(base: RaftSpecification, { bounds, defect }: Setting): RaftSpecification {
-  const { retries = 1 } = bounds;
+  const { retries = 1, stateHashes = false } = bounds;
   const deduplicates = defect !== 'no-deduplication' && defect !== 'deduplicates-on-append';
 
   const execute = ({ executed, sessions }: StateMachine, { value }: Entry): StateMachine => {
@@ -37,63 +49,73 @@ export function sessions(base: RaftSpecification, { bounds, defect }: Setting): 
   /** The state machine after it was restored from the server's snapshot. */
   const restored = (node: Server): StateMachineVariables => {
     const lastApplied = snapshotIndexOf(node);
-    const { executed, sessions } = node.log.slice(0, lastApplied).reduce(execute, EMPTY);
-    return { lastApplied, executed, sessions: defect === 'snapshot-omits-sessions' ? [] : sessions };
+    const { executed, sessions } = stateHashes ? EMPTY : entriesOf(node.log, 1, lastApplied).reduce(execute, EMPTY);
+    return {
+      lastApplied,
+      executed,
+      sessions: defect === 'snapshot-omits-sessions' ? [] : sessions,
+      stateHash: undefined,
+    };
   };
 
-  const apply: RaftAction = {
+  const allowed = (node: Server): string =>
+    appliedIndex(node) < node.commitIndex
+      ? `to apply the entries of its log from index ${appliedIndex(node) + 1} up to ${node.commitIndex}`
+      : 'to apply nothing, because it has applied everything up to its commit index';
+
+  const apply: RaftAction<Applied> = {
     name: 'Apply',
     section: 'Figure 2, §5.3',
     statement: 'If commitIndex > lastApplied: increment lastApplied, apply log[lastApplied] to the state machine.',
-    steps(node) {
-      const { lastApplied = 0, commitIndex, log } = node;
-      const next = log[lastApplied];
-      if (lastApplied >= commitIndex || next === undefined) return [];
-      return [{ node: { ...node, lastApplied: lastApplied + 1, ...execute(machineOf(node), next) } }];
+    choices({ log, lastApplied = 0 }) {
+      const from = lastApplied + 1;
+      return from > log.length ? [] : [{ from, entries: entriesOf(log, from, from) }];
+    },
+    guards: [
+      {
+        name: 'NextCommitted',
+        statement: 'The entries follow the last one that was applied, and are committed.',
+        holds: (node, { from, entries }) =>
+          from === appliedIndex(node) + 1 && from + entries.length - 1 <= node.commitIndex,
+        allows: allowed,
+      },
+      {
+        name: 'AppliesOwnLog',
+        statement: "The entries are those of the server's log.",
+        holds: ({ log }, { from, entries }) => firstLacking(log, from, entries) === undefined,
+        allows: allowed,
+      },
+    ],
+    effect(node, { from, entries, stateHash }) {
+      node.lastApplied = from + entries.length - 1;
+      node.stateHash = stateHash;
+      if (!stateHashes) Object.assign(node, entries.reduce(execute, machineOf(node)));
     },
   };
 
-  const clientRetry: RaftAction = {
+  const requested = appending((known) => known !== null);
+  const clientRetry: RaftAction<NewEntry> = {
     name: 'ClientRetry',
     section: '§8, thesis §6.3',
     statement: 'A leader appends a value again, because a client that received no answer has retried its request.',
-    steps(node, _, shared) {
-      const { retries: used = 0, acked } = shared;
-      if (node.state !== 'Leader' || used >= retries) return [];
-      return acked.flatMap((known, value) => {
-        if (known === null) return [];
-        if (defect === 'deduplicates-on-append' && machineOf(node).sessions.includes(value)) return [];
-        return [
-          {
-            node: { ...node, log: [...node.log, { term: node.currentTerm, value }] },
-            shared: { ...shared, retries: used + 1 },
-            choice: valueName(value),
-          },
-        ];
-      });
+    ...requested,
+    choices(node, self, shared) {
+      const executed = defect === 'deduplicates-on-append' ? machineOf(node).sessions : [];
+      const offered = (shared.retries ?? 0) < retries ? requested.choices(node, self, shared) : [];
+      return offered.filter(({ entry }) => !executed.includes(entry.value as number));
     },
+    note: (shared) => ({ ...shared, retries: (shared.retries ?? 0) + 1 }),
   };
 
-  const hasSnapshots = base.handlers.some(({ name }) => name === 'InstallSnapshot');
-  const extension: Extension = {
+  return extend(base, {
     restarted: restored,
     shared: { retries: 0 },
     actions: [apply, clientRetry],
-    changedHandlers: {
-      // An old message must not decrease commitIndex here: lastApplied could then exceed it.
-      AcceptAppendEntriesRequest: (handle) => (node, message) => {
-        const handled = handle(node, message);
-        if (handled === undefined) return undefined;
-        return {
-          ...handled,
-          node: { ...handled.node, commitIndex: Math.max(node.commitIndex, handled.node.commitIndex) },
-        };
-      },
-      ...(hasSnapshots && {
-        InstallSnapshot: (handle) => (node, message) => {
-          const handled = handle(node, message);
-          if (handled === undefined || handled.node.snapshotIndex === node.snapshotIndex) return handled;
-          return { ...handled, node: { ...handled.node, ...restored(handled.node) } };
+    changes: {
+      AcceptAppendEntriesRequest: COMMIT_NEVER_FALLS,
+      ...each(base, ['InstallSnapshot'], {
+        effect(node, _, { unmet }) {
+          if (!unmet) Object.assign(node, restored(node));
         },
       }),
     },
@@ -119,7 +141,9 @@ export function sessions(base: RaftSpecification, { bounds, defect }: Setting): 
             const other = nodes.findIndex(
               (each) =>
                 each.lastApplied === node.lastApplied &&
-                (`${each.executed}` !== `${node.executed}` || `${each.sessions}` !== `${node.sessions}`),
+                (`${each.executed}` !== `${node.executed}` ||
+                  `${each.sessions}` !== `${node.sessions}` ||
+                  (each.stateHash ?? node.stateHash) !== (node.stateHash ?? each.stateHash)),
             );
             if (other < 0) continue;
             return `${nodeName(server)} and ${nodeName(other)} have both applied ${node.lastApplied} entries, but are in different states`;
@@ -135,8 +159,7 @@ export function sessions(base: RaftSpecification, { bounds, defect }: Setting): 
         sessions: sessions.map(valueName).join(' ') || 'none',
       }),
     },
-  };
-  return extend(base, extension);
+  });
 }
 
 function machineOf({ executed = [], sessions = [] }: Server): StateMachine {

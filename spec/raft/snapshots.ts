@@ -1,153 +1,216 @@
-import { nodeName } from '../specification.js';
-import { type Extension, extend, type RaftAction, type RaftHandler, type Setting } from './extend.js';
-import type { AppendEntriesRequest, Envelope, RaftMessage } from './messages.js';
+import { appended, entriesOf, entryAt, firstKnown, isShort, type Log, logFrom, prefix } from '../log.js';
+import { type Draft, nodeName } from '../specification.js';
+import { configurationAt } from './configurations.js';
+import { type Change, extend, type RaftAction, type RaftGuard, type RaftHandler, type Setting } from './extend.js';
+import { CURRENT_TERM, IS_LEADER, IS_NOT_LEADER, TERM_ENTERED } from './guards.js';
+import { COMMIT_NEVER_FALLS } from './handlers.js';
+import type { AppendEntriesRequest, Envelope, Stamp } from './messages.js';
 import type { RaftSpecification } from './raft.js';
-import { appliedIndex, type Entry, type Server, termAt } from './server.js';
+import {
+  appliedIndex,
+  diskOf,
+  type Entry,
+  type Persistent,
+  peersOf,
+  range,
+  type Server,
+  sameConfiguration,
+  snapshotIndexOf,
+  termAt,
+} from './server.js';
+import { configurationInWords } from './words.js';
 
 export interface SnapshotVariables {
   /**
-   * Index of the last entry that the snapshot covers. Persistent. The model keeps the covered entries in `log`, so that
-   * invariants can compare them. The actions read only the term of the last one.
+   * Index of the last entry that the snapshot covers. Persistent. A model keeps the covered entries, so that
+   * invariants can compare them. The actions read only the term of the last one. In a trace, a long log forgets them.
    */
   readonly snapshotIndex: number;
 }
 
-/** A whole snapshot in one message: the chunks of Figure 13 (offset, done) are not modelled. */
-export interface InstallSnapshotRequest extends Envelope {
-  readonly type: 'InstallSnapshotRequest';
+/** The end of a snapshot. */
+export interface Covered {
   readonly lastIncludedIndex: number;
   readonly lastIncludedTerm: number;
-  /** The state of the state machine, as the list of applied entries. */
-  readonly snapshot: readonly Entry[];
 }
 
-export interface InstallSnapshotResponse extends Envelope {
+export interface InstallSnapshotRequest extends Envelope, Covered, Stamp {
+  readonly type: 'InstallSnapshotRequest';
+  /** The state of the state machine, as the log of applied entries. A trace knows only the end of it. */
+  readonly snapshot: Log<Entry>;
+  /** With the feature `chunks`: where this piece begins, how long it is, and whether it is the last. */
+  readonly piece?: { readonly offset: number; readonly size: number; readonly done: boolean };
+}
+
+export interface InstallSnapshotResponse extends Envelope, Stamp {
   readonly type: 'InstallSnapshotResponse';
-  /** Index up to which the sender has the leader's state; 0 if it rejected the snapshot. */
+  /** Index up to which the sender has the leader's state; 0 if it has not installed the snapshot. */
   readonly lastIncludedIndex: number;
+  /** With the feature `chunks`, if it has not: the last index of the snapshot, and where its next piece must begin. */
+  readonly wanted?: { readonly index: number; readonly offset: number } | undefined;
+}
+
+/** A snapshot is one of applied entries. */
+export const COVERS_APPLIED: readonly RaftGuard<Covered>[] = [
+  {
+    name: 'CoversApplied',
+    statement: 'The server has applied the entries that the snapshot covers.',
+    holds: (node, { lastIncludedIndex }) => lastIncludedIndex <= appliedIndex(node),
+    allows: (node) => `a snapshot up to index ${appliedIndex(node)} at most, the last that it has applied`,
+  },
+  {
+    name: 'HasLastTerm',
+    statement: 'The snapshot has the term of the last entry that it covers.',
+    // The term is forgotten if a newer snapshot covers the index: a leader may still be sending an older one.
+    holds: ({ log }, { lastIncludedIndex: index, lastIncludedTerm }) =>
+      index < firstKnown(log) || termAt(log, index) === lastIncludedTerm,
+    allows: ({ log }, { lastIncludedIndex: index }) => `term ${termAt(log, index)} for the entry at index ${index}`,
+  },
+];
+
+export function coveredUpTo(log: Log<Entry>, index: number): Covered {
+  return { lastIncludedIndex: index, lastIncludedTerm: termAt(log, index) };
 }
 
 /**
  * Log compaction (§7): a snapshot replaces the beginning of a log, and is sent to followers that lack these entries.
  */
 export function snapshots(base: RaftSpecification, { bounds, defect }: Setting): RaftSpecification {
-  const all = [...Array(bounds.servers).keys()];
-
-  const compact: RaftAction = {
+  const compact: RaftAction<Covered> = {
     name: 'Compact',
     section: '§7',
     statement: 'A server replaces its log up to an applied entry by a snapshot.',
-    steps(node) {
-      const last = defect === 'compacts-uncommitted' ? node.log.length : appliedIndex(node);
-      return placesBetween(snapshotIndexOf(node), last).map((snapshotIndex) => ({
-        node: { ...node, snapshotIndex },
-        choice: `up to entry ${snapshotIndex}`,
-      }));
+    choices: ({ log }) => range(1, log.length).map((index) => coveredUpTo(log, index)),
+    label: ({ lastIncludedIndex }) => `up to entry ${lastIncludedIndex}`,
+    guards: [
+      {
+        name: 'CoversMore',
+        statement: 'The snapshot covers more than the one before it.',
+        holds: (node, { lastIncludedIndex }) => lastIncludedIndex > snapshotIndexOf(node),
+        allows: (node) =>
+          `to drop its log up to an index between ${snapshotIndexOf(node) + 1} and ${appliedIndex(node)}`,
+      },
+      ...COVERS_APPLIED,
+    ],
+    effect(node, { lastIncludedIndex: index }) {
+      const { log } = node;
+      node.snapshotIndex = index;
+      if (!bounds.stateHashes || isShort(log) || index < firstKnown(log) || index > log.length) return;
+      const last: Entry = { term: termAt(log, index), value: null, covered: true, ...configurationAt(log, index) };
+      node.log = logFrom(index, [last, ...entriesOf(log, index + 1)]);
     },
   };
 
-  const sendSnapshot: RaftAction = {
+  const sendSnapshot: RaftAction<InstallSnapshotRequest> = {
     name: 'SendSnapshot',
     section: '§7',
     statement:
       'A leader sends a follower its snapshot. It must do so if it no longer has the entries that the follower needs, and may do so at any time.',
-    steps(node, self) {
-      const { state, log, currentTerm } = node;
-      const lastIncludedIndex = snapshotIndexOf(node);
-      if (state !== 'Leader' || lastIncludedIndex === 0) return [];
-      return all
-        .filter((peer) => peer !== self)
-        .map((to) => ({
-          node,
-          sends: [
-            {
-              type: 'InstallSnapshotRequest',
-              from: self,
-              to,
-              term: currentTerm,
-              lastIncludedIndex,
-              lastIncludedTerm: termAt(log, lastIncludedIndex),
-              snapshot: log.slice(0, lastIncludedIndex),
-            },
-          ],
-          choice: `to ${nodeName(to)}`,
-        }));
+    choices(node, from) {
+      const { log, currentTerm: term } = node;
+      const index = snapshotIndexOf(node);
+      const content = { term, ...coveredUpTo(log, index), snapshot: prefix(log, index) };
+      return index === 0
+        ? []
+        : peersOf(node, from).map((to) => ({ type: 'InstallSnapshotRequest', from, to, ...content }));
+    },
+    label: ({ to }) => `to ${nodeName(to)}`,
+    guards: [
+      IS_LEADER,
+      CURRENT_TERM,
+      ...COVERS_APPLIED,
+      {
+        name: 'HasConfiguration',
+        statement: 'The snapshot has the latest configuration up to its last entry.',
+        holds({ log, matchIndex }, { lastIncludedIndex: index, snapshot }) {
+          const first = { configuration: [...matchIndex.keys()] };
+          const [own = first, sent = first] = [configurationAt(log, index), configurationAt(snapshot, index)];
+          return entryAt(log, index) === undefined || sameConfiguration(own, sent);
+        },
+        allows: ({ log, matchIndex }, { lastIncludedIndex: index }) =>
+          `a snapshot with the latest configuration up to index ${index}, ${configurationInWords(configurationAt(log, index) ?? { configuration: [...matchIndex.keys()] })}`,
+      },
+    ],
+    effect(_, request, { sends }) {
+      sends.push(request);
     },
   };
 
-  const rejectSnapshot: RaftHandler = {
+  const rejectSnapshot: RaftHandler<InstallSnapshotRequest> = {
     name: 'RejectSnapshot',
     section: '§7, Figure 13',
     statement: 'A server rejects a snapshot from the leader of an earlier term.',
-    consumes: true,
-    handle(node, message) {
-      if (message.type !== 'InstallSnapshotRequest' || message.term >= node.currentTerm) return undefined;
-      return { node, reply: answer(node, message, 0) };
+    on: ['InstallSnapshotRequest'],
+    guards: [
+      TERM_ENTERED,
+      {
+        name: 'FromFormerLeader',
+        statement: "The sender does not lead the server's term.",
+        holds: ({ currentTerm, state }, { term }) => term < currentTerm || state === 'Leader',
+      },
+    ],
+    effect(node, request, { sends }) {
+      sends.push(snapshotAnswer(node, request, 0));
     },
   };
 
-  const installSnapshot: RaftHandler = {
+  const installSnapshot: RaftHandler<InstallSnapshotRequest> = {
     name: 'InstallSnapshot',
     section: '§7, Figure 13',
     statement:
       "A follower replaces its state by the leader's snapshot if that is newer. It keeps the entries after the snapshot if its log contains the snapshot's last entry, and otherwise discards its log.",
-    consumes: true,
-    handle(node, message) {
-      if (message.type !== 'InstallSnapshotRequest' || message.term !== node.currentTerm) return undefined;
-      if (node.state === 'Leader') return undefined;
-      const { lastIncludedIndex: index, lastIncludedTerm: term, snapshot } = message;
-      const follower: Server = { ...node, state: 'Follower' };
-      const reply = answer(node, message, index);
-      if (index <= node.commitIndex && defect !== 'installs-older-snapshot') return { node: follower, reply };
-      const contained = index >= snapshotIndexOf(node) && termAt(node.log, index) === term;
+    on: ['InstallSnapshotRequest'],
+    guards: [CURRENT_TERM, IS_NOT_LEADER],
+    conditions: [
+      {
+        name: 'IsNewer',
+        statement: 'The snapshot covers more than the server has committed.',
+        holds: ({ commitIndex }, { lastIncludedIndex }) => lastIncludedIndex > commitIndex,
+      },
+    ],
+    effect(node, request, { unmet, sends }) {
+      const { lastIncludedIndex: index, snapshot } = request;
+      node.state = 'Follower';
+      sends.push(snapshotAnswer(node, request, index));
+      if (unmet) return;
       const retains =
-        (contained && defect !== 'snapshot-discards-suffix') || defect === 'snapshot-keeps-conflicting-suffix';
-      const log = [...snapshot, ...(retains ? node.log.slice(index) : [])];
-      return { node: { ...follower, log, snapshotIndex: index, commitIndex: index }, reply };
+        defect === 'snapshot-keeps-conflicting-suffix' ||
+        (contains(node, request) && defect !== 'snapshot-discards-suffix');
+      node.log = appended(snapshot, retains ? entriesOf(node.log, index + 1) : []);
+      node.snapshotIndex = index;
+      node.commitIndex = index;
     },
   };
 
-  const handleInstallSnapshotResponse: RaftHandler = {
+  const handleInstallSnapshotResponse: RaftHandler<InstallSnapshotResponse> = {
     name: 'HandleInstallSnapshotResponse',
     section: '§7',
     statement: 'When a follower has installed a snapshot, the leader continues with the entry after it.',
-    consumes: true,
-    handle(node, message) {
-      if (message.type !== 'InstallSnapshotResponse' || message.term !== node.currentTerm) return undefined;
-      const { from, lastIncludedIndex } = message;
-      const matchIndex = Math.max(node.matchIndex[from] as number, lastIncludedIndex);
-      const nextIndex = Math.max(node.nextIndex[from] as number, lastIncludedIndex + 1);
-      return {
-        node: {
-          ...node,
-          nextIndex: node.nextIndex.with(from, nextIndex),
-          matchIndex: node.matchIndex.with(from, matchIndex),
-        },
-      };
+    on: ['InstallSnapshotResponse'],
+    guards: [CURRENT_TERM],
+    effect(node, { from, lastIncludedIndex }) {
+      node.matchIndex = node.matchIndex.with(from, Math.max(node.matchIndex[from] as number, lastIncludedIndex));
+      node.nextIndex = node.nextIndex.with(from, Math.max(node.nextIndex[from] as number, lastIncludedIndex + 1));
     },
   };
 
-  const extension: Extension = {
-    restarted: (node) => ({ snapshotIndex: snapshotIndexOf(node), commitIndex: snapshotIndexOf(node) }),
+  const sendUncompacted: Change<AppendEntriesRequest> = {
+    choices: (requests, node) => requests.filter(({ prevLogIndex }) => prevLogIndex >= snapshotIndexOf(node)),
+  };
+
+  return extend(base, {
+    restarted: (node) => ({ snapshotIndex: snapshotIndexOf(node) }),
     actions: [compact, sendSnapshot],
     handlers: [rejectSnapshot, installSnapshot, handleInstallSnapshotResponse],
-    changedActions: {
-      AppendEntries: (steps) => (node, self, shared) => {
-        const begin = snapshotIndexOf(node) + 1;
-        // A leader cannot send entries that it has compacted.
-        return steps(node, self, shared).filter(({ sends = [] }) => sends.every((sent) => nextIndex(sent) >= begin));
+    changes: {
+      Restart: {
+        effect(node: Draft<Server>, recovered: Persistent) {
+          node.snapshotIndex = snapshotIndexOf(recovered);
+          node.commitIndex = node.snapshotIndex;
+        },
       },
-    },
-    changedHandlers: {
-      RejectAppendEntriesRequest: (handle) => (node, message) => handle(node, behindSnapshot(node, message)),
-      AcceptAppendEntriesRequest: (handle) => (node, message) => {
-        const handled = handle(node, behindSnapshot(node, message));
-        if (handled?.reply?.type !== 'AppendEntriesResponse' || message.type !== 'AppendEntriesRequest') return handled;
-        return {
-          node: { ...handled.node, commitIndex: Math.max(node.commitIndex, handled.node.commitIndex) },
-          reply: { ...handled.reply, matchIndex: message.prevLogIndex + message.entries.length },
-        };
-      },
+      AppendEntries: sendUncompacted,
+      AcceptAppendEntriesRequest: COMMIT_NEVER_FALLS,
     },
     sentOnce: ({ type }) => type === 'InstallSnapshotRequest',
     invariants: [
@@ -178,52 +241,29 @@ export function snapshots(base: RaftSpecification, { bounds, defect }: Setting):
       },
     ],
     stepInvariants: [
-      ...base.stepInvariants,
       {
         name: 'SnapshotMonotonic',
         section: '§7',
         statement: 'A server never replaces a snapshot by an older one.',
         violation(before, after, self) {
-          if (snapshotIndexOf(after) >= snapshotIndexOf(before)) return undefined;
-          return `${nodeName(self)} went from a snapshot up to entry ${before.snapshotIndex} back to ${after.snapshotIndex}`;
+          const [was, is] = [snapshotIndexOf(diskOf(before)), snapshotIndexOf(diskOf(after))];
+          return is >= was ? undefined : `${nodeName(self)} went from a snapshot up to entry ${was} back to ${is}`;
         },
       },
     ],
     words: { node: ({ snapshotIndex }) => ({ snapshotIndex: `${snapshotIndex}` }) },
-  };
-  return extend(base, extension);
+  });
 }
 
-export function snapshotIndexOf({ snapshotIndex = 0 }: Pick<Server, 'snapshotIndex'>): number {
-  return snapshotIndex;
+/** Whether the log has the snapshot's last entry. */
+export function contains(node: Server, { lastIncludedIndex: index, lastIncludedTerm }: Covered): boolean {
+  return index >= snapshotIndexOf(node) && termAt(node.log, index) === lastIncludedTerm;
 }
 
-/** Removes the entries that the server's snapshot covers. They are committed, so the leader's log has the same ones. */
-function behindSnapshot(node: Server, message: RaftMessage): RaftMessage {
-  if (message.type !== 'AppendEntriesRequest') return message;
-  const { prevLogIndex, entries } = message;
-  const snapshotIndex = snapshotIndexOf(node);
-  if (prevLogIndex >= snapshotIndex) return message;
-  return {
-    ...message,
-    prevLogIndex: snapshotIndex,
-    prevLogTerm: termAt(node.log, snapshotIndex),
-    entries: entries.slice(snapshotIndex - prevLogIndex),
-  } satisfies AppendEntriesRequest;
-}
-
-function answer(
+export function snapshotAnswer(
   { currentTerm }: Server,
   { from, to }: InstallSnapshotRequest,
   lastIncludedIndex: number,
 ): InstallSnapshotResponse {
   return { type: 'InstallSnapshotResponse', from: to, to: from, term: currentTerm, lastIncludedIndex };
-}
-
-function nextIndex(message: RaftMessage): number {
-  return message.type === 'AppendEntriesRequest' ? message.prevLogIndex + 1 : 0;
-}
-
-function placesBetween(after: number, last: number): number[] {
-  return Array.from({ length: Math.max(0, last - after) }, (_, place) => after + 1 + place);
 }

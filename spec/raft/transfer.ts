@@ -1,9 +1,20 @@
 import { nodeName } from '../specification.js';
-import { type Extension, extend, type RaftAction, type RaftHandler, type Setting } from './extend.js';
-import { LONG_AGO } from './leases.js';
-import type { Envelope, RaftMessage } from './messages.js';
+import { CHANGES } from './configurations.js';
+import {
+  type Change,
+  each,
+  extend,
+  type RaftAction,
+  type RaftGuard,
+  type RaftHandler,
+  type Setting,
+} from './extend.js';
+import { CURRENT_TERM, IS_LEADER, TERM_ENTERED, UP_TO_DATE } from './guards.js';
+import type { Envelope, RaftMessage, RequestVoteRequest } from './messages.js';
+import { isVoter } from './quorums.js';
 import type { RaftSpecification } from './raft.js';
-import { electoratesOf, type Server } from './server.js';
+import { peersOf, type Server } from './server.js';
+import { configurationInWords } from './words.js';
 
 export interface TransferVariables {
   /** Leaders: the server that shall lead next; null while the leader takes requests. */
@@ -21,10 +32,7 @@ export interface TimeoutNow extends Envelope {
 const NONE: TransferVariables = { transferTo: null, leaseGivenUp: false, toldToCampaign: false };
 
 /** Rules by which a leader begins to serve a client. They exist only with some features. */
-const REQUESTS = [
-  ...['ClientRequest', 'ClientRetry', 'ReadRequest', 'LeaseRead'],
-  ...['AddServer', 'RemoveServer', 'EnterJointConsensus', 'LeaveJointConsensus', 'AddLearner', 'PromoteLearner'],
-];
+const REQUESTS = ['ClientRequest', 'ClientRetry', 'ReadRequest', ...CHANGES];
 
 /**
  * Leadership transfer (thesis §3.10): the leader brings another server up to date and tells it to campaign at once. That
@@ -32,37 +40,72 @@ const REQUESTS = [
  * gives up its lease first (thesis §6.4.1).
  */
 export function transfer(base: RaftSpecification, { bounds, defect }: Setting): RaftSpecification {
-  const all = [...Array(bounds.servers).keys()];
-  const has = (name: string) => [...base.actions, ...base.handlers].some((rule) => rule.name === name);
+  const noTransfer: RaftGuard = {
+    name: 'NoTransfer',
+    statement: 'The leader is not handing its leadership over.',
+    holds: ({ transferTo }) => transferTo === null,
+    allows: ({ transferTo }) =>
+      `to take no requests while it hands its leadership over to ${nodeName(transferTo ?? 0)}`,
+  };
 
-  const transferLeadership: RaftAction = {
+  const transferLeadership: RaftAction<{ readonly to: number }> = {
     name: 'TransferLeadership',
     section: 'thesis §3.10',
     statement: 'A leader chooses the server that shall lead next, and takes no more requests.',
-    steps(node, self, shared) {
-      if (node.state !== 'Leader' || node.transferTo !== null || shared.elections >= bounds.elections) return [];
-      const electorates = electoratesOf(node);
-      return all
-        .filter((peer) => peer !== self && electorates.some((voters) => voters.includes(peer)))
-        .map((peer) => ({ node: { ...node, transferTo: peer }, choice: `to ${nodeName(peer)}` }));
+    choices: (node, self, { elections }) =>
+      elections < bounds.elections ? peersOf(node, self).map((to) => ({ to })) : [],
+    label: ({ to }) => `to ${nodeName(to)}`,
+    guards: [
+      IS_LEADER,
+      {
+        ...noTransfer,
+        name: 'OneAtATime',
+        allows: ({ transferTo }) => `to hand its leadership over to ${nodeName(transferTo ?? 0)} first`,
+      },
+      {
+        name: 'ToOtherVoter',
+        statement: 'The chosen server is another voter.',
+        holds: (node, { to }, self) => to !== self && isVoter(node, to),
+        allows: (node) => `to choose another voter of its configuration ${configurationInWords(node)}`,
+      },
+    ],
+    effect(node, { to }) {
+      node.transferTo = to;
     },
   };
 
-  const timeoutNow: RaftAction = {
+  const timeoutNow: RaftAction<TimeoutNow> = {
     name: 'TimeoutNow',
     section: 'thesis §3.10',
     statement:
       'A leader that transfers its leadership tells the chosen server to campaign, once that server has its whole log. From then on it serves no reads by lease.',
-    steps(node, self, shared) {
-      const { state, transferTo: to = null } = node;
-      if (state !== 'Leader' || to === null || shared.elections >= bounds.elections) return [];
-      if (lacksEntries(node, to) && defect !== 'asks-server-behind') return [];
-      return [
-        {
-          node: { ...node, leaseGivenUp: defect !== 'keeps-lease-in-transfer' },
-          sends: [{ type: 'TimeoutNow', from: self, to, term: node.currentTerm }],
-        },
-      ];
+    choices: (node, from, { elections }) =>
+      elections < bounds.elections
+        ? peersOf(node, from).map((to) => ({ type: 'TimeoutNow', from, to, term: node.currentTerm }))
+        : [],
+    guards: [
+      IS_LEADER,
+      CURRENT_TERM,
+      {
+        name: 'ToChosen',
+        statement: 'The leader is handing its leadership over to the receiver.',
+        holds: ({ transferTo }, { to }) => transferTo === to,
+        allows: ({ transferTo = null }) =>
+          transferTo === null
+            ? 'to tell nobody to campaign, because it was not handing its leadership over'
+            : `to tell only ${nodeName(transferTo)} to campaign`,
+      },
+      {
+        name: 'HasWholeLog',
+        statement: "The receiver has acknowledged the leader's whole log.",
+        holds: (node, { to }) => !lacksEntries(node, to),
+        allows: ({ log, matchIndex }, { to }) =>
+          `to tell ${nodeName(to)} to campaign only once it has acknowledged index ${log.length}; it had acknowledged ${matchIndex[to]}`,
+      },
+    ],
+    effect(node, message, { sends }) {
+      node.leaseGivenUp = defect !== 'keeps-lease-in-transfer';
+      sends.push(message);
     },
   };
 
@@ -70,90 +113,87 @@ export function transfer(base: RaftSpecification, { bounds, defect }: Setting): 
     name: 'ResumeLeadership',
     section: 'thesis §3.10',
     statement: 'A leader takes requests again if the transfer has not succeeded within about an election timeout.',
-    steps(node) {
-      const { state, transferTo = null, leaseGivenUp = false } = node;
-      if (state !== 'Leader' || transferTo === null) return [];
-      const keepsNone = leaseGivenUp && defect !== 'lease-back-after-transfer';
-      return [{ node: { ...node, transferTo: null, leaseGivenUp: keepsNone } }];
+    guards: [
+      IS_LEADER,
+      {
+        name: 'InTransfer',
+        statement: 'The leader is handing its leadership over.',
+        holds: ({ transferTo }) => transferTo !== null,
+        allows: () => 'to stay leader, because it was not handing its leadership over',
+      },
+    ],
+    effect(node) {
+      node.transferTo = null;
+      if (defect === 'lease-back-after-transfer') node.leaseGivenUp = false;
     },
   };
 
-  const handleTimeoutNow: RaftHandler = {
+  const handleTimeoutNow: RaftHandler<TimeoutNow> = {
     name: 'HandleTimeoutNow',
     section: 'thesis §3.10',
     statement:
       'A server that the leader of its term tells to campaign need not wait for an election timeout or for pre-votes.',
-    consumes: true,
-    handle(node, message) {
-      if (message.type !== 'TimeoutNow' || message.term > node.currentTerm) return undefined;
-      return { node: message.term === node.currentTerm ? { ...node, toldToCampaign: true } : node };
+    on: ['TimeoutNow'],
+    guards: [TERM_ENTERED],
+    conditions: [CURRENT_TERM],
+    effect(node, _, { unmet }) {
+      if (unmet || node.state === 'Leader') return;
+      node.state = 'Follower';
+      node.toldToCampaign = true;
     },
   };
 
-  const paused =
-    (steps: RaftAction['steps']): RaftAction['steps'] =>
-    (node, self, shared) =>
-      node.transferTo !== null && defect !== 'serves-while-transferring' ? [] : steps(node, self, shared);
+  const keepsLease: RaftGuard = {
+    name: 'LeaseNotGivenUp',
+    statement: 'The leader has told no server to campaign in this term.',
+    holds: ({ leaseGivenUp }) => !leaseGivenUp,
+    allows: () => 'to serve no more reads by lease in this term, because it told another node to campaign',
+  };
+  const notTold: RaftGuard<RaftMessage> = {
+    name: 'NotTold',
+    statement: 'The leader has not told the candidate to campaign.',
+    holds: (_, message) => !isTold(message),
+  };
+  const blindly: Change<RequestVoteRequest> = {
+    conditions: [
+      { ...UP_TO_DATE, holds: (node, request, self) => isTold(request) || UP_TO_DATE.holds(node, request, self) },
+    ],
+  };
 
-  /** A voter handles the request of a server that was told to campaign as if it did not hear from a leader. */
-  const obeying =
-    (handle: RaftHandler['handle']): RaftHandler['handle'] =>
-    (node, message) => {
-      if (!isTold(message)) return handle(node, message);
-      const { heardAt } = node;
-      const asked = defect === 'votes-for-target-blindly' ? { ...message, lastLogTerm: bounds.elections + 1 } : message;
-      const handled = handle(unhindered(node), asked);
-      return handled && { ...handled, node: { ...handled.node, ...(heardAt !== undefined && { heardAt }) } };
-    };
-
-  const extension: Extension = {
+  return extend(base, {
     restarted: () => NONE,
     actions: [transferLeadership, timeoutNow, resumeLeadership],
     handlers: [handleTimeoutNow],
-    changedActions: {
-      ...Object.fromEntries(REQUESTS.filter(has).map((name) => [name, paused])),
-      // With `membership`, a leader can become a follower without entering a later term.
-      BecomeLeader: (steps) => (node, self, shared) =>
-        steps({ ...node, transferTo: null, leaseGivenUp: false }, self, shared),
-      RequestVote: (steps) => (node, self, shared) => {
-        if (node.toldToCampaign !== true) return steps(node, self, shared);
-        const { heardAt, preVotesGranted } = node;
-        const supported = preVotesGranted && { state: 'PreCandidate' as const, preVotesGranted: all };
-        return steps({ ...unhindered(node), ...supported }, self, shared).map((step) => ({
-          ...step,
-          node: { ...step.node, toldToCampaign: false, ...(heardAt !== undefined && { heardAt }) },
-          sends: step.sends?.map((message) => ({ ...message, transfer: true })) ?? [],
-        }));
+    changes: {
+      ...each(base, REQUESTS, { guards: [noTransfer] }),
+      ...each(base, ['LeaseRead'], { guards: [noTransfer, keepsLease] }),
+      ...each(base, ['IgnoreVoteRequest'], { guards: [notTold] }),
+      ...(defect === 'votes-for-target-blindly' && { HandleRequestVoteRequest: blindly }),
+      // A leader can become a follower without entering a later term.
+      BecomeLeader: { effect: (node) => Object.assign(node, { transferTo: null, leaseGivenUp: false }) },
+      UpdateTerm: { effect: (node) => Object.assign(node, NONE) },
+      RequestVote: {
+        effect(node, _, step) {
+          if (node.toldToCampaign) step.sends = step.sends.map((request) => ({ ...request, transfer: true }));
+          node.toldToCampaign = false;
+        },
       },
-    },
-    changedHandlers: {
-      UpdateTerm: (handle) => (node, message) => {
-        const handled = obeying(handle)(node, message);
-        return handled && { ...handled, node: { ...handled.node, ...NONE } };
-      },
-      HandleRequestVoteRequest: obeying,
-      ...(has('IgnoreVoteRequest') && {
-        IgnoreVoteRequest: (handle) => (node, message) => (isTold(message) ? undefined : handle(node, message)),
-      }),
     },
     sentOnce: ({ type }) => type === 'TimeoutNow',
     stepInvariants: [
-      ...base.stepInvariants.map((rule): typeof rule =>
-        rule.name !== 'PreVoteQuorum'
-          ? rule
-          : {
-              ...rule,
-              violation: (before, after, self, sent) =>
-                before.toldToCampaign ? undefined : rule.violation(before, after, self, sent),
-            },
-      ),
       {
         name: 'NoRequestsInTransfer',
         section: 'thesis §3.10',
         statement: 'A leader that transfers its leadership appends no requests.',
         violation(before, after, self) {
           const { transferTo: to = null } = before;
-          if (to === null || after.transferTo !== to || after.log.length <= before.log.length) return undefined;
+          if (
+            to === null ||
+            after.state !== 'Leader' ||
+            after.transferTo !== to ||
+            after.log.length <= before.log.length
+          )
+            return undefined;
           return `${nodeName(self)} appended a request while it transferred its leadership to ${nodeName(to)}`;
         },
       },
@@ -178,18 +218,12 @@ export function transfer(base: RaftSpecification, { bounds, defect }: Setting): 
       }),
       message: (message) => (isTold(message) ? 'told to campaign by the leader' : undefined),
     },
-  };
-  return extend(base, extension);
+  });
 }
 
 /** Whether the sender asks for votes because its leader told it to. */
 function isTold(message: RaftMessage): boolean {
   return message.type === 'RequestVoteRequest' && message.transfer === true;
-}
-
-/** The server as if it had heard from no leader. With `leases`, it then votes and campaigns at once. */
-function unhindered(node: Server): Server {
-  return node.heardAt === undefined ? node : { ...node, heardAt: LONG_AGO };
 }
 
 function lacksEntries({ matchIndex, log }: Server, server: number): boolean {

@@ -1,3 +1,4 @@
+import { entriesOf, firstKnown, type Log } from '../log.js';
 import { nodeName, type Words } from '../specification.js';
 import type { Configuration } from './configurations.js';
 import type { RaftMessage } from './messages.js';
@@ -10,7 +11,7 @@ export const RAFT_WORDS: Words<Server, RaftMessage, Bookkeeping> = {
     votedFor: node.votedFor === null ? 'none' : nodeName(node.votedFor),
     log: logInWords(node.log),
     commitIndex: `${node.commitIndex}`,
-    votesGranted: node.votesGranted.map(nodeName).join(', ') || 'none',
+    votesGranted: names(node.votesGranted),
     ...byServer('nextIndex', node.nextIndex),
     ...byServer('matchIndex', node.matchIndex),
     ...byServer('pendingResponse', node.pendingResponse),
@@ -59,15 +60,35 @@ export const RAFT_WORDS: Words<Server, RaftMessage, Bookkeeping> = {
   },
 };
 
+/** Number of entries at the end of a log that are shown. */
+const SHOWN = 8;
+
 /** A log with the term and the value or configuration of each entry: `[1:v1 2:{n1,n2}]`. */
-export function logInWords(entries: readonly Entry[]): string {
-  return entries.length === 0
-    ? 'no entries'
-    : `[${entries.map((entry) => `${entry.term}:${contentInWords(entry)}`).join(' ')}]`;
+export function logInWords(log: Log<Entry>): string {
+  if (log.length === 0) return 'no entries';
+  const from = Math.max(firstKnown(log), log.length - SHOWN + 1);
+  const entries = entriesOf(log, from).map((entry) => `${entry.term}:${contentInWords(entry)}`);
+  return `[${from > 1 ? `${from - 1} more, ` : ''}${entries.join(' ')}]`;
 }
 
 function contentInWords(entry: Entry): string {
-  return entry.value === null ? configurationInWords(entry) : valueName(entry.value);
+  if (entry.configuration !== undefined) return configurationInWords(entry);
+  return entry.value === null ? 'snapshot' : valueName(entry.value);
+}
+
+/** "follower", "pre-candidate" */
+export function roleOf({ state }: Server): string {
+  return state === 'PreCandidate' ? 'pre-candidate' : state.toLowerCase();
+}
+
+/** "n1, n3" */
+export function names(servers: readonly number[], none = 'none'): string {
+  return servers.map(nodeName).join(', ') || none;
+}
+
+/** "a vote for n2", "no vote" */
+export function voteInWords(votedFor: number | null): string {
+  return votedFor === null ? 'no vote' : `a vote for ${nodeName(votedFor)}`;
 }
 
 /** A configuration: `{n1,n2}`, with a learner `{n1,n2}+{n3}`, in joint consensus `{n1,n2}&{n2,n3}`. */

@@ -1,11 +1,11 @@
 /**
  * What step conformance (`raft-steps`) finds in a run in which the bug took effect. `rule` is a rule that the run
  * violates; it may violate others too. `blind` tells why the specification allows every step in spite of the bug;
- * `safety` is then the rule of `raft-safety` that the run violates, if there is one. `onlyIf` is what must
+ * `safety` is the rule of `raft-safety` that the run violates, if there is one. `onlyIf` is what must
  * follow the effect before the rule is violated.
  */
 export type StepVerdict =
-  | { readonly rule: string; readonly onlyIf?: string }
+  | { readonly rule: string; readonly onlyIf?: string; readonly safety?: string }
   | { readonly blind: string; readonly safety?: string };
 
 /** How to run a mutant so that its bug shows. */

@@ -1,8 +1,8 @@
 import { mkdtempSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
+import { raftSteps } from '../../src/conformance/raft/raft-steps.js';
 import { raftSafety } from '../../src/conformance/raft/safety/raft-safety.js';
-import { raftSteps } from '../../src/conformance/raft/steps/raft-steps.js';
 import type { Checker } from '../../src/contracts/checker.js';
 import { decodeEvent } from '../../src/history/codec.js';
 import { nodeIds } from '../../src/kernel/ids.js';

@@ -1,5 +1,6 @@
 import { loadCatalogue, type RunRecord } from 'assay';
 import { describe, expect, it } from 'vitest';
+import { tracedRaft } from '../../spec/raft/traced.js';
 import { RAFT_MUTANTS, type RaftMutant } from '../../src/consensus/mutants/raft.js';
 import { checkerOf, effectsOf, oneForEachHint, rulesBroken, runHint, sampleOf, violated } from '../support/mutants.js';
 import { sized } from '../support/nightly.js';
@@ -11,18 +12,22 @@ const SEEDS_AT_LEAST = sized(1, 3);
 /** Mutants whose entry explains why they are not noticed. They are repeated here, so that nobody adds one by mistake. */
 const EXCUSED = ['repl-reply-from-old-leadership-counted', 'lease-stickiness-to-later-terms-only'];
 
+/** An invariant of the specification may notice a bug whose steps are all allowed. */
+const INVARIANTS = tracedRaft({ servers: 1, preVote: true }).invariants.map(({ name }) => name);
+
 const catalogue = await loadCatalogue(process.cwd());
 
 /** Expects that step conformance reports the mutant's rule if the bug took effect, and nothing otherwise. */
 function expectSteps({ kill: { steps } }: RaftMutant, record: RunRecord): void {
   const { seed } = record.options;
   const tookEffect = effectsOf(record) > 0;
-  const rules = rulesBroken(record, 'raft-steps');
+  const rules = rulesBroken(record, 'raft-steps').filter((rule) => !INVARIANTS.includes(rule));
+  expect(record.checks.filter(({ reason }) => reason === 'harness')).toEqual([]);
+  if ('safety' in steps && tookEffect)
+    expect(rulesBroken(record, 'raft-safety'), `seed ${seed}`).toContain(steps.safety);
   if ('onlyIf' in steps && rules.length === 0) return;
   if ('rule' in steps && tookEffect) expect(rules, `seed ${seed}`).toContain(steps.rule);
   else expect({ seed, rules }).toEqual({ seed, rules: [] });
-  if ('safety' in steps && tookEffect)
-    expect(rulesBroken(record, 'raft-safety'), `seed ${seed}`).toContain(steps.safety);
 }
 
 const expected = RAFT_MUTANTS.filter(({ kill }) => kill.notYet === undefined);

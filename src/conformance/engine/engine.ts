@@ -8,6 +8,7 @@ import type { NodeId } from '../../kernel/ids.js';
 import type { Micros } from '../../kernel/units.js';
 import { NONE, TraceReader } from '../trace-reader.js';
 import { CausalOrder, type ReadEvent } from './causal-order.js';
+import { copierOf } from './copier.js';
 import { FollowedNode, type Surroundings } from './followed-node.js';
 import { Invariants } from './invariants.js';
 import { PlainEvents, UnreadableEvent } from './plain-events.js';
@@ -50,7 +51,7 @@ export interface WrittenTrace {
   outlasts(sender: number, receiver: number, eventNumber: number): boolean;
 }
 
-const RECEIVED_WAS_SENT: Rule = {
+export const RECEIVED_WAS_SENT: Rule = {
   name: 'ReceivedWasSent',
   section: '',
   statement: 'The network may delay, lose, reorder and duplicate messages, but neither forges nor changes them.',
@@ -74,6 +75,7 @@ export class Engine<Node, Message extends Addressed, Shared> implements Surround
   readonly nodes: readonly FollowedNode<Node, Message, Shared>[];
   readonly sent = new SentMessages<Message>();
   readonly same: (specified: Message, recorded: Message) => boolean;
+  readonly copy: (node: Node) => Node;
   events = 0;
   steps = 0;
   receipts = 0;
@@ -123,6 +125,7 @@ export class Engine<Node, Message extends Addressed, Shared> implements Surround
     this.mapping = mapping;
     this.reader = reader;
     this.same = mapping.same ?? ((one, other) => canonicalText(one) === canonicalText(other));
+    this.copy = copierOf(specification.initial.nodes[0] as Node);
     this.rules = new Rules(specification, cutsAfter ?? []);
     this.refusals = new Refusals(mapping as TraceMapping<Node, Message, unknown>, ids, written?.placeOf);
     this.invariants = new Invariants(specification, ids, this.refusals, () => this.place());
@@ -148,7 +151,8 @@ export class Engine<Node, Message extends Addressed, Shared> implements Surround
     let message: Message | undefined;
     const eventNumber = ++(this.observed[node] as number);
     if ((name === 'Send' || name === 'Receive') && peer !== NONE) {
-      const [from, to] = name === 'Send' ? [node, peer] : [peer, node];
+      const from = name === 'Send' ? node : peer;
+      const to = name === 'Send' ? peer : node;
       try {
         message = mapping.message ? mapping.message(content, from, to) : this.plain.message(content, from, to);
       } catch (error) {
@@ -245,7 +249,7 @@ export class Engine<Node, Message extends Addressed, Shared> implements Surround
         else node.send(message);
         if (message.from !== read.node) return;
         sent.add(digest);
-        for (const part of mapping.inside?.(message) ?? NO_MESSAGES) sent.add(this.digestOf(part));
+        if (mapping.inside) for (const part of mapping.inside(message) ?? NO_MESSAGES) sent.add(this.digestOf(part));
       } else {
         this.receipts++;
         if (!sent.has(digest)) this.receivedUnsent(node, read, message);

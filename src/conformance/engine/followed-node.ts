@@ -1,6 +1,6 @@
 import { canonicalText } from '../../../spec/canonical-text.js';
 import type { TracedEvent, TracedNode } from '../../../spec/mapping.js';
-import { type Addressed, type Guard, nodeName, type Step } from '../../../spec/specification.js';
+import type { Addressed, Guard, Rule, Step } from '../../../spec/specification.js';
 import { failedGuard, takeStep } from '../../../spec/steps.js';
 import type { Micros } from '../../kernel/units.js';
 import type { ReadEvent } from './causal-order.js';
@@ -15,6 +15,7 @@ export interface Surroundings<Node, Message extends Addressed, Shared> {
   /** Number of sends that could not be compared with the specification's. */
   uncompared: number;
   numberOf(id: unknown): number;
+  copy(node: Node): Node;
   same(specified: Message, recorded: Message): boolean;
   mayResend(event: ReadEvent<Message>): boolean;
   /** Whether it is certain, even without the outbox, that no step sent this message. */
@@ -23,14 +24,19 @@ export interface Surroundings<Node, Message extends Addressed, Shared> {
   taken(rule: CountedRule<Node, Message, Shared>, input: unknown, step: Step<Node, Message>, timeUs: Micros): void;
 }
 
-/** A new value of a variable that the trace has yet to show. */
-interface Expected<Node, Message> {
-  readonly variable: keyof Node & string;
-  readonly former: unknown;
+/** Something that a step has done, and that the trace has yet to show. */
+interface Due<Message> {
   readonly rule: string;
-  /** The event whose step changed it. */
+  /** The event that took the step. */
   readonly cause: ReadEvent<Message>;
   readonly eventNumber: number;
+}
+
+/** A new value of a variable. */
+interface Expected<Node, Message> extends Due<Message> {
+  readonly variable: keyof Node & string;
+  readonly former: unknown;
+  readonly along: Partial<Node> | undefined;
 }
 
 const NO_PARAMETERS = {};
@@ -47,9 +53,11 @@ export class FollowedNode<Node, Message extends Addressed, Shared> implements Tr
   private before: Node;
   /** The last rule that was taken. */
   private taken: string | undefined;
-  /** The last message, the state in which its last handler was tried, and whether no action was taken since. */
-  private received: Message | undefined;
+  /** The last message, the state in which it arrived, and the one in which its last handler was tried. */
+  received: Message | undefined;
+  private arrivedIn: Node;
   private receivedIn: Node;
+  private answer: (Due<Message> & Pick<Addressed, 'to' | 'type'>) | undefined;
   private expected: Expected<Node, Message>[] = [];
   private postponed: ((next: TracedEvent) => void) | undefined;
   private readonly outbox: Outbox<Node, Message>;
@@ -60,6 +68,7 @@ export class FollowedNode<Node, Message extends Addressed, Shared> implements Tr
     private readonly engine: Surroundings<Node, Message, Shared>,
   ) {
     this.before = state;
+    this.arrivedIn = state;
     this.receivedIn = state;
     this.outbox = new Outbox(engine.same);
   }
@@ -83,6 +92,7 @@ export class FollowedNode<Node, Message extends Addressed, Shared> implements Tr
   start(): void {
     this.starts++;
     this.expected = [];
+    this.answer = undefined;
     this.received = undefined;
     this.outbox.clear();
   }
@@ -96,11 +106,17 @@ export class FollowedNode<Node, Message extends Addressed, Shared> implements Tr
     const counted = this.engine.rules.named(name);
     const { rule } = counted;
     const guard = failedGuard(rule.guards, state, input, self);
-    if (guard !== undefined) {
-      const allowed = (): string => guard.allows?.(state, input, self) ?? `not to take ${name} in this state`;
-      this.report({ rule, guard, allowed });
-    }
+    if (guard !== undefined) this.refuseByGuard(rule, guard, input);
     this.step(counted, input);
+  }
+
+  private refuseByGuard(rule: Rule, guard: Guard<Node, unknown>, input: unknown): void {
+    const { state, self } = this;
+    this.report({
+      rule,
+      guard,
+      allowed: () => guard.allows?.(state, input, self) ?? `not to take ${rule.name} in this state`,
+    });
   }
 
   allows(name: string, input: unknown = NO_PARAMETERS): boolean {
@@ -109,6 +125,7 @@ export class FollowedNode<Node, Message extends Addressed, Shared> implements Tr
 
   receive(message: Message): void {
     this.received = message;
+    this.arrivedIn = this.state;
     this.taken = undefined;
     for (const counted of this.engine.rules.handlersOf(message.type)) {
       const { rule, failures } = counted;
@@ -134,7 +151,7 @@ export class FollowedNode<Node, Message extends Addressed, Shared> implements Tr
 
   private step(counted: CountedRule<Node, Message, Shared>, input: unknown): Step<Node, Message> {
     const { rule } = counted;
-    const step = takeStep(rule, this.state, input, this.self);
+    const step = takeStep(rule, this.state, input, this.self, this.engine.copy(this.state));
     counted.times++;
     this.state = step.after;
     this.taken = rule.name;
@@ -144,6 +161,7 @@ export class FollowedNode<Node, Message extends Addressed, Shared> implements Tr
   }
 
   trySend(message: Message): boolean {
+    if (this.answer?.to === message.to && this.answer.type === message.type) this.answer = undefined;
     return this.outbox.take(message) || this.engine.mayResend(this.current);
   }
 
@@ -155,11 +173,7 @@ export class FollowedNode<Node, Message extends Addressed, Shared> implements Tr
       return;
     }
     const similar = outbox.takeSimilar(message);
-    const to = nodeName(message.to);
-    const allowed = (): string =>
-      similar
-        ? `to send ${to} ${engine.refusals.message(similar.message)}`
-        : `to send ${to} no ${message.type}, because no step has sent one`;
+    const allowed = (): string => `to ${engine.refusals.send(similar?.message, message)}`;
     const blamed = this.blame(rule ?? similar?.rule);
     this.report({ ...blamed, ...(similar?.unmet && { guard: similar.unmet }), allowed });
   }
@@ -177,30 +191,52 @@ export class FollowedNode<Node, Message extends Addressed, Shared> implements Tr
     else if (place >= 0) expected.splice(place, 1);
   }
 
-  expect<Name extends keyof Node & string>(variable: Name, former: Node[Name], rule: string): void {
-    this.expected.push({ variable, former, rule, cause: this.current, eventNumber: this.eventNumber });
+  expect<Name extends keyof Node & string>(
+    variable: Name,
+    former: Node[Name],
+    rule: string,
+    along?: Partial<Node>,
+  ): void {
+    this.expected.push({ variable, former, along, rule, cause: this.current, eventNumber: this.eventNumber });
+  }
+
+  expectAnswer(type: string, rule: string): void {
+    const { received, current: cause, eventNumber } = this;
+    this.answer = received && { to: received.from, type, rule, cause, eventNumber };
   }
 
   shown<Name extends keyof Node & string>(variable: Name): Node[Name] {
-    for (const each of this.expected) if (each.variable === variable) return each.former as Node[Name];
+    for (const each of this.expected) {
+      if (each.variable === variable) return each.former as Node[Name];
+      if (each.along !== undefined && variable in each.along) return each.along[variable] as Node[Name];
+    }
     return this.state[variable];
   }
 
   settle(): void {
+    if (this.answer !== undefined) {
+      this.reportMissing(this.answer, () => 'answer it');
+      this.answer = undefined;
+    }
     if (this.expected.length === 0) return;
-    const { state, current, engine } = this;
-    const { refusals } = engine;
+    const { state } = this;
     // The others usually follow from the first.
-    const { variable, rule, cause, eventNumber } = this.expected[0] as Expected<Node, Message>;
-    const due = (): string => refusals.change(state, variable);
+    const first = this.expected[0] as Expected<Node, Message>;
+    this.reportMissing(first, () => this.engine.refusals.change(state, first.variable, first.former));
+    this.state = this.asShown(state);
+    this.before = this.state;
+    this.expected = [];
+  }
+
+  private reportMissing(missing: Due<Message> & { readonly variable?: string }, due: () => string): void {
+    const { rule, variable = '', cause, eventNumber } = missing;
+    const { current, engine } = this;
+    const { refusals } = engine;
     this.report({
       ...{ rule: engine.rules.words(rule), variable, eventNumber, timeUs: cause.timeUs },
       allowed: () => `only to ${due()}`,
       did: () => `${refusals.event(cause)}, and did not ${due()}, but next ${refusals.event(current)}`,
     });
-    this.state = this.asShown(state);
-    this.before = this.state;
-    this.expected = [];
   }
 
   beforeNext(choose: (next: TracedEvent) => void): void {
@@ -208,26 +244,29 @@ export class FollowedNode<Node, Message extends Addressed, Shared> implements Tr
   }
 
   refuse(rule: string, allowed: string, claimed: Partial<Node> = {}): void {
-    this.report({ ...this.blame(rule), allowed: () => allowed });
+    const [variable = ''] = Object.keys(claimed);
+    this.report({ ...this.blame(rule), variable, allowed: () => allowed });
     this.state = { ...this.state, ...claimed };
     this.expected = this.expected.filter(({ variable }) => !(variable in claimed));
   }
 
   /** The rule that a refusal names, and its guard that failed for the last message. */
   private blame(given: string | undefined): Pick<Refusal<Node>, 'rule' | 'guard'> {
-    const { received, receivedIn, self } = this;
+    const { received, self } = this;
     const { rules } = this.engine;
     const handlers = received === undefined ? [] : rules.handlersOf(received.type);
     const name = given ?? this.taken ?? handlers.at(-1)?.rule.name;
     if (name === undefined) return { rule: NO_STEP };
     const handler = handlers.find(({ rule }) => rule.name === name)?.rule;
     const guards: readonly Guard<Node, unknown>[] = handler ? [...handler.guards, ...(handler.conditions ?? [])] : [];
-    return { rule: rules.words(name), guard: failedGuard(guards, receivedIn, received, self) };
+    const triedIn = handler?.consumes === false ? this.arrivedIn : this.receivedIn;
+    return { rule: rules.words(name), guard: failedGuard(guards, triedIn, received, self) };
   }
 
   /** The state without the changes that the trace has yet to show. */
   private asShown(state: Node): Node {
-    return { ...state, ...Object.fromEntries(this.expected.map(({ variable, former }) => [variable, former])) };
+    const formers = this.expected.map(({ variable, former, along }) => ({ ...along, [variable]: former }));
+    return Object.assign({}, state, ...formers.reverse());
   }
 
   private report(refusal: Pick<Refusal<Node>, 'rule' | 'allowed'> & Partial<Refusal<Node>>): void {

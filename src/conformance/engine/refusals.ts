@@ -81,8 +81,17 @@ export class Refusals<Node, Message extends Addressed> {
   }
 
   /** "enter term 4" */
-  change(node: Node, name: keyof Node & string): string {
-    return this.named(this.mapping.describeChange?.(name, node) ?? `record ${this.variable(node, name)}`);
+  change(node: Node, name: keyof Node & string, former: unknown): string {
+    return this.named(this.mapping.describeChange?.(name, node, former) ?? `record ${this.variable(node, name)}`);
+  }
+
+  /** What a node may do in place of sending the recorded message. */
+  send(specified: Message | undefined, recorded: Message): string {
+    const to = nodeName(recorded.to);
+    return (
+      this.mapping.describeSend?.(specified, recorded) ??
+      `send ${to} ${specified ? this.message(specified) : `no ${recorded.type}, because no step has sent one`}`
+    );
   }
 
   message(message: Message): string {

@@ -4,6 +4,7 @@ import type { Micros } from '../../kernel/units.js';
 
 /** Words of the Bloom filter: 1 MiB. Each digest sets two bits of one word. */
 const WORDS = 1 << 18;
+const RECENT = 1 << 9;
 
 /** Limit on the receipts that wait for their sends. One node's trace may be read long before another's. */
 const WAITING = 1 << 17;
@@ -28,15 +29,30 @@ export interface Unsent<Message> {
  */
 export class SentMessages<Message extends Addressed> {
   private readonly words = new Int32Array(WORDS);
+  /** The filter is larger than the processor's cache. So it is written in batches, and asked only about old messages. */
+  private readonly recent = new Int32Array(RECENT);
+  private readonly batch = new Int32Array(RECENT);
+  private batched = 0;
   private waiting: Unsent<Message>[] = [];
   /** Number of receipts that were dropped before their sends were read. */
   dropped = 0;
 
   add(digest: number): void {
-    (this.words[digest >>> 14] as number) |= bitsOf(digest);
+    this.recent[digest & (RECENT - 1)] = digest;
+    this.batch[this.batched++] = digest;
+    if (this.batched === RECENT) this.flush();
+  }
+
+  private flush(): void {
+    for (; this.batched > 0; this.batched--) {
+      const digest = this.batch[this.batched - 1] as number;
+      (this.words[digest >>> 14] as number) |= bitsOf(digest);
+    }
   }
 
   has(digest: number): boolean {
+    if (digest !== 0 && this.recent[digest & (RECENT - 1)] === (digest | 0)) return true;
+    this.flush();
     const bits = bitsOf(digest);
     return ((this.words[digest >>> 14] as number) & bits) === bits;
   }
@@ -64,6 +80,7 @@ export class SentMessages<Message extends Addressed> {
   /** Probability that a forged message is not noticed. */
   get chanceUnnoticed(): number {
     let squares = 0;
+    this.flush();
     for (let place = 0; place < WORDS; place += SAMPLED) squares += ones(this.words[place] as number) ** 2;
     return (squares * SAMPLED) / 32 ** 2 / WORDS;
   }

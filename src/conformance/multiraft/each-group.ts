@@ -3,59 +3,48 @@ import type { GroupId } from '../../history/multiraft/steps.js';
 import type { TraceEvent } from '../../history/trace.js';
 import { count } from '../../kernel/count.js';
 
-type GroupStepEvent = Extract<TraceEvent, { readonly name: 'GroupStep' }>;
-
-/** Unpacks the steps of single groups. All checkers that share it get the same events, so that each is unpacked once. */
-export class GroupSteps {
-  private latest: GroupStepEvent | undefined;
-  private unpacked: TraceEvent | undefined;
-
-  /** The step as an event of the group's own trace. */
-  read(event: GroupStepEvent): TraceEvent {
-    if (event === this.latest && this.unpacked !== undefined) return this.unpacked;
-    const { kind, timeUs, node, step } = event;
-    const unpacked: TraceEvent = { kind, timeUs, node, ...step };
-    this.latest = event;
-    this.unpacked = unpacked;
-    return unpacked;
-  }
-}
-
-export interface EachGroup {
-  /** The name of the checkers, and of the one that puts their results together. */
+export interface OfGroups {
+  /** The name of one checker of each group, and of the one that puts their results together. */
   readonly name: string;
   /** What holds if every group is valid: "Raft's safety properties hold". */
   readonly ifValid: string;
-  /** Makes the checker of one group. */
-  readonly create: () => Checker;
 }
 
-/** Checks the trace of each Raft group as that of a cluster of its own. */
-export function eachGroup({ name, ifValid, create }: EachGroup, steps: GroupSteps): Checker {
-  const checkers = new Map<GroupId, Checker>();
-  return {
+/**
+ * Checks the trace of each Raft group as that of a cluster of its own.
+ *
+ * @param create makes the checkers of one group, in the order of `kinds`
+ */
+export function eachGroup(kinds: readonly OfGroups[], create: () => readonly Checker[]): Checker[] {
+  const groups = new Map<GroupId, readonly Checker[]>();
+  /** All checkers get the same events, so each is unpacked once. */
+  let latest: { readonly event: TraceEvent; readonly unpacked: TraceEvent } | undefined;
+  return kinds.map(({ name, ifValid }, place) => ({
     name,
     reads: 'trace',
     observe(event) {
       if (event.kind !== 'trace' || event.name !== 'GroupStep') return;
-      let checker = checkers.get(event.group);
-      if (checker === undefined) {
-        checker = create();
-        checkers.set(event.group, checker);
-      }
-      checker.observe(steps.read(event));
+      const { kind, timeUs, node, group, step } = event;
+      if (latest?.event !== event) latest = { event, unpacked: { kind, timeUs, node, ...step } };
+      if (!groups.has(group)) groups.set(group, create());
+      groups.get(group)?.[place]?.observe(latest.unpacked);
+    },
+    afterFault(event) {
+      for (const checkers of groups.values()) checkers[place]?.afterFault?.(event);
     },
     async conclude(budgetMs) {
       const results: (readonly [GroupId, CheckResult])[] = [];
-      for (const [group, checker] of checkers) results.push([group, await checker.conclude(budgetMs)]);
+      for (const [group, checkers] of groups)
+        results.push([group, await (checkers[place] as Checker).conclude(budgetMs)]);
       return together(name, ifValid, results);
     },
-  };
+  }));
 }
 
 /**
  * The verdict on all groups. Doubts about a group that serves keys do not count: it may have been made just before the end, so
- * that some nodes never started it. If a node's trace is missing, the group `map` shows that.
+ * that some nodes never started it. If a node's trace is missing, the group `map` shows that. A failure of the
+ * harness counts in any group.
  */
 function together(
   checker: string,
@@ -81,13 +70,14 @@ function together(
     const summary = 'The trace has no steps of the group map, so no group was checked.';
     return { checker, verdict: 'unknown', summary, anomalies: [], facts };
   }
-  if (map.verdict === 'unknown') {
-    const { reason, summary } = map;
+  const [group, doubted] = results.find(([, { reason }]) => reason === 'harness') ?? ['map', map];
+  if (doubted.verdict === 'unknown') {
+    const { reason, summary } = doubted;
     return {
       checker,
       verdict: 'unknown',
       ...(reason && { reason }),
-      summary: `Group map: ${summary}`,
+      summary: `Group ${group}: ${summary}`,
       anomalies: [],
       facts,
     };

@@ -1,9 +1,10 @@
 import type { Checker } from '../../contracts/checker.js';
 import type { TraceContext } from '../../contracts/system.js';
 import type { Micros } from '../../kernel/units.js';
+import { withSecondOpinion } from '../engine/steps-checker.js';
+import { raftSteps } from './raft-steps.js';
 import { RaftReader } from './reader.js';
 import { raftSafety } from './safety/raft-safety.js';
-import { raftSteps } from './steps/raft-steps.js';
 
 /** What the check of a trace must know about an implementation of Raft. */
 export interface RaftCheckSettings {
@@ -21,13 +22,14 @@ export interface RaftCheckSettings {
 
 /** The checkers for a complete trace of one Raft cluster. */
 export function raftCheckers(
-  { nodes, inOrder, steadyClocks }: Omit<TraceContext<unknown>, 'options'>,
-  { preVote, stickToLeader, stickToLeaderUs, leases, leaseUs }: RaftCheckSettings,
+  { nodes, inOrder, steadyClocks, oneClock }: Omit<TraceContext<unknown>, 'options'> & { readonly oneClock?: boolean },
+  { preVote, stickToLeader, stickToLeaderUs, leases, leaseUs: longest }: RaftCheckSettings,
 ): [safety: Checker, steps: Checker] {
   const reader = new RaftReader(nodes);
-  return [
+  // Any other trace may come from nodes with other timeouts than these settings.
+  const leaseUs = inOrder ? longest : undefined;
+  return withSecondOpinion(
     raftSafety({ nodes, inOrder, stickToLeaderUs, steadyClocks, leases }, reader),
-    // Any other trace may come from nodes with other timeouts than these settings.
-    raftSteps({ nodes, preVote, stickToLeader, leaseUs: inOrder ? leaseUs : undefined }, reader),
-  ];
+    (secondOpinion) => raftSteps({ nodes, preVote, stickToLeader, leaseUs, inOrder, oneClock, secondOpinion }, reader),
+  );
 }

@@ -7,11 +7,9 @@ import type {
 } from '../../contracts/trace-specification.js';
 import type { PartialTraceEvent } from '../../history/raft/schema.js';
 import type { NodeId } from '../../kernel/ids.js';
+import { raftCheckers } from './checkers.js';
 import { Observations } from './partial/observed.js';
 import { RaftPartial } from './partial/raft-partial.js';
-import { RaftReader } from './reader.js';
-import { raftSafety } from './safety/raft-safety.js';
-import { raftSteps } from './steps/raft-steps.js';
 
 /** Traces of other implementations of Raft. */
 export const raftTraceSpecification = {
@@ -46,9 +44,8 @@ class RaftTraceSurvey implements PartialTraceSurvey {
    * own clock, and the election timeout is unknown.
    */
   checkers(nodes: readonly NodeId[]): Checker[] {
-    const reader = new RaftReader(nodes);
     const preVote = this.observations.tells('BecomePreCandidate');
-    return [raftSafety({ nodes }, reader), raftSteps({ nodes, preVote, stickToLeader: true, oneClock: false }, reader)];
+    return raftCheckers({ nodes, inOrder: false, oneClock: false }, { preVote, stickToLeader: true });
   }
 
   partialChecker(nodes: readonly NodeId[]): PartialTraceChecker {

@@ -39,7 +39,7 @@ export class Voters {
   constructor(
     readonly configuration: Configuration,
     places: ReadonlyMap<NodeId, number>,
-    readonly isInitial: boolean,
+    private readonly isInitial: boolean,
   ) {
     const { voters, next } = configuration;
     this.lists = (next === undefined ? [voters] : [voters, next]).map((ids) => ({
@@ -49,28 +49,8 @@ export class Voters {
     }));
   }
 
-  /** Whether decisions need majorities of two lists. */
-  get isJoint(): boolean {
-    return this.lists.length > 1;
-  }
-
   includes(id: NodeId): boolean {
     return this.lists.some(({ ids }) => ids.includes(id));
-  }
-
-  hasLearner(id: NodeId): boolean {
-    return this.configuration.learners?.includes(id) === true && !this.includes(id);
-  }
-
-  /** All nodes that get entries. */
-  get members(): readonly NodeId[] {
-    const { voters, next = [], learners = [] } = this.configuration;
-    return [...new Set([...voters, ...next, ...learners])];
-  }
-
-  /** Whether the node gets entries, as a voter or as a learner. */
-  hasMember(id: NodeId): boolean {
-    return this.includes(id) || this.hasLearner(id);
   }
 
   /** How many more nodes a majority needs; 0 if the nodes for which `has` is true are one. */
@@ -78,13 +58,6 @@ export class Voters {
     let lacking = 0;
     for (const list of this.lists) lacking = Math.max(lacking, list.majority - countOf(list, has));
     return lacking;
-  }
-
-  /** The highest index that a majority has. */
-  agreedIndex(indexOf: (place: number) => number): number {
-    let agreed = Number.POSITIVE_INFINITY;
-    for (const list of this.lists) agreed = Math.min(agreed, agreedBy(list, indexOf));
-    return agreed;
   }
 
   /** The size of a majority; in joint consensus, of the larger one. */
@@ -102,29 +75,6 @@ export class Voters {
     );
   }
 
-  /** Whether this is the joint configuration that leads to `next`. */
-  leadsTo({ configuration: next }: Voters): boolean {
-    const { configuration: own } = this;
-    return own.next !== undefined && next.next === undefined && sameNodes(own.next, next.voters);
-  }
-
-  /**
-   * Two sets of nodes without a common member, each of which can decide alone: the first in this configuration, the
-   * second in the other. Undefined if there are none.
-   */
-  disjointMajorities(other: Voters): readonly [readonly NodeId[], readonly NodeId[]] | undefined {
-    // Majorities of two lists, if each has one, contain majorities of both. So one pair of lists that always overlaps is
-    // enough.
-    let found: readonly [readonly NodeId[], readonly NodeId[]] | undefined;
-    for (const one of this.lists) {
-      for (const two of other.lists) {
-        found = disjoint(one, two);
-        if (found === undefined) return undefined;
-      }
-    }
-    return found;
-  }
-
   /** Number of voters for which `has` is true. */
   count(has: Has): number {
     const counted = new Set<number>();
@@ -132,28 +82,7 @@ export class Voters {
     return counted.size;
   }
 
-  /** "1 had, including itself"; after a change "n1, n4 had". `has` is true for the node itself. */
-  having(has: Has): string {
-    if (this.isInitial) return `${this.count(has)} had, including itself`;
-    const ids = this.lists.flatMap(({ ids, places }) => ids.filter((_, index) => has(places[index] as number)));
-    return `${[...new Set(ids)].join(', ') || 'none of them'} had`;
-  }
-
-  /** "a majority"; after a change "a majority of n1, n2, n4"; in joint consensus "a majority of n1, n2 and of n2, n3". */
-  inWords(): string {
-    if (this.isInitial) return 'a majority';
-    return `a majority of ${this.lists.map(({ ids }) => ids.join(', ')).join(' and of ')}`;
-  }
-
-  /** "2 votes"; after a change "2 votes of n1, n2, n4"; in joint consensus "2 votes of n1, n2, n3 and 2 of n2, n3, n4". */
-  needs(what: string): string {
-    const [first, second] = this.lists as [List, List?];
-    if (this.isInitial) return `${first.majority} ${what}`;
-    const joint = second === undefined ? '' : ` and ${second.majority} of ${second.ids.join(', ')}`;
-    return `${first.majority} ${what} of ${first.ids.join(', ')}${joint}`;
-  }
-
-  /** Like {@link needs}, with the number that there is: "1 of the 2 votes that it needs". */
+  /** "1 of the 2 votes that it needs"; after a change, with the names of the voters. */
   tally(what: string, has: Has): string {
     const [first, second] = this.lists as [List, List?];
     const need = `${countOf(first, has)} of the ${first.majority} ${what} that it needs`;
@@ -175,9 +104,10 @@ export class Voters {
   /** For the story of a violation: which nodes decide, and why. Empty if all nodes vote, as readers expect. */
   explain(id: NodeId): string[] {
     if (this.isInitial) return [];
-    const rule = this.isJoint
-      ? 'While two configurations overlap, a decision needs a majority of each (thesis §4.3).'
-      : 'A node uses the latest configuration in its log, committed or not (thesis §4.1).';
+    const rule =
+      this.lists.length > 1
+        ? 'While two configurations overlap, a decision needs a majority of each (thesis §4.3).'
+        : 'A node uses the latest configuration in its log, committed or not (thesis §4.1).';
     return [`The latest configuration in the log of ${id} had ${this.describe()}. ${rule}`];
   }
 }
@@ -192,32 +122,7 @@ function countOf({ places }: List, has: Has): number {
   return count;
 }
 
-function agreedBy({ places, majority }: List, indexOf: (place: number) => number): number {
-  let agreed = 0;
-  for (const candidate of places) {
-    const index = indexOf(candidate);
-    if (index <= agreed) continue;
-    let holders = 0;
-    for (const place of places) if (indexOf(place) >= index) holders++;
-    if (holders >= majority) agreed = index;
-  }
-  return agreed;
-}
-
 function sameNodes(one: readonly NodeId[] | undefined, other: readonly NodeId[] | undefined): boolean {
   if (one === undefined || other === undefined) return one === other;
   return one.length === other.length && one.every((id) => other.includes(id));
-}
-
-/** Each majority takes the voters that only its own list has first, and as few common ones as possible. */
-function disjoint(one: List, two: List): readonly [readonly NodeId[], readonly NodeId[]] | undefined {
-  const common = one.ids.filter((id) => two.ids.includes(id));
-  const only = (list: List) => list.ids.filter((id) => !common.includes(id)).slice(0, list.majority);
-  const [first, second] = [only(one), only(two)];
-  const missing = one.majority - first.length;
-  if (missing + two.majority - second.length > common.length) return undefined;
-  return [
-    [...first, ...common.slice(0, missing)],
-    [...second, ...common.slice(missing, missing + two.majority - second.length)],
-  ];
 }

@@ -259,7 +259,8 @@ export const RAFT_MUTANTS: readonly RaftMutant[] = [
       nemesis: 'disk:kind=full,target=majority',
       noticedBy: 'trace',
       steps: {
-        blind: 'a node may restart with any log; raft-safety compares this log with what was durable before',
+        rule: 'Restart',
+        onlyIf: 'a node restarts without an entry that was durable',
         safety: 'LogSurvivesRestart',
       },
     },
@@ -273,7 +274,8 @@ export const RAFT_MUTANTS: readonly RaftMutant[] = [
       nemesis: 'disk:kind=bit-flip,target=majority',
       noticedBy: 'trace',
       steps: {
-        blind: 'a node may restart with any log; raft-safety compares this log with what was durable before',
+        rule: 'Restart',
+        onlyIf: 'a node restarts without an entry that was durable',
         safety: 'LogSurvivesRestart',
       },
     },
@@ -287,7 +289,7 @@ export const RAFT_MUTANTS: readonly RaftMutant[] = [
       ...BRIEF,
       nemesis: 'disk:kind=bit-flip,duration=300ms,interval=200ms',
       noticedBy: 'trace',
-      steps: { blind: 'a node may restart with any log and state; raft-safety compares them with what it had before' },
+      steps: { rule: 'Restart', onlyIf: 'a node restarts without a term, a vote or an entry that was durable' },
     },
   ),
   raft(
@@ -301,7 +303,7 @@ export const RAFT_MUTANTS: readonly RaftMutant[] = [
       options: { ...FAST, checkQuorum: false, reads: 'log', retries: false, maxEntriesPerMessage: 1 },
       seeds: 10,
       noticedBy: 'trace',
-      steps: { blind: 'a node may restart with any log and state; raft-safety compares them with what it had before' },
+      steps: { rule: 'Restart', onlyIf: 'a node restarts without a term, a vote or an entry that was durable' },
     },
   ),
   raft(
@@ -314,7 +316,9 @@ export const RAFT_MUTANTS: readonly RaftMutant[] = [
       nemesis: `${SLOW_DISKS},${RESTARTS}`,
       options: { ...FAST, snapshotEntries: 5, trailingEntries: 0 },
       noticedBy: 'trace',
-      steps: { blind: 'a node may restart with any log and state; raft-safety compares them with what it had before' },
+      steps: {
+        blind: 'a step does not show the state that a node recovers; invariants compare it with that of others',
+      },
     },
   ),
   // Replication
@@ -595,7 +599,7 @@ export const RAFT_MUTANTS: readonly RaftMutant[] = [
       options: { ...FAST, snapshotEntries: 5, trailingEntries: 0 },
       seeds: 10,
       noticedBy: 'trace',
-      steps: { blind: 'a node may restart with any log and state; raft-safety compares them with what it had before' },
+      steps: { rule: 'Restart', onlyIf: 'a node restarts without a term, a vote or an entry that was durable' },
     },
   ),
   raft(

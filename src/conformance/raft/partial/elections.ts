@@ -1,9 +1,9 @@
 import type { PartialTraceEvent } from '../../../history/raft/schema.js';
 import type { NodeId } from '../../../kernel/ids.js';
-import type { Role } from '../steps/node.js';
 import { contradict, type PartialContext, take } from './context.js';
 import { NEEDS } from './needs.js';
 import type { PartialNode, RequestVote } from './node.js';
+import type { Role } from './possible-state.js';
 import { type PossibleState, ROLES } from './possible-state.js';
 import { atLeast, exactly, includes, inWords } from './range.js';
 import { PARTIAL_RULES } from './rules.js';

@@ -1,7 +1,8 @@
 import type { NodeId } from '../../../kernel/ids.js';
-import type { Role } from '../steps/node.js';
 import { KnownLog } from './known-log.js';
 import { ANY, contains, hull, inWords, type Range } from './range.js';
+
+export type Role = 'follower' | 'pre-candidate' | 'candidate' | 'leader';
 
 /** Most states that are kept for one node. If there are more, they are merged into one that covers them all. */
 const MOST = 12;

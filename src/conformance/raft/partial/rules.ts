@@ -1,15 +1,29 @@
-import { raft } from '../../../../spec/raft/raft.js';
+import { tracedRaft } from '../../../../spec/raft/traced.js';
 import type { Rule } from '../../../../spec/specification.js';
-import { RULES } from '../steps/rules.js';
+import { RECEIVED_WAS_SENT } from '../../engine/engine.js';
 import { NEEDS, type Need } from './needs.js';
 
-const { invariants, stepInvariants } = raft({ servers: 1, elections: 0, values: 0, restarts: 0 });
+const { actions, handlers, invariants, stepInvariants } = tracedRaft({ servers: 1, preVote: true });
 
-function property(name: string): Rule {
-  const found = [...invariants, ...stepInvariants].find((invariant) => invariant.name === name);
-  if (found === undefined) throw new Error(`spec/raft has no invariant ${name}`);
+/** The name and the words of a rule of `spec/raft`. The checks in this folder restate it for ranges of possible states. */
+function specified(name: string): Rule {
+  const found = [...actions, ...handlers, ...invariants, ...stepInvariants].find((rule) => rule.name === name);
+  if (found === undefined) throw new Error(`spec/raft has no rule ${name}`);
   return { name, section: found.section, statement: found.statement };
 }
+
+const BECOME_FOLLOWER: Rule = {
+  name: 'BecomeFollower',
+  section: '§5.2, thesis §6.2',
+  statement:
+    'A server becomes a follower when it hears from a leader or enters a later term; a leader may also step down if no majority answers it.',
+};
+
+const FOLLOWER_COMMIT: Rule = {
+  name: 'FollowerCommit',
+  section: 'Figure 2',
+  statement: 'If leaderCommit > commitIndex, set commitIndex = min(leaderCommit, index of last new entry).',
+};
 
 /** A rule, and what a trace must record so that every violation of it shows. With less, it does not count as checked. */
 export interface PartialRule extends Rule {
@@ -22,19 +36,35 @@ function of(rule: Rule, ...needs: readonly (keyof typeof NEEDS)[]): PartialRule 
 
 /** The rules of complete traces, and the properties of the cluster, as far as they can be checked on a partial trace. */
 export const PARTIAL_RULES = {
-  updateTerm: of(RULES.updateTerm, 'starts', 'roles', 'allReceived'),
-  termMonotonic: of(property('TermMonotonic'), 'starts', 'terms'),
-  requestVote: of(RULES.requestVote, 'starts', 'terms', 'roles', 'log', 'sentRequests', 'allReceived'),
-  becomeFollower: of(RULES.becomeFollower, 'starts', 'roles', 'followedLeaders'),
-  handleRequestVote: of(RULES.handleRequestVote, 'starts', 'terms', 'votes', 'log', 'receivedRequests'),
-  voteOnce: of(property('VoteOnce'), 'starts', 'votes'),
-  becomeLeader: of(RULES.becomeLeader, 'starts', 'roles', 'voters', 'receivedVotes'),
-  clientRequest: of(RULES.clientRequest, 'starts', 'roles', 'log'),
-  appendEntries: of(RULES.appendEntries, 'starts', 'roles', 'log', 'commits', 'sentEntries'),
-  accept: of(RULES.accept, 'starts', 'roles', 'log', 'commits', 'receivedEntries', 'sentAnswers'),
-  reject: of(RULES.reject, 'starts', 'log', 'receivedEntries', 'sentAnswers'),
-  advanceCommitIndex: of(RULES.advanceCommitIndex, 'starts', 'roles', 'voters', 'log', 'commits', 'receivedAnswers'),
-  followerCommit: of(RULES.followerCommit, 'starts', 'roles', 'log', 'commits', 'receivedEntries'),
+  updateTerm: of(specified('UpdateTerm'), 'starts', 'roles', 'allReceived'),
+  termMonotonic: of(specified('TermMonotonic'), 'starts', 'terms'),
+  requestVote: of(specified('RequestVote'), 'starts', 'terms', 'roles', 'log', 'sentRequests', 'allReceived'),
+  becomeFollower: of(BECOME_FOLLOWER, 'starts', 'roles', 'followedLeaders'),
+  handleRequestVote: of(specified('HandleRequestVoteRequest'), 'starts', 'terms', 'votes', 'log', 'receivedRequests'),
+  voteOnce: of(specified('VoteOnce'), 'starts', 'votes'),
+  becomeLeader: of(specified('BecomeLeader'), 'starts', 'roles', 'voters', 'receivedVotes'),
+  clientRequest: of(specified('ClientRequest'), 'starts', 'roles', 'log'),
+  appendEntries: of(specified('AppendEntries'), 'starts', 'roles', 'log', 'commits', 'sentEntries'),
+  accept: of(
+    specified('AcceptAppendEntriesRequest'),
+    'starts',
+    'roles',
+    'log',
+    'commits',
+    'receivedEntries',
+    'sentAnswers',
+  ),
+  reject: of(specified('RejectAppendEntriesRequest'), 'starts', 'log', 'receivedEntries', 'sentAnswers'),
+  advanceCommitIndex: of(
+    specified('AdvanceCommitIndex'),
+    'starts',
+    'roles',
+    'voters',
+    'log',
+    'commits',
+    'receivedAnswers',
+  ),
+  followerCommit: of(FOLLOWER_COMMIT, 'starts', 'roles', 'log', 'commits', 'receivedEntries'),
   commitMonotonic: of(
     {
       name: 'CommitMonotonic',
@@ -44,10 +74,10 @@ export const PARTIAL_RULES = {
     'starts',
     'commitIndexes',
   ),
-  apply: of(RULES.apply, 'starts', 'commits', 'applied', 'skippedEntries'),
-  takeSnapshot: of(RULES.takeSnapshot, 'starts', 'log', 'commits', 'takenSnapshots'),
-  compact: of(RULES.compact, 'starts', 'log', 'commits', 'compactions'),
-  installSnapshot: of(RULES.installSnapshot, 'starts', 'receivedSnapshots', 'installedSnapshots'),
+  apply: of(specified('Apply'), 'starts', 'commits', 'applied', 'skippedEntries'),
+  takeSnapshot: of(specified('TakeSnapshot'), 'starts', 'log', 'commits', 'takenSnapshots'),
+  compact: of(specified('Compact'), 'starts', 'log', 'commits', 'compactions'),
+  installSnapshot: of(specified('InstallSnapshot'), 'starts', 'receivedSnapshots', 'installedSnapshots'),
   durable: of(
     {
       name: 'DurableSurvivesRestart',
@@ -59,10 +89,17 @@ export const PARTIAL_RULES = {
     'log',
     'syncs',
   ),
-  persistentBeforeAnswer: of(RULES.persistentBeforeAnswer, 'starts', 'terms', 'syncs', 'sentVotes', 'sentAnswers'),
-  receivedWasSent: of(RULES.receivedWasSent, 'sentEntries', 'sentAnswers', 'sameFields', 'oneProcess'),
-  electionSafety: of(property('ElectionSafety'), 'leaders'),
-  leaderCompleteness: of(property('LeaderCompleteness'), 'starts', 'roles', 'log', 'commits'),
-  logMatching: of(property('LogMatching'), 'digests'),
-  stateMachineSafety: of(property('StateMachineSafety'), 'applied', 'digests'),
+  persistentBeforeAnswer: of(
+    specified('PersistentBeforeAnswer'),
+    'starts',
+    'terms',
+    'syncs',
+    'sentVotes',
+    'sentAnswers',
+  ),
+  receivedWasSent: of(RECEIVED_WAS_SENT, 'sentEntries', 'sentAnswers', 'sameFields', 'oneProcess'),
+  electionSafety: of(specified('ElectionSafety'), 'leaders'),
+  leaderCompleteness: of(specified('LeaderCompleteness'), 'starts', 'roles', 'log', 'commits'),
+  logMatching: of(specified('LogMatching'), 'digests'),
+  stateMachineSafety: of(specified('StateMachineSafety'), 'applied', 'digests'),
 } as const satisfies Record<string, PartialRule>;

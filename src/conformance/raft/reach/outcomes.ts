@@ -1,6 +1,6 @@
 import type { CoverageClass } from '../../../contracts/coverage.js';
 
-type When = 'preVote' | 'stickToLeader' | 'seen';
+export type When = 'preVote' | 'stickToLeader' | 'seen';
 type Outcome = CoverageClass & { readonly kind: 'outcome'; readonly when?: When };
 
 interface Extra extends Pick<CoverageClass, 'rarity' | 'by'> {

@@ -1,127 +1,70 @@
-import type { InstallSnapshot, RequestVote, RequestVoteResponse } from '../../../consensus/raft/messages.js';
-import type { TracedAnswer, TracedAppendEntries } from '../steps/message.js';
-import type { StepNode } from '../steps/node.js';
-import type { Coverage, CoverageKey } from './coverage.js';
+import { latestChange } from '../../../../spec/raft/configurations.js';
+import type { RaftStep } from '../../../../spec/raft/extend.js';
+import { knownEntries } from '../../../../spec/raft/handlers.js';
+import type { AppendEntriesRequest, RequestVoteRequest, RequestVoteResponse } from '../../../../spec/raft/messages.js';
+import { endOf, type Server, snapshotIndexOf } from '../../../../spec/raft/server.js';
+import type { CoverageKey, Times } from './classes.js';
 
-type Times = Coverage['times'];
+// The classes that a handled message reaches, where they are finer than the guards of the specification.
 
-// Counts the classes that a received message reaches. Call each function before the message changes the node's state.
-
-export function countVoteResponse(
-  times: Times,
-  node: StepNode,
-  sender: StepNode,
-  { term, granted, preVote }: RequestVoteResponse,
-): void {
-  if (preVote) {
-    times.handlePreVoteResponse++;
-    return;
-  }
-  if (term === node.term) times.handleRequestVoteResponse++;
-  if (!granted) {
-    if (term === node.term) times.refusalHeard++;
-  } else if (term < node.term || node.role !== 'candidate') times.grantLate++;
-  else if (node.granted[sender.place]) times.grantRepeated++;
+export function countVoteResponse(times: Times, node: Server, { from, term, voteGranted }: RequestVoteResponse): void {
+  if (!voteGranted) {
+    if (term === node.currentTerm) times.refusalHeard++;
+  } else if (term !== node.currentTerm || node.state !== 'Candidate') times.grantLate++;
+  else if (node.votesGranted.includes(from)) times.grantRepeated++;
   else times.grantCounted++;
 }
 
-export function countAcknowledgement(
-  times: Times,
-  message: Exclude<TracedAnswer, RequestVoteResponse>,
-  advances: boolean,
-): void {
-  if (message.type === 'InstallSnapshotResponse') {
-    times.handleInstallSnapshotResponse++;
-    return;
-  }
-  times.handleAppendEntriesResponse++;
-  if (!message.success) times.ackRejected++;
-  else if (advances) times.ackAdvanced++;
-  else times.ackRepeated++;
-}
-
-/** Counts a message of a leader whose term is over, or of a second leader of the node's term. */
-export function countFormerLeader(
-  times: Times,
-  node: StepNode,
-  { type, term }: TracedAppendEntries | InstallSnapshot,
-): void {
-  if (type === 'AppendEntries') {
-    times.rejectAppendEntriesRequest++;
-    if (term < node.term) times.rejectedLowerTerm++;
-  } else {
-    times.rejectSnapshot++;
-    if (term < node.term) times.snapshotRejected++;
-  }
-}
-
-/** @param term term of the node's entry that precedes the new entries; undefined if its log is too short */
-export function countRejectedEntries(times: Times, term: number | undefined): void {
-  times.rejectAppendEntriesRequest++;
-  if (term === undefined) times.rejectedShortLog++;
-  else times.rejectedOtherTerm++;
-}
-
-/** @param known number of entries at the beginning of the message that the node already has */
-export function countAcceptedEntries(
-  times: Times,
-  { log, expected }: StepNode,
-  { prevLogIndex, entries, leaderCommit }: TracedAppendEntries,
-  known: number,
-): void {
+export function countAcceptedEntries(times: Times, request: AppendEntriesRequest, { before, after }: RaftStep): void {
+  const { prevLogIndex, entries, commitIndex } = request;
+  const { length } = before.log;
   const lastNew = prevLogIndex + entries.length;
-  times.acceptAppendEntriesRequest++;
-  if (log.baseIndex > prevLogIndex) times.behindSnapshot++;
-  if (leaderCommit > lastNew) {
-    if (known === entries.length && log.lastIndex > lastNew) times.commitBeyondVerified++;
-    if (expected.commit > 0) times.commitLimited++;
-  } else if (expected.commit > 0) times.commitFollowed++;
+  const isKnown = after.log === before.log;
+  if (snapshotIndexOf(before) > prevLogIndex) times.behindSnapshot++;
+  if (commitIndex > lastNew && isKnown && length > lastNew) times.commitBeyondVerified++;
+  if (after.commitIndex > before.commitIndex) {
+    if (commitIndex > lastNew) times.commitLimited++;
+    else times.commitFollowed++;
+  }
   if (entries.length === 0) {
-    if (log.lastIndex > prevLogIndex) times.heartbeatBefore++;
+    if (length > lastNew) times.heartbeatBefore++;
     else times.heartbeat++;
-  } else if (known === entries.length) {
-    if (log.lastIndex > lastNew) times.outrun++;
-    else times.repeated++;
+  } else if (isKnown) times[length > lastNew ? 'outrun' : 'repeated']++;
+  else if (length === prevLogIndex) times.appended++;
+  else {
+    const from = prevLogIndex + knownEntries(before, request) + 1;
+    times[from > length ? 'overlapped' : 'truncated']++;
+    if (lastNew < length) times.shortened++;
+    if (latestChange(before.log, from, length) > 0) times.changeUndone++;
   }
 }
 
-/** @param fits whether the piece follows those that arrived before */
-export function countSnapshotPiece(times: Times, fits: boolean, done: boolean): void {
-  if (!fits) times.snapshotPieceUnfit++;
-  else if (!done) times.snapshotPiece++;
+export function rejectionOf({ term, prevLogIndex }: AppendEntriesRequest, node: Server): CoverageKey | undefined {
+  if (term < node.currentTerm) return 'rejectedLowerTerm';
+  if (node.state === 'Leader') return undefined;
+  return prevLogIndex > node.log.length ? 'rejectedShortLog' : 'rejectedOtherTerm';
 }
 
-export function countVoteRequest(times: Times, node: StepNode, sender: StepNode, term: number): void {
-  const { log } = node;
-  times.handleRequestVoteRequest++;
-  if (log.baseIndex > 0 && log.lastIndex === log.baseIndex) times.compactedVoter++;
-  if (term === node.term && node.follows && node.votedFor !== sender.id) times.askedInLedTerm++;
-}
+export const PRE_VOTE_OUTCOMES: Readonly<Record<string, CoverageKey>> = {
+  granted: 'preVoteGranted',
+  AsksLaterTerm: 'preVoteLowerTerm',
+  UpToDate: 'preVoteStaleLog',
+};
 
-/** The class of the answer that a pre-vote request deserves. */
-export function preVoteOutcome(isLater: boolean, upToDate: boolean): CoverageKey {
-  if (!isLater) return 'preVoteLowerTerm';
-  return upToDate ? 'preVoteGranted' : 'preVoteStaleLog';
-}
-
-/**
- * The class of the answer that a vote request deserves.
- *
- * @param free whether the node has not voted for another candidate in that term
- */
-export function voteOutcome(
-  { term, votedFor, log }: StepNode,
-  request: RequestVote,
-  free: boolean,
-  granted: boolean,
-): CoverageKey {
-  const { lastLogIndex, lastLogTerm } = request;
-  if (granted) {
-    if (request.term === term && votedFor !== null) return 'voteGrantedAgain';
-    return lastLogIndex < log.lastIndex ? 'voteGrantedShorter' : 'voteGranted';
+export function voteOutcome(request: RequestVoteRequest, { before, unmet }: RaftStep): CoverageKey | undefined {
+  const own = endOf(before.log);
+  switch (unmet?.name) {
+    case undefined:
+      if (before.votedFor !== null) return 'voteGrantedAgain';
+      return request.lastLogIndex < own.lastLogIndex ? 'voteGrantedShorter' : 'voteGranted';
+    case 'CurrentTerm':
+      return 'voteLowerTerm';
+    case 'NotVotedYet':
+      return 'voteTaken';
+    case 'UpToDate':
+      if (request.lastLogTerm === own.lastLogTerm) return 'voteShorterLog';
+      return request.lastLogIndex > own.lastLogIndex ? 'voteLongerOlderLog' : 'voteOlderLog';
+    default:
+      return undefined;
   }
-  if (request.term < term) return 'voteLowerTerm';
-  if (!free) return 'voteTaken';
-  if (lastLogTerm === log.lastTerm) return 'voteShorterLog';
-  return lastLogIndex > log.lastIndex ? 'voteLongerOlderLog' : 'voteOlderLog';
 }

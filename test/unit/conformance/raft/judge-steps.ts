@@ -1,5 +1,5 @@
 import { expect } from 'vitest';
-import { raftSteps } from '../../../../src/conformance/raft/steps/raft-steps.js';
+import { raftSteps } from '../../../../src/conformance/raft/raft-steps.js';
 import type { CheckResult } from '../../../../src/contracts/checker.js';
 import type { EntryRef, TraceEvent } from '../../../../src/history/trace.js';
 import { append, durable, entry, init, type Line, NODES, receive, send } from './trace.js';

@@ -1,19 +1,15 @@
 import { describe, expect, it } from 'vitest';
 import { Configurations } from '../../../../src/conformance/raft/voters.js';
-import { majority } from '../../../../src/kernel/ids.js';
 
 const NODES = ['n1', 'n2', 'n3', 'n4', 'n5'];
 const configurations = new Configurations(NODES);
 const of = (voters: string[], next?: string[], learners?: string[]) => configurations.of({ voters, next, learners });
 const having = (nodes: string[]) => (place: number) => nodes.includes(NODES[place] ?? '');
 
-const subsets = (ids: readonly string[]): string[][] =>
-  [...Array(2 ** ids.length).keys()].map((bits) => ids.filter((_, place) => bits & (1 << place)));
-
 describe('voters', () => {
   it('are all nodes until the configuration changes', () => {
     expect(configurations.of(undefined)).toBe(configurations.initial);
-    expect(configurations.initial.majority).toBe(3);
+    expect(configurations.initial.lacking(having([]))).toBe(3);
     expect(configurations.initial.equals(of(['n5', 'n4', 'n3', 'n2', 'n1']))).toBe(true);
     expect(configurations.initial.equals(of(['n1', 'n2', 'n3', 'n4'], undefined, ['n5']))).toBe(false);
   });
@@ -26,32 +22,6 @@ describe('voters', () => {
     expect(joint.lacking(having(['n1', 'n3', 'n5']))).toBe(0);
   });
 
-  it('agree on the highest index that a majority has, in joint consensus of both lists', () => {
-    const indexes = [9, 7, 5, 3, 1];
-    const agreed = (...lists: [string[], string[]?]) => of(...lists).agreedIndex((place) => indexes[place] ?? 0);
-    expect(agreed(['n1', 'n2', 'n3'])).toBe(7);
-    expect(agreed(['n1', 'n2', 'n3', 'n4'])).toBe(5);
-    expect(agreed(['n1', 'n2', 'n3'], ['n3', 'n4', 'n5'])).toBe(3);
-  });
-
-  it('have majorities without a common node exactly if such majorities exist', () => {
-    const lists = subsets(NODES).filter((ids) => ids.length > 0);
-    for (const one of lists) {
-      for (const two of lists) {
-        const expected = subsets(one).some(
-          (few) =>
-            few.length >= majority(one.length) && two.filter((id) => !few.includes(id)).length >= majority(two.length),
-        );
-        const found = of(one).disjointMajorities(of(two));
-        expect(found !== undefined, `${one} and ${two}`).toBe(expected);
-        if (found === undefined) continue;
-        expect(of(one).lacking(having([...found[0]]))).toBe(0);
-        expect(of(two).lacking(having([...found[1]]))).toBe(0);
-        expect(found[0].filter((id) => found[1].includes(id))).toEqual([]);
-      }
-    }
-  });
-
   it('are described with their names unless all nodes vote', () => {
     const joint = of(['n1', 'n2', 'n3'], ['n3'], ['n4']);
     expect(configurations.initial.tally('votes', having(['n1']))).toBe('1 of the 3 votes that it needs');
@@ -59,7 +29,6 @@ describe('voters', () => {
     expect(joint.tally('votes', having(['n1', 'n2']))).toBe(
       '2 of the 2 votes that it needs from n1, n2, n3, and 0 of the 1 that it needs from n3',
     );
-    expect(joint.needs('votes')).toBe('2 votes of n1, n2, n3 and 1 of n3');
     expect(joint.describe()).toBe('the voters n1, n2, n3, on the way to the voter n3, and the learner n4');
   });
 });

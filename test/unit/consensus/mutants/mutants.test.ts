@@ -1,5 +1,7 @@
 import { describe, expect, it } from 'vitest';
-import { RULES } from '../../../../src/conformance/raft/steps/rules.js';
+import { tracedRaft } from '../../../../spec/raft/traced.js';
+import { RECEIVED_WAS_SENT } from '../../../../src/conformance/engine/engine.js';
+import { KINDS } from '../../../../src/conformance/raft/describe-step.js';
 import { BugSwitches } from '../../../../src/consensus/bug-switches.js';
 import { RAFT_MUTANTS, raftBugs } from '../../../../src/consensus/mutants/raft.js';
 import { NO_BUGS, type RaftOptions } from '../../../../src/consensus/raft/index.js';
@@ -59,7 +61,9 @@ describe('known bugs', () => {
   });
 
   it('every mutant names an existing rule of step conformance, or the reason why no rule notices it', () => {
-    const rules = Object.values(RULES).map(({ name }) => name);
+    const { actions, handlers, stepInvariants } = tracedRaft({ servers: 3, preVote: true });
+    const names = [...actions, ...handlers, ...stepInvariants, RECEIVED_WAS_SENT].map(({ name }) => name);
+    const rules = [...names.filter((name) => !(name in KINDS)), ...Object.values(KINDS)];
     for (const { kill } of RAFT_MUTANTS) {
       if ('rule' in kill.steps) expect(rules).toContain(kill.steps.rule);
       else expect(kill.steps.blind).toMatch(/\w+ \w+ \w+/);

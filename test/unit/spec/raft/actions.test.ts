@@ -1,8 +1,10 @@
 import { describe, expect, it } from 'vitest';
 import type { Feature } from '../../../../spec/raft/features.js';
+import { LONG_AGO } from '../../../../spec/raft/leases.js';
 import type { RaftMessage } from '../../../../spec/raft/messages.js';
 import { raft } from '../../../../spec/raft/raft.js';
 import type { Bookkeeping, Entry, Server } from '../../../../spec/raft/server.js';
+import { stepsBy } from './taken.js';
 
 /*
  * Tests each action in a state in which it can be taken, with all its changes, and in states that lack one condition
@@ -12,7 +14,7 @@ import type { Bookkeeping, Entry, Server } from '../../../../spec/raft/server.js
 /** The changes of a step, its messages, and the text that describes its choice. */
 interface Taken {
   readonly choice?: string;
-  readonly sends?: readonly RaftMessage[];
+  readonly sends?: readonly RaftMessage[] | undefined;
   readonly [changed: string]: unknown;
 }
 
@@ -28,11 +30,11 @@ function stepsOf(name: string, ...features: Feature[]) {
       { ...first, ...over },
       { ...initial.shared, ...known },
     ];
-    return (action?.steps(node, 0, shared) ?? []).map((step) => ({
+    return stepsBy(action, node, 0, shared).map((step) => ({
       ...changes(node, step.node),
       ...(step.shared && changes(shared, step.shared)),
       ...(step.choice !== undefined && { choice: step.choice }),
-      ...(step.sends !== undefined && { sends: step.sends }),
+      ...((step.sends?.length ?? 0) > 0 && { sends: step.sends }),
     }));
   };
 }
@@ -56,7 +58,7 @@ describe('the actions of plain Raft', () => {
       ...{ votedFor: 0, log: log(1), commitIndex: 1, votesGranted: [0, 1] },
       ...{ nextIndex: [2, 2, 2], matchIndex: [0, 1, 0], pendingResponse: [false, true, false] },
     };
-    expect(steps(node)).toEqual([
+    expect(steps(node, { elections: 1 })).toEqual([
       {
         ...{ state: 'Follower', commitIndex: 0, votesGranted: [] },
         ...{ nextIndex: [1, 1, 1], matchIndex: [0, 0, 0], pendingResponse: [false, false, false] },
@@ -195,7 +197,7 @@ describe('the actions that features add', () => {
 
   it('SendSnapshot sends the snapshot to each follower', () => {
     const steps = stepsOf('SendSnapshot', 'snapshots');
-    const node = { ...leader, log: log(1, 2), snapshotIndex: 1 };
+    const node = { ...leader, log: log(1, 2), snapshotIndex: 1, commitIndex: 1 };
     const upTo = { lastIncludedIndex: 1, lastIncludedTerm: 1, snapshot: log(1) };
     expect(steps(node)).toEqual(
       toOthers({ type: 'InstallSnapshotRequest', term: 2, ...upTo }).map((message) => ({
@@ -229,7 +231,7 @@ describe('the actions that features add', () => {
     const steps = stepsOf('ReadRequest', 'reads');
     const node = { ...leader, log: log(2), commitIndex: 1, round: 3 };
     expect(steps(node, { acked: [true, false] })).toEqual([
-      { round: 4, reads: [{ readIndex: 1, round: 4, mustSee: [0] }], readsBegun: 1 },
+      { reads: [{ id: 0, readIndex: 1, round: 4, mustSee: [0] }], readsBegun: 1 },
     ]);
     expect(steps({ ...node, log: log(1) })).toEqual([]);
     expect(steps({ ...node, state: 'Follower' })).toEqual([]);
@@ -238,14 +240,14 @@ describe('the actions that features add', () => {
 
   it('ReadIndex answers each read that a quorum has confirmed', () => {
     const steps = stepsOf('ReadIndex', 'reads');
-    const [one, two] = [2, 3].map((round) => ({ readIndex: 1, round, mustSee: [0, 1] })) as [never, never];
+    const [one, two] = [2, 3].map((round) => ({ id: round, readIndex: 1, round, mustSee: [0, 1] })) as [never, never];
     const node = { ...leader, log: log(2, 2), commitIndex: 1, reads: [one, two], echoedRound: [0, 2, 0] };
     // The second value is not there yet.
-    expect(steps(node)).toEqual([{ reads: [two], missed: [1], choice: 'of index 1' }]);
+    expect(steps(node)).toEqual([{ reads: [two], missed: [1], choice: 'read 3 at index 1' }]);
     expect(steps({ ...node, echoedRound: [0, 0, 3] }).map(({ reads }) => reads)).toEqual([[two], [one]]);
     expect(steps({ ...node, echoedRound: [9, 1, 1] })).toEqual([]);
     expect(steps({ ...node, commitIndex: 0 })).toEqual([]);
-    expect(steps({ ...node, commitIndex: 2 })).toEqual([{ reads: [two], choice: 'of index 1' }]);
+    expect(steps({ ...node, commitIndex: 2 })).toEqual([{ reads: [two], choice: 'read 3 at index 2' }]);
     expect(steps(node, { missed: [0] })).toMatchObject([{ missed: [0, 1] }]);
   });
 
@@ -259,7 +261,7 @@ describe('the actions that features add', () => {
 
   it('LeaseRead answers a read at once while a lease lasts', () => {
     const steps = stepsOf('LeaseRead', 'leases');
-    const node = { ...leader, log: log(2, 2), commitIndex: 1, clock: 2, echoedSentAt: [-3, 2, -3] };
+    const node = { ...leader, log: log(2, 2), commitIndex: 1, clock: 2, echoedSentAt: [LONG_AGO, 2, LONG_AGO] };
     expect(steps(node, { acked: [true, true] })).toEqual([{ readsBegun: 1, missed: [1] }]);
     expect(steps({ ...node, echoedSentAt: [2, 1, 1] })).toEqual([]);
     expect(steps({ ...node, state: 'Follower' })).toEqual([]);
@@ -273,12 +275,15 @@ describe('the actions that features add', () => {
     const disk = { currentTerm: 1, votedFor: null, log: [] };
     const node = { currentTerm: 2, votedFor: 0, log: log(2), disk };
     const now = { currentTerm: 2, votedFor: 0, log: log(2) };
-    expect(steps(node)).toEqual([{ disk: now, sends: [] }]);
-    for (const lacks of [{ currentTerm: 1 }, { votedFor: null }, { log: [] }, { log: log(1) }, { log: log(2, 2) }]) {
-      expect(steps({ ...node, disk: { ...now, ...lacks } })).toHaveLength(1);
+    expect(steps(node)).toEqual([{ disk: now, durableIndex: 1 }]);
+    for (const lacks of [{ currentTerm: 1 }, { votedFor: null }, { log: [] }, { log: log(2, 2) }]) {
+      expect(
+        steps({ ...node, disk: { ...now, ...lacks }, durableIndex: lacks.log?.length === 0 ? 0 : 1 }),
+      ).toHaveLength(1);
     }
-    expect(steps({ ...node, disk: now })).toEqual([]);
-    const held = [{ type: 'RequestVoteResponse', from: 0, to: 1, term: 2, voteGranted: true }] as const;
-    expect(steps({ ...node, disk: now, held })).toEqual([{ held: [], sends: held }]);
+    expect(steps({ ...node, disk: { ...now, log: log(1) }, durableIndex: 0 })).toHaveLength(1);
+    expect(steps({ ...node, disk: now, durableIndex: 1 })).toEqual([]);
+    const held = [{ type: 'RequestVoteRequest', from: 0, to: 1, term: 2, lastLogTerm: 2, lastLogIndex: 1 }] as const;
+    expect(steps({ ...node, disk: now, durableIndex: 1, held })).toEqual([{ held: [], sends: held }]);
   });
 });

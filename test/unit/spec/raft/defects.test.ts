@@ -153,7 +153,7 @@ const EXPECTED: Readonly<Record<Defect, Expected>> = {
     ...{ rule: 'LeaseDisjoint', shortest: 12 },
   },
 
-  'votes-before-sync': { bounds: having(['durability'], 2, 1, 0), rule: 'PersistentBeforeAnswer', shortest: 1 },
+  'votes-before-sync': { bounds: having(['durability'], 2, 1, 0), rule: 'PersistentBeforeAnswer', shortest: 3 },
   'acknowledges-before-sync': { bounds: having(['durability'], 2, 1, 1), rule: 'PersistentBeforeAnswer', shortest: 10 },
   'counts-unsynced-self': { bounds: having(['durability'], 3, 1, 1), rule: 'CommittedIsDurable', shortest: 13 },
 };

@@ -1,8 +1,10 @@
 import { describe, expect, it } from 'vitest';
 import type { Feature } from '../../../../spec/raft/features.js';
+import { LONG_AGO } from '../../../../spec/raft/leases.js';
 import type { RaftMessage } from '../../../../spec/raft/messages.js';
 import { raft } from '../../../../spec/raft/raft.js';
 import type { Entry, Server } from '../../../../spec/raft/server.js';
+import { handledBy, stepsBy } from './taken.js';
 
 /** Messages from n2 to n1, a follower of term 3. */
 const from = { from: 1, to: 0, term: 3 } as const;
@@ -18,7 +20,7 @@ function made(name: string, ...features: Feature[]) {
   const rule = handlers.find((handler) => handler.name === name);
   return (message: RaftMessage, over: Partial<Server> = {}) => {
     const node = { ...(initial.nodes[0] as Server), currentTerm: 3, ...over };
-    const handled = rule?.handle(node, message);
+    const handled = handledBy(rule, node, message);
     if (handled === undefined) return undefined;
     const old = node as unknown as Record<string, unknown>;
     const changed = Object.entries(handled.node).filter(
@@ -76,17 +78,16 @@ describe('pre-votes', () => {
     expect(counts({ ...from, type: 'RequestVoteResponse', term: 4, voteGranted: true }, asking)).toBeUndefined();
   });
 
-  it('IgnoreVoteRequest: may be refused by a follower or leader, which keeps its term', () => {
+  it('IgnoreVoteRequest: may be refused by any server, which keeps its term', () => {
     const ignores = made('IgnoreVoteRequest', 'pre-vote');
     const refused = { term: 3, voteGranted: false };
-    for (const state of ['Follower', 'Leader'] as const) {
+    for (const state of ['Follower', 'PreCandidate', 'Candidate', 'Leader'] as const) {
       expect(ignores(asks(4), { state })).toEqual({ reply: { ...back, type: 'PreVoteResponse', ...refused } });
       expect(ignores(asksVote(4), { state })).toEqual({ reply: { ...back, type: 'RequestVoteResponse', ...refused } });
       expect(ignores(asksVote(3), { state })).toBeDefined();
       expect(ignores(asksVote(2), { state })).toBeUndefined();
       expect(ignores(entries({ term: 4 }), { state })).toBeUndefined();
     }
-    for (const state of ['Candidate', 'PreCandidate'] as const) expect(ignores(asks(4), { state })).toBeUndefined();
   });
 
   it('UpdateTerm: raise the term of a server only if they are refused', () => {
@@ -110,6 +111,7 @@ describe('pre-votes', () => {
     expect(rejects(unfit, asking)).toMatchObject({ state: 'Follower', preVotesGranted: [], reply: { success: false } });
     expect(rejects(unfit, { state: 'Candidate' })).toBeUndefined();
     expect(rejects(entries(), asking)).toBeUndefined();
+    expect(rejects(entries({ term: 2 }), asking)).toEqual({ reply: expect.objectContaining({ success: false }) });
   });
 });
 
@@ -181,7 +183,7 @@ describe('the round and the time in answers to a leader', () => {
     const accepts = made('AcceptAppendEntriesRequest', 'reads');
     const rejects = made('RejectAppendEntriesRequest', 'reads');
     expect(accepts(entries({ round: 5 }))).toMatchObject({ reply: { success: true, round: 5 } });
-    expect(accepts(entries())).toMatchObject({ reply: { round: 0 } });
+    expect(accepts(entries())).not.toHaveProperty('reply.round');
     const unfit = { prevLogIndex: 1, prevLogTerm: 1, round: 5 };
     expect(rejects(entries(unfit))).toMatchObject({ reply: { success: false, round: 5 } });
     expect(rejects(entries({ ...unfit, term: 2 }))).toMatchObject({ reply: { success: false, round: 0 } });
@@ -197,29 +199,30 @@ describe('the round and the time in answers to a leader', () => {
   });
 
   it('are forgotten with the waiting reads when the leader enters a later term', () => {
-    const reads = [{ readIndex: 1, round: 2, mustSee: [] }];
+    const reads = [{ id: 0, readIndex: 1, round: 2, mustSee: [] }];
     expect(made('UpdateTerm', 'reads')(asksVote(4), { round: 2, echoedRound: [0, 2, 2], reads })).toMatchObject({
       ...{ round: 0, echoedRound: [0, 0, 0] },
       reads: [],
     });
     expect(made('UpdateTerm', 'leases')(asksVote(4), { clock: 3, echoedSentAt: [0, 2, 2] })).toMatchObject({
-      echoedSentAt: [-3, -3, -3],
+      echoedSentAt: [LONG_AGO, LONG_AGO, LONG_AGO],
     });
   });
 
   it('include the time of the message, and the server that answers has heard from the leader', () => {
     const accepts = made('AcceptAppendEntriesRequest', 'leases');
     expect(accepts(entries({ sentAt: 1 }), { clock: 2 })).toMatchObject({ heardAt: 2, reply: { sentAt: 1 } });
-    expect(accepts(entries(), { clock: 2 })).toMatchObject({ heardAt: 2, reply: { sentAt: -3 } });
+    expect(accepts(entries(), { clock: 2 })).toMatchObject({ heardAt: 2 });
+    expect(accepts(entries(), { clock: 2 })).not.toHaveProperty('reply.sentAt');
     const rejects = made('RejectAppendEntriesRequest', 'leases');
     const unfit = { prevLogIndex: 1, prevLogTerm: 1, sentAt: 1 };
     expect(rejects(entries(unfit), { clock: 2 })).toMatchObject({ heardAt: 2, reply: { success: false, sentAt: 1 } });
     const former = rejects(entries({ ...unfit, term: 2 }), { clock: 2 });
-    expect(former).toMatchObject({ reply: { sentAt: -3 } });
+    expect(former).toMatchObject({ reply: { sentAt: LONG_AGO } });
     expect(former).not.toHaveProperty('heardAt');
     const counts = made('HandleAppendEntriesResponse', 'leases');
-    const node = { clock: 3, echoedSentAt: [-3, 1, -3] };
-    expect(counts(acknowledges({ sentAt: 2 }), node)).toMatchObject({ echoedSentAt: [-3, 2, -3] });
+    const node = { clock: 3, echoedSentAt: [LONG_AGO, 1, LONG_AGO] };
+    expect(counts(acknowledges({ sentAt: 2 }), node)).toMatchObject({ echoedSentAt: [LONG_AGO, 2, LONG_AGO] });
     expect(counts(acknowledges({ sentAt: 0 }), node)).not.toHaveProperty('echoedSentAt');
     expect(counts(acknowledges(), node)).not.toHaveProperty('echoedSentAt');
   });
@@ -254,7 +257,7 @@ describe('a server that hears from a leader', () => {
     const action = actions.find((candidate) => candidate.name === name);
     const asking = { state: 'PreCandidate', preVotesGranted: [0] } as const;
     const steps = (over: Partial<Server>) =>
-      action?.steps({ ...(initial.nodes[0] as Server), ...asking, ...over }, 0, initial.shared);
+      stepsBy(action, { ...(initial.nodes[0] as Server), ...asking, ...over }, 0, initial.shared);
     expect(steps(heard)).toEqual([]);
     expect(steps(longAgo)).toHaveLength(1);
   });
@@ -264,12 +267,12 @@ describe('a restart', () => {
   const restarts = (over: Partial<Server>, ...features: Feature[]) => {
     const { initial, actions } = raft({ servers: 2, elections: 2, values: 2, restarts: 1, features });
     const restart = actions.find(({ name }) => name === 'Restart');
-    return restart?.steps({ ...(initial.nodes[0] as Server), ...over }, 0, initial.shared)[0]?.node;
+    return stepsBy(restart, { ...(initial.nodes[0] as Server), ...over }, 0, initial.shared)[0]?.node;
   };
 
   it('loses pre-votes and reads', () => {
     expect(restarts({ preVotesGranted: [0, 1] }, 'pre-vote')?.preVotesGranted).toEqual([]);
-    const reads = [{ readIndex: 1, round: 2, mustSee: [] }];
+    const reads = [{ id: 0, readIndex: 1, round: 2, mustSee: [] }];
     expect(restarts({ round: 2, echoedRound: [0, 2], reads }, 'reads')).toMatchObject({
       round: 0,
       echoedRound: [0, 0],
@@ -295,7 +298,7 @@ describe('a restart', () => {
   it('keeps the clock, and assumes that the server heard from a leader just before', () => {
     expect(restarts({ clock: 2, heardAt: 0, echoedSentAt: [1, 1] }, 'leases')).toMatchObject({
       ...{ clock: 2, heardAt: 2 },
-      echoedSentAt: [-3, -3],
+      echoedSentAt: [LONG_AGO, LONG_AGO],
     });
   });
 
@@ -321,7 +324,7 @@ describe('waiting for the disk', () => {
     expect(handles(asksVote(3), { votedFor: 1, disk: { ...empty, votedFor: 1 } })).toEqual({ reply: granted });
     expect(handles(asksVote(3), { votedFor: 2, disk: empty })).toEqual({ reply: { ...granted, voteGranted: false } });
     expect(handles(asksVote(2), { disk: { ...empty, currentTerm: 2 } })).toEqual({
-      held: [{ ...granted, voteGranted: false }],
+      reply: { ...granted, voteGranted: false },
     });
   });
 
@@ -330,8 +333,10 @@ describe('waiting for the disk', () => {
     const held = [granted];
     const answer = { ...back, type: 'AppendEntriesResponse', success: true, matchIndex: 1 };
     const one = entries({ entries: log(3) });
-    expect(accepts(one, { disk: empty, held })).toEqual({ log: log(3), held: [answer, granted] });
-    expect(accepts(one, { log: log(3), disk: { ...empty, log: log(3) }, held })).toEqual({ reply: answer });
+    expect(accepts(one, { disk: empty, held })).toEqual({ log: log(3), held: [granted, answer] });
+    expect(accepts(one, { log: log(3), disk: { ...empty, log: log(3) }, durableIndex: 1, held })).toEqual({
+      reply: answer,
+    });
     expect(accepts(entries(), { disk: empty })).toEqual({ reply: { ...answer, matchIndex: 0 } });
   });
 
@@ -339,11 +344,12 @@ describe('waiting for the disk', () => {
     const { initial, actions } = raft({ servers: 3, elections: 2, values: 2, restarts: 1, features: ['durability'] });
     const action = actions.find((candidate) => candidate.name === name);
     return (over: Partial<Server>) =>
-      action?.steps({ ...(initial.nodes[0] as Server), currentTerm: 3, ...over }, 0, initial.shared) ?? [];
+      stepsBy(action, { ...(initial.nodes[0] as Server), currentTerm: 3, ...over }, 0, initial.shared);
   };
 
-  it('RequestVote, BecomeLeader: delays the vote requests of a candidate, and its election', () => {
-    const [step] = stepsOf('RequestVote')({ disk: empty });
+  it('RequestVote, BecomeLeader: delays vote requests until their log is on the disk, and an election until the own vote is', () => {
+    expect(stepsOf('RequestVote')({ disk: empty })[0]?.sends).toHaveLength(2);
+    const [step] = stepsOf('RequestVote')({ log: log(3), disk: empty });
     expect([step?.sends, step?.node.held?.map(({ type, to }) => [type, to])]).toEqual([
       [],
       [
@@ -365,7 +371,7 @@ describe('waiting for the disk', () => {
     const commits = stepsOf('AdvanceCommitIndex');
     const held = { ...node, matchIndex: [0, 1, 0] };
     expect(commits({ ...held, disk: empty })).toEqual([]);
-    const [step] = commits({ ...held, disk: { ...empty, log: log(3) } });
+    const [step] = commits({ ...held, disk: { ...empty, log: log(3) }, durableIndex: 1 });
     expect([step?.node.commitIndex, step?.node.disk]).toEqual([1, { ...empty, log: log(3) }]);
   });
 });

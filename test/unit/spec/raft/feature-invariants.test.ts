@@ -1,8 +1,9 @@
 import { describe, expect, it } from 'vitest';
 import type { Feature } from '../../../../spec/raft/features.js';
+import { LONG_AGO } from '../../../../spec/raft/leases.js';
 import type { RaftMessage } from '../../../../spec/raft/messages.js';
 import { raft } from '../../../../spec/raft/raft.js';
-import type { Bookkeeping, Entry, Server } from '../../../../spec/raft/server.js';
+import { type Bookkeeping, difference, type Entry, type Server } from '../../../../spec/raft/server.js';
 
 const featured = (...features: Feature[]) => raft({ servers: 3, elections: 9, values: 3, restarts: 9, features });
 
@@ -127,8 +128,8 @@ describe('the invariants of steps that features add', () => {
 
   it.each<[what: string, message: RaftMessage, lacks: string, kept: Partial<Server['disk']>]>([
     ['its vote', { ...envelope, type: 'RequestVoteResponse', voteGranted: true }, 'its vote', { votedFor: null }],
-    ['its term', { ...envelope, type: 'RequestVoteResponse', voteGranted: false }, 'its term', { currentTerm: 1 }],
-    ['its term', acknowledges(0, false), 'its term', { currentTerm: 1 }],
+    ['its term', { ...envelope, type: 'RequestVoteResponse', voteGranted: true }, 'its vote', { currentTerm: 1 }],
+    ['its term', acknowledges(0), 'its term', { currentTerm: 1 }],
     ['entries', acknowledges(2), 'what it acknowledges', { log: log(1) }],
     ['its own entries', acknowledges(2), 'what it acknowledges', { log: log(1, 1) }],
     [
@@ -138,18 +139,20 @@ describe('the invariants of steps that features add', () => {
       { log: log(1) },
     ],
     [
-      'a vote for itself',
-      { ...envelope, type: 'RequestVoteRequest', from: 1, lastLogIndex: 0, lastLogTerm: 0 },
-      'its own vote',
-      { votedFor: 0 },
+      'a vote for itself, or its log,',
+      { ...envelope, type: 'RequestVoteRequest', from: 1, lastLogIndex: 2, lastLogTerm: 2 },
+      'its log',
+      { votedFor: 0, log: log(1) },
     ],
   ])(
     'PersistentBeforeAnswer: a server has %s on its disk before it sends a message that promises this',
     (_, message, lacks, kept) => {
       const said = saysOfStep('durability', 'PersistentBeforeAnswer');
       const after = { currentTerm: 2, votedFor: 1, log: log(1, 2) };
-      expect(said(after, { ...after, disk }, [message])).toBeUndefined();
-      expect(said(after, { ...after, disk: { ...disk, ...kept } }, [message])).toBe(
+      const lacking = { ...disk, ...kept };
+      const durableIndex = (difference(after.log, lacking.log, 2) ?? 3) - 1;
+      expect(said(after, { ...after, disk, durableIndex: 2 }, [message])).toBeUndefined();
+      expect(said(after, { ...after, disk: lacking, durableIndex }, [message])).toBe(
         `n1 sends ${message.type} before ${lacks} is on its disk`,
       );
       // A later term on the disk covers every promise of an earlier term.
@@ -173,6 +176,7 @@ describe('the invariants of steps that features add', () => {
     const inTerm = { ...after, disk: { ...after.disk, currentTerm: 2 } };
     const none = [acknowledges(2, false), { ...envelope, type: 'RequestVoteResponse', voteGranted: false } as const];
     expect(said(after, inTerm, none)).toBeUndefined();
+    expect(said(after, after, none)).toBeUndefined();
     expect(said(after, inTerm, [...free, ...none, acknowledges(2)])).toMatch(/^n1 sends AppendEntriesResponse before/);
   });
 
@@ -227,14 +231,14 @@ describe('the variables of features', () => {
       sessions: 'v1 v2',
     });
     expect(inWords('sessions', {})).toMatchObject({ lastApplied: '0', executed: 'nothing', sessions: 'none' });
-    const reads = [2, 3].map((round) => ({ readIndex: 1, round, mustSee: [] }));
+    const reads = [2, 3].map((round) => ({ id: round, readIndex: 1, round, mustSee: [] }));
     expect(inWords('reads', { round: 3, echoedRound: [0, 2, 1], reads })).toMatchObject({
       round: '3',
       'echoedRound[n2]': '2',
       reads: 'of index 1 in round 2, of index 1 in round 3',
     });
     expect(inWords('reads', {})).toMatchObject({ round: '0', 'echoedRound[n1]': '0', reads: 'none' });
-    expect(inWords('leases', { clock: 2, heardAt: 1, echoedSentAt: [0, 1, -3] })).toMatchObject({
+    expect(inWords('leases', { clock: 2, heardAt: 1, echoedSentAt: [0, 1, LONG_AGO] })).toMatchObject({
       ...{ clock: '2', heardAt: '1' },
       ...{ 'echoedSentAt[n2]': '1', 'echoedSentAt[n3]': 'long ago' },
     });
@@ -262,6 +266,6 @@ describe('the variables of features', () => {
     const content = 'term 2, no entries after entry 0 of term 0, commitIndex 0';
     expect(leased.message(heartbeat).content).toBe(content);
     expect(leased.message({ ...heartbeat, sentAt: 2 }).content).toBe(`${content}, sent at 2`);
-    expect(leased.message({ ...heartbeat, sentAt: -3 }).content).toBe(`${content}, sent at long ago`);
+    expect(leased.message({ ...heartbeat, sentAt: LONG_AGO }).content).toBe(`${content}, sent at long ago`);
   });
 });

@@ -3,6 +3,7 @@ import { type Extension, extend } from '../../../../spec/raft/extend.js';
 import type { Feature } from '../../../../spec/raft/features.js';
 import { raft } from '../../../../spec/raft/raft.js';
 import type { Bookkeeping, Server } from '../../../../spec/raft/server.js';
+import { stepsBy } from './taken.js';
 
 describe('a state machine with sessions', () => {
   it('executes committed requests in the order of the log, and each of them once', () => {
@@ -13,7 +14,7 @@ describe('a state machine with sessions', () => {
     let node: Server = { ...(initial.nodes[0] as Server), log, commitIndex: 3 };
     const states: unknown[] = [];
     for (;;) {
-      const [step] = apply?.steps(node, 0, initial.shared as Bookkeeping) ?? [];
+      const [step] = stepsBy(apply, node, 0, initial.shared as Bookkeeping);
       if (step === undefined) break;
       node = step.node;
       states.push([node.lastApplied, node.executed, node.sessions]);
@@ -28,23 +29,32 @@ describe('a state machine with sessions', () => {
 
 describe('PersistentBeforeAnswer', () => {
   // In the model, one step sets both and one sync writes both. A real disk may have the term without the vote.
-  it('requires that a candidate has its vote on its disk, and not only its term', () => {
+  it('requires that a candidate has on its disk its vote, and not only its term, or the log that it describes', () => {
     const { initial, stepInvariants } = alone('durability');
     const rule = stepInvariants.find(({ name }) => name === 'PersistentBeforeAnswer');
-    const asks = { type: 'RequestVoteRequest', from: 0, to: 1, term: 2, lastLogTerm: 0, lastLogIndex: 0 } as const;
-    const saysWith = (votedFor: number | null) => {
+    const asks = { type: 'RequestVoteRequest', from: 0, to: 1, term: 2, lastLogTerm: 1, lastLogIndex: 1 } as const;
+    const log = [{ term: 1, value: 0 }];
+    const saysWith = (votedFor: number | null, durableIndex = 0) => {
       const before = initial.nodes[0] as Server;
-      const after: Server = { ...before, currentTerm: 2, votedFor: 0, disk: { currentTerm: 2, votedFor, log: [] } };
+      const disk = { currentTerm: 2, votedFor, log: log.slice(0, durableIndex) };
+      const after: Server = { ...before, currentTerm: 2, votedFor: 0, log, disk, durableIndex };
       return rule?.violation(before, after, 0, [asks]);
     };
     expect(saysWith(0)).toBeUndefined();
-    expect(saysWith(null)).toBe('n1 sends RequestVoteRequest before its own vote is on its disk');
+    expect(saysWith(null, 1)).toBeUndefined();
+    expect(saysWith(null)).toBe('n1 sends RequestVoteRequest before its log is on its disk');
   });
 });
 
 describe('CommittedIsDurable', () => {
   it('applies only to leaders that have committed an entry', () => {
-    const { initial, invariants } = alone('durability');
+    const { initial, invariants } = raft({
+      servers: 3,
+      elections: 1,
+      values: 2,
+      restarts: 0,
+      features: ['durability'],
+    });
     const rule = invariants.find(({ name }) => name === 'CommittedIsDurable');
     const [server] = initial.nodes as [Server];
     const having = (value: number): Partial<Server> => ({ log: [{ term: 2, value }], commitIndex: 1 });
@@ -53,7 +63,7 @@ describe('CommittedIsDurable', () => {
     const says = (...others: readonly Server[]) =>
       rule?.violation({ nodes: [leader, ...others], shared: initial.shared });
     const lost = 'no leader has its last committed entry on the disks of a majority';
-    expect(says({ ...server, state: 'Leader' })).toBe(lost);
+    expect(says({ ...server, state: 'Leader' }, server)).toBe(lost);
     expect(says({ ...server, ...having(1), ...onDisk(1) }, { ...server, ...onDisk(1) })).toBe(lost);
     expect(says({ ...server, ...onDisk(0) }, { ...server, ...onDisk(0) })).toBeUndefined();
   });
@@ -77,7 +87,7 @@ describe('a feature', () => {
   it('cannot change a rule that does not exist', () => {
     const changed: Extension = {
       restarted: () => ({}),
-      changedActions: { Nap: (steps) => steps },
+      changes: { Nap: {} },
       words: { node: () => ({}) },
     };
     expect(() => extend(alone('reads'), changed)).toThrow('there is no rule Nap to change');

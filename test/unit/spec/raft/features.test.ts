@@ -8,6 +8,7 @@ import { explore } from '../../../../spec/search/explore.js';
 import { sized } from '../../../support/nightly.js';
 import { exploreNaively } from '../twin.js';
 import { elected, type Start, shrunk, startingFrom } from './starts.js';
+import { handledBy } from './taken.js';
 
 interface Counted {
   readonly bounds: RaftBounds;
@@ -23,21 +24,25 @@ const TRANSFERS = ['TransferLeadership', 'TimeoutNow', 'ResumeLeadership', 'Hand
 const CHANGES = [
   ...['AddServer', 'RemoveServer', 'EnterJointConsensus', 'LeaveJointConsensus', 'AddLearner', 'PromoteLearner'],
 ];
+/** With these three too, there are too many states. See all-features.test.ts. */
+const MOST = (Object.keys(FEATURES) as Feature[]).filter(
+  (name) => !['pipelining', 'step-down', 'chunks'].includes(name),
+);
 const NEVER_REJECTED = ['RejectAppendEntriesRequest', 'RejectSnapshot'];
 
 /**
- * Models of each feature alone, and of features that depend on each other. Together they take every action of every
- * feature.
+ * Models of each feature alone, and of features that depend on each other. Together they take every action of these
+ * features, except FollowerRead, which only traces take.
  */
 const COUNTED: readonly Counted[] = [
-  { bounds: having(['pre-vote'], 2, 2, 1, 1), symmetry: true, distinct: 629_266, generated: 1_399_711, never: [] },
+  { bounds: having(['pre-vote'], 2, 2, 1, 1), symmetry: true, distinct: 684_992, generated: 1_622_681, never: [] },
   { bounds: having(['snapshots'], 2, 2, 1, 1), distinct: 77_428, generated: 174_745, never: [] },
   { bounds: having(['sessions'], 2, 2, 1), distinct: 87_346, generated: 210_035, never: ['Restart'] },
   {
     bounds: having(['snapshots', 'sessions'], 2, 1, 1, 1),
     ...{ distinct: 108_530, generated: 348_797, never: NEVER_REJECTED },
   },
-  { bounds: having(['reads'], 2, 2, 1, 1), distinct: 29_794, generated: 50_947, never: [] },
+  { bounds: having(['reads'], 2, 2, 1, 1), distinct: 29_794, generated: 50_947, never: ['FollowerRead'] },
   { bounds: { ...having(['leases'], 2, 2, 1, 1), ticks: 1 }, distinct: 120_214, generated: 271_309, never: [] },
   {
     bounds: having(['membership'], 3, 1, 1),
@@ -46,17 +51,17 @@ const COUNTED: readonly Counted[] = [
   { bounds: having(['transfer'], 2, 2, 1, 1), symmetry: true, distinct: 18_957, generated: 38_243, never: [] },
   {
     bounds: having(['pre-vote', 'transfer'], 2, 2, 1),
-    ...{ symmetry: true, distinct: 247_667, generated: 678_455, never: ['Restart'] },
+    ...{ symmetry: true, distinct: 261_703, generated: 723_425, never: ['Restart'] },
   },
-  { bounds: having(['durability'], 2, 2, 1, 2), distinct: 50_892, generated: 110_563, never: [] },
+  { bounds: having(['durability'], 2, 2, 1, 2), distinct: 87_347, generated: 208_845, never: [] },
   {
     bounds: having(['snapshots', 'sessions', 'durability'], 2, 1, 1, 1),
-    ...{ symmetry: true, distinct: 259_037, generated: 964_600, never: NEVER_REJECTED },
+    ...{ symmetry: true, distinct: 259_064, generated: 964_656, never: NEVER_REJECTED },
   },
   {
-    bounds: { ...having(Object.keys(FEATURES) as Feature[], 2, 1, 1), ticks: 0, retries: 0, members: 2, changes: 0 },
-    ...{ symmetry: true, distinct: 15_709, generated: 51_347 },
-    never: ['Restart', 'ClientRetry', 'Tick', ...CHANGES, ...TRANSFERS, ...NEVER_REJECTED],
+    bounds: { ...having(MOST, 2, 1, 1), ticks: 0, retries: 0, members: 2, changes: 0 },
+    ...{ symmetry: true, distinct: 46_143, generated: 166_927 },
+    never: ['Restart', 'ClientRetry', 'FollowerRead', 'Tick', ...CHANGES, ...TRANSFERS, ...NEVER_REJECTED],
   },
 ];
 
@@ -97,8 +102,8 @@ describe('a model with features', () => {
     const old = { type: 'AppendEntriesRequest', from: 1, to: 0, prevLogIndex: 4, prevLogTerm: 2, entries: [] } as const;
     const message = { ...old, commitIndex: 0, round: 7, sentAt: 5 };
     const confirmed = { round: 7, sentAt: 5 };
-    expect(reject?.handle(node, { ...message, term: 3 })?.reply).toMatchObject(confirmed);
-    const refusal = reject?.handle(node, { ...message, term: 2 })?.reply;
+    expect(handledBy(reject, node, { ...message, term: 3 })?.reply).toMatchObject(confirmed);
+    const refusal = handledBy(reject, node, { ...message, term: 2 })?.reply;
     expect(refusal).toMatchObject({ term: 3, success: false, round: 0 });
     expect(refusal).not.toMatchObject({ sentAt: 5 });
   });
@@ -123,7 +128,7 @@ describe('a model with features', () => {
       Object.keys(raft(having(features, 2, 1, 1)).initial.nodes[0] ?? {});
     const plain = variables([]);
     expect(plain).toHaveLength(9);
-    expect(variables(['snapshots', 'durability'])).toEqual([...plain, 'snapshotIndex', 'disk', 'held']);
+    expect(variables(['snapshots', 'durability'])).toEqual([...plain, 'snapshotIndex', 'disk', 'durableIndex', 'held']);
   });
 
   it('has each rule once, and checks LinearizableReads with every feature that serves reads', () => {

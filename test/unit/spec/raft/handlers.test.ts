@@ -3,6 +3,7 @@ import type { Feature } from '../../../../spec/raft/features.js';
 import type { AppendEntriesRequest, RaftMessage } from '../../../../spec/raft/messages.js';
 import { raft } from '../../../../spec/raft/raft.js';
 import type { Server } from '../../../../spec/raft/server.js';
+import { handledBy } from './taken.js';
 
 /** Messages from n2 in term 3. There are two servers. */
 const from = { from: 1, to: 0, term: 3 } as const;
@@ -35,7 +36,10 @@ describe('a server that receives messages which no correct model sends', () => {
     const snapshot = { lastIncludedIndex: 1, lastIncludedTerm: 3, snapshot: [{ term: 3, value: 0 }] };
     const messages = [append, { type: 'InstallSnapshotRequest', ...from, ...snapshot }] as const;
     for (const message of messages) {
-      expect(all({ state: 'Leader' }, message, ['snapshots'])).toEqual([]);
+      const [refused, ...others] = all({ state: 'Leader' }, message, ['snapshots']);
+      expect(others).toEqual([]);
+      expect(refused?.node).toMatchObject({ state: 'Leader', log: [] });
+      expect(refused?.reply).toMatchObject(message === append ? { success: false } : { lastIncludedIndex: 0 });
       expect(all({ state: 'Follower' }, message, ['snapshots'])).toHaveLength(1);
     }
   });
@@ -59,5 +63,5 @@ describe('a server that receives messages which no correct model sends', () => {
 function all(node: Partial<Server>, message: RaftMessage, features: readonly Feature[] = []) {
   const { initial, handlers } = raft({ servers: 2, elections: 1, values: 0, restarts: 0, features });
   const server: Server = { ...(initial.nodes[0] as Server), currentTerm: 3, ...node };
-  return handlers.flatMap(({ handle }) => handle(server, message) ?? []);
+  return handlers.flatMap((handler) => handledBy(handler, server, message) ?? []);
 }

@@ -1,7 +1,9 @@
 import { describe, expect, it } from 'vitest';
+import { entriesOf } from '../../../../spec/log.js';
 import type { Feature } from '../../../../spec/raft/features.js';
 import { raft } from '../../../../spec/raft/raft.js';
 import type { Entry, Server } from '../../../../spec/raft/server.js';
+import { stepsBy } from './taken.js';
 
 const change = (term: number, configuration: number[], more: Partial<Entry> = {}): Entry => ({
   ...{ term, value: null, configuration },
@@ -16,7 +18,7 @@ function stepsOf(feature: Feature, name: string, over: Partial<Server> = {}, sel
   const leader = { state: 'Leader', currentTerm: 2, log: [value], commitIndex: 1 } as const;
   const node = { ...(initial.nodes[self] as Server), ...leader, ...over };
   const action = actions.find((candidate) => candidate.name === name);
-  return (action?.steps(node, self, initial.shared) ?? []).map(({ node, choice }) => ({ node, choice }));
+  return stepsBy(action, node, self, initial.shared).map(({ node, choice }) => ({ node, choice }));
 }
 
 describe('joint consensus', () => {
@@ -49,7 +51,7 @@ describe('joint consensus', () => {
     const [step] = leaves({ commitIndex: 2, currentTerm: 3 });
     expect(step?.node.configuration).toEqual([1, 2]);
     expect(step?.node.next).toBeUndefined();
-    expect(step?.node.log.at(-1)).toEqual(change(3, [1, 2]));
+    expect(entriesOf(step?.node.log ?? []).at(-1)).toEqual(change(3, [1, 2]));
   });
 });
 

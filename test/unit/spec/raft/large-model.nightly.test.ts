@@ -52,11 +52,13 @@ describe('the larger model of standard-raft', () => {
 
 describe('larger models with features', () => {
   it.each<[features: Feature[], bounds: Omit<RaftBounds, 'features'>, distinct: number, generated: number]>([
-    [['pre-vote'], { servers: 3, elections: 1, values: 0, restarts: 0 }, 531_977, 2_323_799],
+    [['pre-vote'], { servers: 3, elections: 1, values: 0, restarts: 0 }, 774_400, 3_399_993],
     [['snapshots'], { servers: 3, elections: 1, values: 1, restarts: 1 }, 1_035_180, 4_241_951],
     [['reads'], { servers: 3, elections: 1, values: 1, restarts: 0 }, 41_565, 107_784],
-    [['durability'], { servers: 3, elections: 1, values: 1, restarts: 1 }, 57_928, 164_676],
-    [['pre-vote', 'durability'], { servers: 2, elections: 2, values: 1, restarts: 1 }, 1_082_430, 2_543_346],
+    [['durability'], { servers: 3, elections: 1, values: 1, restarts: 1 }, 58_850, 167_680],
+    [['pre-vote', 'durability'], { servers: 2, elections: 2, values: 1, restarts: 1 }, 2_112_959, 6_153_351],
+    [['chunks', 'reads'], { servers: 2, elections: 1, values: 1, restarts: 0 }, 149_709, 835_136],
+    [['pipelining', 'step-down', 'durability'], { servers: 2, elections: 2, values: 1, restarts: 0 }, 163_165, 500_679],
   ])('are sound up to the names of nodes: %j, %j', { timeout: 900_000 }, (features, bounds, distinct, generated) => {
     const found = explore(raft({ ...bounds, features }), { symmetry: true });
     expect(found).toMatchObject({ verdict: 'valid', distinct, generated });

@@ -1,6 +1,7 @@
 import { describe, expect, it } from 'vitest';
+import { entriesOf } from '../../../../spec/log.js';
 import type { RaftBounds } from '../../../../spec/raft/actions.js';
-import type { RaftAction } from '../../../../spec/raft/extend.js';
+import type { RaftGuard } from '../../../../spec/raft/extend.js';
 import type { Feature } from '../../../../spec/raft/features.js';
 import type { RaftMessage } from '../../../../spec/raft/messages.js';
 import { type RaftSpecification, raft } from '../../../../spec/raft/raft.js';
@@ -10,6 +11,7 @@ import { simulate } from '../../../../spec/search/simulate.js';
 import { Random } from '../../../../src/kernel/random.js';
 import { sized } from '../../../support/nightly.js';
 import { expectReplay } from '../expect-replay.js';
+import { handledBy, stepsBy } from './taken.js';
 
 const value = (term: number, value = 0): Entry => ({ term, value });
 const changeTo = (term: number, ...configuration: number[]): Entry => ({ term, value: null, configuration });
@@ -26,9 +28,9 @@ function stepsOf(name: string, over: Partial<Server> = {}, known: Partial<Bookke
   const leader = { state: 'Leader', currentTerm: 2, log: [value(2)], commitIndex: 1 } as const;
   const node = { ...(initial.nodes[self] as Server), ...leader, ...over };
   const action = actions.find((candidate) => candidate.name === name);
-  return (action?.steps(node, self, { ...initial.shared, ...known }) ?? []).map(({ node, choice }) => ({
+  return stepsBy(action, node, self, { ...initial.shared, ...known }).map(({ node, choice }) => ({
     choice,
-    last: node.log.at(-1),
+    last: entriesOf(node.log).at(-1),
     configuration: node.configuration,
     state: node.state,
     commitIndex: node.commitIndex,
@@ -67,7 +69,11 @@ describe('a configuration', () => {
   const handled = (name: string, message: RaftMessage, over: Partial<Server>, ...features: Feature[]) => {
     const { initial, handlers } = model({}, ...features);
     const node = { ...(initial.nodes[0] as Server), currentTerm: 3, ...over };
-    return handlers.find((handler) => handler.name === name)?.handle(node, message)?.node;
+    return handledBy(
+      handlers.find((handler) => handler.name === name),
+      node,
+      message,
+    )?.node;
   };
   const from = { from: 1, to: 0, term: 3 } as const;
 
@@ -91,7 +97,7 @@ describe('a configuration', () => {
     expect(after?.configuration).toEqual([0, 1, 2]);
     const { initial, actions } = model({}, 'snapshots');
     const restart = actions.find(({ name }) => name === 'Restart');
-    const [step] = restart?.steps({ ...after, currentTerm: 3 } as Server, 0, initial.shared) ?? [];
+    const [step] = stepsBy(restart, { ...after, currentTerm: 3 } as Server, 0, initial.shared);
     expect(step?.node).toMatchObject({ configuration: [0, 1, 2], snapshotIndex: 2 });
   });
 
@@ -155,10 +161,10 @@ describe('the bug of 2015', () => {
   const CANDIDATES: Readonly<Record<number, number>> = { 2: 0, 3: 1, 4: 0 };
 
   /** Steps without a message that the bug needs: n1 and n2 remove each other, and n2 replicates its change to n3. */
-  function isNeeded(action: string, self: number, { node, choice }: ReturnType<RaftAction['steps']>[number]): boolean {
+  function isNeeded(action: string, self: number, node: Server, choice: string | undefined): boolean {
     switch (action) {
       case 'RequestVote':
-        return CANDIDATES[node.currentTerm] === self;
+        return CANDIDATES[node.currentTerm + 1] === self;
       case 'RemoveServer':
         return choice === ['n2', 'n1'][self];
       case 'AppendEntries':
@@ -168,22 +174,28 @@ describe('the bug of 2015', () => {
     }
   }
 
+  const onlyIf = (holds: RaftGuard['holds']): RaftGuard => ({
+    name: 'IsNeeded',
+    statement: 'The bug needs it.',
+    holds,
+  });
+
   function directed(specification: RaftSpecification): RaftSpecification {
     return {
       ...specification,
       actions: specification.actions.map((action) => ({
         ...action,
-        steps: (node, self, shared) =>
-          action.steps(node, self, shared).filter((step) => isNeeded(action.name, self, step)),
+        guards: [
+          ...action.guards,
+          onlyIf((node, parameters, self) => isNeeded(action.name, self, node, action.label?.(parameters))),
+        ],
       })),
-      handlers: specification.handlers.map((handler) => ({
-        ...handler,
-        // n3 and n4 elect both leaders. n1 and n2 only learn the terms of each other.
-        handle: (node, message) =>
-          message.type === 'RequestVoteRequest' && message.to < 2 && handler.consumes
-            ? undefined
-            : handler.handle(node, message),
-      })),
+      // n3 and n4 elect both leaders. n1 and n2 only learn the terms of each other.
+      handlers: specification.handlers.map((handler) =>
+        handler.name === 'HandleRequestVoteRequest'
+          ? { ...handler, guards: [...handler.guards, onlyIf((_node, _message, self) => self >= 2)] }
+          : handler,
+      ),
     };
   }
 

@@ -10,8 +10,8 @@ const raftPart =
   read('spec/README.md')
     .split(/^## /m)
     .find((part) => part.startsWith('Raft: rules')) ?? '';
-/** The sections on plain Raft, on what features leave out, and on each feature. */
-const [plain = '', leftOut = '', ...byFeature] = raftPart.split(/^### Features$|^#### /m);
+/** The sections on plain Raft and on its features. */
+const [plain = '', ofFeatures = ''] = raftPart.split(/^### Features$/m);
 
 interface Row {
   readonly name: string;
@@ -44,19 +44,23 @@ describe("the specification's README", () => {
     expect(told(plain)).toEqual(rulesWith([]));
   });
 
-  it('lists every feature, what it leaves out, and every rule that it adds', () => {
-    const features = Object.keys(FEATURES) as Feature[];
-    expect(byFeature.map((text) => /^`([\w-]+)`/.exec(text)?.[1])).toEqual(features);
-    expect([...leftOut.matchAll(/^\| `([\w-]+)` *\|/gm)].map(([, name]) => name)).toEqual(features);
-    const always = new Set(rulesWith([]).map(({ name }) => name));
-    for (const [place, feature] of features.entries()) {
-      expect(told(byFeature[place] ?? '')).toEqual(rulesWith([feature]).filter(({ name }) => !always.has(name)));
-    }
+  it('lists every feature, every rule that it adds, and what it leaves out', () => {
+    const listed = [...ofFeatures.matchAll(/^\| `([\w-]+)` *\|([^|]*)\| *\S[^|]*\|$/gm)].map(
+      ([, feature, rules = '']) => ({
+        feature,
+        rules: [...rules.matchAll(/`(\w+)`/g)].map(([, name]) => name),
+      }),
+    );
+    const added = (Object.keys(FEATURES) as Feature[]).map((feature) => {
+      const before = new Set(rulesWith(feature === 'chunks' ? ['snapshots'] : []).map(({ name }) => name));
+      return { feature, rules: rulesWith([feature]).flatMap(({ name }) => (before.has(name) ? [] : name)) };
+    });
+    expect(listed).toEqual(added);
   });
 
   it('names existing functions of the core', () => {
-    const functions = new Set([plain, ...byFeature].flatMap(rows).flatMap((row) => row.functions));
-    expect(functions.size).toBeGreaterThan(35);
+    const functions = new Set(rows(plain).flatMap((row) => row.functions));
+    expect(functions.size).toBeGreaterThan(20);
     expect([...functions].filter((name) => !new RegExp(`^  (private )?${name}\\(`, 'm').test(core))).toEqual([]);
   });
 });

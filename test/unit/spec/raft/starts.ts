@@ -11,7 +11,7 @@ export interface Start {
 
 /**
  * The specification with another initial state, which would take many steps to reach. Each server's disk has its
- * current state.
+ * current state, unless the start gives it another one.
  */
 export function startingFrom(specification: RaftSpecification, { nodes, shared }: Start): RaftSpecification {
   const { initial } = specification;
@@ -20,8 +20,8 @@ export function startingFrom(specification: RaftSpecification, { nodes, shared }
     initial: {
       nodes: initial.nodes.map((node, server) => {
         const { currentTerm = 1, votedFor = null, log = [] } = nodes[server] ?? {};
-        const disk = node.disk && { disk: { ...node.disk, currentTerm, votedFor, log } };
-        return { ...node, ...nodes[server], ...disk };
+        const disk = node.disk && { disk: { ...node.disk, currentTerm, votedFor, log }, durableIndex: log.length };
+        return { ...node, ...disk, ...nodes[server] };
       }),
       shared: { ...initial.shared, ...shared },
     },
@@ -175,4 +175,16 @@ export function replicated(): Start {
   const server = { currentTerm: 3, votedFor: 0, log, commitIndex: 2 };
   const leader = { ...server, state: 'Leader', votesGranted: [0, 1], nextIndex: [1, 3], matchIndex: [0, 2] } as const;
   return { nodes: [leader, server], shared: { elections: 2, acked: [true, true] } };
+}
+
+/**
+ * n2 led term 2 and committed an entry that n3 has too, then stepped down. n1 has the entry only in memory. Needs the
+ * feature `durability`.
+ */
+export function unsynced(): Start {
+  const server = { currentTerm: 2, votedFor: 1, log: [{ term: 2, value: 0 }] };
+  return {
+    nodes: [{ ...server, disk: { ...server, log: [] }, durableIndex: 0 }, { ...server, commitIndex: 1 }, server],
+    shared: { elections: 1, acked: [true] },
+  };
 }

@@ -1,3 +1,4 @@
+import { entriesOf } from '../../../../spec/log.js';
 import type { RaftMessage } from '../../../../spec/raft/messages.js';
 import type { RaftSpecification } from '../../../../spec/raft/raft.js';
 import type { Server } from '../../../../spec/raft/server.js';
@@ -94,7 +95,7 @@ export function following(module: string, { actions, handlers }: RaftSpecificati
 const NO_MESSAGE: RaftMessage = { type: 'RequestVoteResponse', from: 0, to: 0, term: 0, voteGranted: false };
 
 function lineOf({ action, node, message, sends, after }: TwinStep) {
-  const value = (after.nodes[node] as Server).log.at(-1)?.value ?? 0;
+  const value = entriesOf((after.nodes[node] as Server).log).at(-1)?.value ?? 0;
   return {
     rule: action,
     node,

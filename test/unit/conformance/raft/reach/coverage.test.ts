@@ -1,8 +1,6 @@
 import { describe, expect, it } from 'vitest';
-import { FEATURES, type Feature } from '../../../../../spec/raft/features.js';
-import { raft } from '../../../../../spec/raft/raft.js';
-import { ACTIONS } from '../../../../../src/conformance/raft/reach/actions.js';
-import { CLASSES, type CoverageKey } from '../../../../../src/conformance/raft/reach/coverage.js';
+import { tracedRaft } from '../../../../../spec/raft/traced.js';
+import { CLASSES, type CoverageKey } from '../../../../../src/conformance/raft/reach/classes.js';
 import type { OUTCOMES } from '../../../../../src/conformance/raft/reach/outcomes.js';
 import type { STATES } from '../../../../../src/conformance/raft/reach/states.js';
 import { Terms } from '../../../../../src/conformance/raft/reach/terms.js';
@@ -86,7 +84,16 @@ const removal = { ...E3, configuration };
 const joint = { ...E3, configuration: { voters: NODES, next: configuration.voters } };
 const restart = (over: object): Line => init('n2', { term: 1, votedFor: 'n1', log: [E1, E2], ...over });
 const stepsDown = become.follower('n1', 1, null);
-const voteOf = (term: number, node: string): Line[] => [become.candidate(node, term), votes(node, term, node)];
+const voteOf = (term: number, node: string): Line[] => [
+  // n3 is still in term 0.
+  ...(node === 'n3' && term === 2 ? [receive('n3', 'n1', answersVote(1, false)), enters('n3', 1)] : []),
+  become.candidate(node, term),
+  votes(node, term, node),
+];
+const n2Appends = (added: typeof E3): Line[] => [
+  receive('n2', 'n1', entriesAfter(1, 2, 1, [added])),
+  append('n2', 1, 3, added),
+];
 
 interface Case {
   /** Lines that reach the class once after the legal beginning. */
@@ -100,15 +107,18 @@ const PRE_VOTE = { assumed: { preVote: true } };
 
 /** The type demands a case for each class. */
 const CASES: Record<keyof typeof OUTCOMES | keyof typeof STATES, Case> = {
-  jointElection: { reaches: [append('n2', 1, 3, joint), ...wins], misses: [append('n2', 1, 3, removal), ...wins] },
+  jointElection: { reaches: [...n2Appends(joint), ...wins], misses: [...n2Appends(removal), ...wins] },
   changeUndone: { reaches: overwritten(removal), misses: overwritten(E3) },
   leaderRemoved: {
     reaches: [append('n1', 1, 3, removal), commits('n1', 1, 3, true), stepsDown],
     misses: [append('n1', 1, 3, removal), stepsDown],
   },
   snapshotConfigures: {
-    reaches: [['n2', { name: 'InstallSnapshot', index: 3, term: 1, log: [], configuration }]],
-    misses: [installs(3)],
+    reaches: [
+      receive('n2', 'n1', snapshot(1, 3, 1, { configuration })),
+      ['n2', { name: 'InstallSnapshot', index: 3, term: 1, log: [], configuration }],
+    ],
+    misses: [receive('n2', 'n1', snapshot(1, 3, 1)), installs(3)],
   },
   returnsEmpty: { reaches: [init('n2', { joinedIndex: 3 })], misses: [restart({})] },
   voteGranted: {
@@ -312,7 +322,14 @@ const CASES: Record<keyof typeof OUTCOMES | keyof typeof STATES, Case> = {
   leaderChange: { reaches: wins, misses: campaigns },
   splitVote: {
     reaches: [...voteOf(2, 'n2'), ...voteOf(2, 'n3'), ...voteOf(3, 'n2')],
-    misses: [...voteOf(2, 'n3'), ...campaigns, votes('n1', 2, 'n2'), ...voteOf(3, 'n3')],
+    misses: [
+      ...voteOf(2, 'n3'),
+      ...campaigns,
+      receive('n1', 'n2', asksVote(2, 2, 1)),
+      enters('n1', 2),
+      votes('n1', 2, 'n2'),
+      ...voteOf(3, 'n3'),
+    ],
   },
   twoLeaders: {
     reaches: [...wins, send('n1', 'n2', entriesAfter(1, 2, 1, [], 2))],
@@ -386,7 +403,6 @@ describe('the coverage of a trace', () => {
     ...(
       [
         ['learns about a later term', [receive('n1', 'n2', answersVote(2, false)), enters('n1', 2)]],
-        ['acts in a later term', [votes('n1', 2, 'n3')]],
         ['campaigns', [become.candidate('n1', 2)]],
         ['asks for pre-votes', [become.preCandidate('n1', 1)]],
         ['restarts', [init('n1', { term: 1, votedFor: 'n1', log: [E1, E2, E3] })]],
@@ -425,7 +441,6 @@ describe('the coverage of a trace', () => {
     ],
     ['no leader change without a second leader', 'leaderChange', 0, []],
     ['no unsent commit if nothing is committed', 'commitUntold', 0, [...wins, become.follower('n2', 2, null)]],
-    ['no taken snapshot when one is installed', 'takeSnapshot', 0, CASES.snapshotDropsLog.reaches],
     [
       'a candidacy that ends in a pre-candidacy',
       'electionTimedOut',
@@ -474,12 +489,12 @@ describe('the coverage of a trace', () => {
     expect((await timesOf(key, [...LEGAL, ...lines], assumed)) - (await timesOf(key, LEGAL, assumed))).toBe(times);
   });
 
-  it('lists all actions and handlers of the specification except those that no trace shows', () => {
-    const features = Object.keys(FEATURES) as Feature[];
-    const { actions, handlers } = raft({ servers: 1, elections: 0, values: 0, restarts: 0, features });
-    const listed = new Set<string>(Object.values(ACTIONS).map(({ name }) => name));
-    const unlisted = [...actions, ...handlers].map(({ name }) => name).filter((name) => !listed.has(name));
-    expect(unlisted).toEqual(['ClientRetry', 'Tick']);
+  it('has no action that the specification lacks', async () => {
+    const { actions, handlers } = tracedRaft({ servers: 3, preVote: true });
+    const { coverage = [] } = await judgeEvents(eventsOf(LEGAL, STEP_US), { preVote: true });
+    const listed = coverage.filter(({ kind }) => kind === 'action').map(({ name }) => name);
+    expect(listed).toContain('StepDown');
+    expect([...actions, ...handlers].map(({ name }) => name)).toEqual(expect.arrayContaining(listed));
   });
 
   it('counts the actions', async () => {
@@ -502,8 +517,7 @@ describe('the coverage of a trace', () => {
       RejectAppendEntriesRequest: 0,
       AcceptAppendEntriesRequest: 3,
       HandleAppendEntriesResponse: 2,
-      BecomeFollower: 2,
-      FollowerCommit: 1,
+      StepDown: 0,
       Apply: 3,
       Durable: 8,
       TakeSnapshot: 0,
@@ -520,6 +534,7 @@ describe('the coverage of a trace', () => {
     ['IgnoreVoteRequest', CASES.voteIgnored.reaches],
     ['HandlePreVoteRequest', CASES.preVoteGranted.reaches, { preVote: true }],
     ['HandlePreVoteResponse', CASES.preElectionTimedOut.misses, { preVote: true }],
+    ['StepDown', [stepsDown]],
     ['Compact', [compacts('n2', 1)]],
     ['TakeSnapshot', [['n2', { name: 'TakeSnapshot', index: 1, term: 1 }]]],
     ['SendSnapshot', [send('n1', 'n3', snapshot(1, 1, 1))]],
@@ -529,7 +544,7 @@ describe('the coverage of a trace', () => {
     ['RejectAppendEntriesRequest', CASES.rejectedShortLog.reaches],
     ['ReadRequest', [['n1', { name: 'ReadRequest', term: 1, read: 1, readIndex: 2, round: 2 }]]],
     ['LeaseRead', [['n1', { name: 'ServeRead', term: 1, how: 'lease', reads: [1], index: 2 }]]],
-    ['ReadIndex', [['n1', { name: 'ServeRead', term: 1, how: 'read-index', reads: [], index: 2 }]]],
+    ['ReadIndex', [['n1', { name: 'ServeRead', term: 1, how: 'read-index', reads: [1], index: 2 }]]],
     ['FollowerRead', [['n2', { name: 'ServeRead', term: 1, how: 'follower', reads: [1], index: 1 }]]],
     ['PreVote', [become.preCandidate('n2', 1)], { preVote: true }],
   ])('counts %s once', async (name, lines, assumed) => {

@@ -93,42 +93,35 @@ describe('the answers that a node owes', () => {
     );
     const twice = await judgeSteps([...LEGAL, ...rounds(2, 3), wrong, wrong]);
     expect(twice.facts[RULE]).toBe(2);
-    expect(await allowed([accepted(2)])).toBe('no such answer, because no request is waiting for one.');
+    expect(await allowed([accepted(2)])).toBe('to send no such answer, because no request is waiting for one.');
   });
 
   it.each<[string, Line, object, Assumed?]>([
     [
-      'to reject the entries in term 1 and round 1, with conflicting term 0 and conflicting index 3.',
+      'to reject what follows index 4, with conflicting term 0 and conflicting index 3, in term 1 and round 1.',
       receive('n2', 'n1', entriesAfter(1, 4, 1, [], 1)),
       rejects(1, 4, 0, 2),
     ],
     [
-      'to report the snapshot as installed, in term 1 and round 1.',
+      'to report the snapshot up to index 1 as installed, in term 1 and round 1.',
       receive('n2', 'n1', snapshot(1, 1, 1)),
       installed(1, 1, 0, false),
     ],
     [
-      'to ask for the snapshot from character 5 on, in term 1 and round 1.',
+      'to ask for the snapshot up to index 2 from character 5 on, in term 1 and round 1.',
       receive('n2', 'n1', snapshot(1, 2, 1, { done: false })),
       installed(1, 2, 4, false),
     ],
+    ['to refuse the vote, in term 1.', receive('n2', 'n1', asksVote(0, 0, 0)), answersVote(1, true)],
+    ['to refuse the pre-vote, in term 1.', receive('n2', 'n1', asksVote(2, 0, 0, true)), answersVote(2, true, true)],
     [
-      'to refuse the vote in term 0 with an answer of term 1.',
-      receive('n2', 'n1', asksVote(0, 0, 0)),
-      answersVote(1, true),
+      "to accept the entries up to index 2, in term 1 and round 1, with the request's time 5000000000.",
+      receive('n2', 'n1', entriesAfter(1, 2, 1, [], 1)),
+      { ...accepts(1, 2), sentAtUs: 1 },
     ],
+    ['to refuse the vote, in term 1.', receive('n2', 'n1', asksVote(2, 2, 1)), answersVote(2, false)],
     [
-      'to refuse the pre-vote in term 2 with an answer of term 1.',
-      receive('n2', 'n1', asksVote(2, 0, 0, true)),
-      answersVote(2, true, true),
-    ],
-    [
-      'to grant the vote in term 2, or to refuse it in term 1.',
-      receive('n2', 'n1', asksVote(2, 2, 1)),
-      answersVote(2, false),
-    ],
-    [
-      'to grant the vote in term 1.',
+      'to grant the vote, in term 1.',
       receive('n2', 'n1', asksVote(1, 2, 1)),
       answersVote(1, false),
       { stickToLeader: false },

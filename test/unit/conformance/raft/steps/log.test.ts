@@ -42,8 +42,6 @@ describe('the log', () => {
 
   it('after a wrong append the check goes on with the log that the node claims', async () => {
     const told = receive('n2', 'n1', entriesAfter(1, 2, 1, [E3, E4], 4));
-    const { facts } = await judgeSteps([...LEGAL, told, append('n2', 1, 3, E3), commits('n2', 1, 4)]);
-    expect([facts.AcceptAppendEntriesRequest, facts.FollowerCommit]).toEqual([1, 1]);
     const next = await judgeSteps([...LEGAL, told, append('n2', 1, 3, E3), commits('n2', 1, 3), heartbeat]);
     expect([next.facts.AcceptAppendEntriesRequest, next.facts.FollowerCommit]).toEqual([1, 1]);
   });

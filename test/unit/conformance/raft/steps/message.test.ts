@@ -1,4 +1,6 @@
 import { describe, expect, it } from 'vitest';
+import type { RaftMessage } from '../../../../../spec/raft/messages.js';
+import { describeStep } from '../../../../../src/conformance/raft/describe-step.js';
 import {
   acknowledgedIndex,
   grantsPreVote,
@@ -6,10 +8,10 @@ import {
   isUpToDate,
   viewMessage,
 } from '../../../../../src/conformance/raft/message.js';
-import { describeStep } from '../../../../../src/conformance/raft/steps/describe-step.js';
-import { describeMessage, readMessage, type TracedMessage } from '../../../../../src/conformance/raft/steps/message.js';
+import { digestOf, readMessage, Translation } from '../../../../../src/conformance/raft/traced-messages.js';
 import { sizeOfData } from '../../../../../src/history/data-size.js';
 import { accepts, answersVote, asksVote, E1, entriesAfter, installed, rejects, snapshot } from '../judge-steps.js';
+import { entry, NODES } from '../trace.js';
 
 const WHOLE = {
   'a request for a vote': asksVote(1, 2, 1),
@@ -69,12 +71,53 @@ describe('a message of a trace', () => {
     [installed(3, 7), 'InstallSnapshotResponse of term 3 for index 7, installed'],
     [installed(3, 7, 5, false), 'InstallSnapshotResponse of term 3 for index 7, next character 5'],
   ])('is described by its main fields: %#', (message, words) => {
-    expect(describeMessage(message as TracedMessage)).toBe(words);
     const event = { kind: 'trace', timeUs: 0, node: 'n1' } as const;
     expect(describeStep({ ...event, name: 'Send', to: 'n2', message })).toBe(`sent n2 ${words}`);
     expect(describeStep({ ...event, name: 'Receive', from: 'n2', message: { ...message, type: 'Gossip' } })).toBe(
       'received a message of another kind from n2',
     );
+  });
+});
+
+describe('the digest of a message', () => {
+  const digest = (message: object, from = 0, to = 1) =>
+    digestOf(new Translation(NODES).message(message, from, to) as RaftMessage);
+
+  it('distinguishes senders and receivers', () => {
+    const digests = [0, 1, 2].flatMap((from) => [0, 1, 2].map((to) => digest(accepts(1, 1), from, to)));
+    expect(new Set(digests).size).toBe(9);
+  });
+
+  it.each([
+    asksVote(3, 7, 2),
+    answersVote(3, true),
+    entriesAfter(3, 7, 2, [entry(3, 40), entry(3, 41)], 6),
+    accepts(3, 7),
+    rejects(3, 7, 2, 5),
+    snapshot(3, 7, 2, { done: false }),
+    installed(3, 7, 5, false),
+  ])('distinguishes messages by each field: $type', (message: object) => {
+    const others = Object.entries(message).flatMap(([field, value]): object[] => {
+      if (field === 'type') return [];
+      if (field === 'sentAtUs') return [1, 2 ** 32].map((later) => ({ ...message, [field]: value + later }));
+      if (typeof value === 'number') return [{ ...message, [field]: value + 1 }];
+      return [{ ...message, [field]: typeof value === 'boolean' ? !value : field === 'data' ? 'a longer one' : [] }];
+    });
+    expect(others.filter((other) => digest(other) === digest(message))).toEqual([]);
+    expect(digest({ ...message })).toBe(digest(message));
+  });
+
+  it('distinguishes entries by terms, digests and order', () => {
+    const [one, other] = [entry(3, 40), entry(2, 2 ** 40 + 41)];
+    const lists = [
+      [one, other],
+      [other, one],
+      [one, { ...other, term: 3 }],
+      [one, { ...other, digest: 41 }],
+      [one],
+      [one, other, other],
+    ];
+    expect(new Set(lists.map((entries) => digest(entriesAfter(3, 7, 2, entries)))).size).toBe(lists.length);
   });
 });
 

@@ -73,7 +73,7 @@ describe('steps that a message demands', () => {
     const next = receive('n3', 'n1', { ...entriesAfter(1, 0, 0, [], 0), round: 2 });
     await holds([...told, append('n3', 1, 1, E1), commits('n3', 1, 1), next]);
     await breaks('FollowerCommit', [...told, append('n3', 1, 1, E1), next]);
-    expect(await broken([...told, next])).toEqual(['AcceptAppendEntriesRequest', 'FollowerCommit']);
+    expect(await broken([...told, next])).toEqual(['AcceptAppendEntriesRequest']);
     const sent = [receive('n3', 'n1', snapshot(1, 1, 1)), ...told.slice(1)];
     await holds([...sent, ['n3', { name: 'InstallSnapshot', index: 1, term: 1, log: [] }], next]);
     await breaks('InstallSnapshot', [...sent, next]);
@@ -93,7 +93,7 @@ describe('steps that a message demands', () => {
     const at = (LEGAL.length / 1000).toFixed(3);
     expect(story).toMatch(new RegExp(`^Before event ${mine} of n2, at ${at} s, it was follower in term 1`));
     expect(happened).toBe(
-      'What happened: n2 did not append 1 entry from index 3 on after AppendEntries from n1, but next campaigned in term 2.',
+      'What happened: n2 received AppendEntries of term 1 with 1 entry after index 2 of term 1, leaderCommit 1 from n1, and did not put the 1 entry that it lacks at index 3 of its log, but next campaigned in term 2.',
     );
   });
 
@@ -119,11 +119,7 @@ describe('steps that an earlier message demanded', () => {
     await breaks('UpdateTerm', [enters('n3', 1)]);
   });
 
-  it('BecomeFollower: a node may not become a follower because of an earlier message', async () => {
-    const entered = [receive('n2', 'n3', answersVote(2, false)), enters('n2', 2)];
-    await holds([...entered, become.follower('n2', 2, null)]);
-    const other = receive('n2', 'n3', answersVote(2, false));
-    await breaks('BecomeFollower', [...entered, other, become.follower('n2', 2, null)]);
+  it('BecomeFollower: a node may not follow the sender of an earlier message', async () => {
     await holds([heartbeat, become.follower('n2', 1, 'n1')]);
     await breaks('BecomeFollower', [
       heartbeat,
@@ -137,9 +133,9 @@ describe('steps that an earlier message demanded', () => {
     await breaks('HandleRequestVoteRequest', [ignored, later, enters('n3', 2), votes('n3', 2, 'n2')]);
   });
 
-  it('BecomeFollower: a node may not become a follower of no leader without a message', async () => {
-    const entered = [enters('n3', 5), receive('n3', 'n1', answersVote(1, false)), become.follower('n3', 5, null)];
-    expect(await broken(entered)).toEqual(['UpdateTerm', 'BecomeFollower']);
+  it('BecomeFollower: a follower may forget its leader at any time, but a candidate may not give up', async () => {
+    await holds([heartbeat, become.follower('n2', 1, null)]);
+    await breaks('BecomeFollower', [become.candidate('n2', 2), votes('n2', 2, 'n2'), become.follower('n2', 2, null)]);
   });
 
   it('are reported as missing once, and again if the node takes them later', async () => {

@@ -69,10 +69,34 @@ describe('raftSteps', () => {
     expect(summary).toContain('n3 put 1 entry of term 1 at index 1 of its log (its event 2)');
     expect(anomalies[0]?.story).toEqual([
       'Before event 2 of n3, at 0.037 s, it was follower in term 0, no vote, log to index 0 of term 0, commit index 0, applied 0.',
-      'Allowed by the specification: to leave its log unchanged, because the last message brought no new entries.',
+      'Allowed by the specification: to leave its log unchanged, because the last message brought no new entries that it may accept.',
       'What happened: n3 put 1 entry of term 1 at index 1 of its log.',
-      'AcceptAppendEntriesRequest (§5.3): A server follows the leader of its term. It drops conflicting entries and appends the entries that it lacks.',
+      'AcceptAppendEntriesRequest (§5.3): A server follows the leader of its term. It drops conflicting entries, appends the entries that it lacks, and commits up to the last of them what the leader has committed.',
     ]);
+  });
+
+  it.each<[guard: string | undefined, lines: readonly Line[]]>([
+    ['NotVotedYet', [receive('n2', 'n3', asksVote(1, 2, 1)), votes('n2', 1, 'n3')]],
+    ['UpToDate', [receive('n2', 'n3', asksVote(2, 1, 1)), enters('n2', 2), votes('n2', 2, 'n3')]],
+    ['UpToDate', [receive('n2', 'n3', asksVote(2, 1, 1)), enters('n2', 2), send('n2', 'n3', answersVote(2, true))]],
+    ['HasPrevious', [receive('n2', 'n1', entriesAfter(1, 4, 1, [E4], 1)), append('n2', 1, 3, E4)]],
+    ['HasPrevious', [receive('n2', 'n1', entriesAfter(1, 4, 1, [E4], 1)), send('n2', 'n1', accepts(1, 5))]],
+    ['CurrentTerm', [receive('n2', 'n3', entriesAfter(0, 2, 1, [E3], 1)), append('n2', 1, 3, E3)]],
+    ['LaterTerm', [receive('n2', 'n3', answersVote(1, false)), enters('n2', 2)]],
+    [undefined, [receive('n2', 'n3', answersVote(2, false)), enters('n2', 3)]],
+  ])('names the guard that failed, if one did: %s', async (guard, lines) => {
+    const [first] = (await judgeSteps([...LEGAL, ...lines])).anomalies;
+    expect(first).toBeDefined();
+    expect(first?.story[4]?.match(/^The guard that failed is (\w+): /)?.[1]).toBe(guard);
+  });
+
+  it('describes a leader that ignores a later term as the leader that it was', async () => {
+    const { anomalies } = await judgeSteps([
+      ...LEGAL,
+      receive('n1', 'n3', answersVote(3, false)),
+      append('n1', 1, 3, E3),
+    ]);
+    expect(anomalies[0]?.story[0]).toContain('it was leader in term 1, vote for n1,');
   });
 
   it('goes on after a violation with the state that the trace claims, and describes two violations of each rule', async () => {
@@ -100,7 +124,11 @@ describe('raftSteps', () => {
       send('n2', 'n1', accepts(1, 2)),
     ]);
     await breaks('FollowerCommit', [again, commits('n2', 1, 2)]);
-    await breaks('BecomeLeader', [...n2Leads.slice(0, 9), again, become.leader('n2', 1, 'n2', 'n3')].slice(0, 11));
+    await breaks('BecomeLeader', [
+      ...n2Leads.slice(0, 10),
+      init('n2', { term: 2, votedFor: 'n2', log: [E1, E2] }),
+      become.leader('n2', 2, 'n2', 'n3'),
+    ]);
   });
 });
 
@@ -151,7 +179,7 @@ describe('terms and roles (§5.1, §5.2)', () => {
   it("UpdateTerm: every step has the node's current term", async () => {
     const { anomalies } = await judgeSteps([...LEGAL, commits('n1', 2, 2, true)]);
     expect(anomalies[0]?.kind).toBe('UpdateTerm');
-    expect(anomalies[0]?.title).toContain('acted in term 2');
+    expect(anomalies[0]?.story[1]).toContain('to act in term 1, not in term 2');
   });
 
   it('BecomeFollower: a node follows only the leader that sent the last message', async () => {
@@ -161,7 +189,6 @@ describe('terms and roles (§5.1, §5.2)', () => {
       enters('n1', 3),
       become.follower('n1', 3, 'n3'),
     ]);
-    await breaks('BecomeFollower', [become.follower('n3', 0, null)]);
   });
 
   it('BecomeFollower: a leader may step down, but not follow another of its term', async () => {
@@ -291,10 +318,14 @@ describe('elections (§5.2, §5.4.1)', () => {
     ]);
   });
 
-  it("BecomeLeader: a candidate's own vote counts once it is durable", async () => {
+  it("BecomeLeader: a candidate's own vote must be durable, even if it does not count it", async () => {
     const inMemory = n2Leads.slice(0, 10).filter(([node, { name }]) => node !== 'n2' || name !== 'Durable');
     await breaks('BecomeLeader', [...inMemory, become.leader('n2', 2, 'n2', 'n3')]);
-    await holds([...inMemory, receive('n2', 'n1', answersVote(2, true)), become.leader('n2', 2, 'n1', 'n3')]);
+    await breaks('BecomeLeader', [
+      ...inMemory,
+      receive('n2', 'n1', answersVote(2, true)),
+      become.leader('n2', 2, 'n1', 'n3'),
+    ]);
   });
 });
 
@@ -453,6 +484,7 @@ describe('replication (§5.3)', () => {
       receive('n2', 'n1', { ...entriesAfter(1, 4, 1, [], 1), round: 3 }),
       become.candidate('n2', 2),
       votes('n2', 2, 'n2'),
+      durable('n2', 2, 'n2', 4),
       send('n2', 'n1', { ...accepts(1, 4), round: 2 }),
       send('n2', 'n1', accepts(1, 3)),
     ]);
@@ -646,7 +678,9 @@ describe('the disk and the network', () => {
 
   it('PersistentBeforeAnswer: an answer may leave in a later term, or after a snapshot', async () => {
     const takes = [receive('n2', 'n1', entriesAfter(1, 2, 1, [E3], 1)), append('n2', 1, 3, E3)];
-    await holds([...takes, become.candidate('n2', 2), votes('n2', 2, 'n2'), send('n2', 'n1', accepts(1, 3))]);
+    const campaigns = [...takes, become.candidate('n2', 2), votes('n2', 2, 'n2')];
+    await holds([...campaigns, durable('n2', 2, 'n2', 3), send('n2', 'n1', accepts(1, 3))]);
+    await breaks('PersistentBeforeAnswer', [...campaigns, send('n2', 'n1', accepts(1, 3))]);
     const voted = [receive('n3', 'n2', asksVote(2, 2, 1)), enters('n3', 2), votes('n3', 2, 'n2')];
     await holds([
       ...voted,
@@ -662,6 +696,7 @@ describe('the disk and the network', () => {
       append('n3', 1, 1, E1),
       receive('n3', 'n1', snapshot(1, 2, 1)),
       ['n3', { name: 'InstallSnapshot', index: 2, term: 1, log: [] }],
+      durable('n3', 1, null, 0),
       send('n3', 'n1', accepts(1, 1)),
     ]);
   });
@@ -729,7 +764,7 @@ describe('the disk and the network', () => {
       [snapshot(1, 2, 1), snapshot(1, 3, 1)],
       [snapshot(1, 2, 1), snapshot(1, 2, 1, { done: false })],
       [snapshot(1, 2, 1), snapshot(1, 2, 1, { offset: 1 })],
-      [installed(1, 2), installed(1, 2, 4)],
+      [installed(1, 2, 5, false), installed(1, 2, 4, false)],
       [installed(1, 2), installed(1, 2, 5, false)],
     ];
     const unsent = async (sent: object, received: object) => {

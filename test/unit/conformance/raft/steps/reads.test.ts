@@ -126,7 +126,7 @@ describe('steps of reads', () => {
     const served = [takes('n1', 1, 1, 2, 2), ...confirms('n2', 2), serves('n1', 1, 'read-index', 2, 1)];
     await breaks('ReadIndex', [...served, serves('n1', 1, 'read-index', 2, 1)]);
     await breaks('ReadIndex', [takes('n2', 1, 1, 1, 2)]);
-    await breaks('ReadIndex', [serves('n2', 1, 'read-index', 1)]);
+    await breaks('ReadIndex', [serves('n2', 1, 'read-index', 1, 1)]);
   });
 
   it('LeaseRead: a leader that has committed an entry of its term serves reads at once', async () => {
@@ -158,7 +158,7 @@ describe('steps of reads', () => {
     const { anomalies } = await judgeSteps([...LEGAL, takes('n1', 1, 4, 2, 2), serves('n1', 1, 'read-index', 2, 4)]);
     expect(anomalies[0]?.title).toBe('n1 served a read by read-index at index 2 (its event 21)');
     expect(anomalies[0]?.story[1]).toBe(
-      'Allowed by the specification: to serve read 4 only once 2 nodes have answered round 2 or a later one; 1 had, including itself.',
+      'Allowed by the specification: to serve read 4 only once a majority of n1, n2, n3 has answered round 2 or a later one; n1 had.',
     );
     expect(anomalies[0]?.story[3]).toMatch(/^ReadIndex \(thesis §6\.4\): A leader answers a read without the log when/);
   });

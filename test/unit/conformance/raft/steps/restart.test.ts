@@ -1,5 +1,5 @@
 import { describe, expect, it } from 'vitest';
-import { raftSteps } from '../../../../../src/conformance/raft/steps/raft-steps.js';
+import { raftSteps } from '../../../../../src/conformance/raft/raft-steps.js';
 import type { RunEvent } from '../../../../../src/history/events.js';
 import type { TraceEvent } from '../../../../../src/history/trace.js';
 import {
@@ -37,14 +37,27 @@ describe('a restarted node', () => {
   it('HandleRequestVoteRequest: has its recovered vote', async () => {
     const asked = receive('n2', 'n3', asksVote(1, 2, 1));
     await breaks('HandleRequestVoteRequest', [again(), asked, votes('n2', 1, 'n3')]);
-    await holds([again({ votedFor: null }), asked, votes('n2', 1, 'n3')]);
+    const unsynced = [
+      receive('n2', 'n1', asksVote(2, 2, 1)),
+      enters('n2', 2),
+      durable('n2', 2, null, 2),
+      votes('n2', 2, 'n1'),
+    ];
+    const other = [receive('n2', 'n3', asksVote(2, 2, 1)), votes('n2', 2, 'n3')];
+    await holds([...unsynced, again({ term: 2, votedFor: null }), ...other]);
   });
 
+  it.each([{ term: 0, votedFor: null }, { votedFor: null }, { votedFor: 'n3' }, { log: [E1] }])(
+    'Restart: has not lost what was durable: %o',
+    (recovered) => breaks('Restart', [again(recovered)]),
+  );
+
   it('has its recovered log', async () => {
-    await holds([again({ log: [E1] }), told(2), send('n2', 'n1', { ...rejects(1, 2, 0, 2), round: 2 })]);
-    await breaks('AcceptAppendEntriesRequest', [again({ log: [E1] }), told(2), accepted(2)]);
+    const loses = [receive('n2', 'n1', entriesAfter(1, 2, 1, [E3], 1)), append('n2', 1, 3, E3), again()];
+    await holds([...loses, told(3), send('n2', 'n1', { ...rejects(1, 3, 0, 3), round: 2 })]);
+    await breaks('AcceptAppendEntriesRequest', [...loses, told(3), accepted(3)]);
     await holds([again({ log: [E1, E2, E3] }), told(3), accepted(3)]);
-    await holds([again({ snapshotIndex: 7, snapshotTerm: 1, log: [] }), told(7), accepted(7)]);
+    await holds([again({ snapshotIndex: 2, snapshotTerm: 1, log: [] }), told(2), accepted(2)]);
   });
 
   it('has committed and applied the entries that its snapshot covers, and must commit the rest again', async () => {

@@ -92,8 +92,7 @@ describe('snapshots', () => {
     await holds(told(entriesAfter(1, 2, 1, [E3], 2)));
     await breaks('AppendEntries', told(entriesAfter(1, 2, 0, [E3], 2)));
     await breaks('AppendEntries', told(entriesAfter(1, 0, 1, [E1, E2, E3], 2)));
-    // Entries that the snapshot covers are not compared.
-    await holds(told(entriesAfter(1, 1, 7, [E2, E3], 2)));
+    await holds(told(entriesAfter(1, 1, 1, [E2, E3], 2)));
     await breaks('AppendEntries', told(entriesAfter(1, 1, 1, [E2, entry(1, 99)], 2)));
     await breaks('AppendEntries', [send('n1', 'n3', entriesAfter(1, 0, 1, [E1, E2], 2))]);
     await holds([send('n1', 'n3', entriesAfter(1, 0, 0, [], 2))]);
@@ -235,6 +234,15 @@ describe('what a sync covers', () => {
       votes('n3', 3, 'n3'),
       durable('n3', 2, 'n2', 0),
     ]);
+  });
+
+  it('Durable: a sync that ends before a snapshot is installed covers the former log', async () => {
+    const syncs = [receive('n2', 'n1', snapshot(1, 900, 1)), durable('n2', 1, 'n1', 2)];
+    const install: Line = ['n2', { name: 'InstallSnapshot', index: 900, term: 1, log: [] }];
+    const answer = send('n2', 'n1', installed(1, 900));
+    await holds([...syncs, install, durable('n2', 1, 'n1', 900), answer]);
+    await holds([...syncs, init('n2', { term: 1, votedFor: 'n1', log: [E1, E2] })]);
+    await breaks('PersistentBeforeAnswer', [...syncs, install, answer]);
   });
 
   it('FollowerCommit: the first entry is committed only after it is appended', async () => {

@@ -111,15 +111,13 @@ describe('sent messages', () => {
     for (const other of others) expect(await ofPreVotes(other)).toBe(1);
   });
 
-  it('RequestVote: requests of the last 64 candidacies are checked', async () => {
+  it('RequestVote: requests of earlier candidacies are checked', async () => {
     const campaigns = Array.from({ length: 65 }, (_, place) => [
       become.candidate('n3', place + 1),
       votes('n3', place + 1, 'n3'),
     ]).flat();
-    await breaks('RequestVote', [...campaigns.slice(0, 4), send('n3', 'n1', asksVote(1, 7, 1))]);
-    await breaks('RequestVote', [...campaigns.slice(0, 128), send('n3', 'n1', asksVote(1, 7, 1))]);
-    await breaks('RequestVote', [...campaigns, send('n3', 'n1', asksVote(2, 7, 1))]);
-    await holds([...campaigns, send('n3', 'n1', asksVote(1, 7, 1)), send('n3', 'n1', asksVote(2, 0, 0))]);
+    await holds([...campaigns, send('n3', 'n1', asksVote(1, 0, 0)), send('n3', 'n1', asksVote(2, 0, 0))]);
+    await breaks('RequestVote', [...campaigns, send('n3', 'n1', asksVote(1, 7, 1))]);
     await breaks('RequestVote', [...campaigns, send('n3', 'n1', asksVote(66, 0, 0))]);
   });
 });
@@ -133,31 +131,31 @@ describe('roles', () => {
 
   it.each<[does: string, lines: readonly Line[]]>([
     ['n3 entered term 2: to stay in term 0, because the last message shows no later one.', [enters('n3', 2)]],
+    ['n3 entered term 3: to enter term 2.', [receive('n3', 'n1', answersVote(2, false)), enters('n3', 3)]],
     [
-      'n3 entered term 3: to enter term 2, which the last message from n1 shows.',
-      [receive('n3', 'n1', answersVote(2, false)), enters('n3', 3)],
+      'n2 became a follower of n3 in term 1: to follow n1, which sent the last message.',
+      [receive('n2', 'n1', entriesAfter(1, 2, 1, [])), become.follower('n2', 1, 'n3')],
     ],
     [
-      'n2 became a follower of no leader: to stay follower, or to follow n1, which sent the last message.',
-      [receive('n2', 'n1', entriesAfter(1, 2, 1, [])), become.follower('n2', 1, null)],
-    ],
-    [
-      'n3 became a follower of n1: to stay follower, because the last message is not from a leader.',
+      'n3 became a follower of n1 in term 0: to stay follower, because the last message is not from a leader of its term.',
       [become.follower('n3', 0, 'n1')],
     ],
     [
-      'n2 asked for pre-votes as follower: to campaign without pre-votes, which are switched off.',
+      'n2 asked for pre-votes in term 1: to campaign without pre-votes, which are switched off.',
       [become.preCandidate('n2', 1)],
     ],
     ['n1 campaigned in term 2: to stay leader.', [become.candidate('n1', 2)]],
     ['n2 campaigned in term 3: to campaign in term 2.', [become.candidate('n2', 3)]],
-    ['n2 voted for n3 in term 1: no second vote in term 1, because it has voted for n1.', [votes('n2', 1, 'n3')]],
     [
-      'n3 voted for n1 in term 2: a vote for n2 in term 2.',
+      'n2 voted for n3 in term 1: to give no second vote in term 1, because it has voted for n1.',
+      [votes('n2', 1, 'n3')],
+    ],
+    [
+      'n3 voted for n1 in term 2: to vote for n2 in term 2.',
       [receive('n3', 'n2', asksVote(2, 2, 1)), enters('n3', 2), votes('n3', 2, 'n1')],
     ],
     [
-      'n3 voted for n1 in term 0: no vote, because the last message is not a vote request of term 0 from a node with an up-to-date log.',
+      'n3 voted for n1 in term 0: to give no vote in term 0, because the last message is no request that it may grant.',
       [votes('n3', 0, 'n1')],
     ],
     [
@@ -165,11 +163,11 @@ describe('roles', () => {
       [become.leader('n3', 0)],
     ],
     [
-      'n2 became leader of term 2 by the votes of n2: to become leader of term 2 with 2 votes; it had the votes of nobody, and its own was not durable.',
+      'n2 became leader of term 2 by the votes of n2: to become leader of term 2 with the votes of a majority of n1, n2, n3; it had those of n2.',
       [become.candidate('n2', 2), votes('n2', 2, 'n2'), become.leader('n2', 2, 'n2')],
     ],
     [
-      'n2 became leader of term 2 by the votes of n2, n1: to become leader of term 2 with 2 votes; it had the votes of n2, n3.',
+      'n2 became leader of term 2 by the votes of n2, n1: to become leader of term 2 with the votes of a majority of n1, n2, n3; it had those of n2, n3.',
       [...n2Leads.slice(0, 10), become.leader('n2', 2, 'n2', 'n1')],
     ],
   ])('violations are described with the allowed step: %s', async (does, lines) => {
@@ -183,13 +181,12 @@ describe('roles', () => {
         title,
         story[1],
       ]);
-    const allows = 'Allowed by the specification: to campaign in term 2 only with 2 pre-votes.';
-    expect(await told(become.candidate('n2', 2))).toEqual([
-      ['n2 campaigned in term 2 with 1 pre-vote, including its own (its event 3)', allows],
-    ]);
+    const allows =
+      'Allowed by the specification: to campaign in term 2 only with the pre-votes of a majority of n1, n2, n3; it had those of';
+    expect(await told(become.candidate('n2', 2))).toEqual([['n2 campaigned in term 2 (its event 3)', `${allows} n2.`]]);
     const alone = await judgeSteps([init('n2', { term: 1 }), become.candidate('n2', 2)], { preVote: true });
     expect(alone.anomalies.map(({ title, story }) => [title, story[1]])).toEqual([
-      ['n2 campaigned in term 2 without asking for pre-votes (its event 2)', allows],
+      ['n2 campaigned in term 2 (its event 2)', `${allows} nobody.`],
     ]);
     const leads = await judgeSteps([...LEGAL, become.preCandidate('n1', 1)], { preVote: true });
     expect(leads.anomalies.at(-1)?.story[1]).toBe('Allowed by the specification: to stay leader.');

@@ -1,0 +1,94 @@
+import { CHANGES, membersOf } from './configurations.js';
+import { type Change, each, extend, type RaftAction, type RaftGuard } from './extend.js';
+import type { Envelope, Stamp } from './messages.js';
+import type { RaftSpecification } from './raft.js';
+import { HEARING_ECHOES, STAMPING } from './reads.js';
+
+export interface RejoinVariables {
+  /** Index of the entry without which the server must not vote, because it has lost an earlier disk. 0 if there is none. */
+  readonly joinedIndex: number;
+  /** That index when it last lost a disk; 0 if it never did. */
+  readonly lostAt: number;
+  /**
+   * Leaders: for each server, the time of the first message whose answer counts. An answer to an earlier one may come
+   * from a disk that is lost. Infinite from the change that adds the server until the leader sends it a message.
+   */
+  readonly countsFrom: readonly number[];
+}
+
+const HAS_JOINED: RaftGuard = {
+  name: 'HasJoined',
+  statement: 'A server that has lost its disk, and with it its votes, has the entry that added it again.',
+  holds: ({ log, joinedIndex = 0 }) => log.length >= joinedIndex,
+  allows: ({ joinedIndex }) =>
+    `to follow until it has index ${joinedIndex}, because it has lost its disk and with it its votes`,
+};
+
+/**
+ * A server that was removed may lose its disk, and be added again. Only traces take this step: whether it is safe depends
+ * on the operator, who must wait until the removal is committed.
+ */
+export function rejoin(base: RaftSpecification): RaftSpecification {
+  const [empty] = base.initial.nodes;
+  const always = base.initial.nodes.map(() => Number.NEGATIVE_INFINITY);
+
+  const loseDisk: RaftAction<{ readonly joinedIndex: number }> = {
+    name: 'LoseDisk',
+    section: 'thesis §4.2.1',
+    statement: 'A server that is no member loses its term, its vote and its log. A later entry adds it again.',
+    choices: () => [],
+    guards: [],
+    effect: (node, { joinedIndex }) => Object.assign(node, empty, { lostAt: joinedIndex }),
+  };
+
+  const add: Change = {
+    effect(node, _, { before }) {
+      for (const server of membersOf(node).filter((member) => !membersOf(before).includes(member))) {
+        if (server >= always.length) continue;
+        node.matchIndex = node.matchIndex.with(server, 0);
+        node.echoedRound = node.echoedRound?.with(server, 0) ?? [];
+        node.countsFrom = (node.countsFrom ?? always).with(server, Number.POSITIVE_INFINITY);
+      }
+    },
+  };
+  const ask: Change<Envelope & Stamp> = {
+    effect(node, { to, sentAt = Number.NEGATIVE_INFINITY }) {
+      if (node.countsFrom?.[to] === Number.POSITIVE_INFINITY) node.countsFrom = node.countsFrom.with(to, sentAt);
+    },
+  };
+  const fromPresentDisk: RaftGuard<Envelope & Stamp> = {
+    name: 'FromPresentDisk',
+    statement: 'The message answers one that the leader sent after it last added the sender.',
+    holds: ({ countsFrom = always }, { from, sentAt }) =>
+      sentAt === undefined || sentAt >= (countsFrom[from] as number),
+  };
+
+  return extend(base, {
+    restarted: ({ lostAt = 0 }) => ({ joinedIndex: 0, lostAt, countsFrom: always }),
+    actions: [loseDisk],
+    changes: {
+      Restart: { effect: (node, { joinedIndex = 0 }) => Object.assign(node, { joinedIndex }) },
+      BecomeLeader: { effect: (node) => Object.assign(node, { countsFrom: always }) },
+      ...each(base, CHANGES, add),
+      ...each(base, STAMPING, ask),
+      ...each(base, HEARING_ECHOES, { guards: [fromPresentDisk] }),
+      ...each(base, ['HandleRequestVoteRequest', 'HandlePreVoteRequest'], { conditions: [HAS_JOINED] }),
+      ...each(base, ['PreVote', 'RequestVote'], {
+        guards: [
+          {
+            ...HAS_JOINED,
+            name: 'HasJoinedToCampaign',
+            holds: (node, _, self) => node.toldToCampaign === true || HAS_JOINED.holds(node, _, self),
+          },
+        ],
+      }),
+    },
+    stepInvariants: base.stepInvariants
+      .filter(({ name }) => name === 'TermMonotonic')
+      .map((rule) => ({
+        ...rule,
+        violation: (before, after, self, sent) =>
+          after.lostAt === before.lostAt ? rule.violation(before, after, self, sent) : undefined,
+      })),
+  });
+}

@@ -1,0 +1,18 @@
+import { extend, type RaftAction } from './extend.js';
+import { IS_LEADER } from './guards.js';
+import type { RaftSpecification } from './raft.js';
+
+const STEP_DOWN: RaftAction = {
+  name: 'StepDown',
+  section: 'thesis §6.2',
+  statement: 'A leader that no majority answers becomes a follower in its term.',
+  guards: [IS_LEADER],
+  effect(node) {
+    node.state = 'Follower';
+  },
+};
+
+/** CheckQuorum. Neither a model nor a trace shows how long the others were silent, so it may happen at any time. */
+export function stepDown(base: RaftSpecification): RaftSpecification {
+  return extend(base, { actions: [STEP_DOWN] });
+}

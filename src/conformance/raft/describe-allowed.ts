@@ -1,0 +1,109 @@
+import type { Log } from '../../../spec/log.js';
+import { configurationAt } from '../../../spec/raft/configurations.js';
+import { unsynced } from '../../../spec/raft/durability.js';
+import { LONG_AGO } from '../../../spec/raft/leases.js';
+import type { RaftMessage, Stamp } from '../../../spec/raft/messages.js';
+import {
+  difference,
+  diskOf,
+  durableIndexOf,
+  type Entry,
+  type Server,
+  snapshotIndexOf,
+  termAt,
+} from '../../../spec/raft/server.js';
+import { configurationInWords, roleOf, voteInWords } from '../../../spec/raft/words.js';
+import { nodeName } from '../../../spec/specification.js';
+import { entries } from './describe-step.js';
+
+// What the specification allows in place of a refused event. Each text completes "to …".
+
+/** What a node does when the variable gets the value that it has in this state, or keeps it. */
+export function describeChange(variable: keyof Server, server: Server, former: unknown): string | undefined {
+  const { currentTerm, votedFor, log, commitIndex } = server;
+  const isKept = server[variable] === former;
+  switch (variable) {
+    case 'currentTerm':
+      return isKept
+        ? `stay in term ${currentTerm}, because the last message shows no later one`
+        : `enter term ${currentTerm}`;
+    case 'state':
+      return `become a ${roleOf(server)}`;
+    case 'votedFor':
+      if (votedFor === null)
+        return `give no vote in term ${currentTerm}, because the last message is no request that it may grant`;
+      return isKept
+        ? `give no second vote in term ${currentTerm}, because it has voted for ${nodeName(votedFor)}`
+        : `vote for ${nodeName(votedFor)} in term ${currentTerm}`;
+    case 'toldToCampaign':
+      return 'campaign';
+    case 'commitIndex':
+      return isKept
+        ? `keep its commit index ${commitIndex}, because the last message commits no more of its log`
+        : `advance its commit index to ${commitIndex}`;
+    case 'log': {
+      if (isKept) return 'leave its log unchanged, because the last message brought no new entries that it may accept';
+      const from = difference(former as Log<Entry>, log, log.length) ?? log.length + 1;
+      return `put the ${entries(log.length - from + 1)} that it lacks at index ${from} of its log`;
+    }
+    case 'snapshotIndex': {
+      const index = snapshotIndexOf(server);
+      const configuration = configurationAt(log, index);
+      const configured = configuration ? ` with the configuration ${configurationInWords(configuration)},` : '';
+      return `install the snapshot up to index ${index} of term ${termAt(log, index)}${configured} and keep ${entries(log.length - index)} after it`;
+    }
+    default:
+      return undefined;
+  }
+}
+
+/** @param sender the sender of the last message, if it leads the server's term */
+export function describeFollowing(server: Server, sender: number | undefined): string {
+  if (server.state === 'Leader') return 'stay leader, or to step down without following another node of its term';
+  return sender === undefined
+    ? `stay ${roleOf(server)}, because the last message is not from a leader of its term`
+    : `follow ${nodeName(sender)}, which sent the last message`;
+}
+
+/** What a server does with a message that promises more than its disk has. */
+export function describeWait(message: RaftMessage, server: Server): string {
+  const { currentTerm, votedFor } = diskOf(server);
+  const disk = `term ${currentTerm}, ${voteInWords(votedFor)} and its log up to index ${durableIndexOf(server)}`;
+  return `send this only once ${unsynced(message, server, false) ?? 'it'} is durable; its disk had ${disk}`;
+}
+
+/** What a node does by sending the specified message in place of the recorded one. */
+export function describeSend(specified: RaftMessage | undefined, recorded: RaftMessage): string {
+  if (specified === undefined) {
+    if (recorded.type === 'RequestVoteRequest') return 'ask for no votes, because it has not campaigned in that term';
+    if (recorded.type === 'PreVoteRequest') return 'ask for no pre-votes, because it has not become a pre-candidate';
+    return 'send no such answer, because no request is waiting for one';
+  }
+  const { round, sentAt = LONG_AGO } = specified as Stamp;
+  const inRound = round === undefined ? '' : ` and round ${round}`;
+  const withTime =
+    sentAt === LONG_AGO || sentAt === (recorded as Stamp).sentAt ? '' : `, with the request's time ${sentAt}`;
+  return `${purposeOf(specified)}, in term ${specified.term}${inRound}${withTime}`;
+}
+
+function purposeOf(message: RaftMessage): string {
+  switch (message.type) {
+    case 'AppendEntriesResponse':
+      return message.success
+        ? `accept the entries up to index ${message.matchIndex}`
+        : `reject what follows index ${message.prevLogIndex}, with conflicting term ${message.conflictTerm} and conflicting index ${message.conflictIndex}`;
+    case 'InstallSnapshotResponse':
+      return message.wanted
+        ? `ask for the snapshot up to index ${message.wanted.index} from character ${message.wanted.offset} on`
+        : `report the snapshot up to index ${message.lastIncludedIndex} as installed`;
+    case 'RequestVoteResponse':
+    case 'PreVoteResponse':
+      return `${message.voteGranted ? 'grant' : 'refuse'} the ${message.type === 'PreVoteResponse' ? 'pre-vote' : 'vote'}`;
+    case 'PreVoteRequest':
+      return `ask for pre-votes with its log to index ${message.lastLogIndex} of term ${message.lastLogTerm}`;
+    case 'RequestVoteRequest':
+      return `ask for votes with the log of its candidacy, to index ${message.lastLogIndex} of term ${message.lastLogTerm}, ${message.transfer ? 'as told' : 'not told'} by its leader`;
+    default:
+      return `send ${message.type}`;
+  }
+}

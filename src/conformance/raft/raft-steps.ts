@@ -1,0 +1,57 @@
+import type { Defect } from '../../../spec/raft/defects.js';
+import type { RaftSpecification } from '../../../spec/raft/raft.js';
+import { tracedRaft } from '../../../spec/raft/traced.js';
+import type { Checker } from '../../contracts/checker.js';
+import type { NodeId } from '../../kernel/ids.js';
+import type { Micros } from '../../kernel/units.js';
+import { stepsChecker } from '../engine/steps-checker.js';
+import { raftMapping } from './mapping.js';
+import { Coverage } from './reach/coverage.js';
+import { RaftReader } from './reader.js';
+
+export interface RaftStepsContext {
+  readonly nodes: readonly NodeId[];
+  /** Whether nodes ask for pre-votes before they campaign (thesis §9.6). */
+  readonly preVote: boolean;
+  /** Whether nodes that hear from a leader may ignore candidates (thesis §4.2.3). */
+  readonly stickToLeader: boolean;
+  /** How long a lease lasts by the leader's clock (thesis §6.4.1). Undefined: its length is not checked. */
+  readonly leaseUs?: Micros | undefined;
+  /** Whether the events of all nodes come in the order in which they happened. */
+  readonly inOrder?: boolean | undefined;
+  /** Whether one clock gives the times of all nodes; default: true. Without it, the check cannot find forged messages. */
+  readonly oneClock?: boolean | undefined;
+  /** The result of `raft-safety` on the same trace. */
+  readonly secondOpinion?: Checker['conclude'] | undefined;
+  /** A defect that the specification has on purpose. */
+  readonly defect?: Defect | undefined;
+  /** Changes the specification, for example by a feature. */
+  readonly extend?: ((specification: RaftSpecification) => RaftSpecification) | undefined;
+}
+
+/** Takes every event of a trace as a step of `spec/raft`, and lets its invariants judge the cluster. */
+export function raftSteps(context: RaftStepsContext, reader = new RaftReader(context.nodes)): Checker {
+  const { nodes, preVote, stickToLeader, leaseUs, inOrder, oneClock, secondOpinion, defect, extend } = context;
+  const specification = tracedRaft({ servers: nodes.length, preVote, lease: leaseUs }, defect);
+  const mapping = raftMapping(extend?.(specification) ?? specification, nodes, stickToLeader);
+  const coverage = new Coverage({ size: nodes.length, preVote, stickToLeader });
+  return stepsChecker({
+    ...{ name: 'raft-steps', title: 'Raft', nodes, inOrder, oneClock, reader },
+    ...(secondOpinion && { secondOpinion }),
+    mapping: {
+      ...mapping,
+      receive(node, message, event) {
+        coverage.receives(node.state, message);
+        mapping.receive?.(node, message, event);
+      },
+    },
+    onStep: (rule, input, step, timeUs) => coverage.takes(rule, input, step, timeUs),
+    coverage: (ofSpecification) => coverage.conclude(ofSpecification),
+    doubts: (consumed, { receipts }) => ({
+      doubt:
+        ((receipts === 0 && nodes.length > 1) || !coverage.hasEntries) &&
+        `The trace (${consumed}) has no received message or no appended entry, so hardly any rule was checked.`,
+      tooLittle: receipts === 0 && `A single node receives no message, so hardly any rule was checked (${consumed}).`,
+    }),
+  });
+}

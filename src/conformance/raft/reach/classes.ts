@@ -1,0 +1,55 @@
+import type { CoverageClass, Reached } from '../../../contracts/coverage.js';
+import { OUTCOMES, type When } from './outcomes.js';
+import { STATES } from './states.js';
+
+/** The situations that a trace of Raft may reach, in the order of reports: the hardest to reach first. */
+export const CLASSES = { ...STATES, ...OUTCOMES } as const;
+
+export type CoverageKey = keyof typeof CLASSES;
+
+/** How often a trace reached each class. */
+export type Times = Record<CoverageKey, number>;
+
+/** What decides which classes a trace can reach. */
+export interface Cluster {
+  readonly size: number;
+  readonly preVote: boolean;
+  readonly stickToLeader: boolean;
+}
+
+/** Steps of the specification that are listed only with an option of the system, or only if the trace has them. */
+const LISTED: Readonly<Record<string, When>> = {
+  ...{ IgnoreVoteRequest: 'stickToLeader', StepDown: 'stickToLeader' },
+  ...{ PreVote: 'preVote', HandlePreVoteRequest: 'preVote', HandlePreVoteResponse: 'preVote' },
+  ...Object.fromEntries(
+    [
+      ...['ClientRetry', 'ReadRequest', 'ReadIndex', 'LeaseRead', 'FollowerRead', 'LoseDisk', 'KeepSnapshotPiece'],
+      ...['TransferLeadership', 'TimeoutNow', 'ResumeLeadership', 'HandleTimeoutNow'],
+      ...['AddServer', 'RemoveServer', 'EnterJointConsensus', 'LeaveJointConsensus', 'AddLearner', 'PromoteLearner'],
+    ].map((name) => [name, 'seen']),
+  ),
+};
+
+/** Smallest cluster of which classes are required: with two nodes, each needs the other, so most faults only stop them. */
+const SMALLEST = 3;
+
+/**
+ * The classes that a report lists for this cluster.
+ *
+ * @param ofSpecification the steps and guards. A guard is listed only if it failed: some never do in a trace.
+ */
+export function listed(times: Times, ofSpecification: readonly Reached[], cluster: Cluster): Reached[] {
+  const isListed = (when: When | undefined, count: number): boolean =>
+    when === 'seen' ? count > 0 : when === undefined || cluster[when];
+  const classes: [string, CoverageClass & { readonly when?: When }][] = Object.entries(CLASSES);
+  const own = classes.flatMap(([key, { when, rarity, by, ...described }]) => {
+    const count = times[key as CoverageKey];
+    const expected =
+      cluster.size >= SMALLEST && rarity !== undefined ? { rarity, ...(by !== undefined && { by }) } : {};
+    return isListed(when, count) ? [{ ...described, ...expected, times: count }] : [];
+  });
+  const steps = ofSpecification.filter((each) =>
+    isListed(each.kind === 'action' ? LISTED[each.name] : 'seen', each.times),
+  );
+  return [...own, ...steps];
+}

@@ -1,0 +1,252 @@
+import { type Log, logFrom } from '../../../spec/log.js';
+import type { Configuration as Servers } from '../../../spec/raft/configurations.js';
+import { LONG_AGO } from '../../../spec/raft/leases.js';
+import type { AppendEntriesResponse, RaftMessage, Stamp } from '../../../spec/raft/messages.js';
+import { ascending, type Entry } from '../../../spec/raft/server.js';
+import type { InstallSnapshotResponse } from '../../../spec/raft/snapshots.js';
+import type * as Wire from '../../consensus/raft/messages.js';
+import { sizeOfData } from '../../history/data-size.js';
+import type { Configuration, EntryRef } from '../../history/trace.js';
+import { mix32 } from '../../kernel/hash.js';
+import type { NodeId } from '../../kernel/ids.js';
+
+/** A message as a trace has it. Another implementation's may lack any field. */
+type Recorded = Omit<Wire.AppendEntries, 'entries'> & { readonly entries: readonly EntryRef[] };
+export type TracedMessage = Recorded | Exclude<Wire.RaftMessage, Wire.AppendEntries>;
+
+const NO_ENTRIES: readonly Entry[] = [];
+
+/** Turns what a trace records into values of the specification. */
+export class Translation {
+  private readonly numbers: Map<NodeId, number>;
+
+  constructor(nodes: readonly NodeId[]) {
+    this.numbers = new Map(nodes.map((id, number) => [id, number]));
+  }
+
+  /** A server that is not in the cluster gets a number too. It never votes nor has an entry. */
+  server(id: NodeId): number {
+    const number = this.numbers.get(id) ?? this.numbers.size;
+    this.numbers.set(id, number);
+    return number;
+  }
+
+  vote(id: NodeId | null): number | null {
+    return id === null ? null : this.server(id);
+  }
+
+  entries(entries: readonly EntryRef[]): readonly Entry[] {
+    if (entries.length === 0) return NO_ENTRIES;
+    return entries.map(({ term, digest: value, configuration }) =>
+      configuration === undefined ? { term, value } : { term, value, ...this.configuration(configuration) },
+    );
+  }
+
+  /** A log that begins with a snapshot up to this index. */
+  log(
+    index: number,
+    term: number,
+    configuration: Configuration | undefined,
+    after: readonly EntryRef[] = [],
+  ): Log<Entry> {
+    if (index === 0) return logFrom(1, this.entries(after));
+    const last: Entry = { term, value: null, covered: true, ...(configuration && this.configuration(configuration)) };
+    return logFrom(index, [last, ...this.entries(after)]);
+  }
+
+  private configuration({ voters, next, learners }: Configuration): Servers {
+    const servers = (ids: readonly NodeId[]): number[] => ascending(ids.map((id) => this.server(id)));
+    return {
+      configuration: servers(voters),
+      next: next && servers(next),
+      learners: learners?.length ? servers(learners) : undefined,
+    };
+  }
+
+  message(content: unknown, from: number, to: number): RaftMessage | undefined {
+    const message = readMessage(content);
+    switch (message?.type) {
+      case 'AppendEntries': {
+        const { term, prevLogIndex, prevLogTerm, leaderCommit: commitIndex, round, sentAtUs: sentAt } = message;
+        const entries = this.entries(message.entries);
+        return {
+          type: 'AppendEntriesRequest',
+          from,
+          to,
+          term,
+          prevLogIndex,
+          prevLogTerm,
+          entries,
+          commitIndex,
+          round,
+          sentAt,
+        };
+      }
+      case 'AppendEntriesResponse': {
+        const { type, term, round, sentAtUs: sentAt } = message;
+        if (message.success)
+          return { type, from, to, term, success: true, matchIndex: message.matchIndex, round, sentAt };
+        const { prevLogIndex, conflictTerm, conflictIndex } = message;
+        return {
+          type,
+          from,
+          to,
+          term,
+          success: false,
+          matchIndex: 0,
+          round,
+          sentAt,
+          prevLogIndex,
+          conflictTerm,
+          conflictIndex,
+        };
+      }
+      case 'RequestVote': {
+        const { term, preVote, lastLogTerm, lastLogIndex, transfer = false } = message;
+        const request = { from, to, term, lastLogTerm, lastLogIndex };
+        return preVote ? { type: 'PreVoteRequest', ...request } : { type: 'RequestVoteRequest', ...request, transfer };
+      }
+      case 'RequestVoteResponse': {
+        const type = message.preVote ? 'PreVoteResponse' : 'RequestVoteResponse';
+        return { type, from, to, term: message.term, voteGranted: message.granted === true };
+      }
+      case 'InstallSnapshot': {
+        const { term, lastIncludedIndex, lastIncludedTerm, offset, done, round, sentAtUs: sentAt } = message;
+        return {
+          ...{ type: 'InstallSnapshotRequest', from, to, term, lastIncludedIndex, lastIncludedTerm, round, sentAt },
+          snapshot: this.log(lastIncludedIndex, lastIncludedTerm, message.configuration),
+          piece: { offset, size: sizeOfData(message.data), done },
+        };
+      }
+      case 'InstallSnapshotResponse': {
+        const {
+          type,
+          term,
+          installed,
+          lastIncludedIndex: index,
+          nextOffset: offset,
+          round,
+          sentAtUs: sentAt,
+        } = message;
+        const wanted = installed ? undefined : { index, offset };
+        return { type, from, to, term, lastIncludedIndex: installed ? index : 0, wanted, round, sentAt };
+      }
+      case 'TimeoutNow':
+        return { type: 'TimeoutNow', from, to, term: message.term };
+      case undefined:
+        return undefined;
+    }
+  }
+}
+
+/** Undefined if the content of a `Send` or `Receive` is not a Raft message, or lacks a field that the rules read. */
+export function readMessage(content: unknown): TracedMessage | undefined {
+  const message = (content ?? {}) as Readonly<Record<string, unknown>>;
+  return typeof message.term === 'number' && isWhole(message) ? (content as TracedMessage) : undefined;
+}
+
+function has(value: unknown): boolean {
+  return typeof value === 'number';
+}
+
+function isWhole(message: Readonly<Record<string, unknown>>): boolean {
+  switch (message.type) {
+    case 'AppendEntries':
+      return (
+        has(message.prevLogIndex) &&
+        has(message.prevLogTerm) &&
+        has(message.leaderCommit) &&
+        Array.isArray(message.entries)
+      );
+    case 'RequestVote':
+      return has(message.lastLogIndex) && has(message.lastLogTerm);
+    case 'InstallSnapshot':
+      return (
+        [message.lastIncludedIndex, message.lastIncludedTerm, message.offset].every(has) &&
+        typeof message.data === 'string'
+      );
+    case 'InstallSnapshotResponse':
+      return has(message.lastIncludedIndex);
+    case 'AppendEntriesResponse':
+    case 'RequestVoteResponse':
+    case 'TimeoutNow':
+      return true;
+    default:
+      return false;
+  }
+}
+
+/** Whether a recorded answer or vote request is the one that the specification sent to the same node. */
+export function sameMessage(specified: RaftMessage, recorded: RaftMessage): boolean {
+  if (specified.type !== recorded.type || specified.term !== recorded.term) return false;
+  switch (specified.type) {
+    case 'AppendEntriesResponse': {
+      const { success, matchIndex, prevLogIndex, conflictTerm, conflictIndex = 0 } = recorded as AppendEntriesResponse;
+      if (
+        success !== specified.success ||
+        matchIndex !== specified.matchIndex ||
+        !sameStamp(specified, recorded as Stamp)
+      )
+        return false;
+      // Figure 2 has no hint, and nodes of the first message version send none.
+      const sameHint =
+        conflictIndex === 0 || (conflictIndex === specified.conflictIndex && conflictTerm === specified.conflictTerm);
+      return success || (prevLogIndex === specified.prevLogIndex && sameHint);
+    }
+    case 'InstallSnapshotResponse':
+      return (
+        sameStamp(specified, recorded as Stamp) &&
+        contentOf(specified) === contentOf(recorded as InstallSnapshotResponse)
+      );
+    default:
+      return contentOf(specified) === contentOf(recorded);
+  }
+}
+
+/** The time in the answer to a former leader does not matter. */
+function sameStamp({ round, sentAt }: Stamp, recorded: Stamp): boolean {
+  return (round === undefined || round === recorded.round) && (sentAt === LONG_AGO || sentAt === recorded.sentAt);
+}
+
+/** A 32-bit hash: two different messages rarely have the same. */
+export function digestOf(message: RaftMessage): number {
+  const { from, to, term, type } = message;
+  const { round = 0, sentAt = 0 } = message as Stamp;
+  return (
+    mix32(join(join(join(join(join(contentOf(message), from * 1024 + to), term), type.length), round), sentAt)) | 0
+  );
+}
+
+/** A hash of the fields that only this type of message has. */
+function contentOf(message: RaftMessage): number {
+  switch (message.type) {
+    case 'AppendEntriesRequest': {
+      let hash = join(join(message.prevLogIndex, message.prevLogTerm), message.commitIndex);
+      for (const { term, value } of message.entries) hash = join(join(hash, term), value ?? 0);
+      return hash;
+    }
+    case 'AppendEntriesResponse': {
+      const { success, matchIndex, prevLogIndex = 0, conflictTerm = 0, conflictIndex = 0 } = message;
+      return success ? matchIndex : join(join(-1 - prevLogIndex, conflictTerm), conflictIndex);
+    }
+    case 'RequestVoteRequest':
+    case 'PreVoteRequest':
+      return join(join(message.lastLogIndex, message.lastLogTerm), 'transfer' in message && message.transfer ? 1 : 0);
+    case 'RequestVoteResponse':
+    case 'PreVoteResponse':
+      return message.voteGranted ? 1 : 0;
+    case 'InstallSnapshotRequest': {
+      const { offset = 0, size = 0, done } = message.piece ?? {};
+      return join(join(join(message.lastIncludedIndex, message.lastIncludedTerm), offset), done ? size : -size);
+    }
+    case 'InstallSnapshotResponse':
+      return join(join(message.lastIncludedIndex, message.wanted?.index ?? 0), message.wanted?.offset ?? 0);
+    case 'TimeoutNow':
+      return 0;
+  }
+}
+
+/** Adds a whole number, which may have more than 32 bits, to a hash. The factors are primes of xxHash. */
+function join(hash: number, value: number): number {
+  return (Math.imul(hash, 0x9e3779b1) + Math.imul(value | 0, 0x85ebca77) + Math.imul(value / 2 ** 32, 0xc2b2ae3d)) | 0;
+}

@@ -1,0 +1,179 @@
+import { describe, expect, it } from 'vitest';
+import type { Defect } from '../../spec/raft/defects.js';
+import { FEATURES, type Feature } from '../../spec/raft/features.js';
+import { type RaftSpecification, raft } from '../../spec/raft/raft.js';
+import { tracedRaft } from '../../spec/raft/traced.js';
+import { withSecondOpinion } from '../../src/conformance/engine/steps-checker.js';
+import { type RaftStepsContext, raftSteps } from '../../src/conformance/raft/raft-steps.js';
+import { raftSafety } from '../../src/conformance/raft/safety/raft-safety.js';
+import { RAFT_MUTANTS, type RaftMutant } from '../../src/consensus/mutants/raft.js';
+import { DEFAULT_RAFT_OPTIONS } from '../../src/consensus/raft/index.js';
+import type { Checker } from '../../src/contracts/checker.js';
+import type { TraceEvent } from '../../src/history/trace.js';
+import { nodeIds } from '../../src/kernel/ids.js';
+import { breakagesOf, isNoticed, judged } from '../support/broken-specifications.js';
+import { sized } from '../support/nightly.js';
+import { type Simulated, simulatedTrace } from '../support/simulated-trace.js';
+
+interface Recorded {
+  readonly events: readonly TraceEvent[];
+  readonly context: RaftStepsContext;
+}
+
+async function record(simulated: Simulated): Promise<Recorded> {
+  const { preVote, checkQuorum, electionTimeoutMs, clockDriftBound } = {
+    ...DEFAULT_RAFT_OPTIONS,
+    ...simulated.systemOptions,
+  };
+  const leaseUs = Math.ceil((1000 * electionTimeoutMs) / clockDriftBound);
+  const context = { nodes: nodeIds(simulated.nodes ?? 5), preVote, stickToLeader: checkQuorum, leaseUs, inOrder: true };
+  return { events: await simulatedTrace(simulated), context };
+}
+
+/** Both checkers as one, with the verdict of the steps. */
+function checker(context: RaftStepsContext): Checker {
+  const both = withSecondOpinion(raftSafety(context), (secondOpinion) => raftSteps({ ...context, secondOpinion }));
+  return {
+    ...both[1],
+    observe(event) {
+      for (const each of both) each.observe(event);
+    },
+  };
+}
+
+const OPTIONS = { electionTimeoutMs: 100, heartbeatMs: 30, snapshotEntries: 8, trailingEntries: 1 };
+const FAULTS =
+  'partition:shape=isolate-leader,duration=350ms,interval=250ms,kill:target=one,duration=200ms,interval=300ms';
+const LATE = 'packet:kind=reorder,probability=0.3,delay=400ms,links=all,duration=10s,interval=1ms';
+const RUNS: readonly (readonly [nemesis: string, options: object])[] = [
+  [`${FAULTS},${LATE}`, { snapshotChunkCharacters: 128, reads: 'read-index' }],
+  ['transfer:interval=200ms,kill:target=one,duration=300ms,interval=100ms', { reads: 'lease' }],
+  ['transfer:to=down,rounds=1,interval=200ms,duration=400ms', {}],
+  ['membership:change=replace,duration=200ms,interval=100ms', { reads: 'follower' }],
+  ['membership:change=shrink,duration=200ms,interval=100ms', { membershipChanges: 'joint' }],
+];
+const correct = await Promise.all(
+  RUNS.map(([nemesis, options]) =>
+    record({
+      nemesis,
+      seed: 1,
+      nodes: 3,
+      timeLimitMs: 2500,
+      load: { rate: 40, operationTimeoutMs: 1000 },
+      systemOptions: { ...OPTIONS, ...options },
+    }),
+  ),
+);
+const TRACED = tracedRaft({ servers: 3, preVote: true });
+
+/** The reference adds a server as a learner first. `steps/configurations.test.ts` has traces with this step. */
+const NOT_BY_THE_REFERENCE = ['AddServer'];
+/** These effects change nothing that a trace must show, so only their guards matter. */
+const ONLY_GUARDS = ['TakeSnapshot', 'FollowerRead', 'LeaseRead', 'Compact', 'ReadIndex', 'ResumeLeadership'];
+
+describe('correct runs of Raft', () => {
+  it('take every step of the specification, and its invariants judge each leader', async () => {
+    const taken = new Set<string>();
+    for (const { events, context } of correct) {
+      const { verdict, coverage = [], facts } = await judged(checker(context), events);
+      expect(verdict).toBe('valid');
+      expect(facts.cuts).toBe(1 + events.filter(({ name }) => name === 'BecomeLeader').length);
+      for (const { name, times } of coverage) if (times > 0) taken.add(name);
+    }
+    const steps = [...TRACED.actions, ...TRACED.handlers].map(({ name }) => name);
+    expect(steps.filter((name) => !taken.has(name))).toEqual(NOT_BY_THE_REFERENCE);
+  });
+
+  it('are judged by all rules of the model, except those that compare clocks', () => {
+    const namesOf = ({ actions, handlers, invariants, stepInvariants }: RaftSpecification) =>
+      [...actions, ...handlers, ...invariants, ...stepInvariants].map(({ name }) => name);
+    const model = raft({
+      servers: 3,
+      elections: 1,
+      values: 1,
+      restarts: 1,
+      features: Object.keys(FEATURES) as Feature[],
+    });
+    expect(namesOf(model).filter((name) => !namesOf(TRACED).includes(name))).toEqual(['Tick', 'LeaseDisjoint']);
+  });
+
+  const excused = [
+    ...NOT_BY_THE_REFERENCE.map((name) => `${name} `),
+    ...ONLY_GUARDS.map((name) => `${name} does nothing`),
+  ];
+  const breakages = breakagesOf(TRACED).filter(({ title }) => !excused.some((start) => title.startsWith(start)));
+  it.for(breakages)('are no longer valid if $title', async ({ applyTo }) => {
+    const extend = (specification: RaftSpecification) => applyTo(specification) as RaftSpecification;
+    expect(await isNoticed(correct, ({ context }) => checker({ ...context, extend }))).toBe(true);
+  });
+
+  it('are valid if the trace of one node is read after the other, as from containers', async () => {
+    for (const { events, context } of correct) {
+      const byNode = context.nodes.flatMap((id) => events.filter(({ node }) => node === id));
+      const { verdict, facts } = await judged(checker({ ...context, inOrder: false }), byNode);
+      expect({ verdict, unobserved: facts.unobserved }).toEqual({ verdict: 'valid', unobserved: 0 });
+      expect(facts.cuts).toBeGreaterThan(0);
+    }
+  });
+});
+
+/** Each defect that a mutant has too. The first five are tested by day. */
+const MATCHES: readonly (readonly [mutant: string, defect: Defect])[] = [
+  ['elect-no-uptodate-check', 'no-up-to-date-check'],
+  ['commit-self-majority-odd', 'half-is-a-quorum'],
+  ['read-leader-local', 'reads-leader-locally'],
+  ['member-changes-overlap', 'changes-overlap'],
+  ['persist-ack-before-fsync', 'acknowledges-before-sync'],
+  ['elect-double-vote', 'double-vote'],
+  ['persist-vote-not-durable', 'votes-before-sync'],
+  ['elect-quorum-from-peers-half', 'half-is-a-quorum'],
+  ['commit-old-term-by-counting', 'commits-old-terms'],
+  ['repl-skip-prevterm-check', 'no-previous-term-check'],
+  ['snap-discards-valid-suffix', 'snapshot-discards-suffix'],
+  ['snap-install-older-rolls-back', 'installs-older-snapshot'],
+  ['read-index-before-term-commit', 'reads-before-term-commit'],
+  ['read-index-old-heartbeat-acks', 'counts-old-rounds'],
+  ['lease-no-drift-bound', 'lease-without-drift-bound'],
+  ['member-change-before-term-commit', 'changes-before-term-commit'],
+  ['member-removed-leader-counts-itself', 'removed-leader-counts-itself'],
+  ['member-uses-committed-configuration', 'uses-committed-configuration'],
+  ['member-snapshot-omits-configuration', 'snapshot-omits-configuration'],
+  ['member-learner-decides', 'learners-count'],
+  ['transfer-to-node-behind', 'asks-server-behind'],
+  ['transfer-serves-clients', 'serves-while-transferring'],
+  ['transfer-keeps-lease', 'keeps-lease-in-transfer'],
+  ['persist-leader-counts-unsynced-self', 'counts-unsynced-self'],
+];
+
+/** The steps alone: with the defect, an invariant may notice the same step. */
+function withoutInvariants(specification: RaftSpecification): RaftSpecification {
+  const stepInvariants = specification.stepInvariants.map((rule) => ({ ...rule, violation: () => undefined }));
+  return { ...specification, invariants: [], stepInvariants };
+}
+
+/** The trace of a mutant up to its first refused step, with the first seed that has one. */
+async function refusedRun(mutant: string): Promise<Recorded | undefined> {
+  const { kill } = RAFT_MUTANTS.find(({ name }) => name === mutant) as RaftMutant;
+  const { nemesis, nodes = 5, options, workload = 'register', load } = kill;
+  for (let seed = 1; seed <= 40; seed++) {
+    const simulated = { nemesis, nodes, workload, seed, timeLimitMs: sized(4000, 30_000), load: { ...load } };
+    const { events, context } = await record({ ...simulated, systemOptions: { ...options, mutant } });
+    const [refusal] = (await judged(raftSteps({ ...context, extend: withoutInvariants }), events)).anomalies;
+    if (refusal) return { events: events.filter(({ timeUs }) => timeUs <= (refusal.toUs ?? 0)), context };
+  }
+  return undefined;
+}
+
+describe('the step of a mutant is refused, unless the specification has the same defect', () => {
+  it.for(MATCHES.slice(0, sized(5, undefined)))('%s', async ([mutant, defect]) => {
+    const run = await refusedRun(mutant);
+    expect(run).toBeDefined();
+    const { events, context } = run as Recorded;
+    const judge = (given?: Defect) =>
+      judged(raftSteps({ ...context, extend: withoutInvariants, defect: given }), events);
+    expect((await judge()).verdict).toBe('invalid');
+    const { anomalies, facts } = await judge(defect);
+    expect(anomalies.map(({ story }) => story)).toEqual([]);
+    expect(facts.consumed).toBe(events.length);
+  });
+});
