@@ -58,5 +58,10 @@ export function withSpecification<Schema extends OptionsSchema>(flat: System<Sch
   ];
   GIVEN.set(traceCheckers, given as System['traceCheckers'] | undefined);
   const leastNodes = Math.max(flat.leastNodes ?? 1, Object(specification).leastNodes ?? 1);
-  return { ...system, ...(leastNodes > 1 && { leastNodes }), traceCheckers, ownSteps: (options) => ownStepsOf(named(options)) };
+  return {
+    ...system,
+    ...(leastNodes > 1 && { leastNodes }),
+    traceCheckers,
+    ownSteps: (options) => ownStepsOf(named(options)),
+  };
 }

@@ -145,9 +145,18 @@ function ownChecker(protocol: AnyProtocol, { nodes, inOrder }: Context): Checker
   const title = nameOf(protocol);
   return stepsChecker({
     ...{ name: `${title}-steps`, title, nodes, inOrder, mapping: mappingOf(protocol, nodes) },
-    doubts: (consumed, { unread }) => ({
-      doubt: unread > 0 && `${count(unread, 'message')} of the trace (${consumed}) could not be read.`,
-    }),
+    doubts(consumed, { unread, sent, nodes: followed }) {
+      if (unread > 0) {
+        const needs = 'A Send needs `to`, a Receive `from`, and both a `message` with a `type`.';
+        return { doubt: `${count(unread, 'message')} of the trace (${consumed}) could not be read. ${needs}` };
+      }
+      const silent = sent.unsent().find(({ message }) => followed[message.from]?.eventNumber === 0)?.message.from;
+      return {
+        doubt:
+          silent !== undefined &&
+          `${nodes[silent]} sent messages but recorded nothing, so the trace (${consumed}) is incomplete.`,
+      };
+    },
   });
 }
 

@@ -1,6 +1,8 @@
+import { fieldsInWords } from '../../spec/json-words.js';
 import type { AnyMapping } from '../../spec/protocol.js';
 import { type Addressed, nodeName, type Step } from '../../spec/specification.js';
 import { Engine } from '../conformance/engine/engine.js';
+import { OF_EVERY_EVENT } from '../conformance/engine/refusals.js';
 import type { StepTeller } from '../contracts/own-steps.js';
 import type { TraceEvent } from '../history/trace.js';
 import { count, enumerated } from '../kernel/count.js';
@@ -9,8 +11,6 @@ import type { Micros } from '../kernel/units.js';
 
 /** A story tells at most so many steps: the last ones. */
 const MOST_TOLD = 40;
-
-const OF_EVERY_EVENT: readonly string[] = ['kind', 'timeUs', 'node', 'name', 'state'];
 
 interface Taken {
   readonly rule: string;
@@ -84,9 +84,10 @@ export class TakenSteps implements StepTeller {
       const message = input as Addressed;
       return ` for ${this.engine.refusals.message(message)} from ${nodeName(message.from)}`;
     }
-    const parameters = Object.entries(Object(input)).filter(([field]) => !OF_EVERY_EVENT.includes(field));
-    const label =
-      rule.label?.(input) ?? parameters.map(([field, value]) => `${field} ${JSON.stringify(value)}`).join(', ');
+    // A mapping may pass the whole event.
+    const fields = Object.entries(Object(input)).filter(([field]) => !OF_EVERY_EVENT.includes(field));
+    const parameters = Object.fromEntries(fields);
+    const label = rule.label?.(parameters) ?? fieldsInWords(parameters, this.mapping.specification.nodeFields ?? []);
     return label === '' ? '' : ` (${label})`;
   }
 

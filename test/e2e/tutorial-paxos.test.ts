@@ -13,11 +13,14 @@ describe('the tutorial of spec/tutorial.md', () => {
     const { folder, verdicts } = await followTutorial(PAGE);
     expect(verdicts).toEqual(['valid', 'invalid', 'invalid', 'invalid', 'valid', 'valid']);
     expect(existsSync(join(folder, 'node_modules/assay/spec/tutorial.md'))).toBe(true);
-    const inFolder = (program: string, ...args: string[]) => execa(program, args, { cwd: folder, reject: false, all: true });
+    const inFolder = (program: string, ...args: string[]) =>
+      execa(program, args, { cwd: folder, reject: false, all: true });
     const assay = (...args: string[]) => inFolder('node_modules/.bin/assay', ...args);
 
     // The first run was refused. Its report says so, and its stored trace still is, although the node is mended.
-    const [first = ''] = readdirSync(join(folder, 'results')).filter((name) => name.endsWith('-propose-1')).sort();
+    const [first = ''] = readdirSync(join(folder, 'results'))
+      .filter((name) => name.endsWith('-propose-1'))
+      .sort();
     const report = readFileSync(join(folder, 'results', first, 'report.html'), 'utf8');
     for (const text of ['paxos-steps / Start', 'Accept: not KeepsPromise']) expect(report).toContain(text);
     expect((await assay('check', join('results', first))).all).toContain('Not steps of paxos (Start)');

@@ -217,6 +217,40 @@ describe("a user's steps with built-in names", () => {
     ]);
   });
 
+  it.each([
+    ['a message has no type', 'could not be read', { name: 'Send', to: 'n2', message: { kind: 'Pay' } }],
+    [
+      'a sender recorded nothing',
+      'n3 sent messages but recorded nothing',
+      { name: 'Receive', from: 'n3', message: { type: 'Pay' } },
+    ],
+  ])('are not valid if %s', async (_, doubt, step) => {
+    const steps = [{ name: 'Start' }, step];
+    const system = defineSystem({ ...smallRaft, specification: counting([{ name: 'Start' }]) });
+    const [checker] = system.traceCheckers({
+      nodes: ['n1', 'n2', 'n3'],
+      options: system.options.parse({}),
+      inOrder: true,
+    });
+    for (const each of steps) checker?.observe({ ...each, kind: 'trace', timeUs: 1, node: 'n1' } as never);
+    expect(await checker?.conclude(0)).toMatchObject({ verdict: 'unknown', summary: expect.stringContaining(doubt) });
+  });
+
+  it('are told in the words of their rules, the last 40 of them', () => {
+    const system = defineSystem({ ...smallRaft, specification: counting([{ name: 'Execute' }]) });
+    const teller = system.ownSteps?.(system.options.parse({}))?.teller(['n1', 'n2', 'n3']);
+    for (let timeUs = 1; timeUs <= 50; timeUs++) {
+      teller?.observe({ kind: 'trace', timeUs, node: 'n2', name: 'Execute', slot: timeUs } as never);
+    }
+    const told = teller?.tell(45).map(({ text }) => text);
+    expect(told?.slice(0, 3)).toEqual([
+      'the nodes take 5 steps, not told here',
+      'n2 takes Execute (slot 6) and sets steps = 6. Execute: A node counts its steps',
+      'n2 takes Execute (slot 7) and sets steps = 7',
+    ]);
+    expect(told).toHaveLength(41);
+  });
+
   it('must not have the fields that Assay adds', async () => {
     // @ts-expect-error
     const record = await runOf({ ...smallRaft, node: atStart([{ name: 'Grant', kind: 'shared' }]) });
@@ -245,6 +279,12 @@ describe('the field specification', () => {
     const both = defineSystem({ ...smallRaft, specification: 'raft', traceCheckers: mine });
     expect(namesOf(both)).toEqual(['raft-steps', 'mine']);
     expect(namesOf(defineSystem({ ...both, specification: 'pbft' }))).toEqual(['pbft-steps', 'mine']);
+  });
+
+  it("gives the system the specification's least number of nodes", () => {
+    const specification = () => defineSpecification({ initial: { nodes: [] }, actions: [], invariants: [] });
+    const large = defineProtocol({ name: 'large', bounds: { nodes: 4 }, leastNodes: 4, specification });
+    expect(defineSystem({ ...smallRaft, specification: large }).leastNodes).toBe(4);
   });
 
   it('lets an older adapter replace the checkers of a built-in system', () => {

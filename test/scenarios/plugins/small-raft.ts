@@ -303,4 +303,5 @@ export default defineSystem({
     return reply.kind === 'answered' && reply.status === 200 ? (reply.body as ProtocolStatus) : { up: false };
   },
   specification: 'raft',
+  limits: { leastNodes: 2 },
 });
