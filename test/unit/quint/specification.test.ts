@@ -93,10 +93,10 @@ describe('the package of Quint', () => {
     return join(folder, 'my.qnt');
   }
 
-  it('is an optional peer of the version that is tested', () => {
+  it('is an optional peer that hinders no installation, and the version that is loaded is the one that is tested', () => {
     const manifest = JSON.parse(readFileSync(join(PACKAGE_ROOT, 'package.json'), 'utf8'));
     const name = '@informalsystems/quint';
-    expect([manifest.peerDependencies[name], manifest.devDependencies[name]]).toEqual([QUINT_VERSION, QUINT_VERSION]);
+    expect([manifest.peerDependencies[name], manifest.devDependencies[name]]).toEqual(['*', QUINT_VERSION]);
     expect(manifest.peerDependenciesMeta[name]).toEqual({ optional: true });
     expect(readFileSync(join(PACKAGE_ROOT, 'src/quint/README.md'), 'utf8')).toContain(`${name}@${QUINT_VERSION}`);
   });
