@@ -21,11 +21,30 @@ export {
   prefix,
 } from '../../spec/log.js';
 export type { TracedEvent, TracedNode, TraceMapping } from '../../spec/mapping.js';
+export type { Facts } from '../../spec/pbft/facts.js';
+export type { PbftMessage } from '../../spec/pbft/messages.js';
 export { type PbftSpecification, pbft } from '../../spec/pbft/pbft.js';
+export type { Replica } from '../../spec/pbft/replica.js';
+export type { PbftBounds } from '../../spec/pbft/setting.js';
 export type { AnyProtocol, Protocol } from '../../spec/protocol.js';
-export { type Extension, extend } from '../../spec/raft/extend.js';
+export type { RaftBounds } from '../../spec/raft/actions.js';
+export {
+  answerOf,
+  type Change,
+  type Extension,
+  extend,
+  type RaftAction,
+  type RaftGuard,
+  type RaftHandler,
+  without,
+} from '../../spec/raft/extend.js';
 export { FEATURES } from '../../spec/raft/features.js';
+export { CURRENT_TERM, IS_LEADER } from '../../spec/raft/guards.js';
+export type { RaftMessage } from '../../spec/raft/messages.js';
+export { isQuorumOf } from '../../spec/raft/quorums.js';
 export { type RaftSpecification, raft } from '../../spec/raft/raft.js';
+export { type Bookkeeping, type Entry, endOf, peersOf, type Server, termAt } from '../../spec/raft/server.js';
+export { tracedRaft } from '../../spec/raft/traced.js';
 export {
   type Action,
   type Addressed,
@@ -43,5 +62,6 @@ export {
   type Words,
 } from '../../spec/specification.js';
 export { SpecificationError } from '../../spec/specification-error.js';
+export { raftMapping } from '../conformance/raft/mapping.js';
 export { type CheckedEvents, checkEvents, type WrittenEvent } from './check-events.js';
 export { checkModel, type ModelOptions, type SearchedModel, simulateModel } from './search-model.js';

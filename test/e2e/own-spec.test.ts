@@ -1,15 +1,18 @@
 import { mkdirSync, readFileSync, symlinkSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
+import { gunzipSync } from 'node:zlib';
 import { execa } from 'execa';
 import { expect, it } from 'vitest';
 import { nightly } from '../support/nightly.js';
+import { folderWith } from '../support/plugin-folder.js';
 import { assay, installAssay, PACKAGE_ROOT, temporaryFolder } from '../support/program.js';
+import { quickAssay } from '../support/quick-assay.js';
 
 const FILE = 'specs/vote.mts';
 const TEST = 'test/vote-spec.test.mts';
 
 /** The code of spec/writing.md, in its order. */
-const [TOKEN = '', TRACE = '', MAPPING = '', IN_A_TEST = ''] = [
+const [TOKEN = '', TRACE = '', MAPPING = '', IN_A_TEST = '', DRAIN = ''] = [
   ...readFileSync(join(PACKAGE_ROOT, 'spec/writing.md'), 'utf8').matchAll(/```(?:ts|json)\n(.*?)```/gs),
 ].map(([, code]) => code);
 const MAPPED = TOKEN.replace(/\}\);\n$/, `${MAPPING}});`);
@@ -71,6 +74,38 @@ it('the test of `assay new spec` and the examples of the manual pass with the in
   expect((await spec('trace', 't.ndjson', '--spec', 'mapped.ts')).stdout).toMatch(/^valid: 3 trace events of 3/);
 });
 
+it("the manual's feature of Raft is model checked, and judges the trace of a run", async () => {
+  const folder = folderWith({ 'drain.ts': DRAIN, 'weak.ts': DRAIN.replace('=> !drained', '=> true') });
+  expect((await assay(folder, ['spec', 'check', 'drain.ts', '--symmetry'])).stdout).toMatch(/^valid.*^Drain +[1-9]/ms);
+  expect((await assay(folder, ['spec', 'check', 'weak.ts'])).stdout).toMatch(
+    /^invalid: DrainedNeverLeads.*drained false → true/s,
+  );
+  const run = [
+    'run',
+    'raft',
+    '--nodes',
+    '3',
+    '--time-limit',
+    '10',
+    '--rate',
+    '20',
+    '--nemesis',
+    'kill:interval=2s',
+    '--seed',
+    '1',
+  ];
+  const { id } = JSON.parse((await quickAssay(folder, [...run, '--json'])).stdout);
+  expect((await assay(folder, ['spec', 'trace', 'latest', '--spec', 'drain.ts'])).stdout).toMatch(/^valid/);
+  const trace = gunzipSync(readFileSync(join(folder, 'results', id, 'trace.ndjson.gz'))).toString();
+  const drained = trace.replace(/^.*"node":("\w+"),"name":"InitState".*$/gm, '$&\n{"node":$1,"name":"Drain"}');
+  writeFileSync(join(folder, 'drained.ndjson'), drained);
+  const refused = await assay(folder, ['spec', 'trace', 'drained.ndjson', '--spec', 'drain.ts']);
+  expect([refused.exitCode, refused.stdout]).toEqual([
+    1,
+    expect.stringContaining('The guard that failed is NotDrained'),
+  ]);
+});
+
 nightly(it)('what `assay new spec` writes and the examples of the manual pass the type checker', async () => {
   const { folder, write } = await project();
   installAssay(folder);
@@ -79,6 +114,7 @@ nightly(it)('what `assay new spec` writes and the examples of the manual pass th
   write('mapped.mts', MAPPED);
   const tsc = join(PACKAGE_ROOT, 'node_modules/typescript/bin/tsc');
   const flags = ['--noEmit', '--strict', '--skipLibCheck', '--module', 'nodenext', '--types', 'node'];
-  const files = [FILE, TEST, 'mapped.mts'];
+  write('drain.mts', DRAIN);
+  const files = [FILE, TEST, 'mapped.mts', 'drain.mts'];
   expect((await execa(process.execPath, [tsc, ...flags, ...files], { cwd: folder, reject: false })).stdout).toBe('');
 });
