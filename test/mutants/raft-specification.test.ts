@@ -115,6 +115,18 @@ describe('correct runs of Raft', () => {
       expect(facts.cuts).toBeGreaterThan(0);
     }
   });
+
+  it.for([1, 3, 8, 40])('are valid if each killed process has lost its last %i events', async (lost) => {
+    for (const { events, context } of correct) {
+      const byNode = context.nodes.flatMap((id) => {
+        const own = events.filter(({ node }) => node === id);
+        const isBeforeStart = (at: number) => own.slice(at + 1, at + 1 + lost).some(({ name }) => name === 'InitState');
+        return own.filter(({ name }, at) => name === 'InitState' || !isBeforeStart(at));
+      });
+      const { verdict, summary } = await judged(checker({ ...context, inOrder: false }), byNode);
+      expect(verdict, summary).toBe('valid');
+    }
+  });
 });
 
 /** Each defect that a mutant has too. The first five are tested by day. */

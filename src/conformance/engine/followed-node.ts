@@ -6,7 +6,7 @@ import type { Micros } from '../../kernel/units.js';
 import type { ReadEvent } from './causal-order.js';
 import { Outbox } from './outbox.js';
 import type { Refusal, Refusals } from './refusals.js';
-import type { CountedRule, Rules } from './rules.js';
+import type { CountedGuard, CountedRule, Rules } from './rules.js';
 
 /** What a node needs of the engine. */
 export interface Surroundings<Node, Message extends Addressed, Shared> {
@@ -128,19 +128,19 @@ export class FollowedNode<Node, Message extends Addressed, Shared> implements Tr
     this.arrivedIn = this.state;
     this.taken = undefined;
     for (const counted of this.engine.rules.handlersOf(message.type)) {
-      const { rule, failures } = counted;
+      const { rule } = counted;
       this.receivedIn = this.state;
       const guard = failedGuard(rule.guards, this.state, message, this.self);
       const failed = guard ?? this.step(counted, message).unmet;
-      if (failed !== undefined) (failures.get(failed) as { times: number }).times++;
+      if (failed !== undefined) (failed as CountedGuard<Node>).failures++;
       if (guard === undefined && rule.consumes !== false) return;
     }
   }
 
   defer(message: Message): void {
-    for (const { rule, failures } of this.engine.rules.handlersOf(message.type)) {
+    for (const { rule } of this.engine.rules.handlersOf(message.type)) {
       const guard = failedGuard(rule.guards, this.state, message, this.self);
-      if (guard !== undefined) (failures.get(guard) as { times: number }).times++;
+      if (guard !== undefined) (guard as CountedGuard<Node>).failures++;
     }
   }
 
@@ -166,8 +166,11 @@ export class FollowedNode<Node, Message extends Addressed, Shared> implements Tr
   }
 
   send(message: Message, rule?: string): void {
+    if (!this.trySend(message)) this.refuseSend(message, rule);
+  }
+
+  private refuseSend(message: Message, rule: string | undefined): void {
     const { outbox, engine } = this;
-    if (this.trySend(message)) return;
     if (outbox.mayHaveDropped(message) && !engine.knowsUnsent(this.current)) {
       engine.uncompared++;
       return;
@@ -179,16 +182,21 @@ export class FollowedNode<Node, Message extends Addressed, Shared> implements Tr
   }
 
   shows<Name extends keyof Node & string>(variable: Name, value: Node[Name], rule?: string): void {
-    const { state, expected } = this;
-    const own = state[variable];
-    if (own !== value && (typeof own !== 'object' || canonicalText(own) !== canonicalText(value))) {
-      const allowed = (): string => `to have ${this.engine.refusals.variable(state, variable)}`;
-      this.report({ ...this.blame(rule), variable, allowed });
-      this.state = { ...state, [variable]: value };
+    const { expected } = this;
+    if (this.state[variable] !== value) this.compare(variable, value, rule);
+    for (let place = expected.length - 1; place >= 0; place--) {
+      if (expected[place]?.variable !== variable) continue;
+      if (place === expected.length - 1) expected.pop();
+      else expected.splice(place, 1);
     }
-    const place = expected.findIndex((each) => each.variable === variable);
-    if (place === expected.length - 1) expected.pop();
-    else if (place >= 0) expected.splice(place, 1);
+  }
+
+  private compare(variable: keyof Node & string, value: unknown, rule: string | undefined): void {
+    const { state } = this;
+    if (typeof state[variable] === 'object' && canonicalText(state[variable]) === canonicalText(value)) return;
+    const allowed = (): string => `to have ${this.engine.refusals.variable(state, variable)}`;
+    this.report({ ...this.blame(rule), variable, allowed });
+    this.state = { ...state, [variable]: value };
   }
 
   expect<Name extends keyof Node & string>(
@@ -218,7 +226,10 @@ export class FollowedNode<Node, Message extends Addressed, Shared> implements Tr
       this.reportMissing(this.answer, () => 'answer it');
       this.answer = undefined;
     }
-    if (this.expected.length === 0) return;
+    if (this.expected.length > 0) this.refuseUnshown();
+  }
+
+  private refuseUnshown(): void {
     const { state } = this;
     // The others usually follow from the first.
     const first = this.expected[0] as Expected<Node, Message>;

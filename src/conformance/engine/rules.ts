@@ -8,8 +8,11 @@ export interface CountedRule<Node, Message, Shared> {
   /** Whether the invariants judge the cluster after this step. */
   readonly cuts: boolean;
   times: number;
-  /** How often each guard or condition of a handler failed for a message. */
-  readonly failures: Map<Guard<Node, never>, { times: number }>;
+}
+
+/** A guard or condition, and how often it failed for a message. */
+export interface CountedGuard<Node> extends Guard<Node, unknown> {
+  failures: number;
 }
 
 /** The actions and handlers of a specification, by name and by type of message. */
@@ -23,11 +26,9 @@ export class Rules<Node, Message extends Addressed, Shared> {
   ) {
     const { actions, handlers } = specification;
     [...actions, ...handlers].forEach((given, place) => {
-      const rule = given as CountedRule<Node, Message, Shared>['rule'];
+      const rule = inOneShape(given as CountedRule<Node, Message, Shared>['rule']);
       const isHandler = place >= actions.length;
-      const guards = isHandler ? [...rule.guards, ...(rule.conditions ?? [])] : [];
-      const failures = new Map(guards.map((guard) => [guard, { times: 0 }]));
-      this.byName.set(rule.name, { rule, isHandler, cuts: cutsAfter.includes(rule.name), times: 0, failures });
+      this.byName.set(rule.name, { rule, isHandler, cuts: cutsAfter.includes(rule.name), times: 0 });
     });
   }
 
@@ -63,8 +64,9 @@ export class Rules<Node, Message extends Addressed, Shared> {
   coverage(): Reached[] {
     const rules = [...this.byName.values()];
     return [
-      ...rules.flatMap(({ rule, failures }) =>
-        [...failures].map(([guard, { times }]): Reached => {
+      ...rules.flatMap(({ rule, isHandler }) =>
+        (isHandler ? [...rule.guards, ...(rule.conditions ?? [])] : []).map((guard): Reached => {
+          const times = (guard as CountedGuard<Node>).failures;
           const statement = `A message fails this guard of ${rule.name}: ${guard.statement}`;
           return { kind: 'outcome', name: `${rule.name}: not ${guard.name}`, statement, source: rule.section, times };
         }),
@@ -74,4 +76,25 @@ export class Rules<Node, Message extends Addressed, Shared> {
       }),
     ];
   }
+}
+
+/** A copy with all fields, in one order. V8 reads the fields of such objects several times faster than those of many shapes. */
+function inOneShape<Node, Message, Shared>(
+  rule: CountedRule<Node, Message, Shared>['rule'],
+): CountedRule<Node, Message, Shared>['rule'] {
+  const { name, section, statement, on, consumes, guards, conditions, effect, note } = rule;
+  const counted = (given: readonly Guard<Node, unknown>[]) =>
+    given.map(({ name, statement, holds, allows }) => ({ name, statement, holds, allows, failures: 0 }));
+  const uniform = { guards: counted(guards), conditions: conditions && counted(conditions) };
+  return {
+    name,
+    section,
+    statement,
+    on,
+    consumes,
+    effect,
+    note,
+    guards: uniform.guards,
+    conditions: uniform.conditions,
+  } as typeof rule;
 }

@@ -254,11 +254,16 @@ const SENT_BY: Readonly<Record<RaftMessage['type'], string>> = {
 };
 
 function send(node: Node, message: RaftMessage): void {
-  const { type, to } = message;
+  if (message.type === 'AppendEntriesRequest') node.take('AppendEntries', message);
+  else if (isFromLeader(message)) node.take(SENT_BY[message.type], message);
+  if (!node.trySend(message)) refuseSend(node, message);
+}
+
+function refuseSend(node: Node, message: RaftMessage): void {
   const { state } = node;
-  const rule = type === 'AppendEntriesResponse' && !message.success ? 'RejectAppendEntriesRequest' : SENT_BY[type];
-  if (isFromLeader(message)) node.take(rule, message);
-  const waiting = state.held?.find((held) => held.to === to && sameMessage(held, message));
+  const rule =
+    message.type === 'AppendEntriesResponse' && !message.success ? 'RejectAppendEntriesRequest' : SENT_BY[message.type];
+  const waiting = state.held?.find((held) => held.to === message.to && sameMessage(held, message));
   if (waiting === undefined) node.send(message, rule);
   else {
     const held = state.held?.filter((other) => other !== waiting) ?? [];
