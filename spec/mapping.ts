@@ -87,6 +87,8 @@ export interface TracedNode<Node, Message> {
   defer(message: Message): void;
   /** Like {@link send}, but returns false instead of a refusal. */
   trySend(message: Message): boolean;
+  /** Whether a step may have sent this message, but so many waited that it was forgotten. {@link send} then excuses and counts it. */
+  mayHaveSent(message: Message): boolean;
   /**
    * Refused unless a step has sent this message.
    *

@@ -1,192 +1,124 @@
-import { stabilized } from './checkpoints.js';
-import { type Outcome, ofItself, onMessage, type PbftAction, type PbftHandler } from './outcome.js';
+import type { Draft } from '../specification.js';
+import { certificateProblem, quorumForNewView } from './certificates.js';
+import type { ViewChangeMessage } from './messages.js';
+import { byViewAndReplica } from './renaming.js';
 import { historyOf, type Replica, type SignedViewChange } from './replica.js';
-import { stepRule } from './rules.js';
 import { primaryIn, type Setting } from './setting.js';
-import { combinations, traitorsViewChanges } from './traitors.js';
-import {
-  type NewViewPlan,
-  newViewOf,
-  newViewProblem,
-  type PreparedCertificate,
-  type ViewChange,
-  viewChangeProblem,
-} from './view-change.js';
+import { multicast, type PbftAction, type PbftHandler, type PbftStep } from './step.js';
 
-/** §4.4: how honest replicas leave a view and enter another. */
-export function viewChangeActions(setting: Setting): PbftAction[] {
-  const { bounds } = setting;
-
-  const viewChange: PbftAction = {
-    ...stepRule('ViewChange'),
-    ...ofItself(setting, (node, self) =>
-      node.view < bounds.views
-        ? [{ ...leave(setting, node, self, node.view + 1), choice: `for view ${node.view + 1}` }]
-        : [],
-    ),
-  };
-
-  const newView: PbftAction = {
-    ...stepRule('NewView'),
-    ...ofItself(setting, (node, self, facts) => {
-      const { view, active } = node;
-      if (active || self !== primaryIn(setting, view)) return [];
-      const own = node.viewChanges.filter((each) => each.view === view);
-      const missing = Math.max(0, quorumForNewView(setting) - own.length);
-      if (missing > bounds.traitors.length) return [];
-      const lies = traitorsViewChanges(setting, facts, view);
-      return distinctPlans(setting, combinations(lies, bounds.traitors.slice(0, missing), own)).map(
-        ({ viewChanges, plan }) => ({
-          node: entered(node, view, plan, viewChanges),
-          tells: [{ type: 'NewView', view, viewChanges, prePrepares: plan.prePrepares }],
-          choice: planInWords(view, plan),
-        }),
-      );
-    }),
-  };
-
-  return [viewChange, newView];
-}
-
-export function viewChangeHandlers(setting: Setting): PbftHandler[] {
-  const { bounds, defect, quorums } = setting;
-
-  const handleViewChange: PbftHandler = {
-    ...stepRule('HandleViewChange'),
-    ...onMessage(setting, 'ViewChange', (node, { content }, self) => {
-      if (viewChangeProblem(content, bounds.window) !== undefined) return undefined;
-      if (defect === 'view-goes-back' && content.view < node.view) return leave(setting, node, self, content.view);
-      const isNews = content.view > node.view;
-      const leads =
-        self === primaryIn(setting, content.view) && (isNews || (content.view === node.view && !node.active));
-      if (!leads && !isNews) return undefined;
-      const kept = withViewChange(setting, node, content);
-      const later = [...node.viewChanges, content].filter((each) => each.view > node.view);
-      const others = new Set(later.map(({ replica }) => replica));
-      if (isNews && others.size + bounds.traitors.length >= quorums.weak) {
-        return leave(setting, kept, self, Math.min(...later.map(({ view }) => view)));
-      }
-      return kept === node ? undefined : { node: kept };
-    }),
-  };
-
-  const handleNewView: PbftHandler = {
-    ...stepRule('HandleNewView'),
-    ...onMessage(setting, 'NewView', (node, { view, viewChanges, prePrepares }) => {
-      if (!mayEnter(setting, node, view)) return undefined;
-      const plan = planOf(setting, viewChanges);
-      const told = { view, viewChanges, prePrepares };
-      const problem = newViewProblem(told, { quorum: quorumForNewView(setting) }, bounds.window, () => plan);
-      return problem === undefined ? entersAsBackup(node, view, plan, viewChanges) : undefined;
-    }),
-  };
-
-  return [handleViewChange, handleNewView];
-}
-
-/** Whether a backup may enter a view: a later one, or its own if it has not entered that yet. */
-export function mayEnter({ defect }: Setting, { view, active }: Replica, next: number): boolean {
-  return next > view || (next === view && !active) || (next < view && defect === 'view-goes-back');
-}
-
-/** A backup enters a view with a valid NEW-VIEW. */
-export function entersAsBackup(
-  node: Replica,
-  view: number,
-  plan: NewViewPlan<number>,
-  viewChanges: readonly SignedViewChange[],
-): Outcome {
-  const after = entered(node, view, plan, viewChanges);
+/** §4.4: a replica leaves its view for the next one after a timeout, or joins others (§4.5.2). */
+export function viewChangeAction(setting: Setting): PbftAction<{ readonly view: number }> {
+  const { bounds, quorums } = setting;
   return {
-    node: after,
-    tells: after.slots.map(({ sequence, digest }) => ({ type: 'Prepare', view, sequence, digest })),
+    name: 'ViewChange',
+    section: '§4.4',
+    statement:
+      'A replica that suspects the primary stops accepting messages of its view and multicasts a VIEW-CHANGE for the next view, with its stable checkpoint and everything that prepared above it.',
+    choices({ view: own, viewChanges }) {
+      const asked = bounds.stepwise ? viewChanges.map(({ view }) => view) : [];
+      return [...new Set([own + 1, ...asked])].filter((view) => view <= bounds.views).map((view) => ({ view }));
+    },
+    label: ({ view }) => `for view ${view}`,
+    guards: [
+      {
+        name: 'IsLater',
+        statement: "The view is after the replica's own.",
+        holds: (node, { view }) => view > node.view,
+        allows: ({ view }) => `only views after ${view}`,
+      },
+      {
+        name: 'NextOrJoined',
+        statement: 'It is the next view, or f+1 others have asked for it or for later ones.',
+        holds: (node, { view }) => view === node.view + 1 || isAskedFor(setting, node.viewChanges, view),
+        allows: ({ view }) =>
+          `only view ${view + 1}, or a later one for which it received ${quorums.weak} VIEW-CHANGEs`,
+      },
+    ],
+    effect: (node, { view }, step) => leave(setting, node, view, step),
   };
 }
 
-export function quorumForNewView({ defect, quorums }: Setting): number {
-  return defect === 'new-view-of-few' ? quorums.weak : quorums.quorum;
+export function viewChangeHandler(setting: Setting): PbftHandler<ViewChangeMessage> {
+  const { bounds, defect } = setting;
+  const goesBack = (node: Replica, { view }: SignedViewChange): boolean =>
+    defect === 'view-goes-back' && view < node.view;
+  /** The view that the replica joins at once. */
+  const joined = (node: Replica, content: SignedViewChange): number | undefined => {
+    if (bounds.stepwise || content.view <= node.view) return undefined;
+    const later = [...node.viewChanges, content].filter(({ view }) => view > node.view);
+    const earliest = Math.min(...later.map(({ view }) => view));
+    return isAskedFor(setting, later, earliest) ? earliest : undefined;
+  };
+  return {
+    name: 'HandleViewChange',
+    section: '§4.4, §4.5.2',
+    statement:
+      'A replica that has VIEW-CHANGEs for later views from f+1 others joins the earliest of those views. The primary of a view collects them for its NEW-VIEW.',
+    on: ['ViewChange'],
+    guards: [
+      {
+        name: 'IsValid',
+        statement: 'Its certificates prove its content.',
+        holds: (_, { content }) => certificateProblem(setting, content) === undefined,
+      },
+      {
+        name: 'IsOfUse',
+        statement: 'It is for a later view, or for the one that the replica has yet to begin as its primary.',
+        holds: (node, { content }, self) =>
+          content.view > node.view ||
+          (content.view === node.view && !node.active && self === primaryIn(setting, node.view)) ||
+          goesBack(node, content),
+      },
+      {
+        name: 'IsNew',
+        statement: 'The replica has neither this VIEW-CHANGE nor a quorum for its view.',
+        holds: (node, { content }) =>
+          lacks(setting, node, content) || joined(node, content) !== undefined || goesBack(node, content),
+      },
+    ],
+    effect(node, { content }, step) {
+      const view = goesBack(node, content) ? content.view : joined(node, content);
+      if (!goesBack(node, content)) collect(setting, node, content);
+      if (view !== undefined) leave(setting, node, view, step);
+    },
+  };
 }
 
-/** Keeps one of the sets V for each different plan that follows from them. Other differences have no effect. */
-export function distinctPlans(
-  setting: Setting,
-  sets: Iterable<readonly SignedViewChange[]>,
-): { readonly viewChanges: readonly SignedViewChange[]; readonly plan: NewViewPlan<number> }[] {
-  const byPlan = new Map<string, { viewChanges: readonly SignedViewChange[]; plan: NewViewPlan<number> }>();
-  for (const viewChanges of sets) {
-    const plan = planOf(setting, viewChanges);
-    const key = JSON.stringify(plan);
-    if (!byPlan.has(key)) byPlan.set(key, { viewChanges, plan });
-  }
-  return [...byPlan.values()];
-}
-
-/** For counterexamples: "view 1 from 0 to 2". */
-export function planInWords(view: number, { minS, maxS }: NewViewPlan<number>): string {
-  return `view ${view} from ${minS} to ${maxS}`;
+/** Whether f+1 others, of which one must be honest, have left for this view or later ones. Traitors have left for all. */
+function isAskedFor({ bounds, quorums }: Setting, viewChanges: readonly SignedViewChange[], view: number): boolean {
+  const others = new Set(viewChanges.flatMap((each) => (each.view >= view ? each.replica : [])));
+  return viewChanges.some((each) => each.view === view) && others.size + bounds.traitors.length >= quorums.weak;
 }
 
 /** A replica leaves its view with a VIEW-CHANGE for `view`. */
-function leave(setting: Setting, node: Replica, self: number, view: number): Outcome {
-  const { low, prepared } = node;
-  const leads = self === primaryIn(setting, view);
+export function leave(setting: Setting, node: Draft<Replica>, view: number, step: PbftStep): void {
+  const { bounds, defect } = setting;
+  const { low, prepared, accepted = [] } = node;
+  const leads = step.self === primaryIn(setting, view);
   const content: SignedViewChange = {
     view,
     stable: low,
     history: historyOf(node, low),
-    prepared: setting.defect === 'drops-prepared' ? [] : prepared,
-    replica: self,
+    prepared: defect === 'drops-prepared' ? [] : prepared,
+    replica: step.self,
+    ...(bounds.macs && { prePrepared: accepted }),
   };
-  const after = {
-    ...node,
-    view,
-    active: false,
-    slots: setting.defect === 'votes-after-view-change' ? node.slots : [],
-    // The replica needs these VIEW-CHANGEs to join others in later views, or for its own NEW-VIEW.
-    viewChanges: node.viewChanges.filter((each) => each.view > view || (each.view === view && leads)),
-  };
-  return {
-    node: leads ? withViewChange(setting, after, content) : after,
-    tells: [{ type: 'ViewChange', content }],
-  };
+  node.view = view;
+  node.active = false;
+  if (defect !== 'votes-after-view-change') node.slots = [];
+  // The replica needs these VIEW-CHANGEs to join others in later views, or for its own NEW-VIEW.
+  node.viewChanges = node.viewChanges.filter((each) => each.view > view || (each.view === view && leads));
+  if (leads) collect(setting, node, content);
+  multicast(setting, step, { type: 'ViewChange', content });
 }
 
-/** Keeps a VIEW-CHANGE, unless there is already a quorum of them. */
-function withViewChange(setting: Setting, node: Replica, content: SignedViewChange): Replica {
-  const same = node.viewChanges.filter(({ view }) => view === content.view);
-  if (same.some(({ replica }) => replica === content.replica) || same.length >= quorumForNewView(setting)) return node;
-  const viewChanges = [...node.viewChanges, content].sort(
-    (left, right) => left.view - right.view || left.replica - right.replica,
-  );
-  return { ...node, viewChanges };
+function lacks(setting: Setting, { viewChanges }: Replica, content: SignedViewChange): boolean {
+  const same = viewChanges.filter(({ view }) => view === content.view);
+  // With MACs, or as a real replica, a primary may use more than a quorum.
+  const isEnough = !setting.bounds.macs && !setting.isTraced && same.length >= quorumForNewView(setting);
+  return !isEnough && !same.some(({ replica }) => replica === content.replica);
 }
 
-function entered(
-  node: Replica,
-  view: number,
-  { minS, prePrepares }: NewViewPlan<number>,
-  viewChanges: readonly SignedViewChange[],
-): Replica {
-  const history = viewChanges.find(({ stable }) => stable === minS)?.history ?? [];
-  const settled = stabilized(node, minS, history);
-  return {
-    ...settled,
-    view,
-    active: true,
-    slots: prePrepares
-      .filter(({ sequence }) => sequence > settled.low)
-      .map((assignment) => ({ ...assignment, phase: 'pre-prepared', votes: [] })),
-    viewChanges: settled.viewChanges.filter((each) => each.view > view),
-  };
-}
-
-function planOf({ defect }: Setting, viewChanges: readonly ViewChange<number>[]): NewViewPlan<number> {
-  const plan = newViewOf(defect === 'lowest-certificate' ? viewChanges.map(withViewsReversed) : viewChanges);
-  if (defect !== 'no-null-requests') return plan;
-  return { ...plan, prePrepares: plan.prePrepares.filter(({ digest }) => digest !== null) };
-}
-
-function withViewsReversed(viewChange: ViewChange<number>): ViewChange<number> {
-  const reversed = (certificate: PreparedCertificate<number>) => ({ ...certificate, view: -certificate.view });
-  return { ...viewChange, prepared: viewChange.prepared.map(reversed) };
+function collect(setting: Setting, node: Draft<Replica>, content: SignedViewChange): void {
+  if (lacks(setting, node, content)) node.viewChanges = byViewAndReplica([...node.viewChanges, content]);
 }

@@ -4,6 +4,11 @@ export const PBFT_FEATURES = {
     statement:
       'replicas tell each other what they have executed, and execute what f+1 others report (Berger et al. 2021)',
   },
+  stepwise: {
+    statement:
+      'what follows from a message is a step of its own, as in a real replica: it prepares, commits, takes a checkpoint or fetches a state later',
+  },
+  macs: { statement: 'MACs replace signatures, so a VIEW-CHANGE only claims what prepared (thesis §3.2.4)' },
 } as const;
 
 type PbftFeature = keyof typeof PBFT_FEATURES;
@@ -52,6 +57,7 @@ export const DEFECTS = {
   'votes-after-view-change': {
     statement: 'a replica continues to vote in a view after its VIEW-CHANGE for the next one (against §4.4)',
   },
+  'forgets-votes': { statement: 'a replica forgets its votes in a restart (against thesis §4.1); needs --restarts' },
   'view-goes-back': { statement: 'a replica enters views that are earlier than its own (against §4.4)' },
 } as const satisfies Record<string, { readonly statement: string; readonly of?: PbftFeature }>;
 

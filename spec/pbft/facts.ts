@@ -14,6 +14,8 @@ export interface Facts {
   readonly decisions: readonly ToldDecision[];
   /** VIEW-CHANGEs for views whose primary is a traitor. Those for other views go to honest replicas only. */
   readonly viewChanges: readonly SignedViewChange[];
+  /** Number of restarts so far, if there was one. */
+  readonly restarts?: number;
 }
 
 export interface SignedProposal extends PreparedCertificate<Digest> {
@@ -54,6 +56,7 @@ export function withMessage(facts: Facts, message: PbftMessage, treacherous: (vi
       return told ? facts : { ...facts, viewChanges: ordered([...facts.viewChanges, content]) };
     }
     case 'Commit':
+    case 'Other':
       return facts;
   }
 }

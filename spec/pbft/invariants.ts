@@ -1,10 +1,24 @@
-import { type Cluster, type Invariant, nodeName } from '../specification.js';
+import { entriesOf, firstKnown } from '../log.js';
+import { type Invariant, nodeName } from '../specification.js';
+import { hasTaken } from './checkpoints.js';
 import type { Facts } from './facts.js';
+import { carriedAt } from './pre-prepares.js';
 import { quorumsOf } from './quorums.js';
-import { type Decision, type Digest, historyOf, honestOf, type Node, type Replica, slotAt } from './replica.js';
+import {
+  beginningOf,
+  type Certificate,
+  type Decision,
+  type Digest,
+  historyOf,
+  honestOf,
+  isSameHistory,
+  itemAt,
+  type Node,
+  provedBy,
+  type Replica,
+} from './replica.js';
 import { type InvariantRuleName, invariantRule } from './rules.js';
 import type { Setting } from './setting.js';
-import type { PreparedCertificate } from './view-change.js';
 import { requestName } from './words.js';
 
 type PbftInvariant = Invariant<Node, Facts>;
@@ -14,9 +28,16 @@ type PbftInvariant = Invariant<Node, Facts>;
  * ones.
  */
 export function pbftInvariants(setting: Setting): PbftInvariant[] {
-  const { bounds } = setting;
+  const { bounds, isTraced } = setting;
   const { quorum, weak, faulty } = quorumsOf(bounds.replicas);
   const traitors = bounds.traitors.length;
+
+  const invariant = (name: InvariantRuleName, violation: PbftInvariant['violation']): PbftInvariant => ({
+    ...invariantRule(name),
+    // A trace with more than f traitors may violate anything, although each honest replica keeps the rules.
+    violation: (cluster) =>
+      isTraced && honestOf(cluster.nodes).length < bounds.replicas - faulty ? undefined : violation(cluster),
+  });
 
   const agreement = invariant('Agreement', ({ nodes }) => {
     const first = new Map<number, { self: number; digest: Digest | null }>();
@@ -33,9 +54,10 @@ export function pbftInvariants(setting: Setting): PbftInvariant[] {
 
   const appliedContiguous = invariant('AppliedContiguous', ({ nodes }) => {
     for (const { self, node } of honestOf(nodes)) {
-      const index = node.executed.findIndex(({ sequence }, place) => sequence !== place + 1);
+      const [first, known] = [firstKnown(node.executed), entriesOf(node.executed)];
+      const index = known.findIndex(({ sequence }, place) => sequence !== first + place);
       if (index >= 0)
-        return `${nodeName(self)} has executed sequence number ${node.executed[index]?.sequence} in place ${index + 1}`;
+        return `${nodeName(self)} has executed sequence number ${known[index]?.sequence} in place ${first + index}`;
     }
     return undefined;
   });
@@ -50,8 +72,8 @@ export function pbftInvariants(setting: Setting): PbftInvariant[] {
 
   const validity = invariant('Validity', ({ nodes }) => {
     for (const { self, node } of honestOf(nodes)) {
-      const forged = [...node.slots, ...node.committed, ...node.executed].find(
-        ({ digest }) => digest !== null && !setting.requests.includes(digest),
+      const forged = [...node.slots, ...node.committed, ...entriesOf(node.executed)].find(
+        ({ digest }) => typeof digest === 'number' && !setting.requests.includes(digest),
       );
       if (forged)
         return `${nodeName(self)} accepted a request at sequence number ${forged.sequence} that no client signed`;
@@ -74,12 +96,13 @@ export function pbftInvariants(setting: Setting): PbftInvariant[] {
   });
 
   const committedImpliesPrepared = invariant('CommittedImpliesPrepared', ({ nodes }) => {
-    for (const { self, node } of honestOf(nodes)) {
+    const honest = honestOf(nodes);
+    for (const { self, node } of honest) {
       for (const { sequence, view, digest } of committedBy(node)) {
-        const holders = honestOf(nodes).filter(
+        const holders = honest.filter(
           ({ node: other }) =>
-            other.low >= sequence ||
-            other.prepared.some((each) => each.sequence === sequence && each.digest === digest && each.view >= view),
+            provedBy(other) >= sequence ||
+            itemAt(other.prepared, sequence, (each) => each.digest === digest && each.view >= view),
         );
         if (holders.length >= weak) continue;
         return `${nodeName(self)} committed sequence number ${sequence} in view ${view}, which has prepared at only ${holders.length} of the honest replicas`;
@@ -89,11 +112,14 @@ export function pbftInvariants(setting: Setting): PbftInvariant[] {
   });
 
   const newViewJustified = invariant('NewViewJustified', ({ nodes }) => {
-    for (const { self, node } of honestOf(nodes)) {
+    const honest = honestOf(nodes);
+    for (const { self, node } of honest) {
       for (const { sequence, view, digest } of committedBy(node)) {
-        for (const { self: later, node: other } of honestOf(nodes)) {
-          if (!other.active || other.view <= view || other.low >= sequence) continue;
-          const slot = slotAt(other, sequence);
+        for (const { self: later, node: other } of honest) {
+          if (!other.active || other.view <= view || provedBy(other) >= sequence) continue;
+          // The trace may lack the beginning of the view in which a replica restarted.
+          if (isTraced && beginningOf(other) === undefined) continue;
+          const slot = itemAt(other.slots, sequence) ?? carriedAt(other, sequence);
           if (slot?.digest === digest) continue;
           const instead = slot === undefined ? 'nothing' : requestName(slot.digest);
           return `${nodeName(self)} committed ${requestName(digest)} at sequence number ${sequence} in view ${view}, but ${nodeName(later)} entered view ${other.view} with ${instead} there`;
@@ -105,11 +131,19 @@ export function pbftInvariants(setting: Setting): PbftInvariant[] {
 
   const stableCheckpointCert = invariant('StableCheckpointCert', ({ nodes, shared: { checkpoints } }) => {
     for (const { self, node } of honestOf(nodes)) {
-      if (node.low === 0) continue;
-      const history = JSON.stringify(historyOf(node, node.low));
-      const votes = checkpoints.find((each) => each.sequence === node.low && JSON.stringify(each.history) === history);
-      const count = votes?.replicas.length ?? 0;
-      if (count + traitors < quorum) {
+      // A cut of an inexact trace may have a relayed proof without the steps of its signers.
+      if (node.low === 0 || bounds.trace === 'any') continue;
+      const stable = { sequence: node.low, history: historyOf(node, node.low) };
+      const signed = checkpoints.find(
+        (each) => each.sequence === node.low && isSameHistory(each.history, stable.history),
+      );
+      // A trace has no facts. Its replicas remember their latest checkpoints instead.
+      const mayHaveSigned = (other: Replica): boolean =>
+        hasTaken(other, stable) || (other.taken?.[0]?.sequence ?? 0) > node.low;
+      const count = isTraced
+        ? honestOf(nodes).filter((other) => mayHaveSigned(other.node)).length
+        : (signed?.replicas.length ?? 0);
+      if (count + nodes.length - honestOf(nodes).length < quorum) {
         return `checkpoint ${node.low} of ${nodeName(self)} has CHECKPOINTs from only ${count} of the honest replicas`;
       }
     }
@@ -145,35 +179,28 @@ export function pbftInvariants(setting: Setting): PbftInvariant[] {
   ];
 }
 
-function invariant(
-  name: InvariantRuleName,
-  violation: (cluster: Cluster<Node, Facts>) => string | undefined,
-): PbftInvariant {
-  return { ...invariantRule(name), violation };
-}
-
 /** What a replica has committed or executed. */
 function decisionsOf({ executed, committed, slots }: Replica) {
-  return [...executed, ...committed, ...slots.filter(({ phase }) => phase === 'committed')];
+  return [...entriesOf(executed), ...committed, ...slots.filter(({ phase }) => phase === 'committed')];
 }
 
 /** What a replica has committed, with the view. Requests whose view is unknown are left out. */
-function committedBy(node: Replica): PreparedCertificate<Digest>[] {
+function committedBy(node: Replica): Certificate[] {
   const here = node.slots.filter(({ phase }) => phase === 'committed');
   const known = (decision: Decision): decision is Decision & { readonly view: number } => decision.view !== null;
   return [
-    ...[...node.executed, ...node.committed].filter(known),
+    ...[...entriesOf(node.executed), ...node.committed].filter(known),
     ...here.map(({ sequence, digest }) => ({ sequence, view: node.view, digest })),
   ];
 }
 
 /** Two certificates with different digests for the same view and sequence number. */
-function conflict(certificates: readonly PreparedCertificate<Digest>[]) {
-  for (const [index, one] of certificates.entries()) {
-    const other = certificates
-      .slice(index + 1)
-      .find(({ sequence, view, digest }) => sequence === one.sequence && view === one.view && digest !== one.digest);
-    if (other) return [one, other] as const;
+function conflict(certificates: readonly Certificate[]) {
+  const sorted = certificates.toSorted((left, right) => left.sequence - right.sequence || left.view - right.view);
+  for (const [index, one] of sorted.entries()) {
+    const other = sorted[index + 1];
+    if (other?.sequence === one.sequence && other.view === one.view && other.digest !== one.digest)
+      return [one, other] as const;
   }
   return undefined;
 }

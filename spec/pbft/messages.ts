@@ -2,7 +2,15 @@ import type { Digest, History, SignedViewChange } from './replica.js';
 import type { Assignment } from './view-change.js';
 
 /** A message of an honest replica, signed by `from`. It stays in the network for ever and may be delivered several times. */
-export type PbftMessage = PrePrepare | Prepare | Commit | Decided | Checkpoint | ViewChangeMessage | NewViewMessage;
+export type PbftMessage =
+  | PrePrepare
+  | Prepare
+  | Commit
+  | Decided
+  | Checkpoint
+  | ViewChangeMessage
+  | NewViewMessage
+  | Other;
 
 interface Envelope {
   readonly from: number;
@@ -48,6 +56,12 @@ export interface NewViewMessage extends Envelope {
   readonly viewChanges: readonly SignedViewChange[];
   /** O */
   readonly prePrepares: readonly Assignment<Digest>[];
+}
+
+/** A message of a real replica that no rule handles, such as a STATUS or a piece of a state. */
+export interface Other extends Envelope {
+  readonly type: 'Other';
+  readonly kind: string;
 }
 
 type Unaddressed<Message> = Message extends Envelope ? Omit<Message, keyof Envelope> : never;

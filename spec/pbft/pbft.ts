@@ -1,55 +1,94 @@
-import type { ListingSpecification } from '../specification.js';
-import { viewChangeActions, viewChangeHandlers } from './changing-views.js';
-import { checkpointHandlers } from './checkpoints.js';
-import { decisionActions } from './decisions.js';
+import type { Action, Handler, Specification } from '../specification.js';
+import { viewChangeAction, viewChangeHandler } from './changing-views.js';
+import { checkpointRules } from './checkpoints.js';
 import type { Defect } from './defects.js';
+import { ACCEPT_BATCH, executeAction, learnDecisionAction } from './execution.js';
 import { type Facts, NO_FACTS, withMessage } from './facts.js';
 import { pbftInvariants } from './invariants.js';
 import type { PbftMessage } from './messages.js';
-import { normalCaseActions, normalCaseHandlers } from './normal-case.js';
-import { primaryOf } from './quorums.js';
+import { newViewAction, newViewHandler } from './new-views.js';
+import { prePrepareRules } from './pre-prepares.js';
 import { PBFT_RENAMED } from './renaming.js';
-import { NEW_REPLICA, type Node } from './replica.js';
-import { isTraitor, type PbftBounds, primaryIn, settingOf } from './setting.js';
+import { NEW_REPLICA, type Node, type Replica } from './replica.js';
+import { recoverAction } from './restarts.js';
+import { announceViewAction, sendAgainAction } from './sending.js';
+import { isTraitor, type PbftBounds, primaryIn, type Setting, settingOf } from './setting.js';
+import type { PbftAction } from './step.js';
 import { pbftStepInvariants } from './step-invariants.js';
-import { traitorActions } from './traitor-rules.js';
+import { TURN, traitorActions } from './traitor-rules.js';
+import { voteRules } from './votes.js';
 import { PBFT_WORDS } from './words.js';
 
-export type PbftSpecification = ListingSpecification<Node, PbftMessage, Facts>;
+export type PbftSpecification = Specification<Node, PbftMessage, Facts>;
 
 /**
- * A bounded model of PBFT as in Castro and Liskov's paper of 1999: requests, checkpoints and view changes, with
- * signatures. The network delays, reorders, repeats and loses messages. Traitors can send each replica a different
- * message, but cannot forge signatures.
+ * PBFT as in Castro and Liskov's paper of 1999: requests, checkpoints and view changes. The network delays, reorders,
+ * repeats and loses messages. Traitors can send each replica a different message, but cannot forge signatures.
  *
  * @param defect an error that the specification has on purpose
  */
-export function pbft(bounds: PbftBounds, defect?: Defect): PbftSpecification {
-  const setting = settingOf(bounds, defect);
-  const primaries = Array.from({ length: bounds.views + 1 }, (_, view) => primaryOf(view, bounds.replicas));
+export function pbft(given: PbftBounds, defect?: Defect): PbftSpecification {
+  const setting = settingOf(given, defect);
+  const { bounds, isTraced } = setting;
+  const { prePrepare, acceptCarried, acceptPrePrepare } = prePrepareRules(setting);
+  const { prepared, committedLocal, handlers: voteHandlers } = voteRules(setting);
+  const { takeCheckpoint, stabilizeCheckpoint, installState, handleCheckpoint } = checkpointRules(setting);
+  const counting = [prepared, committedLocal, stabilizeCheckpoint];
+  const actions: PbftAction[] = [
+    prePrepare,
+    executeAction(setting, takeCheckpoint),
+    ...(bounds.decisions ? [learnDecisionAction(setting)] : []),
+    viewChangeAction(setting),
+    newViewAction(setting),
+    ...(bounds.stepwise ? [acceptCarried, ...counting, takeCheckpoint, installState] : []),
+    ...(bounds.restarts > 0 ? [recoverAction(setting)] : []),
+    ...(isTraced ? [ACCEPT_BATCH, announceViewAction(setting), sendAgainAction(setting), TURN] : []),
+    ...traitorActions(setting, counting),
+  ];
+  const handlers = [
+    acceptPrePrepare,
+    ...voteHandlers,
+    handleCheckpoint,
+    viewChangeHandler(setting),
+    newViewHandler(setting),
+  ];
+  const isTreacherous = (view: number): boolean => isTraitor(setting, primaryIn(setting, view));
   return {
     name: 'pbft',
     initial: {
-      nodes: Array.from({ length: bounds.replicas }, (_, replica) =>
-        isTraitor(setting, replica) ? null : NEW_REPLICA,
+      nodes: Array.from({ length: bounds.replicas }, (_, self) =>
+        isTraitor(setting, self) ? null : newReplica(setting),
       ),
       shared: NO_FACTS,
     },
-    actions: [
-      ...normalCaseActions(setting),
-      ...decisionActions(setting),
-      ...viewChangeActions(setting),
-      ...traitorActions(setting),
-    ],
-    handlers: [...normalCaseHandlers(setting), ...checkpointHandlers(setting), ...viewChangeHandlers(setting)],
+    // A traitor of a model takes no step, and gets no message.
+    actions: actions.map(
+      (action) =>
+        ({
+          ...action,
+          choices: (node, self, facts) => (node === null ? [] : (action.choices?.(node, self, facts) ?? [])),
+        }) as Action<Node, PbftMessage, Facts>,
+    ),
+    // Each message may arrive again at any time.
+    handlers: handlers.map((handler) => ({ ...handler, consumes: false }) as Handler<Node, PbftMessage>),
     sentOnce: () => false,
-    overhear: (facts, message) => withMessage(facts, message, (view) => isTraitor(setting, primaryIn(setting, view))),
-    alike: (one, other) =>
-      ![one, other].some((replica) => primaries.includes(replica)) &&
-      isTraitor(setting, one) === isTraitor(setting, other),
+    // The traitors of a trace say themselves what they send.
+    ...(!isTraced && { overhear: (facts, message) => withMessage(facts, message, isTreacherous) }),
+    // Replica i is first the primary in view i.
+    alike: (one, other) => Math.min(one, other) > bounds.views && isTraitor(setting, one) === isTraitor(setting, other),
     invariants: pbftInvariants(setting),
     stepInvariants: pbftStepInvariants(setting),
     renamed: PBFT_RENAMED,
     words: PBFT_WORDS,
+  };
+}
+
+function newReplica({ bounds, isTraced }: Setting): Replica {
+  return {
+    ...NEW_REPLICA,
+    ...((bounds.stepwise || bounds.macs) && { accepted: [] }),
+    ...(bounds.stepwise && { proved: 0, taken: [], begun: [], assigned: 0 }),
+    ...(bounds.restarts > 0 && { starts: isTraced ? 0 : 1 }),
+    ...(isTraced && { batches: [], turned: false }),
   };
 }

@@ -7,10 +7,13 @@ export default {
   defects: DEFECTS,
   leastNodes: 4,
   defaults: { nodes: 4, views: 1, log: 1, traitors: [0] },
-  others: ['sequences', 'interval', 'window', 'features'],
-  specification({ nodes, views = 1, log, traitors = [0], features = [], sequences, interval, window }, defect) {
-    const decisions = features.includes('decisions');
-    const asked = { replicas: nodes, views, requests: log, traitors, decisions };
-    return pbft({ ...asked, ...present({ sequences, interval, window }) }, defect as Defect | undefined);
+  others: ['sequences', 'interval', 'window', 'restarts', 'features'],
+  specification(
+    { nodes, views = 1, log, traitors = [0], features = [], sequences, interval, window, restarts },
+    defect,
+  ) {
+    const chosen = Object.fromEntries(features.map((feature) => [feature, true]));
+    const asked = { replicas: nodes, views, requests: log, traitors, ...chosen };
+    return pbft({ ...asked, ...present({ sequences, interval, window, restarts }) }, defect as Defect | undefined);
   },
 } satisfies Protocol;

@@ -26,7 +26,8 @@ export const PBFT_RENAMED: Renaming<Node, PbftMessage, Facts> = {
         return { ...message, ...envelope };
     }
   },
-  shared: ({ proposals, checkpoints, decisions, viewChanges }, to) => ({
+  shared: ({ proposals, checkpoints, decisions, viewChanges, ...rest }, to) => ({
+    ...rest,
     proposals: ordered(proposals.map((proposal) => ({ ...proposal, replicas: members(proposal.replicas, to) }))),
     checkpoints: ordered(checkpoints.map((votes) => ({ ...votes, replicas: members(votes.replicas, to) }))),
     decisions: ordered(decisions.map((told) => ({ ...told, replicas: members(told.replicas, to) }))),

@@ -1,12 +1,13 @@
+import { entriesOf, type Log } from '../log.js';
 import type { Assignment, PreparedCertificate, ViewChange } from './view-change.js';
 
-/** In the model the digest of a request is its number. */
-export type Digest = number;
+/** In a model the digest of a request is its number. In a trace it is a text, and stands for a batch of requests. */
+export type Digest = number | string;
 
-/** The requests that were executed up to a checkpoint. It stands for the digest of the state. */
-export type History = readonly (Digest | null)[];
+/** The digest of a state. In a model it is the requests that led to the state. */
+export type History = readonly (Digest | null)[] | string;
 
-/** One honest replica's variables. */
+/** One honest replica's variables. A model has the optional ones only if its features need them. */
 export interface Replica {
   readonly view: number;
   /** False between its VIEW-CHANGE for `view` and its entry into that view. Meanwhile it takes part in no view. */
@@ -16,18 +17,36 @@ export interface Replica {
   /** Accepted requests of the current view, by sequence number, with the votes for them. */
   readonly slots: readonly Slot[];
   /** By sequence number above `low`: what prepared at this replica, in the latest view in which something prepared. */
-  readonly prepared: readonly PreparedCertificate<Digest>[];
+  readonly prepared: readonly Certificate[];
   /** By sequence number: what is committed-local or was reported by f+1 others, and is not executed yet. */
   readonly committed: readonly Decision[];
-  /** What was executed, in order. It is never discarded. */
-  readonly executed: readonly Decision[];
-  /** The requests that had an effect, in order. The place of a request stands for its result. */
+  /** What was executed, in order. A model never discards it. */
+  readonly executed: Log<Decision>;
+  /** The requests that had an effect, in order. The place of a request stands for its result. Empty in a trace. */
   readonly service: readonly Digest[];
   /** CHECKPOINTs above `low`, including its own. */
   readonly checkpoints: readonly CheckpointVotes[];
   /** VIEW-CHANGEs of honest replicas, including its own, for later views and for a view that it will lead as primary. */
   readonly viewChanges: readonly SignedViewChange[];
+  /** Q of the thesis. By sequence number above `low`: each digest that it accepted, with the latest view in which it did. */
+  readonly accepted?: readonly Certificate[];
+  /** The latest checkpoint that it can prove to be stable, even if it lacks the state. */
+  readonly proved?: number;
+  /** The latest checkpoints that it took or installed, also before a restart. */
+  readonly taken?: readonly CheckpointOf[];
+  /** How the latest views that it entered began, also before a restart. */
+  readonly begun?: readonly Beginning[];
+  /** As primary: the last sequence number that is in use. */
+  readonly assigned?: number;
+  /** The batches that it has received. */
+  readonly batches?: readonly Batch[];
+  /** Number of times that its process has started. */
+  readonly starts?: number;
+  /** Whether it has become a traitor. Its variables then mean nothing. */
+  readonly turned?: boolean;
 }
+
+export type Certificate = PreparedCertificate<Digest>;
 
 export interface Slot extends Assignment<Digest> {
   readonly phase: 'pre-prepared' | 'prepared' | 'committed';
@@ -40,18 +59,47 @@ export interface Decision extends Assignment<Digest> {
   readonly view: number | null;
 }
 
-export interface CheckpointVotes {
+export interface CheckpointOf {
   readonly sequence: number;
   readonly history: History;
+}
+
+export interface CheckpointVotes extends CheckpointOf {
   readonly replicas: readonly number[];
 }
 
+export interface Beginning {
+  readonly view: number;
+  /** min-s and O of the paper. */
+  readonly minS: number;
+  readonly prePrepares: readonly Assignment<Digest>[];
+  /** The primary's own VIEW-CHANGE, in the primary's variables. */
+  readonly own?: SignedViewChange;
+}
+
+export interface Request {
+  readonly client: string;
+  readonly timestamp: number;
+  readonly digest: string;
+}
+
+export interface Batch extends Assignment<Digest> {
+  readonly requests: readonly Request[];
+}
+
+/** The traitors of a model make only VIEW-CHANGEs that replicas accept. So only those of a trace show their signers. */
 export interface SignedViewChange extends ViewChange<Digest> {
   /** The history of its stable checkpoint, which C proves. */
   readonly history: History;
+  /** Q, with MACs. */
+  readonly prePrepared?: readonly Certificate[];
+  /** The signers of C, and those of each element of P with the primary first. -1 signed something else. */
+  readonly signers?: { readonly checkpoint: readonly number[]; readonly prepared: readonly (readonly number[])[] };
+  /** A signature in it that is known to be forged, in words. */
+  readonly forged?: string | undefined;
 }
 
-/** A traitor is `null`: it has no variables, because it can send every message at any time. */
+/** A traitor of a model is `null`: it has no variables, because it can send every message at any time. */
 export type Node = Replica | null;
 
 export const NEW_REPLICA: Replica = {
@@ -67,23 +115,71 @@ export const NEW_REPLICA: Replica = {
   viewChanges: [],
 };
 
-export function slotAt(node: Replica, sequence: number): Slot | undefined {
-  return node.slots.find((slot) => slot.sequence === sequence);
+interface Numbered {
+  readonly sequence: number;
 }
 
-export function withSlot(node: Replica, slot: Slot): Replica {
-  return { ...node, slots: withAssignment(node.slots, slot) };
+/** In a list that is sorted by sequence number, the place of the first item with this or a higher one. */
+function placeOf(list: readonly Numbered[], sequence: number): number {
+  let [from, to] = [0, list.length];
+  while (from < to) {
+    const middle = (from + to) >>> 1;
+    if ((list[middle] as Numbered).sequence < sequence) from = middle + 1;
+    else to = middle;
+  }
+  return from;
 }
 
-/** Adds an item and replaces one with the same sequence number. The result is in order. */
-export function withAssignment<Item extends { readonly sequence: number }>(list: readonly Item[], item: Item): Item[] {
-  return [...list.filter(({ sequence }) => sequence !== item.sequence), item].sort(
-    (left, right) => left.sequence - right.sequence,
-  );
+/** The first item with this sequence number that `fits`. The list is sorted by sequence number. */
+export function itemAt<Item extends Numbered>(
+  list: readonly Item[],
+  sequence: number,
+  fits?: (item: Item) => boolean,
+): Item | undefined {
+  for (let place = placeOf(list, sequence); list[place]?.sequence === sequence; place++) {
+    if (fits === undefined || fits(list[place] as Item)) return list[place];
+  }
+  return undefined;
 }
 
-export function historyOf({ executed }: Replica, sequence: number): History {
-  return executed.slice(0, sequence).map(({ digest }) => digest);
+/** Adds an item to a sorted list. It replaces the one that {@link itemAt} finds. */
+export function withItem<Item extends Numbered>(
+  list: readonly Item[],
+  item: Item,
+  replaces?: (item: Item) => boolean,
+): Item[] {
+  const former = itemAt(list, item.sequence, replaces);
+  return former ? list.with(list.lastIndexOf(former), item) : list.toSpliced(placeOf(list, item.sequence + 1), 0, item);
+}
+
+export function above<Item extends Numbered>(list: readonly Item[], low: number): Item[] {
+  return list.filter(({ sequence }) => sequence > low);
+}
+
+/** The checkpoint from which the high watermark is measured. */
+export function provedBy({ low, proved = 0 }: Replica): number {
+  return Math.max(low, proved);
+}
+
+export function hasRestarted({ starts = 0 }: Replica): boolean {
+  return starts > 1;
+}
+
+/** How its current view began. Undefined in the first view, and unless the model is stepwise. */
+export function beginningOf({ begun, view }: Replica): Beginning | undefined {
+  return begun?.findLast((beginning) => beginning.view === view);
+}
+
+export function takenAt({ taken }: Replica, sequence: number): CheckpointOf | undefined {
+  return taken?.findLast((checkpoint) => checkpoint.sequence === sequence);
+}
+
+export function historyOf(node: Replica, sequence: number): History {
+  return takenAt(node, sequence)?.history ?? entriesOf(node.executed, 1, sequence).map(({ digest }) => digest);
+}
+
+export function isSameHistory(one: History | undefined, other: History): boolean {
+  return one === other || (typeof one === 'object' && JSON.stringify(one) === JSON.stringify(other));
 }
 
 export function withMember(members: readonly number[], member: number): readonly number[] {
@@ -92,5 +188,5 @@ export function withMember(members: readonly number[], member: number): readonly
 
 /** The honest replicas of a cluster, with their numbers. */
 export function honestOf(nodes: readonly Node[]): { readonly self: number; readonly node: Replica }[] {
-  return nodes.flatMap((node, self) => (node === null ? [] : [{ self, node }]));
+  return nodes.flatMap((node, self) => (node === null || node.turned ? [] : [{ self, node }]));
 }

@@ -1,11 +1,11 @@
 import type { Defect } from './defects.js';
 import { primaryOf, type Quorums, quorumsOf } from './quorums.js';
 
-/** The size of a bounded model. */
+/** The size of a bounded model, and its features. */
 export interface PbftBounds {
   /** n, at least 4. */
   readonly replicas: number;
-  /** The replicas that are traitors. PBFT tolerates at most f of them. */
+  /** The replicas that are traitors from the start. PBFT tolerates at most f of them. */
   readonly traitors: readonly number[];
   /** The highest view; the first is 0. */
   readonly views: number;
@@ -17,8 +17,17 @@ export interface PbftBounds {
   readonly interval?: number;
   /** L: the distance between the watermarks. Default: `sequences`. */
   readonly window?: number;
-  /** Whether replicas tell each other what they have executed. Default: false, as in the paper. */
+  /** Total number of restarts. They make the model stepwise. Default: none. */
+  readonly restarts?: number;
+  /** The features of `PBFT_FEATURES`. Default: none, as in the paper. */
   readonly decisions?: boolean;
+  readonly stepwise?: boolean;
+  readonly macs?: boolean;
+  /**
+   * For the traces of real replicas: digests are opaque texts, and a replica may become a traitor at any time. An `exact` trace
+   * lacks no event, and its replicas write all their votes to disk. Default: `none`.
+   */
+  readonly trace?: 'none' | 'any' | 'exact';
 }
 
 /** The bounds and the defect of a model, and what follows from them. */
@@ -31,11 +40,13 @@ export interface Setting {
   readonly honest: readonly number[];
   /** The requests that clients signed. Requests that no client signed have higher numbers. */
   readonly requests: readonly number[];
+  readonly isTraced: boolean;
 }
 
 export function settingOf(bounds: PbftBounds, defect: Defect | undefined): Setting {
-  const { replicas, traitors, requests, sequences = requests, interval = 0 } = bounds;
-  const { window = sequences, decisions = false } = bounds;
+  const { replicas, traitors, requests, sequences = requests, interval = 0, restarts = 0 } = bounds;
+  const { window = sequences, decisions = false, macs = false, trace = 'none' } = bounds;
+  const stepwise = bounds.stepwise === true || restarts > 0;
   const quorums = quorumsOf(replicas);
   const fewer: Partial<Record<Defect, number>> = {
     'quorum-of-2f+1': 2 * quorums.faulty + 1,
@@ -43,11 +54,12 @@ export function settingOf(bounds: PbftBounds, defect: Defect | undefined): Setti
   };
   const quorum = (defect && fewer[defect]) ?? quorums.quorum;
   return {
-    bounds: { ...bounds, sequences, interval, window, decisions },
+    bounds: { ...bounds, sequences, interval, window, restarts, decisions, stepwise, macs, trace },
     defect,
     quorums: { ...quorums, quorum, prepares: quorum - 1 },
     honest: [...Array(replicas).keys()].filter((replica) => !traitors.includes(replica)),
     requests: [...Array(requests).keys()],
+    isTraced: trace !== 'none',
   };
 }
 
@@ -57,4 +69,9 @@ export function isTraitor({ bounds }: Setting, replica: number): boolean {
 
 export function primaryIn({ bounds }: Setting, view: number): number {
   return primaryOf(view, bounds.replicas);
+}
+
+/** 1, 2, … up to `last`. */
+export function upTo(last: number): number[] {
+  return Array.from({ length: last }, (_, index) => index + 1);
 }

@@ -1,10 +1,11 @@
 import { nodeName, type StepInvariant } from '../specification.js';
+import { claimsProblem } from './claims.js';
 import type { PbftMessage } from './messages.js';
 import { quorumsOf } from './quorums.js';
-import type { Node, Replica, SignedViewChange } from './replica.js';
+import { itemAt, type Node, provedBy, type Replica, type SignedViewChange, type Slot } from './replica.js';
 import { type InvariantRuleName, invariantRule } from './rules.js';
 import type { Setting } from './setting.js';
-import { newViewProblem } from './view-change.js';
+import { newViewProblem, viewChangesProblem } from './view-change.js';
 
 type PbftStepInvariant = StepInvariant<Node, PbftMessage>;
 
@@ -15,7 +16,10 @@ export function pbftStepInvariants({ bounds }: Setting): PbftStepInvariant[] {
   const newViewRecomputable = ofSteps('NewViewRecomputable', (_, after, sent) => {
     for (const message of sent) {
       if (message.type !== 'NewView') continue;
-      const problem = newViewProblem(message, quorums, bounds.window);
+      const problem = bounds.macs
+        ? (viewChangesProblem(message, quorums.quorum) ??
+          claimsProblem(quorums, message.viewChanges, message.prePrepares))
+        : newViewProblem(message, quorums, bounds.window);
       if (problem !== undefined) return `sent a NEW-VIEW for view ${after.view}: ${problem}`;
     }
     return undefined;
@@ -28,7 +32,7 @@ export function pbftStepInvariants({ bounds }: Setting): PbftStepInvariant[] {
   const noVoteAfterViewChange = ofSteps('NoVoteAfterViewChange', (before, after, sent) => {
     for (const message of sent) {
       // These messages do not belong to a view.
-      if (message.type === 'Checkpoint' || message.type === 'Decided') continue;
+      if (message.type === 'Checkpoint' || message.type === 'Decided' || message.type === 'Other') continue;
       if (message.type === 'ViewChange') {
         const omitted = omittedBy(message.content, before);
         if (omitted !== undefined) return `omits ${omitted} in its VIEW-CHANGE`;
@@ -43,15 +47,17 @@ export function pbftStepInvariants({ bounds }: Setting): PbftStepInvariant[] {
 
   const watermarksHold = ofSteps('WatermarksHold', (before, after) => {
     if (after.low < before.low) return `went from checkpoint ${before.low} back to ${after.low}`;
-    const kept = after.view === before.view ? before.slots.map(({ sequence }) => sequence) : [];
-    for (const { sequence } of after.slots) {
-      const isBetween = after.low < sequence && sequence <= after.low + bounds.window;
-      if (!isBetween && !kept.includes(sequence)) {
-        return `accepted sequence number ${sequence}, which is not between ${after.low} and ${after.low + bounds.window}`;
-      }
-    }
+    const { view, low, slots, prepared } = after;
+    const high = provedBy(after) + bounds.window;
+    const isOutside = (slot: Slot | undefined): boolean =>
+      slot !== undefined && (slot.sequence <= low || slot.sequence > high);
+    // The slots are in order, so most steps need no search.
+    const outside = isOutside(slots[0]) || isOutside(slots.at(-1)) ? slots.filter(isOutside) : [];
+    const wrong = outside.find(({ sequence }) => view !== before.view || !itemAt(before.slots, sequence));
+    if (wrong) return `accepted sequence number ${wrong.sequence}, which is not between ${low} and ${high}`;
+    if (prepared === before.prepared) return undefined;
     const lost = before.prepared.find(
-      ({ sequence }) => sequence > after.low && !after.prepared.some((each) => each.sequence === sequence),
+      (each, place) => each.sequence > low && prepared[place] !== each && !itemAt(prepared, each.sequence),
     );
     return (
       lost &&
@@ -79,7 +85,8 @@ function ofSteps(
     ...invariantRule(name),
     violation(before, after, self, sent) {
       if (before === null || after === null) return undefined;
-      const what = violation(before, after, sent);
+      // A restart may take a replica back to what it had told others. The guards of `Recover` say how far.
+      const what = violation(after.starts === before.starts ? before : after, after, sent);
       return what && `${nodeName(self)} ${what}`;
     },
   };

@@ -1,75 +1,86 @@
-import { distinctPlans, entersAsBackup, mayEnter, planInWords, quorumForNewView } from './changing-views.js';
-import { isStable, stabilized } from './checkpoints.js';
+import { failedGuard } from '../steps.js';
+import { quorumForNewView } from './certificates.js';
 import type { Facts } from './facts.js';
-import { accepted } from './normal-case.js';
-import { ofItself, type PbftAction } from './outcome.js';
+import { distinctEntries, type Entry, enter, entryInWords, mayEnter } from './new-views.js';
+import { accept, acceptGuards, type Proposal } from './pre-prepares.js';
 import type { SignedViewChange } from './replica.js';
-import { isTraitor, primaryIn, type Setting } from './setting.js';
+import { isTraitor, primaryIn, type Setting, upTo } from './setting.js';
+import type { PbftAction } from './step.js';
 import { combinations, traitorsViewChanges } from './traitors.js';
-import { advance } from './votes.js';
-import { requestName } from './words.js';
+import { votingView } from './votes.js';
+import { assignmentLabel } from './words.js';
 
 /**
  * Steps of honest replicas that use messages of traitors. The model does not send these messages: it assumes that a
  * traitor has sent each replica every message that it can make.
+ *
+ * @param counting the actions that count votes, unless they are steps of their own
  */
-export function traitorActions(setting: Setting): PbftAction[] {
+export function traitorActions(setting: Setting, counting: readonly PbftAction[]): PbftAction[] {
   const { bounds, defect, requests } = setting;
   const known = defect === 'accepts-unsigned-requests' ? [...requests, requests.length] : requests;
-  const sequences = Array.from({ length: bounds.sequences }, (_, index) => index + 1);
 
-  const prePrepare: PbftAction = {
+  const prePrepare: PbftAction<Proposal> = {
     name: 'TraitorPrePrepare',
     section: '§4.2',
     statement: 'A backup accepts a pre-prepare of a primary that is a traitor and may send others a different one.',
-    ...ofItself(setting, (node) => {
-      if (!isTraitor(setting, primaryIn(setting, node.view))) return [];
-      return sequences.flatMap((sequence) =>
-        known.flatMap((digest) => {
-          const outcome = accepted(setting, node, { sequence, digest });
-          return outcome ? [{ ...outcome, choice: `${requestName(digest)} as ${sequence}` }] : [];
-        }),
-      );
-    }),
+    choices(node) {
+      const view = votingView(setting, node);
+      if (view === undefined || !isTraitor(setting, primaryIn(setting, node.view))) return [];
+      return upTo(bounds.sequences).flatMap((sequence) => known.map((digest) => ({ view, sequence, digest })));
+    },
+    label: assignmentLabel,
+    guards: acceptGuards(setting),
+    effect: (node, proposal, step) => accept(setting, node, proposal, step),
   };
 
-  const votes: PbftAction = {
+  const votes: PbftAction<{ readonly action: PbftAction; readonly parameters: unknown }> = {
     name: 'TraitorVotes',
     section: '§4.2, §4.3',
     statement: 'PREPAREs, COMMITs or CHECKPOINTs of traitors complete those that a replica has from honest ones.',
-    ...ofItself(setting, (node, self) => [
-      ...node.slots.flatMap((slot) => {
-        const outcome = advance(setting, node, slot, self);
-        return outcome ? [{ ...outcome, choice: `for ${slot.sequence}` }] : [];
-      }),
-      ...node.checkpoints
-        .filter((checkpoint) => isStable(setting, checkpoint))
-        .map(({ sequence, history }) => ({
-          node: stabilized(node, sequence, history),
-          choice: `for checkpoint ${sequence}`,
-        })),
-    ]),
+    choices: (node, self, facts) =>
+      counting.flatMap((action) =>
+        (action.choices?.(node, self, facts) ?? []).map((parameters) => ({ action, parameters })),
+      ),
+    label: ({ action, parameters }) => action.label?.(parameters) ?? '',
+    guards: [
+      {
+        name: 'Complete',
+        statement: 'With the votes of all traitors, the replica has enough.',
+        holds: (node, { action, parameters }, self) => !failedGuard(action.guards, node, parameters, self),
+      },
+    ],
+    effect: (node, { action, parameters }, step) => action.effect(node, parameters, step),
   };
 
-  const newView: PbftAction = {
+  const mayStillEnter = mayEnter(setting);
+  const newView: PbftAction<Entry> = {
     name: 'TraitorNewView',
     section: '§4.4',
     statement:
       'A backup enters a view whose primary is a traitor, with a NEW-VIEW that is valid given what others have signed.',
-    ...ofItself(setting, (node, _, facts) =>
-      Array.from({ length: bounds.views }, (_, index) => index + 1)
-        .filter((view) => isTraitor(setting, primaryIn(setting, view)) && mayEnter(setting, node, view))
-        .flatMap((view) =>
-          distinctPlans(setting, traitorsSets(setting, facts, view)).map(({ viewChanges, plan }) => ({
-            ...entersAsBackup(node, view, plan, viewChanges),
-            choice: planInWords(view, plan),
-          })),
-        ),
-    ),
+    choices: (node, self, facts) =>
+      upTo(bounds.views)
+        .filter((view) => isTraitor(setting, primaryIn(setting, view)) && mayStillEnter.holds(node, { view }, self))
+        .flatMap((view) => distinctEntries(setting, view, traitorsSets(setting, facts, view))),
+    label: entryInWords,
+    guards: [mayStillEnter],
+    effect: (node, entry, step) => enter(setting, node, entry, step),
   };
 
-  return bounds.traitors.length === 0 ? [] : [prePrepare, votes, newView];
+  return bounds.traitors.length === 0 ? [] : [prePrepare, ...(bounds.stepwise ? [] : [votes]), newView];
 }
+
+/** Only in traces. The traitors of a model are traitors from the start. */
+export const TURN: PbftAction = {
+  name: 'Turn',
+  section: '§2',
+  statement: 'A replica becomes a traitor. From then on it may do anything, but it cannot forge signatures.',
+  guards: [],
+  effect(node) {
+    node.turned = true;
+  },
+};
 
 /** The sets V that traitors can present for a view. A quorum needs VIEW-CHANGEs of honest replicas as well. */
 function traitorsSets(setting: Setting, facts: Facts, view: number): SignedViewChange[][] {

@@ -1,8 +1,7 @@
 import { isStable } from './checkpoints.js';
 import type { Facts } from './facts.js';
-import type { History, SignedViewChange } from './replica.js';
-import { isTraitor, primaryIn, type Setting } from './setting.js';
-import type { PreparedCertificate } from './view-change.js';
+import type { Certificate, History, SignedViewChange } from './replica.js';
+import { isTraitor, primaryIn, type Setting, upTo } from './setting.js';
 
 /** A VIEW-CHANGE without its sender. */
 export type Lie = Omit<SignedViewChange, 'replica'>;
@@ -17,12 +16,18 @@ export function traitorsViewChanges(setting: Setting, facts: Facts, view: number
     const sequences = [...new Set(certificates.map(({ sequence }) => sequence))].filter(
       (sequence) => sequence > stable && sequence <= stable + setting.bounds.window,
     );
-    let choices: PreparedCertificate<number>[][] = [[]];
+    let choices: Certificate[][] = [[]];
     for (const sequence of sequences) {
       const here = certificates.filter((certificate) => certificate.sequence === sequence);
       choices = choices.flatMap((before) => [before, ...here.map((certificate) => [...before, certificate])]);
     }
-    return choices.map((prepared) => ({ view, stable, history, prepared }));
+    return choices.map((prepared) => ({
+      view,
+      stable,
+      history,
+      prepared,
+      ...(setting.bounds.macs && { prePrepared: prepared }),
+    }));
   });
 }
 
@@ -41,9 +46,9 @@ export function combinations(
 }
 
 /** Certificates of earlier views: a pre-prepare of the primary with PREPAREs, together from a quorum. */
-function certificatesBefore(setting: Setting, { proposals }: Facts, view: number): PreparedCertificate<number>[] {
+function certificatesBefore(setting: Setting, { proposals }: Facts, view: number): Certificate[] {
   const { bounds, defect, quorums } = setting;
-  if (defect === 'unproved-certificates') return anyCertificates(setting, view);
+  if (defect === 'unproved-certificates' || bounds.macs) return anyCertificates(setting, view);
   return proposals
     .filter((proposal) => {
       const primary = primaryIn(setting, proposal.view);
@@ -54,16 +59,14 @@ function certificatesBefore(setting: Setting, { proposals }: Facts, view: number
     .map(({ view, sequence, digest }) => ({ view, sequence, digest }));
 }
 
-/** All certificates for the view before, even if nobody signed them. */
-function anyCertificates({ bounds, requests }: Setting, view: number): PreparedCertificate<number>[] {
-  return Array.from({ length: bounds.sequences }, (_, index) => index + 1).flatMap((sequence) =>
-    requests.map((digest) => ({ view: view - 1, sequence, digest })),
-  );
+/** All certificates for the view before, even if nobody signed them. With MACs, a traitor can claim each. */
+function anyCertificates({ bounds, requests }: Setting, view: number): Certificate[] {
+  return upTo(bounds.sequences).flatMap((sequence) => requests.map((digest) => ({ view: view - 1, sequence, digest })));
 }
 
 function stableCheckpoints(
   setting: Setting,
   { checkpoints }: Facts,
 ): { readonly sequence: number; readonly history: History }[] {
-  return [{ sequence: 0, history: [] }, ...checkpoints.filter((votes) => isStable(setting, votes))];
+  return [{ sequence: 0, history: [] }, ...checkpoints.filter((votes) => isStable(setting, votes.replicas))];
 }

@@ -1,4 +1,5 @@
 import type { Quorums } from './quorums.js';
+import { shortened } from './words.js';
 
 /** The digest of a request, or `null` for the null request, which does nothing. */
 export type DigestOrNull<Digest> = Digest | null;
@@ -51,7 +52,7 @@ export interface NewView<Digest = string> {
  * than f traitors.
  */
 export function newViewOf<Digest>(viewChanges: readonly ViewChange<Digest>[]): NewViewPlan<Digest> {
-  const minS = Math.max(...viewChanges.map(({ stable }) => stable));
+  const minS = minSOf(viewChanges);
   const highest = new Map<number, PreparedCertificate<Digest>>();
   for (const certificate of viewChanges.flatMap(({ prepared }) => prepared)) {
     const known = highest.get(certificate.sequence);
@@ -65,6 +66,11 @@ export function newViewOf<Digest>(viewChanges: readonly ViewChange<Digest>[]): N
   return { minS, maxS, prePrepares };
 }
 
+/** min-s of the paper: the latest stable checkpoint in V. */
+export function minSOf(viewChanges: readonly { readonly stable: number }[]): number {
+  return Math.max(0, ...viewChanges.map(({ stable }) => stable));
+}
+
 /**
  * What is wrong with a VIEW-CHANGE by itself (§4.4). The caller must verify the signatures in its certificates.
  *
@@ -76,6 +82,7 @@ export function viewChangeProblem<Digest>(
 ): string | undefined {
   if (view < 1) return `view ${view} is not after the first view`;
   if (stable < 0) return `its checkpoint ${stable} is negative`;
+  const isAscending = prepared.every(({ sequence }, index) => sequence > (prepared[index - 1]?.sequence ?? stable));
   for (const [index, certificate] of prepared.entries()) {
     const { sequence } = certificate;
     if (certificate.view < 0 || certificate.view >= view) {
@@ -84,32 +91,42 @@ export function viewChangeProblem<Digest>(
     if (sequence <= stable || sequence > stable + window) {
       return `sequence number ${sequence} is not between its watermarks ${stable} and ${stable + window}`;
     }
+    if (isAscending) continue;
     const same = prepared.findIndex((other) => other.sequence === sequence && other.view === certificate.view);
     if (same < index) return `sequence number ${sequence} prepared twice in view ${certificate.view}`;
   }
   return undefined;
 }
 
-/**
- * What is wrong with a NEW-VIEW by itself (§4.4): V must be valid, and O must follow from V.
- *
- * @param planOf computes O from V; some defects replace it
- */
+/** What is wrong with a NEW-VIEW by itself (§4.4): V must be valid, and O must follow from V. */
 export function newViewProblem<Digest>(
-  { view, viewChanges, prePrepares }: NewView<Digest>,
+  newView: NewView<Digest>,
   { quorum }: Pick<Quorums, 'quorum'>,
   window: number,
-  planOf: (viewChanges: readonly ViewChange<Digest>[]) => NewViewPlan<Digest> = newViewOf,
 ): string | undefined {
+  const { viewChanges, prePrepares } = newView;
+  const problem = viewChanges.map((each) => viewChangeProblem(each, window)).find((found) => found !== undefined);
+  return (
+    viewChangesProblem(newView, quorum) ??
+    (problem && `in one of its VIEW-CHANGEs, ${problem}`) ??
+    prePreparesProblem(prePrepares, newViewOf(viewChanges).prePrepares)
+  );
+}
+
+/** Why V is not a quorum for the view. */
+export function viewChangesProblem({ view, viewChanges }: NewView<unknown>, quorum: number): string | undefined {
   const senders = new Set(viewChanges.map(({ replica }) => replica));
   if (senders.size < viewChanges.length) return 'two of its VIEW-CHANGEs are from one replica';
   if (senders.size < quorum) return `it has ${senders.size} VIEW-CHANGEs and needs ${quorum}`;
-  for (const viewChange of viewChanges) {
-    if (viewChange.view !== view) return `one of its VIEW-CHANGEs is for view ${viewChange.view}, not ${view}`;
-    const problem = viewChangeProblem(viewChange, window);
-    if (problem !== undefined) return `in one of its VIEW-CHANGEs, ${problem}`;
-  }
-  const expected = planOf(viewChanges).prePrepares;
+  const other = viewChanges.find((each) => each.view !== view);
+  return other && `one of its VIEW-CHANGEs is for view ${other.view}, not ${view}`;
+}
+
+/** How O, in any order, differs from the expected one. */
+export function prePreparesProblem<Digest>(
+  prePrepares: readonly Assignment<Digest>[],
+  expected: readonly Assignment<Digest>[],
+): string | undefined {
   const told = [...prePrepares].sort((left, right) => left.sequence - right.sequence);
   if (told.length !== expected.length) return `it has ${told.length} pre-prepares instead of ${expected.length}`;
   for (const [index, { sequence, digest }] of expected.entries()) {
@@ -122,5 +139,5 @@ export function newViewProblem<Digest>(
 }
 
 function inWords(digest: unknown): string {
-  return digest === null ? 'the null request' : `${digest}`;
+  return digest === null ? 'the null request' : shortened(`${digest}`);
 }

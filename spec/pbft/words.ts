@@ -1,8 +1,9 @@
+import { entriesOf } from '../log.js';
 import { nodeName, type Words } from '../specification.js';
 import type { Facts } from './facts.js';
 import type { PbftMessage } from './messages.js';
-import type { Decision, History, Node, SignedViewChange, Slot } from './replica.js';
-import type { Assignment, PreparedCertificate } from './view-change.js';
+import type { Certificate, Decision, Digest, History, Node, SignedViewChange, Slot } from './replica.js';
+import type { Assignment } from './view-change.js';
 
 export const PBFT_WORDS: Words<Node, PbftMessage, Facts> = {
   node: (node) =>
@@ -14,13 +15,15 @@ export const PBFT_WORDS: Words<Node, PbftMessage, Facts> = {
           slots: listed(node.slots, slotInWords),
           prepared: listed(node.prepared, certificateInWords),
           committed: listed(node.committed, decisionInWords),
-          executed: listed(node.executed, decisionInWords),
+          executed: listed(entriesOf(node.executed), decisionInWords),
           service: listed(node.service, requestName),
           checkpoints: listed(
             node.checkpoints,
             ({ sequence, history, replicas }) => `${sequence} ${historyInWords(history)} by ${names(replicas)}`,
           ),
           viewChanges: listed(node.viewChanges, viewChangeInWords),
+          ...(node.accepted && { accepted: listed(node.accepted, certificateInWords) }),
+          ...(node.proved !== undefined && { proved: `${node.proved}` }),
         },
   shared: () => ({}),
   message(message) {
@@ -35,6 +38,8 @@ export const PBFT_WORDS: Words<Node, PbftMessage, Facts> = {
         return { kind: message.type, content: `${message.sequence} ${historyInWords(message.history)}` };
       case 'ViewChange':
         return { kind: message.type, content: viewChangeInWords(message.content) };
+      case 'Other':
+        return { kind: message.kind, content: '' };
       case 'NewView': {
         const { view, viewChanges, prePrepares } = message;
         const by = names(viewChanges.map(({ replica }) => replica));
@@ -47,11 +52,21 @@ export const PBFT_WORDS: Words<Node, PbftMessage, Facts> = {
   },
 };
 
-export function requestName(digest: number | null): string {
-  return digest === null ? 'null' : `r${digest + 1}`;
+export function requestName(digest: Digest | null): string {
+  return typeof digest === 'number' ? `r${digest + 1}` : shortened(digest ?? 'null');
 }
 
-function assignmentInWords({ sequence, digest }: Assignment<number | null>): string {
+/** Of a SHA-256 digest in base64url, the first characters. They distinguish those of a run, and can be searched for. */
+export function shortened(digest: string): string {
+  return digest.length === 43 ? digest.slice(0, 8) : digest;
+}
+
+/** For counterexamples: "r1 as 2". */
+export function assignmentLabel({ sequence, digest }: Assignment<Digest>): string {
+  return `${requestName(digest)} as ${sequence}`;
+}
+
+function assignmentInWords({ sequence, digest }: Assignment<Digest>): string {
   return `${sequence}:${requestName(digest)}`;
 }
 
@@ -60,7 +75,7 @@ function slotInWords(slot: Slot): string {
   return `${assignmentInWords(slot)} ${slot.phase}${votes}`;
 }
 
-function certificateInWords(certificate: PreparedCertificate<number>): string {
+function certificateInWords(certificate: Certificate): string {
   return `${assignmentInWords(certificate)} in view ${certificate.view}`;
 }
 
@@ -68,12 +83,13 @@ function decisionInWords(decision: Decision): string {
   return `${assignmentInWords(decision)}${decision.view === null ? '' : ` of view ${decision.view}`}`;
 }
 
-function historyInWords(history: History): string {
-  return `[${history.map(requestName).join(' ')}]`;
+export function historyInWords(history: History): string {
+  return typeof history === 'string' ? shortened(history) : `[${history.map(requestName).join(' ')}]`;
 }
 
-function viewChangeInWords({ view, stable, prepared, replica }: SignedViewChange): string {
-  return `for view ${view} by ${nodeName(replica)}, checkpoint ${stable}, prepared ${listed(prepared, certificateInWords)}`;
+function viewChangeInWords({ view, stable, prepared, prePrepared = [], replica }: SignedViewChange): string {
+  const accepted = prePrepared.length === 0 ? '' : `, pre-prepared ${listed(prePrepared, certificateInWords)}`;
+  return `for view ${view} by ${nodeName(replica)}, checkpoint ${stable}, prepared ${listed(prepared, certificateInWords)}${accepted}`;
 }
 
 function names(replicas: readonly number[]): string {

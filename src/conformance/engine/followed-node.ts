@@ -165,6 +165,10 @@ export class FollowedNode<Node, Message extends Addressed, Shared> implements Tr
     return this.outbox.take(message) || this.engine.mayResend(this.current);
   }
 
+  mayHaveSent(message: Message): boolean {
+    return this.outbox.mayHaveDropped(message);
+  }
+
   send(message: Message, rule?: string): void {
     if (!this.trySend(message)) this.refuseSend(message, rule);
   }

@@ -1,8 +1,9 @@
 import type { Checker } from '../../contracts/checker.js';
 import type { TraceContext } from '../../contracts/system.js';
+import { withSecondOpinion } from '../engine/steps-checker.js';
+import { pbftSteps } from './pbft-steps.js';
 import { PbftReader } from './reader.js';
 import { pbftSafety } from './safety/pbft-safety.js';
-import { pbftSteps } from './steps/pbft-steps.js';
 
 /** What the check of a trace must know about an implementation of PBFT. Rules that need an absent setting are not checked. */
 export interface PbftCheckSettings {
@@ -22,8 +23,8 @@ export function pbftCheckers(
 ): Checker[] {
   const reader = new PbftReader(nodes);
   const isReference = inOrder && statusMs !== undefined;
-  return [
-    pbftSafety({ nodes, inOrder, logWindow }, reader),
-    pbftSteps({ nodes, inOrder, authentication, logWindow, checkpointInterval, statusMs, isReference }, reader),
-  ];
+  const context = { nodes, inOrder, authentication, logWindow, checkpointInterval, statusMs, isReference };
+  return withSecondOpinion(pbftSafety({ nodes, inOrder, logWindow }, reader), (secondOpinion) =>
+    pbftSteps({ ...context, secondOpinion }, reader),
+  );
 }

@@ -43,7 +43,7 @@ export class CheckpointVotes {
   }
 
   /** Records a relayed proof. Returns whether it has a quorum for this checkpoint; if not, it proves nothing. */
-  addRelayed(reader: PbftReader): boolean {
+  addRelayed(reader: Pick<PbftReader, 'sequence' | 'digest' | 'message' | 'placeOf'>): boolean {
     const { sequence, digest, message } = reader;
     const matching = (readStateProof(message) ?? []).filter(
       (vote) => vote.sequence === sequence && vote.digest === digest,

@@ -3,10 +3,11 @@ import type { TraceSpecification, TraceSurvey } from '../../contracts/trace-spec
 import { pbftStepProblem } from '../../history/pbft/schema.js';
 import type { TraceEvent } from '../../history/trace.js';
 import type { NodeId } from '../../kernel/ids.js';
+import { withSecondOpinion } from '../engine/steps-checker.js';
 import { readNewView, readViewChange, type ViewChangeRef } from './message.js';
+import { pbftSteps } from './pbft-steps.js';
 import { PbftReader } from './reader.js';
 import { pbftSafety } from './safety/pbft-safety.js';
-import { pbftSteps } from './steps/pbft-steps.js';
 
 /** Steps that occur in every complete trace. */
 const STEPS = ['InitReplica', 'AcceptPrePrepare', 'Prepared', 'CommittedLocal', 'Execute', 'Send', 'Receive'] as const;
@@ -55,7 +56,9 @@ class PbftTraceSurvey implements TraceSurvey {
   checkers(nodes: readonly NodeId[]): Checker[] {
     const reader = new PbftReader(nodes);
     const authentication = this.hasProofs ? 'signatures' : 'macs';
-    return [pbftSafety({ nodes }, reader), pbftSteps({ nodes, authentication, oneClock: false }, reader)];
+    return withSecondOpinion(pbftSafety({ nodes }, reader), (secondOpinion) =>
+      pbftSteps({ nodes, authentication, oneClock: false, secondOpinion }, reader),
+    );
   }
 }
 

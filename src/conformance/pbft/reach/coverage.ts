@@ -1,48 +1,116 @@
+import { certificateProblem, planProblem, setProblem } from '../../../../spec/pbft/certificates.js';
+import type { PbftMessage } from '../../../../spec/pbft/messages.js';
+import { carriedAt } from '../../../../spec/pbft/pre-prepares.js';
+import { type Certificate, itemAt, type Replica, takenAt } from '../../../../spec/pbft/replica.js';
+import { primaryIn } from '../../../../spec/pbft/setting.js';
 import type { CoverageClass, Reached } from '../../../contracts/coverage.js';
 import type { PbftStep } from '../../../history/pbft/steps.js';
+import type { Node } from '../duties/duties.js';
+import { mayJoin } from '../duties/timers.js';
+import type { Cluster } from '../mapping.js';
 import { NULL_DIGEST } from '../message.js';
-import type { StepReplica } from '../steps/replica.js';
+import type { Mailbox } from '../network/mailbox.js';
+import { digestFor } from '../network/messages.js';
 import { CLASSES, type ClassKey } from './classes.js';
-
-type Step<Name extends PbftStep['name']> = PbftStep & { readonly name: Name };
 
 /** Counts how often a trace reached each class. A campaign has not tested the classes that none of its runs reached. */
 export class PbftCoverage {
   readonly times = Object.fromEntries(Object.keys(CLASSES).map((key) => [key, 0])) as Record<ClassKey, number>;
 
-  /** A replica accepts a pre-prepare with which a new view begins. */
-  carries(digest: string, isUnknown: boolean): void {
-    if (digest === NULL_DIGEST) this.times.nullAccepted++;
-    else this.times.carried++;
-    if (isUnknown) this.times.batchMissing++;
-  }
+  constructor(private readonly cluster: Cluster) {}
 
-  /** Must be called before the replica's state changes. */
-  startsViewChange({ active }: StepReplica, joins: boolean): void {
-    this.times.viewChangeStarted++;
-    if (!active) this.times.newViewAfterNewView++;
-    if (joins) this.times.joined++;
-  }
-
-  /** Must be called before the replica's state changes. */
-  entersView(replica: StepReplica, { view, stable, proposals }: Step<'EnterView'>): void {
-    this.times.viewChanged++;
-    if (replica.active || replica.view < view) this.times.enteredUnasked++;
-    if (stable > replica.executed) this.times.beganBeyond++;
-    for (const { sequence, digest } of proposals) {
-      const accepted = replica.slots.get(sequence)?.accepted;
-      if (accepted !== undefined && accepted.digest !== digest) this.times.carriedConflict++;
+  beforeEvent({ state, self, current }: Node): void {
+    if (current.message !== undefined) this.receives(state, current.message);
+    const { times, cluster } = this;
+    const event = current.event as PbftStep;
+    switch (event.name) {
+      case 'InitReplica':
+        if (state.starts === 0) break;
+        times.restarted++;
+        if (!event.active) times.restartWaiting++;
+        if (event.slots.some(({ prepared }) => prepared !== null)) times.restartPrepared++;
+        break;
+      case 'AcceptPrePrepare':
+        if (carriedAt(state, event.sequence) === undefined) break;
+        times[event.digest === NULL_DIGEST ? 'nullAccepted' : 'carried']++;
+        if (event.requests === null) times.batchMissing++;
+        break;
+      case 'Execute':
+        times.executed++;
+        if (event.digest === NULL_DIGEST) times.nullExecuted++;
+        if (event.skipped.length > 0) times.requestSkipped++;
+        break;
+      case 'StartViewChange':
+        times.viewChangeStarted++;
+        if (!state.active) times.newViewAfterNewView++;
+        if (mayJoin(cluster.mailboxes[self] as Mailbox, event.view, cluster.setting.quorums.weak)) times.joined++;
+        break;
+      case 'EnterView':
+        times.viewChanged++;
+        if (state.active || state.view < event.view) times.enteredUnasked++;
+        if (event.stable > state.executed.length) times.beganBeyond++;
+        for (const { sequence, digest } of event.proposals)
+          if (itemAt(state.accepted ?? [], sequence, (own) => own.digest !== digestFor(digest)))
+            times.carriedConflict++;
+        break;
+      case 'Turn':
+        if (event.behaviour !== null) times.turned++;
+        break;
+      default: {
+        const key = OF_EVENTS[event.name];
+        if (key !== undefined) times[key]++;
+      }
     }
   }
 
-  restarts({ active, slots }: Step<'InitReplica'>): void {
-    this.times.restarted++;
-    if (!active) this.times.restartWaiting++;
-    if (slots.some(({ prepared }) => prepared !== null)) this.times.restartPrepared++;
+  private receives(state: Replica, message: PbftMessage): void {
+    const { times } = this;
+    const { setting, mailboxes, signatures } = this.cluster;
+    const isOfTraitor = mailboxes[message.from]?.isTraitor === true;
+    switch (message.type) {
+      case 'PrePrepare':
+        if (message.from !== primaryIn(setting, message.view)) times.backupProposed++;
+        else if (contradicts(state, message)) times.equivocationSeen++;
+        break;
+      case 'Prepare':
+      case 'Commit':
+        if (isOfTraitor && message.view >= state.view && contradicts(state, message)) times.otherVote++;
+        break;
+      case 'Checkpoint': {
+        const { sequence, history } = message;
+        if (sequence > state.low + setting.bounds.window) times.behind++;
+        if (isOfTraitor && sequence > state.low && (takenAt(state, sequence)?.history ?? history) !== history)
+          times.otherCheckpoint++;
+        break;
+      }
+      case 'ViewChange':
+        if (isOfTraitor && certificateProblem(setting, (signatures?.verified(message) ?? message).content))
+          times.viewChangeInvalid++;
+        break;
+      case 'NewView':
+        if (message.from !== primaryIn(setting, message.view)) times.backupBeganView++;
+        else if (isOfTraitor && message.view >= state.view + (state.active ? 1 : 0)) {
+          const verified = signatures?.verified(message) ?? message;
+          if (setProblem(setting, verified) ?? planProblem(setting, verified)) times.newViewInvalid++;
+        }
+    }
   }
 
   conclude(): Reached[] {
     const listed: [string, CoverageClass][] = Object.entries(CLASSES);
     return listed.map(([key, told]) => ({ ...told, times: this.times[key as ClassKey] }));
   }
+}
+
+/** The classes that each event of a name reaches. */
+const OF_EVENTS: Partial<Record<PbftStep['name'], ClassKey>> = {
+  AcceptBatch: 'batchFetched',
+  LearnDecision: 'decisionLearnt',
+  StabilizeCheckpoint: 'checkpointStable',
+  InstallState: 'stateInstalled',
+};
+
+/** Whether the replica has accepted another digest for this view and sequence number. */
+function contradicts({ accepted = [] }: Replica, { view, sequence, digest }: Certificate): boolean {
+  return itemAt(accepted, sequence, (own) => own.view === view && own.digest !== digest) !== undefined;
 }

@@ -111,7 +111,9 @@ describe('a NEW-VIEW of a traitor', () => {
   });
 
   it('must not be entered with a forged VIEW-CHANGE', async () => {
-    expect(await problemsOf(own, viewChange('n3', 1, 2))).toContain('VIEW-CHANGE of n3 that it contains is forged');
+    expect(await problemsOf(own, viewChange('n3', 1, 2))).toContain(
+      'VIEW-CHANGE of n3 that it contains, its signature is forged',
+    );
   });
 
   it('must not be entered with a forged vote', async () => {

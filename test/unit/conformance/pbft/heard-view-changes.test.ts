@@ -1,13 +1,13 @@
 import { describe, expect, it } from 'vitest';
-import type { ViewChangeRef } from '../../../../src/conformance/pbft/message.js';
-import { HeardViewChanges } from '../../../../src/conformance/pbft/steps/heard-view-changes.js';
+import type { SignedViewChange } from '../../../../spec/pbft/replica.js';
+import { HeardViewChanges } from '../../../../src/conformance/pbft/network/heard-view-changes.js';
 
-const change = (view: number, stable = 0): ViewChangeRef => ({
-  ...{ view, stable, replica: 'n2', proof: [], prepared: [], prePrepared: [] },
+const change = (view: number, stable = 0): SignedViewChange => ({
+  ...{ view, stable, replica: 1, history: '', prepared: [], prePrepared: [] },
 });
 
 /** The memory of a replica in view `current` that received these VIEW-CHANGEs. */
-function heard(changes: readonly ViewChangeRef[], current = 0): HeardViewChanges {
+function heard(changes: readonly SignedViewChange[], current = 0): HeardViewChanges {
   const all = new HeardViewChanges();
   for (const each of changes) all.hear(each, current);
   return all;

@@ -31,14 +31,19 @@ const COUNTS_N4 = prepares('n2', 0, 4, ['n1', 'n2', 'n4']);
 
 describe('a counted vote that does not match is told as it came', () => {
   it.each([
-    ['with another digest', 'with digest x', prepare('n4', 0, 4, 'x')],
-    ['for another view', 'for view 1', prepare('n4', 1, 4)],
-    ['for another view and digest', 'for view 1 with digest x', prepare('n4', 1, 4, 'x')],
-  ])('a PREPARE %s', async (brief, exact, vote) => {
+    ['with another digest', 'with digest x', prepare('n4', 0, 4, 'x'), 'only digest d4, which it had accepted, not x'],
+    ['for another view', 'for view 1', prepare('n4', 1, 4), 'only steps of view 0, not of view 1'],
+    [
+      'for another view and digest',
+      'for view 1 with digest x',
+      prepare('n4', 1, 4, 'x'),
+      'only steps of view 0, not of view 1',
+    ],
+  ])('a PREPARE %s', async (brief, exact, vote, allowed) => {
     const text = await told(turns('n4'), ...PROPOSED, receive('n2', 'n4', vote), COUNTS_N4);
     expect(text).toContain(`n2 counts a PREPARE from n4 for sequence number 4 in view 0, but received it ${brief}`);
     expect(text).toContain(`n2 had received a PREPARE from n4 for sequence number 4 ${exact}.`);
-    expect(text).toContain(`that of n4 came ${exact}`);
+    expect(text).toContain(allowed);
     expect(text).not.toMatch(/never received|received no/);
   });
 
@@ -52,7 +57,8 @@ describe('a counted vote that does not match is told as it came', () => {
     const prepared = orders(4, { committing: [] });
     const counts = commits('n2', 0, 4, ['n2', 'n3', 'n4']);
     const text = await told(...prepared, turns('n4'), receive('n2', 'n4', commit('n4', 0, 4, 'x')), counts);
-    expect(text).toContain('it received none from n3, and that of n4 came with digest x');
+    expect(text).toContain('it received none from n3');
+    expect(text).toContain('only digest d4, which it had accepted, not x');
   });
 
   it('a CHECKPOINT', async () => {
@@ -68,7 +74,7 @@ describe('a counted vote that does not match is told as it came', () => {
 
   it.each([
     ['that of n1 came with digest x', receive('n2', 'n1', prePrepare(0, 4, 'x'))],
-    ['this one came from n4', receive('n2', 'n4', prePrepare(0, 4, 'd4', 'n4'))],
+    ['this one is of n4', receive('n2', 'n4', prePrepare(0, 4, 'd4', 'n4'))],
   ])('an accepted pre-prepare: %s', async (came, line) => {
     expect(await told(turns('n1'), line, accepts('n2', 0, 4))).toContain(came);
   });
@@ -86,7 +92,7 @@ describe('a counted vote that does not match is told as it came', () => {
     );
     expect(text).toContain('but n4 sent a PREPARE for it only with another digest');
     expect(text).toContain(
-      'received from n1, in the name of n4, a Prepare for sequence number 4 in view 0 with digest d4 that n4 never sent',
+      'received Prepare (view 0, 4:d4), through n1, from n4, which never sent it with this content',
     );
   });
 });

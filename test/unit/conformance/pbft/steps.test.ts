@@ -134,9 +134,18 @@ describe('pbft-steps', () => {
       ),
       'Allowed by the specification: only a checkpoint of its current state, at sequence number 3.',
       'What happened: n2 took checkpoint 4.',
-      expect.stringContaining('Execute (§4.2, §4.3): A replica executes committed-local requests'),
+      expect.stringContaining('TakeCheckpoint (§4.3): After every K-th sequence number'),
+      'The guard that failed is OfCurrentState: The sequence number is the last one that the replica executed.',
     ]);
   });
+});
+
+it('a duty is not reported as a step that the specification refuses', async () => {
+  const { summary, anomalies } = await judgeEvents(eventsOf([...BEGINNING, ...proposes(4), next('n2')]));
+  expect(summary).toMatch(
+    /^Against the duties of a replica, which are not part of the specification \(AcceptPrePrepare\): n2 did not accept/,
+  );
+  expect(anomalies[0]?.story.join()).not.toContain('specification');
 });
 
 describe('PrePrepare and AcceptPrePrepare', () => {
@@ -147,7 +156,7 @@ describe('PrePrepare and AcceptPrePrepare', () => {
       'nothing before view 1 begins',
     );
     const later = [turns('n2'), receive('n3', 'n2', prePrepare(1, 4)), accepts('n3', 1, 4)];
-    await diverges('AcceptPrePrepare', later, 'only pre-prepares of view 0');
+    await diverges('AcceptPrePrepare', later, 'only steps of view 0, not of view 1');
   });
 
   it('a replica accepts only sequence numbers between its watermarks', async () => {
@@ -188,12 +197,12 @@ describe('PrePrepare and AcceptPrePrepare', () => {
 
   it('a replica accepts only the pre-prepares of the primary, also if another replica passes them on', async () => {
     const accepted = accepts('n2', 0, 4);
-    const only = 'only a pre-prepare that it received from n1';
+    const only = 'only a pre-prepare that it received; it received none from n1';
     await diverges('AcceptPrePrepare', [accepted], only);
     await diverges(
       'AcceptPrePrepare',
       [turns('n3'), receive('n2', 'n3', prePrepare(0, 4, 'd4', 'n3')), accepted],
-      only,
+      'only one of n1, the primary of view 0; this one is of n3',
     );
     await diverges(
       'AcceptPrePrepare',
@@ -322,7 +331,7 @@ describe('HandlePrepare and HandleCommit', () => {
     await diverges(
       'HandlePrepare',
       withChanged(upTo, 'n2', 'Prepared', { digest: 'd44' }),
-      'only digest d4 in view 0; it had accepted that digest in view 0',
+      'only digest d4, which it had accepted, not d44',
     );
     await diverges(
       'HandlePrepare',
@@ -432,7 +441,7 @@ describe('Execute', () => {
   });
 
   it('a replica executes a batch and takes its checkpoint as soon as it can', async () => {
-    await diverges('Execute', [...committed, next('n2')], 'only to execute sequence number 4 in view 0');
+    await diverges('Execute', [...committed, next('n2')], 'only to execute sequence number 4');
     await diverges('Execute', [...committed, executes('n2', 0, 4), next('n2')], 'only to take checkpoint 4');
     await steps([...committed, executes('n2', 0, 4), takes('n2', 4), next('n2')]);
   });
@@ -443,11 +452,7 @@ describe('Execute', () => {
     await steps([...unknown, next('n2')]);
     const batch = receive('n2', 'n3', { type: 'Batch', requests: requestsOf('d4') });
     await steps([...unknown, batch, learns('n2', 'd4'), executes('n2', 0, 4), takes('n2', 4)]);
-    await diverges(
-      'Execute',
-      [...unknown, batch, learns('n2', 'd4'), next('n2')],
-      'only to execute sequence number 4 in view 0',
-    );
+    await diverges('Execute', [...unknown, batch, learns('n2', 'd4'), next('n2')], 'only to execute sequence number 4');
   });
 
   it('AcceptBatch: a replica accepts a batch from the last message, for a digest that it has accepted', async () => {
@@ -469,6 +474,22 @@ describe('Execute', () => {
       takes('n2', 4),
     ]);
   });
+});
+
+describe('a batch that came for a sequence number below the stable checkpoint', () => {
+  const again = (before: readonly Line[], after: readonly Line[]): Line[] => [
+    turns('n1'),
+    ...[...before, ...orders(4), ...after],
+    ...orders(5, { digest: 'd3', proposed: false, among: BACKUPS, committing: ['n2'] }),
+  ];
+  const accepted = BACKUPS.flatMap((node) => [
+    receive(node, 'n1', prePrepare(0, 5, 'd3')),
+    accepts(node, 0, 5, 'd3', null),
+  ]);
+
+  it('is forgotten', () => diverges('Execute', again([], accepted), 'nothing before it has the batch'));
+
+  it('stays if a later sequence number needs it', () => steps(again(accepted, [])));
 });
 
 describe('checkpoints', () => {
@@ -601,32 +622,32 @@ describe('view changes', () => {
   it('ViewChange: a VIEW-CHANGE has the checkpoint and prepared requests from when the replica left its view', async () => {
     await steps(toward('n2', 1));
     const tells = (message: object) => toward('n2', 1, message);
-    await diverges('ViewChange', tells(viewChange('n2', 1, 0, [claim(3, 0)])), 'only a VIEW-CHANGE with checkpoint 2');
-    await diverges('ViewChange', tells(viewChange('n2', 1, 4)), 'only a VIEW-CHANGE with checkpoint 2');
     await diverges(
       'ViewChange',
-      tells(viewChange('n2', 1, 2)),
-      'only a VIEW-CHANGE with what it had prepared: 3 in view 0',
+      tells(viewChange('n2', 1, 0, [claim(3, 0)])),
+      'ViewChange (for view 1 by n2, checkpoint 2,',
     );
+    await diverges('ViewChange', tells(viewChange('n2', 1, 4)), 'only a VIEW-CHANGE with checkpoint 2');
+    await diverges('ViewChange', tells(viewChange('n2', 1, 2)), 'checkpoint 2, prepared 3:d3 in view 0)');
     await diverges(
       'ViewChange',
       tells(viewChange('n2', 1, 2, [claim(3, 0), claim(4, 0)])),
-      'only a VIEW-CHANGE with what it had prepared: 3 in view 0',
+      'checkpoint 2, prepared 3:d3 in view 0)',
     );
     await diverges(
       'ViewChange',
       tells(viewChange('n2', 1, 2, [claim(3, 0, 'd33')])),
-      'only a VIEW-CHANGE with what it had prepared: 3 in view 0',
+      'checkpoint 2, prepared 3:d3 in view 0)',
     );
     await diverges(
       'ViewChange',
       tells(viewChange('n2', 1, 2, [claim(3, 1)])),
-      'only a VIEW-CHANGE with what it had prepared: 3 in view 0',
+      'checkpoint 2, prepared 3:d3 in view 0)',
     );
     await diverges(
       'ViewChange',
       multicast('n2', viewChange('n2', 1, 2, [claim(3, 0)]), []),
-      'no VIEW-CHANGE for view 1, because it is not waiting for that view',
+      'no ViewChange, because no step has sent one',
     );
     // After a restart, a replica sends a VIEW-CHANGE with what it recovered.
     await steps([
@@ -645,29 +666,15 @@ describe('view changes', () => {
       ...toward('n2', 1, viewChange('n2', 1, 2, [bare], { prePrepared })),
     ];
     const macs = { authentication: 'macs' } as const;
+    const due = 'pre-prepared 3:d3 in view 0; 4:d4 in view 0)';
     await steps(tells(q), macs);
-    await diverges(
-      'ViewChange',
-      tells(q.slice(1)),
-      'with everything that it had pre-prepared, including 3 d3 in view 0',
-      macs,
-    );
-    await diverges(
-      'ViewChange',
-      tells(q.map((each) => ({ ...each, view: each.view + 1 }))),
-      'with everything that it had pre-prepared',
-      macs,
-    );
-    await diverges(
-      'ViewChange',
-      tells([...q, { sequence: 5, digest: 'd5', view: 0 }]),
-      'only a VIEW-CHANGE with what it had pre-prepared',
-      macs,
-    );
+    await diverges('ViewChange', tells(q.slice(1)), due, macs);
+    await diverges('ViewChange', tells(q.map((each) => ({ ...each, view: each.view + 1 }))), due, macs);
+    await diverges('ViewChange', tells([...q, { sequence: 5, digest: 'd5', view: 0 }]), due, macs);
     await diverges(
       'ViewChange',
       toward('n2', 1, viewChange('n2', 1, 2, [claim(3, 0)], { prePrepared: q.slice(0, 1) })),
-      'no list of pre-prepared batches',
+      'checkpoint 2, prepared 3:d3 in view 0)',
     );
   });
 });
@@ -706,7 +713,7 @@ describe('new views', () => {
     const other = [changes[0], changes[1], viewChange('n4', 1, 2)] as object[];
     await diverges('NewView', tells(newView(1, other, THIRD)), 'it did not receive this one of n4');
     const own = [viewChange('n2', 1, 2), changes[1], changes[2]] as object[];
-    await diverges('NewView', tells(newView(1, own, THIRD)), 'it did not receive this one of n2');
+    await diverges('NewView', tells(newView(1, own, THIRD)), 'with the VIEW-CHANGE that n2 itself made');
     await diverges(
       'NewView',
       [...left, ...multicast(primary, newView(1, changes, THIRD), [])],
@@ -715,7 +722,7 @@ describe('new views', () => {
     await diverges(
       'NewView',
       [...left, ...multicast('n3', newView(1, changes, THIRD, 'n3'), [])],
-      'no NEW-VIEW of n3 for view 1, whose primary is n2',
+      'only one of n2, the primary of view 1; this one is of n3',
     );
   });
 
@@ -886,7 +893,7 @@ describe('new views', () => {
     await diverges(
       'HandleNewView',
       enters3([...agreed.slice(1), viewChange('n2', 2, 2, [bare(3)])], THIRD),
-      'one of its VIEW-CHANGEs is for another view',
+      'one of its VIEW-CHANGEs is for view 2, not 1',
       macs,
     );
     // The request that prepared may be the null request.
@@ -909,11 +916,15 @@ describe('Recover', () => {
 
   it('a restarted replica finds the digests that it had voted for', async () => {
     await steps([found()]);
-    await diverges('Recover', [found({ slots: [] })], 'only with digest d3 at sequence number 3 in view 0 or later');
+    await diverges(
+      'Recover',
+      [found({ slots: [] })],
+      'only with digest d3 at sequence number 3 accepted in view 0 or later',
+    );
     await diverges(
       'Recover',
       [found({ slots: [slot(3, 0, null)] })],
-      'only with sequence number 3 prepared in view 0 or later',
+      'at sequence number 3 prepared in view 0 or later',
     );
     await diverges(
       'Recover',
@@ -922,7 +933,7 @@ describe('Recover', () => {
     );
     await steps([...proposes(4), accepts('n2', 0, 4), found()]);
     const voted = [...proposes(4), accepts('n2', 0, 4), ...multicast('n2', prepare('n2', 0, 4), [])];
-    await diverges('Recover', [...voted, found()], 'only with digest d4 at sequence number 4 in view 0');
+    await diverges('Recover', [...voted, found()], 'only with digest d4 at sequence number 4 accepted in view 0');
     await steps([...voted, found({ slots: [slot(3, 0, { view: 0, digest: 'd3' }), slot(4, 0)] })]);
     // The votes from before an earlier restart count too.
     await diverges('Recover', [found(), found({ slots: [] })], 'only with digest d3 at sequence number 3');
@@ -1104,7 +1115,16 @@ describe('coverage', () => {
   };
 
   it('counts exactly the situations that a trace reaches', async () => {
-    expect(await reached([])).toEqual({ 'batch executed': 12, 'checkpoint stable': 4 });
+    expect(await reached([])).toEqual({
+      ...{ 'batch executed': 12, 'checkpoint stable': 4, Recover: 4, PrePrepare: 3, AcceptPrePrepare: 9 },
+      ...{ HandlePrepare: 15, Prepared: 12, HandleCommit: 24, CommittedLocal: 12, Execute: 12 },
+      ...{ TakeCheckpoint: 4, HandleCheckpoint: 8, StabilizeCheckpoint: 4 },
+      ...{
+        'HandlePrepare: not IsAccepted': 12,
+        'HandleCommit: not IsPrepared': 12,
+        'HandleCheckpoint: not AboveLow': 4,
+      },
+    });
     expect(await reached(IN_VIEW_1)).toMatchObject({
       'view change started': 3,
       'view entered': 3,

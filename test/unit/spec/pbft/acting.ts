@@ -3,9 +3,9 @@ import { type Facts, NO_FACTS } from '../../../../spec/pbft/facts.js';
 import type { PbftMessage } from '../../../../spec/pbft/messages.js';
 import { pbft } from '../../../../spec/pbft/pbft.js';
 import { NEW_REPLICA, type Replica, type SignedViewChange, type Slot } from '../../../../spec/pbft/replica.js';
-import type { StepRuleName } from '../../../../spec/pbft/rules.js';
 import type { PbftBounds } from '../../../../spec/pbft/setting.js';
 import type { PreparedCertificate } from '../../../../spec/pbft/view-change.js';
+import { handled as handledBy, successors } from '../../../../spec/steps.js';
 
 export const BOUNDS = { replicas: 4, traitors: [], views: 5, requests: 3, sequences: 9, interval: 2, window: 4 };
 export const certificate = (sequence: number, view: number, digest: number | null): PreparedCertificate<number> => ({
@@ -37,7 +37,7 @@ export function handled(
 ) {
   const { handlers } = pbft({ ...BOUNDS, ...bounds });
   const taken = handlers.flatMap(
-    ({ handle }) => handle({ ...NEW_REPLICA, ...node }, { ...message, from, to: 1 } as PbftMessage) ?? [],
+    (handler) => handledBy(handler, { ...NEW_REPLICA, ...node }, { ...message, from, to: 1 } as PbftMessage) ?? [],
   );
   expect(taken.length).toBeLessThan(2);
   const [one] = taken;
@@ -46,12 +46,12 @@ export function handled(
 
 /** The steps that a replica, by default n2, can take with this action. */
 export function acted(
-  rule: StepRuleName | 'TraitorPrePrepare' | 'TraitorVotes' | 'TraitorNewView',
+  rule: string,
   node: Partial<Replica>,
   { self = 1, facts = {}, ...bounds }: Partial<PbftBounds> & { self?: number; facts?: Partial<Facts> } = {},
 ) {
   const action = pbft({ ...BOUNDS, ...bounds }).actions.find(({ name }) => name === rule);
-  const steps = action?.steps({ ...NEW_REPLICA, ...node }, self, { ...NO_FACTS, ...facts }) ?? [];
+  const steps = action ? successors(action, { ...NEW_REPLICA, ...node }, self, { ...NO_FACTS, ...facts }) : [];
   return steps.map(({ node, sends = [], choice }) => ({ node: node as Replica, told: told(sends), choice }));
 }
 

@@ -41,6 +41,10 @@ const COUNTED: readonly Counted[] = [
   { bounds: { ...bounds(PRIMARY, 1, 1), interval: 1 }, distinct: 96_097, generated: 415_897 },
   { bounds: { ...bounds(PRIMARY, 0, 2), replicas: 5, sequences: 1 }, distinct: 723, generated: 3971 },
   { bounds: { ...bounds([0, 1], 0, 2), replicas: 7, sequences: 1 }, distinct: 3821, generated: 34_041 },
+  { bounds: { ...bounds(PRIMARY, 0, 1), interval: 1, stepwise: true }, distinct: 793, generated: 3289 },
+  { bounds: { ...bounds(PRIMARY, 1, 0), stepwise: true }, distinct: 40, generated: 97 },
+  { bounds: { ...bounds(PRIMARY, 0, 1), restarts: 1 }, distinct: 453, generated: 2045 },
+  { bounds: { ...bounds(PRIMARY, 1, 1), macs: true }, distinct: 18_935, generated: 69_029 },
 ];
 
 describe('PBFT', () => {

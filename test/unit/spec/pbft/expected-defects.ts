@@ -52,6 +52,7 @@ export const EXPECTED: Readonly<Record<Defect, Expected>> = {
   'new-view-of-few': { bounds: bounds(BACKUP, 1), rule: 'NewViewRecomputable', shortest: 2 },
   'unverified-new-view': { bounds: bounds(NEXT, 1), rule: 'NewViewJustified', shortest: 6 },
   'votes-after-view-change': { bounds: bounds(BACKUP, 1), rule: 'NoVoteAfterViewChange', shortest: 3 },
+  'forgets-votes': { bounds: bounds(PRIMARY, 0, { ...CONFLICT, restarts: 1 }), rule: 'PreparedUnique', shortest: 3 },
   'view-goes-back': { bounds: bounds(BACKUP, 2, { requests: 0 }), rule: 'ViewMonotonic', shortest: 4 },
 };
 

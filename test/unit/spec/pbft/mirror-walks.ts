@@ -1,6 +1,6 @@
 import type { PbftMessage } from '../../../../spec/pbft/messages.js';
 import type { PbftSpecification } from '../../../../spec/pbft/pbft.js';
-import type { Replica, SignedViewChange } from '../../../../spec/pbft/replica.js';
+import type { Digest, Replica, SignedViewChange } from '../../../../spec/pbft/replica.js';
 import type { Assignment, PreparedCertificate } from '../../../../spec/pbft/view-change.js';
 import { scripted, type Walk } from '../raft/walks.js';
 import type { State, TwinStep } from '../twin.js';
@@ -19,8 +19,8 @@ interface Line {
   readonly rule: string;
   readonly node: number;
   readonly sequence: number;
-  readonly digest: number;
-  readonly told: readonly PreparedCertificate<number>[];
+  readonly digest: Digest;
+  readonly told: readonly PreparedCertificate<Digest>[];
   readonly message: PbftMessage;
 }
 
@@ -98,6 +98,7 @@ function contentExpression(message: PbftMessage): string {
     }
     case 'Checkpoint':
     case 'Decided':
+    case 'Other':
       throw new Error(`the mirror has no ${message.type}`);
   }
 }
@@ -106,11 +107,11 @@ function viewChange({ view, prepared, replica }: SignedViewChange): string {
   return `{ view: ${view}, prepared: ${setOf(prepared, certificate)}, replica: ${replica} }`;
 }
 
-function certificate({ sequence, view, digest }: PreparedCertificate<number>): string {
+function certificate({ sequence, view, digest }: PreparedCertificate<Digest>): string {
   return `{ sequence: ${sequence}, view: ${view}, digest: ${digest ?? -1} }`;
 }
 
-function assignment({ sequence, digest }: Assignment<number>): string {
+function assignment({ sequence, digest }: Assignment<Digest>): string {
   return `{ sequence: ${sequence}, digest: ${digest ?? -1} }`;
 }
 

@@ -1,6 +1,7 @@
 import { readFile, writeFile } from 'node:fs/promises';
 import { join } from 'node:path';
 import { beforeAll, describe, expect, it } from 'vitest';
+import { entriesOf } from '../../../../spec/log.js';
 import { pbft } from '../../../../spec/pbft/pbft.js';
 import { nightly } from '../../../support/nightly.js';
 import { temporaryFolder } from '../../../support/program.js';
@@ -52,7 +53,7 @@ describe('traces of the Quint mirror of PBFT', () => {
     expect(new Set(steps.map(({ action }) => action))).toEqual(new Set(['init', ...RULES]));
     expect(steps.length).toBeGreaterThan(TRACES * 25);
     const views = traces.flatMap((trace) =>
-      (trace.at(-1)?.state.nodes ?? []).flatMap((node) => node?.executed.map(({ view }) => view) ?? []),
+      (trace.at(-1)?.state.nodes ?? []).flatMap((node) => entriesOf(node?.executed ?? []).map(({ view }) => view)),
     );
     expect([...new Set(views)].sort()).toEqual([0, 1]);
   });

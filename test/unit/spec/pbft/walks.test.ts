@@ -3,7 +3,7 @@ import { pbft } from '../../../../spec/pbft/pbft.js';
 import type { PbftBounds } from '../../../../spec/pbft/setting.js';
 import { simulate } from '../../../../spec/search/simulate.js';
 import { Random } from '../../../../src/kernel/random.js';
-import { nightly } from '../../../support/nightly.js';
+import { nightly, sized } from '../../../support/nightly.js';
 
 /** Six views, so that every replica is primary once, with checkpoints and close watermarks. */
 const LARGE = { replicas: 4, views: 5, requests: 2, sequences: 3, interval: 1, window: 2 };
@@ -13,6 +13,13 @@ describe('walks through a larger model of PBFT', () => {
   it('violate no invariant, whichever replica is the traitor, and take every action', () => {
     const taken = new Set([0, 1, 2, 3].flatMap((traitor) => walk({ ...LARGE, traitors: [traitor] }, 40)));
     const { actions, handlers } = pbft({ ...LARGE, traitors: [0] });
+    expect([...actions, ...handlers].map(({ name }) => name).filter((name) => !taken.has(name))).toEqual([]);
+  });
+
+  it.for([false, true])('do the same with the steps of real replicas (MACs: %s)', (macs) => {
+    const real = { ...LARGE, views: 2, restarts: 2, decisions: true, macs };
+    const taken = new Set([0, 1].flatMap((traitor) => walk({ ...real, traitors: [traitor] }, sized(60, 2000))));
+    const { actions, handlers } = pbft({ ...real, traitors: [0] });
     expect([...actions, ...handlers].map(({ name }) => name).filter((name) => !taken.has(name))).toEqual([]);
   });
 });

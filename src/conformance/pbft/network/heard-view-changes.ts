@@ -1,12 +1,13 @@
-import type { ViewChangeRef } from '../message.js';
+import type { SignedViewChange } from '../../../../spec/pbft/replica.js';
+import { contentHash } from './messages.js';
 
 /** Number of different VIEW-CHANGEs of one sender that are kept. */
 const REMEMBERED = 16;
 
 interface Heard {
   readonly view: number;
-  readonly content: string;
-  readonly change: ViewChangeRef;
+  readonly content: number;
+  readonly change: SignedViewChange;
 }
 
 /**
@@ -24,9 +25,9 @@ export class HeardViewChanges {
   }
 
   /** @param current the receiver's view: VIEW-CHANGEs for earlier views may be forgotten */
-  hear(change: ViewChangeRef, current: number): void {
+  hear(change: SignedViewChange, current: number): void {
     const { view } = change;
-    const content = contentText(change);
+    const content = contentHash(change);
     if (this.kept.some((known) => known.content === content)) return;
     if (this.kept.length === REMEMBERED) this.kept = this.kept.filter((known) => known.view >= current);
     if (this.kept.length === REMEMBERED) this.forgottenView = Math.max(this.forgottenView, view);
@@ -34,15 +35,23 @@ export class HeardViewChanges {
   }
 
   /** The VIEW-CHANGE for this view, if certainly no other one was received for it or for a later view. */
-  only(view: number): ViewChangeRef | undefined {
+  only(view: number): SignedViewChange | undefined {
     const [first, second] = this.kept.filter((known) => known.view >= view);
     return first?.view === view && second === undefined && this.forgottenView < view ? first.change : undefined;
   }
 
+  /** A VIEW-CHANGE for this view that may have been received from the replica, or else one for a later view. */
+  since(view: number, replica: number): SignedViewChange | undefined {
+    const known = this.kept.find((each) => each.view === view)?.change;
+    if (known === undefined && view <= this.forgottenView)
+      return { view, stable: 0, history: '', prepared: [], replica };
+    return known ?? this.kept.find((each) => each.view > view)?.change;
+  }
+
   /** Whether this VIEW-CHANGE may have been received. */
-  mayHold(change: ViewChangeRef): boolean {
+  mayHold(change: SignedViewChange): boolean {
     if (change.view <= this.forgottenView) return true;
-    const content = contentText(change);
+    const content = contentHash(change);
     return this.kept.some((known) => known.content === content);
   }
 
@@ -55,18 +64,4 @@ export class HeardViewChanges {
   mayHaveLeftFor(view: number): boolean {
     return Math.max(this.latest, this.forgottenView) >= view;
   }
-}
-
-/** The part of a VIEW-CHANGE that is compared with others. */
-export function contentOf({ view, stable, prepared, prePrepared }: ViewChangeRef): unknown {
-  return [
-    view,
-    stable,
-    prepared.map((claim) => [claim.sequence, claim.view, claim.digest]),
-    prePrepared.map((claim) => [claim.sequence, claim.view, claim.digest]),
-  ];
-}
-
-function contentText(change: ViewChangeRef): string {
-  return JSON.stringify(contentOf(change));
 }

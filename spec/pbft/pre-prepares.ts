@@ -1,0 +1,178 @@
+import { entriesOf } from '../log.js';
+import { type Draft, nodeName } from '../specification.js';
+import type { PrePrepare } from './messages.js';
+import {
+  beginningOf,
+  type Certificate,
+  hasRestarted,
+  itemAt,
+  provedBy,
+  type Replica,
+  type Request,
+  withItem,
+} from './replica.js';
+import { primaryIn, type Setting } from './setting.js';
+import { multicast, type PbftAction, type PbftGuard, type PbftHandler, type PbftStep } from './step.js';
+import { inItsView } from './votes.js';
+import { assignmentLabel, requestName } from './words.js';
+
+/** A pre-prepare. In a trace it has its batch, if that has arrived. */
+export interface Proposal extends Certificate {
+  readonly requests?: readonly Request[] | null;
+}
+
+export function highWatermark({ bounds, defect }: Setting, node: Replica): number {
+  return defect === 'no-watermarks' ? bounds.sequences : Math.min(provedBy(node) + bounds.window, bounds.sequences);
+}
+
+/** The pre-prepare with which the replica's view began at this sequence number. */
+export function carriedAt(node: Replica, sequence: number): Omit<Certificate, 'view'> | undefined {
+  return itemAt(beginningOf(node)?.prePrepares ?? [], sequence);
+}
+
+/** What every replica checks before it accepts a pre-prepare. */
+export function acceptGuards(setting: Setting): PbftGuard<Proposal>[] {
+  const { defect, isTraced } = setting;
+  return [
+    inItsView(setting),
+    {
+      name: 'BetweenWatermarks',
+      statement: 'The sequence number is between the watermarks.',
+      holds: (node, { sequence }) => node.low < sequence && sequence <= highWatermark(setting, node),
+      allows: (node) => `only sequence numbers from ${node.low + 1} to ${highWatermark(setting, node)}`,
+    },
+    {
+      name: 'OneDigest',
+      statement: 'The replica has accepted no other pre-prepare for this view and sequence number.',
+      holds({ slots }, { sequence, digest }) {
+        const slot = itemAt(slots, sequence);
+        // A real replica may record the same one again.
+        return slot === undefined || (slot.digest === digest ? isTraced : defect === 'accepts-second-pre-prepare');
+      },
+      allows: ({ slots }, { sequence }) =>
+        `only digest ${requestName(itemAt(slots, sequence)?.digest ?? null)}, which it had already accepted at that sequence number`,
+    },
+    {
+      name: 'AsViewBegan',
+      statement: 'If the view began with a pre-prepare for this sequence number, it is this one.',
+      holds: (node, proposal) => (carriedAt(node, proposal.sequence) ?? proposal).digest === proposal.digest,
+      allows: (node, { sequence }) =>
+        `only digest ${requestName(carriedAt(node, sequence)?.digest ?? null)}, with which view ${node.view} begins at that sequence number`,
+    },
+  ];
+}
+
+/** A replica accepts a pre-prepare. A backup multicasts its PREPARE. */
+export function accept(setting: Setting, node: Draft<Replica>, proposal: Proposal, step: PbftStep): void {
+  const { view, sequence, digest, requests } = proposal;
+  const { slots, accepted, assigned, batches } = node;
+  if (itemAt(slots, sequence)?.digest !== digest)
+    node.slots = withItem(slots, { sequence, digest, phase: 'pre-prepared', votes: [] });
+  if (accepted) node.accepted = withAccepted(accepted, proposal);
+  if (assigned !== undefined) node.assigned = Math.max(assigned, sequence);
+  if (batches && requests) node.batches = [...batches, { sequence, digest, requests }];
+  if (step.self !== primaryIn(setting, view)) multicast(setting, step, { type: 'Prepare', view, sequence, digest });
+}
+
+export function withAccepted(
+  accepted: readonly Certificate[],
+  { sequence, view, digest }: Certificate,
+): readonly Certificate[] {
+  const isSame = (other: Certificate): boolean => other.digest === digest;
+  const known = itemAt(accepted, sequence, isSame);
+  return known && known.view >= view ? accepted : withItem(accepted, { sequence, view, digest }, isSame);
+}
+
+export function byPrimary(setting: Setting): PbftGuard<{ readonly view: number; readonly from?: number }> {
+  return {
+    name: 'ByPrimary',
+    statement: 'Its author is the primary of the view.',
+    holds: (_, { view, from }, self) => (from ?? self) === primaryIn(setting, view),
+    allows: (_, { view, from }, self) =>
+      `only one of ${nodeName(primaryIn(setting, view))}, the primary of view ${view}; this one is of ${nodeName(from ?? self)}`,
+  };
+}
+
+function nextSequence({ assigned, low, slots }: Replica): number {
+  return 1 + (assigned ?? Math.max(low, slots.at(-1)?.sequence ?? 0));
+}
+
+export interface PrePrepareRules {
+  readonly prePrepare: PbftAction<Proposal>;
+  readonly acceptCarried: PbftAction<Proposal>;
+  readonly acceptPrePrepare: PbftHandler<PrePrepare>;
+}
+
+/** §4.2: the primary assigns sequence numbers to requests. */
+export function prePrepareRules(setting: Setting): PrePrepareRules {
+  const guards = acceptGuards(setting);
+  const effect = (node: Draft<Replica>, proposal: Proposal, step: PbftStep): void =>
+    accept(setting, node, proposal, step);
+
+  const prePrepare: PbftAction<Proposal> = {
+    name: 'PrePrepare',
+    section: '§4.2',
+    statement:
+      'The primary assigns the next sequence number between the watermarks to a request and multicasts a PRE-PREPARE.',
+    choices(node) {
+      const known = [...node.slots, ...node.committed, ...entriesOf(node.executed)].map(({ digest }) => digest);
+      const fresh = setting.requests.filter((digest) => !known.includes(digest));
+      return fresh.map((digest) => ({ view: node.view, sequence: nextSequence(node), digest }));
+    },
+    label: assignmentLabel,
+    guards: [
+      byPrimary(setting),
+      ...guards,
+      {
+        name: 'NextSequence',
+        statement: 'The sequence number is the next free one.',
+        holds(node, { sequence }) {
+          // The trace may lack the beginning of the view in which the primary restarted.
+          const mayKnowMore = hasRestarted(node) && node.view > 0 && beginningOf(node) === undefined;
+          return mayKnowMore ? sequence >= nextSequence(node) : sequence === nextSequence(node);
+        },
+        allows: (node) => `only the next sequence number, ${nextSequence(node)}, because it is the primary`,
+      },
+      {
+        name: 'OfClient',
+        statement: 'The request is not the null request.',
+        holds: (_, { digest }) => digest !== null,
+        allows: () => 'only requests from clients',
+      },
+    ],
+    effect(node, proposal, step) {
+      const { view, sequence, digest } = proposal;
+      accept(setting, node, proposal, step);
+      multicast(setting, step, { type: 'PrePrepare', view, sequence, digest });
+    },
+  };
+
+  const acceptCarried: PbftAction<Proposal> = {
+    name: 'AcceptCarried',
+    section: '§4.4',
+    statement: 'A replica accepts a pre-prepare with which its view began. A backup multicasts a PREPARE for it.',
+    choices: (node) => (beginningOf(node)?.prePrepares ?? []).map((carried) => ({ view: node.view, ...carried })),
+    label: assignmentLabel,
+    guards: [
+      ...guards,
+      {
+        name: 'IsCarried',
+        statement: 'The view began with a pre-prepare for this sequence number.',
+        holds: (node, { sequence }) => carriedAt(node, sequence) !== undefined,
+      },
+    ],
+    effect,
+  };
+
+  const acceptPrePrepare: PbftHandler<PrePrepare> = {
+    name: 'AcceptPrePrepare',
+    section: '§4.2',
+    statement:
+      'A backup accepts a pre-prepare of its view with a sequence number between the watermarks, unless it has accepted another digest for the same view and sequence number. Then it multicasts a PREPARE.',
+    on: ['PrePrepare'],
+    guards: [...guards, byPrimary(setting)],
+    effect,
+  };
+
+  return { prePrepare, acceptCarried, acceptPrePrepare };
+}

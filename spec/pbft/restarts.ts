@@ -1,0 +1,113 @@
+import { leave } from './changing-views.js';
+import { install } from './checkpoints.js';
+import { withAccepted } from './pre-prepares.js';
+import {
+  above,
+  beginningOf,
+  type Certificate,
+  type CheckpointOf,
+  historyOf,
+  itemAt,
+  provedBy,
+  type Replica,
+  type Slot,
+} from './replica.js';
+import type { Setting } from './setting.js';
+import type { PbftAction, PbftGuard } from './step.js';
+import { requestName } from './words.js';
+
+/** What a replica has on its disk, or what it has told others. */
+export interface Votes {
+  readonly view: number;
+  readonly stable: number;
+  /** Its pre-prepares and PREPAREs, and its COMMITs. A disk has them sorted by sequence number. */
+  readonly accepted: readonly Certificate[];
+  readonly prepared: readonly Certificate[];
+}
+
+export interface Recovery {
+  readonly found: Votes & Pick<Replica, 'active'> & Pick<CheckpointOf, 'history'>;
+  /** What has left the replica. In a model that is everything; a real replica holds a message back until its disk has it. */
+  readonly told: Votes;
+}
+
+/** Thesis §4.1: a replica starts with what it finds on its disk. */
+export function recoverAction(setting: Setting): PbftAction<Recovery> {
+  const { bounds, defect } = setting;
+
+  const keeps = (name: string, votes: 'accepted' | 'prepared', statement: string): PbftGuard<Recovery> => {
+    const lost = (node: Replica, { found, told }: Recovery): Certificate | undefined =>
+      // The replica may have dropped what is far below a proven checkpoint.
+      above(told[votes], Math.max(found.stable, provedBy(node) - bounds.window)).find(
+        ({ sequence, view, digest }) =>
+          !itemAt(found[votes], sequence, (own) => own.view > view || (own.view === view && own.digest === digest)),
+      );
+    return {
+      ...{ name, statement },
+      holds: (node, recovery) => defect === 'forgets-votes' || lost(node, recovery) === undefined,
+      allows(node, recovery) {
+        const { sequence, view, digest } = lost(node, recovery) as Certificate;
+        return `to start only with digest ${requestName(digest)} at sequence number ${sequence} ${votes} in view ${view} or later, because it had voted for that`;
+      },
+    };
+  };
+
+  return {
+    name: 'Recover',
+    section: 'thesis §4.1',
+    statement:
+      'After a restart, a replica recovers its view, its checkpoint and its votes. It loses the votes of others.',
+    choices(node, _, { restarts = 0 }) {
+      const { view, active, low, accepted = [], prepared } = node;
+      const told = { view, stable: low, accepted, prepared };
+      const kept = defect === 'forgets-votes' ? { ...told, accepted: [], prepared: [] } : told;
+      return restarts < bounds.restarts ? [{ told, found: { ...kept, active, history: historyOf(node, low) } }] : [];
+    },
+    note: (facts) => ({ ...facts, restarts: (facts.restarts ?? 0) + 1 }),
+    guards: [
+      {
+        name: 'KeepsView',
+        statement: 'Its view is not before one that it has told others.',
+        holds: (_, { found, told }) => found.view >= told.view,
+        allows: (_, { told }) => `only view ${told.view} or a later one, because it had told others about that view`,
+      },
+      {
+        name: 'HadEntered',
+        statement: 'It takes part only in a view that it had entered.',
+        holds: ({ begun = [], starts }, { found }) =>
+          bounds.trace === 'any' ||
+          starts === 0 ||
+          !found.active ||
+          found.view <= Math.max(0, ...begun.map(({ view }) => view)),
+        allows: (_, { found }) => `only to wait for view ${found.view}, because it had not entered that view`,
+      },
+      {
+        name: 'KeepsCheckpoint',
+        statement: 'Its stable checkpoint is not before one that it has told others.',
+        holds: (_, { found, told }) => found.stable >= told.stable,
+        allows: (_, { told }) =>
+          `only checkpoint ${told.stable} or a later one, because it had told others about that checkpoint`,
+      },
+      keeps('KeepsVotes', 'accepted', 'It still has each pre-prepare that it voted for, or one of a later view.'),
+      keeps('KeepsPrepared', 'prepared', 'It still has each certificate for which it sent a COMMIT, or a later one.'),
+    ],
+    effect(node, { found, told }, step) {
+      const { view, active, stable, history, accepted, prepared } = found;
+      const phaseOf = ({ sequence, digest }: Certificate): Slot['phase'] =>
+        itemAt(prepared, sequence, (own) => own.view === view && own.digest === digest) ? 'prepared' : 'pre-prepared';
+      // A trace shows only the latest pre-prepare of each sequence number on the disk.
+      const earlier = bounds.trace === 'exact' && defect !== 'forgets-votes' ? above(told.accepted, stable) : [];
+      node.starts = (node.starts ?? 0) + 1;
+      node.proved = Math.max(provedBy(node), stable);
+      Object.assign(node, { view, active, low: stable, prepared, committed: [], checkpoints: [], viewChanges: [] });
+      install(node, { sequence: stable, history });
+      node.accepted = [...accepted, ...prepared, ...earlier].reduce(withAccepted, []);
+      node.slots = accepted
+        .filter((own) => active && own.view === view)
+        .map((own) => ({ sequence: own.sequence, digest: own.digest, phase: phaseOf(own), votes: [] }));
+      const { minS = 0, prePrepares = [] } = (active && beginningOf(node)) || {};
+      node.assigned = Math.max(stable, minS, prePrepares.at(-1)?.sequence ?? 0, accepted.at(-1)?.sequence ?? 0);
+      if (!active) leave(setting, node, view, step);
+    },
+  };
+}

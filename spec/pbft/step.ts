@@ -1,0 +1,30 @@
+import type { Action, Draft, Guard, Handler, Step } from '../specification.js';
+import { failedGuard } from '../steps.js';
+import type { Facts } from './facts.js';
+import type { Content, PbftMessage } from './messages.js';
+import type { Replica } from './replica.js';
+import type { Setting } from './setting.js';
+
+// biome-ignore lint/suspicious/noExplicitAny: a list of actions has many types of parameters
+export type PbftAction<Parameters = any> = Action<Replica, PbftMessage, Facts, Parameters>;
+// biome-ignore lint/suspicious/noExplicitAny: a list of handlers has many types of messages
+export type PbftHandler<Received = any> = Handler<Replica, PbftMessage, Received>;
+export type PbftGuard<Input> = Guard<Replica, Input>;
+export type PbftStep = Step<Replica, PbftMessage>;
+
+/** Sends a message to all other honest replicas. Traitors need no message: see {@link Facts}. */
+export function multicast({ honest }: Setting, { self, sends }: PbftStep, content: Content): void {
+  for (const to of honest) if (to !== self) sends.push({ ...content, from: self, to });
+}
+
+/** Takes an action as a part of the current step, if it is enabled. In a stepwise model it is a step of its own instead. */
+export function followWith<Parameters>(
+  { bounds }: Setting,
+  action: PbftAction<Parameters>,
+  node: Draft<Replica>,
+  parameters: Parameters,
+  step: PbftStep,
+): void {
+  if (!bounds.stepwise && !failedGuard(action.guards, node, parameters, step.self))
+    action.effect(node, parameters, step);
+}

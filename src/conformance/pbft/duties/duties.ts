@@ -1,0 +1,88 @@
+import type { PbftMessage } from '../../../../spec/pbft/messages.js';
+import type { Replica } from '../../../../spec/pbft/replica.js';
+import type { Rule } from '../../../../spec/specification.js';
+import type { Anomaly } from '../../../contracts/checker.js';
+import type { NodeId } from '../../../kernel/ids.js';
+import { type Micros, showTime } from '../../../kernel/units.js';
+import type { Watched } from '../../engine/engine.js';
+import { ruleInWords } from '../../engine/refusals.js';
+import { Violations } from '../../violations.js';
+import type { Cluster } from '../mapping.js';
+import { describeState } from '../words.js';
+
+export type Node = Watched<Replica, PbftMessage>;
+
+/** What the duties know besides the specification's states. */
+export interface DutySettings {
+  /** K; undefined if unknown. */
+  readonly interval: number | undefined;
+  /** Time between two rounds of STATUS messages; undefined if unknown. */
+  readonly statusUs: Micros | undefined;
+  readonly inOrder: boolean;
+  readonly isReference: boolean;
+}
+
+/** A duty that a replica has not done. */
+export interface Lapse {
+  readonly rule: Rule;
+  /** "only to enter view 3" */
+  readonly due: string;
+  /** What the replica did: a clause without its subject. */
+  readonly did: string;
+  /** The event that made it necessary, if that is not the current one. */
+  readonly since?: { readonly eventNumber: number; readonly timeUs: Micros };
+  /** It counts only if these replicas are honest. */
+  readonly of?: readonly number[];
+}
+
+/** Maximum number of lapses that wait for the end of the trace. */
+const HELD = 1024;
+
+/** The duties of replicas that the specification does not have, because they are about time or about our implementation. */
+export class Duties {
+  readonly violations = new Violations();
+  /** Number of lapses that could not be decided. */
+  unobserved = 0;
+  private readonly held: { readonly of: readonly number[]; readonly anomaly: Anomaly }[] = [];
+
+  constructor(
+    readonly cluster: Cluster,
+    readonly settings: DutySettings,
+  ) {}
+
+  isHonest(replica: number): boolean {
+    return this.cluster.mailboxes[replica]?.isTraitor === false;
+  }
+
+  names(replicas: readonly number[]): string {
+    return replicas.map((replica) => this.cluster.nodes[replica]).join(', ');
+  }
+
+  /** Unless events are in order, a lapse that depends on others is decided at the end, when all traitors are known. */
+  report(node: Node, { rule, due, did, since, of = [] }: Lapse): void {
+    if (!of.every((replica) => this.isHonest(replica))) return;
+    const id = this.cluster.nodes[node.self] as NodeId;
+    const { eventNumber, timeUs } = since ?? { eventNumber: node.eventNumber, timeUs: node.current.timeUs };
+    const anomaly: Anomaly = {
+      kind: rule.name,
+      title: `${id} ${did} (its event ${eventNumber})`,
+      story: [
+        `At ${showTime(node.current.timeUs)}, ${id} was ${describeState(node.state)}.`,
+        `Its duty: ${due}.`,
+        `What happened: ${id} ${did}.`,
+        ruleInWords(rule),
+      ],
+      ...{ operations: [], nodes: [id], fromUs: timeUs, toUs: timeUs },
+    };
+    this.violations.step = node.current.event;
+    if (this.settings.inOrder || of.length === 0) this.violations.add(rule.name, () => anomaly);
+    else if (this.held.length < HELD) this.held.push({ of, anomaly });
+    else this.unobserved++;
+  }
+
+  finish(): void {
+    this.violations.step = undefined;
+    for (const { of, anomaly } of this.held.splice(0))
+      if (of.every((replica) => this.isHonest(replica))) this.violations.add(anomaly.kind, () => anomaly);
+  }
+}

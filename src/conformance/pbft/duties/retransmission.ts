@@ -1,0 +1,225 @@
+import { entryAt } from '../../../../spec/log.js';
+import type { PbftMessage } from '../../../../spec/pbft/messages.js';
+import { carriedAt } from '../../../../spec/pbft/pre-prepares.js';
+import { type Digest, itemAt, provedBy } from '../../../../spec/pbft/replica.js';
+import { primaryIn } from '../../../../spec/pbft/setting.js';
+import { requestName } from '../../../../spec/pbft/words.js';
+import type { Rule } from '../../../../spec/specification.js';
+import type { PbftStep } from '../../../history/pbft/steps.js';
+import { NULL_DIGEST, readMissing, readStatus, type StatusRef } from '../message.js';
+import { isKept } from '../network/mailbox.js';
+import { isVote } from '../network/messages.js';
+import { describeState } from '../words.js';
+import type { Duties, Node } from './duties.js';
+import { OwedMessages } from './owed-messages.js';
+
+const rule = (name: string, section: string, statement: string): Rule => ({ name, section, statement });
+
+const SEND_AGAIN = rule(
+  'SendAgain',
+  'thesis §4.5',
+  'A replica sends a vote again only if another replica reports that it lacks something.',
+);
+const RESEND = rule(
+  'Resend',
+  'thesis §4.5',
+  'A replica sends again what another replica still lacks in its next STATUS.',
+);
+const STATUS = rule('Status', 'thesis §4.5', 'A STATUS describes the current state of its sender.');
+const FETCH_BATCH = rule(
+  'FetchBatch',
+  '§4.4',
+  'A replica asks the others for a batch that a new view proposes and that it lacks.',
+);
+
+/** Number of STATUS messages to each other replica after which a replica must have asked for the batch that it waits for. */
+const STATUS_ROUNDS = 2;
+
+/** A message that is owed: its type with the numbers that it has, and its name in words. */
+type Lacked = readonly [key: string, what: string];
+
+/** How often a vote was sent. */
+interface Sends {
+  readonly isCommit: boolean;
+  readonly view: number;
+  /** Number of STATUS messages that the replica had received when it decided on the vote. */
+  readonly statuses: number;
+  /** By receiver. */
+  readonly times: number[];
+}
+
+/** Thesis §4.5: replicas report their state, and get again what they lack. An instance follows one process. */
+export class Retransmission {
+  private statuses = 0;
+  /** By author: the last STATUS that it received. */
+  private readonly lastStatuses: (StatusRef | undefined)[] = [];
+  private readonly owed = new OwedMessages();
+  /** Its votes by sequence number. */
+  private readonly votes = new Map<number, Sends[]>();
+  /** The batches that it lacks and has not asked for, with the number of STATUS messages that omitted each. */
+  private readonly unasked = new Map<Digest | null, number>();
+
+  /** @param batches the batches that it certainly has */
+  constructor(
+    private readonly duties: Duties,
+    private readonly node: Node,
+    private readonly batches: ReadonlySet<Digest | null>,
+  ) {}
+
+  afterStep(event: PbftStep): void {
+    const { unasked, votes, owed } = this;
+    switch (event.name) {
+      case 'InitReplica':
+        for (const { sequence, view, prepared } of event.slots) {
+          this.decides(sequence, view, false);
+          if (prepared) this.decides(sequence, prepared.view, true);
+        }
+        break;
+      case 'AcceptPrePrepare':
+        this.decides(event.sequence, event.view, false);
+        if (event.requests !== null) unasked.delete(event.digest);
+        else if (event.digest !== NULL_DIGEST) unasked.set(event.digest, 0);
+        break;
+      case 'AcceptBatch':
+        unasked.delete(event.digest);
+        break;
+      case 'Prepared':
+        this.decides(event.sequence, event.view, true);
+        owed.decides(`Commit ${event.view} ${event.sequence}`);
+        break;
+      case 'StabilizeCheckpoint':
+        for (const sequence of votes.keys()) if (sequence <= event.sequence) votes.delete(sequence);
+        break;
+      case 'StartViewChange':
+        owed.decides(`ViewChange ${event.view}`);
+        break;
+      case 'EnterView':
+        unasked.clear();
+    }
+  }
+
+  private decides(sequence: number, view: number, isCommit: boolean): void {
+    this.votes.set(sequence, [
+      ...(this.votes.get(sequence) ?? []),
+      { isCommit, view, statuses: this.statuses, times: [] },
+    ]);
+  }
+
+  /** Returns whether it is a vote that the replica has sent this receiver before. */
+  afterSend(message: PbftMessage, content: unknown): boolean {
+    const { duties, node } = this;
+    if (!this.owed.isEmpty) this.checkOvertaking(message);
+    if (message.type === 'Other') {
+      if (message.kind === 'Status') this.checkStatus(content);
+      if (message.kind === 'FetchBatch') this.unasked.delete((content as { readonly digest: string }).digest);
+    }
+    if (!isVote(message) || message.from !== node.self) return false;
+    const { type, view, sequence, to } = message;
+    const sends = this.votes
+      .get(sequence)
+      ?.findLast((each) => each.view === view && each.isCommit === (type === 'Commit'));
+    if (sends === undefined) return false;
+    const before = sends.times[to] ?? 0;
+    sends.times[to] = before + 1;
+    if (before > this.statuses - sends.statuses) {
+      const what = `${type === 'PrePrepare' ? 'pre-prepare' : type.toUpperCase()} for sequence number ${sequence} in view ${view}`;
+      const due = `nothing, because it had already sent this to ${duties.names([to])} and has received no STATUS since`;
+      duties.report(node, { rule: SEND_AGAIN, due, did: `sent ${duties.names([to])} its ${what} again` });
+    }
+    return before > 0;
+  }
+
+  private checkOvertaking(message: PbftMessage): void {
+    const { view, sequence } = (message.type === 'ViewChange' ? message.content : message) as {
+      view?: number;
+      sequence?: number;
+    };
+    const overdue = this.owed.sends(
+      message.to,
+      [message.type, view, sequence].filter((part) => part !== undefined).join(' '),
+    );
+    if (overdue === undefined) return;
+    const to = this.duties.names([overdue.to]);
+    const did = `did not send ${to} ${overdue.what}, although ${to} lacked it in two STATUS messages in a row`;
+    this.duties.report(this.node, { rule: RESEND, since: overdue, due: `only to send ${to} ${overdue.what}`, did });
+  }
+
+  private checkStatus(content: unknown): void {
+    const { duties, node, unasked } = this;
+    const { state } = node;
+    const told = readStatus(content);
+    if (told === undefined) return;
+    const { view, active, stable: low, executed } = told;
+    if (view !== state.view || active !== state.active || low !== state.low || executed !== state.executed.length) {
+      const did = `sent a STATUS that says: ${describeState({ view, active, low, executed: { length: executed } })}`;
+      duties.report(node, { rule: STATUS, due: `only a STATUS that says: ${describeState(state)}`, did });
+    }
+    // §4.4: it must ask for the next batch, here or with a FETCH-BATCH. Below a stable checkpoint, it may fetch the state instead.
+    const sequence = state.executed.length + 1;
+    const digest = carriedAt(state, sequence)?.digest ?? null;
+    const omitted = unasked.get(digest);
+    if (!duties.settings.isReference || !state.active || omitted === undefined || sequence <= provedBy(state)) return;
+    unasked.delete(digest);
+    if (readMissing(content).includes(sequence)) return;
+    if (omitted + 1 < STATUS_ROUNDS * (duties.cluster.nodes.length - 1)) unasked.set(digest, omitted + 1);
+    else
+      duties.report(node, {
+        rule: FETCH_BATCH,
+        due: `only to ask for the batch of digest ${requestName(digest)}, with which view ${state.view} begins at sequence number ${sequence}`,
+        did: `sent ${STATUS_ROUNDS} rounds of STATUS messages without asking for the batch that it lacks at sequence number ${sequence}`,
+      });
+  }
+
+  /** What another replica lacks in two STATUS messages in a row must be sent to it again. */
+  hearStatus(content: unknown, carrier: number): void {
+    const { duties, node } = this;
+    const { view, active, low, checkpoints } = node.state;
+    this.statuses++;
+    const told = duties.settings.isReference ? readStatus(content) : undefined;
+    const author = duties.cluster.reader.placeOf((content as { readonly replica?: unknown }).replica);
+    if (told === undefined || author < 0) return;
+    const before = this.lastStatuses[author];
+    // A replica may ignore a STATUS that a traitor replays, or take it for the latest one.
+    this.lastStatuses[author] = carrier === author ? told : undefined;
+    if (before === undefined || carrier !== author) return;
+    const taken = [
+      low,
+      ...checkpoints.flatMap(({ sequence, replicas }) => (replicas.includes(node.self) ? sequence : [])),
+    ];
+    const lacked = taken
+      .filter((sequence) => told.stable === before.stable && sequence > told.stable)
+      .map((sequence): Lacked => [`Checkpoint ${sequence}`, `its CHECKPOINT for ${sequence}`]);
+    if (told.view === before.view && told.active === before.active) {
+      const isBehind = told.view < view || (told.view === view && !told.active);
+      if (isBehind && !active) lacked.push([`ViewChange ${view}`, `its VIEW-CHANGE for view ${view}`]);
+      if (isBehind && active && view > 0) lacked.push([`NewView ${view}`, `the NEW-VIEW of view ${view}`]);
+      if (told.executed === before.executed && !(isBehind && active))
+        lacked.push(...this.nextBatch(told, readMissing(content)));
+    }
+    for (const [key, what] of lacked)
+      this.owed.add({ to: author, key, what, timeUs: node.current.timeUs, eventNumber: node.eventNumber });
+  }
+
+  /** What the other replica needs for its next sequence number. How many more are sent at once is open. */
+  private nextBatch(told: StatusRef, missing: readonly unknown[]): Lacked[] {
+    const { state, self } = this.node;
+    const { view, active } = state;
+    const { setting } = this.duties.cluster;
+    const sequence = told.executed + 1;
+    if (!isKept(setting.bounds.window, state, sequence)) return [];
+    if (told.view !== view || !told.active || !active)
+      return entryAt(state.executed, sequence) ? [[`Decided ${sequence}`, `what it executed at ${sequence}`]] : [];
+    const slot = itemAt(state.slots, sequence);
+    if (slot === undefined) return [];
+    const vote = (type: string, name: string): Lacked => [
+      `${type} ${view} ${sequence}`,
+      `${name} for sequence number ${sequence} in view ${view}`,
+    ];
+    const hasBatch = slot.digest !== null && this.batches.has(slot.digest);
+    return [
+      ...(hasBatch && missing.includes(sequence) ? [vote('PrePrepare', 'the pre-prepare')] : []),
+      ...(primaryIn(setting, view) === self ? [] : [vote('Prepare', 'its PREPARE')]),
+      ...(slot.phase === 'pre-prepared' ? [] : [vote('Commit', 'its COMMIT')]),
+    ];
+  }
+}

@@ -1,0 +1,84 @@
+import type { Rule } from '../../../../spec/specification.js';
+import type { PbftStep } from '../../../history/pbft/steps.js';
+import { formatDuration, type Micros } from '../../../kernel/units.js';
+import type { Mailbox } from '../network/mailbox.js';
+import type { Duties, Node } from './duties.js';
+
+const BACK_OFF: Rule = {
+  name: 'BackOff',
+  section: '§4.5.2',
+  statement: 'If a view change brings no progress in time, a replica gives the next one more time.',
+};
+const NEW_VIEW_TIMER: Rule = {
+  name: 'NewViewTimer',
+  section: '§4.5.2',
+  statement: 'Once a quorum has left the earlier views, a replica waits for the NEW-VIEW only until its timeout.',
+};
+
+/** A replica may wait this many times its timeout, and so many rounds of STATUS messages more. */
+const SLACK = { factor: 1.25, rounds: 3 } as const;
+
+/** Whether f+1 others may have asked the replica for this view or later ones. */
+export function mayJoin({ viewChanges }: Mailbox, view: number, weak: number): boolean {
+  return (
+    viewChanges.some((heard) => heard.mayAskFor(view)) &&
+    viewChanges.filter((heard) => heard.mayHaveLeftFor(view)).length >= weak
+  );
+}
+
+/** §4.5.2: the timer of one replica's view changes. */
+export class Timers {
+  /** Whether it has started a view change, and has neither made progress nor restarted since. */
+  private isStalled = false;
+  /** The shortest time that it has given a view change, and the time that it has given the latest one. */
+  private shortestUs = Number.POSITIVE_INFINITY;
+  private timeoutUs: Micros | undefined;
+  /** Number of STATUS messages that it has sent while the timer had to run. */
+  private statusesWaited = 0;
+
+  constructor(
+    private readonly duties: Duties,
+    private readonly node: Node,
+    private readonly mailbox: Mailbox,
+  ) {}
+
+  afterStep(event: PbftStep): void {
+    const { name } = event;
+    if (name === 'CommittedLocal' || name === 'Execute' || name === 'InstallState' || name === 'InitReplica')
+      this.isStalled = false;
+    if (name === 'InitReplica' || name === 'StartViewChange') this.statusesWaited = 0;
+    if (name !== 'StartViewChange') return;
+    const { view, timeoutUs } = event;
+    const { duties, shortestUs } = this;
+    // The timeout may grow at any pace and up to any limit, so it need only exceed the shortest one.
+    const isShort = timeoutUs !== undefined && timeoutUs <= shortestUs && Number.isFinite(shortestUs);
+    if (this.isStalled && isShort && !mayJoin(this.mailbox, view, duties.cluster.setting.quorums.weak)) {
+      duties.report(this.node, {
+        rule: BACK_OFF,
+        due: `only a timeout above ${formatDuration(shortestUs)}, because its last view change brought no progress`,
+        did: `started a view change to view ${view} with a timeout of ${formatDuration(timeoutUs)}`,
+      });
+    }
+    this.shortestUs = Math.min(shortestUs, timeoutUs ?? shortestUs);
+    this.timeoutUs = timeoutUs;
+    this.isStalled = true;
+  }
+
+  /** Its STATUS messages measure the wait: their timer follows the same clock, also when that runs slow or the process is paused. */
+  afterStatus(): void {
+    const { duties, timeoutUs, mailbox } = this;
+    const { isReference, statusUs } = duties.settings;
+    const { honest, quorums } = duties.cluster.setting;
+    const { view, active } = this.node.state;
+    if (active || !isReference || statusUs === undefined || timeoutUs === undefined) return;
+    // A traitor's VIEW-CHANGE may have false signatures inside.
+    const of = honest.filter((other) => duties.isHonest(other) && (mailbox.viewChanges[other]?.latest ?? -1) >= view);
+    const rounds = Math.ceil((SLACK.factor * timeoutUs) / statusUs) + SLACK.rounds;
+    if (of.length + 1 < quorums.quorum || ++this.statusesWaited !== rounds * (honest.length - 1)) return;
+    duties.report(this.node, {
+      ...{ rule: NEW_VIEW_TIMER, of },
+      due: `only to leave view ${view} after ${formatDuration(timeoutUs)}, because it has VIEW-CHANGEs of ${duties.names(of)} for that view or later ones`,
+      did: `still waited for view ${view} after ${rounds} rounds of STATUS messages, ${formatDuration(statusUs)} apart`,
+    });
+  }
+}

@@ -1,0 +1,58 @@
+import type { PbftMessage } from '../../../../spec/pbft/messages.js';
+import type { Replica } from '../../../../spec/pbft/replica.js';
+import type { PbftStep } from '../../../history/pbft/steps.js';
+import type { Watcher } from '../../engine/engine.js';
+import type { Mailbox } from '../network/mailbox.js';
+import type { PbftCoverage } from '../reach/coverage.js';
+import type { Duties, Node } from './duties.js';
+import { Promptness } from './promptness.js';
+import { Retransmission } from './retransmission.js';
+import { Timers } from './timers.js';
+
+interface OfReplica {
+  readonly promptness: Promptness;
+  readonly retransmission: Retransmission;
+  readonly timers: Timers;
+}
+
+/** Shows each event of an honest replica to its duties and to the coverage. */
+export function watcherOf(duties: Duties, coverage: PbftCoverage): Watcher<Replica, PbftMessage> {
+  const { mailboxes, reader } = duties.cluster;
+  const replicas: OfReplica[] = [];
+
+  function started(node: Node): OfReplica {
+    const mailbox = mailboxes[node.self] as Mailbox;
+    const promptness = new Promptness(duties, node, mailbox);
+    const timers = replicas[node.self]?.timers ?? new Timers(duties, node, mailbox);
+    replicas[node.self] = { promptness, retransmission: new Retransmission(duties, node, promptness.batches), timers };
+    return replicas[node.self] as OfReplica;
+  }
+
+  return {
+    beforeEvent(node) {
+      if (node.current.name === 'Receive') replicas[node.self]?.promptness.settle();
+      if (node.current.name !== 'Send') coverage.beforeEvent(node);
+    },
+    afterEvent(node) {
+      const { name, message } = node.current;
+      const event = node.current.event as PbftStep;
+      const { promptness, retransmission, timers } = (name !== 'InitReplica' && replicas[node.self]) || started(node);
+      if (message === undefined) {
+        promptness.afterStep(event);
+        retransmission.afterStep(event);
+        timers.afterStep(event);
+        return;
+      }
+      const isStatus = message.type === 'Other' && message.kind === 'Status';
+      if (event.name === 'Send') {
+        promptness.afterSend(message);
+        if (retransmission.afterSend(message, event.message)) coverage.times.voteSentAgain++;
+        if (isStatus) timers.afterStatus();
+      } else if (event.name === 'Receive') {
+        const carrier = reader.placeOf(event.from);
+        promptness.afterReceive(message, carrier, event.message);
+        if (isStatus) retransmission.hearStatus(event.message, carrier);
+      }
+    },
+  };
+}

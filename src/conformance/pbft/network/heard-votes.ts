@@ -1,0 +1,81 @@
+import type { Commit, Decided, PrePrepare, Prepare } from '../../../../spec/pbft/messages.js';
+
+/** A decision holds in all views, so its view is 0 here. */
+export type Vote = PrePrepare | Prepare | Commit | (Decided & { readonly view: 0 });
+
+interface Heard {
+  readonly vote: Vote;
+  /** Whether it arrived when the receiver could count it, and whether it arrived before its view began. */
+  counts: boolean;
+  isEarly: boolean;
+}
+
+/** Number of different votes that are kept for one sequence number, type and author. A traitor can send any number. */
+const REMEMBERED = 16;
+
+/** The votes that a replica has received since its latest start. */
+export class HeardVotes {
+  private readonly bySequence = new Map<number, Heard[]>();
+
+  add(vote: Vote, counts: boolean, isEarly: boolean): void {
+    const all = this.bySequence.get(vote.sequence) ?? [];
+    if (all.length === 0) this.bySequence.set(vote.sequence, all);
+    const known = this.find(vote);
+    if (known !== undefined) {
+      known.counts ||= counts;
+      known.isEarly ||= isEarly;
+    } else if (all.length < REMEMBERED || this.like(vote).length < REMEMBERED) all.push({ vote, counts, isEarly });
+  }
+
+  private at(sequence: number): readonly Heard[] {
+    return this.bySequence.get(sequence) ?? [];
+  }
+
+  find({ type, from, view, sequence, digest }: Vote): Heard | undefined {
+    for (const heard of this.at(sequence)) {
+      const { vote } = heard;
+      if (vote.from === from && vote.type === type && vote.view === view && vote.digest === digest) return heard;
+    }
+    return undefined;
+  }
+
+  /** The votes of this type and sequence number, from anybody. */
+  all({ type, sequence }: Pick<Vote, 'type' | 'sequence'>): Vote[] {
+    return this.at(sequence)
+      .filter(({ vote }) => vote.type === type)
+      .map(({ vote }) => vote);
+  }
+
+  /** Those from the same author. */
+  like(vote: Vote): Vote[] {
+    return this.all(vote).filter(({ from }) => from === vote.from);
+  }
+
+  /** Whether it may have been received. True if its author sent too many votes to keep them all. */
+  mayHave(vote: Vote): boolean {
+    return this.find(vote) !== undefined || this.like(vote).length === REMEMBERED;
+  }
+
+  /** Number of votes that the receiver must count: of authors that sent no other one for this view or a later one. */
+  certain(
+    type: Vote['type'],
+    view: number,
+    { sequence, digest }: Pick<Vote, 'sequence' | 'digest'>,
+    except: number,
+  ): number {
+    const all = this.at(sequence);
+    let count = 0;
+    for (const { vote, counts } of all) {
+      if (!counts || vote.type !== type || vote.view !== view || vote.digest !== digest || vote.from === except)
+        continue;
+      const contradicts = ({ vote: other }: Heard): boolean =>
+        other !== vote && other.from === vote.from && other.type === type && other.view >= view;
+      if (!all.some(contradicts)) count++;
+    }
+    return count;
+  }
+
+  forgetUpTo(low: number): void {
+    for (const sequence of this.bySequence.keys()) if (sequence <= low) this.bySequence.delete(sequence);
+  }
+}

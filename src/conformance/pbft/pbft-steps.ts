@@ -1,0 +1,148 @@
+import type { Defect } from '../../../spec/pbft/defects.js';
+import type { Facts } from '../../../spec/pbft/facts.js';
+import type { PbftMessage } from '../../../spec/pbft/messages.js';
+import { type PbftSpecification, pbft } from '../../../spec/pbft/pbft.js';
+import type { Replica } from '../../../spec/pbft/replica.js';
+import { type PbftBounds, settingOf } from '../../../spec/pbft/setting.js';
+import type { Specification } from '../../../spec/specification.js';
+import type { Checker, CheckResult } from '../../contracts/checker.js';
+import type { NodeId } from '../../kernel/ids.js';
+import { usFromMs } from '../../kernel/units.js';
+import { stepsChecker } from '../engine/steps-checker.js';
+import { Duties } from './duties/duties.js';
+import { watcherOf } from './duties/watcher.js';
+import { type Cluster, pbftMapping } from './mapping.js';
+import { Mailbox } from './network/mailbox.js';
+import { Signatures } from './network/signatures.js';
+import { PbftCoverage } from './reach/coverage.js';
+import { PbftReader } from './reader.js';
+
+export interface PbftStepsContext {
+  readonly nodes: readonly NodeId[];
+  /** How messages of the normal case are authenticated. With MACs, VIEW-CHANGEs prove nothing by themselves (thesis §3.2.4). */
+  readonly authentication: 'signatures' | 'macs';
+  /** L, the distance between the watermarks, and K, the checkpoint interval (§4.3). Undefined if unknown. */
+  readonly logWindow?: number | undefined;
+  readonly checkpointInterval?: number | undefined;
+  /** Time between two rounds of STATUS messages of a replica. Undefined if unknown. */
+  readonly statusMs?: number | undefined;
+  /** Whether events of different nodes are in the order in which they happened, and none is missing. Default: false. */
+  readonly inOrder?: boolean | undefined;
+  /** Whether all nodes' times come from one clock. Default: true. Otherwise, forged messages are not reported. */
+  readonly oneClock?: boolean | undefined;
+  /**
+   * Whether the replicas must do as the reference PBFT does where the papers leave a choice: they keep proposals that they
+   * cannot authenticate, need no acknowledgements of VIEW-CHANGEs, and use its STATUS messages to ask for what they lack. Default: false.
+   */
+  readonly isReference?: boolean | undefined;
+  /** The result of `pbft-safety` for the same trace. */
+  readonly secondOpinion?: Checker['conclude'];
+  /** An error that the specification has on purpose. */
+  readonly defect?: Defect | undefined;
+  /** Makes the specification. Default: `pbft`. */
+  readonly specify?: (bounds: PbftBounds, defect?: Defect) => PbftSpecification;
+}
+
+/** L if it is unknown: larger than in any real configuration. */
+const LARGE_WINDOW = 4096;
+
+/** The invariants that both checkers judge in full. The specification sees neither the requests in a batch nor a state. */
+const JUDGED_BY_BOTH = [
+  'Agreement',
+  'AppliedContiguous',
+  'NewViewJustified',
+  'CommittedImpliesPrepared',
+  'WatermarksHold',
+];
+
+/** The specification for a trace, which supplies all parameters. */
+export function tracedBounds(context: PbftStepsContext): PbftBounds {
+  const { nodes, authentication, logWindow = LARGE_WINDOW, checkpointInterval = 1, isReference } = context;
+  const unbounded = Number.POSITIVE_INFINITY;
+  return {
+    ...{
+      replicas: nodes.length,
+      traitors: [],
+      requests: 0,
+      views: unbounded,
+      sequences: unbounded,
+      restarts: unbounded,
+    },
+    ...{ window: logWindow, interval: checkpointInterval, decisions: true, macs: authentication === 'macs' },
+    trace: isReference ? 'exact' : 'any',
+  };
+}
+
+/**
+ * Takes each event of an honest replica as a step of `spec/pbft`, and checks the duties that the specification does not have.
+ * A replica is a traitor from its first `Turn` with a behaviour. Time is linear in the length of the trace.
+ */
+export function pbftSteps(context: PbftStepsContext, reader = new PbftReader(context.nodes)): Checker {
+  const {
+    nodes,
+    statusMs,
+    inOrder = false,
+    oneClock,
+    isReference = false,
+    secondOpinion,
+    defect,
+    specify = pbft,
+  } = context;
+  const bounds = tracedBounds(context);
+  const setting = settingOf(bounds, defect);
+  const mailboxes = nodes.map(() => new Mailbox(setting, reader));
+  const signatures = isReference && inOrder ? new Signatures(mailboxes) : undefined;
+  const cluster: Cluster = { nodes, setting, reader, mailboxes, signatures };
+  const statusUs = statusMs === undefined ? undefined : usFromMs(statusMs);
+  const duties = new Duties(cluster, { interval: context.checkpointInterval, statusUs, inOrder, isReference });
+  const coverage = new PbftCoverage(cluster);
+
+  /** Beyond f traitors, and after a violation that only `pbft-safety` can see, its findings contradict nothing. */
+  const comparable = (second: CheckResult): CheckResult => {
+    const isTolerated = mailboxes.filter(({ isTraitor }) => isTraitor).length <= setting.quorums.faulty;
+    return isTolerated && second.anomalies.every(({ kind }) => JUDGED_BY_BOTH.includes(kind))
+      ? second
+      : { ...second, anomalies: [] };
+  };
+
+  const steps = stepsChecker({
+    ...{ name: 'pbft-steps', title: 'PBFT', nodes, reader, inOrder, oneClock, isComplete: inOrder },
+    // No replica of a trace is a traitor from the start, so none is null.
+    mapping: pbftMapping(cluster, specify(bounds, defect) as Specification<Replica, PbftMessage, Facts>),
+    watcher: watcherOf(duties, coverage),
+    ...(secondOpinion && { secondOpinion: (budgetMs: number) => then(secondOpinion(budgetMs), comparable) }),
+    coverage: (ofSpecification) => [...coverage.conclude(), ...ofSpecification],
+    doubts: (consumed, { receipts }) => ({
+      doubt:
+        (receipts === 0 || coverage.times.executed === 0) &&
+        `In the trace (${consumed}), no honest replica received a message or none executed a batch, so it matched trivially.`,
+    }),
+  });
+  return { ...steps, conclude: (budgetMs) => then(steps.conclude(budgetMs), (result) => withDuties(result, duties)) };
+}
+
+function withDuties(result: CheckResult, duties: Duties): CheckResult {
+  duties.finish();
+  const { violations, unobserved } = duties;
+  const facts = { ...result.facts, unobserved: Number(result.facts.unobserved) + unobserved };
+  if (violations.total === 0) return { ...result, facts };
+  const { reason: _, ...rest } = result;
+  const lapses = violations.anomalies();
+  const summary = `Against the duties of a replica, which are not part of the specification (${violations.rules().join(', ')}): ${lapses[0]?.title}.`;
+  const counts = Object.entries(violations.byRule()).map(([kind, times]) => [
+    kind,
+    times + Number(result.facts[kind] ?? 0),
+  ]);
+  return {
+    ...{ ...rest, verdict: 'invalid', facts: { ...facts, ...Object.fromEntries(counts) } },
+    summary: result.verdict === 'invalid' ? `${result.summary} ${summary}` : summary,
+    anomalies: [...result.anomalies, ...lapses].sort((one, other) => (one.fromUs ?? 0) - (other.fromUs ?? 0)),
+  };
+}
+
+function then(
+  result: CheckResult | Promise<CheckResult>,
+  change: (result: CheckResult) => CheckResult,
+): CheckResult | Promise<CheckResult> {
+  return result instanceof Promise ? result.then(change) : change(result);
+}
