@@ -2,14 +2,17 @@ import { type Checker, type CheckResult, worstVerdict } from '../contracts/check
 import { Ignored } from '../history/ignored.js';
 import type { TraceEvent } from '../history/trace.js';
 import { encodeTraceEvent } from '../history/trace-codec.js';
-import { type TracedProtocol, UnknownWords } from '../history/trace-vocabulary.js';
+import { UnknownWords } from '../history/trace-vocabulary.js';
+import { RecordedWords, type SurveyedProtocol } from './recorded-words.js';
 
 /** Finds out what a trace records, and chooses its judge. */
 export interface Survey {
   /** @param line the event's line in the run's trace */
   note(event: TraceEvent, line: number): void;
-  /** The checkers for a complete trace. Or the result for a trace that lacks something. */
-  judge(events: Iterable<NumberedEvent>): Checker[] | CheckResult;
+  /** Called after the last event. The checkers for a complete trace, or what the trace lacks: "it has no event Execute". */
+  finish(): Checker[] | string;
+  /** Checks a trace that lacks something, as far as it goes. Absent if the protocol has no such check. */
+  checkPartial?(events: Iterable<NumberedEvent>): CheckResult;
 }
 
 export type NumberedEvent = readonly [event: TraceEvent, line: number];
@@ -21,17 +24,42 @@ const EMPTY = 'The trace is empty, so no step was checked.';
 
 /**
  * Checks the trace of a user's implementation of a built-in protocol. The checkers of complete traces would take a step that
- * is not recorded for one that was not taken. So this one keeps the trace until its end shows what the nodes record.
+ * is not recorded for one that was not taken. So this one keeps the trace until its end shows what the nodes record. A
+ * refusal counts only if no kind of step, message or field that could explain it is absent from the whole trace.
  * Steps that the protocol does not have are the user's own: they are left out, and named in the summary.
  */
-export function surveyedChecker(protocol: TracedProtocol, survey: Survey): Checker {
+export function surveyedChecker(protocol: SurveyedProtocol, survey: Survey): Checker {
   const name = `${protocol}-steps`;
   const unknown = new UnknownWords(protocol);
   const own = new Ignored();
+  const words = new RecordedWords();
   /** As text, because a node may change a list after it has recorded it. Undefined for a step of the user's own. */
   const lines: (string | undefined)[] = [];
   function* events(): Generator<NumberedEvent> {
     for (const [place, text] of lines.entries()) if (text !== undefined) yield [JSON.parse(text), place + 1];
+  }
+  function checkPartial(lack: string): CheckResult {
+    const summary = `No step was checked, because ${protocol} needs a complete trace: ${lack}.`;
+    return survey.checkPartial?.(events()) ?? { checker: name, verdict: 'unknown', summary, anomalies: [], facts: {} };
+  }
+  async function judge(budgetMs: number): Promise<CheckResult> {
+    const checkers = survey.finish();
+    if (typeof checkers === 'string') return checkPartial(checkers);
+    const complete = await checkComplete(name, checkers, events(), budgetMs).catch((error) => {
+      if (words.missing(protocol, []).length === 0) throw error;
+      return undefined;
+    });
+    if (complete?.verdict === 'valid') return complete;
+    const missing = words.missing(protocol, complete?.anomalies ?? []);
+    if (complete !== undefined && missing.length === 0) return complete;
+    const lack = `it never has ${missing.join(', ')}`;
+    const partial = checkPartial(lack);
+    const [refused] = complete?.anomalies ?? [];
+    if (refused === undefined || partial.verdict === 'invalid') return partial;
+    const doubt = `Possible violation of ${refused.kind}: ${refused.title}. The trace does not prove it, because ${lack}. If the nodes record everything, set \`complete: true\` in \`specification\`.`;
+    return partial.verdict === 'valid'
+      ? { ...partial, summary: `${doubt} ${partial.summary}`, caveat: 'warning' }
+      : { ...partial, summary: doubt };
   }
   return {
     name,
@@ -45,11 +73,11 @@ export function surveyedChecker(protocol: TracedProtocol, survey: Survey): Check
       const stored = JSON.parse(text);
       if (stored.name !== 'State') unknown.note(stored, RUN_TRACE, line);
       survey.note(stored, line);
+      words.note(stored);
     },
     async conclude(budgetMs) {
       if (lines.length === 0) return { checker: name, verdict: 'unknown', summary: EMPTY, anomalies: [], facts: {} };
-      const judge = survey.judge(events());
-      const result = Array.isArray(judge) ? await checkComplete(name, judge, events(), budgetMs) : judge;
+      const result = await judge(budgetMs);
       const notes = [...own.notes(`did not check steps that ${protocol} does not have`), ...unknown.notes()];
       if (notes.length === 0) return result;
       const summary = [result.summary, ...notes.map((note) => `Assay ${note}.`)].join(' ');

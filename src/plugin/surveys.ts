@@ -1,6 +1,6 @@
 import { pbftTraceSpecification } from '../conformance/pbft/trace-specification.js';
 import { raftTraceSpecification } from '../conformance/raft/trace-specification.js';
-import type { Checker, CheckResult } from '../contracts/checker.js';
+import type { Checker } from '../contracts/checker.js';
 import type { Reached } from '../contracts/coverage.js';
 import type { TraceSurvey } from '../contracts/trace-specification.js';
 import { Ignored } from '../history/ignored.js';
@@ -48,10 +48,18 @@ export function raftSurvey(
         steps.set(name, (steps.get(name) ?? 0) + 1);
       }
     },
-    judge(events) {
+    finish() {
       const header = { kind: 'header', format: TRACE_FORMAT, nodes, recorded } as const;
-      survey.finish({ header, hidesMessages, doubtful, inRunTime: true });
-      if (isWhole && survey.hasAllSteps) return checkers(steps.has('BecomePreCandidate'));
+      // Snapshots that arrive in no recorded message show that the nodes do not record all that they receive.
+      const hidesSnapshots =
+        recorded === undefined &&
+        steps.has('InstallSnapshot') &&
+        steps.has('Receive AppendEntries') &&
+        !steps.has('Receive InstallSnapshot');
+      survey.finish({ header, hidesMessages, doubtful: hidesSnapshots ? nodes : doubtful, inRunTime: true });
+      return isWhole && survey.hasAllSteps ? checkers(steps.has('BecomePreCandidate')) : 'it lacks steps or fields';
+    },
+    checkPartial(events) {
       const checker = survey.partialChecker(nodes);
       for (const [event, line] of events) {
         const step = partialStep(event, line);
@@ -101,10 +109,7 @@ export function pbftSurvey(checkers: (authentication: 'signatures' | 'macs') => 
       const { type, prepared } = Object(Object(event).message);
       isSigned ||= type === 'ViewChange' && Array.isArray(prepared) && prepared.some((claim) => claim?.proof);
     },
-    judge() {
-      const lack = survey.missing();
-      return lack === undefined ? checkers(isSigned ? 'signatures' : 'macs') : notChecked('pbft', lack);
-    },
+    finish: () => survey.missing() ?? checkers(isSigned ? 'signatures' : 'macs'),
   };
 }
 
@@ -123,14 +128,9 @@ export function parallelRaftSurvey(checkers: () => Checker[]): Survey {
       const field = lackingField(event);
       if (field !== undefined) lack ??= `event ${line}, a ${event.name} of ${event.node}, has no ${field}`;
     },
-    judge() {
+    finish() {
       if (absent.size > 0) lack ??= `it has no event ${[...absent].join(', ')}`;
-      return lack === undefined ? checkers() : notChecked('parallel-raft', lack);
+      return lack ?? checkers();
     },
   };
-}
-
-function notChecked(protocol: string, lack: string): CheckResult {
-  const summary = `No step was checked, because ${protocol} needs a complete trace: ${lack}.`;
-  return { checker: `${protocol}-steps`, verdict: 'unknown', summary, anomalies: [], facts: {} };
 }

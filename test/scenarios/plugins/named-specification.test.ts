@@ -4,6 +4,7 @@ import { defineProtocol, defineSpecification, raft as raftOfSpec } from 'assay/s
 import { describe, expect, it } from 'vitest';
 import { find, loadCatalogue } from '../../../src/catalogue/catalogue.js';
 import { check, run } from '../../../src/library.js';
+import { RecordedWords } from '../../../src/plugin/recorded-words.js';
 import { buildRunView } from '../../../src/report/run-view/build-run-view.js';
 import { Storyteller } from '../../../src/report/story/storyteller.js';
 import { readEvents } from '../../../src/store/event-reader.js';
@@ -96,6 +97,35 @@ describe("a user's Raft that names raft", () => {
     expect(correct?.coverage?.filter(({ rarity }) => rarity)).toEqual([]);
     const buggy = await runOf(port, { systemOptions: { mutant: 'persist-ack-before-fsync' } });
     expect(firstFailureOf(buggy)?.checker).toBe('raft-steps');
+  });
+});
+
+describe('a port of a reference that never records one kind of step', () => {
+  it.each([
+    ['raft', { snapshotEntries: 10, trailingEntries: 2 }],
+    ['pbft', { checkpointInterval: 4, logWindow: 8 }],
+    ['parallel-raft', {}],
+  ] as const)('differs from %s itself, whose refusals nothing excuses', async (system, systemOptions) => {
+    const words = new RecordedWords();
+    await run(
+      { system, systemOptions, nemeses: FAULTS, timeLimitMs: 5000, rate: 10, seed: 2 },
+      { catalogue: ours, onEvent: (event) => event.kind === 'trace' && words.note(event) },
+    );
+    expect(words.missing(system, [])).toEqual([]);
+  });
+
+  it.each([
+    ['raft', 'BecomeCandidate', { checker: 'raft-partial', verdict: 'valid', caveat: 'warning' }],
+    ['raft', 'Receive AppendEntriesResponse', { checker: 'raft-partial', verdict: 'valid', caveat: 'warning' }],
+    ['pbft', 'Receive Commit', { verdict: 'unknown' }],
+    ['parallel-raft', 'AdoptLog', { verdict: 'unknown' }],
+  ] as const)('of %s, %s, is told so and not refused', async (name, left, expected) => {
+    const port = defineSystem({ ...find('system', name, ours.systems), name: 'port', specification: name });
+    const kindOf = (step: TraceStep) => ('message' in step ? `${step.name} ${step.message.type}` : step.name);
+    const node = recording(port, (step) => (kindOf(step) === left ? [] : [step]));
+    const [result] = ofTrace(await runOf({ ...port, node }));
+    expect(result).toMatchObject(expected);
+    expect(result?.summary).toContain(`because it never has ${left}.`);
   });
 });
 
