@@ -82,7 +82,7 @@ export class Rules<Node, Message extends Addressed, Shared> {
 function inOneShape<Node, Message, Shared>(
   rule: CountedRule<Node, Message, Shared>['rule'],
 ): CountedRule<Node, Message, Shared>['rule'] {
-  const { name, section, statement, on, consumes, guards, conditions, effect, note } = rule;
+  const { name, section, statement, on, consumes, guards, conditions, effect, note, choices } = rule;
   const counted = (given: readonly Guard<Node, unknown>[]) =>
     given.map(({ name, statement, holds, allows }) => ({ name, statement, holds, allows, failures: 0 }));
   const uniform = { guards: counted(guards), conditions: conditions && counted(conditions) };
@@ -94,6 +94,7 @@ function inOneShape<Node, Message, Shared>(
     consumes,
     effect,
     note,
+    choices,
     guards: uniform.guards,
     conditions: uniform.conditions,
   } as typeof rule;
