@@ -12,7 +12,7 @@ import {
   withItem,
 } from './replica.js';
 import { primaryIn, type Setting } from './setting.js';
-import { multicast, type PbftAction, type PbftGuard, type PbftHandler, type PbftStep } from './step.js';
+import { multicastVote, type PbftAction, type PbftGuard, type PbftHandler, type PbftStep } from './step.js';
 import { inItsView } from './votes.js';
 import { assignmentLabel, requestName } from './words.js';
 
@@ -71,7 +71,7 @@ export function accept(setting: Setting, node: Draft<Replica>, proposal: Proposa
   if (accepted) node.accepted = withAccepted(accepted, proposal);
   if (assigned !== undefined) node.assigned = Math.max(assigned, sequence);
   if (batches && requests) node.batches = [...batches, { sequence, digest, requests }];
-  if (step.self !== primaryIn(setting, view)) multicast(setting, step, { type: 'Prepare', view, sequence, digest });
+  if (step.self !== primaryIn(setting, view)) multicastVote(setting, step, 'Prepare', proposal);
 }
 
 export function withAccepted(
@@ -141,9 +141,8 @@ export function prePrepareRules(setting: Setting): PrePrepareRules {
       },
     ],
     effect(node, proposal, step) {
-      const { view, sequence, digest } = proposal;
       accept(setting, node, proposal, step);
-      multicast(setting, step, { type: 'PrePrepare', view, sequence, digest });
+      multicastVote(setting, step, 'PrePrepare', proposal);
     },
   };
 

@@ -121,7 +121,8 @@ interface Numbered {
 
 /** In a list that is sorted by sequence number, the place of the first item with this or a higher one. */
 function placeOf(list: readonly Numbered[], sequence: number): number {
-  let [from, to] = [0, list.length];
+  let from = 0;
+  let to = list.length;
   while (from < to) {
     const middle = (from + to) >>> 1;
     if ((list[middle] as Numbered).sequence < sequence) from = middle + 1;
@@ -149,7 +150,10 @@ export function withItem<Item extends Numbered>(
   replaces?: (item: Item) => boolean,
 ): Item[] {
   const former = itemAt(list, item.sequence, replaces);
-  return former ? list.with(list.lastIndexOf(former), item) : list.toSpliced(placeOf(list, item.sequence + 1), 0, item);
+  const copy = list.slice();
+  if (former) copy[list.indexOf(former, placeOf(list, item.sequence))] = item;
+  else copy.splice(placeOf(list, item.sequence + 1), 0, item);
+  return copy;
 }
 
 export function above<Item extends Numbered>(list: readonly Item[], low: number): Item[] {
@@ -183,7 +187,9 @@ export function isSameHistory(one: History | undefined, other: History): boolean
 }
 
 export function withMember(members: readonly number[], member: number): readonly number[] {
-  return members.includes(member) ? members : [...members, member].sort((left, right) => left - right);
+  if (members.includes(member)) return members;
+  const place = members.findIndex((other) => other > member);
+  return place < 0 ? [...members, member] : members.toSpliced(place, 0, member);
 }
 
 /** The honest replicas of a cluster, with their numbers. */

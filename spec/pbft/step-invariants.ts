@@ -49,11 +49,12 @@ export function pbftStepInvariants({ bounds }: Setting): PbftStepInvariant[] {
     if (after.low < before.low) return `went from checkpoint ${before.low} back to ${after.low}`;
     const { view, low, slots, prepared } = after;
     const high = provedBy(after) + bounds.window;
-    const isOutside = (slot: Slot | undefined): boolean =>
-      slot !== undefined && (slot.sequence <= low || slot.sequence > high);
     // The slots are in order, so most steps need no search.
-    const outside = isOutside(slots[0]) || isOutside(slots.at(-1)) ? slots.filter(isOutside) : [];
-    const wrong = outside.find(({ sequence }) => view !== before.view || !itemAt(before.slots, sequence));
+    const areBetween =
+      slots.length === 0 || ((slots[0] as Slot).sequence > low && (slots[slots.length - 1] as Slot).sequence <= high);
+    const isWrong = ({ sequence }: Slot): boolean =>
+      (sequence <= low || sequence > high) && (view !== before.view || !itemAt(before.slots, sequence));
+    const wrong = areBetween ? undefined : slots.find(isWrong);
     if (wrong) return `accepted sequence number ${wrong.sequence}, which is not between ${low} and ${high}`;
     if (prepared === before.prepared) return undefined;
     const lost = before.prepared.find(

@@ -2,7 +2,7 @@ import type { Action, Draft, Guard, Handler, Step } from '../specification.js';
 import { failedGuard } from '../steps.js';
 import type { Facts } from './facts.js';
 import type { Content, PbftMessage } from './messages.js';
-import type { Replica } from './replica.js';
+import type { Certificate, Replica } from './replica.js';
 import type { Setting } from './setting.js';
 
 // biome-ignore lint/suspicious/noExplicitAny: a list of actions has many types of parameters
@@ -14,7 +14,17 @@ export type PbftStep = Step<Replica, PbftMessage>;
 
 /** Sends a message to all other honest replicas. Traitors need no message: see {@link Facts}. */
 export function multicast({ honest }: Setting, { self, sends }: PbftStep, content: Content): void {
-  for (const to of honest) if (to !== self) sends.push({ ...content, from: self, to });
+  for (const to of honest) if (to !== self) sends.push({ from: self, to, ...content });
+}
+
+/** The same for a vote, which most messages are. */
+export function multicastVote(
+  { honest }: Setting,
+  { self, sends }: PbftStep,
+  type: 'PrePrepare' | 'Prepare' | 'Commit',
+  { view, sequence, digest }: Certificate,
+): void {
+  for (const to of honest) if (to !== self) sends.push({ from: self, to, type, view, sequence, digest });
 }
 
 /** Takes an action as a part of the current step, if it is enabled. In a stepwise model it is a step of its own instead. */

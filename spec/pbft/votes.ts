@@ -2,7 +2,7 @@ import { type Draft, nodeName } from '../specification.js';
 import type { Commit, Prepare } from './messages.js';
 import { type Certificate, type Decision, itemAt, type Replica, type Slot, withItem, withMember } from './replica.js';
 import { isTraitor, primaryIn, type Setting } from './setting.js';
-import { followWith, multicast, type PbftAction, type PbftGuard, type PbftHandler } from './step.js';
+import { followWith, multicastVote, type PbftAction, type PbftGuard, type PbftHandler } from './step.js';
 import { requestName } from './words.js';
 
 /** The view in which a replica takes part. Between its VIEW-CHANGE and the NEW-VIEW, it takes part in none. */
@@ -127,7 +127,7 @@ export function voteRules(setting: Setting): VoteRules {
         node.prepared = withItem(node.prepared, request);
       node.slots = withItem(node.slots, { sequence, digest, phase: 'prepared', votes: [] });
       if (defect === 'executes-prepared') decide(setting, node, request);
-      multicast(setting, step, { type: 'Commit', view, sequence, digest });
+      multicastVote(setting, step, 'Commit', request);
     },
   };
 

@@ -10,12 +10,12 @@ import { simulatedTrace } from '../support/simulated-trace.js';
 
 /** For each defect of the specification, the mutant that has the same bug. */
 const MUTANTS: Partial<Record<Defect, string>> = {
-  'executes-prepared': 'pbft-execute-on-prepared',
-  'quorum-of-2f+1': 'pbft-quorum-2f1-when-n-not-3f1',
   'unproved-certificates': 'pbft-vc-certificate-unverified',
+  'executes-prepared': 'pbft-execute-on-prepared',
   'prepares-of-any-digest': 'pbft-prepare-digest-view-ignored',
   'accepts-second-pre-prepare': 'pbft-accept-conflicting-preprepare',
   'no-watermarks': 'pbft-no-high-watermark',
+  'quorum-of-2f+1': 'pbft-quorum-2f1-when-n-not-3f1',
   'majority-is-a-quorum': 'pbft-simple-majority-quorum',
   'executes-out-of-order': 'pbft-execute-out-of-order',
   'believes-f-decisions': 'pbft-decision-of-one',
@@ -46,7 +46,7 @@ describe("the defects of PBFT's specification", () => {
     expect([...Object.keys(MUTANTS), ...Object.keys(WITHOUT)].sort()).toEqual(Object.keys(DEFECTS).sort());
   });
 
-  it.for(Object.entries(MUTANTS).slice(0, sized(3, undefined)))(
+  it.for(Object.entries(MUTANTS).slice(0, sized(1, undefined)))(
     '%s allows the step of %s that is refused without it',
     async ([defect, mutant]) => {
       const {

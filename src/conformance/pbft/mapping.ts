@@ -68,14 +68,12 @@ export function pbftMapping(
   /** Delivers the votes that the event counts, each as it came. */
   function count(node: Node, type: 'Prepare' | 'Commit', event: Event<'Prepared' | 'CommittedLocal'>): void {
     const { view, sequence, by, name } = event;
-    const [rule, heard, digest] = [
-      type === 'Prepare' ? 'HandlePrepare' : 'HandleCommit',
-      mailboxOf(node).votes,
-      digestFor(event.digest),
-    ];
+    const rule = type === 'Prepare' ? 'HandlePrepare' : 'HandleCommit';
+    const heard = mailboxOf(node).votes;
+    const digest = digestFor(event.digest);
     for (const id of by) {
       const vote: Prepare | Commit = { from: node.numberOf(id), to: node.self, type, view, sequence, digest };
-      if (!node.allows(rule, vote)) continue;
+      if (vote.from === node.self || !node.allows(rule, vote)) continue;
       const came = heard.mayHave(vote) ? vote : heard.like(vote).at(-1);
       if (came === undefined) mustHave(node, rule, `a ${type.toUpperCase()}`, [[id, vote]]);
       node.take(rule, came ?? vote);
@@ -136,7 +134,8 @@ export function pbftMapping(
     },
     AcceptPrePrepare(node, { view, sequence, digest: recorded, requests }) {
       const { self, state } = node;
-      const [from, digest] = [primaryIn(setting, view), digestFor(recorded)];
+      const from = primaryIn(setting, view);
+      const digest = digestFor(recorded);
       const proposal = { from, to: self, type: 'PrePrepare', view, sequence, digest, requests } as const;
       signatures?.add(self, proposal);
       if (carriedAt(state, sequence)) return node.take('AcceptCarried', proposal);
@@ -147,7 +146,10 @@ export function pbftMapping(
         : heard.all(proposal).find((vote) => vote.view === view && vote.digest === digest);
       if (came === undefined && node.allows('AcceptPrePrepare', proposal))
         mustHave(node, 'AcceptPrePrepare', 'a pre-prepare', [[cluster.nodes[from] as NodeId, proposal]]);
-      node.take('AcceptPrePrepare', { ...proposal, from: came?.from ?? from });
+      node.take(
+        'AcceptPrePrepare',
+        came === undefined || came.from === from ? proposal : { ...proposal, from: came.from },
+      );
     },
     AcceptBatch(node, { digest, requests }) {
       const { self, state } = node;

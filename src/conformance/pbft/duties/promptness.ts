@@ -90,6 +90,7 @@ export class Promptness {
     const { votes } = this.mailbox;
     if (!isKept(setting.bounds.window, state, sequence)) return undefined;
     const slot = itemAt(state.slots, sequence);
+    if (sequence <= executed.length && (slot === undefined || slot.phase === 'committed')) return undefined;
     const learnt = itemAt(committed, sequence, (decision) => decision.view === null);
     const decided = learnt ?? (slot?.phase === 'committed' ? slot : undefined);
     if (decided && sequence === executed.length + 1 && this.batches.has(decided.digest))
@@ -101,7 +102,7 @@ export class Promptness {
       return { name: 'HandlePrepare', step: `prepare sequence number ${sequence} in view ${view}` };
     if (slot?.phase === 'prepared' && isCommitted(setting, votes.certain('Commit', view, slot, self)))
       return { name: 'HandleCommit', step: `commit sequence number ${sequence} in view ${view}` };
-    if (learnt || sequence <= executed.length) return undefined;
+    if (learnt || sequence <= executed.length || sequence > votes.lastDecided) return undefined;
     const isReported = votes
       .all({ type: 'Decided', sequence })
       .some((vote) => votes.certain('Decided', 0, vote, NONE) >= setting.quorums.weak);
@@ -265,8 +266,8 @@ export class Promptness {
   /** Thesis §3.2.2: requests that f+1 others have prepared are authentic, whatever their MACs for this replica are. */
   private demandVouched(sequence: number): void {
     const offered = this.offered.get(sequence);
-    const { weak } = this.duties.cluster.setting.quorums;
     if (offered === undefined) return;
+    const { weak } = this.duties.cluster.setting.quorums;
     const isOpen = itemAt(this.node.state.slots, sequence) === undefined;
     if (isOpen && this.mailbox.votes.certain('Prepare', offered.view, offered, offered.from) < weak) return;
     this.offered.delete(sequence);

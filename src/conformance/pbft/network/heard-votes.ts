@@ -15,11 +15,14 @@ const REMEMBERED = 16;
 
 /** The votes that a replica has received since its latest start. */
 export class HeardVotes {
+  /** The highest sequence number of a DECIDED message. */
+  lastDecided = 0;
   private readonly bySequence = new Map<number, Heard[]>();
 
   add(vote: Vote, counts: boolean, isEarly: boolean): void {
     const all = this.bySequence.get(vote.sequence) ?? [];
     if (all.length === 0) this.bySequence.set(vote.sequence, all);
+    if (vote.type === 'Decided') this.lastDecided = Math.max(this.lastDecided, vote.sequence);
     const known = this.find(vote);
     if (known !== undefined) {
       known.counts ||= counts;

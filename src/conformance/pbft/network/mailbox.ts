@@ -1,5 +1,6 @@
 import { certificateProblem } from '../../../../spec/pbft/certificates.js';
 import type { NewViewMessage, PbftMessage } from '../../../../spec/pbft/messages.js';
+import { highWatermark } from '../../../../spec/pbft/pre-prepares.js';
 import { type Certificate, provedBy, type Replica, type SignedViewChange } from '../../../../spec/pbft/replica.js';
 import type { Votes } from '../../../../spec/pbft/restarts.js';
 import type { Setting } from '../../../../spec/pbft/setting.js';
@@ -82,7 +83,7 @@ export class Mailbox {
       default: {
         const { sequence } = message;
         // Votes that will not soon be between the watermarks are not kept, to limit the memory.
-        if (sequence <= state.low || sequence > provedBy(state) + 2 * setting.bounds.window) break;
+        if (sequence <= state.low || sequence > highWatermark(setting, state) + setting.bounds.window) break;
         const isDecision = message.type === 'Decided';
         const vote: Vote = isDecision ? { ...message, view: 0 } : message;
         const counts = (isDecision || vote.view >= state.view) && isWithin(setting, state, sequence);

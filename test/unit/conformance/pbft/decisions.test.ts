@@ -1,4 +1,5 @@
 import { describe, expect, it } from 'vitest';
+import { pbftCheckers } from '../../../../src/conformance/pbft/checkers.js';
 import { BEGINNING, breaks, holds } from './judge-safety.js';
 import { diverges, judgeEvents, steps } from './judge-steps.js';
 import {
@@ -8,6 +9,7 @@ import {
   type Line,
   learns,
   leaves,
+  NODES,
   orders,
   others,
   receive,
@@ -16,6 +18,7 @@ import {
   status,
   turns,
   viewChange,
+  WINDOW,
 } from './trace.js';
 
 const decided = (replica: string, sequence = 5, digest = digestOf(sequence)) => ({
@@ -130,6 +133,21 @@ describe('decisions learnt from other replicas, over the whole cluster', () => {
 
   it('QuorumDistinct: each replica is counted once', () =>
     breaks('QuorumDistinct', ...ALONE, ...says('n1'), decides(['n1', 'n1'])));
+
+  it('that f+1 traitors made up are steps of the specification, and the two checks do not disagree about them', async () => {
+    const lies = [
+      turns('n1'),
+      turns('n2'),
+      ...says('n1', 5, 'x'),
+      ...says('n2', 5, 'x'),
+      decides(['n1', 'n2'], 5, 'x'),
+    ];
+    const events = eventsOf([...BEGINNING, ...ALONE, ...lies]);
+    const checkers = pbftCheckers({ nodes: NODES, inOrder: true }, { authentication: 'signatures', logWindow: WINDOW });
+    for (const event of events) for (const checker of checkers) checker.observe(event);
+    const results = await Promise.all(checkers.map((checker) => checker.conclude(1000)));
+    expect(results.map(({ verdict }) => verdict)).toEqual(['invalid', 'valid']);
+  });
 
   it('Agreement: f+1 traitors can make a replica accept a false decision', () =>
     breaks(
