@@ -3,6 +3,7 @@ import { DEFECTS, type Defect } from '../../spec/pbft/defects.js';
 import { type PbftStepsContext, pbftSteps } from '../../src/conformance/pbft/pbft-steps.js';
 import { PBFT_MUTANTS } from '../../src/consensus/mutants/pbft.js';
 import { DEFAULT_PBFT_OPTIONS } from '../../src/consensus/pbft/index.js';
+import type { KillHint, Mutant } from '../../src/contracts/mutant.js';
 import { nodeIds } from '../../src/kernel/ids.js';
 import { judged } from '../support/broken-specifications.js';
 import { sized } from '../support/nightly.js';
@@ -39,6 +40,11 @@ const WITHOUT: Partial<Record<Defect, string>> = {
   'new-view-of-few': 'no mutant has this bug',
 };
 
+/** The mutant believes one replica, which is f of four. */
+const HINTS: Partial<Record<Defect, Partial<KillHint>>> = {
+  'believes-f-decisions': { nodes: 4, nemesis: 'partition:shape=isolate-one,duration=3s,interval=1s' },
+};
+
 const SEEDS = 5;
 
 describe("the defects of PBFT's specification", () => {
@@ -49,12 +55,8 @@ describe("the defects of PBFT's specification", () => {
   it.for(Object.entries(MUTANTS).slice(0, sized(1, undefined)))(
     '%s allows the step of %s that is refused without it',
     async ([defect, mutant]) => {
-      const {
-        nemesis,
-        nodes = 4,
-        options,
-        load,
-      } = PBFT_MUTANTS.find(({ name }) => name === mutant)?.kill ?? { nemesis: '' };
+      const { kill } = PBFT_MUTANTS.find(({ name }) => name === mutant) as Mutant;
+      const { nemesis, nodes = 4, options, load } = { ...kill, ...HINTS[defect as Defect] };
       const context = { ...DEFAULT_PBFT_OPTIONS, ...options, nodes: nodeIds(nodes), inOrder: true, isReference: true };
       for (let seed = 1; seed <= SEEDS; seed++) {
         const run = { system: 'pbft', nemesis, nodes, seed, timeLimitMs: 12_000, load: { ...load } };
