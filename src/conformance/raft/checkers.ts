@@ -29,7 +29,7 @@ export function raftCheckers(
   // Any other trace may come from nodes with other timeouts than these settings.
   const leaseUs = inOrder ? longest : undefined;
   return withSecondOpinion(
-    raftSafety({ nodes, inOrder, stickToLeaderUs, steadyClocks, leases }, reader),
+    raftSafety({ nodes, inOrder, stickToLeader, stickToLeaderUs, steadyClocks, leases }, reader),
     (secondOpinion) => raftSteps({ nodes, preVote, stickToLeader, leaseUs, inOrder, oneClock, secondOpinion }, reader),
   );
 }

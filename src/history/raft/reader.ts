@@ -4,7 +4,14 @@ import type { NodeId } from '../../kernel/ids.js';
 import { Ignored } from '../ignored.js';
 import { protocolStartedBy } from '../trace-vocabulary.js';
 import { EtcdTrace, isEtcdLine } from './etcd.js';
-import { isWholeEvent, type PartialTraceEvent, parseTraceLine, TRACE_FORMAT, type TraceHeader } from './schema.js';
+import {
+  isWholeEvent,
+  type PartialStep,
+  type PartialTraceEvent,
+  parseTraceLine,
+  TRACE_FORMAT,
+  type TraceHeader,
+} from './schema.js';
 
 /** The trace formats that can be read, with their descriptions. */
 export const TRACE_FORMATS = {
@@ -36,6 +43,8 @@ export class TraceFileReader {
   readonly foreignEvents = new Ignored();
   readonly foreignNodes = new Set<NodeId>();
   private others = 0;
+  private servesReads = false;
+  private lacksRounds = false;
   private readonly otherKinds = new Ignored();
   /** Unknown fields, as `name.field`. */
   private readonly unknownFields = new Ignored();
@@ -151,9 +160,19 @@ export class TraceFileReader {
       return [];
     }
     this.format = 'assay';
-    this.whole &&= isWholeEvent(json);
+    this.whole &&= isWholeEvent(json) && this.hasOwnFields(read.event, json);
     this.noteUnknown(read.event.name, json, read.event, file, line);
     return [{ ...read.event, file, line }];
+  }
+
+  /** Whether the messages so far have those of {@link OWN_FIELDS} without which snapshots and reads cannot be checked. */
+  private hasOwnFields(event: PartialStep, json: unknown): boolean {
+    const { message = {} } = json as { readonly message?: Readonly<Record<string, unknown>> };
+    this.servesReads ||= event.name === 'ServeRead' && event.how !== 'follower';
+    this.lacksRounds ||= message.type === 'AppendEntries' && message.round === undefined;
+    return (
+      !(this.servesReads && this.lacksRounds) && (message.type !== 'InstallSnapshot' || message.data !== undefined)
+    );
   }
 
   /** Notes the fields of `given` that `kept` lacks, also in messages and entries. They may be misspelt. */

@@ -25,7 +25,7 @@ export class RecordedConfigurations {
   private sorted: readonly Recorded[] | undefined;
   /** Whether the trace has configurations. */
   any = false;
-  /** Whether some entries may hide configurations, because their terms are not recorded. */
+  /** Whether some entries may hide configurations, because they or their terms are not recorded. */
   private incomplete = false;
   private hasInitial = false;
 
@@ -40,6 +40,7 @@ export class RecordedConfigurations {
         this.addEntries(event.index, event.log);
         break;
       case 'Append':
+        this.incomplete ||= event.entries === undefined;
         this.addEntries(event.from === undefined ? undefined : event.from - 1, event.entries);
         break;
       case 'Send':
@@ -52,6 +53,11 @@ export class RecordedConfigurations {
   /** Whether the initial configuration and all later ones are known. */
   get areKnown(): boolean {
     return !this.incomplete && this.hasInitial;
+  }
+
+  /** Whether the trace has a configuration after the initial one. */
+  get changes(): boolean {
+    return [...this.recorded.values()].some(({ index }) => index > 0);
   }
 
   /** All nodes that a configuration names. */

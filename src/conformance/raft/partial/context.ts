@@ -84,6 +84,16 @@ function outcome(states: readonly PossibleState[], { to }: Step): { next: Possib
   return { next, allowed: next.length > 0 ? '' : [...instead].join(', or ') };
 }
 
+/** The most that the node can have on its disk; undefined if the trace does not show that. */
+export function onDisk(
+  { observations }: PartialContext,
+  node: PartialNode,
+  field: 'term' | 'lastIndex',
+): number | undefined {
+  const isShown = node.observed.has('durability') && !observations.fields.omits('Durable', field);
+  return isShown && !node.recoveredUnseen[field] ? node.durable?.[field] : undefined;
+}
+
 /** Reports that a step contradicts a fact about the cluster. The node's states stay as they are. */
 export function contradict(
   { findings }: PartialContext,

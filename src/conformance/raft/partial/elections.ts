@@ -4,7 +4,7 @@ import { contradict, type PartialContext, take } from './context.js';
 import { NEEDS } from './needs.js';
 import type { PartialNode, RequestVote } from './node.js';
 import type { Role } from './possible-state.js';
-import { type PossibleState, ROLES } from './possible-state.js';
+import { leadsOnly, type PossibleState, ROLES } from './possible-state.js';
 import { atLeast, exactly, includes, inWords } from './range.js';
 import { PARTIAL_RULES } from './rules.js';
 
@@ -27,7 +27,7 @@ export function inTerm(context: PartialContext, node: PartialNode, event: Partia
   const kept = node.durable?.term ?? 0;
   const mayNotFall = observed.has('starts') && states.some(({ term: { from } }) => from > 0);
   if (mayNotFall) context.findings.checked(PARTIAL_RULES.termMonotonic);
-  take(context, node, event, {
+  const isAllowed = take(context, node, event, {
     rule: fell ? PARTIAL_RULES.termMonotonic : PARTIAL_RULES.updateTerm,
     isChecked: rose && strict,
     contradictsDisk: term < kept,
@@ -45,6 +45,19 @@ export function inTerm(context: PartialContext, node: PartialNode, event: Partia
     claim: (state) => (node.mayHaveRestarted ? { ...state, term: exactly(term) } : entered(state, term)),
   });
   if (rose) node.entered = term;
+  if (isAllowed && rose && !isShown) node.unexplained = term;
+}
+
+/** §5.1: a node has its next input. If it has entered a term that no message showed, it must have campaigned in it by now. */
+export function hasCampaigned(context: PartialContext, node: PartialNode, event: PartialTraceEvent): void {
+  const { unexplained: term } = node;
+  node.unexplained = undefined;
+  if (term === undefined || node.campaigned.has(term) || node.campaignedInUnknownTerm) return;
+  contradict(context, node, event, {
+    rule: PARTIAL_RULES.updateTerm,
+    allowed: `to campaign in term ${term}, or to stay in term ${term - 1}, because no message showed it term ${term}`,
+    did: `went on in term ${term} without a candidacy`,
+  });
 }
 
 /** A term that falls at a recorded restart is legal only if it was not durable. Without syncs, nobody knows. */
@@ -88,9 +101,19 @@ function pinned(state: PossibleState, term: number, recordsRoles: boolean): Poss
   return { ...state, roles, term: exactly(term), vote: undefined };
 }
 
-/** The node records a step without its term, so it may have entered a later term since. */
-export function termIsOpen(node: PartialNode): void {
-  if (node.keepsLeading) return;
+/**
+ * The node records a step with its term, or without it. Then it may have entered a later term since.
+ *
+ * @param staysInTerm whether the trace would have shown that
+ */
+export function showsTerm(
+  context: PartialContext,
+  node: PartialNode,
+  event: PartialTraceEvent & { readonly term?: number | undefined },
+  staysInTerm = false,
+): void {
+  if (event.term !== undefined) inTerm(context, node, event, event.term);
+  if (event.term !== undefined || staysInTerm || node.keepsLeading) return;
   const roles = node.observed.has('roles') ? undefined : { roles: ROLES };
   node.become(
     node.states.map((state) => ({
@@ -109,7 +132,9 @@ export function campaign(context: PartialContext, node: PartialNode, event: Part
     node.become(node.states.map((state) => campaigning(node, { ...state, term: atLeast(state.term.from + 1) })));
     return;
   }
-  const strict = node.receives && context.observations.allMessages;
+  const { observations } = context;
+  const recordsCandidacies = node.observed.has('roles') || observations.hasEach('BecomeCandidate');
+  const strict = node.receives && observations.allMessages && recordsCandidacies;
   take(context, node, event, {
     rule: PARTIAL_RULES.requestVote,
     isChecked: node.states.some(termIsKnown),
@@ -123,7 +148,7 @@ export function campaign(context: PartialContext, node: PartialNode, event: Part
       if (before < state.term.from) return `to campaign in term ${state.term.from + 1} or later`;
       if (before > state.term.to) {
         if (strict && !node.heard.has(before)) return `to campaign in term ${state.term.to + 1}`;
-      } else if (termIsKnown(state) && state.roles.every((role) => role === 'leader')) return 'to stay leader';
+      } else if (node.observed.has('roles') && termIsKnown(state) && leadsOnly(state)) return 'to stay leader';
       return campaigns;
     },
     claim: (state) => campaigning(node, { ...state, term: exactly(term) }),

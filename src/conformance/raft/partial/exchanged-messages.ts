@@ -3,6 +3,9 @@ import type { NodeId } from '../../../kernel/ids.js';
 import type { PartialNode } from './node.js';
 import type { PossibleState } from './possible-state.js';
 
+/** Number of a link's latest messages that show how far the receiver's trace goes. */
+const COMPARED = 16;
+
 interface Receipt {
   readonly from: NodeId;
   readonly message: PartialMessage;
@@ -61,12 +64,14 @@ export class ExchangedMessages {
    * Number of the last event in which `from` sent a message that `to` received. The trace of `to` continues after it.
    */
   private reached(from: NodeId, to: NodeId): number {
-    let last = 0;
-    for (const { message } of this.received.get(`${to} ${from}`)?.values() ?? []) {
-      const sent = this.sent.get(sentKey(from, to, message))?.get(JSON.stringify(message));
-      if (sent !== undefined) last = Math.max(last, sent.number);
-    }
-    return last;
+    const alike = (message: PartialMessage) => this.sent.get(sentKey(from, to, message));
+    const latest = [...(this.received.get(`${to} ${from}`)?.values() ?? [])]
+      .flatMap(({ message }) => alike(message)?.get(JSON.stringify(message)) ?? [])
+      .sort((one, other) => other.number - one.number);
+    // The receipt may be that of an earlier message, whose send was recorded with other fields.
+    const earliest = ({ message }: (typeof latest)[number]) =>
+      [...(alike(message)?.values() ?? [])].find((sent) => compatible(sent.message, message))?.number ?? 0;
+    return Math.max(0, ...latest.slice(0, COMPARED).map(earliest));
   }
 
   private wasSent(from: NodeId, to: NodeId, message: PartialMessage): boolean {

@@ -1,6 +1,6 @@
 import type { PartialMessage, PartialTraceEvent } from '../../../history/raft/schema.js';
 import type { NodeId } from '../../../kernel/ids.js';
-import { type PartialContext, take } from './context.js';
+import { onDisk, type PartialContext, take } from './context.js';
 import { hasVoted, inTerm, isElected, isUpToDate, leads, termOf, voteArrived } from './elections.js';
 import type { Point } from './known-log.js';
 import type { PartialNode } from './node.js';
@@ -50,18 +50,18 @@ export function receive(
     case 'AppendEntries': {
       node.followed.add(message.term);
       leads(context, node, event, message.term, from);
-      const end = endOf(message);
+      const end = endOf(message) ?? Number.POSITIVE_INFINITY;
       if (message.prevLogIndex !== undefined && message.entries !== undefined) {
         noteEntries(context, node, event, message.prevLogIndex + 1, message.entries);
       }
+      // §5.1: the node must reject the message of an earlier term.
+      if (node.states.every(({ term }) => message.term < term.from)) break;
+      node.offered.set(from, Math.max(node.offered.get(from) ?? 0, end));
+      node.noteLeaderCommit(message.term, message.leaderCommit ?? Number.POSITIVE_INFINITY, end);
+      const last = pointsOf(message).at(-1);
+      if (last?.index === end) node.leadersTerms.set(`${message.term} ${end}`, last.term);
       const empty = message.entries?.length === 0;
-      const reaches = end ?? (empty ? 0 : Number.POSITIVE_INFINITY);
-      node.offered.set(from, Math.max(node.offered.get(from) ?? 0, reaches));
-      node.noteLeaderCommit(
-        message.term,
-        message.leaderCommit ?? Number.POSITIVE_INFINITY,
-        end ?? Number.POSITIVE_INFINITY,
-      );
+      node.offeredEntries = Math.max(node.offeredEntries, endOf(message) ?? (empty ? 0 : end));
       if (empty) break;
       node.noteWaiting(message);
       if (!node.observed.has('appends')) mayTake(node, message);
@@ -72,16 +72,20 @@ export function receive(
       leads(context, node, event, message.term, from);
       const index = message.lastIncludedIndex ?? Number.POSITIVE_INFINITY;
       node.offered.set(from, Math.max(node.offered.get(from) ?? 0, index));
+      node.offeredEntries = Math.max(node.offeredEntries, index);
       node.offeredSnapshot = Math.max(node.offeredSnapshot, index);
       node.allowedCommit = Math.max(node.allowedCommit, index);
       if (!node.observed.has('appends')) mayTake(node, message);
       break;
     }
     case 'AppendEntriesResponse':
-      if (message.success !== false) acknowledge(node, from, message.term, message.matchIndex);
+      // In a trace of etcd-io/raft, an answer without `success` is one to a heartbeat.
+      if (message.success ?? !context.observations.otherMessages) {
+        acknowledge(node, from, message.term, message.matchIndex);
+      }
       break;
     case 'InstallSnapshotResponse':
-      if (message.installed) acknowledge(node, from, message.term, message.lastIncludedIndex);
+      if (message.installed !== false) acknowledge(node, from, message.term, message.lastIncludedIndex);
       break;
   }
 }
@@ -105,8 +109,8 @@ function termShown(message: PartialMessage): number | undefined {
   return message.type === 'RequestVoteResponse' && message.preVote && message.granted ? undefined : message.term;
 }
 
-function acknowledge(node: PartialNode, from: NodeId, term: number, index: number | undefined): void {
-  if (index === undefined) return;
+/** An acknowledgement whose index is not recorded may be of any. */
+function acknowledge(node: PartialNode, from: NodeId, term: number, index = Number.POSITIVE_INFINITY): void {
   const acknowledged = node.acknowledged.get(term) ?? new Map<NodeId, number>();
   node.acknowledged.set(term, acknowledged.set(from, Math.max(acknowledged.get(from) ?? 0, index)));
 }
@@ -144,7 +148,7 @@ export function send(
       answerInTerm(context, node, event, message.term);
       if (message.success === true && message.matchIndex !== undefined) {
         acknowledges(context, node, event, to, message.term, message.matchIndex);
-      } else if (message.success === false) rejects(context, node, event, to, message.term);
+      } else if (message.success === false) rejects(context, node, event, to, message);
       break;
     case 'InstallSnapshotResponse':
       answerInTerm(context, node, event, message.term);
@@ -154,7 +158,12 @@ export function send(
 
 /** An answer has the sender's current term, or an earlier one if it leaves late. */
 function answerInTerm(context: PartialContext, node: PartialNode, event: PartialTraceEvent, term: number): void {
-  if (node.states.some((state) => term > state.term.from)) inTerm(context, node, event, term);
+  if (node.observed.has('roles') && node.states.every((state) => term < state.term.to)) {
+    node.states = node.states.map((state) => ({
+      ...state,
+      term: { ...state.term, from: Math.max(state.term.from, term) },
+    }));
+  } else if (node.states.some((state) => term > state.term.from)) inTerm(context, node, event, term);
 }
 
 function sendAsLeader(
@@ -167,7 +176,7 @@ function sendAsLeader(
   const elected = node.observed.has('roles');
   if (!elected) {
     inTerm(context, node, event, term);
-    if (!node.led.has(term)) isElected(context, node, event, term);
+    if (!node.led.has(term) && node.newVotersIn !== term) isElected(context, node, event, term);
     node.led.add(term);
   }
   take(context, node, event, {
@@ -301,7 +310,7 @@ function acknowledges(
   term: number,
   index: number,
 ): void {
-  const { observed, offered, durable } = node;
+  const { observed, offered } = node;
   // An acknowledgement that leaves in a later term cannot be compared with the current log.
   if (termOf(node) !== term) return;
   const strict = node.receives && context.observations.messagesTell('AppendEntries');
@@ -321,12 +330,16 @@ function acknowledges(
       }
       const { lastIndex } = state.log;
       if (index > lastIndex.to) return `to acknowledge entries only up to index ${lastIndex.to}, where its log ends`;
-      return { ...state, log: state.log.reaching(index) };
+      const leaders = node.leadersTerms.get(`${term} ${index}`);
+      const log = leaders === undefined ? state.log.reaching(index) : state.log.withPoint(index, leaders);
+      return log === undefined
+        ? `to acknowledge index ${index} only with the entry of ${to}, of term ${leaders}; its own is of term ${inWords(node.termAt(state, index))}`
+        : { ...state, log };
     },
     claim: (state) => state,
   });
-  const kept = context.observations.fields.omits('Durable', 'lastIndex') ? undefined : durable?.lastIndex;
-  if (!observed.has('durability') || kept === undefined || index <= node.snapshotIndex) return;
+  const kept = onDisk(context, node, 'lastIndex');
+  if (kept === undefined || index <= node.snapshotIndex) return;
   take(context, node, event, {
     rule: PARTIAL_RULES.persistentBeforeAnswer,
     isChecked: true,
@@ -344,10 +357,9 @@ function voteIsDurable(
   to: NodeId,
   term: number,
 ): void {
-  const { durable, observed } = node;
-  if (!observed.has('durability') || durable?.term === undefined) return;
-  if (context.observations.fields.omits('Durable', 'term')) return;
-  const kept = durable.term > term || (durable.term === term && (durable.vote === undefined || durable.vote === to));
+  const [keptTerm, vote] = [onDisk(context, node, 'term'), node.durable?.vote];
+  if (keptTerm === undefined) return;
+  const kept = keptTerm > term || (keptTerm === term && (vote === undefined || vote === to));
   take(context, node, event, {
     rule: PARTIAL_RULES.persistentBeforeAnswer,
     isChecked: true,
@@ -358,11 +370,19 @@ function voteIsDurable(
 }
 
 /** §5.3: a follower must not reject entries that match its log. Checked only if no other message came in between. */
-function rejects(context: PartialContext, node: PartialNode, event: PartialTraceEvent, to: NodeId, term: number): void {
+function rejects(
+  context: PartialContext,
+  node: PartialNode,
+  event: PartialTraceEvent,
+  to: NodeId,
+  { term, prevLogIndex: rejected }: { readonly term: number; readonly prevLogIndex?: number | undefined },
+): void {
   const { inbox } = node;
   if (inbox?.from !== to || inbox.message.type !== 'AppendEntries') return;
   const { prevLogIndex, prevLogTerm, term: leaderTerm } = inbox.message;
   if (prevLogIndex === undefined || prevLogTerm === undefined || leaderTerm !== term) return;
+  // It may answer a later message, whose receipt is not recorded.
+  if (!node.observed.has('receives') && rejected !== prevLogIndex) return;
   take(context, node, event, {
     rule: PARTIAL_RULES.reject,
     isChecked: true,

@@ -126,6 +126,6 @@ export const NEEDS = {
   // A process that ends may lose its last records.
   oneProcess: {
     words: 'nodes that start only once',
-    isMet: (trace) => trace.everyNode((node) => node.beginsWithStart === true && node.starts === 1),
+    isMet: (trace) => trace.everyNode((node) => node.hasOnlyProcess),
   },
 } as const satisfies Record<string, Need>;

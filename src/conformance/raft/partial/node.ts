@@ -51,8 +51,8 @@ export class PartialNode {
   lastVote: { readonly term: number; readonly candidate: NodeId } | undefined;
   /** Whether the current process has recorded a commit index above 0. */
   hasCommitted = false;
-  /** Whether the first event of its trace is a start. */
-  beganWithStart = false;
+  /** Whether its trace has the start of the current process. */
+  started = false;
   restarted = false;
   /** The last received message. */
   inbox: { readonly from: NodeId; readonly message: PartialMessage } | null = null;
@@ -76,6 +76,10 @@ export class PartialNode {
   readonly followed = new Set<number>();
   /** Highest index that each leader sent it; infinite if the messages' indexes are not recorded. */
   readonly offered = new Map<NodeId, number>();
+  /** The same for all leaders, without the messages that have no entries and no index. */
+  offeredEntries = 0;
+  /** The terms of the entries at which the messages of leaders ended, by `${term} ${index}`. */
+  readonly leadersTerms = new Map<string, number>();
   /** Highest index of a snapshot that it received. */
   offeredSnapshot = -1;
   /** Highest commit index that the received messages allow. */
@@ -94,9 +98,15 @@ export class PartialNode {
   committedIn: number | undefined;
   /** Term that it last entered. */
   entered: number | undefined;
+  /** A term that it has entered since its last receipt, although no message showed it. */
+  unexplained: number | undefined;
   /** Nodes whose votes count, if the node records them or if they never change. */
   voters: VoterLists | undefined;
+  /** The term in which it last recorded other voters than before. */
+  newVotersIn: number | undefined;
   durable: Durable | null = null;
+  /** The fields of {@link durable} that its start left out, and no sync has recorded since. Its disk may have more. */
+  recoveredUnseen = { term: false, lastIndex: false };
   /** The highest `joinedIndex` of its starts. Each disk that it has lost has a higher one. */
   joinedIndex = 0;
   /** Last index that its snapshot covers. */
@@ -110,11 +120,6 @@ export class PartialNode {
     private readonly configurations?: RecordedConfigurations,
   ) {
     this.voters = nodes && [nodes];
-  }
-
-  /** Whether its trace has the start of the current process. */
-  get started(): boolean {
-    return this.beganWithStart || this.restarted;
   }
 
   /** The latest leadership that has begun. */
@@ -211,6 +216,8 @@ export class PartialNode {
   /** Notes a completed sync. Fields that the sync does not mention stay as durable as before. */
   synced({ term, votedFor, lastIndex }: Partial<Durable> & { readonly votedFor?: NodeId | null | undefined }): void {
     const { durable } = this;
+    this.recoveredUnseen.term &&= term === undefined;
+    this.recoveredUnseen.lastIndex &&= lastIndex === undefined;
     this.durable = {
       term: term ?? durable?.term,
       vote: term === undefined && votedFor === undefined ? durable?.vote : votedFor,
@@ -242,6 +249,9 @@ export class PartialNode {
     this.leaderCommit = undefined;
     this.waiting = [];
     this.entered = undefined;
+    this.unexplained = undefined;
+    this.offeredEntries = 0;
+    this.leadersTerms.clear();
     this.committedIn = undefined;
     this.hasCommitted = false;
   }

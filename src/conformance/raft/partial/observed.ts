@@ -16,7 +16,8 @@ export class Observed {
   readonly leaderships = new Leaderships();
   /** Undefined if it has recorded nothing. */
   beginsWithStart: boolean | undefined;
-  starts = 0;
+  /** Whether its trace has the only process that it ever had: one start, at the beginning, and in no later term than 0. */
+  hasOnlyProcess = false;
   startsWithoutTerm = false;
   /**
    * Last index of the log that it had in term 0. Such entries were given to it, as in a snapshot with which it joins. They
@@ -31,13 +32,11 @@ export class Observed {
     const kind = KINDS[name];
     if (kind !== undefined) this.recorded.add(kind);
     this.mayHaveLedMore ??= name !== 'InitState';
+    if (name === 'InitState') this.hasOnlyProcess = this.beginsWithStart === undefined && !event.term;
     this.beginsWithStart ??= name === 'InitState';
     this.leaderships.note(event);
     this.seededTo = Math.max(this.seededTo, seededBy(event));
-    if (name === 'InitState') {
-      this.starts++;
-      this.startsWithoutTerm ||= event.term === undefined;
-    }
+    if (name === 'InitState') this.startsWithoutTerm ||= event.term === undefined;
     if (name === 'InstallSnapshot') this.installed.add(event.index);
     if (name !== 'BecomeLeader') return;
     if (event.term === undefined) this.mayHaveLedMore = true;
@@ -88,22 +87,28 @@ const TYPES: readonly PartialMessage['type'][] = [
 ];
 
 const STEPS_OF_ALL: readonly PartialTraceEvent['name'][] = [
-  'InitState',
-  'Vote',
-  'Append',
-  'Durable',
-  'AdvanceCommit',
-  'Apply',
-  'Send',
-  'Receive',
+  ...(['InitState', 'UpdateTerm', 'BecomeFollower', 'BecomeCandidate', 'BecomeLeader', 'Vote'] as const),
+  ...(['Append', 'Durable', 'AdvanceCommit', 'Apply', 'Send', 'Receive'] as const),
 ];
+
+/** The step of a feature that must have come before this event, if any. */
+function impliedBy(event: PartialTraceEvent): PartialTraceEvent['name'] | false {
+  if (event.name === 'ServeRead') return event.how === 'read-index' && 'ReadRequest';
+  if (event.name !== 'Send' && event.name !== 'Receive')
+    return event.name === 'ResumeLeadership' && 'TransferLeadership';
+  const { message } = event;
+  if (message.type === 'TimeoutNow') return 'TransferLeadership';
+  return message.type === 'RequestVote' && message.preVote === true && 'BecomePreCandidate';
+}
 
 /** The fields of messages and of their entries without which a trace is partial. */
 const IN_WHOLE_MESSAGES = ['Send', 'Receive'].flatMap((name): [string, string[]][] => [
   [`${name} RequestVote`, ['lastLogIndex', 'lastLogTerm']],
   [`${name} RequestVoteResponse`, ['granted']],
   [`${name} AppendEntries`, ['prevLogIndex', 'prevLogTerm', 'entries', 'leaderCommit']],
-  [`${name} AppendEntriesResponse`, ['success', 'matchIndex']],
+  [`${name} AppendEntriesResponse`, ['success', 'matchIndex', 'prevLogIndex']],
+  [`${name} InstallSnapshot`, ['lastIncludedIndex', 'lastIncludedTerm']],
+  [`${name} InstallSnapshotResponse`, ['lastIncludedIndex', 'installed']],
   ['entry', ['term', 'digest']],
 ]);
 
@@ -119,6 +124,8 @@ export class Observations {
   private readonly inMessages = new Set<string>();
   /** Names and fields of all events. */
   private readonly seen = new Set<string>();
+  /** The steps that the trace has, and those without which it is partial. */
+  private readonly needed = new Set(STEPS_OF_ALL);
   readonly fields = new RecordedFields();
   /** Whether the trace records the voters. */
   tellsVoters = false;
@@ -137,6 +144,7 @@ export class Observations {
     this.of(event.node).note(event);
     this.named.add(event.node);
     this.seen.add(event.name);
+    this.needed.add(impliedBy(event) || event.name);
     this.configurations.note(event);
     this.fields.note(event);
     for (const [field, value] of Object.entries(event)) if (value !== undefined) this.seen.add(field);
@@ -184,6 +192,11 @@ export class Observations {
   /** Whether sent messages of this type are recorded. */
   sends(type: string): boolean {
     return this.declared || this.sentTypes.has(type);
+  }
+
+  /** Whether the trace has all steps with this name. If a header lists what is complete, other steps may be missing. */
+  hasEach(name: string): boolean {
+    return !this.declared && this.seen.has(name);
   }
 
   /** Called for a node with unreadable lines. Nothing that it records counts as complete. */
@@ -247,23 +260,30 @@ export class Observations {
     return !this.otherMessages && TYPES.every((type) => this.inMessages.has(type));
   }
 
-  /**
-   * Whether the trace has every step that all clusters take. Then it can be checked as a whole trace. If leaders tell
-   * others to campaign, it must also have the step with which they begin a transfer.
-   */
+  /** Whether the trace has each node's start, the steps that all clusters take, and those of the features that it shows. */
   get complete(): boolean {
-    const transfers = this.sentTypes.has('TimeoutNow') || this.inMessages.has('TimeoutNow');
-    return STEPS_OF_ALL.every((name) => this.seen.has(name)) && (!transfers || this.seen.has('TransferLeadership'));
+    return (
+      [...this.needed].every((name) => this.seen.has(name)) && this.everyNode((node) => node.beginsWithStart === true)
+    );
   }
 
   /** Whether its messages have the fields that the checkers of complete traces need. */
   get hasWholeMessages(): boolean {
-    return IN_WHOLE_MESSAGES.every(([part, fields]) => fields.every((field) => !this.fields.lacks(part, field)));
+    const has = ([part, fields]: [string, string[]]) => fields.every((field) => !this.fields.lacks(part, field));
+    return IN_WHOLE_MESSAGES.every(has) && this.fields.sendsWhatItReceives;
   }
 
-  /** The steps and fields of the trace that no rule of partial traces reads. */
+  /** What the trace shows, but only the check of a complete trace judges. */
   unread(): string[] {
-    return ONLY_IF_COMPLETE.filter((what) => this.seen.has(what));
+    const features = {
+      'the rules of pre-votes': this.needed.has('BecomePreCandidate'),
+      'the rules of transfers': this.needed.has('TransferLeadership'),
+      'the rules of membership changes': this.configurations.changes,
+    };
+    return [
+      ...ONLY_IF_COMPLETE.filter((what) => this.seen.has(what)),
+      ...Object.entries(features).flatMap(([rules, occurs]) => (occurs ? rules : [])),
+    ];
   }
 
   /** What the trace does not record, for the summary. */

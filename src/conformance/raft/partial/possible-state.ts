@@ -36,6 +36,8 @@ export const ANYTHING: PossibleState = {
   pending: false,
 };
 
+export const leadsOnly = ({ roles }: PossibleState) => roles.every((role) => role === 'leader');
+
 /** Drops states that another one covers, and merges the rest if there are too many. */
 export function reduced(states: readonly PossibleState[]): readonly PossibleState[] {
   if (states.length === 1) return states;

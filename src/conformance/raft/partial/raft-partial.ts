@@ -10,6 +10,7 @@ import {
   compareTermAfterStart,
   follow,
   follows,
+  hasCampaigned,
   hasCommittedEntries,
   hasVoted,
   inRole,
@@ -18,7 +19,8 @@ import {
   lead,
   leadsAgain,
   roleOf,
-  termIsOpen,
+  showsTerm,
+  termOf,
 } from './elections.js';
 import { ExchangedMessages } from './exchanged-messages.js';
 import { excusedInWords, Findings, uncheckedInWords } from './findings.js';
@@ -28,7 +30,16 @@ import { PartialNode } from './node.js';
 import type { Observations } from './observed.js';
 import { ANYTHING, type PossibleState } from './possible-state.js';
 import { atLeast } from './range.js';
-import { append, applied, appliedEntries, committed, endsAt, endsWith, leaderEndsWith } from './replication.js';
+import {
+  append,
+  applied,
+  appliedEntries,
+  committed,
+  electedUnseen,
+  endsAt,
+  endsWith,
+  leaderEndsWith,
+} from './replication.js';
 import { PARTIAL_RULES } from './rules.js';
 import { covers, install, mayInstall } from './snapshots.js';
 import { start } from './starts.js';
@@ -97,14 +108,11 @@ export class RaftPartial {
         start(context, node, event);
         break;
       case 'UpdateTerm':
-        if (event.term === undefined) {
-          termIsOpen(node);
-          follow(node);
-        } else inTerm(context, node, event, event.term);
+        showsTerm(context, node, event);
+        if (event.term === undefined) follow(node);
         break;
       case 'BecomeFollower':
-        if (event.term === undefined) termIsOpen(node);
-        else inTerm(context, node, event, event.term);
+        showsTerm(context, node, event);
         follow(node);
         if (event.leader != null && event.term !== undefined) follows(context, node, event, event.term, event.leader);
         break;
@@ -116,12 +124,11 @@ export class RaftPartial {
         campaign(context, node, event, event.term);
         break;
       case 'BecomeLeader':
-        if (event.term !== undefined) inTerm(context, node, event, event.term);
+        showsTerm(context, node, event, this.leadsKnownTerm(node, ['BecomeCandidate']));
         lead(context, node, event, event.voters);
         break;
       case 'Vote':
-        if (event.term === undefined) termIsOpen(node);
-        else inTerm(context, node, event, event.term);
+        showsTerm(context, node, event);
         if (event.candidate !== undefined) hasVoted(context, node, event, event.candidate);
         break;
       case 'Append':
@@ -129,10 +136,17 @@ export class RaftPartial {
         append(context, node, event);
         break;
       case 'AdvanceCommit':
-        if (event.term !== undefined) inTerm(context, node, event, event.term);
-        else if (event.leader === undefined && !node.observed.has('roles')) termIsOpen(node);
+        showsTerm(
+          context,
+          node,
+          event,
+          event.leader ? this.leadsKnownTerm(node) : event.leader === false || node.observed.has('roles'),
+        );
         if (event.leader) inRole(context, node, event, 'leader');
-        else if (event.leader === false && !node.observed.has('roles')) isNoLeader(node);
+        else if (!node.observed.has('roles')) {
+          if (event.leader === false) isNoLeader(node);
+          else node.become([...node.states, ...node.states.map(electedUnseen)]);
+        }
         if (event.commitIndex !== undefined) committed(context, node, event, event.commitIndex, { advanced: true });
         else node.become(node.states.map((state) => ({ ...state, commit: atLeast(state.commit.from) })));
         break;
@@ -152,7 +166,7 @@ export class RaftPartial {
         break;
       case 'TransferLeadership':
       case 'ResumeLeadership':
-        if (event.term !== undefined) inTerm(context, node, event, event.term);
+        showsTerm(context, node, event, this.leadsKnownTerm(node));
         inRole(context, node, event, 'leader');
         break;
       case 'State': {
@@ -169,18 +183,28 @@ export class RaftPartial {
         send(context, node, event, event.to, event.message);
         break;
       case 'Receive':
+        hasCampaigned(context, node, event);
         this.messages.receive(node, event.from, event.message, event);
         receive(context, node, event, event.from, event.message);
         break;
     }
   }
 
+  /** Whether a leader is in the last term that its trace shows, because it records one of the steps that begin its terms. */
+  private leadsKnownTerm(node: PartialNode, steps = ['BecomeCandidate', 'BecomeLeader']): boolean {
+    return node.observed.has('roles') || steps.some((name) => this.context.observations.hasEach(name));
+  }
+
   /** The node records some of its variables. Each is checked. */
   private state(node: PartialNode, event: Step<'State'>): void {
     const { context } = this;
-    if (event.voters !== undefined) node.voters = event.voters;
-    if (event.term === undefined) termIsOpen(node);
-    else inTerm(context, node, event, event.term);
+    if (event.voters !== undefined && node.voters !== undefined && `${event.voters}` !== `${node.voters}`) {
+      // Its former voters may have elected it, or acknowledged what it has committed since its last record.
+      node.newVotersIn = event.term ?? termOf(node);
+      node.committedIn = undefined;
+    }
+    node.voters = event.voters ?? node.voters;
+    showsTerm(context, node, event);
     const role = roleOf(context, node, event);
     if (role !== undefined) inRole(context, node, event, role);
     if (event.votedFor !== undefined) hasVoted(context, node, event, event.votedFor);
@@ -258,7 +282,7 @@ export class RaftPartial {
   private receivedWasSent(): void {
     for (const receiver of this.nodes.values()) {
       for (const sender of this.nodes.values()) {
-        if (!sender.observed.has('sends') || !sender.beganWithStart || sender.restarted) continue;
+        if (!sender.observed.has('sends') || !sender.observed.hasOnlyProcess) continue;
         for (const { message, number, event, states } of this.messages.forged(receiver, sender)) {
           if (!this.context.observations.sends(message.type)) continue;
           this.context.findings.add(receiver, event, {

@@ -16,9 +16,10 @@ export class RecordedFields {
   note(event: PartialTraceEvent): void {
     if (event.name === 'Send' || event.name === 'Receive') {
       const { message } = event;
-      // A rejection needs no index.
-      const rejects = message.type === 'AppendEntriesResponse' && message.success === false;
-      this.add(`${event.name} ${message.type}`, rejects ? { ...message, matchIndex: 0 } : message);
+      // An acceptance needs only `matchIndex`, and a rejection only `prevLogIndex`.
+      const success = message.type === 'AppendEntriesResponse' ? message.success : undefined;
+      const needless = success !== undefined && { [success ? 'prevLogIndex' : 'matchIndex']: 0 };
+      this.add(`${event.name} ${message.type}`, { ...message, ...needless });
       if (message.type === 'AppendEntries') this.addEntries(message.entries);
       return;
     }

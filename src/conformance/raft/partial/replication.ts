@@ -1,19 +1,17 @@
 import type { PartialMessage, PartialStep, PartialTraceEvent } from '../../../history/raft/schema.js';
 import { count } from '../../../kernel/count.js';
-import { contradict, type PartialContext, take } from './context.js';
+import { contradict, onDisk, type PartialContext, take } from './context.js';
 import { termOf } from './elections.js';
 import { KnownLog } from './known-log.js';
 import { ownTerm } from './leaderships.js';
 import type { PartialNode } from './node.js';
-import { type PossibleState, ROLES } from './possible-state.js';
+import { leadsOnly, type PossibleState, ROLES } from './possible-state.js';
 import { atLeast, exactly, hull, includes, inWords } from './range.js';
 import { PARTIAL_RULES } from './rules.js';
 
 export type AppendEntries = Extract<PartialMessage, { readonly type: 'AppendEntries' }>;
 type Step<Name> = Extract<PartialStep, { readonly name: Name }>;
 type Entries = readonly { readonly term?: number | undefined; readonly digest?: number | undefined }[];
-
-const leadsOnly = ({ roles }: PossibleState) => roles.every((role) => role === 'leader');
 
 /** Index of the last entry of a message; undefined if it is not recorded, as in etcd's heartbeats. */
 export function endOf({ prevLogIndex, entries, entryCount = entries?.length }: AppendEntries): number | undefined {
@@ -97,6 +95,8 @@ function opened(state: PossibleState): PossibleState {
 /** §5.3: a leader appends entries of its term at the end of its log; a follower appends what its leader sent. */
 export function append(context: PartialContext, node: PartialNode, event: PartialTraceEvent & Step<'Append'>): void {
   const { from, entries } = event;
+  if (from !== undefined && node.durable?.lastIndex !== undefined && from <= node.durable.lastIndex)
+    node.durable.lastIndex = from - 1;
   if (from === undefined || entries === undefined) {
     node.states = node.states.map(opened);
     return;
@@ -107,7 +107,6 @@ export function append(context: PartialContext, node: PartialNode, event: Partia
     ...state,
     log: replaced(state.log, from, entries) ?? KnownLog.unknown.open(0, exactly(end)),
   });
-  if (node.durable?.lastIndex !== undefined && from <= node.durable.lastIndex) node.durable.lastIndex = from - 1;
   const receives = node.receives && context.observations.messagesTell('AppendEntries');
   const to = (state: PossibleState): readonly PossibleState[] | string => {
     const { roles, log } = state;
@@ -147,7 +146,8 @@ export function append(context: PartialContext, node: PartialNode, event: Partia
   });
 }
 
-function electedUnseen(state: PossibleState): PossibleState {
+/** If roles are not recorded, a candidate may have won. */
+export function electedUnseen(state: PossibleState): PossibleState {
   return state.roles.includes('candidate') ? { ...state, roles: ['leader'] } : state;
 }
 
@@ -163,7 +163,7 @@ function changedUnseen(state: PossibleState): PossibleState {
  * messages at once, or a part of one message.
  */
 function refusedAppend(
-  { waiting, offered }: PartialNode,
+  { waiting, offeredEntries: most }: PartialNode,
   { log, commit }: PossibleState,
   from: number,
   entries: Entries,
@@ -175,7 +175,6 @@ function refusedAppend(
   if (keeps(log, from, entries)) return `to keep its log up to index ${log.lastIndex.from}, because no entry conflicts`;
   if (replaced(log, from, entries) === undefined) return 'only entries whose terms do not decrease along its log';
   if (!receives) return undefined;
-  const most = Math.max(0, ...offered.values());
   if (end > most) return `no entries after index ${most}, the last that a leader sent`;
   if (waiting === undefined) return undefined;
   const points = waiting.flatMap(({ prevLogIndex, prevLogTerm }) =>
@@ -346,7 +345,7 @@ function reaching(state: PossibleState, index: number): PossibleState {
 
 /** Why a leader in this state must not commit `index` by counting copies; undefined if it may. */
 function refusedCommit(
-  { observations }: PartialContext,
+  context: PartialContext,
   node: PartialNode,
   state: PossibleState,
   index: number,
@@ -359,8 +358,7 @@ function refusedCommit(
   }
   if (!counts || term.from !== term.to) return undefined;
   const acknowledged = node.acknowledged.get(term.from);
-  const syncs = node.observed.has('durability') && !observations.fields.omits('Durable', 'lastIndex');
-  const own = acknowledged?.get(node.id) ?? (syncs ? node.durable?.lastIndex : undefined) ?? log.lastIndex.to;
+  const own = acknowledged?.get(node.id) ?? onDisk(context, node, 'lastIndex') ?? log.lastIndex.to;
   const has = (peer: string) => (peer === node.id ? own : (acknowledged?.get(peer) ?? 0)) >= index;
   if (node.isQuorum(state, has)) return undefined;
   const holders = [...new Set(node.possibleVoters(state)?.flat(2))].filter(has).join(', ') || 'nobody';
@@ -482,10 +480,14 @@ export function appliedEntries(
   event: PartialTraceEvent & Step<'Apply'>,
 ): void {
   const { from, entries } = event;
-  if (from === undefined || entries === undefined) return;
+  if (from === undefined || entries === undefined) {
+    node.become(node.states.map((state) => ({ ...state, applied: atLeast(state.applied.from) })));
+    return;
+  }
   applied(context, node, event, from + entries.length - 1, { from });
   noteEntries(context, node, event, from, entries);
   const { cluster, findings } = context;
+  const violations = findings.violations.total;
   entries.forEach((entry, place) => {
     const index = from + place;
     for (const what of ['term', 'digest'] as const) {
@@ -505,6 +507,17 @@ export function appliedEntries(
       });
       return;
     }
+  });
+  if (!node.observed.has('appends') || findings.violations.total > violations) return;
+  take(context, node, event, {
+    rule: PARTIAL_RULES.apply,
+    isChecked: false,
+    did: `applied entries of terms ${entries.map(({ term }) => term ?? 'unknown').join(', ')} from index ${from} on`,
+    to: (state) =>
+      from + entries.length - 1 > state.log.lastIndex.to || withEntries(state.log, from - 1, entries)
+        ? state
+        : 'to apply the entries of its own log',
+    claim: (state) => state,
   });
 }
 

@@ -92,6 +92,7 @@ export const PARTIAL_RULES = {
   persistentBeforeAnswer: of(
     specified('PersistentBeforeAnswer'),
     'starts',
+    'recoveredState',
     'terms',
     'syncs',
     'sentVotes',

@@ -20,8 +20,8 @@ export function start(context: PartialContext, node: PartialNode, event: Step<'I
     node.lastVote = undefined;
   }
   const { durable } = node;
-  if (node.eventNumber === 1) node.beganWithStart = true;
-  else node.restarted = true;
+  node.started = true;
+  node.restarted = node.eventNumber > 1;
   node.begin();
   node.termBeforeStart ??= Math.min(...node.states.map(({ term }) => term.from)) || undefined;
   const { term, votedFor, snapshotIndex, snapshotTerm, log } = event;
@@ -31,6 +31,7 @@ export function start(context: PartialContext, node: PartialNode, event: Step<'I
   const recovered = entries === undefined ? KnownLog.unknown : logAfter(context, node, event, base, entries);
   if (entries !== undefined) noteEntries(context, node, event, base.index + 1, entries);
   node.snapshotIndex = base.index;
+  node.recoveredUnseen = { term: term === undefined, lastIndex: entries === undefined };
   const first = { ...ANYTHING, roles: ['follower'] as const, log: recovered };
   // A durable vote of this term is still there, even if the trace does not record it.
   const keptVote = (term !== undefined && durable?.term === term && durable.vote) || undefined;
@@ -57,6 +58,7 @@ export function start(context: PartialContext, node: PartialNode, event: Step<'I
       `the vote for ${durable.vote}`,
     durable.lastIndex !== undefined &&
       node.observed.has('appends') &&
+      !context.observations.fields.lacks('Append', 'from') &&
       recovered.lastIndex.to < durable.lastIndex &&
       `the log up to index ${durable.lastIndex}`,
   ].filter((what) => typeof what === 'string');

@@ -73,6 +73,8 @@ export class Cluster {
     readonly ignoresCandidatesUs: Micros | undefined,
     /** Number of entries that are kept after all nodes have compacted them. */
     private readonly keptEntries = KEPT_ENTRIES,
+    /** Whether nodes may ignore candidates, even if it is unknown for how long. */
+    readonly mayIgnoreCandidates = false,
   ) {
     this.configurations = new Configurations(ids);
     this.tree = new LogTree(this.configurations);

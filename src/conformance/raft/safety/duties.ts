@@ -52,8 +52,8 @@ export function receiveVoteRequest(
  * to that term since. How long it may ignore candidates depends on its own clock, which may be slow. A restarted node
  * may have heard from a leader before the restart.
  */
-function mayHearFromLeader({ ignoresCandidatesUs }: Cluster, { heardFromLeaderUs, recovered }: RaftNode): boolean {
-  return ignoresCandidatesUs !== undefined && (recovered || heardFromLeaderUs !== Number.NEGATIVE_INFINITY);
+function mayHearFromLeader({ mayIgnoreCandidates }: Cluster, { heardFromLeaderUs, recovered }: RaftNode): boolean {
+  return mayIgnoreCandidates && (recovered || heardFromLeaderUs !== Number.NEGATIVE_INFINITY);
 }
 
 /** The node answers the pre-vote request of the peer at `place`. */

@@ -22,6 +22,8 @@ const FASTEST_CLOCK = 100;
 
 export interface RaftSafetyContext {
   readonly nodes: readonly NodeId[];
+  /** Whether nodes that hear from a leader may ignore candidates. Default: whether {@link stickToLeaderUs} is given. */
+  readonly stickToLeader?: boolean | undefined;
   /** Shortest election timeout, if nodes that hear from a leader ignore candidates (thesis §4.2.3). */
   readonly stickToLeaderUs?: Micros | undefined;
   /** Whether the times of events are those of the nodes' clocks, so that the whole timeout can be demanded; default: false. */
@@ -61,14 +63,22 @@ class RaftSafety implements Checker {
   private messages = 0;
 
   constructor(
-    { nodes, stickToLeaderUs, steadyClocks = false, leases = false, inOrder = false, keptEntries }: RaftSafetyContext,
+    {
+      nodes,
+      stickToLeader = false,
+      stickToLeaderUs,
+      steadyClocks = false,
+      leases = false,
+      inOrder = false,
+      keptEntries,
+    }: RaftSafetyContext,
     private readonly reader: RaftReader,
   ) {
     this.servedReads = new Reads(inOrder);
     const ignoresCandidatesUs =
       stickToLeaderUs === undefined ? undefined : stickToLeaderUs / (steadyClocks ? 1 : FASTEST_CLOCK);
     this.sticksOverRestarts = steadyClocks && leases;
-    this.cluster = new Cluster(nodes, ignoresCandidatesUs, keptEntries);
+    this.cluster = new Cluster(nodes, ignoresCandidatesUs, keptEntries, stickToLeader || stickToLeaderUs !== undefined);
   }
 
   observe(observed: RunEvent): void {

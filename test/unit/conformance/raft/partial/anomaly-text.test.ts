@@ -133,7 +133,7 @@ const WORDS: readonly (readonly [did: string, allowed: string, lines: readonly T
     [
       ...recordingLog([1], 1),
       state('b', { term: 1, commitIndex: 0 }),
-      receive('b', 'a', 'AppendEntries', { term: 1, entries: [], leaderCommit: 0 }),
+      receive('b', 'a', 'AppendEntries', { term: 1, prevLogIndex: 0, entries: [], leaderCommit: 0 }),
       acks('a', 1),
     ],
   ],

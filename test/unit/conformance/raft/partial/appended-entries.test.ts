@@ -174,7 +174,12 @@ const PAIRS: Readonly<Record<string, Pair>> = {
       commits('b', 1, true),
     ],
     'StateMachineSafety',
-    [recorded('commits'), isLeader('b', 1), commits('b', 1, true), isLeader('a', 2), commits('a', 1, true)],
+    [
+      recorded('commits'),
+      isLeader('b', 1),
+      { ...commits('b', 1, true), term: 1 },
+      { ...commits('a', 1, true), term: 2 },
+    ],
   ],
   'the terms of applied entries that another node recorded without terms': [
     [

@@ -443,7 +443,7 @@ const GUARDS: Readonly<Record<string, Pair>> = {
       ...silent,
       at('b', 'Append', { from: 1, entries: [{ term: 1 }, { term: 2 }] }),
       state('b', { term: 2, role: 'leader' }),
-      at('b', 'AdvanceCommit', { commitIndex: 1, leader: true }),
+      at('b', 'AdvanceCommit', { term: 2, commitIndex: 1, leader: true }),
     ],
   ],
   'the term of an entry that a leader appends': [
@@ -588,8 +588,7 @@ const GUARDS: Readonly<Record<string, Pair>> = {
       ...silent,
       state('a', { role: 'leader', term: 1 }),
       at('b', 'Append', { from: 1, entries: [{}] }),
-      state('b', { term: 1 }),
-      at('b', 'AdvanceCommit', { commitIndex: 1, leader: true }),
+      at('b', 'AdvanceCommit', { term: 1, commitIndex: 1, leader: true }),
     ],
   ],
   'the term of entries of a leader whose term is unknown': [

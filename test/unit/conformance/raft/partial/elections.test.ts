@@ -218,7 +218,7 @@ const PAIRS: Readonly<Record<string, Pair>> = {
   'a former leader that commits as a follower': [
     [...silent, puts('b', 1, [1]), state('b', { term: 2, role: 'leader' }), commits('b', 1, false)],
     'AdvanceCommitIndex',
-    [...silent, puts('b', 1, [1]), state('b', { term: 2, role: 'leader' }), commits('b', 1, true)],
+    [...silent, puts('b', 1, [1]), state('b', { term: 2, role: 'leader' }), { ...commits('b', 1, true), term: 2 }],
   ],
   'two leaders, if their terms are recorded': [
     [...roles, ...['a', 'b'].flatMap((node) => [at(node, 'BecomeCandidate'), at(node, 'BecomeLeader')])],
@@ -312,7 +312,7 @@ const PAIRS: Readonly<Record<string, Pair>> = {
   'a vote request that leaves when its sender already follows a leader of that term': [
     [...askedOne, brings(2, 1, 1, [2]), puts('b', 2, [2]), asks(1, 1)],
     'RequestVote',
-    [...askedOne, brings(1, 1, 1, [1]), puts('b', 2, [1]), asks(1, 1)],
+    [...askedOne, brings(1, 1, 1, [1]), asks(2, 1)],
   ],
 };
 

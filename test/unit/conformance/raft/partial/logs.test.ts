@@ -322,12 +322,7 @@ const TAKEN: Readonly<Record<string, Pair>> = {
       at('b', 'AdvanceCommit', { commitIndex: 1, leader: false }),
     ],
     'StateMachineSafety',
-    [
-      ...committed,
-      puts('b', 1, [undefined]),
-      state('b', { term: 2, role: 'leader' }),
-      at('b', 'AdvanceCommit', { commitIndex: 1, leader: true }),
-    ],
+    [...committed, puts('b', 1, [undefined]), at('b', 'AdvanceCommit', { term: 2, commitIndex: 1, leader: true })],
   ],
   'a log that must have the committed entries': [
     [...opened, state('b', { term: 1, commitIndex: 3 }), ends(1, 4)],

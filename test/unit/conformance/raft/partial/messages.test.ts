@@ -150,14 +150,14 @@ const PAIRS: Readonly<Record<string, Pair>> = {
     [
       ...recordingLog([1], 1),
       state('b', { term: 1, commitIndex: 0 }),
-      hears('AppendEntries', { term: 1, prevLogIndex: 1, prevLogTerm: 1, entries: [], leaderCommit: 0 }),
+      hears('AppendEntries', { term: 1, entries: [], leaderCommit: 0 }),
       acks(1),
     ],
     'AcceptAppendEntriesRequest',
     [
       ...recordingLog([1], 1),
       state('b', { term: 1, commitIndex: 0 }),
-      hears('AppendEntries', { term: 1, entries: [], leaderCommit: 0 }),
+      hears('AppendEntries', { term: 1, prevLogIndex: 0, entries: [], leaderCommit: 0 }),
       acks(1),
     ],
   ],
@@ -257,7 +257,7 @@ const PAIRS: Readonly<Record<string, Pair>> = {
     'AcceptAppendEntriesRequest',
     [...matched, send('b', 'a', 'AppendEntriesResponse', { term: 1, matchIndex: 5, success: true })],
   ],
-  'acknowledgements after one without an index': [counted(undefined, 2), 'AdvanceCommitIndex', counted(undefined, 1)],
+  'an acknowledgement without an index, which may be of any': [counted(undefined, 1), 'AdvanceCommitIndex', counted(1)],
   'a leader that is known only from its first message': [
     [
       recorded('starts', 'receives'),

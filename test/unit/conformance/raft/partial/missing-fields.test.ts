@@ -24,7 +24,7 @@ const enters = (term?: number) => at('b', 'UpdateTerm', { term });
 const acks = (matchIndex: number) => send('b', 'a', 'AppendEntriesResponse', { term: 1, success: true, matchIndex });
 const votes = (fields: object) => at('b', 'Vote', fields);
 const campaigns = (term: number) => at('b', 'BecomeCandidate', { term });
-const rejects = send('b', 'a', 'AppendEntriesResponse', { term: 1, success: false });
+const rejects = send('b', 'a', 'AppendEntriesResponse', { term: 1, success: false, prevLogIndex: 2 });
 const logs = [recorded('starts', 'roles', 'appends'), begins('b', [1, 1], 1)];
 const durable = [recorded('starts', 'roles', 'durability'), begins('b', [], 1)];
 const dropped = puts('b', 1, [undefined]);

@@ -25,6 +25,7 @@ const MESSAGES = ['RequestVote', 'RequestVoteResponse', 'AppendEntries', 'Append
 const ALL: readonly Event[] = [
   { name: 'InitState', term: 0, votedFor: null },
   ...ROLES,
+  { name: 'UpdateTerm' },
   { name: 'Vote', candidate: 'b' },
   { name: 'Append', from: 1, entries: [] },
   { name: 'Durable', lastIndex: 1 },
