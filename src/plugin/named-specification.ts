@@ -144,17 +144,21 @@ function raftSettings(given: Settings<'raft'>, seenPreVote: boolean): RaftCheckS
 function ownChecker(protocol: AnyProtocol, { nodes, inOrder }: Context): Checker {
   const title = nameOf(protocol);
   return stepsChecker({
-    ...{ name: `${title}-steps`, title, nodes, inOrder, mapping: mappingOf(protocol, nodes) },
+    ...{ name: `${title}-steps`, title, nodes, inOrder, mapping: mappingOf(protocol, nodes), isOwn: true },
     doubts(consumed, { unread, sent, nodes: followed }) {
       if (unread > 0) {
         const needs = 'A Send needs `to`, a Receive `from`, and both a `message` with a `type`.';
         return { doubt: `${count(unread, 'message')} of the trace (${consumed}) could not be read. ${needs}` };
       }
-      const silent = sent.unsent().find(({ message }) => followed[message.from]?.eventNumber === 0)?.message.from;
+      // Traces that arrive independently may each lack their end, and a node that restarts may have lost a part of its own.
+      const sender = sent
+        .unsent()
+        .map(({ message }) => followed[message.from])
+        .find((node) => node !== undefined && (node.eventNumber === 0 || (inOrder && node.starts <= 1)));
+      if (sender === undefined) return {};
+      const since = sender.eventNumber === 0 ? '' : ` after its event ${sender.eventNumber}`;
       return {
-        doubt:
-          silent !== undefined &&
-          `${nodes[silent]} sent messages but recorded nothing, so the trace (${consumed}) is incomplete.`,
+        doubt: `${nodes[sender.self]} sent messages but recorded nothing${since}, so the trace (${consumed}) is incomplete.`,
       };
     },
   });

@@ -32,7 +32,10 @@ export class TakenSteps implements StepTeller {
     const specification = { ...mapping.specification, invariants: [], stepInvariants: [] };
     this.engine = new Engine({
       ...{ nodes, mapping: { ...mapping, specification }, inOrder: true },
-      onStep: (rule, input, step, timeUs) => this.taken.push({ rule, input, step, timeUs }),
+      onStep: (rule, input, step, timeUs) => {
+        // The engine goes on after a refusal, but what it then takes is no step of the specification.
+        if (!this.engine.refusals.nodes.has(step.self)) this.taken.push({ rule, input, step, timeUs });
+      },
     });
   }
 

@@ -60,6 +60,7 @@ export async function checkOwnTrace(
 /** Reads the files once. Returns the nodes that their headers list. */
 async function eachEvent(files: TraceFiles, take: WrittenEvents['survey']): Promise<NodeId[] | undefined> {
   const others = new Ignored();
+  const uncompared = new Ignored();
   let listed: NodeId[] | undefined;
   await files.eachLine((text, file, line) => {
     if (text.trim() === '') return false;
@@ -79,11 +80,13 @@ async function eachEvent(files: TraceFiles, take: WrittenEvents['survey']): Prom
     } else if (typeof json?.kind === 'string' && json.kind !== 'trace' && json.name === undefined) {
       others.add(json.kind, file, line);
     } else {
+      if (json?.name === 'Send' && 'state' in json) uncompared.add('state', file, line);
       take(json, files.names.indexOf(file) * LINES + line);
       return true;
     }
     return false;
   });
   for (const note of others.notes('skipped lines of other kinds than trace')) files.notes.add(note);
+  for (const note of uncompared.notes('ignored fields of Send')) files.notes.add(note);
   return listed;
 }

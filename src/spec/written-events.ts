@@ -76,7 +76,7 @@ export class WrittenEvents {
     // Files of single nodes that were joined are in no common order.
     const isInterleaved = isOneList && this.turns > this.positions.size;
     const checker = stepsChecker({
-      ...{ name: `${name}-steps`, title: name, nodes, mapping },
+      ...{ name: `${name}-steps`, title: name, nodes, mapping, isOwn: true },
       written: {
         placeOf: (node, eventNumber) => this.placeOf(positionsOf(node)[eventNumber - 1] as number),
         outlasts: (sender, receiver, eventNumber) =>

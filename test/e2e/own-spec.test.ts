@@ -36,9 +36,11 @@ it('the specification of `assay new spec` is explored, walked through, and judge
   });
   const walked = await spec('simulate', `./${FILE}`, '--defect', 'votes-twice', '--seed', '1');
   expect([walked.exitCode, walked.stdout]).toEqual([1, expect.stringContaining('both lead term 1')]);
-  write('t.ndjson', '{"node":"a","name":"Campaign","term":3}\n{"node":"a","name":"Elected","term":3}\n');
+  const send = '{"node":"a","name":"Send","to":"b","message":{"type":"Hello"},"state":{}}\n';
+  write('t.ndjson', `{"node":"a","name":"Campaign","term":3}\n{"node":"a","name":"Elected","term":3}\n${send}`);
   const traced = await spec('trace', 't.ndjson', '--spec', FILE, '--nodes', '3');
   expect([traced.exitCode, traced.stdout]).toEqual([1, expect.stringMatching(/t.ndjson, line 2.*HasMajority/s)]);
+  expect(traced.stdout + traced.stderr).toContain('ignored fields of Send: state (t.ndjson, line 3');
 });
 
 it('a mistake in the file or its options is named, with exit code 254', async () => {

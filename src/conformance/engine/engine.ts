@@ -25,6 +25,8 @@ export interface EngineOptions<Node, Message extends Addressed, Shared> {
   readonly oneClock?: boolean | undefined;
   /** Whether, besides {@link inOrder}, no event is missing. Then a receipt without a send is refused at once. */
   readonly isComplete?: boolean | undefined;
+  /** Whether the specification is a user's. An event that cannot be read may then be a step that went unnoticed. */
+  readonly isOwn?: boolean | undefined;
   /** A reader that other checkers share. */
   readonly reader?: TraceReader | undefined;
   /** Of a trace that was written down earlier. Its places are then shown instead of its times, which decide nothing. */
@@ -82,6 +84,8 @@ export class Engine<Node, Message extends Addressed, Shared> implements Surround
   /** Events that the mapping does not know, or whose node is not in the cluster, and their first names. */
   foreign = 0;
   readonly foreignNames = new Map<string, string>();
+  /** Nodes with such an event, or a received message without a type, before any refusal. Their states may lack a step. */
+  readonly misread = new Set<number>();
   /** Messages that the mapping cannot read. */
   unread = 0;
   uncompared = 0;
@@ -243,8 +247,10 @@ export class Engine<Node, Message extends Addressed, Shared> implements Surround
     const { event, name, message, digest } = read;
     if (name === 'Send' || name === 'Receive') {
       if (name === 'Receive') node.settle();
-      if (message === undefined) this.unread++;
-      else if (name === 'Send') {
+      if (message === undefined) {
+        this.unread++;
+        if (name === 'Receive' && !mapping.message) this.passOver(read.node);
+      } else if (name === 'Send') {
         if (mapping.send) mapping.send(node, message);
         else node.send(message);
         if (message.from !== read.node) return;
@@ -270,6 +276,7 @@ export class Engine<Node, Message extends Addressed, Shared> implements Surround
     const rule = this.rules.find(name);
     if (rule === undefined && !(name === 'State' && 'state' in event)) {
       this.foreign++;
+      this.passOver(read.node);
       const { foreignNames } = this;
       if (foreignNames.size === NAMED || foreignNames.has(name)) return;
       const place = this.place();
@@ -279,6 +286,10 @@ export class Engine<Node, Message extends Addressed, Shared> implements Surround
     if (rule?.isHandler) node.handledBy(name);
     else if (rule) node.take(name, this.plain.parameters(rule.rule, event, node, this.shared));
     this.plain.compareState(node, event);
+  }
+
+  private passOver(node: number): void {
+    if (!this.refusals.nodes.has(node) && this.invariants.violations.total === 0) this.misread.add(node);
   }
 
   private receivedUnsent(node: FollowedNode<Node, Message, Shared>, read: ReadEvent<Message>, message: Message): void {
@@ -359,7 +370,7 @@ export class Engine<Node, Message extends Addressed, Shared> implements Surround
       const wentOn = options.written
         ? (this.heard[from * nodes.length + to] ?? 0) > eventNumber || options.written.outlasts(from, to, eventNumber)
         : options.oneClock !== false && current !== undefined && current.timeUs > timeUs;
-      if (starts > 1 || !wentOn) {
+      if (starts > 1 || !wentOn || (options.isOwn && this.misread.has(from))) {
         if (starts <= 1) this.firstUnsent ??= options.written?.placeOf(to, eventNumber);
         this.unobserved++;
       } else this.refuseReceipt(receipt);

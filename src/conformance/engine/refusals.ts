@@ -30,6 +30,8 @@ export const OF_EVERY_EVENT: readonly string[] = ['kind', 'timeUs', 'node', 'nam
 export class Refusals<Node, Message extends Addressed> {
   readonly violations = new Violations();
   total = 0;
+  /** The nodes of which a step was refused. */
+  readonly nodes = new Set<number>();
 
   constructor(
     private readonly mapping: TraceMapping<Node, Message, unknown>,
@@ -45,6 +47,7 @@ export class Refusals<Node, Message extends Addressed> {
     const id = this.ids[node] as NodeId;
     const place = this.placeOf?.(node, eventNumber);
     this.total++;
+    this.nodes.add(node);
     this.violations.add(kind, () => ({
       kind,
       title: `${id} ${refusal.did()} (${place ?? `its event ${eventNumber}`})`,

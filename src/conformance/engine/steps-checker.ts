@@ -3,6 +3,7 @@ import type { Checker, CheckResult } from '../../contracts/checker.js';
 import type { Reached } from '../../contracts/coverage.js';
 import { count, grouped } from '../../kernel/count.js';
 import { doubtForeignEvents, doubtMissingStarts, verdictOnTrace } from '../verdict.js';
+import { Violations } from '../violations.js';
 import { Engine, type EngineOptions } from './engine.js';
 
 export interface StepsOptions<Node, Message extends Addressed, Shared> extends EngineOptions<Node, Message, Shared> {
@@ -65,7 +66,11 @@ function verdictOf<Node, Message extends Addressed, Shared>(
 ): CheckResult {
   const { name, title, nodes: ids, mapping } = options;
   const { events, foreign, unread, uncompared, unjudged, ofTraitors, refusals, invariants, skippedCuts } = engine;
-  const violations = refusals.total > 0 ? refusals.violations : invariants.violations;
+  const found = refusals.total > 0 ? refusals.violations : invariants.violations;
+  const { misread } = engine;
+  const isExplained = options.isOwn && misread.size > 0 && [...refusals.nodes].every((node) => misread.has(node));
+  const [suspect] = isExplained ? found.anomalies() : [];
+  const violations = suspect ? new Violations() : found;
   const facts = {
     consumed: events - foreign - unjudged - ofTraitors,
     foreign,
@@ -97,6 +102,7 @@ function verdictOf<Node, Message extends Addressed, Shared>(
   return verdictOnTrace({
     ...{ checker: name, facts, coverage, violations, tooLittle },
     ifInvalid: refusals.total > 0 ? `Not steps of ${title}` : `Against the invariants of ${title}`,
+    remark: suspect ? ` That may be why it seems to break ${suspect.kind}: ${suspect.title}.` : '',
     doubts: [
       events === 0 && 'The trace is empty, so no step was checked.',
       doubtForeignEvents(foreign, events, names),

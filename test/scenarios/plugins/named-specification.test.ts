@@ -14,6 +14,7 @@ import type { RunOptions, RunRecord } from '../../../src/store/run-record.js';
 import { firstFailureOf } from '../../../src/verdict/failure.js';
 import { sized } from '../../support/nightly.js';
 import { temporaryFolder } from '../../support/program.js';
+import { passing, relay } from '../../unit/spec/own/relay.js';
 import smallRaft from './small-raft.js';
 
 const ours = await loadCatalogue(undefined);
@@ -254,15 +255,20 @@ describe("a user's steps with built-in names", () => {
       'n3 sent messages but recorded nothing',
       { name: 'Receive', from: 'n3', message: { type: 'Pay' } },
     ],
+    [
+      'a sender stopped recording',
+      'n2 sent messages but recorded nothing after its event 1',
+      { name: 'Receive', from: 'n2', message: { type: 'Pay' } },
+    ],
   ])('are not valid if %s', async (_, doubt, step) => {
-    const steps = [{ name: 'Start' }, step];
+    const steps = [{ name: 'Start', node: 'n2' }, step];
     const system = defineSystem({ ...smallRaft, specification: counting([{ name: 'Start' }]) });
     const [checker] = system.traceCheckers({
       nodes: ['n1', 'n2', 'n3'],
       options: system.options.parse({}),
       inOrder: true,
     });
-    for (const each of steps) checker?.observe({ ...each, kind: 'trace', timeUs: 1, node: 'n1' } as never);
+    for (const each of steps) checker?.observe({ kind: 'trace', timeUs: 1, node: 'n1', ...each } as never);
     expect(await checker?.conclude(0)).toMatchObject({ verdict: 'unknown', summary: expect.stringContaining(doubt) });
   });
 
@@ -279,6 +285,13 @@ describe("a user's steps with built-in names", () => {
       'n2 takes Execute (slot 7) and sets steps = 7',
     ]);
     expect(told).toHaveLength(41);
+  });
+
+  it('are not told as steps of the specification once one is refused', () => {
+    const system = defineSystem({ ...smallRaft, specification: relay() });
+    const teller = system.ownSteps?.(system.options.parse({}))?.teller(['n1', 'n2', 'n3']);
+    for (const laps of [1, 2]) teller?.observe({ ...passing('n1', 'n2', laps)[0], kind: 'trace', timeUs: 1 } as never);
+    expect(teller?.tell(1)).toMatchObject([{ text: expect.stringContaining('laps = 1') }]);
   });
 
   it('must not have the fields that Assay adds', async () => {

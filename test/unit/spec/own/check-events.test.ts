@@ -74,6 +74,20 @@ describe('checkEvents', () => {
     expect(check([PASS, { node: 'a', name: 'Rest' }]).summary).toContain('(Rest at events[1])');
   });
 
+  it('refuses no step that an earlier event with an unknown name may explain', () => {
+    const [pass] = passing('b', 'c', 2);
+    const misnamed = { ...RECEIVE, name: 'Recv' };
+    expect(check([PASS, misnamed, pass])).toMatchObject({
+      verdict: 'unknown',
+      summary: expect.stringMatching(/Recv at events\[1\].*seems to break Pass: b recorded Pass/),
+    });
+    expect(check([{ ...PASS, name: 'pass' }, RECEIVE, { node: 'a', name: 'State', state: {} }]).verdict).toBe(
+      'unknown',
+    );
+    expect(check([PASS, pass, misnamed]).verdict).toBe('invalid');
+    expect(check([PASS, { ...misnamed, node: 'a' }, pass]).verdict).toBe('invalid');
+  });
+
   it('refuses a wrong send after many that the trace left out', () => {
     const laps = Array.from({ length: 300 }, (_, lap) => [
       ...passing('a', 'b', 2 * lap),
