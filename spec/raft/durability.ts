@@ -55,8 +55,9 @@ export function durability(base: RaftSpecification, { defect }: Setting): RaftSp
       const { log, held = NONE } = node;
       node.disk = { currentTerm, votedFor, log: prefix(log, lastIndex), snapshotIndex };
       node.durableIndex = Math.min(lastIndex, log.length);
-      for (const message of held) if (unsynced(message, node, true) === undefined) sends.push(message);
-      node.held = sends.length === held.length ? NONE : held.filter((message) => !sends.includes(message));
+      const still: RaftMessage[] = [];
+      for (const message of held) (unsynced(message, node, true) === undefined ? sends : still).push(message);
+      node.held = still;
     },
   };
 

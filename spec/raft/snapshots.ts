@@ -95,7 +95,9 @@ export function snapshots(base: RaftSpecification, { bounds, defect }: Setting):
     effect(node, { lastIncludedIndex: index }) {
       const { log } = node;
       node.snapshotIndex = index;
-      if (!bounds.stateHashes || isShort(log) || index < firstKnown(log) || index > log.length) return;
+      if (!bounds.stateHashes || isShort(log) || index > log.length) return;
+      // Forgetting copies the rest of the log, so it waits until it halves the log.
+      if (index - firstKnown(log) < log.length - index) return;
       const last: Entry = { term: termAt(log, index), value: null, covered: true, ...configurationAt(log, index) };
       node.log = logFrom(index, [last, ...entriesOf(log, index + 1)]);
     },

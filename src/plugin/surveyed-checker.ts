@@ -1,4 +1,5 @@
 import { type Checker, type CheckResult, worstVerdict } from '../contracts/checker.js';
+import type { FaultEvent } from '../history/events.js';
 import { Ignored } from '../history/ignored.js';
 import type { TraceEvent } from '../history/trace.js';
 import { encodeTraceEvent } from '../history/trace-codec.js';
@@ -35,6 +36,7 @@ export function surveyedChecker(protocol: SurveyedProtocol, survey: Survey): Che
   const words = new RecordedWords();
   /** As text, because a node may change a list after it has recorded it. Undefined for a step of the user's own. */
   const lines: (string | undefined)[] = [];
+  const faults: FaultEvent[] = [];
   function* events(): Generator<NumberedEvent> {
     for (const [place, text] of lines.entries()) if (text !== undefined) yield [JSON.parse(text), place + 1];
   }
@@ -45,6 +47,7 @@ export function surveyedChecker(protocol: SurveyedProtocol, survey: Survey): Che
   async function judge(budgetMs: number): Promise<CheckResult> {
     const checkers = survey.finish();
     if (typeof checkers === 'string') return checkPartial(checkers);
+    for (const fault of faults) for (const each of checkers) each.afterFault?.(fault);
     const complete = await checkComplete(name, checkers, events(), budgetMs).catch((error) => {
       if (words.missing(protocol, []).length === 0) throw error;
       return undefined;
@@ -75,6 +78,7 @@ export function surveyedChecker(protocol: SurveyedProtocol, survey: Survey): Che
       survey.note(stored, line);
       words.note(stored);
     },
+    afterFault: (event) => void faults.push(event),
     async conclude(budgetMs) {
       if (lines.length === 0) return { checker: name, verdict: 'unknown', summary: EMPTY, anomalies: [], facts: {} };
       const result = await judge(budgetMs);

@@ -40,6 +40,14 @@ export function raftMapping(
   const translation = new Translation(nodes);
   const commands = new Float64Array(RECENT_COMMANDS);
 
+  /** Each node's state when it last led, since its start. */
+  const led: (Server | undefined)[] = [];
+  /** For each node, where a leader last replaced its entries, and the longest log that it has lost so. */
+  const replaced: { readonly from: number; readonly length: number }[] = [];
+  const mayStopLeading = ({ self, state }: Node): void => {
+    if (state.state === 'Leader') led[self] = state;
+  };
+
   const actionOfEntry = (leader: Server, entry: Entry): string => {
     if (entry.configuration !== undefined) return actionOfChange(leader, entry);
     const digest = entry.value ?? 0;
@@ -51,6 +59,7 @@ export function raftMapping(
   const events: Events = {
     InitState(node, { term, votedFor, snapshotIndex, snapshotTerm, configuration, log, joinedIndex = 0 }) {
       node.start();
+      led[node.self] = undefined;
       // A later start with the same disk has the same index.
       if (joinedIndex > (node.state.lostAt ?? 0)) node.take('LoseDisk', { joinedIndex });
       node.take('Restart', {
@@ -62,6 +71,7 @@ export function raftMapping(
     BecomeFollower(node, event) {
       inTerm(node, event);
       const leader = translation.vote(event.leader);
+      mayStopLeading(node);
       if (node.state.state === 'Leader' && leader === null) node.take('StepDown');
       const sender = leaderHeard(node);
       if (node.state.state === 'Follower' && (leader === null || leader === sender)) node.shows('state', 'Follower');
@@ -88,6 +98,9 @@ export function raftMapping(
       const ignoresLaterTerm = node.shown('state') === 'Leader' && node.shown('currentTerm') === event.term;
       if (node.state.state !== 'Leader' && !ignoresLaterTerm) {
         inTerm(node, event);
+        const { length } = node.shown('log');
+        if (event.from <= length)
+          replaced[node.self] = { from: event.from, length: Math.max(length, replaced[node.self]?.length ?? 0) };
         showsAppended(node, event.from, entries);
         return;
       }
@@ -95,7 +108,10 @@ export function raftMapping(
         input(node, event, actionOfEntry(node.state, entry), { index: event.from + place, entry });
       });
     },
-    Durable(node, { term, votedFor, lastIndex }) {
+    Durable(node, { term, votedFor, lastIndex: written }) {
+      // The sync may have written a longer log, which a leader has replaced since.
+      const former = written > node.state.log.length ? replaced[node.self] : undefined;
+      const lastIndex = former !== undefined && written <= former.length ? former.from - 1 : written;
       // A sync that ends before the node records its new entries has written none of them.
       const unwritten = firstUnshown(node, lastIndex) ?? lastIndex + 1;
       node.take('Durable', { currentTerm: term, votedFor: translation.vote(votedFor), lastIndex: unwritten - 1 });
@@ -107,6 +123,7 @@ export function raftMapping(
         return;
       }
       const { state } = node.state;
+      mayStopLeading(node);
       input(node, event, 'AdvanceCommitIndex', { index: event.commitIndex });
       if (node.state.state !== state) node.expect('state', state, 'AdvanceCommitIndex');
     },
@@ -155,15 +172,27 @@ export function raftMapping(
     });
   };
 
+  /** A leader's message may wait for the disk while the node is deposed. That is the same as a delay in the network. */
+  const leavesLate = ({ self, state }: Node, message: RaftMessage): boolean => {
+    const former = led[self];
+    if (former === undefined || (state.state === 'Leader' && state.currentTerm === message.term)) return false;
+    if (message.type !== 'AppendEntriesRequest' && message.type !== 'InstallSnapshotRequest') return false;
+    const action = specification.actions.find(({ name }) => name === SENT_BY[message.type]);
+    return action !== undefined && failedGuard(action.guards, former, message, self) === undefined;
+  };
+
   return {
     specification,
     events: events as NonNullable<TraceMapping<Server, RaftMessage, Bookkeeping>['events']>,
     message: (content, from, to) => translation.message(content, from, to),
     receive(node, message) {
+      mayStopLeading(node);
       if (message.type === 'RequestVoteRequest' || message.type === 'PreVoteRequest') receiveRequest(node, message);
       else handle(node, message);
     },
-    send,
+    send(node, message) {
+      if (!leavesLate(node, message)) send(node, message);
+    },
     same: sameMessage,
     digest: digestOf,
     resends: ({ type }) => type === 'RequestVoteRequest' || type === 'PreVoteRequest',

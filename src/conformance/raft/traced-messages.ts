@@ -188,10 +188,10 @@ export function sameMessage(specified: RaftMessage, recorded: RaftMessage): bool
         !sameStamp(specified, recorded as Stamp)
       )
         return false;
-      // Figure 2 has no hint, and nodes of the first message version send none.
+      // Figure 2 has neither that index nor a hint, and nodes of the first message version send none.
       const sameHint =
         conflictIndex === 0 || (conflictIndex === specified.conflictIndex && conflictTerm === specified.conflictTerm);
-      return success || (prevLogIndex === specified.prevLogIndex && sameHint);
+      return success || ((prevLogIndex === undefined || prevLogIndex === specified.prevLogIndex) && sameHint);
     }
     case 'InstallSnapshotResponse':
       return (

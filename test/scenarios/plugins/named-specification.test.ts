@@ -57,6 +57,17 @@ describe("a user's Raft that names raft", () => {
     }
   });
 
+  it('is a Raft of the specification, although its messages wait for the disk and have no rounds or hints', async () => {
+    const complete = defineSystem({ ...smallRaft, specification: { name: 'raft', complete: true } });
+    for (let seed = 1; seed <= sized(1, 20); seed++) {
+      const record = await runOf(complete, { nemeses: FAULTS, timeLimitMs: 20_000, rate: 30, seed });
+      expect(ofTrace(record).map(({ verdict, summary }) => (verdict === 'valid' ? verdict : summary))).toEqual([
+        'valid',
+        'valid',
+      ]);
+    }
+  });
+
   it('is told which of its steps were left out', async () => {
     const [result] = ofTrace(await runOf(smallRaft, { systemOptions: { records: 'own-steps' } }));
     expect(result?.caveat).toBe('warning');

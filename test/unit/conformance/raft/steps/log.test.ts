@@ -31,6 +31,17 @@ describe('the log', () => {
     await breaks('AppendEntries', [append('n1', 1, 3, E3), send('n1', 'n3', entriesAfter(1, 1, 1, [E3], 2))]);
   });
 
+  it('AppendEntries: a message of a leader may leave after it has stepped down, but not after a restart', async () => {
+    const late = send('n1', 'n3', entriesAfter(1, 1, 1, [E2], 2));
+    await holds([become.follower('n1', 1, null), late]);
+    await breaks('AppendEntries', [become.follower('n1', 1, null), send('n1', 'n3', entriesAfter(1, 2, 1, [E3], 2))]);
+    await breaks('AppendEntries', [
+      become.follower('n1', 1, null),
+      init('n1', { term: 1, votedFor: 'n1', log: [E1, E2] }),
+      send('n1', 'n3', entriesAfter(1, 1, 1, [E2], 0)),
+    ]);
+  });
+
   it('AcceptAppendEntriesRequest: a follower appends exactly the received entries', async () => {
     const told = receive('n2', 'n1', entriesAfter(1, 1, 1, [E2, E3, E4], 1));
     await breaks('AcceptAppendEntriesRequest', [told, append('n2', 1, 3, entry(1, 99), E4)]);
@@ -119,7 +130,11 @@ describe('the log in rejections and snapshots', () => {
     const told = (index: number) => receive('n1', 'n2', { ...entriesAfter(2, index, 2, [], 1), round: 2 });
     await holds([...replaced, told(3), send('n1', 'n2', { ...accepts(2, 3), round: 2 })]);
     await holds([...replaced, told(4), send('n1', 'n2', { ...rejects(2, 4, 0, 4), round: 2 })]);
-    await breaks('Durable', [...replaced, durable('n1', 2, null, 4)]);
+    await breaks('Durable', [...replaced, durable('n1', 2, null, 5)]);
+    // A sync that began before may still name the longer log. It has written none of the new entries.
+    const late = [...replaced.slice(0, -1), durable('n1', 2, null, 4)];
+    await holds(late);
+    await breaks('PersistentBeforeAnswer', [...late, send('n1', 'n2', accepts(2, 3))]);
   });
 
   it('keeps the entries after a snapshot, even after several compactions', async () => {

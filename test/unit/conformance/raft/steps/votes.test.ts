@@ -196,8 +196,8 @@ describe('roles', () => {
     const stepsDown = become.follower('n1', 1, null);
     await holds([stepsDown, become.candidate('n1', 2), votes('n1', 2, 'n1')]);
     await breaks('AcceptAppendEntriesRequest', [stepsDown, append('n1', 1, 3, E3)]);
-    await breaks('AppendEntries', [stepsDown, send('n1', 'n3', entriesAfter(1, 2, 1, [], 2))]);
-    await breaks('InstallSnapshot', [stepsDown, send('n1', 'n3', snapshot(1, 2, 1))]);
+    await breaks('AppendEntries', [stepsDown, send('n1', 'n3', entriesAfter(2, 2, 1, [], 2))]);
+    await breaks('InstallSnapshot', [stepsDown, send('n1', 'n3', snapshot(2, 2, 1))]);
   });
 
   /** n1 steps down, and wins term 2 with the vote of n2. */
