@@ -15,9 +15,9 @@ export interface Specification<Node, Message extends Addressed, Shared> {
   readonly name: string;
   readonly initial: Cluster<Node, Shared>;
   /** Steps that a node can take without a message. */
-  readonly actions: readonly (Action<Node, Message, Shared> | ListingAction<Node, Message, Shared>)[];
+  readonly actions: readonly Action<Node, Message, Shared>[];
   /** Steps by which a node handles a message. */
-  readonly handlers: readonly (Handler<Node, Message> | ListingHandler<Node, Message>)[];
+  readonly handlers: readonly Handler<Node, Message>[];
   /** Whether a message can be sent only once: steps that would send it again are disabled. */
   sentOnce(message: Message): boolean;
   /** The new value of the shared variables after a message was sent. Absent if messages do not change them. */
@@ -127,33 +127,10 @@ export interface Handler<Node, Message, Received = any> extends Transition<Node,
   readonly conditions?: readonly Guard<Node, Received>[];
 }
 
-export interface ListingSpecification<Node, Message extends Addressed, Shared>
-  extends Specification<Node, Message, Shared> {
-  readonly actions: readonly ListingAction<Node, Message, Shared>[];
-  readonly handlers: readonly ListingHandler<Node, Message>[];
-}
-
-/** An action that lists its steps itself. It cannot judge a trace. */
-export interface ListingAction<Node, Message, Shared> extends Rule {
-  steps(node: Node, self: number, shared: Shared): readonly Successor<Node, Message, Shared>[];
-}
-
-/** A handler without guards of its own. It cannot judge a trace. */
-export interface ListingHandler<Node, Message> extends Rule {
-  readonly consumes: boolean;
-  handle(node: Node, message: Message): Handled<Node, Message> | undefined;
-}
-
-export interface Handled<Node, Message> {
-  readonly node: Node;
-  readonly reply?: Message;
-  readonly sends?: readonly Message[];
-}
-
 /** The result of an enabled step. */
 export interface Successor<Node, Message, Shared> {
   readonly node: Node;
-  readonly sends?: readonly Message[];
+  readonly sends: readonly Message[];
   readonly shared?: Shared;
   /** See {@link Action.label}. */
   readonly choice?: string;

@@ -1,15 +1,4 @@
-import type {
-  Action,
-  Addressed,
-  Draft,
-  Guard,
-  Handler,
-  ListingAction,
-  ListingHandler,
-  Step,
-  Successor,
-  Transition,
-} from './specification.js';
+import type { Action, Addressed, Draft, Guard, Handler, Step, Successor, Transition } from './specification.js';
 import { SpecificationError } from './specification-error.js';
 
 // How a step of a specification is taken. The model checker and the check of traces both take their steps here.
@@ -50,12 +39,11 @@ const NO_PARAMETERS: readonly unknown[] = [{}];
 
 /** All steps that node `self` can take by this action within the model's bounds. */
 export function successors<Node, Message, Shared>(
-  action: Action<Node, Message, Shared> | ListingAction<Node, Message, Shared>,
+  action: Action<Node, Message, Shared>,
   node: Node,
   self: number,
   shared: Shared,
 ): readonly Successor<Node, Message, Shared>[] {
-  if ('steps' in action) return action.steps(node, self, shared);
   return (action.choices?.(node, self, shared) ?? NO_PARAMETERS).flatMap((parameters) => {
     if (failedGuard(action.guards, node, parameters, self)) return [];
     const step = takeStep(action, node, parameters, self);
@@ -70,14 +58,10 @@ export function successors<Node, Message, Shared>(
 
 /** The step by which the receiver handles the message. Undefined if the handler is not enabled. */
 export function handled<Node, Message extends Addressed>(
-  handler: Handler<Node, Message> | ListingHandler<Node, Message>,
+  handler: Handler<Node, Message>,
   node: Node,
   message: Message,
 ): Successor<Node, Message, never> | undefined {
-  if ('handle' in handler) {
-    const step = handler.handle(node, message);
-    return step && { node: step.node, sends: [...(step.reply ? [step.reply] : []), ...(step.sends ?? [])] };
-  }
   if (handler.on?.includes(message.type) === false) return undefined;
   if (failedGuard(handler.guards, node, message, message.to)) return undefined;
   const { after, sends } = takeStep(handler, node, message, message.to);

@@ -1,7 +1,7 @@
 import type { Specification } from '../specification.js';
 import { type RaftBounds, raftActions, volatileState } from './actions.js';
 import { DEFECTS, type Defect, type DefectOfRaft } from './defects.js';
-import { type RaftAction, type RaftHandler, without } from './extend.js';
+import { without } from './extend.js';
 import { FEATURES, type Feature } from './features.js';
 import { raftHandlers } from './handlers.js';
 import { RAFT_INVARIANTS, RAFT_STEP_INVARIANTS } from './invariants.js';
@@ -10,10 +10,7 @@ import { RAFT_RENAMED } from './renaming.js';
 import type { Bookkeeping, Server } from './server.js';
 import { RAFT_WORDS } from './words.js';
 
-export interface RaftSpecification extends Specification<Server, RaftMessage, Bookkeeping> {
-  readonly actions: readonly RaftAction[];
-  readonly handlers: readonly RaftHandler[];
-}
+export type RaftSpecification = Specification<Server, RaftMessage, Bookkeeping>;
 
 /**
  * Raft as a bounded model, with the features in `bounds`.

@@ -158,9 +158,9 @@ export class CompiledSpecification<Node, Message extends Addressed, Shared> {
         choice: step.choice,
         node: this.nodes.number(step.node),
         shared: step.shared === undefined ? -1 : this.shareds.number(step.shared),
-        ...this.numbersOf(step.sends ?? []),
+        ...this.numbersOf(step.sends),
         consumes: false,
-        violation: this.stepViolation(before, step.node, self, step.sends ?? []),
+        violation: this.stepViolation(before, step.node, self, step.sends),
       })),
     );
   }
@@ -172,7 +172,7 @@ export class CompiledSpecification<Node, Message extends Addressed, Shared> {
     return handlers.flatMap((handler, index) => {
       const step = handled(handler, before, content);
       if (step === undefined) return [];
-      const { node: after, sends = [] } = step;
+      const { node: after, sends } = step;
       return [
         {
           rule: actions.length + index,
