@@ -19,6 +19,7 @@ export function checked(given: AnySpecification, name: string, size: number): An
   );
   const { initial, actions, handlers, invariants, stepInvariants } = given;
   const { nodes } = initial;
+  demandPlurals(given, 'the specification', ['action', 'handler', 'invariant', 'stepInvariant', 'nodeField']);
   demand(
     Array.isArray(nodes) && nodes.length === size,
     `initial.nodes must list as many nodes as bounds.nodes says: ${size}, not ${nodes?.length ?? 0}`,
@@ -43,6 +44,11 @@ export function checked(given: AnySpecification, name: string, size: number): An
 
 function demand(condition: boolean, otherwise: string): void {
   if (!condition) throw new SpecificationError(otherwise);
+}
+
+/** The file is loaded without a check of its types, and a list under a wrong name would never be consulted. */
+function demandPlurals(given: object, owner: string, singulars: readonly string[]): void {
+  for (const name of singulars) demand(!(name in given), `${owner} has "${name}", but the field is called "${name}s"`);
 }
 
 function demandRules(kind: string, rules: readonly Pick<Rule, 'name' | 'statement'>[], method: string): void {
@@ -97,9 +103,13 @@ function checkedAction(action: Action<unknown, Addressed, unknown>, size: number
 function checkedStep<Kind extends Transition<unknown, Addressed, unknown>>(rule: Kind, size: number): Kind {
   const { name, guards, conditions = [], on = [] } = rule as Kind & { conditions?: Kind['guards']; on?: unknown };
   demand(name !== 'Send' && name !== 'Receive', `no step can be called ${name}: in a trace, that is a message`);
+  demandPlurals(rule, name, ['guard', 'choice']);
   demand(Array.isArray(guards), `the guards of ${name} must be a list`);
   demand(Array.isArray(on), `"on" of ${name} must be a list of the types of messages`);
   demandRules(`guard of ${name}`, [...guards, ...conditions], 'holds');
+  for (const guard of [...guards, ...conditions]) {
+    demand(guard.holds.constructor.name !== 'AsyncFunction', `the guard ${guard.name} must not be async`);
+  }
   const finish = (returned: unknown, draft: unknown, _: unknown, step: Step<unknown, Addressed>): void => {
     const [node, before] = [draft as Values, step.before as Values];
     const isState = isPlain(returned) && returned !== node && Object.keys(returned).some((field) => field in node);

@@ -73,7 +73,9 @@ export class PlainEvents<Node, Message extends Addressed, Shared> {
         throw new UnreadableEvent(`state has ${variable}, but the variables are ${Object.keys(own).join(', ')}`);
       }
       const hint = typeof own[variable] === 'number' ? this.hint(variable, value) : '';
-      if (hint) throw new UnreadableEvent(`${variable} is "${value}", but in the specification a number${hint}`);
+      if (hint || (typeof own[variable] === 'number' && value === String(own[variable]))) {
+        throw new UnreadableEvent(`${variable} is "${value}", but in the specification a number${hint}`);
+      }
       if (value !== undefined) node.shows(variable as keyof Node & string, value as never);
     }
   }

@@ -44,6 +44,7 @@ describe('checkEvents', () => {
     [{ laps: 'a' }, 'If it is a node, list laps in nodeFields'],
     [{ to: 1 }, 'to is 1, but the nodes are a, b'],
     [{ state: { hold: false } }, 'state has hold, but the variables are holds, laps, gaveTo'],
+    [{ state: { laps: '1' } }, 'laps is "1", but in the specification a number'],
     [{ state: 'holder' }, 'state must be an object'],
     [{ name: 'Send' }, 'a Send needs a "message"'],
     [{ name: 'Send', message: {} }, 'the message needs a "type"'],
@@ -86,6 +87,14 @@ describe('checkEvents', () => {
     );
     expect(check([PASS, pass, misnamed]).verdict).toBe('invalid');
     expect(check([PASS, { ...misnamed, node: 'a' }, pass]).verdict).toBe('invalid');
+  });
+
+  it.each([
+    [{ guard: [] }, {}, 'Pass has "guard", but the field is called "guards"'],
+    [{}, { invariant: [] }, 'has "invariant", but the field is called "invariants"'],
+    [{ guards: [{ name: 'Late', statement: '', holds: async () => false }] }, {}, 'the guard Late must not be async'],
+  ])('gives no verdict by a specification whose rule would be overlooked: %j %j', (pass, whole, message) => {
+    expect(() => checkEvents(relay(pass as never, whole as never), ROUND)).toThrow(message);
   });
 
   it('refuses a wrong send after many that the trace left out', () => {
