@@ -79,6 +79,8 @@ export interface TracedNode<Node, Message> {
   turn(): void;
   /** Takes an action with its parameters, or a handler with its message. Refused if a guard fails. */
   take(rule: string, input?: unknown): void;
+  /** Like {@link take}, but before the changes that the trace has yet to show. These then override the step's own. */
+  takeAsShown(rule: string, input?: unknown): void;
   /** Whether {@link take} would accept this step. */
   allows(rule: string, input?: unknown): boolean;
   /** Takes each handler that is enabled for the message, in their order, until one consumes it. There may be none. */

@@ -22,6 +22,11 @@ export interface Configuration {
   readonly learners?: readonly number[] | undefined;
 }
 
+export interface ConfigurationVariables extends Configuration {
+  /** In a trace: the configuration before the log's first entry, if the server was started with one. */
+  readonly startedWith: Configuration | undefined;
+}
+
 export interface ChangesBookkeeping {
   /** Number of changes of the configuration so far. The end of joint consensus belongs to the change that it ends. */
   readonly changes: number;
@@ -121,6 +126,12 @@ export function withConfigurations(
       if (always || !onlyGrew || latestChange(node.log, log.length + 1, node.log.length) > 0) configure(node, setting);
     },
   };
+  const recover: Change<Pick<Server, 'startedWith'>> = {
+    effect(node, { startedWith }) {
+      if (startedWith !== node.startedWith) node.startedWith = startedWith;
+      configure(node, setting);
+    },
+  };
   /** A leader that has committed its own removal becomes a follower. */
   const stepDownIfRemoved: Change = {
     effect(node, _, { self }) {
@@ -135,7 +146,7 @@ export function withConfigurations(
     actions,
     changes: {
       ...each(base, ['BecomeLeader', 'AcceptAppendEntriesRequest', 'Compact'], follow),
-      ...each(base, ['Restart', 'InstallSnapshot'], { effect: (node) => configure(node, setting) }),
+      ...each(base, ['Restart', 'InstallSnapshot'], recover),
       AdvanceCommitIndex: stepDownIfRemoved,
     },
     renamed: {
@@ -186,7 +197,7 @@ function firstOf({ servers, members = Math.max(1, servers - 1) }: Setting['bound
 function configure(node: Draft<Server>, { bounds, defect }: Setting): void {
   const end = defect === 'uses-committed-configuration' ? node.commitIndex : node.log.length;
   const from = defect === 'snapshot-omits-configuration' ? snapshotIndexOf(node) + 1 : 1;
-  const latest = configurationAt(node.log, end, from);
+  const latest = configurationAt(node.log, end, from) ?? node.startedWith;
   node.configuration = latest?.configuration ?? firstOf(bounds);
   node.next = latest?.next;
   node.learners = latest?.learners;

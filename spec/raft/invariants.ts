@@ -64,6 +64,9 @@ export const RAFT_INVARIANTS: readonly Invariant<Server, Bookkeeping>[] = [
         for (const [server, other] of nodes.entries()) {
           // A server in a later term may have entries that were committed in that term.
           if (other.currentTerm > currentTerm) continue;
+          // A server may start from a snapshot, which a trace can show before the steps that made it.
+          const last = entryAt(other.log, other.commitIndex);
+          if (last?.covered && last.term >= currentTerm) continue;
           const differing = difference(log, other.log, other.commitIndex);
           if (differing === undefined) continue;
           return `${nodeName(leader)} leads term ${currentTerm} without entry ${differing}, which ${nodeName(server)} has committed`;
@@ -149,8 +152,12 @@ export function reachesMajority(
   logOf: (node: Server) => Log<Entry>,
 ): boolean {
   const { configuration, log, commitIndex: index } = leader;
+  // A server may start from a snapshot that the others never had: a backup.
+  if (entryAt(log, index)?.covered) return true;
   const has = (server: number) => {
-    const node = nodes[server] as Server;
+    const node = nodes[server];
+    // A trace need not show every member.
+    if (node === undefined) return true;
     // A snapshot has only committed entries. A server loses its disk only after others have taken its place.
     if (index < firstKnown(node.log) || entryAt(node.log, index)?.covered || node.lostAt) return true;
     return sameEntry(entryAt(logOf(node), index), entryAt(log, index));

@@ -208,14 +208,19 @@ function withTicks(base: RaftSpecification, { bounds, defect }: Setting, lease: 
   });
 }
 
-/** Whether a server followed the leader less than the duration of a lease ago. */
+/**
+ * Whether a server followed the leader less than the duration of a lease ago. If that is not limited, as in traces whose
+ * messages have no times, any echoed round shows it.
+ */
 function hasRenewed(
-  { clock = 0, echoedSentAt = [] }: Server,
+  { clock = 0, echoedSentAt = [], echoedRound = [] }: Server,
   self: number,
   lease: number,
 ): (server: number) => boolean {
   return (server) =>
-    server === self || (echoedSentAt[server] !== LONG_AGO && clock - (echoedSentAt[server] as number) < lease);
+    server === self ||
+    (echoedSentAt[server] !== LONG_AGO && clock - (echoedSentAt[server] as number) < lease) ||
+    (lease === Number.POSITIVE_INFINITY && (echoedRound[server] as number) > 0);
 }
 
 function holdsLease(node: Server, self: number, lease: number): boolean {

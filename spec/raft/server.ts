@@ -1,6 +1,6 @@
 import { entryAt, firstDifference, firstKnown, type Log } from '../log.js';
 import type { ChunkVariables } from './chunks.js';
-import type { ChangesBookkeeping, Configuration } from './configurations.js';
+import type { ChangesBookkeeping, Configuration, ConfigurationVariables } from './configurations.js';
 import type { Disk } from './durability.js';
 import type { ClocksBookkeeping, LeaseVariables } from './leases.js';
 import type { PreVoteVariables } from './pre-vote.js';
@@ -19,7 +19,7 @@ export interface Server
     Partial<StateMachineVariables>,
     Partial<ReadVariables>,
     Partial<LeaseVariables>,
-    Partial<Configuration>,
+    Partial<ConfigurationVariables>,
     Partial<TransferVariables>,
     Partial<Disk> {
   // Figure 2: persistent state on all servers.

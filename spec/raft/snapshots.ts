@@ -1,6 +1,6 @@
 import { appended, entriesOf, entryAt, firstKnown, isShort, type Log, logFrom, prefix } from '../log.js';
 import { type Draft, nodeName } from '../specification.js';
-import { configurationAt } from './configurations.js';
+import { type Configuration, configurationAt } from './configurations.js';
 import { type Change, extend, type RaftAction, type RaftGuard, type RaftHandler, type Setting } from './extend.js';
 import { CURRENT_TERM, IS_LEADER, IS_NOT_LEADER, TERM_ENTERED } from './guards.js';
 import { COMMIT_NEVER_FALLS } from './handlers.js';
@@ -124,13 +124,12 @@ export function snapshots(base: RaftSpecification, { bounds, defect }: Setting):
       {
         name: 'HasConfiguration',
         statement: 'The snapshot has the latest configuration up to its last entry.',
-        holds({ log, matchIndex }, { lastIncludedIndex: index, snapshot }) {
-          const first = { configuration: [...matchIndex.keys()] };
-          const [own = first, sent = first] = [configurationAt(log, index), configurationAt(snapshot, index)];
-          return entryAt(log, index) === undefined || sameConfiguration(own, sent);
+        holds(node, { lastIncludedIndex: index, snapshot }) {
+          const sent = configurationAt(snapshot, index) ?? everyone(node);
+          return entryAt(node.log, index) === undefined || sameConfiguration(configurationUpTo(node, index), sent);
         },
-        allows: ({ log, matchIndex }, { lastIncludedIndex: index }) =>
-          `a snapshot with the latest configuration up to index ${index}, ${configurationInWords(configurationAt(log, index) ?? { configuration: [...matchIndex.keys()] })}`,
+        allows: (node, { lastIncludedIndex: index }) =>
+          `a snapshot with the latest configuration up to index ${index}, ${configurationInWords(configurationUpTo(node, index))}`,
       },
     ],
     effect(_, request, { sends }) {
@@ -255,6 +254,15 @@ export function snapshots(base: RaftSpecification, { bounds, defect }: Setting):
     ],
     words: { node: ({ snapshotIndex }) => ({ snapshotIndex: `${snapshotIndex}` }) },
   });
+}
+
+/** The configuration of a snapshot that has none. */
+export function everyone({ matchIndex }: Server): Configuration {
+  return { configuration: [...matchIndex.keys()] };
+}
+
+function configurationUpTo(node: Server, index: number): Configuration {
+  return configurationAt(node.log, index) ?? node.startedWith ?? everyone(node);
 }
 
 /** Whether the log has the snapshot's last entry. */

@@ -343,15 +343,16 @@ export class Engine<Node, Message extends Addressed, Shared> implements Surround
 
   /**
    * Judges the nodes' states if they are a consistent cut: all have started, and each received message was sent, or its
-   * sender has restarted since and so may have lost the end of its trace.
+   * sender has restarted since and so may have lost the end of its trace. Only one clock can show that.
    */
   private cut(): void {
-    const { nodes, shared, sent, startsUs } = this;
+    const { nodes, shared, sent, startsUs, options } = this;
+    const oneClock = options.oneClock !== false && !options.written;
     this.cutIsDue = false;
     const isConsistent =
       (!this.mapping.starts || nodes.every(({ starts, isTraitor }) => starts > 0 || isTraitor)) &&
       sent.dropped === 0 &&
-      sent.unsent().every(({ message, timeUs }) => (startsUs[message.from] ?? timeUs) > timeUs);
+      sent.unsent().every(({ message, timeUs }) => oneClock && (startsUs[message.from] ?? timeUs) > timeUs);
     if (isConsistent) this.invariants.judgeCut({ nodes: nodes.map(({ state }) => state), shared }, this.nowUs);
     else this.skippedCuts++;
   }

@@ -110,6 +110,22 @@ export class FollowedNode<Node, Message extends Addressed, Shared> implements Tr
     this.step(counted, input);
   }
 
+  takeAsShown(name: string, input?: unknown): void {
+    const { state, expected } = this;
+    this.state = this.asShown(state);
+    this.take(name, input);
+    const after = this.state;
+    const valuesIn = (node: Node, names: Partial<Node> = {}): Partial<Node> =>
+      Object.fromEntries(Object.keys(names).map((name) => [name, node[name as keyof Node]])) as Partial<Node>;
+    this.expected = expected.map((each) => ({
+      ...each,
+      former: after[each.variable],
+      along: valuesIn(after, each.along),
+    }));
+    const ahead = expected.map(({ variable, along }) => ({ ...valuesIn(state, along), [variable]: state[variable] }));
+    this.state = Object.assign({}, after, ...ahead);
+  }
+
   private refuseByGuard(rule: Rule, guard: Guard<Node, unknown>, input: unknown): void {
     const { state, self } = this;
     this.report({

@@ -13,6 +13,7 @@ import {
   sameConfiguration,
   termAt,
 } from '../../../spec/raft/server.js';
+import { everyone } from '../../../spec/raft/snapshots.js';
 import { failedGuard } from '../../../spec/steps.js';
 import type { BuiltInStep, RaftStep } from '../../history/trace.js';
 import type { NodeId } from '../../kernel/ids.js';
@@ -25,6 +26,16 @@ type Events = { readonly [Step in RaftStep as Step['name']]?: (node: Node, event
 
 /** Number of recent commands among which a repeated one is recognized: a power of two. */
 const RECENT_COMMANDS = 1024;
+
+/** Events that other threads may record while a node handles a message. */
+const IN_BACKGROUND: ReadonlySet<string> = new Set([
+  'Durable',
+  'Apply',
+  'TakeSnapshot',
+  'Compact',
+  'ServeRead',
+  'Send',
+]);
 
 /**
  * How the events of Raft's traces are steps of `spec/raft`. A `Receive` takes the handlers at once, and the events that
@@ -65,6 +76,7 @@ export function raftMapping(
       node.take('Restart', {
         ...{ currentTerm: term, votedFor: translation.vote(votedFor), snapshotIndex, joinedIndex },
         log: translation.log(snapshotIndex, snapshotTerm, configuration, log),
+        startedWith: configuration && snapshotIndex === 0 ? translation.configuration(configuration) : undefined,
       });
     },
     UpdateTerm: (node, { term }) => showsChange(node, 'currentTerm', term, 'UpdateTerm'),
@@ -94,7 +106,7 @@ export function raftMapping(
     BecomeLeader: (node, event) =>
       input(node, event, 'BecomeLeader', { voters: event.voters.map((id) => translation.server(id)) }),
     Append(node, event) {
-      const entries = translation.entries(event.entries);
+      const entries = translation.completed(event.from, translation.entries(event.entries));
       const ignoresLaterTerm = node.shown('state') === 'Leader' && node.shown('currentTerm') === event.term;
       if (node.state.state !== 'Leader' && !ignoresLaterTerm) {
         inTerm(node, event);
@@ -104,6 +116,7 @@ export function raftMapping(
         showsAppended(node, event.from, entries);
         return;
       }
+      if (entries.length === 0) appendsNothing(node, event);
       entries.forEach((entry, place) => {
         input(node, event, actionOfEntry(node.state, entry), { index: event.from + place, entry });
       });
@@ -128,10 +141,10 @@ export function raftMapping(
       if (node.state.state !== state) node.expect('state', state, 'AdvanceCommitIndex');
     },
     Apply: (node, { from, entries, stateHash }) =>
-      node.take('Apply', { from, entries: translation.entries(entries), stateHash }),
+      take(node, 'Apply', { from, entries: translation.completed(from, translation.entries(entries)), stateHash }),
     TakeSnapshot: (node, { index, term }) =>
-      node.take('TakeSnapshot', { lastIncludedIndex: index, lastIncludedTerm: term }),
-    Compact: (node, { index, term }) => node.take('Compact', { lastIncludedIndex: index, lastIncludedTerm: term }),
+      take(node, 'TakeSnapshot', { lastIncludedIndex: index, lastIncludedTerm: term }),
+    Compact: (node, { index, term }) => take(node, 'Compact', { lastIncludedIndex: index, lastIncludedTerm: term }),
     InstallSnapshot: (node, { index, term, configuration, log }) =>
       showsInstalled(node, index, translation.log(index, term, configuration, log)),
     ReadRequest: (node, event) =>
@@ -139,8 +152,8 @@ export function raftMapping(
     ServeRead(node, event) {
       const { how, reads, index } = event;
       inTerm(node, event);
-      if (how === 'read-index') for (const id of reads) node.take('ReadIndex', { id, index });
-      else node.take(how === 'lease' ? 'LeaseRead' : 'FollowerRead', { index });
+      if (how === 'read-index') for (const id of reads) take(node, 'ReadIndex', { id, index });
+      else take(node, how === 'lease' ? 'LeaseRead' : 'FollowerRead', { index });
     },
     TransferLeadership: (node, event) =>
       input(node, event, 'TransferLeadership', { to: translation.server(event.target) }),
@@ -161,13 +174,16 @@ export function raftMapping(
         node.expectAnswer('PreVoteResponse', 'HandlePreVoteRequest');
       return;
     }
-    node.beforeNext((next) => {
+    // If a grant changes nothing, either answer is right: the network may repeat the request.
+    const mayDoBoth = staysInTerm && (isPreVote || state.votedFor !== null);
+    node.beforeNext(function choose(next) {
       const grants = answerIn(next, nodes[request.from], request);
       if (grants || next.name === 'UpdateTerm' || next.name === 'Vote') handle(node, request);
+      else if (grants === undefined && !mayDoBoth && IN_BACKGROUND.has(next.name)) node.beforeNext(choose);
       else {
         node.take('IgnoreVoteRequest', request);
-        // The answer may leave later. If a grant changes nothing, either is right: the network may repeat the request.
-        if (grants === undefined && staysInTerm && (isPreVote || state.votedFor !== null)) handle(node, request);
+        // The answer may leave later.
+        if (grants === undefined && mayDoBoth) handle(node, request);
       }
     });
   };
@@ -188,9 +204,10 @@ export function raftMapping(
     receive(node, message) {
       mayStopLeading(node);
       if (message.type === 'RequestVoteRequest' || message.type === 'PreVoteRequest') receiveRequest(node, message);
-      else handle(node, message);
+      else handle(node, translation.completedIn(message));
     },
-    send(node, message) {
+    send(node, recorded) {
+      const message = translation.completedIn(recorded);
       if (!leavesLate(node, message)) send(node, message);
     },
     same: sameMessage,
@@ -240,6 +257,20 @@ function input(node: Node, event: { readonly term: number }, action: string, par
   node.take(action, parameters);
 }
 
+/**
+ * Takes an action that is no input. A leader that has committed its own removal leads until it records that it follows, and
+ * a follower has its old state machine until it records that it has installed a snapshot.
+ */
+function take(node: Node, action: string, parameters: object): void {
+  const { state, currentTerm, snapshotIndex } = node.state;
+  const isBehind =
+    state === 'Follower' &&
+    (node.shown('snapshotIndex') !== snapshotIndex ||
+      (node.shown('state') === 'Leader' && node.shown('currentTerm') === currentTerm));
+  if (isBehind) node.takeAsShown(action, parameters);
+  else node.take(action, parameters);
+}
+
 /** Takes the handlers of a message. The trace must then show each of these variables that they changed. */
 function handle(node: Node, message: RaftMessage): void {
   const before = node.state;
@@ -255,7 +286,10 @@ function handle(node: Node, message: RaftMessage): void {
   }
   if (after.toldToCampaign && message.type === 'TimeoutNow') node.expect('toldToCampaign', false, 'HandleTimeoutNow');
   const rule = message.type === 'InstallSnapshotRequest' ? 'InstallSnapshot' : 'AcceptAppendEntriesRequest';
-  if (after.snapshotIndex !== before.snapshotIndex) node.expect('snapshotIndex', before.snapshotIndex, rule);
+  if (after.snapshotIndex !== before.snapshotIndex) {
+    const { snapshotIndex, lastApplied = 0, stateHash } = before;
+    node.expect('snapshotIndex', snapshotIndex, rule, { lastApplied, stateHash });
+  }
   if (after.log !== before.log) node.expect('log', before.log, rule);
   if (after.commitIndex !== before.commitIndex) node.expect('commitIndex', before.commitIndex, rule);
 }
@@ -283,8 +317,8 @@ const SENT_BY: Readonly<Record<RaftMessage['type'], string>> = {
 };
 
 function send(node: Node, message: RaftMessage): void {
-  if (message.type === 'AppendEntriesRequest') node.take('AppendEntries', message);
-  else if (isFromLeader(message)) node.take(SENT_BY[message.type], message);
+  if (message.type === 'AppendEntriesRequest') take(node, 'AppendEntries', message);
+  else if (isFromLeader(message)) take(node, SENT_BY[message.type], message);
   if (!node.trySend(message)) refuseSend(node, message);
 }
 
@@ -298,6 +332,16 @@ function refuseSend(node: Node, message: RaftMessage): void {
     const held = state.held?.filter((other) => other !== waiting) ?? [];
     node.refuse('PersistentBeforeAnswer', `to ${describeWait(waiting, state)}`, { held });
   }
+}
+
+/** A leader records an `Append` without entries, which drops its log from index `from` on. */
+function appendsNothing(node: Node, event: { readonly term: number; readonly from: number }): void {
+  const { log } = node.state;
+  inTerm(node, event);
+  if (event.from === log.length + 1) return;
+  node.refuse('ClientRequest', `to append entries from index ${log.length + 1} on`, {
+    log: prefix(log, event.from - 1),
+  });
 }
 
 /** A follower records that these entries replace its log from index `from` on. */
@@ -326,7 +370,7 @@ function showsCommitted(node: Node, commitIndex: number): void {
 function showsInstalled(node: Node, index: number, recorded: Server['log']): void {
   const { state } = node;
   const { log } = state;
-  const first = { configuration: [...state.matchIndex.keys()] };
+  const first = everyone(state);
   const isDue = node.shown('log') !== log;
   const isSame =
     index === state.snapshotIndex &&

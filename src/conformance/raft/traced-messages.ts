@@ -19,6 +19,8 @@ const NO_ENTRIES: readonly Entry[] = [];
 /** Turns what a trace records into values of the specification. */
 export class Translation {
   private readonly numbers: Map<NodeId, number>;
+  /** The entries with a configuration, by their index. */
+  private readonly changes = new Map<number, readonly Entry[]>();
 
   constructor(nodes: readonly NodeId[]) {
     this.numbers = new Map(nodes.map((id, number) => [id, number]));
@@ -42,6 +44,27 @@ export class Translation {
     );
   }
 
+  /** These entries from index `from` on. A trace may give an entry's configuration in logs, and leave it out elsewhere. */
+  completed(from: number, entries: readonly Entry[]): readonly Entry[] {
+    const { changes } = this;
+    let result = entries;
+    for (let place = 0; place < entries.length; place++) {
+      const entry = entries[place] as Entry;
+      if (entry.configuration === undefined && changes.size === 0) continue;
+      const atIndex = changes.get(from + place);
+      const known = atIndex?.find(({ term, value }) => term === entry.term && value === entry.value);
+      if (entry.configuration === undefined) result = known ? result.with(place, known) : result;
+      else if (known === undefined) changes.set(from + place, [...(atIndex ?? []), entry]);
+    }
+    return result;
+  }
+
+  completedIn(message: RaftMessage): RaftMessage {
+    if (this.changes.size === 0 || message.type !== 'AppendEntriesRequest') return message;
+    const entries = this.completed(message.prevLogIndex + 1, message.entries);
+    return entries === message.entries ? message : { ...message, entries };
+  }
+
   /** A log that begins with a snapshot up to this index. */
   log(
     index: number,
@@ -49,12 +72,13 @@ export class Translation {
     configuration: Configuration | undefined,
     after: readonly EntryRef[] = [],
   ): Log<Entry> {
-    if (index === 0) return logFrom(1, this.entries(after));
+    const entries = this.completed(index + 1, this.entries(after));
+    if (index === 0) return logFrom(1, entries);
     const last: Entry = { term, value: null, covered: true, ...(configuration && this.configuration(configuration)) };
-    return logFrom(index, [last, ...this.entries(after)]);
+    return logFrom(index, [last, ...entries]);
   }
 
-  private configuration({ voters, next, learners }: Configuration): Servers {
+  configuration({ voters, next, learners }: Configuration): Servers {
     const servers = (ids: readonly NodeId[]): number[] => ascending(ids.map((id) => this.server(id)));
     return {
       configuration: servers(voters),

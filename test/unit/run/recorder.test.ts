@@ -3,9 +3,13 @@ import { mkdtempSync, readFileSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { expect, it } from 'vitest';
-import type { RunEvent } from '../../../src/history/events.js';
+import { checkEvents } from '../../../src/checkers/check-events.js';
+import { raftCheckers } from '../../../src/conformance/raft/checkers.js';
+import type { FaultEvent, RunEvent } from '../../../src/history/events.js';
 import { Recorder } from '../../../src/run/recorder.js';
 import { RunFolder } from '../../../src/store/results.js';
+import { eventsOf, LEGAL } from '../conformance/raft/judge-steps.js';
+import { NODES } from '../conformance/raft/trace.js';
 
 it('writes events until it is closed, and drops those that a slow client delivers later', () => {
   const folder = mkdtempSync(join(tmpdir(), 'assay-recorder-'));
@@ -44,4 +48,20 @@ it('hashes the lines of history and trace without their newlines, as every store
     expected.update('"entries":[{"term":1,"digest":7607480990398562}]}');
   }
   expect(recorder.digest()).toBe(expected.digest('hex'));
+});
+
+it('tells the checkers of a trace of each fault, so that a cut follows it, also when the run is checked again', async () => {
+  const checkers = () => raftCheckers({ nodes: NODES, inOrder: true }, { preVote: false, stickToLeader: true });
+  const fault = { kind: 'fault', timeUs: 20_000 } as FaultEvent;
+  const trace = eventsOf(LEGAL, 1000);
+  const events = [...trace.slice(0, 20), fault, ...trace.slice(20)];
+  const live = checkers();
+  const recorder = new Recorder({ hashed: false, checkers: live, observer: { observe: () => {} } });
+  for (const event of events) {
+    if (event.kind === 'trace') recorder.recordTrace(event);
+    else recorder.record(event);
+  }
+  const [, again] = await checkEvents(events, checkers(), 1000);
+  const [, without] = await checkEvents(trace, checkers(), 1000);
+  expect([await live[1].conclude(1000), again, without].map((result) => result?.facts.cuts)).toEqual([3, 3, 2]);
 });

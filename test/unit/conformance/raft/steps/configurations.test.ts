@@ -233,6 +233,14 @@ describe('RemovedLeaderStepsDown: a leader that removed itself', () => {
     await holds([...removed, ...acknowledged, commits('n1', 1, 3, true), become.follower('n1', 1, null), again]);
     await breaks('RemovedLeaderStepsDown', [...removed, ...acknowledged, commits('n1', 1, 3, true), again]);
   });
+
+  it('may tell the others of the commit before it becomes a follower', async () => {
+    const committed = [...removed, ...acknowledged, commits('n1', 1, 3, true)];
+    const tells = send('n1', 'n2', entriesAfter(1, 3, 1, [], 3));
+    await holds([...committed, tells, become.follower('n1', 1, null)]);
+    await breaks('AppendEntries', [...committed, become.follower('n1', 1, null), tells]);
+    await breaks('RemovedLeaderStepsDown', [...committed, tells, receive('n1', 'n2', accepts(1, 3))]);
+  });
 });
 
 describe('a snapshot', () => {
