@@ -1,6 +1,6 @@
 import type { Defect } from '../../../spec/raft/defects.js';
 import type { RaftSpecification } from '../../../spec/raft/raft.js';
-import { tracedRaft } from '../../../spec/raft/traced.js';
+import { type TracedServers, tracedRaft } from '../../../spec/raft/traced.js';
 import type { Checker } from '../../contracts/checker.js';
 import type { NodeId } from '../../kernel/ids.js';
 import type { Micros } from '../../kernel/units.js';
@@ -32,7 +32,7 @@ export interface RaftStepsContext {
 /** Takes every event of a trace as a step of `spec/raft`, and lets its invariants judge the cluster. */
 export function raftSteps(context: RaftStepsContext, reader = new RaftReader(context.nodes)): Checker {
   const { nodes, preVote, stickToLeader, leaseUs, inOrder, oneClock, secondOpinion, defect, extend } = context;
-  const specification = tracedRaft({ servers: nodes.length, preVote, lease: leaseUs }, defect);
+  const specification = specificationFor({ servers: nodes.length, preVote, lease: leaseUs }, defect);
   const mapping = raftMapping(extend?.(specification) ?? specification, nodes, stickToLeader);
   const coverage = new Coverage({ size: nodes.length, preVote, stickToLeader });
   return stepsChecker({
@@ -54,4 +54,13 @@ export function raftSteps(context: RaftStepsContext, reader = new RaftReader(con
       tooLittle: receipts === 0 && `A single node receives no message, so hardly any rule was checked (${consumed}).`,
     }),
   });
+}
+
+/** The latest one. Runs of a campaign, and the groups of MultiRaft, often need the same again. */
+let latest: { readonly key: string; readonly specification: RaftSpecification } | undefined;
+
+function specificationFor(servers: TracedServers, defect: Defect | undefined): RaftSpecification {
+  const key = JSON.stringify([servers, defect]);
+  if (latest?.key !== key) latest = { key, specification: tracedRaft(servers, defect) };
+  return latest.specification;
 }
