@@ -82,14 +82,16 @@ export class WrittenEvents {
         outlasts: (sender, receiver, eventNumber) =>
           isInterleaved && (positionsOf(sender).at(-1) ?? 0) > (positionsOf(receiver)[eventNumber - 1] as number),
       },
-      doubts: (_, { firstUnsent, skippedCuts, unobserved }) => ({
+      doubts: (_, { receipts: { firstUnsent, unobserved }, skippedCuts, unread }) => ({
         doubt:
-          firstUnsent !== undefined
-            ? `${count(unobserved, 'received message')} had no sender, first at ${firstUnsent}: either the sender's trace ends early, or the message was never sent.`
-            : skippedCuts > 0 &&
-              unobserved === 0 &&
-              !mapping.starts &&
-              'The events have no order in which each message is sent before it is received.',
+          unread > 0
+            ? `The mapping could not read ${count(unread, 'message')}, so the trace was not checked completely.`
+            : firstUnsent !== undefined
+              ? `${count(unobserved, 'received message')} had no sender, first at ${firstUnsent}: either the sender's trace ends early, or the message was never sent.`
+              : skippedCuts > 0 &&
+                unobserved === 0 &&
+                !mapping.starts &&
+                'The events have no order in which each message is sent before it is received.',
       }),
     });
     return {

@@ -1,69 +1,22 @@
 import { canonicalText } from '../../../spec/canonical-text.js';
 import type { TraceMapping } from '../../../spec/mapping.js';
-import { type Addressed, nodeName, type Rule, type Step } from '../../../spec/specification.js';
+import type { Addressed, Cluster, Step } from '../../../spec/specification.js';
 import { thrownInWords } from '../../../spec/specification-error.js';
 import type { RunEvent } from '../../history/events.js';
 import { hash32 } from '../../kernel/hash.js';
-import type { NodeId } from '../../kernel/ids.js';
 import type { Micros } from '../../kernel/units.js';
 import { NONE, TraceReader } from '../trace-reader.js';
 import { CausalOrder, type ReadEvent } from './causal-order.js';
 import { copierOf } from './copier.js';
+import { CutSchedule } from './cut-schedule.js';
+import type { EngineOptions } from './engine-options.js';
 import { FollowedNode, type Surroundings } from './followed-node.js';
 import { Invariants } from './invariants.js';
 import { PlainEvents, UnreadableEvent } from './plain-events.js';
-import { type PlaceOf, Refusals } from './refusals.js';
+import { Receipts } from './receipts.js';
+import { Refusals } from './refusals.js';
 import { type CountedRule, Rules } from './rules.js';
-import { SentMessages, type Unsent } from './sent-messages.js';
-
-export interface EngineOptions<Node, Message extends Addressed, Shared> {
-  readonly nodes: readonly NodeId[];
-  readonly mapping: TraceMapping<Node, Message, Shared>;
-  /** Whether the events of all nodes come in the order in which they happened. Default: only those of each node do. */
-  readonly inOrder?: boolean | undefined;
-  /** Whether one clock gives the times of all nodes; default: true. Without it, the check cannot find forged messages. */
-  readonly oneClock?: boolean | undefined;
-  /** Whether, besides {@link inOrder}, no event is missing. Then a receipt without a send is refused at once. */
-  readonly isComplete?: boolean | undefined;
-  /** Whether the specification is a user's. An event that cannot be read may then be a step that went unnoticed. */
-  readonly isOwn?: boolean | undefined;
-  /** A reader that other checkers share. */
-  readonly reader?: TraceReader | undefined;
-  /** Of a trace that was written down earlier. Its places are then shown instead of its times, which decide nothing. */
-  readonly written?: WrittenTrace | undefined;
-  /** Called after each step of the specification. */
-  onStep?(rule: string, input: unknown, step: Step<Node, Message>, timeUs: Micros): void;
-  /** Called around each event that is judged, for checks that read the specification's states. */
-  readonly watcher?: Watcher<Node, Message> | undefined;
-}
-
-/** The node's `current` is the event. */
-export interface Watcher<Node, Message extends Addressed> {
-  beforeEvent(node: Watched<Node, Message>): void;
-  afterEvent(node: Watched<Node, Message>): void;
-}
-
-export type Watched<Node, Message extends Addressed> = Readonly<
-  Pick<FollowedNode<Node, Message, unknown>, 'self' | 'state' | 'current' | 'eventNumber'>
->;
-
-export interface WrittenTrace {
-  readonly placeOf: PlaceOf;
-  /** Whether the sender's trace is known to go on beyond this event of the receiver. */
-  outlasts(sender: number, receiver: number, eventNumber: number): boolean;
-}
-
-export const RECEIVED_WAS_SENT: Rule = {
-  name: 'ReceivedWasSent',
-  section: '',
-  statement: 'The network may delay, lose, reorder and duplicate messages, but neither forges nor changes them.',
-};
-
-/**
- * Without {@link TraceMapping.cutsAfter}, a cut follows each step as long as the steps are fewer than this, or the JSON of the
- * cluster is shorter. Then the cuts thin out, so that time stays linear although the invariants read ever more.
- */
-const SMALL = 2048;
+import { SentMessages } from './sent-messages.js';
 
 /**
  * Takes the steps of a trace in a specification. It knows no protocol. A behaviour of the whole cluster is one of the
@@ -76,11 +29,11 @@ export class Engine<Node, Message extends Addressed, Shared> implements Surround
   readonly invariants: Invariants<Node, Message, Shared>;
   readonly nodes: readonly FollowedNode<Node, Message, Shared>[];
   readonly sent = new SentMessages<Message>();
+  readonly receipts: Receipts<Node, Message, Shared>;
+  readonly schedule: CutSchedule;
   readonly same: (specified: Message, recorded: Message) => boolean;
   readonly copy: (node: Node) => Node;
   events = 0;
-  steps = 0;
-  receipts = 0;
   /** Events that the mapping does not know, or whose node is not in the cluster, and their first names. */
   foreign = 0;
   readonly foreignNames = new Map<string, string>();
@@ -89,14 +42,8 @@ export class Engine<Node, Message extends Addressed, Shared> implements Surround
   /** Messages that the mapping cannot read. */
   unread = 0;
   uncompared = 0;
-  /** Receipts whose sends may be missing from the trace. */
-  unobserved = 0;
   /** Cuts that were due, but not known to be consistent. */
   skippedCuts = 0;
-  /** Steps after which the default took no cut, because the states were large. */
-  thinned = 0;
-  /** The first receipt whose send may be missing, in a written trace. */
-  firstUnsent: string | undefined;
   /** Events that were not judged, because the specification could not go on from a refused step of their node. */
   unjudged = 0;
   /** Events that were not judged, because their node had become a traitor. */
@@ -111,16 +58,8 @@ export class Engine<Node, Message extends Addressed, Shared> implements Surround
   private readonly observed: number[];
   private readonly lost = new Set<number>();
   private shared: Shared;
-  private cutIsDue = false;
-  private nextCutAtStep: number;
-  private size = { characters: 0, atStep: SMALL / 2 };
   private readonly plain: PlainEvents<Node, Message, Shared>;
   private current: FollowedNode<Node, Message, Shared> | undefined;
-  /** Of a written trace: by link, the receiver's latest event that received a message which was sent. */
-  private readonly heard: number[] = [];
-  /** Times of the faults after which no cut was taken yet, and of each node's latest start. */
-  private readonly faultsUs: Micros[] = [];
-  private readonly startsUs: Micros[] = [];
   private nowUs: Micros = 0;
 
   constructor(private readonly options: EngineOptions<Node, Message, Shared>) {
@@ -139,7 +78,8 @@ export class Engine<Node, Message extends Addressed, Shared> implements Surround
     this.shared = specification.initial.shared;
     this.handlers = new Map(Object.entries(mapping.events ?? {}));
     this.order = inOrder ? undefined : new CausalOrder(ids.length, (event) => this.deliver(event), !written);
-    this.nextCutAtStep = cutsAfter === undefined ? 0 : Number.POSITIVE_INFINITY;
+    this.receipts = new Receipts(options, this.nodes, this.sent, this.refusals);
+    this.schedule = new CutSchedule(cutsAfter ? undefined : () => this.cluster());
   }
 
   observe(observed: RunEvent): void {
@@ -173,10 +113,6 @@ export class Engine<Node, Message extends Addressed, Shared> implements Surround
     return this.mapping.digest?.(message) ?? hash32(canonicalText(message));
   }
 
-  afterFault(timeUs: Micros): void {
-    this.faultsUs.push(timeUs);
-  }
-
   /** Called once, after the last event. */
   finish(): void {
     const { order } = this;
@@ -187,7 +123,7 @@ export class Engine<Node, Message extends Addressed, Shared> implements Surround
       this.refusals.violations.step = undefined;
       this.cut();
     });
-    this.receivedWasSent();
+    if (this.failure === undefined) this.receipts.finish(this.misread);
   }
 
   private guarded(work: () => void): void {
@@ -201,7 +137,6 @@ export class Engine<Node, Message extends Addressed, Shared> implements Surround
   private deliver(read: ReadEvent<Message>): void {
     if (this.failure !== undefined) return;
     const node = this.nodes[read.node] as FollowedNode<Node, Message, Shared>;
-    const { faultsUs } = this;
     const { starts } = node;
     const { watcher } = this.options;
     if (node.isTraitor) {
@@ -222,9 +157,8 @@ export class Engine<Node, Message extends Addressed, Shared> implements Surround
       this.step(node, read);
       watcher?.afterEvent(node);
       if (node.isTraitor) this.sent.excuse(read.node);
-      if (node.starts !== starts) this.startsUs[read.node] = read.timeUs;
-      for (; faultsUs.length > 0 && (faultsUs[0] as Micros) <= read.timeUs; faultsUs.shift()) this.cutIsDue = true;
-      if (this.cutIsDue) this.cut();
+      if (node.starts !== starts) this.receipts.started(read.node, read.timeUs);
+      if (this.schedule.follows(read.timeUs)) this.cut();
     } catch (error) {
       if (this.refusals.total > 0) this.lost.add(read.node);
       else this.fail(error, read.node, node.eventNumber, read.name);
@@ -257,9 +191,7 @@ export class Engine<Node, Message extends Addressed, Shared> implements Surround
         sent.add(digest);
         if (mapping.inside) for (const part of mapping.inside(message) ?? NO_MESSAGES) sent.add(this.digestOf(part));
       } else {
-        this.receipts++;
-        if (!sent.has(digest)) this.receivedUnsent(node, read, message);
-        else if (this.options.written) this.heard[message.from * this.nodes.length + message.to] = node.eventNumber;
+        this.receipts.add(node, message);
         if (mapping.receive) mapping.receive(node, message, event);
         else {
           node.receive(message);
@@ -292,15 +224,6 @@ export class Engine<Node, Message extends Addressed, Shared> implements Surround
     if (!this.refusals.nodes.has(node) && this.invariants.violations.total === 0) this.misread.add(node);
   }
 
-  private receivedUnsent(node: FollowedNode<Node, Message, Shared>, read: ReadEvent<Message>, message: Message): void {
-    if (this.nodes[message.from]?.isTraitor || this.mapping.isAuthentic?.(message) === false) return;
-    const { digest, timeUs, event } = read;
-    const carrier = (event as { readonly from: NodeId }).from;
-    const receipt = { digest, eventNumber: node.eventNumber, timeUs, message, carrier, before: node.state };
-    if (this.options.isComplete) this.refuseReceipt(receipt);
-    else this.sent.await(receipt);
-  }
-
   numberOf(id: unknown): number {
     return this.reader.placeOf(typeof id === 'number' ? String(id) : id);
   }
@@ -323,16 +246,7 @@ export class Engine<Node, Message extends Addressed, Shared> implements Surround
     if (this.mapping.digest === undefined) for (const message of step.sends) this.noteSent(message);
     this.invariants.judgeStep(step, timeUs);
     this.options.onStep?.(rule.name, input, step, timeUs);
-    if (++this.steps > this.nextCutAtStep) {
-      if (this.steps >= 2 * this.size.atStep) {
-        const { length } = JSON.stringify([this.shared, this.nodes.map(({ state }) => state)]);
-        this.size = { characters: length, atStep: this.steps };
-      }
-      const without = Math.floor(Math.min(this.steps, this.size.characters) / SMALL);
-      this.thinned += without;
-      this.nextCutAtStep = this.steps + without;
-      this.cutIsDue = true;
-    } else if (cuts) this.cutIsDue = true;
+    this.schedule.afterStep(cuts);
   }
 
   private noteSent(message: Message): void {
@@ -341,54 +255,15 @@ export class Engine<Node, Message extends Addressed, Shared> implements Surround
     this.order?.noteSent(message, digest);
   }
 
-  /**
-   * Judges the nodes' states if they are a consistent cut: all have started, and each received message was sent, or its
-   * sender has restarted since and so may have lost the end of its trace. Only one clock can show that.
-   */
+  /** Judges the nodes' states if they are a consistent cut: all have started, and no receipt lacks its send. */
   private cut(): void {
-    const { nodes, shared, sent, startsUs, options } = this;
-    const oneClock = options.oneClock !== false && !options.written;
-    this.cutIsDue = false;
-    const isConsistent =
-      (!this.mapping.starts || nodes.every(({ starts, isTraitor }) => starts > 0 || isTraitor)) &&
-      sent.dropped === 0 &&
-      sent.unsent().every(({ message, timeUs }) => oneClock && (startsUs[message.from] ?? timeUs) > timeUs);
-    if (isConsistent) this.invariants.judgeCut({ nodes: nodes.map(({ state }) => state), shared }, this.nowUs);
+    const haveStarted = !this.mapping.starts || this.nodes.every(({ starts, isTraitor }) => starts > 0 || isTraitor);
+    if (haveStarted && this.receipts.areExplained) this.invariants.judgeCut(this.cluster(), this.nowUs);
     else this.skippedCuts++;
   }
 
-  /**
-   * A receipt without a send is refused, unless the send may be missing from the sender's trace: the sender was restarted,
-   * or it recorded nothing after the receipt, so it may have been killed.
-   */
-  private receivedWasSent(): void {
-    const { nodes, sent, options } = this;
-    this.unobserved += sent.dropped;
-    for (const receipt of this.failure === undefined ? sent.unsent() : []) {
-      const { message, timeUs, eventNumber } = receipt;
-      const { starts, current } = nodes[message.from] as FollowedNode<Node, Message, Shared>;
-      const { from, to } = message;
-      const wentOn = options.written
-        ? (this.heard[from * nodes.length + to] ?? 0) > eventNumber || options.written.outlasts(from, to, eventNumber)
-        : options.oneClock !== false && current !== undefined && current.timeUs > timeUs;
-      if (starts > 1 || !wentOn || (options.isOwn && this.misread.has(from))) {
-        if (starts <= 1) this.firstUnsent ??= options.written?.placeOf(to, eventNumber);
-        this.unobserved++;
-      } else this.refuseReceipt(receipt);
-    }
-  }
-
-  private refuseReceipt({ message, timeUs, eventNumber, carrier, before }: Unsent<Message>): void {
-    const { refusals, options } = this;
-    const sender = nodeName(message.from);
-    const through = carrier === options.nodes[message.from] ? '' : `, through ${carrier},`;
-    refusals.add({
-      ...{ node: message.to, eventNumber, timeUs, rule: RECEIVED_WAS_SENT },
-      before: before as Node,
-      allowed: () => `to receive only messages that ${sender} sent to it`,
-      did: () =>
-        `${refusals.named(`received ${refusals.message(message)}`)}${through} from ${options.nodes[message.from]}, which never sent it with this content`,
-    });
+  private cluster(): Cluster<Node, Shared> {
+    return { nodes: this.nodes.map(({ state }) => state), shared: this.shared };
   }
 }
 

@@ -213,6 +213,7 @@ export class FollowedNode<Node, Message extends Addressed, Shared> implements Tr
 
   private compare(variable: keyof Node & string, value: unknown, rule: string | undefined): void {
     const { state } = this;
+    if (!(variable in Object(state))) throw new Error(`the specification has no variable ${variable}`);
     if (typeof state[variable] === 'object' && canonicalText(state[variable]) === canonicalText(value)) return;
     const allowed = (): string => `to have ${this.engine.refusals.variable(state, variable)}`;
     this.report({ ...this.blame(rule), variable, allowed });

@@ -4,7 +4,8 @@ import type { Reached } from '../../contracts/coverage.js';
 import { count, grouped } from '../../kernel/count.js';
 import { doubtForeignEvents, doubtMissingStarts, verdictOnTrace } from '../verdict.js';
 import { Violations } from '../violations.js';
-import { Engine, type EngineOptions } from './engine.js';
+import { Engine } from './engine.js';
+import type { EngineOptions } from './engine-options.js';
 
 export interface StepsOptions<Node, Message extends Addressed, Shared> extends EngineOptions<Node, Message, Shared> {
   /** The checker's name: `raft-steps`. */
@@ -35,7 +36,7 @@ export function stepsChecker<Node, Message extends Addressed, Shared>(
     name: options.name,
     reads: 'trace',
     observe: (event) => engine.observe(event),
-    afterFault: ({ timeUs }) => engine.afterFault(timeUs),
+    afterFault: ({ timeUs }) => engine.schedule.afterFault(timeUs),
     conclude(budgetMs) {
       engine.finish();
       const second = options.secondOpinion?.(budgetMs);
@@ -74,7 +75,7 @@ function verdictOf<Node, Message extends Addressed, Shared>(
   const facts = {
     consumed: events - foreign - unjudged - ofTraitors,
     foreign,
-    unobserved: engine.unobserved + unread + uncompared,
+    unobserved: engine.receipts.unobserved + unread + uncompared,
     chanceUnsentUnnoticed: Number(engine.sent.chanceUnnoticed.toFixed(4)),
     cuts: invariants.cuts,
     ...(skippedCuts > 0 && { skippedCuts }),
@@ -108,12 +109,12 @@ function verdictOf<Node, Message extends Addressed, Shared>(
       doubtForeignEvents(foreign, events, names),
       doubtMissingStarts(silent, consumed),
       doubt,
-      engine.steps === 0 && `No event of the trace (${consumed}) took a step of the specification.`,
+      engine.schedule.steps === 0 && `No event of the trace (${consumed}) took a step of the specification.`,
     ],
     ifValid: [
       steps + left,
       ...(invariants.cuts === 0 ? ['No consistent cut was found for its invariants.'] : []),
-      ...(engine.thinned > 0
+      ...(engine.schedule.thinned > 0
         ? [`The states are large, so its invariants judged only ${count(invariants.cuts, 'cut')}.`]
         : []),
     ].join(' '),

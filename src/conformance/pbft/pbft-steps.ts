@@ -112,7 +112,7 @@ export function pbftSteps(context: PbftStepsContext, reader = new PbftReader(con
     watcher: watcherOf(duties, coverage),
     ...(secondOpinion && { secondOpinion: (budgetMs: number) => then(secondOpinion(budgetMs), comparable) }),
     coverage: (ofSpecification) => [...coverage.conclude(), ...ofSpecification],
-    doubts: (consumed, { receipts }) => ({
+    doubts: (consumed, { receipts: { total: receipts } }) => ({
       doubt:
         (receipts === 0 || coverage.times.executed === 0) &&
         `In the trace (${consumed}), no honest replica received a message or none executed a batch, so it matched trivially.`,

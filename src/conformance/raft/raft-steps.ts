@@ -47,7 +47,7 @@ export function raftSteps(context: RaftStepsContext, reader = new RaftReader(con
     },
     onStep: (rule, input, step, timeUs) => coverage.takes(rule, input, step, timeUs),
     coverage: (ofSpecification) => coverage.conclude(ofSpecification),
-    doubts: (consumed, { receipts }) => ({
+    doubts: (consumed, { receipts: { total: receipts } }) => ({
       doubt:
         ((receipts === 0 && nodes.length > 1) || !coverage.hasEntries) &&
         `The trace (${consumed}) has no received message or no appended entry, so hardly any rule was checked.`,

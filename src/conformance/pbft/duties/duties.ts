@@ -4,7 +4,7 @@ import type { Rule } from '../../../../spec/specification.js';
 import type { Anomaly } from '../../../contracts/checker.js';
 import type { NodeId } from '../../../kernel/ids.js';
 import { type Micros, showTime } from '../../../kernel/units.js';
-import type { Watched } from '../../engine/engine.js';
+import type { Watched } from '../../engine/engine-options.js';
 import { ruleInWords } from '../../engine/refusals.js';
 import { Violations } from '../../violations.js';
 import type { Cluster } from '../mapping.js';

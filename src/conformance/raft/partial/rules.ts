@@ -1,6 +1,6 @@
 import { tracedRaft } from '../../../../spec/raft/traced.js';
 import type { Rule } from '../../../../spec/specification.js';
-import { RECEIVED_WAS_SENT } from '../../engine/engine.js';
+import { RECEIVED_WAS_SENT } from '../../engine/receipts.js';
 import { NEEDS, type Need } from './needs.js';
 
 const { actions, handlers, invariants, stepInvariants } = tracedRaft({ servers: 1, preVote: true });

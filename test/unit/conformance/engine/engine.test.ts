@@ -161,6 +161,11 @@ describe('the engine', () => {
     expect(judge(ROUND, {}, { secondOpinion: second('OwnRule') }).verdict).toBe('valid');
   });
 
+  it('fails as a harness if the mapping names a variable that does not exist', () => {
+    const events: Mapping['events'] = { Pass: (node) => node.shows('held' as 'holds', true) };
+    expect(judge(ROUND, { events }).summary).toContain('the specification has no variable held');
+  });
+
   it('fails as a harness if the mapping throws, and doubts events that it does not know', () => {
     expect(judge(ROUND, { events: { Pass: (node) => node.take('Give') } }).summary).toMatch(
       /failed: at event 1 of a \(Pass\), it \(engine.test.ts:\d+\) threw: token has no action or handler Give/,

@@ -1,6 +1,6 @@
 import { describe, expect, it } from 'vitest';
 import { tracedRaft } from '../../../../spec/raft/traced.js';
-import { RECEIVED_WAS_SENT } from '../../../../src/conformance/engine/engine.js';
+import { RECEIVED_WAS_SENT } from '../../../../src/conformance/engine/receipts.js';
 import { KINDS } from '../../../../src/conformance/raft/describe-step.js';
 import { BugSwitches } from '../../../../src/consensus/bug-switches.js';
 import { RAFT_MUTANTS, raftBugs } from '../../../../src/consensus/mutants/raft.js';

@@ -1,0 +1,102 @@
+import { type Addressed, nodeName, type Rule } from '../../../spec/specification.js';
+import type { NodeId } from '../../kernel/ids.js';
+import type { Micros } from '../../kernel/units.js';
+import type { EngineOptions } from './engine-options.js';
+import type { FollowedNode } from './followed-node.js';
+import type { Refusals } from './refusals.js';
+import type { SentMessages, Unsent } from './sent-messages.js';
+
+export const RECEIVED_WAS_SENT: Rule = {
+  name: 'ReceivedWasSent',
+  section: '',
+  statement: 'The network may delay, lose, reorder and duplicate messages, but neither forges nor changes them.',
+};
+
+/** Checks that each received message was sent. */
+export class Receipts<Node, Message extends Addressed, Shared> {
+  total = 0;
+  /** Receipts whose sends may be missing from the trace. */
+  unobserved = 0;
+  /** The first of them, in a written trace. */
+  firstUnsent: string | undefined;
+  /** Of a written trace: by link, the receiver's latest event that received a message which was sent. */
+  private readonly heard: number[] = [];
+  /** Time of each node's latest start. */
+  private readonly startsUs: Micros[] = [];
+
+  constructor(
+    private readonly options: EngineOptions<Node, Message, Shared>,
+    private readonly nodes: readonly FollowedNode<Node, Message, Shared>[],
+    private readonly sent: SentMessages<Message>,
+    private readonly refusals: Refusals<Node, Message>,
+  ) {}
+
+  started(node: number, timeUs: Micros): void {
+    this.startsUs[node] = timeUs;
+  }
+
+  /** The node's current event receives this message. */
+  add({ current, eventNumber, state }: FollowedNode<Node, Message, Shared>, message: Message): void {
+    const { options, nodes, sent } = this;
+    const { digest, timeUs, event } = current;
+    this.total++;
+    if (sent.has(digest)) {
+      if (options.written) this.heard[message.from * nodes.length + message.to] = eventNumber;
+      return;
+    }
+    if (nodes[message.from]?.isTraitor || options.mapping.isAuthentic?.(message) === false) return;
+    const carrier = (event as { readonly from: NodeId }).from;
+    const receipt = { digest, eventNumber, timeUs, message, carrier, before: state };
+    if (options.isComplete) this.refuse(receipt);
+    else sent.await(receipt);
+  }
+
+  /**
+   * Whether each received message was sent, or its sender has restarted since and so may have lost the end of its trace. Only
+   * one clock can show that.
+   */
+  get areExplained(): boolean {
+    const { sent, startsUs, options } = this;
+    const oneClock = options.oneClock !== false && !options.written;
+    return (
+      sent.dropped === 0 &&
+      sent.unsent().every(({ message, timeUs }) => oneClock && (startsUs[message.from] ?? timeUs) > timeUs)
+    );
+  }
+
+  /**
+   * Refuses each receipt without a send, unless the send may be missing from the sender's trace: the sender was restarted, or
+   * it recorded nothing after the receipt, so it may have been killed.
+   *
+   * @param misread nodes whose states may lack a step
+   */
+  finish(misread: ReadonlySet<number>): void {
+    const { nodes, sent, options } = this;
+    this.unobserved += sent.dropped;
+    for (const receipt of sent.unsent()) {
+      const { message, timeUs, eventNumber } = receipt;
+      const { from, to } = message;
+      const { starts, current } = nodes[from] as FollowedNode<Node, Message, Shared>;
+      const wentOn = options.written
+        ? (this.heard[from * nodes.length + to] ?? 0) > eventNumber || options.written.outlasts(from, to, eventNumber)
+        : options.oneClock !== false && current !== undefined && current.timeUs > timeUs;
+      if (starts > 1 || !wentOn || (options.isOwn && misread.has(from))) {
+        if (starts <= 1) this.firstUnsent ??= options.written?.placeOf(to, eventNumber);
+        this.unobserved++;
+      } else this.refuse(receipt);
+    }
+  }
+
+  private refuse({ message, timeUs, eventNumber, carrier, before }: Unsent<Message>): void {
+    const { refusals, options } = this;
+    const sender = nodeName(message.from);
+    const through = carrier === options.nodes[message.from] ? '' : `, through ${carrier},`;
+    refusals.add({
+      ...{ node: message.to, eventNumber, timeUs, rule: RECEIVED_WAS_SENT },
+      before: before as Node,
+      allowed: () => `to receive only messages that ${sender} sent to it`,
+      did: () =>
+        `${refusals.named(`received ${refusals.message(message)}`)}${through} from ${options.nodes[message.from]}, which never sent it with this content`,
+    });
+  }
+}
