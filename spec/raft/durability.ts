@@ -1,4 +1,4 @@
-import { prefix } from '../log.js';
+import { appended, entriesOf, type Log, prefix } from '../log.js';
 import { type Draft, nodeName } from '../specification.js';
 import { KEEPS_TERM_AND_VOTE } from './actions.js';
 import { type Change, each, extend, type RaftAction, type RaftGuard, type RaftStep, type Setting } from './extend.js';
@@ -15,7 +15,7 @@ export interface Disk {
   /** Index up to which the log in memory is the one on disk. */
   readonly durableIndex: number;
   /** Messages that wait until what they promise is on disk. */
-  readonly held: readonly RaftMessage[];
+  readonly held: Log<RaftMessage>;
 }
 
 /** What a sync makes durable. It may have begun before the latest changes. */
@@ -28,7 +28,7 @@ interface Synced extends Omit<Persistent, 'log'> {
  * (Figure 2). A leader sends entries before they are on its own disk, so that all disks write at the same time (thesis
  * §10.2.1).
  */
-export function durability(base: RaftSpecification, { defect }: Setting): RaftSpecification {
+export function durability(base: RaftSpecification, { bounds, defect }: Setting): RaftSpecification {
   const durable: RaftAction<Synced> = {
     name: 'Durable',
     section: 'Figure 2',
@@ -56,7 +56,8 @@ export function durability(base: RaftSpecification, { defect }: Setting): RaftSp
       node.disk = { currentTerm, votedFor, log: prefix(log, lastIndex), snapshotIndex };
       node.durableIndex = Math.min(lastIndex, log.length);
       const still: RaftMessage[] = [];
-      for (const message of held) (unsynced(message, node, true) === undefined ? sends : still).push(message);
+      for (const message of entriesOf(held))
+        (unsynced(message, node, true) === undefined ? sends : still).push(message);
       node.held = still;
     },
   };
@@ -69,7 +70,8 @@ export function durability(base: RaftSpecification, { defect }: Setting): RaftSp
   const hold = (node: Draft<Server>, _: unknown, step: RaftStep): void => {
     const { sends } = step;
     if (sends[0] === undefined || !waits(sends[0], node)) return;
-    node.held = node.held?.length ? inOrder([...node.held, ...sends]) : sends;
+    const held = appended(node.held ?? NONE, sends);
+    node.held = bounds.stateHashes ? held : inOrder(entriesOf(held));
     step.sends = [];
   };
 
@@ -143,7 +145,7 @@ export function durability(base: RaftSpecification, { defect }: Setting): RaftSp
     renamed: {
       node: (node, to) => ({
         disk: persistent(base.renamed.node({ ...node, ...diskOf(node) } as Server, to)),
-        held: inOrder((node.held ?? NONE).map((message) => base.renamed.message(message, to))),
+        held: inOrder(entriesOf(node.held ?? NONE).map((message) => base.renamed.message(message, to))),
       }),
     },
     words: {
@@ -152,7 +154,10 @@ export function durability(base: RaftSpecification, { defect }: Setting): RaftSp
         const snapshot = snapshotIndex === undefined ? '' : `, snapshot up to entry ${snapshotIndex}`;
         return {
           'on disk': `term ${currentTerm}, vote for ${votedFor === null ? 'nobody' : nodeName(votedFor)}, ${logInWords(log)}${snapshot}`,
-          held: (node.held ?? []).map(({ type, to }) => `${type} to ${nodeName(to)}`).join(', ') || 'nothing',
+          held:
+            entriesOf(node.held ?? NONE)
+              .map(({ type, to }) => `${type} to ${nodeName(to)}`)
+              .join(', ') || 'nothing',
         };
       },
     },

@@ -1,4 +1,4 @@
-import type { Verdict } from '../contracts/checker.js';
+import type { DoubtReason, Verdict } from '../contracts/checker.js';
 import { AssayError, type ErrorCode } from '../kernel/errors.js';
 import type { CampaignRecord } from '../store/campaign-record.js';
 
@@ -50,9 +50,14 @@ export function exitCodeOfError(error: unknown): ExitCode {
 }
 
 /** A violation outranks a failure of the harness; without one, the failure outranks the verdict. */
-export function exitCodeOfRun(run: { readonly verdict: Verdict; readonly error?: unknown }): ExitCode {
+export function exitCodeOfRun(run: {
+  readonly verdict: Verdict;
+  readonly error?: unknown;
+  readonly checks?: readonly { readonly reason?: DoubtReason | undefined }[];
+}): ExitCode {
   if (run.verdict === 'invalid') return EXIT.invalid;
-  return run.error === undefined ? EXIT[run.verdict] : EXIT.harnessFailure;
+  const hasFailed = run.error !== undefined || run.checks?.some(({ reason }) => reason === 'harness');
+  return hasFailed ? EXIT.harnessFailure : EXIT[run.verdict];
 }
 
 /** A hunt goes on after a failure of the harness in one of its runs, and is then unknown. */

@@ -10,7 +10,7 @@ import { notUsed } from '../../kernel/notes.js';
 import { checkFile } from '../../recordings/check-history.js';
 import { MODELS, type ModelName, modelNamed } from '../../recordings/history-models.js';
 import { RUN_DEFAULTS } from '../../run/defaults.js';
-import { EXIT } from '../exit-codes.js';
+import { exitCodeOfRun } from '../exit-codes.js';
 import { filesOrRuns } from '../flags/file-or-run.js';
 import { resultsFlag } from '../flags/results-flag.js';
 import { choiceFlag, durationFlag } from '../flags/typed-flags.js';
@@ -94,7 +94,7 @@ export function addCheck(program: Command, session: Session): void {
       );
       printChecks(checked.checks, session);
       session.printJson(checked);
-      session.exitCode = EXIT[checked.verdict];
+      session.exitCode = exitCodeOfRun(checked);
     });
 }
 

@@ -4,7 +4,7 @@ import { count } from '../../kernel/count.js';
 import { checkTrace } from '../../recordings/check-trace.js';
 import type { CheckedTrace } from '../../recordings/check-trace-steps.js';
 import { RUN_DEFAULTS } from '../../run/defaults.js';
-import { EXIT } from '../exit-codes.js';
+import { exitCodeOfRun } from '../exit-codes.js';
 import { filesOrRuns } from '../flags/file-or-run.js';
 import { addQuintFlags, quintOptionsOf } from '../flags/quint-flags.js';
 import { resultsFlag } from '../flags/results-flag.js';
@@ -65,7 +65,7 @@ export function addTrace(spec: Command, session: Session): void {
       );
       printTraceChecks(checked.checks, parts, session);
       session.printJson(checked);
-      session.exitCode = EXIT[checked.verdict];
+      session.exitCode = exitCodeOfRun(checked);
     });
   addQuintFlags(trace);
 }

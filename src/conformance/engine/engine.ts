@@ -44,6 +44,7 @@ export class Engine<Node, Message extends Addressed, Shared> implements Surround
   uncompared = 0;
   /** Cuts that were due, but not known to be consistent. */
   skippedCuts = 0;
+  hasSkippedLastCut = false;
   /** Events that were not judged, because the specification could not go on from a refused step of their node. */
   unjudged = 0;
   /** Events that were not judged, because their node had become a traitor. */
@@ -258,8 +259,9 @@ export class Engine<Node, Message extends Addressed, Shared> implements Surround
   /** Judges the nodes' states if they are a consistent cut: all have started, and no receipt lacks its send. */
   private cut(): void {
     const haveStarted = !this.mapping.starts || this.nodes.every(({ starts, isTraitor }) => starts > 0 || isTraitor);
-    if (haveStarted && this.receipts.areExplained) this.invariants.judgeCut(this.cluster(), this.nowUs);
-    else this.skippedCuts++;
+    this.hasSkippedLastCut = !haveStarted || !this.receipts.areExplained;
+    if (this.hasSkippedLastCut) this.skippedCuts++;
+    else this.invariants.judgeCut(this.cluster(), this.nowUs);
   }
 
   private cluster(): Cluster<Node, Shared> {

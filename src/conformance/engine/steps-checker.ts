@@ -114,6 +114,9 @@ function verdictOf<Node, Message extends Addressed, Shared>(
     ifValid: [
       steps + left,
       ...(invariants.cuts === 0 ? ['No consistent cut was found for its invariants.'] : []),
+      ...(invariants.cuts > 0 && engine.hasSkippedLastCut
+        ? ['Its invariants did not judge the end, because some sends are missing.']
+        : []),
       ...(engine.schedule.thinned > 0
         ? [`The states are large, so its invariants judged only ${count(invariants.cuts, 'cut')}.`]
         : []),

@@ -326,10 +326,11 @@ function refuseSend(node: Node, message: RaftMessage): void {
   const { state } = node;
   const rule =
     message.type === 'AppendEntriesResponse' && !message.success ? 'RejectAppendEntriesRequest' : SENT_BY[message.type];
-  const waiting = state.held?.find((held) => held.to === message.to && sameMessage(held, message));
+  const all = entriesOf(state.held ?? []);
+  const waiting = all.find((held) => held.to === message.to && sameMessage(held, message));
   if (waiting === undefined) node.send(message, rule);
   else {
-    const held = state.held?.filter((other) => other !== waiting) ?? [];
+    const held = all.filter((other) => other !== waiting);
     node.refuse('PersistentBeforeAnswer', `to ${describeWait(waiting, state)}`, { held });
   }
 }

@@ -127,7 +127,6 @@ describe('a port of a reference that never records one kind of step', () => {
   });
 
   it.each([
-    ['raft', 'BecomeCandidate', { checker: 'raft-partial', verdict: 'valid', caveat: 'warning' }],
     ['raft', 'Receive AppendEntriesResponse', { checker: 'raft-partial', verdict: 'valid', caveat: 'warning' }],
     ['pbft', 'Receive Commit', { verdict: 'unknown' }],
     ['parallel-raft', 'AdoptLog', { verdict: 'unknown' }],
@@ -138,6 +137,14 @@ describe('a port of a reference that never records one kind of step', () => {
     const [result] = ofTrace(await runOf({ ...port, node }));
     expect(result).toMatchObject(expected);
     expect(result?.summary).toContain(`because it never has ${left}.`);
+  });
+
+  it('of raft, BecomeCandidate, gets the check of partial traces', async () => {
+    const port = defineSystem({ ...find('system', 'raft', ours.systems), name: 'port', specification: 'raft' });
+    const node = recording(port, (step) => (step.name === 'BecomeCandidate' ? [] : [step]));
+    const [result] = ofTrace(await runOf({ ...port, node }));
+    expect(result).toMatchObject({ checker: 'raft-partial', verdict: 'valid' });
+    expect(result?.summary).toContain('Not checked: ');
   });
 });
 

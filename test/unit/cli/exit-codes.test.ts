@@ -9,6 +9,8 @@ describe('exit codes', () => {
 
   it('report a violation even if the harness failed afterwards', () => {
     expect(exitCodeOfRun({ verdict: 'invalid', error: { code: 'engine-lost' } })).toBe(1);
+    expect(exitCodeOfRun({ verdict: 'invalid', checks: [{ reason: 'harness' }] })).toBe(1);
+    expect(exitCodeOfRun({ verdict: 'unknown', checks: [{}, { reason: 'harness' }] })).toBe(255);
     expect(exitCodeOfRun({ verdict: 'unknown', error: { code: 'engine-lost' } })).toBe(255);
   });
 

@@ -1,4 +1,5 @@
 import { describe, expect, it } from 'vitest';
+import { entriesOf } from '../../../../spec/log.js';
 import { type Change, extend } from '../../../../spec/raft/extend.js';
 import { type RaftSpecification, raft } from '../../../../spec/raft/raft.js';
 import { explore } from '../../../../spec/search/explore.js';
@@ -28,7 +29,7 @@ describe("a vote request that leaves before the candidate's own vote is on disk"
     const sendsAtOnce: Change = {
       effect(node, _, { sends }) {
         sends.push(...(node.held ?? []).filter(({ type }) => type === 'RequestVoteRequest'));
-        node.held = (node.held ?? []).filter(({ type }) => type !== 'RequestVoteRequest');
+        node.held = entriesOf(node.held ?? []).filter(({ type }) => type !== 'RequestVoteRequest');
       },
     };
     expect(explore(model(sendsAtOnce)).violation?.rule).toBe('LeaderCompleteness');

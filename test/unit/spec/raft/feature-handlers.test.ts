@@ -1,4 +1,5 @@
 import { describe, expect, it } from 'vitest';
+import { entriesOf } from '../../../../spec/log.js';
 import type { Feature } from '../../../../spec/raft/features.js';
 import { LONG_AGO } from '../../../../spec/raft/leases.js';
 import type { RaftMessage } from '../../../../spec/raft/messages.js';
@@ -350,7 +351,7 @@ describe('waiting for the disk', () => {
   it('RequestVote, BecomeLeader: delays vote requests until their log is on the disk, and an election until the own vote is', () => {
     expect(stepsOf('RequestVote')({ disk: empty })[0]?.sends).toHaveLength(2);
     const [step] = stepsOf('RequestVote')({ log: log(3), disk: empty });
-    expect([step?.sends, step?.node.held?.map(({ type, to }) => [type, to])]).toEqual([
+    expect([step?.sends, entriesOf(step?.node.held ?? []).map(({ type, to }) => [type, to])]).toEqual([
       [],
       [
         ['RequestVoteRequest', 1],

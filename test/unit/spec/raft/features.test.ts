@@ -53,7 +53,7 @@ const COUNTED: readonly Counted[] = [
     bounds: having(['pre-vote', 'transfer'], 2, 2, 1),
     ...{ symmetry: true, distinct: 261_703, generated: 723_425, never: ['Restart'] },
   },
-  { bounds: having(['durability'], 2, 2, 1, 2), distinct: 87_347, generated: 208_845, never: [] },
+  { bounds: having(['durability'], 2, 2, 1, 2), distinct: 86_643, generated: 207_449, never: [] },
   {
     bounds: having(['snapshots', 'sessions', 'durability'], 2, 1, 1, 1),
     ...{ symmetry: true, distinct: 259_064, generated: 964_656, never: NEVER_REJECTED },
