@@ -28,7 +28,7 @@ describe("a vote request that leaves before the candidate's own vote is on disk"
   it('otherwise elects a leader that has lost a committed entry', () => {
     const sendsAtOnce: Change = {
       effect(node, _, { sends }) {
-        sends.push(...(node.held ?? []).filter(({ type }) => type === 'RequestVoteRequest'));
+        sends.push(...entriesOf(node.held ?? []).filter(({ type }) => type === 'RequestVoteRequest'));
         node.held = entriesOf(node.held ?? []).filter(({ type }) => type !== 'RequestVoteRequest');
       },
     };
