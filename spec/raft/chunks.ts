@@ -1,5 +1,5 @@
 import { nodeName } from '../specification.js';
-import { answerOf, type Change, extend, type RaftAction, type RaftHandler } from './extend.js';
+import { answerOf, type Change, extend, type RaftAction, type RaftHandler, type Setting } from './extend.js';
 import { CURRENT_TERM, IS_NOT_LEADER } from './guards.js';
 import type { RaftSpecification } from './raft.js';
 import type { Server } from './server.js';
@@ -24,7 +24,7 @@ const PIECES = [
 ] as const;
 
 /** Snapshots as real servers have them: taken before the log is dropped, and sent in pieces (Figure 13). */
-export function chunks(base: RaftSpecification): RaftSpecification {
+export function chunks(base: RaftSpecification, { bounds }: Setting): RaftSpecification {
   const takeSnapshot: RaftAction<Covered> = {
     name: 'TakeSnapshot',
     section: '§7',
@@ -70,8 +70,10 @@ export function chunks(base: RaftSpecification): RaftSpecification {
         holds: (node, request) => !needsMore(node, request),
       },
     ],
-    effect(node, _, { unmet }) {
-      if (!unmet) node.incoming = null;
+    effect(node, { piece }, step) {
+      if (!step.unmet) node.incoming = null;
+      if (!bounds.stateHashes || piece === undefined) return;
+      answerOf<InstallSnapshotResponse>(step).answered = { offset: piece.offset, end: piece.offset + piece.size };
     },
   };
   const reject: Change<InstallSnapshotRequest> = {

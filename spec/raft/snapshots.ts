@@ -48,6 +48,8 @@ export interface InstallSnapshotResponse extends Envelope, Stamp {
   readonly lastIncludedIndex: number;
   /** With the feature `chunks`, if it has not: the last index of the snapshot, and where its next piece must begin. */
   readonly wanted?: { readonly index: number; readonly offset: number } | undefined;
+  /** In a trace, if it has: where the piece that it answers began and ended. No rule reads this. */
+  readonly answered?: { readonly offset: number; readonly end: number } | undefined;
 }
 
 /** A snapshot is one of applied entries. */

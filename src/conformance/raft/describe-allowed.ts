@@ -95,7 +95,7 @@ function purposeOf(message: RaftMessage): string {
     case 'InstallSnapshotResponse':
       return message.wanted
         ? `ask for the snapshot up to index ${message.wanted.index} from character ${message.wanted.offset} on`
-        : `report the snapshot up to index ${message.lastIncludedIndex} as installed`;
+        : `report the snapshot up to index ${message.lastIncludedIndex} as installed${message.answered ? ` (next character ${message.answered.end})` : ''}`;
     case 'RequestVoteResponse':
     case 'PreVoteResponse':
       return `${message.voteGranted ? 'grant' : 'refuse'} the ${message.type === 'PreVoteResponse' ? 'pre-vote' : 'vote'}`;

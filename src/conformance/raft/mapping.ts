@@ -281,8 +281,8 @@ function handle(node: Node, message: RaftMessage): void {
   const entersTerm = after.currentTerm !== currentTerm;
   if (entersTerm) node.expect('currentTerm', currentTerm, 'UpdateTerm', { state, votedFor });
   else if (after.state !== state) node.expect('state', state, 'AcceptAppendEntriesRequest');
-  if (after.votedFor !== null && (entersTerm || votedFor === null)) {
-    node.expect('votedFor', null, 'HandleRequestVoteRequest');
+  if (after.votedFor !== null && (entersTerm || after.votedFor !== votedFor)) {
+    node.expect('votedFor', entersTerm ? null : votedFor, 'HandleRequestVoteRequest');
   }
   if (after.toldToCampaign && message.type === 'TimeoutNow') node.expect('toldToCampaign', false, 'HandleTimeoutNow');
   const rule = message.type === 'InstallSnapshotRequest' ? 'InstallSnapshot' : 'AcceptAppendEntriesRequest';

@@ -153,7 +153,8 @@ export class Translation {
           sentAtUs: sentAt,
         } = message;
         const wanted = installed ? undefined : { index, offset };
-        return { type, from, to, term, lastIncludedIndex: installed ? index : 0, wanted, round, sentAt };
+        const answered = installed && offset > 0 ? { offset: 0, end: offset } : undefined;
+        return { type, from, to, term, lastIncludedIndex: installed ? index : 0, wanted, answered, round, sentAt };
       }
       case 'TimeoutNow':
         return { type: 'TimeoutNow', from, to, term: message.term };
@@ -220,11 +221,18 @@ export function sameMessage(specified: RaftMessage, recorded: RaftMessage): bool
     case 'InstallSnapshotResponse':
       return (
         sameStamp(specified, recorded as Stamp) &&
-        contentOf(specified) === contentOf(recorded as InstallSnapshotResponse)
+        contentOf(specified) === contentOf(recorded) &&
+        sameEnd(specified, recorded as InstallSnapshotResponse)
       );
     default:
       return contentOf(specified) === contentOf(recorded);
   }
+}
+
+/** Earlier releases stored "14 characters", the length of the text "604 characters", for such a piece of a run in Docker. */
+function sameEnd({ answered: own }: InstallSnapshotResponse, { answered }: InstallSnapshotResponse): boolean {
+  if (own === undefined || answered === undefined || own.end === answered.end) return true;
+  return own.end - own.offset === `${answered.end - own.offset} characters`.length;
 }
 
 /** The time in the answer to a former leader does not matter. */

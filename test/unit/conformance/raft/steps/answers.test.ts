@@ -103,7 +103,7 @@ describe('the answers that a node owes', () => {
       rejects(1, 4, 0, 2),
     ],
     [
-      'to report the snapshot up to index 1 as installed, in term 1 and round 1.',
+      'to report the snapshot up to index 1 as installed (next character 5), in term 1 and round 1.',
       receive('n2', 'n1', snapshot(1, 1, 1)),
       installed(1, 1, 0, false),
     ],
