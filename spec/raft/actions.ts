@@ -65,6 +65,12 @@ export function raftActions(bounds: RaftBounds, defect: Defect | undefined): Raf
           log.length >= durableIndexOf(node) || difference(node.log, log, log.length) !== undefined,
         allows: (node) => `to start with its log up to index ${durableIndexOf(node)}, which was on its disk`,
       },
+      {
+        name: 'TermsInOrder',
+        statement: 'No entry follows one of a later term, as entries would that were cut off before.',
+        holds: (_, { log }) => entriesOf(log).every(({ term }, place, all) => term >= (all[place - 1]?.term ?? 0)),
+        allows: () => 'to start with a log whose terms never fall',
+      },
     ],
     effect(node, { currentTerm, votedFor, log }) {
       Object.assign(node, { currentTerm, votedFor, log }, volatileState(bounds.servers));

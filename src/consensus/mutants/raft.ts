@@ -303,7 +303,7 @@ export const RAFT_MUTANTS: readonly RaftMutant[] = [
       options: { ...FAST, checkQuorum: false, reads: 'log', retries: false, maxEntriesPerMessage: 1 },
       seeds: 10,
       noticedBy: 'trace',
-      steps: { rule: 'Restart', onlyIf: 'a node restarts without a term, a vote or an entry that was durable' },
+      steps: { rule: 'Restart', onlyIf: 'the entries that are back are from an earlier term' },
     },
   ),
   raft(

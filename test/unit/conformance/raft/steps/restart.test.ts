@@ -34,6 +34,11 @@ const told = (index: number, commit = 0) => receive('n2', 'n1', { ...entriesAfte
 const accepted = (index: number) => send('n2', 'n1', { ...accepts(1, index), round: 2 });
 
 describe('a restarted node', () => {
+  it('Restart: has a log whose terms never fall', async () => {
+    await holds([init('n3', { term: 2, log: [E1, { term: 2, digest: 0 }] })]);
+    await breaks('Restart', [init('n3', { term: 2, log: [{ term: 2, digest: 0 }, E2] })]);
+  });
+
   it('HandleRequestVoteRequest: has its recovered vote', async () => {
     const asked = receive('n2', 'n3', asksVote(1, 2, 1));
     await breaks('HandleRequestVoteRequest', [again(), asked, votes('n2', 1, 'n3')]);
