@@ -1,0 +1,41 @@
+import { entriesOf } from '../../../spec/log.js';
+import type { RaftMessage } from '../../../spec/raft/messages.js';
+import { describeWait } from './describe-allowed.js';
+import { type Node, take } from './shown-changes.js';
+import { sameMessage } from './traced-messages.js';
+
+/** The rule that sends each type of message. A leader's messages are the parameters of their actions. */
+export const SENT_BY: Readonly<Record<RaftMessage['type'], string>> = {
+  AppendEntriesRequest: 'AppendEntries',
+  InstallSnapshotRequest: 'SendSnapshot',
+  TimeoutNow: 'TimeoutNow',
+  AppendEntriesResponse: 'AcceptAppendEntriesRequest',
+  InstallSnapshotResponse: 'InstallSnapshot',
+  RequestVoteRequest: 'RequestVote',
+  RequestVoteResponse: 'HandleRequestVoteRequest',
+  PreVoteRequest: 'PreVote',
+  PreVoteResponse: 'HandlePreVoteRequest',
+};
+
+export function isFromLeader({ type }: RaftMessage): boolean {
+  return type === 'AppendEntriesRequest' || type === 'InstallSnapshotRequest' || type === 'TimeoutNow';
+}
+
+export function send(node: Node, message: RaftMessage): void {
+  if (message.type === 'AppendEntriesRequest') take(node, 'AppendEntries', message);
+  else if (isFromLeader(message)) take(node, SENT_BY[message.type], message);
+  if (!node.trySend(message)) refuseSend(node, message);
+}
+
+function refuseSend(node: Node, message: RaftMessage): void {
+  const { state } = node;
+  const rule =
+    message.type === 'AppendEntriesResponse' && !message.success ? 'RejectAppendEntriesRequest' : SENT_BY[message.type];
+  const all = entriesOf(state.held ?? []);
+  const waiting = all.find((held) => held.to === message.to && sameMessage(held, message));
+  if (waiting === undefined) node.send(message, rule);
+  else {
+    const held = all.filter((other) => other !== waiting);
+    node.refuse('PersistentBeforeAnswer', `to ${describeWait(waiting, state)}`, { held });
+  }
+}
