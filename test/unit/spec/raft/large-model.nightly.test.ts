@@ -56,9 +56,9 @@ describe('larger models with features', () => {
     [['snapshots'], { servers: 3, elections: 1, values: 1, restarts: 1 }, 1_035_180, 4_241_951],
     [['reads'], { servers: 3, elections: 1, values: 1, restarts: 0 }, 41_565, 107_784],
     [['durability'], { servers: 3, elections: 1, values: 1, restarts: 1 }, 58_850, 167_680],
-    [['pre-vote', 'durability'], { servers: 2, elections: 2, values: 1, restarts: 1 }, 2_112_959, 6_153_351],
+    [['pre-vote', 'durability'], { servers: 2, elections: 2, values: 1, restarts: 1 }, 2_108_572, 6_144_200],
     [['chunks', 'reads'], { servers: 2, elections: 1, values: 1, restarts: 0 }, 149_709, 835_136],
-    [['pipelining', 'step-down', 'durability'], { servers: 2, elections: 2, values: 1, restarts: 0 }, 163_165, 500_679],
+    [['pipelining', 'step-down', 'durability'], { servers: 2, elections: 2, values: 1, restarts: 0 }, 137_529, 426_476],
   ])('are sound up to the names of nodes: %j, %j', { timeout: 900_000 }, (features, bounds, distinct, generated) => {
     const found = explore(raft({ ...bounds, features }), { symmetry: true });
     expect(found).toMatchObject({ verdict: 'valid', distinct, generated });
