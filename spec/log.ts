@@ -1,7 +1,7 @@
 /**
- * An immutable list of entries, with indexes from 1. A short log is a plain array, as all logs of a bounded model are. A
- * long one shares its entries with the logs from which it was made, so a step extends it without copying, and it can
- * forget the entries that a snapshot covers.
+ * An immutable list of entries, with indexes from 1. A short log is a plain array. A long one shares its entries with
+ * the logs from which it was made, so a step extends it without copying, and it can forget the entries that a snapshot
+ * covers.
  */
 export type Log<Entry> = readonly Entry[] | LongLog<Entry>;
 
