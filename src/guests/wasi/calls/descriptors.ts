@@ -1,0 +1,112 @@
+import type { Machine } from '../../guest.js';
+import { CallError, ERRNO, FILE_TYPE, FLAG, RIGHT, WAITS } from './abi.js';
+
+const MOST_DESCRIPTORS = 65_536;
+
+/** What a file descriptor refers to. */
+export abstract class Descriptor {
+  abstract readonly type: number;
+  flags = 0;
+  rights: number = RIGHT.all;
+
+  /** Whether `poll_oneoff` reports it. */
+  get isReadable(): boolean {
+    return true;
+  }
+
+  get isWritable(): boolean {
+    return true;
+  }
+
+  /** Undefined if nothing has arrived. Empty at the end. */
+  read(_most: number): Uint8Array | undefined {
+    throw new CallError('EBADF');
+  }
+
+  /** @returns how many bytes it took; undefined if it has no room now */
+  write(_bytes: Uint8Array): number | undefined {
+    throw new CallError('EBADF');
+  }
+
+  close(): void {}
+
+  /** The answer to a call that cannot finish now. */
+  notReady(): number {
+    return this.flags & FLAG.nonBlocking ? ERRNO.EAGAIN : WAITS;
+  }
+}
+
+export class Input extends Descriptor {
+  readonly type = FILE_TYPE.pipe;
+  override rights = RIGHT.all & ~RIGHT.write;
+
+  constructor(private readonly machine: Machine) {
+    super();
+  }
+
+  override get isReadable(): boolean {
+    return this.machine.hasInput;
+  }
+
+  override read(most: number): Uint8Array | undefined {
+    return this.machine.readInput(most);
+  }
+}
+
+export class Output extends Descriptor {
+  readonly type = FILE_TYPE.pipe;
+  override rights = RIGHT.all & ~RIGHT.read;
+
+  constructor(private readonly take: (bytes: Uint8Array) => void) {
+    super();
+  }
+
+  override get isReadable(): boolean {
+    return false;
+  }
+
+  override write(bytes: Uint8Array): number {
+    this.take(bytes);
+    return bytes.length;
+  }
+}
+
+/** A process's open descriptors. As in POSIX, a new one gets the lowest free number. */
+export class Descriptors {
+  private readonly open: (Descriptor | undefined)[] = [];
+
+  find(fd: number): Descriptor | undefined {
+    return this.open[fd];
+  }
+
+  get(fd: number): Descriptor {
+    const descriptor = this.open[fd];
+    if (descriptor === undefined) throw new CallError('EBADF');
+    return descriptor;
+  }
+
+  add(descriptor: Descriptor): number {
+    const free = this.open.indexOf(undefined);
+    const fd = free < 0 ? this.open.length : free;
+    if (fd >= MOST_DESCRIPTORS) {
+      descriptor.close();
+      throw new CallError('EMFILE');
+    }
+    this.open[fd] = descriptor;
+    return fd;
+  }
+
+  close(fd: number): void {
+    const descriptor = this.get(fd);
+    this.open[fd] = undefined;
+    descriptor.close();
+  }
+
+  renumber(from: number, to: number): void {
+    const descriptor = this.get(from);
+    if (from === to) return;
+    this.close(to);
+    this.open[to] = descriptor;
+    this.open[from] = undefined;
+  }
+}

@@ -1,0 +1,125 @@
+import type { Listener, Stream, Streams } from '../../../ports/streams.js';
+import { CallError, type Calls, ERRNO, FILE_TYPE, FLAG, WAITS } from './abi.js';
+import type { Context } from './context.js';
+import { Descriptor } from './descriptors.js';
+import { transferCalls } from './transfers.js';
+
+/** Preview 1 can neither listen nor connect. Opening a path in this folder of the root does. */
+export const SOCKET_FOLDER = '.assay';
+
+const SHUT = { read: 1, write: 2 } as const;
+
+class ListeningSocket extends Descriptor {
+  readonly type = FILE_TYPE.socket;
+
+  constructor(readonly listener: Listener) {
+    super();
+  }
+
+  override get isReadable(): boolean {
+    return this.listener.isReady;
+  }
+
+  override get isWritable(): boolean {
+    return false;
+  }
+
+  override read(): never {
+    throw new CallError('ENOTCONN');
+  }
+
+  override write(): never {
+    throw new CallError('ENOTCONN');
+  }
+
+  override close(): void {
+    this.listener.close();
+  }
+}
+
+class StreamSocket extends Descriptor {
+  readonly type = FILE_TYPE.socket;
+  hasStoppedReading = false;
+
+  constructor(readonly stream: Stream) {
+    super();
+  }
+
+  override get isReadable(): boolean {
+    return this.hasStoppedReading || this.stream.isReadable;
+  }
+
+  override get isWritable(): boolean {
+    return !this.stream.isConnecting && this.stream.isWritable;
+  }
+
+  override read(most: number): Uint8Array | undefined {
+    return this.stream.read(most) ?? (this.hasStoppedReading ? new Uint8Array() : undefined);
+  }
+
+  /** A write of no bytes tells how connecting went: `EAGAIN`, the error, or success. */
+  override write(bytes: Uint8Array): number | undefined {
+    if (this.stream.error !== undefined) throw this.stream.error;
+    if (this.stream.isConnecting) return undefined;
+    return bytes.length === 0 ? 0 : this.stream.write(bytes) || undefined;
+  }
+
+  override close(): void {
+    this.stream.close();
+  }
+}
+
+/** @param path below {@link SOCKET_FOLDER}: `listen/PORT` or `connect/HOST/PORT` */
+export function openSocket(streams: Streams, path: string): Descriptor {
+  const [, host, port] = /^(?:listen|connect\/([^/]+))\/(\d+)$/.exec(path) ?? [];
+  if (port === undefined) throw new CallError('ENOENT');
+  if (Number(port) > 65_535) throw new CallError('EINVAL');
+  const socket =
+    host === undefined
+      ? new ListeningSocket(streams.listen(Number(port)))
+      : new StreamSocket(streams.connect(host, Number(port)));
+  socket.flags = FLAG.nonBlocking;
+  return socket;
+}
+
+export function socketCalls(context: Context) {
+  const { memory, descriptors } = context;
+  const { fd_read, fd_write } = transferCalls(context);
+
+  function streamOf(fd: number): StreamSocket {
+    const socket = descriptors.get(fd);
+    if (socket instanceof StreamSocket) return socket;
+    throw new CallError(socket instanceof ListeningSocket ? 'ENOTCONN' : 'ENOTSOCK');
+  }
+
+  return {
+    sock_accept(fd, flags, resultAt) {
+      const socket = descriptors.get(fd);
+      if (!(socket instanceof ListeningSocket)) return socket instanceof StreamSocket ? ERRNO.EINVAL : ERRNO.ENOTSOCK;
+      memory.check(resultAt, 4);
+      const stream = socket.listener.accept();
+      if (stream === undefined) return socket.notReady();
+      const accepted = new StreamSocket(stream);
+      accepted.flags = flags & FLAG.nonBlocking;
+      return memory.write32(resultAt, descriptors.add(accepted));
+    },
+    sock_recv(fd, spansAt, count, flags, resultAt, resultFlagsAt) {
+      streamOf(fd);
+      // MSG_PEEK and MSG_WAITALL
+      if (flags !== 0) return ERRNO.ENOTSUP;
+      const errno = fd_read(fd, spansAt, count, resultAt);
+      if (errno !== WAITS) memory.write(resultFlagsAt, new Uint8Array(2));
+      return errno;
+    },
+    sock_send(fd, spansAt, count, _flags, resultAt) {
+      streamOf(fd);
+      return fd_write(fd, spansAt, count, resultAt);
+    },
+    sock_shutdown(fd, how) {
+      const socket = streamOf(fd);
+      if (how === 0 || how > (SHUT.read | SHUT.write)) throw new CallError('EINVAL');
+      if (how & SHUT.read) socket.hasStoppedReading = true;
+      if (how & SHUT.write) socket.stream.end();
+    },
+  } satisfies Partial<Calls>;
+}

@@ -1,0 +1,34 @@
+import type { CallName } from './calls/abi.js';
+import type { Memory } from './calls/memory.js';
+import type { Ending } from './engine.js';
+
+/** Makes a call for the guest. Returns its errno, `WAITS`, or {@link STOPS}. */
+export type Answer = (name: CallName, args: number[]) => number;
+
+/** In place of an errno: the guest has made too many calls in this turn, and ends as one that spun. */
+export const STOPS = -2;
+
+/** Runs the code of one process, and can suspend it in a call. */
+export interface Executor {
+  readonly memory: Memory;
+  /**
+   * Runs the code until it ends, or until a call is answered with `WAITS`.
+   *
+   * @param errno the result of the call in which it was suspended; undefined at the start
+   */
+  proceed(answer: Answer, errno: number | undefined): Ending | undefined;
+  release(): void;
+}
+
+/** What one turn of a guest may use. */
+export interface Limits {
+  /** Roughly, jumps and calls of functions. */
+  readonly fuel: number;
+  /** Calls of WASI. Each KiB that they move counts as one more. */
+  readonly calls: number;
+  /** CPU time, for code that fuel does not stop. */
+  readonly cpuMs: number;
+  readonly memoryMiB: number;
+}
+
+export const LIMITS: Limits = { fuel: 500_000_000, calls: 250_000, cpuMs: 10_000, memoryMiB: 512 };

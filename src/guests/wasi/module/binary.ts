@@ -1,0 +1,83 @@
+// The binary format of WebAssembly: https://webassembly.github.io/spec/core/binary/
+
+export const SECTION = { custom: 0, type: 1, import: 2, memory: 5, global: 6, export: 7, code: 10 } as const;
+export const EXTERNAL = { function: 0, memory: 2, global: 3 } as const;
+export const HEADER = [0, 0x61, 0x73, 0x6d, 1, 0, 0, 0] as const;
+
+export interface Section {
+  readonly id: number;
+  readonly bytes: Uint8Array;
+}
+
+/** The module has something that we cannot read, although the engine may. */
+export class UnknownEncoding extends Error {}
+
+export class Reader {
+  at = 0;
+
+  constructor(readonly bytes: Uint8Array) {}
+
+  get isDone(): boolean {
+    return this.at >= this.bytes.length;
+  }
+
+  byte(): number {
+    const byte = this.bytes[this.at++];
+    if (byte === undefined) throw new UnknownEncoding('it ends too early');
+    return byte;
+  }
+
+  /** Unsigned LEB128. It also skips a signed number. */
+  number(): number {
+    let value = 0;
+    for (let weight = 1; ; weight *= 128) {
+      const byte = this.byte();
+      value += (byte & 0x7f) * weight;
+      if (byte < 0x80) return value;
+    }
+  }
+
+  /** Bytes after their length. */
+  sized(): Uint8Array {
+    const length = this.number();
+    this.at += length;
+    if (this.at > this.bytes.length) throw new UnknownEncoding('it ends too early');
+    return this.bytes.subarray(this.at - length, this.at);
+  }
+
+  name(): string {
+    const bytes = this.sized();
+    return Buffer.from(bytes.buffer, bytes.byteOffset, bytes.length).toString();
+  }
+
+  list<Item>(item: () => Item): Item[] {
+    const items: Item[] = [];
+    for (let left = this.number(); left > 0; left--) items.push(item());
+    return items;
+  }
+
+  rest(): Uint8Array {
+    return this.bytes.subarray(this.at);
+  }
+}
+
+export function unsigned(value: number): number[] {
+  return value < 0x80 ? [value] : [(value & 0x7f) | 0x80, ...unsigned(value >>> 7)];
+}
+
+export function signed(value: number): number[] {
+  return value >= -0x40 && value < 0x40 ? [value & 0x7f] : [(value & 0x7f) | 0x80, ...signed(value >> 7)];
+}
+
+/** Reads sections, or the parts of the section of names, which have the same form. */
+export function readSections(bytes: Uint8Array): Section[] {
+  const reader = new Reader(bytes);
+  const sections: Section[] = [];
+  while (!reader.isDone) sections.push({ id: reader.byte(), bytes: reader.sized() });
+  return sections;
+}
+
+export function writeModule(sections: readonly Section[]): Uint8Array {
+  const parts = sections.flatMap(({ id, bytes }) => [Uint8Array.of(id, ...unsigned(bytes.length)), bytes]);
+  return Buffer.concat([Uint8Array.from(HEADER), ...parts]);
+}

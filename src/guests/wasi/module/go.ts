@@ -1,0 +1,97 @@
+// Changes to modules from Go's own compiler. They rely on its calling convention: a goroutine's stack is in memory, global 0
+// points to it, and a function returns 1 to make its callers unwind WebAssembly's stack.
+import { type CallName, WAITING_CALLS } from '../calls/abi.js';
+import { EXTERNAL, Reader } from './binary.js';
+import { constant, get, OP, set, skipInstruction, skipLocals, when } from './instructions.js';
+import { bodiesOf, type Export, meterGlobals, type Patch } from './meter.js';
+import { functionsByName, type Outline } from './outline.js';
+
+/** The minor versions of Go 1 that the fast path was tried with. */
+const KNOWN = { oldest: 21, newest: 26 } as const;
+const STACK_POINTER = 0;
+/** Go's last global. While it is not 0, the loop that resumes goroutines returns to its caller. */
+export const PAUSE = 7;
+
+/** The names of what the fast path exports. */
+export const GO = {
+  loop: 'assay.loop',
+  global: (index: number) => `assay.global.${index}`,
+  wrapper: (index: number) => `assay.wrapper.${index}`,
+} as const;
+
+/**
+ * Under WASI no signal ever comes, and Go waits for one in a busy loop that starves all input. With these two empty,
+ * `signal.Notify` and `signal.Stop` just return.
+ */
+const SIGNAL_LOOPS = ['os_signal.loop', 'os_signal.signalWaitUntilIdle'];
+/** No locals; pop the return address; do not unwind. */
+const EMPTY_BODY = Uint8Array.of(
+  0,
+  ...get(STACK_POINTER),
+  ...constant(8),
+  OP.add,
+  ...set(STACK_POINTER),
+  ...constant(0),
+  OP.end,
+);
+/** The wrapper of an import only moves arguments and the result. */
+const LONGEST_WRAPPER = 200;
+
+/** @returns the patch, and why it does not allow the fast path, if it does not */
+export function patchGo(outline: Outline, wantsFastPath: boolean): { patch: Patch; obstacle: string | undefined } {
+  const functions = functionsByName(outline);
+  const bodies = new Map(SIGNAL_LOOPS.flatMap((name) => functions.get(name) ?? []).map((index) => [index, EMPTY_BODY]));
+  const unwinding = wantsFastPath ? unwindingPatch(outline, functions) : 'the fast path is turned off';
+  if (typeof unwinding === 'string') return { patch: { bodies, exports: [] }, obstacle: unwinding };
+  return { patch: { ...unwinding, bodies: new Map([...bodies, ...unwinding.bodies]) }, obstacle: undefined };
+}
+
+/** After a call that may wait, its wrapper unwinds if `PAUSE` is set, and leaves its own index in the scratch global. */
+function unwindingPatch(outline: Outline, functions: ReadonlyMap<string, number>): Patch | string {
+  const { imports, goVersion, globalCount } = outline;
+  const minor = Number(goVersion?.split('.')[1]);
+  if (!(minor >= KNOWN.oldest && minor <= KNOWN.newest))
+    return `the fast path knows go1.${KNOWN.oldest} to go1.${KNOWN.newest}, not ${minor ? goVersion : 'this version'}`;
+  const loop = functions.get('wasm_pc_f_loop');
+  if (loop === undefined) return 'the fast path needs the names that -ldflags=-s or wasm-opt has removed';
+  const strange = 'its code is not as the Go compiler leaves it';
+  const ownBodies = bodiesOf(outline);
+  const loopStart = new Reader(ownBodies[loop - imports.length] ?? new Uint8Array());
+  skipLocals(loopStart);
+  if (globalCount !== PAUSE + 1 || loopStart.byte() !== OP.globalGet || loopStart.number() !== PAUSE) return strange;
+
+  const { scratch } = meterGlobals(outline);
+  const mayWait = imports.map(({ name }) => WAITING_CALLS.includes(name as CallName));
+  const bodies = new Map<number, Uint8Array>();
+  for (const [place, body] of ownBodies.entries()) {
+    const index = imports.length + place;
+    const { callCount, afterWaiting } = callsIn(body, mayWait);
+    if (afterWaiting === undefined) continue;
+    if (callCount > 1 || body.length > LONGEST_WRAPPER) return strange;
+    const unwind = [...get(PAUSE), ...when(...constant(index), ...set(scratch), ...constant(1), OP.return)];
+    bodies.set(index, Uint8Array.of(...body.subarray(0, afterWaiting), ...unwind, ...body.subarray(afterWaiting)));
+  }
+  const exports: Export[] = [
+    { name: GO.loop, kind: EXTERNAL.function, index: loop },
+    ...[...bodies.keys()].map((index) => ({ name: GO.wrapper(index), kind: EXTERNAL.function, index })),
+    ...Array.from({ length: globalCount }, (_, index) => ({ name: GO.global(index), kind: EXTERNAL.global, index })),
+  ];
+  return { bodies, exports };
+}
+
+function callsIn(
+  body: Uint8Array,
+  mayWait: readonly boolean[],
+): { callCount: number; afterWaiting: number | undefined } {
+  const reader = new Reader(body);
+  let callCount = 0;
+  let afterWaiting: number | undefined;
+  for (skipLocals(reader); !reader.isDone; ) {
+    const start = reader.at;
+    if (skipInstruction(reader) !== OP.call) continue;
+    reader.at = start + 1;
+    callCount++;
+    if (mayWait[reader.number()]) afterWaiting = reader.at;
+  }
+  return { callCount, afterWaiting };
+}

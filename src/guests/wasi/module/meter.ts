@@ -1,0 +1,147 @@
+import { METER, PAGE_BYTES } from '../engine.js';
+import type { Limits } from '../executor.js';
+import { EXTERNAL, Reader, SECTION, type Section, unsigned, writeModule } from './binary.js';
+import { type Code, constant, get, I32, OP, set, skipInstruction, skipLocals, when } from './instructions.js';
+import type { Outline } from './outline.js';
+
+/** Further changes to a module. */
+export interface Patch {
+  /** New bodies by the index of their function. */
+  readonly bodies: ReadonlyMap<number, Uint8Array>;
+  readonly exports: readonly Export[];
+}
+
+export interface Export {
+  readonly name: string;
+  readonly kind: number;
+  readonly index: number;
+}
+
+/** So many instructions without a branch cost {@link STRETCH_FUEL}, as in an unrolled hash function. */
+const STRETCH = 256;
+const STRETCH_FUEL = 24;
+/** Copying or filling 16 bytes costs 1. */
+const BYTES_PER_FUEL_LOG2 = 4;
+
+/**
+ * Makes a module count its own work, and trap when a turn's fuel or its memory is used up. Unlike a timeout, that happens at
+ * the same instruction on every machine, leaves a stack, and needs no second thread.
+ *
+ * @throws UnknownEncoding
+ */
+export function meter(outline: Outline, limits: Limits, patch: Patch | undefined): Uint8Array {
+  const indexes = meterGlobals(outline);
+  const added = [
+    { name: METER.fuel, index: indexes.fuel, value: limits.fuel },
+    { name: METER.pages, index: indexes.pages, value: outline.memories[0]?.pages ?? 0 },
+    { name: METER.outgrew, index: indexes.outgrew, value: 0 },
+    { name: METER.scratch, index: indexes.scratch, value: 0 },
+  ];
+  const snippets = snippetsFor(indexes, pagesOf(limits));
+  const globals = added.map(({ value }) => [I32, 1, ...constant(value), OP.end]);
+  const exports = added
+    .map(({ name, index }): Export => ({ name, kind: EXTERNAL.global, index }))
+    .concat(patch?.exports ?? [])
+    .map(({ name, kind, index }) => [...unsigned(name.length), ...Buffer.from(name), kind, ...unsigned(index)]);
+  const hasGlobals = outline.sections.some(({ id }) => id === SECTION.global);
+  return writeModule(
+    outline.sections.flatMap((section): Section | Section[] => {
+      if (section.id === SECTION.global) return extend(section, globals);
+      if (section.id === SECTION.export) {
+        const before = hasGlobals ? [] : [extend({ id: SECTION.global, bytes: Uint8Array.of(0) }, globals)];
+        return [...before, extend(section, exports)];
+      }
+      if (section.id !== SECTION.code) return section;
+      const bodies = bodiesOf(outline).map((body, index) => patch?.bodies.get(outline.imports.length + index) ?? body);
+      const parts = bodies.flatMap((body) => meterBody(body, snippets));
+      return { id: SECTION.code, bytes: Buffer.concat([Uint8Array.from(unsigned(bodies.length)), ...parts]) };
+    }),
+  );
+}
+
+/** For a module that cannot be metered: only its memory gets a limit, at which growing fails. */
+export function limitMemory({ sections, memories: [memory] }: Outline, limits: Limits): Uint8Array {
+  const mostPages = Math.min(pagesOf(limits), memory?.mostPages ?? 0);
+  const bytes = Uint8Array.of(1, 1, ...unsigned(memory?.pages ?? 0), ...unsigned(mostPages));
+  return writeModule(sections.map((section) => (section.id === SECTION.memory ? { ...section, bytes } : section)));
+}
+
+/** The bodies of the module's own functions, whose indexes follow those of the imports. */
+export function bodiesOf({ sections }: Outline): Uint8Array[] {
+  const reader = new Reader(sections.find(({ id }) => id === SECTION.code)?.bytes ?? Uint8Array.of(0));
+  return reader.list(() => reader.sized());
+}
+
+type MeterGlobals = Record<keyof typeof METER, number>;
+
+/** The indexes of the added globals. */
+export function meterGlobals({ globalCount }: Outline): MeterGlobals {
+  return { fuel: globalCount, pages: globalCount + 1, outgrew: globalCount + 2, scratch: globalCount + 3 };
+}
+
+function pagesOf({ memoryMiB }: Limits): number {
+  return (memoryMiB * 2 ** 20) / PAGE_BYTES;
+}
+
+function extend({ id, bytes }: Section, entries: readonly Code[]): Section {
+  const reader = new Reader(bytes);
+  const count = Uint8Array.from(unsigned(reader.number() + entries.length));
+  return { id, bytes: Buffer.concat([count, reader.rest(), Uint8Array.from(entries.flat())]) };
+}
+
+type Snippets = Record<'step' | 'stretch' | 'bulk' | 'size' | 'grow', Uint8Array>;
+
+function snippetsFor({ fuel, pages, outgrew, scratch }: MeterGlobals, mostPages: number): Snippets {
+  const burn = (amount: Code) => [
+    ...[...get(fuel), ...amount, OP.subtract, ...set(fuel)],
+    ...[...get(fuel), ...constant(0), OP.less, ...when(OP.unreachable)],
+  ];
+  const wanted = [...get(pages), ...get(scratch), OP.add];
+  const isTooMuch = [...get(scratch), ...constant(mostPages), ...get(pages), OP.subtract, OP.greaterUnsigned];
+  const growFails = [...wanted, OP.memorySize, 0, OP.subtract, OP.memoryGrow, 0, ...constant(-1), OP.equal];
+  return {
+    step: Uint8Array.from(burn(constant(1))),
+    stretch: Uint8Array.from(burn(constant(STRETCH_FUEL))),
+    // The length is on top of the stack.
+    bulk: Uint8Array.from([
+      ...set(scratch),
+      ...burn([...get(scratch), ...constant(BYTES_PER_FUEL_LOG2), OP.shiftRight]),
+      ...get(scratch),
+    ]),
+    size: Uint8Array.from(get(pages)),
+    grow: Uint8Array.from([
+      ...[...set(scratch), OP.block, I32],
+      ...[...isTooMuch, ...when(...constant(1), ...set(outgrew), OP.unreachable)],
+      ...[...wanted, OP.memorySize, 0, OP.greaterUnsigned, ...when(...growFails, ...when(...constant(-1), OP.br, 2))],
+      ...[...get(pages), ...wanted, ...set(pages), OP.end],
+    ]),
+  };
+}
+
+/** The new body in parts, with its length first. */
+function meterBody(body: Uint8Array, snippets: Snippets): Uint8Array[] {
+  const reader = new Reader(body);
+  const parts: Uint8Array[] = [];
+  let copied = 0;
+  const replace = (from: number, to: number, snippet: Uint8Array) => {
+    parts.push(body.subarray(copied, from), snippet);
+    copied = to;
+  };
+  skipLocals(reader);
+  replace(reader.at, reader.at, snippets.step);
+  for (let stretch = 0; !reader.isDone; stretch++) {
+    const start = reader.at;
+    const op = skipInstruction(reader);
+    if (op === OP.loop) replace(reader.at, reader.at, snippets.step);
+    else if (op === OP.memorySize) replace(start, reader.at, snippets.size);
+    else if (op === OP.memoryGrow) replace(start, reader.at, snippets.grow);
+    else if (op === OP.memoryCopy || op === OP.memoryFill) replace(start, start, snippets.bulk);
+    else if (op > OP.return && stretch >= STRETCH) {
+      replace(start, start, snippets.stretch);
+      stretch = 0;
+    }
+    if (op <= OP.return) stretch = 0;
+  }
+  parts.push(body.subarray(copied));
+  return [Uint8Array.from(unsigned(parts.reduce((sum, { length }) => sum + length, 0))), ...parts];
+}
