@@ -44,6 +44,8 @@ export interface RunEnvironment {
   /** Receives every event of the history and the trace. */
   readonly onEvent?: (event: RunEvent) => void;
   readonly onSend?: ClusterOptions['onSend'];
+  readonly onStderr?: ClusterOptions['onStderr'];
+  readonly onSave?: ClusterOptions['onSave'];
   /** Whether to hash the event stream of a simulated run that is not stored; a stored one is always hashed. */
   readonly hashed?: boolean;
   /**
@@ -51,6 +53,8 @@ export interface RunEnvironment {
    * every valid run; a function decides for each run.
    */
   readonly dropReplayableTrace?: boolean | ((record: RunRecord) => boolean);
+  /** Changes the checks before the verdict follows from them. */
+  readonly review?: (checks: CheckResult[]) => CheckResult[];
   /** Changes the finished record before it is stored. */
   readonly amend?: (record: RunRecord) => RunRecord;
 }
@@ -147,7 +151,8 @@ class Run {
     this.folder?.writeRecord(this.record(false, []));
     const ticker = this.progress.keepReporting();
     try {
-      const checks = await this.runAndCheck();
+      const found = await this.runAndCheck();
+      const checks = this.environment.review?.(found) ?? found;
       const finished = this.record(true, checks);
       const record = this.environment.amend?.(finished) ?? finished;
       this.progress.enter('reporting');
@@ -204,6 +209,8 @@ class Run {
       ...(folder && { folder: folder.path }),
       onTrace: recorder.recordTrace,
       onSend: this.sendListener(),
+      onStderr: environment.onStderr,
+      onSave: environment.onSave,
       ...(plan.system.logSteps && { onLog: (node: NodeId, log: ServerLog) => this.logs.set(node, log) }),
       ...(plan.system.dataFiles && {
         onDataFiles: (node: NodeId, files: readonly DataFile[]) => this.files.set(node, files),

@@ -1,3 +1,4 @@
+import { count } from '../kernel/count.js';
 import { formatDuration, type Micros, showTime } from '../kernel/units.js';
 import type { RunRecord } from '../store/run-record.js';
 import { describeCaveats } from './marks.js';
@@ -46,11 +47,18 @@ export function leadOf(record: Pick<RunRecord, 'verdict' | 'checks' | 'error' | 
 export const NOT_REPRODUCED =
   'This happened in only one of two runs with the same seed, so a replay may not show it. Nodes and clients must take time and chance from their context alone.';
 
+/** A fact of a check that had too little evidence, in a run that need not have any. */
+export const THIN_BUT_EXCUSED = 'thinEvidence';
+
 function reasonsOf({ verdict, checks, error }: Pick<RunRecord, 'verdict' | 'checks' | 'error'>): string[] {
   const decisive = checks.filter((check) => check.verdict === verdict).map(({ summary }) => summary);
   switch (verdict) {
-    case 'valid':
-      return ['No violation was found, and the evidence is sufficient.', ...describeCaveats(checks)];
+    case 'valid': {
+      const opening = checks.some(({ facts }) => THIN_BUT_EXCUSED in facts)
+        ? 'No violation was found, but the run tested little: `assay run` would call it unknown.'
+        : 'No violation was found, and the evidence is sufficient.';
+      return [opening, ...describeCaveats(checks)];
+    }
     case 'unknown':
       return error
         ? ['The run did not finish.', describeError(error)]
@@ -140,4 +148,12 @@ export function describeError({ message }: NonNullable<RunRecord['error']>): str
 
 function capital(text: string): string {
   return /^(process|no|the|every|all|a|an) /.test(text) ? text.charAt(0).toUpperCase() + text.slice(1) : text;
+}
+
+/** How often a failure occurred again in runs that no seed repeats. */
+export function describeComeback({ failed, runs }: { readonly failed: number; readonly runs: number }): string {
+  const often = `The failure came back in ${failed} of ${count(runs, 'repetition')}.`;
+  return failed > 0
+    ? often
+    : `${often} That does not refute it: real time decides, and the first run keeps its history.`;
 }

@@ -1,9 +1,10 @@
-import { existsSync, readdirSync, readFileSync, statSync } from 'node:fs';
+import { existsSync, mkdirSync, readdirSync, readFileSync, statSync } from 'node:fs';
 import { join } from 'node:path';
 import { execa } from 'execa';
 import { describe, expect, it } from 'vitest';
-import { nightly } from '../support/nightly.js';
-import { PACKAGE_ROOT } from '../support/program.js';
+import { IS_NIGHTLY, nightly, sized } from '../support/nightly.js';
+import { PACKAGE_ROOT, temporaryFolder } from '../support/program.js';
+import { linkInstalled, shell } from '../support/tutorial.js';
 
 interface Locked {
   readonly dev?: boolean;
@@ -31,6 +32,17 @@ describe('installing Assay', () => {
   it('adds fewer than 60 packages', () => {
     expect(installed).toContain('node_modules/zod');
     expect(installed.length).toBeLessThan(60);
+  });
+
+  it('leads to a verdict on a first node with one command', async () => {
+    const folder = temporaryFolder();
+    await install(folder);
+    for (const file of ['go/go.mod', 'go/main.go', 'javascript/main.mjs']) {
+      expect(existsSync(join(folder, 'node_modules/assay/templates', file)), file).toBe(true);
+    }
+    const { tryIt } = JSON.parse(await shell(folder, 'node_modules/.bin/assay new node mine --json'));
+    const command = tryIt.replace('npx ', sized('node_modules/.bin/', 'npx --no ')) + sized(' --time-limit 0.5', '');
+    expect(await shell(folder, command)).toMatch(/^VALID /m);
   });
 
   nightly(it)('adds less than 40 MB', async () => {
@@ -66,6 +78,20 @@ describe('the CI templates and workflows', () => {
     expect(stdout).toContain('Usage: assay verify');
   });
 });
+
+/** Packing takes seconds, so except at night the package's folders are copied. */
+async function install(folder: string): Promise<void> {
+  if (IS_NIGHTLY) {
+    await execa('npm', ['pack', '--ignore-scripts', '--pack-destination', folder], { cwd: PACKAGE_ROOT });
+    await shell(folder, 'npm init -y && npm install ./assay-*.tgz');
+    return;
+  }
+  const { files } = JSON.parse(readFileSync(join(PACKAGE_ROOT, 'package.json'), 'utf8')) as { files: string[] };
+  const copy = join(folder, 'node_modules/assay');
+  mkdirSync(copy, { recursive: true });
+  await execa('cp', ['-R', 'package.json', ...files.filter((name) => /^\w+$/.test(name)), copy], { cwd: PACKAGE_ROOT });
+  linkInstalled(folder);
+}
 
 /** Room that a file takes: file systems give out blocks of 4 KiB. */
 function onDisk(size: number): number {
