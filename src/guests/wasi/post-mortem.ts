@@ -1,86 +1,73 @@
 import { unreachable } from '../../kernel/errors.js';
 import type { Halt } from '../guest.js';
-import { type Ending, STACK_FRAMES } from './engine.js';
+import type { Ending } from './engine.js';
 import type { Limits } from './executor.js';
 
-/** Enough for the stacks of some hundred goroutines, which follow the message of a fatal error. */
-const KEPT_BYTES = 64 * 1024;
+/** A message of Rust's or C++'s library may come in so many writes. */
+const KEPT_WRITES = 32;
+const KEPT_BYTES = 512;
 /** Go yields only while it waits for a signal or profiles. */
 const MANY_YIELDS = 1000;
 
-const GO_PANIC = /^(panic|fatal error): (.*)$/gm;
-const GO_FRAME = /^(\S.*?)(?:\([^()]*\))?\n\t(\S+:\d+)/gm;
-const RUST_PANIC = /^thread '.*'.* panicked at (?:'([\s\S]*?)', (\S+:\d+:\d+)$|(\S+:\d+:\d+):\n(.*))/gm;
-const C_ASSERTION = /^Assertion failed: (.*)\n$/gm;
+/** What a library says before it aborts because WASI lacks something. That is no bug of the guest. */
+const LACKS = [
+  {
+    says: /failed to spawn thread|condvar wait not supported|thread constructor failed/,
+    what: 'needs threads, which WASI preview 1 lacks',
+    wayOut: 'Use one thread, and wait for input and timers with poll.',
+  },
+  {
+    says: /operation not supported on this platform/,
+    what: "needs a part of Rust's library that WASI preview 1 lacks, such as TcpStream::connect or Command",
+    wayOut: 'For a socket, open /.assay/listen/PORT or /.assay/connect/HOST/PORT. Or try --backend process.',
+  },
+] as const;
 
-/** Says why a process ended. A panic looks like an exit or a trap, but its runtime has written the cause to stderr. */
+/** Says why a process ended. The simulator itself finds the message of a panic in the log. */
 export class PostMortem {
-  private stderr: Buffer | undefined;
-  private length = 0;
+  private lastWords: string[] = [];
+  private yields = 0;
 
   constructor(private readonly program: { readonly isGo: boolean; readonly limits: Limits }) {}
 
-  /** Keeps the end of stderr. */
-  hear(bytes: Uint8Array): void {
-    const kept = bytes.length > KEPT_BYTES ? bytes.subarray(-KEPT_BYTES) : bytes;
-    this.stderr ??= Buffer.allocUnsafe(2 * KEPT_BYTES);
-    if (this.length + kept.length > this.stderr.length)
-      this.length = this.stderr.copy(this.stderr, 0, this.length - KEPT_BYTES, this.length);
-    this.stderr.set(kept, this.length);
-    this.length += kept.length;
+  beginTurn(): void {
+    if (this.lastWords.length > 0) this.lastWords = [];
+    this.yields = 0;
   }
 
-  ofExit(code: number): Halt {
-    const panic = this.program.isGo && code === 2 ? this.last(GO_PANIC) : undefined;
-    const goroutine = panic?.input.slice(panic.index).split(/\n\ngoroutine \d+ .*\n/)[1];
-    if (panic === undefined || goroutine === undefined) return { kind: 'exited', code };
-    const stack = [...goroutine.matchAll(GO_FRAME)].slice(0, STACK_FRAMES).map(([, name, at]) => `${name} (${at})`);
-    return {
-      kind: 'crashed',
-      reason: `${panic[1] === 'panic' ? 'panicked' : 'had a fatal error'}: ${panic[2]}`,
-      stack,
-    };
+  sawYield(): void {
+    this.yields++;
   }
 
-  /** @param yields how often it called `sched_yield` in its last turn */
-  ofEnding(ending: Ending, yields: number): Halt {
+  sawStderr(bytes: Uint8Array): void {
+    if (this.program.isGo) return;
+    if (this.lastWords.push(Buffer.from(bytes.subarray(-KEPT_BYTES)).toString()) > KEPT_WRITES) this.lastWords.shift();
+  }
+
+  haltOf(ending: Ending): Halt {
     if (ending.kind === 'returned') return { kind: 'exited', code: 0 };
     const crashed = (reason: string): Halt => ({ kind: 'crashed', reason, stack: ending.stack });
     switch (ending.kind) {
       case 'spun':
-        if (!this.program.isGo || yields < MANY_YIELDS)
-          return crashed('spins: it runs on without waiting for input or a timer, and the simulator does not preempt');
+        if (!this.program.isGo || this.yields < MANY_YIELDS)
+          return crashed('spins: it runs on without waiting for input or a timer');
         return {
           kind: 'unsupported',
-          what: 'signal.Notify in a module without names, or a CPU profile: under WASI, Go waits for these in a busy loop',
-          wayOut: 'Build it without -ldflags=-s, and do not start a profile.',
+          what: 'calls signal.Notify or profiles the CPU, for which Go waits in a busy loop under WASI',
+          wayOut: 'For signal.Notify, build it without -ldflags=-s. Do not start a profile.',
         };
       case 'outgrew':
         return crashed(`outgrew its memory of ${this.program.limits.memoryMiB} MiB`);
       case 'overflowed':
         return crashed('overflowed its stack');
       case 'trapped': {
-        const reason = (ending.message === 'unreachable' && this.reasonToAbort()) || `trapped: ${ending.message}`;
-        if (!/failed to spawn thread|condvar wait not supported/.test(reason)) return crashed(reason);
-        return {
-          kind: 'unsupported',
-          what: 'threads, which WASI preview 1 lacks',
-          wayOut: 'Use one thread, and wait for input and timers with poll.',
-        };
+        const said = this.lastWords.join('');
+        const panic = said.slice(Math.max(0, said.lastIndexOf('panicked at')));
+        const lack = ending.message === 'unreachable' ? LACKS.find(({ says }) => says.test(panic)) : undefined;
+        return lack ? { kind: 'unsupported', what: lack.what, wayOut: lack.wayOut } : crashed(`trapped: ${ending.message}`);
       }
       default:
         return unreachable(ending);
     }
-  }
-
-  private reasonToAbort(): string | undefined {
-    const panic = this.last(RUST_PANIC);
-    if (panic !== undefined) return `panicked: ${(panic[1] ?? panic[4])?.split('\n')[0]} (${panic[2] ?? panic[3]})`;
-    const assertion = this.last(C_ASSERTION);
-    return assertion && `failed an assertion: ${assertion[1]}`;
-  }
-
-  private last(pattern: RegExp): RegExpExecArray | undefined {
-    return [...(this.stderr?.toString('utf8', 0, this.length) ?? '').matchAll(pattern)].at(-1);
   }
 }

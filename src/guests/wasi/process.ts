@@ -22,7 +22,6 @@ export class WasiProcess implements Guest {
   private untilUs: Micros | undefined;
   private end: Halt | undefined;
   private callsLeft = 0;
-  private yields = 0;
 
   constructor(
     private readonly machine: Machine,
@@ -41,7 +40,7 @@ export class WasiProcess implements Guest {
         this.untilUs = us;
       },
       exit: (code) => {
-        this.end = this.postMortem.ofExit(code);
+        this.end = { kind: 'exited', code };
       },
     };
     this.calls = {
@@ -58,11 +57,11 @@ export class WasiProcess implements Guest {
     if (this.end !== undefined) return this.end;
     this.untilUs = undefined;
     this.callsLeft = this.program.limits.calls;
-    this.yields = 0;
+    this.postMortem.beginTurn();
     if (this.suspendedIn === undefined) this.openDescriptors();
     const errno = this.suspendedIn && this.answer(this.suspendedIn.name, this.suspendedIn.args);
     const ending = errno === WAITS ? undefined : this.executor.proceed(this.answer, errno);
-    if (ending !== undefined) this.end = this.postMortem.ofEnding(ending, this.yields);
+    if (ending !== undefined) this.end = this.postMortem.haltOf(ending);
     return this.end ?? { kind: 'waits', untilUs: this.untilUs };
   }
 
@@ -76,7 +75,7 @@ export class WasiProcess implements Guest {
     descriptors.add(new Output((bytes) => machine.writeOutput('stdout', bytes)));
     descriptors.add(
       new Output((bytes) => {
-        postMortem.hear(bytes);
+        postMortem.sawStderr(bytes);
         machine.writeOutput('stderr', bytes);
       }),
     );
@@ -85,7 +84,7 @@ export class WasiProcess implements Guest {
 
   private readonly answer = (name: CallName, args: number[]): number => {
     if (--this.callsLeft < 0) return STOPS;
-    if (name === 'sched_yield') this.yields++;
+    if (name === 'sched_yield') this.postMortem.sawYield();
     try {
       const errno = this.calls[name](...args) ?? 0;
       if (errno === WAITS) this.suspendedIn = { name, args };
