@@ -59,7 +59,8 @@ export function findChromium(): string | undefined {
   return path;
 }
 
-function lack(name: string, reason: string | undefined): boolean {
+/** Whether there is a reason to skip. Prints it, or throws if `ASSAY_REQUIRE` has this name. */
+export function lack(name: string, reason: string | undefined): boolean {
   if (reason === undefined) return false;
   if (required.has(name)) throw new Error(`ASSAY_REQUIRE names ${name}, but ${reason}`);
   console.warn(`skipped: ${reason}`);

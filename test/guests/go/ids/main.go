@@ -11,6 +11,7 @@ import (
 	"os/signal"
 	"runtime"
 	"strconv"
+	"syscall"
 	"time"
 )
 
@@ -72,9 +73,9 @@ func misbehave(how string) {
 func main() {
 	stop := make(chan os.Signal, 1)
 	signal.Notify(stop, os.Interrupt)
-	// A program may leave stdin blocking. Then its timers stall.
+	// With a blocking stdin, its timers stall.
 	if len(os.Args) > 1 && os.Args[1] == "block" {
-		os.Stdin.Fd()
+		must(syscall.SetNonblock(0, false))
 	}
 	inbox := make(chan message)
 	go func() {
@@ -85,7 +86,7 @@ func main() {
 		}
 	}()
 
-	name, starts, count := "", countStart(), 0
+	name, starts, count := "", 0, 0
 	heard := map[string]int{}
 	out := json.NewEncoder(os.Stdout)
 	gossip := time.After(0)
@@ -103,7 +104,7 @@ func main() {
 			reply := map[string]any{"type": fmt.Sprint(request.Body["type"], "_ok"), "in_reply_to": request.Body["msg_id"]}
 			switch request.Body["type"] {
 			case "init":
-				name = request.Dest
+				name, starts = request.Dest, countStart()
 				for _, peer := range request.Body["node_ids"].([]any) {
 					heard[peer.(string)] = 0
 				}
