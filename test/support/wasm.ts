@@ -18,6 +18,9 @@ interface Compiler {
   args(source: string, output: string): string[];
 }
 
+/** A newer compiler may have new warnings, so they are errors only in CI. */
+const strict = (flag: string) => (process.env.CI ? [flag] : []);
+
 const FINDERS: Record<Language, () => Promise<Compiler | undefined>> = {
   async go() {
     const version = await outputOf('go', 'version');
@@ -27,7 +30,7 @@ const FINDERS: Record<Language, () => Promise<Compiler | undefined>> = {
   async c() {
     const library = await outputOf('clang', '--target=wasm32-wasi', '-print-file-name=libc.a');
     if (library === undefined || !existsSync(library)) return undefined;
-    const flags = ['--target=wasm32-wasi', '-O1', '-Wall', '-Wextra', '-Werror', '-Wno-unused-value'];
+    const flags = ['--target=wasm32-wasi', '-O1', '-Wall', '-Wextra', ...strict('-Werror'), '-Wno-unused-value'];
     return { command: 'clang', version: library, args: (source, output) => [...flags, source, '-o', output] };
   },
   // The first rustc in PATH may be rustup's, while the library for WASI is the system's.
@@ -36,7 +39,7 @@ const FINDERS: Record<Language, () => Promise<Compiler | undefined>> = {
       for (const target of ['wasm32-wasip1', 'wasm32-wasi']) {
         const library = await outputOf(command, '--print', 'target-libdir', '--target', target);
         if (library === undefined || !existsSync(library)) continue;
-        const flags = ['--edition=2021', `--target=${target}`, '-Dwarnings', '-Cstrip=debuginfo'];
+        const flags = ['--edition=2021', `--target=${target}`, ...strict('-Dwarnings'), '-Cstrip=debuginfo'];
         return { command, version: library, args: (source, output) => [...flags, source, '-o', output] };
       }
     return undefined;
@@ -46,7 +49,10 @@ const FINDERS: Record<Language, () => Promise<Compiler | undefined>> = {
 const MISSING: Record<Language, [requirement: string, reason: string]> = {
   go: ['go', 'there is no command `go`'],
   c: ['wasi-c', 'clang cannot compile for WASI (Debian: clang lld wasi-libc libclang-rt-dev-wasm32)'],
-  rust: ['wasi-rust', 'rustc cannot compile for WASI (rustup target add wasm32-wasip1; Debian: libstd-rust-dev-wasm32)'],
+  rust: [
+    'wasi-rust',
+    'rustc cannot compile for WASI (rustup target add wasm32-wasip1; Debian: libstd-rust-dev-wasm32)',
+  ],
 };
 
 const compilers: Partial<Record<Language, Promise<Compiler | undefined>>> = {};
@@ -66,7 +72,10 @@ export async function lacksWasi(language: Language): Promise<boolean> {
 export async function compileWasi(language: Language, file: string): Promise<string> {
   const { command, version, args } = (await compilerOf(language)) as Compiler;
   const source = join(GUESTS, language, file);
-  const hash = createHash('sha256').update(`${version} ${args('', '')}`).update(readFileSync(source)).digest('hex');
+  const hash = createHash('sha256')
+    .update(`${version} ${args('', '')}`)
+    .update(readFileSync(source))
+    .digest('hex');
   const module = join(CACHE, hash.slice(0, 16), 'node.wasm');
   if (existsSync(module)) return module;
   // Other test files may compile the same at the same time.

@@ -64,7 +64,9 @@ export class PostMortem {
         const said = this.lastWords.join('');
         const panic = said.slice(Math.max(0, said.lastIndexOf('panicked at')));
         const lack = ending.message === 'unreachable' ? LACKS.find(({ says }) => says.test(panic)) : undefined;
-        return lack ? { kind: 'unsupported', what: lack.what, wayOut: lack.wayOut } : crashed(`trapped: ${ending.message}`);
+        return lack
+          ? { kind: 'unsupported', what: lack.what, wayOut: lack.wayOut }
+          : crashed(`trapped: ${ending.message}`);
       }
       default:
         return unreachable(ending);

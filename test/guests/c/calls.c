@@ -1,5 +1,4 @@
-// Checks calls against POSIX, through the C library. It prints each check that fails, then how many there were.
-// Its argument is the working directory's absolute path.
+// Checks calls against POSIX, through the C library. It logs each check that fails, then how many there were.
 #include <dirent.h>
 #include <errno.h>
 #include <fcntl.h>
@@ -16,7 +15,7 @@
 static int checks;
 static char buffer[600000], large[600000];
 
-#define HOLDS(fact) (checks++, (fact) || printf("line %d: not %s (errno %d)\n", __LINE__, #fact, errno))
+#define HOLDS(fact) (checks++, (fact) || fprintf(stderr, "line %d: not %s (errno %d)\n", __LINE__, #fact, errno))
 #define FAILS(call, code) (errno = 0, HOLDS((call) == -1 && errno == (code)))
 
 static long long us(clockid_t clock) {
@@ -133,13 +132,12 @@ static void sockets(void) {
   HOLDS(close(listener) == 0 && open("/.assay/listen/7000", O_RDWR) >= 0);
 }
 
-int main(int argc, char **argv) {
-  if (argc != 2) return 2;
-  files(argv[1]);
+int main(void) {
+  files(getenv("ASSAY_DATA_DIR"));
   folders();
   clocks();
   pipes();
   pointers();
   sockets();
-  printf("%d checks\n", checks);
+  fprintf(stderr, "%d checks\n", checks);
 }

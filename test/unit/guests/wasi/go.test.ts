@@ -61,6 +61,9 @@ describe.skipIf(await lacksWasi('go'))('a guest in Go', () => {
     const kept = sections.filter(({ bytes }) => !Buffer.from(bytes.subarray(0, 5)).equals(Buffer.from('\x04name')));
     const stripped = await loadWasi(writeModule(kept), 'node.wasm', { limits });
     expect(stripped.way).toMatch(/on a worker .*-ldflags=-s/);
-    expect(live('well', stripped).halt).toMatchObject({ kind: 'unsupported', what: expect.stringContaining('signal.Notify') });
+    expect(live('well', stripped).halt).toMatchObject({
+      kind: 'unsupported',
+      what: expect.stringContaining('signal.Notify'),
+    });
   });
 });

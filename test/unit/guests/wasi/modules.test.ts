@@ -20,7 +20,11 @@ function assemble({ cases = [] as Code[], imports = [] as Code[], memory = [0, 1
   const count = [...constant(0), 0x28, 2, 0];
   const chosen = cases.flatMap((code, index) => [...count, ...constant(index + 1), OP.equal, ...when(...code)]);
   const body = [0, ...constant(0), ...constant(4), OP.call, ARGS_SIZES, OP.drop, ...chosen, OP.end];
-  const calls = [imported('sched_yield', TYPE.yield), imported('proc_exit', TYPE.exit), imported('args_sizes_get', TYPE.pair)];
+  const calls = [
+    imported('sched_yield', TYPE.yield),
+    imported('proc_exit', TYPE.exit),
+    imported('args_sizes_get', TYPE.pair),
+  ];
   const sections: [number, Code][] = [
     [1, list([0x60, 0, 0], [0x60, 0, 1, I32], [0x60, 1, I32, 0], [0x60, 2, I32, I32, 1, I32])],
     [2, list(...calls, ...imports)],
@@ -62,7 +66,11 @@ describe('a module that is no command of WASI preview 1', () => {
 
 describe('a guest on a worker', async () => {
   const limits = { fuel: 1_000_000, calls: 50, memoryMiB: 1 };
-  const crashed = (reason: RegExp) => ({ kind: 'crashed', reason: expect.stringMatching(reason), stack: expect.arrayContaining([`function ${START}`]) });
+  const crashed = (reason: RegExp) => ({
+    kind: 'crashed',
+    reason: expect.stringMatching(reason),
+    stack: expect.arrayContaining([`function ${START}`]),
+  });
   const vector = [0xfd, 12, ...new Array(16).fill(OP.loop), 0xfd, 22, 3];
   const fill = [...constant(8), ...constant(0), ...constant(60_000), 0xfc, 11, 0];
   const cases: [string, Code, object][] = [
@@ -78,9 +86,12 @@ describe('a guest on a worker', async () => {
   ];
   const program = await loadWasi(assemble({ cases: cases.map(([, code]) => code) }), 'node.wasm', { limits });
 
-  it.each(cases.map(([what, , halt], index) => ({ what, halt, count: index + 1 })))('halts if it $what', ({ halt, count }) => {
-    expect(withArguments(count).run(program)).toEqual(halt);
-  });
+  it.each(cases.map(([what, , halt], index) => ({ what, halt, count: index + 1 })))(
+    'halts if it $what',
+    ({ halt, count }) => {
+      expect(withArguments(count).run(program)).toEqual(halt);
+    },
+  );
 
   it('is ended by a timeout if it has instructions that cannot be counted, and the next one runs', async () => {
     const fence = [0xfe, 3, 0];
