@@ -55,6 +55,10 @@ export interface ClusterOptions {
   readonly onTrace?: (event: TraceEvent) => void;
   /** Called for each message between nodes, whether they record a trace or not. Only with the trait `seesMessages`. */
   readonly onSend?: ((timeUs: Micros, link: Link, message: unknown) => void) | undefined;
+  /** Called for each line that a guest of the simulator logs. */
+  readonly onLogLine?: ((timeUs: Micros, node: NodeId, text: string) => void) | undefined;
+  /** Called when a guest of the simulator has changed or synced a file. */
+  readonly onDiskStep?: ((timeUs: Micros, node: NodeId, step: string, path: string) => void) | undefined;
   /** Receives the log of each server in a container, while the cluster stops. */
   readonly onLog?: (node: NodeId, log: ServerLog) => void;
   /** Receives what a program writes to its stderr, in pieces, during the run. */

@@ -2,6 +2,7 @@ import { Agent, request as httpRequest, type IncomingMessage } from 'node:http';
 import { messageOf } from '../kernel/errors.js';
 import type { NodeId } from '../kernel/ids.js';
 import type { Reply, Request, Requests } from '../ports/requests.js';
+import { decodeBody, encodeBody } from './http-bodies.js';
 
 /** Longer answers are abandoned. No known client port sends one. */
 const MAX_ANSWER_BYTES = 32 * 1024 * 1024;
@@ -54,8 +55,7 @@ export class HttpRequests implements Requests {
     { method, path, body, moreBodies = [], timeoutMs, collectMs }: Request,
   ): Promise<Reply> {
     return new Promise((resolve) => {
-      const payload =
-        body === undefined ? undefined : [body, ...moreBodies].map((each) => JSON.stringify(each)).join('\n');
+      const payload = encodeBody({ body, moreBodies });
       const headers: Record<string, string | number> = { accept: 'application/json' };
       if (payload !== undefined) {
         headers['content-type'] = 'application/json';
@@ -103,7 +103,12 @@ export class HttpRequests implements Requests {
         }
         readAnswer(incoming, (error, text) => {
           if (error !== undefined) giveUp(error);
-          else settle({ kind: 'answered', status: incoming.statusCode ?? 0, body: decode(incoming, text) });
+          else
+            settle({
+              kind: 'answered',
+              status: incoming.statusCode ?? 0,
+              body: decodeBody(incoming.headers['content-type'], text),
+            });
         });
       });
       outgoing.end(payload);
@@ -148,15 +153,4 @@ function collectAnswer(incoming: IncomingMessage, collectMs: number, done: (text
   });
   incoming.on('error', finish);
   incoming.on('close', finish);
-}
-
-/** Parsed JSON, or the text if it is not JSON. Undefined for an empty body. */
-function decode(incoming: IncomingMessage, text: string): unknown {
-  if (text.length === 0) return undefined;
-  if (!incoming.headers['content-type']?.includes('json')) return text;
-  try {
-    return JSON.parse(text);
-  } catch {
-    return text;
-  }
 }

@@ -1,6 +1,7 @@
 import type { System } from '../contracts/system.js';
 import { describeOptions, type OptionValues } from '../contracts/upgrades.js';
 import type { Ability, FaultKind, ProbeResult } from '../ports/faults.js';
+import type { ClusterOptions } from './cluster.js';
 
 /**
  * Whether this system's nodes can restart with other options, on a backend that can run the system.
@@ -27,4 +28,10 @@ export function checkOptions(reported: unknown, wanted: OptionValues): ProbeResu
   return wrong.length === 0
     ? { confirmed: true, detail: `runs with ${describeOptions(wanted)}` }
     : { confirmed: false, detail: `still runs with ${describeOptions(values, wrong)}` };
+}
+
+/** The system's options at the start, and those with which nodes may restart. */
+export function versionsOf({ systemOptions, upgrades = [] }: ClusterOptions): readonly OptionValues[] {
+  const original = systemOptions as OptionValues;
+  return [original, ...upgrades.map((changes) => ({ ...original, ...changes }))];
 }

@@ -1,6 +1,6 @@
 import { AssayError } from '../kernel/errors.js';
 import type { ProgramNode } from './program.js';
-import type { HostedNode, System } from './system.js';
+import type { GuestServer, HostedNode, System } from './system.js';
 import { traitsByName } from './traits.js';
 
 type WithNode = Pick<System, 'name' | 'node'>;
@@ -16,6 +16,8 @@ export interface NodeTraits {
   readonly hosted?: HostedNode;
   /** Present if the node is a program that reads and writes lines. */
   readonly program?: ProgramNode;
+  /** Present if the node is a server that the simulator can run. */
+  readonly guest?: GuestServer;
   /** Whether commands can run beside the node, as those of `setUp` do. */
   readonly runsCommands: boolean;
 }
@@ -26,14 +28,17 @@ export function nodeTraitsOf({ name, node }: WithNode): NodeTraits {
     case 'hosted':
       return { backends: ['sim', 'docker'], hosted: node, runsCommands: false };
     case 'container':
-      return { backends: ['docker'], runsCommands: true };
+      if (node.program === undefined) return { backends: ['docker'], runsCommands: true };
+      return { backends: ['sim', 'docker'], guest: node as GuestServer, runsCommands: true };
+    case 'guest':
+      return { backends: ['sim'], guest: node, runsCommands: false };
     case 'program':
       return { backends: ['process'], program: node, runsCommands: false };
     default:
       throw new AssayError(
         'plugin',
         `the system ${name} has a node of the kind ${JSON.stringify((node satisfies never as { kind: unknown }).kind)}`,
-        "Give `node` the kind 'hosted', 'container' or 'program'.",
+        "Give `node` the kind 'hosted', 'container', 'guest' or 'program'.",
       );
   }
 }

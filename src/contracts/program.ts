@@ -18,12 +18,16 @@ export interface ProgramNode {
    * @throws AssayError `bad-option` or `bad-file` if such a file is unusable
    */
   protocol(options: unknown, readText: (path: string) => string): LineProtocol;
+  /** As for a server in a container. Only the simulator flips bits in them. */
+  readonly checksummedFiles?: string;
 }
 
 export interface Program {
   /** A path from the current folder, or the name of a command in `PATH`. */
   readonly file: string;
   readonly args: readonly string[];
+  /** Whether the program takes its time and its seed from the simulator, in lock-step. Default: false. */
+  readonly lockStep?: boolean;
 }
 
 export interface LineProtocol {

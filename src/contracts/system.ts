@@ -160,6 +160,24 @@ export interface ContainerNode {
    * the library that changes clocks' }`. Runs do not inject them.
    */
   readonly immune: Partial<Record<FaultKind, string>>;
+  /** The same server for the simulator: see {@link GuestServer.program}. Default: it runs only in Docker. */
+  readonly program?: GuestServer['program'];
+}
+
+type ProgramFile = string | URL;
+
+/** A server that runs in the simulator, with its own transport, files and HTTP API. */
+export interface GuestServer extends Pick<ContainerNode, 'command' | 'clientPort' | 'checksummedFiles'> {
+  /**
+   * A WebAssembly module or a script: a path from the current folder, or `new URL('server.wasm', import.meta.url)`. A
+   * function, if it depends on the options. It gets the words of `command` as its arguments, the first as its own name.
+   */
+  readonly program: ProgramFile | { of(options: unknown): ProgramFile }['of'];
+}
+
+/** A server that runs only in the simulator. */
+export interface GuestNode extends GuestServer {
+  readonly kind: 'guest';
 }
 
 /** The end of a command that {@link SetUpContext.execute} ran. */
@@ -236,7 +254,7 @@ interface Essentials<Schema extends OptionsSchema> {
   readonly options: Schema;
   /** Every `f` of an operation that the client supports: `['read', 'write', 'cas']`. */
   readonly offers: readonly string[];
-  readonly node: HostedNode | ContainerNode | ProgramNode;
+  readonly node: HostedNode | ContainerNode | GuestNode | ProgramNode;
   /** Number of nodes if the user does not set `--nodes`. */
   readonly defaultNodes: number;
   /** Creates a client. Called once for each client process. */
@@ -280,7 +298,7 @@ export interface SystemDefinition<Schema extends OptionsSchema = OptionsSchema>
  */
 export function defineSystem<Schema extends OptionsSchema>(definition: SystemDefinition<Schema>): System<Schema> {
   const system = flatSystem(definition);
-  if (system.setUp && !nodeTraitsOf(system).runsCommands) {
+  if (system.setUp && !nodeTraitsOf(system).runsCommands && !nodeTraitsOf(system).guest) {
     throw new AssayError(
       'plugin',
       `The system ${system.name} has \`setUp\`, but its nodes do not run in containers`,

@@ -7,6 +7,14 @@ export interface Link {
   readonly to: NodeId;
 }
 
+/**
+ * What a power failure may do besides losing the last unsynced writes. `reorder`: later writes survive earlier ones. `sectors`:
+ * a write survives in some of its sectors, and the file has its full length. `names`: a file that was created, renamed or
+ * removed is as before, unless its folder was synced.
+ */
+export const POWER_DAMAGES = ['reorder', 'sectors', 'names'] as const;
+export type PowerDamage = (typeof POWER_DAMAGES)[number];
+
 /** Faults that a nemesis can ask for. Each backend declares which of them it can inject. */
 export type Fault =
   /** No message passes these links. */
@@ -19,7 +27,7 @@ export type Fault =
    */
   | { readonly kind: 'pause'; readonly nodes: readonly NodeId[]; readonly requestsFirst?: boolean | undefined }
   /** Power failure: like `kill`, and unsynced writes are lost; the last write may be torn. */
-  | { readonly kind: 'power'; readonly nodes: readonly NodeId[] }
+  | { readonly kind: 'power'; readonly nodes: readonly NodeId[]; readonly damage?: readonly PowerDamage[] | undefined }
   /** The disk has no space left: writes fail. The undo frees space, and restarts nodes that have stopped. */
   | { readonly kind: 'disk-full'; readonly nodes: readonly NodeId[] }
   /** Each sync takes `byMs` longer. */

@@ -1,11 +1,11 @@
 import { imageOf } from '../../contracts/system.js';
-import type { OptionValues } from '../../contracts/upgrades.js';
 import { AssayError } from '../../kernel/errors.js';
 import type { NodeId } from '../../kernel/ids.js';
 import { CONFIG_VARIABLE, type NodeConfigInput } from '../../node/config.js';
 import type { RunKeys } from '../../node/keys/run-keys.js';
 import { FAULT_KINDS } from '../../ports/faults.js';
 import type { ClusterOptions } from '../cluster.js';
+import { versionsOf } from '../upgrades.js';
 import { needsOwnDisk, ownDiskFolder } from './abilities.js';
 import { DATA_DIR } from './containers/first-files.js';
 import type { SystemImages } from './containers/images.js';
@@ -29,12 +29,6 @@ interface NodeParts {
   readonly keys: RunKeys | undefined;
 }
 
-/** The system's options at the start, and those with which nodes may restart. */
-export function versionsOf({ systemOptions, upgrades = [] }: ClusterOptions): readonly OptionValues[] {
-  const original = systemOptions as OptionValues;
-  return [original, ...upgrades.map((changes) => ({ ...original, ...changes }))];
-}
-
 /** What one node's containers run: image, command, environment and ports. */
 export function nodeSpec(
   options: ClusterOptions,
@@ -54,6 +48,7 @@ export function nodeSpec(
     ? ownDiskFolder(system)
     : undefined;
   switch (system.node.kind) {
+    case 'guest':
     case 'program':
       throw new AssayError('unsupported', `${system.name} does not run in containers`, 'Try --backend process.');
     case 'container': {

@@ -24,6 +24,7 @@ export function serverOf({ node }: Pick<System, 'node'>): Server {
       return NODE_PROGRAM;
     case 'container':
       return node;
+    case 'guest':
     case 'program':
       throw new AssayError(
         'unsupported',

@@ -4,6 +4,7 @@ import type { NodeId } from '../../kernel/ids.js';
 import { RunKeys } from '../../node/keys/run-keys.js';
 import type { Cluster, ClusterOptions } from '../cluster.js';
 import type { UnexpectedExit } from '../crashes/crash-reports.js';
+import { versionsOf } from '../upgrades.js';
 import { type ClusterParts, DockerCluster } from './cluster.js';
 import { harnessContainer } from './containers/harness-container.js';
 import { imagesOf, type SystemImages } from './containers/images.js';
@@ -13,7 +14,7 @@ import { NodeContainer } from './containers/node-container.js';
 import { publishedPortsOf } from './containers/published-ports.js';
 import { removeAtExit } from './containers/remove-at-exit.js';
 import type { Engine } from './engine/engine.js';
-import { nodeSpec, versionsOf } from './node-spec.js';
+import { nodeSpec } from './node-spec.js';
 
 /** Starts a cluster. If that fails, everything that was started is removed. */
 export async function startCluster(engine: Engine, options: ClusterOptions): Promise<Cluster> {

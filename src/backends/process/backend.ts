@@ -1,10 +1,10 @@
-import { readFileSync } from 'node:fs';
 import { nodeTraitsOf } from '../../contracts/node-traits.js';
 import type { ProgramNode } from '../../contracts/program.js';
 import type { Abilities, System } from '../../contracts/system.js';
 import { PROCESS_TRAITS } from '../../contracts/traits.js';
-import { AssayError, messageOf } from '../../kernel/errors.js';
+import { AssayError } from '../../kernel/errors.js';
 import type { Backend, Cluster, ClusterOptions } from '../cluster.js';
+import { readText } from '../read-text.js';
 import { runsElsewhere, unableAtAll, whyElsewhere } from '../runs-elsewhere.js';
 import { abilitiesFor } from './abilities.js';
 import { commandOf } from './command.js';
@@ -52,12 +52,4 @@ function programOf(system: System): ProgramNode {
   if (program) return program;
   const { what, wayOut } = runsElsewhere(system);
   throw new AssayError('unsupported', what, wayOut);
-}
-
-function readText(path: string): string {
-  try {
-    return readFileSync(path, 'utf8').replace(/^\uFEFF/, '');
-  } catch (error) {
-    throw new AssayError('bad-file', `cannot read ${path}: ${messageOf(error)}`, 'Check the path.', { cause: error });
-  }
 }

@@ -9,7 +9,12 @@ import { upgradeAbility } from '../upgrades.js';
 
 /** The faults that the simulator can inject into a system: all of them, if it can run the system at all. */
 export function abilitiesFor(system: System): Abilities {
-  const ability: Ability = nodeTraitsOf(system).hosted ? { able: true } : { able: false, reason: cannotRun(system) };
+  const { hosted, program, guest } = nodeTraitsOf(system);
+  const unnoticed: Ability = {
+    able: false,
+    reason: `the adapter of ${system.name} names no \`checksummedFiles\`, so nobody knows where a node must notice it`,
+  };
+  const ability: Ability = (hosted ?? program ?? guest) ? { able: true } : { able: false, reason: cannotRun(system) };
   return {
     cut: ability,
     kill: ability,
@@ -18,7 +23,7 @@ export function abilitiesFor(system: System): Abilities {
     'disk-full': ability,
     'disk-slow': ability,
     'disk-unreadable': ability,
-    'bit-flip': ability,
+    'bit-flip': (program ?? guest) && (program ?? guest)?.checksummedFiles === undefined ? unnoticed : ability,
     'clock-jump': ability,
     'clock-rate': ability,
     'transfer-leadership': ability.able ? transferAbility(system) : ability,

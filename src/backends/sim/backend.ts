@@ -1,29 +1,27 @@
+import type { CheckResult } from '../../contracts/checker.js';
 import { nodeTraitsOf } from '../../contracts/node-traits.js';
-import type { Abilities, HostedNode, System } from '../../contracts/system.js';
+import type { Abilities, System } from '../../contracts/system.js';
 import { SIMULATED_TRAITS } from '../../contracts/traits.js';
-import type { OptionValues } from '../../contracts/upgrades.js';
 import type { NodeStatus } from '../../history/events.js';
-import type { TraceEvent, TraceStep } from '../../history/trace.js';
-import { eventOfStep } from '../../history/trace-codec.js';
 import { AssayError } from '../../kernel/errors.js';
 import type { NodeId } from '../../kernel/ids.js';
 import type { Micros } from '../../kernel/units.js';
-import { RunKeys } from '../../node/keys/run-keys.js';
 import type { Clock } from '../../ports/clock.js';
-import type { Faults, Link } from '../../ports/faults.js';
+import type { Faults } from '../../ports/faults.js';
 import type { Identities } from '../../ports/keys.js';
 import type { AddressOf, Requests } from '../../ports/requests.js';
 import type { Backend, Cluster, ClusterOptions } from '../cluster.js';
 import { LinkNetwork } from '../network/network.js';
+import { readText } from '../read-text.js';
 import { runsElsewhere } from '../runs-elsewhere.js';
+import { versionsOf } from '../upgrades.js';
 import { abilitiesFor, cannotRun } from './abilities.js';
 import { HarnessClock } from './clocks.js';
-import { crashEvent } from './crash-event.js';
 import { SimFaults } from './faults/faults.js';
-import { type CreateProtocol, SimNode } from './node.js';
-import { createProtocol, createWatchedProtocol } from './process-protocol.js';
+import { hostedNodes } from './hosted-nodes.js';
+import type { SimNode } from './node.js';
+import type { Population, Surroundings } from './population.js';
 import { SimRequests } from './requests.js';
-import { traceEvent } from './trace-event.js';
 import { World } from './world.js';
 
 /**
@@ -50,11 +48,25 @@ export const simBackend: Backend = {
     return undefined;
   },
 
+  async requireStartable(system: System, systemOptions: unknown): Promise<void> {
+    const { hosted, program } = nodeTraitsOf(system);
+    if (hosted) return;
+    const { Programs } = await import('./guests/programs.js');
+    await Programs.load(system, [systemOptions]);
+    program?.protocol(systemOptions, readText);
+  },
+
   async start(options: ClusterOptions): Promise<Cluster> {
     const { system } = options;
-    const { hosted } = nodeTraitsOf(system);
-    if (!hosted) throw new AssayError('unsupported', cannotRun(system), runsElsewhere(system).wayOut);
-    return new SimCluster(options, hosted);
+    const { hosted, program, guest } = nodeTraitsOf(system);
+    if (hosted) return new SimCluster(options, (surroundings) => hostedNodes(surroundings, hosted));
+    if (!program && !guest) throw new AssayError('unsupported', cannotRun(system), runsElsewhere(system).wayOut);
+    const [{ Programs }, { Guests }] = await Promise.all([
+      import('./guests/programs.js'),
+      import('./guests/guests.js'),
+    ]);
+    const programs = await Programs.load(system, versionsOf(options));
+    return new SimCluster(options, (surroundings) => new Guests(surroundings, programs));
   },
 };
 // A program's copy under another name may start any cluster, so it has only the traits that it declares itself.
@@ -74,64 +86,37 @@ class SimCluster implements Cluster {
   readonly faults: Faults;
   readonly identities?: Identities;
   readonly facts: Readonly<Record<string, string>>;
-  private readonly ownRequests: SimRequests;
+  private readonly ownRequests: Requests;
+  private readonly population: Population;
+  private hasStarted = false;
   private readonly world = new World();
   private readonly simNodes = new Map<NodeId, SimNode>();
   private disposed = false;
 
   constructor(
     private readonly options: ClusterOptions,
-    node: HostedNode,
+    populate: (surroundings: Surroundings) => Population,
   ) {
-    const { nodes, random, systemOptions } = options;
-    const { world, simNodes } = this;
+    const { nodes, random } = options;
+    const { world, simNodes, address } = this;
     const network = new LinkNetwork(world, nodes, random.fork('network'), MEAN_DELAY_US);
-    const toEvent = options.system.ownSteps?.(systemOptions as OptionValues) ? eventOfStep : traceEvent;
-    const events = {
-      trace(id: NodeId, step: TraceStep): void {
-        let event: TraceEvent;
-        try {
-          event = toEvent(world.nowUs, id, step);
-        } catch (error) {
-          // Thrown here, it would be a crash of the node, and so a violation.
-          world.at(world.nowUs, {
-            happen() {
-              throw error;
-            },
-          });
-          return;
-        }
-        options.onTrace?.(event);
-      },
-      crash: (id: NodeId, error: Error) => options.onCrash?.(crashEvent(world.nowUs, id, error)),
-      send: (link: Link, message: unknown) => options.onSend?.(world.nowUs, link, message),
-      note: options.onNote,
-    };
-    const keys = node.keys ? new RunKeys(random.fork('keys'), nodes) : undefined;
-    if (keys) this.identities = keys;
+    const clock = new HarnessClock(world);
+    const population = populate({ world, clock, network, address, options });
     for (const id of nodes) {
       const own = random.fork(id);
-      const keyring = keys?.keyring(id);
-      const create: CreateProtocol = (incarnation, nodeOptions, onStray) => {
-        const plain = () =>
-          node.create({
-            id,
-            nodes,
-            random: own.fork(`process ${incarnation}`),
-            options: nodeOptions,
-            ...(keyring && { keys: keyring }),
-          });
-        return options.isUsers ? createWatchedProtocol(plain, world, onStray) : createProtocol(plain);
-      };
-      const simNode = new SimNode(world, id, network, simNodes, own, create, systemOptions as OptionValues, events);
-      simNodes.set(id, simNode);
-      world.at(own.fork('boot').int(0, BOOT_SPREAD_US), { happen: () => simNode.boot() });
+      const node = population.createNode(id, own);
+      simNodes.set(id, node);
+      world.at(own.fork('boot').int(0, BOOT_SPREAD_US), { happen: () => node.boot() });
     }
+    const direct = new SimRequests(world, simNodes, random.fork('clients'));
+    const { ofClients, ofHarness } = population.requests(direct);
+    if (population.identities) this.identities = population.identities;
     this.nodes = nodes;
-    this.clock = new HarnessClock(world);
-    this.ownRequests = new SimRequests(world, simNodes, random.fork('clients'));
-    this.requests = this.ownRequests.ofClients;
-    this.faults = new SimFaults(world, this.clock, simNodes, network, this.ownRequests, abilitiesFor(options.system), {
+    this.clock = clock;
+    this.population = population;
+    this.ownRequests = ofHarness;
+    this.requests = ofClients;
+    this.faults = new SimFaults(world, clock, simNodes, network, direct, abilitiesFor(options.system), {
       system: options.system,
       nodes,
       clock: this.clock,
@@ -143,15 +128,31 @@ class SimCluster implements Cluster {
       clock: 'virtual time',
       links: 'mean one-way delay of 2 to 5 ms, different for each link',
       disks: 'a sync takes 1 to 3 ms',
+      ...population.facts,
     };
   }
 
   status(node: NodeId): Promise<NodeStatus> {
+    const machine = this.simNodes.get(node);
+    // A protocol of lines may answer for its node.
+    if (nodeTraitsOf(this.options.system).program && machine?.isPaused) return Promise.resolve({ up: false });
     return this.options.system.status(this.ownRequests, node, this.nodes, this.address);
   }
 
   run<T>(main: () => Promise<T>): Promise<T> {
-    return this.world.run(main, this.options.signal);
+    const { population, world, options } = this;
+    if (this.hasStarted || !population.start) return world.run(main, options.signal);
+    this.hasStarted = true;
+    return world
+      .run(async () => {
+        await population.start?.();
+        return main();
+      }, options.signal)
+      .finally(() => population.handOverLogs?.());
+  }
+
+  checks(): CheckResult[] {
+    return this.population.checks?.() ?? [];
   }
 
   bugEffects(): Record<NodeId, number> {

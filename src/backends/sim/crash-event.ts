@@ -15,7 +15,7 @@ export function crashEvent(timeUs: Micros, node: NodeId, error: Error): CrashEve
   return { kind: 'crash', timeUs, node, cause, reason: error.message, log };
 }
 
-const HOST_FILES = /[/\\](node[/\\]host|backends[/\\]sim[/\\](backend|process-protocol))\.[jt]s:/;
+const HOST_FILES = /[/\\](node[/\\]host|backends[/\\]sim[/\\](hosted-nodes|process-protocol))\.[jt]s:/;
 
 /** The stack's frames in the protocol, without the host's. */
 function ownFrames(error: Error): string[] {

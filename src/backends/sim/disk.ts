@@ -139,15 +139,31 @@ export class SimDisk implements Disk {
       content.writes = [bytes];
     };
     flip();
-    this.flippedBits++;
-    return {
+    return this.damagedBy({
       detail: `bit ${bit} of byte ${at} in the file ${file} is flipped`,
       restore: () => {
-        this.flippedBits--;
         // A node that did not notice the damage may have replaced the file since.
         if (this.files.get(file)?.[0] === content) flip();
       },
+    });
+  }
+
+  /** Counts as damaged until the bit is restored. */
+  damagedBy(flipped: FlippedBit | undefined): FlippedBit | undefined {
+    if (!flipped) return undefined;
+    this.flippedBits++;
+    return {
+      detail: flipped.detail,
+      restore: () => {
+        this.flippedBits--;
+        flipped.restore();
+      },
     };
+  }
+
+  /** How long the next sync takes. */
+  drawSyncUs(): Micros {
+    return this.random.int(...SYNC_US) + this.faults.slowUs;
   }
 
   /** Called when the process died; its writes survive. The machine's incarnation must have changed before. */
@@ -224,7 +240,7 @@ export class SimDisk implements Disk {
 
   private complete(effect: () => void, done: (error?: Error) => void, failure?: Error, owner = this.owner): void {
     const start = Math.max(this.idleUs, this.world.nowUs);
-    this.idleUs = start + this.random.int(...SYNC_US) + this.faults.slowUs;
+    this.idleUs = start + this.drawSyncUs();
     this.world.at(this.idleUs, new Completion(owner, effect, done, failure));
   }
 }

@@ -9,6 +9,9 @@ import { EventQueue, type Scheduler, type TimedEvent } from '../network/event-qu
  */
 const TURNS = 5;
 
+/** Further turns for the longer chains of promises between a guest's answer and its client. */
+const LINGERING_TURNS = 30;
+
 /** Events between two pauses for the outside world: signals, progress, an abort. */
 const EVENTS_PER_PAUSE = 20_000;
 
@@ -27,6 +30,7 @@ export class World implements Scheduler {
   /** Number of promises of the harness that only an event can resolve: sleeps and requests. */
   private awaited = 0;
   private woken = false;
+  private extraTurns = 0;
   private running = false;
   private isPauseDue = false;
   private readonly outsideWork = new Set<() => boolean>();
@@ -45,6 +49,12 @@ export class World implements Scheduler {
   wake(): void {
     this.awaited--;
     this.woken = true;
+  }
+
+  /** Call within an event that may resolve promises: the harness's code then runs before the next event. */
+  linger(): void {
+    this.woken = true;
+    this.extraTurns = LINGERING_TURNS;
   }
 
   /** Lets Node run its other tasks before the next event: once, and then while `isBusy` and {@link PATIENCE_MS} lasts. */
@@ -92,11 +102,12 @@ export class World implements Scheduler {
       let events = 0;
       let turns = 0;
       const turn = () => {
-        if (++turns < TURNS) {
+        if (++turns < TURNS + this.extraTurns) {
           SETTLED.then(turn);
           return;
         }
         turns = 0;
+        this.extraTurns = 0;
         this.woken = false;
         try {
           while (!this.woken) {

@@ -1,9 +1,9 @@
 import type { NodeId } from '../../../kernel/ids.js';
 import { formatDuration, type Micros } from '../../../kernel/units.js';
-import { WAL_FILE } from '../../../node/wal.js';
 import { sleep } from '../../../ports/clock.js';
 import type { ActiveFault } from '../../active-fault.js';
 import type { SimDisk } from '../disk.js';
+import type { SimNode } from '../node.js';
 import { describeReply, type Machine, type Machines } from './machines.js';
 import { probeServing, release } from './process-faults.js';
 
@@ -58,7 +58,7 @@ export function slowDisks(machines: Machines, ids: readonly NodeId[], byUs: Micr
 
 /** Restarts the nodes while nothing can be read from their disks. */
 export function hideFiles(machines: Machines, ids: readonly NodeId[]): ActiveFault {
-  return restartOnBadDisk(machines, ids, ({ faults }) => {
+  return restartOnBadDisk(machines, ids, ({ disk: { faults } }) => {
     faults.unreadable++;
     return {
       detail: 'no file can be read',
@@ -71,19 +71,19 @@ export function hideFiles(machines: Machines, ids: readonly NodeId[]): ActiveFau
 
 /** Restarts the nodes with one flipped bit in their log, which also contains their snapshot. */
 export function flipBits(machines: Machines, ids: readonly NodeId[]): ActiveFault {
-  return restartOnBadDisk(machines, ids, (disk) => disk.flipBit(WAL_FILE));
+  return restartOnBadDisk(machines, ids, (node) => node.flipBit());
 }
 
 /** @param spoil damages the disk; undefined if there is nothing to damage */
 function restartOnBadDisk(
   machines: Machines,
   ids: readonly NodeId[],
-  spoil: (disk: SimDisk) => { readonly detail: string; restore(): void } | undefined,
+  spoil: (node: SimNode) => { readonly detail: string; restore(): void } | undefined,
 ): ActiveFault {
   const damages = new Map<NodeId, ReturnType<typeof spoil>>();
   for (const machine of machines.of(ids)) {
     machine.faults.spoilt++;
-    restartWith(machines, machine, (disk) => damages.set(machine.node.id, spoil(disk)));
+    restartWith(machines, machine, () => damages.set(machine.node.id, spoil(machine.node)));
   }
   return {
     confirm: () =>

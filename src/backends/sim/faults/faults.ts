@@ -52,7 +52,7 @@ export class SimFaults implements Faults {
       case 'kill':
         return killNodes(machines, fault.nodes);
       case 'power':
-        return losePower(machines, fault.nodes);
+        return losePower(machines, fault.nodes, fault.damage);
       case 'disk-full':
         return fillDisks(machines, fault.nodes);
       case 'disk-slow':

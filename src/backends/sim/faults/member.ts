@@ -29,15 +29,16 @@ function memberOf(machines: Machines, id: NodeId): MemberServer {
   let killed: ReturnType<typeof killNodes> | undefined;
   return {
     id,
-    // A simulated server ends only because of an error, which is a crash.
-    leaves: () => undefined,
+    leaves() {
+      machine.node.leave();
+    },
     async stop() {
       killed = killNodes(machines, [id]);
     },
-    empty: async () => machine.node.disk.empty(),
+    empty: async () => machine.node.emptyDisk(),
     returns: async (files) => {
-      for (const [path, text] of Object.entries(files))
-        machine.node.disk.put(path.slice(path.lastIndexOf('/') + 1), text);
+      for (const [path, text] of Object.entries(files)) machine.node.putFile(path, text);
+      if (machine.node.rejoin()) killed ??= killNodes(machines, [id]);
       return await (killed ? killed.undo() : probeServing(machines, [id]));
     },
     async staysOutside() {

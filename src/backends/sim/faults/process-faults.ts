@@ -1,7 +1,7 @@
 import type { NodeId } from '../../../kernel/ids.js';
 import { formatDuration } from '../../../kernel/units.js';
 import { sleep } from '../../../ports/clock.js';
-import type { ProbeResult } from '../../../ports/faults.js';
+import type { PowerDamage, ProbeResult } from '../../../ports/faults.js';
 import type { ActiveFault } from '../../active-fault.js';
 import type { SimNode } from '../node.js';
 import { describeReply, type Machine, type Machines } from './machines.js';
@@ -19,8 +19,8 @@ export function killNodes(machines: Machines, ids: readonly NodeId[]): ActiveFau
   });
 }
 
-export function losePower(machines: Machines, ids: readonly NodeId[]): ActiveFault {
-  return takeDown(machines, ids, (node) => `, ${node.losePower()} unsynced bytes lost`);
+export function losePower(machines: Machines, ids: readonly NodeId[], damage?: readonly PowerDamage[]): ActiveFault {
+  return takeDown(machines, ids, (node) => `, ${node.losePower(damage)} unsynced bytes lost`);
 }
 
 /** @param kill ends the process, and returns what to add to the probe's detail */

@@ -1,0 +1,115 @@
+import { posix } from 'node:path';
+import type { Random } from '../../../kernel/random.js';
+import type { Micros } from '../../../kernel/units.js';
+import type { PowerDamage } from '../../../ports/faults.js';
+import { SystemError } from '../../../ports/system-error.js';
+import type { FlippedBit } from '../disk.js';
+import { File } from './file.js';
+import { Folder, type Inode, UnsyncedNames } from './names.js';
+
+/** One machine's files and folders, in memory. They outlive its processes. */
+export class FileSystem {
+  readonly names = new UnsyncedNames();
+  private readonly root = new Folder(1, 0);
+  private lastNumber = 1;
+
+  /** A number for a change or an inode, higher than all before. */
+  nextNumber(): number {
+    return ++this.lastNumber;
+  }
+
+  /** @throws SystemError if there is no such file or folder */
+  find(path: string): Inode {
+    return partsOf(path).reduce<Inode>((inode, name) => {
+      const inner = asFolder(inode).current.get(name);
+      if (!inner) throw new SystemError('ENOENT');
+      return inner;
+    }, this.root);
+  }
+
+  /**
+   * The folder in which the path's last name stands or would stand. The root has the name `''`.
+   *
+   * @throws SystemError if there is no such folder
+   */
+  locate(path: string): { folder: Folder; name: string; inode: Inode | undefined } {
+    const parts = partsOf(path);
+    const name = parts.pop();
+    const folder = asFolder(this.find(parts.join('/')));
+    return { folder, name: name ?? '', inode: name === undefined ? folder : folder.current.get(name) };
+  }
+
+  /** All files with their paths, in the order of the paths. */
+  files(folder = this.root, above = ''): [path: string, file: File][] {
+    return [...folder.current.keys()].sort().flatMap((name) => {
+      const inode = folder.current.get(name) as Inode;
+      return inode.kind === 'folder' ? this.files(inode, `${above}/${name}`) : [[`${above}/${name}`, inode]];
+    });
+  }
+
+  /** Makes a folder and those above it, durably. Only while no process runs. */
+  putFolder(path: string, nowUs: Micros): Folder {
+    return partsOf(path).reduce((folder, name) => {
+      const inner = folder.current.get(name);
+      return inner?.kind === 'folder' ? inner : this.put(folder, name, new Folder(this.nextNumber(), nowUs));
+    }, this.root);
+  }
+
+  /** Writes a whole file, durably. Only while no process runs. */
+  putFile(path: string, bytes: Uint8Array, nowUs: Micros): void {
+    const file = new File(this.nextNumber(), nowUs);
+    file.change({ number: file.inode, offset: 0, bytes });
+    file.sync(file.inode);
+    this.put(this.putFolder(posix.dirname(path), nowUs), posix.basename(path), file);
+  }
+
+  /** Call it when the process has died. @returns the number of unsynced bytes that were lost */
+  losePower(damage: readonly PowerDamage[], random: Random): number {
+    const { names } = this;
+    const before = this.files();
+    names.keep(damage.includes('names') ? random.pick([0, random.int(0, names.length)]) : names.length);
+    const kept = new Set(this.files().map(([, file]) => file));
+    const nameless = before.reduce((sum, [, file]) => sum + (kept.has(file) ? 0 : file.current.size), 0);
+    return [...kept].reduce((sum, file) => sum + file.losePower(damage, random), nameless);
+  }
+
+  /**
+   * Flips one bit in the last of the files whose paths match. Undefined if none has content.
+   *
+   * @param pattern a path, in which `*` stands for any characters of a name
+   */
+  flipBit(pattern: string, random: Random): FlippedBit | undefined {
+    const escaped = pattern.split('*').map((text) => text.replace(/[^\w/]/g, '\\$&'));
+    const matches = new RegExp(`^${escaped.join('[^/]*')}$`);
+    const [path, file] = this.files().findLast(([each, { durable }]) => matches.test(each) && durable.size > 0) ?? [];
+    if (!file) return undefined;
+    const [at, bit] = [random.int(0, file.durable.size - 1), random.int(0, 7)];
+    const good = file.durable.read(at, 1)[0] ?? 0;
+    const replace = (from: number, to: number) => {
+      for (const content of [file.current, file.durable]) {
+        if (content.read(at, 1)[0] === from) content.write(at, Uint8Array.of(to));
+      }
+    };
+    replace(good, good ^ (1 << bit));
+    return {
+      detail: `bit ${bit} of byte ${at} in the file ${path} is flipped`,
+      restore: () => replace(good ^ (1 << bit), good),
+    };
+  }
+
+  private put<T extends Inode>(folder: Folder, name: string, inode: T): T {
+    const number = this.nextNumber();
+    this.names.add({ number, namings: [{ folder, name, inode }] });
+    this.names.sync(folder, number);
+    return inode;
+  }
+}
+
+function partsOf(path: string): string[] {
+  return posix.normalize(`/${path}`).split('/').filter(Boolean);
+}
+
+export function asFolder(inode: Inode): Folder {
+  if (inode.kind !== 'folder') throw new SystemError('ENOTDIR');
+  return inode;
+}

@@ -1,0 +1,78 @@
+import type { Micros } from '../../../kernel/units.js';
+import type { File } from './file.js';
+
+export type Inode = File | Folder;
+
+/** A folder's names as processes see them, and as the disk has them. */
+export class Folder {
+  readonly kind = 'folder';
+  current = new Map<string, Inode>();
+  readonly durable = new Map<string, Inode>();
+
+  constructor(
+    readonly inode: number,
+    readonly modifiedUs: Micros,
+  ) {}
+}
+
+/** From now on, this name in this folder stands for `inode`, or for nothing. */
+export interface Naming {
+  readonly folder: Folder;
+  readonly name: string;
+  readonly inode: Inode | undefined;
+}
+
+/** The namings of one call. They reach the disk together, so a rename is atomic. */
+interface NameChange {
+  readonly number: number;
+  readonly namings: readonly Naming[];
+}
+
+/** The changes of names that are not durable yet, in their order. */
+export class UnsyncedNames {
+  private changes: NameChange[] = [];
+
+  get length(): number {
+    return this.changes.length;
+  }
+
+  /** @returns what takes the change back, as long as it is the latest and not synced */
+  add(change: NameChange): () => void {
+    const before = change.namings.map((naming) => ({ ...naming, inode: naming.folder.current.get(naming.name) }));
+    apply(change.namings, 'current');
+    this.changes.push(change);
+    return () => {
+      this.changes.pop();
+      apply(before, 'current');
+    };
+  }
+
+  /** Makes a folder's changes up to this number durable. A rename between folders takes the other's earlier changes along. */
+  sync(folder: Folder, upTo: number): void {
+    const folders = new Set([folder]);
+    const due = new Set<NameChange>();
+    for (const change of this.changes.toReversed()) {
+      if (change.number > upTo || !change.namings.some((naming) => folders.has(naming.folder))) continue;
+      due.add(change);
+      for (const naming of change.namings) folders.add(naming.folder);
+    }
+    for (const change of this.changes) if (due.has(change)) apply(change.namings, 'durable');
+    this.changes = this.changes.filter((change) => !due.has(change));
+  }
+
+  /** Makes the first so many changes durable, and takes the others back. */
+  keep(count: number): void {
+    const changes = this.changes.splice(0);
+    for (const { namings } of changes.slice(0, count)) apply(namings, 'durable');
+    for (const { folder } of changes.slice(count).flatMap(({ namings }) => namings)) {
+      folder.current = new Map(folder.durable);
+    }
+  }
+}
+
+function apply(namings: readonly Naming[], view: 'current' | 'durable'): void {
+  for (const { folder, name, inode } of namings) {
+    if (inode) folder[view].set(name, inode);
+    else folder[view].delete(name);
+  }
+}

@@ -1,0 +1,186 @@
+import { posix } from 'node:path';
+import type { Micros } from '../../../kernel/units.js';
+import type { FileStatus, Files, OpenFile } from '../../../ports/files.js';
+import { SystemError } from '../../../ports/system-error.js';
+import type { SimDisk } from '../disk.js';
+import type { ProcessTime } from '../guests/process-time.js';
+import { File, type FileChange } from './file.js';
+import { asFolder, type FileSystem } from './file-system.js';
+import { Folder, type Inode, type Naming } from './names.js';
+
+/** How long a call that changes a file or a name takes. A crash can fall between two of them. */
+const CHANGE_US = 10;
+
+const MAX_FILE_BYTES = 256 * 2 ** 20;
+
+/** What a process did to its disk. */
+export type DiskStep = 'write' | 'truncate' | 'create' | 'remove' | 'rename' | 'sync';
+
+interface Context {
+  readonly system: FileSystem;
+  /** Its faults and its speed. */
+  readonly disk: SimDisk;
+  readonly time: ProcessTime;
+  readonly wallUs: () => Micros;
+  /** Called when the step has taken effect. */
+  readonly onStep: (step: DiskStep, path: string) => void;
+}
+
+/** A machine's file system for one process. It sees its own changes at once; if it dies before their time, they are undone. */
+export class ProcessFiles implements Files {
+  constructor(private readonly context: Context) {}
+
+  open(path: string, { create, exclusive, truncate }: Parameters<Files['open']>[1] = {}): OpenFile {
+    const { system, wallUs } = this.context;
+    const { inode, ...place } = system.locate(path);
+    if (inode && create && exclusive) throw new SystemError('EEXIST');
+    if (!inode && !create) throw new SystemError('ENOENT');
+    const opened = inode ?? new File(system.nextNumber(), wallUs());
+    if (!inode) this.name('create', path, [{ ...place, inode: opened }]);
+    const file = new Opened(this.context, opened, path);
+    if (truncate && inode) file.truncate(0);
+    return file;
+  }
+
+  stat(path: string): FileStatus {
+    return statusOf(this.context.system.find(path));
+  }
+
+  list(path: string): string[] {
+    return [...asFolder(this.context.system.find(path)).current.keys()].sort();
+  }
+
+  makeFolder(path: string): void {
+    const { system, wallUs } = this.context;
+    const { inode, ...place } = system.locate(path);
+    if (inode) throw new SystemError('EEXIST');
+    this.name('create', path, [{ ...place, inode: new Folder(system.nextNumber(), wallUs()) }]);
+  }
+
+  removeFolder(path: string): void {
+    const { inode, ...place } = this.existing(path);
+    if (asFolder(inode).current.size > 0) throw new SystemError('ENOTEMPTY');
+    this.name('remove', path, [{ ...place, inode: undefined }]);
+  }
+
+  remove(path: string): void {
+    const { inode, ...place } = this.existing(path);
+    if (inode.kind === 'folder') throw new SystemError('EISDIR');
+    this.name('remove', path, [{ ...place, inode: undefined }]);
+  }
+
+  rename(from: string, to: string): void {
+    const source = this.existing(from);
+    const target = this.context.system.locate(to);
+    const { inode } = source;
+    if (target.inode === inode) return;
+    if (posix.resolve('/', to).startsWith(`${posix.resolve('/', from)}/`)) throw new SystemError('EINVAL');
+    if (target.inode && target.inode.kind !== inode.kind) {
+      throw new SystemError(inode.kind === 'file' ? 'EISDIR' : 'ENOTDIR');
+    }
+    if (target.inode?.kind === 'folder' && target.inode.current.size > 0) throw new SystemError('ENOTEMPTY');
+    this.name('rename', to, [
+      { ...source, inode: undefined },
+      { ...target, inode },
+    ]);
+  }
+
+  private existing(path: string): Naming & { readonly inode: Inode } {
+    const { inode, folder, name } = this.context.system.locate(path);
+    if (!inode) throw new SystemError('ENOENT');
+    if (name === '') throw new SystemError('EACCES');
+    return { folder, name, inode };
+  }
+
+  private name(step: DiskStep, path: string, namings: readonly Naming[]): void {
+    const { system, disk, time, onStep } = this.context;
+    if (step === 'create' && disk.faults.full > 0) throw new SystemError('ENOSPC');
+    time.spend(CHANGE_US);
+    time.defer(() => onStep(step, path), system.names.add({ number: system.nextNumber(), namings }));
+  }
+}
+
+class Opened implements OpenFile {
+  constructor(
+    private readonly context: Context,
+    private readonly inode: Inode,
+    private readonly path: string,
+  ) {}
+
+  stat(): FileStatus {
+    return statusOf(this.inode);
+  }
+
+  read(offset: number, length: number): Uint8Array {
+    const file = this.file(offset);
+    if (this.context.disk.faults.unreadable > 0) throw new SystemError('EIO');
+    return file.current.read(offset, length);
+  }
+
+  write(offset: number, bytes: Uint8Array): number {
+    const { size } = this.file(offset).current;
+    if (bytes.length === 0) return 0;
+    const length = Math.min(bytes.length, this.mostBytes(size) - offset);
+    if (length <= 0) throw this.noRoom();
+    this.change('write', { offset, bytes: Uint8Array.prototype.slice.call(bytes, 0, length) });
+    return length;
+  }
+
+  truncate(size: number): void {
+    if (size > this.mostBytes(this.file(size).current.size)) throw this.noRoom();
+    this.change('truncate', { offset: size });
+  }
+
+  sync(): void {
+    const { time, disk } = this.context;
+    time.spend(disk.drawSyncUs());
+    time.defer(this.commit());
+  }
+
+  syncInBackground(done: () => void): void {
+    const commit = this.commit();
+    this.context.time.after(this.context.disk.drawSyncUs(), () => {
+      commit();
+      done();
+    });
+  }
+
+  /** What makes the changes until now durable. */
+  private commit(): () => void {
+    const { context, inode, path } = this;
+    const upTo = context.system.nextNumber();
+    return () => {
+      if (inode.kind === 'file') inode.sync(upTo);
+      else context.system.names.sync(inode, upTo);
+      context.onStep('sync', path);
+    };
+  }
+
+  private change(step: DiskStep, change: Omit<FileChange, 'number'>): void {
+    const { system, time, wallUs, onStep } = this.context;
+    const file = this.file(change.offset);
+    file.modifiedUs = wallUs();
+    time.spend(CHANGE_US);
+    time.defer(() => onStep(step, this.path), file.change({ ...change, number: system.nextNumber() }));
+  }
+
+  /** On a full disk, a file can still fill its last block. */
+  private mostBytes(size: number): number {
+    return this.context.disk.faults.full > 0 ? Math.ceil(size / 4096) * 4096 : MAX_FILE_BYTES;
+  }
+
+  private noRoom(): SystemError {
+    return new SystemError(this.context.disk.faults.full > 0 ? 'ENOSPC' : 'EFBIG');
+  }
+
+  private file(offset: number): File {
+    if (this.inode.kind === 'folder') throw new SystemError('EISDIR');
+    if (!Number.isSafeInteger(offset) || offset < 0) throw new SystemError('EINVAL');
+    return this.inode;
+  }
+}
+
+function statusOf(of: Inode): FileStatus {
+  const { kind, inode, modifiedUs } = of;
+  return { kind, inode, modifiedUs, size: of.kind === 'file' ? of.current.size : 0 };
+}

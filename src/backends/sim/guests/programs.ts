@@ -1,0 +1,58 @@
+import { basename } from 'node:path';
+import { fileURLToPath } from 'node:url';
+import { nodeTraitsOf } from '../../../contracts/node-traits.js';
+import type { Program } from '../../../contracts/program.js';
+import type { GuestServer, System } from '../../../contracts/system.js';
+import type { GuestProgram } from '../../../guests/guest.js';
+import { loadGuest } from '../../../guests/load.js';
+import { invariant } from '../../../kernel/errors.js';
+
+interface Loaded {
+  readonly program: GuestProgram;
+  /** Without its folder, so that a seed gives the same events on every machine. */
+  readonly name: string;
+}
+
+/** The programs of one run: one, or several if nodes are upgraded. */
+export class Programs {
+  private constructor(private readonly loaded: ReadonlyMap<string, Loaded>) {}
+
+  /**
+   * @param versions the system's options with which nodes may start
+   * @throws AssayError if a program is missing, cannot be built or cannot run in the simulator
+   */
+  static async load(system: System, versions: readonly unknown[]): Promise<Programs> {
+    const { program: ofLines, guest } = nodeTraitsOf(system);
+    const loaded = new Map<string, Loaded>();
+    for (const options of versions) {
+      const wanted = ofLines?.program(options) ?? programOfServer(guest as GuestServer, options);
+      loaded.set(keyOf(wanted), { program: await loadGuest(wanted), name: basename(wanted.file) });
+    }
+    return new Programs(loaded);
+  }
+
+  of(wanted: Program): Loaded {
+    const found = this.loaded.get(keyOf(wanted));
+    invariant(found, () => `the program ${wanted.file} was not loaded`);
+    return found;
+  }
+
+  /** For the report, and to tell a replay whether the program has changed. */
+  facts(): Record<string, string> {
+    const all = [...this.loaded.values()];
+    return {
+      program: all.map(({ name, program }) => `${name} (${program.way})`).join(', '),
+      programHash: all.map(({ program }) => program.hash).join(', '),
+    };
+  }
+}
+
+export function programOfServer({ program }: GuestServer, options: unknown): Program {
+  const file = typeof program === 'function' ? program(options) : program;
+  return { file: file instanceof URL ? fileURLToPath(file) : file, args: [] };
+}
+
+/** A program in lock-step may be an interpreter, whose arguments name the code. */
+function keyOf({ file, args, lockStep }: Program): string {
+  return JSON.stringify(lockStep ? [file, args] : file);
+}

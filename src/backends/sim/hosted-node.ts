@@ -1,0 +1,177 @@
+import type { Protocol } from '../../contracts/protocol.js';
+import type { OptionValues } from '../../contracts/upgrades.js';
+import type { TraceStep } from '../../history/trace.js';
+import type { NodeId } from '../../kernel/ids.js';
+import type { Random } from '../../kernel/random.js';
+import { asError } from '../../kernel/thrown.js';
+import { Host, type HostRequest, type Respond } from '../../node/host.js';
+import type { Link } from '../../ports/faults.js';
+import type { Network } from '../../ports/network.js';
+import { type LinkNetwork, type NetworkLink, Packet } from '../network/network.js';
+import { DiskFull } from './disk.js';
+import { SimNode } from './node.js';
+import type { World } from './world.js';
+
+/** Callbacks from a simulated machine to its cluster. */
+export interface NodeEvents {
+  trace(node: NodeId, step: TraceStep): void;
+  /** The process threw an error and ended. */
+  crash(node: NodeId, error: Error): void;
+  send?(link: Link, message: unknown): void;
+  note(text: string): void;
+}
+
+/** Creates the protocol of a process. `onStray` crashes that process. */
+export type CreateProtocol = (
+  incarnation: number,
+  options: OptionValues,
+  onStray: (error: unknown) => void,
+) => Protocol<unknown>;
+
+/** A machine whose process is a protocol in Assay's host. */
+export class HostedSimNode extends SimNode {
+  private host: Host | undefined;
+  private protocol: Protocol<unknown> | undefined;
+  private bugEffectsBefore = 0;
+  private receive: (from: NodeId, message: unknown) => void = () => {};
+  private isStopped = false;
+
+  constructor(
+    world: World,
+    id: NodeId,
+    private readonly network: LinkNetwork,
+    /** All nodes of the cluster, including this one after its construction. */
+    private readonly peers: ReadonlyMap<NodeId, HostedSimNode>,
+    random: Random,
+    private readonly createProtocol: CreateProtocol,
+    options: OptionValues,
+    private readonly events: NodeEvents,
+  ) {
+    super(world, id, random, options);
+  }
+
+  get alive(): boolean {
+    return this.host !== undefined;
+  }
+
+  override get bugEffects(): number | undefined {
+    const own = bugEffectsOf(this.protocol);
+    // Processes with other options may have had the bug.
+    return own === undefined && this.bugEffectsBefore === 0 ? undefined : this.bugEffectsBefore + (own ?? 0);
+  }
+
+  boot(): void {
+    if (this.host) return;
+    const { id, events } = this;
+    this.incarnation++;
+    this.bugEffectsBefore = this.bugEffects ?? 0;
+    const { incarnation } = this;
+    let hasCrashed = false;
+    const crash = (error: Error) => {
+      if (!hasCrashed) events.crash(id, error);
+      hasCrashed = true;
+    };
+    const isCurrent = () => this.incarnation === incarnation;
+    this.protocol = this.createProtocol(incarnation, this.options, (error) => {
+      if (this.isStopped) return;
+      // A real timer may fire after its process was killed in virtual time.
+      if (isCurrent()) this.host?.die(error);
+      else crash(asError(error));
+    });
+    this.host = new Host(this.protocol, {
+      clock: this.clock,
+      network: this.connect(),
+      disk: this.disk,
+      options: this.options,
+      trace: (step) => events.trace(id, step),
+      note: (text) => events.note(`${id}: ${text}`),
+      refuse: (error) => {
+        if (this.disk.isDamaged) events.note(`${id} refuses to serve: ${error.message}`);
+        else events.crash(id, error);
+      },
+      fatal: (error) => {
+        if (!isCurrent()) return;
+        // A node must stop if its disk fails.
+        if (error instanceof DiskFull) events.note(`${id} stopped: ${error.message}`);
+        else crash(error);
+        this.kill();
+      },
+    });
+    this.host.boot();
+    if (this.plan) this.host?.turn(this.plan);
+  }
+
+  receiveMessage(from: NodeId, message: unknown): void {
+    this.receive(from, message);
+  }
+
+  handleRequest(request: HostRequest, respond: Respond): void {
+    this.host?.handle(request, respond);
+  }
+
+  /** Stops the process gracefully, as SIGTERM does. */
+  stop(): void {
+    this.isStopped = true;
+    this.host?.stop(() => {});
+  }
+
+  protected override followPlan(): void {
+    this.host?.turn(this.plan);
+  }
+
+  protected endProcess(): void {
+    this.host = undefined;
+    // The next process may refuse its disk and never listen.
+    this.receive = () => {};
+  }
+
+  private connect(): Network<unknown> {
+    const routes = new Map<NodeId, Route>();
+    for (const to of this.peers.values()) {
+      const link = this.network.link(this.id, to.id);
+      if (link) routes.set(to.id, { link, to });
+    }
+    return {
+      send: (id, message) => {
+        const route = routes.get(id);
+        if (route === undefined) return;
+        this.events.send?.(route.link.link, message);
+        route.link.transmit(new Message(route, message));
+      },
+      onReceive: (receive) => {
+        this.receive = receive;
+      },
+    };
+  }
+}
+
+/** A status that throws crashes the node when the host asks for it. Here it only gives no count. */
+function bugEffectsOf(protocol: Protocol<unknown> | undefined): number | undefined {
+  try {
+    return protocol?.status().bugEffects;
+  } catch {
+    return undefined;
+  }
+}
+
+interface Route {
+  readonly link: NetworkLink;
+  readonly to: HostedSimNode;
+}
+
+class Message extends Packet {
+  constructor(
+    private readonly route: Route,
+    private readonly message: unknown,
+  ) {
+    super(route.link);
+  }
+
+  protected arrive(): void {
+    this.route.to.deliver(this);
+  }
+
+  handle(): void {
+    this.route.to.receiveMessage(this.route.link.link.from, this.message);
+  }
+}

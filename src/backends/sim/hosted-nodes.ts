@@ -1,0 +1,70 @@
+import type { HostedNode } from '../../contracts/system.js';
+import type { OptionValues } from '../../contracts/upgrades.js';
+import type { TraceEvent, TraceStep } from '../../history/trace.js';
+import { eventOfStep } from '../../history/trace-codec.js';
+import type { NodeId } from '../../kernel/ids.js';
+import type { Random } from '../../kernel/random.js';
+import { RunKeys } from '../../node/keys/run-keys.js';
+import { crashEvent } from './crash-event.js';
+import { type CreateProtocol, HostedSimNode, type NodeEvents } from './hosted-node.js';
+import type { Population, Surroundings } from './population.js';
+import { createProtocol, createWatchedProtocol } from './process-protocol.js';
+import { traceEvent } from './trace-event.js';
+
+/** The nodes of a cluster whose processes are a `Protocol` in Assay's host. */
+export function hostedNodes({ world, network, options }: Surroundings, node: HostedNode): Population {
+  const { nodes, systemOptions } = options;
+  const toEvent = options.system.ownSteps?.(systemOptions as OptionValues) ? eventOfStep : traceEvent;
+  const events: NodeEvents = {
+    trace(id: NodeId, step: TraceStep): void {
+      let event: TraceEvent;
+      try {
+        event = toEvent(world.nowUs, id, step);
+      } catch (error) {
+        // Thrown here, it would be a crash of the node, and so a violation.
+        world.at(world.nowUs, {
+          happen() {
+            throw error;
+          },
+        });
+        return;
+      }
+      options.onTrace?.(event);
+    },
+    crash: (id, error) => options.onCrash?.(crashEvent(world.nowUs, id, error)),
+    send: (link, message) => options.onSend?.(world.nowUs, link, message),
+    note: options.onNote,
+  };
+  const keys = node.keys ? new RunKeys(options.random.fork('keys'), nodes) : undefined;
+  const peers = new Map<NodeId, HostedSimNode>();
+  return {
+    identities: keys,
+    createNode(id: NodeId, random: Random): HostedSimNode {
+      const keyring = keys?.keyring(id);
+      const create: CreateProtocol = (incarnation, nodeOptions, onStray) => {
+        const plain = () =>
+          node.create({
+            id,
+            nodes,
+            random: random.fork(`process ${incarnation}`),
+            options: nodeOptions,
+            ...(keyring && { keys: keyring }),
+          });
+        return options.isUsers ? createWatchedProtocol(plain, world, onStray) : createProtocol(plain);
+      };
+      const created = new HostedSimNode(
+        world,
+        id,
+        network,
+        peers,
+        random,
+        create,
+        systemOptions as OptionValues,
+        events,
+      );
+      peers.set(id, created);
+      return created;
+    },
+    requests: (direct) => ({ ofClients: direct.ofClients, ofHarness: direct }),
+  };
+}

@@ -1,0 +1,35 @@
+import type { CheckResult } from '../../contracts/checker.js';
+import type { NodeId } from '../../kernel/ids.js';
+import type { Random } from '../../kernel/random.js';
+import type { Clock } from '../../ports/clock.js';
+import type { Identities } from '../../ports/keys.js';
+import type { AddressOf, Requests } from '../../ports/requests.js';
+import type { ClusterOptions } from '../cluster.js';
+import type { LinkNetwork } from '../network/network.js';
+import type { SimNode } from './node.js';
+import type { SimRequests } from './requests.js';
+import type { World } from './world.js';
+
+/** What every simulated cluster has, whatever its nodes are. */
+export interface Surroundings {
+  readonly world: World;
+  /** The harness's clock. */
+  readonly clock: Clock;
+  readonly network: LinkNetwork;
+  readonly address: AddressOf;
+  readonly options: ClusterOptions;
+}
+
+/** The nodes of a simulated cluster: protocols that Assay hosts, or guests. */
+export interface Population {
+  readonly identities?: Identities | undefined;
+  readonly facts?: Readonly<Record<string, string>>;
+  createNode(id: NodeId, random: Random): SimNode;
+  /** How clients and the system's adapter reach the nodes. `direct` reaches `SimNode.handleRequest`. */
+  requests(direct: SimRequests): { readonly ofClients: Requests; readonly ofHarness: Requests };
+  /** Waits until the nodes can be used. */
+  start?(): Promise<void>;
+  checks?(): CheckResult[];
+  /** Called when the run has ended. */
+  handOverLogs?(): void;
+}

@@ -1,0 +1,47 @@
+/** What has arrived of the answer to an HTTP/1.1 request. */
+export interface HttpAnswer {
+  readonly status: number;
+  readonly contentType: string | undefined;
+  readonly text: string;
+  readonly isComplete: boolean;
+}
+
+const BREAK = '\r\n';
+
+/**
+ * Reads an answer as far as it goes. Node's own parser works only on real sockets and in real time.
+ *
+ * @param hasEnded whether the server has closed the connection
+ * @returns undefined while the head is incomplete
+ */
+export function parseAnswer(bytes: Buffer, hasEnded: boolean): HttpAnswer | 'malformed' | undefined {
+  const headEnd = bytes.indexOf(BREAK + BREAK);
+  if (headEnd < 0) return undefined;
+  const head = bytes.toString('latin1', 0, headEnd);
+  const rest = bytes.subarray(headEnd + 2 * BREAK.length);
+  const status = Number(/^HTTP\/1\.[01] (\d{3})/.exec(head)?.[1]);
+  if (Number.isNaN(status)) return 'malformed';
+  if (status < 200) return parseAnswer(rest, hasEnded);
+  const header = (name: string) => new RegExp(`^${name}:(.*)$`, 'im').exec(head)?.[1]?.trim();
+  const answer = (body: Buffer, isComplete: boolean) => ({
+    status,
+    contentType: header('content-type'),
+    text: body.toString(),
+    isComplete,
+  });
+  if (/chunked/i.test(header('transfer-encoding') ?? '')) return answer(...joinChunks(rest));
+  const length = status === 204 || status === 304 ? 0 : Number(header('content-length'));
+  return Number.isNaN(length) ? answer(rest, hasEnded) : answer(rest.subarray(0, length), rest.length >= length);
+}
+
+function joinChunks(bytes: Buffer): [body: Buffer, isComplete: boolean] {
+  const chunks: Buffer[] = [];
+  for (let at = 0; ; ) {
+    const lineEnd = bytes.indexOf(BREAK, at);
+    const length = lineEnd < 0 ? Number.NaN : Number.parseInt(bytes.toString('latin1', at, lineEnd), 16);
+    if (!(length > 0)) return [Buffer.concat(chunks), length === 0];
+    at = lineEnd + BREAK.length;
+    chunks.push(bytes.subarray(at, at + length));
+    at += length + BREAK.length;
+  }
+}

@@ -1,0 +1,113 @@
+import type { NodeId } from '../../../kernel/ids.js';
+import { usFromMs } from '../../../kernel/units.js';
+import type { Clock } from '../../../ports/clock.js';
+import type { Reply, Request, Requests } from '../../../ports/requests.js';
+import { decodeBody, encodeBody } from '../../http-bodies.js';
+import type { World } from '../world.js';
+import { type HttpAnswer, parseAnswer } from './http-answer.js';
+import type { Socket } from './socket.js';
+import { CLIENTS, type Host, type Tcp } from './tcp.js';
+
+interface Context {
+  readonly world: World;
+  readonly clock: Clock;
+  readonly tcp: Tcp;
+  readonly port: number;
+}
+
+/** Requests over HTTP to servers that are guests. Each has a connection of its own. */
+export function simulatedHttp(context: Context): Requests {
+  return { request: (node, request) => new Promise((resolve) => new Call(context, node, request, resolve).start()) };
+}
+
+class Call {
+  private unsent: Uint8Array;
+  private hasSent = false;
+  private received = Buffer.alloc(0);
+  private answer: HttpAnswer | undefined;
+  private socket: Socket | undefined;
+  private timer: unknown;
+
+  constructor(
+    private readonly context: Context,
+    private readonly node: NodeId,
+    private readonly request: Request,
+    private readonly resolve: (reply: Reply) => void,
+  ) {
+    const body = encodeBody(request);
+    const head = [`${request.method} ${request.path} HTTP/1.1`, `host: ${node}:${context.port}`, 'connection: close'];
+    if (body !== undefined) head.push('content-type: application/json');
+    if (request.method !== 'GET' || body !== undefined) head.push(`content-length: ${Buffer.byteLength(body ?? '')}`);
+    this.unsent = Buffer.from(`${head.join('\r\n')}\r\n\r\n${body ?? ''}`);
+  }
+
+  start(): void {
+    const { clock, tcp, port, world } = this.context;
+    const { timeoutMs } = this.request;
+    if (!tcp.host(this.node)) {
+      this.resolve({ kind: 'refused', error: `there is no node ${this.node}` });
+      return;
+    }
+    this.timer = clock.setTimer(usFromMs(timeoutMs), () => this.giveUp(`no answer within ${timeoutMs} ms`));
+    const owner = {
+      defer: (happen: () => void) => happen(),
+      wake: () => world.at(world.nowUs, { happen: () => this.proceed() }),
+    };
+    this.socket = tcp.connect(tcp.host(CLIENTS) as Host, { host: this.node, port }, owner);
+  }
+
+  private proceed(): void {
+    const { socket } = this;
+    if (!socket) return;
+    if (!socket.error && socket.isWritable && this.unsent.length > 0) {
+      this.unsent = this.unsent.subarray(socket.write(this.unsent));
+      this.hasSent = true;
+    }
+    let hasEnded = false;
+    try {
+      while (!hasEnded && socket.isReadable) {
+        const bytes = socket.read(Number.MAX_SAFE_INTEGER) as Uint8Array;
+        hasEnded = bytes.length === 0;
+        this.received = Buffer.concat([this.received, bytes]);
+      }
+    } catch {
+      // The socket keeps its error.
+    }
+    this.look(hasEnded, socket.error?.code ?? (hasEnded ? 'the answer broke off' : undefined));
+  }
+
+  private look(hasEnded: boolean, problem: string | undefined): void {
+    const { clock } = this.context;
+    const { collectMs } = this.request;
+    const answer = parseAnswer(this.received, hasEnded);
+    if (answer === 'malformed') {
+      this.giveUp('the answer is not HTTP');
+      return;
+    }
+    if (answer && !this.answer && collectMs !== undefined) {
+      clock.clearTimer(this.timer);
+      this.timer = clock.setTimer(usFromMs(collectMs), () => this.finish());
+    }
+    this.answer = answer;
+    if (answer && (answer.isComplete || (problem !== undefined && collectMs !== undefined))) this.finish();
+    else if (problem !== undefined) this.giveUp(problem);
+  }
+
+  private finish(): void {
+    const { status, contentType, text } = this.answer as HttpAnswer;
+    const body = this.request.collectMs === undefined ? decodeBody(contentType, text) : text;
+    this.settle({ kind: 'answered', status, body });
+  }
+
+  private giveUp(error: string): void {
+    this.settle({ kind: this.hasSent ? 'lost' : 'refused', error: `${this.node}: ${error}` });
+  }
+
+  private settle(reply: Reply): void {
+    this.context.clock.clearTimer(this.timer);
+    this.context.world.linger();
+    this.socket?.close();
+    this.socket = undefined;
+    this.resolve(reply);
+  }
+}

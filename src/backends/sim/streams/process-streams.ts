@@ -1,0 +1,60 @@
+import type { Listener, Stream, Streams } from '../../../ports/streams.js';
+import { SystemError } from '../../../ports/system-error.js';
+import type { ProcessTime } from '../guests/process-time.js';
+import type { Socket } from './socket.js';
+import type { Host, Tcp } from './tcp.js';
+
+/** The listeners and connections of one process. */
+export class ProcessStreams implements Streams {
+  private readonly sockets = new Set<Socket>();
+
+  constructor(
+    private readonly tcp: Tcp,
+    private readonly host: Host,
+    private readonly time: ProcessTime,
+  ) {}
+
+  listen(wanted: number): Listener {
+    const { host, time } = this;
+    const port = wanted === 0 ? host.freePort() : wanted;
+    if (host.listeners.has(port)) throw new SystemError('EADDRINUSE');
+    const waiting: Socket[] = [];
+    const take = (socket: Socket) => {
+      socket.owner = time;
+      waiting.push(this.keep(socket));
+      time.wake();
+    };
+    host.listeners.set(port, take);
+    return {
+      port,
+      get isReady() {
+        return waiting.length > 0;
+      },
+      accept: () => waiting.shift(),
+      close() {
+        if (host.listeners.get(port) === take) host.listeners.delete(port);
+        for (const socket of waiting.splice(0)) socket.reset();
+      },
+    };
+  }
+
+  connect(host: string, port: number): Stream {
+    return this.keep(this.tcp.connect(this.host, { host, port }, this.time));
+  }
+
+  addressOf(host: string): string | undefined {
+    return this.tcp.addressOf(this.host, host);
+  }
+
+  /** The process has died. */
+  abandon(): void {
+    this.host.listeners.clear();
+    for (const socket of this.sockets) socket.abandon();
+  }
+
+  private keep(socket: Socket): Socket {
+    this.sockets.add(socket);
+    socket.onClose = () => this.sockets.delete(socket);
+    return socket;
+  }
+}

@@ -1,0 +1,226 @@
+import type { Micros } from '../../../kernel/units.js';
+import type { Address } from '../../../ports/requests.js';
+import type { Stream } from '../../../ports/streams.js';
+import { type Errno, SystemError } from '../../../ports/system-error.js';
+import type { ProcessTime } from '../guests/process-time.js';
+import type { World } from '../world.js';
+
+/** Bytes that may be written and not yet read by the other side. */
+const WINDOW = 2 ** 20;
+
+/** The wait before unacknowledged segments are sent again. It doubles up to the limit. */
+const RETRANSMIT_US = { first: 200_000, most: 3_200_000 } as const;
+
+const END = new Uint8Array(0);
+
+/** What is sent reliably and in order: the opening, bytes, and the end of a half. */
+type Payload = 'open' | 'end' | Uint8Array;
+
+type Segment =
+  | { readonly kind: 'data'; readonly number: number; readonly payload: Payload }
+  | { readonly kind: 'ack'; readonly next: number }
+  | { readonly kind: 'reset' };
+
+/** What one end of a connection needs from its machine. */
+export interface SocketPlace {
+  readonly world: World;
+  readonly local: Address;
+  readonly remote: Address;
+  /** How long segments may stay unacknowledged before the connection breaks. */
+  readonly patienceUs: Micros;
+  /** Sends a packet to the other end. It may arrive never or often. `bytes` are those that it carries for the first time. */
+  transmit(arrive: () => void, bytes?: Uint8Array): void;
+  /** `off`: its machine has no power. `forgot`: it has had none since this end was made. */
+  power(): 'on' | 'off' | 'forgot';
+}
+
+type Owner = Pick<ProcessTime, 'defer' | 'wake'>;
+
+const NOBODY: Owner = { defer: (happen) => happen(), wake: () => {} };
+
+/** One end of a TCP connection. Like a kernel, it goes on while its process is paused, and after it has closed it. */
+export class Socket implements Stream {
+  readonly local: Address;
+  readonly remote: Address;
+  isConnecting = false;
+  error: SystemError | undefined;
+  /** The process that has it. */
+  owner = NOBODY;
+  /** Called when its process has closed it. */
+  onClose: () => void = () => {};
+  private peer: Socket = this;
+  private admit: (socket: Socket) => boolean = () => false;
+  private readonly unacknowledged: Extract<Segment, { kind: 'data' }>[] = [];
+  private sent = 0;
+  private unreadByPeer = 0;
+  private progressUs: Micros = 0;
+  private isTimerSet = false;
+  /** Segments that overtook an earlier one. */
+  private readonly early = new Map<number, Payload>();
+  private received = 0;
+  private unread: Uint8Array[] = [];
+  private hasPeerEnded = false;
+  private hasEnded = false;
+  private isClosed = false;
+
+  constructor(private readonly place: SocketPlace) {
+    this.local = place.local;
+    this.remote = place.remote;
+  }
+
+  /** @param admit hands `peer` to whoever listens, once the opening has arrived; false if nobody does */
+  connect(peer: Socket, admit: (socket: Socket) => boolean): void {
+    this.peer = peer;
+    peer.peer = this;
+    peer.admit = admit;
+    this.isConnecting = true;
+    this.owner.defer(() => this.send('open'));
+  }
+
+  get isReadable(): boolean {
+    return this.unread.length > 0 || this.hasPeerEnded || this.error !== undefined;
+  }
+
+  get isWritable(): boolean {
+    return this.error !== undefined || this.hasEnded || (!this.isConnecting && this.unreadByPeer < WINDOW);
+  }
+
+  read(most: number): Uint8Array | undefined {
+    const [first] = this.unread;
+    if (!first) {
+      if (this.error && !this.hasPeerEnded) throw this.error;
+      return this.hasPeerEnded ? END : undefined;
+    }
+    if (first.length > most) this.unread[0] = first.subarray(most);
+    else this.unread.shift();
+    const bytes = first.subarray(0, most);
+    const wasFull = this.peer.unreadByPeer >= WINDOW;
+    this.peer.unreadByPeer -= bytes.length;
+    if (wasFull) this.peer.owner.wake();
+    return bytes;
+  }
+
+  write(bytes: Uint8Array): number {
+    if (this.error || this.hasEnded) throw this.error ?? new SystemError('EPIPE');
+    if (!this.isWritable || bytes.length === 0) return 0;
+    const taken: Uint8Array = Uint8Array.prototype.slice.call(bytes, 0, WINDOW - this.unreadByPeer);
+    this.unreadByPeer += taken.length;
+    this.owner.defer(() => this.send(taken));
+    return taken.length;
+  }
+
+  end(): void {
+    if (this.hasEnded) return;
+    this.hasEnded = true;
+    this.owner.defer(
+      () => this.send('end'),
+      () => {
+        this.hasEnded = false;
+      },
+    );
+  }
+
+  close(): void {
+    this.end();
+    this.owner.defer(() => this.release());
+  }
+
+  reset(): void {
+    this.owner.defer(() => {
+      if (!this.error) this.transmit({ kind: 'reset' });
+      this.fail('ECONNRESET');
+      this.release();
+    });
+  }
+
+  /** Its process has died, or its listener has closed. The other side is told as Linux tells it. */
+  abandon(): void {
+    this.owner = NOBODY;
+    if (this.unread.length > 0) this.reset();
+    else this.close();
+  }
+
+  private release(): void {
+    this.isClosed = true;
+    this.owner = NOBODY;
+    this.onClose();
+  }
+
+  private send(payload: Payload): void {
+    if (this.error) return;
+    const segment = { kind: 'data', number: this.sent++, payload } as const;
+    if (this.unacknowledged.push(segment) === 1) this.progressUs = this.place.world.nowUs;
+    this.transmit(segment, typeof payload === 'string' ? undefined : payload);
+    if (!this.isTimerSet) this.retransmitAfter(RETRANSMIT_US.first);
+  }
+
+  private transmit(segment: Segment, bytes?: Uint8Array): void {
+    if (this.place.power() === 'on') this.place.transmit(() => this.peer.receive(segment), bytes);
+  }
+
+  private retransmitAfter(waitUs: Micros): void {
+    const { world, patienceUs } = this.place;
+    this.isTimerSet = true;
+    const happen = () => {
+      this.isTimerSet = false;
+      if (this.unacknowledged.length === 0 || this.place.power() !== 'on') return;
+      const stalledUs = world.nowUs - this.progressUs;
+      if (stalledUs < waitUs) this.retransmitAfter(RETRANSMIT_US.first);
+      else if (stalledUs > patienceUs) this.fail('ETIMEDOUT');
+      else {
+        for (const segment of this.unacknowledged) this.transmit(segment);
+        this.retransmitAfter(Math.min(2 * waitUs, RETRANSMIT_US.most));
+      }
+    };
+    world.at(world.nowUs + waitUs, { happen });
+  }
+
+  private receive(segment: Segment): void {
+    const power = this.place.power();
+    if (power === 'off') return;
+    if (segment.kind === 'reset') this.fail(this.isConnecting ? 'ECONNREFUSED' : 'ECONNRESET');
+    else if (power === 'forgot' || this.error) this.refuse();
+    else if (segment.kind === 'ack') this.acknowledged(segment.next);
+    else this.take(segment.number, segment.payload);
+  }
+
+  private acknowledged(next: number): void {
+    const count = next - (this.unacknowledged[0]?.number ?? next);
+    if (count <= 0) return;
+    this.unacknowledged.splice(0, count);
+    this.progressUs = this.place.world.nowUs;
+    if (!this.isConnecting) return;
+    this.isConnecting = false;
+    this.owner.wake();
+  }
+
+  private take(number: number, payload: Payload): void {
+    // Whatever the other side sends shows that it has accepted.
+    if (this.isConnecting) this.acknowledged(1);
+    if (number >= this.received) this.early.set(number, payload);
+    for (let next = this.early.get(this.received); next !== undefined; next = this.early.get(this.received)) {
+      this.early.delete(this.received++);
+      if (next === 'open' ? !this.admit(this) : next !== 'end' && this.isClosed) {
+        this.fail('ECONNRESET');
+        this.refuse();
+        return;
+      }
+      if (next === 'end') this.hasPeerEnded = true;
+      else if (next !== 'open') this.unread.push(next);
+      this.owner.wake();
+    }
+    this.transmit({ kind: 'ack', next: this.received });
+  }
+
+  private refuse(): void {
+    this.place.transmit(() => this.peer.receive({ kind: 'reset' }));
+  }
+
+  private fail(code: Errno): void {
+    if (this.error) return;
+    this.error = new SystemError(code);
+    this.isConnecting = false;
+    this.unacknowledged.length = 0;
+    this.owner.wake();
+  }
+}

@@ -1,0 +1,118 @@
+import type { NodeId } from '../../../kernel/ids.js';
+import type { Random } from '../../../kernel/random.js';
+import type { Micros } from '../../../kernel/units.js';
+import type { Link } from '../../../ports/faults.js';
+import type { Address } from '../../../ports/requests.js';
+import { SystemError } from '../../../ports/system-error.js';
+import { type LinkNetwork, type NetworkLink, Packet } from '../../network/network.js';
+import type { World } from '../world.js';
+import { Socket } from './socket.js';
+
+/** The host of the run's clients. No fault of links comes between it and a node. */
+export const CLIENTS = 'clients';
+
+const LOOPBACK = '127.0.0.1';
+const OWN_NAMES = /^(localhost|127\.\d+\.\d+\.\d+|0\.0\.0\.0|::1?|)$/;
+const FIRST_FREE_PORT = 32_768;
+
+/** One-way delays of connections that cross no link between nodes. */
+const DELAY_US = { loopback: [20, 50], clients: [300, 1000] } as const;
+
+/**
+ * How long a connection survives a stall: each draws one of these. Linux waits a quarter of an hour, but firewalls, proxies
+ * and keep-alives end connections much sooner.
+ */
+const PATIENCES_US: readonly Micros[] = [2e6, 5e6, 15e6, 900e6, 900e6];
+
+/** The TCP of one machine. */
+export class Host {
+  /** By port: takes a connection. */
+  readonly listeners = new Map<number, (socket: Socket) => void>();
+  hasPower = true;
+  /** The number of its power failures. */
+  outages = 0;
+  private ports = 0;
+
+  constructor(
+    readonly name: string,
+    readonly address: string,
+  ) {}
+
+  freePort(): number {
+    return FIRST_FREE_PORT + (this.ports++ % FIRST_FREE_PORT);
+  }
+}
+
+/** The connections of a cluster. Their packets cross the same links as other messages, and meet the same faults. */
+export class Tcp {
+  private readonly hosts = new Map<string, Host>();
+
+  constructor(
+    private readonly world: World,
+    private readonly network: LinkNetwork,
+    nodes: readonly NodeId[],
+    private readonly random: Random,
+    private readonly onSend: (link: Link, bytes: Uint8Array) => void,
+  ) {
+    for (const [at, name] of [...nodes, CLIENTS].entries()) {
+      const host = new Host(name, `10.0.0.${at + 1}`);
+      this.hosts.set(name, host).set(host.address, host);
+    }
+  }
+
+  /** @param name a host's name or address */
+  host(name: string): Host | undefined {
+    return this.hosts.get(name);
+  }
+
+  /** The address at which `from` reaches the host with this name. */
+  addressOf(from: Host, name: string): string | undefined {
+    return OWN_NAMES.test(name) ? LOOPBACK : (this.hosts.get(name) ?? (name === from.name ? from : undefined))?.address;
+  }
+
+  /** @throws SystemError if the cluster has no such host */
+  connect(from: Host, target: Address, owner: Socket['owner']): Socket {
+    const address = this.addressOf(from, target.host);
+    if (address === undefined) throw new SystemError('EHOSTUNREACH');
+    const to = this.hosts.get(address) ?? from;
+    const near = { host: address === LOOPBACK ? LOOPBACK : from.address, port: from.freePort() };
+    const far = { host: address, port: target.port };
+    const [least, most] = DELAY_US[from === to ? 'loopback' : 'clients'];
+    const delayUs = this.random.int(least, most);
+    const socket = this.socket(from, to, near, far, delayUs);
+    socket.owner = owner;
+    socket.connect(this.socket(to, from, far, near, delayUs), (accepted) => {
+      const listener = to.listeners.get(far.port);
+      listener?.(accepted);
+      return listener !== undefined;
+    });
+    return socket;
+  }
+
+  private socket(host: Host, other: Host, local: Address, remote: Address, delayUs: Micros): Socket {
+    const { world } = this;
+    const { outages } = host;
+    const link = this.network.link(host.name, other.name);
+    return new Socket({
+      world,
+      local,
+      remote,
+      patienceUs: this.random.pick(PATIENCES_US),
+      transmit: (arrive, bytes) => {
+        if (link && bytes) this.onSend(link.link, bytes);
+        if (link) link.transmit(new TcpPacket(link, arrive));
+        else world.at(world.nowUs + delayUs, { happen: arrive });
+      },
+      power: () => (host.hasPower ? (host.outages === outages ? 'on' : 'forgot') : 'off'),
+    });
+  }
+}
+
+class TcpPacket extends Packet {
+  constructor(
+    link: NetworkLink,
+    protected readonly arrive: () => void,
+  ) {
+    super(link);
+  }
+}

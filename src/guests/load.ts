@@ -1,0 +1,47 @@
+import { statSync } from 'node:fs';
+import { resolve } from 'node:path';
+import type { Program } from '../contracts/program.js';
+import { AssayError } from '../kernel/errors.js';
+import type { GuestProgram } from './guest.js';
+
+/** A way into the simulator. Its code is loaded when a program needs it. */
+interface Way {
+  takes(program: Program): boolean;
+  load(program: Program): Promise<GuestProgram>;
+}
+
+/** The first that takes a program executes it. */
+const WAYS: readonly Way[] = [];
+
+/** By program. A campaign loads each once on each thread, and again if its file has changed. */
+const loaded = new Map<string, { readonly stamp: string; readonly guest: Promise<GuestProgram> }>();
+
+/** @throws AssayError `bad-file` or `unsupported` if the simulator cannot run the program */
+export async function loadGuest(program: Program): Promise<GuestProgram> {
+  const { file, args, lockStep } = program;
+  const stat = statSync(file, { throwIfNoEntry: false });
+  // A program in lock-step may be a command in PATH.
+  if (!stat && !lockStep) {
+    throw new AssayError(
+      'bad-file',
+      `there is no file ${resolve(file)}`,
+      'Check the path, and build the program if it needs that.',
+    );
+  }
+  const way = WAYS.find((each) => each.takes(program));
+  if (!way) {
+    throw new AssayError(
+      'unsupported',
+      `the simulator cannot run ${file}, which is neither WebAssembly nor JavaScript`,
+      'Compile it for WASI, let it opt into --lock-step, or try --backend process.',
+    );
+  }
+  const key = JSON.stringify([resolve(file), lockStep ? args : []]);
+  const stamp = `${stat?.mtimeMs} ${stat?.size}`;
+  const known = loaded.get(key);
+  if (known?.stamp === stamp) return known.guest;
+  const guest = way.load(program);
+  loaded.set(key, { stamp, guest });
+  guest.catch(() => loaded.delete(key));
+  return guest;
+}

@@ -1,0 +1,78 @@
+import { LinkNetwork } from '../../src/backends/network/network.js';
+import { HarnessClock } from '../../src/backends/sim/clocks.js';
+import { GuestNode } from '../../src/backends/sim/guests/guest-node.js';
+import { Tcp } from '../../src/backends/sim/streams/tcp.js';
+import { World } from '../../src/backends/sim/world.js';
+import type { Machine } from '../../src/guests/guest.js';
+import type { CrashEvent } from '../../src/history/events.js';
+import { Random } from '../../src/kernel/random.js';
+import { sleep } from '../../src/ports/clock.js';
+import raft from '../../src/systems/raft.js';
+
+/** A process. Each `yield` ends a turn. */
+export type Script = (machine: Machine) => Generator<undefined, void> | undefined;
+
+/** Two simulated machines, n1 and n2, whose processes are functions of the test. */
+export class ScriptedGuests {
+  readonly world = new World();
+  readonly clock = new HarnessClock(this.world);
+  readonly network: LinkNetwork;
+  readonly tcp: Tcp;
+  readonly n1: GuestNode;
+  readonly n2: GuestNode;
+  readonly crashes: CrashEvent[] = [];
+  onDiskStep: (step: string) => void = () => {};
+  private script: Script = () => undefined;
+
+  constructor(seed = 1) {
+    const { world } = this;
+    const nodes = ['n1', 'n2'];
+    const random = new Random(seed);
+    this.network = new LinkNetwork(world, nodes, random.fork('network'), [2000, 5000]);
+    this.tcp = new Tcp(world, this.network, nodes, random.fork('tcp'), () => {});
+    const options = {
+      system: raft,
+      systemOptions: {},
+      nodes,
+      random,
+      onCrash: (event: CrashEvent) => this.crashes.push(event),
+      onDiskStep: (_timeUs: number, _node: string, step: string) => this.onDiskStep(step),
+      onNote: () => {},
+      onProgress: () => {},
+      signal: new AbortController().signal,
+    };
+    const launch = () => {
+      const { script } = this;
+      const start = (machine: Machine) => {
+        let turns: ReturnType<Script> | 'new' = 'new';
+        const turn = () => {
+          if (turns === 'new') turns = script(machine);
+          turns?.next();
+          return { kind: 'waits' } as const;
+        };
+        return { turn, dispose: () => {} };
+      };
+      return { program: { hash: '', way: '', start }, args: [], env: {}, files: {} };
+    };
+    const role = { launch, isReady: () => true, checksummedFiles: '/assay/data/*.wal' };
+    const node = (id: string) => new GuestNode({ world, tcp: this.tcp, options }, id, random.fork(id), role);
+    this.n1 = node('n1');
+    this.n2 = node('n2');
+  }
+
+  play<T>(main: () => Promise<T>): Promise<T> {
+    return this.world.run(main, new AbortController().signal);
+  }
+
+  /** Replaces the node's process, and lets time pass. */
+  async start(node: GuestNode, script: Script, thenMs = 100): Promise<void> {
+    node.kill();
+    this.script = script;
+    node.boot();
+    await this.wait(thenMs);
+  }
+
+  wait(ms: number): Promise<void> {
+    return sleep(this.clock, 1000 * ms);
+  }
+}

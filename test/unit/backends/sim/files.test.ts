@@ -1,0 +1,174 @@
+import { describe, expect, it } from 'vitest';
+import type { PowerDamage } from '../../../../src/ports/faults.js';
+import type { Files } from '../../../../src/ports/files.js';
+import { ScriptedGuests } from '../../../support/scripted-guests.js';
+
+const FOLDER = '/assay/data';
+const at = (name: string) => `${FOLDER}/${name}`;
+
+function write(files: Files, name: string, text: string, offset = 0) {
+  const file = files.open(at(name), { create: true });
+  file.write(offset, Buffer.from(text));
+  return file;
+}
+
+/** The files of the folder as a new process finds them: "a=old b=new". A zero is a dot. */
+async function contents(cluster: ScriptedGuests): Promise<string> {
+  let found = '';
+  await cluster.start(cluster.n1, ({ files }) => {
+    const text = (name: string) =>
+      Buffer.from(files.open(at(name)).read(0, 1e6))
+        .toString()
+        .replaceAll('\0', '.');
+    found = files
+      .list(FOLDER)
+      .map((name) => `${name}=${text(name)}`)
+      .join(' ');
+    return undefined;
+  });
+  return found;
+}
+
+/** All that a power failure after `act` leaves, over many seeds. */
+async function outcomes(damage: readonly PowerDamage[], act: (files: Files) => void): Promise<string[]> {
+  const found = new Set<string>();
+  for (let seed = 1; seed <= 80; seed++) {
+    const cluster = new ScriptedGuests(seed);
+    await cluster.play(async () => {
+      await cluster.start(cluster.n1, ({ files }) => void act(files));
+      cluster.n1.losePower(damage);
+      found.add(await contents(cluster));
+    });
+  }
+  return [...found].sort();
+}
+
+function inProcess(act: (files: Files, cluster: ScriptedGuests) => void): Promise<string> {
+  const cluster = new ScriptedGuests();
+  return cluster.play(async () => {
+    await cluster.start(cluster.n1, ({ files }) => void act(files, cluster));
+    return contents(cluster);
+  });
+}
+
+const ALL: readonly PowerDamage[] = ['reorder', 'sectors', 'names'];
+
+it('a kill loses nothing: writes at offsets, gaps, truncation, renames', async () => {
+  const found = await inProcess((files) => {
+    write(files, 'a', 'hello').write(7, Buffer.from('!'));
+    const shrunk = write(files, 'b', 'secret');
+    shrunk.truncate(1);
+    shrunk.truncate(3);
+    const replaced = write(files, 'c', 'old');
+    files.rename(at('b'), at('x/../c'));
+    expect(Buffer.from(replaced.read(1, 9)).toString()).toBe('ld');
+  });
+  expect(found).toBe('a=hello..! c=s..');
+});
+
+it('calls fail as in POSIX', async () => {
+  await inProcess((files, { n1 }) => {
+    const file = write(files, 'file', 'x');
+    files.makeFolder('/tmp/a');
+    files.makeFolder('/tmp/a/b');
+    const calls: [string, () => unknown][] = [
+      ['ENOENT', () => files.open('/../etc/passwd')],
+      ['EEXIST', () => files.open(at('file'), { create: true, exclusive: true })],
+      ['ENOTDIR', () => files.list(at('file'))],
+      ['ENOTEMPTY', () => files.removeFolder('/tmp/a')],
+      ['EISDIR', () => files.remove('/tmp/a')],
+      ['EISDIR', () => files.rename(at('file'), '/tmp/a')],
+      ['EINVAL', () => files.rename('/tmp/a', '/tmp/a/b/c')],
+      ['EFBIG', () => file.write(2 ** 40, Uint8Array.of(1))],
+    ];
+    for (const [code, call] of calls) expect(call).toThrow(code);
+    Object.assign(n1.disk.faults, { full: 1, unreadable: 1 });
+    expect(file.write(1, new Uint8Array(5000))).toBe(4095);
+    expect(() => file.write(4096, Uint8Array.of(1))).toThrow('ENOSPC');
+    expect(() => file.read(0, 1)).toThrow('EIO');
+    Object.assign(n1.disk.faults, { full: 0, unreadable: 0 });
+  });
+});
+
+it('a kill can fall between any two steps of one turn', async () => {
+  const found: string[] = [];
+  for (let steps = 1; steps <= 6; steps++) {
+    const cluster = new ScriptedGuests();
+    let left = steps;
+    cluster.onDiskStep = () => {
+      if (--left === 0) cluster.clock.setTimer(1, () => cluster.n1.kill());
+    };
+    await cluster.play(async () => {
+      await cluster.start(cluster.n1, ({ files }) => {
+        write(files, 'a', 'term');
+        write(files, 'a', 'vo', 3).sync();
+        files.rename(at('a'), at('b'));
+        files.remove(at('b'));
+        return undefined;
+      });
+      found.push(await contents(cluster));
+    });
+  }
+  expect(found).toEqual(['a=', 'a=term', 'a=tervo', 'a=tervo', 'b=tervo', '']);
+});
+
+describe('a power failure', () => {
+  const appends = (files: Files) => {
+    write(files, 'a', 'S').sync();
+    files.open(FOLDER).sync();
+    write(files, 'a', 'ab', 1);
+    write(files, 'a', 'c', 3);
+  };
+
+  it('loses the last unsynced writes, and may cut one', async () => {
+    expect(await outcomes([], appends)).toEqual(['a=S', 'a=Sa', 'a=Sab', 'a=Sabc']);
+  });
+
+  it('with `reorder` keeps a later write without an earlier one', async () => {
+    expect(await outcomes(['reorder'], appends)).toContain('a=S..c');
+  });
+
+  it('with `sectors` keeps any sectors of a write, and the length', async () => {
+    const found = await outcomes(['sectors'], (files) => write(files, 'a', 'x'.repeat(1024)));
+    const shapes = found.map((text) => text.replace(/(.)\1{511}/g, '$1'));
+    expect(shapes).toEqual(['a=..', 'a=.x', 'a=x.', 'a=xx']);
+  });
+
+  it('with `names` undoes a rename until the folder is synced', async () => {
+    const replace = (files: Files) => {
+      write(files, 'a', 'old').sync();
+      files.open(FOLDER).sync();
+      write(files, 'new', 'new').sync();
+      files.rename(at('new'), at('a'));
+    };
+    expect(await outcomes([], replace)).toEqual(['a=new']);
+    expect(await outcomes(ALL, replace)).toEqual(['a=new', 'a=old', 'a=old new=new']);
+    const carefully = (files: Files) => {
+      replace(files);
+      files.open(FOLDER).sync();
+    };
+    expect(await outcomes(ALL, carefully)).toEqual(['a=new']);
+  });
+
+  it('spares what a sync in the background covered, and nothing later', async () => {
+    const found = await outcomes([], (files) => {
+      write(files, 'a', 'x').syncInBackground(() => {});
+      write(files, 'a', 'y', 1);
+    });
+    expect(found).toEqual(['a=x', 'a=xy']);
+  });
+});
+
+it('a flipped bit is in a checksummed file until it is restored', async () => {
+  const cluster = new ScriptedGuests();
+  await cluster.play(async () => {
+    await cluster.start(cluster.n1, ({ files }) => {
+      for (const name of ['1.wal', 'z']) write(files, name, 'A').sync();
+      return undefined;
+    });
+    const flipped = cluster.n1.flipBit();
+    expect(await contents(cluster)).toMatch(/^1.wal=[^A] z=A$/);
+    flipped?.restore();
+    expect(await contents(cluster)).toBe('1.wal=A z=A');
+  });
+});

@@ -1,0 +1,172 @@
+import { describe, expect, it } from 'vitest';
+import { simulatedHttp } from '../../../../src/backends/sim/streams/http-requests.js';
+import type { Machine } from '../../../../src/guests/guest.js';
+import type { Request } from '../../../../src/ports/requests.js';
+import type { Stream } from '../../../../src/ports/streams.js';
+import { ScriptedGuests } from '../../../support/scripted-guests.js';
+
+/** Adds what arrives to `heard`, then "end" or the error. */
+function* hear(stream: Stream, heard: string[]): Generator<undefined, void> {
+  for (;;) {
+    while (!stream.isReadable) yield;
+    try {
+      const bytes = stream.read(1 << 16) as Uint8Array;
+      heard.push(bytes.length === 0 ? 'end' : Buffer.from(bytes).toString());
+      if (bytes.length === 0) return;
+    } catch (error) {
+      heard.push((error as Error).message);
+      return;
+    }
+  }
+}
+
+function* accept({ streams }: Machine): Generator<undefined, Stream> {
+  const listener = streams.listen(80);
+  while (!listener.isReady) yield;
+  return listener.accept() as Stream;
+}
+
+interface Pair {
+  readonly cluster: ScriptedGuests;
+  /** n1's end. */
+  readonly stream: Stream;
+  readonly heard: { readonly n1: string[]; readonly n2: string[] };
+}
+
+function connected<T>(seed: number, main: (pair: Pair) => Promise<T>): Promise<T> {
+  const cluster = new ScriptedGuests(seed);
+  const heard = { n1: [], n2: [] };
+  return cluster.play(async () => {
+    let stream: Stream | undefined;
+    await cluster.start(cluster.n2, function* (machine) {
+      const accepted = yield* accept(machine);
+      yield* hear(accepted, heard.n2);
+      if (!accepted.error) accepted.write(Buffer.from('bye'));
+      accepted.close();
+    });
+    await cluster.start(cluster.n1, ({ streams }) => {
+      stream = streams.connect('n2', 80);
+      return hear(stream, heard.n1);
+    });
+    return main({ cluster, stream: stream as Stream, heard });
+  });
+}
+
+const faultsOf = ({ network }: ScriptedGuests) =>
+  network.linksOf([
+    { from: 'n1', to: 'n2' },
+    { from: 'n2', to: 'n1' },
+  ]);
+
+it('bytes arrive once and in order on a bad network, and a half can end alone', () =>
+  connected(3, async ({ cluster, stream, heard }) => {
+    for (const link of faultsOf(cluster)) {
+      link.faults.losses.push(0.2);
+      link.faults.duplications.push(0.3);
+      link.faults.reorderings.push({ probability: 0.3, byUs: 50_000 });
+      link.changed();
+    }
+    const words = Array.from({ length: 100 }, (_, at) => `${at}`);
+    for (const word of words) stream.write(Buffer.from(word));
+    stream.end();
+    await cluster.wait(60_000);
+    expect(heard).toEqual({ n2: [...words, 'end'], n1: ['bye', 'end'] });
+  }));
+
+it('a cut stalls a connection, which then goes on or has timed out', async () => {
+  const ends = new Set<string>();
+  for (let seed = 1; seed <= 12; seed++) {
+    await connected(seed, async ({ cluster, stream, heard }) => {
+      for (const link of faultsOf(cluster)) link.faults.cuts++;
+      stream.write(Buffer.from('late'));
+      await cluster.wait(10_000);
+      expect(heard.n2).toEqual([]);
+      for (const link of faultsOf(cluster)) link.faults.cuts--;
+      await cluster.wait(4000);
+      ends.add([...heard.n1, ...heard.n2].join());
+    });
+  }
+  expect([...ends].sort()).toEqual(['ETIMEDOUT', 'late']);
+});
+
+it('a kill closes a connection', () =>
+  connected(1, async ({ cluster, heard }) => {
+    cluster.n2.kill();
+    await cluster.wait(100);
+    expect(heard.n1).toEqual(['end']);
+  }));
+
+it('a power failure is silent, until the machine is back and resets the connection', () =>
+  connected(1, async ({ cluster, stream, heard }) => {
+    cluster.n2.losePower();
+    stream.write(Buffer.from('anybody?'));
+    await cluster.wait(1000);
+    expect(heard.n1).toEqual([]);
+    await cluster.start(cluster.n2, () => undefined, 1000);
+    expect(heard.n1).toEqual(['ECONNRESET']);
+  }));
+
+it('a paused reader fills the window, and gets all when it resumes', () =>
+  connected(1, async ({ cluster, stream, heard }) => {
+    cluster.n2.pause();
+    expect(stream.write(new Uint8Array(3 << 20))).toBe(1 << 20);
+    await cluster.wait(1000);
+    expect([stream.isWritable, heard.n2.length]).toEqual([false, 0]);
+    cluster.n2.resume();
+    await cluster.wait(1);
+    expect([stream.isWritable, heard.n2.join('').length]).toEqual([true, 1 << 20]);
+  }));
+
+it('a closed port refuses, and no host outside the cluster exists', async () => {
+  const cluster = new ScriptedGuests();
+  const heard: string[] = [];
+  await cluster.play(() =>
+    cluster.start(cluster.n1, ({ streams }) => {
+      expect(() => streams.connect('example.invalid', 80)).toThrow('EHOSTUNREACH');
+      return hear(streams.connect('localhost', 81), heard);
+    }),
+  );
+  expect(heard).toEqual(['ECONNREFUSED']);
+});
+
+describe('HTTP', () => {
+  const JSON_HEAD = 'HTTP/1.1 200 OK\r\nContent-Type: application/json\r\n';
+  const ask = (pieces: readonly string[], closes: boolean, more: Partial<Request> = {}) => {
+    const cluster = new ScriptedGuests();
+    return cluster.play(async () => {
+      let asked = '';
+      await cluster.start(cluster.n1, function* (machine) {
+        const stream = yield* accept(machine);
+        while (!stream.isReadable) yield;
+        asked = Buffer.from(stream.read(1000) ?? []).toString();
+        for (const piece of pieces) stream.write(Buffer.from(piece));
+        if (closes) stream.close();
+      });
+      const request = { method: 'POST', path: '/k?x=1', body: ['é'], timeoutMs: 1000, ...more } as const;
+      const reply = await simulatedHttp({ ...cluster, port: 80 }).request('n1', request);
+      expect(asked).toMatch(/^POST \/k\?x=1 HTTP\/1.1\r\n.*content-length: 6\r\n\r\n\["é"\]$/s);
+      return reply;
+    });
+  };
+
+  it.each([
+    ['a length', [`${JSON_HEAD}Content-Length: 3\r\n`, '\r\n[1', ']'], false],
+    ['chunks', [`${JSON_HEAD}Transfer-Encoding: chunked\r\n\r\n2\r\n[1\r\n`, '1\r\n]\r\n0\r\n\r\n'], false],
+    ['the end of the connection', [`${JSON_HEAD}\r\n[1]`], true],
+  ])('an answer ends by %s', async (_, pieces, closes) => {
+    expect(await ask(pieces, closes)).toEqual({ kind: 'answered', status: 200, body: [1] });
+  });
+
+  it('an endless answer is collected', async () => {
+    expect(await ask([`${JSON_HEAD}\r\n1\n`, '2'], false, { collectMs: 5000 })).toMatchObject({ body: '1\n2' });
+  });
+
+  it('a request that may have arrived is lost, and only one that cannot have is refused', async () => {
+    expect(await ask([`${JSON_HEAD}Content-Length: 3\r\n\r\n[`], true)).toMatchObject({ kind: 'lost' });
+    expect(await ask([], false)).toMatchObject({ kind: 'lost' });
+    const cluster = new ScriptedGuests();
+    const request = { method: 'GET', path: '/', timeoutMs: 1000 } as const;
+    const reply = await cluster.play(() => simulatedHttp({ ...cluster, port: 80 }).request('n1', request));
+    expect(reply).toEqual({ kind: 'refused', error: 'n1: ECONNREFUSED' });
+  });
+});
