@@ -18,7 +18,7 @@ export async function run(
 ): Promise<RunRecord> {
   const catalogue = environment.catalogue ?? (await pluginsHere());
   const system = catalogue.systems.get(options.system);
-  return executeRun(runOptions({ ...(system && ownDefaultsOf(system)), ...options }), {
+  return executeRun(runOptions({ ...(system && ownDefaultsOf(system, options.systemOptions)), ...options }), {
     catalogue,
     signal: new AbortController().signal,
     onProgress: () => {},

@@ -7,7 +7,7 @@ type WithNode = Pick<System, 'name' | 'node'>;
 
 /** What shared code needs to know about a system's nodes. It asks for one of these, never for their `kind`. */
 export interface NodeTraits {
-  /** The backends that can run such nodes. The first is the default. */
+  /** The backends that can run all such nodes. See also {@link usualBackendsOf}. */
   readonly backends: readonly [string, ...string[]];
   /**
    * Present if Assay's own host runs the node. The host records its trace, reports its options, sets the rate of its clock
@@ -43,12 +43,31 @@ export function nodeTraitsOf({ name, node }: WithNode): NodeTraits {
   }
 }
 
+type WithOptions = WithNode & Pick<System, 'options'>;
+type Given = Readonly<Record<string, unknown>>;
+
+/**
+ * The backends that runs and campaigns use unless the user names one, the default first.
+ *
+ * @param given the system's options as the user gave them. They decide where a program of lines runs.
+ */
+export function usualBackendsOf(system: WithOptions, given: Given = {}): NodeTraits['backends'] {
+  const { backends, program } = nodeTraitsOf(system);
+  try {
+    const { file = '', lockStep, simulated } = program?.program(system.options.parse(given)) ?? {};
+    return (simulated ?? (lockStep || file.endsWith('.wasm'))) ? ['sim'] : backends;
+  } catch {
+    // Whoever plans the run names the mistake in the options.
+    return backends;
+  }
+}
+
 /** Where the system runs unless the user names a backend. */
-export function defaultBackendOf(system: WithNode): string {
-  return nodeTraitsOf(system).backends[0];
+export function defaultBackendOf(system: WithOptions, given?: Given): string {
+  return usualBackendsOf(system, given)[0];
 }
 
 /** The backend in which a seed repeats a run of this system exactly. Undefined if there is none. */
-export function replayableBackendOf(system: WithNode): string | undefined {
-  return nodeTraitsOf(system).backends.find((backend) => traitsByName(backend).replayable);
+export function replayableBackendOf(system: WithOptions, given?: Given): string | undefined {
+  return usualBackendsOf(system, given).find((backend) => traitsByName(backend).replayable);
 }

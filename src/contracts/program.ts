@@ -28,6 +28,8 @@ export interface Program {
   readonly args: readonly string[];
   /** Whether the program takes its time and its seed from the simulator, in lock-step. Default: false. */
   readonly lockStep?: boolean;
+  /** Whether it runs in the simulator unless the user names a backend. Default: if it is in lock-step, or a `.wasm` file. */
+  readonly simulated?: boolean;
 }
 
 export interface LineProtocol {

@@ -1,4 +1,4 @@
-import { statSync } from 'node:fs';
+import { readFileSync, statSync } from 'node:fs';
 import { resolve } from 'node:path';
 import type { Program } from '../contracts/program.js';
 import { AssayError } from '../kernel/errors.js';
@@ -11,7 +11,12 @@ interface Way {
 }
 
 /** The first that takes a program executes it. */
-const WAYS: readonly Way[] = [];
+const WAYS: readonly Way[] = [
+  {
+    takes: ({ file }) => file.endsWith('.wasm'),
+    load: async ({ file }) => (await import('./wasi/load.js')).loadWasi(readFileSync(file), file),
+  },
+];
 
 /** By program. A campaign loads each once on each thread, and again if its file has changed. */
 const loaded = new Map<string, { readonly stamp: string; readonly guest: Promise<GuestProgram> }>();

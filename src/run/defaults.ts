@@ -17,11 +17,11 @@ export const RUN_DEFAULTS = {
 } as const;
 
 /** The defaults of a run of this system, where they are not {@link RUN_DEFAULTS}. */
-export function ownDefaultsOf(system: System): Partial<RunOptions> {
+export function ownDefaultsOf(system: System, systemOptions?: RunOptions['systemOptions']): Partial<RunOptions> {
   const workload = system.ownWorkloads?.[0]?.name;
   const { program } = nodeTraitsOf(system);
   return {
-    ...(program && { backend: defaultBackendOf(system) }),
+    ...(program && { backend: defaultBackendOf(system, systemOptions) }),
     ...(workload && { workload }),
     ...system.runDefaults,
   };

@@ -1,4 +1,5 @@
 import { type Catalogue, find, traitsOf } from '../catalogue/catalogue.js';
+import { nodeTraitsOf } from '../contracts/node-traits.js';
 import { mostlyWaits } from '../contracts/traits.js';
 import { whyNotRunnable } from '../run/unsupported-faults.js';
 import type { RunOptions } from '../store/run-record.js';
@@ -114,7 +115,9 @@ function isReplayable(run: FailingRun, { catalogue }: ShrinkEnvironment): boolea
 /** A backend that can run the system and replay its runs: the run's own, or else any. */
 async function simulatorFor(run: RunOptions, catalogue: Catalogue): Promise<string | undefined> {
   const system = find('system', run.system, catalogue.systems);
-  for (const name of [run.backend, ...catalogue.backends.keys()]) {
+  // A program may behave differently in the simulator, or not run there.
+  const others = nodeTraitsOf(system).program ? [] : catalogue.backends.keys();
+  for (const name of [run.backend, ...others]) {
     if (!traitsOf(name, catalogue).replayable) continue;
     if (whyNotRunnable(await find('backend', name, catalogue.backends).abilities(system)) === undefined) return name;
   }

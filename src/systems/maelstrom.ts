@@ -50,8 +50,8 @@ export default defineSystem({
   observation: { guessesRoles: ({ status }) => !status },
 });
 
-function programOf({ bin, args = '' }: Options): Program {
-  if (bin) return { file: bin, args: wordsOf(args) };
+function programOf({ bin, args = '', lockStep }: Options): Program {
+  if (bin) return { file: bin, args: wordsOf(args), lockStep };
   throw new AssayError(
     'bad-option',
     'maelstrom needs the program of a node',

@@ -6,7 +6,8 @@ import { type Catalogue, find, originOf } from '../../catalogue/catalogue.js';
 import { didYouMean } from '../../catalogue/did-you-mean.js';
 import { catalogueFor } from '../../catalogue/namesakes.js';
 import { DURATION_HELP } from '../../catalogue/parse-options.js';
-import { nodeTraitsOf } from '../../contracts/node-traits.js';
+import { nodeTraitsOf, usualBackendsOf } from '../../contracts/node-traits.js';
+import type { System } from '../../contracts/system.js';
 import { AssayError } from '../../kernel/errors.js';
 import { whyNotRunnable } from '../../run/unsupported-faults.js';
 import { type CampaignRecord, LOAD_OPTIONS, type LoadOption } from '../../store/campaign-record.js';
@@ -144,7 +145,7 @@ async function optionsOf(
   requireSameShards(flags, nodeTraitsOf(system).backends.length > 1 ? { backend: flags.backend } : {});
   const backends = flags.backend
     ? namedBackends(flags.backend, catalogue)
-    : await usableBackends(systemName, catalogue, session);
+    : await usableBackends(system, givenSystemOptions(command, system), catalogue, session);
   const seed = flags.seed ?? randomSeed();
   const isDefault = (name: LoadOption) => command.getOptionValueSource(name.replace(/Ms$/, '')) === 'default';
   const load = (name: LoadOption, value: number) => (isDefault(name) ? (system.runDefaults?.[name] ?? value) : value);
@@ -184,11 +185,17 @@ function namedBackends(text: string, catalogue: Catalogue): string[] {
 }
 
 /** Every backend that can run the system on this machine. One that is missing here is reported and left out. */
-async function usableBackends(systemName: string, catalogue: Catalogue, session: Session): Promise<string[]> {
-  const system = find('system', systemName, catalogue.systems);
+async function usableBackends(
+  system: System,
+  given: Readonly<Record<string, string>>,
+  catalogue: Catalogue,
+  session: Session,
+): Promise<string[]> {
+  const usual = usualBackendsOf(system, given);
   const names: string[] = [];
   let lastWayOut: string | undefined;
   for (const backend of catalogue.backends.values()) {
+    if (nodeTraitsOf(system).program && !usual.includes(backend.name)) continue;
     if (whyNotRunnable(await backend.abilities(system)) !== undefined) continue;
     const unavailable = await backend.unavailable();
     if (unavailable === undefined) names.push(backend.name);
@@ -198,5 +205,5 @@ async function usableBackends(systemName: string, catalogue: Catalogue, session:
     }
   }
   if (names.length > 0) return names;
-  throw new AssayError('no-engine', `no backend on this machine can run ${systemName}`, lastWayOut);
+  throw new AssayError('no-engine', `no backend on this machine can run ${system.name}`, lastWayOut);
 }

@@ -39,7 +39,7 @@ export function addHunt(program: Command, session: Session): void {
       const system = find('system', systemName, catalogue.systems);
       requireAllWorkloadsAndNemeses(catalogue);
       const { options, limits } = chosenSearch(command, HUNTS, system, catalogue);
-      const { backend = defaultBackendOf(system), seed } = options;
+      const { systemOptions, backend = defaultBackendOf(system, systemOptions), seed } = options;
       const traits = traitsOf(backend, catalogue);
       const { sideBySide } = traits;
       const waits = mostlyWaits(traits);

@@ -70,13 +70,14 @@ export function addRun(program: Command, session: Session): void {
 
 function runOptions(systemName: string, flags: RunFlags, command: Command, catalogue: Catalogue): RunOptions {
   const system = find('system', systemName, catalogue.systems);
-  const own = ownDefaultsOf(system);
+  const systemOptions = givenSystemOptions(command, system);
+  const own = ownDefaultsOf(system, systemOptions);
   const chosen = <Flag extends keyof RunFlags>(flag: Flag, ofSystem: RunFlags[Flag] | undefined): RunFlags[Flag] =>
     command.getOptionValueSource(flag) === 'default' ? (ofSystem ?? flags[flag]) : flags[flag];
   const workload = parsePluginSpec('workload', chosen('workload', own.workload));
   return {
     system: system.name,
-    systemOptions: givenSystemOptions(command, system),
+    systemOptions,
     backend: chosen('backend', own.backend),
     nodes: flags.nodes ?? system.defaultNodes,
     workload: workload.name,

@@ -104,6 +104,7 @@ export class GuestNode extends SimNode {
       system: this.system,
       random: this.random.fork(`process ${this.incarnation}`),
       onOutput: (to, bytes) => {
+        if (to === 'stderr') options.onStderr?.(id, bytes);
         outputs[to].push(bytes, Number.POSITIVE_INFINITY);
         if (role.read && outputs.stdout.tooLong.count > 0) {
           throw new AssayError('unsupported', `${id} wrote a line of more than ${MOST_LINE_BYTES / 2 ** 20} MiB`);

@@ -58,7 +58,10 @@ export class LineGuests implements GuestRole {
       random: options.random.fork('protocol'),
       write: (id, line) => this.write(id, line),
       carry: (link, parcel) => this.carry(link, parcel),
-      save: (file, line) => this.saved.add(file, line),
+      save: (file, line) => {
+        this.saved.add(file, line);
+        options.onSave?.(file, line);
+      },
       note: options.onNote,
     });
     this.requests = this.exchange.requests;

@@ -117,7 +117,7 @@ export class RunDrawer {
     private readonly catalogue: Catalogue,
   ) {
     this.system = find('system', quarry.system, catalogue.systems);
-    this.backend = quarry.backend ?? defaultBackendOf(this.system);
+    this.backend = quarry.backend ?? defaultBackendOf(this.system, quarry.systemOptions);
     const traits = traitsOf(this.backend, catalogue);
     const { virtualTime } = traits;
     this.adapts = mostlyWaits(traits);
