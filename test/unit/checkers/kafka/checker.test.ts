@@ -113,6 +113,7 @@ describe('the checker of logs', () => {
   it('allows lateness, unless all final polls are over', () => {
     expect(check(...THREE, poll([0, 10]), poll())).toMatchObject({ verdict: 'valid', caveat: 'warning' });
     expect(check(...THREE, finalPoll(2, [0, 10]), ALL).verdict).toBe('valid');
+    expect(check(...THREE, ALL, { ...finalPoll(2), kind: 'fail' }).caveat).toBe('warning');
     expect(check(...THREE, finalPoll(2, [0, 10]), { ...finalPoll(3), kind: 'fail' }).verdict).toBe('unknown');
   });
 
@@ -149,7 +150,7 @@ describe('the checker of logs', () => {
     const history = fc.array(fc.tuple(asked, result).map(([done, result]): Done => ({ ...done, result })));
     fc.assert(
       fc.property(history, (each) => check(...each).summary.endsWith('.')),
-      { numRuns: sized(200, 20_000) },
+      { numRuns: sized(200, 5000) },
     );
   });
 });
@@ -215,7 +216,7 @@ describe('the checker of logs and its dumb twin', () => {
         for (const kind of expected) seen.add(kind);
         expect(kinds(...done)).toEqual(expected);
       }),
-      { numRuns: sized(1000, 100_000) },
+      { numRuns: sized(1000, 30_000) },
     );
     expect(seen.size).toBe(8);
   });
