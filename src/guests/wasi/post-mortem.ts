@@ -46,7 +46,7 @@ export class PostMortem {
 
   haltOf(ending: Ending): Halt {
     if (ending.kind === 'returned') return { kind: 'exited', code: 0 };
-    const crashed = (reason: string): Halt => ({ kind: 'crashed', reason, stack: ending.stack });
+    const crashed = (reason: string): Halt => ({ kind: 'crashed', reason, stack: ending.stack.map(demangle) });
     switch (ending.kind) {
       case 'spun':
         if (!this.program.isGo || this.yields < MANY_YIELDS)
@@ -72,4 +72,25 @@ export class PostMortem {
         return unreachable(ending);
     }
   }
+}
+
+const ESCAPES: Readonly<Record<string, string>> = { LT: '<', GT: '>', LP: '(', RP: ')', RF: '&', BP: '*', C: ',' };
+
+/** Rust's `_ZN3ids4main17h0b0698b7b54fb2f2E` is `ids::main`. Other names stay. */
+function demangle(name: string): string {
+  let rest = /^_ZN(.+)17h[\da-f]{16}E/.exec(name)?.[1] ?? '';
+  const parts: string[] = [];
+  for (let digits = /^\d+/.exec(rest)?.[0]; digits !== undefined; digits = /^\d+/.exec(rest)?.[0]) {
+    const end = digits.length + Number(digits);
+    parts.push(rest.slice(digits.length, end).replace(/^_\$/, '$'));
+    rest = rest.slice(end);
+  }
+  const unescaped = (whole: string, code: string) =>
+    code.startsWith('u') ? String.fromCharCode(Number.parseInt(code.slice(1), 16)) : (ESCAPES[code] ?? whole);
+  return (
+    parts
+      .join('::')
+      .replaceAll('..', '::')
+      .replace(/\$(\w+)\$/g, unescaped) || name
+  );
 }

@@ -133,6 +133,8 @@ static void sockets(void) {
 }
 
 int main(void) {
+  // The protocol's first line. No other comes, since it is not answered.
+  HOLDS(read(0, buffer, sizeof buffer) > 0);
   files(getenv("ASSAY_DATA_DIR"));
   folders();
   clocks();

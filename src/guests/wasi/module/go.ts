@@ -41,33 +41,33 @@ const LONGEST_WRAPPER = 200;
 export function patchGo(outline: Outline, wantsFastPath: boolean): { patch: Patch; obstacle: string | undefined } {
   const functions = functionsByName(outline);
   const bodies = new Map(SIGNAL_LOOPS.flatMap((name) => functions.get(name) ?? []).map((index) => [index, EMPTY_BODY]));
-  const unwinding = wantsFastPath ? unwindingPatch(outline, functions) : 'the fast path is turned off';
+  const unwinding = wantsFastPath ? unwindingPatch(outline) : 'the fast path is turned off';
   if (typeof unwinding === 'string') return { patch: { bodies, exports: [] }, obstacle: unwinding };
   return { patch: { ...unwinding, bodies: new Map([...bodies, ...unwinding.bodies]) }, obstacle: undefined };
 }
 
 /** After a call that may wait, its wrapper unwinds if `PAUSE` is set, and leaves its own index in the scratch global. */
-function unwindingPatch(outline: Outline, functions: ReadonlyMap<string, number>): Patch | string {
+function unwindingPatch(outline: Outline): Patch | string {
   const { imports, goVersion, globalCount } = outline;
   const minor = Number(goVersion?.split('.')[1]);
   if (!(minor >= KNOWN.oldest && minor <= KNOWN.newest))
     return `the fast path knows go1.${KNOWN.oldest} to go1.${KNOWN.newest}, not ${minor ? goVersion : 'this version'}`;
-  const loop = functions.get('wasm_pc_f_loop');
-  if (loop === undefined) return 'the fast path needs the names that -ldflags=-s or wasm-opt has removed';
   const strange = 'its code is not as the Go compiler leaves it';
   const ownBodies = bodiesOf(outline);
-  const loopStart = new Reader(ownBodies[loop - imports.length] ?? new Uint8Array());
-  skipLocals(loopStart);
-  if (globalCount !== PAUSE + 1 || loopStart.byte() !== OP.globalGet || loopStart.number() !== PAUSE) return strange;
+  const bodyOf = (index = -1) => ownBodies[index - imports.length];
+  // `_start` ends with a call of `wasm_pc_f_loop`. The module may have no names.
+  const loop = callsIn(bodyOf(outline.exports.get('_start')?.index)).at(-1)?.callee;
+  if (globalCount !== PAUSE + 1 || loop === undefined || !beginsWithPause(bodyOf(loop))) return strange;
 
   const { scratch } = meterGlobals(outline);
   const mayWait = imports.map(({ name }) => WAITING_CALLS.includes(name as CallName));
   const bodies = new Map<number, Uint8Array>();
   for (const [place, body] of ownBodies.entries()) {
     const index = imports.length + place;
-    const { callCount, afterWaiting } = callsIn(body, mayWait);
+    const calls = callsIn(body);
+    const afterWaiting = calls.find(({ callee }) => mayWait[callee])?.end;
     if (afterWaiting === undefined) continue;
-    if (callCount > 1 || body.length > LONGEST_WRAPPER) return strange;
+    if (calls.length > 1 || body.length > LONGEST_WRAPPER) return strange;
     const unwind = [...get(PAUSE), ...when(...constant(index), ...set(scratch), ...constant(1), OP.return)];
     bodies.set(index, Uint8Array.of(...body.subarray(0, afterWaiting), ...unwind, ...body.subarray(afterWaiting)));
   }
@@ -79,19 +79,20 @@ function unwindingPatch(outline: Outline, functions: ReadonlyMap<string, number>
   return { bodies, exports };
 }
 
-function callsIn(
-  body: Uint8Array,
-  mayWait: readonly boolean[],
-): { callCount: number; afterWaiting: number | undefined } {
+function beginsWithPause(body: Uint8Array = EMPTY_BODY): boolean {
   const reader = new Reader(body);
-  let callCount = 0;
-  let afterWaiting: number | undefined;
+  skipLocals(reader);
+  return reader.byte() === OP.globalGet && reader.number() === PAUSE;
+}
+
+function callsIn(body: Uint8Array = EMPTY_BODY): { callee: number; end: number }[] {
+  const reader = new Reader(body);
+  const calls = [];
   for (skipLocals(reader); !reader.isDone; ) {
     const start = reader.at;
     if (skipInstruction(reader) !== OP.call) continue;
     reader.at = start + 1;
-    callCount++;
-    if (mayWait[reader.number()]) afterWaiting = reader.at;
+    calls.push({ callee: reader.number(), end: reader.at });
   }
-  return { callCount, afterWaiting };
+  return calls;
 }

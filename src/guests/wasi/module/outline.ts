@@ -5,7 +5,7 @@ export interface Outline {
   readonly sections: readonly Section[];
   /** Up to the first that is no function. An imported function's index is its place here. */
   readonly imports: readonly Import[];
-  readonly exports: ReadonlyMap<string, number>;
+  readonly exports: ReadonlyMap<string, { readonly kind: number; readonly index: number }>;
   readonly memories: readonly { readonly flags: number; readonly pages: number; readonly mostPages: number }[];
   readonly globalCount: number;
   /** Such as `go1.24.2`, or `go` if Go's linker made it but did not say its version. */
@@ -41,13 +41,7 @@ export function outlineOf(bytes: Uint8Array): Outline {
   return {
     sections,
     imports: readImports(open(SECTION.import), readSignatures(open(SECTION.type))),
-    exports: new Map(
-      exports.list(() => {
-        const entry = [exports.name(), exports.byte()] as const;
-        exports.number();
-        return entry;
-      }),
-    ),
+    exports: new Map(exports.list(() => [exports.name(), { kind: exports.byte(), index: exports.number() }] as const)),
     memories: memories.list(() => {
       const flags = memories.byte();
       return { flags, pages: memories.number(), mostPages: flags & 1 ? memories.number() : Number.POSITIVE_INFINITY };

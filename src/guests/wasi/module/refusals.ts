@@ -51,10 +51,10 @@ export function checkCommand({ imports, exports, memories }: Outline, file: stri
   for (const { name, signature } of imports)
     if (signature !== undefined && signature !== `${PARAMETERS[name as CallName]}:${name === 'proc_exit' ? '' : 'i'}`)
       refuse(`imports ${name} with other parameters or results than WASI preview 1 gives it`);
-  if (exports.get('_start') !== EXTERNAL.function)
+  if (exports.get('_start')?.kind !== EXTERNAL.function)
     refuse('exports no _start, so it is a library and no program', `Give it a main function. ${HOW_TO_COMPILE}`);
   const [memory] = memories;
-  if (memory === undefined || exports.get('memory') !== EXTERNAL.memory) refuse('exports no memory');
+  if (memory === undefined || exports.get('memory')?.kind !== EXTERNAL.memory) refuse('exports no memory');
   else if (memories.length > 1) refuse('has several memories');
   else if (memory.flags & MEMORY_FLAG.shared) refuse('has shared memory for threads', NO_THREADS);
   else if (memory.flags & MEMORY_FLAG.wide) refuse('has 64-bit memory');

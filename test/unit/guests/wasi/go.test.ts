@@ -56,11 +56,11 @@ describe.skipIf(await lacksWasi('go'))('a guest in Go', () => {
     expect(live('descend').halt).toMatchObject({ kind: 'crashed', reason: 'overflowed its stack' });
   });
 
-  nightly(it)('runs on a worker without its names, where signal.Notify is named as the cause of its loop', async () => {
+  nightly(it)('takes the fast path without its names too, but then signal.Notify loops and is named', async () => {
     const sections = readSections(bytes.subarray(HEADER.length));
     const kept = sections.filter(({ bytes }) => !Buffer.from(bytes.subarray(0, 5)).equals(Buffer.from('\x04name')));
     const stripped = await loadWasi(writeModule(kept), 'node.wasm', { limits });
-    expect(stripped.way).toMatch(/on a worker .*-ldflags=-s/);
+    expect(stripped.way).toContain("Go's own unwinding");
     expect(live('well', stripped).halt).toMatchObject({
       kind: 'unsupported',
       what: expect.stringContaining('signal.Notify'),
