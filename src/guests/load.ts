@@ -13,6 +13,10 @@ interface Way {
 /** The first that takes a program executes it. */
 const WAYS: readonly Way[] = [
   {
+    takes: ({ lockStep }) => lockStep === true,
+    load: async (program) => (await import('./lock-step/load.js')).loadLockStep(program),
+  },
+  {
     takes: ({ file }) => file.endsWith('.wasm'),
     load: async ({ file }) => (await import('./wasi/load.js')).loadWasi(readFileSync(file), file),
   },

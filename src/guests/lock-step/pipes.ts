@@ -1,0 +1,73 @@
+import { execFileSync } from 'node:child_process';
+import { closeSync, constants, mkdtempSync, openSync, readSync, rmSync, writeSync } from 'node:fs';
+import { tmpdir } from 'node:os';
+import { join } from 'node:path';
+
+const { O_NONBLOCK, O_RDONLY, O_WRONLY } = constants;
+
+/** Pipes are made for so many children at once, because that takes a process. */
+const BATCH = 8;
+
+const scratch = Buffer.allocUnsafeSlow(64 * 1024);
+
+/** The descriptors of stdin, stdout and stderr. */
+type Ends = readonly [number, number, number];
+
+/**
+ * The pipes of one child. Ours never wait, and work without Node's event loop, which stands still during a turn. The child's
+ * wait as usual.
+ */
+export interface Pipes {
+  readonly ours: Ends;
+  readonly childs: Ends;
+}
+
+const spare: Pipes[] = [];
+
+export function takePipes(): Pipes {
+  if (spare.length === 0) spare.push(...makePipes());
+  return spare.pop() as Pipes;
+}
+
+function makePipes(): Pipes[] {
+  const folder = mkdtempSync(join(tmpdir(), 'assay-pipes-'));
+  try {
+    const paths = Array.from({ length: BATCH }, (_, at) => [0, 1, 2].map((end) => join(folder, `${at}-${end}`)));
+    execFileSync('mkfifo', paths.flat());
+    return paths.map(([input = '', ...outputs]) => {
+      // Opening for both directions never waits, and lets the two real ends open without waiting.
+      const opener = openSync(input, 'r+');
+      const [ours, childs] = [[openSync(input, O_WRONLY | O_NONBLOCK)], [openSync(input, O_RDONLY)]];
+      closeSync(opener);
+      for (const path of outputs) {
+        ours.push(openSync(path, O_RDONLY | O_NONBLOCK));
+        childs.push(openSync(path, O_WRONLY));
+      }
+      return { ours, childs } as unknown as Pipes;
+    });
+  } finally {
+    rmSync(folder, { recursive: true, force: true });
+  }
+}
+
+/** What the pipe holds. Empty if nobody can write to it any more. Undefined if nothing has come yet. */
+export function readNow(descriptor: number): Buffer | undefined {
+  try {
+    return Buffer.from(scratch.subarray(0, readSync(descriptor, scratch)));
+  } catch (error) {
+    if ((error as NodeJS.ErrnoException).code === 'EAGAIN') return undefined;
+    throw error;
+  }
+}
+
+/** @returns the bytes that did not fit. If nobody reads any more, all are dropped. */
+export function writeNow(descriptor: number, bytes: Buffer): Buffer {
+  try {
+    return bytes.subarray(writeSync(descriptor, bytes));
+  } catch (error) {
+    const { code } = error as NodeJS.ErrnoException;
+    if (code === 'EAGAIN') return bytes;
+    if (code === 'EPIPE') return bytes.subarray(bytes.length);
+    throw error;
+  }
+}
