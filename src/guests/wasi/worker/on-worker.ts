@@ -4,6 +4,9 @@ import { type Answer, type Executor, type Limits, STOPS } from '../executor.js';
 import { ORDER } from './channel.js';
 import { Thread } from './thread.js';
 
+/** Each instance reserves gigabytes of addresses, and small ones do not make a worker collect its garbage. */
+const MOST_GUESTS = 200;
+
 /** Gives each process a worker, on which any module can block. The workers of ended processes are used again. */
 export function onWorkers(module: CompiledModule, limits: Limits): () => Executor {
   const idle: Thread[] = [];
@@ -50,7 +53,7 @@ class OnWorker implements Executor {
       if (thread.await(this.limits.cpuMs) === 0) this.state = 'busy';
       else thread.takeEnding();
     }
-    if (this.state === 'busy') thread.terminate();
+    if (this.state === 'busy' || ++thread.guests >= MOST_GUESTS) thread.terminate();
     else this.idle.push(thread);
   }
 }

@@ -11,6 +11,8 @@ const SILENCE_MS = 120_000;
 
 /** A worker, as the simulator's thread sees it. It is also the memory of the guest in it. */
 export class Thread extends Memory {
+  /** How many it has run. */
+  guests = 0;
   private readonly channel = new Channel();
   private readonly port: MessagePort;
   private readonly worker: Worker;
