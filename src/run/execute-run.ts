@@ -6,6 +6,7 @@ import type { CatchUp } from '../checkers/catch-up.js';
 import { CRASHES, causesFirst, crashes } from '../checkers/crashes.js';
 import { RunCounts } from '../checkers/evidence/run-counts.js';
 import type { CheckResult } from '../contracts/checker.js';
+import { nodeTraitsOf } from '../contracts/node-traits.js';
 import type { OwnSteps } from '../contracts/own-steps.js';
 import type { DataFile } from '../contracts/server-logs.js';
 import type { WorkloadRun } from '../contracts/workload.js';
@@ -54,7 +55,7 @@ export interface RunEnvironment {
    */
   readonly dropReplayableTrace?: boolean | ((record: RunRecord) => boolean);
   /** Changes the checks before the verdict follows from them. */
-  readonly review?: (checks: CheckResult[]) => CheckResult[];
+  readonly review?: (checks: CheckResult[], error: RunRecord['error']) => CheckResult[];
   /** Changes the finished record before it is stored. */
   readonly amend?: (record: RunRecord) => RunRecord;
 }
@@ -128,7 +129,13 @@ class Run {
     this.folder = environment.store && createFolder(environment.store, options, startedAt);
     const { schedule } = options;
     this.storyteller =
-      schedule?.shows && new Storyteller(schedule.shows, system.words, this.ownSteps?.teller(runNodes(options)));
+      schedule?.shows &&
+      new Storyteller(
+        schedule.shows,
+        system.words,
+        this.ownSteps?.teller(runNodes(options)),
+        system.guessesRoles?.(plan.systemOptions),
+      );
     this.recorder = new Recorder({
       onEvent: (event) => {
         this.storyteller?.observe(event);
@@ -152,7 +159,7 @@ class Run {
     const ticker = this.progress.keepReporting();
     try {
       const found = await this.runAndCheck();
-      const checks = this.environment.review?.(found) ?? found;
+      const checks = this.environment.review?.(found, this.error) ?? found;
       const finished = this.record(true, checks);
       const record = this.environment.amend?.(finished) ?? finished;
       this.progress.enter('reporting');
@@ -344,6 +351,7 @@ class Run {
       ...(system.words && { words: system.words }),
       ...(this.ownSteps && { ownSpecification: this.ownSteps.specification }),
       ...(hasSteadyClocks(this.plan) && { steadyClocks: true }),
+      ...(nodeTraitsOf(system).program && { workingFolder: process.cwd() }),
       startedAt: this.startedAt.toISOString(),
       finished,
       durationUs: this.durationUs,

@@ -6,16 +6,15 @@ import { mostlyWaits } from '../../../contracts/traits.js';
 import type { Workload } from '../../../contracts/workload.js';
 import { AssayError } from '../../../kernel/errors.js';
 import { Random } from '../../../kernel/random.js';
-import { FAULT_KINDS } from '../../../ports/faults.js';
 import { RUN_DEFAULTS, runOptions } from '../../../run/defaults.js';
 import { isLeaderless, planRun, workloadsFor } from '../../../run/plan-run.js';
-import { byDefault } from '../../../run/unsupported-faults.js';
+import { byDefault, sparedFaults } from '../../../run/unsupported-faults.js';
 import type { RunOptions } from '../../../store/run-record.js';
 import type { ChosenWorkload, Timing } from '../../../store/strategy-states.js';
-import type { DirectedNemesis, Range } from './directed-nemesis.js';
+import type { DirectedNemesis, DirectedSchedule, Range } from './directed-nemesis.js';
 import { BACKGROUNDS, DIRECTED_SCHEDULES, OUTAGE_SCHEDULES } from './directed-schedules.js';
 import { drawLongFault } from './long-faults.js';
-import { asMs, between, drawOptions, type Spread } from './option-space.js';
+import { acceptedBy, asMs, between, drawOptions, type Spread } from './option-space.js';
 import { REAL, type Scale, SIMULATED, UNMEASURED, waitingScale } from './scales.js';
 import { withStandIns } from './stand-ins.js';
 import { TRAITOR_SCHEDULES } from './traitor-schedules.js';
@@ -61,9 +60,6 @@ const FAULT_DURATIONS: Spread = { shorter: 3, longer: 5 };
 /** Share of the directed schedules with traitors, if the system claims to tolerate them. */
 const TREASON = 0.7;
 
-/** Share of the directed schedules that get a slow network or slow disks besides. */
-const WITH_BACKGROUND = 0.3;
-
 /** Share of the runs that get the options of the system that their schedule favours. */
 const FAVOURED = 0.75;
 
@@ -76,7 +72,7 @@ const QUIET_RATE = 6;
 
 const LONG_FAULT_CLIENTS = 3;
 
-/** The largest jump of a clock, if faults are scaled: a few election timeouts. */
+/** The largest jump of a clock, if faults are scaled. It stays well below the time in which nodes must converge. */
 const JUMP_MS = 2000;
 
 /** The longest delay that the nemesis `packet` takes. */
@@ -154,11 +150,7 @@ export class RunDrawer {
   /** The faults that no run gets because correct nodes may fail under them, each with the reason. */
   async spared(): Promise<string[]> {
     const abilities = await find('backend', this.backend, this.catalogue.backends).abilities(this.system);
-    const left = byDefault(abilities, this.system, this.chosenOptions());
-    return FAULT_KINDS.flatMap((kind) => {
-      const ability = left[kind];
-      return !ability.able && abilities[kind].able ? [`${kind} (${ability.reason})`] : [];
-    });
+    return sparedFaults(abilities, byDefault(abilities, this.system, this.chosenOptions()));
   }
 
   /** Whether the run lasts longer than usual, because of a long fault. */
@@ -200,7 +192,7 @@ export class RunDrawer {
     for (let attempt = 1; ; attempt++) {
       const options = { ...drawing(new Random(seed).fork(`drawing ${attempt}`), attempt === MAX_DRAWINGS), seed };
       const tolerable = await this.withoutIntolerable(
-        this.hasNoLeader(options) ? withoutLeader(options, this.catalogue) : options,
+        this.timing?.leaderless || this.hasNoLeader(options) ? withoutLeader(options, this.catalogue) : options,
       );
       if (tolerable && (tolerable.nemeses.length > 0 || attempt > MAX_DRAWINGS / 2)) return tolerable;
       if (attempt === MAX_DRAWINGS) {
@@ -211,9 +203,10 @@ export class RunDrawer {
     }
   }
 
-  private hasNoLeader(options: RunOptions): boolean {
+  /** Whether the system or the run's workload says so. */
+  hasNoLeader(options: RunOptions): boolean {
     const workload = findWorkload(this.system, options.workload, this.catalogue);
-    return isLeaderless({ system: this.system, workload }) || this.timing?.leaderless === true;
+    return isLeaderless({ system: this.system, workload });
   }
 
   private async findUnsupported(): Promise<ReadonlySet<string>> {
@@ -303,6 +296,7 @@ export class RunDrawer {
           durations: NEAR_DEFAULT,
           numbers: NEAR_DEFAULT,
         }),
+        ...acceptedBy(workload.options, scale.workloadOptions),
         ...quarry.workload?.options,
       },
       nemeses: schedule.nemeses,
@@ -317,11 +311,7 @@ export class RunDrawer {
     };
   }
 
-  private drawSystemOptions(
-    random: Random,
-    { outrunsLog, favours = {} }: Schedule,
-    tempo: number,
-  ): Record<string, string> {
+  private drawSystemOptions(random: Random, { outrunsLog, favours }: Schedule, tempo: number): Record<string, string> {
     const { options } = this.system;
     const drawn = drawOptions(options, random.fork('system'), {
       share: random.fork('share').pick([0, 0.3, 0.6, 0.9, 0.9]),
@@ -331,8 +321,7 @@ export class RunDrawer {
       least: 0.15,
       tempo,
     });
-    const accepted = Object.entries(favours).filter(([name, value]) => options.shape[name]?.safeParse(value).success);
-    return random.fork('favours').chance(FAVOURED) ? { ...drawn, ...Object.fromEntries(accepted) } : drawn;
+    return random.fork('favours').chance(FAVOURED) ? { ...drawn, ...acceptedBy(options, favours) } : drawn;
   }
 
   /** For a few runs, a long fault in place of the drawn ones. With shorter timeouts, such a run would cost several times as much. */
@@ -375,7 +364,9 @@ export class RunDrawer {
     const range = ([from, to]: Range) => between(random, { from, to });
     const withoutTraitors = random.fork('outage').chance(this.scale.outages) ? OUTAGE_SCHEDULES : DIRECTED_SCHEDULES;
     const family = this.supports('byzantine') && random.chance(TREASON) ? TRAITOR_SCHEDULES : withoutTraitors;
-    const offered = this.adapts ? family.map((each) => withStandIns(each, (name) => this.supports(name))) : family;
+    const offered = family.flatMap((each) =>
+      Array<DirectedSchedule>(this.weightOf(each)).fill(this.withStandIns(each)),
+    );
     const possible = offered.filter(([first]) => first && this.supports(first.name));
     const chosen = possible.length === 0 ? [] : random.pick(possible).filter(({ name }) => this.supports(name));
     chosen.push(...this.backgroundFor(chosen, random.fork('background')));
@@ -412,14 +403,23 @@ export class RunDrawer {
 
   /** Nodes that take their timeouts from the wall clock stand still for as long as it went back. The run would only wait for them. */
   private jumpOf(nemesis: string, tempo: number): { jump?: string } {
-    return this.adapts && nemesis === 'clock' ? { jump: asMs(JUMP_MS * tempo) } : {};
+    return this.adapts && nemesis === 'clock' ? { jump: asMs(JUMP_MS * Math.min(2, tempo)) } : {};
+  }
+
+  private weightOf(schedule: DirectedSchedule): number {
+    const disturbs = schedule.some(({ name, options }) => name === 'packet' && options.kind !== 'late-requests');
+    return disturbs ? (this.scale.packetWeight ?? 1) : 1;
+  }
+
+  private withStandIns(schedule: DirectedSchedule): DirectedSchedule {
+    return this.adapts ? withStandIns(schedule, (name) => this.supports(name)) : schedule;
   }
 
   private backgroundFor(chosen: readonly DirectedNemesis[], random: Random): DirectedNemesis[] {
-    const background = random.pick(BACKGROUNDS);
+    const background = random.pick(this.withStandIns(BACKGROUNDS));
     // Outages are judged only while network and disks are healthy.
     const fits = chosen.every(({ name, isWaitedOut }) => !isWaitedOut && name !== background.name);
-    return fits && this.supports(background.name) && random.chance(WITH_BACKGROUND) ? [background] : [];
+    return fits && this.supports(background.name) && random.chance(this.scale.backgrounds) ? [background] : [];
   }
 
   private drawSchedule(random: Random, tempo: number, timeLimitMs: number): Schedule {
