@@ -20,6 +20,10 @@ const WAYS: readonly Way[] = [
     takes: ({ file }) => file.endsWith('.wasm'),
     load: async ({ file }) => (await import('./wasi/load.js')).loadWasi(readFileSync(file), file),
   },
+  {
+    takes: ({ file }) => /\.[cm]?[jt]s$/.test(file) || /^#!.*\b(node|nodejs|tsx)\b/.test(firstLineOf(file)),
+    load: async ({ file }) => (await import('./script/load.js')).loadScript(file),
+  },
 ];
 
 /** By program. A campaign loads each once on each thread, and again if its file has changed. */
@@ -53,4 +57,8 @@ export async function loadGuest(program: Program): Promise<GuestProgram> {
   loaded.set(key, { stamp, guest });
   guest.catch(() => loaded.delete(key));
   return guest;
+}
+
+function firstLineOf(file: string): string {
+  return statSync(file).isFile() ? (readFileSync(file).toString('latin1', 0, 256).split('\n')[0] as string) : '';
 }

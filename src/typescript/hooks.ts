@@ -67,7 +67,8 @@ function loadTypeScript(url: string): LoadFnOutput | undefined {
   return { format: 'module', source: toJavaScript(readFileSync(path, 'utf8'), path), shortCircuit: true };
 }
 
-function toJavaScript(source: string, filename: string): string {
+/** @throws SyntaxError */
+export function toJavaScript(source: string, filename: string): string {
   const options = { filename, module: true } as const;
   try {
     // Only replaces types by spaces, so that errors name the right line and column.

@@ -1,0 +1,37 @@
+import { checkCallback } from './errors.js';
+import type { Loop } from './loop.js';
+
+// biome-ignore lint/suspicious/noExplicitAny: it takes functions with any parameters
+export type AnyFunction = (...args: any[]) => unknown;
+
+/**
+ * The form with a callback of a synchronous function. The work is done at once, and the callback comes later.
+ *
+ * @param results what the callback gets after the error
+ */
+export function withCallback(
+  loop: Loop,
+  work: AnyFunction,
+  results = (value: unknown, _args: unknown[]): unknown[] => (value === undefined ? [] : [value]),
+): AnyFunction {
+  return (...args: unknown[]) => {
+    const callback = args.pop();
+    checkCallback(callback);
+    try {
+      const value = work(...args);
+      loop.complete(() => callback(null, ...results(value, args)));
+    } catch (error) {
+      // Node throws for a wrong argument, and calls back for a failure.
+      if (error instanceof TypeError || !(error instanceof Error)) throw error;
+      loop.complete(() => callback(error));
+    }
+  };
+}
+
+/** The form with a promise. */
+export function withPromise(loop: Loop, work: AnyFunction): (...args: unknown[]) => Promise<unknown> {
+  return (...args) =>
+    new Promise((resolve, reject) =>
+      withCallback(loop, work)(...args, (error: unknown, value: unknown) => (error ? reject(error) : resolve(value))),
+    );
+}

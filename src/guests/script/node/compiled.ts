@@ -1,0 +1,59 @@
+import vm from 'node:vm';
+import type { Code, CodeFile } from '../code.js';
+
+export type Importer = (specifier: string, from: CodeFile) => Promise<vm.Module>;
+
+type Wrapper = (exports: unknown, require: unknown, module: unknown, filename: string, dirname: string) => void;
+
+/** A program's code, compiled once for all processes of a worker. */
+export class Compiled {
+  /** That of the present process. */
+  importer: Importer | undefined;
+  private readonly wrappers = new Map<CodeFile, Wrapper>();
+  private readonly bytecode = new Map<CodeFile, Buffer>();
+
+  constructor(readonly code: Code) {}
+
+  /** @throws SyntaxError */
+  commonJs(file: CodeFile, filename: string): Wrapper {
+    if (file.flaw !== undefined) throw new SyntaxError(file.flaw);
+    let wrapper = this.wrappers.get(file);
+    wrapper ??= naming(file, () =>
+      vm.compileFunction(file.text, ['exports', 'require', 'module', '__filename', '__dirname'], {
+        filename,
+        importModuleDynamically: this.importerOf(file),
+      } as vm.CompileFunctionOptions),
+    ) as Wrapper;
+    this.wrappers.set(file, wrapper);
+    return wrapper;
+  }
+
+  /** An ES module can be evaluated only once, so each process gets its own, from the same bytecode. @throws SyntaxError */
+  module(file: CodeFile, identifier: string, meta: () => object): vm.Module {
+    const cachedData = this.bytecode.get(file);
+    const options = {
+      identifier,
+      ...(cachedData && { cachedData }),
+      initializeImportMeta: (target: object) => Object.assign(target, meta()),
+      importModuleDynamically: this.importerOf(file),
+    };
+    const module = naming(file, () => new vm.SourceTextModule(file.text, options as vm.SourceTextModuleOptions));
+    if (!cachedData) this.bytecode.set(file, (module as unknown as vm.Script).createCachedData());
+    return module;
+  }
+
+  private importerOf(file: CodeFile): unknown {
+    return (specifier: string) => this.importer?.(specifier, file);
+  }
+}
+
+/** The stack of a syntax error has no frame in its file. */
+function naming<T>(file: CodeFile, compile: () => T): T {
+  try {
+    return compile();
+  } catch (error) {
+    if (!(error instanceof SyntaxError)) throw error;
+    const line = /^\/.*(:\d+)\n/.exec(error.stack ?? '')?.[1] ?? '';
+    throw new SyntaxError(`${file.name}${line}: ${error.message}`);
+  }
+}

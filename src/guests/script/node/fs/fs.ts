@@ -1,0 +1,102 @@
+import type * as Fs from 'node:fs';
+import type { Readable } from 'node:stream';
+import { promisify } from 'node:util';
+import { type AnyFunction, withCallback, withPromise } from '../callbacks.js';
+import { checkCallback } from '../errors.js';
+import type { Loop } from '../loop.js';
+import type { Modules } from '../modules.js';
+import { nodeModule } from '../realm.js';
+import { partOf } from '../refusals.js';
+import type { System } from '../system.js';
+import { contentCalls, type FileOptions, optionsOf, type Path } from './contents.js';
+import { Descriptors } from './descriptors.js';
+import { Dirent, Stats } from './entries.js';
+import { nameCalls } from './names.js';
+import { handleCalls, withBuffer } from './promises.js';
+
+interface Context {
+  readonly system: System;
+  readonly loop: Loop;
+  readonly modules: Modules;
+  readonly process: { readonly stdin: Readable };
+}
+
+/** `node:fs` in its three forms, and its streams. */
+export function createFs({ system, loop, modules, process }: Context): object {
+  const real = nodeModule<typeof Fs>('fs');
+  const descriptors = new Descriptors(system, loop);
+  const contents = contentCalls(descriptors, (path) => modules.at(path)?.text);
+  const names = nameCalls(system);
+  const calls: [string, AnyFunction][] = Object.entries({ ...contents, ...names });
+  const fs: Record<string, unknown> = {};
+  for (const [name, call] of calls) Object.assign(fs, { [`${name}Sync`]: call, [name]: withCallback(loop, call) });
+  for (const name of ['realpath', 'realpathSync']) Object.assign(fs[name] as object, { native: fs[name] });
+
+  const fsync = (fd: number, done: unknown) => {
+    checkCallback(done);
+    descriptors.syncInBackground(fd, done);
+  };
+  // Node's streams take the calls that they make as an option.
+  const streamOptions = (options?: FileOptions | BufferEncoding) => ({ fs, ...optionsOf(options) }) as object;
+  function ReadStream(this: unknown, path: Path, options?: FileOptions & { fd?: number }): Readable {
+    if (path === '/dev/stdin' || options?.fd === 0) return process.stdin;
+    return construct(real.ReadStream, this, [path, streamOptions(options)]);
+  }
+  function WriteStream(this: unknown, path: Path, options?: FileOptions): Fs.WriteStream {
+    return construct(real.WriteStream, this, [path, streamOptions(options)]);
+  }
+  ReadStream.prototype = real.ReadStream.prototype;
+  WriteStream.prototype = real.WriteStream.prototype;
+  const streams = {
+    createReadStream: (path: Path, options?: object) => ReadStream(path, options),
+    createWriteStream: (path: Path, options?: object) => WriteStream(path, options),
+  };
+  const handles = handleCalls({ loop, calls: contents, fsync, ...streams });
+  const promised = calls
+    .filter(([name]) => name in real.promises)
+    .map(([name, call]) => [name, withPromise(loop, call)]);
+  const transfer = (call: AnyFunction, count: string, data: string, complete = (args: unknown[]) => args) => {
+    const start = withCallback(loop, call, (value, args) => [value, args[1]]);
+    const begin = (fd: number, ...args: unknown[]) => start(fd, ...complete(args.slice(0, -1)), args.at(-1));
+    const custom = (fd: number, ...args: unknown[]) =>
+      new Promise((resolve, reject) =>
+        begin(fd, ...args, (error: unknown, bytes: number, buffer: unknown) =>
+          error ? reject(error) : resolve({ [count]: bytes, [data]: buffer }),
+        ),
+      );
+    return Object.assign(begin, { [promisify.custom]: custom });
+  };
+  const writer =
+    (name: 'writeFile' | 'appendFile') =>
+    (file: Path | number, data: unknown, ...rest: unknown[]) => {
+      if (typeof file === 'number') return withCallback(loop, contents[name])(file, data, ...rest);
+      const done = rest.pop();
+      checkCallback(done);
+      const back = (error: unknown) => loop.complete(() => done(error));
+      return void handles[name](file, data, rest[0] as FileOptions).then(() => back(null), back);
+    };
+  const exists = (path: Path, done: (found: boolean) => void) => loop.complete(() => done(names.exists(path)));
+  Object.assign(fs, streams, {
+    Stats,
+    Dirent,
+    ReadStream,
+    WriteStream,
+    fsync,
+    fdatasync: fsync,
+    read: transfer(contents.read, 'bytesRead', 'buffer', withBuffer),
+    readv: transfer(contents.readv, 'bytesRead', 'buffers'),
+    write: transfer(contents.write, 'bytesWritten', 'buffer'),
+    writev: transfer(contents.writev, 'bytesWritten', 'buffers'),
+    writeFile: writer('writeFile'),
+    appendFile: writer('appendFile'),
+    close: (fd: number, done = () => {}) => withCallback(loop, contents.close)(fd, done),
+    exists: Object.assign(exists, { [promisify.custom]: withPromise(loop, names.exists) }),
+    promises: partOf(system, 'fs/promises', { ...Object.fromEntries(promised), ...handles }),
+  });
+  return partOf(system, 'fs', fs);
+}
+
+/** Node's streams of files are functions, which libraries extend by calling them on their own object. */
+function construct<T>(stream: abstract new () => T, self: unknown, args: unknown[]): T {
+  return Reflect.apply(stream, self, args) ?? self;
+}

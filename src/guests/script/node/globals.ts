@@ -1,0 +1,104 @@
+import type { Builtins } from './builtins.js';
+import { createDate } from './clocks.js';
+import { createFetch } from './fetch.js';
+import { refusal } from './refusals.js';
+import { stackFormatter } from './stacks.js';
+import type { System } from './system.js';
+import type { createTimers } from './timers.js';
+
+/** They use threads, or the real network. */
+const REFUSED = [
+  'MessageChannel',
+  'BroadcastChannel',
+  'WebSocket',
+  'EventSource',
+  'CompressionStream',
+  'DecompressionStream',
+  'PerformanceObserver',
+];
+
+/** Our own frames count too, before they are left out. */
+const STACK_FRAMES = 24;
+
+interface Engine {
+  Module: new (bytes: unknown) => object;
+  Instance: new (module: object, imports: unknown) => object;
+}
+
+/** Replaces all that is global and depends on the real machine. `Realm` undoes it. */
+export function installGlobals(system: System, builtins: Builtins): void {
+  const { promises: _, ...timers } = builtins.get('timers') as ReturnType<typeof createTimers>;
+  const member = (module: string, name: string) => (builtins.get(module) as Record<string, unknown>)[name];
+  const values = {
+    ...timers,
+    ...Object.fromEntries(REFUSED.filter((name) => name in globalThis).map((name) => [name, refusal(system, name)])),
+    process: builtins.get('process'),
+    Date: createDate(system),
+    fetch: createFetch(system, () => builtins.get('http') as typeof import('node:http')),
+    WeakRef: StrongRef,
+    FinalizationRegistry: SilentRegistry,
+    ...('navigator' in globalThis && {
+      navigator: { hardwareConcurrency: 1, language: 'en-US', userAgent: 'Node.js' },
+    }),
+  };
+  for (const [name, value] of Object.entries(values)) define(name, value);
+  defineLazily('console', () => builtins.get('console'));
+  defineLazily('crypto', () => member('crypto', 'webcrypto'));
+  defineLazily('performance', () => member('perf_hooks', 'performance'));
+  const random = system.random.fork('Math.random');
+  Math.random = () => ((random.uint32() >>> 5) * 2 ** 26 + (random.uint32() >>> 6)) / 2 ** 53;
+  Error.prepareStackTrace = stackFormatter(system.start.folder);
+  Error.stackTraceLimit = STACK_FRAMES;
+  AbortSignal.timeout = (ms) => {
+    const controller = new AbortController();
+    const abort = () => controller.abort(new DOMException('The operation was aborted due to timeout', 'TimeoutError'));
+    timers.setTimeout(abort, ms).unref();
+    return controller.signal;
+  };
+  Object.assign(Atomics, { wait: refusal(system, 'Atomics.wait'), waitAsync: refusal(system, 'Atomics.waitAsync') });
+  compileAtOnce(Reflect.get(globalThis, 'WebAssembly'));
+}
+
+function define(name: string, value: unknown): unknown {
+  Object.defineProperty(globalThis, name, { value, writable: true, configurable: true });
+  return value;
+}
+
+function defineLazily(name: string, create: () => unknown): void {
+  const set = (value: unknown) => define(name, value);
+  Object.defineProperty(globalThis, name, { get: () => set(create()), set, configurable: true });
+}
+
+/** V8 would compile on another thread, and be done at any time. */
+function compileAtOnce(engine: Engine): void {
+  const { Module, Instance } = engine;
+  Object.assign(engine, {
+    compile: async (bytes: unknown) => new Module(bytes),
+    async instantiate(source: unknown, imports: unknown) {
+      if (source instanceof Module) return new Instance(source, imports);
+      const module = new Module(source);
+      return { module, instance: new Instance(module, imports) };
+    },
+  });
+}
+
+/** When garbage is collected must not show. */
+class StrongRef {
+  readonly #target: object;
+
+  constructor(target: object) {
+    this.#target = target;
+  }
+
+  deref(): object {
+    return this.#target;
+  }
+}
+
+class SilentRegistry {
+  register(): void {}
+
+  unregister(): boolean {
+    return false;
+  }
+}

@@ -1,0 +1,197 @@
+import { isBuiltin } from 'node:module';
+import { posix } from 'node:path';
+import { fileURLToPath, pathToFileURL } from 'node:url';
+import vm from 'node:vm';
+import type { CodeFile, LinkKind } from '../code.js';
+import type { Compiled } from './compiled.js';
+import { coded } from './errors.js';
+import { anyRefusal } from './refusals.js';
+import type { System } from './system.js';
+
+interface CommonJs {
+  exports: unknown;
+  loaded: boolean;
+  [other: string]: unknown;
+}
+
+const ENDINGS = ['', '.js', '.json', '.ts', '/index.js', '/index.ts'];
+
+/** The modules of one process. They seem to lie in its data folder. */
+export class Modules {
+  private readonly files: readonly CodeFile[];
+  private readonly cache: Record<string, CommonJs> = Object.create(null);
+  private readonly modules = new Map<CodeFile, vm.Module>();
+  private readonly linkErrors = new Map<CodeFile, unknown>();
+  /** Node cannot link two graphs at once that share a module. */
+  private linking: Promise<unknown> = Promise.resolve();
+  private main: CommonJs | undefined;
+
+  constructor(
+    private readonly system: System,
+    private readonly compiled: Compiled,
+    private readonly builtin: (name: string) => unknown,
+  ) {
+    this.files = compiled.code.files;
+    compiled.importer = (specifier, from) => this.import(this.resolve(specifier, from, 'import'));
+  }
+
+  get mainPath(): string {
+    return this.pathOf(this.files[0] as CodeFile);
+  }
+
+  /** Linking takes promises, and `require` cannot wait for them. */
+  async linkRequiredModules(): Promise<void> {
+    const required = new Set(this.files.flatMap(({ links }) => [...links.require.values()]));
+    for (const [index, file] of this.files.entries())
+      if (file.format === 'module' && index > 0 && required.has(index))
+        await this.link(file).catch((error: unknown) => this.linkErrors.set(file, error));
+  }
+
+  /** @returns a promise if it is an ES module */
+  runMain(): Promise<unknown> | undefined {
+    const main = this.files[0] as CodeFile;
+    if (main.format === 'module') return this.import(main);
+    this.require(main);
+    return undefined;
+  }
+
+  /** The program's file at this path. */
+  at(path: string): CodeFile | undefined {
+    return this.files.find((file) => this.pathOf(file) === path);
+  }
+
+  createRequire(path: string | URL): unknown {
+    const file = this.at(String(path).startsWith('file:') ? fileURLToPath(path) : String(path));
+    return this.requireOf(file ?? (this.files[0] as CodeFile));
+  }
+
+  private pathOf({ name }: CodeFile): string {
+    return `${this.system.start.folder}/${name}`;
+  }
+
+  /** @returns a file, or the name of a built-in module */
+  private resolve(specifier: string, from: CodeFile, kind: LinkKind): CodeFile | string {
+    if (isBuiltin(specifier)) return specifier.replace(/^node:/, '');
+    const index = from.links[kind].get(specifier);
+    if (index === null) {
+      const code = kind === 'import' ? 'ERR_MODULE_NOT_FOUND' : 'MODULE_NOT_FOUND';
+      throw coded(new Error(`Cannot find module '${specifier}' from ${from.name}`), code);
+    }
+    if (index !== undefined) return this.files[index] as CodeFile;
+    const isUrl = specifier.startsWith('file:');
+    const path = isUrl ? fileURLToPath(specifier) : posix.resolve(this.pathOf(from), '..', specifier);
+    const paths = [...ENDINGS.map((ending) => path + ending), path.replace(/js$/, 'ts')];
+    const found = isUrl || /^[./]/.test(specifier) ? paths.map((each) => this.at(each)).find(Boolean) : undefined;
+    const wayOut = `The simulator reads all code before the run. Name it in ${from.name}: ${kind}('…') with a plain string.`;
+    return found ?? this.system.refuse(`loads '${specifier}', a module whose name it computes`, wayOut);
+  }
+
+  private requireOf(from: CodeFile): unknown {
+    const resolve = (specifier: string) => {
+      const found = this.resolve(specifier, from, 'require');
+      return typeof found === 'string' ? specifier : this.pathOf(found);
+    };
+    const require = (specifier: string) => this.require(this.resolve(specifier, from, 'require'));
+    return Object.assign(require, { resolve, cache: this.cache, main: this.main, extensions: {} });
+  }
+
+  private require(file: CodeFile | string): unknown {
+    if (typeof file === 'string') return this.builtin(file);
+    if (file.format === 'module') return this.requireModule(file);
+    const filename = this.pathOf(file);
+    const known = this.cache[filename];
+    if (known) return known.exports;
+    const path = posix.dirname(filename);
+    const module: CommonJs = { id: filename, filename, path, exports: {}, loaded: false, children: [], paths: [] };
+    if (file === this.files[0]) this.main ??= Object.assign(module, { id: '.' });
+    module.parent = module === this.main ? null : (this.main ?? {});
+    module.require = this.requireOf(file);
+    this.cache[filename] = module;
+    try {
+      if (file.format === 'json') module.exports = JSON.parse(file.text);
+      else if (file.format === 'native') module.exports = anyRefusal(this.system, `the native module ${file.name}`);
+      else
+        this.compiled
+          .commonJs(file, filename)
+          .call(module.exports, module.exports, module.require, module, filename, path);
+      module.loaded = true;
+    } finally {
+      if (!module.loaded) delete this.cache[filename];
+    }
+    return module.exports;
+  }
+
+  private requireModule(file: CodeFile): unknown {
+    if (this.linkErrors.has(file)) throw this.linkErrors.get(file);
+    const module = this.modules.get(file);
+    // Without a top-level await, it is done when this returns.
+    if (module?.status === 'linked') module.evaluate().catch(() => {});
+    if (module?.status === 'errored') throw module.error;
+    if (module?.status === 'evaluated') return module.namespace;
+    return this.system.refuse(`requires the ES module ${file.name} in a circle or by a computed name`, 'Import it.');
+  }
+
+  private async import(file: CodeFile | string): Promise<vm.Module> {
+    const module = await this.link(file);
+    await module.evaluate();
+    return module;
+  }
+
+  private link(file: CodeFile | string): Promise<vm.Module> {
+    const linked = this.linking.then(async () => {
+      const module = this.moduleOf(file);
+      if (module.status === 'unlinked') await module.link((specifier, from) => this.dependency(specifier, from));
+      return module;
+    });
+    this.linking = linked.catch(() => {});
+    return linked;
+  }
+
+  private dependency(specifier: string, { identifier }: vm.Module): vm.Module {
+    const from = this.at(fileURLToPath(identifier)) as CodeFile;
+    return this.moduleOf(this.resolve(specifier, from, 'import'), importedNames(from).get(specifier) ?? []);
+  }
+
+  /** @param names what is imported from it; '*' for all */
+  private moduleOf(file: CodeFile | string, names: readonly string[] = ['*']): vm.Module {
+    if (typeof file === 'string' || file.format !== 'module') return this.wrap(file, names);
+    const filename = this.pathOf(file);
+    const url = pathToFileURL(filename).href;
+    const resolve = (specifier: string) => {
+      if (/^[./]/.test(specifier)) return new URL(specifier, url).href;
+      const found = this.resolve(specifier, file, 'import');
+      return typeof found === 'string' ? `node:${found}` : pathToFileURL(this.pathOf(found)).href;
+    };
+    const meta = () => ({ url, filename, dirname: posix.dirname(filename), main: file === this.files[0], resolve });
+    const module = this.modules.get(file) ?? this.compiled.module(file, url, meta);
+    this.modules.set(file, module);
+    return module;
+  }
+
+  /** Makes an ES module of another kind. To learn all its names, it must run now, before its place in the order. */
+  private wrap(file: CodeFile | string, names: readonly string[]): vm.Module {
+    const all = names.includes('*') ? Object.keys(Object(this.require(file))) : [];
+    const exported = [...new Set(['default', ...names, ...all])].filter((name) => name !== '*');
+    const module: vm.SyntheticModule = new vm.SyntheticModule(exported, () => {
+      const exports = this.require(file);
+      for (const name of exported) module.setExport(name, name === 'default' ? exports : Object(exports)[name]);
+    });
+    return module;
+  }
+}
+
+const NAMED = /(?:\{([^{}]*)\}|\*\s*(?:as\s+[\w$]+)?)\s*from\s*['"]([^'"]+)['"]/g;
+const namesByFile = new WeakMap<CodeFile, Map<string, string[]>>();
+
+/** By specifier, all words in the braces of a module's imports. A word too many does no harm. */
+function importedNames(file: CodeFile): Map<string, string[]> {
+  let names = namesByFile.get(file);
+  if (names) return names;
+  names = new Map();
+  for (const [, list, specifier = ''] of file.text.matchAll(NAMED)) {
+    const words = list === undefined ? ['*'] : (list.match(/[\p{ID_Continue}$]+/gu) ?? []);
+    names.set(specifier, [...(names.get(specifier) ?? []), ...words]);
+  }
+  namesByFile.set(file, names);
+  return names;
+}

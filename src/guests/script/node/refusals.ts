@@ -1,0 +1,44 @@
+import { nodeModule } from './realm.js';
+import type { System } from './system.js';
+
+/** A function or class that ends the run when it is called. Until then, it can be imported, passed around and extended. */
+export function refusal(system: System, name: string): () => never {
+  return function refused() {
+    return system.refuse(`uses ${name}, which the simulator does not offer`);
+  };
+}
+
+/** The members of `offered`, and for all other members of `real` their plain values, or refusals. */
+export function withRefusals<T extends object>(system: System, name: string, real: object, offered: T): T {
+  const members = offered as Record<string, unknown>;
+  for (const key in real) {
+    if (key in offered) continue;
+    const value = (real as Record<string, unknown>)[key];
+    if (typeof value === 'function') members[key] = refusal(system, `${name}.${key}`);
+    else if (typeof value !== 'object' || value === null || /^(constants|[A-Z_]+)$/.test(key)) members[key] = value;
+    else members[key] = anyRefusal(system, `${name}.${key}`);
+  }
+  return offered;
+}
+
+/** Node's module of this name, with only the members that are offered or `kept`. */
+export function partOf<T extends object>(system: System, name: string, offered: T, kept?: RegExp): T {
+  const real = nodeModule(name);
+  const keys = Object.keys(real).filter((key) => kept?.test(key) && !(key in offered));
+  return withRefusals(
+    system,
+    name,
+    real,
+    Object.assign(offered, Object.fromEntries(keys.map((key) => [key, real[key]]))),
+  );
+}
+
+/** For something whose members are unknown, such as a native module. */
+export function anyRefusal(system: System, name: string): object {
+  return new Proxy(refusal(system, name), {
+    get: (target, key) =>
+      typeof key === 'symbol' || key in target || key === 'then' || key === '__esModule'
+        ? Reflect.get(target, key)
+        : anyRefusal(system, name),
+  });
+}

@@ -1,0 +1,112 @@
+import { setImmediate } from 'node:timers';
+import { inspect } from 'node:util';
+import type { Channel } from '../threads/channel.js';
+import type { Answer } from '../threads/messages.js';
+import { Builtins } from './builtins.js';
+import type { Compiled } from './compiled.js';
+import { installGlobals } from './globals.js';
+import { Loop, type Task } from './loop.js';
+import { Modules } from './modules.js';
+import { createProcess, type GuestProcess } from './process.js';
+import { framesOf } from './stacks.js';
+import { System } from './system.js';
+
+/** Node's exit code if the main module awaits something that never comes. */
+const UNSETTLED = 13;
+
+/** Packages that search the disk for a native module, and throw because the simulated one has none. */
+const NATIVE_LOADER = /node_modules\/(bindings|node-gyp-build[\w-]*|(@mapbox\/)?node-pre-gyp)\//;
+
+/** What Node is to one process: it runs the main module and the event loop, and ends the process. */
+export class Runtime {
+  private readonly system: System;
+  private readonly loop: Loop;
+  private readonly modules: Modules;
+  private readonly builtins: Builtins;
+  private readonly process: GuestProcess;
+
+  constructor(channel: Channel, first: Answer, compiled: Compiled) {
+    const system = new System(channel, first);
+    const loop = new Loop(system);
+    this.system = system;
+    this.loop = loop;
+    this.modules = new Modules(system, compiled, (name) => this.builtins.get(name));
+    this.process = createProcess(system, loop, this.modules.mainPath, (name) => this.builtins.get(name));
+    this.builtins = new Builtins({ system, loop, modules: this.modules, process: this.process });
+    installGlobals(system, this.builtins);
+  }
+
+  /** Each task is an immediate of the worker's own event loop, which empties the queues of ticks and promises after it. */
+  run(done: () => void): void {
+    const tasks = this.tasks();
+    const step = () => {
+      if (this.system.isOver) {
+        this.builtins.dispose();
+        return done();
+      }
+      setImmediate(step);
+      this.guard(() => tasks.next().value?.());
+    };
+    step();
+  }
+
+  uncaught(error: unknown, origin = 'uncaughtException'): void {
+    const { process } = this;
+    if (this.system.isOver) return;
+    try {
+      process.emit('uncaughtExceptionMonitor', error, origin);
+      if (process.emit('uncaughtException', error, origin)) return;
+    } catch (next) {
+      this.crash(next, 'uncaughtException');
+    }
+    this.crash(error, origin);
+  }
+
+  unhandled(reason: unknown, promise: Promise<unknown>): void {
+    this.guard(() => {
+      if (this.system.isOver || this.process.emit('unhandledRejection', reason, promise)) return;
+      this.uncaught(reason, 'unhandledRejection');
+    });
+  }
+
+  private *tasks(): Generator<Task, void> {
+    const { modules, loop, process } = this;
+    let isSettled = true;
+    yield () => void modules.linkRequiredModules();
+    yield () => {
+      const evaluated = modules.runMain();
+      isSettled = evaluated === undefined;
+      evaluated?.catch((error: unknown) => this.uncaught(error)).then(() => (isSettled = true));
+    };
+    do {
+      yield* loop.tasks();
+      yield () => process.emit('beforeExit', process.exitCode ?? 0);
+    } while (loop.isAlive);
+    for (;;) yield () => process.exit(process.exitCode ?? (isSettled ? 0 : UNSETTLED));
+  }
+
+  private guard(task: Task): void {
+    try {
+      task();
+    } catch (error) {
+      this.uncaught(error);
+    }
+  }
+
+  private crash(error: unknown, origin: string): void {
+    const { system } = this;
+    try {
+      const stack = framesOf(error);
+      const text = error instanceof Error ? Error.prototype.toString.call(error) : inspect(error);
+      if (NATIVE_LOADER.test(stack[0] ?? '')) {
+        const user = stack.find((frame) => !NATIVE_LOADER.test(frame)) ?? '';
+        system.refuse(`needs a native module, which the simulator cannot load (${user.trim()})`);
+      }
+      const how = origin === 'unhandledRejection' ? 'left a rejection unhandled:' : 'threw';
+      system.end({ kind: 'crashed', reason: `${how} ${text.slice(0, 2000)}`, stack });
+    } catch {
+      // Either the process has ended as it should, or the error cannot even be shown.
+      if (!system.isOver) this.crash(typeof error, origin);
+    }
+  }
+}

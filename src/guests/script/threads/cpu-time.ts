@@ -1,0 +1,30 @@
+import { readFileSync, readlinkSync } from 'node:fs';
+
+/** Linux counts in hundredths of a second. */
+const TICK_MS = 10;
+
+/** Linux's number of the calling thread. 0 on other systems. */
+export function ownSystemId(): number {
+  try {
+    return Number(readlinkSync('/proc/thread-self').split('/').at(-1));
+  } catch {
+    return 0;
+  }
+}
+
+/** The CPU time of a thread of this process. Where the system does not tell it, that of all its threads. */
+export function cpuMsOf(systemId: number): number {
+  if (systemId === 0) {
+    const { user, system } = process.cpuUsage();
+    return (user + system) / 1000;
+  }
+  try {
+    const fields = readFileSync(`/proc/self/task/${systemId}/stat`, 'latin1')
+      .replace(/^.*\) /s, '')
+      .split(' ');
+    return TICK_MS * (Number(fields[11]) + Number(fields[12]));
+  } catch {
+    // The thread has just ended.
+    return 0;
+  }
+}

@@ -1,0 +1,40 @@
+// The program of a worker. It runs one process after another on its own event loop, so that Node's streams, readline and
+// HTTP work as they are: their ticks and promises are all done before the guest waits.
+import process from 'node:process';
+import { setImmediate } from 'node:timers';
+import { receiveMessageOnPort, workerData } from 'node:worker_threads';
+import type { Code } from '../code.js';
+import { Compiled } from '../node/compiled.js';
+import { Realm } from '../node/realm.js';
+import { Runtime } from '../node/runtime.js';
+import { Channel, SIDE } from './channel.js';
+import { ownSystemId } from './cpu-time.js';
+import type { Answer, Setup } from './messages.js';
+
+const { shared, port } = workerData as Setup;
+const channel = new Channel(shared);
+const realm = new Realm();
+let compiled: Compiled;
+let runtime: Runtime | undefined;
+
+channel.systemId = ownSystemId();
+process.on('uncaughtException', (error) => {
+  if (runtime) return runtime.uncaught(error);
+  process.removeAllListeners('uncaughtException');
+  process.nextTick(() => {
+    throw error;
+  });
+});
+process.on('unhandledRejection', (reason, promise) => runtime?.unhandled(reason, promise));
+setImmediate(next);
+
+function next(): void {
+  runtime = undefined;
+  channel.add(realm.restore());
+  channel.handTo(SIDE.simulator);
+  channel.waitWhile(SIDE.simulator);
+  const code = receiveMessageOnPort(port)?.message as Code | undefined;
+  if (code) compiled = new Compiled(code);
+  runtime = new Runtime(channel, channel.takeAll()[0] as Answer, compiled);
+  runtime.run(next);
+}
