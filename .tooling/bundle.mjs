@@ -1,6 +1,6 @@
 // Bundles what must be one self-contained file: the scripts of the report's pages; the node process, which runs in
 // containers that have nothing but Node; and dockerode, whose dependencies would compile native code on a user's machine.
-import { chmodSync, readdirSync, readFileSync, writeFileSync } from 'node:fs';
+import { chmodSync, cpSync, readdirSync, readFileSync, writeFileSync } from 'node:fs';
 import { build } from 'esbuild';
 
 /**
@@ -54,6 +54,11 @@ const [, , dockerode] = await Promise.all([
   }),
 ]);
 writeFileSync('dist/src/backends/docker/engine/dockerode.LICENSES.txt', licencesOf(dockerode.metafile.inputs));
+// The nodes in Go are compiled on the user's machine.
+cpSync('src/systems/libraries', 'dist/src/systems/libraries', {
+  recursive: true,
+  filter: (path) => !/\.(ts|md)$/.test(path),
+});
 for (const program of Object.values(JSON.parse(readFileSync('package.json', 'utf8')).bin)) chmodSync(program, 0o755);
 
 /** The licences of the packages that a bundle contains, as they require. */

@@ -1,4 +1,4 @@
-import { readFileSync, statSync } from 'node:fs';
+import { readdirSync, readFileSync, statSync } from 'node:fs';
 import { resolve } from 'node:path';
 import type { Program } from '../contracts/program.js';
 import { AssayError } from '../kernel/errors.js';
@@ -23,6 +23,13 @@ const WAYS: readonly Way[] = [
   {
     takes: ({ file }) => /\.[cm]?[jt]s$/.test(file) || /^#!.*\b(node|nodejs|tsx)\b/.test(firstLineOf(file)),
     load: async ({ file }) => (await import('./script/load.js')).loadScript(file),
+  },
+  {
+    takes: ({ file }) => holdsGo(file),
+    async load({ file }) {
+      const module = await (await import('./go/compile.js')).compileGo(file);
+      return (await import('./wasi/load.js')).loadWasi(readFileSync(module), file);
+    },
   },
 ];
 
@@ -61,4 +68,9 @@ export async function loadGuest(program: Program): Promise<GuestProgram> {
 
 function firstLineOf(file: string): string {
   return statSync(file).isFile() ? (readFileSync(file).toString('latin1', 0, 256).split('\n')[0] as string) : '';
+}
+
+function holdsGo(path: string): boolean {
+  const isFolder = statSync(path, { throwIfNoEntry: false })?.isDirectory() === true;
+  return isFolder && readdirSync(path).some((name) => name.endsWith('.go'));
 }

@@ -10,6 +10,7 @@ import {
   type Requests,
   usFromMs,
   type Wires,
+  z,
 } from 'assay/plugin';
 import { Clients } from './clients.js';
 import { Figures } from './figures.js';
@@ -17,7 +18,7 @@ import { Greeting } from './greeting.js';
 import { Journal } from './journal.js';
 import { LeaderGuess } from './leader-guess.js';
 import { parseLine } from './lines.js';
-import type { Envelope } from './message.js';
+import type { Body, Envelope } from './message.js';
 import type { Observer } from './observer.js';
 import type { Options } from './options.js';
 import { Router } from './router.js';
@@ -31,14 +32,22 @@ export interface Order {
   readonly operation: Operation;
 }
 
+/** The path at which an adapter asks a node something that is no operation. The body of the reply is an `Answered`. */
+export const ASK = '/ask';
+export type Question = Body & { readonly type: string };
+
+const ANY_FIELDS = z.looseObject({});
+
 const STDOUT_ADVICE =
   'Only messages may go to stdout, one JSON object a line with `src`, `dest` and `body`. Log to stderr.';
 
 /** Speaks Maelstrom's protocol with the nodes of one run, however they are executed. */
 export class MaelstromExchange implements Exchange {
   readonly requests: Requests = {
-    request: async (node, { method, body, timeoutMs }) => {
+    request: async (node, { method, path, body, timeoutMs }) => {
       const timeoutUs = usFromMs(timeoutMs);
+      if (path === ASK)
+        return { kind: 'answered', status: 200, body: await this.ask(node, body as Question, timeoutUs) };
       const answer = method === 'GET' ? this.status(node, timeoutUs) : this.perform(node, body as Order, timeoutUs);
       return { kind: 'answered', status: 200, body: await answer };
     },
@@ -135,6 +144,10 @@ export class MaelstromExchange implements Exchange {
     const answer = await this.clients.perform(client, node, operation, timeoutUs);
     this.figures.completed(answer);
     return answer;
+  }
+
+  private ask(node: NodeId, question: Question, timeoutUs: Micros): Promise<unknown> {
+    return this.clients.ask(this.router.calls.newClient(), node, question, ANY_FIELDS, timeoutUs);
   }
 
   private async status(node: NodeId, timeoutUs: Micros): Promise<NodeStatus> {

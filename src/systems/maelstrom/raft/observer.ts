@@ -24,6 +24,8 @@ export interface RaftContext {
   readonly durable?: boolean;
   /** The name of the run's workload. */
   readonly workload?: string | undefined;
+  /** What a message between a node and a client shows of that node: with what it has started, or who may vote. */
+  readonly implied?: (message: Envelope) => PartialStep | undefined;
 }
 
 /** Makes a partial trace of the messages between nodes, and checks it against Raft's specification as the run goes on. */
@@ -67,6 +69,11 @@ class MessageTrace implements Observer {
 
   sent(timeUs: Micros, envelope: Envelope): void {
     const { writer, src, dest, body } = envelope;
+    const implied = this.isFull ? undefined : this.context.implied?.(envelope);
+    if (implied !== undefined) {
+      this.begin();
+      this.take(timeUs, this.nodes.has(writer) ? writer : dest, implied);
+    }
     // A node forwards a client's request under the client's name.
     if (!this.nodes.has(writer) || !this.nodes.has(dest) || !this.nodes.has(src) || writer === dest) return;
     if (this.isFull) {
@@ -75,8 +82,7 @@ class MessageTrace implements Observer {
     }
     const message = this.read(envelope);
     if (message === undefined || (message.type === 'Other' && this.waiting !== undefined)) return;
-    for (const [node, startedUs] of this.waiting ?? []) this.take(startedUs, node, { name: 'InitState' });
-    this.waiting = undefined;
+    this.begin();
     this.take(timeUs, writer, { name: 'Send', to: dest, message });
     this.terms.add(message.term);
     if (message.type !== 'AppendEntries') {
@@ -104,6 +110,11 @@ class MessageTrace implements Observer {
 
   private get isFull(): boolean {
     return this.terms.size > MOST.terms || this.entries > MOST.entries;
+  }
+
+  private begin(): void {
+    for (const [node, startedUs] of this.waiting ?? []) this.take(startedUs, node, { name: 'InitState' });
+    this.waiting = undefined;
   }
 
   private read(envelope: Envelope): PartialMessage | undefined {

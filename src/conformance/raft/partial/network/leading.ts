@@ -1,5 +1,4 @@
 import { enumerated } from '../../../../kernel/count.js';
-import { majority } from '../../../../kernel/ids.js';
 import { impossible } from '../impossible.js';
 import type { Point } from '../known-log.js';
 import { ANY, includes, inWords as rangeInWords } from '../range.js';
@@ -117,11 +116,8 @@ function showsEntries(sighting: Sighting, leader: LeaderLog, points: readonly Po
 }
 
 /** The highest index that a majority may have acknowledged to the leader. It counts itself. */
-function onMajority({ nodes }: NetworkContext, { acknowledged }: LeaderLog): number {
-  return (
-    [Number.POSITIVE_INFINITY, ...acknowledged.values()].sort((one, other) => other - one)[majority(nodes.size) - 1] ??
-    0
-  );
+function onMajority({ quorum }: NetworkContext, { acknowledged }: LeaderLog): number {
+  return [Number.POSITIVE_INFINITY, ...acknowledged.values()].sort((one, other) => other - one)[quorum - 1] ?? 0;
 }
 
 /** The highest index that the leader may have committed by counting copies (§5.4.2). */
@@ -134,7 +130,9 @@ function counted(context: NetworkContext, leader: LeaderLog): number {
 export function committedBefore(context: NetworkContext, term: number): number {
   const most = (leader: LeaderLog) =>
     leader.isVoid ? Number.POSITIVE_INFINITY : Math.max(leader.commitIndex, counted(context, leader));
-  return context.logs.allBefore(term).reduce((highest, leader) => Math.max(highest, most(leader)), 0);
+  return context.logs
+    .allBefore(term)
+    .reduce((highest, leader) => Math.max(highest, most(leader)), context.snapshotIndex);
 }
 
 /** §5.3, §5.4.2: a leader's commit index is that of an earlier term, or a majority has acknowledged its own entry there. */
@@ -158,7 +156,7 @@ function commits(sighting: Sighting, leader: LeaderLog, index: number): void {
         ],
         allowed: isOld
           ? `to count copies only of entries of its own term ${leader.term} (Figure 8)`
-          : `a commit index that ${majority(context.nodes.size)} nodes have acknowledged in its term`,
+          : `a commit index that ${context.quorum} nodes have acknowledged in its term`,
         did: isOld
           ? `${did} by counting copies of an earlier term's entry`
           : `${did}, which at most ${holders.length + 1} of ${context.nodes.size} nodes had acknowledged`,

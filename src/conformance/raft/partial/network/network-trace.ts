@@ -1,5 +1,5 @@
 import type { PartialMessage, PartialTraceEvent } from '../../../../history/raft/schema.js';
-import type { NodeId } from '../../../../kernel/ids.js';
+import { majority, type NodeId } from '../../../../kernel/ids.js';
 import type { PartialContext } from '../context.js';
 import type { PartialNode } from '../node.js';
 import { answersLeader, getsAcknowledgement, getsAnything, getsEntries } from './following.js';
@@ -23,14 +23,31 @@ export class NetworkTrace {
 
   constructor(context: PartialContext, nodes: ReadonlyMap<NodeId, PartialNode>, isDurable: boolean) {
     const watched = new Map([...nodes].map(([id, node]) => [id, new WatchedNode(node)]));
-    this.context = { ...context, nodes: watched, logs: new LeaderLogs(), isDurable, types: new Set() };
+    this.context = {
+      ...context,
+      nodes: watched,
+      logs: new LeaderLogs(),
+      isDurable,
+      types: new Set(),
+      quorum: majority(nodes.size),
+      snapshotIndex: 0,
+    };
   }
 
   observe(event: PartialTraceEvent): void {
     const { context } = this;
     const node = context.nodes.get(event.node);
     if (node === undefined) return;
-    if (event.name === 'InitState') node.start(context.isDurable);
+    if (event.name === 'InitState') {
+      const { joinedIndex, snapshotIndex = 0, snapshotTerm } = event;
+      node.start(context.isDurable && joinedIndex === undefined);
+      // A server that joins with an empty disk is another one.
+      if (joinedIndex !== undefined) node.votes.clear();
+      if (snapshotTerm !== undefined) node.gets(snapshotTerm, { from: 0, to: snapshotIndex });
+      context.snapshotIndex = Math.max(context.snapshotIndex, snapshotIndex);
+    }
+    if (event.name === 'State' && event.voters)
+      context.quorum = Math.min(context.quorum, majority(event.voters[0]?.length ?? 0));
     if (event.name !== 'Send' && event.name !== 'Receive') return;
     const { message } = event;
     const peer = event.name === 'Send' ? event.to : event.from;

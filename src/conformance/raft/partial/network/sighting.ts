@@ -14,6 +14,10 @@ export interface NetworkContext extends PartialContext {
   readonly logs: LeaderLogs;
   /** Whether the nodes are meant to keep term, vote and log in a restart. */
   readonly isDurable: boolean;
+  /** The smallest majority of any voters so far. The network cannot tell which configuration a node uses. */
+  quorum: number;
+  /** Up to this index, a snapshot with which a node started shows entries as committed. */
+  snapshotIndex: number;
   /** The types of the messages that were sent so far. */
   readonly types: Set<PartialMessage['type']>;
 }

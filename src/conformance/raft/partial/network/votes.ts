@@ -1,5 +1,5 @@
 import { enumerated } from '../../../../kernel/count.js';
-import { majority, type NodeId } from '../../../../kernel/ids.js';
+import type { NodeId } from '../../../../kernel/ids.js';
 import type { Point } from '../known-log.js';
 import { NEEDS } from '../needs.js';
 import { PARTIAL_RULES } from '../rules.js';
@@ -129,7 +129,7 @@ export function wasElected(sighting: Sighting, term: number): void {
   if (!context.types.has('RequestVote')) return;
   const rule = PARTIAL_RULES.becomeLeader;
   const voters = [...(node.grants.get(term) ?? [])];
-  const needed = majority(context.nodes.size);
+  const needed = context.quorum;
   context.findings.checked(rule);
   if (voters.length + 1 === needed) votesOnce(sighting, term, node.id);
   if (voters.length + 1 >= needed) return;

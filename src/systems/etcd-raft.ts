@@ -1,0 +1,46 @@
+import { defineSystem, durationMs, flag, wholeNumber, z } from 'assay/plugin';
+import { administration } from './libraries/administration.js';
+import { libraryClient, OFFERS } from './libraries/client.js';
+import { libraryNode } from './libraries/node.js';
+import maelstrom from './maelstrom.js';
+import { electionTimeoutUnfit } from './shared/election-timeout.js';
+
+export default defineSystem({
+  name: 'etcd-raft',
+  description: 'The unmodified Raft library of etcd 3.4.23 under a small key-value store, in the simulator. Needs Go.',
+  options: z
+    .object({
+      reads: z
+        .enum(['log', 'read-index'])
+        .default('read-index')
+        .describe('through the log, or by ReadIndex as in etcd'),
+      preVote: flag(false).describe('PreVote: ask for votes before raising the term'),
+      checkQuorum: flag(true).describe('CheckQuorum: leaders step down without a majority'),
+      electionTimeoutMs: durationMs(500).describe('shortest election timeout; ElectionTick is so many heartbeats'),
+      heartbeatMs: durationMs(100).describe('time between ticks, each with a heartbeat'),
+      snapshotEntries: wholeNumber(50, { min: 1 }).describe('applied entries between snapshots'),
+      trailingEntries: wholeNumber(20, { min: 0 }).describe('entries that a snapshot covers and the log keeps'),
+      maxBytesPerMessage: wholeNumber(1000, { min: 1 }).describe('MaxSizePerMsg; an entry has about 70'),
+      maxMessagesInFlight: wholeNumber(16, { min: 1 }).describe('MaxInflightMsgs'),
+    })
+    .refine(({ electionTimeoutMs, heartbeatMs }) => 2 * heartbeatMs <= electionTimeoutMs, {
+      path: ['heartbeatMs'],
+      message: 'must be at most half of the election timeout',
+    }),
+  offers: OFFERS,
+  defaultNodes: 3,
+  node: libraryNode('etcd'),
+  client: libraryClient,
+  status: maelstrom.status,
+  promises: { consistency: 'linearizable', catchUpMs: ({ electionTimeoutMs }) => 20 * electionTimeoutMs },
+  limits: {
+    unfit({ electionTimeoutMs, heartbeatMs }, run) {
+      if (heartbeatMs < 1) return { option: 'heartbeatMs', reason: 'a leader would do nothing but send heartbeats' };
+      return electionTimeoutUnfit('electionTimeoutMs', electionTimeoutMs, run);
+    },
+    intolerable: () => [],
+    // A follower forwards a proposal once, so a client may wait in vain.
+    runDefaults: { rate: 20, recoveryMs: 30_000, operationTimeoutMs: 2000 },
+  },
+  administration,
+});

@@ -1,0 +1,45 @@
+import { defineSystem, durationMs, flag, wholeNumber, z } from 'assay/plugin';
+import { administration } from './libraries/administration.js';
+import { libraryClient, OFFERS } from './libraries/client.js';
+import { libraryNode } from './libraries/node.js';
+import maelstrom from './maelstrom.js';
+import { electionTimeoutUnfit } from './shared/election-timeout.js';
+
+export default defineSystem({
+  name: 'hashicorp-raft',
+  description: 'The unmodified library hashicorp/raft 1.1.2 under a small key-value store, in the simulator. Needs Go.',
+  options: z.object({
+    reads: z
+      .enum(['log', 'verify-leader'])
+      .default('log')
+      .describe('through the log, or after VerifyLeader as in Consul'),
+    electionTimeoutMs: durationMs(500).describe(
+      'HeartbeatTimeout and ElectionTimeout; LeaderLeaseTimeout is half of it',
+    ),
+    commitTimeoutMs: durationMs(100).describe('CommitTimeout: an idle leader sends its commit index so often'),
+    snapshotIntervalMs: durationMs(1000).describe('SnapshotInterval: time between checks whether a snapshot is due'),
+    snapshotEntries: wholeNumber(50, { min: 1 }).describe('SnapshotThreshold: entries between snapshots'),
+    trailingEntries: wholeNumber(20, { min: 0 }).describe(
+      'TrailingLogs: entries that stay in the log after a snapshot',
+    ),
+    maxEntriesPerMessage: wholeNumber(64, { min: 1, max: 1024 }).describe('MaxAppendEntries'),
+    pipeline: flag(true).describe("the transport offers pipelines, as the library's own does"),
+    fastHeartbeats: flag(true).describe("heartbeats bypass the library's main loop, as with its own transport"),
+  }),
+  offers: OFFERS,
+  defaultNodes: 3,
+  node: libraryNode('hashicorp'),
+  client: libraryClient,
+  status: maelstrom.status,
+  limits: {
+    unfit({ electionTimeoutMs, commitTimeoutMs, snapshotIntervalMs }, run) {
+      if (commitTimeoutMs < 1) return { option: 'commitTimeoutMs', reason: 'the library demands at least 1ms' };
+      if (snapshotIntervalMs < 5) return { option: 'snapshotIntervalMs', reason: 'the library demands at least 5ms' };
+      return electionTimeoutUnfit('electionTimeoutMs', electionTimeoutMs, run);
+    },
+    intolerable: () => [],
+    // After many failures, a leader waits 10 s before it tries a follower again.
+    runDefaults: { rate: 20, recoveryMs: 30_000 },
+  },
+  administration,
+});

@@ -1,0 +1,34 @@
+import type { NodeId, Requests } from 'assay/plugin';
+import type { Administration } from '../../contracts/system-groups.js';
+import type { Answered } from '../maelstrom/dialect.js';
+import { ASK, type Question } from '../maelstrom/exchange.js';
+
+const TIMEOUT_MS = 5000;
+
+const DONE = { remove: 'removed', add: 'added', promote: 'gave a vote to' } as const;
+
+export const administration: Administration<unknown> = {
+  async transferLeadership(requests, leader, target) {
+    const answer = await ask(requests, leader, { type: 'transfer_leadership', node_id: target });
+    if (answer.type !== 'ok')
+      return { confirmed: false, detail: `${leader} did not take the request: ${answer.error}` };
+    const { text } = answer.fields;
+    return { confirmed: true, detail: `${leader} was asked to make way for ${target}${text ? `, but: ${text}` : ''}` };
+  },
+  async changeMembership(requests, leader, { change, node }) {
+    const answer = await ask(requests, leader, { type: 'change_membership', change, node_id: node });
+    if (answer.type !== 'ok')
+      return { confirmed: false, detail: `${leader} has not ${DONE[change]} ${node}: ${answer.error}` };
+    const files = { '/assay/data/joined': answer.fields.id ?? '' };
+    return { confirmed: true, detail: `${leader} ${DONE[change]} ${node}`, files };
+  },
+  // A server that has lost its disk must get a new id, and only one with an empty disk can take it.
+  returnsEmpty: true,
+};
+
+type Reply = Answered<{ readonly id?: string; readonly text?: string }>;
+
+async function ask(requests: Requests, node: NodeId, body: Question): Promise<Reply> {
+  const reply = await requests.request(node, { method: 'POST', path: ASK, body, timeoutMs: TIMEOUT_MS });
+  return reply.kind === 'answered' ? (reply.body as Reply) : { type: 'info', error: reply.error };
+}

@@ -1,0 +1,226 @@
+// A key-value store over hashicorp/raft.
+package main
+
+import (
+	"errors"
+	"fmt"
+	"io"
+	"os"
+	"strconv"
+	"strings"
+	"time"
+
+	"assay/node"
+	"github.com/hashicorp/raft"
+)
+
+var options struct {
+	Reads                                                  string
+	ElectionTimeoutMs, CommitTimeoutMs, SnapshotIntervalMs float64
+	SnapshotEntries, TrailingEntries                       uint64
+	MaxEntriesPerMessage                                   int
+	Pipeline, FastHeartbeats                               bool
+}
+
+func main() { node.Run(&options, start) }
+
+func duration(ms float64) time.Duration { return time.Duration(ms * float64(time.Millisecond)) }
+
+type replica struct {
+	*transport
+	raft  *raft.Raft
+	logs  *storage
+	store node.Store
+	// readableTerm is the last term in which this node, as leader, has applied all that earlier leaders committed.
+	readableTerm uint64
+	// changing has the nodes whose membership is being changed.
+	changing map[string]bool
+}
+
+func start(cluster node.Cluster) node.Replica {
+	id := cluster.Joined
+	if id == "" {
+		id = cluster.Self
+	}
+	config := raft.DefaultConfig()
+	config.LocalID = raft.ServerID(id)
+	config.HeartbeatTimeout = duration(options.ElectionTimeoutMs)
+	config.ElectionTimeout = config.HeartbeatTimeout
+	config.LeaderLeaseTimeout = config.HeartbeatTimeout / 2
+	config.CommitTimeout = duration(options.CommitTimeoutMs)
+	config.SnapshotInterval = duration(options.SnapshotIntervalMs)
+	config.SnapshotThreshold = options.SnapshotEntries
+	config.TrailingLogs = options.TrailingEntries
+	config.MaxAppendEntries = options.MaxEntriesPerMessage
+	config.LogLevel = "INFO"
+
+	r := &replica{transport: newTransport(id), logs: newStorage(), store: node.Store{}, changing: map[string]bool{}}
+	if cluster.Joined == "" {
+		// This happens in memory, at each start. On the disk, a crash could leave half of it.
+		var founders raft.Configuration
+		for _, name := range cluster.Names {
+			founders.Servers = append(founders.Servers, raft.Server{ID: raft.ServerID(name), Address: raft.ServerAddress(name)})
+		}
+		node.Must(raft.BootstrapCluster(config, r.logs, r.logs, raft.NewDiscardSnapshotStore(), r.transport, founders))
+	}
+	snapshots, err := raft.NewFileSnapshotStore(".", 2, os.Stderr)
+	node.Must(err)
+	// The library creates this folder without a sync, and a killed process may have left a snapshot's name unsynced.
+	node.SyncFolder("snapshots")
+	r.logs.open()
+	r.raft, err = raft.NewRaft(config, machine{r.store}, r.logs, r.logs, snapshots, r.transport)
+	node.Must(err)
+	return r
+}
+
+// A server's id and address are its node's name. One that replaces another gets a new one: "n2.417".
+func nameOf[Text ~string](id Text) string {
+	name, _, _ := strings.Cut(string(id), ".")
+	return name
+}
+
+func (r *replica) Status() node.Status {
+	status := node.Status{Leader: nameOf(r.raft.Leader()), Term: r.logs.term()}
+	if state := r.raft.State(); state != raft.Shutdown {
+		status.Role = state.String()
+	}
+	status.CommitIndex, _ = strconv.ParseUint(r.raft.Stats()["commit_index"], 10, 64)
+	return status
+}
+
+func (r *replica) Execute(request node.Request) {
+	go func() {
+		if request.Type == "read" && options.Reads == "verify-leader" {
+			if err := r.verifyLeader(); err != nil {
+				request.Refuse(err)
+			} else {
+				r.store.Apply(request.Message)(request)
+			}
+			return
+		}
+		future := r.raft.Apply(request.Command(node.NextID()), 0)
+		switch err := future.Error(); err {
+		case nil:
+			future.Response().(node.Result)(request)
+		case raft.ErrNotLeader, raft.ErrLeadershipTransferInProgress:
+			request.Refuse(err)
+		default:
+			request.GiveUp(err)
+		}
+	}()
+}
+
+// verifyLeader is how Consul prepares a consistent read: one barrier in each term, then VerifyLeader.
+func (r *replica) verifyLeader() error {
+	term := r.logs.term()
+	if r.readableTerm != term {
+		if err := r.raft.Barrier(0).Error(); err != nil {
+			return err
+		}
+	}
+	if err := r.raft.VerifyLeader().Error(); err != nil {
+		return err
+	}
+	if r.logs.term() != term {
+		return raft.ErrLeadershipLost
+	}
+	r.readableTerm = term
+	return nil
+}
+
+func (r *replica) TransferLeadership(request node.Request) {
+	target := r.member(request.NodeID)
+	switch {
+	case r.raft.State() != raft.Leader:
+		request.Refuse(raft.ErrNotLeader)
+	case target == nil || target.Suffrage != raft.Voter:
+		request.Answer("text", "it is no voter")
+	default:
+		go func() {
+			if err := r.raft.LeadershipTransferToServer(target.ID, target.Address).Error(); err != nil {
+				request.Answer("text", err.Error())
+			} else {
+				request.Answer()
+			}
+		}()
+	}
+}
+
+func (r *replica) ChangeMembership(request node.Request) {
+	name := request.NodeID
+	if r.changing[name] {
+		request.Refuse(errors.New("an earlier change is under way"))
+		return
+	}
+	r.changing[name] = true
+	go func() {
+		defer delete(r.changing, name)
+		if id, err := r.change(request.Change, name); err != nil {
+			request.GiveUp(err)
+		} else {
+			request.Answer("id", string(id))
+		}
+	}()
+}
+
+func (r *replica) change(change, name string) (raft.ServerID, error) {
+	member := r.member(name)
+	switch {
+	case change == "remove" && member != nil:
+		return member.ID, r.raft.RemoveServer(member.ID, 0, 0).Error()
+	case change == "add" && member == nil:
+		id := raft.ServerID(fmt.Sprint(name, ".", node.NextID()))
+		return id, r.raft.AddNonvoter(id, raft.ServerAddress(id), 0, 0).Error()
+	case change == "promote" && member == nil:
+		return "", errors.New("it is no member")
+	case change == "promote" && member.Suffrage != raft.Voter:
+		return member.ID, r.raft.AddVoter(member.ID, member.Address, 0, 0).Error()
+	}
+	// Nothing is to change, unless this node's configuration is old or not committed.
+	term := r.logs.term()
+	if err := r.raft.Barrier(0).Error(); err != nil {
+		return "", err
+	}
+	if r.logs.term() != term {
+		return "", raft.ErrLeadershipLost
+	}
+	if member == nil {
+		return "", nil
+	}
+	return member.ID, nil
+}
+
+func (r *replica) member(name string) *raft.Server {
+	future := r.raft.GetConfiguration()
+	node.Must(future.Error())
+	for _, server := range future.Configuration().Servers {
+		if nameOf(server.ID) == name {
+			return &server
+		}
+	}
+	return nil
+}
+
+// machine is the library's FSM. Goroutines are never preempted in the simulator, so the store needs no lock.
+type machine struct{ store node.Store }
+
+func (m machine) Apply(log *raft.Log) any { return m.store.Apply(node.ParseCommand(log.Data)) }
+
+func (m machine) Snapshot() (raft.FSMSnapshot, error) { return snapshot(m.store.Snapshot()), nil }
+
+func (m machine) Restore(source io.ReadCloser) error {
+	data, err := io.ReadAll(source)
+	if err != nil {
+		return err
+	}
+	return m.store.Restore(data)
+}
+
+type snapshot []byte
+
+func (s snapshot) Persist(sink raft.SnapshotSink) error {
+	_, err := sink.Write(s)
+	return err
+}
+
+func (snapshot) Release() {}

@@ -1,0 +1,126 @@
+package main
+
+import (
+	"encoding/binary"
+	"errors"
+
+	"assay/node"
+	"github.com/hashicorp/raft"
+)
+
+// storage is the library's LogStore and StableStore. As with raft-boltdb, each call is atomic and durable.
+type storage struct {
+	journal     *node.Journal
+	logs        map[uint64]raft.Log
+	first, last uint64
+	values      map[string][]byte
+}
+
+// The kinds of records.
+const (
+	storeLogs = iota
+	deleteRange
+	setValue
+)
+
+func newStorage() *storage {
+	return &storage{logs: map[uint64]raft.Log{}, values: map[string][]byte{}}
+}
+
+// open adds what is on the disk. Changes before it stay in memory.
+func (s *storage) open() { s.journal = node.OpenJournal(s.apply) }
+
+func (s *storage) write(record node.Record) error {
+	if s.journal != nil {
+		s.journal.Append(record)
+	}
+	s.apply(record)
+	return nil
+}
+
+func (s *storage) apply(data []byte) {
+	switch record := node.Record(data); record.Number() {
+	case storeLogs:
+		for len(record) > 0 {
+			log := raft.Log{Index: record.Number(), Term: record.Number(), Type: raft.LogType(record.Number()), Data: record.Bytes()}
+			s.logs[log.Index] = log
+			s.include(log.Index)
+		}
+	case deleteRange:
+		from, to := record.Number(), record.Number()
+		s.first, s.last = 0, 0
+		for index := range s.logs {
+			if from <= index && index <= to {
+				delete(s.logs, index)
+			} else {
+				s.include(index)
+			}
+		}
+	case setValue:
+		key := string(record.Bytes())
+		s.values[key] = record.Bytes()
+	}
+}
+
+func (s *storage) include(index uint64) {
+	if s.first == 0 || index < s.first {
+		s.first = index
+	}
+	s.last = max(s.last, index)
+}
+
+func (s *storage) FirstIndex() (uint64, error) { return s.first, nil }
+func (s *storage) LastIndex() (uint64, error)  { return s.last, nil }
+
+func (s *storage) GetLog(index uint64, log *raft.Log) error {
+	found, exists := s.logs[index]
+	if !exists {
+		return raft.ErrLogNotFound
+	}
+	*log = found
+	return nil
+}
+
+func (s *storage) StoreLog(log *raft.Log) error { return s.StoreLogs([]*raft.Log{log}) }
+
+func (s *storage) StoreLogs(logs []*raft.Log) error {
+	record := node.Record{storeLogs}
+	for _, log := range logs {
+		record = record.WithNumber(log.Index).WithNumber(log.Term).WithNumber(uint64(log.Type)).WithBytes(log.Data)
+	}
+	return s.write(record)
+}
+
+func (s *storage) DeleteRange(from, to uint64) error {
+	return s.write(node.Record{deleteRange}.WithNumber(from).WithNumber(to))
+}
+
+func (s *storage) Set(key, value []byte) error {
+	return s.write(node.Record{setValue}.WithBytes(key).WithBytes(value))
+}
+
+func (s *storage) Get(key []byte) ([]byte, error) {
+	value, exists := s.values[string(key)]
+	if !exists {
+		// The library knows this error by its text.
+		return nil, errors.New("not found")
+	}
+	return value, nil
+}
+
+func (s *storage) SetUint64(key []byte, value uint64) error {
+	return s.Set(key, binary.BigEndian.AppendUint64(nil, value))
+}
+
+func (s *storage) GetUint64(key []byte) (uint64, error) {
+	value, err := s.Get(key)
+	if err != nil {
+		return 0, err
+	}
+	return binary.BigEndian.Uint64(value), nil
+}
+
+func (s *storage) term() uint64 {
+	term, _ := s.GetUint64([]byte("CurrentTerm"))
+	return term
+}

@@ -1,0 +1,52 @@
+import { fileURLToPath } from 'node:url';
+import type { CheckResult } from '../../contracts/checker.js';
+import type { ProgramNode } from '../../contracts/program.js';
+import type { PartialStep } from '../../history/raft/schema.js';
+import type { NodeId } from '../../kernel/ids.js';
+import { MaelstromExchange } from '../maelstrom/exchange.js';
+import type { Envelope } from '../maelstrom/message.js';
+import { optionsSchema } from '../maelstrom/options.js';
+import type { Mapping } from '../maelstrom/raft/mapping.js';
+import { raftObserver } from '../maelstrom/raft/observer.js';
+
+/** The messages have the names of Maelstrom's tutorial. */
+const MAPPING: Mapping = { entry: { command: ['command'] }, firstIndex: 1 };
+
+/** The node in Go in this folder. It gets its options as JSON, and speaks Maelstrom's protocol. */
+export function libraryNode(folder: string): ProgramNode {
+  const file = fileURLToPath(new URL(folder, import.meta.url));
+  const speech = optionsSchema.parse({ status: true, durable: true });
+  return {
+    kind: 'program',
+    program: (options) => ({ file, args: [JSON.stringify(options)], simulated: true }),
+    protocol: () => ({
+      connect(wires) {
+        const { nodes, workload } = wires;
+        const [save, implied] = [wires.save.bind(wires), membershipSteps(nodes)];
+        const judge = raftObserver({ nodes, workload, save, implied, mapping: MAPPING, durable: true });
+        return new LibraryExchange(wires, speech, [judge]);
+      },
+    }),
+  };
+}
+
+class LibraryExchange extends MaelstromExchange {
+  /** Maelstrom's figures would count each node that a client tries as a failed operation. */
+  override conclude(): CheckResult[] {
+    return super.conclude().filter(({ checker }) => checker !== 'figures');
+  }
+}
+
+/** What the check of Raft's messages must know besides them. */
+function membershipSteps(nodes: readonly NodeId[]): (message: Envelope) => PartialStep | undefined {
+  const ids = new Map<NodeId, unknown>();
+  const neverRemoved = new Set<unknown>(nodes);
+  return ({ src, body }) => {
+    if (body.change === 'remove' && neverRemoved.delete(body.node_id))
+      return { name: 'State', voters: [nodes.filter((node) => neverRemoved.has(node))] };
+    if (body.type !== 'init_ok' || (ids.has(src) && ids.get(src) === body.joined)) return undefined;
+    ids.set(src, body.joined);
+    // All founders begin with the same first entry, which names them.
+    return { name: 'InitState', ...(body.joined ? { joinedIndex: 0 } : { snapshotIndex: 1, snapshotTerm: 1 }) };
+  };
+}

@@ -1,0 +1,3 @@
+module assay/node
+
+go 1.21

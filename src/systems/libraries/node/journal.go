@@ -1,0 +1,78 @@
+package node
+
+import (
+	"encoding/binary"
+	"hash/crc32"
+	"io"
+	"os"
+)
+
+// A Journal is a file of records. Each is on the disk as a whole or not at all, and before the next one is written.
+type Journal struct{ file *os.File }
+
+// A record begins with its checksum and its length.
+const headerBytes = 8
+
+// OpenJournal gives each whole record to replay, and cuts off a torn one at the end.
+func OpenJournal(replay func(record []byte)) *Journal {
+	file, err := os.OpenFile("journal", os.O_RDWR|os.O_CREATE, 0o644)
+	Must(err)
+	content, err := io.ReadAll(file)
+	Must(err)
+	whole := 0
+	for rest := content; len(rest) >= headerBytes; rest = content[whole:] {
+		end := headerBytes + int(binary.BigEndian.Uint32(rest[4:]))
+		if end > len(rest) || crc32.ChecksumIEEE(rest[4:end]) != binary.BigEndian.Uint32(rest) {
+			break
+		}
+		replay(rest[headerBytes:end:end])
+		whole += end
+	}
+	if whole < len(content) {
+		Must(file.Truncate(int64(whole)))
+		_, err = file.Seek(int64(whole), io.SeekStart)
+		Must(err)
+	}
+	// A killed process may have left a record, or the file's name, unsynced.
+	Must(file.Sync())
+	SyncFolder(".")
+	return &Journal{file}
+}
+
+// Append returns once the record is durable.
+func (j *Journal) Append(record []byte) {
+	framed := append(make([]byte, headerBytes, headerBytes+len(record)), record...)
+	binary.BigEndian.PutUint32(framed[4:], uint32(len(record)))
+	binary.BigEndian.PutUint32(framed, crc32.ChecksumIEEE(framed[4:]))
+	_, err := j.file.Write(framed)
+	Must(err)
+	Must(j.file.Sync())
+}
+
+func SyncFolder(path string) {
+	folder, err := os.Open(path)
+	Must(err)
+	Must(folder.Sync())
+	Must(folder.Close())
+}
+
+// Record builds a record, and takes it apart in the same order.
+type Record []byte
+
+func (r Record) WithNumber(number uint64) Record { return binary.AppendUvarint(r, number) }
+func (r Record) WithBytes(data []byte) Record {
+	return append(r.WithNumber(uint64(len(data))), data...)
+}
+
+func (r *Record) Number() uint64 {
+	number, size := binary.Uvarint(*r)
+	*r = (*r)[size:]
+	return number
+}
+
+func (r *Record) Bytes() []byte {
+	size := r.Number()
+	data := (*r)[:size:size]
+	*r = (*r)[size:]
+	return data
+}

@@ -1,0 +1,119 @@
+// Package node has what the nodes over all Raft libraries share: Maelstrom's protocol, a key-value store and a journal.
+package node
+
+import (
+	"bufio"
+	"encoding/json"
+	"errors"
+	"fmt"
+	"os"
+	"slices"
+)
+
+// A Replica is one library's part of a node. No method may block.
+type Replica interface {
+	// Receive takes a message of another node.
+	Receive(from string, message *Message)
+	// Execute orders a command, and applies it to the store.
+	Execute(request Request)
+	// ChangeMembership answers with the member's id once the change is committed, also if there is nothing to change.
+	ChangeMembership(request Request)
+	TransferLeadership(request Request)
+	Status() Status
+}
+
+type Status struct {
+	Role, Leader      string
+	Term, CommitIndex uint64
+}
+
+// Cluster is what a node knows when it starts.
+type Cluster struct {
+	Self  string
+	Names []string
+	// Joined is the id with which the node was added to a running cluster. It is empty for a founder.
+	Joined string
+}
+
+// Run serves stdin for ever. The program's only argument is JSON, which it reads into options.
+func Run(options any, start func(Cluster) Replica) {
+	Must(json.Unmarshal([]byte(os.Args[1]), options))
+	var cluster Cluster
+	var replica Replica
+	input := bufio.NewReader(os.Stdin)
+	for {
+		line, err := input.ReadBytes('\n')
+		Must(err)
+		var envelope struct {
+			Src  string  `json:"src"`
+			Body Message `json:"body"`
+		}
+		Must(json.Unmarshal(line, &envelope))
+		from, message := envelope.Src, &envelope.Body
+		request := Request{from, message}
+		switch {
+		case slices.Contains(cluster.Names, from):
+			replica.Receive(from, message)
+		case message.Type == "init":
+			self = message.NodeID
+			cluster = Cluster{self, message.NodeIDs, joinedAs()}
+			replica = start(cluster)
+			request.Answer("joined", cluster.Joined)
+		case replica == nil:
+			// A message of another node that has come before `init` is lost.
+		case message.Type == "status":
+			status := replica.Status()
+			request.Answer("role", status.Role, "leader", status.Leader, "term", status.Term, "commit_index", status.CommitIndex)
+		case message.Type == "change_membership":
+			replica.ChangeMembership(request)
+		case message.Type == "transfer_leadership":
+			replica.TransferLeadership(request)
+		default:
+			replica.Execute(request)
+		}
+	}
+}
+
+func joinedAs() string {
+	id, err := os.ReadFile("joined")
+	if !errors.Is(err, os.ErrNotExist) {
+		Must(err)
+	}
+	return string(id)
+}
+
+// Must ends the process at an error. After a failed write or sync, nobody knows what the disk holds.
+func Must(err error) {
+	if err != nil {
+		fmt.Fprintln(os.Stderr, "fatal:", err)
+		os.Exit(1)
+	}
+}
+
+// A Request of a client or an operator. It gets at most one answer.
+type Request struct {
+	client string
+	*Message
+}
+
+// Maelstrom's codes of errors.
+const (
+	codeUnavailable = 11
+	codeUnknown     = 13
+	codeNoSuchKey   = 20
+	codeMismatch    = 22
+)
+
+func (r Request) Answer(fields ...any) {
+	Send(r.client, r.Type+"_ok", append(fields, "in_reply_to", r.MsgID)...)
+}
+
+// Refuse says that the request certainly has no effect.
+func (r Request) Refuse(reason error) { r.fail(codeUnavailable, reason.Error()) }
+
+// GiveUp says that the request may still take effect.
+func (r Request) GiveUp(reason error) { r.fail(codeUnknown, reason.Error()) }
+
+func (r Request) fail(code uint64, text string) {
+	Send(r.client, "error", "in_reply_to", r.MsgID, "code", code, "text", text)
+}
