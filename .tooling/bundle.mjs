@@ -59,6 +59,7 @@ cpSync('src/systems/libraries', 'dist/src/systems/libraries', {
   recursive: true,
   filter: (path) => !/\.(ts|md)$/.test(path),
 });
+cpSync('src/guests/go/overlay', 'dist/src/guests/go/overlay', { recursive: true });
 for (const program of Object.values(JSON.parse(readFileSync('package.json', 'utf8')).bin)) chmodSync(program, 0o755);
 
 /** The licences of the packages that a bundle contains, as they require. */

@@ -30,6 +30,7 @@ const COMMANDS: ReadonlyMap<string, () => Promise<AddCommand>> = new Map([
   ['spec', async () => (await import('./commands/spec.js')).addSpec],
   ['list', async () => (await import('./commands/list.js')).addList],
   ['new', async () => (await import('./commands/new.js')).addNew],
+  ['build', async () => (await import('./commands/build.js')).addBuild],
   ['doctor', async () => (await import('./commands/doctor.js')).addDoctor],
   ['clean', async () => (await import('./commands/clean.js')).addClean],
 ]);

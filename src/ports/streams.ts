@@ -1,3 +1,4 @@
+import type { Micros } from '../kernel/units.js';
 import type { Address } from './requests.js';
 import type { SystemError } from './system-error.js';
 
@@ -42,6 +43,8 @@ export interface Stream {
    * @returns how many fitted into the buffer, perhaps 0
    */
   write(bytes: Uint8Array): number;
+  /** Asks the other side this often whether it still knows the connection, and breaks it if not. Undefined: never, as at first. */
+  keepAlive(everyUs: Micros | undefined): void;
   /** Ends this side's half. It can still read. */
   end(): void;
   /** Ends both halves. What was written is still delivered. */

@@ -3,7 +3,7 @@ import { HarnessClock } from '../../src/backends/sim/clocks.js';
 import { GuestNode } from '../../src/backends/sim/guests/guest-node.js';
 import { Tcp } from '../../src/backends/sim/streams/tcp.js';
 import { World } from '../../src/backends/sim/world.js';
-import type { Machine } from '../../src/guests/guest.js';
+import type { GuestProgram, Machine } from '../../src/guests/guest.js';
 import type { CrashEvent } from '../../src/history/events.js';
 import { Random } from '../../src/kernel/random.js';
 import { sleep } from '../../src/ports/clock.js';
@@ -22,7 +22,7 @@ export class ScriptedGuests {
   readonly n2: GuestNode;
   readonly crashes: CrashEvent[] = [];
   onDiskStep: (step: string) => void = () => {};
-  private script: Script = () => undefined;
+  private script: Script | GuestProgram = () => undefined;
 
   constructor(seed = 1) {
     const { world } = this;
@@ -43,6 +43,7 @@ export class ScriptedGuests {
     };
     const launch = () => {
       const { script } = this;
+      if (typeof script !== 'function') return { program: script, args: ['guest'], env: {}, files: {} };
       const start = (machine: Machine) => {
         let turns: ReturnType<Script> | 'new' = 'new';
         const turn = () => {
@@ -65,7 +66,7 @@ export class ScriptedGuests {
   }
 
   /** Replaces the node's process, and lets time pass. */
-  async start(node: GuestNode, script: Script, thenMs = 100): Promise<void> {
+  async start(node: GuestNode, script: Script | GuestProgram, thenMs = 100): Promise<void> {
     node.kill();
     this.script = script;
     node.boot();

@@ -2,41 +2,63 @@ import { createHash, randomUUID } from 'node:crypto';
 import { existsSync, mkdirSync, mkdtempSync, readFileSync, renameSync, rmSync } from 'node:fs';
 import { homedir, tmpdir } from 'node:os';
 import { dirname, join, resolve } from 'node:path';
-import { AssayError } from '../../kernel/errors.js';
-import { findLibraries, type Lookup } from './libraries.js';
+import { failureOf, notMain } from './failures.js';
+import { findLibraries } from './libraries.js';
+import { deriveOverlay, LIST_FILES, writeOverlay } from './overlay.js';
 import { Toolchain } from './toolchain.js';
 
 /** The module then depends neither on where its sources lie nor on their repository. */
 const FLAGS = ['-trimpath', '-buildvcs=false'];
 
 const filesIn = (list: string) => `{{range .${list}}}{{$.ImportPath}}\t{{$.Dir}}\t{{.}}\n{{end}}`;
-/** A template of `go list`: a line for each source file outside the standard library, and for each `go.mod`. */
-const SOURCES = `{{if not .Standard}}${['GoFiles', 'SFiles', 'EmbedFiles'].map(filesIn).join('')}{{with .Module}}{{if .GoMod}}{{.Path}} {{.GoVersion}}\n{{end}}{{end}}{{end}}`;
+/** A template of `go list`: a line for each source file outside the standard library, for each `go.mod`, and for each package. */
+const SOURCES = `{{if not .Standard}}${['GoFiles', 'SFiles', 'EmbedFiles'].map(filesIn).join('')}{{with .Module}}{{if .GoMod}}{{.Path}} {{.GoVersion}}\n{{end}}{{end}}package {{.Name}}\n{{end}}`;
+
+export interface CompileOptions {
+  /** Further flags of `go build`. */
+  readonly flags?: readonly string[];
+  /** The path of the module. Default: one in the cache. */
+  readonly out?: string;
+  readonly signal?: AbortSignal;
+}
 
 /**
- * Compiles the main package in a folder for WASI, unless the cache has a module of the same sources, libraries and toolchain.
- * Several threads and processes may do so at once.
+ * Compiles the main package in a folder for the simulator, unless the cache has a module of the same sources, libraries and
+ * toolchain. Several threads and processes may do so at once. A failure leaves the module's path as it was.
  *
  * @returns the path of the module
- * @throws AssayError `unsupported` without Go, `bad-file` if a library is missing or the program does not compile
+ * @throws AssayError `unsupported` without a fitting Go, `bad-file` if a library is missing or the program does not compile
  */
-export async function compileGo(path: string): Promise<string> {
+export async function compileGo(path: string, { flags = [], out, signal }: CompileOptions = {}): Promise<string> {
   const folder = resolve(path);
-  const toolchain = await Toolchain.find(`${folder} is a program in Go`);
   const scratch = mkdtempSync(join(tmpdir(), 'assay-go-'));
   try {
+    const toolchain = await Toolchain.find(folder, scratch);
     const lookup = await findLibraries(folder, scratch);
-    const go = async (...args: string[]) => {
-      const { failed, stdout, stderr } = await toolchain.run([...args, ...lookup.args], { cwd: folder, ...lookup });
-      if (failed) throw failureOf(folder, stderr, lookup);
+    const go = async (args: readonly string[]) => {
+      const { failed, stdout, stderr } = await toolchain.run(args, { cwd: folder, env: lookup.env, signal });
+      signal?.throwIfAborted();
+      if (failed) throw failureOf(folder, stderr, lookup, toolchain);
       return stdout;
     };
-    const module = join(cacheFolder(), `${hashOf(toolchain, await go('list', ...FLAGS, '-deps', '-f', SOURCES))}.wasm`);
-    if (existsSync(module)) return module;
+    const program = [...FLAGS, ...flags, ...lookup.args];
+    const [files, sources] = await Promise.all([
+      go(['list', ...lookup.args.slice(0, -1), ...LIST_FILES]),
+      go(['list', '-deps', '-f', SOURCES, ...program]),
+    ]);
+    if (!sources.trimEnd().endsWith('package main')) throw notMain(folder);
+    const overlay = deriveOverlay(toolchain, files.trim().split('\n'));
+    const module =
+      out ?? join(cacheFolder(), `${hashOf([toolchain.version, ...flags, ...overlay.values()], sources)}.wasm`);
+    if (out === undefined && existsSync(module)) return module;
     const unfinished = `${module}.${randomUUID()}`;
     mkdirSync(dirname(module), { recursive: true });
-    await go('build', ...FLAGS, '-o', unfinished);
-    renameSync(unfinished, module);
+    try {
+      await go(['build', `-overlay=${writeOverlay(overlay, toolchain.root, scratch)}`, '-o', unfinished, ...program]);
+      renameSync(unfinished, module);
+    } finally {
+      rmSync(unfinished, { force: true });
+    }
     return module;
   } finally {
     rmSync(scratch, { recursive: true, force: true });
@@ -47,24 +69,12 @@ function cacheFolder(): string {
   return join(process.env.XDG_CACHE_HOME || join(homedir(), '.cache'), 'assay', 'go');
 }
 
-function hashOf({ version }: Toolchain, sources: string): string {
-  const hash = createHash('sha256').update(`${version} ${FLAGS} ${process.env.GOFLAGS ?? ''}`);
+function hashOf(settings: readonly string[], sources: string): string {
+  const hash = createHash('sha256').update(`${settings.join('\0')} ${FLAGS} ${process.env.GOFLAGS ?? ''}`);
   for (const line of sources.split('\n')) {
     const [name, folder = '', file] = line.split('\t');
     hash.update(`\0${name}\0${file}\0`);
     if (file !== undefined) hash.update(readFileSync(join(folder, file)));
   }
   return hash.digest('hex').slice(0, 32);
-}
-
-function failureOf(folder: string, stderr: string, { missing }: Lookup): AssayError {
-  const said = stderr.trim().split('\n').slice(0, 20).join('\n');
-  const names = missing.map((each) => each.split(' ')[0]).join(' ');
-  return new AssayError(
-    'bad-file',
-    `Go cannot compile ${folder} for WASI:\n${said}`,
-    missing.length > 0
-      ? `It needs Debian's ${missing.join(' and ')} (\`apt-get install ${names}\`), or a module proxy (GOPROXY).`
-      : 'The same happens with `GOOS=wasip1 GOARCH=wasm go build` in that folder.',
-  );
 }

@@ -13,8 +13,8 @@ const RETRANSMIT_US = { first: 200_000, most: 3_200_000 } as const;
 
 const END = new Uint8Array(0);
 
-/** What is sent reliably and in order: the opening, bytes, and the end of a half. */
-type Payload = 'open' | 'end' | Uint8Array;
+/** What is sent reliably and in order: the opening, bytes, the end of a half, and the probes of keep-alive. */
+type Payload = 'open' | 'end' | 'probe' | Uint8Array;
 
 type Segment =
   | { readonly kind: 'data'; readonly number: number; readonly payload: Payload }
@@ -62,6 +62,7 @@ export class Socket implements Stream {
   private hasPeerEnded = false;
   private hasEnded = false;
   private isClosed = false;
+  private keepsAlive: { happen(): void } | undefined;
 
   constructor(private readonly place: SocketPlace) {
     this.local = place.local;
@@ -107,6 +108,21 @@ export class Socket implements Stream {
     this.unreadByPeer += taken.length;
     this.owner.defer(() => this.send(taken));
     return taken.length;
+  }
+
+  keepAlive(everyUs: Micros | undefined): void {
+    const { world } = this.place;
+    this.keepsAlive = undefined;
+    if (everyUs === undefined) return;
+    const timer = {
+      happen: () => {
+        if (this.keepsAlive !== timer || this.isClosed || this.error) return;
+        if (this.unacknowledged.length === 0) this.send('probe');
+        world.at(world.nowUs + everyUs, timer);
+      },
+    };
+    this.keepsAlive = timer;
+    world.at(world.nowUs + everyUs, timer);
   }
 
   end(): void {
@@ -200,6 +216,7 @@ export class Socket implements Stream {
     if (number >= this.received) this.early.set(number, payload);
     for (let next = this.early.get(this.received); next !== undefined; next = this.early.get(this.received)) {
       this.early.delete(this.received++);
+      if (next === 'probe') continue;
       if (next === 'open' ? !this.admit(this) : next !== 'end' && this.isClosed) {
         this.fail('ECONNRESET');
         this.refuse();

@@ -6,7 +6,7 @@ import { CallError, type Calls, ERRNO, FILE_TYPE, RIGHT } from './abi.js';
 import type { Context } from './context.js';
 import type { Descriptor } from './descriptors.js';
 import { encodeStatus, inodeOf, RegularFile, Stored } from './files.js';
-import { openSocket, SOCKET_FOLDER } from './sockets.js';
+import { openSpecial, SOCKET_FOLDER } from './sockets.js';
 
 const OPEN = { create: 1, folder: 2, exclusive: 4, truncate: 8 } as const;
 const LONGEST_PATH = 4096;
@@ -108,8 +108,8 @@ export function folderCalls({ machine, memory, descriptors }: Context) {
       memory.check(resultAt, 4);
       const text = textAt(at, length);
       if (folderOf(fd).preopenedAs === '/' && text.startsWith(`${SOCKET_FOLDER}/`)) {
-        const socket = openSocket(machine.streams, text.slice(SOCKET_FOLDER.length + 1));
-        return memory.write32(resultAt, descriptors.add(socket));
+        const special = openSpecial(machine.streams, descriptors, text.slice(SOCKET_FOLDER.length + 1));
+        return memory.write32(resultAt, descriptors.add(special));
       }
       const opened = open(resolve(fd, text), text.endsWith('/') ? how | OPEN.folder : how, rights);
       opened.flags = flags & 0x1f;

@@ -1,0 +1,67 @@
+import { existsSync, readdirSync, statSync } from 'node:fs';
+import { basename, dirname, relative, resolve } from 'node:path';
+import type { Command } from 'commander';
+import { compileGo } from '../../guests/go/compile.js';
+import { AssayError } from '../../kernel/errors.js';
+import type { Session } from '../session.js';
+
+/** Flags of `go build` that Assay sets itself, or with which it writes no module. */
+const TAKEN = /^--?(o|overlay|C|n)(=|$)/;
+
+/** `assay build go FOLDER`: a server as a module whose `net` uses the simulator's streams. */
+export function addBuild(program: Command, session: Session): void {
+  program
+    .command('build')
+    .description('compile a server so that it runs in the simulator')
+    .command('go')
+    .description("compile a program in Go to WebAssembly, with the simulator's TCP under its package net")
+    .argument('<folder>', 'the folder of the main package, such as ./cmd/server')
+    .argument('[flags...]', 'after --: more flags of `go build`, such as -tags sim')
+    .option('-o, --out <file>', "the module to write, by default the folder's name with .wasm")
+    .option('--json', 'print the written file as JSON')
+    .action(async (path: string, flags: string[], options: { readonly out?: string }) => {
+      const folder = resolve(session.folder, path);
+      const out = resolve(session.folder, options.out ?? `${basename(folder)}.wasm`);
+      requireSources(path, folder);
+      requireFlags(flags);
+      requireModuleName(out);
+      await compileGo(folder, { flags, out, signal: session.signal });
+      const written = relative(session.folder, out);
+      session.print(
+        `Wrote ${written} (${(statSync(out).size / 1e6).toFixed(1)} MB). Name it as your adapter's \`program\`.`,
+      );
+      session.printJson({ written: [written] });
+    });
+}
+
+function requireSources(path: string, folder: string): void {
+  const refuse = (message: string, example = './cmd/server') =>
+    new AssayError('bad-argument', message, `Name the folder of one main package: assay build go ${example}`);
+  if (!existsSync(folder)) throw refuse(`there is no folder ${path}`);
+  if (!statSync(folder).isDirectory()) throw refuse(`${path} is a file`, dirname(path));
+  if (!readdirSync(folder).some((name) => name.endsWith('.go'))) throw refuse(`${path} has no files of Go`);
+}
+
+function requireFlags(flags: readonly string[]): void {
+  const [first = '-'] = flags;
+  if (!first.startsWith('-')) {
+    throw new AssayError('bad-argument', `"${first}" is no flag of \`go build\``, 'Build one folder at a time.');
+  }
+  const taken = flags.find((flag) => TAKEN.test(flag));
+  if (taken !== undefined) {
+    throw new AssayError(
+      'bad-argument',
+      `\`go build\` cannot get ${taken} here`,
+      'Leave it out. --out names the module.',
+    );
+  }
+}
+
+function requireModuleName(out: string): void {
+  if (out.endsWith('.wasm') && !statSync(out, { throwIfNoEntry: false })?.isDirectory()) return;
+  throw new AssayError(
+    'bad-argument',
+    `--out must name a file that ends in .wasm, not ${out}`,
+    'The simulator knows a module by that ending.',
+  );
+}

@@ -1,0 +1,3 @@
+ARG ASSAY_TOOLS
+FROM $ASSAY_TOOLS
+COPY server /usr/local/bin/server

@@ -1,0 +1,3 @@
+module quorum-store
+
+go 1.21
