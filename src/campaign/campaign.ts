@@ -1,7 +1,7 @@
 import type { KeyObject } from 'node:crypto';
 import { setMaxListeners } from 'node:events';
 import { setTimeout as delay } from 'node:timers/promises';
-import { type Catalogue, traitsOf } from '../catalogue/catalogue.js';
+import { type Catalogue, hasGuests, traitsOf } from '../catalogue/catalogue.js';
 import { mostlyWaits } from '../contracts/traits.js';
 import { AssayError } from '../kernel/errors.js';
 import { HEADROOM_POLL_MS, Headroom } from '../run/headroom.js';
@@ -92,6 +92,9 @@ const WRITE_MS = 5000;
 /** Time in which the simulated runs of a search can still end after the search has. They may have found something. */
 const GRACE_MS = 10_000;
 
+/** The runs of guests that are made twice: the first few, and then each so many. */
+const TWICE = { first: 3, every: 25 } as const;
+
 /** A turn that has begun and has not been learnt. */
 interface Begun {
   readonly turn: Turn;
@@ -113,6 +116,7 @@ class Loop {
   private runsLeft: number;
   private hasViolation = false;
   private dueMs = 0;
+  private guestRuns = 0;
 
   constructor(
     private readonly folder: RunFolder,
@@ -236,10 +240,17 @@ class Loop {
         const of = record.progress ? Math.max(number, record.progress.of) : 0;
         if (this.begun[0] === begun) environment.onProgress?.(progress, { number, of, title });
       };
-      const run = await this.onPool(ledger.prepare(request), onProgress);
+      const run = await this.onPool(this.withSpotCheck(ledger.prepare(request)), onProgress);
       begun.runs.push(run);
       request = begun.runs.length < most && !isInterrupted(run) ? await begun.turn.propose(run) : undefined;
     }
+  }
+
+  /** A guest is a user's program, so nobody has shown that a seed repeats its runs. */
+  private withSpotCheck(request: RunRequest): RunRequest {
+    if (!hasGuests(request.options, this.environment.catalogue)) return request;
+    const number = ++this.guestRuns;
+    return number <= TWICE.first || number % TWICE.every === 0 ? { ...request, twice: true } : request;
   }
 
   private onPool(request: RunRequest, onProgress: (progress: Progress) => void): Promise<RunSummary> {

@@ -129,7 +129,8 @@ function joinedRuns(parts: readonly CampaignRecord[]): Partial<CampaignRecord> {
     if (known) known.runs += seen.runs;
     else warnings.push(seen);
   }
-  const total = (figure: 'operations' | 'faults') => parts.reduce((sum, part) => sum + (part.search?.[figure] ?? 0), 0);
+  const total = (figure: 'operations' | 'faults' | 'twice') =>
+    parts.reduce((sum, part) => sum + (part.search?.[figure] ?? 0), 0);
   return {
     failures,
     tally: sumOf(parts.flatMap(({ tally = [] }) => tally)),
@@ -137,6 +138,7 @@ function joinedRuns(parts: readonly CampaignRecord[]): Partial<CampaignRecord> {
       ...search,
       operations: total('operations'),
       faults: total('faults'),
+      ...(total('twice') > 0 && { twice: total('twice') }),
       ...(warnings.length > 0 && { warnings }),
       continues: undefined,
     },

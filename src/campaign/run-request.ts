@@ -1,5 +1,7 @@
 import { type Catalogue, traitsOf } from '../catalogue/catalogue.js';
+import { comparing } from '../run/determinism.js';
 import { executeRun, type RunEnvironment } from '../run/execute-run.js';
+import type { Listeners } from '../run/listeners.js';
 import { performTrial } from '../run/trial.js';
 import { tryRun } from '../run/try-run.js';
 import { deleteResult } from '../store/clean-results.js';
@@ -28,12 +30,14 @@ export interface RunRequest {
   readonly judgesService?: boolean | undefined;
   /** False: no checker reads the nodes' traces. Default: true. */
   readonly traces?: boolean | undefined;
+  /** True: the run is made twice, and has the check `determinism`. Default: false. */
+  readonly twice?: boolean | undefined;
   /** What the strategy learns from, instead of the whole record. That would cost more to pass between threads than a short run. */
   readonly observes?: keyof typeof OBSERVERS;
 }
 
 /** Watches a run for a strategy. */
-export interface Observer extends Pick<RunEnvironment, 'onEvent' | 'onSend'> {
+export interface Observer extends Listeners {
   conclude(record: RunRecord): Partial<RunSummary>;
 }
 
@@ -54,7 +58,8 @@ export async function performRequest(request: RunRequest, given: RequestEnvironm
   const catalogue = request.traces === false ? withoutTraceCheckers(given.catalogue) : given.catalogue;
   const observer: Observer | undefined = observes && OBSERVERS[observes](request, catalogue);
   const { conclude = (record: RunRecord) => ({ record }), ...listeners } = observer ?? {};
-  const environment = { ...given, ...listeners, catalogue, dropReplayableTrace: true };
+  const once = { ...given, ...listeners, catalogue, dropReplayableTrace: true };
+  const environment = request.twice ? await comparing(options, once) : once;
   // Faults at exact moments aim at the harm that a broken rule can do.
   const failuresOf = (record: RunRecord): Failure[] =>
     observes === 'moments' ? causeAndHarm(record) : [firstFailureOf(record) ?? []].flat();

@@ -7,7 +7,7 @@ import { processBackend } from '../backends/process/backend.js';
 import { unableAtAll } from '../backends/runs-elsewhere.js';
 import { simBackend } from '../backends/sim/backend.js';
 import type { Nemesis } from '../contracts/nemesis.js';
-import { nodeTraitsOf } from '../contracts/node-traits.js';
+import { areGuests, nodeTraitsOf } from '../contracts/node-traits.js';
 import type { System } from '../contracts/system.js';
 import { type BackendTraits, traitsByName } from '../contracts/traits.js';
 import type { Workload } from '../contracts/workload.js';
@@ -247,4 +247,10 @@ export function findWorkload({ ownWorkloads }: System, name: string, { workloads
   const own = ownWorkloads.filter((each) => !broken.includes(each.name)).map((each) => [each.name, each] as const);
   const others = [...workloads].filter(([other, each]) => isUsers(each) || own.every(([taken]) => taken !== other));
   return find('workload', name, inPlaceOf(workloads, [...own, ...others]));
+}
+
+/** Whether the nodes of such a run are guests of the simulator. */
+export function hasGuests(run: { readonly system: string; readonly backend: string }, catalogue: Catalogue): boolean {
+  const system = catalogue.systems.get(run.system);
+  return system !== undefined && areGuests(system, traitsOf(run.backend, catalogue));
 }

@@ -15,7 +15,7 @@ export type Caveat = 'not-judged' | 'warning';
 /**
  * Why a check is unknown. `thin-evidence`: the run tested too little. `undecided`: the checker could not decide. `node-not-back`: a node
  * was not in service after its fault was healed. `probe-failed`: nothing confirmed a fault or its end. `harness`: Assay or a plugin failed.
- * `overloaded`: the nodes were slow while the machine was.
+ * `overloaded`: the nodes were slow while the machine was. `not-deterministic`: the seed gave other events a second time.
  */
 export const DOUBT_REASONS = [
   'thin-evidence',
@@ -24,6 +24,7 @@ export const DOUBT_REASONS = [
   'probe-failed',
   'harness',
   'overloaded',
+  'not-deterministic',
 ] as const;
 export type DoubtReason = (typeof DOUBT_REASONS)[number];
 

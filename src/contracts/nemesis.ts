@@ -17,7 +17,7 @@ export interface NemesisContext<Options> {
   available(): readonly NodeId[];
   /** The current leader, as the nodes reported it last. Undefined if no node has reported one. */
   leader(): NodeId | undefined;
-  /** With the option `cue`: the node that has just answered a client or sent the message, if it is known. */
+  /** With the option `cue`: the node that has just answered a client, sent the message or used its disk, if it is known. */
   readonly cued?: NodeId;
   /**
    * Values of the system's options for an `upgrade` fault: those of {@link Nemesis.upgradesTo}, checked and parsed. Absent for
@@ -61,6 +61,11 @@ export interface Nemesis<Schema extends OptionsSchema = OptionsSchema> extends I
    * unsupported, although the backend could inject the others. Default: each kind makes sense alone.
    */
   readonly essential?: FaultKind;
+  /**
+   * Whether its `power` faults have `damage`. Only guests in the simulator can get that, so other runs are refused before they
+   * begin. Absent: false.
+   */
+  damagesFiles?(options: z.output<Schema>): boolean;
   /** Whether a run of some length should see at least one leader change. If it sees none, its verdict is `unknown`. */
   readonly disturbsLeader: boolean;
   /**

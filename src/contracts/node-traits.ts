@@ -1,7 +1,7 @@
 import { AssayError } from '../kernel/errors.js';
 import type { ProgramNode } from './program.js';
 import type { GuestServer, HostedNode, System } from './system.js';
-import { traitsByName } from './traits.js';
+import { type BackendTraits, traitsByName } from './traits.js';
 
 type WithNode = Pick<System, 'name' | 'node'>;
 
@@ -41,6 +41,12 @@ export function nodeTraitsOf({ name, node }: WithNode): NodeTraits {
         "Give `node` the kind 'hosted', 'container', 'guest' or 'program'.",
       );
   }
+}
+
+/** Whether the nodes are guests: programs that the simulator runs, with its file system and without a trace. */
+export function areGuests(system: WithNode, { virtualTime }: Pick<BackendTraits, 'virtualTime'>): boolean {
+  const { program, guest } = nodeTraitsOf(system);
+  return virtualTime && (program ?? guest) !== undefined;
 }
 
 type WithOptions = WithNode & Pick<System, 'options'>;

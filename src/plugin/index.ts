@@ -58,6 +58,8 @@ export {
   type FaultKind,
   type Link,
   linksBetween,
+  POWER_DAMAGES,
+  type PowerDamage,
   type ProbeResult,
 } from '../ports/faults.js';
 export type { Identities, Keyring, Principal } from '../ports/keys.js';

@@ -13,6 +13,7 @@ import type { RunEvent } from '../history/events.js';
 import { cutOffNote, notUsed } from '../kernel/notes.js';
 import { Random } from '../kernel/random.js';
 import { checkServerLogs } from '../run/check-server-logs.js';
+import { DETERMINISM } from '../run/determinism.js';
 import { availabilityChecker, statusCheckers } from '../run/status-checkers.js';
 import { readEvents } from '../store/event-reader.js';
 import { recordedFile, TRACE_FILE } from '../store/recorded-file.js';
@@ -90,7 +91,11 @@ function violationsInTrace({ checks }: RunRecord, checkers: readonly Checker[]):
 
 /** What the run found in the output of programs. The history does not show it, so the run's verdict stands. */
 function findingsInMessages({ record, system }: StoredRun, judged: readonly CheckResult[]): CheckResult[] {
-  if (!nodeTraitsOf(system).program) return [];
+  if (!nodeTraitsOf(system).program) {
+    return record.checks.filter(
+      ({ checker, verdict }) => checker === DETERMINISM && verdict !== 'valid',
+    ) as CheckResult[];
+  }
   const isJudged = (name: string) => name === EVIDENCE || judged.some(({ checker }) => checker === name);
   return record.checks.filter(({ checker, verdict }) => verdict !== 'valid' && !isJudged(checker)) as CheckResult[];
 }

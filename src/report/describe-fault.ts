@@ -7,11 +7,12 @@ export function describeFault(fault: Fault): string {
   switch (fault.kind) {
     case 'kill':
     case 'pause':
-    case 'power':
     case 'disk-full':
     case 'disk-unreadable':
     case 'bit-flip':
       return fault.nodes.join(' ');
+    case 'power':
+      return `${fault.nodes.join(' ')}${fault.damage?.length ? `, with damage: ${fault.damage.join(', ')}` : ''}`;
     case 'disk-slow':
       return `${fault.nodes.join(' ')}: ${fault.byMs} ms for each sync`;
     case 'clock-jump':

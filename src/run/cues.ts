@@ -2,6 +2,7 @@ import type { NodeId } from '../kernel/ids.js';
 import type { Micros } from '../kernel/units.js';
 import type { Clock } from '../ports/clock.js';
 import type { Link } from '../ports/faults.js';
+import { kindOfStep } from './guest-signs.js';
 import { messageType } from './message-type.js';
 
 /**
@@ -9,12 +10,19 @@ import { messageType } from './message-type.js';
  *
  * - `ack`: a node has told a client that its update succeeded.
  * - `message`: a node has begun to send another type of message on a link, such as a vote or a new leader's first entries.
+ * - `disk`: a guest has changed or synced a file. The fault falls before its next step.
  */
-export const CUES = ['ack', 'message'] as const;
+export const CUES = ['ack', 'message', 'disk'] as const;
 export type Cue = (typeof CUES)[number];
 
 /** So many messages of one type in a row are cues. The second and third often end what the first began. */
 const FIRST_MESSAGES = 3;
+
+/** Later steps of one burst on a disk count as alike. */
+const LONGEST_BURST = 16;
+
+/** What even the most common disk step counts for, so that a wait ends. */
+const LEAST_WEIGHT = 0.02;
 
 /** What ended a wait. A client need not say which node answered. */
 export interface Cued {
@@ -32,18 +40,36 @@ export class Cues {
   private readonly waiters = new Set<Waiter>();
   /** By link: the type of the latest message, and how many of that type were sent in a row. */
   private readonly streaks = new Map<string, { readonly type: string; length: number }>();
+  /** By node: its disk steps since it last sent a message. */
+  private readonly bursts = new Map<NodeId, number>();
+  /** How often each kind of disk step was taken at each place of a burst. */
+  private readonly steps = new Map<string, number>();
 
   acknowledged(node: NodeId | undefined): void {
     this.give('ack', node);
   }
 
   sent({ from, to }: Link, message: unknown): void {
+    this.bursts.delete(from);
     const link = `${from} ${to}`;
     const type = messageType(message);
     const streak = this.streaks.get(link);
     if (streak?.type !== type) this.streaks.set(link, { type, length: 1 });
     else if (++streak.length > FIRST_MESSAGES) return;
     this.give('message', from);
+  }
+
+  /** A step that is ten times as common as the usual one counts a tenth. So a vote is hit as often as an append to the log. */
+  stepped(node: NodeId, step: string, path: string): void {
+    const place = Math.min(LONGEST_BURST, (this.bursts.get(node) ?? 0) + 1);
+    this.bursts.set(node, place);
+    const kind = `${place} ${kindOfStep(step, path)}`;
+    const times = (this.steps.get(kind) ?? 0) + 1;
+    this.steps.set(kind, times);
+    if (this.waiters.size === 0) return;
+    const all = [...this.steps.values()].sort((left, right) => left - right);
+    const usual = all[Math.floor((all.length - 1) / 2)] ?? times;
+    this.give('disk', node, Math.min(1, Math.max(LEAST_WEIGHT, usual / times)));
   }
 
   /** Lets `skips` cues pass and resolves after the next one. Undefined if that has not come by `untilUs`. */
@@ -64,10 +90,11 @@ export class Cues {
   }
 
   /** Only the nemesis that has waited longest gets a cue, so that two of them hit different moments. */
-  private give(cue: Cue, node: NodeId | undefined): void {
+  private give(cue: Cue, node: NodeId | undefined, weight = 1): void {
     for (const waiter of this.waiters) {
       if (waiter.cue !== cue) continue;
-      if (waiter.skips-- > 0) return;
+      waiter.skips -= weight;
+      if (waiter.skips > -1) return;
       this.waiters.delete(waiter);
       waiter.wake({ node });
       return;

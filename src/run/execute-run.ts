@@ -6,7 +6,7 @@ import type { CatchUp } from '../checkers/catch-up.js';
 import { CRASHES, causesFirst, crashes } from '../checkers/crashes.js';
 import { RunCounts } from '../checkers/evidence/run-counts.js';
 import type { CheckResult } from '../contracts/checker.js';
-import { nodeTraitsOf } from '../contracts/node-traits.js';
+import { areGuests, nodeTraitsOf } from '../contracts/node-traits.js';
 import type { OwnSteps } from '../contracts/own-steps.js';
 import type { DataFile } from '../contracts/server-logs.js';
 import type { WorkloadRun } from '../contracts/workload.js';
@@ -23,7 +23,9 @@ import { verdictOf } from '../verdict/run-verdict.js';
 import { availabilityIn, isOnlySlow, withSecondLook } from '../verdict/slow-service.js';
 import { checkServerLogs } from './check-server-logs.js';
 import { Cues } from './cues.js';
+import { GuestStory } from './guest-story.js';
 import type { IsolatedChecker } from './isolated-checker.js';
+import { joinListeners, type Listeners } from './listeners.js';
 import { narrate } from './narrative.js';
 import { omissionsOf } from './omissions.js';
 import { hasSteadyClocks, plannedKinds, planRun, type RunPlan } from './plan-run.js';
@@ -45,6 +47,8 @@ export interface RunEnvironment {
   /** Receives every event of the history and the trace. */
   readonly onEvent?: (event: RunEvent) => void;
   readonly onSend?: ClusterOptions['onSend'];
+  readonly onLogLine?: ClusterOptions['onLogLine'];
+  readonly onDiskStep?: ClusterOptions['onDiskStep'];
   readonly onStderr?: ClusterOptions['onStderr'];
   readonly onSave?: ClusterOptions['onSave'];
   /** Whether to hash the event stream of a simulated run that is not stored; a stored one is always hashed. */
@@ -91,6 +95,7 @@ class Run {
   private readonly recorder: Recorder;
   private readonly ownSteps: OwnSteps | undefined;
   private readonly storyteller: Storyteller | undefined;
+  private readonly guestStory: GuestStory | undefined;
   private readonly kept = new KeptEvents();
   private readonly cues = new Cues();
   private readonly runCounts = new RunCounts();
@@ -125,6 +130,7 @@ class Run {
     this.ownSteps = system.ownSteps?.(plan.systemOptions);
     this.checkers = checkers;
     this.catchUp = catchUp;
+    this.guestStory = options.schedule?.shows && areGuests(system, plan.traits) ? new GuestStory() : undefined;
     // Created last, so that a plugin that throws leaves no empty folder.
     this.folder = environment.store && createFolder(environment.store, options, startedAt);
     const { schedule } = options;
@@ -139,6 +145,7 @@ class Run {
     this.recorder = new Recorder({
       onEvent: (event) => {
         this.storyteller?.observe(event);
+        this.guestStory?.onEvent(event);
         // The crash of a traitor is no violation.
         if (event.kind === 'fault') this.lateCrashes.observe(event);
         environment.onEvent?.(event);
@@ -215,7 +222,7 @@ class Run {
       calmFromUs: () => this.phases?.calmFromUs() ?? 0,
       ...(folder && { folder: folder.path }),
       onTrace: recorder.recordTrace,
-      onSend: this.sendListener(),
+      ...this.nodeListeners(),
       onStderr: environment.onStderr,
       onSave: environment.onSave,
       ...(plan.system.logSteps && { onLog: (node: NodeId, log: ServerLog) => this.logs.set(node, log) }),
@@ -259,14 +266,18 @@ class Run {
     }
   }
 
-  private sendListener(): ClusterOptions['onSend'] {
-    const { onSend } = this.environment;
-    if (!onSend && this.plan.nemeses.every(({ cue }) => cue !== 'message')) return undefined;
-    return (timeUs, link, message) => {
-      if (this.recorder.isClosed) return;
-      onSend?.(timeUs, link, message);
-      this.cues.sent(link, message);
+  /** Those who follow what the nodes do, until the run is being judged. */
+  private nodeListeners(): Pick<ClusterOptions, 'onSend' | 'onLogLine' | 'onDiskStep'> {
+    const { cues, recorder } = this;
+    const awaited = new Set(this.plan.nemeses.map(({ cue }) => cue));
+    const ofCues: Listeners = {
+      ...((awaited.has('message') || awaited.has('disk')) && { onSend: (_, link, sent) => cues.sent(link, sent) }),
+      ...(awaited.has('disk') && { onDiskStep: (_, node, step, path) => cues.stepped(node, step, path) }),
     };
+    const { onSend, onLogLine, onDiskStep } = joinListeners(this.environment, this.guestStory, ofCues);
+    const whileOpen = <Args extends unknown[]>(listener: ((...args: Args) => void) | undefined) =>
+      listener && ((...args: Args) => void (recorder.isClosed || listener(...args)));
+    return { onSend: whileOpen(onSend), onLogLine: whileOpen(onLogLine), onDiskStep: whileOpen(onDiskStep) };
   }
 
   private async check(): Promise<CheckResult[]> {
@@ -342,7 +353,7 @@ class Run {
     const verdict = verdictOf(checks, this.error);
     const { id, replay } = placeOf(options, this.startedAt, this.folder);
     const counts = this.counts();
-    const story = this.storyteller?.tell(checks);
+    const story = this.storyteller?.tell(checks, this.guestStory);
     const streamHash = finished ? this.recorder.digest() : undefined;
     return {
       format: 1,

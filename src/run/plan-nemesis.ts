@@ -1,6 +1,7 @@
 import { didYouMean } from '../catalogue/did-you-mean.js';
 import { asWritten, parseOptions } from '../catalogue/parse-options.js';
 import type { Nemesis } from '../contracts/nemesis.js';
+import { areGuests } from '../contracts/node-traits.js';
 import type { OptionsSchema } from '../contracts/options.js';
 import type { Abilities } from '../contracts/system.js';
 import type { OptionValues } from '../contracts/upgrades.js';
@@ -8,6 +9,7 @@ import { AssayError } from '../kernel/errors.js';
 import { FAULT_KINDS, type FaultKind } from '../ports/faults.js';
 import type { RunOptions } from '../store/run-record.js';
 import type { Cue } from './cues.js';
+import { cannotDamageFiles } from './file-damage.js';
 import { planUpgrade, type UpgradedRun } from './plan-upgrade.js';
 import { ROUND_OPTIONS, type RoundOptions } from './round-options.js';
 import { byDefault, ownCauses, supportedKinds, supportOf, type UnsupportedFault } from './unsupported-faults.js';
@@ -62,6 +64,8 @@ export function planNemesis(
   );
   const isImpossible = kinds.length === 0 && leftOut.length > 0;
   if (isImpossible && !ifPossible) throw unsupportedNemesis(nemesis, leftOut, place, abilities);
+  if (nemesis.damagesFiles?.(options) && !areGuests(place.system, place.traits))
+    throw cannotDamageFiles(`nemesis ${name}`);
   const { interval, duration } = options as RoundOptions;
   const rounds = hasOwn(nemesis, 'rounds') ? 0 : (options as RoundOptions).rounds;
   const spec = { name, options: asWritten(schema, given) };
@@ -87,8 +91,12 @@ function hasOwn({ options }: Nemesis, option: string): boolean {
   return option in options.shape && option !== 'interval' && option !== 'duration';
 }
 
-function cueOf(nemesis: Nemesis, { cue }: RoundOptions, { run, traits }: UpgradedRun): Cue | undefined {
+function cueOf(nemesis: Nemesis, { cue }: RoundOptions, { run, traits, system }: UpgradedRun): Cue | undefined {
   if (cue === 'none' || hasOwn(nemesis, 'cue')) return undefined;
+  if (cue === 'disk' && !areGuests(system, traits)) {
+    const message = `nemesis ${nemesis.name} cannot wait for cue=disk: only guests in the simulator show their disk steps`;
+    throw new AssayError('unsupported', message, 'Try cue=ack.');
+  }
   if (cue === 'ack' || traits.seesMessages) return cue;
   throw new AssayError(
     'unsupported',

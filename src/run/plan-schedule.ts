@@ -3,13 +3,14 @@ import { AssayError } from '../kernel/errors.js';
 import { runNodes } from '../kernel/ids.js';
 import { type Fault, nodesOf } from '../ports/faults.js';
 import type { RunOptions } from '../store/run-record.js';
+import { cannotDamageFiles, damagesFiles } from './file-damage.js';
 
 export function scheduledFaults({ schedule }: RunOptions): Fault[] {
   return schedule?.faults.map(({ fault }) => fault) ?? [];
 }
 
 /** @throws AssayError if the run has a schedule that this cluster cannot follow */
-export function requirePlayable(options: RunOptions, abilities: Abilities): void {
+export function requirePlayable(options: RunOptions, abilities: Abilities, hasGuests = false): void {
   const { schedule, backend, nemeses } = options;
   if (schedule === undefined) return;
   if (nemeses.length > 0) {
@@ -22,6 +23,7 @@ export function requirePlayable(options: RunOptions, abilities: Abilities): void
     if (!ability.able) {
       throw new AssayError('unsupported', `backend ${backend} cannot inject ${which}: ${ability.reason}`, 'Remove it.');
     }
+    if (damagesFiles(fault) && !hasGuests) throw cannotDamageFiles(which);
     const stranger = [...nodesOf(fault), ...(leader === undefined ? [] : [leader])].find(
       (node) => !nodes.includes(node),
     );

@@ -17,7 +17,9 @@ export const ROUND_OPTIONS = {
   cue: z
     .enum(['none', ...CUES])
     .default('none')
-    .describe('begin each round right after a node has acknowledged an update, or sent a new type of message'),
+    .describe(
+      'begin each round right after a node has acknowledged an update, sent a new type of message, or used its disk',
+    ),
 };
 
 export type RoundOptions = z.output<z.ZodObject<typeof ROUND_OPTIONS>>;

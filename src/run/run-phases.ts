@@ -1,6 +1,7 @@
 import type { Cluster } from '../backends/cluster.js';
 import { serviceOf } from '../checkers/availability.js';
 import type { CatchUp } from '../checkers/catch-up.js';
+import { areGuests } from '../contracts/node-traits.js';
 import { type Client, isolationOf, promiseOf } from '../contracts/system.js';
 import type { WorkloadRun } from '../contracts/workload.js';
 import type { Operation, Outcome, Phase, ProcessId } from '../history/events.js';
@@ -13,6 +14,7 @@ import type { SecondLook } from '../verdict/slow-service.js';
 import { ClientLoad } from './client-load.js';
 import type { Cues } from './cues.js';
 import { FaultInjector } from './fault-injector.js';
+import { refusingDamage } from './file-damage.js';
 import { NemesisRounds } from './nemesis-rounds.js';
 import { isLeaderless, type RunPlan, reportsLeader } from './plan-run.js';
 import { listedOperations, playFaults } from './play-schedule.js';
@@ -66,7 +68,8 @@ export class RunPhases {
 
   constructor(private readonly context: PhasesContext) {
     const { plan, cluster, recorder, cues, random, note, signal } = context;
-    const { clock, faults, nodes } = cluster;
+    const { clock, nodes } = cluster;
+    const faults = areGuests(plan.system, plan.traits) ? cluster.faults : refusingDamage(cluster.faults);
     this.clientRandom = random.fork('clients');
     this.unserved = new Unserved(plan.options.operationTimeoutMs);
     this.syncs = new SyncWatch(clock);

@@ -28,7 +28,7 @@ export async function tryRun(
   options: RunOptions,
   { store, keeps, ...environment }: TrialEnvironment & { store: ResultsStore; keeps(record: RunRecord): boolean },
 ): Promise<TriedRun> {
-  const { catalogue, onEvent } = environment;
+  const { catalogue, onEvent, review } = environment;
   const held = new HeldEvents(undefined, ownStepsOf(options, catalogue) !== undefined);
   try {
     const first = await performTrial(options, {
@@ -47,6 +47,7 @@ export async function tryRun(
       ? undefined
       : await performTrial(options, {
           ...{ catalogue, store, signal: new AbortController().signal },
+          ...(review && { review }),
           amend: (second) => (stands(second) ? comparedWith(second, first) : second),
           dropReplayableTrace: (second) => isSameRun(first, second) && dropsTrace(environment, second),
         }).catch(() => undefined);

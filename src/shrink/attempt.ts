@@ -71,7 +71,7 @@ function failingRun<Options extends RunOptions>(
   return {
     ...{ options, record, failure, atUs },
     isFirst: sameFailure(failure, firstFailureOf(record)),
-    scheduled: recorder.scheduled(options, failure),
+    scheduled: recorder.scheduled(options, failure, record.facts.programHash),
     operations: recorder.operationsUntil(atUs),
   };
 }

@@ -3,15 +3,16 @@ import type { Fault, Link } from '../ports/faults.js';
 /** A shorter delay no longer differs from the simulator's usual ones. */
 const SHORTEST_MS = 10;
 
-/** The same fault on fewer nodes or links, or with half its delay. A cut keeps its links, because it is told by its sides. */
+/** The same fault on fewer nodes or links, with half its delay, or with less damage. A cut keeps its links, because it is told by its sides. */
 export function milderThan(fault: Fault): Fault[] {
-  return [...narrower(fault), ...shorter(fault)];
+  return [...narrower(fault), ...shorter(fault), ...lessDamaging(fault)];
 }
 
 /** A number that each milder fault lowers. It is small, so that fewer faults count for more than milder ones. */
 export function strengthOf(fault: Fault): number {
   const reach = 'nodes' in fault ? fault.nodes.length : fault.links.length;
-  return (Math.log2(1 + reach) + Math.log2(1 + delayMsOf(fault))) / 20;
+  const damage = fault.kind === 'power' ? (fault.damage?.length ?? 0) : 0;
+  return (Math.log2(1 + reach) + damage + Math.log2(1 + delayMsOf(fault))) / 20;
 }
 
 function narrower(fault: Fault): Fault[] {
@@ -34,6 +35,12 @@ function shorter(fault: Fault): Fault[] {
   if (halfMs < SHORTEST_MS) return [];
   if (fault.kind === 'delay') return [{ ...fault, meanMs: halfMs, jitterMs: Math.floor(fault.jitterMs / 2) }];
   return 'byMs' in fault ? [{ ...fault, byMs: halfMs }] : [];
+}
+
+function lessDamaging(fault: Fault): Fault[] {
+  if (fault.kind !== 'power' || !fault.damage?.length) return [];
+  const { damage, ...plain } = fault;
+  return [plain, ...(damage.length > 1 ? damage.map((_, at) => ({ ...plain, damage: damage.toSpliced(at, 1) })) : [])];
 }
 
 function delayMsOf(fault: Fault): number {

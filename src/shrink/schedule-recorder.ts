@@ -40,7 +40,7 @@ export class ScheduleRecorder {
   }
 
   /** The observed run with a schedule in the place of its nemeses. What its own schedule lists stays as it is. */
-  scheduled(options: RunOptions, shows: Failure): ScheduledRun {
+  scheduled(options: RunOptions, shows: Failure, programHash?: string): ScheduledRun {
     // The faults of an interrupted run were not meant to last.
     const endUs = this.hasHealed ? null : this.lastUs - this.startUs;
     const namesLeaders = mostlyWaits(traitsByName(options.backend));
@@ -54,7 +54,11 @@ export class ScheduleRecorder {
     const loadUs = usFromMs(options.timeLimitMs);
     const operations = this.dueUs.flatMap((atUs, number) => (atUs < loadUs ? [{ atUs, number }] : []));
     const schedule: Schedule = { shows, faults, operations };
-    return { ...options, nemeses: [], schedule: { ...schedule, ...options.schedule, shows } };
+    return {
+      ...options,
+      nemeses: [],
+      schedule: { ...schedule, ...options.schedule, shows, ...(programHash && { programHash }) },
+    };
   }
 
   private followLeader({ timeUs, node, status: { up, role, term = 0 } }: StatusEvent): void {

@@ -13,7 +13,7 @@ import type { RunRecord } from '../store/run-record.js';
 import { type Failure, findingOf, firstFailureOf, sameFailure } from '../verdict/failure.js';
 import { leadOf } from '../verdict/findings.js';
 import { type FailingRun, readFailingRun } from './attempt.js';
-import { shrinkOptions, shrinkSchedule, stored } from './shrink-run.js';
+import { shrinkOptions, shrinkSchedule, stored, whyNotShrinkable } from './shrink-run.js';
 import type { ShrinkEnvironment } from './shrinker.js';
 
 export interface ShrinkSettings
@@ -28,7 +28,7 @@ export interface ShrinkSettings
 
 /** The stored runs that show a failure best. The headline is that of `smallest`, unless that is the run that was found. */
 export type ShrunkFailure = Required<Pick<FoundFailure, 'smallest'>> &
-  Pick<FoundFailure, 'story' | 'cameBack'> & { headline?: string };
+  Pick<FoundFailure, 'story' | 'cameBack' | 'divergence'> & { headline?: string };
 
 /** The most runs for one story. */
 const STORY_RUNS = 1000;
@@ -63,10 +63,12 @@ export async function shrinkFailure(
     },
   };
   const given = await readFailingRun(store.open(found.id), failure);
-  const smallest = (await stored(await shrinkOptions(given, environment), environment)) ?? given;
+  const divergence = await whyNotShrinkable(given, environment);
+  const simpler = divergence ? undefined : await shrinkOptions(given, environment);
+  const smallest = (await stored(simpler, environment)) ?? given;
   // A story ends with an anomaly, and a user's checker may name none.
   const tellsStory = settings.tellsStory && findingOf(smallest.record.checks, failure) !== undefined;
-  const scheduled = tellsStory ? await shrinkSchedule(smallest, environment) : undefined;
+  const scheduled = tellsStory && !divergence ? await shrinkSchedule(smallest, environment) : undefined;
   const told = (await stored(scheduled, environment)) ?? smallest;
   for (const trial of trials) {
     const isNeedless = sameFailure(failure, firstFailureOf(trial) ?? failure);
@@ -77,6 +79,7 @@ export async function shrinkFailure(
     smallest: { options: smallest.record.options, runId: smallest.record.id, replay: smallest.record.replay },
     ...(smallest !== given && smallest.isFirst && { headline: leadOf(smallest.record).join(' ') }),
     ...(repeated.runs > 0 && !traitsOf(found.options.backend, settings.catalogue).replayable && { cameBack: repeated }),
+    ...(divergence && { divergence }),
     ...(events && { story: { runId: told.record.id, replay: told.record.replay, events } }),
   };
 }

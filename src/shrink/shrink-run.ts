@@ -1,6 +1,7 @@
-import { type Catalogue, find, traitsOf } from '../catalogue/catalogue.js';
+import { type Catalogue, find, hasGuests, traitsOf } from '../catalogue/catalogue.js';
 import { nodeTraitsOf } from '../contracts/node-traits.js';
 import { mostlyWaits } from '../contracts/traits.js';
+import { divergenceOf } from '../run/determinism.js';
 import { whyNotRunnable } from '../run/unsupported-faults.js';
 import type { RunOptions } from '../store/run-record.js';
 import type { ScheduledRun } from '../store/schedule-file.js';
@@ -62,6 +63,13 @@ const WAITING_OPTIONS: Stage<RunOptions> = {
   tries: { given: 16, simpler: 8 },
   idlePasses: 1,
 };
+
+/** Shrinking relies on a seed to repeat a run. If it does not for these guests, says how two runs differ. */
+export async function whyNotShrinkable(found: FailingRun, environment: ShrinkEnvironment): Promise<string | undefined> {
+  const divergence =
+    hasGuests(found.options, environment.catalogue) && (await divergenceOf(found.options, environment));
+  return divergence ? `${divergence} So the run was not shrunk, and a replay may not show its violation.` : undefined;
+}
 
 /** A run with simpler options and the same failure. Undefined if there is none, and unless a seed repeats the run's nemeses. */
 export async function shrinkOptions(

@@ -52,6 +52,8 @@ export const foundFailureSchema = failureSchema.extend({
   afterMs: z.number(),
   /** Whether the first run showed it again with the same seed. Absent if that was not tried. */
   reproduced: z.boolean().optional(),
+  /** Of a guest that is not deterministic: how two runs with the seed differ, and that nothing was shrunk. */
+  divergence: z.string().optional(),
   /** Of a run that no seed repeats: how often it was tried again before it was shrunk, and how often the failure came back. */
   cameBack: z.object({ failed: z.number().int(), runs: z.number().int() }).optional(),
   /** The smallest run with this failure that was found. */

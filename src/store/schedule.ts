@@ -1,5 +1,5 @@
 import { z } from 'zod';
-import type { Fault } from '../ports/faults.js';
+import { type Fault, POWER_DAMAGES } from '../ports/faults.js';
 import { BEHAVIOURS } from '../ports/traitors.js';
 
 const nodes = z.array(z.string()).min(1).readonly();
@@ -9,7 +9,8 @@ const milliseconds = z.number().nonnegative();
 const timeUs = z.number().int().nonnegative();
 
 const faultSchema: z.ZodType<Fault> = z.discriminatedUnion('kind', [
-  z.object({ kind: z.enum(['kill', 'power', 'disk-full', 'disk-unreadable', 'bit-flip']), nodes }),
+  z.object({ kind: z.enum(['kill', 'disk-full', 'disk-unreadable', 'bit-flip']), nodes }),
+  z.object({ kind: z.literal('power'), nodes, damage: z.array(z.enum(POWER_DAMAGES)).readonly().optional() }),
   z.object({ kind: z.literal('pause'), nodes, requestsFirst: z.boolean().optional() }),
   z.object({ kind: z.literal('late-requests'), nodes, probability, byMs: milliseconds }),
   z.object({ kind: z.literal('disk-slow'), nodes, byMs: milliseconds }),
@@ -65,6 +66,8 @@ export const scheduleSchema = z.strictObject({
     .optional(),
   /** Another number gives the cluster other timeouts and delays, and leaves the operations as they are. */
   timing: z.number().int().nonnegative().optional(),
+  /** The hash of the guest's program with which the schedule showed its violation. */
+  programHash: z.string().optional(),
 });
 
 export type Schedule = z.infer<typeof scheduleSchema>;

@@ -35,7 +35,9 @@ export const searchSchema = z.object({
   /** Operations and injected faults of all runs. */
   operations: natural,
   faults: natural,
-  /** Only of runs that no seed repeats. */
+  /** Runs of guests that gave the same events when they were made twice. */
+  twice: natural.optional(),
+  /** Only of runs that no seed repeats, and of guests. */
   warnings: z.array(warningSchema).optional(),
   /** Id of the search that this one has resumed. */
   continues: z.string().optional(),
@@ -50,6 +52,9 @@ export const huntStateSchema = z.object({
   ends: z.array(natural).optional(),
   /** What its first runs measured, if the hunt scales its faults by that. */
   timing: timingSchema.optional(),
+  /** Of guests: the hash of their program, and the last run before a resumed hunt found another. */
+  programHash: z.string().optional(),
+  changedAfter: natural.optional(),
   /** The single measurements. `timing` is the middle one. */
   measured: z.array(timingSchema).optional(),
   /** Runs in which a checker warned, each with a hash of the kind of its warnings. Further runs vary them. */

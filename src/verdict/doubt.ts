@@ -9,6 +9,7 @@ export type { Doubt };
 /** A run with several doubts has the first of these reasons. What may be a bug comes before what is bad luck. */
 const GRAVEST_FIRST: readonly DoubtReason[] = [
   'harness',
+  'not-deterministic',
   'node-not-back',
   'undecided',
   'overloaded',
@@ -53,5 +54,6 @@ export const REASON_WORDS: Readonly<Record<Doubt['reason'], string>> = {
   'probe-failed': 'with a failed probe',
   harness: 'not finished by the harness',
   overloaded: 'with slow service on an overloaded machine',
+  'not-deterministic': 'not deterministic',
   excused: 'with slow service, excused as overload',
 };

@@ -15,7 +15,7 @@ export interface Standard {
 
 /**
  * The verdict of a set of runs, for every kind of campaign. One violation makes it invalid. Otherwise it is unknown if a required run
- * is, if the harness failed in a run that was not repeated, if too few runs are valid, if the evidence does not suffice, or if it is unfinished.
+ * is, if the harness failed in a run that was not repeated, if a seed gave other events, if too few runs are valid, if the evidence does not suffice, or if it is unfinished.
  */
 export function judge(
   tally: Tally,
@@ -38,5 +38,6 @@ export function judge(
 
 /** Whether these runs keep their campaign from being valid. */
 export function leavesOpen({ verdict, role, reason }: Count): boolean {
-  return verdict === 'unknown' && (role === 'required' || (role === 'drawn' && reason === 'harness'));
+  const isGrave = reason === 'harness' || reason === 'not-deterministic';
+  return verdict === 'unknown' && (role === 'required' || (role === 'drawn' && isGrave));
 }

@@ -1,5 +1,6 @@
-import { traitsOf } from '../../catalogue/catalogue.js';
+import { hasGuests, traitsOf } from '../../catalogue/catalogue.js';
 import { messageOf } from '../../kernel/errors.js';
+import { DETERMINISM } from '../../run/determinism.js';
 import type { Headroom } from '../../run/headroom.js';
 import { replayFileCommand } from '../../run/replay-command.js';
 import { shrinkFailure } from '../../shrink/shrink-failure.js';
@@ -46,7 +47,7 @@ export class SearchLedger implements Ledger {
     if (!isInterrupted(run)) this.addToTally(run);
     else if (traitsOf(run.backend, this.environment.catalogue).virtualTime) this.addToTally({ ...run, doubt: UNENDED });
     for (const seen of run.failures) this.addFailure(seen, run);
-    if (run.runId !== undefined && run.verdict !== 'invalid') this.addWarnings(run);
+    if (run.verdict !== 'invalid') this.addWarnings(run);
     this.discardUnused(run.runId);
   }
 
@@ -73,15 +74,20 @@ export class SearchLedger implements Ledger {
       row.first.replay = replayFileCommand(folder.file(name));
     }
     if (search === undefined) return;
+    if (run.checks.some(({ checker, verdict }) => checker === DETERMINISM && verdict === 'valid')) {
+      search.twice = (search.twice ?? 0) + 1;
+    }
     search.operations += counts.ok + counts.fail + counts.info;
     search.faults += Object.values(counts.faults).reduce((sum, { injected }) => sum + injected, 0);
   }
 
-  /** No seed repeats a run in real time, so the first with each warning keeps its folder. */
+  /** No seed repeats a run in real time, so the first with each warning keeps its folder. That of a guest can be replayed. */
   private addWarnings(run: RunSummary): void {
     const { search } = this.record;
     const { title, replay, runId, backend } = run;
-    if (search === undefined || traitsOf(backend, this.environment.catalogue).replayable) return;
+    const { catalogue } = this.environment;
+    const isKept = runId !== undefined && !traitsOf(backend, catalogue).replayable;
+    if (search === undefined || !(isKept || hasGuests(run.options, catalogue))) return;
     for (const { checker, summary } of suspicionsOf(run)) {
       const known = search.warnings?.find((each) => each.checker === checker);
       if (known) known.runs++;

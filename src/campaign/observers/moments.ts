@@ -6,11 +6,12 @@ import { runNodes } from '../../kernel/ids.js';
 import type { Micros } from '../../kernel/units.js';
 import { usFromMs } from '../../kernel/units.js';
 import type { Link } from '../../ports/faults.js';
+import { kindOfStep } from '../../run/guest-signs.js';
 import { messageType } from '../../run/message-type.js';
 import { findingsOf, provenAtUs } from '../../verdict/findings.js';
 import type { Observer, RunRequest } from '../run-request.js';
 
-/** A point of a run at which a fault may matter: a node takes a step, or sends a message. */
+/** A point of a run at which a fault may matter: a node takes a step, uses its disk, or sends a message. */
 export interface Moment {
   /** Time since the start of the load. */
   readonly atUs: Micros;
@@ -53,6 +54,10 @@ export class Moments {
     this.add(timeUs, from, messageType(message), to);
   };
 
+  readonly onDiskStep = (timeUs: Micros, node: NodeId, step: string, path: string): void => {
+    this.add(timeUs, node, kindOfStep(step, path));
+  };
+
   /** Adds the moment at which a node broke a rule. A fault right then may keep the cluster from repairing the damage. */
   addViolation(timeUs: Micros, node: NodeId): void {
     this.add(timeUs, node, VIOLATION);
@@ -82,6 +87,7 @@ export function momentsObserver({ options }: RunRequest): Observer {
   return {
     onEvent: moments.onEvent,
     onSend: moments.onSend,
+    onDiskStep: moments.onDiskStep,
     conclude({ checks }) {
       const cause = findingsOf(checks)[0]?.anomaly;
       if (cause?.nodes?.[0] !== undefined) moments.addViolation(provenAtUs(cause), cause.nodes[0]);

@@ -1,18 +1,34 @@
-import type { Catalogue } from '../../catalogue/catalogue.js';
+import { type Catalogue, hasGuests } from '../../catalogue/catalogue.js';
 import type { NodeId } from '../../kernel/ids.js';
 import type { Micros } from '../../kernel/units.js';
 import type { Link } from '../../ports/faults.js';
-import { messageType } from '../../run/message-type.js';
+import { kindOfLine, kindOfMessage } from '../../run/guest-signs.js';
+import { joinListeners } from '../../run/listeners.js';
 import type { RunRecord } from '../../store/run-record.js';
 import type { Observer, RunRequest } from '../run-request.js';
+import { GuestSituations } from './guest-situations.js';
 
 /** Collects the actions, outcomes of guards and states that a run reaches, each with a magnitude: `state split vote ×4`. */
-export function situationsObserver({ options, traces = true }: RunRequest, { systems }: Catalogue): Observer {
-  const orders = traces && systems.get(options.system)?.traceSpecification ? undefined : new MessageOrders();
+export function situationsObserver({ options, traces = true }: RunRequest, catalogue: Catalogue): Observer {
+  const orders = traces && catalogue.systems.get(options.system)?.traceSpecification ? undefined : new MessageOrders();
+  if (hasGuests(options, catalogue)) {
+    const guests = new GuestSituations();
+    return {
+      ...joinListeners(orders, guests),
+      conclude: (record) => ({
+        situations: [...reachedBy(record), ...(orders?.reached ?? []), ...guests.reached, ...warningsOf(record)],
+      }),
+    };
+  }
   return {
     onSend: orders?.onSend,
     conclude: (record) => ({ situations: [...reachedBy(record), ...(orders?.reached ?? [])] }),
   };
+}
+
+/** A warning proves nothing, but variations of its run may make the harm show. */
+function warningsOf({ checks }: RunRecord): string[] {
+  return checks.filter(({ caveat }) => caveat === 'warning').map(({ summary }) => `warning ${kindOfLine(summary)}`);
 }
 
 function reachedBy({ checks, counts }: RunRecord): string[] {
@@ -36,7 +52,7 @@ export class MessageOrders {
   private readonly latest = new Map<NodeId, string>();
 
   readonly onSend = (_: Micros, { from }: Link, message: unknown): void => {
-    for (const each of unbundled(message)) this.note(from, kindOf(each));
+    for (const each of unbundled(message)) this.note(from, kindOfMessage(each));
   };
 
   private note(from: NodeId, kind: string): void {
@@ -51,13 +67,4 @@ export class MessageOrders {
 function unbundled(message: unknown): readonly unknown[] {
   const inside = (message as { readonly messages?: unknown } | null | undefined)?.messages;
   return Array.isArray(inside) ? inside.map((each) => (Array.isArray(each) ? each.at(-1) : each)) : [message];
-}
-
-/** The type, and the fields that are true: a granted vote is another kind of message than a refused one. */
-function kindOf(message: unknown): string {
-  let kind = messageType(message);
-  if (typeof message !== 'object' || ArrayBuffer.isView(message)) return kind;
-  const fields = message as Record<string, unknown>;
-  for (const name in fields) if (fields[name] === true) kind += ` ${name}`;
-  return kind;
 }

@@ -51,7 +51,10 @@ export function addReplay(program: Command, session: Session): void {
         const options = relocated(await readScheduleFile(run), await recordBeside(run));
         const catalogue = await loadPlugins(session, (all) => catalogueFor(run, options.usersPlugins, all));
         if (await replayedOften(options, options.schedule?.shows, catalogue)) return;
-        noteMissingViolation(await performRun(options, catalogue, store, session), session);
+        const played = await performRun(options, catalogue, store, session);
+        noteMissingViolation(played, session);
+        const change = changeOfProgram(options.schedule.programHash, played);
+        if (change) session.print(pc.yellow(`Since this schedule was made, ${change}.`));
         return;
       }
       const earlier = await store.open(run).readRecord();
@@ -63,15 +66,18 @@ export function addReplay(program: Command, session: Session): void {
       noteMissingViolation(again, session);
       if (earlier.streamHash === undefined && again.streamHash !== undefined) {
         session.print(pc.yellow(whyNotCompared(earlier)));
+        const other = changeOfProgram(earlier.facts.programHash, again);
+        if (other) session.print(pc.yellow(`Since then, ${other}.`));
         return;
       }
       if (earlier.streamHash === undefined || again.streamHash === undefined) {
         session.print(pc.dim('The options and the seed are the same, but in real time no run repeats exactly.'));
         return;
       }
+      const change = changeOfProgram(earlier.facts.programHash, again);
       session.print(
         earlier.streamHash === again.streamHash
-          ? pc.dim(`The events are the same as in ${earlier.id}, to the byte.`)
+          ? pc.dim(`The events are the same as in ${earlier.id}, to the byte${change ? `, although ${change}` : ''}.`)
           : pc.yellow(`The events differ from ${earlier.id}: ${whatChanged(earlier, again)}.`),
       );
     });
@@ -100,8 +106,17 @@ function whyNotCompared({ id, finished, error }: RunRecord): string {
   return `The seed of ${id} gave other events each time, so this replay does not refute it: its folder has what was seen. Nodes and clients must take time and chance from their context alone.`;
 }
 
+/** Undefined unless the guests' program has another hash now. */
+function changeOfProgram(before: string | undefined, { facts: { programHash: now } }: RunRecord): string | undefined {
+  if (!before || !now || before === now) return undefined;
+  const short = (hashes: string) => hashes.replace(/\b([\da-f]{12})[\da-f]+/g, '$1');
+  return `the program has changed (its hash was ${short(before)} and is now ${short(now)})`;
+}
+
 /** Why the same seed gave other events. */
 function whatChanged(earlier: RunRecord, again: RunRecord): string {
+  const ofProgram = changeOfProgram(earlier.facts.programHash, again);
+  if (ofProgram) return ofProgram;
   const changed = ['assay', 'node'].filter((fact) => earlier.facts[fact] !== again.facts[fact]);
   if (changed.length === 0)
     return 'the code of Assay or of a plugin has changed since, or a node or client takes time or chance from outside its context';

@@ -8,7 +8,7 @@ import { formatDuration, usFromMs } from '../../kernel/units.js';
 import { Headroom, mostWaitingRuns } from '../../run/headroom.js';
 import { planRun } from '../../run/plan-run.js';
 import { readFailingRun } from '../../shrink/attempt.js';
-import { SHRINK_BUDGET_MS, shrinkSchedule, stored } from '../../shrink/shrink-run.js';
+import { SHRINK_BUDGET_MS, shrinkSchedule, stored, whyNotShrinkable } from '../../shrink/shrink-run.js';
 import type { ShrinkEnvironment } from '../../shrink/shrinker.js';
 import { attemptAll, MOST_AT_ONCE } from '../../shrink/side-by-side.js';
 import { deleteResult } from '../../store/clean-results.js';
@@ -59,6 +59,7 @@ export function addShrink(program: Command, session: Session): void {
       if (waits) await planRun(found.scheduled, catalogue);
       const trials: RunRecord[] = [];
       const cameBack = { failed: 0, runs: 0 };
+      let divergence: string | undefined;
       const smallest = await withProgress(session, async (signal, view) => {
         const environment: ShrinkEnvironment = {
           ...{ catalogue, store, signal, budgetMs: flags.budget },
@@ -83,6 +84,8 @@ export function addShrink(program: Command, session: Session): void {
             }
           },
         };
+        divergence = await whyNotShrinkable(found, environment);
+        if (divergence) return undefined;
         // The user chose the options of this run, so they stay.
         const told = await stored(await shrinkSchedule(found, environment), environment);
         if (told && waits && steps.length > 1) {
@@ -108,11 +111,16 @@ export function addShrink(program: Command, session: Session): void {
       if (smallest) printRun(smallest, store.open(smallest.id), session);
       else
         session.print(
-          `The faults of ${folder.id} did not lead to ${rule} again, so nothing was shrunk. Its verdict stands.`,
+          `${divergence ?? `The faults of ${folder.id} did not lead to ${rule} again, so nothing was shrunk.`} Its verdict stands.`,
         );
       const isCounted = waits && cameBack.runs > 0;
       if (isCounted) session.print(describeComeback(cameBack));
-      session.printJson({ smallest: smallest ?? null, steps, ...(isCounted && { cameBack }) });
+      session.printJson({
+        smallest: smallest ?? null,
+        steps,
+        ...(isCounted && { cameBack }),
+        ...(divergence && { divergence }),
+      });
       session.exitCode = exitCodeOfRun(smallest ?? { verdict: 'unknown' });
     });
 }

@@ -62,9 +62,9 @@ export function printCampaign({ record, folder }: Campaign, session: Session, sy
       ({ caveat, checker, share, summary }) =>
         `${verdictWord(caveat)}: ${checker} ${share}${caveat === 'warning' ? `. The first: ${summary}` : ''}`,
     ),
-    ...(record.search?.warnings ?? []).flatMap(({ checker, runs, summary, runId }) => [
+    ...(record.search?.warnings ?? []).flatMap(({ checker, runs, summary, runId, replay }) => [
       `${verdictWord('warning')}: ${checker} in ${count(runs, 'run')}. The first: ${summary}`,
-      runId && reportLine(results, runId),
+      runId ? reportLine(results, runId) : `  Replay: ${replay}`,
     ]),
     ...leftOut.slice(0, MOST.leftOut).map((text) => pc.dim(`Not tested: ${text}`)),
     leftOut.length > MOST.leftOut &&
@@ -112,13 +112,14 @@ function failureLines({ failures = [] }: CampaignRecord, results: string): (stri
   const byRuns = failures.toSorted((left, right) => right.runs - left.runs);
   const others = byRuns.slice(MOST.failures);
   const linesOf = (failure: FoundFailure) => {
-    const { checker, headline, runs, firstRun, reproduced, cameBack, smallest, story } = failure;
+    const { checker, headline, runs, firstRun, reproduced, divergence, cameBack, smallest, story } = failure;
     const shown = story ?? smallest;
     const origin = smallest?.runId;
     return [
       `\n${pc.bold(nameOf(failure))} (${checker}) in ${count(runs, 'run')}, first in run ${grouped(firstRun)}`,
       story ? renderStory(story.events) : `  ${headline}`,
       story && reproduced === false && `  ${NOT_REPRODUCED}`,
+      divergence && `  ${divergence}`,
       cameBack && `  ${describeComeback(cameBack)}`,
       shown?.runId && reportLine(results, shown.runId),
       shown && `  Replay: ${shown.replay}`,

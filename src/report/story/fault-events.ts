@@ -1,7 +1,7 @@
 import { describeOptions } from '../../contracts/upgrades.js';
 import type { FaultEvent } from '../../history/events.js';
 import { formatDuration, usFromMs } from '../../kernel/units.js';
-import type { Fault, Link } from '../../ports/faults.js';
+import type { Fault, Link, PowerDamage } from '../../ports/faults.js';
 import { describeLinks, sidesOf } from '../describe-fault.js';
 import { doing, named, type StoryEvent } from './story-event.js';
 
@@ -24,7 +24,7 @@ function wordsFor(fault: Fault): Words {
     case 'kill':
       return [`${they('is', 'are')} killed`, restart];
     case 'power':
-      return [`${they('loses', 'lose')} power`, restart];
+      return [`${they('loses', 'lose')} power${damageWords(fault.damage)}`, restart];
     case 'pause':
       return [
         `${they('is', 'are')} paused`,
@@ -67,6 +67,16 @@ function wordsFor(fault: Fault): Words {
       ];
     }
   }
+}
+
+const DAMAGE_WORDS: Readonly<Record<PowerDamage, string>> = {
+  reorder: 'unsynced writes may survive out of order',
+  sectors: 'unsynced writes may survive in some of their sectors',
+  names: 'names in a folder that was not synced may be as before',
+};
+
+function damageWords(damage: readonly PowerDamage[] = []): string {
+  return damage.length === 0 ? '' : ` (${damage.map((each) => DAMAGE_WORDS[each]).join('; ')})`;
 }
 
 function linkWords(fault: Extract<Fault, { readonly links: readonly Link[] }>): Words {

@@ -55,8 +55,15 @@ export class Storyteller {
     else if ('process' in event) this.operations.push(event);
   }
 
-  /** Undefined if the run did not break the rule. */
-  tell(checks: RunRecord['checks']): string[] | undefined {
+  /**
+   * Undefined if the run did not break the rule.
+   *
+   * @param witness knows more of the run than its events say
+   */
+  tell(
+    checks: RunRecord['checks'],
+    witness?: { tell(anomaly: Finding['anomaly']): StoryEvent[] },
+  ): string[] | undefined {
     const end = findingOf(checks, this.shows);
     if (end === undefined) return undefined;
     const ending = violationEvent(end);
@@ -66,6 +73,7 @@ export class Storyteller {
     const steps = this.ownSteps?.tell(ending.timeUs) ?? PROTOCOLS.flatMap((eventsOf) => eventsOf(trace));
     const [cause = end] = findingsOf(checks);
     const events = until([
+      ...(witness?.tell(end.anomaly) ?? []),
       ...faultEvents(this.faults),
       ...(steps.length > 0 ? steps : this.leaders()),
       ...this.operationEvents(end),

@@ -16,11 +16,18 @@ const WAITS: Weakness = {
   reason: 'clocks jumped, and many such nodes take their timeouts from the wall clock',
 };
 
+const OF_STORAGE: readonly FaultKind[] = ['kill', 'power', 'disk-full', 'disk-slow', 'disk-unreadable', 'bit-flip'];
+
+function each(kinds: readonly FaultKind[], weakness: Weakness): Partial<Record<FaultKind, Weakness>> {
+  return Object.fromEntries(kinds.map((kind) => [kind, weakness]));
+}
+
 /** The faults under which a node may fail that is correct for Maelstrom, whose network only delays and cuts. */
 export function weaknessesOf({ durable, availability }: Options): Partial<Record<FaultKind, Weakness>> {
   return {
     'clock-jump': WAITS,
-    ...(availability && { kill: ANSWERS_NOBODY, pause: ANSWERS_NOBODY, 'late-requests': ANSWERS_NOBODY }),
-    ...(!durable && { kill: FORGETS, power: FORGETS }),
+    'clock-rate': { treatment: 'safety-only', reason: 'clocks ran at other rates, which Maelstrom never lets them do' },
+    ...(availability && each([...OF_STORAGE, 'pause', 'late-requests'], ANSWERS_NOBODY)),
+    ...(!durable && each(OF_STORAGE, FORGETS)),
   };
 }

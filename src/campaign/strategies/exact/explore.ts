@@ -1,10 +1,11 @@
 import { find } from '../../../catalogue/catalogue.js';
 import { asWritten } from '../../../catalogue/parse-options.js';
-import { defaultBackendOf, replayableBackendOf } from '../../../contracts/node-traits.js';
+import { defaultBackendOf, nodeTraitsOf, replayableBackendOf } from '../../../contracts/node-traits.js';
 import { count } from '../../../kernel/count.js';
 import { AssayError } from '../../../kernel/errors.js';
 import { hash32 } from '../../../kernel/hash.js';
 import { Random } from '../../../kernel/random.js';
+import { RUN_DEFAULTS } from '../../../run/defaults.js';
 import type { CampaignEvidence, CampaignRecord } from '../../../store/campaign-record.js';
 import { EXPLORATION_FILE } from '../../../store/results.js';
 import type { ScheduledRun } from '../../../store/schedule-file.js';
@@ -45,7 +46,9 @@ export async function explore(options: ExploreOptions, environment: SearchEnviro
   const { seed, faults } = options;
   requireJobs(environment);
   const system = find('system', options.system, catalogue.systems);
-  if (replayableBackendOf(system) === undefined) {
+  // A program of lines that cannot be a guest is refused when its first run is planned.
+  const mayBeGuest = nodeTraitsOf(system).program !== undefined && catalogue.backends.has(RUN_DEFAULTS.backend);
+  if (replayableBackendOf(system) === undefined && !mayBeGuest) {
     const wayOut = `Try \`assay hunt ${system.name}\` or \`assay certify ${system.name} --backend ${defaultBackendOf(system)}\`.`;
     throw new AssayError('unsupported', `${system.name} does not run in the simulator`, wayOut);
   }

@@ -1,6 +1,6 @@
 import { majority, type NodeId, runNodes } from '../../../kernel/ids.js';
 import { msFromUs, usFromMs } from '../../../kernel/units.js';
-import { type Fault, type FaultKind, linksBetween } from '../../../ports/faults.js';
+import { type Fault, type FaultKind, linksBetween, POWER_DAMAGES } from '../../../ports/faults.js';
 import type { ScheduledFault } from '../../../store/schedule.js';
 import type { ScheduledRun } from '../../../store/schedule-file.js';
 import type { Moment } from '../../observers/moments.js';
@@ -44,6 +44,13 @@ export const MOVES: readonly Move[] = [
     fault: (moment, _, horizonMs) => late(moment, Math.round(horizonMs / 2)),
   },
 ];
+
+/** For guests, a power failure also does all damage to their files. The shrinker drops what a violation does not need. */
+export const GUEST_MOVES: readonly Move[] = MOVES.map((move) =>
+  move.kind === 'power'
+    ? { ...move, fault: ({ node }) => ({ kind: 'power', nodes: [node], damage: POWER_DAMAGES }) }
+    : move,
+);
 
 export interface Choice {
   readonly moment: Moment;

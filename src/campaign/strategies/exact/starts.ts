@@ -6,8 +6,10 @@ import { RUN_DEFAULTS, runOptions } from '../../../run/defaults.js';
 import { planRun, workloadsFor } from '../../../run/plan-run.js';
 import type { RunOptions } from '../../../store/run-record.js';
 import type { ScheduledRun } from '../../../store/schedule-file.js';
+import type { Timing } from '../../../store/strategy-states.js';
 import { RunDrawer } from '../random/draw-run.js';
-import { MOVES, type Move } from './moves.js';
+import { type Measurement, measureGuests } from '../random/measure-guests.js';
+import { GUEST_MOVES, MOVES, type Move } from './moves.js';
 
 /** Where a search begins. */
 export interface Start {
@@ -38,29 +40,38 @@ export async function startsOf(
   { systemOptions, nodes, seed }: Pick<RunOptions, 'systemOptions' | 'nodes' | 'seed'>,
   catalogue: Catalogue,
 ): Promise<Starts> {
-  const quarry = { system: system.name, systemOptions, nodes };
+  const quarry = { system: system.name, systemOptions, nodes, backend: RUN_DEFAULTS.backend };
   const drawer = new RunDrawer(quarry, withOwnWorkloads(catalogue, system));
   const { name, needs } = find('workload', RUN_DEFAULTS.workload, catalogue.workloads);
-  const workload = needs.every((f) => system.offers.includes(f)) ? name : (await drawer.draw(seed)).workload;
-  const plain = startOf(system, runOptions({ ...quarry, seed, workload }));
+  const isOffered = !system.ownWorkloads && needs.every((f) => system.offers.includes(f));
+  const workload = isOffered ? name : (await drawer.draw(seed)).workload;
+  const guests = drawer.hasGuests ? await measureGuests(drawer, seed, { catalogue }) : undefined;
+  const { options: named } = guests ? await planRun(runOptions({ ...quarry, workload }), catalogue) : {};
+  // Moves name nodes, which may begin with n0.
+  const names = named?.firstNode === 0 ? ({ firstNode: 0 } as const) : {};
+  const plain = startOf(system, runOptions({ ...quarry, ...names, seed, workload }), guests);
   await planRun(plain.run, catalogue);
   // Only an adapter with `intolerable` has said which options are safe.
   const kept = system.intolerable ? {} : { systemOptions };
   return {
     plain,
-    drawn: async (dive) => startOf(system, { ...(await drawer.draw(hash32(`dive ${dive}`, seed))), ...kept }),
+    drawn: async (dive) =>
+      startOf(system, { ...(await drawer.draw(hash32(`dive ${dive}`, seed))), ...names, ...kept }, guests),
   };
 }
 
-function startOf(system: System, options: RunOptions): Start {
+function startOf(system: System, options: RunOptions, guests: Measurement | undefined): Start {
   const parsed = parseOptions(`system ${system.name}`, system.options, options.systemOptions);
-  const horizonMs = horizonOf(system, parsed, options);
+  const horizonMs = horizonOf(system, parsed, options, guests?.timing);
+  const weaknesses = system.mayFailUnder?.(parsed) ?? {};
   const intolerable = system.intolerable?.(parsed) ?? [];
   const rate = Math.ceil((1000 * OPERATIONS) / horizonMs);
   const load = { rate, concurrency: 3, workloadOptions: {}, recoveryMs: recoveryAfter(horizonMs) };
   return {
     run: { ...options, ...load, timeLimitMs: horizonMs, nemeses: [], schedule: { faults: [] } },
-    moves: MOVES.filter(({ kind }) => intolerable === 'any' || !intolerable.includes(kind)),
+    moves: (guests ? GUEST_MOVES : MOVES)
+      .filter(({ kind }) => intolerable === 'any' || !intolerable.includes(kind))
+      .filter(({ kind }) => !guests || weaknesses[kind]?.treatment !== 'left-out'),
     horizonMs,
   };
 }
@@ -71,8 +82,15 @@ function withOwnWorkloads(all: Catalogue, system: System): Catalogue {
   return workloadsFor(system, own).length > 0 ? own : all;
 }
 
-function horizonOf(system: System, parsed: Record<string, unknown>, { nodes, operationTimeoutMs }: RunOptions): number {
-  const electionMs = system.steadiness?.(parsed, nodes)?.electionMs;
+function horizonOf(
+  system: System,
+  parsed: Record<string, unknown>,
+  { nodes, operationTimeoutMs }: RunOptions,
+  timing: Timing | undefined,
+): number {
+  // Guests are measured by their usual election, and the longest takes about half as long again.
+  const measuredMs = timing && !timing.leaderless ? 1.5 * timing.electionMs : undefined;
+  const electionMs = system.steadiness?.(parsed, nodes)?.electionMs ?? measuredMs;
   const isTooShort = (timeLimitMs: number) =>
     system.unfit?.(parsed, {
       timeLimitMs,

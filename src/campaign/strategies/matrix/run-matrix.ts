@@ -1,5 +1,6 @@
 import { type Catalogue, originOf, traitsOf } from '../../../catalogue/catalogue.js';
 import type { Nemesis } from '../../../contracts/nemesis.js';
+import { areGuests } from '../../../contracts/node-traits.js';
 import type { Abilities, System } from '../../../contracts/system.js';
 import { mostlyWaits } from '../../../contracts/traits.js';
 import type { Workload } from '../../../contracts/workload.js';
@@ -7,6 +8,7 @@ import type { FaultKind } from '../../../ports/faults.js';
 import { workloadsFor } from '../../../run/plan-run.js';
 import { ownCauses, supportOf } from '../../../run/unsupported-faults.js';
 import type { RunOptions } from '../../../store/run-record.js';
+import { acceptedBy } from '../random/option-space.js';
 import { EFFORTS, type Effort, type ProfileName } from './profiles.js';
 
 type NemesisSpec = RunOptions['nemeses'][number];
@@ -52,7 +54,7 @@ export function matrixOf(
   );
   const nemeses = [...catalogue.nemeses.values()].map((nemesis) => ({
     name: nemesis.name,
-    options: pace === 'waiting' ? forSlowNodes(nemesis) : {},
+    options: pace === 'waiting' ? forSlowNodes(nemesis) : areGuests(system, traits) ? forGuests(nemesis) : {},
     ...supportOf(nemesis, nemesis.options.parse({}), abilities),
   }));
   const possible = nemeses.filter(({ kinds }) => kinds.length > 0);
@@ -86,6 +88,10 @@ const ALONE = { virtual: { duration: 'any' }, real: {}, waiting: { interval: '3s
  */
 function forSlowNodes({ name }: Nemesis): NemesisSpec['options'] {
   return { duration: '5s', interval: '8s', ...(name === 'clock' && { kind: 'jump', jump: '4s' }) };
+}
+
+function forGuests({ damagesFiles, options }: Nemesis): NemesisSpec['options'] {
+  return damagesFiles ? acceptedBy(options, { damage: 'any' }) : {};
 }
 
 /**

@@ -1,4 +1,5 @@
 import { type Catalogue, originOf, traitsOf, withPlugins } from '../../../catalogue/catalogue.js';
+import { areGuests } from '../../../contracts/node-traits.js';
 import type { System } from '../../../contracts/system.js';
 import { mostlyWaits } from '../../../contracts/traits.js';
 import { count, grouped } from '../../../kernel/count.js';
@@ -9,6 +10,7 @@ import { planRun, workloadsFor } from '../../../run/plan-run.js';
 import { LOAD_OPTIONS, type VariedRun } from '../../../store/campaign-record.js';
 import type { RunOptions } from '../../../store/run-record.js';
 import { RunDrawer } from '../random/draw-run.js';
+import { measureGuests } from '../random/measure-guests.js';
 import type { CertifyOptions } from './certify.js';
 import type { CampaignStep } from './plan-campaign.js';
 
@@ -35,8 +37,10 @@ export async function planVariedRuns(
   }
   const { systemOptions, checkBudgetMs, drawnLoad = [] } = options;
   const isVariable = system.intolerable !== undefined;
-  const waits = mostlyWaits(traitsOf(backend, all));
-  const nodes = options.nodes ?? (isVariable || waits ? undefined : system.defaultNodes);
+  const traits = traitsOf(backend, all);
+  // Faults and load follow from the timing of such nodes.
+  const adapts = mostlyWaits(traits) || areGuests(system, traits);
+  const nodes = options.nodes ?? (isVariable || adapts ? undefined : system.defaultNodes);
   const drawer = new RunDrawer(
     { system: system.name, systemOptions, backend, longFaults: true, nodes, workload },
     catalogue,
@@ -51,7 +55,7 @@ export async function planVariedRuns(
       try {
         const drawn = await drawer.draw(hash32(`${title} #${attempt}`, options.seed % 0x1_0000_0000));
         const { options: run } = await planRun({ ...drawn, ...chosen }, catalogue);
-        const judgesService = (isVariable || waits) && !isHarder(run, drawn);
+        const judgesService = (isVariable || adapts) && !isHarder(run, drawn);
         return { title, options: run, repetition: 1, keeps: 'failed', judgesService };
       } catch (error) {
         if (!(error instanceof AssayError) || error.code === 'plugin') throw error;
@@ -60,14 +64,16 @@ export async function planVariedRuns(
     return undefined;
   };
   const steps: CampaignStep[] = [];
-  for (let number = 1; number <= options.variedRuns; number++) {
+  const { failing } = drawer.hasGuests ? await measureGuests(drawer, options.seed, { catalogue }) : {};
+  if (failing) steps.push({ title: `varied run 1 (${backend})`, options: failing, repetition: 1, keeps: 'failed' });
+  for (let number = steps.length + 1; number <= options.variedRuns; number++) {
     const step = await draw(`varied run ${number} (${backend})`);
     if (step) steps.push(step);
   }
   const leftOut: string[] = [];
   const impossible = options.variedRuns - steps.length;
   if (impossible > 0) leftOut.push(`${count(impossible, 'varied run')} (the drawn options did not fit the given ones)`);
-  if (!isVariable && !waits) {
+  if (!isVariable && !adapts) {
     leftOut.push(
       `other options and cluster sizes of ${system.name} (if it tolerates all, add \`intolerable: () => []\` to its adapter)`,
     );

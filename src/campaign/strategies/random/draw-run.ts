@@ -1,6 +1,6 @@
 import { type Catalogue, find, findWorkload, traitsOf } from '../../../catalogue/catalogue.js';
 import { parseOptions } from '../../../catalogue/parse-options.js';
-import { defaultBackendOf } from '../../../contracts/node-traits.js';
+import { areGuests, defaultBackendOf, nodeTraitsOf } from '../../../contracts/node-traits.js';
 import type { System } from '../../../contracts/system.js';
 import { mostlyWaits } from '../../../contracts/traits.js';
 import type { Workload } from '../../../contracts/workload.js';
@@ -11,11 +11,12 @@ import { isLeaderless, planRun, workloadsFor } from '../../../run/plan-run.js';
 import { byDefault, sparedFaults } from '../../../run/unsupported-faults.js';
 import type { RunOptions } from '../../../store/run-record.js';
 import type { ChosenWorkload, Timing } from '../../../store/strategy-states.js';
+import { CRASH_SCHEDULES, forBlockingSyncs } from './crash-schedules.js';
 import type { DirectedNemesis, DirectedSchedule, Range } from './directed-nemesis.js';
 import { BACKGROUNDS, DIRECTED_SCHEDULES, OUTAGE_SCHEDULES } from './directed-schedules.js';
 import { drawLongFault } from './long-faults.js';
 import { acceptedBy, asMs, between, drawOptions, type Spread } from './option-space.js';
-import { REAL, type Scale, SIMULATED, UNMEASURED, waitingScale } from './scales.js';
+import { guestScale, REAL, type Scale, SIMULATED, UNMEASURED, waitingScale } from './scales.js';
 import { withStandIns } from './stand-ins.js';
 import { TRAITOR_SCHEDULES } from './traitor-schedules.js';
 import { withoutLeader } from './without-leader.js';
@@ -79,14 +80,20 @@ const JUMP_MS = 2000;
 const LONGEST_DELAY_MS = 10_000;
 
 /** Cuts off one leader after the other, each for longer than all but the slowest elections take. */
-const MEASURING = {
-  nemeses: [{ name: 'partition', options: { shape: 'isolate-leader', duration: '6s', interval: '3s' } }],
-  timeLimitMs: 20_000,
-  rate: 25,
-  // So many that one is free even if all others wait for the former leader.
-  concurrency: 135,
-  operationTimeoutMs: RUN_DEFAULTS.operationTimeoutMs,
-} as const;
+function measuring(haste: number): Partial<RunOptions> {
+  const pace = { duration: `${6 / haste}s`, interval: `${3 / haste}s` };
+  return {
+    nemeses: [{ name: 'partition', options: { shape: 'isolate-leader', ...pace } }],
+    timeLimitMs: 20_000 / haste,
+    rate: 25 * haste,
+    // So many that one is free even if all others wait for the former leader.
+    concurrency: 135,
+    operationTimeoutMs: RUN_DEFAULTS.operationTimeoutMs / haste,
+  };
+}
+
+/** What power failures do to the files of guests, each as often as it is drawn. */
+const DAMAGES = ['none', 'any', 'any', 'all'] as const;
 
 /** Number of drawings after which the system's options stay at their defaults, because none of the drawn ones was possible. */
 const MAX_DRAWINGS = 20;
@@ -99,6 +106,8 @@ export class RunDrawer {
   readonly backend: string;
   /** Whether faults are scaled to the timing that the nodes show. */
   readonly adapts: boolean;
+  /** Whether the nodes are guests of the simulator. They are measured before the first drawing: see `measureGuests`. */
+  readonly hasGuests: boolean;
   private scale: Scale;
   private timing: Timing | undefined;
   /** Whether options and size of the cluster are drawn. Only an adapter with `intolerable` has said which are safe on a real machine. */
@@ -116,9 +125,11 @@ export class RunDrawer {
     this.backend = quarry.backend ?? defaultBackendOf(this.system, quarry.systemOptions);
     const traits = traitsOf(this.backend, catalogue);
     const { virtualTime } = traits;
-    this.adapts = mostlyWaits(traits);
-    this.scale = virtualTime ? SIMULATED : this.adapts ? waitingScale(UNMEASURED) : REAL;
-    this.isVariable = virtualTime || this.system.intolerable !== undefined;
+    this.hasGuests = areGuests(this.system, traits);
+    this.adapts = this.hasGuests || mostlyWaits(traits);
+    this.scale = this.adapts ? this.scaleFor(UNMEASURED) : virtualTime ? SIMULATED : REAL;
+    // The options of a program of lines say what it is and what it claims.
+    this.isVariable = (virtualTime && !nodeTraitsOf(this.system).program) || this.system.intolerable !== undefined;
     this.workloads = quarry.workload
       ? [findWorkload(this.system, quarry.workload.name, catalogue)]
       : workloadsFor(this.system, catalogue);
@@ -127,15 +138,18 @@ export class RunDrawer {
   /** Scales all further runs to the nodes. Only if it {@link adapts}. */
   adapt(timing: Timing): void {
     this.timing = timing;
-    this.scale = waitingScale(timing);
+    this.scale = this.scaleFor(timing);
   }
 
-  /** A run that shows the timing of the nodes. */
-  drawMeasuring(seed: number): Promise<RunOptions> {
+  private scaleFor(timing: Timing): Scale {
+    return this.hasGuests ? guestScale(timing, this.system.steadiness !== undefined) : waitingScale(timing);
+  }
+
+  /** A run that shows the timing of the nodes. With `haste`, all in it is so many times as fast. */
+  drawMeasuring(seed: number, haste = 1): Promise<RunOptions> {
     return this.firstPossible(seed, (random) => ({
       ...this.drawFresh(random, true),
-      ...MEASURING,
-      nemeses: [...MEASURING.nemeses],
+      ...measuring(haste),
     }));
   }
 
@@ -299,7 +313,7 @@ export class RunDrawer {
         ...acceptedBy(workload.options, scale.workloadOptions),
         ...quarry.workload?.options,
       },
-      nemeses: schedule.nemeses,
+      nemeses: schedule.nemeses.map((nemesis) => this.withDamage(nemesis, random.fork('damage'))),
       timeLimitMs,
       recoveryMs: scale.recoveryMs,
       concurrency: Math.round(between(load, scale.clients)),
@@ -309,6 +323,13 @@ export class RunDrawer {
       checkBudgetMs: scale.checkBudgetMs,
       seed: 0,
     };
+  }
+
+  private withDamage(nemesis: RunOptions['nemeses'][number], random: Random): RunOptions['nemeses'][number] {
+    const plugin = this.catalogue.nemeses.get(nemesis.name);
+    if (!this.hasGuests || !plugin?.damagesFiles) return nemesis;
+    const damage = acceptedBy(plugin.options, { damage: random.pick(DAMAGES) });
+    return { ...nemesis, options: { ...nemesis.options, ...damage } };
   }
 
   private drawSystemOptions(random: Random, { outrunsLog, favours }: Schedule, tempo: number): Record<string, string> {
@@ -362,7 +383,9 @@ export class RunDrawer {
 
   private directed(random: Random, tempo: number, usualMs: number): Schedule {
     const range = ([from, to]: Range) => between(random, { from, to });
-    const withoutTraitors = random.fork('outage').chance(this.scale.outages) ? OUTAGE_SCHEDULES : DIRECTED_SCHEDULES;
+    const aimsAtDisks = this.supports('power') && random.fork('crashes').chance(this.scale.crashes ?? 0);
+    const usual = aimsAtDisks ? CRASH_SCHEDULES : DIRECTED_SCHEDULES;
+    const withoutTraitors = random.fork('outage').chance(this.scale.outages) ? OUTAGE_SCHEDULES : usual;
     const family = this.supports('byzantine') && random.chance(TREASON) ? TRAITOR_SCHEDULES : withoutTraitors;
     const offered = family.flatMap((each) =>
       Array<DirectedSchedule>(this.weightOf(each)).fill(this.withStandIns(each)),
@@ -412,7 +435,8 @@ export class RunDrawer {
   }
 
   private withStandIns(schedule: DirectedSchedule): DirectedSchedule {
-    return this.adapts ? withStandIns(schedule, (name) => this.supports(name)) : schedule;
+    const possible = this.adapts ? withStandIns(schedule, (name) => this.supports(name)) : schedule;
+    return this.hasGuests ? possible.map(forBlockingSyncs) : possible;
   }
 
   private backgroundFor(chosen: readonly DirectedNemesis[], random: Random): DirectedNemesis[] {

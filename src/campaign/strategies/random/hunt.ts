@@ -17,6 +17,7 @@ import { type SearchEnvironment, type SearchOptions, searchFrame } from '../../s
 import { oneRun, type Rules, type Strategy, type Turn } from '../../strategy.js';
 import { RunDrawer } from './draw-run.js';
 import { huntFileOf } from './hunt-file.js';
+import { measureGuests } from './measure-guests.js';
 import { suspectsAfter } from './suspects.js';
 
 /**
@@ -41,20 +42,37 @@ export async function hunt(options: SearchOptions, environment: SearchEnvironmen
   const frame = searchFrame('hunt', { ...options, backend }, flags, environment);
   const state = frame.hunt ?? { traces: options.traces, lastRun: 0, reached: [], leads: [] };
   const leftOut = [...new Set([...(frame.leftOut ?? []), ...(await drawer.spared())])];
+  const first = drawer.hasGuests ? await prepareForGuests(state, drawer, options.seed, environment) : undefined;
   const { folder, record } = createCampaign(store, { ...frame, hunt: state, leftOut });
   const pace = traitsOf(backend, catalogue).replayable
     ? { ...REPLAYABLE, lanes: Math.max(REPLAYABLE.lanes, record.shard?.of ?? state.ends?.length ?? 1) }
     : drawer.adapts
       ? SIDE_BY_SIDE
       : UNREPEATABLE;
-  return runCampaign(folder, record, new RandomStrategy(state, options.seed, drawer, pace), environment);
+  return runCampaign(folder, record, new RandomStrategy(state, options.seed, drawer, pace, first), environment);
+}
+
+/** Notes the guests' timing and their program in the state. Returns a run that has failed on the way. */
+async function prepareForGuests(
+  state: HuntState,
+  drawer: RunDrawer,
+  seed: number,
+  { catalogue, signal }: SearchEnvironment,
+): Promise<RunOptions | undefined> {
+  const { timing, programHash, failing } = await measureGuests(drawer, seed, { catalogue, signal });
+  if (signal.aborted) return undefined;
+  if (state.programHash && programHash && programHash !== state.programHash) state.changedAfter = state.lastRun;
+  Object.assign(state, { timing, programHash: programHash ?? state.programHash });
+  return failing;
 }
 
 export const RANDOM: Rules = {
   conclude({ finished, search, hunt: state }) {
     const load = `${count(search?.operations ?? 0, 'operation')} and ${count(search?.faults ?? 0, 'fault')}`;
-    const summary = `The runs had ${load}, and reached ${count(state?.reached.length ?? 0, 'situation')}.${describeTiming(state?.timing)}`;
-    return { finished, leastValid: 0.5, evidence: { verdict: 'valid', summary } };
+    const summary = `The runs had ${load}, and reached ${count(state?.reached.length ?? 0, 'situation')}.${describeTiming(state?.timing)}${describeGuests(search?.twice, state?.changedAfter)}`;
+    // Many runs of guests crash nodes during elections that never end. By design, few operations succeed then.
+    const leastValid = state?.programHash === undefined ? 0.5 : 0.3;
+    return { finished, leastValid, evidence: { verdict: 'valid', summary } };
   },
   merge(shards) {
     const states = shards.flatMap(({ hunt: state }) => state ?? []);
@@ -64,10 +82,13 @@ export const RANDOM: Rules = {
     const reached = [...new Set(states.flatMap((state) => state.reached))];
     const leads = states.flatMap((state) => state.leads).sort((left, right) => left.run - right.run);
     const timing = states.find((state) => state.timing)?.timing;
+    const { programHash, changedAfter } = states.find((state) => state.changedAfter !== undefined) ?? states[0] ?? {};
     return {
       hunt: {
         traces: states[0]?.traces,
         ...(timing && { timing }),
+        ...(programHash && { programHash }),
+        ...(changedAfter !== undefined && { changedAfter }),
         lastRun,
         ...(new Set(ends).size > 1 && { ends }),
         reached,
@@ -81,6 +102,12 @@ export const RANDOM: Rules = {
 function describeTiming(timing: Timing | undefined): string {
   if (timing === undefined || timing.leaderless) return '';
   return ` Faults were scaled to nodes that serve again ${formatDuration(usFromMs(timing.electionMs))} after their leader is cut off.`;
+}
+
+function describeGuests(twice = 0, changedAfter: number | undefined): string {
+  const same = twice > 0 ? ` ${count(twice, 'run')} gave the same events when made twice.` : '';
+  if (changedAfter === undefined) return same;
+  return `${same} The program has changed: the first ${count(changedAfter, 'run')} tested another. Start a new hunt to judge this one alone.`;
 }
 
 interface Pace {
@@ -107,6 +134,9 @@ const SIDE_BY_SIDE: Pace = { ...UNREPEATABLE, ahead: Number.POSITIVE_INFINITY, i
 /** The first run measures the timing of the nodes, and then each so many, until one wrong result cannot decide it. */
 const MEASURING = { every: 8, times: 3 } as const;
 
+/** Beyond so many situations in a lane, the messages or logs of guests are random, and guide nothing. */
+const MOST_SITUATIONS = 3000;
+
 /** Share of the runs that vary one with a warning. */
 const FOLLOW_UPS = 0.4;
 
@@ -125,6 +155,8 @@ class RandomStrategy implements Strategy {
     private readonly seed: number,
     private readonly drawer: RunDrawer,
     private readonly pace: Pace,
+    /** Takes the place of the next run. */
+    private first?: RunOptions | undefined,
   ) {
     this.ahead = pace.ahead;
     this.isUnordered = pace.isUnordered ?? false;
@@ -156,8 +188,14 @@ class RandomStrategy implements Strategy {
     const { state, drawer } = this;
     const seed = hash32(`run ${number}`, this.seed);
     const request = { title: `run ${number}`, number, keeps: 'failed', traces: state.traces } as const;
+    const { first } = this;
+    this.first = undefined;
+    if (first) return { ...request, observes: 'situations', options: first };
     const measures =
-      drawer.adapts && (state.measured?.length ?? 0) < MEASURING.times && this.proposed++ % MEASURING.every === 0;
+      drawer.adapts &&
+      !drawer.hasGuests &&
+      (state.measured?.length ?? 0) < MEASURING.times &&
+      this.proposed++ % MEASURING.every === 0;
     return measures
       ? { ...request, observes: 'timing', options: await drawer.drawMeasuring(seed) }
       : { ...request, observes: 'situations', options: await this.draw(number, seed) };
@@ -186,10 +224,10 @@ class RandomStrategy implements Strategy {
       state.timing = measured[Math.floor((measured.length - 1) / 2)] as Timing;
       drawer.adapt(state.timing);
     }
-    if (drawer.adapts) state.suspects = suspectsAfter(run, state.suspects);
+    if (drawer.adapts && !drawer.hasGuests) state.suspects = suspectsAfter(run, state.suspects);
     const lane = this.lanes[this.laneOf(number)] as Set<string>;
     const reached = situations.filter((each) => !lane.has(each));
-    if (reached.length === 0) return;
+    if (reached.length === 0 || (drawer.hasGuests && lane.size >= MOST_SITUATIONS)) return;
     state.reached = [...new Set([...state.reached, ...reached])];
     // Variations of a long run would be long too, and those of a broken one lead to more of the same.
     if (this.drawer.isLong(options) || verdict === 'invalid') return;

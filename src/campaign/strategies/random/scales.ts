@@ -29,6 +29,8 @@ export interface Scale {
   readonly directed: number;
   /** Share of the directed schedules without traitors in which one fault lasts long. */
   readonly outages: number;
+  /** Share of the other directed schedules that aim crashes at disk steps. Default: none. */
+  readonly crashes?: number;
   /** Share of the directed schedules that get a slow network or slow disks besides. */
   readonly backgrounds: number;
   /** How many times as often as the others a directed schedule is drawn that disturbs messages between nodes. Default: 1. */
@@ -146,6 +148,38 @@ export function waitingScale({ electionMs, answerMs, leaderless }: Timing): Scal
     recoveryMs: 60_000,
     checkBudgetMs: 20_000,
     tempo: (random) => ({ system: 1, faults: tempo * between(random, { from: 0.8, to: 1.4 }) }),
+  };
+}
+
+/** Below the lower end, restarts and the network would take as long as an election. */
+const GUEST_TEMPOS: Bounds = { from: 0.2, to: 8 };
+
+/**
+ * For guests of the simulator. A run costs as much as it has messages, so each has about as many elections and operations,
+ * however fast the nodes are.
+ *
+ * @param promisesService whether the system says how soon it serves under a fault
+ */
+export function guestScale({ electionMs, answerMs, leaderless }: Timing, promisesService: boolean): Scale {
+  const tempo = within(GUEST_TEMPOS, (leaderless ? UNMEASURED.electionMs : electionMs) / WRITTEN_FOR_MS);
+  const timeoutMs = Math.round(within({ from: 1000, to: 20_000 }, Math.max(5 * answerMs, 1000 * tempo)));
+  return {
+    ...SIMULATED,
+    sizes: [3, 3, 3, 3, 3, 3, 5, 5, 4],
+    runMs: { least: 3000 * tempo, from: 4000 * tempo, to: 14_000 * tempo },
+    directed: 0.85,
+    outages: promisesService ? 0.1 : 0,
+    crashes: 0.4,
+    outageFactor: Math.max(1, tempo),
+    longFaults: 0,
+    workloadOptions: { uses: '60' },
+    rates: { from: Math.ceil(6 / tempo), to: Math.ceil(50 / tempo) },
+    mostOperations: 250,
+    // Those that wait for a node which is cut off must leave enough for the others.
+    clients: { from: 6, to: 30 },
+    operationTimeoutsMs: [timeoutMs, 2 * timeoutMs],
+    recoveryMs: Math.round(60_000 * Math.max(1, tempo / 2)),
+    tempo: (random) => ({ system: 1, faults: tempo * between(random, { from: 0.7, to: 1.4 }) }),
   };
 }
 

@@ -1,0 +1,55 @@
+import type { RunEvent } from '../../history/events.js';
+import type { NodeId } from '../../kernel/ids.js';
+import type { Micros } from '../../kernel/units.js';
+import type { Link } from '../../ports/faults.js';
+import { kindOfLine, kindOfMessage, kindOfStep } from '../../run/guest-signs.js';
+
+/** A guest that logs random words would make every run look new. */
+const MOST_KINDS_OF_LINES = 100;
+
+/** A crash this soon after a sign belongs to it. */
+const SOON_US = 5000;
+
+/**
+ * What a run of guests reaches besides orders of messages: kinds of log lines, orders of disk steps, after which step or
+ * message a node crashed, and what it sent first when it was back.
+ */
+export class GuestSituations {
+  readonly reached = new Set<string>();
+  private readonly lines = new Set<string>();
+  private readonly steps = new Map<NodeId, string>();
+  private readonly latest = new Map<NodeId, { readonly timeUs: Micros; readonly sign: string }>();
+  private readonly restarted = new Set<NodeId>();
+
+  readonly onLogLine = (_: Micros, _node: NodeId, line: string): void => {
+    if (this.lines.size >= MOST_KINDS_OF_LINES) return;
+    const kind = kindOfLine(line);
+    this.lines.add(kind);
+    this.reached.add(`logged ${kind}`);
+  };
+
+  readonly onDiskStep = (timeUs: Micros, node: NodeId, step: string, path: string): void => {
+    const sign = kindOfStep(step, path);
+    this.reached.add(`disk ${this.steps.get(node) ?? 'start'}, then ${sign}`);
+    this.steps.set(node, sign);
+    this.latest.set(node, { timeUs, sign });
+  };
+
+  readonly onSend = (timeUs: Micros, { from }: Link, message: unknown): void => {
+    const sign = `sent ${kindOfMessage(message)}`;
+    this.latest.set(from, { timeUs, sign });
+    if (this.restarted.delete(from)) this.reached.add(`restarted, then ${sign}`);
+  };
+
+  readonly onEvent = (event: RunEvent): void => {
+    if (event.kind !== 'fault' || event.phase !== 'inject') return;
+    const { fault, timeUs, beganUs = timeUs } = event;
+    if (fault.kind !== 'kill' && fault.kind !== 'power') return;
+    for (const node of fault.nodes) {
+      const latest = this.latest.get(node);
+      if (latest && beganUs - latest.timeUs <= SOON_US) this.reached.add(`${latest.sign}, then crashed`);
+      this.steps.delete(node);
+      this.restarted.add(node);
+    }
+  };
+}
