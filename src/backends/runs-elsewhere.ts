@@ -4,8 +4,9 @@ import { FAULT_KINDS } from '../ports/faults.js';
 
 /** For a backend that cannot run the system: what its nodes are, and which backend can. */
 export function runsElsewhere(system: System): { readonly what: string; readonly wayOut: string } {
-  const { hosted, program } = nodeTraitsOf(system);
-  const other = program ? 'a program that leaves its networking to Assay' : 'a server in a container';
+  const { hosted, program, runsInContainer } = nodeTraitsOf(system);
+  const server = runsInContainer ? 'a server in a container' : 'a server for the simulator';
+  const other = program ? 'a program that leaves its networking to Assay' : server;
   return {
     what: `${system.name} is ${hosted ? 'a protocol that Assay hosts' : other}`,
     wayOut: `Try --backend ${defaultBackendOf(system)}.`,

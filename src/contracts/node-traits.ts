@@ -18,6 +18,7 @@ export interface NodeTraits {
   readonly program?: ProgramNode;
   /** Present if the node is a server that the simulator can run. */
   readonly guest?: GuestServer;
+  readonly runsInContainer: boolean;
   /** Whether commands can run beside the node, as those of `setUp` do. */
   readonly runsCommands: boolean;
 }
@@ -26,14 +27,14 @@ export interface NodeTraits {
 export function nodeTraitsOf({ name, node }: WithNode): NodeTraits {
   switch (node.kind) {
     case 'hosted':
-      return { backends: ['sim', 'docker'], hosted: node, runsCommands: false };
+      return { backends: ['sim', 'docker'], hosted: node, runsInContainer: true, runsCommands: false };
     case 'container':
-      if (node.program === undefined) return { backends: ['docker'], runsCommands: true };
-      return { backends: ['sim', 'docker'], guest: node as GuestServer, runsCommands: true };
+      if (node.program === undefined) return { backends: ['docker'], runsInContainer: true, runsCommands: true };
+      return { backends: ['sim', 'docker'], guest: node as GuestServer, runsInContainer: true, runsCommands: true };
     case 'guest':
-      return { backends: ['sim'], guest: node, runsCommands: false };
+      return { backends: ['sim'], guest: node, runsInContainer: false, runsCommands: false };
     case 'program':
-      return { backends: ['process'], program: node, runsCommands: false };
+      return { backends: ['process'], program: node, runsInContainer: false, runsCommands: false };
     default:
       throw new AssayError(
         'plugin',

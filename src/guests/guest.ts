@@ -9,6 +9,8 @@ export interface GuestProgram {
   readonly hash: string;
   /** How it is executed, for the report: "WebAssembly, on a worker". */
   readonly way: string;
+  /** Present if it surely cannot reach {@link Machine.streams}, and so cannot be a server. */
+  readonly lacksStreams?: { readonly why: string; readonly wayOut: string };
   /** A new process. None of its code runs before its first turn. */
   start(machine: Machine): Guest;
 }

@@ -6,7 +6,8 @@ import { IS_NIGHTLY } from './nightly.js';
 import { PACKAGE_ROOT, temporaryFolder } from './program.js';
 
 /** What a tutorial tells its reader to do, and what it announces. */
-const STEPS = /^```(?<language>\w+)\n(?<code>.*?)^```$|Save this as `(?<path>\S+)`|The verdict is _(?<verdict>\w+)_/gms;
+const STEPS =
+  /^```(?<language>\w+)\n(?<code>.*?)^```$|(?:Save this as|The bug is in) `(?<path>\S+)`|The verdict is _(?<verdict>\w+)_/gms;
 
 /**
  * Follows a tutorial in an empty folder, beside Assay's package: saves its files, applies its diffs to the last of them, runs

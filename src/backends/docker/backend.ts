@@ -15,7 +15,7 @@ export const dockerBackend: Backend = {
   traits: REAL_TIME_TRAITS,
 
   async abilities(system: System, wanted: readonly FaultKind[] = []): Promise<Abilities> {
-    if (nodeTraitsOf(system).program) return unableAtAll(whyElsewhere(system));
+    if (!nodeTraitsOf(system).runsInContainer) return unableAtAll(whyElsewhere(system));
     const abilities = abilitiesFor(system, wanted);
     const onOwnDisk = FAULT_KINDS.filter((kind) => needsOwnDisk(system, kind) && abilities[kind].able);
     if (!onOwnDisk.some((kind) => wanted.includes(kind))) return abilities;

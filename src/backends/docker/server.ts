@@ -25,6 +25,7 @@ export function serverOf({ node }: Pick<System, 'node'>): Server {
     case 'container':
       return node;
     case 'guest':
+      throw new AssayError('unsupported', "Docker runs no node of the kind 'guest'", 'Try --backend sim.');
     case 'program':
       throw new AssayError(
         'unsupported',

@@ -1,6 +1,7 @@
 import type { OptionValues } from '../../contracts/upgrades.js';
 import type { NodeId } from '../../kernel/ids.js';
 import type { Random } from '../../kernel/random.js';
+import type { Micros } from '../../kernel/units.js';
 import type { HostRequest, Respond } from '../../node/host.js';
 import { WAL_FILE } from '../../node/wal.js';
 import type { PowerDamage } from '../../ports/faults.js';
@@ -34,6 +35,8 @@ export abstract class SimNode {
   readonly connections = new Set<Connection>();
   /** Options that differ from those of the run, from the next process on. */
   changedOptions: OptionValues = {};
+  /** Time in which a restarted or resumed process must answer. */
+  readonly servesWithinUs: Micros = 2_000_000;
   /** How its processes behave as traitors; undefined while they are honest. */
   protected plan: TraitorPlan | undefined;
   private paused = false;

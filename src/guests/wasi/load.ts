@@ -1,6 +1,7 @@
 import { createHash } from 'node:crypto';
 import { AssayError, messageOf } from '../../kernel/errors.js';
 import type { GuestProgram } from '../guest.js';
+import { SOCKET_FOLDER } from './calls/sockets.js';
 import { engine } from './engine.js';
 import { type Executor, LIMITS, type Limits } from './executor.js';
 import { UnknownEncoding } from './module/binary.js';
@@ -21,6 +22,11 @@ export interface WasiOptions {
 /** Fuel ends a metered guest long before this many times its CPU time. Then the timeout only guards against the unforeseen. */
 const METERED_PATIENCE = 6;
 
+const PLAIN_GO = {
+  why: "with a plain `go build`, Go's net connects only within its own process",
+  wayOut: 'Compile it with `assay build go FOLDER`.',
+};
+
 /**
  * Prepares a command of WASI preview 1 for the simulator.
  *
@@ -38,6 +44,7 @@ export async function loadWasi(bytes: Uint8Array, file: string, options: WasiOpt
     return {
       hash: createHash('sha256').update(bytes).digest('hex'),
       way,
+      ...(program.isGo && !Buffer.from(bytes).includes(`${SOCKET_FOLDER}/`) && { lacksStreams: PLAIN_GO }),
       start: (machine) => new WasiProcess(machine, newExecutor(), program),
     };
   } catch (error) {

@@ -8,9 +8,9 @@ import { describeReply, type Machine, type Machines } from './machines.js';
 
 /** Time from the decision to restart a node to the first instruction of its process. */
 const RESTART_US = 50_000;
-/** Time in which a restarted or resumed node must answer, and the pause between two questions. */
-const SERVING_TIMEOUT_US = 2_000_000;
+/** The pause between two questions to a restarted or resumed node, and how long one without a process is asked. */
 const ASK_AGAIN_US = 10_000;
+const ASK_DEAD_US = 2_000_000;
 
 export function killNodes(machines: Machines, ids: readonly NodeId[]): ActiveFault {
   return takeDown(machines, ids, (node) => {
@@ -109,7 +109,7 @@ async function servesAgain(machines: Machines, { node, faults }: Machine): Promi
     if (faults.spoilt > 0 || node.disk.faults.full > 0) {
       return { confirmed: true, detail: `${describeReply(reply)}: another fault spoils its disk` };
     }
-    if (elapsedUs > SERVING_TIMEOUT_US) {
+    if (elapsedUs > (node.alive ? node.servesWithinUs : ASK_DEAD_US)) {
       return { confirmed: false, detail: `${describeReply(reply)} for ${formatDuration(elapsedUs)}` };
     }
     await sleep(clock, ASK_AGAIN_US);

@@ -17,6 +17,9 @@ import { crashOf } from './guest-crash.js';
 import { GuestLog } from './guest-log.js';
 import { DATA_FOLDER, type Ending, GuestProcess } from './guest-process.js';
 
+/** Time in which a guest must be ready for clients. A server may first wait for its peers. */
+export const START_US: Micros = 30_000_000;
+
 const MOST_LINE_BYTES = 32 * 2 ** 20;
 
 /** A panic with the stacks of all goroutines fits into so many lines. */
@@ -53,6 +56,7 @@ export interface GuestWorld {
 export class GuestNode extends SimNode {
   readonly log = new GuestLog();
   readonly host: Host;
+  override readonly servesWithinUs = START_US;
   private system = new FileSystem();
   private isDiskNew = true;
   private process: GuestProcess | undefined;

@@ -5,7 +5,7 @@ import type { Program } from '../../../contracts/program.js';
 import type { GuestServer, System } from '../../../contracts/system.js';
 import type { GuestProgram } from '../../../guests/guest.js';
 import { loadGuest } from '../../../guests/load.js';
-import { invariant } from '../../../kernel/errors.js';
+import { AssayError, invariant } from '../../../kernel/errors.js';
 
 interface Loaded {
   readonly program: GuestProgram;
@@ -26,7 +26,12 @@ export class Programs {
     const loaded = new Map<string, Loaded>();
     for (const options of versions) {
       const wanted = ofLines?.program(options) ?? programOfServer(guest as GuestServer, options);
-      loaded.set(keyOf(wanted), { program: await loadGuest(wanted), name: basename(wanted.file) });
+      const program = await loadGuest(wanted);
+      if (guest && program.lacksStreams) {
+        const { why, wayOut } = program.lacksStreams;
+        throw new AssayError('unsupported', `${wanted.file} cannot listen in the simulator: ${why}`, wayOut);
+      }
+      loaded.set(keyOf(wanted), { program, name: basename(wanted.file) });
     }
     return new Programs(loaded);
   }

@@ -5,12 +5,9 @@ import type { NodeId } from '../../../kernel/ids.js';
 import type { Clock } from '../../../ports/clock.js';
 import type { AddressOf, Requests } from '../../../ports/requests.js';
 import { simulatedHttp } from '../streams/http-requests.js';
-import type { GuestNode, GuestWorld, Launch } from './guest-node.js';
+import { type GuestNode, type GuestWorld, type Launch, START_US } from './guest-node.js';
 import type { GuestRole } from './guests.js';
 import { type Programs, programOfServer } from './programs.js';
-
-/** Time in which a server must listen on its client port. */
-const START_US = 30_000_000;
 
 const LINES_SHOWN = 16;
 
@@ -83,8 +80,7 @@ export class ServerGuests implements GuestRole {
     const what = alive ? `did not listen on ${port} within ${START_US / 1e6} s` : `ended before it listened on ${port}`;
     const lines = log.tail(LINES_SHOWN);
     const told = lines.length > 0 ? [`The last lines of ${id}'s log:`, ...lines] : [`${id} logged nothing.`];
-    const wayOut =
-      "Check the adapter's `command` and `clientPort`. A server in Go needs `assay build go` to reach the network.";
+    const wayOut = "Check the adapter's `command` and `clientPort`.";
     return new AssayError('not-ready', [`The cluster does not come up: ${id} ${what}`, ...told].join('\n'), wayOut);
   }
 }

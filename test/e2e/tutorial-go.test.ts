@@ -1,0 +1,31 @@
+import { readFileSync } from 'node:fs';
+import { join } from 'node:path';
+import { describe, expect, it } from 'vitest';
+import { IS_NIGHTLY, nightly } from '../support/nightly.js';
+import { PACKAGE_ROOT } from '../support/program.js';
+import { lacksGo } from '../support/requirements.js';
+import { followTutorial, shell } from '../support/tutorial.js';
+
+const PAGE = readFileSync(join(PACKAGE_ROOT, 'src/guests/tutorial.md'), 'utf8');
+
+describe.skipIf(await lacksGo())('the tutorial of src/guests/tutorial.md', () => {
+  it('builds a server from the installed package, whose run another process replays', async () => {
+    const { folder } = await followTutorial(PAGE.slice(0, PAGE.indexOf('**4. ')));
+    const run = 'npx assay run quorum-store --nemesis kill:interval=500ms --time-limit 2s --rate 30 --seed 1';
+    expect(await shell(folder, run)).toMatch(/^VALID /m);
+    expect(await shell(folder, 'npx assay replay latest')).toMatch(/^The events are the same .* to the byte/m);
+    if (!IS_NIGHTLY) return;
+    expect(await shell(folder, 'npx assay certify quorum-store --budget 1s')).toMatch(/^Report: /m);
+    expect(
+      await shell(folder, `GOOS=wasip1 GOARCH=wasm go build -trimpath -o server.wasm ./cmd/server; ${run}`),
+    ).toMatch(/^error: server.wasm cannot listen .*\n.*assay build go/m);
+  }, 600_000);
+
+  nightly(it)(
+    'leads to a failure, and to a hunt that finds nothing after the fix',
+    async () => {
+      expect((await followTutorial(PAGE)).verdicts).toEqual(['valid', 'invalid', 'valid']);
+    },
+    1_200_000,
+  );
+});
