@@ -156,7 +156,11 @@ module.exports = {
         'src may only import packages that are installed with Assay: make it a dependency, not a development dependency.',
       severity: 'error',
       // Run from its sources, Assay imports esbuild and tsx. An installed Assay contains bundles and compiled workers.
-      from: { path: '^(src|workloads|nemeses)/', pathNot: '^src/report/app/|-from-source[.]mjs$|^src/vitest[.]ts$' },
+      // A library's node is a guest, whose loader says which package is missing.
+      from: {
+        path: '^(src|workloads|nemeses)/',
+        pathNot: '^src/report/app/|-from-source[.]mjs$|^src/vitest[.]ts$|^src/systems/libraries/.*[.]mjs$',
+      },
       to: { dependencyTypes: ['npm-dev'], dependencyTypesNot: ['type-only'], dynamic: false },
     },
   ],

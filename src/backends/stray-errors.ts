@@ -7,6 +7,8 @@ import { AsyncLocalStorage, createHook } from 'node:async_hooks';
 export class Owner {
   /** Number of its callbacks that Node has not called yet. */
   pending = 0;
+  /** Whether it has called `setTimeout` or `setInterval`. Known only with `onAsync`. */
+  hasSetTimer = false;
 
   /** @param onAsync called when the code makes or settles a promise, or leaves a callback with Node */
   constructor(
@@ -64,6 +66,7 @@ function followCallbacks(): void {
       const owner = owners.getStore();
       if (owner?.onAsync === undefined) return;
       owner.onAsync();
+      owner.hasSetTimer ||= type === 'Timeout';
       if (!CALLBACKS.has(type)) return;
       pending.set(id, { owner, type });
       owner.pending++;

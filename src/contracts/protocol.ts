@@ -116,3 +116,6 @@ export interface ProtocolStatus extends NodeStatus {
   /** Prometheus metrics by name. A name includes its labels. */
   readonly metrics: Readonly<Record<string, number>>;
 }
+
+/** The name of the simulator's warning that a protocol has set timers of Node, which do not follow virtual time. */
+export const REAL_TIMERS = 'real-timers';

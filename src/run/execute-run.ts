@@ -20,7 +20,7 @@ import { Storyteller } from '../report/story/storyteller.js';
 import type { ResultsStore, RunFolder } from '../store/results.js';
 import type { RunOptions, RunRecord } from '../store/run-record.js';
 import { verdictOf } from '../verdict/run-verdict.js';
-import { availabilityIn, isOnlySlow, withSecondLook } from '../verdict/slow-service.js';
+import { availabilityIn, isOnlySlow, withRealTimersBlamed, withSecondLook } from '../verdict/slow-service.js';
 import { checkServerLogs } from './check-server-logs.js';
 import { Cues } from './cues.js';
 import { GuestStory } from './guest-story.js';
@@ -192,6 +192,7 @@ class Run {
       await this.keepingError(async () => {
         checks = await this.tellStuckFromSlow(checks);
       });
+      checks = withRealTimersBlamed(checks);
       await removeCluster();
     }
     // Node reports a rejected promise only between tasks.

@@ -1,4 +1,5 @@
 import type { Anomaly, CheckResult } from '../contracts/checker.js';
+import { REAL_TIMERS } from '../contracts/protocol.js';
 import { formatDuration, type Micros, showTime } from '../kernel/units.js';
 import type { RunRecord } from '../store/run-record.js';
 
@@ -49,6 +50,22 @@ export function withoutSlowness(
       : reason === 'node-not-back';
   const start = error?.code === NOT_READY ? [excused({ checker: 'start', summary: error.message, facts: {} })] : [];
   return [...start, ...checks.map((check) => (isSlow(check) ? excused(check) : check))];
+}
+
+/** Nodes that wait for real timers cannot serve in virtual time, so their lack of service proves nothing. */
+export function withRealTimersBlamed(checks: readonly CheckResult[]): CheckResult[] {
+  const cause = checks.find(({ checker }) => checker === REAL_TIMERS);
+  return checks.map((check) => {
+    const { checker, verdict, summary, facts } = check;
+    if (!cause || verdict !== 'invalid' || !SERVICE_CHECKERS.includes(checker)) return check;
+    return {
+      checker,
+      verdict: 'unknown',
+      anomalies: [],
+      facts,
+      summary: `${cause.summary} That may explain this: ${summary}`,
+    };
+  });
 }
 
 export function availabilityIn(checks: readonly CheckResult[]): CheckResult | undefined {

@@ -44,6 +44,22 @@ describe("an error that nobody can catch in a user's node is its crash", () => {
   });
 });
 
+it('a protocol that waits for real timers is not invalid, and is pointed to guests', async () => {
+  // It never gets to an election.
+  const node = `{ kind: 'hosted', create(context) {
+    const protocol = own.node.create(context);
+    const step = protocol.step.bind(protocol);
+    let isReady = false;
+    setTimeout(() => (isReady = true), 600_000).unref();
+    protocol.step = (input, nowUs) => (isReady || input.kind !== 'timer' ? step(input, nowUs) : []);
+    return protocol;
+  } }`;
+  const folder = folderWith({ 'systems/mine.mjs': copyOf('src/systems/raft', `name: 'mine', node: ${node}`, true) });
+  const { exitCode, stdout } = await assay(folder, ['run', 'mine', ...SHORT]);
+  expect(stdout.replace(/\s+/g, ' ')).toMatch(/^UNKNOWN .*protocol of n1, n2, n3 called setTimeout.*as a guest/);
+  expect(exitCode).toBe(2);
+});
+
 it('a certification names its plugins on its page and in its certificate', async () => {
   const folder = folderWith({
     'systems/mine.mjs': copyOf('src/systems/raft', "name: 'mine', offers: ['read', 'write']", true),

@@ -5,10 +5,12 @@ import { eventOfStep } from '../../history/trace-codec.js';
 import type { NodeId } from '../../kernel/ids.js';
 import type { Random } from '../../kernel/random.js';
 import { RunKeys } from '../../node/keys/run-keys.js';
+import type { Owner } from '../stray-errors.js';
 import { crashEvent } from './crash-event.js';
 import { type CreateProtocol, HostedSimNode, type NodeEvents } from './hosted-node.js';
 import type { Population, Surroundings } from './population.js';
 import { createProtocol, createWatchedProtocol } from './process-protocol.js';
+import { realTimersCheck } from './real-timers.js';
 import { traceEvent } from './trace-event.js';
 
 /** The nodes of a cluster whose processes are a `Protocol` in Assay's host. */
@@ -37,8 +39,10 @@ export function hostedNodes({ world, network, options }: Surroundings, node: Hos
   };
   const keys = node.keys ? new RunKeys(options.random.fork('keys'), nodes) : undefined;
   const peers = new Map<NodeId, HostedSimNode>();
+  const owners = new Map<Owner, NodeId>();
   return {
     identities: keys,
+    checks: () => realTimersCheck(new Set([...owners].flatMap(([owner, id]) => (owner.hasSetTimer ? [id] : [])))),
     createNode(id: NodeId, random: Random): HostedSimNode {
       const keyring = keys?.keyring(id);
       const create: CreateProtocol = (incarnation, nodeOptions, onStray) => {
@@ -50,7 +54,8 @@ export function hostedNodes({ world, network, options }: Surroundings, node: Hos
             options: nodeOptions,
             ...(keyring && { keys: keyring }),
           });
-        return options.isUsers ? createWatchedProtocol(plain, world, onStray) : createProtocol(plain);
+        if (!options.isUsers) return createProtocol(plain);
+        return createWatchedProtocol(plain, world, onStray, (owner) => owners.set(owner, id));
       };
       const created = new HostedSimNode(
         world,

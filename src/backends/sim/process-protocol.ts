@@ -19,15 +19,21 @@ export function createProtocol(create: () => Protocol<unknown>): Protocol<unknow
   }
 }
 
-/** Like {@link createProtocol}, for code that may use promises and timers. Their errors go to `onStray`. */
+/**
+ * Like {@link createProtocol}, for code that may use promises and timers. Their errors go to `onStray`.
+ *
+ * @param onOwner gets the owner of those promises and timers
+ */
 export function createWatchedProtocol(
   create: () => Protocol<unknown>,
   world: World,
   onStray: Owner['onStray'],
+  onOwner: (owner: Owner) => void,
 ): Protocol<unknown> {
   // Without the pause, Node would report the error thousands of events later, and at another one in each replay.
   const isBusy = () => owner.pending > 0;
   const owner = new Owner(onStray, () => world.pause(isBusy));
+  onOwner(owner);
   const protocol = createProtocol(() => owner.run(create));
   const member = (_: object, name: keyof Protocol<unknown>): unknown => {
     const value = protocol[name];

@@ -40,3 +40,9 @@ function foldersOf(argument: string): string[] {
   const first = parts[0]?.[1] ?? '';
   return [path, first].flatMap((each) => [posix.join('.', each), posix.dirname(posix.join('.', `${each}x`))]);
 }
+
+/** The packages in the imports with which an ES module begins. Unlike mentions, these are certain. */
+export function packagesImportedBy(text: string): string[] {
+  const imports = text.matchAll(/\s+|(?:\/\/|#!).*|\/\*[\s\S]*?\*\/|import\s[\w\s{},*$]*['"]([^'"]+)['"];?/gy);
+  return [...imports].flatMap(([, specifier]) => (specifier && /^[\w@]/.test(specifier) ? [specifier] : []));
+}

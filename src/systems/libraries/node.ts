@@ -30,6 +30,12 @@ export function libraryNode(folder: string): ProgramNode {
   };
 }
 
+/** A node in JavaScript in this folder, likewise. Its messages are the library's own, and are not judged. */
+export function scriptNode(script: string): ProgramNode {
+  const speech = optionsSchema.parse({ status: true });
+  return { ...libraryNode(script), protocol: () => ({ connect: (wires) => new LibraryExchange(wires, speech, []) }) };
+}
+
 class LibraryExchange extends MaelstromExchange {
   /** Maelstrom's figures would count each node that a client tries as a failed operation. */
   override conclude(): CheckResult[] {

@@ -21,6 +21,8 @@ export class Modules {
   private readonly files: readonly CodeFile[];
   private readonly cache: Record<string, CommonJs> = Object.create(null);
   private readonly modules = new Map<CodeFile, vm.Module>();
+  /** Node crashes if one of these is collected as garbage before it is evaluated. */
+  private readonly wrapped: vm.Module[] = [];
   private readonly linkErrors = new Map<CodeFile, unknown>();
   /** Node cannot link two graphs at once that share a module. */
   private linking: Promise<unknown> = Promise.resolve();
@@ -176,6 +178,7 @@ export class Modules {
       const exports = this.require(file);
       for (const name of exported) module.setExport(name, name === 'default' ? exports : Object(exports)[name]);
     });
+    this.wrapped.push(module);
     return module;
   }
 }

@@ -60,14 +60,14 @@ export class Descriptors {
   }
 
   close(fd: number): void {
-    if (fd <= 2) return;
+    if (isStdio(fd)) return;
     this.get(fd);
     this.table.delete(fd);
     this.system.post('close', fd);
   }
 
   stat(fd: number): FileStatus {
-    return fd <= 2 ? { kind: 'file', size: 0, inode: 0, modifiedUs: 0 } : this.system.call('stat', fd);
+    return isStdio(fd) ? { kind: 'file', size: 0, inode: 0, modifiedUs: 0 } : this.system.call('stat', fd);
   }
 
   /** @param at undefined for the descriptor's position, which then moves */
@@ -117,7 +117,7 @@ export class Descriptors {
   }
 
   sync(fd: number): void {
-    if (fd > 2) this.system.call('sync', fd);
+    if (!isStdio(fd)) this.system.call('sync', fd);
   }
 
   /** Unlike the others, it gives Node's error. */
@@ -156,6 +156,10 @@ export class Descriptors {
     into.set(bytes);
     return bytes.length;
   }
+}
+
+function isStdio(fd: number): boolean {
+  return fd >= 0 && fd <= 2;
 }
 
 function flagsOf(text: string): number {

@@ -1,0 +1,31 @@
+import { defineSystem, durationMs, type Weakness, z } from 'assay/plugin';
+import { libraryClient, OFFERS } from './libraries/client.js';
+import { scriptNode } from './libraries/node.js';
+import maelstrom from './maelstrom.js';
+import { electionTimeoutUnfit } from './shared/election-timeout.js';
+
+const FORGETS: Weakness = {
+  treatment: 'left-out',
+  reason: 'the library stores neither term nor vote, and its log on disk needs a native module',
+};
+
+export default defineSystem({
+  name: 'liferaft',
+  description:
+    'The unmodified npm package @markwylde/liferaft under a small key-value store, in the simulator. Install it and memdown.',
+  options: z.object({
+    electionTimeoutMs: durationMs(150).describe('"election min"; "election max" is twice as long'),
+    heartbeatMs: durationMs(50).describe("time between a leader's heartbeats"),
+  }),
+  offers: OFFERS,
+  defaultNodes: 3,
+  node: scriptNode('liferaft/node.mjs'),
+  client: libraryClient,
+  status: maelstrom.status,
+  limits: {
+    unfit: ({ electionTimeoutMs }, run) => electionTimeoutUnfit('electionTimeoutMs', electionTimeoutMs, run),
+    intolerable: () => [],
+    mayFailUnder: () => ({ kill: FORGETS, power: FORGETS }),
+    runDefaults: { rate: 20 },
+  },
+});
