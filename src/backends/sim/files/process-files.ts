@@ -8,6 +8,12 @@ import { File, type FileChange } from './file.js';
 import { asFolder, type FileSystem } from './file-system.js';
 import { Folder, type Inode, type Naming } from './names.js';
 
+/**
+ * A process that is further ahead of the world finds its disk fast again. It cannot see the fault end, so one that syncs on a
+ * timer would never finish its turn.
+ */
+const SLOW_AHEAD_US = 1_000_000;
+
 /** How long a call that changes a file or a name takes. A crash can fall between two of them. */
 const CHANGE_US = 10;
 
@@ -133,7 +139,7 @@ class Opened implements OpenFile {
 
   sync(): void {
     const { time, disk } = this.context;
-    time.spend(disk.drawSyncUs());
+    time.spend(disk.drawSyncUs() - (time.aheadUs > SLOW_AHEAD_US ? disk.faults.slowUs : 0));
     time.defer(this.commit());
   }
 

@@ -50,6 +50,8 @@ export class GuestProcess implements Machine {
   readonly files: Files;
   readonly streams: ProcessStreams;
   private readonly time: ProcessTime;
+  /** Nodes that start at the same moment must not read the same time: some seed their election timeouts with it. */
+  private readonly wallAheadUs: Micros;
   private guest: Guest | undefined;
   private hasEnded = false;
   private readonly input: Uint8Array[] = [];
@@ -66,6 +68,7 @@ export class GuestProcess implements Machine {
     this.args = context.args;
     this.env = { PWD: DATA_FOLDER, HOME: DATA_FOLDER, ASSAY_DATA_DIR: DATA_FOLDER, HOSTNAME: node.id, ...context.env };
     this.random = context.random;
+    this.wallAheadUs = context.random.fork('wall clock').int(0, 999);
     this.time = time;
     this.files = new ProcessFiles({ system, disk: node.disk, time, wallUs: () => this.wallUs(), onStep: onDiskStep });
     this.streams = new ProcessStreams(tcp, host, time);
@@ -83,7 +86,7 @@ export class GuestProcess implements Machine {
 
   wallUs(): Micros {
     const { clock } = this.context.node;
-    return Math.round(1000 * clock.wallMs()) - clock.nowUs() + this.nowUs() - UPTIME_US;
+    return Math.round(1000 * clock.wallMs()) - clock.nowUs() + this.nowUs() - UPTIME_US + this.wallAheadUs;
   }
 
   get hasInput(): boolean {

@@ -31,6 +31,11 @@ export class ProcessTime {
     this.reachedUs = world.nowUs;
   }
 
+  /** How far the process has run ahead of the world. */
+  get aheadUs(): Micros {
+    return this.reachedUs - this.world.nowUs;
+  }
+
   /** The number of effects that wait for their time. */
   get deferred(): number {
     return this.effects.length - this.next;
