@@ -57,7 +57,7 @@ writeFileSync('dist/src/backends/docker/engine/dockerode.LICENSES.txt', licences
 // The nodes in Go are compiled on the user's machine.
 cpSync('src/systems/libraries', 'dist/src/systems/libraries', {
   recursive: true,
-  filter: (path) => !/\.(ts|md)$/.test(path),
+  filter: (path) => !/(\.ts|\.md|finds)$/.test(path),
 });
 cpSync('src/guests/go/overlay', 'dist/src/guests/go/overlay', { recursive: true });
 for (const program of Object.values(JSON.parse(readFileSync('package.json', 'utf8')).bin)) chmodSync(program, 0o755);

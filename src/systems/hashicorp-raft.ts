@@ -5,6 +5,9 @@ import { libraryNode } from './libraries/node.js';
 import maelstrom from './maelstrom.js';
 import { electionTimeoutUnfit } from './shared/election-timeout.js';
 
+/** After many failures, a leader waits so long before it tries a follower again. */
+const BACKOFF_MS = 10_000;
+
 export default defineSystem({
   name: 'hashicorp-raft',
   description: 'The unmodified library hashicorp/raft 1.1.2 under a small key-value store, in the simulator. Needs Go.',
@@ -31,6 +34,10 @@ export default defineSystem({
   node: libraryNode('hashicorp'),
   client: libraryClient,
   status: maelstrom.status,
+  promises: {
+    consistency: 'linearizable',
+    catchUpMs: ({ electionTimeoutMs }) => 2 * BACKOFF_MS + 20 * electionTimeoutMs,
+  },
   limits: {
     unfit({ electionTimeoutMs, commitTimeoutMs, snapshotIntervalMs }, run) {
       if (commitTimeoutMs < 1) return { option: 'commitTimeoutMs', reason: 'the library demands at least 1ms' };
@@ -38,8 +45,7 @@ export default defineSystem({
       return electionTimeoutUnfit('electionTimeoutMs', electionTimeoutMs, run);
     },
     intolerable: () => [],
-    // After many failures, a leader waits 10 s before it tries a follower again.
-    runDefaults: { rate: 20, recoveryMs: 30_000 },
+    runDefaults: { rate: 20, recoveryMs: 3 * BACKOFF_MS },
   },
   administration,
 });

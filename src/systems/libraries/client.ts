@@ -1,4 +1,5 @@
-import type { Answer, Client, ClientContext, NodeId } from 'assay/plugin';
+import { type Answer, type Client, type ClientContext, type NodeId, usFromMs } from 'assay/plugin';
+import { sleep } from '../../ports/clock.js';
 import type { Order } from '../maelstrom/exchange.js';
 
 export const OFFERS = ['read', 'write', 'cas', 'append'];
@@ -6,22 +7,30 @@ export const OFFERS = ['read', 'write', 'cas', 'append'];
 /** Errors after which the request is in no log. */
 const REFUSED = /^temporarily-unavailable|is not running$/;
 
-/** Stays with a node until that refuses, and then tries the others. It never repeats a request that may have had an effect. */
+/** The wait after all nodes have refused. It doubles each time. */
+const FIRST_PAUSE_US = 100_000;
+
+/**
+ * Stays with a node until that refuses, and then tries the others, for half of its time. It never repeats a request that may
+ * have had an effect.
+ */
 export function libraryClient({ id, nodes, requests, clock, timeoutMs }: ClientContext<unknown>): Client {
   let place = Number(id.slice(1));
   return {
     async invoke(operation) {
       const body: Order = { client: id, operation };
-      const startUs = clock.nowUs();
+      const endUs = clock.nowUs() + usFromMs(timeoutMs);
       for (let tries = 1; ; tries++) {
         const node = operation.node ?? (nodes[place % nodes.length] as NodeId);
-        const leftMs = timeoutMs - (clock.nowUs() - startUs) / 1000;
+        const leftMs = (endUs - clock.nowUs()) / 1000;
         const reply = await requests.request(node, { method: 'POST', path: '/', body, timeoutMs: leftMs });
         if (reply.kind !== 'answered') return { type: 'info', error: reply.error, node };
         const answer = reply.body as Answer;
         if (answer.type !== 'fail' || !REFUSED.test(answer.error ?? '') || operation.node !== undefined) return answer;
         place++;
-        if (tries === nodes.length || clock.nowUs() - startUs >= 500 * timeoutMs) return answer;
+        const pauseUs = tries % nodes.length === 0 ? FIRST_PAUSE_US * 2 ** (tries / nodes.length - 1) : 0;
+        if (endUs - clock.nowUs() - pauseUs < usFromMs(timeoutMs) / 2) return answer;
+        if (pauseUs > 0) await sleep(clock, pauseUs);
       }
     },
   };

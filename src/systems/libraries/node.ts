@@ -1,4 +1,3 @@
-import { fileURLToPath } from 'node:url';
 import type { CheckResult } from '../../contracts/checker.js';
 import type { ProgramNode } from '../../contracts/program.js';
 import type { PartialStep } from '../../history/raft/schema.js';
@@ -14,7 +13,7 @@ const MAPPING: Mapping = { entry: { command: ['command'] }, firstIndex: 1 };
 
 /** The node in Go in this folder. It gets its options as JSON, and speaks Maelstrom's protocol. */
 export function libraryNode(folder: string): ProgramNode {
-  const file = fileURLToPath(new URL(folder, import.meta.url));
+  const file = `${import.meta.dirname}/${folder}`;
   const speech = optionsSchema.parse({ status: true, durable: true });
   return {
     kind: 'program',

@@ -1,4 +1,4 @@
-// A key-value store over etcd's raft. Goroutines are never preempted in the simulator, so it needs no locks.
+// A key-value store over etcd's raft.
 package main
 
 import (
@@ -6,6 +6,7 @@ import (
 	"os"
 	"slices"
 	"strconv"
+	"sync"
 	"time"
 
 	"assay/node"
@@ -25,6 +26,8 @@ func main() { node.Run(&options, start) }
 
 type replica struct {
 	node.Cluster
+	// The lock guards all that follows. Go switches goroutines when it collects garbage, also in the simulator.
+	sync.Mutex
 	id      uint64
 	raft    *raft.RawNode
 	storage *storage
@@ -72,6 +75,7 @@ func start(cluster node.Cluster) node.Replica {
 	}
 	r.raft, err = raft.NewRawNode(&config)
 	node.Must(err)
+	r.handleAll()
 	go r.loop()
 	return r
 }
@@ -79,14 +83,21 @@ func start(cluster node.Cluster) node.Replica {
 func (r *replica) loop() {
 	ticks := time.Tick(time.Duration(options.HeartbeatMs * float64(time.Millisecond)))
 	for {
-		for r.raft.HasReady() {
-			r.handle(r.raft.Ready())
-		}
 		select {
 		case <-ticks:
+			r.Lock()
 			r.raft.Tick()
 		case <-r.work:
+			r.Lock()
 		}
+		r.handleAll()
+		r.Unlock()
+	}
+}
+
+func (r *replica) handleAll() {
+	for r.raft.HasReady() {
+		r.handle(r.raft.Ready())
 	}
 }
 
@@ -155,6 +166,8 @@ func (r *replica) serveRead(read raft.ReadState) bool {
 }
 
 func (r *replica) Execute(request node.Request) {
+	r.Lock()
+	defer r.Unlock()
 	r.propose(request, func(id uint64) error {
 		if request.Type != "read" || options.Reads == "log" {
 			return r.raft.Propose(request.Command(id))
@@ -182,10 +195,10 @@ var roles = map[raft.StateType]string{
 }
 
 func (r *replica) Status() node.Status {
+	r.Lock()
+	defer r.Unlock()
 	// A term counts once it is on the disk.
-	for r.raft.HasReady() {
-		r.handle(r.raft.Ready())
-	}
+	r.handleAll()
 	status := r.raft.BasicStatus()
 	return node.Status{Role: roles[status.RaftState], Leader: r.nameOf(status.Lead), Term: status.Term, CommitIndex: status.Commit}
 }

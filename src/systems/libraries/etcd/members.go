@@ -37,6 +37,8 @@ var changes = map[string]raftpb.ConfChangeType{
 }
 
 func (r *replica) ChangeMembership(request node.Request) {
+	r.Lock()
+	defer r.Unlock()
 	if r.raft.BasicStatus().RaftState != raft.StateLeader {
 		request.Refuse(errors.New("not the leader"))
 		return
@@ -89,6 +91,8 @@ func (r *replica) isRemoved() bool {
 }
 
 func (r *replica) TransferLeadership(request node.Request) {
+	r.Lock()
+	defer r.Unlock()
 	id, isVoter := r.memberAt(r.placeOf(request.NodeID))
 	switch {
 	case r.raft.BasicStatus().RaftState != raft.StateLeader:

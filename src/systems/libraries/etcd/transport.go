@@ -36,6 +36,8 @@ func (r *replica) send(m raftpb.Message) {
 }
 
 func (r *replica) Receive(_ string, message *node.Message) {
+	r.Lock()
+	defer r.Unlock()
 	var m raftpb.Message
 	node.Must(m.Unmarshal(message.Data))
 	// A message may be for the server that this one has replaced. A duplicate of a proposal would be executed twice.

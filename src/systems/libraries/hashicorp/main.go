@@ -4,10 +4,11 @@ package main
 import (
 	"errors"
 	"fmt"
-	"io"
 	"os"
 	"strconv"
 	"strings"
+	"sync"
+	"sync/atomic"
 	"time"
 
 	"assay/node"
@@ -28,13 +29,13 @@ func duration(ms float64) time.Duration { return time.Duration(ms * float64(time
 
 type replica struct {
 	*transport
-	raft  *raft.Raft
-	logs  *storage
-	store node.Store
+	raft    *raft.Raft
+	logs    *storage
+	machine *machine
 	// readableTerm is the last term in which this node, as leader, has applied all that earlier leaders committed.
-	readableTerm uint64
+	readableTerm atomic.Uint64
 	// changing has the nodes whose membership is being changed.
-	changing map[string]bool
+	changing sync.Map
 }
 
 func start(cluster node.Cluster) node.Replica {
@@ -54,7 +55,7 @@ func start(cluster node.Cluster) node.Replica {
 	config.MaxAppendEntries = options.MaxEntriesPerMessage
 	config.LogLevel = "INFO"
 
-	r := &replica{transport: newTransport(id), logs: newStorage(), store: node.Store{}, changing: map[string]bool{}}
+	r := &replica{transport: newTransport(id), logs: newStorage(), machine: &machine{store: node.Store{}}}
 	if cluster.Joined == "" {
 		// This happens in memory, at each start. On the disk, a crash could leave half of it.
 		var founders raft.Configuration
@@ -68,7 +69,7 @@ func start(cluster node.Cluster) node.Replica {
 	// The library creates this folder without a sync, and a killed process may have left a snapshot's name unsynced.
 	node.SyncFolder("snapshots")
 	r.logs.open()
-	r.raft, err = raft.NewRaft(config, machine{r.store}, r.logs, r.logs, snapshots, r.transport)
+	r.raft, err = raft.NewRaft(config, r.machine, r.logs, r.logs, snapshots, r.transport)
 	node.Must(err)
 	return r
 }
@@ -80,9 +81,10 @@ func nameOf[Text ~string](id Text) string {
 }
 
 func (r *replica) Status() node.Status {
-	status := node.Status{Leader: nameOf(r.raft.Leader()), Term: r.logs.term()}
-	if state := r.raft.State(); state != raft.Shutdown {
-		status.Role = state.String()
+	status := node.Status{Term: r.logs.term()}
+	// Role and leader count only if they belong to that term.
+	if state, leader := r.raft.State(), r.raft.Leader(); state != raft.Shutdown && r.logs.term() == status.Term {
+		status.Role, status.Leader = state.String(), nameOf(leader)
 	}
 	status.CommitIndex, _ = strconv.ParseUint(r.raft.Stats()["commit_index"], 10, 64)
 	return status
@@ -94,7 +96,7 @@ func (r *replica) Execute(request node.Request) {
 			if err := r.verifyLeader(); err != nil {
 				request.Refuse(err)
 			} else {
-				r.store.Apply(request.Message)(request)
+				r.machine.execute(request.Message)(request)
 			}
 			return
 		}
@@ -113,7 +115,7 @@ func (r *replica) Execute(request node.Request) {
 // verifyLeader is how Consul prepares a consistent read: one barrier in each term, then VerifyLeader.
 func (r *replica) verifyLeader() error {
 	term := r.logs.term()
-	if r.readableTerm != term {
+	if r.readableTerm.Load() != term {
 		if err := r.raft.Barrier(0).Error(); err != nil {
 			return err
 		}
@@ -124,7 +126,7 @@ func (r *replica) verifyLeader() error {
 	if r.logs.term() != term {
 		return raft.ErrLeadershipLost
 	}
-	r.readableTerm = term
+	r.readableTerm.Store(term)
 	return nil
 }
 
@@ -148,13 +150,12 @@ func (r *replica) TransferLeadership(request node.Request) {
 
 func (r *replica) ChangeMembership(request node.Request) {
 	name := request.NodeID
-	if r.changing[name] {
+	if _, isChanging := r.changing.LoadOrStore(name, true); isChanging {
 		request.Refuse(errors.New("an earlier change is under way"))
 		return
 	}
-	r.changing[name] = true
 	go func() {
-		defer delete(r.changing, name)
+		defer r.changing.Delete(name)
 		if id, err := r.change(request.Change, name); err != nil {
 			request.GiveUp(err)
 		} else {
@@ -200,27 +201,3 @@ func (r *replica) member(name string) *raft.Server {
 	}
 	return nil
 }
-
-// machine is the library's FSM. Goroutines are never preempted in the simulator, so the store needs no lock.
-type machine struct{ store node.Store }
-
-func (m machine) Apply(log *raft.Log) any { return m.store.Apply(node.ParseCommand(log.Data)) }
-
-func (m machine) Snapshot() (raft.FSMSnapshot, error) { return snapshot(m.store.Snapshot()), nil }
-
-func (m machine) Restore(source io.ReadCloser) error {
-	data, err := io.ReadAll(source)
-	if err != nil {
-		return err
-	}
-	return m.store.Restore(data)
-}
-
-type snapshot []byte
-
-func (s snapshot) Persist(sink raft.SnapshotSink) error {
-	_, err := sink.Write(s)
-	return err
-}
-
-func (snapshot) Release() {}

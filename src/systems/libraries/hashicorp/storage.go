@@ -3,6 +3,7 @@ package main
 import (
 	"encoding/binary"
 	"errors"
+	"sync"
 
 	"assay/node"
 	"github.com/hashicorp/raft"
@@ -10,6 +11,7 @@ import (
 
 // storage is the library's LogStore and StableStore. As with raft-boltdb, each call is atomic and durable.
 type storage struct {
+	sync.Mutex
 	journal     *node.Journal
 	logs        map[uint64]raft.Log
 	first, last uint64
@@ -31,6 +33,8 @@ func newStorage() *storage {
 func (s *storage) open() { s.journal = node.OpenJournal(s.apply) }
 
 func (s *storage) write(record node.Record) error {
+	s.Lock()
+	defer s.Unlock()
 	if s.journal != nil {
 		s.journal.Append(record)
 	}
@@ -69,10 +73,21 @@ func (s *storage) include(index uint64) {
 	s.last = max(s.last, index)
 }
 
-func (s *storage) FirstIndex() (uint64, error) { return s.first, nil }
-func (s *storage) LastIndex() (uint64, error)  { return s.last, nil }
+func (s *storage) FirstIndex() (uint64, error) {
+	s.Lock()
+	defer s.Unlock()
+	return s.first, nil
+}
+
+func (s *storage) LastIndex() (uint64, error) {
+	s.Lock()
+	defer s.Unlock()
+	return s.last, nil
+}
 
 func (s *storage) GetLog(index uint64, log *raft.Log) error {
+	s.Lock()
+	defer s.Unlock()
 	found, exists := s.logs[index]
 	if !exists {
 		return raft.ErrLogNotFound
@@ -100,6 +115,8 @@ func (s *storage) Set(key, value []byte) error {
 }
 
 func (s *storage) Get(key []byte) ([]byte, error) {
+	s.Lock()
+	defer s.Unlock()
 	value, exists := s.values[string(key)]
 	if !exists {
 		// The library knows this error by its text.

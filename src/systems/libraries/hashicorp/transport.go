@@ -4,6 +4,7 @@ import (
 	"bytes"
 	"errors"
 	"io"
+	"sync"
 	"time"
 
 	"assay/node"
@@ -16,8 +17,11 @@ type transport struct {
 	address     string
 	rpcs        chan raft.RPC
 	onHeartbeat func(raft.RPC)
-	calls       map[uint64]chan *node.Message
-	requests    map[uint64]*incoming
+	// calls has a channel for each answer that is due, by id.
+	calls sync.Map
+	// The lock guards requests.
+	lock     sync.Mutex
+	requests map[uint64]*incoming
 }
 
 // incoming is a request that has arrived, or that its successor in a pipeline waits for.
@@ -30,7 +34,6 @@ func newTransport(address string) *transport {
 	return &transport{
 		address:  address,
 		rpcs:     make(chan raft.RPC),
-		calls:    map[uint64]chan *node.Message{},
 		requests: map[uint64]*incoming{},
 	}
 }
@@ -53,13 +56,13 @@ type call struct {
 
 func (t *transport) send(target raft.ServerAddress, kind string, fields ...any) call {
 	c := call{node.NextID(), make(chan *node.Message, 1)}
-	t.calls[c.id] = c.answer
+	t.calls.Store(c.id, c.answer)
 	node.Send(nameOf(target), kind, append(fields, "msg_id", c.id, "sender", t.address, "node_id", string(target))...)
 	return c
 }
 
 func (t *transport) await(c call) (*node.Message, error) {
-	defer delete(t.calls, c.id)
+	defer t.calls.Delete(c.id)
 	timeout := time.NewTimer(duration(options.ElectionTimeoutMs))
 	defer timeout.Stop()
 	select {
@@ -127,12 +130,13 @@ func (t *transport) TimeoutNow(_ raft.ServerID, target raft.ServerAddress, _ *ra
 
 func (t *transport) Receive(from string, m *node.Message) {
 	if m.InReplyTo != 0 {
-		if answer, isOpen := t.calls[m.InReplyTo]; isOpen {
-			delete(t.calls, m.InReplyTo)
-			answer <- m
+		if answer, isOpen := t.calls.LoadAndDelete(m.InReplyTo); isOpen {
+			answer.(chan *node.Message) <- m
 		}
 		return
 	}
+	t.lock.Lock()
+	defer t.lock.Unlock()
 	request := t.request(m.MsgID)
 	// A message for the server that this one has replaced would have gone to another address.
 	if request.hasArrived || m.NodeID != t.address {
@@ -141,6 +145,8 @@ func (t *transport) Receive(from string, m *node.Message) {
 	request.hasArrived = true
 	serve := func() {
 		t.serve(from, m)
+		t.lock.Lock()
+		defer t.lock.Unlock()
 		request.isAnswered = true
 		if request.serveNext != nil {
 			go request.serveNext()

@@ -6,6 +6,7 @@ import (
 	"math/rand"
 	"os"
 	"strconv"
+	"sync/atomic"
 )
 
 // Message has the fields of all bodies. Those of Raft have the names of Maelstrom's tutorial, so that Assay can read them.
@@ -55,12 +56,10 @@ type Entry struct {
 var self string
 
 // A process begins its ids at random, so that it takes no answer that was meant for an earlier one.
-var lastID = uint64(rand.Int63n(1e8)) * 1e6
+var firstID = uint64(rand.Int63n(1e8)) * 1e6
+var ids atomic.Uint64
 
-func NextID() uint64 {
-	lastID++
-	return lastID
-}
+func NextID() uint64 { return firstID + ids.Add(1) }
 
 // Send writes a message. Names and values alternate in fields. Reflection would double the cost of a run.
 func Send(to, kind string, fields ...any) {

@@ -10,7 +10,7 @@ import (
 	"slices"
 )
 
-// A Replica is one library's part of a node. No method may block.
+// A Replica is one library's part of a node. One goroutine calls its methods, and none may wait for the network.
 type Replica interface {
 	// Receive takes a message of another node.
 	Receive(from string, message *Message)

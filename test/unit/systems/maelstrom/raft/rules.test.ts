@@ -33,6 +33,21 @@ const PAIRS: readonly Pair[] = [
     },
   },
   {
+    what: 'a second vote, unless another server with an empty disk gives it',
+    rule: 'VoteOnce',
+    title: 'n1 voted for n0 and for n2 in term 1',
+    context: {
+      durable: true,
+      implied: ({ body }) => (body.joined ? { name: 'InitState', joinedIndex: 0 } : undefined),
+    },
+    play(wire, bug) {
+      wire.answer(wire.ask('n0', 'n1', 1));
+      wire.start('n1');
+      wire.write('n1', 'c1', { type: 'init_ok', joined: !bug });
+      wire.answer(wire.ask('n2', 'n1', 1));
+    },
+  },
+  {
     what: 'a vote for another node by a leader that needed its own',
     rule: 'VoteOnce',
     title: 'n0 voted for itself and for n2 in term 1',

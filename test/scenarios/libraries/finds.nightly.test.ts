@@ -1,0 +1,26 @@
+import { readdirSync } from 'node:fs';
+import { fileURLToPath } from 'node:url';
+import { describe, expect, it } from 'vitest';
+import { loadCatalogue } from '../../../src/catalogue/catalogue.js';
+import { performTrial } from '../../../src/run/trial.js';
+import { readScheduleFile } from '../../../src/store/schedule-file.js';
+import { lacksRaftLibraries } from '../../support/libraries.js';
+
+const environment = { catalogue: await loadCatalogue('.'), signal: new AbortController().signal };
+const folder = fileURLToPath(new URL('../../../src/systems/libraries/finds/', import.meta.url));
+
+/** Another version of Go draws other timeouts from a seed. The same faults then show the bug with another seed. */
+const SEEDS = 300;
+
+describe.skipIf(await lacksRaftLibraries())('the stored schedule', () => {
+  it.each(readdirSync(folder).filter((name) => name.endsWith('.json')))('%s shows its violation', async (name) => {
+    const options = await readScheduleFile(folder + name);
+    const rule = options.schedule.shows?.rule as string;
+    const seen = new Set<string>();
+    for (let other = 0; other < SEEDS && !seen.has(rule); other++) {
+      const { checks } = await performTrial({ ...options, seed: other === 0 ? options.seed : other }, environment);
+      for (const { kind } of checks.flatMap(({ anomalies }) => anomalies)) seen.add(kind);
+    }
+    expect([...seen]).toContain(rule);
+  });
+});
