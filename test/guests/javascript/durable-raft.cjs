@@ -98,10 +98,13 @@ function campaign() {
   become('candidate');
   leader = undefined;
   votes = new Set();
-  for (const peer of peers) {
-    send(peer, { type: 'request_vote', term, last_log_index: last(), last_log_term: log[last()].term });
-  }
+  peers.forEach(canvass);
   count(me);
+}
+
+function canvass(peer) {
+  if (votes.has(peer)) return;
+  send(peer, { type: 'request_vote', term, last_log_index: last(), last_log_term: log[last()].term });
 }
 
 function count(voter) {
@@ -171,7 +174,8 @@ const HANDLERS = {
     me = message.body.node_id;
     peers = message.body.node_ids.filter((id) => id !== me);
     answer(message, { type: 'init_ok' });
-    setInterval(() => role === 'leader' && peers.forEach(replicate), ELECTION_MS / 4);
+    // Raft §5.1: servers retry their requests.
+    setInterval(() => role !== 'follower' && peers.forEach(role === 'leader' ? replicate : canvass), ELECTION_MS / 4);
     wait();
   },
   request_vote(message) {

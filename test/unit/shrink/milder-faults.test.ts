@@ -32,3 +32,13 @@ it.each<Fault>([
 ])('$kind stays as it is', (fault) => {
   expect(milderThan(fault)).toEqual([]);
 });
+
+it('a power failure loses its damage, all at once or kind by kind', () => {
+  const plain = { kind: 'power', nodes: ['n1'] } as const;
+  expect(milderThan({ ...plain, damage: ['reorder', 'names'] })).toEqual([
+    plain,
+    { ...plain, damage: ['names'] },
+    { ...plain, damage: ['reorder'] },
+  ]);
+  expect(mildest({ ...plain, damage: ['reorder', 'sectors', 'names'] })).toEqual(plain);
+});

@@ -1,0 +1,92 @@
+import { describe, expect, it } from 'vitest';
+import { RunDrawer } from '../../../src/campaign/strategies/random/draw-run.js';
+import { loadCatalogue } from '../../../src/catalogue/catalogue.js';
+import { Cues } from '../../../src/run/cues.js';
+import { runOptions } from '../../../src/run/defaults.js';
+import { compare } from '../../../src/run/determinism.js';
+import { kindOfLine } from '../../../src/run/guest-signs.js';
+import { planRun } from '../../../src/run/plan-run.js';
+import type { RunOptions } from '../../../src/store/run-record.js';
+import { DURABLE_RAFT } from '../../support/durable-raft.js';
+import { ScriptedGuests } from '../../support/scripted-guests.js';
+
+const catalogue = await loadCatalogue('.');
+
+async function drawn(given: object, electionMs = 700): Promise<RunOptions[]> {
+  const systemOptions = { bin: DURABLE_RAFT, ...given };
+  const drawer = new RunDrawer({ system: 'maelstrom', backend: 'sim', systemOptions }, catalogue);
+  drawer.adapt({ electionMs, answerMs: 20 });
+  const runs: RunOptions[] = [];
+  for (let seed = 0; seed < 30; seed++) runs.push(await drawer.draw(seed));
+  return runs;
+}
+
+describe('a hunt of guests', () => {
+  it('draws no option of the program, and spares the storage of a node that is not durable', async () => {
+    const runs = await drawn({});
+    for (const { systemOptions } of runs) expect(systemOptions).toEqual({ bin: DURABLE_RAFT });
+    const names = runs.flatMap(({ nemeses }) => nemeses.map(({ name }) => name));
+    expect(names).toContain('partition');
+    expect(names.filter((name) => ['kill', 'power', 'disk'].includes(name))).toEqual([]);
+  });
+
+  it('aims damaging power failures at the disk steps of a durable node, in runs that suit its elections', async () => {
+    const [fast, slow] = [await drawn({ durable: true }, 150), await drawn({ durable: true }, 4000)];
+    const failures = fast.flatMap(({ nemeses }) => nemeses.filter(({ name }) => name === 'power'));
+    expect(failures.some(({ options }) => options.cue === 'disk' && options.damage === 'any')).toBe(true);
+    const lengths = (runs: RunOptions[]) => runs.map(({ timeLimitMs }) => timeLimitMs);
+    expect(Math.min(...lengths(slow))).toBeGreaterThan(Math.max(...lengths(fast)));
+  });
+});
+
+it.each<[Partial<RunOptions>, string]>([
+  [{ nemeses: [{ name: 'power', options: { damage: 'names' } }] }, 'nemesis power asks for `damage`'],
+  [{ nemeses: [{ name: 'kill', options: { cue: 'disk' } }] }, 'cannot wait for cue=disk'],
+  [
+    {
+      schedule: {
+        faults: [{ fromUs: 0, untilUs: 1, nemesis: '', fault: { kind: 'power', nodes: ['n1'], damage: ['names'] } }],
+      },
+    },
+    'fault 1 of the schedule (power) asks for `damage`',
+  ],
+])('nodes that are no guests refuse %j', async (given, message) => {
+  await expect(planRun(runOptions({ system: 'raft', ...given }), catalogue)).rejects.toThrow(message);
+});
+
+it('cues favour rare disk steps', async () => {
+  const cluster = new ScriptedGuests();
+  const cues = new Cues();
+  const hits = { n1: 0, n2: 0 };
+  await cluster.play(async () => {
+    void (async () => {
+      for (;;) hits[(await cues.next('disk', 2, cluster.clock, 1e12))?.node as keyof typeof hits]++;
+    })();
+    for (let step = 1; step <= 2000; step++) {
+      const [node, path] = step % 20 === 0 ? ['n2', 'vote'] : ['n1', 'log'];
+      cues.sent({ from: node, to: 'n3' }, {});
+      cues.stepped(node, 'sync', path);
+      await cluster.wait(1);
+    }
+  });
+  // By their number alone, the votes would get a twentieth.
+  expect(hits.n2).toBeGreaterThan(hits.n1 / 4);
+});
+
+it('log lines that differ in numbers and names are of one kind', () => {
+  expect(kindOfLine('12:00:01 n1 leads term 7')).toBe(kindOfLine('13:15:59 n2 leads term 12'));
+  expect(kindOfLine('n1 leads term 7')).not.toBe(kindOfLine('n1 votes in term 7'));
+});
+
+it.each([
+  [{ content: '{"peers":["b","a"],"x":1}' }, 'a set or a hash table'],
+  [{ timeUs: 6 }, "the node's timeouts"],
+  [{ content: '{"peers":["a","b"],"x":2}' }, 'randomness without its seed'],
+])('a run that differs by %j has the likely cause "%s"', (change, cause) => {
+  const sent = { timeUs: 5, what: 'n1 sends to n2', content: '{"peers":["a","b"],"x":1}' };
+  expect(compare([sent, sent], [sent, sent], { verdict: 'valid' }).verdict).toBe('valid');
+  const { verdict, summary } = compare([sent, sent], [sent, { ...sent, ...change }], { verdict: 'valid' });
+  expect(verdict).toBe('unknown');
+  expect(summary).toContain('first differ in event 2');
+  expect(summary).toContain(cause);
+});
