@@ -23,7 +23,8 @@ const MAY_IMPORT = {
   plugin: ['kernel', 'ports', 'history', 'generator', 'contracts', 'clients', 'checkers', 'conformance'],
   systems: ['kernel', 'ports', 'history', 'consensus', 'contracts', 'checkers', 'plugin'],
   node: ['kernel', 'ports', 'history', 'consensus', 'contracts', 'systems'],
-  backends: ['kernel', 'ports', 'history', 'consensus', 'contracts', 'systems', 'node'],
+  guests: ['kernel', 'ports', 'contracts', 'typescript'],
+  backends: ['kernel', 'ports', 'history', 'consensus', 'contracts', 'systems', 'node', 'guests'],
   store: ['kernel', 'ports', 'history', 'contracts'],
   verdict: ['kernel', 'ports', 'history', 'contracts', 'store'],
   report: ['kernel', 'ports', 'history', 'contracts', 'store', 'verdict'],
@@ -155,7 +156,11 @@ module.exports = {
         'src may only import packages that are installed with Assay: make it a dependency, not a development dependency.',
       severity: 'error',
       // Run from its sources, Assay imports esbuild and tsx. An installed Assay contains bundles and compiled workers.
-      from: { path: '^(src|workloads|nemeses)/', pathNot: '^src/report/app/|-from-source[.]mjs$|^src/vitest[.]ts$' },
+      // A library's node is a guest, whose loader says which package is missing.
+      from: {
+        path: '^(src|workloads|nemeses)/',
+        pathNot: '^src/report/app/|-from-source[.]mjs$|^src/vitest[.]ts$|^src/systems/libraries/.*[.]mjs$',
+      },
       to: { dependencyTypes: ['npm-dev'], dependencyTypesNot: ['type-only'], dynamic: false },
     },
   ],

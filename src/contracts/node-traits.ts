@@ -1,13 +1,13 @@
 import { AssayError } from '../kernel/errors.js';
 import type { ProgramNode } from './program.js';
-import type { HostedNode, System } from './system.js';
-import { traitsByName } from './traits.js';
+import type { GuestServer, HostedNode, System } from './system.js';
+import { type BackendTraits, traitsByName } from './traits.js';
 
 type WithNode = Pick<System, 'name' | 'node'>;
 
 /** What shared code needs to know about a system's nodes. It asks for one of these, never for their `kind`. */
 export interface NodeTraits {
-  /** The backends that can run such nodes. The first is the default. */
+  /** The backends that can run all such nodes. See also {@link usualBackendsOf}. */
   readonly backends: readonly [string, ...string[]];
   /**
    * Present if Assay's own host runs the node. The host records its trace, reports its options, sets the rate of its clock
@@ -16,6 +16,9 @@ export interface NodeTraits {
   readonly hosted?: HostedNode;
   /** Present if the node is a program that reads and writes lines. */
   readonly program?: ProgramNode;
+  /** Present if the node is a server that the simulator can run. */
+  readonly guest?: GuestServer;
+  readonly runsInContainer: boolean;
   /** Whether commands can run beside the node, as those of `setUp` do. */
   readonly runsCommands: boolean;
 }
@@ -24,26 +27,54 @@ export interface NodeTraits {
 export function nodeTraitsOf({ name, node }: WithNode): NodeTraits {
   switch (node.kind) {
     case 'hosted':
-      return { backends: ['sim', 'docker'], hosted: node, runsCommands: false };
+      return { backends: ['sim', 'docker'], hosted: node, runsInContainer: true, runsCommands: false };
     case 'container':
-      return { backends: ['docker'], runsCommands: true };
+      if (node.program === undefined) return { backends: ['docker'], runsInContainer: true, runsCommands: true };
+      return { backends: ['sim', 'docker'], guest: node as GuestServer, runsInContainer: true, runsCommands: true };
+    case 'guest':
+      return { backends: ['sim'], guest: node, runsInContainer: false, runsCommands: false };
     case 'program':
-      return { backends: ['process'], program: node, runsCommands: false };
+      return { backends: ['process'], program: node, runsInContainer: false, runsCommands: false };
     default:
       throw new AssayError(
         'plugin',
         `the system ${name} has a node of the kind ${JSON.stringify((node satisfies never as { kind: unknown }).kind)}`,
-        "Give `node` the kind 'hosted', 'container' or 'program'.",
+        "Give `node` the kind 'hosted', 'container', 'guest' or 'program'.",
       );
   }
 }
 
+/** Whether the nodes are guests: programs that the simulator runs, with its file system and without a trace. */
+export function areGuests(system: WithNode, { virtualTime }: Pick<BackendTraits, 'virtualTime'>): boolean {
+  const { program, guest } = nodeTraitsOf(system);
+  return virtualTime && (program ?? guest) !== undefined;
+}
+
+type WithOptions = WithNode & Pick<System, 'options'>;
+type Given = Readonly<Record<string, unknown>>;
+
+/**
+ * The backends that runs and campaigns use unless the user names one, the default first.
+ *
+ * @param given the system's options as the user gave them. They decide where a program of lines runs.
+ */
+export function usualBackendsOf(system: WithOptions, given: Given = {}): NodeTraits['backends'] {
+  const { backends, program } = nodeTraitsOf(system);
+  try {
+    const { file = '', lockStep, simulated } = program?.program(system.options.parse(given)) ?? {};
+    return (simulated ?? (lockStep || file.endsWith('.wasm'))) ? ['sim'] : backends;
+  } catch {
+    // Whoever plans the run names the mistake in the options.
+    return backends;
+  }
+}
+
 /** Where the system runs unless the user names a backend. */
-export function defaultBackendOf(system: WithNode): string {
-  return nodeTraitsOf(system).backends[0];
+export function defaultBackendOf(system: WithOptions, given?: Given): string {
+  return usualBackendsOf(system, given)[0];
 }
 
 /** The backend in which a seed repeats a run of this system exactly. Undefined if there is none. */
-export function replayableBackendOf(system: WithNode): string | undefined {
-  return nodeTraitsOf(system).backends.find((backend) => traitsByName(backend).replayable);
+export function replayableBackendOf(system: WithOptions, given?: Given): string | undefined {
+  return usualBackendsOf(system, given).find((backend) => traitsByName(backend).replayable);
 }

@@ -24,6 +24,8 @@ export function serverOf({ node }: Pick<System, 'node'>): Server {
       return NODE_PROGRAM;
     case 'container':
       return node;
+    case 'guest':
+      throw new AssayError('unsupported', "Docker runs no node of the kind 'guest'", 'Try --backend sim.');
     case 'program':
       throw new AssayError(
         'unsupported',
