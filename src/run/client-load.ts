@@ -10,14 +10,13 @@ import type { Recorder } from './recorder.js';
 /** Longest time that a due operation waits for a free process; after it, the operation is dropped and counted. */
 const MAX_WAIT_US = 1_000_000;
 
-/**
- * Pause before an operation is retried. Virtual time advances only while the run waits, so without a pause it would
- * stand still.
- */
-const RETRY_PAUSE_US = 10_000;
-
-/** The same for clients that stay with one node. A node that refuses at once would get hundreds of requests a second. */
-const STICKY_RETRY_PAUSE_US = 250_000;
+/** Pauses before a final read is retried. */
+export const RETRY_PAUSES_US = {
+  /** Virtual time advances only while the run waits, so without a pause it would stand still. */
+  usual: 10_000,
+  /** For clients that stay with one node. A node that refuses at once would get hundreds of requests a second. */
+  sticky: 250_000,
+} as const;
 
 const OVERDUE: Answer = { type: 'info', error: 'the client did not answer within twice the timeout' };
 
@@ -110,9 +109,11 @@ export class ClientLoad {
   }
 
   /** Performs the operations in parallel. Each is retried until its outcome is `ok` or the time is `untilUs`. */
-  async performAll(operations: readonly Operation[], untilUs: Micros): Promise<void> {
-    const { clock, choice } = this.context;
-    const pauseUs = choice ? STICKY_RETRY_PAUSE_US : RETRY_PAUSE_US;
+  async performAll(
+    operations: readonly Operation[],
+    { untilUs, pauseUs }: { readonly untilUs: Micros; readonly pauseUs: Micros },
+  ): Promise<void> {
+    const { clock } = this.context;
     const queue = [...operations];
     await Promise.all(
       this.workers.map(async (worker) => {

@@ -11,7 +11,7 @@ import type { Random } from '../kernel/random.js';
 import { type Micros, usFromMs } from '../kernel/units.js';
 import { sleep } from '../ports/clock.js';
 import type { SecondLook } from '../verdict/slow-service.js';
-import { ClientLoad } from './client-load.js';
+import { ClientLoad, RETRY_PAUSES_US } from './client-load.js';
 import type { Cues } from './cues.js';
 import { FaultInjector } from './fault-injector.js';
 import { refusingDamage } from './file-damage.js';
@@ -168,7 +168,10 @@ export class RunPhases {
     if (quietMs !== undefined) await sleep(clock, usFromMs(quietMs));
 
     enter('final');
-    await load.performAll(workload.finalReads(), clock.nowUs() + usFromMs(recoveryMs));
+    await load.performAll(workload.finalReads(), {
+      untilUs: clock.nowUs() + usFromMs(recoveryMs),
+      pauseUs: plan.system.stickyClients ? RETRY_PAUSES_US.sticky : RETRY_PAUSES_US.usual,
+    });
     while ((hasRecovered || recovery.isDone) && catchUp?.isWaiting(clock.nowUs())) await sleep(clock, usFromMs(50));
     this.stop();
     enter('end');
