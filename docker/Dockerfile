@@ -19,19 +19,20 @@ RUN install -d /assay /assay/clock && install -d -o 10001 -g 10001 /assay/data \
     && echo '+0' >/assay/clock/offset
 # Packages must not start their services when an image installs them.
 RUN printf '#!/bin/sh\nexit 101\n' >/usr/sbin/policy-rc.d && chmod 755 /usr/sbin/policy-rc.d
-COPY sidecar.mjs relay.mjs wall-clock.c slow-disk.c own-disk /assay/
+COPY sidecar.mjs relay.mjs wall-clock.c slow-disk.c own-disk name-user /assay/
 RUN for library in wall-clock slow-disk; do \
       tcc -shared -nostdlib -o /assay/$library.so /assay/$library.c || exit; \
-    done && chmod 755 /assay/own-disk
+    done && chmod 755 /assay/own-disk /assay/name-user
 
 FROM tools AS etcd
 RUN if ! command -v etcd >/dev/null; then \
       apt-get update && apt-get install -y --no-install-recommends etcd-server && rm -rf /var/lib/apt/lists/*; \
-    fi
+    fi && /assay/name-user
 USER 10001:10001
 WORKDIR /assay
 
 FROM tools AS node
+RUN /assay/name-user
 COPY assay-node.mjs /assay/
 USER 10001:10001
 WORKDIR /assay

@@ -1,8 +1,38 @@
+import { validateHeaderName, validateHeaderValue } from 'node:http';
 import type { Request } from '../ports/requests.js';
 
-/** The text of a request's body: lines of JSON. Undefined if it has none. */
-export function encodeBody({ body, moreBodies = [] }: Pick<Request, 'body' | 'moreBodies'>): string | undefined {
-  return body === undefined ? undefined : [body, ...moreBodies].map((each) => JSON.stringify(each)).join('\n');
+/** A request as it goes over a connection. */
+export interface EncodedRequest {
+  readonly method: string;
+  /** By their names in lower case. */
+  readonly headers: Readonly<Record<string, string>>;
+  readonly payload: Buffer | undefined;
+}
+
+/** @throws Error if HTTP cannot carry the request */
+export function encodeRequest(request: Request): EncodedRequest {
+  if (!/^[\w-]+$/.test(request.method)) throw new Error(`${JSON.stringify(request.method)} is no method of HTTP`);
+  const method = request.method.toUpperCase();
+  const [type, payload] = encodeBody(request) ?? [];
+  const headers: Record<string, string> = type === undefined ? {} : { 'content-type': type };
+  for (const [name, value] of Object.entries(request.headers ?? {})) {
+    validateHeaderName(name);
+    validateHeaderValue(name, value);
+    headers[name.toLowerCase()] = value;
+  }
+  if (method !== 'GET' || payload !== undefined) headers['content-length'] = String(payload?.length ?? 0);
+  return { method, headers, payload };
+}
+
+function encodeBody({ body, rawBody, moreBodies = [] }: Request): [type: string, payload: Buffer] | undefined {
+  if (body !== undefined) {
+    if (rawBody !== undefined) throw new Error('a request has either `body` or `rawBody`, not both');
+    return ['application/json', Buffer.from([body, ...moreBodies].map((each) => JSON.stringify(each)).join('\n'))];
+  }
+  if (rawBody === undefined) return undefined;
+  if (typeof rawBody === 'string') return ['text/plain; charset=utf-8', Buffer.from(rawBody)];
+  if (rawBody instanceof URLSearchParams) return ['application/x-www-form-urlencoded', Buffer.from(String(rawBody))];
+  return ['application/octet-stream', Buffer.from(rawBody)];
 }
 
 /** Parsed JSON, or the text if it is not JSON. Undefined for an empty body. */

@@ -2,7 +2,7 @@ import { Agent, request as httpRequest, type IncomingMessage } from 'node:http';
 import { messageOf } from '../kernel/errors.js';
 import type { NodeId } from '../kernel/ids.js';
 import type { Reply, Request, Requests } from '../ports/requests.js';
-import { decodeBody, encodeBody } from './http-bodies.js';
+import { decodeBody, encodeRequest } from './http-bodies.js';
 
 /** Longer answers are abandoned. No known client port sends one. */
 const MAX_ANSWER_BYTES = 32 * 1024 * 1024;
@@ -19,7 +19,7 @@ export type AddressOf = (node: NodeId) => { readonly host: string; readonly port
  * Requests over HTTP/1.1 with persistent connections. The reply says exactly what is known: `refused` only if no
  * connection was made, so that no byte was sent; `lost` once the node may have received the request. A reset of a
  * persistent connection counts as `lost`: the server may have executed the request and died before it answered.
- * `request` never rejects.
+ * `request` rejects only a request that HTTP cannot carry.
  */
 export class HttpRequests implements Requests {
   private readonly agent = new Agent({ keepAlive: true, noDelay: true });
@@ -48,19 +48,11 @@ export class HttpRequests implements Requests {
     this.agent.destroy();
   }
 
-  private exchange(
-    place: string,
-    host: string,
-    port: number,
-    { method, path, body, moreBodies = [], timeoutMs, collectMs }: Request,
-  ): Promise<Reply> {
+  private exchange(place: string, host: string, port: number, request: Request): Promise<Reply> {
+    const { path, timeoutMs, collectMs } = request;
     return new Promise((resolve) => {
-      const payload = encodeBody({ body, moreBodies });
-      const headers: Record<string, string | number> = { accept: 'application/json' };
-      if (payload !== undefined) {
-        headers['content-type'] = 'application/json';
-        headers['content-length'] = Buffer.byteLength(payload);
-      }
+      const { method, headers: own, payload } = encodeRequest(request);
+      const headers = { accept: 'application/json', ...own };
       let isConnected = false;
       let isSettled = false;
       const outgoing = httpRequest({ host, port, method, path, headers, agent: this.agent });

@@ -7,7 +7,10 @@ import { failoverClient, isRead } from './failover.js';
 
 /** How to talk to a server over HTTP. */
 export interface HttpClientOptions {
-  /** The request for an operation. Default method: POST if there is a body, otherwise GET. The body is sent as JSON. */
+  /**
+   * The request for an operation. Default method: POST if there is a body, otherwise GET. `body` is sent as JSON, `rawBody` as
+   * it is.
+   */
   request(operation: Operation): HttpRequest;
   /**
    * Reads the answer: parsed JSON, or text if the server does not call it JSON. Return `elsewhere` if the node surely did
@@ -17,7 +20,7 @@ export interface HttpClientOptions {
   outcome(status: number, body: unknown, operation: Operation): Outcome | 'elsewhere';
 }
 
-export type HttpRequest = Pick<Request, 'path' | 'body'> & Partial<Pick<Request, 'method'>>;
+export type HttpRequest = Pick<Request, 'path' | 'body' | 'rawBody' | 'headers'> & Partial<Pick<Request, 'method'>>;
 
 /**
  * A client for servers that speak HTTP. It chooses nodes and sorts errors as {@link connectedClient} does, and also works in
@@ -36,10 +39,11 @@ export type HttpRequest = Pick<Request, 'path' | 'body'> & Partial<Pick<Request,
 export function httpClient(context: ClientContext<unknown>, options: HttpClientOptions): Client {
   const { requests, clock } = context;
   return failoverClient(context, async (node, operation, { repeatableUs, operationUs }) => {
-    const { path, body, method = body === undefined ? 'GET' : 'POST' } = options.request(operation);
+    const request = options.request(operation);
+    const { method = request.body === undefined && request.rawBody === undefined ? 'GET' : 'POST' } = request;
     const untilUs = isRead(operation) ? repeatableUs : operationUs;
     const timeoutMs = Math.max(1, Math.floor(msFromUs(untilUs - clock.nowUs())));
-    const reply = await requests.request(node, { method, path, body, timeoutMs });
+    const reply = await requests.request(node, { ...request, method, timeoutMs });
     if (reply.kind === 'refused') return { kind: 'unreachable', error: reply.error };
     if (reply.kind === 'lost') return { kind: 'unknown', error: reply.error };
     try {

@@ -259,7 +259,10 @@ interface Essentials<Schema extends OptionsSchema> {
   readonly defaultNodes: number;
   /** Creates a client. Called once for each client process. */
   client(context: ClientContext<z.output<Schema>>): Client;
-  /** Asks one node for its role, leader and term. Return `{ up: false }` if it does not answer. */
+  /**
+   * Asks one node for its role, leader and term. Return `{ up: false }` if it does not answer. A server that speaks no HTTP is
+   * reached at `address(node)`, as in {@link ClientContext.address}.
+   */
   status(requests: Requests, node: NodeId, nodes: readonly NodeId[], address: AddressOf): Promise<NodeStatus>;
   /** All checkers for the nodes' trace, also those of the specification that the adapter names. */
   traceCheckers(context: TraceContext<z.output<Schema>>): Checker[];

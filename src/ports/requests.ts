@@ -1,11 +1,16 @@
 import type { NodeId } from '../kernel/ids.js';
 
 export interface Request {
-  readonly method: 'GET' | 'POST';
+  /** Any method of HTTP: `GET`, `POST`, `PUT`, `DELETE`, … */
+  readonly method: string;
   /** Absolute path with its query, for example `/status`. */
   readonly path: string;
   /** Sent as JSON. */
   readonly body?: unknown;
+  /** In place of `body`: text, bytes or a form, sent as they are. */
+  readonly rawBody?: string | Uint8Array | URLSearchParams;
+  /** Further headers, such as `authorization`. A `content-type` replaces the one that follows from the body. */
+  readonly headers?: Readonly<Record<string, string>>;
   /** Further messages after the body, each sent as JSON on a line of its own, for servers that read a stream. */
   readonly moreBodies?: readonly unknown[];
   readonly timeoutMs: number;
@@ -41,7 +46,7 @@ export interface Address {
  */
 export type AddressOf = (node: NodeId, port?: string) => Address;
 
-/** Sends requests to the nodes' client ports: over HTTP with JSON bodies, or inside the simulator. */
+/** Sends requests to the nodes' client ports: over HTTP, or inside the simulator. */
 export interface Requests {
   request(node: NodeId, request: Request): Promise<Reply>;
 }

@@ -1,4 +1,4 @@
-import { defaultBackendOf, nodeTraitsOf } from '../contracts/node-traits.js';
+import { defaultBackendOf } from '../contracts/node-traits.js';
 import type { System } from '../contracts/system.js';
 import type { RunOptions } from '../store/run-record.js';
 
@@ -19,9 +19,8 @@ export const RUN_DEFAULTS = {
 /** The defaults of a run of this system, where they are not {@link RUN_DEFAULTS}. */
 export function ownDefaultsOf(system: System, systemOptions?: RunOptions['systemOptions']): Partial<RunOptions> {
   const workload = system.ownWorkloads?.[0]?.name;
-  const { program } = nodeTraitsOf(system);
   return {
-    ...(program && { backend: defaultBackendOf(system, systemOptions) }),
+    backend: defaultBackendOf(system, systemOptions),
     ...(workload && { workload }),
     ...system.runDefaults,
   };

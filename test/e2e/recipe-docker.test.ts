@@ -44,12 +44,14 @@ describe.skipIf(await lacksDocker())('an image that an adapter describes', () =>
   it('has the packages, files and commands of its recipe, and is built once', async () => {
     const recipe = {
       packages: ['netcat-openbsd'],
-      files: { '/app/hello': '#!/bin/sh\necho "hello from $(id -u)"\n' },
+      files: { '/app/hello': '#!/bin/sh\necho "hello from $(id -u), $(id -un):$(id -gn)"\ntouch ~/mine && echo ~\n' },
       run: ['command -v nc >/app/where', 'cat /assay/wall-clock.so >/dev/null'],
     };
     const { tag, progress } = await build(recipe);
     expect(progress).toContain(`building the image ${tag}`);
-    expect(await output(tag, '/app/hello; cat /app/where')).toBe('hello from 10001\n/usr/bin/nc\n');
+    expect(await output(tag, '/app/hello; cat /app/where')).toBe(
+      'hello from 10001, assay:assay\n/home/assay\n/usr/bin/nc\n',
+    );
     expect(await build(recipe)).toEqual({ tag, progress: [] });
   }, 240_000);
 

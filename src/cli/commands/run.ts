@@ -40,7 +40,12 @@ export function addRun(program: Command, session: Session): void {
     .command('run <system>')
     .description('run a cluster under load and faults, and judge what happened')
     .optionsGroup('Cluster:')
-    .addOption(choiceFlag('backend', 'where the cluster runs', BACKEND_NAMES).default(RUN_DEFAULTS.backend))
+    .addOption(
+      choiceFlag('backend', 'where the cluster runs', BACKEND_NAMES).default(
+        RUN_DEFAULTS.backend,
+        'the first that can run the system',
+      ),
+    )
     .addOption(nodesFlag())
     .optionsGroup('Clients:')
     .option('--workload <name>', 'what clients do; with options: register:keys=3,reads=0.8', RUN_DEFAULTS.workload);

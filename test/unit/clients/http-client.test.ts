@@ -2,7 +2,7 @@ import { createServer, type Server } from 'node:http';
 import type { AddressInfo } from 'node:net';
 import { afterEach, describe, expect, it } from 'vitest';
 import { HttpRequests } from '../../../src/backends/http-requests.js';
-import { httpClient } from '../../../src/clients/http-client.js';
+import { type HttpRequest, httpClient } from '../../../src/clients/http-client.js';
 import { outcomes } from '../../../src/clients/outcomes.js';
 import { Random } from '../../../src/kernel/random.js';
 import { RealClock } from '../../../src/node/ports/clock.js';
@@ -77,7 +77,41 @@ async function listen(server: Server): Promise<number> {
   return (server.address() as AddressInfo).port;
 }
 
+/** What a server receives for this request: method, type of content, `x-token` and the body in hex. */
+async function received(request: Omit<HttpRequest, 'path'>) {
+  const port = await listen(
+    createServer(async (incoming, response) => {
+      const { 'content-type': type = '-', 'x-token': token = '-' } = incoming.headers;
+      response.end(`${incoming.method} ${type} ${token} ${Buffer.concat(await incoming.toArray()).toString('hex')}`);
+    }),
+  );
+  const requests = new HttpRequests(() => ({ host: '127.0.0.1', port }));
+  cleanups.push(() => requests.close());
+  const context = { options: {}, nodes: ['n1'], requests, address: noAddress, clock: new RealClock() };
+  const client = httpClient(
+    { ...context, random: new Random(1), id: 'c1', timeoutMs: 60_000 },
+    { request: () => ({ path: '/', ...request }), outcome: (_, body) => outcomes.ok(String(body)) },
+  );
+  return await client.invoke(READ);
+}
+
 describe('an HTTP client', () => {
+  it.each([
+    [{ method: 'PUT', body: 'a' }, 'PUT application/json - 226122'],
+    [{ method: 'DELETE', rawBody: 'a' }, 'DELETE text/plain; charset=utf-8 - 61'],
+    [{ method: 'delete', headers: { 'X-Token': 't' } }, 'DELETE - t '],
+    [{ rawBody: new Uint8Array([0, 255]) }, 'POST application/octet-stream - 00ff'],
+    [{ rawBody: new URLSearchParams({ a: '1' }) }, 'POST application/x-www-form-urlencoded - 613d31'],
+    [{ rawBody: '', headers: { 'Content-Type': 'text/csv' } }, 'POST text/csv - '],
+  ])('sends %j', async (request, value) => {
+    expect(await received(request)).toMatchObject({ type: 'ok', value });
+  });
+
+  it('sends nothing that HTTP cannot carry', async () => {
+    await expect(received({ body: 1, rawBody: '1' })).rejects.toThrow('either `body` or `rawBody`');
+    await expect(received({ method: 'GET /' })).rejects.toThrow('"GET /" is no method of HTTP');
+  });
+
   it.each(['off', 'follower'] as const)('finds the one node that serves if the others are %s', async (mode) => {
     const { client, executed } = await cluster(mode, mode, mode, 'serves');
     expect(await client.invoke(WRITE)).toEqual({ type: 'ok', node: 'n4' });

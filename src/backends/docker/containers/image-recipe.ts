@@ -6,6 +6,9 @@ import type { TarFile } from './tar.js';
 /** Build argument with the image that contains Assay's tools. Every image that Assay builds for an adapter extends it. */
 export const TOOLS_ARGUMENT = 'ASSAY_TOOLS';
 
+/** The instruction that gives the server's user a name and a home, unless earlier ones did. It needs root. */
+export const NAME_USER = 'RUN ["/assay/name-user"]';
+
 /** An image in the form that the engine builds. */
 export interface RecipeBuild {
   readonly dockerfile: string;
@@ -42,6 +45,7 @@ export function recipeBuild(system: string, { packages = [], files = {}, run = [
     instructions.push([`COPY --chown=${SERVER_UID}:${SERVER_UID} ${paths}`, `write ${path}`]);
   }
   for (const command of run) instructions.push([shell(command), `run ${command}`]);
+  instructions.push([NAME_USER, `name the user ${SERVER_UID}`]);
   instructions.push([`USER ${SERVER_UID}:${SERVER_UID}`, 'set the user'], ['WORKDIR /assay', 'set the folder']);
   return {
     dockerfile: instructions.map(([instruction]) => `${instruction}\n`).join(''),

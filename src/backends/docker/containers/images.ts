@@ -14,7 +14,7 @@ const LOCAL_BASE = 'assay-base:local';
 const REGISTRY_BASE = 'node:20-bookworm-slim';
 
 /** Files of `docker/` that every image is built from. */
-const CONTEXT = ['Dockerfile', 'sidecar.mjs', 'relay.mjs', 'wall-clock.c', 'slow-disk.c', 'own-disk'];
+const CONTEXT = ['Dockerfile', 'sidecar.mjs', 'relay.mjs', 'wall-clock.c', 'slow-disk.c', 'own-disk', 'name-user'];
 
 export interface Image {
   /**

@@ -12,16 +12,21 @@ const BREAK = '\r\n';
  * Reads an answer as far as it goes. Node's own parser works only on real sockets and in real time.
  *
  * @param hasEnded whether the server has closed the connection
+ * @param isHeadOnly whether it answers a HEAD request: it then has no body, whatever its headers say
  * @returns undefined while the head is incomplete
  */
-export function parseAnswer(bytes: Buffer, hasEnded: boolean): HttpAnswer | 'malformed' | undefined {
+export function parseAnswer(
+  bytes: Buffer,
+  hasEnded: boolean,
+  isHeadOnly = false,
+): HttpAnswer | 'malformed' | undefined {
   const headEnd = bytes.indexOf(BREAK + BREAK);
   if (headEnd < 0) return undefined;
   const head = bytes.toString('latin1', 0, headEnd);
   const rest = bytes.subarray(headEnd + 2 * BREAK.length);
   const status = Number(/^HTTP\/1\.[01] (\d{3})/.exec(head)?.[1]);
   if (Number.isNaN(status)) return 'malformed';
-  if (status < 200) return parseAnswer(rest, hasEnded);
+  if (status < 200) return parseAnswer(rest, hasEnded, isHeadOnly);
   const header = (name: string) => new RegExp(`^${name}:(.*)$`, 'im').exec(head)?.[1]?.trim();
   const answer = (body: Buffer, isComplete: boolean) => ({
     status,
@@ -29,6 +34,7 @@ export function parseAnswer(bytes: Buffer, hasEnded: boolean): HttpAnswer | 'mal
     text: body.toString(),
     isComplete,
   });
+  if (isHeadOnly) return answer(Buffer.alloc(0), true);
   if (/chunked/i.test(header('transfer-encoding') ?? '')) return answer(...joinChunks(rest));
   const length = status === 204 || status === 304 ? 0 : Number(header('content-length'));
   return Number.isNaN(length) ? answer(rest, hasEnded) : answer(rest.subarray(0, length), rest.length >= length);

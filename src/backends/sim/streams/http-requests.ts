@@ -2,7 +2,7 @@ import type { NodeId } from '../../../kernel/ids.js';
 import { usFromMs } from '../../../kernel/units.js';
 import type { Clock } from '../../../ports/clock.js';
 import type { Reply, Request, Requests } from '../../../ports/requests.js';
-import { decodeBody, encodeBody } from '../../http-bodies.js';
+import { decodeBody, encodeRequest } from '../../http-bodies.js';
 import type { World } from '../world.js';
 import { type HttpAnswer, parseAnswer } from './http-answer.js';
 import type { Socket } from './socket.js';
@@ -34,11 +34,10 @@ class Call {
     private readonly request: Request,
     private readonly resolve: (reply: Reply) => void,
   ) {
-    const body = encodeBody(request);
-    const head = [`${request.method} ${request.path} HTTP/1.1`, `host: ${node}:${context.port}`, 'connection: close'];
-    if (body !== undefined) head.push('content-type: application/json');
-    if (request.method !== 'GET' || body !== undefined) head.push(`content-length: ${Buffer.byteLength(body ?? '')}`);
-    this.unsent = Buffer.from(`${head.join('\r\n')}\r\n\r\n${body ?? ''}`);
+    const { method, headers, payload = Buffer.alloc(0) } = encodeRequest(request);
+    const fields = Object.entries({ host: `${node}:${context.port}`, connection: 'close', ...headers });
+    const head = [`${method} ${request.path} HTTP/1.1`, ...fields.map(([name, value]) => `${name}: ${value}`)];
+    this.unsent = Buffer.concat([Buffer.from(`${head.join('\r\n')}\r\n\r\n`), payload]);
   }
 
   start(): void {
@@ -79,7 +78,7 @@ class Call {
   private look(hasEnded: boolean, problem: string | undefined): void {
     const { clock } = this.context;
     const { collectMs } = this.request;
-    const answer = parseAnswer(this.received, hasEnded);
+    const answer = parseAnswer(this.received, hasEnded, this.request.method.toUpperCase() === 'HEAD');
     if (answer === 'malformed') {
       this.giveUp('the answer is not HTTP');
       return;

@@ -131,7 +131,12 @@ it('a closed port refuses, and no host outside the cluster exists', async () => 
 
 describe('HTTP', () => {
   const JSON_HEAD = 'HTTP/1.1 200 OK\r\nContent-Type: application/json\r\n';
-  const ask = (pieces: readonly string[], closes: boolean, more: Partial<Request> = {}) => {
+  const ask = (
+    pieces: readonly string[],
+    closes: boolean,
+    more: Partial<Request> = {},
+    expected = /^POST \/k\?x=1 HTTP\/1.1\r\n.*content-length: 6\r\n\r\n\["é"\]$/s,
+  ) => {
     const cluster = new ScriptedGuests();
     return cluster.play(async () => {
       let asked = '';
@@ -144,7 +149,7 @@ describe('HTTP', () => {
       });
       const request = { method: 'POST', path: '/k?x=1', body: ['é'], timeoutMs: 1000, ...more } as const;
       const reply = await simulatedHttp({ ...cluster, port: 80 }).request('n1', request);
-      expect(asked).toMatch(/^POST \/k\?x=1 HTTP\/1.1\r\n.*content-length: 6\r\n\r\n\["é"\]$/s);
+      expect(asked).toMatch(expected);
       return reply;
     });
   };
@@ -155,6 +160,14 @@ describe('HTTP', () => {
     ['the end of the connection', [`${JSON_HEAD}\r\n[1]`], true],
   ])('an answer ends by %s', async (_, pieces, closes) => {
     expect(await ask(pieces, closes)).toEqual({ kind: 'answered', status: 200, body: [1] });
+  });
+
+  it('a request has any method, headers and body', async () => {
+    const put = { method: 'PUT', body: undefined, rawBody: 'é', headers: { 'Content-Type': 'text/csv' } };
+    const sent = /^PUT .*close\r\ncontent-type: text\/csv\r\ncontent-length: 2\r\n\r\né$/s;
+    expect(await ask([`${JSON_HEAD}\r\n1`], true, put, sent)).toMatchObject({ body: 1 });
+    const head = await ask([`${JSON_HEAD}Content-Length: 3\r\n\r\n`], false, { method: 'HEAD' }, /^HEAD /);
+    expect(head).toEqual({ kind: 'answered', status: 200, body: undefined });
   });
 
   it('an endless answer is collected', async () => {

@@ -19,6 +19,7 @@ describe('the recipe of an image', () => {
       'COPY --chown=10001:10001 ["files/0","/app/server.py"]',
       'COPY --chown=10001:10001 ["files/1","/app/\\\\$start"]',
       'RUN ["/bin/sh","-ec","make\\nmake install \\"$PREFIX\\""]',
+      'RUN ["/assay/name-user"]',
       'USER 10001:10001',
       'WORKDIR /assay',
     ]);
