@@ -9,7 +9,7 @@ export const WAL_FILE = 'wal';
 /**
  * Bytes of a frame's header. A frame on disk, little endian: payload length, CRC-32 of the payload, CRC-32 of these
  * eight bytes, payload (JSON). The header has its own checksum because a wrong length would make a damaged record look
- * like a torn tail.
+ * like a torn tail. That checksum is inverted if earlier frames were not yet synced when this one was written.
  */
 const HEADER_BYTES = 12;
 
@@ -26,6 +26,10 @@ export interface RecoveredLog {
 
 /** A node's write-ahead log. Records are appended, made durable by `sync`, and replaced as a whole by a compaction. */
 export class WriteAheadLog {
+  /** Numbers of frames that this process has appended, and of those that it knows to be durable. */
+  private appended = 0;
+  private synced = 0;
+
   constructor(
     private readonly disk: Disk,
     private readonly file: string = WAL_FILE,
@@ -55,17 +59,25 @@ export class WriteAheadLog {
 
   append(records: readonly DurableRecord[]): void {
     // One write for each record, so that a power failure may keep some records and lose others.
-    for (const record of records) this.disk.append(this.file, new Frame(record));
+    for (const record of records) this.disk.append(this.file, new Frame(record, this.appended++ > this.synced));
   }
 
   /** Calls `done` when all earlier appends are durable. */
   sync(done: (error?: Error) => void): void {
-    this.disk.sync(this.file, done);
+    this.disk.sync(this.file, this.counting(done));
   }
 
   /** Replaces the whole log by `records`, atomically. Calls `done` when that is durable. */
   replace(records: readonly DurableRecord[], done: (error?: Error) => void): void {
-    this.disk.replace(this.file, new Frames(records), done);
+    this.disk.replace(this.file, new Frames(records), this.counting(done));
+  }
+
+  private counting(done: (error?: Error) => void): (error?: Error) => void {
+    const { appended } = this;
+    return (error) => {
+      if (!error) this.synced = appended;
+      done(error);
+    };
   }
 }
 
@@ -82,10 +94,15 @@ function recordsOf(writes: readonly Write[]): DurableRecord[] | undefined {
 
 /** A record to write. It is encoded only if the disk needs its bytes. */
 class Frame implements UnmadeWrite {
-  constructor(readonly record: DurableRecord) {}
+  constructor(
+    readonly record: DurableRecord,
+    private readonly followsUnsynced: boolean,
+  ) {}
 
   bytes(): Uint8Array {
-    return encodeRecord(this.record);
+    const frame = encodeRecord(this.record);
+    if (this.followsUnsynced) frame.writeInt32LE(~frame.readInt32LE(8), 8);
+    return frame;
   }
 }
 
@@ -98,8 +115,8 @@ class Frames implements UnmadeWrite {
   }
 }
 
-/** Encodes one record as a frame. */
-export function encodeRecord(record: DurableRecord): Uint8Array {
+/** Encodes one record as a frame that follows durable ones. */
+export function encodeRecord(record: DurableRecord): Buffer {
   const payload = JSON.stringify(record);
   const length = Buffer.byteLength(payload);
   const frame = Buffer.allocUnsafe(HEADER_BYTES + length);
@@ -111,9 +128,9 @@ export function encodeRecord(record: DurableRecord): Uint8Array {
 }
 
 /**
- * Decodes a log. The last frame is torn if the file ends inside it, or if the frame's bytes in some sector are all
- * zeros (as in etcd's WAL; JSON contains no zero byte). The write of a torn frame never finished, so no sync covered
- * it. Any other wrong checksum means that the file was damaged later.
+ * Decodes a log. A frame is torn if the file ends inside it, or if parts of it were never written, which read as zeros (as
+ * in etcd's WAL; JSON contains no zero byte). No sync covered such a frame, or those after it. But if a later frame says
+ * that all before it was synced, the zeros are damage, as is any other wrong checksum.
  *
  * @throws AssayError `bad-file` for such damage, naming file, offset and record
  */
@@ -130,8 +147,8 @@ export function decodeRecords(
     const torn = (): RecoveredLog => ({ records, validBytes: offset, tornBytes: buffer.length - offset });
     const start = offset + HEADER_BYTES;
     if (start > buffer.length) return torn();
-    if (crc32(buffer.subarray(offset, offset + 8)) !== buffer.readUInt32LE(offset + 8)) {
-      if (isZero(buffer, Math.max(offset, sectorOf(buffer.length - 1)), buffer.length)) return torn();
+    if (headerAt(buffer, offset) === 'wrong') {
+      if (isUnwritten(buffer, offset, Math.min(start + 1, buffer.length))) return torn();
       if (isDamageTheEnd()) return torn();
       throw damaged(file, offset, records.length, 'its header does not match its checksum');
     }
@@ -139,7 +156,7 @@ export function decodeRecords(
     if (end > buffer.length) return torn();
     const payload = buffer.subarray(start, end);
     if (crc32(payload) !== buffer.readUInt32LE(offset + 4)) {
-      if (end === buffer.length && hasZeroSector(buffer, start, end)) return torn();
+      if (isUnwritten(buffer, start, end)) return torn();
       if (isDamageTheEnd()) return torn();
       if (!isDamageUsed()) throw damaged(file, offset, records.length, 'its content does not match its checksum');
     }
@@ -151,6 +168,21 @@ export function decodeRecords(
     offset = end;
   }
   return { records, validBytes: offset, tornBytes: 0 };
+}
+
+function headerAt(buffer: Buffer, offset: number): 'after-synced' | 'after-unsynced' | 'wrong' {
+  const difference = crc32(buffer.subarray(offset, offset + 8)) ^ buffer.readInt32LE(offset + 8);
+  if (difference === 0) return 'after-synced';
+  return difference === ~0 ? 'after-unsynced' : 'wrong';
+}
+
+/** Whether a power failure explains these wrong bytes. The last one is a bracket of the JSON, which no flipped bit makes zero. */
+function isUnwritten(buffer: Buffer, from: number, to: number): boolean {
+  if (buffer[to - 1] !== 0 && !hasZeroSector(buffer, from, to)) return false;
+  for (let offset = to - 1; offset + HEADER_BYTES < buffer.length; offset++) {
+    if (headerAt(buffer, offset) === 'after-synced') return false;
+  }
+  return true;
 }
 
 function hasZeroSector(buffer: Buffer, from: number, to: number): boolean {

@@ -1,7 +1,7 @@
 import { AssayError } from '../kernel/errors.js';
 import type { Fault, Faults } from '../ports/faults.js';
 
-/** Whether the fault needs the file system that the simulator gives its guests. */
+/** Whether the fault needs the file system of the simulator. */
 export function damagesFiles(fault: Fault): boolean {
   return fault.kind === 'power' && (fault.damage?.length ?? 0) > 0;
 }
@@ -10,12 +10,12 @@ export function damagesFiles(fault: Fault): boolean {
 export function cannotDamageFiles(who: string): AssayError {
   return new AssayError(
     'unsupported',
-    `${who} asks for \`damage\` to files, which only guests in the simulator can get`,
+    `${who} asks for \`damage\` to files, which only the simulator can do`,
     'Leave `damage` out. A power failure still loses unsynced writes.',
   );
 }
 
-/** For nodes that are no guests. A user's nemesis may ask for damage without having declared it. */
+/** For the other backends. A user's nemesis may ask for damage without having declared it. */
 export function refusingDamage(faults: Faults): Faults {
   return {
     inject: (fault) => (damagesFiles(fault) ? Promise.reject(cannotDamageFiles('a nemesis')) : faults.inject(fault)),

@@ -64,8 +64,7 @@ export function planNemesis(
   );
   const isImpossible = kinds.length === 0 && leftOut.length > 0;
   if (isImpossible && !ifPossible) throw unsupportedNemesis(nemesis, leftOut, place, abilities);
-  if (nemesis.damagesFiles?.(options) && !areGuests(place.system, place.traits))
-    throw cannotDamageFiles(`nemesis ${name}`);
+  if (nemesis.damagesFiles?.(options) && !place.traits.virtualTime) throw cannotDamageFiles(`nemesis ${name}`);
   const { interval, duration } = options as RoundOptions;
   const rounds = hasOwn(nemesis, 'rounds') ? 0 : (options as RoundOptions).rounds;
   const spec = { name, options: asWritten(schema, given) };

@@ -3,7 +3,6 @@ import { type Catalogue, find, findWorkload, namesOf, traitsOf } from '../catalo
 import { usersPluginsAmong } from '../catalogue/namesakes.js';
 import { asWritten, parseOptions } from '../catalogue/parse-options.js';
 import { flatSystem } from '../contracts/flat-system.js';
-import { areGuests } from '../contracts/node-traits.js';
 import type { Abilities, System } from '../contracts/system.js';
 import type { BackendTraits } from '../contracts/traits.js';
 import type { Workload } from '../contracts/workload.js';
@@ -56,7 +55,7 @@ export async function planRun(options: RunOptions, catalogue: Catalogue): Promis
   const wanted = planWith(abilities).flatMap(({ kinds }) => kinds);
   const kinds = [...wanted, ...scheduledFaults(options).map(({ kind }) => kind)];
   const tried = await backend.abilities(system, kinds, systemOptions);
-  requirePlayable({ ...options, ...names }, tried, areGuests(system, traits));
+  requirePlayable({ ...options, ...names }, tried, traits.virtualTime);
   const planned = planWith(tried);
   const nemeses = planned.filter(({ kinds, leftOut }) => kinds.length > 0 || leftOut.length === 0);
   const unavailable = await backend.unavailable();

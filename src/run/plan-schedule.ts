@@ -10,7 +10,7 @@ export function scheduledFaults({ schedule }: RunOptions): Fault[] {
 }
 
 /** @throws AssayError if the run has a schedule that this cluster cannot follow */
-export function requirePlayable(options: RunOptions, abilities: Abilities, hasGuests = false): void {
+export function requirePlayable(options: RunOptions, abilities: Abilities, isSimulated = false): void {
   const { schedule, backend, nemeses } = options;
   if (schedule === undefined) return;
   if (nemeses.length > 0) {
@@ -23,7 +23,7 @@ export function requirePlayable(options: RunOptions, abilities: Abilities, hasGu
     if (!ability.able) {
       throw new AssayError('unsupported', `backend ${backend} cannot inject ${which}: ${ability.reason}`, 'Remove it.');
     }
-    if (damagesFiles(fault) && !hasGuests) throw cannotDamageFiles(which);
+    if (damagesFiles(fault) && !isSimulated) throw cannotDamageFiles(which);
     const stranger = [...nodesOf(fault), ...(leader === undefined ? [] : [leader])].find(
       (node) => !nodes.includes(node),
     );

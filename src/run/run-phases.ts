@@ -1,7 +1,6 @@
 import type { Cluster } from '../backends/cluster.js';
 import { serviceOf } from '../checkers/availability.js';
 import type { CatchUp } from '../checkers/catch-up.js';
-import { areGuests } from '../contracts/node-traits.js';
 import { type Client, isolationOf, promiseOf } from '../contracts/system.js';
 import type { WorkloadRun } from '../contracts/workload.js';
 import type { Operation, Outcome, Phase, ProcessId } from '../history/events.js';
@@ -69,7 +68,7 @@ export class RunPhases {
   constructor(private readonly context: PhasesContext) {
     const { plan, cluster, recorder, cues, random, note, signal } = context;
     const { clock, nodes } = cluster;
-    const faults = areGuests(plan.system, plan.traits) ? cluster.faults : refusingDamage(cluster.faults);
+    const faults = plan.traits.virtualTime ? cluster.faults : refusingDamage(cluster.faults);
     this.clientRandom = random.fork('clients');
     this.unserved = new Unserved(plan.options.operationTimeoutMs);
     this.syncs = new SyncWatch(clock);

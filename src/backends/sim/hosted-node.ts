@@ -5,10 +5,13 @@ import type { NodeId } from '../../kernel/ids.js';
 import type { Random } from '../../kernel/random.js';
 import { asError } from '../../kernel/thrown.js';
 import { Host, type HostRequest, type Respond } from '../../node/host.js';
-import type { Link } from '../../ports/faults.js';
+import { WAL_FILE } from '../../node/wal.js';
+import type { Link, PowerDamage } from '../../ports/faults.js';
 import type { Network } from '../../ports/network.js';
 import { type LinkNetwork, type NetworkLink, Packet } from '../network/network.js';
-import { DiskFull } from './disk.js';
+import { DiskFull } from './files/disk-full.js';
+import type { FlippedBit } from './files/file.js';
+import { HostDisk } from './files/host-disk.js';
 import { SimNode } from './node.js';
 import type { World } from './world.js';
 
@@ -30,6 +33,7 @@ export type CreateProtocol = (
 
 /** A machine whose process is a protocol in Assay's host. */
 export class HostedSimNode extends SimNode {
+  private readonly files = new HostDisk(this.disk, this);
   private host: Host | undefined;
   private protocol: Protocol<unknown> | undefined;
   private bugEffectsBefore = 0;
@@ -81,7 +85,7 @@ export class HostedSimNode extends SimNode {
     this.host = new Host(this.protocol, {
       clock: this.clock,
       network: this.connect(),
-      disk: this.disk,
+      disk: this.files,
       options: this.options,
       trace: (step) => events.trace(id, step),
       note: (text) => events.note(`${id}: ${text}`),
@@ -109,6 +113,21 @@ export class HostedSimNode extends SimNode {
     this.host?.handle(request, respond);
   }
 
+  override losePower(damage?: readonly PowerDamage[]): number {
+    // Closing draws a number, with or without a process. Stored schedules depend on that.
+    if (!this.alive) this.files.close();
+    return super.losePower(damage);
+  }
+
+  /** The host knows its files by their names alone. */
+  override putFile(path: string, text: string): void {
+    super.putFile(path.slice(path.lastIndexOf('/') + 1), text);
+  }
+
+  flipBit(): FlippedBit | undefined {
+    return this.files.flipBit(WAL_FILE);
+  }
+
   /** Stops the process gracefully, as SIGTERM does. */
   stop(): void {
     this.isStopped = true;
@@ -121,6 +140,7 @@ export class HostedSimNode extends SimNode {
 
   protected endProcess(): void {
     this.host = undefined;
+    this.files.close();
     // The next process may refuse its disk and never listen.
     this.receive = () => {};
   }

@@ -3,11 +3,11 @@ import type { NodeId } from '../../kernel/ids.js';
 import type { Random } from '../../kernel/random.js';
 import type { Micros } from '../../kernel/units.js';
 import type { HostRequest, Respond } from '../../node/host.js';
-import { WAL_FILE } from '../../node/wal.js';
 import type { PowerDamage } from '../../ports/faults.js';
 import type { TraitorPlan } from '../../ports/traitors.js';
 import { NodeClock } from './clocks.js';
-import { type FlippedBit, SimDisk } from './disk.js';
+import { SimDisk } from './disk.js';
+import type { FlippedBit } from './files/file.js';
 import type { World } from './world.js';
 
 /** A connection to a node's client port. */
@@ -49,7 +49,7 @@ export abstract class SimNode {
     private readonly originalOptions: OptionValues,
   ) {
     this.clock = new NodeClock(world, this);
-    this.disk = new SimDisk(world, this, random.fork('disk'));
+    this.disk = new SimDisk(world, random.fork('disk'));
   }
 
   get isPaused(): boolean {
@@ -90,16 +90,21 @@ export abstract class SimNode {
   /** Kills the process. Its writes survive on disk. */
   kill(): void {
     if (!this.alive) return;
-    this.die();
-    this.disk.kill();
+    this.endProcess();
+    this.incarnation++;
+    this.waiting = [];
+    this.clock.forgetTimers();
+    this.disk.dropQueue();
+    for (const connection of this.connections) connection.reset();
+    this.connections.clear();
   }
 
   /**
    * Like `kill`, but unsynced writes are lost, even if the process was already dead. Returns the number of lost bytes.
    */
-  losePower(_damage?: readonly PowerDamage[]): number {
-    if (this.alive) this.die();
-    return this.disk.losePower();
+  losePower(damage: readonly PowerDamage[] = []): number {
+    this.kill();
+    return this.disk.losePower(damage);
   }
 
   /** The node is being removed from its cluster. A hosted protocol runs on; a guest may then end by itself. */
@@ -117,13 +122,11 @@ export abstract class SimNode {
 
   /** Writes a whole file, durably. Only while no process runs. */
   putFile(path: string, text: string): void {
-    this.disk.put(path.slice(path.lastIndexOf('/') + 1), text);
+    this.disk.system.putFile(path, Buffer.from(text), this.wallUs());
   }
 
   /** Flips one bit where the next process must notice it. Undefined if nothing is stored there. */
-  flipBit(): FlippedBit | undefined {
-    return this.disk.flipBit(WAL_FILE);
-  }
+  abstract flipBit(): FlippedBit | undefined;
 
   pause(): void {
     this.paused = true;
@@ -148,12 +151,7 @@ export abstract class SimNode {
     else event.handle();
   }
 
-  private die(): void {
-    this.endProcess();
-    this.incarnation++;
-    this.waiting = [];
-    this.clock.forgetTimers();
-    for (const connection of this.connections) connection.reset();
-    this.connections.clear();
+  protected wallUs(): Micros {
+    return Math.round(1000 * this.clock.wallMs());
   }
 }

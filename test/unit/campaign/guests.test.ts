@@ -39,19 +39,9 @@ describe('a hunt of guests', () => {
   });
 });
 
-it.each<[Partial<RunOptions>, string]>([
-  [{ nemeses: [{ name: 'power', options: { damage: 'names' } }] }, 'nemesis power asks for `damage`'],
-  [{ nemeses: [{ name: 'kill', options: { cue: 'disk' } }] }, 'cannot wait for cue=disk'],
-  [
-    {
-      schedule: {
-        faults: [{ fromUs: 0, untilUs: 1, nemesis: '', fault: { kind: 'power', nodes: ['n1'], damage: ['names'] } }],
-      },
-    },
-    'fault 1 of the schedule (power) asks for `damage`',
-  ],
-])('nodes that are no guests refuse %j', async (given, message) => {
-  await expect(planRun(runOptions({ system: 'raft', ...given }), catalogue)).rejects.toThrow(message);
+it('nodes that are no guests refuse to wait for a step of their disk', async () => {
+  const options = runOptions({ system: 'raft', nemeses: [{ name: 'kill', options: { cue: 'disk' } }] });
+  await expect(planRun(options, catalogue)).rejects.toThrow('cannot wait for cue=disk');
 });
 
 it('cues favour rare disk steps', async () => {

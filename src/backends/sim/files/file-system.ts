@@ -1,10 +1,10 @@
 import { posix } from 'node:path';
 import type { Random } from '../../../kernel/random.js';
 import type { Micros } from '../../../kernel/units.js';
+import type { Write } from '../../../ports/disk.js';
 import type { PowerDamage } from '../../../ports/faults.js';
 import { SystemError } from '../../../ports/system-error.js';
-import type { FlippedBit } from '../disk.js';
-import { File } from './file.js';
+import { File, type FlippedBit } from './file.js';
 import { Folder, type Inode, UnsyncedNames } from './names.js';
 
 /** One machine's files and folders, in memory. They outlive its processes. */
@@ -47,7 +47,7 @@ export class FileSystem {
     });
   }
 
-  /** Makes a folder and those above it, durably. Only while no process runs. */
+  /** Makes a folder and those above it, durably. */
   putFolder(path: string, nowUs: Micros): Folder {
     return partsOf(path).reduce((folder, name) => {
       const inner = folder.current.get(name);
@@ -55,12 +55,22 @@ export class FileSystem {
     }, this.root);
   }
 
-  /** Writes a whole file, durably. Only while no process runs. */
-  putFile(path: string, bytes: Uint8Array, nowUs: Micros): void {
+  /** A synced file that has no name yet. */
+  newFile(content: Write, nowUs: Micros): File {
     const file = new File(this.nextNumber(), nowUs);
-    file.change({ number: file.inode, offset: 0, bytes });
+    if (!(content instanceof Uint8Array) || content.length > 0) file.append(file.inode, content);
     file.sync(file.inode);
-    this.put(this.putFolder(posix.dirname(path), nowUs), posix.basename(path), file);
+    return file;
+  }
+
+  /** Gives a file this path, durably, in place of any other. */
+  link(path: string, file: File): File {
+    return this.put(this.putFolder(posix.dirname(path), file.modifiedUs), posix.basename(path), file);
+  }
+
+  /** Writes a whole file, durably. */
+  putFile(path: string, content: Write, nowUs: Micros): File {
+    return this.link(path, this.newFile(content, nowUs));
   }
 
   /** Call it when the process has died. @returns the number of unsynced bytes that were lost */
@@ -81,20 +91,8 @@ export class FileSystem {
   flipBit(pattern: string, random: Random): FlippedBit | undefined {
     const escaped = pattern.split('*').map((text) => text.replace(/[^\w/]/g, '\\$&'));
     const matches = new RegExp(`^${escaped.join('[^/]*')}$`);
-    const [path, file] = this.files().findLast(([each, { durable }]) => matches.test(each) && durable.size > 0) ?? [];
-    if (!file) return undefined;
-    const [at, bit] = [random.int(0, file.durable.size - 1), random.int(0, 7)];
-    const good = file.durable.read(at, 1)[0] ?? 0;
-    const replace = (from: number, to: number) => {
-      for (const content of [file.current, file.durable]) {
-        if (content.read(at, 1)[0] === from) content.write(at, Uint8Array.of(to));
-      }
-    };
-    replace(good, good ^ (1 << bit));
-    return {
-      detail: `bit ${bit} of byte ${at} in the file ${path} is flipped`,
-      restore: () => replace(good ^ (1 << bit), good),
-    };
+    const found = this.files().findLast(([path, { durable }]) => matches.test(path) && durable.size > 0);
+    return found?.[1].flipBit(found[0], random);
   }
 
   private put<T extends Inode>(folder: Folder, name: string, inode: T): T {

@@ -1,5 +1,6 @@
 import type { Random } from '../../../kernel/random.js';
 import type { Micros } from '../../../kernel/units.js';
+import { bytesOf, type Write } from '../../../ports/disk.js';
 import type { PowerDamage } from '../../../ports/faults.js';
 import { Bytes } from './bytes.js';
 
@@ -14,12 +15,26 @@ export interface FileChange {
   readonly bytes?: Uint8Array;
 }
 
+/** A write at the end of the file. Its offset is not computed, for that would encode all writes before it. */
+interface Append {
+  readonly number: number;
+  readonly appended: Write;
+}
+
+/** Damage to a stored file. */
+export interface FlippedBit {
+  /** Which bit, for the report. */
+  readonly detail: string;
+  /** Restores the bit, as a copy of the disk would. */
+  restore(): void;
+}
+
 /** A file as processes see it, and as the disk has it. */
 export class File {
   readonly kind = 'file';
   current = new Bytes();
   readonly durable = new Bytes();
-  private unsynced: FileChange[] = [];
+  private unsynced: (FileChange | Append)[] = [];
 
   constructor(
     readonly inode: number,
@@ -40,10 +55,37 @@ export class File {
     };
   }
 
+  append(number: number, write: Write): void {
+    this.current.append(write);
+    this.unsynced.push({ number, appended: write });
+  }
+
   /** Makes the changes up to this number durable. */
   sync(upTo: number): void {
-    for (const change of this.unsynced) if (change.number <= upTo) apply(this.durable, change);
-    this.unsynced = this.unsynced.filter(({ number }) => number > upTo);
+    let count = 0;
+    for (const change of this.unsynced) {
+      if (change.number > upTo) break;
+      apply(this.durable, change);
+      count++;
+    }
+    this.unsynced = this.unsynced.slice(count);
+  }
+
+  /** Flips one of the durable bits. Undefined if there is none. */
+  flipBit(path: string, random: Random): FlippedBit | undefined {
+    if (this.durable.size === 0) return undefined;
+    const [at, bit] = [random.int(0, this.durable.size - 1), random.int(0, 7)];
+    const good = this.durable.read(at, 1)[0] ?? 0;
+    const replace = (from: number, to: number) => {
+      for (const content of [this.current, this.durable]) {
+        if (content.read(at, 1)[0] === from) content.write(at, Uint8Array.of(to));
+      }
+    };
+    replace(good, good ^ (1 << bit));
+    return {
+      detail: `bit ${bit} of byte ${at} in the file ${path} is flipped`,
+      restore: () => replace(good ^ (1 << bit), good),
+    };
   }
 
   /**
@@ -55,15 +97,18 @@ export class File {
   losePower(damage: readonly PowerDamage[], random: Random): number {
     const { durable, unsynced } = this;
     const kept = random.int(0, unsynced.length);
+    const reorders = damage.includes('reorder');
+    const safe = reorders ? 0 : kept;
+    for (const change of unsynced.slice(0, safe)) apply(durable, change);
     let lost = 0;
-    for (const [at, change] of unsynced.entries()) {
+    for (const [at, change] of withOffsets(unsynced.slice(safe), durable).entries()) {
       const { offset, bytes } = change;
-      const mayReach = damage.includes('reorder') || at === kept;
-      if (damage.includes('reorder') ? random.chance(0.5) : at < kept) apply(durable, change);
-      else if (bytes && mayReach && damage.includes('sectors')) lost += this.tear(offset, bytes, random);
+      const isNext = safe + at === kept;
+      if (reorders && random.chance(0.5)) apply(durable, change);
+      else if (bytes && (reorders || isNext) && damage.includes('sectors')) lost += this.tear(offset, bytes, random);
       else if (bytes) {
         // Only a write at the end can be cut anywhere, because the length of the file is stored apart.
-        const length = at === kept && offset >= durable.size ? random.int(0, bytes.length - 1) : 0;
+        const length = isNext && offset >= durable.size ? random.int(0, Math.max(0, bytes.length - 1)) : 0;
         durable.write(offset, bytes.subarray(0, length));
         lost += bytes.length - length;
       }
@@ -86,7 +131,18 @@ export class File {
   }
 }
 
-function apply(content: Bytes, { offset, bytes }: FileChange): void {
-  if (bytes) content.write(offset, bytes);
-  else content.resize(offset);
+function apply(content: Bytes, change: FileChange | Append): void {
+  if ('appended' in change) content.append(change.appended);
+  else if (change.bytes) content.write(change.offset, change.bytes);
+  else content.resize(change.offset);
+}
+
+/** @param before the content to which the first change applies */
+function withOffsets(changes: readonly (FileChange | Append)[], before: Bytes): FileChange[] {
+  let size = changes.length > 0 ? before.size : 0;
+  return changes.map((each) => {
+    const change = 'appended' in each ? { number: each.number, offset: size, bytes: bytesOf(each.appended) } : each;
+    size = change.bytes ? Math.max(size, change.offset + change.bytes.length) : change.offset;
+    return change;
+  });
 }

@@ -5,7 +5,7 @@ import { SystemError } from '../../../ports/system-error.js';
 import type { SimDisk } from '../disk.js';
 import type { ProcessTime } from '../guests/process-time.js';
 import { File, type FileChange } from './file.js';
-import { asFolder, type FileSystem } from './file-system.js';
+import { asFolder } from './file-system.js';
 import { Folder, type Inode, type Naming } from './names.js';
 
 /**
@@ -23,8 +23,6 @@ const MAX_FILE_BYTES = 256 * 2 ** 20;
 export type DiskStep = 'write' | 'truncate' | 'create' | 'remove' | 'rename' | 'sync';
 
 interface Context {
-  readonly system: FileSystem;
-  /** Its faults and its speed. */
   readonly disk: SimDisk;
   readonly time: ProcessTime;
   readonly wallUs: () => Micros;
@@ -37,11 +35,11 @@ export class ProcessFiles implements Files {
   constructor(private readonly context: Context) {}
 
   open(path: string, { create, exclusive, truncate }: Parameters<Files['open']>[1] = {}): OpenFile {
-    const { system, wallUs } = this.context;
-    const { inode, ...place } = system.locate(path);
+    const { disk, wallUs } = this.context;
+    const { inode, ...place } = disk.system.locate(path);
     if (inode && create && exclusive) throw new SystemError('EEXIST');
     if (!inode && !create) throw new SystemError('ENOENT');
-    const opened = inode ?? new File(system.nextNumber(), wallUs());
+    const opened = inode ?? new File(disk.system.nextNumber(), wallUs());
     if (!inode) this.name('create', path, [{ ...place, inode: opened }]);
     const file = new Opened(this.context, opened, path);
     if (truncate && inode) file.truncate(0);
@@ -49,18 +47,18 @@ export class ProcessFiles implements Files {
   }
 
   stat(path: string): FileStatus {
-    return statusOf(this.context.system.find(path));
+    return statusOf(this.context.disk.system.find(path));
   }
 
   list(path: string): string[] {
-    return [...asFolder(this.context.system.find(path)).current.keys()].sort();
+    return [...asFolder(this.context.disk.system.find(path)).current.keys()].sort();
   }
 
   makeFolder(path: string): void {
-    const { system, wallUs } = this.context;
-    const { inode, ...place } = system.locate(path);
+    const { disk, wallUs } = this.context;
+    const { inode, ...place } = disk.system.locate(path);
     if (inode) throw new SystemError('EEXIST');
-    this.name('create', path, [{ ...place, inode: new Folder(system.nextNumber(), wallUs()) }]);
+    this.name('create', path, [{ ...place, inode: new Folder(disk.system.nextNumber(), wallUs()) }]);
   }
 
   removeFolder(path: string): void {
@@ -77,7 +75,7 @@ export class ProcessFiles implements Files {
 
   rename(from: string, to: string): void {
     const source = this.existing(from);
-    const target = this.context.system.locate(to);
+    const target = this.context.disk.system.locate(to);
     const { inode } = source;
     if (target.inode === inode) return;
     if (posix.resolve('/', to).startsWith(`${posix.resolve('/', from)}/`)) throw new SystemError('EINVAL');
@@ -92,17 +90,17 @@ export class ProcessFiles implements Files {
   }
 
   private existing(path: string): Naming & { readonly inode: Inode } {
-    const { inode, folder, name } = this.context.system.locate(path);
+    const { inode, folder, name } = this.context.disk.system.locate(path);
     if (!inode) throw new SystemError('ENOENT');
     if (name === '') throw new SystemError('EACCES');
     return { folder, name, inode };
   }
 
   private name(step: DiskStep, path: string, namings: readonly Naming[]): void {
-    const { system, disk, time, onStep } = this.context;
+    const { disk, time, onStep } = this.context;
     if (step === 'create' && disk.faults.full > 0) throw new SystemError('ENOSPC');
     time.spend(CHANGE_US);
-    time.defer(() => onStep(step, path), system.names.add({ number: system.nextNumber(), namings }));
+    time.defer(() => onStep(step, path), disk.system.names.add({ number: disk.system.nextNumber(), namings }));
   }
 }
 
@@ -154,20 +152,20 @@ class Opened implements OpenFile {
   /** What makes the changes until now durable. */
   private commit(): () => void {
     const { context, inode, path } = this;
-    const upTo = context.system.nextNumber();
+    const upTo = context.disk.system.nextNumber();
     return () => {
       if (inode.kind === 'file') inode.sync(upTo);
-      else context.system.names.sync(inode, upTo);
+      else context.disk.system.names.sync(inode, upTo);
       context.onStep('sync', path);
     };
   }
 
   private change(step: DiskStep, change: Omit<FileChange, 'number'>): void {
-    const { system, time, wallUs, onStep } = this.context;
+    const { disk, time, wallUs, onStep } = this.context;
     const file = this.file(change.offset);
     file.modifiedUs = wallUs();
     time.spend(CHANGE_US);
-    time.defer(() => onStep(step, this.path), file.change({ ...change, number: system.nextNumber() }));
+    time.defer(() => onStep(step, this.path), file.change({ ...change, number: disk.system.nextNumber() }));
   }
 
   /** On a full disk, a file can still fill its last block. */

@@ -8,8 +8,7 @@ import type { HostRequest, Respond } from '../../../node/host.js';
 import type { PowerDamage } from '../../../ports/faults.js';
 import type { ClusterOptions } from '../../cluster.js';
 import { LineSplitter } from '../../process/streams/line-splitter.js';
-import type { FlippedBit } from '../disk.js';
-import { FileSystem } from '../files/file-system.js';
+import type { FlippedBit } from '../files/file.js';
 import { SimNode } from '../node.js';
 import type { Host, Tcp } from '../streams/tcp.js';
 import type { World } from '../world.js';
@@ -57,7 +56,6 @@ export class GuestNode extends SimNode {
   readonly log = new GuestLog();
   readonly host: Host;
   override readonly servesWithinUs = START_US;
-  private system = new FileSystem();
   private isDiskNew = true;
   private process: GuestProcess | undefined;
   private startedUs: Micros = 0;
@@ -86,7 +84,7 @@ export class GuestNode extends SimNode {
     const { files, ...launch } = role.launch(id, this.options);
     if (this.isDiskNew) for (const [path, text] of Object.entries(files)) this.putFile(path, text);
     this.isDiskNew = false;
-    for (const folder of [DATA_FOLDER, '/tmp']) this.system.putFolder(folder, this.wallUs());
+    for (const folder of [DATA_FOLDER, '/tmp']) this.disk.system.putFolder(folder, this.wallUs());
     this.incarnation++;
     this.startedUs = world.nowUs;
     host.hasPower = true;
@@ -105,7 +103,6 @@ export class GuestNode extends SimNode {
       tcp,
       host,
       node: this,
-      system: this.system,
       random: this.random.fork(`process ${this.incarnation}`),
       onOutput: (to, bytes) => {
         if (to === 'stderr') options.onStderr?.(id, bytes);
@@ -140,8 +137,8 @@ export class GuestNode extends SimNode {
   override losePower(damage: readonly PowerDamage[] = []): number {
     this.host.hasPower = false;
     this.host.outages++;
-    super.losePower();
-    return this.system.losePower(damage, this.random.fork(`power ${this.host.outages}`));
+    this.kill();
+    return this.disk.losePower(damage, this.random.fork(`power ${this.host.outages}`));
   }
 
   override leave(): void {
@@ -154,17 +151,13 @@ export class GuestNode extends SimNode {
   }
 
   override emptyDisk(): void {
-    this.system = new FileSystem();
+    super.emptyDisk();
     this.isDiskNew = true;
   }
 
-  override putFile(path: string, text: string): void {
-    this.system.putFile(path, Buffer.from(text), this.wallUs());
-  }
-
-  override flipBit(): FlippedBit | undefined {
+  flipBit(): FlippedBit | undefined {
     const pattern = this.role.checksummedFiles ?? '';
-    return this.disk.damagedBy(this.system.flipBit(pattern, this.random.fork(`bit ${this.incarnation}`)));
+    return this.disk.damagedBy(this.disk.system.flipBit(pattern, this.random.fork(`bit ${this.incarnation}`)));
   }
 
   stop(): void {
@@ -176,10 +169,6 @@ export class GuestNode extends SimNode {
     this.process = undefined;
     this.outputs?.stderr.finish();
     this.role.ended?.(this.id);
-  }
-
-  private wallUs(): Micros {
-    return Math.round(1000 * this.clock.wallMs());
   }
 
   private ended(ending: Ending): void {

@@ -2,7 +2,6 @@ import type { Guest, GuestProgram, Halt, Machine } from '../../../guests/guest.j
 import type { Random } from '../../../kernel/random.js';
 import type { Micros } from '../../../kernel/units.js';
 import type { Files } from '../../../ports/files.js';
-import type { FileSystem } from '../files/file-system.js';
 import { type DiskStep, ProcessFiles } from '../files/process-files.js';
 import type { SimNode } from '../node.js';
 import { ProcessStreams } from '../streams/process-streams.js';
@@ -28,7 +27,6 @@ export type Ending = Exclude<Halt, { kind: 'waits' }>;
 export interface ProcessContext {
   readonly world: World;
   readonly node: SimNode;
-  readonly system: FileSystem;
   readonly tcp: Tcp;
   readonly host: Host;
   readonly program: GuestProgram;
@@ -62,7 +60,7 @@ export class GuestProcess implements Machine {
   private alarm: { readonly untilUs: Micros; readonly timer: unknown } | undefined;
 
   constructor(private readonly context: ProcessContext) {
-    const { world, node, system, tcp, host, onDiskStep } = context;
+    const { world, node, tcp, host, onDiskStep } = context;
     const time = new ProcessTime(world, node, () => this.turn());
     this.name = node.id;
     this.args = context.args;
@@ -70,7 +68,7 @@ export class GuestProcess implements Machine {
     this.random = context.random;
     this.wallAheadUs = context.random.fork('wall clock').int(0, 999);
     this.time = time;
-    this.files = new ProcessFiles({ system, disk: node.disk, time, wallUs: () => this.wallUs(), onStep: onDiskStep });
+    this.files = new ProcessFiles({ disk: node.disk, time, wallUs: () => this.wallUs(), onStep: onDiskStep });
     this.streams = new ProcessStreams(tcp, host, time);
     time.wake();
   }

@@ -2,18 +2,32 @@ import fc from 'fast-check';
 import { describe, expect, it } from 'vitest';
 import { HarnessClock } from '../../../../src/backends/sim/clocks.js';
 import { SimDisk } from '../../../../src/backends/sim/disk.js';
+import { HostDisk } from '../../../../src/backends/sim/files/host-disk.js';
 import { World } from '../../../../src/backends/sim/world.js';
 import { Random } from '../../../../src/kernel/random.js';
 import { decodeRecords, WAL_FILE, WriteAheadLog } from '../../../../src/node/wal.js';
 import { sleep } from '../../../../src/ports/clock.js';
+import type { PowerDamage } from '../../../../src/ports/faults.js';
 
 class Machine {
   readonly world = new World();
   incarnation = 1;
-  readonly disk: SimDisk;
+  readonly device: SimDisk;
+  readonly disk: HostDisk;
 
   constructor(seed: number) {
-    this.disk = new SimDisk(this.world, this, new Random(seed));
+    this.device = new SimDisk(this.world, new Random(seed));
+    this.disk = new HostDisk(this.device, this);
+  }
+
+  kill(): void {
+    this.incarnation++;
+    this.disk.close();
+  }
+
+  losePower(damage: readonly PowerDamage[] = []): number {
+    this.kill();
+    return this.device.losePower(damage);
   }
 
   deliver(event: { handle(): void }): void {
@@ -49,7 +63,7 @@ describe('a simulated disk', () => {
         expect(durable).toBe(true);
         for (const text of unsynced) machine.append(text);
         const all = synced.join('') + unsynced.join('');
-        const lost = machine.disk.losePower();
+        const lost = machine.losePower();
         expect(all.startsWith(machine.text())).toBe(true);
         expect(machine.text().startsWith(synced.join(''))).toBe(true);
         expect(machine.text().length + lost).toBe(all.length);
@@ -66,17 +80,15 @@ describe('a simulated disk', () => {
     for (let seed = 0; seed < 50; seed++) {
       const machine = new Machine(seed);
       machine.append('written');
-      machine.incarnation++;
-      machine.disk.kill();
-      machine.disk.losePower();
+      machine.kill();
+      machine.losePower();
       unread.add(machine.text());
 
       machine.append(' again');
-      machine.incarnation++;
-      machine.disk.kill();
+      machine.kill();
       const read = machine.text();
       expect(read.endsWith(' again')).toBe(true);
-      machine.disk.losePower();
+      machine.losePower();
       expect(machine.text()).toBe(read);
     }
     expect(unread.size).toBeGreaterThan(3);
@@ -91,8 +103,7 @@ describe('a simulated disk', () => {
       await machine.elapse(10_000);
       machine.disk.replace('wal', Buffer.from('new'), () => {});
       machine.append(' and more');
-      machine.incarnation++;
-      machine.disk.losePower();
+      machine.losePower();
       outcomes.add(machine.text());
     }
     expect([...outcomes].sort()).toEqual(['new', 'old']);
@@ -109,7 +120,7 @@ describe('a simulated disk', () => {
     await machine.elapse(100_000);
     expect(done).toEqual(['sync', 'replace', 'sync again']);
     expect(machine.text()).toBe('newer');
-    machine.disk.losePower();
+    machine.losePower();
     expect(machine.text()).toBe('newer');
   });
 
@@ -117,8 +128,7 @@ describe('a simulated disk', () => {
     const machine = new Machine(1);
     machine.append('x');
     machine.disk.sync('wal', () => expect.unreachable());
-    machine.incarnation++;
-    machine.disk.kill();
+    machine.kill();
     await machine.elapse(100_000);
   });
 
@@ -129,13 +139,12 @@ describe('a simulated disk', () => {
     wal.replace(records.slice(0, 1), () => {});
     await machine.elapse(10_000);
     wal.append(records.slice(1));
-    machine.incarnation++;
-    machine.disk.kill();
+    machine.kill();
     const unread = wal.recover();
     expect(unread).toEqual({ records, tornBytes: 0 });
     expect(decodeRecords(machine.disk.read(WAL_FILE) ?? new Uint8Array(), WAL_FILE)).toMatchObject(unread);
     // Recovered records are durable, even if the power fails before the next sync.
-    expect(machine.disk.losePower()).toBe(0);
+    expect(machine.losePower()).toBe(0);
     expect(wal.recover()).toMatchObject({ records });
   });
 
@@ -144,14 +153,41 @@ describe('a simulated disk', () => {
       const machine = new Machine(seed);
       const wal = new WriteAheadLog(machine.disk);
       wal.append([{ number: 1 }, { number: 2 }]);
-      machine.incarnation++;
-      machine.disk.losePower();
+      machine.losePower();
       const { records, tornBytes } = wal.recover();
       expect([{ number: 1 }, { number: 2 }].slice(0, records.length)).toEqual(records);
       return tornBytes > 0;
     });
     expect(torn).toContain(true);
     expect(torn).toContain(false);
+  });
+
+  it.each<PowerDamage>(['reorder', 'sectors'])('leaves holes with `%s`, where the log ends', async (damage) => {
+    const records = [90, 700, 30, 400, 1200].map((length) => ({ text: 'x'.repeat(length) }));
+    let holes = 0;
+    for (let seed = 0; seed < 100; seed++) {
+      const machine = new Machine(seed);
+      const wal = new WriteAheadLog(machine.disk);
+      wal.append(records.slice(0, 1));
+      wal.sync(() => {});
+      await machine.elapse(10_000);
+      wal.append(records.slice(1));
+      machine.losePower([damage]);
+      if (/\0{20}.*x/s.test(machine.text())) holes++;
+      const recovered = new WriteAheadLog(machine.disk).recover().records;
+      expect(recovered).toEqual(records.slice(0, Math.max(1, recovered.length)));
+    }
+    expect(holes).toBeGreaterThan(5);
+  });
+
+  it('leaves no hole before a synced record: the log takes one for damage', async () => {
+    const machine = new Machine(1);
+    const wal = new WriteAheadLog(machine.disk);
+    wal.append([{ text: 'x'.repeat(2000) }, { number: 2 }]);
+    wal.sync(() => wal.append([{ number: 3 }]));
+    await machine.elapse(10_000);
+    const bytes = machine.disk.read(WAL_FILE)?.fill(0, 512, 1024) ?? new Uint8Array();
+    expect(() => decodeRecords(bytes, WAL_FILE)).toThrow('is damaged at byte 0');
   });
 
   it('reports each write for which it has no space, and stores at most a part of it', async () => {
@@ -165,17 +201,16 @@ describe('a simulated disk', () => {
       };
       machine.append('stored');
       await sync();
-      machine.disk.faults.full++;
+      machine.device.faults.full++;
       machine.append(' too long');
       await sync();
       machine.disk.replace('wal', Buffer.from('new'), (error) => errors.push(error));
-      machine.disk.faults.full--;
+      machine.device.faults.full--;
       // The process cannot know what the disk holds, so the error stays until the next process reads the file.
       machine.append(' later');
       await sync();
       expect(errors).toEqual([undefined, ...Array(3).fill(expect.objectContaining({ code: 'no-space' }))]);
-      machine.incarnation++;
-      machine.disk.kill();
+      machine.kill();
       expect('stored too lon'.startsWith(machine.text())).toBe(true);
       lengths.add(machine.text().length);
     }

@@ -1,0 +1,151 @@
+import { AssayError } from '../../../kernel/errors.js';
+import { bytesOf, type Disk, type Write } from '../../../ports/disk.js';
+import type { TimedEvent } from '../../network/event-queue.js';
+import type { SimDisk } from '../disk.js';
+import { DiskFull } from './disk-full.js';
+import type { File, FlippedBit } from './file.js';
+
+/** The machine that a disk belongs to. */
+export interface DiskOwner {
+  deliver(event: { handle(): void }): void;
+  /** Number of the machine's current process. Completions for earlier processes are dropped. */
+  readonly incarnation: number;
+}
+
+/** A file that the process has written to. */
+interface Opened {
+  /** Where appends go: the file itself, or its latest replacement. */
+  file: File;
+  /** The contents of replacements in progress, in their order. */
+  readonly replacements: Write[];
+  /** The error of a write that found the disk full. It is final for the process: every later sync reports it. */
+  failure?: DiskFull;
+}
+
+/**
+ * A machine's file system as Assay's host uses it: files in one folder, which is synced whenever a name changes. So a
+ * replacement in progress takes full effect or none.
+ */
+export class HostDisk implements Disk {
+  private readonly opened = new Map<string, Opened>();
+
+  constructor(
+    private readonly disk: SimDisk,
+    private readonly owner: DiskOwner,
+  ) {}
+
+  read(name: string): Uint8Array | undefined {
+    return this.synced(name)?.current.read(0, Number.POSITIVE_INFINITY);
+  }
+
+  readWrites(name: string): readonly Write[] | undefined {
+    return this.synced(name)?.current.writes;
+  }
+
+  append(name: string, write: Write): void {
+    const opened = this.open(name);
+    if (opened.failure) return;
+    const { faults, random, system } = this.disk;
+    if (faults.full === 0) {
+      opened.file.append(system.nextNumber(), write);
+      return;
+    }
+    // The first write that finds no space may still be stored in part.
+    opened.failure = new DiskFull(name);
+    const bytes = bytesOf(write);
+    const stored = random.int(0, Math.max(0, bytes.length - 1));
+    if (stored > 0) opened.file.append(system.nextNumber(), bytes.subarray(0, stored));
+  }
+
+  sync(name: string, done: (error?: Error) => void): void {
+    const { file, failure } = this.open(name);
+    const upTo = this.disk.system.nextNumber();
+    this.disk.queue(new Completion(this.owner, () => file.sync(upTo), done, failure));
+  }
+
+  replace(name: string, write: Write, done: (error?: Error) => void): void {
+    const opened = this.open(name);
+    const { faults, system } = this.disk;
+    if (faults.full > 0) opened.failure ??= new DiskFull(name);
+    const file = system.newFile(write, 0);
+    if (!opened.failure) {
+      opened.file = file;
+      opened.replacements.push(write);
+    }
+    const rename = () => {
+      opened.replacements.shift();
+      system.link(name, file);
+    };
+    this.disk.queue(new Completion(this.owner, rename, done, opened.failure));
+  }
+
+  truncate(name: string, length: number): void {
+    const bytes = this.read(name);
+    if (bytes) this.disk.system.putFile(name, bytes.subarray(0, length), 0);
+    this.opened.delete(name);
+  }
+
+  /** Flips one bit of a file while no process runs. Undefined if the file is empty or missing. */
+  flipBit(name: string): FlippedBit | undefined {
+    return this.disk.damagedBy(this.synced(name)?.flipBit(name, this.disk.random));
+  }
+
+  /** The process has died. Each replacement in progress may have taken effect; what it appended to one is lost. */
+  close(): void {
+    const { system, random } = this.disk;
+    for (const [path] of system.files()) {
+      const replacements = this.opened.get(path.slice(1))?.replacements ?? [];
+      const last = replacements[random.int(0, replacements.length) - 1];
+      if (last) system.putFile(path, last, 0);
+    }
+    this.opened.clear();
+  }
+
+  private find(name: string): File | undefined {
+    const { inode } = this.disk.system.locate(name);
+    return inode?.kind === 'file' ? inode : undefined;
+  }
+
+  private synced(name: string): File | undefined {
+    if (this.disk.faults.unreadable > 0) {
+      const wayOut = 'Replace the disk, and restore its files from a copy.';
+      throw new AssayError('bad-file', `cannot read the file "${name}": input/output error`, wayOut);
+    }
+    const file = this.find(name);
+    file?.sync(Number.POSITIVE_INFINITY);
+    return file;
+  }
+
+  private open(name: string): Opened {
+    let opened = this.opened.get(name);
+    if (!opened) {
+      opened = { file: this.find(name) ?? this.disk.system.putFile(name, new Uint8Array(), 0), replacements: [] };
+      this.opened.set(name, opened);
+    }
+    return opened;
+  }
+}
+
+class Completion implements TimedEvent {
+  private readonly incarnation: number;
+
+  constructor(
+    private readonly owner: DiskOwner,
+    private readonly effect: () => void,
+    private readonly done: (error?: Error) => void,
+    private readonly failure: Error | undefined,
+  ) {
+    this.incarnation = owner.incarnation;
+  }
+
+  happen(): void {
+    if (this.incarnation !== this.owner.incarnation) return;
+    // The disk keeps working while the process is paused.
+    if (!this.failure) this.effect();
+    this.owner.deliver(this);
+  }
+
+  handle(): void {
+    this.done(this.failure);
+  }
+}

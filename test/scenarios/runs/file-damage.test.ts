@@ -1,0 +1,48 @@
+import { loadCatalogue, runOptions } from 'assay';
+import { expect, it } from 'vitest';
+import { simBackend } from '../../../src/backends/sim/backend.js';
+import { parsePluginSpecs } from '../../../src/cli/flags/parse-plugins.js';
+import { planRun } from '../../../src/run/plan-run.js';
+import { performTrial } from '../../../src/run/trial.js';
+import type { RunOptions } from '../../../src/store/run-record.js';
+
+const catalogue = await loadCatalogue('.');
+
+/** A slow disk has several unsynced writes when the power fails. */
+async function runWith(damage: string) {
+  const nemeses = parsePluginSpecs(
+    'nemesis',
+    `power:damage=${damage},target=minority,duration=10ms,interval=200ms,disk:kind=slow,target=all,interval=10ms,delay=20ms`,
+  );
+  const options = runOptions({ system: 'raft', nodes: 3, timeLimitMs: 3000, rate: 500, seed: 1, nemeses });
+  const events: string[] = [];
+  const { checks } = await performTrial(options, {
+    catalogue,
+    signal: new AbortController().signal,
+    onEvent: (event) => events.push(JSON.stringify(event)),
+  });
+  return { checks, losses: events.join().match(/[1-9]\d* unsynced bytes lost/g) ?? [] };
+}
+
+it('the reference Raft recovers from reordered writes and torn sectors', async () => {
+  const [plain, damaged] = [await runWith('none'), await runWith('all')];
+  expect(damaged.losses.length).toBeGreaterThan(0);
+  expect(damaged.losses).not.toEqual(plain.losses);
+  expect(damaged.checks.filter(({ verdict }) => verdict === 'invalid')).toEqual([]);
+});
+
+it.each<[Partial<RunOptions>, string]>([
+  [{ nemeses: [{ name: 'power', options: { damage: 'names' } }] }, 'nemesis power asks for `damage`'],
+  [
+    {
+      schedule: {
+        faults: [{ fromUs: 0, untilUs: 1, nemesis: '', fault: { kind: 'power', nodes: ['n1'], damage: ['names'] } }],
+      },
+    },
+    'fault 1 of the schedule (power) asks for `damage`',
+  ],
+])('a backend without the simulated file system refuses %j', async (given, message) => {
+  const backend = { ...simBackend, name: 'other' };
+  const other = { ...catalogue, backends: new Map([['other', backend]]) };
+  await expect(planRun(runOptions({ system: 'raft', backend: 'other', ...given }), other)).rejects.toThrow(message);
+});
