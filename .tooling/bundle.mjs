@@ -4,8 +4,8 @@ import { chmodSync, cpSync, readdirSync, readFileSync, writeFileSync } from 'nod
 import { build } from 'esbuild';
 
 /**
- * Packages that dockerode uses only for its own SSH connections and for BuildKit. Assay does neither: it reaches an engine
- * behind SSH through the `ssh` command, and builds images with the classic builder.
+ * Packages that dockerode uses only for its own SSH connections and for sessions of BuildKit. Assay needs neither: it
+ * reaches an engine behind SSH through the `ssh` command, and sends BuildKit its files in the request.
  */
 const UNUSED = /^(ssh2|@grpc\/grpc-js|@grpc\/proto-loader|protobufjs)$/;
 const withoutUnused = {

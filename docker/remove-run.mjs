@@ -2,19 +2,19 @@
 // in the middle of a run (src/backends/docker/containers/remove-at-exit.ts). It imports nothing, so that its path is
 // enough to run it.
 //
-//   echo '{"socketPath": "/var/run/docker.sock"}' | node remove-run.mjs assay.run=RUN
+//   echo '{"socketPath": "/var/run/docker.sock", "apiVersion": "v1.44"}' | node remove-run.mjs assay.run=RUN
 import { readFileSync } from 'node:fs';
 import { request } from 'node:http';
 import { request as secureRequest } from 'node:https';
 
 const [label] = process.argv.slice(2);
 // The engine's address, as options of `request`: a socket, or host and port, with certificates for TLS.
-const place = JSON.parse(readFileSync(0, 'utf8'));
+const { apiVersion, ...place } = JSON.parse(readFileSync(0, 'utf8'));
 const send = place.protocol === 'https:' ? secureRequest : request;
 
 function call(method, path) {
   return new Promise((resolve, reject) => {
-    const outgoing = send({ ...place, method, path }, (incoming) => {
+    const outgoing = send({ ...place, method, path: apiVersion ? `/${apiVersion}${path}` : path }, (incoming) => {
       let text = '';
       incoming.on('data', (chunk) => {
         text += chunk;

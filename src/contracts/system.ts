@@ -91,6 +91,11 @@ export interface ImageRecipe {
   readonly packages?: readonly string[];
   /** Texts of files by absolute path. A text that begins with `#!` becomes executable. */
   readonly files?: Readonly<Record<string, string>>;
+  /**
+   * Files or folders of this machine, such as a binary, by their absolute path in the image. Each is a file URL or a path from
+   * the current folder.
+   */
+  readonly copy?: Readonly<Record<string, string | URL>>;
   /** Shell commands that run as root once packages and files are there. */
   readonly run?: readonly string[];
 }
@@ -99,8 +104,8 @@ export interface ImageRecipe {
 export interface ImageDockerfile {
   /**
    * A file URL, such as `new URL('redis/Dockerfile', import.meta.url)`, or a path from the current folder. The
-   * Dockerfile starts with `ARG ASSAY_TOOLS`, and its last stage with `FROM $ASSAY_TOOLS`. It can copy all files of
-   * its folder.
+   * Dockerfile starts with `ARG ASSAY_TOOLS`, and its last stage with `FROM $ASSAY_TOOLS`. It can copy the files of
+   * its folder that no `.dockerignore` excludes.
    */
   readonly dockerfile: string | URL;
 }

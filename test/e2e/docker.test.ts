@@ -98,17 +98,6 @@ describe.skipIf(await lacksDocker())('the docker backend', () => {
     }
   });
 
-  it('explains what to do if an image does not exist', async () => {
-    if (etcd.node.kind !== 'container') throw new Error('etcd is a container');
-    const missing: System = { ...etcd, node: { ...etcd.node, image: { name: 'localhost:9/no-such-image:1' } } };
-    await expect(dockerBackend.start(optionsFor(missing))).rejects.toThrow(
-      expect.objectContaining({
-        code: 'image-build',
-        wayOut: expect.stringContaining('docker build -t localhost:9/no-such-image:1'),
-      }),
-    );
-  });
-
   nightly(it)('starts five nodes that serve clients as soon as they are ready', async () => {
     await using cluster = await dockerBackend.start(optionsFor(raft, { nodes: nodeIds(5) }));
     expect(await write(cluster, raft, 1)).toBe('ok');
@@ -300,19 +289,6 @@ describe.skipIf(await lacksDocker())('the docker backend', () => {
       }),
     );
     await expect(started).rejects.toThrow('interrupted');
-  });
-
-  it('reports why an image cannot be built, and what to do', async () => {
-    process.env.ASSAY_BASE_IMAGE = 'registry.invalid/no-such-image:1';
-    try {
-      await expect(dockerBackend.start(optionsFor(etcd))).rejects.toMatchObject({
-        code: 'image-build',
-        message: expect.stringContaining('registry.invalid/no-such-image:1'),
-        wayOut: expect.stringContaining('docker/base-image'),
-      });
-    } finally {
-      delete process.env.ASSAY_BASE_IMAGE;
-    }
   });
 
   it('passes `assay doctor`, which finds everything that runs need', async () => {

@@ -2,10 +2,9 @@ import { mkdirSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { pathToFileURL } from 'node:url';
 import { afterAll, describe, expect, it } from 'vitest';
-import { imagesOf } from '../../src/backends/docker/containers/images.js';
 import { Engine } from '../../src/backends/docker/engine/engine.js';
 import type { ContainerNode } from '../../src/contracts/system.js';
-import { removeImagesOf } from '../support/docker.js';
+import { imageFor, outputIn, removeImagesOf } from '../support/docker.js';
 import { temporaryFolder } from '../support/program.js';
 import { lacksDocker } from '../support/requirements.js';
 
@@ -15,37 +14,19 @@ describe.skipIf(await lacksDocker())('an image that an adapter describes', () =>
 
   afterAll(() => removeImagesOf(engine.docker, name));
 
-  async function build(image: ContainerNode['image']) {
-    const progress: string[] = [];
-    const node: ContainerNode = {
-      kind: 'container',
-      image,
-      command: () => ({ command: [] }),
-      clientPort: 1,
-      peerPorts: [],
-      immune: {},
-    };
-    const { server } = await imagesOf(engine, { name, node }, (text) => progress.push(text));
-    return { tag: server.tag, progress };
-  }
-
-  /** What a command prints in a new container of this image, as its user. */
-  async function output(tag: string, command: string): Promise<string> {
-    const container = await engine.docker.createContainer({ Image: tag, Cmd: ['sh', '-c', command], Tty: true });
-    try {
-      await container.start();
-      await container.wait();
-      return String(await container.logs({ stdout: true, stderr: true })).replaceAll('\r', '');
-    } finally {
-      await container.remove({ force: true });
-    }
-  }
+  const build = (image: ContainerNode['image']) => imageFor(engine, name, image);
+  const output = (tag: string, command: string) => outputIn(engine, tag, command);
 
   it('has the packages, files and commands of its recipe, and is built once', async () => {
     const recipe = {
       packages: ['netcat-openbsd'],
       files: { '/app/hello': '#!/bin/sh\necho "hello from $(id -u), $(id -un):$(id -gn)"\ntouch ~/mine && echo ~\n' },
-      run: ['command -v nc >/app/where', 'cat /assay/wall-clock.so >/dev/null'],
+      copy: { '/app/copied': new URL('../../docker', import.meta.url), '/app/LICENSE': 'LICENSE' },
+      run: [
+        'command -v nc >/app/where',
+        'test -f /app/copied/own-disk -a -x /app/LICENSE',
+        'cat /assay/wall-clock.so >/dev/null',
+      ],
     };
     const { tag, progress } = await build(recipe);
     expect(progress).toContain(`building the image ${tag}`);

@@ -1,6 +1,9 @@
 import type Docker from 'dockerode';
 import { IMAGE_LABEL } from '../../src/backends/docker/containers/image-build.js';
+import { imagesOf } from '../../src/backends/docker/containers/images.js';
 import { isDead, LABEL, ownerOf } from '../../src/backends/docker/containers/labels.js';
+import type { Engine } from '../../src/backends/docker/engine/engine.js';
+import type { ContainerNode } from '../../src/contracts/system.js';
 
 /**
  * The names of all containers, networks and volumes of an engine, to compare before and after a test. Those of other
@@ -35,4 +38,26 @@ function isOfAnother(labels: Readonly<Record<string, string>>): boolean {
 export async function removeImagesOf(docker: Docker, system: string): Promise<void> {
   const images = await docker.listImages({ filters: { label: [`${IMAGE_LABEL}=${system}`] } });
   for (const { Id } of images) await docker.getImage(Id).remove({ force: true });
+}
+
+/** The image of a system with this name and image, and what Assay said while it got it. */
+export async function imageFor(engine: Engine, name: string, image: ContainerNode['image']) {
+  const progress: string[] = [];
+  const command = () => ({ command: [] });
+  const node: ContainerNode = { kind: 'container', image, command, clientPort: 1, peerPorts: [], immune: {} };
+  const { server } = await imagesOf(engine, { name, node }, (text) => progress.push(text));
+  return { tag: server.tag, progress };
+}
+
+/** What a command prints in a new container of this image, as its user. */
+export async function outputIn(engine: Engine, image: string, command: string): Promise<string> {
+  const settings = { Image: image, Cmd: ['sh', '-c', command], Tty: true, NetworkDisabled: true };
+  const container = await engine.docker.createContainer(settings);
+  try {
+    await container.start();
+    await container.wait();
+    return String(await container.logs({ stdout: true, stderr: true })).replaceAll('\r', '');
+  } finally {
+    await container.remove({ force: true });
+  }
 }

@@ -1,7 +1,10 @@
 import { createHash } from 'node:crypto';
 import { Readable } from 'node:stream';
 import { messageOf } from '../../../kernel/errors.js';
-import { type Engine, hasStatus } from '../engine/engine.js';
+import type { Engine } from '../engine/engine.js';
+import { followProgress } from '../engine/progress.js';
+import { BuildLog, type BuildStep } from './build-log.js';
+import { imageId } from './image-pull.js';
 import { packTar, type TarFile } from './tar.js';
 
 /** Label of our images; its value is the image's name without its tag and prefix. */
@@ -19,30 +22,39 @@ export interface ImageBuild {
   /** Path of the Dockerfile in the context. Default: `Dockerfile`. */
   readonly dockerfile?: string;
   readonly target?: string;
+  /** Default: the classic builder, which every engine has. */
+  readonly withBuildKit?: boolean;
   readonly arguments: Readonly<Record<string, string>>;
 }
 
 /** A build that the engine gave up. */
 export class BuildFailure extends Error {
+  /** The last lines of the build's output. */
+  readonly lines: readonly string[];
+  /** The instruction that failed. Undefined if the build did not start. */
+  readonly step: BuildStep | undefined;
+  /** Images that the builder could not get. */
+  readonly missing: readonly string[];
+
   constructor(
     readonly tag: string,
     reason: string,
-    /** The last lines of the build's output. */
-    readonly lines: readonly string[],
-    /** The instruction that failed, and its index in the Dockerfile. Undefined if the build did not start. */
-    readonly step: { readonly index: number; readonly instruction: string } | undefined,
+    log: { lines: readonly string[]; step: BuildStep | undefined; missing: Iterable<string> },
     cause: unknown,
   ) {
     super(reason, { cause });
+    this.lines = log.lines.slice(-LINES_SHOWN);
+    this.step = log.step;
+    this.missing = [...log.missing];
   }
 }
 
 /** The tag of a build: a digest of everything that goes into the image. */
 export function tagOf({ name, basis, files }: Pick<ImageBuild, 'name' | 'basis' | 'files'>): string {
   const digest = createHash('sha256').update(JSON.stringify(basis));
-  for (const { name: file, content, mode } of files) {
+  for (const { name: file, content, mode, link } of files) {
     // The length separates one file from the next.
-    digest.update(JSON.stringify([file, mode, Buffer.byteLength(content)])).update(content);
+    digest.update(JSON.stringify([file, mode, Buffer.byteLength(content), link])).update(content);
   }
   return `assay-${name}:${digest.digest('hex').slice(0, 12)}`;
 }
@@ -50,6 +62,7 @@ export function tagOf({ name, basis, files }: Pick<ImageBuild, 'name' | 'basis' 
 /**
  * Builds an image unless the engine has one with the same content.
  *
+ * @param make builds it, if one request to the engine is not enough
  * @returns its name and tag
  * @throws BuildFailure
  */
@@ -57,49 +70,35 @@ export async function ensureBuilt(
   engine: Engine,
   build: ImageBuild,
   onProgress: (text: string) => void,
+  make: (tag: string) => Promise<void> = (tag) => buildOnEngine(engine, build, tag),
 ): Promise<string> {
   const tag = tagOf(build);
   if ((await imageId(engine, tag)) !== undefined) return tag;
   onProgress(`building the image ${tag}`);
-  await run(engine, build, tag);
+  await make(tag);
   await removeSuperseded(engine, build.name);
   return tag;
 }
 
-/** One message of the engine's build stream. */
-interface BuildMessage {
-  readonly stream?: string;
-  readonly error?: string;
-}
-
-async function run(engine: Engine, build: ImageBuild, tag: string): Promise<void> {
-  const lines: string[] = [];
-  let step: BuildFailure['step'];
+/** @throws BuildFailure */
+export async function buildOnEngine(engine: Engine, build: ImageBuild, tag: string): Promise<void> {
+  const log = new BuildLog();
   try {
     const context = Readable.from([packTar(build.files)]) as unknown as NodeJS.ReadableStream;
     const stream = await engine.docker.buildImage(context, {
       t: tag,
       ...(build.dockerfile !== undefined && { dockerfile: build.dockerfile }),
       ...(build.target !== undefined && { target: build.target }),
+      // As a number: for the text, dockerode would open a session, whose code is not bundled.
+      ...(build.withBuildKit && { version: 2 as unknown as '2' }),
       buildargs: { ...build.arguments },
       labels: { [IMAGE_LABEL]: build.name },
       // Also removes the container of a failed step.
       forcerm: true,
     });
-    await new Promise<void>((resolve, reject) => {
-      engine.docker.modem.followProgress(
-        stream,
-        (error) => (error ? reject(error) : resolve()),
-        ({ stream: text, error }: BuildMessage) => {
-          if (text?.trim()) lines.push(text.trim());
-          const [, number, instruction] = /^Step (\d+)\/\d+ : (.*)/i.exec(text ?? '') ?? [];
-          if (instruction !== undefined) step = { index: Number(number) - 1, instruction };
-          if (error !== undefined) reject(new Error(error));
-        },
-      );
-    });
+    await followProgress(stream, (message) => log.add(message));
   } catch (error) {
-    throw new BuildFailure(tag, messageOf(error), lines.slice(-LINES_SHOWN), step, error);
+    throw new BuildFailure(tag, messageOf(error), log, error);
   }
 }
 
@@ -114,14 +113,4 @@ async function removeSuperseded(engine: Engine, name: string): Promise<void> {
   const tagged = images.filter(({ RepoTags }) => RepoTags?.some((tag) => tag.startsWith(`assay-${name}:`)));
   const superseded = tagged.sort((a, b) => b.Created - a.Created).slice(IMAGES_KEPT);
   await Promise.allSettled(superseded.map(({ Id }) => engine.docker.getImage(Id).remove()));
-}
-
-export async function imageId(engine: Engine, name: string): Promise<string | undefined> {
-  try {
-    const { Id } = await engine.ask(`inspect the image ${name}`, (docker) => docker.getImage(name).inspect());
-    return Id;
-  } catch (error) {
-    if (hasStatus(error, 404)) return undefined;
-    throw error;
-  }
 }

@@ -1,5 +1,9 @@
+import { existsSync, readFileSync, statSync } from 'node:fs';
+import { resolve } from 'node:path';
+import { fileURLToPath } from 'node:url';
 import type { ImageRecipe } from '../../../contracts/system.js';
 import { AssayError } from '../../../kernel/errors.js';
+import { filesBelow } from './build-context.js';
 import { SERVER_UID } from './sidecar-contract.js';
 import type { TarFile } from './tar.js';
 
@@ -7,7 +11,7 @@ import type { TarFile } from './tar.js';
 export const TOOLS_ARGUMENT = 'ASSAY_TOOLS';
 
 /** The instruction that gives the server's user a name and a home, unless earlier ones did. It needs root. */
-export const NAME_USER = 'RUN ["/assay/name-user"]';
+const NAME_USER = 'RUN ["/assay/name-user"]';
 
 /** An image in the form that the engine builds. */
 export interface RecipeBuild {
@@ -22,11 +26,14 @@ export interface RecipeBuild {
 const PACKAGE = /^[a-z0-9][a-z0-9.+-]*(:[a-z0-9]+)?(=[A-Za-z0-9.+:~-]+)?$/;
 
 /**
- * The Dockerfile of a recipe: first the packages, then the files, then the commands.
+ * The Dockerfile of a recipe: first the packages, then the files and copies, then the commands.
  *
- * @throws AssayError `plugin` if the recipe has a malformed package name or a relative path
+ * @throws AssayError `plugin` if the recipe has a malformed package name, a relative path, or a copy of nothing
  */
-export function recipeBuild(system: string, { packages = [], files = {}, run = [] }: ImageRecipe): RecipeBuild {
+export function recipeBuild(
+  system: string,
+  { packages = [], files = {}, copy = {}, run = [] }: ImageRecipe,
+): RecipeBuild {
   const instructions: (readonly [instruction: string, does: string])[] = [
     [`ARG ${TOOLS_ARGUMENT}`, 'name the image with the tools'],
     [`FROM $${TOOLS_ARGUMENT}`, 'extend the image with the tools'],
@@ -36,14 +43,18 @@ export function recipeBuild(system: string, { packages = [], files = {}, run = [
   }
   if (packages.length > 0) instructions.push([shell(install(packages)), `install ${packages.join(' ')}`]);
   const context: TarFile[] = [];
-  for (const [path, content] of Object.entries(files)) {
+  const add = (path: string, entriesAs: (name: string) => TarFile[]): void => {
     if (!/^\/.*[^/]$/.test(path)) throw malformed(system, `the file "${path}" has no absolute path`);
     const name = `files/${context.length}`;
-    context.push({ name, content, mode: content.startsWith('#!') ? 0o755 : 0o644 });
+    for (const entry of entriesAs(name)) context.push(entry);
     // Docker replaces variables in paths.
     const paths = JSON.stringify([name, path.replace(/[\\$]/g, '\\$&')]);
     instructions.push([`COPY --chown=${SERVER_UID}:${SERVER_UID} ${paths}`, `write ${path}`]);
+  };
+  for (const [path, content] of Object.entries(files)) {
+    add(path, (name) => [{ name, content, mode: content.startsWith('#!') ? 0o755 : 0o644 }]);
   }
+  for (const [path, source] of Object.entries(copy)) add(path, (name) => copied(system, localPath(source), name));
   for (const command of run) instructions.push([shell(command), `run ${command}`]);
   instructions.push([NAME_USER, `name the user ${SERVER_UID}`]);
   instructions.push([`USER ${SERVER_UID}:${SERVER_UID}`, 'set the user'], ['WORKDIR /assay', 'set the folder']);
@@ -52,6 +63,31 @@ export function recipeBuild(system: string, { packages = [], files = {}, run = [
     steps: instructions.map(([, does]) => does),
     files: context,
   };
+}
+
+/** A Dockerfile that completes the image of an adapter's own Dockerfile, after some commands. */
+export function lastSteps(run: readonly string[]): string {
+  const from = [`ARG ${TOOLS_ARGUMENT}`, `FROM $${TOOLS_ARGUMENT}`, 'USER 0:0'];
+  return [...from, ...run.map(shell), NAME_USER, `USER ${SERVER_UID}:${SERVER_UID}`, ''].join('\n');
+}
+
+/** The absolute path of a file URL, or of a path from the current folder. */
+export function localPath(place: string | URL): string {
+  return place instanceof URL || place.startsWith('file:') ? fileURLToPath(place) : resolve(place);
+}
+
+/** A single file becomes executable, because a download loses that right. */
+function copied(system: string, path: string, name: string): TarFile[] {
+  if (!existsSync(path)) {
+    throw new AssayError(
+      'not-found',
+      `The image of ${system} needs ${path}, which does not exist`,
+      'Correct the path.',
+    );
+  }
+  if (!statSync(path).isDirectory()) return [{ name, content: readFileSync(path), mode: 0o755 }];
+  const entries = filesBelow(path).map((entry) => ({ ...entry, name: `${name}/${entry.name}` }));
+  return [{ name: `${name}/`, content: '', mode: 0o755 }, ...entries];
 }
 
 /** Skips the package mirror if the base image has the packages already. */

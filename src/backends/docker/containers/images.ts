@@ -6,7 +6,8 @@ import { dockerScript, packageFolder, runsFromSource } from '../../package-files
 import type { Engine } from '../engine/engine.js';
 import { serverOf } from '../server.js';
 import { ensureAdapterImage } from './adapter-image.js';
-import { BuildFailure, ensureBuilt, imageId } from './image-build.js';
+import { BuildFailure, ensureBuilt } from './image-build.js';
+import { ensurePulled, imageId } from './image-pull.js';
 import type { TarFile } from './tar.js';
 
 /** The base image that `docker/base-image` makes on machines without a registry. */
@@ -51,9 +52,10 @@ export function wayToBase(): string {
  */
 export async function ensureImage(engine: Engine, target: string, onProgress: (text: string) => void): Promise<Image> {
   const base = await baseImage(engine);
+  const baseId = base.id ?? (await ensurePulled(engine, { name: base.name, wayOut: wayToBase() }, onProgress));
   const build = {
     name: target,
-    basis: [base.id ?? base.name, target],
+    basis: [baseId, target],
     files: await contextFor(target),
     target,
     arguments: { BASE_IMAGE: base.name },
@@ -92,32 +94,14 @@ export async function imagesOf(
     return { server: both, sidecar: both };
   }
   if ('name' in image) {
-    const server = await ensurePulled(engine, image.name, onProgress);
-    return { server, sidecar: await ensureImage(engine, 'tools', onProgress) };
+    const { name } = image;
+    const wayOut = `Otherwise build it (docker build -t ${name} …), load it (docker load), or correct its name.`;
+    await ensurePulled(engine, { name, wayOut }, onProgress);
+    return { server: { tag: name, base: name }, sidecar: await ensureImage(engine, 'tools', onProgress) };
   }
   const tools = await ensureImage(engine, 'tools', onProgress);
   const tag = await ensureAdapterImage(engine, { system, image, tools: tools.tag }, onProgress);
   return { server: { tag, base: tools.base }, sidecar: tools };
-}
-
-/** An image by its name, pulled from a registry if the engine does not have it. */
-async function ensurePulled(engine: Engine, name: string, onProgress: (text: string) => void): Promise<Image> {
-  if ((await imageId(engine, name)) !== undefined) return { tag: name, base: name };
-  onProgress(`pulling the image ${name}`);
-  try {
-    const stream = await engine.docker.pull(name);
-    await new Promise<void>((resolve, reject) => {
-      engine.docker.modem.followProgress(stream, (error) => (error ? reject(error) : resolve()));
-    });
-  } catch (error) {
-    throw new AssayError(
-      'image-build',
-      `The image ${name} is not on this engine and cannot be pulled: ${messageOf(error)}`,
-      `Build it (docker build -t ${name} …), load it (docker load), or correct its name in the system's plugin.`,
-      { cause: error },
-    );
-  }
-  return { tag: name, base: name };
 }
 
 async function contextFor(target: string): Promise<TarFile[]> {

@@ -18,7 +18,7 @@ export function removeAtExit(engine: Engine, run: string): () => void {
   const remove = () => {
     spawnSync(process.execPath, [join(packageFolder(), 'docker', 'remove-run.mjs'), `${LABEL.run}=${run}`], {
       // On standard input, because every user of this machine can read arguments, and this may contain a key.
-      input: JSON.stringify(engine.endpoint),
+      input: JSON.stringify({ ...engine.endpoint, apiVersion: engine.apiVersion }),
       timeout: TIMEOUT_MS,
       stdio: ['pipe', 'ignore', 'ignore'],
     });

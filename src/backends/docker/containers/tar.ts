@@ -7,6 +7,8 @@ export interface TarFile {
   /** The name of a folder ends with a slash. */
   readonly name: string;
   readonly content: string | Uint8Array;
+  /** The target, if it is a symbolic link. */
+  readonly link?: string;
   /** Id of the owning user and group. Default: 0. */
   readonly owner?: number;
   /** Permissions. Default: 0644. */
@@ -16,10 +18,13 @@ export interface TarFile {
 /** Packs small files into a tar archive, the engine's format for image builds and for files in containers. */
 export function packTar(files: readonly TarFile[]): Buffer {
   const archive = pack();
-  for (const { name, content, owner = 0, mode = 0o644 } of files) {
-    const type = name.endsWith('/') ? 'directory' : 'file';
+  for (const { name, content, owner = 0, mode = 0o644, link } of files) {
+    const type = link !== undefined ? 'symlink' : name.endsWith('/') ? 'directory' : 'file';
     // With a fixed time, the same files give the same archive.
-    archive.entry({ name, type, uid: owner, gid: owner, mode, mtime: new Date(0) }, Buffer.from(content));
+    archive.entry(
+      { name, type, uid: owner, gid: owner, mode, mtime: new Date(0), linkname: link },
+      Buffer.from(content),
+    );
   }
   archive.finalize();
   return archive.read();

@@ -2,6 +2,7 @@ import { PassThrough } from 'node:stream';
 import type Docker from 'dockerode';
 import type { Executed } from '../../../contracts/system.js';
 import { AssayError, messageOf } from '../../../kernel/errors.js';
+import { apiVersionFor } from './api-version.js';
 import { chooseEngine, type EngineChoice } from './choice.js';
 import { clientAt, type EngineEndpoint, endpointOf } from './endpoint.js';
 import { adviceForNoAnswer } from './no-answer.js';
@@ -18,6 +19,9 @@ export interface EngineProblem {
   readonly reason: string;
   readonly wayOut: string;
 }
+
+/** The version of the API that Assay speaks with each engine, by its address. */
+const apiVersions = new Map<string, string>();
 
 /** The Docker engine's API (dockerode), with errors that say what was tried. */
 export class Engine {
@@ -39,6 +43,17 @@ export class Engine {
     return `${this.choice.address} (${this.choice.chosenBy})`;
   }
 
+  /** The beginning of the paths of requests, such as `v1.44`. Undefined until the engine has answered. */
+  get apiVersion(): string | undefined {
+    return apiVersions.get(this.choice.address);
+  }
+
+  /** Without a version in its path, a request means what the engine's newest API says. */
+  private async agreeOnVersion(): Promise<void> {
+    if (this.apiVersion === undefined) apiVersions.set(this.choice.address, apiVersionFor(await this.docker.version()));
+    Object.assign(this.docker.modem, { version: this.apiVersion });
+  }
+
   /**
    * Sends one request. A failed connection throws `engine-lost`. An error reported by the engine throws `harness`, with
    * the engine's error as its cause.
@@ -51,7 +66,7 @@ export class Engine {
       deadline = setTimeout(() => reject(engineLost(`no answer to "${what}" within a minute`)), REQUEST_TIMEOUT_MS);
     });
     try {
-      return await Promise.race([request(this.docker), late]);
+      return await Promise.race([this.agreeOnVersion().then(() => request(this.docker)), late]);
     } catch (error) {
       if (error instanceof AssayError) throw error;
       if (isConnectionError(error)) throw engineLost(`${what}: ${messageOf(error)}`, error);

@@ -1,0 +1,59 @@
+import { existsSync, lstatSync, readdirSync, readFileSync, readlinkSync, realpathSync, statSync } from 'node:fs';
+import { dirname, join, sep } from 'node:path';
+import { AssayError } from '../../../kernel/errors.js';
+import { Dockerignore } from './dockerignore.js';
+import type { TarFile } from './tar.js';
+
+/** Largest build context. A larger folder is probably not meant to go into an image. */
+const CONTEXT_BYTES = 1_000_000_000;
+
+/** The files that a Dockerfile may copy: those of its folder, without what its own `.dockerignore` or the folder's excludes. */
+export function contextOf(dockerfile: string): TarFile[] {
+  const folder = dirname(dockerfile);
+  const file = [`${dockerfile}.dockerignore`, join(folder, '.dockerignore')].find((path) => existsSync(path));
+  return filesBelow(folder, file === undefined ? undefined : new Dockerignore(file, readFileSync(file, 'utf8')));
+}
+
+/**
+ * The content of a folder. Everybody may read it in the image, because the server's user owns none of it. A symbolic link
+ * stays one, unless it leads to something outside the folder: the image would lack that.
+ */
+export function filesBelow(root: string, ignored = new Dockerignore('', '')): TarFile[] {
+  const realRoot = realpathSync(root) + sep;
+  let bytes = 0;
+  const entriesAt = (name: string): TarFile[] => {
+    const path = join(root, name);
+    const isExcluded = ignored.excludes(name);
+    if (isExcluded && !ignored.mayExceptBelow(name)) return [];
+    if (lstatSync(path).isSymbolicLink() && !leadsOutside(path, realRoot)) {
+      return isExcluded ? [] : [{ name, content: '', link: readlinkSync(path), mode: 0o777 }];
+    }
+    const status = statSync(path);
+    if (status.isDirectory()) {
+      const entries = entriesIn(`${name}/`);
+      return isExcluded && entries.length === 0 ? [] : [{ name: `${name}/`, content: '', mode: 0o755 }, ...entries];
+    }
+    if (isExcluded || !status.isFile()) return [];
+    bytes += status.size;
+    if (bytes > CONTEXT_BYTES) {
+      throw new AssayError(
+        'image-build',
+        `${root} has more than ${CONTEXT_BYTES / 1e6} MB, and all of it would go to the engine`,
+        'List what the image does not need in a .dockerignore beside the Dockerfile, or use a smaller folder.',
+      );
+    }
+    return [{ name, content: readFileSync(path), mode: status.mode & 0o100 ? 0o755 : 0o644 }];
+  };
+  const entriesIn = (folder: string): TarFile[] =>
+    readdirSync(join(root, folder))
+      .sort()
+      .flatMap((name) => entriesAt(folder + name));
+  return entriesIn('');
+}
+
+/** A link to one of its own folders is never followed: that would not end. */
+function leadsOutside(link: string, realRoot: string): boolean {
+  if (!existsSync(link)) return false;
+  const target = join(realpathSync(link), sep);
+  return !target.startsWith(realRoot) && !(realpathSync(dirname(link)) + sep).startsWith(target);
+}

@@ -1,0 +1,70 @@
+import type { ProgressMessage } from '../engine/progress.js';
+
+/** An instruction of a Dockerfile. Only the classic builder tells its index. */
+export interface BuildStep {
+  readonly index?: number;
+  readonly instruction: string;
+}
+
+/** What the engine has told of a build, with the classic builder or with BuildKit. */
+export class BuildLog {
+  /** The step that failed, if the build fails. Undefined if none has begun. */
+  step: BuildStep | undefined;
+  /** Images that BuildKit could not get. */
+  readonly missing = new Set<string>();
+  /** BuildKit runs steps side by side, so each has its own output. The classic builder's has the empty key. */
+  private readonly outputs = new Map<string, string>();
+  private failed = '';
+
+  /** The output that explains a failure. */
+  get lines(): string[] {
+    const lines = (this.outputs.get(this.failed) ?? '').split('\n');
+    return lines.map((line) => line.trim()).filter((line) => line !== '');
+  }
+
+  add({ id, aux, stream = '' }: ProgressMessage): void {
+    if (id === 'moby.buildkit.trace') this.addStatus(Buffer.from(String(aux), 'base64'));
+    this.print('', stream);
+    const [, number, instruction] = /^Step (\d+)\/\d+ : (.*)/i.exec(stream) ?? [];
+    if (instruction !== undefined) this.step = { index: Number(number) - 1, instruction };
+  }
+
+  /** Reads a `StatusResponse` of BuildKit's control.proto: its vertexes (1) and its logs (3). */
+  private addStatus(status: Buffer): void {
+    for (const [number, bytes] of fieldsOf(status)) {
+      const fields = new Map(fieldsOf(bytes));
+      const text = (field: number) => fields.get(field)?.toString() ?? '';
+      if (number === 3) this.print(text(1), text(4));
+      if (number === 1 && text(7) !== '' && !text(7).includes('context canceled')) this.fail(text(1), text(3));
+    }
+  }
+
+  private fail(vertex: string, name: string): void {
+    const image = /(?:load metadata|resolve image config) for (?:docker-image:\/\/)?(\S+)$/.exec(name)?.[1];
+    if (image !== undefined) this.missing.add(image);
+    this.step = { instruction: name.replace(/^\[.*?\] /, '') };
+    this.failed = vertex;
+  }
+
+  private print(key: string, text: string): void {
+    this.outputs.set(key, ((this.outputs.get(key) ?? '') + text).slice(-10_000));
+  }
+}
+
+/** The texts and inner messages of a message in Protocol Buffers, each with its field's number. Numbers are left out. */
+function fieldsOf(message: Buffer): [number, Buffer][] {
+  const fields: [number, Buffer][] = [];
+  let at = 0;
+  const varint = (): number => {
+    const byte = message[at++] ?? 0;
+    return byte < 128 ? byte : byte - 128 + 128 * varint();
+  };
+  while (at < message.length) {
+    const tag = varint();
+    const value = varint();
+    if (tag % 8 !== 2) continue;
+    fields.push([tag >> 3, message.subarray(at, at + value)]);
+    at += value;
+  }
+  return fields;
+}

@@ -1,0 +1,84 @@
+import { posix } from 'node:path';
+import { AssayError } from '../../../kernel/errors.js';
+
+interface Rule {
+  /** Whether the line begins with `!`. */
+  readonly isException: boolean;
+  readonly pattern: string;
+  readonly expression: RegExp;
+}
+
+/** The rules of a `.dockerignore`, with the meaning that moby/patternmatcher gives them. Paths are relative to the context. */
+export class Dockerignore {
+  private readonly rules: Rule[] = [];
+
+  /** @throws AssayError `image-build` for a malformed pattern */
+  constructor(file: string, text: string) {
+    for (const [index, line] of text
+      .replace(/^\uFEFF/, '')
+      .split('\n')
+      .entries()) {
+      if (line.startsWith('#') || line.trim() === '') continue;
+      const isException = line.trim().startsWith('!');
+      const written = line.trim().replace(/^!\s*/, '');
+      const pattern = posix.normalize(written).replace(/^\/(?=.)|(?<=.)\/$/g, '');
+      const expression = written === '' ? undefined : expressionOf(pattern);
+      if (expression === undefined) {
+        throw new AssayError('image-build', `${file}:${index + 1}: "${line.trim()}" is no pattern`, 'Correct it.');
+      }
+      this.rules.push({ isException, pattern, expression });
+    }
+  }
+
+  /**
+   * The last rule decides that matches the path, or that took effect on one of its folders. So `!b` undoes `b`, but not
+   * `b/*`: `b` itself was never excluded.
+   */
+  excludes(path: string): boolean {
+    const names = path.split('/');
+    const inEffect = new Set<Rule>();
+    let isExcluded = false;
+    for (let depth = 1; depth <= names.length; depth++) {
+      const part = names.slice(0, depth).join('/');
+      isExcluded = false;
+      for (const rule of this.rules) {
+        if (rule.isException === isExcluded && rule.expression.test(part)) inEffect.add(rule);
+        if (inEffect.has(rule)) isExcluded = !rule.isException;
+      }
+    }
+    return isExcluded;
+  }
+
+  /** Whether an exception may match something in this folder. If not, an excluded folder need not be read. */
+  mayExceptBelow(folder: string): boolean {
+    return this.rules.some(({ isException, pattern }) => {
+      const [fixed = ''] = pattern.split(/[*?[\\]/);
+      const mayBeDeep = pattern.includes('/') || pattern.includes('**');
+      return isException && mayBeDeep && (fixed.startsWith(`${folder}/`) || `${folder}/`.startsWith(fixed));
+    });
+  }
+}
+
+/** Undefined if the pattern is malformed. */
+function expressionOf(pattern: string): RegExp | undefined {
+  const literal = (character: string) => `\\u{${character.codePointAt(0)?.toString(16)}}`;
+  let isMalformed = false;
+  const source = pattern.replace(/\*\*\/?|\[(?:\\.|[^\]\\])+\]|\\.|./gsu, (part: string, at: number) => {
+    const rest = pattern.slice(at + part.length);
+    if (part.startsWith('**')) {
+      // Before plain text at the beginning, `**` also stands for a part of a name: `**.log`.
+      const isAnything = rest === '' || (at === 0 && part === '**' && !/[*?[\]\\]/.test(rest));
+      return isAnything ? '.*' : '(?:.*/)?';
+    }
+    if (part === '*') return '[^/]*';
+    if (part === '?') return '[^/]';
+    isMalformed ||= part === '[' || part === '\\';
+    if (part.startsWith('[')) return part.replace(/\\(.)/gsu, (_, character: string) => literal(character));
+    return literal(part.replace(/^\\(?=.)/s, ''));
+  });
+  try {
+    return isMalformed ? undefined : new RegExp(`^${source}$`, 'su');
+  } catch {
+    return undefined;
+  }
+}

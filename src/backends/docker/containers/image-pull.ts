@@ -1,0 +1,46 @@
+import { AssayError, messageOf } from '../../../kernel/errors.js';
+import { credentialsFor } from '../engine/credentials.js';
+import { type Engine, hasStatus } from '../engine/engine.js';
+import { followProgress } from '../engine/progress.js';
+
+export async function imageId(engine: Engine, name: string): Promise<string | undefined> {
+  try {
+    const { Id } = await engine.ask(`inspect the image ${name}`, (docker) => docker.getImage(name).inspect());
+    return Id;
+  } catch (error) {
+    if (hasStatus(error, 404)) return undefined;
+    throw error;
+  }
+}
+
+/**
+ * Pulls an image unless the engine has it. All images of registries come this way, also those that a build needs, so only
+ * this sends credentials.
+ *
+ * @param wayOut how else the user can get the image
+ * @returns its id
+ * @throws AssayError `image-build`
+ */
+export async function ensurePulled(
+  engine: Engine,
+  { name, wayOut }: { readonly name: string; readonly wayOut: string },
+  onProgress: (text: string) => void,
+): Promise<string> {
+  const present = await imageId(engine, name);
+  if (present !== undefined) return present;
+  onProgress(`pulling the image ${name}`);
+  const { registry, auth, source } = await credentialsFor(name);
+  try {
+    await followProgress(await engine.docker.pull(name, { ...(auth && { authconfig: auth }) }));
+    const id = await imageId(engine, name);
+    if (id === undefined) throw new Error('the pull ended before the image was complete');
+    return id;
+  } catch (error) {
+    throw new AssayError(
+      'image-build',
+      `The image ${name} is not on this engine and cannot be pulled: ${messageOf(error).trim()}\nAssay sent ${source}`,
+      `If the image is private, run \`docker login ${registry}\`. ${wayOut}`,
+      { cause: error },
+    );
+  }
+}

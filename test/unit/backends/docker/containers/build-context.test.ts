@@ -1,0 +1,55 @@
+import { mkdirSync, symlinkSync, writeFileSync } from 'node:fs';
+import { dirname, join } from 'node:path';
+import { describe, expect, it } from 'vitest';
+import { contextOf } from '../../../../../src/backends/docker/containers/build-context.js';
+import { temporaryFolder } from '../../../../support/program.js';
+
+const FILES = ['.env', 'A.md', 'a.log', 'd/.env', 'd/b.log', 'd/e/keep'];
+
+function folderWith(more: Readonly<Record<string, string>>): string {
+  const folder = temporaryFolder();
+  for (const [name, text] of [...FILES.map((name) => [name, ''] as const), ...Object.entries(more)]) {
+    mkdirSync(dirname(join(folder, name)), { recursive: true });
+    writeFileSync(join(folder, name), text);
+  }
+  return folder;
+}
+
+function leftOut(more: Readonly<Record<string, string>>): string {
+  const names = contextOf(join(folderWith(more), 'Dockerfile')).map(({ name }) => name);
+  return FILES.filter((name) => !names.includes(name)).join(' ');
+}
+
+describe('the context of a build', () => {
+  it.each([
+    ['.env', '.env'],
+    ['\uFEFF /.env \r\n\r\n# a.log\r\n', '.env'],
+    ['**/.env', '.env d/.env'],
+    ['*.log\na.md', 'a.log'],
+    ['**.log', 'a.log d/b.log'],
+    ['*/*.log', 'd/b.log'],
+    ['./d/../d/e/', 'd/e/keep'],
+    ['d/**\n!d/.env', 'd/b.log d/e/keep'],
+    ['d/*.log\n!d', 'd/b.log'],
+    ['*\n! **/keep\n![A-Z].m?', '.env a.log d/.env d/b.log'],
+    ['!a.log\n[^A].*\n\\A.md', 'A.md a.log'],
+  ])('lacks what %j excludes', (text, expected) => {
+    expect(leftOut({ '.dockerignore': text })).toBe(expected);
+  });
+
+  it("follows the Dockerfile's own list in place of the folder's", () => {
+    expect(leftOut({ '.dockerignore': '.env', 'Dockerfile.dockerignore': 'a.log' })).toBe('a.log');
+  });
+
+  it.each(['[a', '!', 'a\\'])('is refused for the pattern %j', (pattern) => {
+    expect(() => leftOut({ '.dockerignore': `a\n${pattern}` })).toThrow(`.dockerignore:2: "${pattern}" is no pattern`);
+  });
+
+  it('keeps links, except those to files outside it', () => {
+    const folder = folderWith({});
+    const links = { inside: 'b.log', dangling: '/no/such/file', outside: '../a.log', up: '..' };
+    for (const [name, target] of Object.entries(links)) symlinkSync(target, join(folder, 'd', name));
+    const entries = contextOf(join(folder, 'd', 'Dockerfile')).filter(({ name }) => name in links);
+    expect(Object.fromEntries(entries.map(({ name, link }) => [name, link]))).toEqual({ ...links, outside: undefined });
+  });
+});
