@@ -1,4 +1,4 @@
-import { mostlyWaits, traitsByName } from '../contracts/traits.js';
+import { traitsByName } from '../contracts/traits.js';
 import type { RunEvent, StatusEvent } from '../history/events.js';
 import type { NodeId } from '../kernel/ids.js';
 import { type Micros, usFromMs } from '../kernel/units.js';
@@ -43,7 +43,7 @@ export class ScheduleRecorder {
   scheduled(options: RunOptions, shows: Failure, programHash?: string): ScheduledRun {
     // The faults of an interrupted run were not meant to last.
     const endUs = this.hasHealed ? null : this.lastUs - this.startUs;
-    const namesLeaders = mostlyWaits(traitsByName(options.backend));
+    const namesLeaders = !traitsByName(options.backend).replayable;
     const leaderAt = (atUs: Micros) => {
       const latest = this.leaders.findLast(({ fromUs }) => fromUs <= this.startUs + atUs);
       return namesLeaders && latest && { leader: latest.node };

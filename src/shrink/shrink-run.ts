@@ -6,7 +6,7 @@ import { whyNotRunnable } from '../run/unsupported-faults.js';
 import type { RunOptions } from '../store/run-record.js';
 import type { ScheduledRun } from '../store/schedule-file.js';
 import { attempt, type FailingRun } from './attempt.js';
-import { type ShrinkEnvironment, type Stage, shrink } from './shrinker.js';
+import { type ShrinkEnvironment, type Simplification, type Stage, shrink } from './shrinker.js';
 import * as options from './simpler-options.js';
 import * as schedules from './simpler-schedules.js';
 
@@ -41,15 +41,24 @@ const SIMULATED_SCHEDULE: Stage<ScheduledRun> = {
   leastNodes: 3,
 };
 
+const FEWER_FAULTS = [schedules.earlierEnd(3000), schedules.fewerNemeses, schedules.fewerFaults];
+
+const LESS_TIME_AND_LOAD: readonly Simplification<ScheduledRun>[] = [
+  schedules.laterStart(LEAD_IN_MS),
+  schedules.shorterFaults(500),
+  options.halved('rate', 10),
+  options.halved('concurrency', 3),
+];
+
 const REAL_SCHEDULE: Stage<ScheduledRun> = {
-  ways: [schedules.earlierEnd(3000), schedules.fewerNemeses, schedules.fewerFaults],
+  ways: [...FEWER_FAULTS, ...LESS_TIME_AND_LOAD],
   tries: { given: 3, simpler: 1 },
   idlePasses: 2,
   budgetMs: SHRINK_BUDGET_MS.real,
 };
 
 const WAITING_SCHEDULE: Stage<ScheduledRun> = {
-  ways: [...REAL_SCHEDULE.ways, schedules.fewerNodes, schedules.laterStart(LEAD_IN_MS)],
+  ways: [...FEWER_FAULTS, schedules.fewerNodes, ...LESS_TIME_AND_LOAD],
   tries: { given: 16, simpler: 2 },
   idlePasses: 2,
   budgetMs: SHRINK_BUDGET_MS.waiting,

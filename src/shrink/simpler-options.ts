@@ -17,7 +17,10 @@ export const fewerNemeses: Simplification<RunOptions> = {
     options.nemeses.map((_, at) => ({ ...options, nemeses: options.nemeses.toSpliced(at, 1) })).reverse(),
 };
 
-export function halved(option: 'timeLimitMs' | 'concurrency' | 'rate', least: number): Simplification<RunOptions> {
+export function halved<Options extends RunOptions>(
+  option: 'timeLimitMs' | 'concurrency' | 'rate',
+  least: number,
+): Simplification<Options> {
   return {
     name: `half the ${option}`,
     candidates({ options }) {

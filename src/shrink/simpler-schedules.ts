@@ -77,25 +77,38 @@ export const lessTime: Simplification<ScheduledRun> = {
   name: 'less time',
   candidates({ options, atUs }) {
     const { faults } = options.schedule;
-    const endUs = Math.min(Math.max(0, atUs), usFromMs(options.timeLimitMs));
-    const changes = faults.flatMap(({ fromUs, untilUs }) => [fromUs, untilUs ?? endUs]).filter((us) => us < endUs);
-    const times = [...new Set([0, ...changes, endUs])].sort((left, right) => left - right);
-    const laterStarts = times
-      .map((timeUs) => timeUs - SHORTEST_GAP_US)
+    const spans = steadySpans(options, atUs);
+    const laterStarts = spans
+      .map(({ toUs }) => toUs - SHORTEST_GAP_US)
       .filter((startUs) => startUs > SHORTEST_GAP_US)
       .reverse()
       .map((startUs) => {
         const left = faults.filter(({ untilUs }) => untilUs === null || untilUs > startUs);
         return withoutTime(withSchedule(options, { faults: left }), 0, startUs);
       });
-    const shorterGaps = times.flatMap((fromUs, index) => {
-      const gapUs = (times[index + 1] ?? fromUs) - fromUs;
-      const quarterUs = Math.round(gapUs / 4);
-      return gapUs < SHORTEST_GAP_US ? [] : [withoutTime(options, fromUs + quarterUs, fromUs + 3 * quarterUs)];
-    });
-    return [...laterStarts, ...shorterGaps];
+    const long = spans.filter((span) => lengthOf(span) >= SHORTEST_GAP_US);
+    return [...laterStarts, ...long.map((span) => withHalfOf(options, span))];
   },
 };
+
+/** Halves the times in which faults are in force: all at once, then each, the longest first. Faults overlap as before. */
+export function shorterFaults(leastMs: number): Simplification<ScheduledRun> {
+  return {
+    name: 'shorter faults',
+    candidates({ options, atUs }) {
+      const isFaulty = (span: Span) =>
+        options.schedule.faults.some(
+          ({ fromUs, untilUs }) => fromUs <= span.fromUs && (untilUs ?? Infinity) >= span.toUs,
+        );
+      const spans = steadySpans(options, atUs).filter(
+        (span) => isFaulty(span) && lengthOf(span) >= 2 * usFromMs(leastMs),
+      );
+      const all = spans.length > 1 ? [spans.reduceRight(withHalfOf, options)] : [];
+      const longestFirst = spans.toSorted((left, right) => lengthOf(right) - lengthOf(left));
+      return [...all, ...longestFirst.map((span) => withHalfOf(options, span))];
+    },
+  };
+}
 
 /** Leaves out the time without faults at the beginning, but for `leadInMs`. */
 export function laterStart(leadInMs: number): Simplification<ScheduledRun> {
@@ -135,6 +148,29 @@ function shorterLists<Item>(items: readonly Item[]): Item[][] {
       lists.push(items.filter((_, at) => at >= end || at < end - size));
   }
   return lists;
+}
+
+interface Span {
+  readonly fromUs: Micros;
+  readonly toUs: Micros;
+}
+
+function lengthOf({ fromUs, toUs }: Span): Micros {
+  return toUs - fromUs;
+}
+
+/** The times between two changes of the faults, from the start of the load to the violation. */
+function steadySpans({ schedule, timeLimitMs }: ScheduledRun, atUs: Micros): Span[] {
+  const endUs = Math.min(Math.max(0, atUs), usFromMs(timeLimitMs));
+  const changes = schedule.faults.flatMap(({ fromUs, untilUs }) => [fromUs, untilUs ?? endUs]);
+  const times = [...new Set([0, ...changes.filter((us) => us < endUs), endUs])].sort((left, right) => left - right);
+  return times.slice(1).map((toUs, at) => ({ fromUs: times[at] as Micros, toUs }));
+}
+
+/** Cuts the middle out of a span. */
+function withHalfOf(options: ScheduledRun, span: Span): ScheduledRun {
+  const quarterUs = Math.round(lengthOf(span) / 4);
+  return withoutTime(options, span.fromUs + quarterUs, span.fromUs + 3 * quarterUs);
 }
 
 /** Cuts a span of time out of the run, with its operations. Faults that began or ended within it do so at the cut. */

@@ -59,7 +59,9 @@ describe.skipIf(await lacksDocker())('images from a private registry and from Do
     configure({});
     await expect(pull('locked')).rejects.toMatchObject({
       code: 'image-build',
-      message: expect.stringMatching(/(401|nauthorized|authentication required).*\nAssay sent no credentials: .*config.json has none/),
+      message: expect.stringMatching(
+        /(401|nauthorized|authentication required).*\nAssay sent no credentials: .*config.json has none/,
+      ),
       wayOut: expect.stringMatching(`docker login ${registry.host}.*docker build -t ${registry.host}/locked:1`),
     });
     vi.stubEnv('ASSAY_BASE_IMAGE', `${registry.host}/base:1`);

@@ -138,10 +138,8 @@ function chosenFailure({ id, checks, options }: RunRecord, wanted: string | unde
   throw new AssayError('bad-argument', `${id} did not break ${wanted}`, `Give --rule one of: ${rules.join(', ')}.`);
 }
 
-function sizeOf({ nodes, timeLimitMs, schedule }: RunOptions): string {
+function sizeOf({ nodes, timeLimitMs, schedule, concurrency, rate }: RunOptions): string {
   const { faults = [], operations } = schedule ?? {};
-  const listed = operations ? [count(operations.length, 'operation')] : [];
-  return [count(nodes, 'node'), count(faults.length, 'fault'), ...listed, formatDuration(usFromMs(timeLimitMs))].join(
-    ', ',
-  );
+  const load = operations ? count(operations.length, 'operation') : `${count(concurrency, 'client')} at ${rate}/s`;
+  return [count(nodes, 'node'), count(faults.length, 'fault'), load, formatDuration(usFromMs(timeLimitMs))].join(', ');
 }

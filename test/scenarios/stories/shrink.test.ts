@@ -115,7 +115,7 @@ describe('shrinking', () => {
     expect(store.names()).toEqual([id]);
   });
 
-  it('stays on the other backend if the simulator shows nothing, and counts the runs of each step', async () => {
+  it('stays on the other backend if the simulator shows nothing, and lessens faults and load', async () => {
     const other = withOther((options) => simBackend.start({ ...options, systemOptions }));
     const faults: ScheduledFault[] = [
       { fromUs: 0, untilUs: 100_000, nemesis: 'pause', fault: { kind: 'pause', nodes: ['n2'] } },
@@ -129,7 +129,10 @@ describe('shrinking', () => {
       onStep: ({ name, runs }) => steps.push(`${name}: ${runs}`),
     });
     expect(told?.options).toMatchObject({ backend: 'other', schedule: { faults: [{ nemesis: 'disk' }] } });
-    expect(steps).toEqual(['repeated in other: 1', 'fewer nemeses: 2']);
+    expect(steps).toEqual([
+      ...['repeated in other: 1', 'fewer nemeses: 2'],
+      ...['shorter faults: 1', 'half the rate: 1', 'half the concurrency: 1'],
+    ]);
   });
 
   it('takes nodes out of a fault that the violation does not need', async () => {

@@ -155,7 +155,7 @@ describe('a hunt of programs', () => {
   });
 });
 
-it('the schedule of a run of programs names who led at each fault', () => {
+it('the schedule of a run in real time names who led at each fault', () => {
   const recorder = new ScheduleRecorder();
   const fault = { kind: 'pause', nodes: ['n2'] } as const;
   recorder.observe({ kind: 'status', timeUs: 1, node: 'n2', status: { up: true, role: 'leader' } });
@@ -171,7 +171,7 @@ it('the schedule of a run of programs names who led at each fault', () => {
   recorder.observe({ kind: 'status', timeUs: 3, node: 'n0', status: { up: true, role: 'leader' } });
   const leaderOn = (name: string) =>
     recorder.scheduled({ ...RUN, backend: name }, { rule: 'any', checker: 'any' }).schedule.faults[0]?.leader;
-  expect([leaderOn('process'), leaderOn('sim')]).toEqual(['n2', undefined]);
+  expect(['process', 'docker', 'sim'].map(leaderOn)).toEqual(['n2', 'n2', undefined]);
 });
 
 it('an exploration of programs is refused, with the commands that work', async () => {

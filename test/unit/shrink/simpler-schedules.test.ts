@@ -33,6 +33,7 @@ it.each([
   simpler.milderFaults,
   simpler.fewerOperations,
   simpler.lessTime,
+  simpler.shorterFaults(100),
   simpler.fewerNodes,
 ])('$name gives well-formed schedules, whenever the violation came', (way) => {
   fc.assert(
@@ -45,4 +46,23 @@ it.each([
       }
     }),
   );
+});
+
+it('shorter faults overlap as before, and the time without faults stays', () => {
+  const fault = (fromS: number, untilS: number): ScheduledFault => ({
+    fromUs: 1e6 * fromS,
+    untilUs: 1e6 * untilS,
+    nemesis: 'pause',
+    fault: { kind: 'pause', nodes: ['n1'] },
+  });
+  const schedule = { faults: [fault(4, 16), fault(6, 14)] };
+  const options = { ...runOptions({ system: 'raft', timeLimitMs: 20_000, seed: 1 }), schedule };
+  const candidates = simpler
+    .shorterFaults(500)
+    .candidates({ options, atUs: 14.5e6 }, { keptOptions: [], leastNodes: 3 });
+  expect(candidates.map(({ schedule: { faults: left } }) => left)).toEqual([
+    [fault(4, 11), fault(5, 9)],
+    [fault(4, 12), fault(6, 10)],
+    [fault(4, 15), fault(5, 13)],
+  ]);
 });
