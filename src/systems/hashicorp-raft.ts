@@ -16,10 +16,10 @@ export default defineSystem({
       .enum(['log', 'verify-leader'])
       .default('log')
       .describe('through the log, or after VerifyLeader as in Consul'),
-    electionTimeoutMs: durationMs(500).describe(
+    electionTimeoutMs: durationMs(1000).describe(
       'HeartbeatTimeout and ElectionTimeout; LeaderLeaseTimeout is half of it',
     ),
-    commitTimeoutMs: durationMs(100).describe('CommitTimeout: an idle leader sends its commit index so often'),
+    commitTimeoutMs: durationMs(500).describe('CommitTimeout: an idle leader sends its commit index so often'),
     snapshotIntervalMs: durationMs(1000).describe('SnapshotInterval: time between checks whether a snapshot is due'),
     snapshotEntries: wholeNumber(50, { min: 1 }).describe('SnapshotThreshold: entries between snapshots'),
     trailingEntries: wholeNumber(20, { min: 0 }).describe(

@@ -144,8 +144,8 @@ func (r *replica) apply(entry raftpb.Entry) {
 	if entry.Type == raftpb.EntryConfChange {
 		r.applyChange(entry)
 	} else if len(entry.Data) > 0 {
-		command := node.ParseCommand(entry.Data)
-		r.answer(command.MsgID, r.store.Apply(command))
+		command := node.Parse(entry.Data)
+		r.answer(command.Number("msg_id"), r.store.Apply(command))
 	}
 }
 
@@ -169,7 +169,7 @@ func (r *replica) Execute(request node.Request) {
 	r.Lock()
 	defer r.Unlock()
 	r.propose(request, func(id uint64) error {
-		if request.Type != "read" || options.Reads == "log" {
+		if request.Type() != "read" || options.Reads == "log" {
 			return r.raft.Propose(request.Command(id))
 		}
 		r.raft.ReadIndex(node.Record{}.WithNumber(id))

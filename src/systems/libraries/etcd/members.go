@@ -44,14 +44,14 @@ func (r *replica) ChangeMembership(request node.Request) {
 		return
 	}
 	// The last other voter might never learn that the removal is committed, and wait for this one for ever (raft/doc.go).
-	if voters := r.members.Voters; request.Change == "remove" && request.NodeID == r.Self && len(voters) == 2 {
+	if voters := r.members.Voters; request.Text("change") == "remove" && request.Text("node_id") == r.Self && len(voters) == 2 {
 		r.raft.TransferLeader(voters[0] + voters[1] - r.id)
 		r.wake()
 		request.Refuse(errors.New("the other voter must lead first"))
 		return
 	}
 	r.propose(request, func(id uint64) error {
-		return r.raft.ProposeConfChange(raftpb.ConfChange{ID: id, Type: changes[request.Change], NodeID: r.placeOf(request.NodeID)})
+		return r.raft.ProposeConfChange(raftpb.ConfChange{ID: id, Type: changes[request.Text("change")], NodeID: r.placeOf(request.Text("node_id"))})
 	})
 }
 
@@ -93,7 +93,7 @@ func (r *replica) isRemoved() bool {
 func (r *replica) TransferLeadership(request node.Request) {
 	r.Lock()
 	defer r.Unlock()
-	id, isVoter := r.memberAt(r.placeOf(request.NodeID))
+	id, isVoter := r.memberAt(r.placeOf(request.Text("node_id")))
 	switch {
 	case r.raft.BasicStatus().RaftState != raft.StateLeader:
 		request.Refuse(errors.New("not the leader"))

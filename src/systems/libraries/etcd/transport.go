@@ -35,17 +35,17 @@ func (r *replica) send(m raftpb.Message) {
 	}
 }
 
-func (r *replica) Receive(_ string, message *node.Message) {
+func (r *replica) Receive(_ string, message node.Message) {
 	r.Lock()
 	defer r.Unlock()
 	var m raftpb.Message
-	node.Must(m.Unmarshal(message.Data))
+	node.Must(m.Unmarshal(message.Bytes("data")))
 	// A message may be for the server that this one has replaced. A duplicate of a proposal would be executed twice.
-	if m.To != r.id || r.forwarded[message.MsgID] {
+	if m.To != r.id || r.forwarded[message.Number("msg_id")] {
 		return
 	}
 	if m.Type == raftpb.MsgProp {
-		r.forwarded[message.MsgID] = true
+		r.forwarded[message.Number("msg_id")] = true
 	}
 	// An error means that the library has dropped the message.
 	_ = r.raft.Step(m)

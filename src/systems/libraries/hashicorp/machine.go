@@ -14,13 +14,13 @@ type machine struct {
 	store node.Store
 }
 
-func (m *machine) execute(command *node.Message) node.Result {
+func (m *machine) execute(command node.Message) node.Result {
 	m.Lock()
 	defer m.Unlock()
 	return m.store.Apply(command)
 }
 
-func (m *machine) Apply(log *raft.Log) any { return m.execute(node.ParseCommand(log.Data)) }
+func (m *machine) Apply(log *raft.Log) any { return m.execute(node.Parse(log.Data)) }
 
 func (m *machine) Snapshot() (raft.FSMSnapshot, error) {
 	m.Lock()

@@ -92,7 +92,7 @@ func (r *replica) Status() node.Status {
 
 func (r *replica) Execute(request node.Request) {
 	go func() {
-		if request.Type == "read" && options.Reads == "verify-leader" {
+		if request.Type() == "read" && options.Reads == "verify-leader" {
 			if err := r.verifyLeader(); err != nil {
 				request.Refuse(err)
 			} else {
@@ -131,7 +131,7 @@ func (r *replica) verifyLeader() error {
 }
 
 func (r *replica) TransferLeadership(request node.Request) {
-	target := r.member(request.NodeID)
+	target := r.member(request.Text("node_id"))
 	switch {
 	case r.raft.State() != raft.Leader:
 		request.Refuse(raft.ErrNotLeader)
@@ -149,14 +149,14 @@ func (r *replica) TransferLeadership(request node.Request) {
 }
 
 func (r *replica) ChangeMembership(request node.Request) {
-	name := request.NodeID
+	name := request.Text("node_id")
 	if _, isChanging := r.changing.LoadOrStore(name, true); isChanging {
 		request.Refuse(errors.New("an earlier change is under way"))
 		return
 	}
 	go func() {
 		defer r.changing.Delete(name)
-		if id, err := r.change(request.Change, name); err != nil {
+		if id, err := r.change(request.Text("change"), name); err != nil {
 			request.GiveUp(err)
 		} else {
 			request.Answer("id", string(id))

@@ -51,24 +51,24 @@ func (t *transport) EncodePeer(_ raft.ServerID, address raft.ServerAddress) []by
 // A call is a request that was sent.
 type call struct {
 	id     uint64
-	answer chan *node.Message
+	answer chan node.Message
 }
 
 func (t *transport) send(target raft.ServerAddress, kind string, fields ...any) call {
-	c := call{node.NextID(), make(chan *node.Message, 1)}
+	c := call{node.NextID(), make(chan node.Message, 1)}
 	t.calls.Store(c.id, c.answer)
 	node.Send(nameOf(target), kind, append(fields, "msg_id", c.id, "sender", t.address, "node_id", string(target))...)
 	return c
 }
 
-func (t *transport) await(c call) (*node.Message, error) {
+func (t *transport) await(c call) (node.Message, error) {
 	defer t.calls.Delete(c.id)
 	timeout := time.NewTimer(duration(options.ElectionTimeoutMs))
 	defer timeout.Stop()
 	select {
 	case answer := <-c.answer:
-		if answer.Type == "error" {
-			return nil, errors.New(answer.Text)
+		if answer.Type() == "error" {
+			return nil, errors.New(answer.Text("text"))
 		}
 		return answer, nil
 	case <-timeout.C:
@@ -91,7 +91,7 @@ func (t *transport) sendEntries(target raft.ServerAddress, request *raft.AppendE
 func (t *transport) awaitEntries(c call, response *raft.AppendEntriesResponse) error {
 	m, err := t.await(c)
 	if err == nil {
-		*response = raft.AppendEntriesResponse{RPCHeader: header, Term: m.Term, LastLog: m.Hint, Success: m.Success, NoRetryBackoff: m.Conflict}
+		*response = raft.AppendEntriesResponse{RPCHeader: header, Term: m.Number("term"), LastLog: m.Number("hint"), Success: m.Is("success"), NoRetryBackoff: m.Is("conflict")}
 	}
 	return err
 }
@@ -104,7 +104,7 @@ func (t *transport) RequestVote(_ raft.ServerID, target raft.ServerAddress, requ
 	m, err := t.await(t.send(target, "request_vote", "term", request.Term, "last_log_index", request.LastLogIndex,
 		"last_log_term", request.LastLogTerm, "transfer", request.LeadershipTransfer))
 	if err == nil {
-		*response = raft.RequestVoteResponse{RPCHeader: header, Term: m.Term, Granted: m.VoteGranted}
+		*response = raft.RequestVoteResponse{RPCHeader: header, Term: m.Number("term"), Granted: m.Is("vote_granted")}
 	}
 	return err
 }
@@ -118,7 +118,7 @@ func (t *transport) InstallSnapshot(_ raft.ServerID, target raft.ServerAddress, 
 	m, err := t.await(t.send(target, "install_snapshot", "term", request.Term, "last_log_index", request.LastLogIndex,
 		"last_log_term", request.LastLogTerm, "data", []byte(data)))
 	if err == nil {
-		*response = raft.InstallSnapshotResponse{RPCHeader: header, Term: m.Term, Success: m.Success}
+		*response = raft.InstallSnapshotResponse{RPCHeader: header, Term: m.Number("term"), Success: m.Is("success")}
 	}
 	return err
 }
@@ -128,18 +128,18 @@ func (t *transport) TimeoutNow(_ raft.ServerID, target raft.ServerAddress, _ *ra
 	return err
 }
 
-func (t *transport) Receive(from string, m *node.Message) {
-	if m.InReplyTo != 0 {
-		if answer, isOpen := t.calls.LoadAndDelete(m.InReplyTo); isOpen {
-			answer.(chan *node.Message) <- m
+func (t *transport) Receive(from string, m node.Message) {
+	if id := m.Number("in_reply_to"); id != 0 {
+		if answer, isOpen := t.calls.LoadAndDelete(id); isOpen {
+			answer.(chan node.Message) <- m
 		}
 		return
 	}
 	t.lock.Lock()
 	defer t.lock.Unlock()
-	request := t.request(m.MsgID)
+	request := t.request(m.Number("msg_id"))
 	// A message for the server that this one has replaced would have gone to another address.
-	if request.hasArrived || m.NodeID != t.address {
+	if request.hasArrived || m.Text("node_id") != t.address {
 		return
 	}
 	request.hasArrived = true
@@ -153,10 +153,11 @@ func (t *transport) Receive(from string, m *node.Message) {
 			request.serveNext = nil
 		}
 	}
-	if m.After == 0 || t.request(m.After).isAnswered {
+	// A request of a pipeline names the one before it.
+	if after := m.Number("after"); after == 0 || t.request(after).isAnswered {
 		go serve()
 	} else {
-		t.request(m.After).serveNext = serve
+		t.request(after).serveNext = serve
 	}
 }
 
@@ -167,20 +168,23 @@ func (t *transport) request(id uint64) *incoming {
 	return t.requests[id]
 }
 
-func (t *transport) serve(from string, m *node.Message) {
+func (t *transport) serve(from string, m node.Message) {
 	responses := make(chan raft.RPCResponse, 1)
 	rpc := rpcOf(m)
 	rpc.RespChan = responses
-	isHeartbeat := m.Type == "append_entries" && m.PrevLogIndex == 0 && len(m.Entries) == 0 && m.LeaderCommit == 0
+	request, isAppend := rpc.Command.(*raft.AppendEntriesRequest)
+	isHeartbeat := isAppend && request.PrevLogEntry == 0 && len(request.Entries) == 0 && request.LeaderCommitIndex == 0
 	if isHeartbeat && options.FastHeartbeats {
 		t.onHeartbeat(rpc)
 	} else {
 		t.rpcs <- rpc
 	}
-	answer := func(fields ...any) { node.Send(from, m.Type+"_res", append(fields, "in_reply_to", m.MsgID)...) }
+	answer := func(fields ...any) {
+		node.Send(from, m.Type()+"_res", append(fields, "in_reply_to", m.Number("msg_id"))...)
+	}
 	response := <-responses
 	if response.Error != nil {
-		node.Send(from, "error", "in_reply_to", m.MsgID, "text", response.Error.Error())
+		node.Send(from, "error", "in_reply_to", m.Number("msg_id"), "text", response.Error.Error())
 		return
 	}
 	switch r := response.Response.(type) {
@@ -195,24 +199,24 @@ func (t *transport) serve(from string, m *node.Message) {
 	}
 }
 
-func rpcOf(m *node.Message) raft.RPC {
-	sender := []byte(m.Sender)
-	switch m.Type {
+func rpcOf(m node.Message) raft.RPC {
+	sender := []byte(m.Text("sender"))
+	switch m.Type() {
 	case "append_entries":
-		request := &raft.AppendEntriesRequest{RPCHeader: header, Term: m.Term, Leader: sender, PrevLogEntry: m.PrevLogIndex,
-			PrevLogTerm: m.PrevLogTerm, LeaderCommitIndex: m.LeaderCommit}
-		for i, entry := range m.Entries {
-			log := raft.Log{Index: m.PrevLogIndex + 1 + uint64(i), Term: entry.Term, Type: raft.LogType(entry.Kind), Data: append(entry.Data, entry.Command...)}
+		request := &raft.AppendEntriesRequest{RPCHeader: header, Term: m.Number("term"), Leader: sender, PrevLogEntry: m.Number("prev_log_index"),
+			PrevLogTerm: m.Number("prev_log_term"), LeaderCommitIndex: m.Number("leader_commit")}
+		for i, entry := range m.Entries() {
+			log := raft.Log{Index: request.PrevLogEntry + 1 + uint64(i), Term: entry.Term, Type: raft.LogType(entry.Kind), Data: append(entry.Data, entry.Command...)}
 			request.Entries = append(request.Entries, &log)
 		}
 		return raft.RPC{Command: request}
 	case "request_vote":
-		return raft.RPC{Command: &raft.RequestVoteRequest{RPCHeader: header, Term: m.Term, Candidate: sender,
-			LastLogIndex: m.LastLogIndex, LastLogTerm: m.LastLogTerm, LeadershipTransfer: m.Transfer}}
+		return raft.RPC{Command: &raft.RequestVoteRequest{RPCHeader: header, Term: m.Number("term"), Candidate: sender,
+			LastLogIndex: m.Number("last_log_index"), LastLogTerm: m.Number("last_log_term"), LeadershipTransfer: m.Is("transfer")}}
 	case "install_snapshot":
-		data := node.Record(m.Data)
-		request := &raft.InstallSnapshotRequest{RPCHeader: header, SnapshotVersion: raft.SnapshotVersionMax, Term: m.Term, Leader: sender,
-			LastLogIndex: m.LastLogIndex, LastLogTerm: m.LastLogTerm,
+		data := node.Record(m.Bytes("data"))
+		request := &raft.InstallSnapshotRequest{RPCHeader: header, SnapshotVersion: raft.SnapshotVersionMax, Term: m.Number("term"), Leader: sender,
+			LastLogIndex: m.Number("last_log_index"), LastLogTerm: m.Number("last_log_term"),
 			ConfigurationIndex: data.Number(), Configuration: data.Bytes(), Size: int64(data.Number())}
 		return raft.RPC{Command: request, Reader: bytes.NewReader(data.Bytes())}
 	}

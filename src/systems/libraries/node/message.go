@@ -9,48 +9,79 @@ import (
 	"sync/atomic"
 )
 
-// Message has the fields of all bodies. Those of Raft have the names of Maelstrom's tutorial, so that Assay can read them.
-type Message struct {
-	Type      string `json:"type"`
-	MsgID     uint64 `json:"msg_id"`
-	InReplyTo uint64 `json:"in_reply_to"`
-
-	NodeID  string   `json:"node_id"`
-	NodeIDs []string `json:"node_ids"`
-	Change  string   `json:"change"`
-
-	Key   json.RawMessage `json:"key"`
-	Value json.RawMessage `json:"value"`
-	From  json.RawMessage `json:"from"`
-	To    json.RawMessage `json:"to"`
-
-	Sender       string  `json:"sender"`
-	Term         uint64  `json:"term"`
-	LastLogIndex uint64  `json:"last_log_index"`
-	LastLogTerm  uint64  `json:"last_log_term"`
-	PrevLogIndex uint64  `json:"prev_log_index"`
-	PrevLogTerm  uint64  `json:"prev_log_term"`
-	Entries      []Entry `json:"entries"`
-	LeaderCommit uint64  `json:"leader_commit"`
-	VoteGranted  bool    `json:"vote_granted"`
-	Success      bool    `json:"success"`
-	Transfer     bool    `json:"transfer"`
-	Hint         uint64  `json:"hint"`
-	Conflict     bool    `json:"conflict"`
-	// After is the request that precedes this one in its pipeline.
-	After uint64 `json:"after"`
-	// Data is whatever else the library sends.
-	Data []byte `json:"data"`
-	// Text is the error of an answer.
-	Text string `json:"text"`
-}
+// A Message is a JSON object whose names and values alternate. The fields of Raft have the names of Maelstrom's tutorial, so
+// that Assay can read them. Messages are read and written by hand, because reflection would be a third of a node's work.
+type Message [][]byte
 
 // An Entry of a log. A client's command is JSON, and anything else is data.
 type Entry struct {
-	Term    uint64          `json:"term"`
-	Kind    uint64          `json:"kind"`
-	Command json.RawMessage `json:"command"`
-	Data    []byte          `json:"data"`
+	Term, Kind uint64
+	Command    json.RawMessage
+	Data       []byte
+}
+
+// Parse takes an object as Assay and Send write it, without spaces.
+func Parse(object []byte) Message { return split(object) }
+
+// split cuts an object or a list at its own commas and colons.
+func split(text []byte) [][]byte {
+	parts := make([][]byte, 0, 24)
+	depth, start, isQuoted := 0, 1, false
+	for i := 1; i < len(text); i++ {
+		switch c := text[i]; {
+		case c == '\\':
+			i++
+		case c == '"':
+			isQuoted = !isQuoted
+		case isQuoted:
+		case c == '{' || c == '[':
+			depth++
+		case depth > 0 && (c == '}' || c == ']'):
+			depth--
+		case depth == 0 && i > start && (c == ',' || c == ':' || c == '}' || c == ']'):
+			parts, start = append(parts, text[start:i:i]), i+1
+		}
+	}
+	return parts
+}
+
+// JSON is nil if the field is absent. The other methods then give a zero too.
+func (m Message) JSON(name string) json.RawMessage {
+	for i := 0; i < len(m); i += 2 {
+		if len(m[i]) == len(name)+2 && string(m[i][1:len(name)+1]) == name {
+			return m[i+1]
+		}
+	}
+	return nil
+}
+
+func (m Message) Type() string        { return m.Text("type") }
+func (m Message) Is(name string) bool { return string(m.JSON(name)) == "true" }
+
+func (m Message) Text(name string) string {
+	text, _ := strconv.Unquote(string(m.JSON(name)))
+	return text
+}
+
+func (m Message) Number(name string) (number uint64) {
+	for _, digit := range m.JSON(name) {
+		number = 10*number + uint64(digit-'0')
+	}
+	return number
+}
+
+func (m Message) Bytes(name string) []byte {
+	data, err := base64.StdEncoding.DecodeString(m.Text(name))
+	Must(err)
+	return data
+}
+
+func (m Message) Entries() (entries []Entry) {
+	for _, item := range split(m.JSON("entries")) {
+		entry := Parse(item)
+		entries = append(entries, Entry{entry.Number("term"), entry.Number("kind"), entry.JSON("command"), entry.Bytes("data")})
+	}
+	return entries
 }
 
 var self string
@@ -61,7 +92,7 @@ var ids atomic.Uint64
 
 func NextID() uint64 { return firstID + ids.Add(1) }
 
-// Send writes a message. Names and values alternate in fields. Reflection would double the cost of a run.
+// Send writes a message. Names and values alternate in fields.
 func Send(to, kind string, fields ...any) {
 	line := append(make([]byte, 0, 256), `{"src":"`+self+`","dest":"`+to+`","body":{"type":"`+kind+`"`...)
 	line = append(appendFields(line, fields...), "}}\n"...)

@@ -13,7 +13,7 @@ import (
 // A Replica is one library's part of a node. One goroutine calls its methods, and none may wait for the network.
 type Replica interface {
 	// Receive takes a message of another node.
-	Receive(from string, message *Message)
+	Receive(from string, message Message)
 	// Execute orders a command, and applies it to the store.
 	Execute(request Request)
 	// ChangeMembership answers with the member's id once the change is committed, also if there is nothing to change.
@@ -44,29 +44,26 @@ func Run(options any, start func(Cluster) Replica) {
 	for {
 		line, err := input.ReadBytes('\n')
 		Must(err)
-		var envelope struct {
-			Src  string  `json:"src"`
-			Body Message `json:"body"`
-		}
-		Must(json.Unmarshal(line, &envelope))
-		from, message := envelope.Src, &envelope.Body
+		envelope := Parse(line)
+		from, message := envelope.Text("src"), Parse(envelope.JSON("body"))
 		request := Request{from, message}
 		switch {
 		case slices.Contains(cluster.Names, from):
 			replica.Receive(from, message)
-		case message.Type == "init":
-			self = message.NodeID
-			cluster = Cluster{self, message.NodeIDs, joinedAs()}
+		case message.Type() == "init":
+			self = message.Text("node_id")
+			cluster = Cluster{Self: self, Joined: joinedAs()}
+			Must(json.Unmarshal(message.JSON("node_ids"), &cluster.Names))
 			replica = start(cluster)
 			request.Answer("joined", cluster.Joined)
 		case replica == nil:
 			// A message of another node that has come before `init` is lost.
-		case message.Type == "status":
+		case message.Type() == "status":
 			status := replica.Status()
 			request.Answer("role", status.Role, "leader", status.Leader, "term", status.Term, "commit_index", status.CommitIndex)
-		case message.Type == "change_membership":
+		case message.Type() == "change_membership":
 			replica.ChangeMembership(request)
-		case message.Type == "transfer_leadership":
+		case message.Type() == "transfer_leadership":
 			replica.TransferLeadership(request)
 		default:
 			replica.Execute(request)
@@ -93,7 +90,7 @@ func Must(err error) {
 // A Request of a client or an operator. It gets at most one answer.
 type Request struct {
 	client string
-	*Message
+	Message
 }
 
 // Maelstrom's codes of errors.
@@ -105,7 +102,7 @@ const (
 )
 
 func (r Request) Answer(fields ...any) {
-	Send(r.client, r.Type+"_ok", append(fields, "in_reply_to", r.MsgID)...)
+	Send(r.client, r.Type()+"_ok", append(fields, "in_reply_to", r.Number("msg_id"))...)
 }
 
 // Refuse says that the request certainly has no effect.
@@ -115,5 +112,5 @@ func (r Request) Refuse(reason error) { r.fail(codeUnavailable, reason.Error()) 
 func (r Request) GiveUp(reason error) { r.fail(codeUnknown, reason.Error()) }
 
 func (r Request) fail(code uint64, text string) {
-	Send(r.client, "error", "in_reply_to", r.MsgID, "code", code, "text", text)
+	Send(r.client, "error", "in_reply_to", r.Number("msg_id"), "code", code, "text", text)
 }

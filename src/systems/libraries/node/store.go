@@ -13,32 +13,26 @@ type Result func(Request)
 
 // Command is the request as an entry of the log holds it. The id tells it from equal ones.
 func (r Request) Command(id uint64) []byte {
-	command := []byte(`{"type":"` + r.Type + `"`)
-	return append(appendFields(command, "msg_id", id, "key", r.Key, "value", r.Value, "from", r.From, "to", r.To), '}')
+	command := []byte(`{"type":"` + r.Type() + `"`)
+	return append(appendFields(command, "msg_id", id, "key", r.JSON("key"), "value", r.JSON("value"), "from", r.JSON("from"), "to", r.JSON("to")), '}')
 }
 
-func ParseCommand(data []byte) *Message {
-	var command Message
-	Must(json.Unmarshal(data, &command))
-	return &command
-}
-
-func (s Store) Apply(command *Message) Result {
-	key := string(command.Key)
+func (s Store) Apply(command Message) Result {
+	kind, key, given := command.Type(), string(command.JSON("key")), command.JSON("value")
 	value, exists := s[key]
 	switch {
-	case command.Type == "write":
-		s[key] = command.Value
-	case command.Type == "append" && exists:
-		s[key] = json.RawMessage(string(value[:len(value)-1]) + "," + string(command.Value) + "]")
-	case command.Type == "append":
-		s[key] = json.RawMessage("[" + string(command.Value) + "]")
+	case kind == "write":
+		s[key] = given
+	case kind == "append" && exists:
+		s[key] = json.RawMessage(string(value[:len(value)-1]) + "," + string(given) + "]")
+	case kind == "append":
+		s[key] = json.RawMessage("[" + string(given) + "]")
 	case !exists:
 		return func(r Request) { r.fail(codeNoSuchKey, "") }
-	case command.Type == "read":
+	case kind == "read":
 		return func(r Request) { r.Answer("value", value) }
-	case command.Type == "cas" && bytes.Equal(value, command.From):
-		s[key] = command.To
+	case kind == "cas" && bytes.Equal(value, command.JSON("from")):
+		s[key] = command.JSON("to")
 	default:
 		return func(r Request) { r.fail(codeMismatch, "") }
 	}
