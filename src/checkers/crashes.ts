@@ -21,6 +21,7 @@ const NEAR_US = 2_000_000;
 const IS_BUG: Readonly<Record<CrashCause, boolean>> = {
   exit: true,
   panic: true,
+  crash: true,
   'never-ready': false,
   killed: false,
   'no-memory': false,
@@ -110,7 +111,7 @@ class CrashChecker implements Checker {
       (fault) => fault.timeUs <= timeUs + NEAR_US && fault.toUs >= timeUs - NEAR_US,
     );
     return {
-      kind: cause === 'panic' ? 'panic' : 'unexpected-exit',
+      kind: cause === 'panic' || cause === 'crash' ? 'panic' : 'unexpected-exit',
       title: titleOf(crash),
       story: [
         `Faults within ${NEAR_US / 1e6} s of the crash: ${faults.map(describeFault).join(', ') || 'none'}.`,

@@ -4,6 +4,7 @@ import type { CrashCause, CrashEvent } from './events.js';
 const WHAT: Readonly<Record<CrashCause, (code: string) => string>> = {
   exit: (code) => `exited by itself${code}`,
   panic: () => 'panicked',
+  crash: () => 'crashed',
   'never-ready': (code) => `ended${code} before it ever answered`,
   killed: (code) => `was ended from outside${code}`,
   'no-memory': (code) => `ended${code} for lack of memory`,

@@ -94,11 +94,12 @@ export interface NodeStatus {
  *
  * - `exit`: it exited by itself
  * - `panic`: it logged a panic and continued, or the run stopped it before it could exit
+ * - `crash`: the simulator ended a guest that trapped, threw, spun or outgrew its memory
  * - `never-ready`: it ended before it ever answered, without a panic; most likely it was started wrongly
  * - `killed`: something outside the run killed it
  * - `no-memory`, `no-space`: the machine had no memory or disk space left
  */
-export const CRASH_CAUSES = ['exit', 'panic', 'never-ready', 'killed', 'no-memory', 'no-space'] as const;
+export const CRASH_CAUSES = ['exit', 'panic', 'crash', 'never-ready', 'killed', 'no-memory', 'no-space'] as const;
 export type CrashCause = (typeof CRASH_CAUSES)[number];
 
 export interface CrashEvent {

@@ -12,7 +12,7 @@ const NODES = { go: 'ids/main.go', rust: 'ids.rs', c: 'ids.c' } as const;
 const LACKS = { go: await lacksWasi('go'), rust: await lacksWasi('rust'), c: await lacksWasi('c') };
 const OFTEN = 'interval=400ms,duration=300ms';
 const UNDER_FAULTS = `--nodes 3 --durable --nemesis kill:${OFTEN},power:${OFTEN} --time-limit 3s --rate 20`.split(' ');
-const BRIEFLY = '--nodes 1 --time-limit 1s --recovery 1s --rate 10'.split(' ');
+const BRIEFLY = '--nodes 1 --nemesis none --time-limit 1s --recovery 1s --rate 20 --seed 1'.split(' ');
 
 async function runNode(module: string, flags: readonly string[], start: typeof quickAssay = quickAssay) {
   const folder = temporaryFolder();
@@ -61,6 +61,11 @@ it.skipIf(LACKS.c)('files, folders, clocks, pipes, bad pointers and sockets beha
   expect(read('nodes/n0.log')).toBe('61 checks\n');
 });
 
+it.skipIf(LACKS.c)('a node that polls without a timeout does not count as spinning', async () => {
+  const { record } = await runNode(await compileWasi('c', NODES.c), [...BRIEFLY, '--args', 'poll']);
+  expect(record.verdict).toBe('valid');
+});
+
 describe('a node that misbehaves', () => {
   type Case = readonly [Language, string, RegExp];
   const check = ([language, how, says]: Case) =>
@@ -70,7 +75,7 @@ describe('a node that misbehaves', () => {
       expect(read('history.ndjson.gz')).toMatch(says);
     });
   const quick: Case[] = [
-    ['c', 'trap', /trapped: memory access out of bounds.*misbehave/],
+    ['c', 'trap', /"crash".*it trapped: memory access out of bounds.*misbehave/],
     ['c', 'assert', /Assertion failed.*misbehave/],
     ['rust', 'panic', /no id for c\d+.*ids::main/],
     ['go', 'panic', /index out of range.*main\.misbehave/],

@@ -10,7 +10,7 @@ export interface Limits {
 
 export const LIMITS: Limits = { cpuMs: 5000, calls: 250_000, memoryMiB: 256 };
 
-export const SPINS = 'spins: it runs on without waiting for input or a timer';
+export const SPINS = 'spins without waiting for input or a timer';
 
 export function outgrew({ memoryMiB }: Limits): string {
   return `outgrew its memory of ${memoryMiB} MiB`;

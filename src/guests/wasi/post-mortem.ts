@@ -50,7 +50,7 @@ export class PostMortem {
     switch (ending.kind) {
       case 'spun':
         if (!this.program.isGo || this.yields < MANY_YIELDS)
-          return crashed('spins: it runs on without waiting for input or a timer');
+          return crashed('spins without waiting for input or a timer, and nothing preempts a guest');
         return {
           kind: 'unsupported',
           what: 'calls signal.Notify or profiles the CPU, for which Go waits in a busy loop under WASI',

@@ -13,15 +13,25 @@ import { transferCalls } from './calls/transfers.js';
 import { type Executor, type Limits, STOPS } from './executor.js';
 import { PostMortem } from './post-mortem.js';
 
+/**
+ * A process that looks for input in a loop, and never waits, is correct on a real machine. After so many calls that found
+ * nothing, each further one takes so long, or until there is input.
+ */
+const POLLING = { calls: 2000, pauseUs: 2000 } as const;
+
 /** A guest that is a WASI command. It makes the guest's calls, and does not know how the executor suspends it. */
 export class WasiProcess implements Guest {
   private readonly descriptors = new Descriptors();
   private readonly postMortem: PostMortem;
   private readonly calls: Calls;
-  private suspendedIn: { readonly name: CallName; readonly args: number[] } | undefined;
+  /** Finishes the call in which the process is suspended. */
+  private finishCall: (() => number) | undefined;
   private untilUs: Micros | undefined;
   private end: Halt | undefined;
   private callsLeft = 0;
+  /** Calls that found nothing since it last waited by itself, and whether the present one is among them. */
+  private emptyCalls = 0;
+  private isCallEmpty = false;
 
   constructor(
     private readonly machine: Machine,
@@ -38,6 +48,9 @@ export class WasiProcess implements Guest {
       },
       wakeAt: (us) => {
         this.untilUs = us;
+      },
+      foundNothing: () => {
+        this.isCallEmpty = true;
       },
       exit: (code) => {
         this.end = { kind: 'exited', code };
@@ -58,8 +71,8 @@ export class WasiProcess implements Guest {
     this.untilUs = undefined;
     this.callsLeft = this.program.limits.calls;
     this.postMortem.beginTurn();
-    if (this.suspendedIn === undefined) this.openDescriptors();
-    const errno = this.suspendedIn && this.answer(this.suspendedIn.name, this.suspendedIn.args);
+    if (this.finishCall === undefined) this.openDescriptors();
+    const errno = this.finishCall?.();
     const ending = errno === WAITS ? undefined : this.executor.proceed(this.answer, errno);
     if (ending !== undefined) this.end = this.postMortem.haltOf(ending);
     return this.end ?? { kind: 'waits', untilUs: this.untilUs };
@@ -85,13 +98,25 @@ export class WasiProcess implements Guest {
   private readonly answer = (name: CallName, args: number[]): number => {
     if (--this.callsLeft < 0) return STOPS;
     if (name === 'sched_yield') this.postMortem.sawYield();
+    this.isCallEmpty = false;
+    const errno = this.call(name, args);
+    if (errno === WAITS) {
+      this.emptyCalls = 0;
+      this.finishCall = () => this.answer(name, args);
+    } else if ((this.isCallEmpty || errno === ERRNO.EAGAIN) && ++this.emptyCalls > POLLING.calls) {
+      this.untilUs = this.machine.nowUs() + POLLING.pauseUs;
+      this.finishCall = () => errno;
+      return WAITS;
+    }
+    return errno;
+  };
+
+  private call(name: CallName, args: number[]): number {
     try {
-      const errno = this.calls[name](...args) ?? 0;
-      if (errno === WAITS) this.suspendedIn = { name, args };
-      return errno;
+      return this.calls[name](...args) ?? 0;
     } catch (error) {
       if (error instanceof CallError || error instanceof SystemError) return ERRNO[error.code];
       throw error;
     }
-  };
+  }
 }

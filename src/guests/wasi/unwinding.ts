@@ -1,4 +1,4 @@
-import { CALL_NAMES, type CallName, toArgument, WAITS, WASI } from './calls/abi.js';
+import { CALL_NAMES, type CallName, toArguments, WAITS, WASI } from './calls/abi.js';
 import { Memory } from './calls/memory.js';
 import {
   type CompiledModule,
@@ -117,7 +117,7 @@ class GoInstance extends Memory implements Executor {
   }
 
   private call(name: CallName, args: (number | bigint)[]): number {
-    const errno = this.result ?? (this.answer as Answer)(name, args.map(toArgument));
+    const errno = this.result ?? (this.answer as Answer)(name, toArguments(args));
     this.result = undefined;
     if (errno >= 0) return errno;
     if (errno !== WAITS || name === 'proc_exit') throw new Abandoned(errno === STOPS);

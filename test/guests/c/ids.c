@@ -97,7 +97,7 @@ int main(int argc, char **argv) {
       gossip_at = ms(CLOCK_MONOTONIC) + 200 + arc4random_uniform(200);
     }
     fflush(stdout);
-    long long left = gossip_at - ms(CLOCK_MONOTONIC);
+    long long left = argc > 1 && !strcmp(argv[1], "poll") ? 0 : gossip_at - ms(CLOCK_MONOTONIC);
     if (poll(&(struct pollfd){.fd = 0, .events = POLLIN}, 1, left > 0 ? left : 0) <= 0) continue;
     length += read(0, unread + length, sizeof unread - length);
     for (char *end; (end = memchr(unread, '\n', length));) {

@@ -19,7 +19,9 @@ export function crashOf(
   const said = panic?.reason ?? uncaughtInPython(log);
   const lines = panic ? log.slice(panic.line, panic.line + LINES_SHOWN) : log.slice(-LINES_SHOWN);
   if (ending.kind === 'crashed') {
-    return { cause: 'panic', reason: said ?? ending.reason, log: [...lines, ending.reason, ...ending.stack] };
+    const told = [...lines, ending.reason, ...ending.stack];
+    if (said === undefined) return { cause: 'crash', reason: `it ${ending.reason}`, log: told };
+    return { cause: 'panic', reason: said, log: told };
   }
   const cause = hasServed || panic?.isFatalLevel === false ? 'exit' : 'never-ready';
   return { cause, exitCode: ending.code, ...(said !== undefined && { reason: said }), log: lines };

@@ -112,9 +112,13 @@ export const WALL_CLOCK = 0;
 /** The monotonic clock also stands in for the two clocks of CPU time. */
 export const LAST_CLOCK = 3;
 
-/** An argument as the calls take it: unsigned if it has 32 bits, signed if it has 64. */
-export function toArgument(value: number | bigint): number {
-  return typeof value === 'bigint' ? Number(value) : value >>> 0;
+/** Changes arguments in place to how the calls take them: unsigned if they have 32 bits, signed if they have 64. */
+export function toArguments(args: (number | bigint)[]): number[] {
+  for (let index = 0; index < args.length; index++) {
+    const value = args[index] as number | bigint;
+    args[index] = typeof value === 'bigint' ? Number(value) : value >>> 0;
+  }
+  return args as number[];
 }
 
 /** A call returns an errno, {@link WAITS}, or nothing for success. */

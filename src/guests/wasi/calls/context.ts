@@ -12,5 +12,7 @@ export interface Context {
   moved(bytes: number): void;
   /** The call that is about to answer `WAITS` ends by itself at this time. */
   wakeAt(us: Micros): void;
+  /** The call has returned at once, although no descriptor was ready. */
+  foundNothing(): void;
   exit(code: number): void;
 }

@@ -10,7 +10,7 @@ const IS_ABSOLUTE = 1;
 const NEVER_US = 2 ** 52;
 
 /** `poll_oneoff`, in which a guest sleeps and waits for its descriptors. */
-export function pollCalls({ machine, memory, descriptors, moved, wakeAt }: Context) {
+export function pollCalls({ machine, memory, descriptors, moved, wakeAt, foundNothing }: Context) {
   /** When the call was first made, if it has had to wait. Relative timeouts count from there. */
   let waitsSinceUs: Micros | undefined;
 
@@ -27,6 +27,7 @@ export function pollCalls({ machine, memory, descriptors, moved, wakeAt }: Conte
       memory.check(eventsAt, count * EVENT_BYTES);
       moved(subscriptions.byteLength);
       const nowUs = machine.nowUs();
+      const isFirstTry = waitsSinceUs === undefined;
       const sinceUs = waitsSinceUs ?? nowUs;
       waitsSinceUs = undefined;
       let earliestUs = NEVER_US;
@@ -51,6 +52,7 @@ export function pollCalls({ machine, memory, descriptors, moved, wakeAt }: Conte
         if (earliestUs < NEVER_US) wakeAt(earliestUs);
         return WAITS;
       }
+      if (isFirstTry && ready.every(({ at }) => subscriptions.getUint8(at + 8) === KIND.clock)) foundNothing();
       const events = Buffer.allocUnsafe(ready.length * EVENT_BYTES).fill(0);
       for (const [index, { at, errno }] of ready.entries()) {
         const to = index * EVENT_BYTES;

@@ -118,6 +118,14 @@ function snippetsFor({ fuel, pages, outgrew, scratch }: MeterGlobals, mostPages:
   };
 }
 
+/** Whether code enters a loop before any branch or call, as most functions of Go do. The loop then pays for the call too. */
+function beginsWithLoop(code: Uint8Array): boolean {
+  const reader = new Reader(code);
+  let op = skipInstruction(reader);
+  while (op === OP.block || op >= OP.drop) op = skipInstruction(reader);
+  return op === OP.loop;
+}
+
 /** The new body in parts, with its length first. */
 function meterBody(body: Uint8Array, snippets: Snippets): Uint8Array[] {
   const reader = new Reader(body);
@@ -128,7 +136,7 @@ function meterBody(body: Uint8Array, snippets: Snippets): Uint8Array[] {
     copied = to;
   };
   skipLocals(reader);
-  replace(reader.at, reader.at, snippets.step);
+  if (!beginsWithLoop(reader.rest())) replace(reader.at, reader.at, snippets.step);
   for (let stretch = 0; !reader.isDone; stretch++) {
     const start = reader.at;
     const op = skipInstruction(reader);

@@ -1,6 +1,6 @@
 // The program of a worker. It runs one guest after another, and passes each of their calls to the simulator's thread.
 import { workerData } from 'node:worker_threads';
-import { CALL_NAMES, toArgument, WASI } from '../calls/abi.js';
+import { CALL_NAMES, toArguments, WASI } from '../calls/abi.js';
 import {
   type Ending,
   type Exports,
@@ -44,8 +44,7 @@ function relay(call: number, ...args: (number | bigint)[]): number {
   if (stop !== undefined) throw stop;
   // A module's start function runs before its memory is exported.
   const memory = exports === undefined ? new Uint8Array() : new Uint8Array(exports.memory.buffer);
-  for (let index = 0; index < args.length; index++) {
-    const value = toArgument(args[index] as number | bigint);
+  for (const [index, value] of toArguments(args).entries()) {
     channel.args[index] = value;
     if (index < PREVIEWS && value >= 0)
       channel.previews.set(memory.subarray(value, value + PREVIEW_BYTES), index * PREVIEW_BYTES);

@@ -3,7 +3,6 @@ import { fileURLToPath } from 'node:url';
 import { describe, expect, it } from 'vitest';
 import { compileGo } from '../../../../src/guests/go/compile.js';
 import { loadWasi } from '../../../../src/guests/wasi/load.js';
-import { nightly } from '../../../support/nightly.js';
 import { lacksGo } from '../../../support/requirements.js';
 import { ScriptedGuests } from '../../../support/scripted-guests.js';
 
@@ -26,7 +25,7 @@ rpc: 42 <nil>
 sync of a folder: <nil>
 keep-alive: true 15s`;
 
-nightly(describe.skipIf(await lacksGo()))("Go's package net, with the overlay", () => {
+describe.skipIf(await lacksGo())("Go's package net, with the overlay", () => {
   it.each([true, false])(
     "behaves as on Linux over the simulator's streams (fast path: %s)",
     async (fastPath) => {
