@@ -1,7 +1,7 @@
 // Delays each sync of the processes that load this library (LD_PRELOAD). DELAY_FILE contains the delay in milliseconds and
 // can change at any time. Writes to files that were opened with O_SYNC are not delayed.
 //
-// For 64-bit Linux with glibc. The image's compiler has no headers, so this file declares what it uses. To build it:
+// For 64-bit Linux with glibc or musl. The image's compiler has no headers, so this file declares what it uses. To build it:
 //   tcc -shared -nostdlib -o slow-disk.so slow-disk.c
 #ifndef DELAY_FILE
 #define DELAY_FILE "/assay/sync-delay"

@@ -2,7 +2,7 @@
 // such as "-30.000", and can change at any time. Only the time of day changes, as if an administrator set it. Monotonic
 // clocks, timeouts, timers and file times do not.
 //
-// For 64-bit Linux with glibc. The image's compiler has no headers, so this file declares what it uses. To build it:
+// For 64-bit Linux with glibc or musl. The image's compiler has no headers, so this file declares what it uses. To build it:
 //   tcc -shared -nostdlib -o wall-clock.so wall-clock.c
 //
 // With FILES_FROM_ENVIRONMENT, $ASSAY_CLOCK_OFFSET names the file. A process that reads the time of day then copies each new
@@ -31,8 +31,7 @@ enum { ABSOLUTE = 1 }; // TIMER_ABSTIME, TFD_TIMER_ABSTIME
 enum { WRITE_ONLY = 1, CLOSE_ON_EXEC = 02000000 };
 static const long SECOND = 1000000000;
 
-#ifdef FILES_FROM_ENVIRONMENT
-// The machine's glibc may be older than 2.36. Its `dlsym` then finds the oldest version of a function, and that of these two
+// The glibc of the machine or of an image may be older than 2.36. Its `dlsym` then finds the oldest version of a function, and that of these two
 // does not work with the objects of today's programs.
 extern int strcmp(const char *left, const char *right);
 extern void *dlvsym(void *handle, const char *name, const char *version) __attribute__((weak));
@@ -43,7 +42,6 @@ static void *newest(void *handle, const char *name) {
   return found ?: dlsym(handle, name);
 }
 #define dlsym newest
-#endif
 
 // The original function of this name.
 #define NEXT(name) ({ \

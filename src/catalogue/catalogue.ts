@@ -210,10 +210,10 @@ export function pluginFilesOf(options: RunOptions, catalogue: Catalogue): Plugin
 /** The node program finds its protocol by the system's name, so it would run Assay's own in place of a user's namesake. */
 const containers: Backend = {
   ...dockerBackend,
-  async abilities(system, wanted) {
+  async abilities(system, wanted, systemOptions) {
     const { hosted } = nodeTraitsOf(system);
     if (!hosted || !isUsers(system) || isPartOfBuiltIn(hosted, system.name)) {
-      return dockerBackend.abilities(system, wanted);
+      return dockerBackend.abilities(system, wanted, systemOptions);
     }
     const reason = `the node program in containers has only the protocols of Assay's src/systems. Try --backend sim`;
     return unableAtAll(reason);

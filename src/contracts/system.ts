@@ -114,6 +114,8 @@ export interface ImageDockerfile {
 export interface NodeCommand {
   readonly command: readonly string[];
   readonly env?: Readonly<Record<string, string>>;
+  /** One of `files` with further variables, as lines `NAME=value` in a shell's notation. It is read at every start. */
+  readonly envFile?: string;
   /**
    * Texts of files by absolute path, such as `/assay/data/redis.conf`. They are written before the node's first start
    * only, so the server may rewrite them.
@@ -127,12 +129,18 @@ export interface NodeCommand {
   readonly beside?: Readonly<Record<string, readonly string[]>>;
 }
 
-/**
- * The container image with a server: a recipe or a Dockerfile that Assay builds, a `target` of Assay's `docker/Dockerfile`,
- * or the `name` of any image that the engine has or can pull. A named image is not changed; the tools for fault injection
- * run in a container next to it.
- */
-export type ServerImage = ImageRecipe | ImageDockerfile | { readonly target: string } | { readonly name: string };
+/** Any image that the engine has or can pull. It is not changed: what faults need is mounted into its containers. */
+export interface NamedImage {
+  readonly name: string;
+  /**
+   * Whether `command` runs without the image's entry point. If the entry point or the image's own command has a path that ends
+   * in the first word of `command`, that program runs. Default: `command` is handed to the entry point, as by `docker run`.
+   */
+  readonly skipsEntrypoint?: boolean;
+}
+
+/** The container image with a server: one that Assay builds, a `target` of Assay's `docker/Dockerfile`, or a named one. */
+export type ServerImage = ImageRecipe | ImageDockerfile | { readonly target: string } | NamedImage;
 
 /** A node that runs any server in a container. */
 export interface ContainerNode {
@@ -152,7 +160,7 @@ export interface ContainerNode {
   readonly peerPorts: readonly number[];
   /**
    * The folder with everything that the server must find again after a restart: `/assay/data`. Power failures and faults of
-   * disks need it: Assay then mounts a disk there that loses what the server has not synced. Images by `name` cannot have one.
+   * disks need it: Assay then mounts a disk there that loses what the server has not synced.
    */
   readonly dataFolder?: string;
   /**
@@ -319,6 +327,12 @@ export function defineSystem<Schema extends OptionsSchema>(definition: SystemDef
 /** The image for nodes that run with these options, one after the other. */
 export function imageOf({ image }: Pick<ContainerNode, 'image'>, versions: readonly unknown[]): ServerImage {
   return typeof image === 'function' ? image(versions) : image;
+}
+
+/** The same, if it is one that Assay does not build. */
+export function namedImageOf(node: Pick<ContainerNode, 'image'>, versions: readonly unknown[]): NamedImage | undefined {
+  const image = imageOf(node, versions);
+  return 'name' in image ? image : undefined;
 }
 
 /** What the system promises with these options. */

@@ -7,11 +7,10 @@ import { etcdImage, OWN_RELEASE, programOf, readRelease } from './etcd/releases.
 import { readStatus } from './etcd/status.js';
 import { moveLeader } from './etcd/transfer.js';
 import { electionTimeoutUnfit } from './shared/election-timeout.js';
+import { ONE_SERVER, ownImage, ownServerOptions } from './shared/own-server.js';
 import { raftSteadiness } from './shared/raft-steadiness.js';
 
 const CLIENT_PORT = 2379;
-/** A server without data joins the cluster in this file. */
-const START = `. ${CLUSTER_FILE} && exec "$0" "$@"`;
 
 const WAL_FILES = '/assay/data/etcd/member/wal/*.wal';
 
@@ -29,8 +28,14 @@ const optionsSchema = z
       .string()
       .regex(/^[a-z]+$/, 'must be the name of a Debian release')
       .default(OWN_RELEASE)
-      .describe('Debian release that the package etcd-server comes from: bookworm has 3.4, trixie has 3.5'),
+      .describe('Debian release that the package etcd-server comes from: bookworm has 3.4, trixie and forky have 3.5'),
     election: durationMs(1000).describe('time without a heartbeat after which a follower starts an election'),
+    ...ownServerOptions({ image: 'etcd 3.4 or newer', bin: 'binary of etcd' }),
+  })
+  .refine(...ONE_SERVER)
+  .refine(({ release, image, bin }) => release === OWN_RELEASE || (image ?? bin) === undefined, {
+    path: ['release'],
+    message: 'cannot be given together with --image or --bin',
   })
   .refine(({ heartbeat, election }) => election >= 5 * heartbeat, {
     path: ['election'],
@@ -38,7 +43,7 @@ const optionsSchema = z
   });
 
 /**
- * etcd from its Debian package (3.4 in bookworm, 3.5 in trixie), through the JSON form of its public v3 API
+ * etcd from its Debian package, or the user's own, through the JSON form of its public v3 API
  * (https://etcd.io/docs/v3.4/dev-guide/api_grpc_gateway/). Keys and values are sent in base64; values are JSON texts. A
  * missing key reads as null, and writing null deletes a key.
  */
@@ -56,7 +61,9 @@ export default defineSystem({
   defaultNodes: 3,
   node: {
     kind: 'container',
-    image: (versions) => etcdImage(versions.map((options) => optionsSchema.parse(options).release)),
+    image: (versions) =>
+      ownImage(versions[0], '/usr/local/bin/etcd', { run: ['etcd --version'] }) ??
+      etcdImage(versions.map((options) => optionsSchema.parse(options).release)),
     clientPort: CLIENT_PORT,
     peerPorts: [PEER_PORT],
     dataFolder: '/assay/data',
@@ -65,7 +72,7 @@ export default defineSystem({
       const { heartbeat, election, release } = optionsSchema.parse(options);
       return {
         command: [
-          ...['sh', '-c', START, programOf(release)],
+          programOf(release),
           ...['--name', id, '--data-dir', '/assay/data/etcd'],
           ...['--listen-peer-urls', `http://0.0.0.0:${PEER_PORT}`, '--initial-advertise-peer-urls', peerUrl(id)],
           ...['--listen-client-urls', `http://0.0.0.0:${CLIENT_PORT}`],
@@ -75,6 +82,7 @@ export default defineSystem({
           ...['--logger', 'zap'],
         ],
         files: { [CLUSTER_FILE]: clusterText('new', nodes.map(peerUrl)) },
+        envFile: CLUSTER_FILE,
       };
     },
     immune: {
@@ -114,7 +122,8 @@ export default defineSystem({
     upgrades: {
       options: ['release'],
       // A cluster of 3.5 alone accepts no member of 3.4.
-      otherVersion: ({ release }) => (release === OWN_RELEASE ? { release: 'trixie' } : undefined),
+      otherVersion: ({ release, image, bin }) =>
+        release === OWN_RELEASE && (image ?? bin) === undefined ? { release: 'trixie' } : undefined,
       keepsMembers: 'without its last member of the old version, an etcd cluster does not accept that version again',
       reported: readRelease,
     },

@@ -1,10 +1,18 @@
 import { defineSystem, flag, z } from 'assay/plugin';
 import type { RowDataPacket } from 'mysql2/promise';
 import { CREATE_TABLE, connect, mariadbClient } from './mariadb/client.js';
+import { ONE_SERVER, ownImage, ownServerOptions } from './shared/own-server.js';
 
 const DATA = '/var/lib/mysql';
 /** Reads from InnoDB's log which transactions the node has, as Debian's service does. The other nodes then send the rest. */
 const START = 'exec mariadbd $(galera_recovery)';
+const DEBIAN = { packages: ['mariadb-server', 'galera-4', 'rsync'], run: [`chown -R 10001:10001 ${DATA}`] };
+/** The user's image may have no database yet. Everybody may write the files that Assay puts into it, and MariaDB ignores such settings. */
+const START_OF_IMAGE = `set -e
+install -m 644 /assay/data/settings $MYSQL_HOME/my.cnf
+[ -d ${DATA}/mysql ] || mariadb-install-db --no-defaults --datadir=${DATA} --innodb-log-file-size=8M
+[ "$(id -u)" != 0 ] || chown -R mysql ${DATA}
+${START} --user=mysql`;
 /** The others exclude a silent node after 2 s instead of 5 s. A node that starts without a majority waits for one. */
 const PROVIDER = 'evs.keepalive_period=PT0.5S;evs.suspect_timeout=PT2S;pc.wait_prim_timeout=PT1H;gcache.size=16M';
 const SETTINGS = `[mysqld]
@@ -36,14 +44,20 @@ function clusterFiles(id: string, nodes: readonly string[]) {
   };
 }
 
-const optionsSchema = z.object({
-  flush: flag(false).describe('whether a commit waits for the disk; MariaDB recommends false for Galera'),
-  syncWait: flag(true).describe('whether a read waits for all earlier commits (wsrep_sync_wait)'),
-  isolation: z
-    .enum(['repeatable-read', 'snapshot-isolation', 'serializable'])
-    .default('snapshot-isolation')
-    .describe('what transactions ask for; snapshot-isolation is repeatable-read with innodb_snapshot_isolation'),
-});
+const optionsSchema = z
+  .object({
+    flush: flag(false).describe('whether a commit waits for the disk; MariaDB recommends false for Galera'),
+    syncWait: flag(true).describe('whether a read waits for all earlier commits (wsrep_sync_wait)'),
+    isolation: z
+      .enum(['repeatable-read', 'snapshot-isolation', 'serializable'])
+      .default('snapshot-isolation')
+      .describe('what transactions ask for; snapshot-isolation is repeatable-read with innodb_snapshot_isolation'),
+    ...ownServerOptions({
+      image: 'mariadbd and Galera, as in the official one',
+      bin: "binary of mariadbd, of the version of Debian's",
+    }),
+  })
+  .refine(...ONE_SERVER);
 
 export default defineSystem({
   name: 'mariadb',
@@ -53,12 +67,17 @@ export default defineSystem({
   defaultNodes: 3,
   node: {
     kind: 'container',
-    image: { packages: ['mariadb-server', 'galera-4', 'rsync'], run: [`chown -R 10001:10001 ${DATA}`] },
+    image: ([options]) =>
+      ownImage(options, '/usr/sbin/mariadbd', { ...DEBIAN, run: [...DEBIAN.run, 'mariadbd --version'] }) ?? DEBIAN,
     command({ id, nodes, options }) {
       const own = [
         `wsrep_cluster_address=gcomm://${nodes.join(',')}\nwsrep_node_address=${id}\nwsrep_node_name=${id}`,
         `innodb_flush_log_at_trx_commit=${optionsSchema.parse(options).flush ? 1 : 0}\n`,
       ];
+      if (optionsSchema.parse(options).image !== undefined) {
+        const files = { '/assay/data/settings': SETTINGS + own.join('\n'), ...clusterFiles(id, nodes) };
+        return { command: ['sh', '-c', START_OF_IMAGE], env: { MYSQL_HOME: '/assay/data' }, files };
+      }
       const files = { '/etc/mysql/mariadb.conf.d/99-assay.cnf': SETTINGS + own.join('\n'), ...clusterFiles(id, nodes) };
       return { command: ['sh', '-c', START], files };
     },

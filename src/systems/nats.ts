@@ -2,6 +2,7 @@ import { type Address, connectedClient, defineSystem, type Operation, outcomes, 
 import type { KV, NatsError } from 'nats';
 import { readLogSteps } from './nats/log-steps.js';
 import { clientLibrary } from './shared/client-library.js';
+import { ONE_SERVER, ownImage, ownServerOptions } from './shared/own-server.js';
 
 /** The server's error code for a conditional write whose revision is not the latest: it stored nothing. */
 const WRONG_REVISION = 10071;
@@ -47,12 +48,20 @@ const reads = z.enum(['confirmed', 'leader', 'any']).default('confirmed');
 export default defineSystem({
   name: 'nats',
   description: 'The key-value store of NATS JetStream, from its Debian package.',
-  options: z.object({ reads: reads.describe('which node answers reads; only confirmed reads are never stale') }),
+  options: z
+    .object({
+      reads: reads.describe('which node answers reads; only confirmed reads are never stale'),
+      ...ownServerOptions({ image: 'nats-server', bin: 'binary of nats-server' }),
+    })
+    .refine(...ONE_SERVER),
   offers: ['read', 'write', 'cas'],
   defaultNodes: 3,
   node: {
     kind: 'container',
-    image: { packages: ['nats-server'] },
+    image: ([options]) =>
+      ownImage(options, '/usr/local/bin/nats-server', { run: ['nats-server --version'] }) ?? {
+        packages: ['nats-server'],
+      },
     command({ id, nodes }) {
       const storage = ['--jetstream', '--store_dir', '/assay/data', '--http_port', '8222'];
       const cluster = ['--name', id, '--cluster_name', 'assay', '--cluster', 'nats://0.0.0.0:6222'];

@@ -1,4 +1,5 @@
 import { defineSystem, httpClient, outcomes, z } from 'assay/plugin';
+import { ONE_SERVER, ownImage, ownServerOptions } from './shared/own-server.js';
 
 const CLIENT_PORT = 8080;
 const PEER_PORT = 4321;
@@ -62,18 +63,25 @@ export default defineSystem({
   name: 'pysyncobj',
   description:
     'PySyncObj from its Debian package: a Raft library for Python, with a small server that stores registers.',
-  options: z.object({}),
+  options: z
+    .object(ownServerOptions({ image: 'python3 and PySyncObj', bin: 'folder of the package pysyncobj' }))
+    .refine(...ONE_SERVER),
   offers: ['read', 'write', 'cas'],
   defaultNodes: 3,
   node: {
     kind: 'container',
-    image: { packages: ['python3-pysyncobj'], files: { '/app/server.py': SERVER } },
+    image: ([options]) =>
+      ownImage(options, '/app/pysyncobj', {
+        packages: ['python3'],
+        run: ['cd /app && python3 -c "import pysyncobj.config"'],
+      }) ?? { packages: ['python3-pysyncobj'] },
     clientPort: CLIENT_PORT,
     peerPorts: [PEER_PORT],
     dataFolder: '/assay/data',
     command({ id, nodes }) {
       const others = nodes.filter((node) => node !== id);
-      return { command: ['python3', '-u', '/app/server.py', ...[id, ...others].map((node) => `${node}:${PEER_PORT}`)] };
+      const addresses = [id, ...others].map((node) => `${node}:${PEER_PORT}`);
+      return { command: ['python3', '-u', '/app/server.py', ...addresses], files: { '/app/server.py': SERVER } };
     },
     immune: {},
   },

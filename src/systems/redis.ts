@@ -1,30 +1,35 @@
 import { defineSystem, flag, LEADER_WORDS, type NodeId, z } from 'assay/plugin';
 import { connect, redisClient, roleOf } from './redis/client.js';
 import { WATCHDOG } from './redis/watchdog.js';
+import { ONE_SERVER, ownImage, ownServerOptions } from './shared/own-server.js';
 
 const PORT = 6379;
 const SENTINEL_PORT = 26379;
+const DEBIAN = { packages: ['redis-server', 'redis-sentinel'] };
 
-const optionsSchema = z.object({
-  failover: z
-    .enum(['sentinel', 'watchdog', 'none'])
-    .default('sentinel')
-    .describe(
-      'what makes a replica the master: a majority of Sentinels; a watchdog on each node, which promotes its own node when it reaches no master, and clients then prefer their own node; or nothing',
-    ),
-  sentinel: flag(true).describe('false is the same as --failover none'),
-  replicas: z.coerce
-    .number()
-    .int()
-    .min(0)
-    .default(0)
-    .describe('min-replicas-to-write: a master with fewer refuses writes'),
-  appendfsync: z
-    .enum(['always', 'everysec'])
-    .default('always')
-    .describe('when a write reaches the disk: before its answer, or up to a second later'),
-  wait: z.coerce.number().int().min(0).default(0).describe('replicas that must have a write before it counts (WAIT)'),
-});
+const optionsSchema = z
+  .object({
+    failover: z
+      .enum(['sentinel', 'watchdog', 'none'])
+      .default('sentinel')
+      .describe(
+        'what makes a replica the master: a majority of Sentinels; a watchdog on each node, which promotes its own node when it reaches no master, and clients then prefer their own node; or nothing',
+      ),
+    sentinel: flag(true).describe('false is the same as --failover none'),
+    replicas: z.coerce
+      .number()
+      .int()
+      .min(0)
+      .default(0)
+      .describe('min-replicas-to-write: a master with fewer refuses writes'),
+    appendfsync: z
+      .enum(['always', 'everysec'])
+      .default('always')
+      .describe('when a write reaches the disk: before its answer, or up to a second later'),
+    wait: z.coerce.number().int().min(0).default(0).describe('replicas that must have a write before it counts (WAIT)'),
+    ...ownServerOptions({ image: 'redis-server', bin: 'binary of redis-server' }),
+  })
+  .refine(...ONE_SERVER);
 
 type Options = z.output<typeof optionsSchema>;
 
@@ -51,7 +56,8 @@ export default defineSystem({
   defaultNodes: 3,
   node: {
     kind: 'container',
-    image: { packages: ['redis-server', 'redis-sentinel'] },
+    image: ([options]) =>
+      ownImage(options, '/usr/local/bin/redis-server', { ...DEBIAN, run: ['redis-server --version'] }) ?? DEBIAN,
     clientPort: PORT,
     peerPorts: [PORT, SENTINEL_PORT],
     dataFolder: '/assay/data',
@@ -67,7 +73,7 @@ export default defineSystem({
       switch (failoverOf(parsed)) {
         case 'sentinel': {
           const path = '/assay/data/sentinel.conf';
-          const beside = { sentinel: ['redis-sentinel', path] };
+          const beside = { sentinel: ['redis-server', path, '--sentinel'] };
           return { ...common, files: { ...files, [path]: sentinelConfig(id, nodes) }, beside };
         }
         case 'watchdog': {

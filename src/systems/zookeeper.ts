@@ -1,12 +1,15 @@
 import { connectedClient, defineSystem, type Operation, outcomes, type Value, z } from 'assay/plugin';
 import type { Client } from 'node-zookeeper-client';
 import { clientLibrary } from './shared/client-library.js';
+import { ONE_SERVER, ownImage, ownServerOptions } from './shared/own-server.js';
 
 /** Installs the server of Debian's `zookeeperd`. Java's package needs a folder for manuals, which small images lack. */
 const INSTALL = `mkdir -p /usr/share/man/man1 && apt-get update -q
 apt-get install -q -y --no-install-recommends openjdk-17-jre-headless libzookeeper-java`;
 const JARS = ['zookeeper', 'slf4j-simple', 'servlet-api'].map((name) => `/usr/share/java/${name}.jar`);
-const JAVA = ['java', '-Xmx256m', '-XX:+UseSerialGC', '-XX:TieredStopAtLevel=1', '-cp', JARS.join(':')];
+const JAVA_FLAGS = ['-Xmx256m', '-XX:+UseSerialGC', '-XX:TieredStopAtLevel=1'];
+/** Where `--bin` goes. */
+const RELEASE = '/opt/zookeeper';
 const SETTINGS = 'dataDir=/assay/data\nclientPort=2181\ntickTime=500\ninitLimit=10\nsyncLimit=4\n';
 /** The library's connection. No option of the library stops it from reconnecting for ever. */
 type Connection = { state: number; socket: { destroy(): void }; connect(): void; once: Client['once'] };
@@ -51,20 +54,36 @@ async function execute(client: Client, { f, key, value = null }: Operation, loca
 }
 
 const reads = z.enum(['linearizable', 'local']).default('linearizable');
+const optionsSchema = z
+  .object({
+    reads: reads.describe('local reads ask one server only and may be stale'),
+    ...ownServerOptions({
+      image: 'zkServer.sh on its PATH',
+      bin: 'folder of a release of ZooKeeper, which has lib/*.jar',
+    }),
+  })
+  .refine(...ONE_SERVER);
 
 export default defineSystem({
   name: 'zookeeper',
   description: 'ZooKeeper from its Debian package.',
-  options: z.object({ reads: reads.describe('local reads ask one server only and may be stale') }),
+  options: optionsSchema,
   offers: ['read', 'write', 'cas'],
   defaultNodes: 3,
   node: {
     kind: 'container',
-    image: { run: [INSTALL] },
-    command({ id, nodes }) {
+    image: ([options]) =>
+      ownImage(options, RELEASE, { run: [INSTALL, `ls ${RELEASE}/lib/zookeeper*.jar`] }) ?? { run: [INSTALL] },
+    command({ id, nodes, options }) {
+      const { image, bin } = optionsSchema.parse(options);
       const servers = nodes.map((node, index) => `server.${index + 1}=${node}:2888:3888`).join('\n');
       const files = { '/assay/data/myid': `${nodes.indexOf(id) + 1}`, '/assay/data/zoo.cfg': SETTINGS + servers };
-      return { command: [...JAVA, 'org.apache.zookeeper.server.quorum.QuorumPeerMain', '/assay/data/zoo.cfg'], files };
+      if (image !== undefined) {
+        const env = { SERVER_JVMFLAGS: JAVA_FLAGS.join(' ') };
+        return { command: ['zkServer.sh', 'start-foreground', '/assay/data/zoo.cfg'], env, files };
+      }
+      const java = ['java', ...JAVA_FLAGS, '-cp', bin === undefined ? JARS.join(':') : `${RELEASE}/lib/*`];
+      return { command: [...java, 'org.apache.zookeeper.server.quorum.QuorumPeerMain', '/assay/data/zoo.cfg'], files };
     },
     clientPort: 8080,
     ports: { zookeeper: 2181 },

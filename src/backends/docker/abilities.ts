@@ -1,15 +1,18 @@
 import { nodeTraitsOf } from '../../contracts/node-traits.js';
-import { type Abilities, imageOf, type System } from '../../contracts/system.js';
+import type { Abilities, System } from '../../contracts/system.js';
 import type { Ability, FaultKind } from '../../ports/faults.js';
 import { byzantineAbility } from '../byzantine.js';
 import { transferAbility } from '../leadership-transfer.js';
 import { membershipAbility } from '../membership.js';
 import { upgradeAbility } from '../upgrades.js';
+import { DATA_DIR } from './containers/first-files.js';
 import { serverOf } from './server.js';
 
 const ABLE: Ability = { able: true };
 /** Faults for which a server needs a disk of its own. */
 const OF_OWN_DISKS: readonly FaultKind[] = ['power', 'disk-full', 'disk-unreadable', 'bit-flip'];
+/** Faults that a library in the server's process injects. */
+export const OF_LIBRARIES: readonly FaultKind[] = ['clock-jump', 'disk-slow'];
 
 /**
  * The faults that this backend can inject into a system, and the reasons why not for the others.
@@ -41,28 +44,19 @@ export function abilitiesFor(system: System, wanted: readonly FaultKind[] = []):
     ),
   };
   const server = serverOf(system);
-  const image = imageOf(server, []);
   if (server.checksummedFiles === undefined) {
     abilities['bit-flip'] = unable(
       `the adapter of ${system.name} names no \`checksummedFiles\`, so nobody knows where the server must notice it`,
     );
   }
-  if (ownDiskFolder(system) === undefined) {
-    const reason = unable(
-      'name' in image
-        ? `the image ${image.name} is used unchanged, without the program that mounts a disk`
-        : `the adapter of ${system.name} names no \`dataFolder\`, so nobody knows where its disk is`,
-    );
+  if (server.dataFolder === undefined) {
+    const reason = unable(`the adapter of ${system.name} names no \`dataFolder\`, so nobody knows where its disk is`);
     for (const kind of OF_OWN_DISKS) abilities[kind] = reason;
   }
   if (!nodeTraitsOf(system).hosted) {
     abilities['clock-rate'] = unable(
       `only Assay's own nodes have a port that sets the clock rate; ${system.name} has none`,
     );
-  }
-  if ('name' in image) {
-    abilities['clock-jump'] = unable(`the image ${image.name} is used unchanged, without Assay's clock library`);
-    abilities['disk-slow'] = unable(`the image ${image.name} is used unchanged, without the library that delays syncs`);
   }
   const { immune } = server;
   if (immune['clock-jump'] !== undefined && abilities['disk-slow'].able) {
@@ -77,14 +71,13 @@ export function abilitiesFor(system: System, wanted: readonly FaultKind[] = []):
 
 /** Whether this system's servers need a disk of their own for faults of this kind. */
 export function needsOwnDisk(system: System, kind: FaultKind): boolean {
+  if (kind === 'remove-member') {
+    // The engine can empty only Assay's own folder. Any other gets a new disk.
+    const { dataFolder = DATA_DIR } = serverOf(system);
+    return system.returnsEmpty === true && !`${dataFolder}/`.startsWith(`${DATA_DIR}/`);
+  }
   // Assay's own nodes drop their unsynced writes by themselves.
   return OF_OWN_DISKS.includes(kind) && !(kind === 'power' && nodeTraitsOf(system).hosted);
-}
-
-/** The folder for which this system's servers can have a disk of their own. */
-export function ownDiskFolder(system: System): string | undefined {
-  const server = serverOf(system);
-  return 'name' in imageOf(server, []) ? undefined : server.dataFolder;
 }
 
 export function unable(reason: string): Ability {

@@ -1,10 +1,11 @@
 import { nodeTraitsOf } from '../../contracts/node-traits.js';
-import type { Abilities, System } from '../../contracts/system.js';
+import { type Abilities, namedImageOf, type System } from '../../contracts/system.js';
 import { REAL_TIME_TRAITS } from '../../contracts/traits.js';
 import { FAULT_KINDS, type FaultKind } from '../../ports/faults.js';
 import type { Backend, Cluster, ClusterOptions } from '../cluster.js';
 import { unableAtAll, whyElsewhere } from '../runs-elsewhere.js';
-import { abilitiesFor, needsOwnDisk, unable } from './abilities.js';
+import { abilitiesFor, needsOwnDisk, OF_LIBRARIES, unable } from './abilities.js';
+import { serverOf } from './server.js';
 
 /**
  * Clusters in Docker containers: real processes, network and disks. Its code is loaded when it is used, because a run in
@@ -14,20 +15,34 @@ export const dockerBackend: Backend = {
   name: 'docker',
   traits: REAL_TIME_TRAITS,
 
-  async abilities(system: System, wanted: readonly FaultKind[] = []): Promise<Abilities> {
+  async abilities(system: System, wanted: readonly FaultKind[] = [], systemOptions = undefined): Promise<Abilities> {
     if (!nodeTraitsOf(system).runsInContainer) return unableAtAll(whyElsewhere(system));
-    const abilities = abilitiesFor(system, wanted);
-    const onOwnDisk = FAULT_KINDS.filter((kind) => needsOwnDisk(system, kind) && abilities[kind].able);
-    if (!onOwnDisk.some((kind) => wanted.includes(kind))) return abilities;
+    const abilities = { ...abilitiesFor(system, wanted) };
+    const isAtStake = (kinds: readonly FaultKind[]) =>
+      kinds.some((kind) => wanted.includes(kind) && abilities[kind].able);
+    const refuse = (kinds: readonly FaultKind[], reason: string) => {
+      for (const kind of kinds) if (abilities[kind].able) abilities[kind] = unable(reason);
+    };
+    const onOwnDisk = FAULT_KINDS.filter((kind) => needsOwnDisk(system, kind));
+    const options = systemOptions ?? system.options.safeParse({}).data;
+    const named = options && isAtStake(OF_LIBRARIES) ? namedImageOf(serverOf(system), [options]) : undefined;
+    if (!named && !isAtStake(onOwnDisk)) return abilities;
     const { Engine, findEngine } = await import('./engine/engine.js');
-    const { whyNoOwnDisk } = await import('./containers/own-disk.js');
     const engine = await findEngine();
-    const reason = engine instanceof Engine ? await whyNoOwnDisk(engine) : undefined;
-    if (reason === undefined) return abilities;
-    const ability = unable(
-      `containers of this engine cannot have disks of their own (${reason}). See \`assay doctor\``,
-    );
-    return { ...abilities, ...Object.fromEntries(onOwnDisk.map((kind) => [kind, ability])) };
+    if (!(engine instanceof Engine)) return abilities;
+    if (isAtStake(onOwnDisk)) {
+      const { whyNoOwnDisk } = await import('./containers/own-disk.js');
+      const reason = await whyNoOwnDisk(engine);
+      if (reason !== undefined) {
+        refuse(onOwnDisk, `containers of this engine cannot have disks of their own (${reason}). See \`assay doctor\``);
+      }
+    }
+    if (named) {
+      const { whyNoLibraries } = await import('./library-trial.js');
+      const reason = await whyNoLibraries(engine, system, options, named.name);
+      if (reason !== undefined) refuse(OF_LIBRARIES, reason);
+    }
+    return abilities;
   },
 
   async unavailable() {

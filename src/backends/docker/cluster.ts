@@ -150,6 +150,11 @@ export class DockerCluster implements Cluster {
   readonly address: AddressOf = (node, port) =>
     port === undefined ? this.container(node).clientAddress : this.container(node).namedAddress(port);
 
+  /** Why the libraries for clock jumps and slow disks do not reach one of the servers; undefined if they reach all. */
+  get whyNoLibraries(): string | undefined {
+    return [...this.parts.containers.values()].find(({ whyNoLibraries }) => whyNoLibraries)?.whyNoLibraries;
+  }
+
   async start(): Promise<void> {
     const { engine, run, containers } = this.parts;
     this.stopWatching = await watchEvents(engine, run, {
@@ -166,6 +171,8 @@ export class DockerCluster implements Cluster {
     }
     onProgress(system.leaderless ? 'waiting for all nodes' : 'waiting for a leader');
     await this.untilReady((statuses) => system.leaderless === true || agreedLeader(statuses) !== undefined);
+    const { peerPorts } = serverOf(system);
+    await Promise.all([...containers.values()].map((node) => node.examineLibraries(peerPorts)));
     for (const node of this.nodes) this.serving.add(node);
     await Promise.all(this.nodes.map((node) => this.readMachineClock(node)));
     if (this.options.onLog) await Promise.all([...containers.values()].map((node) => this.noteFirstLine(node)));

@@ -1,4 +1,4 @@
-import { imageOf } from '../../contracts/system.js';
+import { namedImageOf } from '../../contracts/system.js';
 import { AssayError } from '../../kernel/errors.js';
 import type { NodeId } from '../../kernel/ids.js';
 import { CONFIG_VARIABLE, type NodeConfigInput } from '../../node/config.js';
@@ -6,11 +6,11 @@ import type { RunKeys } from '../../node/keys/run-keys.js';
 import { FAULT_KINDS } from '../../ports/faults.js';
 import type { ClusterOptions } from '../cluster.js';
 import { versionsOf } from '../upgrades.js';
-import { needsOwnDisk, ownDiskFolder } from './abilities.js';
+import { abilitiesFor, needsOwnDisk, OF_LIBRARIES } from './abilities.js';
 import { DATA_DIR } from './containers/first-files.js';
 import type { SystemImages } from './containers/images.js';
 import type { NodeSpec } from './containers/node-container.js';
-import { HOSTED_PEER_PORT } from './server.js';
+import { HOSTED_PEER_PORT, serverOf } from './server.js';
 
 /** Not in the data folder, because the trace must survive when that folder is emptied. */
 export const TRACE_FILE = '/tmp/trace.ndjson';
@@ -34,7 +34,7 @@ export function nodeSpec(
   options: ClusterOptions,
   { id, run, images, labels, keys }: NodeParts,
 ): Omit<NodeSpec, 'publishedPorts'> {
-  const { system, nodes, systemOptions, random, upgrades = [] } = options;
+  const { system, nodes, systemOptions, random, upgrades = [], kinds = FAULT_KINDS } = options;
   const common = {
     id,
     prefix: run,
@@ -44,20 +44,19 @@ export function nodeSpec(
     labels,
     changeable: upgrades.length > 0,
   };
-  const ownDisk = (options.kinds ?? FAULT_KINDS).some((kind) => needsOwnDisk(system, kind))
-    ? ownDiskFolder(system)
-    : undefined;
+  const ownDisk = kinds.some((kind) => needsOwnDisk(system, kind)) ? serverOf(system).dataFolder : undefined;
   switch (system.node.kind) {
     case 'guest':
     case 'program':
       throw new AssayError('unsupported', `${system.name} does not run in containers`, 'Try --backend process.');
     case 'container': {
       const { env = {}, ...what } = system.node.command({ id, nodes, options: systemOptions });
-      const { clientPort, ports: namedPorts = {} } = system.node;
-      // An image by name lacks our clock library and has its own user.
-      if ('name' in imageOf(system.node, versionsOf(options)))
-        return { ...common, ...what, env, clientPort, namedPorts, foreign: true };
-      return { ...common, ...what, env: { ...env, ...LIBRARIES }, clientPort, namedPorts, ownDisk };
+      const { clientPort, ports: namedPorts = {}, dataFolder } = system.node;
+      const spec = { ...common, ...what, clientPort, namedPorts, ownDisk };
+      const named = namedImageOf(system.node, versionsOf(options));
+      if (!named) return { ...spec, env: { ...env, ...LIBRARIES } };
+      const preloads = OF_LIBRARIES.some((kind) => kinds.includes(kind) && abilitiesFor(system)[kind].able);
+      return { ...spec, env, foreign: { preloads, dataFolder, skipsEntrypoint: named.skipsEntrypoint === true } };
     }
     case 'hosted': {
       const config: NodeConfigInput = {

@@ -2,7 +2,7 @@ import { nodeTraitsOf } from '../../contracts/node-traits.js';
 import { AssayError, messageOf } from '../../kernel/errors.js';
 import type { NodeId } from '../../kernel/ids.js';
 import { RunKeys } from '../../node/keys/run-keys.js';
-import type { Cluster, ClusterOptions } from '../cluster.js';
+import type { ClusterOptions } from '../cluster.js';
 import type { UnexpectedExit } from '../crashes/crash-reports.js';
 import { versionsOf } from '../upgrades.js';
 import { type ClusterParts, DockerCluster } from './cluster.js';
@@ -17,7 +17,7 @@ import type { Engine } from './engine/engine.js';
 import { nodeSpec } from './node-spec.js';
 
 /** Starts a cluster. If that fails, everything that was started is removed. */
-export async function startCluster(engine: Engine, options: ClusterOptions): Promise<Cluster> {
+export async function startCluster(engine: Engine, options: ClusterOptions): Promise<DockerCluster> {
   const { system, signal, onProgress } = options;
   const images = await imagesOf(engine, system, onProgress, versionsOf(options));
   const keys = nodeTraitsOf(system).hosted?.keys ? new RunKeys(options.random.fork('keys'), options.nodes) : undefined;

@@ -174,12 +174,16 @@ const SURELY_NOT = [
   'raft proposal dropped',
 ];
 
-const errorSchema = z.object({ error: z.string() });
+/** Since etcd 3.6, only `message` has the text. */
+const errorSchema = z.union([
+  z.object({ error: z.string() }).transform(({ error }) => error),
+  z.object({ message: z.string() }).transform(({ message }) => message),
+]);
 
 /** The error in an answer with another status than 200. */
 export function errorOf(status: number, body: unknown): string {
   const parsed = errorSchema.safeParse(body);
-  return parsed.success ? parsed.data.error : `status ${status}: ${JSON.stringify(body)}`;
+  return parsed.success ? parsed.data : `status ${status}: ${JSON.stringify(body)}`;
 }
 
 function errorIn(status: number, body: unknown): RequestError {

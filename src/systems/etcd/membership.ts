@@ -8,7 +8,7 @@ const TIMEOUT_MS = 5000;
 /** The file from which a server without data learns its cluster. etcd ignores both settings once it has data. */
 export const CLUSTER_FILE = '/assay/data/cluster';
 
-/** The text of {@link CLUSTER_FILE}, which the start script reads. */
+/** The text of {@link CLUSTER_FILE}, which becomes part of etcd's environment. */
 export function clusterText(state: 'new' | 'existing', peerUrls: readonly string[]): string {
   const members = peerUrls.map((url) => `${new URL(url).hostname}=${url}`);
   return `export ETCD_INITIAL_CLUSTER_STATE=${state} ETCD_INITIAL_CLUSTER=${members.join(',')}\n`;

@@ -2,8 +2,8 @@ import type { NodeId, OptionValues, Requests, ServerImage } from 'assay/plugin';
 
 /** The Debian release of Assay's own images. Its etcd is part of them. */
 export const OWN_RELEASE = 'bookworm';
-/** The releases with etcd 3.4 and 3.5, by the version that a member reports. */
-const RELEASES: Readonly<Record<string, string>> = { '3.4': OWN_RELEASE, '3.5': 'trixie' };
+/** The stable releases by the version that a member reports. Later releases have other versions of 3.5. */
+const RELEASES: Readonly<Record<string, string>> = { '3.4.23': OWN_RELEASE, '3.5.16': 'trixie' };
 
 /** The program of a release's etcd in an image of {@link etcdImage}. */
 export function programOf(release: string): string {
@@ -36,7 +36,7 @@ function installation(release: string): string {
 export async function readRelease(requests: Requests, node: NodeId): Promise<OptionValues | undefined> {
   const reply = await requests.request(node, { method: 'GET', path: '/version', timeoutMs: 2000 });
   if (reply.kind !== 'answered') return undefined;
-  const [, version = ''] = /"etcdserver":"(\d+\.\d+)/.exec(JSON.stringify(reply.body)) ?? [];
+  const [, version = ''] = /"etcdserver":"([\d.]+)/.exec(JSON.stringify(reply.body)) ?? [];
   const release = RELEASES[version];
   return release === undefined ? {} : { release };
 }

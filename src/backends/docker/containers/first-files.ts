@@ -35,3 +35,15 @@ export function firstFiles(files: Readonly<Record<string, string>>, isForeign: b
     .map((folder) => ({ name: `${folder.slice(1)}/`, content: '', owner: SERVER_UID, mode }));
   return [...parents, ...entries];
 }
+
+/** The folders that a foreign image lacks: that of its clock's offset, and a data folder that is one of Assay's. */
+export function foreignFolders({
+  preloads,
+  dataFolder = '',
+}: {
+  preloads: boolean;
+  dataFolder: string | undefined;
+}): TarFile[] {
+  const folders = firstFiles({ [posix.join(dataFolder, '/file')]: '' }, true).filter(({ name }) => name.endsWith('/'));
+  return [...folders, ...(preloads ? [{ name: 'assay/clock/', content: '', mode: 0o755 }] : [])];
+}

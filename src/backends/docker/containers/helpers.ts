@@ -21,8 +21,9 @@ export function commandScript(command: readonly string[], env: Readonly<Record<s
  * Each helper is started in a shell that ends at once. Otherwise the helpers would be children of the server, and a
  * server that waits for its children would find unknown ones.
  */
-export function startScript(helpers: Readonly<Record<string, readonly string[]>>): string {
+export function startScript(helpers: Readonly<Record<string, readonly string[]>>, envFile?: string): string {
   return [
+    ...(envFile === undefined ? [] : [`set -a; . ${quoted(envFile)} || exit; set +a`]),
     'beside() {',
     '  name=$1',
     '  shift',
@@ -35,7 +36,8 @@ export function startScript(helpers: Readonly<Record<string, readonly string[]>>
   ].join('\n');
 }
 
-function quoted(text: string): string {
+/** One word of a shell script. */
+export function quoted(text: string): string {
   return `'${text.replaceAll("'", "'\\''")}'`;
 }
 

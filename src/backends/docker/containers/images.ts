@@ -15,7 +15,17 @@ const LOCAL_BASE = 'assay-base:local';
 const REGISTRY_BASE = 'node:20-bookworm-slim';
 
 /** Files of `docker/` that every image is built from. */
-const CONTEXT = ['Dockerfile', 'sidecar.mjs', 'relay.mjs', 'wall-clock.c', 'slow-disk.c', 'own-disk', 'name-user'];
+const CONTEXT = [
+  'Dockerfile',
+  'sidecar.mjs',
+  'relay.mjs',
+  'wall-clock.c',
+  'slow-disk.c',
+  'own-disk',
+  'name-user',
+  'lend-tools',
+  'borrowed.bash',
+];
 
 export interface Image {
   /**

@@ -1,6 +1,5 @@
 import { posix } from 'node:path';
 import type { Readable } from 'node:stream';
-import type Docker from 'dockerode';
 import type { DataFile } from '../../../contracts/server-logs.js';
 import type { Executed, NodeCommand } from '../../../contracts/system.js';
 import { AssayError, invariant } from '../../../kernel/errors.js';
@@ -10,11 +9,13 @@ import type { Address } from '../../../ports/requests.js';
 import type { UnexpectedExit } from '../../crashes/crash-reports.js';
 import type { LogLine } from '../../crashes/log-line.js';
 import { type Engine, hasStatus } from '../engine/engine.js';
+import { BORROWED, borrowedOwnDisk, withBorrowedCommands } from './borrowed-tools.js';
 import { dataFilesOf } from './data-files.js';
-import { DATA_DIR, firstFiles } from './first-files.js';
-import { COMMAND_FILE, commandScript, startScript } from './helpers.js';
+import { DATA_DIR, firstFiles, foreignFolders } from './first-files.js';
+import { COMMAND_FILE } from './helpers.js';
+import { borrowsTools, Launch } from './launch.js';
 import { logLines } from './log-lines.js';
-import { CUT_POWER, EMPTY_DISK, OWN_DISK_SETTINGS, onOwnDisk, saveDisk } from './own-disk.js';
+import { EMPTY_DISK, OWN_DISK } from './own-disk.js';
 import type { PublishedPorts } from './published-ports.js';
 import { type Hold, type ProcessState, ServerProcess } from './server-process.js';
 import { startSidecar } from './sidecar-container.js';
@@ -29,20 +30,23 @@ export interface NodeSpec extends Omit<NodeCommand, 'env'> {
   readonly publishedPorts: PublishedPorts;
   readonly image: string;
   readonly sidecarImage: string;
-  /** Whether the image is not ours. The container then keeps the image's user and the default capabilities. */
-  readonly foreign?: boolean;
+  /** Present if the image is not ours. The server then keeps the image's user and the default capabilities. */
+  readonly foreign?: {
+    /** Whether the server loads the libraries for clock jumps and slow disks. */
+    readonly preloads: boolean;
+    readonly skipsEntrypoint: boolean;
+    readonly dataFolder: string | undefined;
+  };
   /** The data folder, if the server gets a disk of its own for it. */
   readonly ownDisk?: string | undefined;
   readonly labels: Readonly<Record<string, string>>;
   readonly env: Readonly<Record<string, string>>;
   readonly clientPort: number;
-  /** Whether {@link NodeContainer.changeCommand} is needed. The image must then have a shell. */
+  /** Whether {@link NodeContainer.changeCommand} is needed. */
   readonly changeable?: boolean;
   /** Further ports for clients, by name. */
   readonly namedPorts?: Readonly<Record<string, number>>;
 }
-
-const SERVER_USER = `${SERVER_UID}:${SERVER_UID}`;
 
 /** Size of /dev/shm. The engine's default of 64 MB is too small for some servers. */
 const SHARED_MEMORY_BYTES = 1 << 30;
@@ -60,6 +64,9 @@ export class NodeContainer {
   isSpoilt = false;
   /** When the latest such fault began, by the harness's wall clock. */
   spoiltSinceMs = 0;
+  /** Why clock jumps and slow disks do not reach the server. See {@link examineLibraries}. */
+  whyNoLibraries: string | undefined;
+  private launch: Launch | undefined;
   private ports:
     | { address: string; client: Address; control: Address; named: ReadonlyMap<string, Address> }
     | undefined;
@@ -144,7 +151,7 @@ export class NodeContainer {
     if ((await this.processState()) === 'stopped') {
       return { confirmed: true, detail: 'it was down, so that its disk had everything' };
     }
-    const { exitCode, output } = await this.executeBesideServer(CUT_POWER);
+    const { exitCode, output } = await this.onOwnDisk('cut-power');
     return exitCode === 0
       ? { confirmed: true, detail: 'its disk lost what was not synced' }
       : { confirmed: false, detail: `its disk lost nothing: ${output.trim()}` };
@@ -152,7 +159,26 @@ export class NodeContainer {
 
   /** Makes the files on the server's own disk readable for {@link dataFiles}. */
   async saveOwnDisk(): Promise<void> {
-    if (this.spec.ownDisk !== undefined) await this.executeBesideServer(saveDisk(this.spec.ownDisk));
+    if (this.spec.ownDisk !== undefined) await this.onOwnDisk('save', this.spec.ownDisk);
+  }
+
+  /** Runs an action of docker/own-disk. */
+  onOwnDisk(...words: string[]): Promise<Executed> {
+    return this.executeBesideServer([...(this.spec.foreign ? borrowedOwnDisk() : [OWN_DISK]), ...words]);
+  }
+
+  /**
+   * Looks whether the running server of a foreign image has loaded the libraries. The probes of their faults measure another
+   * process, so they could not tell.
+   */
+  async examineLibraries(peerPorts: readonly number[]): Promise<void> {
+    const { foreign, clientPort, namedPorts = {} } = this.spec;
+    if (!foreign?.preloads) return;
+    const ports = [clientPort, ...Object.values(namedPorts), ...peerPorts];
+    // As the image's user, because root has no capabilities in the container of another user.
+    const command = withBorrowedCommands(`examine ${ports.join(' ')}`);
+    const { exitCode, output } = await this.executeBesideServer(command, 'server');
+    if (exitCode !== 0) this.whyNoLibraries = output.trim() || `its examination ended with exit code ${exitCode}`;
   }
 
   async createSidecar(): Promise<void> {
@@ -165,6 +191,7 @@ export class NodeContainer {
       more: {
         Hostname: spec.id,
         Labels: { ...spec.labels },
+        ...(borrowsTools(spec) && { Volumes: { [BORROWED]: {} } }),
         HostConfig: { NetworkMode: spec.network },
         NetworkingConfig: { EndpointsConfig: { [spec.network]: { Aliases: [spec.id] } } },
       },
@@ -178,19 +205,20 @@ export class NodeContainer {
 
   async createServer(): Promise<void> {
     const { spec } = this;
-    const ownDisk = spec.ownDisk === undefined ? undefined : OWN_DISK_SETTINGS;
-    await this.create(this.server, {
+    const { Config } = await this.engine.ask(`inspect the image ${spec.image}`, (docker) =>
+      docker.getImage(spec.image).inspect(),
+    );
+    this.launch = new Launch(spec, Config ?? {});
+    const { HostConfig, ...settings } = this.launch.settings;
+    const options = {
+      name: this.server,
       Image: spec.image,
-      ...(await this.startCommand()),
-      ...(!spec.foreign && { User: SERVER_USER }),
-      ...ownDisk,
-      Env: Object.entries(spec.env).map(([name, value]) => `${name}=${value}`),
+      ...settings,
       Labels: { ...spec.labels },
       HostConfig: {
         NetworkMode: `container:${this.sidecar}`,
-        ...(!spec.foreign && { CapDrop: ['ALL'] }),
-        SecurityOpt: ['no-new-privileges'],
-        ...ownDisk?.HostConfig,
+        ...HostConfig,
+        ...(borrowsTools(spec) && { VolumesFrom: [`${this.sidecar}:ro`] }),
         // Without this the server would be process 1, which must reap orphans and ignores signals that it does not
         // handle.
         Init: true,
@@ -199,35 +227,16 @@ export class NodeContainer {
         // Limits the log, so that a server cannot fill the disk. The kept part is saved with the run.
         LogConfig: { Type: 'json-file', Config: { 'max-size': '20m', 'max-file': '1' } },
       },
-    });
+    };
+    await this.engine.ask(`create ${this.server}`, (docker) => docker.createContainer(options));
+    if (spec.foreign) await this.extract(foreignFolders(spec.foreign));
     await this.writeFiles(spec.files ?? {});
     await this.process.start();
   }
 
-  /** The image's entry point starts the server, as it does without helpers and without a disk of its own. */
-  private async startCommand(): Promise<Pick<Docker.ContainerCreateOptions, 'Cmd' | 'Entrypoint'>> {
-    const { command, beside = {}, changeable = false, ownDisk } = this.spec;
-    const isPlain = Object.keys(beside).length === 0 && !changeable;
-    const before = [
-      ...(ownDisk === undefined ? [] : onOwnDisk(ownDisk)),
-      ...(isPlain ? [] : ['/bin/sh', '-c', startScript(beside), 'sh']),
-    ];
-    if (before.length === 0) return { Cmd: [...command] };
-    return { Entrypoint: before, Cmd: await this.fullCommand(command) };
-  }
-
-  /** The command line with the image's entry point and, if it is empty, the image's own command. */
-  private async fullCommand(command: readonly string[]): Promise<string[]> {
-    const { image } = this.spec;
-    const { Config } = await this.engine.ask(`inspect the image ${image}`, (docker) =>
-      docker.getImage(image).inspect(),
-    );
-    return [...[Config.Entrypoint ?? []].flat(), ...(command.length > 0 ? command : (Config.Cmd ?? []))];
-  }
-
   /** Sets the server's command line and environment from its next start on. */
-  async changeCommand({ command, env }: Pick<NodeSpec, 'command' | 'env'>): Promise<void> {
-    await this.putFile('/', COMMAND_FILE, commandScript(await this.fullCommand(command), env));
+  async changeCommand(changed: Pick<NodeSpec, 'command' | 'env'>): Promise<void> {
+    await this.putFile('/', COMMAND_FILE, this.launched().changedTo(changed));
   }
 
   /**
@@ -236,11 +245,21 @@ export class NodeContainer {
    */
   async executeBesideServer(command: readonly string[], as: 'root' | 'server' = 'root'): Promise<Executed> {
     try {
-      return await this.engine.execute(this.server, as === 'root' ? '0:0' : this.serverUser, command);
+      return await this.engine.execute(this.server, as === 'root' ? '0:0' : this.launched().serverUser, command);
     } catch (error) {
       if (error instanceof AssayError && error.code === 'harness') return { exitCode: -1, output: error.message };
       throw error;
     }
+  }
+
+  /**
+   * Runs a shell script of a fault beside the server, as root. Its commands load the server's libraries for clock jumps and slow
+   * disks, and must be among those of docker/lend-tools.
+   */
+  runScript(script: string): Promise<Executed> {
+    return this.executeBesideServer(
+      this.spec.foreign ? withBorrowedCommands(`preload; ${script}`) : ['sh', '-c', script],
+    );
   }
 
   /** Runs a command in the node's network namespace, as root with NET_ADMIN. */
@@ -258,7 +277,7 @@ export class NodeContainer {
 
   /** Writes texts of files by absolute path. The server may rewrite them. */
   async writeFiles(files: Readonly<Record<string, string>>): Promise<void> {
-    await this.extract(firstFiles(files, this.spec.foreign === true));
+    await this.extract(firstFiles(files, this.spec.foreign !== undefined));
   }
 
   /**
@@ -336,13 +355,9 @@ export class NodeContainer {
     return logLines(raw);
   }
 
-  private async create(name: string, options: Docker.ContainerCreateOptions): Promise<void> {
-    await this.engine.ask(`create ${name}`, (docker) => docker.createContainer({ name, ...options }));
-  }
-
-  /** The user of commands beside the server; an empty one stands for the image's own. */
-  private get serverUser(): string {
-    return this.spec.foreign ? '' : SERVER_USER;
+  private launched(): Launch {
+    invariant(this.launch, () => `${this.server} was not created`);
+    return this.launch;
   }
 
   private startedPorts() {

@@ -9,18 +9,7 @@ import { removeRun } from './leftovers.js';
 import { logLines } from './log-lines.js';
 
 /** docker/own-disk in the images that Assay builds. */
-const PROGRAM = '/assay/own-disk';
-
-/** Parts of the command that mounts a server's own disk over its data folder, then runs the server. */
-export function onOwnDisk(folder: string): string[] {
-  return [PROGRAM, 'start', folder];
-}
-
-/** The command that cuts the power of a server's own disk. It freezes all processes of the container. */
-export const CUT_POWER: readonly string[] = [PROGRAM, 'cut-power'];
-
-/** The command that leaves no free space on a server's own disk, and prints what a write to it gives. */
-export const FILL_DISK: readonly string[] = [PROGRAM, 'fill'];
+export const OWN_DISK = '/assay/own-disk';
 
 /** Files in `/assay` in which docker/own-disk finds the faults at its next start, and reports what it has measured. */
 export const DISK_FAULTS_FILE = 'disk-faults';
@@ -28,11 +17,6 @@ export const DISK_REPORT_FILE = 'disk-report';
 
 /** In place of the old disk, it makes docker/own-disk begin with a new one. */
 export const EMPTY_DISK = { name: 'assay/disk.img', content: '' };
-
-/** The command that copies the data folder to where the engine can read it. */
-export function saveDisk(folder: string): string[] {
-  return [PROGRAM, 'save', folder];
-}
 
 /**
  * Settings of a container that mounts a disk. Only docker/own-disk gets these rights; it drops all of them before it
@@ -73,7 +57,7 @@ async function tryOwnDisk(engine: Engine): Promise<string | undefined> {
       docker.createContainer({
         name,
         Image: image,
-        Cmd: [...onOwnDisk(DATA_DIR), 'touch', `${DATA_DIR}/file`],
+        Cmd: [OWN_DISK, 'start', DATA_DIR, 'touch', `${DATA_DIR}/file`],
         Labels: labelsOf(name, thisProcess(), new Date()),
         ...OWN_DISK_SETTINGS,
       }),

@@ -75,8 +75,10 @@ export class NodeClock {
     if (this.rate !== 1) await this.setRate();
   }
 
-  private applyOffset(): Promise<ProbeResult> {
-    return retryProbe(this.node, this.waiting, () => this.tryOffset());
+  private async applyOffset(): Promise<ProbeResult> {
+    const { whyNoLibraries } = this.node;
+    if (whyNoLibraries !== undefined) return { confirmed: false, detail: `${this.id}: ${whyNoLibraries}` };
+    return await retryProbe(this.node, this.waiting, () => this.tryOffset());
   }
 
   private async tryOffset(): Promise<ProbeResult> {
@@ -88,11 +90,7 @@ export class NodeClock {
     }
     // Written aside and renamed, so that the server never reads half a file.
     const file = `${OFFSET_FOLDER}/${OFFSET_FILE}`;
-    const { exitCode, output } = await this.node.executeBesideServer([
-      'sh',
-      '-c',
-      `echo '${text}' >${file}.new && mv ${file}.new ${file}`,
-    ]);
+    const { exitCode, output } = await this.node.runScript(`echo '${text}' >${file}.new && mv ${file}.new ${file}`);
     if (exitCode !== 0) return { confirmed: false, detail: `${this.id}: ${output.trim()}` };
     const wall = await this.readWall();
     if (!wall) return { confirmed: false, detail: `${this.id} does not report its wall clock` };
@@ -114,7 +112,7 @@ export class NodeClock {
     if (wallMs === undefined) {
       beganMs = await this.readMachineWall();
       source = 'the wall clock in its container';
-      const { exitCode, output } = await this.node.executeBesideServer(['date', '+%s%3N']);
+      const { exitCode, output } = await this.node.runScript('date +%s%3N');
       if (exitCode !== 0) return undefined;
       wallMs = Number(output.trim());
     }

@@ -5,7 +5,7 @@ import type { Fault, ProbeResult } from '../../../ports/faults.js';
 import type { Requests } from '../../../ports/requests.js';
 import type { PatiencePorts } from '../../patience.js';
 import type { NodeContainer } from '../containers/node-container.js';
-import { DISK_FAULTS_FILE, DISK_REPORT_FILE, FILL_DISK } from '../containers/own-disk.js';
+import { DISK_FAULTS_FILE, DISK_REPORT_FILE } from '../containers/own-disk.js';
 import { retryProbe } from './retry-probe.js';
 
 export type DiskFault = Extract<Fault, { kind: 'disk-full' | 'disk-slow' | 'disk-unreadable' | 'bit-flip' }>;
@@ -13,7 +13,7 @@ export type DiskFault = Extract<Fault, { kind: 'disk-full' | 'disk-slow' | 'disk
 /** docker/slow-disk.c reads the delay of each sync from this file in `/assay`, in milliseconds. */
 const DELAY_FILE = 'sync-delay';
 /** Prints how long three syncs take, in milliseconds. The server's wall clock may jump, so the machine's is used. */
-const TIME_SYNCS = `now() { env -u LD_PRELOAD date +%s%3N; }
+const TIME_SYNCS = `now() { LD_PRELOAD= date +%s%3N; }
 for sync in 1 2 3; do began=$(now); sync -d /assay/${DELAY_FILE}; echo $(($(now) - began)); done`;
 
 /** Time in which a starting server's disk must be mounted, also on a busy machine. */
@@ -83,6 +83,8 @@ export class NodeDisk {
 
   /** @param lessMs by how much the delay has just become shorter; absent after it has become longer */
   private async applyDelay(lessMs?: number): Promise<ProbeResult> {
+    const { whyNoLibraries } = this.node;
+    if (whyNoLibraries !== undefined) return { confirmed: false, detail: `${this.id}: ${whyNoLibraries}` };
     const delayMs = [...this.delays.values()].reduce((sum, byMs) => sum + byMs, 0);
     await this.node.putFile('/assay', DELAY_FILE, `${delayMs}\n`);
     // A server that does not run needs no measurement, so there is nothing to wait for.
@@ -91,7 +93,7 @@ export class NodeDisk {
       if (state !== 'running') {
         return { confirmed: true, detail: `${this.id} is ${state}; each sync will take ${delayMs} ms longer` };
       }
-      const { exitCode, output } = await this.node.executeBesideServer(['sh', '-c', TIME_SYNCS]);
+      const { exitCode, output } = await this.node.runScript(TIME_SYNCS);
       if (exitCode !== 0) return { confirmed: false, detail: `${this.id}: ${output.trim()}` };
       const fastestMs = Math.min(...output.trim().split('\n').map(Number));
       return {
@@ -112,7 +114,7 @@ export class NodeDisk {
         return { confirmed: true, detail: `${this.id} ${detail}` };
       }
       hasBegun = true;
-      const { output } = await this.node.executeBesideServer(FILL_DISK);
+      const { output } = await this.node.onOwnDisk('fill');
       return { confirmed: /No space left/.test(output), detail: `${this.id}: ${output.trim()}` };
     });
   }

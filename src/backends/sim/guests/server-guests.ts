@@ -33,7 +33,16 @@ export class ServerGuests implements GuestRole {
 
   launch(id: NodeId, options: OptionValues): Launch {
     const { server, context } = this;
-    const { command, env = {}, files = {}, beside } = server.command({ id, nodes: context.options.nodes, options });
+    const {
+      command,
+      env = {},
+      files = {},
+      beside,
+      envFile,
+    } = server.command({ id, nodes: context.options.nodes, options });
+    if (envFile !== undefined) {
+      throw new AssayError('unsupported', 'a node in the simulator has no shell to read `envFile`', 'Use `env`.');
+    }
     if (beside) {
       throw new AssayError(
         'unsupported',

@@ -42,16 +42,14 @@ describe('the faults that Docker can inject', () => {
     expect(abilitiesFor({ ...etcd, node: { ...node, immune: {} } })['disk-slow']).toEqual({ able: true });
   });
 
-  it('include power failures of a server only if its adapter names the data folder, and the image is ours', () => {
+  it('include power failures of a server only if its adapter names the data folder, whoever built the image', () => {
     const { node } = etcd;
     if (node.kind !== 'container') throw new Error('etcd runs in a container');
     const { dataFolder: _, ...nameless } = node;
     const reasonOf = (changed: typeof node) => abilitiesFor({ ...etcd, node: changed }).power;
     expect(reasonOf(node)).toEqual({ able: true });
     expect(reasonOf(nameless)).toMatchObject({ reason: expect.stringContaining('names no `dataFolder`') });
-    expect(reasonOf({ ...node, image: { name: 'quay.io/etcd' } })).toMatchObject({
-      reason: expect.stringContaining('the image quay.io/etcd is used unchanged'),
-    });
+    expect(reasonOf({ ...node, image: { name: 'their/etcd' } })).toEqual({ able: true });
   });
 
   it('do not include upgrades of etcd in a run that also removes members', () => {

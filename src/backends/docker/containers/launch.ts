@@ -1,0 +1,103 @@
+import { posix } from 'node:path';
+import type Docker from 'dockerode';
+import { borrowedOwnDisk, FUNCTIONS, inBorrowedShell } from './borrowed-tools.js';
+import { commandScript, quoted, startScript } from './helpers.js';
+import type { NodeSpec } from './node-container.js';
+import { OWN_DISK, OWN_DISK_SETTINGS } from './own-disk.js';
+import { SERVER_UID } from './sidecar-contract.js';
+
+/** What an image says about the start of its program. */
+export interface ImageSettings {
+  readonly Entrypoint?: string | readonly string[] | null | undefined;
+  readonly Cmd?: readonly string[] | null;
+  readonly Env?: readonly string[] | null;
+  readonly User?: string;
+}
+
+type Spec = Pick<NodeSpec, 'command' | 'env' | 'envFile' | 'beside' | 'changeable' | 'ownDisk' | 'foreign'>;
+
+const SERVER_USER = `${SERVER_UID}:${SERVER_UID}`;
+
+/** Whether a shell must run before the server. */
+function needsScript({ beside = {}, changeable = false, envFile }: Spec): boolean {
+  return Object.keys(beside).length > 0 || changeable || envFile !== undefined;
+}
+
+/** Whether the container needs tools that its image lacks. If not, a foreign image starts exactly as with `docker run`. */
+export function borrowsTools(spec: Spec): boolean {
+  return spec.foreign !== undefined && (spec.foreign.preloads || spec.ownDisk !== undefined || needsScript(spec));
+}
+
+/** How a server's container gets from its start to the server: it mounts the disk, drops its rights, and starts the helpers. */
+export class Launch {
+  constructor(
+    private readonly spec: Spec,
+    private readonly image: ImageSettings,
+  ) {}
+
+  get serverUser(): string {
+    return this.spec.foreign ? (this.image.User ?? '') : SERVER_USER;
+  }
+
+  get settings(): Docker.ContainerCreateOptions {
+    const { command, env, foreign, ownDisk } = this.spec;
+    const [first, ...rest] = [...this.mounting(), ...this.script(), ...this.fullCommand(command)];
+    // The borrowed programs cannot load the image's libraries, so the last script sets the variable again.
+    const variables = borrowsTools(this.spec) && this.variable('LD_PRELOAD') ? { ...env, LD_PRELOAD: '' } : env;
+    const { CapDrop, ...mayMount } = OWN_DISK_SETTINGS.HostConfig;
+    return {
+      ...(first !== undefined && { Entrypoint: [first], Cmd: rest }),
+      User: ownDisk === undefined ? this.serverUser : OWN_DISK_SETTINGS.User,
+      Env: Object.entries(variables).map(([name, value]) => `${name}=${value}`),
+      HostConfig: {
+        // The entry point of a foreign image may need the engine's default capabilities, for example to change its user.
+        ...(!foreign && { CapDrop }),
+        SecurityOpt: ['no-new-privileges'],
+        ...(ownDisk !== undefined && mayMount),
+        // Without the right to trace, not even root can examine the process of another user.
+        ...(foreign?.preloads && { CapAdd: [...(ownDisk === undefined ? [] : mayMount.CapAdd), 'SYS_PTRACE'] }),
+      },
+    };
+  }
+
+  /** The text of the file that gives the server another command line and environment from its next start on. */
+  changedTo({ command, env }: Pick<Spec, 'command' | 'env'>): string {
+    const reloads = this.spec.foreign?.preloads && env.LD_PRELOAD !== undefined;
+    return commandScript(this.fullCommand(command), env) + (reloads ? 'preload\n' : '');
+  }
+
+  private mounting(): string[] {
+    const { ownDisk, foreign } = this.spec;
+    if (ownDisk === undefined) return [];
+    const start = { user: this.serverUser, hasHome: Boolean(this.variable('HOME')) };
+    return [...(foreign ? borrowedOwnDisk(start) : [OWN_DISK]), 'start', ownDisk];
+  }
+
+  private script(): string[] {
+    const { beside = {}, envFile, foreign } = this.spec;
+    const script = startScript(beside, envFile);
+    if (!borrowsTools(this.spec)) return needsScript(this.spec) ? ['/bin/sh', '-c', script, 'sh'] : [];
+    const own = this.variable('LD_PRELOAD');
+    const before = [
+      ...(own ? [`export LD_PRELOAD=${quoted(own)}`] : []),
+      ...(foreign?.preloads ? [FUNCTIONS, 'preload'] : []),
+    ];
+    return inBorrowedShell([...before, script].join('\n'));
+  }
+
+  /** The command line with the image's entry point and, if it is empty, the image's own command. */
+  private fullCommand(command: readonly string[]): string[] {
+    const entrypoint = [this.image.Entrypoint ?? []].flat();
+    const own = this.image.Cmd ?? [];
+    const [program, ...words] = command;
+    if (program === undefined) return [...entrypoint, ...own];
+    if (!this.spec.foreign?.skipsEntrypoint) return [...entrypoint, ...command];
+    // An image with nothing but its server need not have it on the PATH.
+    const path = [...entrypoint, ...own.slice(0, 1)].find((word) => posix.basename(word) === program);
+    return [path ?? program, ...words];
+  }
+
+  private variable(name: string): string | undefined {
+    return this.spec.env[name] ?? this.image.Env?.find((each) => each.startsWith(`${name}=`))?.slice(name.length + 1);
+  }
+}

@@ -1,0 +1,52 @@
+import type { System } from '../../contracts/system.js';
+import { AssayError } from '../../kernel/errors.js';
+import { nodeIds } from '../../kernel/ids.js';
+import { Random } from '../../kernel/random.js';
+import { OF_LIBRARIES } from './abilities.js';
+import { imageId } from './containers/image-pull.js';
+import { imagesOf } from './containers/images.js';
+import type { Engine } from './engine/engine.js';
+import { startCluster } from './start-cluster.js';
+
+/** Results of {@link whyNoLibraries} by engine, system and image. A campaign asks for each of its runs. */
+const answers = new Map<string, Promise<string | undefined>>();
+
+/**
+ * Why the libraries for clock jumps and slow disks do not reach the server of a named image; undefined if they do. It
+ * starts a cluster, because only the running server can tell.
+ *
+ * @throws AssayError `image-build` if the image cannot be had
+ */
+export async function whyNoLibraries(
+  engine: Engine,
+  system: System,
+  options: unknown,
+  name: string,
+): Promise<string | undefined> {
+  await imagesOf(engine, system, () => undefined, [options]);
+  const key = JSON.stringify([engine.name, system.name, await imageId(engine, name)]);
+  const answer = answers.get(key) ?? tryLibraries(engine, system, options);
+  answers.set(key, answer);
+  const reason = await answer;
+  return reason && `the library for it does not reach the server of the image ${name}: ${reason}`;
+}
+
+async function tryLibraries(engine: Engine, system: System, systemOptions: unknown): Promise<string | undefined> {
+  const { setUp: _, ...unprepared } = system;
+  try {
+    await using cluster = await startCluster(engine, {
+      system: { ...unprepared, leaderless: true },
+      systemOptions,
+      nodes: nodeIds(system.defaultNodes),
+      kinds: OF_LIBRARIES,
+      random: new Random(1),
+      onNote: () => undefined,
+      onProgress: () => undefined,
+      signal: new AbortController().signal,
+    });
+    return cluster.whyNoLibraries;
+  } catch (error) {
+    if (!(error instanceof AssayError) || error.code !== 'not-ready') throw error;
+    return `it did not start with the library (${error.message})`;
+  }
+}

@@ -1,0 +1,38 @@
+import { type ImageRecipe, type ServerImage, z } from 'assay/plugin';
+
+/** The options with which a built-in system runs the user's server in place of Debian's. */
+export interface OwnServer {
+  readonly image?: string | undefined;
+  readonly bin?: string | undefined;
+}
+
+/**
+ * The fields of {@link OwnServer}, for a schema that is then refined with {@link ONE_SERVER}.
+ *
+ * @param needs what the user's image must contain, and what `--bin` names
+ */
+export function ownServerOptions(needs: { readonly image: string; readonly bin: string }) {
+  return {
+    image: z.string().min(1).optional().describe(`your own image, with ${needs.image}`),
+    bin: z.string().min(1).optional().describe(`your own ${needs.bin}, for Debian on the engine's machine`),
+  };
+}
+
+/** The arguments of `refine`. */
+export const ONE_SERVER: [(options: OwnServer) => boolean, { path: string[]; message: string }] = [
+  ({ image, bin }) => image === undefined || bin === undefined,
+  { path: ['bin'], message: 'cannot be given together with --image, which has its own server' },
+];
+
+/**
+ * The image of the user's server; undefined if the user named none. Adapters write the whole command line themselves, so the
+ * entry point of an image is skipped.
+ *
+ * @param path where `bin` goes in the image
+ * @param recipe what else that image needs. Its last command should fail if `bin` cannot run there.
+ */
+export function ownImage(options: unknown, path: string, recipe: ImageRecipe): ServerImage | undefined {
+  const { image, bin } = (options ?? {}) as OwnServer;
+  if (image !== undefined) return { name: image, skipsEntrypoint: true };
+  return bin === undefined ? undefined : { ...recipe, copy: { [path]: bin } };
+}
