@@ -28,7 +28,7 @@ const optionsSchema = z
       .string()
       .regex(/^[a-z]+$/, 'must be the name of a Debian release')
       .default(OWN_RELEASE)
-      .describe('Debian release that the package etcd-server comes from: bookworm has 3.4, trixie and forky have 3.5'),
+      .describe('Debian release that the package etcd-server comes from: bookworm has 3.4, trixie has 3.5'),
     election: durationMs(1000).describe('time without a heartbeat after which a follower starts an election'),
     ...ownServerOptions({ image: 'etcd 3.4 or newer', bin: 'binary of etcd' }),
   })

@@ -1,3 +1,4 @@
+import { stripVTControlCharacters } from 'node:util';
 import type { ProgressMessage } from '../engine/progress.js';
 
 /** An instruction of a Dockerfile. Only the classic builder tells its index. */
@@ -18,7 +19,7 @@ export class BuildLog {
 
   /** The output that explains a failure. */
   get lines(): string[] {
-    const lines = (this.outputs.get(this.failed) ?? '').split('\n');
+    const lines = stripVTControlCharacters(this.outputs.get(this.failed) ?? '').split('\n');
     return lines.map((line) => line.trim()).filter((line) => line !== '');
   }
 
