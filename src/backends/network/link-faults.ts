@@ -2,7 +2,7 @@ import { formatDuration, type Micros, usFromMs } from '../../kernel/units.js';
 import type { Clock } from '../../ports/clock.js';
 import type { Fault, ProbeResult } from '../../ports/faults.js';
 import { type ActiveFault, addTo } from '../active-fault.js';
-import { type LinkMeasurement, measureLinks } from './link-probes.js';
+import { type IsShown, type LinkMeasurement, measureLinks } from './link-probes.js';
 import type { LinkFaults, LinkNetwork, NetworkLink } from './network.js';
 
 /**
@@ -15,38 +15,50 @@ const DELAY_PACKETS = 15;
 
 export type LinkFault = Extract<Fault, { readonly links: unknown }>;
 
+/** Sends so many probe packets over each link. */
+type Measure = (links: readonly NetworkLink[], packets: number, isShown?: IsShown) => Promise<LinkMeasurement[]>;
+
 /**
  * Injects a fault into links of the network.
  *
  * @param clock shows the time of the network's scheduler, and fires its timers in order with the packets
+ * @param isBrief whether a probe ends as soon as it has its proof. Otherwise it waits for its slowest packet, and so does the nemesis
  */
-export function disturbLinks(clock: Clock, network: LinkNetwork, fault: LinkFault): ActiveFault | Promise<ActiveFault> {
+export function disturbLinks(
+  clock: Clock,
+  network: LinkNetwork,
+  fault: LinkFault,
+  { isBrief = false } = {},
+): ActiveFault | Promise<ActiveFault> {
+  const measure: Measure = (probed, packets, isShown) =>
+    measureLinks(clock, probed, packets, isBrief ? isShown : undefined);
   const links = network.linksOf(fault.links);
   switch (fault.kind) {
     case 'cut':
-      return cutLinks(clock, links);
+      return cutLinks(measure, links);
     case 'delay':
       return delayLinks(clock, links, { meanUs: usFromMs(fault.meanMs), jitterUs: usFromMs(fault.jitterMs) });
     case 'loss':
-      return losePackets(clock, links, fault.probability);
+      return losePackets(measure, links, fault.probability);
     case 'duplicate':
-      return duplicatePackets(clock, links, fault.probability);
+      return duplicatePackets(measure, links, fault.probability);
     case 'reorder':
-      return reorderPackets(clock, links, fault.probability, usFromMs(fault.byMs));
+      return reorderPackets(measure, links, fault.probability, usFromMs(fault.byMs));
   }
 }
 
-function cutLinks(clock: Clock, links: readonly NetworkLink[]): ActiveFault {
+function cutLinks(measure: Measure, links: readonly NetworkLink[]): ActiveFault {
   for (const link of links) change(link, (faults) => faults.cuts++);
   return {
     confirm: async () => {
-      const measurements = await measureLinks(clock, links, 1);
+      const measurements = await measure(links, 1, (all) => all.every(({ link }) => link.isSilent));
       return summarize(measurements, ({ arrived }) => arrived === 0, arrivals(measurements));
     },
     undo: async () => {
       for (const link of links) change(link, (faults) => faults.cuts--);
-      const measurements = await measureLinks(clock, links, OPEN_PACKETS);
-      return summarize(measurements, ({ link, arrived }) => arrived > 0 !== link.isSilent, arrivals(measurements));
+      const isHealed = ({ link, arrived }: LinkMeasurement) => arrived > 0 !== link.isSilent;
+      const measurements = await measure(links, OPEN_PACKETS, (all) => all.every(isHealed));
+      return summarize(measurements, isHealed, arrivals(measurements));
     },
   };
 }
@@ -106,8 +118,8 @@ async function delayLinks(
   };
 }
 
-function losePackets(clock: Clock, links: readonly NetworkLink[], probability: number): ActiveFault {
-  return disturb(clock, links, {
+function losePackets(measure: Measure, links: readonly NetworkLink[], probability: number): ActiveFault {
+  return disturb(measure, links, {
     probability,
     add: (faults) => addTo(faults.losses, probability),
     isInForce: (faults) => faults.losses.length > 0,
@@ -116,23 +128,30 @@ function losePackets(clock: Clock, links: readonly NetworkLink[], probability: n
   });
 }
 
-function duplicatePackets(clock: Clock, links: readonly NetworkLink[], probability: number): ActiveFault {
-  return disturb(clock, links, {
+function duplicatePackets(measure: Measure, links: readonly NetworkLink[], probability: number): ActiveFault {
+  return disturb(measure, links, {
     probability,
     add: (faults) => addTo(faults.duplications, probability),
     isInForce: (faults) => faults.duplications.length > 0,
     count: ({ duplicates }) => duplicates,
+    isSeenOnArrival: true,
     what: 'duplicated',
   });
 }
 
 /** @param byUs mean time by which a reordered packet is late */
-function reorderPackets(clock: Clock, links: readonly NetworkLink[], probability: number, byUs: Micros): ActiveFault {
-  return disturb(clock, links, {
+function reorderPackets(
+  measure: Measure,
+  links: readonly NetworkLink[],
+  probability: number,
+  byUs: Micros,
+): ActiveFault {
+  return disturb(measure, links, {
     probability,
     add: (faults) => addTo(faults.reorderings, { probability, byUs }),
     isInForce: (faults) => faults.reorderings.length > 0,
     count: ({ overtaken }) => overtaken,
+    isSeenOnArrival: true,
     what: 'overtaken',
   });
 }
@@ -146,11 +165,13 @@ interface Disturbance {
   isInForce(faults: LinkFaults): boolean;
   /** Number of probe packets that the fault hit. */
   count(measurement: LinkMeasurement): number;
+  /** Whether that number never falls as more packets arrive. */
+  readonly isSeenOnArrival?: true;
   /** What happened to those packets, for the report. */
   readonly what: string;
 }
 
-function disturb(clock: Clock, links: readonly NetworkLink[], disturbance: Disturbance): ActiveFault {
+function disturb(measure: Measure, links: readonly NetworkLink[], disturbance: Disturbance): ActiveFault {
   const { probability, count, what } = disturbance;
   const removals: (() => void)[] = [];
   for (const link of links) change(link, (faults) => removals.push(disturbance.add(faults)));
@@ -159,10 +180,12 @@ function disturb(clock: Clock, links: readonly NetworkLink[], disturbance: Distu
     2 + Math.min(20_000, Math.ceil(20 / Math.max(probability, 0.001) / Math.max(1, linkCount)));
   const report = (measurements: readonly LinkMeasurement[]) =>
     `${total(measurements, count)} of ${total(measurements, ({ sent }) => sent)} probe packets were ${what}`;
+  const isShown: IsShown | undefined =
+    disturbance.isSeenOnArrival && ((all) => all.some((each) => !each.link.isSilent && count(each) > 0));
   return {
     confirm: async () => {
       for (let measured = links; ; ) {
-        const measurements = await measureLinks(clock, measured, packetsFor(measured.length));
+        const measurements = await measure(measured, packetsFor(measured.length), isShown);
         const open = measurements.filter(({ link }) => !link.isSilent);
         if (open.length === 0) {
           const detail = 'no packet arrives: another fault cuts these links';
@@ -178,7 +201,7 @@ function disturb(clock: Clock, links: readonly NetworkLink[], disturbance: Distu
       links.forEach((link, index) => {
         change(link, () => removals[index]?.());
       });
-      const measurements = await measureLinks(clock, links, packetsFor(links.length));
+      const measurements = await measure(links, packetsFor(links.length));
       const isHealed = ({ link, ...rest }: LinkMeasurement) =>
         link.isSilent ? rest.arrived === 0 : disturbance.isInForce(link.faults) || count({ link, ...rest }) === 0;
       return summarize(measurements, isHealed, report(measurements));

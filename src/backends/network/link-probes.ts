@@ -21,20 +21,31 @@ export interface LinkMeasurement {
 /** Maximum number of attempts. A measurement is repeated if a fault changed a link during it. */
 const ATTEMPTS = 5;
 
-/** Sends `packets` packets at once over each link, and reports the arrivals once no more packets can arrive. */
+/** Time between two looks at a measurement that may end early. */
+const LOOK_US = 20_000;
+
+/** Whether the arrivals so far already prove what a probe is to show. */
+export type IsShown = (measurements: readonly LinkMeasurement[]) => boolean;
+
+/** Sends `packets` packets at once over each link, and reports the arrivals once no more packets can arrive, or once `isShown`. */
 export async function measureLinks(
   clock: Clock,
   links: readonly NetworkLink[],
   packets: number,
+  isShown?: IsShown,
 ): Promise<LinkMeasurement[]> {
   for (let attempt = 1; ; attempt++) {
     const revisions = links.map((link) => link.revision);
     const volleys = links.map((link) => new Volley(clock, link, packets));
     const waitUs = Math.max(0, ...links.map((link) => link.maxDisturbedDelayUs)) + 1000;
-    await sleep(clock, waitUs);
+    const measurements = () => volleys.map((volley) => volley.measurement());
+    for (let leftUs = waitUs, stepUs = isShown ? 1000 : waitUs; leftUs > 0; leftUs -= stepUs, stepUs = LOOK_US) {
+      await sleep(clock, Math.min(leftUs, stepUs));
+      if (isShown?.(measurements())) return measurements();
+    }
     // A fault that changed a link during the measurement spoils it.
     const changed = links.some((link, index) => link.revision !== revisions[index]);
-    if (!changed || attempt === ATTEMPTS) return volleys.map((volley) => volley.measurement());
+    if (!changed || attempt === ATTEMPTS) return measurements();
   }
 }
 

@@ -1,6 +1,7 @@
 import type { Parcel } from '../../contracts/program.js';
 import { invariant } from '../../kernel/errors.js';
 import type { NodeId } from '../../kernel/ids.js';
+import type { Random } from '../../kernel/random.js';
 import type { Link } from '../../ports/faults.js';
 import type { ActiveFault } from '../active-fault.js';
 import type { ClusterOptions } from '../cluster.js';
@@ -10,12 +11,21 @@ import type { Finding } from './findings.js';
 import { formatSize, LINE_OVERHEAD } from './limits.js';
 import type { RealScheduler } from './scheduler.js';
 
+/** This share of the duplicates comes late. The others come right behind their original. */
+const LATE_DUPLICATES = 0.5;
+
+/** Each order of magnitude is as likely: from within one exchange of messages to after a slow election. */
+const LATE_BY_US = { least: 10_000, most: 8_000_000 } as const;
+
 /** Carries the nodes' messages over the network that the simulator has too. Its links have no delay of their own. */
 export class Carrier {
   /** Whether a message of another node is being handed over at this moment. */
   isDelivering = false;
   private readonly network: LinkNetwork;
+  private readonly lateness: Random;
   private readonly sentSizes = new Map<NodeId, number>();
+  /** Messages that a reordering had held back, and whose link was cut when they were due. */
+  private stranded: ParcelPacket[] = [];
   private wasFull = false;
 
   constructor(
@@ -24,6 +34,7 @@ export class Carrier {
     private readonly mostUnderWay: number,
   ) {
     this.network = new LinkNetwork(scheduler, options.nodes, options.random.fork('network'), [0, 0]);
+    this.lateness = options.random.fork('late duplicates');
   }
 
   carry({ from, to }: Link, parcel: Parcel): void {
@@ -38,6 +49,20 @@ export class Carrier {
     scheduler.at(scheduler.nowUs + parcel.latencyUs, { size: packet.size, happen: () => link.transmit(packet) });
   }
 
+  /** Puts off the arrival of some duplicates. Returns whether it has done so with this one. */
+  holdsBack(link: NetworkLink, parcel: Parcel): boolean {
+    const { scheduler, lateness } = this;
+    if (!lateness.chance(LATE_DUPLICATES)) return false;
+    const byUs = Math.round(LATE_BY_US.least * (LATE_BY_US.most / LATE_BY_US.least) ** lateness.float());
+    scheduler.at(scheduler.nowUs + byUs, new ParcelPacket(link, parcel, this));
+    return true;
+  }
+
+  /** Lets a message outlast the cut of its link. No more can come than were under way when the cut began. */
+  strand(packet: ParcelPacket): void {
+    this.stranded.push(packet);
+  }
+
   /** Whether more messages fit on the links. */
   hasRoom(): boolean {
     const isFull = this.scheduler.size > this.mostUnderWay;
@@ -48,12 +73,14 @@ export class Carrier {
   async disturb(fault: LinkFault): Promise<ActiveFault> {
     const { scheduler } = this;
     scheduler.catchUp();
-    const { confirm, undo } = await disturbLinks(scheduler.clock, this.network, fault);
+    const { confirm, undo } = await disturbLinks(scheduler.clock, this.network, fault, { isBrief: true });
     return {
       confirm,
       undo: () => {
         scheduler.catchUp();
-        return undo();
+        const undone = undo();
+        this.releaseStranded();
+        return undone;
       },
     };
   }
@@ -66,21 +93,35 @@ export class Carrier {
       'of messages were under way at once, so the harness made all nodes wait';
     return [{ kind: 'under-way', isDoubt: true, text }];
   }
+
+  private releaseStranded(): void {
+    const { scheduler, stranded } = this;
+    this.stranded = stranded.filter(({ way }) => way.faults.cuts > 0);
+    for (const packet of stranded) if (packet.way.faults.cuts === 0) scheduler.at(scheduler.nowUs, packet);
+  }
 }
 
 class ParcelPacket extends Packet {
   readonly size: number;
+  private arrivals = 0;
 
   constructor(
-    link: NetworkLink,
+    readonly way: NetworkLink,
     private readonly parcel: Parcel,
     private readonly carrier: Carrier,
   ) {
-    super(link);
+    super(way);
     this.size = parcel.size + LINE_OVERHEAD;
   }
 
+  override happen(): void {
+    const { cuts, reorderings } = this.way.faults;
+    if (cuts > 0 && reorderings.length > 0) this.carrier.strand(this);
+    else super.happen();
+  }
+
   protected arrive(): void {
+    if (this.arrivals++ > 0 && this.carrier.holdsBack(this.way, this.parcel)) return;
     this.carrier.isDelivering = true;
     this.parcel.arrive();
     this.carrier.isDelivering = false;

@@ -88,6 +88,43 @@ it('messages are delayed, lost, duplicated and reordered', async () => {
   expect(order.sort((left, right) => left - right)).toEqual(IN_ORDER);
 });
 
+it('some duplicates come seconds late, and others right behind their original', async () => {
+  const { send, inject } = network();
+  await inject({ ...EXAMPLES.duplicate, probability: 1 });
+  const { order, tookMs } = await send(AT_ONCE);
+  expect(order.toSorted((left, right) => left - right)).toEqual(IN_ORDER.flatMap((index) => [index, index]));
+  expect(order.filter((index, at) => order[at - 1] === index).length).toBeGreaterThan(15);
+  expect(tookMs).toBeGreaterThan(2000);
+});
+
+it.each([
+  ['reorder', [0]],
+  ['delay', []],
+] as const)('a message that is late by %s when its link is cut: %j arrive after the cut', async (kind, expected) => {
+  const { carrier, inject } = network();
+  await inject(kind === 'delay' ? EXAMPLES.delay : { ...EXAMPLES.reorder, probability: 1 });
+  const order: number[] = [];
+  carrier.carry({ from: 'n1', to: 'n2' }, { content: 0, size: 1, latencyUs: 0, arrive: () => order.push(0) });
+  await vi.advanceTimersByTimeAsync(5);
+  const cut = await inject(EXAMPLES.cut);
+  expect(order).toEqual([]);
+  await settled(cut.undo());
+  expect(order).toEqual(expected);
+});
+
+it('the probes of a cut do not wait for messages that another fault holds back', async () => {
+  const clock = clockOf();
+  const { carrier, inject } = network(clock);
+  await inject({ ...EXAMPLES.reorder, byMs: 10_000 });
+  const probes = carrier.disturb(EXAMPLES.cut).then(async (cut) => [await cut.confirm(), await cut.undo()]);
+  const startUs = clock.nowUs();
+  expect(await settled(probes.then((results) => [...results, clock.nowUs() - startUs < 100_000]))).toMatchObject([
+    { confirmed: true },
+    { confirmed: true },
+    true,
+  ]);
+});
+
 it.each(['cut', 'delay', 'loss', 'duplicate', 'reorder'] as const)(
   'the probes of %s measure the same if every timer is 3 s late',
   async (kind) => {
@@ -96,7 +133,8 @@ it.each(['cut', 'delay', 'loss', 'duplicate', 'reorder'] as const)(
       return [fault.probe, await settled(fault.undo())];
     };
     const late = await probesWith(clockOf(3000));
-    expect(late).toEqual(await probesWith(clockOf()));
+    // The probe of a reordering ends at the first look that shows one.
+    if (kind !== 'reorder') expect(late).toEqual(await probesWith(clockOf()));
     expect(late.map((probe) => probe.confirmed)).toEqual([true, true]);
   },
 );
