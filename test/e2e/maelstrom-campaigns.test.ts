@@ -29,7 +29,10 @@ const words = (line: string) => line.split(' ');
 
 async function failedRun(flags: string) {
   const folder = folderWith(COUNTER);
-  const run = await assay(folder, words(`run maelstrom --bin ./node.py --workload unique-ids --nodes 2 ${flags}`));
+  const run = await assay(
+    folder,
+    words(`run maelstrom --bin ./node.py --workload unique-ids --nodes 2 --operation-timeout 60s ${flags}`),
+  );
   expect(run.exitCode, run.stderr).toBe(1);
   return { folder, results: `--results ${join(folder, 'results')}` };
 }

@@ -59,7 +59,10 @@ describe('assay run maelstrom --bin assay-raft-node', () => {
   }
 
   it('finds a mutant in the steps that the node writes', async () => {
-    const check = await checkOfTrace('--mutant persist-ack-before-fsync', '--nodes 2 --nemesis none --time-limit 1s');
+    const check = await checkOfTrace(
+      '--mutant persist-ack-before-fsync',
+      '--nodes 2 --nemesis none --time-limit 1s --recovery 200s',
+    );
     expect(check).toMatchObject({ ofRun: 'invalid', summary: expect.stringContaining('PersistentBeforeAnswer') });
   });
 

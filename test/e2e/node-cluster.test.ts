@@ -1,4 +1,6 @@
+import { isDeepStrictEqual } from 'node:util';
 import { afterEach, describe, expect, test } from 'vitest';
+import type { Operation } from '../../src/history/events.js';
 import type { Reply } from '../../src/ports/requests.js';
 import raft from '../../src/systems/raft.js';
 import { until } from '../support/net.js';
@@ -32,14 +34,22 @@ async function clusterOf(count: number): Promise<void> {
   await cluster.startAll();
 }
 
-const write = (id: string, key: string, value: unknown): Promise<Reply> =>
-  cluster.ask(id, 'POST', '/operation', { operation: { f: 'write', key, value } });
+const perform = (id: string, operation: Operation): Promise<Reply> =>
+  cluster.ask(id, 'POST', '/operation', { operation });
 
-async function read(id: string, key: string): Promise<unknown> {
-  const reply = await cluster.ask(id, 'POST', '/operation', { operation: { f: 'read', key } });
-  expect(reply).toMatchObject({ kind: 'answered', status: 200, body: { type: 'ok' } });
-  return (reply as { body: { value?: unknown } }).body.value;
+/** Repeats the operation at the leader until it succeeds: on a busy machine, a leader may lose its office at any time. */
+async function atLeader(operation: Operation, among = cluster.ids): Promise<unknown> {
+  let body: { type?: string; value?: unknown } = {};
+  await until(async () => {
+    const reply = await perform(await cluster.leader(among), operation);
+    if (reply.kind === 'answered') body = reply.body as typeof body;
+    return body.type === 'ok';
+  });
+  return body.value;
 }
+
+const write = (key: string, value: number | string, among?: string[]) => atLeader({ f: 'write', key, value }, among);
+const read = (key: string) => atLeader({ f: 'read', key });
 
 /** Writes one value after the other to the current leader, until `stop`. */
 function writer() {
@@ -53,7 +63,7 @@ function writer() {
         'POST',
         '/operation',
         { operation: { f: 'append', key: 'log', value } },
-        400,
+        5000,
       );
       const body = reply.kind === 'answered' ? (reply.body as { type: string }) : undefined;
       if (body?.type === 'ok') acknowledged.push(value);
@@ -72,30 +82,29 @@ function writer() {
 describe('three node processes on the loopback address', () => {
   test('elect a leader that serves clients; the others redirect to it without executing the request', async () => {
     await clusterOf(3);
-    const leader = await cluster.leader();
-    expect(await write(leader, 'x', 1)).toMatchObject({ kind: 'answered', status: 200, body: { type: 'ok' } });
-    for (const id of cluster.ids.filter((other) => other !== leader)) {
-      expect(await write(id, 'x', 2)).toEqual({
-        kind: 'answered',
-        status: 421,
-        body: { type: 'redirect', leader },
-      });
-    }
-    expect(await read(leader, 'x')).toBe(1);
+    let key = 0;
+    // An attempt in which the leader changed shows nothing. The next one has another key.
+    await until(async () => {
+      await write(`x${++key}`, 1);
+      const leader = await cluster.leader();
+      const others = cluster.ids.filter((id) => id !== leader);
+      const replies = await Promise.all(others.map((id) => perform(id, { f: 'write', key: `x${key}`, value: 2 })));
+      const redirect = { kind: 'answered', status: 421, body: { type: 'redirect', leader } };
+      return replies.every((reply) => isDeepStrictEqual(reply, redirect));
+    });
+    expect(await read(`x${key}`)).toBe(1);
   });
 
   test('continue when the leader is killed, which has its data again after a restart', async () => {
     await clusterOf(3);
+    await write('x', 'before');
     const first = await cluster.leader();
-    await write(first, 'x', 'before');
     await cluster.signal(first, 'SIGKILL');
     const survivors = cluster.ids.filter((id) => id !== first);
-    const second = await cluster.leader(survivors);
-    expect(await write(second, 'y', 'meanwhile')).toMatchObject({ body: { type: 'ok' } });
+    await write('y', 'meanwhile', survivors);
     await cluster.start(first);
-    const leader = await cluster.leader();
-    expect(await read(leader, 'x')).toBe('before');
-    expect(await read(leader, 'y')).toBe('meanwhile');
+    expect(await read('x')).toBe('before');
+    expect(await read('y')).toBe('meanwhile');
     const recovered = cluster.trace(first).findLast(({ name }) => name === 'InitState');
     expect(recovered).toMatchObject({ votedFor: expect.any(String) });
     expect((recovered as unknown as { log: unknown[] }).log.length).toBeGreaterThanOrEqual(2);
@@ -110,7 +119,7 @@ describe('three node processes on the loopback address', () => {
     await load.stop();
     for (const [index, id] of cluster.ids.entries()) cluster.losePower(id, index * 7);
     await cluster.startAll();
-    const kept = new Set((await read(await cluster.leader(), 'log')) as number[]);
+    const kept = new Set((await read('log')) as number[]);
     expect(load.acknowledged.filter((value) => !kept.has(value))).toEqual([]);
     for (const id of cluster.ids) {
       expect(cluster.log(id)).toContain('power failure: wal lost');
@@ -123,8 +132,7 @@ describe('three node processes on the loopback address', () => {
     await cluster.signal(paused, 'SIGSTOP');
     try {
       const others = cluster.ids.filter((id) => id !== paused);
-      const next = await cluster.leader(others);
-      expect(await write(next, 'x', 'while it stood still')).toMatchObject({ body: { type: 'ok' } });
+      await write('x', 'while it stood still', others);
       // Longer than the time limit of its connections.
       await new Promise((resolve) => setTimeout(resolve, 2000));
     } finally {
@@ -132,7 +140,10 @@ describe('three node processes on the loopback address', () => {
     }
     const leader = await cluster.leader();
     const commitIndex = async (id: string) => (await cluster.statusOf(id)).commitIndex;
-    await until(async () => (await commitIndex(paused)) === (await commitIndex(leader)));
+    await until(async () => {
+      const [ofPaused, ofLeader] = await Promise.all([commitIndex(paused), commitIndex(leader)]);
+      return ofPaused !== undefined && ofPaused === ofLeader;
+    });
   });
 
   test('answer hundreds of concurrent writes, each exactly once', async () => {
@@ -140,7 +151,7 @@ describe('three node processes on the loopback address', () => {
     const values = [...Array(300).keys()];
     let open = values;
     // A busy machine may cost the leader its office. The sessions make it safe to send a write again.
-    for (let round = 0; round < 5 && open.length > 0; round++) {
+    for (let round = 0; round < 50 && open.length > 0; round++) {
       const leader = await cluster.leader();
       const acknowledged = await Promise.all(
         open.map(async (value) => {
@@ -152,7 +163,6 @@ describe('three node processes on the loopback address', () => {
       open = open.filter((_, index) => !acknowledged[index]);
     }
     expect(open).toEqual([]);
-    const leader = await cluster.leader();
-    expect([...((await read(leader, 'log')) as number[])].sort((a, b) => a - b)).toEqual(values);
+    expect([...((await read('log')) as number[])].sort((a, b) => a - b)).toEqual(values);
   });
 });

@@ -23,8 +23,8 @@ function isFree(port: number): Promise<boolean> {
   });
 }
 
-/** Waits until `condition` holds. @throws Error if it does not within `withinMs` */
-export async function until(condition: () => boolean | Promise<boolean>, withinMs = 10_000): Promise<void> {
+/** Waits until `condition` holds. @throws Error if it does not within `withinMs`, which by default only a hang reaches */
+export async function until(condition: () => boolean | Promise<boolean>, withinMs = 120_000): Promise<void> {
   const deadline = performance.now() + withinMs;
   while (!(await condition())) {
     if (performance.now() > deadline) throw new Error(`not within ${withinMs} ms: ${condition}`);

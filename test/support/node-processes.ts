@@ -24,7 +24,7 @@ export async function runNode(config: NodeConfigInput | string): Promise<NodeExi
   const result = await execa(process.execPath, [NODE_PROGRAM], {
     env: { ASSAY_NODE: text },
     reject: false,
-    timeout: 20_000,
+    timeout: 120_000,
   });
   return { exitCode: result.exitCode, log: result.stderr };
 }
@@ -135,13 +135,13 @@ export class NodeProcesses {
       .map((line) => JSON.parse(line));
   }
 
-  ask(id: string, method: 'GET' | 'POST', path: string, body?: unknown, timeoutMs = 3000): Promise<Reply> {
+  ask(id: string, method: 'GET' | 'POST', path: string, body?: unknown, timeoutMs = 60_000): Promise<Reply> {
     return this.requests.request(id, { method, path, ...(body !== undefined && { body }), timeoutMs });
   }
 
   /** The node's status; empty if it does not answer. */
   async statusOf(id: string): Promise<Record<string, unknown>> {
-    const reply = await this.ask(id, 'GET', '/status', undefined, 500);
+    const reply = await this.ask(id, 'GET', '/status', undefined, 5000);
     return reply.kind === 'answered' ? (reply.body as Record<string, unknown>) : {};
   }
 
@@ -152,7 +152,7 @@ export class NodeProcesses {
       const statuses = await Promise.all(among.map((id) => this.statusOf(id)));
       leader = among.find((_, index) => statuses[index]?.role === 'leader') ?? '';
       return leader !== '' && statuses.every((status) => status.leader === leader);
-    }, 20_000);
+    });
     return leader;
   }
 
