@@ -1,6 +1,8 @@
 import {
   allLinks,
   defineNemesis,
+  durationMs,
+  type Episode,
   inTurn,
   type Link,
   linksBetween,
@@ -14,6 +16,8 @@ import {
 const SHAPES = ['halves', 'majorities-ring', 'bridge', 'isolate-one', 'isolate-leader', 'one-way'] as const;
 const ALL_SHAPES = [...SHAPES, 'isolate-all', 'leader-minority', 'tie', 'random-links'] as const;
 type Shape = (typeof ALL_SHAPES)[number] | 'third';
+
+const AT_LEADER: readonly Shape[] = ['isolate-leader', 'leader-minority'];
 
 /** What Jepsen and Maelstrom cut, each with the fewest nodes for which it is a shape of its own. */
 const JEPSEN: readonly [Shape, number][] = [
@@ -35,9 +39,15 @@ export default defineNemesis({
       .enum(['jepsen'])
       .optional()
       .describe('other shapes for any; jepsen: one node, less than a third, halves and majorities-ring'),
+    follow: durationMs(0).describe(
+      'for isolate-leader and leader-minority: move the cut to each new leader, at most so long after it shows; 0: never',
+    ),
   }),
   needs: () => ['cut'],
-  ignores: ({ shape }) => ({ mix: shape !== 'any' && `the shape is ${shape}` }),
+  ignores: ({ shape }) => ({
+    mix: shape !== 'any' && `the shape is ${shape}`,
+    follow: shape !== 'any' && !AT_LEADER.includes(shape) && `the shape is ${shape}`,
+  }),
   disturbsLeader: true,
   next(context) {
     // In a ring of three nodes, all nodes are neighbours, so the ring has no link to cut.
@@ -50,9 +60,26 @@ export default defineNemesis({
     const { options } = context;
     const shape = options.shape === 'any' ? inTurn<Shape>(context, options.mix ? ofJepsen : shapes) : options.shape;
     const links = cutLinks(shape, context);
-    return links && links.length > 0 ? { faults: [{ kind: 'cut', links }] } : undefined;
+    if (!links || links.length === 0) return undefined;
+    const follows = options.follow > 0 && AT_LEADER.includes(shape);
+    return { faults: [{ kind: 'cut', links }], ...(follows && { moves: following(shape, context, options.follow) }) };
   },
 });
+
+/** Cuts off each new leader at a random moment of its first `withinMs`, and lets the one before it back. */
+function following(shape: Shape, context: NemesisContext<unknown>, withinMs: number): NonNullable<Episode['moves']> {
+  let cutOff = context.leader();
+  let dueMs: number | undefined;
+  return (heldMs) => {
+    const leader = context.leader();
+    if (leader === undefined) return undefined;
+    dueMs = leader === cutOff ? undefined : (dueMs ?? heldMs + withinMs * context.random.float());
+    if (dueMs === undefined || heldMs < dueMs) return undefined;
+    cutOff = leader;
+    dueMs = undefined;
+    return [{ kind: 'cut', links: cutLinks(shape, context) ?? [] }];
+  };
+}
 
 /** The links to cut. Undefined if the shape needs the leader and none is known. */
 function cutLinks(shape: Shape, context: NemesisContext<unknown>): Link[] | undefined {

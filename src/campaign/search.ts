@@ -3,7 +3,8 @@ import { dirname } from 'node:path';
 import { z } from 'zod';
 import { type Catalogue, find } from '../catalogue/catalogue.js';
 import { usersSystem } from '../catalogue/namesakes.js';
-import { asWritten } from '../catalogue/parse-options.js';
+import { asWritten, parseOptions } from '../catalogue/parse-options.js';
+import { wordsOf } from '../contracts/node-words.js';
 import { AssayError, messageOf } from '../kernel/errors.js';
 import { RUN_DEFAULTS } from '../run/defaults.js';
 import { commandLine, type Flag, ownFlagName } from '../run/replay-command.js';
@@ -57,6 +58,7 @@ export function searchFrame(
 ): CampaignFrame {
   const system = find('system', name, catalogue.systems);
   const systemOptions = asWritten(system.options, given);
+  const words = wordsOf(system, parseOptions(`system ${name}`, system.options, given));
   const before = (shard && earlier?.hunt?.lastRun) ?? runsIn(earlier?.tally ?? []);
   const limits = {
     runs: runs && before + runs,
@@ -76,7 +78,7 @@ export function searchFrame(
   return {
     ...structuredClone(earlier),
     ...{ system: name, backends: [backend], profile, seed, command, ...usersSystem(name, catalogue) },
-    ...(system.words && { words: system.words }),
+    ...(words && { words }),
     ...(shard && { shard }),
     search: {
       operations: 0,

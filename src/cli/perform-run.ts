@@ -33,7 +33,7 @@ export async function showRun(
       signal,
       onProgress: (progress) => {
         // Printed at the first progress, because rejected options start no run.
-        if (!announced) session.note(announcement(options));
+        if (!announced) session.note(announcement(options, progress.nemeses));
         announced = true;
         view.update(progress);
       },
@@ -44,10 +44,11 @@ export async function showRun(
   return record;
 }
 
-function announcement({ system, backend, nodes, workload, nemeses, schedule, seed }: RunOptions): string {
-  const names = schedule
-    ? [...new Set(schedule.faults.map(({ fault }) => fault.kind))]
-    : nemeses.map(({ name }) => name);
+function announcement(
+  { system, backend, nodes, workload, schedule, seed }: RunOptions,
+  nemeses: readonly string[] = [],
+): string {
+  const names = schedule ? [...new Set(schedule.faults.map(({ fault }) => fault.kind))] : nemeses;
   const faults = names.length === 0 ? 'no faults' : `faults ${names.join(', ')}`;
   return `Running ${system} in ${backend}: ${count(nodes, 'node')}, workload ${workload}, ${faults}, seed ${seed}`;
 }

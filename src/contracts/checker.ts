@@ -145,3 +145,6 @@ export function worstVerdict(verdicts: Iterable<Verdict>): Verdict {
   for (const verdict of verdicts) if (SEVERITY[verdict] > SEVERITY[worst]) worst = verdict;
   return worst;
 }
+
+/** A fact of any check: sentences about what probably made the run fail. A run that is not valid says them with its verdict. */
+export const LIKELY_CAUSE = 'likelyCause';

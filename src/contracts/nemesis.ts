@@ -37,6 +37,11 @@ export interface Episode {
   readonly faults: readonly Fault[];
   /** How long this round's faults stay, in milliseconds. Absent: as long as the option `duration` says. */
   readonly holdMs?: number;
+  /**
+   * Lets the faults move during the round. The runner asks 50 times a second, with the time since the round began. Faults that
+   * it gets replace those in force, without a moment between. Only for faults of links. Absent: the faults stay as they are.
+   */
+  moves?(heldMs: number): readonly Fault[] | undefined;
 }
 
 /**

@@ -14,6 +14,8 @@ export interface NodeWords {
   readonly change: string;
   /** The number that shows how far a node is: "commit index", "executed". */
   readonly progress: string;
+  /** Set by Assay if it guesses the roles from the traffic. */
+  readonly areGuesses?: boolean | undefined;
 }
 
 /** Raft's terms, for systems that do not set `words`. */
@@ -26,3 +28,15 @@ export const LEADER_WORDS: NodeWords = {
   change: 'leader change',
   progress: 'commit index',
 };
+
+interface Worded {
+  readonly words?: NodeWords | undefined;
+  guessesRoles?(options: Record<string, unknown>): boolean;
+}
+
+/** The words for the results of a system. They say so if its roles are guesses. Undefined: {@link LEADER_WORDS}. */
+export function wordsOf({ words, guessesRoles }: Worded, options: Record<string, unknown>): NodeWords | undefined {
+  if (!guessesRoles?.(options)) return words;
+  const own = words ?? LEADER_WORDS;
+  return { ...own, leader: `guessed ${own.leader}`, change: `guessed ${own.change}`, areGuesses: true };
+}

@@ -43,6 +43,8 @@ export interface Wires {
   /** The name of the run's workload. */
   readonly workload: string | undefined;
   readonly clock: Clock;
+  /** Whether that clock is the real one, so that no seed repeats the run. Default: false. */
+  readonly inRealTime?: boolean;
   readonly random: Random;
   /**
    * Gives a line, without its line break, to a node's process. A paused process reads it when it resumes.
@@ -59,6 +61,8 @@ export interface Wires {
   save(file: string, line: string): void;
   /** Adds a remark to the run's report. */
   note(text: string): void;
+  /** Ends the run at once, with this error. Absent in virtual time, where waiting costs nothing. */
+  stop?(error: Error): void;
 }
 
 /** A message between nodes. */

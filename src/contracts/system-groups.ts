@@ -53,6 +53,8 @@ export interface Weakness {
   readonly treatment: 'left-out' | 'safety-only';
   /** For the result, with a way out if there is one: "most such nodes store nothing; give --durable if yours does". */
   readonly reason: string;
+  /** If the fault alone may break safety: the sentences that name it as the likely cause of what clients then see. */
+  readonly blame?: string;
 }
 
 /** What Assay must not ask of the system. */

@@ -7,6 +7,7 @@ import { CRASHES, causesFirst, crashes } from '../checkers/crashes.js';
 import { RunCounts } from '../checkers/evidence/run-counts.js';
 import type { CheckResult } from '../contracts/checker.js';
 import { areGuests, nodeTraitsOf } from '../contracts/node-traits.js';
+import { wordsOf } from '../contracts/node-words.js';
 import type { OwnSteps } from '../contracts/own-steps.js';
 import type { DataFile } from '../contracts/server-logs.js';
 import type { WorkloadRun } from '../contracts/workload.js';
@@ -25,6 +26,7 @@ import { checkServerLogs } from './check-server-logs.js';
 import { Cues } from './cues.js';
 import { GuestStory } from './guest-story.js';
 import type { IsolatedChecker } from './isolated-checker.js';
+import { LikelyCause } from './likely-cause.js';
 import { joinListeners, type Listeners } from './listeners.js';
 import { narrate } from './narrative.js';
 import { omissionsOf } from './omissions.js';
@@ -106,6 +108,7 @@ class Run {
   private readonly logs = new Map<NodeId, ServerLog>();
   /** The nodes' data files, if the system's adapter reads them. */
   private readonly files = new Map<NodeId, readonly DataFile[]>();
+  private readonly likelyCause: LikelyCause;
   private readonly progress: ProgressReporter;
   private cluster: Cluster | undefined;
   private phases: RunPhases | undefined;
@@ -124,6 +127,7 @@ class Run {
     const { options, system } = plan;
     this.facts = { ...harnessFacts(), ...omissionsOf(plan) };
     this.progress = new ProgressReporter(plan, this.runCounts, environment.onProgress);
+    this.likelyCause = new LikelyCause(plan);
     this.random = new Random(options.seed);
     const { workload, checkers, catchUp } = createWorkloadAndCheckers(plan, this.random.fork('workload'));
     this.workload = workload;
@@ -148,6 +152,7 @@ class Run {
         this.guestStory?.onEvent(event);
         // The crash of a traitor is no violation.
         if (event.kind === 'fault') this.lateCrashes.observe(event);
+        if (event.kind === 'fault') this.likelyCause.observe(event);
         environment.onEvent?.(event);
       },
       onStored: (event, bytes) => this.kept.observe(event, bytes),
@@ -187,7 +192,7 @@ class Run {
     if (!virtualTime) await removeCluster();
     await this.keepingError(() => this.recorder.close());
     this.progress.enter('checking');
-    let checks = await this.check();
+    let checks = this.likelyCause.addTo(await this.check());
     if (virtualTime) {
       await this.keepingError(async () => {
         checks = await this.tellStuckFromSlow(checks);
@@ -350,7 +355,8 @@ class Run {
   }
 
   private record(finished: boolean, checks: CheckResult[]): RunRecord {
-    const { options, system } = this.plan;
+    const { options, system, systemOptions } = this.plan;
+    const words = wordsOf(system, systemOptions);
     const verdict = verdictOf(checks, this.error);
     const { id, replay } = placeOf(options, this.startedAt, this.folder);
     const counts = this.counts();
@@ -360,7 +366,7 @@ class Run {
       format: 1,
       id,
       options,
-      ...(system.words && { words: system.words }),
+      ...(words && { words }),
       ...(this.ownSteps && { ownSpecification: this.ownSteps.specification }),
       ...(hasSteadyClocks(this.plan) && { steadyClocks: true }),
       ...(nodeTraitsOf(system).program && { workingFolder: process.cwd() }),

@@ -1,7 +1,7 @@
 import { leavesOutsiders } from '../checkers/unhealed-faults.js';
 import type { FaultEvent } from '../history/events.js';
 import type { NodeId } from '../kernel/ids.js';
-import type { Micros } from '../kernel/units.js';
+import { type Micros, usFromMs } from '../kernel/units.js';
 import { type Clock, sleep } from '../ports/clock.js';
 import { type Fault, type Faults, type InjectedFault, nodesOf, TAKES_AWAY } from '../ports/faults.js';
 
@@ -29,6 +29,7 @@ export class FaultInjector {
   private readonly gone = new Set<NodeId>();
   private lastId = 0;
   private calmUs: Micros = 0;
+  private jumpedUs: Micros = 0;
   /** Number of faults whose probes are measuring a link or a disk. */
   private measurements = 0;
 
@@ -42,6 +43,11 @@ export class FaultInjector {
   /** When the latest fault ended or, as far as is known now, will end. Lasting faults do not count. */
   get calmFromUs(): Micros {
     return Math.max(this.calmUs, this.measurements > 0 ? this.context.clock.nowUs() : 0);
+  }
+
+  /** The latest time that a wall clock has shown, which a jump may have put into the future. */
+  get latestWallUs(): Micros {
+    return this.jumpedUs;
   }
 
   /** Waits while the caller's faults stay in force. Other faults that wait for the cluster do not give up meanwhile. */
@@ -100,6 +106,7 @@ export class FaultInjector {
     const probe = await this.probing(fault, injected.undo());
     const event = { kind: 'fault', timeUs: clock.nowUs(), beganUs, id, nemesis, phase: 'heal', fault, probe } as const;
     this.calmUs = Math.max(this.calmUs, event.timeUs);
+    if (fault.kind === 'clock-jump') this.jumpedUs = Math.max(this.jumpedUs, event.timeUs + usFromMs(fault.byMs));
     for (const node of takenBy(fault)) {
       if (leavesOutsiders(event)) this.gone.add(node);
       else if (!this.gone.has(node)) this.away.delete(node);

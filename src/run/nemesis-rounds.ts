@@ -2,7 +2,7 @@ import type { Episode, NemesisContext } from '../contracts/nemesis.js';
 import { AssayError } from '../kernel/errors.js';
 import type { NodeId } from '../kernel/ids.js';
 import type { Random } from '../kernel/random.js';
-import { type Micros, usFromMs } from '../kernel/units.js';
+import { type Micros, msFromUs, usFromMs } from '../kernel/units.js';
 import { type Clock, sleep } from '../ports/clock.js';
 import { type Fault, type FaultKind, TAKES_AWAY } from '../ports/faults.js';
 import type { Cued, Cues } from './cues.js';
@@ -29,6 +29,9 @@ const MIN_PAUSE_MS = 1;
 
 /** Time after which a nemesis that found no target tries again. */
 const RETRY_MS = 250;
+
+/** How often a round that moves is asked. */
+const MOVES_MS = 20;
 
 /** How long the other nemeses leave the nodes alone for one that has never found a target. */
 const COURTESY_MS = 30_000;
@@ -153,9 +156,33 @@ export class NemesisRounds {
         if (NEEDS_LEADER.has(fault.kind)) await this.healWhileWaiting(injection, injected, holdUs);
         injected.push(await injection);
       }
-      await this.injector.hold(holdUs);
+      if (episode.moves) await this.holdMoving(planned, episode, injected, holdUs);
+      else await this.injector.hold(holdUs);
     } finally {
       await this.injector.healAll(injected);
+    }
+  }
+
+  /** Holds the faults of a round that {@link Episode.moves}, and keeps those in force in `injected`. */
+  private async holdMoving(
+    planned: PlannedNemesis,
+    episode: Episode,
+    injected: ActiveFault[],
+    holdUs: Micros,
+  ): Promise<void> {
+    const { clock, signal } = this.context;
+    const beganUs = clock.nowUs();
+    for (let heldUs = 0; heldUs < holdUs && !signal.aborted; heldUs = clock.nowUs() - beganUs) {
+      const faults = episode.moves?.(msFromUs(heldUs)) ?? [];
+      for (const fault of faults) requireDeclared(planned, fault);
+      if (faults.length === 0) await this.injector.hold(Math.min(usFromMs(MOVES_MS), holdUs - heldUs));
+      else {
+        const former = injected.splice(0);
+        await Promise.all([
+          ...faults.map(async (fault) => injected.push(await this.injector.inject(planned.nemesis.name, fault))),
+          this.injector.healAll(former),
+        ]);
+      }
     }
   }
 

@@ -1,5 +1,5 @@
 import type { RunCounts } from '../checkers/evidence/run-counts.js';
-import { LEADER_WORDS } from '../contracts/node-words.js';
+import { LEADER_WORDS, wordsOf } from '../contracts/node-words.js';
 import type { Phase } from '../history/events.js';
 import type { NodeId } from '../kernel/ids.js';
 import { type Micros, usFromMs } from '../kernel/units.js';
@@ -20,6 +20,8 @@ export interface Progress {
   readonly info: number;
   /** Descriptions of the faults in force. */
   readonly faults: readonly string[];
+  /** The nemeses that have faults to inject. The backend or the system may have none for a default one. */
+  readonly nemeses?: readonly string[];
   /** The current leader, and the system's word for that role: `leader`, `primary`. */
   readonly leader?: { readonly word: string; readonly node: NodeId };
 }
@@ -58,7 +60,7 @@ export class ProgressReporter {
   }
 
   private report(): void {
-    const { options, system } = this.plan;
+    const { options, system, systemOptions } = this.plan;
     const { ok, fail, info } = this.counts;
     const leader = this.phases?.leader();
     this.onProgress({
@@ -68,8 +70,11 @@ export class ProgressReporter {
       ok,
       fail,
       info,
+      nemeses: this.plan.nemeses.map(({ nemesis }) => nemesis.name),
       faults: this.phases?.faultsInForce() ?? [],
-      ...(leader !== undefined && { leader: { word: (system.words ?? LEADER_WORDS).leader, node: leader } }),
+      ...(leader !== undefined && {
+        leader: { word: (wordsOf(system, systemOptions) ?? LEADER_WORDS).leader, node: leader },
+      }),
     });
   }
 }

@@ -1,6 +1,7 @@
 import { CatchUp } from '../checkers/catch-up.js';
 import { crashes } from '../checkers/crashes.js';
 import { evidence } from '../checkers/evidence/evidence.js';
+import { wordsOf } from '../contracts/node-words.js';
 import { isolationOf, promiseOf } from '../contracts/system.js';
 import type { WorkloadRun } from '../contracts/workload.js';
 import { AssayError, messageOf } from '../kernel/errors.js';
@@ -48,7 +49,7 @@ export function createWorkloadAndCheckers(
       nemeses: nemeses.map(({ nemesis, kinds }) => ({ name: nemesis.name, kinds })),
       leftOut,
       expectLeaderChange: reportsLeader(plan) && nemeses.some(({ nemesis }) => nemesis.disturbsLeader),
-      words: system.words,
+      words: wordsOf(system, systemOptions),
       // A schedule may have very few operations. Its run shows only whether this schedule leads to a violation.
       ...(options.schedule ? { minOk: 1 } : { ratePerSecond: options.rate }),
     }),

@@ -7,7 +7,7 @@ import type { Operation, Outcome, Phase, ProcessId } from '../history/events.js'
 import { AssayError, messageOf } from '../kernel/errors.js';
 import type { NodeId } from '../kernel/ids.js';
 import type { Random } from '../kernel/random.js';
-import { type Micros, usFromMs } from '../kernel/units.js';
+import { formatDuration, type Micros, usFromMs } from '../kernel/units.js';
 import { sleep } from '../ports/clock.js';
 import type { SecondLook } from '../verdict/slow-service.js';
 import { ClientLoad, RETRY_PAUSES_US } from './client-load.js';
@@ -164,7 +164,7 @@ export class RunPhases {
     if (mayBeStale) await sleep(clock, usFromMs(recoveryMs));
 
     const quietMs = workload.quietMs?.();
-    if (quietMs !== undefined) await sleep(clock, usFromMs(quietMs));
+    if (quietMs !== undefined) await sleep(clock, this.untilClocksCatchUp() + usFromMs(quietMs));
 
     enter('final');
     await load.performAll(workload.finalReads(), {
@@ -199,6 +199,15 @@ export class RunPhases {
     this.load?.close();
     this.poller.stop();
     this.syncs.stop();
+  }
+
+  /** Nodes that take their timers from the wall clock stand still until it shows again what it showed before a jump was undone. */
+  private untilClocksCatchUp(): Micros {
+    const { plan, cluster, note } = this.context;
+    const leftUs = this.injector.latestWallUs - cluster.clock.nowUs();
+    if (leftUs <= 0 || !plan.system.mayFailUnder?.(plan.systemOptions)['clock-jump']) return 0;
+    note(`the final reads wait ${formatDuration(leftUs)} longer, for timers that were set while a clock was ahead`);
+    return leftUs;
   }
 
   private async waitForLeader(): Promise<void> {

@@ -79,6 +79,7 @@ export const nodeWordsSchema = z.object({
   term: z.string(),
   change: z.string(),
   progress: z.string(),
+  areGuesses: z.boolean().optional(),
 });
 
 /** All options of a run, including defaults, so that it can be repeated. */

@@ -1,3 +1,4 @@
+import { LIKELY_CAUSE } from '../contracts/checker.js';
 import { STREAMS } from '../contracts/program.js';
 import { count } from '../kernel/count.js';
 import { formatDuration, type Micros, showTime } from '../kernel/units.js';
@@ -42,7 +43,10 @@ export function findingsOf(checks: readonly Check[]): Finding[] {
  * terminal, the page, the JSON and the campaign all use them.
  */
 export function leadOf(record: Pick<RunRecord, 'verdict' | 'checks' | 'error' | 'reproduced'>): string[] {
-  return [...reasonsOf(record), ...(record.reproduced === false ? [NOT_REPRODUCED] : [])];
+  // The error of a run that ended early says its own way out.
+  const isExplained = record.verdict === 'valid' || record.error !== undefined;
+  const causes = isExplained ? [] : record.checks.flatMap(({ facts }) => facts[LIKELY_CAUSE] ?? []).map(String);
+  return [...reasonsOf(record), ...causes, ...(record.reproduced === false ? [NOT_REPRODUCED] : [])];
 }
 
 export const NOT_REPRODUCED =

@@ -12,6 +12,7 @@ import { optionsSchema } from '../../src/systems/maelstrom/options.js';
 interface Setting {
   readonly nodes?: number;
   readonly workload?: string;
+  readonly inRealTime?: boolean;
   readonly options?: Readonly<Record<string, unknown>>;
 }
 
@@ -23,6 +24,7 @@ export class ScriptedNodes {
   readonly exchange: MaelstromExchange;
   readonly received: (Message & { readonly timeUs: number })[] = [];
   readonly saved: string[] = [];
+  readonly stops: Error[] = [];
   readonly notes: string[] = [];
   /** How often a message arrives on a link. */
   copies: (from: NodeId, to: NodeId) => number = () => 1;
@@ -30,13 +32,15 @@ export class ScriptedNodes {
   script: (message: Message) => Body | undefined = ({ body }) =>
     body.type === 'init' || body.type === 'topology' ? { type: `${body.type}_ok` } : undefined;
 
-  constructor({ nodes = 3, workload = 'lin-kv', options = {} }: Setting = {}) {
+  constructor({ nodes = 3, workload = 'lin-kv', options = {}, inRealTime = false }: Setting = {}) {
     const { clock } = this;
     this.nodes = runNodes({ nodes, firstNode: 0 });
     this.exchange = new MaelstromExchange(
       {
         nodes: this.nodes,
         workload,
+        inRealTime,
+        stop: (error) => this.stops.push(error),
         clock,
         random: new Random(1),
         write: (node, line) => {
@@ -75,8 +79,8 @@ export class ScriptedNodes {
     return sleep(this.clock, 1000 * ms);
   }
 
-  async perform(node: NodeId, operation: Operation): Promise<Answer> {
-    const body = { client: 'c0', operation };
+  async perform(node: NodeId, operation: Operation, client = 'c0'): Promise<Answer> {
+    const body = { client, operation };
     const reply = await this.exchange.requests.request(node, { method: 'POST', path: '/', body, timeoutMs: 1000 });
     return (reply as { body: Answer }).body;
   }

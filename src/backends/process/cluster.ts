@@ -78,6 +78,7 @@ export class ProcessCluster implements Cluster {
     this.carrier = carrier;
     this.saved = new SavedFiles(options.folder, limits.saved);
     this.exchange = protocol.connect({
+      inRealTime: true,
       nodes,
       workload: options.workload,
       clock,
@@ -89,6 +90,7 @@ export class ProcessCluster implements Cluster {
         options.onSave?.(file, line);
       },
       note: options.onNote,
+      stop: (error) => this.fail(error),
     });
     const late = new LateRequests(random.fork('late'));
     this.requests = lateClients(this.exchange.requests, late, clock);

@@ -168,7 +168,8 @@ class EvidenceChecker implements Checker {
       ok,
       okDuringFaults,
       // "leader change" becomes leaderChanges.
-      [`${this.words.change.replace(/ (.)/g, (_, first: string) => first.toUpperCase())}s`]: leaders.changes,
+      [`${this.words.change.replace(/^guessed /, '').replace(/ (.)/g, (_, first: string) => first.toUpperCase())}s`]:
+        leaders.changes,
       failedProbes: this.unconfirmed.length,
     };
     const notBack = this.notBack();

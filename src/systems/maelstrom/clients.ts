@@ -12,11 +12,13 @@ import type { Calls } from './calls.js';
 import type { Answered, Conversation, Dialect, Perform } from './dialect.js';
 import type { Body } from './message.js';
 import { quoted, type Violations } from './violations.js';
+import type { WorkloadFit } from './workload-fit.js';
 
 interface Context {
   readonly wires: Pick<Wires, 'clock' | 'random'>;
   readonly calls: Calls;
   readonly violations: Violations;
+  readonly fit: WorkloadFit;
   readonly newClient: Dialect['client'];
   readonly isReady: (node: NodeId) => boolean;
 }
@@ -29,10 +31,16 @@ export class Clients {
 
   /** @param timeoutUs for each request of the operation */
   async perform(client: string, node: NodeId, operation: Operation, timeoutUs: Micros): Promise<Answer> {
-    const { newClient, wires } = this.context;
+    const { newClient, wires, fit } = this.context;
     const perform = this.performers.get(client) ?? newClient({ node, random: wires.random.fork(client) });
     this.performers.set(client, perform);
-    const conversation: Conversation = { ask: (request, fields) => this.ask(client, node, request, fields, timeoutUs) };
+    const conversation: Conversation = {
+      ask: async (request, fields) => {
+        const answer = await this.ask(client, node, request, fields, timeoutUs);
+        fit.learn(request.type, answer);
+        return answer;
+      },
+    };
     const outcome = await perform(operation, conversation);
     // The run never uses such a client again.
     if (outcome.type === 'info') this.performers.delete(client);

@@ -12,6 +12,7 @@ import {
   type Wires,
   z,
 } from 'assay/plugin';
+import { LIKELY_CAUSE } from '../../contracts/checker.js';
 import { Clients } from './clients.js';
 import { Figures } from './figures.js';
 import { Greeting } from './greeting.js';
@@ -24,6 +25,7 @@ import type { Options } from './options.js';
 import { Router } from './router.js';
 import { statusSchema } from './status.js';
 import { Violations } from './violations.js';
+import { WorkloadFit } from './workload-fit.js';
 import { DIALECTS, plainClient } from './workloads/index.js';
 
 /** The body of a `POST` to the exchange. The body of its reply is an {@link Answer}. */
@@ -59,6 +61,7 @@ export class MaelstromExchange implements Exchange {
   private readonly withoutStatus = new Set<NodeId>();
   private readonly router: Router;
   private readonly clients: Clients;
+  private readonly fit: WorkloadFit;
   private readonly figures: Figures;
   private readonly guess: LeaderGuess | undefined;
   private readonly observers: readonly Observer[];
@@ -79,18 +82,24 @@ export class MaelstromExchange implements Exchange {
         if (!this.isAboutStatus(message)) for (const observer of this.observers) observer.delivered?.(timeUs, message);
       },
     });
-    const { calls } = router;
+    const { calls, forwarded } = router;
     const dialect = DIALECTS.find(({ workload }) => workload.name === wires.workload);
     const newClient = dialect?.client ?? plainClient;
     this.router = router;
-    this.clients = new Clients({ wires, calls, violations, newClient, isReady: (node) => this.isReady(node) });
+    const fit = new WorkloadFit(wires);
+    this.fit = fit;
+    this.clients = new Clients({ wires, calls, violations, fit, newClient, isReady: (node) => this.isReady(node) });
     this.figures = new Figures({
       limits: options,
       isClient: (name) => calls.isClient(name),
       withheld: () => router.withheld,
     });
-    this.guess = options.status || dialect?.workload.leaderless ? undefined : new LeaderGuess(wires.nodes);
-    this.observers = [new Journal(wires), ...judges, this.figures, ...(this.guess ? [this.guess] : [])];
+    // In the simulator, candidates count too: another guess would change the events of every stored seed.
+    this.guess =
+      options.status || dialect?.workload.leaderless
+        ? undefined
+        : new LeaderGuess(wires.nodes, forwarded, wires.inRealTime);
+    this.observers = [new Journal(wires), ...judges, this.figures, forwarded, ...(this.guess ? [this.guess] : [])];
     if (options.status) for (const node of wires.nodes) this.inquirers.set(node, calls.newClient());
   }
 
@@ -129,7 +138,10 @@ export class MaelstromExchange implements Exchange {
   }
 
   conclude(): CheckResult[] {
-    return [this.violations.conclude(this.lines), ...this.observers.flatMap((observer) => observer.conclude?.() ?? [])];
+    const protocol = this.violations.conclude(this.lines);
+    const doubt = this.fit.doubt();
+    const facts = { ...protocol.facts, ...(doubt && { [LIKELY_CAUSE]: doubt }) };
+    return [{ ...protocol, facts }, ...this.observers.flatMap((observer) => observer.conclude?.() ?? [])];
   }
 
   private isReady(node: NodeId): boolean {

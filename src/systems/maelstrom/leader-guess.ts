@@ -1,4 +1,5 @@
 import type { Micros, NodeId } from 'assay/plugin';
+import type { ForwardedRequests } from './forwarded-requests.js';
 import type { Envelope } from './message.js';
 import type { Observer } from './observer.js';
 
@@ -11,12 +12,17 @@ const WEIGHTS = { sent: 0.35, reached: 0.65, served: 0.3 } as const;
 /** How much more another node must show before it replaces the guessed leader. */
 const MARGIN = 0.2;
 
+/** Most candidates are silent for longer than this after a lost election. A leader is not. */
+const SILENCE_US = 1_500_000;
+
 /** When a node last gave each sign of leading. */
 interface Signs {
   /** By the other node: it sent one a message of its own accord. */
   readonly sent: Map<NodeId, Micros>;
   /** By the other node: such a message arrived. */
   readonly reached: Map<NodeId, Micros>;
+  /** The same, but also if it was the first after a silence. */
+  readonly heard: Map<NodeId, Micros>;
   /** It told a client that a request succeeded. */
   servedUs: Micros;
 }
@@ -24,13 +30,17 @@ interface Signs {
 /** Guesses who leads from the traffic: the node that sends to all others, reaches them, and serves clients. */
 export class LeaderGuess implements Observer {
   private readonly signs = new Map<NodeId, Signs>();
-  private readonly requestTypes = new Set<unknown>();
   private guess: NodeId | undefined;
 
-  constructor(private readonly nodes: readonly NodeId[]) {}
+  /** @param skipsFirst whether a message counts only if one has arrived shortly before it, so that most candidates do not */
+  constructor(
+    private readonly nodes: readonly NodeId[],
+    private readonly forwarded: Pick<ForwardedRequests, 'isForwarded'>,
+    private readonly skipsFirst = false,
+  ) {}
 
   started(_timeUs: Micros, node: NodeId): void {
-    this.signs.set(node, { sent: new Map(), reached: new Map(), servedUs: Number.NEGATIVE_INFINITY });
+    this.signs.set(node, { sent: new Map(), reached: new Map(), heard: new Map(), servedUs: Number.NEGATIVE_INFINITY });
   }
 
   ended(_timeUs: Micros, node: NodeId): void {
@@ -41,15 +51,20 @@ export class LeaderGuess implements Observer {
   sent(timeUs: Micros, message: Envelope): void {
     const { writer, dest, body } = message;
     const signs = this.signs.get(writer);
-    if (!signs) {
-      if (body.in_reply_to === undefined) this.requestTypes.add(body.type);
-    } else if (this.isOwnAccord(message)) signs.sent.set(dest, timeUs);
-    else if (dest.startsWith('c') && !NO_SERVICE.has(body.type)) signs.servedUs = timeUs;
+    if (!signs) return;
+    if (this.isOwnAccord(message)) {
+      const heardUs = this.heardLately(signs, dest, timeUs);
+      if (heardUs !== undefined) signs.reached.set(dest, heardUs);
+      if (heardUs !== undefined || !this.skipsFirst || writer === this.guess) signs.sent.set(dest, timeUs);
+    } else if (dest.startsWith('c') && !NO_SERVICE.has(body.type)) signs.servedUs = timeUs;
   }
 
   delivered(timeUs: Micros, message: Envelope): void {
     const signs = this.signs.get(message.writer);
-    if (signs && this.isOwnAccord(message)) signs.reached.set(message.dest, timeUs);
+    if (!signs || !this.isOwnAccord(message)) return;
+    const { dest } = message;
+    if (!this.skipsFirst || this.heardLately(signs, dest, timeUs) !== undefined) signs.reached.set(dest, timeUs);
+    signs.heard.set(dest, timeUs);
   }
 
   /** Undefined until a node has given a sign. The guess stays while no other node shows more. */
@@ -64,9 +79,15 @@ export class LeaderGuess implements Observer {
     return this.guess;
   }
 
+  private heardLately({ heard }: Signs, by: NodeId, nowUs: Micros): Micros | undefined {
+    const heardUs = heard.get(by);
+    return heardUs !== undefined && nowUs - heardUs <= SILENCE_US ? heardUs : undefined;
+  }
+
   /** Whether a node sends this to another node, and neither as an answer nor for a client. */
-  private isOwnAccord({ writer, dest, body }: Envelope): boolean {
-    return !body.in_reply_to && dest !== writer && this.nodes.includes(dest) && !this.requestTypes.has(body.type);
+  private isOwnAccord(message: Envelope): boolean {
+    const { writer, dest, body } = message;
+    return !body.in_reply_to && dest !== writer && this.nodes.includes(dest) && !this.forwarded.isForwarded(message);
   }
 
   private score(node: NodeId, nowUs: Micros): number {

@@ -14,13 +14,14 @@ const MAX_DEPTH = 500;
 /** Takes each message to its node, client or service. Only messages between two nodes meet the backend's faults. */
 export class Router {
   readonly calls: Calls;
+  /** Must observe the messages, before any observer that asks it. */
+  readonly forwarded: ForwardedRequests;
   /** Duplicates of forwarded requests that were withheld. */
   withheld = 0;
   private readonly nodes: ReadonlySet<NodeId>;
   private readonly services: ReadonlyMap<string, Service>;
   /** By node. One that is down has none. What is under way to a process never reaches its successor. */
   private readonly inboxes = new Map<NodeId, Inbox>();
-  private readonly forwarded = new ForwardedRequests();
   private readonly latencies: Random;
   private nextId = 0;
 
@@ -34,9 +35,9 @@ export class Router {
     this.latencies = wires.random.fork('latency');
     this.calls = new Calls(wires.clock, (request) => {
       const message = this.post(request.src, request);
-      this.forwarded.learn(request.body);
       this.write(message, lineOf(message));
     });
+    this.forwarded = new ForwardedRequests(wires.nodes, (name) => this.calls.isClient(name));
     // A node that starts first may write to the others at once.
     for (const node of wires.nodes) this.started(node);
   }
@@ -107,7 +108,7 @@ export class Router {
     const inbox = this.inboxes.get(dest);
     let arrivals = 0;
     const arrive = (): void => {
-      if (arrivals++ > 0 && !this.options.duplicateRequests && this.forwarded.isIn(body)) this.withheld++;
+      if (arrivals++ > 0 && !this.options.duplicateRequests && this.forwarded.isUnsafeTwice(message)) this.withheld++;
       else if (this.isCurrent(dest, inbox)) inbox.put(message, line);
     };
     if (dest === writer) this.afterLatency(src, arrive);

@@ -6,6 +6,12 @@ const FORGETS: Weakness = {
   reason: 'most such nodes store nothing; give --durable if yours keeps its state in its folder',
 };
 
+const LOSES_STATE: Weakness = {
+  ...FORGETS,
+  blame:
+    'The likely cause: nodes were killed, and most such nodes store nothing. If yours does, give --durable; if not, inject no kill.',
+};
+
 const ANSWERS_NOBODY: Weakness = {
   treatment: 'left-out',
   reason: '--availability would count the requests that it keeps from a node',
@@ -28,6 +34,6 @@ export function weaknessesOf({ durable, availability }: Options): Partial<Record
     'clock-jump': WAITS,
     'clock-rate': { treatment: 'safety-only', reason: 'clocks ran at other rates, which Maelstrom never lets them do' },
     ...(availability && each([...OF_STORAGE, 'pause', 'late-requests'], ANSWERS_NOBODY)),
-    ...(!durable && each(OF_STORAGE, FORGETS)),
+    ...(!durable && { ...each(OF_STORAGE, FORGETS), ...each(['kill', 'power'], LOSES_STATE) }),
   };
 }

@@ -110,12 +110,22 @@ describe('a hunt of programs', () => {
 
   it.each([250, 2500])('cuts off leaders for about as long as elections of %i ms need', async (electionMs) => {
     const cuts = (await drawn(electionMs))
-      .flatMap(({ nemeses }) => nemeses.filter(({ options }) => String(options.shape).includes('leader')))
+      .flatMap(({ nemeses }) =>
+        nemeses.filter(({ options }) => String(options.shape).includes('leader') && !options.follow),
+      )
       .map(({ options }) => Number.parseInt(String(options.duration), 10) / electionMs)
       .sort((left, right) => left - right);
     const median = cuts[Math.floor(cuts.length / 2)];
     expect(median).toBeGreaterThan(1);
     expect(median).toBeLessThan(4);
+  });
+
+  it('pursues leaders in many runs, but not where there are none', async () => {
+    const pursuits = (runs: readonly RunOptions[]) =>
+      runs.filter(({ nemeses }) => nemeses.some(({ options }) => options.follow)).length;
+    expect(pursuits(await drawn(2500))).toBeGreaterThan(12);
+    const gossip = new RunDrawer({ ...NODE, workload: { name: 'g-set', options: {} } }, catalogue);
+    expect(pursuits(await Promise.all(Array.from({ length: 20 }, (_, seed) => gossip.draw(seed))))).toBe(0);
   });
 
   const TIMING = { electionMs: 250, answerMs: 20 };
@@ -148,10 +158,13 @@ describe('a hunt of programs', () => {
     expect(record.leftOut).toEqual([expect.stringMatching(/^kill .*--durable/)]);
   });
 
-  it('follows up runs with a warning', async () => {
-    const paused = async (warns: boolean) =>
-      (await hunted(warns)).requests.filter(({ options }) => nemesesOf([options]).includes('pause')).length;
-    expect(await paused(true)).toBeGreaterThan(1.5 * (await paused(false)));
+  it('follows up a warning with like runs, and with leaders that get hardly any request', async () => {
+    const [warned, calm] = [await hunted(true), await hunted(false)];
+    const paused = ({ options }: RunRequest) => nemesesOf([options]).includes('pause');
+    const starved = ({ options: { nemeses } }: RunRequest) =>
+      nemeses.length === 1 && 'follow' in (nemeses[0]?.options ?? {});
+    expect(warned.requests.filter(paused).length).toBeGreaterThan(1.5 * calm.requests.filter(paused).length);
+    expect([warned.requests.some(starved), calm.requests.some(starved)]).toEqual([true, false]);
   });
 });
 

@@ -1,6 +1,7 @@
 import { type Catalogue, find, findWorkload, namesOf, traitsOf } from '../../../catalogue/catalogue.js';
 import { usersPluginsAmong } from '../../../catalogue/namesakes.js';
 import { asWritten, parseOptions } from '../../../catalogue/parse-options.js';
+import { wordsOf } from '../../../contracts/node-words.js';
 import type { System } from '../../../contracts/system.js';
 import { mostlyWaits, traitsByName } from '../../../contracts/traits.js';
 import { AssayError } from '../../../kernel/errors.js';
@@ -106,7 +107,7 @@ export async function planCampaign(
   const usersPlugins = usersPluginsAmong({ systems: [system.name], workloads, nemeses }, catalogue);
   const named = isNarrowed && plugins.length === 0 ? ['none'] : plugins;
   const command = certifyCommand({ ...options, plugins: named }, system);
-  return { options, command, words: system.words, catalogue, usersPlugins, steps, faults, leftOut };
+  return { options, command, words: wordsOf(system, systemOptions), catalogue, usersPlugins, steps, faults, leftOut };
 }
 
 function optionsOf(options: CertifyOptions, system: System, backend: string, run: PlannedRun): RunOptions {

@@ -20,6 +20,10 @@ export interface DirectedNemesis {
   readonly outrunsLog?: true;
   /** Whether clients do as little as possible, so that parts of the system fall idle. */
   readonly isQuiet?: true;
+  /** Operations a second, if each term shall have only a few. Their clients then wait through several elections. */
+  readonly sparse?: Range;
+  /** The size of the cluster in which the faults do most harm. Default: a drawn one. */
+  readonly nodes?: number;
   /** Options of the system under which the faults do most harm. Most runs get those that the system has. */
   readonly favours?: Readonly<Record<string, string>>;
 }

@@ -20,7 +20,7 @@ const RESTLESS_MEMBERS = membership({}, { lastsMs: [50, 1000], pausesMs: [20, 30
 
 const CUED_RESTARTS = power({ target: 'one', cue: 'message' }, { lastsMs: [1, 50], pausesMs: [1, 300] });
 
-const THROUGHOUT = { lastsMs: [10_000, 30_000], pausesMs: [1, 20] } as const;
+export const THROUGHOUT = { lastsMs: [10_000, 30_000], pausesMs: [1, 20] } as const;
 
 const WAITED_OUT = { lastsMs: [5000, 9000], pausesMs: [200, 3000], rounds: 1, isWaitedOut: true } as const;
 

@@ -11,6 +11,7 @@ import { isLeaderless, planRun, workloadsFor } from '../../../run/plan-run.js';
 import { byDefault, sparedFaults } from '../../../run/unsupported-faults.js';
 import type { RunOptions } from '../../../store/run-record.js';
 import type { ChosenWorkload, Timing } from '../../../store/strategy-states.js';
+import { CONTESTED_SCHEDULES, PURSUITS, sparseLoad } from './contested-schedules.js';
 import { CRASH_SCHEDULES, forBlockingSyncs } from './crash-schedules.js';
 import type { DirectedNemesis, DirectedSchedule, Range } from './directed-nemesis.js';
 import { BACKGROUNDS, DIRECTED_SCHEDULES, OUTAGE_SCHEDULES } from './directed-schedules.js';
@@ -43,6 +44,8 @@ interface Schedule {
   readonly outrunsLog?: boolean;
   readonly isQuiet?: boolean;
   readonly isWaitedOut?: boolean;
+  readonly sparse?: Range | undefined;
+  readonly nodes?: number | undefined;
   readonly favours?: DirectedNemesis['favours'];
 }
 
@@ -183,6 +186,22 @@ export class RunDrawer {
     });
   }
 
+  /** Keeps the size and the network of a run with a warning, and cuts off each leader before it can mend what it did wrong. */
+  pursue(earlier: RunOptions, seed: number): Promise<RunOptions> {
+    return this.firstPossible(seed, (random, isLast) => {
+      if (isLast) return earlier;
+      const fresh = this.drawFresh(random, false, PURSUITS);
+      const isNetwork = ({ name }: RunOptions['nemeses'][number]) => name === 'packet';
+      const network = earlier.nemeses.filter(isNetwork);
+      if (network.length === 0 || random.fork('network').chance(0.5)) return fresh;
+      return {
+        ...fresh,
+        nodes: earlier.nodes,
+        nemeses: [...fresh.nemeses.filter((each) => !isNetwork(each)), ...network],
+      };
+    });
+  }
+
   /** Options that belong together and so change together. */
   private oneOf(random: Random, fresh: RunOptions): Partial<RunOptions> {
     const { nodes, systemOptions, workload, workloadOptions, nemeses, timeLimitMs, concurrency, rate } = fresh;
@@ -282,7 +301,7 @@ export class RunDrawer {
     return system.intolerable?.(this.chosenOptions()) === 'any' ? [] : (system.intolerable?.(systemOptions) ?? []);
   }
 
-  private drawFresh(random: Random, withDefaults: boolean): RunOptions {
+  private drawFresh(random: Random, withDefaults: boolean, given?: readonly DirectedSchedule[]): RunOptions {
     const { system, quarry, scale } = this;
     const { runMs, rates, operationTimeoutsMs } = scale;
     const load = random.fork('load');
@@ -290,20 +309,26 @@ export class RunDrawer {
     const tempo = withDefaults ? { system: 1, faults: 1 } : this.tempo(random);
     const wishedMs = tempo.system * between(random.fork('time'), runMs);
     const usualMs = Math.max(runMs.least, Math.min(wishedMs, (1000 * scale.mostOperations) / wishedRate));
-    const schedule = this.drawSchedule(random.fork('nemeses'), tempo.faults, usualMs);
-    const timeLimitMs = Math.round(schedule.lastsMs);
-    const rate = Math.max(rates.from, Math.round(wishedRate * Math.min(1, usualMs / timeLimitMs)));
     // Register workloads find most bugs, and their histories are checked fastest.
     const own = random.fork('workload');
     const register = this.workloads.find(({ name }) => name === RUN_DEFAULTS.workload);
     const workload = register && own.chance(0.4) ? register : own.pick(this.workloads);
+    const contest = random.fork('contest');
+    const family = given ?? (contest.chance(scale.contests ?? 0) ? CONTESTED_SCHEDULES : []);
+    const contests = family.filter((each) => each.every(({ name }) => this.supports(name)));
+    const schedule =
+      contests.length === 0 || isLeaderless({ system, workload })
+        ? this.drawSchedule(random.fork('nemeses'), tempo.faults, usualMs)
+        : this.paced(contest.pick(contests), contest, tempo.faults, usualMs);
+    const timeLimitMs = Math.round(schedule.lastsMs);
+    const rate = Math.max(rates.from, Math.round(wishedRate * Math.min(1, usualMs / timeLimitMs)));
     const leastTimeoutMs = this.adapts ? timeoutUnder(schedule.nemeses) : 0;
     const drawn = this.isVariable && !withDefaults ? this.drawSystemOptions(random, schedule, tempo.system) : {};
     return {
       system: system.name,
       systemOptions: { ...drawn, ...quarry.systemOptions },
       backend: this.backend,
-      nodes: quarry.nodes ?? random.fork('nodes').pick(this.sizes()),
+      nodes: quarry.nodes ?? schedule.nodes ?? random.fork('nodes').pick(this.sizes()),
       workload: workload.name,
       workloadOptions: {
         ...drawOptions(workload.options, own.fork('options'), {
@@ -324,6 +349,7 @@ export class RunDrawer {
         leastTimeoutMs,
         schedule.isWaitedOut ? Math.min(...operationTimeoutsMs) : load.pick(operationTimeoutsMs),
       ),
+      ...(schedule.sparse && sparseLoad(random.fork('sparse'), schedule.sparse, tempo.faults)),
       checkBudgetMs: scale.checkBudgetMs,
       seed: 0,
     };
@@ -386,7 +412,6 @@ export class RunDrawer {
   }
 
   private directed(random: Random, tempo: number, usualMs: number): Schedule {
-    const range = ([from, to]: Range) => between(random, { from, to });
     const aimsAtDisks = this.supports('power') && random.fork('crashes').chance(this.scale.crashes ?? 0);
     const usual = aimsAtDisks ? CRASH_SCHEDULES : DIRECTED_SCHEDULES;
     const withoutTraitors = random.fork('outage').chance(this.scale.outages) ? OUTAGE_SCHEDULES : usual;
@@ -397,6 +422,12 @@ export class RunDrawer {
     const possible = offered.filter(([first]) => first && this.supports(first.name));
     const chosen = possible.length === 0 ? [] : random.pick(possible).filter(({ name }) => this.supports(name));
     chosen.push(...this.backgroundFor(chosen, random.fork('background')));
+    return this.paced(chosen, random, tempo, usualMs);
+  }
+
+  /** Draws the options of each nemesis from their ranges. */
+  private paced(chosen: DirectedSchedule, random: Random, tempo: number, usualMs: number): Schedule {
+    const range = ([from, to]: Range) => between(random, { from, to });
     const { outageFactor, runMs: limitsMs } = this.scale;
     const longestMs = this.adapts ? LONGEST_DELAY_MS : Number.POSITIVE_INFINITY;
     let runMs = usualMs;
@@ -424,6 +455,8 @@ export class RunDrawer {
       outrunsLog: chosen.some((each) => each.outrunsLog),
       isWaitedOut: chosen.some((each) => each.isWaitedOut),
       isQuiet: chosen.some((each) => each.isQuiet),
+      sparse: chosen.find((each) => each.sparse)?.sparse,
+      nodes: chosen.find((each) => each.nodes)?.nodes,
       favours: chosen.find((each) => each.favours)?.favours,
     };
   }

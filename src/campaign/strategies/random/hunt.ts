@@ -70,8 +70,8 @@ export const RANDOM: Rules = {
   conclude({ finished, search, hunt: state }) {
     const load = `${count(search?.operations ?? 0, 'operation')} and ${count(search?.faults ?? 0, 'fault')}`;
     const summary = `The runs had ${load}, and reached ${count(state?.reached.length ?? 0, 'situation')}.${describeTiming(state?.timing)}${describeGuests(search?.twice, state?.changedAfter)}`;
-    // Many runs of guests crash nodes during elections that never end. By design, few operations succeed then.
-    const leastValid = state?.programHash === undefined ? 0.5 : 0.3;
+    // In many runs of measured nodes, elections never end. By design, few operations succeed then.
+    const leastValid = (state?.programHash ?? state?.timing) === undefined ? 0.5 : 0.3;
     return { finished, leastValid, evidence: { verdict: 'valid', summary } };
   },
   merge(shards) {
@@ -140,6 +140,9 @@ const MOST_SITUATIONS = 3000;
 /** Share of the runs that vary one with a warning. */
 const FOLLOW_UPS = 0.4;
 
+/** Share of those in which each leader is cut off at once. */
+const PURSUED = 0.6;
+
 /** Draws each run at random, or varies an earlier one that reached something new. */
 class RandomStrategy implements Strategy {
   readonly rules = RANDOM;
@@ -204,7 +207,10 @@ class RandomStrategy implements Strategy {
   private async draw(number: number, seed: number): Promise<RunOptions> {
     const { suspects = [] } = this.state;
     const own = new Random(seed).fork('suspect');
-    if (suspects.length > 0 && own.chance(FOLLOW_UPS)) return await this.drawer.vary(own.pick(suspects).options, seed);
+    if (suspects.length > 0 && own.chance(FOLLOW_UPS)) {
+      const { options } = own.pick(suspects);
+      return await (own.chance(PURSUED) ? this.drawer.pursue(options, seed) : this.drawer.vary(options, seed));
+    }
     const random = new Random(seed).fork('lead');
     const leads = this.leadsOf(this.laneOf(number)).filter(({ run }) => this.isUnordered || run <= number - this.ahead);
     if (leads.length === 0 || !random.chance(this.pace.varied)) return this.drawer.draw(seed);

@@ -31,6 +31,8 @@ export interface Scale {
   readonly outages: number;
   /** Share of the other directed schedules that aim crashes at disk steps. Default: none. */
   readonly crashes?: number;
+  /** Share of the runs with a contested schedule, if the nodes have a leader. Default: none. */
+  readonly contests?: number;
   /** Share of the directed schedules that get a slow network or slow disks besides. */
   readonly backgrounds: number;
   /** How many times as often as the others a directed schedule is drawn that disturbs messages between nodes. Default: 1. */
@@ -129,6 +131,7 @@ export function waitingScale({ electionMs, answerMs, leaderless }: Timing): Scal
     // Some bugs need a minority of two.
     sizes: [3, 3, 3, 3, 5, 5, 5, 5, 4],
     runMs: { least: 4000 + 3000 * tempo, from: 4000 + 4000 * tempo, to: Math.min(70_000, 8000 + 10_000 * tempo) },
+    contests: leaderless ? 0 : 0.6,
     directed: 0.85,
     // Nobody has promised how soon such nodes serve under a fault.
     outages: 0,

@@ -8,14 +8,19 @@ const AT_ONE_NODE: ReadonlyMap<unknown, string> = new Map([
   ['leader-minority', 'isolate-one'],
 ]);
 
+/** The option that moves a cut to each new leader. */
+const FOLLOWS_LEADER = 'follow';
+
 /** The run for a system without a leader. A nemesis that waited for one would inject nothing, and the run would be inconclusive. */
 export function withoutLeader(run: RunOptions, catalogue: Catalogue): RunOptions {
   const nemeses = run.nemeses.map((nemesis) => {
     const schemas = catalogue.nemeses.get(nemesis.name)?.options.shape;
-    const options = Object.entries(nemesis.options).map(([name, value]) => {
-      const other = AT_ONE_NODE.get(value);
-      return [name, other && schemas?.[name]?.safeParse(other).success ? other : value];
-    });
+    const options = Object.entries(nemesis.options)
+      .filter(([name]) => name !== FOLLOWS_LEADER)
+      .map(([name, value]) => {
+        const other = AT_ONE_NODE.get(value);
+        return [name, other && schemas?.[name]?.safeParse(other).success ? other : value];
+      });
     return { ...nemesis, options: Object.fromEntries(options) };
   });
   return { ...run, nemeses };

@@ -1,5 +1,6 @@
 import { dirname } from 'node:path';
 import { traitsOf } from '../../../catalogue/catalogue.js';
+import { wordsOf } from '../../../contracts/node-words.js';
 import { AssayError } from '../../../kernel/errors.js';
 import { hash32 } from '../../../kernel/hash.js';
 import { planRun } from '../../../run/plan-run.js';
@@ -59,7 +60,8 @@ export async function proveFix(plan: ProofPlan, environment: CampaignEnvironment
   requireJobs(environment);
   const [first] = failure.failed as [SeenRun];
   const { judgesService: _, ...options } = first;
-  const { name: system, words } = (await planRun(options, catalogue)).system;
+  const planned = await planRun(options, catalogue);
+  const [system, words] = [planned.system.name, wordsOf(planned.system, planned.systemOptions)];
   const again = failure.failed.map((run) => requestOf(run, AGAIN).title);
   const { folder, record } = createCampaign(store, {
     ...{ system, profile: 'prove-fix', seed, command: commandOf(plan) },

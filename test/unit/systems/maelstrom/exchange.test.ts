@@ -92,12 +92,12 @@ describe('latency', () => {
 });
 
 describe('a duplicating network', () => {
-  const arrivals = async (body: Body, options = {}): Promise<number[]> => {
+  const arrivals = async (body: Body, options = {}, dests = ['n1']): Promise<number[]> => {
     let counts: number[] = [];
     await withStarted({ options }, async (cluster) => {
       await cluster.perform('n0', WRITE);
       cluster.copies = () => 2;
-      cluster.send('n0', 'n1', body);
+      for (const dest of dests) cluster.send('n0', dest, body);
       await cluster.wait(1);
       counts = [cluster.received.length - 1, Number(figuresOf(cluster)?.facts.duplicateRequestsWithheld ?? 0)];
     });
@@ -107,16 +107,100 @@ describe('a duplicating network', () => {
   it.each([
     [{ type: 'write' }],
     [{ type: 'op', f: 'write' }],
-    [{ type: 'ForwardOp', op: 1 }],
     [{ type: 'wrap', op: { type: 'write' } }],
     [{ type: 'forward', request: { src: 'c0', body: { type: 'write' } } }],
-  ])('delivers the forwarded request %j once, and counts the duplicate', async (body) => {
-    expect(await arrivals(body)).toEqual([1, 1]);
+  ])('delivers the forwarded request %j once, also to all nodes, and counts the duplicate', async (body) => {
+    expect(await arrivals(body, {}, ['n1', 'n2'])).toEqual([2, 2]);
     expect(await arrivals(body, { duplicateRequests: true })).toEqual([2, 0]);
   });
 
   it('duplicates the entries of a log', async () => {
-    expect(await arrivals({ type: 'append_entries', entries: [{ op: { type: 'write' } }] })).toEqual([2, 0]);
+    expect(await arrivals({ type: 'append_entries', entries: [{ op: { type: 'write' } }] }, {}, ['n1', 'n2'])).toEqual([
+      4, 0,
+    ]);
+  });
+
+  it('duplicates the answer to a forwarded request', async () => {
+    expect(await arrivals({ type: 'propose_ok', f: 'write', in_reply_to: 3 })).toEqual([2, 0]);
+  });
+});
+
+describe.each([
+  ['a type of their own', (what: string) => ({ type: what, cmd: { Write: { k: 1 } } })],
+  ['one type for all messages', (what: string) => ({ type: 'rpc', payload: { [what]: { k: 1 } } })],
+  ['an encoded request', (what: string) => ({ type: what, data: 'AAEC' })],
+])('nodes that forward with %s', (_, bodyOf) => {
+  /** n1 leads. It replicates each request at once, and no answer has `in_reply_to`. n0 and n2 repeat what they forward. */
+  const serve = async (cluster: ScriptedNodes) => {
+    const is = (body: Body, what: string) => JSON.stringify(body).includes(`"${what}"`);
+    const others = ['n0', 'n2'];
+    const later = (us: number, act: () => void) => cluster.clock.setTimer(us, act);
+    cluster.script = ({ src, dest, body }) => {
+      if (is(body, 'entries')) later(10, () => cluster.send(dest, src, bodyOf('ack')));
+      else if (dest === 'n1' && !is(body, 'ack')) {
+        for (const other of others) later(10, () => cluster.send(dest, other, bodyOf('entries')));
+      } else if (body.type === 'write')
+        for (const us of [10, 500]) later(us, () => cluster.send(dest, 'n1', bodyOf('exec')));
+      if (body.type === 'write')
+        later(900, () => cluster.send(dest, src, { type: 'error', code: 11, in_reply_to: body.msg_id }));
+      return undefined;
+    };
+    for (let round = 0; round < 9; round++) await cluster.perform(`n${round % 3}`, WRITE);
+    await cluster.wait(1);
+    return (what: string) => cluster.received.filter(({ body }) => is(body, what)).length;
+  };
+
+  it('get no duplicate of a request, but of entries and their answers', () =>
+    withStarted({}, async (cluster) => {
+      cluster.copies = () => 2;
+      const received = await serve(cluster);
+      expect(received('exec')).toBe(12);
+      expect(received('entries')).toBe(2 * 2 * 15);
+      expect(received('ack')).toBe(2 * 60);
+    }));
+
+  it('are not taken for leaders', () =>
+    withStarted({}, async (cluster) => {
+      await serve(cluster);
+      expect(await cluster.status('n1')).toMatchObject({ role: 'leader' });
+      await cluster.wait(3000);
+      cluster.script = ({ dest, body }) => {
+        if (body.type === 'write') cluster.send(dest, 'n1', bodyOf('exec'));
+        return { type: 'error', code: 11 };
+      };
+      await cluster.perform('n0', WRITE);
+      expect(await cluster.status('n1')).toMatchObject({ role: 'leader' });
+    }));
+});
+
+describe('a program for another workload', () => {
+  const after = async (seconds: number, script: ScriptedNodes['script']) => {
+    const cluster = new ScriptedNodes();
+    await cluster.play(async () => {
+      await cluster.start();
+      cluster.script = script;
+      for (let second = 0; second < seconds; second++) {
+        await Promise.all([
+          cluster.perform('n0', WRITE),
+          cluster.perform('n0', { f: 'read', key: 'k1' }, 'c1'),
+          cluster.wait(1000),
+        ]);
+      }
+    });
+    return { stop: cluster.stops[0]?.message, cause: cluster.exchange.conclude()[0]?.facts.likelyCause };
+  };
+  const ADVICE = 'If the program is not written for lin-kv, name its workload with --workload.';
+  const onlyReads: ScriptedNodes['script'] = ({ body }) =>
+    body.type === 'read' ? { type: 'read_ok', value: 0 } : { type: 'error', code: 10 };
+
+  it('ends the run once it has refused all updates for 8 s', async () => {
+    expect(await after(3, onlyReads)).toEqual({ cause: `The nodes do not support \`write\`. ${ADVICE}` });
+    expect(await after(10, onlyReads)).toMatchObject({ stop: 'the nodes do not support `write`' });
+  });
+
+  it('is suspected if it never answers, but not if it only has no leader', async () => {
+    expect(await after(10, () => undefined)).toEqual({ cause: expect.stringContaining(ADVICE) });
+    expect(await after(10, () => ({ type: 'error', code: 11 }))).toEqual({});
   });
 });
 
@@ -180,6 +264,19 @@ describe('the guessed leader', () => {
       expect(await leaderOf(cluster)).toEqual(['n2']);
     }),
   );
+
+  it('is in real time no candidate that asks once and loses', () =>
+    withStarted({ inRealTime: true }, async (cluster) => {
+      await lead(cluster, ['n1'], 2);
+      expect(await leaderOf(cluster)).toEqual(['n1']);
+      for (let election = 0; election < 2; election++) {
+        await cluster.wait(3000);
+        await lead(cluster, ['n2'], 1);
+        expect(await leaderOf(cluster)).toEqual(['n1']);
+      }
+      await lead(cluster, ['n2'], 1);
+      expect(await leaderOf(cluster)).toEqual(['n2']);
+    }));
 
   it('is who serves clients, if nodes do not talk', () =>
     withStarted({}, async (cluster) => {
