@@ -106,7 +106,8 @@ class CrashChecker implements Checker {
   }
 
   private anomalyOf(crash: CrashEvent): Anomaly {
-    const { node, timeUs, cause, log } = crash;
+    const { node, timeUs, cause } = crash;
+    const log = [...crash.log, ...(crash.sampledStack ?? [])];
     const faults = [...this.faults.values()].filter(
       (fault) => fault.timeUs <= timeUs + NEAR_US && fault.toUs >= timeUs - NEAR_US,
     );

@@ -9,6 +9,8 @@ export interface GuestProgram {
   readonly hash: string;
   /** How it is executed, for the report: "WebAssembly, on a worker". */
   readonly way: string;
+  /** The paths of the user's own files, if there are several. A change to one makes Assay load the program again. */
+  readonly sources?: readonly string[];
   /** Present if it surely cannot reach {@link Machine.streams}, and so cannot be a server. */
   readonly lacksStreams?: { readonly why: string; readonly wayOut: string };
   /** A new process. None of its code runs before its first turn. */
@@ -32,7 +34,13 @@ export type Halt =
   | { readonly kind: 'waits'; readonly untilUs?: Micros | undefined }
   | { readonly kind: 'exited'; readonly code: number }
   /** It trapped, threw, outgrew its memory, or never waited. `reason` continues "n1 …": "trapped: unreachable". */
-  | { readonly kind: 'crashed'; readonly reason: string; readonly stack: readonly string[] }
+  | {
+      readonly kind: 'crashed';
+      readonly reason: string;
+      readonly stack: readonly string[];
+      /** In place of `stack`, if it was interrupted at a place that depends on the real machine. */
+      readonly sampledStack?: readonly string[];
+    }
   /** It asked for something that the simulator lacks, which is no bug of its own. The run ends with this message. */
   | { readonly kind: 'unsupported'; readonly what: string; readonly wayOut: string };
 

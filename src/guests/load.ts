@@ -33,8 +33,8 @@ const WAYS: readonly Way[] = [
   },
 ];
 
-/** By program. A campaign loads each once on each thread, and again if its file has changed. */
-const loaded = new Map<string, { readonly stamp: string; readonly guest: Promise<GuestProgram> }>();
+/** By program. A campaign loads each once on each thread, and again if one of its files has changed. */
+const loaded = new Map<string, Promise<{ readonly stamp: string; readonly guest: GuestProgram }>>();
 
 /** @throws AssayError `bad-file` or `unsupported` if the simulator cannot run the program */
 export async function loadGuest(program: Program): Promise<GuestProgram> {
@@ -57,13 +57,18 @@ export async function loadGuest(program: Program): Promise<GuestProgram> {
     );
   }
   const key = JSON.stringify([resolve(file), lockStep ? args : []]);
-  const stamp = `${stat?.mtimeMs} ${stat?.size}`;
-  const known = loaded.get(key);
-  if (known?.stamp === stamp) return known.guest;
-  const guest = way.load(program);
-  loaded.set(key, { stamp, guest });
-  guest.catch(() => loaded.delete(key));
-  return guest;
+  const stampOf = ({ sources = [] }: GuestProgram) => [file, ...sources].map(versionOf).join();
+  const known = loaded.has(key) ? await loaded.get(key) : undefined;
+  if (known && known.stamp === stampOf(known.guest)) return known.guest;
+  const loading = way.load(program).then((guest) => ({ guest, stamp: stampOf(guest) }));
+  loaded.set(key, loading);
+  loading.catch(() => loaded.delete(key));
+  return (await loading).guest;
+}
+
+function versionOf(path: string): string {
+  const stat = statSync(path, { throwIfNoEntry: false });
+  return `${stat?.mtimeMs} ${stat?.size}`;
 }
 
 function firstLineOf(file: string): string {

@@ -113,6 +113,8 @@ export interface CrashEvent {
   readonly reason?: string;
   /** Lines of the node's log: from the panic on if there was one, otherwise the last lines. */
   readonly log: readonly string[];
+  /** Where a process that spins was interrupted. That differs from run to run, so the hash of the events leaves it out. */
+  readonly sampledStack?: readonly string[];
 }
 
 /** The phases of a run, in their order: during `load`, faults are injected; `heal` undoes all of them. */

@@ -69,16 +69,24 @@ function loadTypeScript(url: string): LoadFnOutput | undefined {
 
 /** @throws SyntaxError */
 export function toJavaScript(source: string, filename: string): string {
+  return compileTypeScript(source, filename).code;
+}
+
+/**
+ * @returns also a source map, if lines have moved
+ * @throws SyntaxError
+ */
+export function compileTypeScript(source: string, filename: string): { code: string; map?: string } {
   const options = { filename, module: true } as const;
   try {
     // Only replaces types by spaces, so that errors name the right line and column.
-    return transformSync(source, { ...options, mode: 'strip-only' }).code;
+    return transformSync(source, { ...options, mode: 'strip-only' });
   } catch (error) {
     if (codeOf(error) !== 'UnsupportedSyntax') throw syntaxError(error, filename);
   }
   try {
     // Enums, namespaces and parameter properties become code.
-    return transformSync(source, { ...options, mode: 'transform' }).code;
+    return transformSync(source, { ...options, mode: 'transform', sourceMap: true });
   } catch (error) {
     throw syntaxError(error, filename);
   }

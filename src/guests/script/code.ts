@@ -11,6 +11,8 @@ export interface CodeFile {
   readonly format: 'commonjs' | 'module' | 'json' | 'native';
   /** Without types. */
   readonly text: string;
+  /** For each line of the text, its number in the TypeScript. Absent if they are the same. */
+  readonly lines?: readonly number[];
   /** Why it is no valid TypeScript. It throws that when it is loaded. */
   readonly flaw?: string;
   /** For each specifier in the text, the index of its file; null if there is none. */

@@ -12,7 +12,7 @@ import { packagesImportedBy } from './specifiers.js';
  * @throws AssayError `bad-file` if one of its files cannot be read, or if its main module imports a package that is missing
  */
 export async function loadScript(file: string, limits: Partial<Limits> = {}): Promise<GuestProgram> {
-  const code = await readCode(file).catch((error: unknown) => {
+  const { code, sources } = await readCode(file).catch((error: unknown) => {
     throw new AssayError(
       'bad-file',
       `cannot read ${file}: ${messageOf(error)}`,
@@ -23,6 +23,7 @@ export async function loadScript(file: string, limits: Partial<Limits> = {}): Pr
   const { length } = code.files;
   return {
     hash: code.hash,
+    sources,
     way: `JavaScript, ${length} ${length === 1 ? 'file' : 'files'}`,
     start: (machine) => new ScriptProcess(machine, code, { ...LIMITS, ...limits }),
   };

@@ -3,6 +3,7 @@ import type { Guest, Halt, Machine } from '../guest.js';
 import { Calls } from './calls.js';
 import type { Code } from './code.js';
 import { type Limits, outgrew, SPINS } from './limits.js';
+import { framesIn } from './node/stacks.js';
 import type { Answer, Request, Start } from './threads/messages.js';
 import { Thread } from './threads/thread.js';
 
@@ -28,10 +29,11 @@ export class ScriptProcess implements Guest {
     thread.beginTurn(this.limits.cpuMs);
     thread.answer({ ...answer, wallAheadUs: machine.wallUs() - machine.nowUs(), nowUs: machine.nowUs() });
     for (;;) {
-      const { requests, failure } = thread.receive();
+      const { requests, failure, stack } = thread.receive();
       let last: Answer | Halt | undefined;
       for (const request of requests) last = this.serve(request);
-      if (failure) return { kind: 'crashed', reason: failure === 'spun' ? SPINS : outgrew(this.limits), stack: [] };
+      if (failure === 'spun') return { kind: 'crashed', reason: SPINS, stack: [], sampledStack: framesIn(stack) };
+      if (failure) return { kind: 'crashed', reason: outgrew(this.limits), stack: [] };
       if (last && 'kind' in last) return last;
       thread.answer({ ...last, nowUs: machine.nowUs() });
     }

@@ -1,19 +1,25 @@
 import { createHash } from 'node:crypto';
 import fs from 'node:fs';
 import { isBuiltin } from 'node:module';
-import { basename, dirname, extname, join, relative, sep } from 'node:path';
+import { dirname, extname, join, relative, sep } from 'node:path';
 import { compileFunction } from 'node:vm';
 import enhancedResolve from 'enhanced-resolve';
-import { messageOf } from '../../kernel/errors.js';
 import type { Code, CodeFile, LinkKind } from './code.js';
 import { mentionsIn } from './specifiers.js';
 
 const PACKAGES = `${sep}node_modules${sep}`;
+const TYPESCRIPT = /\.[cm]?ts$/;
 const SCRIPT = /(?<!\.d)\.[cm]?[jt]s$/;
 
-/** Reads a main module, and all files that it may load. */
-export async function readCode(main: string): Promise<Code> {
+/**
+ * Reads a main module, and all files that it may load.
+ *
+ * @returns also the paths of those that are in no package
+ */
+export async function readCode(main: string): Promise<{ code: Code; sources: string[] }> {
   const resolvers = { require: resolverOf('require'), import: resolverOf('import') };
+  const tsconfig = TYPESCRIPT.test(main) ? nearest('tsconfig.json', dirname(fs.realpathSync(main))) : undefined;
+  const aliased = tsconfig === undefined ? undefined : resolverOf('import', tsconfig);
   const paths = [fs.realpathSync(main)];
   const indexOf = (path: string) => (paths.includes(path) ? paths.indexOf(path) : paths.push(path) - 1);
   const unnamed: Omit<CodeFile, 'name'>[] = [];
@@ -24,7 +30,9 @@ export async function readCode(main: string): Promise<Code> {
       const links = new Map<string, number | null>();
       for (const specifier of specifiers[kind]) {
         if (isBuiltin(specifier)) continue;
-        const found = resolvers[kind](dirname(path), specifier);
+        const found =
+          resolvers[kind](dirname(path), specifier) ??
+          (TYPESCRIPT.test(path) ? aliased?.(dirname(path), specifier) : undefined);
         links.set(specifier, found === undefined ? null : indexOf(found));
       }
       return links;
@@ -36,16 +44,21 @@ export async function readCode(main: string): Promise<Code> {
   const files = unnamed.map((file, index) => ({ ...file, name: names[index] as string }));
   const hash = createHash('sha256');
   for (const { name, format, text } of files) hash.update(JSON.stringify([name, format, text]));
-  return { hash: hash.digest('hex'), files };
+  return { code: { hash: hash.digest('hex'), files }, sources: paths.filter((path) => !path.includes(PACKAGES)) };
 }
 
-/** Follows Node's rules, and TypeScript's: it writes `./log.js` or `./log` for `./log.ts`. */
-function resolverOf(kind: LinkKind): (folder: string, specifier: string) => string | undefined {
+/**
+ * Follows Node's rules, and TypeScript's: it writes `./log.js` or `./log` for `./log.ts`.
+ *
+ * @param tsconfig a file whose `paths` and `baseUrl` count too
+ */
+function resolverOf(kind: LinkKind, tsconfig?: string): (folder: string, specifier: string) => string | undefined {
   const resolve = enhancedResolve.create.sync({
     fileSystem: new enhancedResolve.CachedInputFileSystem(fs as never, 60_000),
     conditionNames: ['node', kind],
-    extensions: ['.js', '.json', '.node', '.ts'],
-    extensionAlias: { '.js': ['.js', '.ts', '.js.js'], '.mjs': ['.mjs', '.mts'], '.cjs': ['.cjs', '.cts'] },
+    extensions: ['.js', '.json', '.node', '.ts', '.d.ts'],
+    ...(tsconfig && { tsconfig }),
+    extensionAlias: { '.js': ['.js', '.ts', '.d.ts', '.js.js'], '.mjs': ['.mjs', '.mts'], '.cjs': ['.cjs', '.cts'] },
   });
   return (folder, specifier) => {
     try {
@@ -69,32 +82,17 @@ function scriptsIn(folder: string): string[] {
     .sort();
 }
 
-async function readFile(path: string): Promise<Pick<CodeFile, 'format' | 'text' | 'flaw'>> {
+async function readFile(path: string): Promise<Omit<CodeFile, 'name' | 'links'>> {
   if (path.endsWith('.node')) return { format: 'native', text: '' };
   const text = fs.readFileSync(path, 'utf8').replace(/^\uFEFF/, '');
   if (path.endsWith('.json')) return { format: 'json', text };
-  if (!/\.[cm]?ts$/.test(path)) return { format: formatOf(path, text), text };
-  const { toJavaScript } = await import('../../typescript/hooks.js');
-  try {
-    const code = toJavaScript(text, basename(path));
-    const format = formatOf(path, code);
-    return { format, text: format === 'module' ? code + standInsForTypes(text, code) : code };
-  } catch (error) {
-    return { format: 'commonjs', text: '', flaw: messageOf(error) };
-  }
-}
-
-/** TypeScript lets a module import a type like a value. Such an import must find something. */
-function standInsForTypes(source: string, code: string): string {
-  const declared = source.matchAll(/^export\s+(?:declare\s+)?(?:type|interface)\s+(\w+)/gm);
-  const isValue = (name: string) =>
-    new RegExp(String.raw`^\s*export\s+(?:(?:async\s+)?\w+\*?\s+|\{[^}]*)\b${name}\b`, 'm').test(code);
-  const types = [...new Set([...declared].map((match) => match[1] as string))].filter((name) => !isValue(name));
-  return types.length === 0 ? '' : `\nlet $type; export { ${types.map((name) => `$type as ${name}`).join(', ')} };`;
+  if (!TYPESCRIPT.test(path)) return { format: formatOf(path, text), text };
+  return (await import('./type-script.js')).readTypeScript(path, text, (code) => formatOf(path, code));
 }
 
 function formatOf(path: string, code: string): 'commonjs' | 'module' {
   if (/^\.m[jt]s$/.test(extname(path))) return 'module';
+  if (path.endsWith('.d.ts')) return 'module';
   if (path.endsWith('.cjs')) return 'commonjs';
   if (!path.endsWith('.cts') && isInModulePackage(dirname(path))) return 'module';
   if (!/\b(import|export|await)\b/.test(code)) return 'commonjs';
@@ -107,9 +105,14 @@ function formatOf(path: string, code: string): 'commonjs' | 'module' {
 }
 
 function isInModulePackage(folder: string): boolean {
-  const manifest = join(folder, 'package.json');
-  if (fs.existsSync(manifest)) return /"type"\s*:\s*"module"/.test(fs.readFileSync(manifest, 'utf8'));
-  return dirname(folder) !== folder && isInModulePackage(dirname(folder));
+  const manifest = nearest('package.json', folder);
+  return manifest !== undefined && /"type"\s*:\s*"module"/.test(fs.readFileSync(manifest, 'utf8'));
+}
+
+/** The file of this name in the folder, or in the nearest one above it. */
+function nearest(name: string, folder: string): string | undefined {
+  if (fs.existsSync(join(folder, name))) return join(folder, name);
+  return dirname(folder) === folder ? undefined : nearest(name, dirname(folder));
 }
 
 /** Names that are the same wherever the program and its packages are installed. */

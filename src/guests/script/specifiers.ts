@@ -44,5 +44,5 @@ function foldersOf(argument: string): string[] {
 /** The packages in the imports with which an ES module begins. Unlike mentions, these are certain. */
 export function packagesImportedBy(text: string): string[] {
   const imports = text.matchAll(/\s+|(?:\/\/|#!).*|\/\*[\s\S]*?\*\/|import\s[\w\s{},*$]*['"]([^'"]+)['"];?/gy);
-  return [...imports].flatMap(([, specifier]) => (specifier && /^[\w@]/.test(specifier) ? [specifier] : []));
+  return [...imports].flatMap(([, specifier]) => (specifier && /^@?\w/.test(specifier) ? [specifier] : []));
 }

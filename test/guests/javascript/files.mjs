@@ -58,5 +58,9 @@ for await (const line of createInterface({ input: fs.createReadStream('copy') })
 const large = Buffer.alloc(3_000_000, 'abcdefg');
 await promisify(fs.writeFile)('large', large);
 log(large.equals(await fsp.readFile('large')), await fsp.access('none').catch((error) => error.code));
+await fsp.cp('a', 'twin/a', { recursive: true });
+await fsp.utimes('twin', 1, 1);
+for await (const entry of await fsp.opendir('twin')) log(entry.name, entry.isDirectory());
+log(fs.readdirSync('twin', { recursive: true }).sort());
 await fsp.rm('a', { recursive: true });
 log(await promisify(fs.readdir)('.'));

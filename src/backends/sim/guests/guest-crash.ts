@@ -19,9 +19,10 @@ export function crashOf(
   const said = panic?.reason ?? uncaughtInPython(log);
   const lines = panic ? log.slice(panic.line, panic.line + LINES_SHOWN) : log.slice(-LINES_SHOWN);
   if (ending.kind === 'crashed') {
-    const told = [...lines, ending.reason, ...ending.stack];
-    if (said === undefined) return { cause: 'crash', reason: `it ${ending.reason}`, log: told };
-    return { cause: 'panic', reason: said, log: told };
+    const { reason, stack, sampledStack } = ending;
+    const told = { log: [...lines, reason, ...stack], ...(sampledStack && { sampledStack }) };
+    if (said === undefined) return { cause: 'crash', reason: `it ${reason}`, ...told };
+    return { cause: 'panic', reason: said, ...told };
   }
   const cause = hasServed || panic?.isFatalLevel === false ? 'exit' : 'never-ready';
   return { cause, exitCode: ending.code, ...(said !== undefined && { reason: said }), log: lines };

@@ -29,10 +29,12 @@ interface Context {
 
 /** The built-in modules of one process. Each is made when it is first loaded. */
 export class Builtins {
-  private readonly made = new Map<string, unknown>();
+  private readonly made: Map<string, unknown>;
   private readonly storages: AsyncLocalStorage<unknown>[] = [];
 
-  constructor(private readonly context: Context) {}
+  constructor(private readonly context: Context) {
+    this.made = new Map([['process', context.process]]);
+  }
 
   /** @param name without `node:` */
   get(name: string): unknown {
@@ -48,8 +50,6 @@ export class Builtins {
     const { system, loop, modules, process } = this.context;
     const part = (offered: object, kept?: RegExp) => partOf(system, name, offered, kept);
     switch (name) {
-      case 'process':
-        return process;
       case 'console':
         return createConsole(system, process);
       case 'timers':

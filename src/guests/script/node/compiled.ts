@@ -9,10 +9,13 @@ type Wrapper = (exports: unknown, require: unknown, module: unknown, filename: s
 export class Compiled {
   /** That of the present process. */
   importer: Importer | undefined;
+  readonly byName: ReadonlyMap<string, CodeFile>;
   private readonly wrappers = new Map<CodeFile, Wrapper>();
   private readonly bytecode = new Map<CodeFile, Buffer>();
 
-  constructor(readonly code: Code) {}
+  constructor(readonly code: Code) {
+    this.byName = new Map(code.files.map((file) => [file.name, file]));
+  }
 
   /** @throws SyntaxError */
   commonJs(file: CodeFile, filename: string): Wrapper {

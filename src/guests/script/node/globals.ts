@@ -1,6 +1,7 @@
 import type { Builtins } from './builtins.js';
 import { createDate } from './clocks.js';
 import { createFetch } from './fetch.js';
+import type { Modules } from './modules.js';
 import { refusal } from './refusals.js';
 import { stackFormatter } from './stacks.js';
 import type { System } from './system.js';
@@ -26,7 +27,7 @@ interface Engine {
 }
 
 /** Replaces all that is global and depends on the real machine. `Realm` undoes it. */
-export function installGlobals(system: System, builtins: Builtins): void {
+export function installGlobals(system: System, builtins: Builtins, modules: Modules): void {
   const { promises: _, ...timers } = builtins.get('timers') as ReturnType<typeof createTimers>;
   const member = (module: string, name: string) => (builtins.get(module) as Record<string, unknown>)[name];
   const values = {
@@ -47,7 +48,7 @@ export function installGlobals(system: System, builtins: Builtins): void {
   defineLazily('performance', () => member('perf_hooks', 'performance'));
   const random = system.random.fork('Math.random');
   Math.random = () => ((random.uint32() >>> 5) * 2 ** 26 + (random.uint32() >>> 6)) / 2 ** 53;
-  Error.prepareStackTrace = stackFormatter(system.start.folder);
+  Error.prepareStackTrace = stackFormatter((path) => modules.at(path));
   Error.stackTraceLimit = STACK_FRAMES;
   AbortSignal.timeout = (ms) => {
     const controller = new AbortController();
@@ -55,6 +56,7 @@ export function installGlobals(system: System, builtins: Builtins): void {
     timers.setTimeout(abort, ms).unref();
     return controller.signal;
   };
+  Object.defineProperty(Event.prototype, 'timeStamp', { get: () => (system.nowUs() - system.startedUs) / 1000 });
   Object.assign(Atomics, { wait: refusal(system, 'Atomics.wait'), waitAsync: refusal(system, 'Atomics.waitAsync') });
   compileAtOnce(Reflect.get(globalThis, 'WebAssembly'));
 }

@@ -59,7 +59,8 @@ export class Modules {
 
   /** The program's file at this path. */
   at(path: string): CodeFile | undefined {
-    return this.files.find((file) => this.pathOf(file) === path);
+    const { folder } = this.system.start;
+    return path.startsWith(`${folder}/`) ? this.compiled.byName.get(path.slice(folder.length + 1)) : undefined;
   }
 
   createRequire(path: string | URL): unknown {
@@ -88,7 +89,7 @@ export class Modules {
     return found ?? this.system.refuse(`loads '${specifier}', a module whose name it computes`, wayOut);
   }
 
-  private requireOf(from: CodeFile): unknown {
+  private requireOf(from: CodeFile): object {
     const resolve = (specifier: string) => {
       const found = this.resolve(specifier, from, 'require');
       return typeof found === 'string' ? specifier : this.pathOf(found);
@@ -164,7 +165,14 @@ export class Modules {
       const found = this.resolve(specifier, file, 'import');
       return typeof found === 'string' ? `node:${found}` : pathToFileURL(this.pathOf(found)).href;
     };
-    const meta = () => ({ url, filename, dirname: posix.dirname(filename), main: file === this.files[0], resolve });
+    const meta = () => {
+      const [dirname, main] = [posix.dirname(filename), file === this.files[0]];
+      const module = { filename, exports: {} };
+      const require = Object.assign(this.requireOf(file), main && { main: module });
+      // For TypeScript: see `withCommonJs`.
+      const commonJs = { require, module, __filename: filename, __dirname: dirname };
+      return { url, filename, dirname, main, resolve, commonJs };
+    };
     const module = this.modules.get(file) ?? this.compiled.module(file, url, meta);
     this.modules.set(file, module);
     return module;

@@ -88,6 +88,8 @@ export function createProcess(system: System, loop: Loop, main: string, builtin:
       },
     },
   );
+  // `util.parseArgs` asks the real one.
+  real.argv = process.argv;
   return process;
 }
 

@@ -44,7 +44,7 @@ export class Realm {
     // Guests get their own, and these two must go on changing.
     for (const own of [process, console]) originals.set(own, new Map());
     remember(globalThis, DEPTH);
-    for (const hidden of [Buffer, Object.getPrototypeOf(Uint8Array), AbortSignal]) remember(hidden, 1);
+    for (const hidden of [Buffer, Object.getPrototypeOf(Uint8Array), AbortSignal, Event]) remember(hidden, 1);
     for (const own of [process, console]) originals.delete(own);
     for (const name of ['events', 'stream', 'util']) nodeModule(name);
   }

@@ -33,7 +33,7 @@ export class Runtime {
     this.modules = new Modules(system, compiled, (name) => this.builtins.get(name));
     this.process = createProcess(system, loop, this.modules.mainPath, (name) => this.builtins.get(name));
     this.builtins = new Builtins({ system, loop, modules: this.modules, process: this.process });
-    installGlobals(system, this.builtins);
+    installGlobals(system, this.builtins, this.modules);
   }
 
   /** Each task is an immediate of the worker's own event loop, which empties the queues of ticks and promises after it. */

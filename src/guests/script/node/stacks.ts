@@ -1,14 +1,31 @@
+import { fileURLToPath } from 'node:url';
+import type { CodeFile } from '../code.js';
+
 const FRAMES_SHOWN = 16;
 
-/** Formats stacks with only the guest's own frames. Ours would name folders of the machine, and Node's differ by version. */
-export function stackFormatter(folder: string): (error: Error, frames: NodeJS.CallSite[]) => string {
-  const isOwn = (frame: NodeJS.CallSite) => frame.getFileName()?.replace('file://', '').startsWith(`${folder}/`);
-  return (error, frames) =>
-    [Error.prototype.toString.call(error), ...frames.filter(isOwn).map((frame) => `    at ${frame}`)].join('\n');
+/**
+ * Formats stacks with only the guest's own frames. Ours would name folders of the machine, and Node's differ by version.
+ *
+ * @param fileAt the program's file at a path
+ */
+export function stackFormatter(
+  fileAt: (path: string) => CodeFile | undefined,
+): (error: Error, frames: NodeJS.CallSite[]) => string {
+  const linesOf = (frame: NodeJS.CallSite) => {
+    const name = frame.getFileName() ?? '';
+    const file = fileAt(name.startsWith('file:') ? fileURLToPath(name) : name);
+    if (!file) return [];
+    const line = file.lines?.[(frame.getLineNumber() ?? 0) - 1];
+    return [`    at ${line === undefined ? frame : String(frame).replace(/:\d+:\d+(\)?)$/, `:${line}$1`)}`];
+  };
+  return (error, frames) => [Error.prototype.toString.call(error), ...frames.flatMap(linesOf)].join('\n');
 }
 
 export function framesOf(thrown: unknown): string[] {
-  const stack = thrown instanceof Error ? String(thrown.stack) : '';
+  return framesIn(thrown instanceof Error ? String(thrown.stack) : '');
+}
+
+export function framesIn(stack: string): string[] {
   return stack
     .split('\n')
     .filter((line) => line.startsWith('    at '))

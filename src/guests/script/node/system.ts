@@ -11,6 +11,9 @@ import { framesOf } from './stacks.js';
 
 const READINGS_PER_CALL = 20;
 
+/** A look at the memory costs as much as a short turn. */
+const WAITS_PER_LOOK = 8;
+
 /** Unwinds the code of a process that has ended. If the guest catches it, its next call throws it again. */
 const OVER = Symbol('the process has ended');
 
@@ -34,6 +37,7 @@ export class System {
   private shownUs: Micros = 0;
   private wallAheadUs: Micros = 0;
   private readings = 0;
+  private waits = 0;
   /** In this turn. */
   private calls = 0;
 
@@ -76,11 +80,7 @@ export class System {
 
   /** Blocks until something has happened, or until that time. */
   wait(untilUs: Micros | undefined, onlyInput = false): Event[] {
-    const { limits } = this.start;
-    const { external_memory, used_heap_size } = getHeapStatistics();
-    // A flag of Node may have lifted the limit of the heap.
-    if (Math.max(external_memory, used_heap_size / 4) > limits.memoryMiB * 2 ** 20)
-      this.end({ kind: 'crashed', reason: outgrew(limits), stack: [] });
+    if (this.waits++ % WAITS_PER_LOOK === 0) this.checkMemory();
     this.add({ kind: 'wait', untilUs, onlyInput });
     return this.exchange() as Event[];
   }
@@ -96,6 +96,14 @@ export class System {
   /** @param what continues "n1 …" */
   refuse(what: string, wayOut = 'Do without it, or try --backend process.'): never {
     return this.end({ kind: 'unsupported', what, wayOut });
+  }
+
+  private checkMemory(): void {
+    const { limits } = this.start;
+    const { external_memory, used_heap_size } = getHeapStatistics();
+    // A flag of Node may have lifted the limit of the heap.
+    if (Math.max(external_memory, used_heap_size / 4) > limits.memoryMiB * 2 ** 20)
+      this.end({ kind: 'crashed', reason: outgrew(limits), stack: [] });
   }
 
   private add(wish: Wish): void {

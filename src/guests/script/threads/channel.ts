@@ -1,4 +1,4 @@
-import { deserialize, serialize } from 'node:v8';
+import { Cursor } from './encoding.js';
 
 /** Whose turn it is. The last two say why the worker has died. */
 export const SIDE = { worker: 0, simulator: 1, outgrown: 2, broken: 3 } as const;
@@ -8,7 +8,7 @@ const SLOT = { side: 0, used: 1, systemId: 2 } as const;
 const HEAD_BYTES = 16;
 const DATA_BYTES = 8 * 2 ** 20;
 /** Most answers come within microseconds, and sleeping for them takes longer. */
-const SPINS = 400;
+const SPINS = 100;
 
 // A guest shares these with the worker's own code, and may replace them.
 const { load, store, notify, wait } = Atomics;
@@ -16,11 +16,11 @@ const { load, store, notify, wait } = Atomics;
 /** Messages in memory that two threads use in turns. Those of a worker that has died or hangs can still be read. */
 export class Channel {
   private readonly slots: Int32Array;
-  private readonly data: Buffer;
+  private readonly cursor: Cursor;
 
   constructor(readonly shared = new SharedArrayBuffer(HEAD_BYTES + DATA_BYTES)) {
     this.slots = new Int32Array(shared, 0, HEAD_BYTES / 4);
-    this.data = Buffer.from(shared, HEAD_BYTES);
+    this.cursor = new Cursor(Buffer.from(shared, HEAD_BYTES));
   }
 
   get side(): number {
@@ -42,21 +42,17 @@ export class Channel {
 
   /** @returns its size in bytes */
   add(message: unknown): number {
-    const bytes = serialize(message);
-    const at = this.data.writeUInt32LE(bytes.length, this.usedBytes);
-    this.data.set(bytes, at);
-    store(this.slots, SLOT.used, at + bytes.length);
-    return bytes.length;
+    const { cursor, usedBytes } = this;
+    cursor.at = usedBytes;
+    cursor.write(message);
+    store(this.slots, SLOT.used, cursor.at);
+    return cursor.at - usedBytes;
   }
 
   takeAll(): unknown[] {
+    const { cursor, usedBytes } = this;
     const messages: unknown[] = [];
-    for (let at = 0, used = this.usedBytes; at < used; ) {
-      const end = at + 4 + this.data.readUInt32LE(at);
-      // Bytes in a message are views of what it is read from.
-      messages.push(deserialize(Buffer.from(this.data.subarray(at + 4, end))));
-      at = end;
-    }
+    for (cursor.at = 0; cursor.at < usedBytes; ) messages.push(cursor.read());
     store(this.slots, SLOT.used, 0);
     return messages;
   }

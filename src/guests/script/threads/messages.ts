@@ -16,10 +16,12 @@ export interface Setup {
   readonly memoryMiB: number;
 }
 
-/** To the supervisor. Without `setup`, it ends the worker. */
+/** To the supervisor. Without `setup` and `stackTo`, it ends the worker. */
 export interface Order {
   readonly id: number;
   readonly setup?: Setup;
+  /** A channel for the worker's present stack. */
+  readonly stackTo?: SharedArrayBuffer;
 }
 
 /** The first answer that a process gets. */

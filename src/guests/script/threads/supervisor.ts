@@ -3,14 +3,22 @@
 import { parentPort, type Worker } from 'node:worker_threads';
 import { Channel, SIDE } from './channel.js';
 import type { Order, Setup } from './messages.js';
+import { sampleStack } from './sample-stack.js';
 import { startWorker } from './start-worker.js';
 
 const workers = new Map<number, Worker>();
 
-parentPort?.on('message', ({ id, setup }: Order) => {
+parentPort?.on('message', ({ id, setup, stackTo }: Order) => {
   if (setup) start(id, setup);
+  else if (stackTo) void tellStack(id, new Channel(stackTo));
   else void workers.get(id)?.terminate();
 });
+
+async function tellStack(id: number, channel: Channel): Promise<void> {
+  const stack = await sampleStack(workers.get(id)?.threadId ?? -1).catch(() => '');
+  channel.add(stack.slice(0, 100_000));
+  channel.handTo(SIDE.simulator);
+}
 
 function start(id: number, setup: Setup): void {
   const channel = new Channel(setup.shared);

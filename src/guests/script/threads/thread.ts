@@ -15,6 +15,9 @@ const CLEAN_UP_MS = 500;
 /** A turn has outgrown its memory if this process grows by so many times the limit in it. */
 const MOST_GROWTH = 4;
 
+/** For the stack of a worker that spins. It takes a few milliseconds. */
+const SAMPLE_MS = 20_000;
+
 type Failure = 'spun' | 'outgrew';
 
 const idle: Thread[] = [];
@@ -66,13 +69,14 @@ export class Thread {
   }
 
   /** Waits until the worker needs an answer to its last request, or has failed. */
-  receive(): { requests: Request[]; failure: Failure | undefined } {
+  receive(): { requests: Request[]; failure: Failure | undefined; stack: string } {
     const failure = this.await();
     const isBroken = this.channel.side === SIDE.broken;
     const requests = this.channel.takeAll();
+    const stack = failure === 'spun' ? this.sampleStack() : '';
     if (failure || isBroken) this.terminate();
     if (isBroken) throw new AssayError('harness', `A worker for JavaScript has failed: ${requests.at(-1)}`);
-    return { requests: requests as Request[], failure };
+    return { requests: requests as Request[], failure, stack };
   }
 
   /** Ends the process. The worker serves another one if it could undo all that this one did to it. */
@@ -102,6 +106,12 @@ export class Thread {
       if (isWorking && rss - this.rssBefore > MOST_GROWTH * this.memoryMiB * 2 ** 20) return 'outgrew';
     }
     return channel.side === SIDE.outgrown ? 'outgrew' : undefined;
+  }
+
+  private sampleStack(): string {
+    const reply = new Channel();
+    supervisor?.postMessage({ id: this.id, stackTo: reply.shared } satisfies Order);
+    return reply.waitWhile(SIDE.worker, SAMPLE_MS) ? String(reply.takeAll()[0]) : '';
   }
 
   private terminate(): void {

@@ -1,3 +1,5 @@
+import { writeFileSync } from 'node:fs';
+import { join } from 'node:path';
 import { fileURLToPath } from 'node:url';
 import { execa } from 'execa';
 import { describe, expect, it } from 'vitest';
@@ -66,6 +68,34 @@ describe('modules', () => {
       expect(await hashOf({ [file]: '' })).not.toBe(hash);
   });
 
+  it('are read again after a change to one that is imported', async () => {
+    const file = writeProgram({ 'main.js': 'require("./log")', 'log.js': 'console.log(1)' });
+    const before = await loadGuest({ file, args: [] });
+    expect(await loadGuest({ file, args: [] })).toBe(before);
+    writeFileSync(join(file, '../log.js'), 'console.log(22)');
+    expect((await runScript(await loadGuest({ file, args: [] }))).lines).toEqual(['22']);
+  });
+
+  it('may be TypeScript for CommonJS, whose stacks have the lines of the source', async () => {
+    const main = writeProgram({
+      'src/main.ts': `#!/usr/bin/env tsx
+        import { Log } from '@/log';
+        import Shape, { Entry } from './types';
+        import os = require('os');
+        if (require.main === module) console.log(__dirname, os.hostname());
+        new Log('x').fail();`,
+      'src/types.d.ts': 'export interface Entry {}\nexport default interface Shape {}',
+      'src/log.ts':
+        'export class Log {\n\n\n\n\n\n  constructor(private name: string) {}\n\n  fail() { throw new Error(this.name) } }',
+      'tsconfig.json': '{ // aliases\n "compilerOptions": { "paths": { "@/*": ["./src/*"] } } }',
+    });
+    const { halt, lines } = await runScript(await loadScript(main));
+    expect(lines).toEqual(['/assay/data n1']);
+    expect(halt).toMatchObject({
+      stack: [expect.stringMatching(/log\.ts:9\)$/), expect.stringMatching(/main\.ts:6$/)],
+    });
+  });
+
   it('say which package to install', async () => {
     const main = writeProgram({
       'main.mjs': "/*\nimport 'old';\n*/\nimport 'fs';\nimport { a } from '@some/raft/log.js';",
@@ -115,12 +145,19 @@ it('a seed decides all that a process sees, whatever earlier processes did', asy
     const things = [globalThis, Array.prototype, util, events.prototype, fs, process.env, exports, Buffer];
     console.log(things.map((each) => (each.count = (each.count ?? 0) + 1)).join(), events.defaultMaxListeners++);
     console.log(Math.random(), randomBytes(4), randomInt(1e9), crypto.randomUUID(), crypto.getRandomValues(new Uint8Array(2)));
-    console.log(new Date(), performance.now(), process.hrtime(), createHash('md5').update('').digest('hex'));
+    console.log(new Date(), performance.now(), process.hrtime(), new Event('').timeStamp, createHash('md5').update('').digest('hex'));
     Math.floor = setTimeout = undefined;`);
   const first = await runScript(program);
   expect(first.lines[0]).toBe('1,1,1,1,1,1,1,1 10');
   expect(await runScript(program)).toEqual(first);
   expect((await runScript(program, { seed: 2 })).lines[1]).not.toBe(first.lines[1]);
+});
+
+it("`util.parseArgs` reads the guest's own arguments", async () => {
+  const { lines } = await run(
+    'process.argv.push("--id=7"); console.log({ ...require("util").parseArgs({ strict: false }) })',
+  );
+  expect(lines).toEqual(["{ values: [Object: null prototype] { id: '7' }, positionals: [] }"]);
 });
 
 it('a process that freezes a prototype does not pass it on', async () => {
@@ -167,13 +204,20 @@ describe('a process ends', () => {
     expect(stack.filter((line) => !line.includes('/assay/data/main.js'))).toEqual([]);
   });
 
+  it('with a stack if it spins without a call', async () => {
+    const { halt } = await run('setTimeout(function elect() { for (;;); }, 5)', { cpuMs: 300 });
+    expect(halt).toMatchObject({
+      reason: expect.stringMatching(/^spins/),
+      sampledStack: [expect.stringContaining('elect (')],
+    });
+  });
+
   const spins = (loop: string) =>
     it(`if it spins in ${loop}, and its log is kept`, async () => {
       const ended = await run(`console.log('before'); ${loop}`, { cpuMs: 300 });
       expect(ended).toMatchObject({ halt: { reason: expect.stringMatching(/^spins/) }, lines: ['before'] });
     });
   spins('(async () => { for (;;) await 1 })()');
-  nightly(spins)('for (;;);');
   nightly(spins)('(function tick() { process.nextTick(tick) })()');
 
   const grows = (loop: string) =>

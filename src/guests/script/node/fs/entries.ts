@@ -1,4 +1,6 @@
 import type { FileStatus } from '../../../../ports/files.js';
+import { type AnyFunction, withCallback, withPromise } from '../callbacks.js';
+import type { Loop } from '../loop.js';
 
 class Entry {
   readonly #kind: FileStatus['kind'];
@@ -29,6 +31,43 @@ export class Dirent extends Entry {
   ) {
     super(kind);
     this.path = parentPath;
+  }
+}
+
+/** An open folder. It has the entries of the moment at which it was opened. */
+export class Dir {
+  readonly #left: Dirent[];
+  readonly #loop: Loop;
+
+  constructor(
+    readonly path: string,
+    entries: Dirent[],
+    loop: Loop,
+  ) {
+    this.#left = entries;
+    this.#loop = loop;
+  }
+
+  readSync(): Dirent | null {
+    return this.#left.shift() ?? null;
+  }
+
+  closeSync(): void {}
+
+  read(callback?: unknown): unknown {
+    return this.#later(() => this.readSync(), callback);
+  }
+
+  close(callback?: unknown): unknown {
+    return this.#later(() => this.closeSync(), callback);
+  }
+
+  async *[Symbol.asyncIterator](): AsyncGenerator<unknown> {
+    for (let entry = await this.read(); entry; entry = await this.read()) yield entry;
+  }
+
+  #later(work: AnyFunction, callback: unknown): unknown {
+    return callback === undefined ? withPromise(this.#loop, work)() : withCallback(this.#loop, work)(callback);
   }
 }
 

@@ -10,7 +10,7 @@ import { partOf } from '../refusals.js';
 import type { System } from '../system.js';
 import { contentCalls, type FileOptions, optionsOf, type Path } from './contents.js';
 import { Descriptors } from './descriptors.js';
-import { Dirent, Stats } from './entries.js';
+import { Dir, Dirent, Stats } from './entries.js';
 import { nameCalls } from './names.js';
 import { handleCalls, withBuffer } from './promises.js';
 
@@ -26,7 +26,7 @@ export function createFs({ system, loop, modules, process }: Context): object {
   const real = nodeModule<typeof Fs>('fs');
   const descriptors = new Descriptors(system, loop);
   const contents = contentCalls(descriptors, (path) => modules.at(path)?.text);
-  const names = nameCalls(system);
+  const names = nameCalls(system, loop, contents.copyFile);
   const calls: [string, AnyFunction][] = Object.entries({ ...contents, ...names });
   const fs: Record<string, unknown> = {};
   for (const [name, call] of calls) Object.assign(fs, { [`${name}Sync`]: call, [name]: withCallback(loop, call) });
@@ -78,6 +78,7 @@ export function createFs({ system, loop, modules, process }: Context): object {
   const exists = (path: Path, done: (found: boolean) => void) => loop.complete(() => done(names.exists(path)));
   Object.assign(fs, streams, {
     Stats,
+    Dir,
     Dirent,
     ReadStream,
     WriteStream,

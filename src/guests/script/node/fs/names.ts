@@ -1,9 +1,10 @@
 import { posix } from 'node:path';
 import type { FileStatus } from '../../../../ports/files.js';
+import type { Loop } from '../loop.js';
 import { Failed, type System } from '../system.js';
 import { type Path, pathOf } from './contents.js';
 import { attempt, fileError } from './descriptors.js';
-import { Dirent, Stats } from './entries.js';
+import { Dir, Dirent, Stats } from './entries.js';
 
 interface Options {
   readonly recursive?: boolean;
@@ -14,7 +15,7 @@ interface Options {
 }
 
 /** The synchronous calls of `node:fs` that concern names and folders, without `Sync` in their names. */
-export function nameCalls(system: System) {
+export function nameCalls(system: System, loop: Loop, copyFile: (from: Path, to: Path) => void) {
   const random = system.random.fork('mkdtemp');
   const statusOf = (path: Path, syscall: string) =>
     attempt(() => system.call('stat', pathOf(path)), syscall, String(path));
@@ -59,7 +60,16 @@ export function nameCalls(system: System) {
     if (options.withFileTypes) return found;
     return found.map(({ parentPath, name }) => posix.relative(pathOf(path), posix.join(parentPath, name)));
   };
-  /** The simulated files have no owners and no rights. */
+  const cp = (from: Path, to: Path, options?: Options): void => {
+    const isFolder = statusOf(from, 'cp').kind === 'folder';
+    if (isFolder && !options?.recursive)
+      throw Object.assign(fileError('EISDIR', 'cp', String(from)), { code: 'ERR_FS_EISDIR' });
+    mkdir(isFolder ? to : posix.dirname(pathOf(to)), { recursive: true });
+    if (isFolder)
+      for (const name of list(from)) cp(posix.join(pathOf(from), name), posix.join(pathOf(to), name), options);
+    else if (options?.force !== false || !kindOf(to)) copyFile(from, to);
+  };
+  /** The simulated files have no owners and no rights, and only a write changes their time. */
   const ignored = (syscall: string) => (path: Path) => void statusOf(path, syscall);
   return {
     stat,
@@ -67,10 +77,14 @@ export function nameCalls(system: System) {
     mkdir,
     rm,
     readdir,
+    cp,
+    opendir: (path: Path, options?: Options) => new Dir(String(path), entries(pathOf(path), options?.recursive), loop),
     exists: (path: Path) => Boolean(path) && kindOf(path) !== undefined,
     access: ignored('access'),
     chmod: ignored('chmod'),
     chown: ignored('chown'),
+    utimes: ignored('utime'),
+    futimes: () => {},
     fchmod: () => {},
     fchown: () => {},
     unlink: (path: Path) => change('remove', 'unlink', path),

@@ -79,6 +79,7 @@ export function handleCalls({
     datasync = this.sync;
     chmod = async () => {};
     chown = this.chmod;
+    utimes = this.chmod;
     createReadStream = (options?: object) => this.closing(createReadStream('', { ...options, fd: this.fd }));
     createWriteStream = (options?: object) => this.closing(createWriteStream('', { ...options, fd: this.fd }));
     readLines = (options?: object) => createInterface({ input: this.createReadStream(options), crlfDelay: Infinity });
