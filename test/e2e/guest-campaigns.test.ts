@@ -61,10 +61,11 @@ it('shrinking says that such a guest is not deterministic', async () => {
   );
 });
 
-it('a replay says that the program has changed', async () => {
-  const folder = folderWith('count');
+it('a replay says that a module of the program has changed', async () => {
+  const folder = folderWith('__import__("ids").first + count');
+  writeFileSync(join(folder, 'ids.py'), 'first = 0\n');
   await quickAssay(folder, ['run', ...GUEST, ...SHORT]);
-  appendFileSync(join(folder, 'node.py'), '# changed\n');
+  appendFileSync(join(folder, 'ids.py'), '# changed\n');
   expect(flat(await quickAssay(folder, ['replay', 'latest']))).toContain(
     'although the program has changed (its hash was',
   );

@@ -70,6 +70,9 @@ describe('a node that misbehaves', () => {
 
   it('and exits is named with its code and its log', () => ends('echo no such table >&2; exit 3', 'no such table'));
 
+  it('and fails on the first line is pointed to the lines of lock-step', () =>
+    ends('exit 1', 'it ended in its first step'));
+
   it('and garbles a line of lock-step is told the right ones', () =>
     ends(`echo '{"idle":true,"wake":5}'; read -r line`, 'The lines of lock-step are'));
 

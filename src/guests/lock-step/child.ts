@@ -1,8 +1,9 @@
 import { type ChildProcess, spawn } from 'node:child_process';
-import { closeSync, readFileSync } from 'node:fs';
+import { closeSync } from 'node:fs';
 import type { Program } from '../../contracts/program.js';
 import type { Halt } from '../guest.js';
 import { type Pipes, readNow, takePipes, writeNow } from './pipes.js';
+import { Watch } from './watch.js';
 
 /**
  * Runs its arguments and reports their exit code, which Node would learn only in its event loop. Descriptor 3 closes when the
@@ -10,15 +11,12 @@ import { type Pipes, readNow, takePipes, writeNow } from './pipes.js';
  */
 const SHELL = `(read -r _ <&3; kill -9 0) <&- >&- 2>&- & "$@" 3<&-; printf '\\n{"exited":%d}\\n' $?`;
 
-/** The limits of one step. Only CPU time proves a loop: a busy machine can delay any process. */
-const MOST = { cpuMs: 5000, waitMs: 20_000, memoryBytes: 2 * 2 ** 30, outputBytes: 64 * 2 ** 20 } as const;
-
 /** The pause between two looks at the pipes grows from the first to the last. */
 const PAUSE_MS = { first: 0.02, last: 20 } as const;
 const SLEEPER = new Int32Array(new SharedArrayBuffer(4));
 
 /** A line with which a child ends its step. */
-const LAST_LINE = /(?:^|\n)[^\S\n]*\{\s*"(?:idle|exited)"\s*:[^\n]*\n\s*$/;
+const LAST_LINE = /(?:^|\n)[^\S\n]*\{\s*"(?:idle|wake_us|exited)"\s*:[^\n]*\n\s*$/;
 const LAST_LINE_LENGTH = 300;
 
 /** What a child wrote during one step. */
@@ -88,52 +86,4 @@ export class Child {
       // All of its processes have ended.
     }
   }
-}
-
-/** Holds one step to its limits. It looks at the process only if the step is long. */
-class Watch {
-  private readonly startMs = performance.now();
-  private nextLookMs = this.startMs + 100;
-  private firstCpuMs: number | undefined;
-
-  constructor(private readonly shell: number | undefined) {}
-
-  overstep(outputBytes: number): Halt | undefined {
-    const crashed = (reason: string): Halt => ({ kind: 'crashed', reason, stack: [] });
-    if (outputBytes > MOST.outputBytes) return crashed(`wrote ${MOST.outputBytes / 2 ** 20} MiB without becoming idle`);
-    const nowMs = performance.now();
-    if (nowMs < this.nextLookMs) return undefined;
-    this.nextLookMs = nowMs + 100;
-    const { cpuMs, memoryBytes } = usageBelow(this.shell);
-    this.firstCpuMs ??= cpuMs;
-    if (cpuMs - this.firstCpuMs > MOST.cpuMs)
-      return crashed(`computed for ${MOST.cpuMs / 1000} s without becoming idle`);
-    if (memoryBytes > MOST.memoryBytes) return crashed(`outgrew its ${MOST.memoryBytes / 2 ** 30} GiB of memory`);
-    if (nowMs - this.startMs < MOST.waitMs) return undefined;
-    return {
-      kind: 'unsupported',
-      what: `did not say within ${MOST.waitMs / 1000} s that it is idle`,
-      wayOut: 'With --lock-step, answer each input with the line {"idle":true}, and flush stdout.',
-    };
-  }
-}
-
-/** What the descendants of a process use. Only Linux tells; elsewhere it is nothing. */
-function usageBelow(pid: number | string | undefined): { cpuMs: number; memoryBytes: number } {
-  const usage = { cpuMs: 0, memoryBytes: 0 };
-  try {
-    for (const child of readFileSync(`/proc/${pid}/task/${pid}/children`, 'utf8').split(' ').filter(Boolean)) {
-      // The fields after the name: see proc_pid_stat(5).
-      const fields = readFileSync(`/proc/${child}/stat`, 'utf8')
-        .replace(/^.*\) /s, '')
-        .split(' ')
-        .map(Number);
-      const below = usageBelow(child);
-      usage.cpuMs += 10 * ((fields[11] ?? 0) + (fields[12] ?? 0)) + below.cpuMs;
-      usage.memoryBytes += 4096 * (fields[21] ?? 0) + below.memoryBytes;
-    }
-  } catch {
-    // The process has just ended, or there is no /proc.
-  }
-  return usage;
 }

@@ -1,5 +1,5 @@
 import { createHash } from 'node:crypto';
-import { readFileSync, statSync } from 'node:fs';
+import { readFileSync } from 'node:fs';
 import { basename, resolve } from 'node:path';
 import type { Program } from '../../contracts/program.js';
 import { AssayError } from '../../kernel/errors.js';
@@ -8,25 +8,31 @@ import { SystemError } from '../../ports/system-error.js';
 import type { Guest, GuestProgram, Halt, Machine } from '../guest.js';
 import { Child } from './child.js';
 import { Records } from './records.js';
+import { isFile, sourcesOf } from './sources.js';
 
 /** Python would otherwise order its sets differently in each process. */
 const ENV = { ASSAY_LOCK_STEP: '1', PYTHONHASHSEED: '0' } as const;
 
 /** A line that is meant for the simulator. Its first field says so. */
-const CONTROL = /^\s*\{\s*"(idle|store|sync|exited)"\s*:/;
+const CONTROL = /^\s*\{\s*"(idle|wake_us|store|sync|exited)"\s*:/;
+
+/** A plain node for Maelstrom fails on the first line, which is no message. */
+const NEVER_IDLE =
+  '\n(Assay: it ended in its first step. With --lock-step, it must read the lines of src/guests/lock-step/README.md.)\n';
 
 /** @throws AssayError `unsupported` on Windows */
 export function loadLockStep({ file, args }: Program): GuestProgram {
   if (process.platform === 'win32')
     throw new AssayError('unsupported', 'lock-step needs named pipes', 'Run Assay in WSL.');
-  const isFile = (path: string) =>
-    !path.includes('\0') && path.length < 256 && statSync(path, { throwIfNoEntry: false })?.isFile();
+  const sources = sourcesOf([file, ...args]);
   const program = { file: isFile(file) ? resolve(file) : file, args };
   const hash = createHash('sha256');
-  for (const word of [file, ...args]) hash.update(isFile(word) ? readFileSync(word) : basename(word));
+  for (const path of sources) hash.update(readFileSync(path));
+  for (const word of [file, ...args]) if (!isFile(word)) hash.update(basename(word));
   return {
     hash: hash.digest('hex'),
     way: 'a process in lock-step',
+    sources,
     start: (machine) => new LockStep(program, machine),
   };
 }
@@ -63,6 +69,7 @@ class LockStep implements Guest {
       this.started = { records, child: new Child(this.program, ENV) };
       const stored = records.recovered.map((line) => line.slice(line.indexOf(':') + 1, line.lastIndexOf('}')));
       const halt = this.step(`"stored":[${stored.join(',')}]`);
+      if (halt?.kind === 'exited') machine.writeOutput('stderr', Buffer.from(NEVER_IDLE));
       if (halt) return halt;
     }
     for (let bytes = machine.readInput(2 ** 30); bytes; bytes = machine.readInput(2 ** 30)) {
@@ -85,7 +92,7 @@ class LockStep implements Guest {
     // How much it wrote until then depends on the machine's speed.
     if (halt) return halt;
     for (const line of stdout.split('\n')) {
-      const kind = CONTROL.exec(line)?.[1];
+      const kind = CONTROL.exec(line)?.[1]?.replace('wake_us', 'idle');
       const end = kind === undefined ? undefined : this.obey(kind, line.trim());
       if (end) return end;
       if (kind === undefined && line !== '') machine.writeOutput('stdout', Buffer.from(`${line}\n`));
