@@ -14,7 +14,7 @@ import {
 
 /** The shapes that `any` uses: after each of them, some node still hears another. */
 const SHAPES = ['halves', 'majorities-ring', 'bridge', 'isolate-one', 'isolate-leader', 'one-way'] as const;
-const ALL_SHAPES = [...SHAPES, 'isolate-all', 'leader-minority', 'tie', 'random-links'] as const;
+const ALL_SHAPES = [...SHAPES, 'isolate-all', 'leader-minority', 'tie', 'random-links', 'funnel'] as const;
 type Shape = (typeof ALL_SHAPES)[number] | 'third';
 
 const AT_LEADER: readonly Shape[] = ['isolate-leader', 'leader-minority'];
@@ -34,6 +34,7 @@ export default defineNemesis({
     shape: z
       .enum(['any', ...ALL_SHAPES])
       .default('any')
+      .meta({ undrawn: ['funnel'] })
       .describe('which links to cut; in majorities-ring each node sees a majority, but no two see the same one'),
     mix: z
       .enum(['jepsen'])
@@ -115,6 +116,8 @@ function cutLinks(shape: Shape, context: NemesisContext<unknown>): Link[] | unde
     }
     case 'random-links':
       return allLinks(nodes).filter((_, index) => index === 0 || random.chance(1 / 3));
+    case 'funnel':
+      return allLinks(nodes).filter(({ to }) => to !== nodes[0]);
     case 'isolate-leader': {
       const leader = context.leader();
       if (leader === undefined) return undefined;

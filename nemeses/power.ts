@@ -20,7 +20,7 @@ export default defineNemesis({
       .enum(DAMAGES)
       .default('none')
       .meta({ drawn: false })
-      .describe('what else happens to files, in the simulator; any: another choice in each round'),
+      .describe('what else happens, in the simulator; any: another choice in each round'),
   }),
   needs: () => ['power'],
   damagesFiles: ({ damage }) => damage !== 'none',

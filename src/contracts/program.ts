@@ -73,6 +73,8 @@ export interface Parcel {
   readonly size: number;
   readonly latencyUs: number;
   arrive(): void;
+  /** Gives it to a later process of its receiver, unless an earlier one got it. Absent if it means nothing to a later process. */
+  arriveLate?: (() => void) | undefined;
 }
 
 /** One run's conversation with the nodes. */

@@ -10,9 +10,9 @@ export interface Link {
 /**
  * What a power failure may do besides losing the last unsynced writes. `reorder`: later writes survive earlier ones. `sectors`:
  * a write survives in some of its sectors, and the file has its full length. `names`: a file that was created, renamed or
- * removed is as before, unless its folder was synced.
+ * removed is as before, unless its folder was synced. `backlog`: messages that the node has missed arrive right after its restart.
  */
-export const POWER_DAMAGES = ['reorder', 'sectors', 'names'] as const;
+export const POWER_DAMAGES = ['reorder', 'sectors', 'names', 'backlog'] as const;
 export type PowerDamage = (typeof POWER_DAMAGES)[number];
 
 /** Faults that a nemesis can ask for. Each backend declares which of them it can inject. */

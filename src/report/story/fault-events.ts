@@ -73,6 +73,7 @@ const DAMAGE_WORDS: Readonly<Record<PowerDamage, string>> = {
   reorder: 'unsynced writes may survive out of order',
   sectors: 'unsynced writes may survive in some of their sectors',
   names: 'names in a folder that was not synced may be as before',
+  backlog: 'missed messages arrive right after the restart',
 };
 
 function damageWords(damage: readonly PowerDamage[] = []): string {

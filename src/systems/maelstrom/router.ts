@@ -3,7 +3,7 @@ import { Calls } from './calls.js';
 import { ForwardedRequests } from './forwarded-requests.js';
 import { Inbox } from './inbox.js';
 import { exactBody, isDeeperThan, lineOf, NUMBER_MARK, withId } from './lines.js';
-import type { Envelope, Message } from './message.js';
+import type { Body, Envelope, Message } from './message.js';
 import type { Observer } from './observer.js';
 import type { Options } from './options.js';
 import { createServices, type Service } from './services/index.js';
@@ -106,14 +106,24 @@ export class Router {
     // A node that asks another one while it handles `init` needs the answer.
     this.ready(writer);
     const inbox = this.inboxes.get(dest);
+    const writers = this.inboxes.get(writer);
     let arrivals = 0;
+    let isMissed = true;
+    const put = (into: Inbox | undefined): void => {
+      isMissed = false;
+      into?.put(message, line);
+    };
     const arrive = (): void => {
       if (arrivals++ > 0 && !this.options.duplicateRequests && this.forwarded.isUnsafeTwice(message)) this.withheld++;
-      else if (this.isCurrent(dest, inbox)) inbox.put(message, line);
+      else if (this.isCurrent(dest, inbox)) put(inbox);
     };
+    // A new process would take an answer for that to a request of its own with the same number.
+    const arriveLate = isAnswer(body)
+      ? undefined
+      : () => isMissed && this.isCurrent(writer, writers) && put(this.inboxes.get(dest));
     if (dest === writer) this.afterLatency(src, arrive);
     else {
-      const parcel = { content: body, size: line.length, latencyUs: this.latencyUs(src), arrive };
+      const parcel = { content: body, size: line.length, latencyUs: this.latencyUs(src), arrive, arriveLate };
       this.wires.carry({ from: writer, to: dest }, parcel);
     }
   }
@@ -145,4 +155,8 @@ export class Router {
         return Math.round(this.latencies.exponential(meanUs));
     }
   }
+}
+
+function isAnswer({ in_reply_to, type }: Body): boolean {
+  return in_reply_to != null || /(ok|ack|res|resp|response|reply|result)$/i.test(String(type));
 }

@@ -139,6 +139,11 @@ describe('nemesis', () => {
     expect(numbers.size).toBeGreaterThan(3);
   });
 
+  it('a funnel leaves only the links to one node', () => {
+    const links = cut('funnel', 4, 1);
+    expect([links.length, new Set(links.map(({ to }) => to)).size]).toEqual([9, 3]);
+  });
+
   it('partition uses all of its shapes in six rounds', () => {
     const shapes = new Set<string>();
     for (let round = 0; round < 6; round++) {

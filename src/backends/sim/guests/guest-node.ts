@@ -38,6 +38,8 @@ export interface Role {
   launch(node: NodeId, options: OptionValues): Launch;
   started?(node: NodeId): void;
   ended?(node: NodeId): void;
+  /** The node's next process shall first get the messages that it has missed. */
+  keepBacklog?(node: NodeId): void;
   /** Takes a line of stdout. Absent: stdout is part of the log. */
   read?(node: NodeId, line: string): void;
   /** Whether the running process is ready for clients. */
@@ -138,6 +140,7 @@ export class GuestNode extends SimNode {
     this.host.hasPower = false;
     this.host.outages++;
     this.kill();
+    if (damage.includes('backlog')) this.role.keepBacklog?.(this.id);
     return this.disk.losePower(damage, this.random.fork(`power ${this.host.outages}`));
   }
 

@@ -10,6 +10,7 @@ import { type LinkNetwork, type NetworkLink, Packet } from '../../network/networ
 import { LIMITS } from '../../process/limits.js';
 import { SavedFiles } from '../../process/saved-files.js';
 import { readText } from '../../read-text.js';
+import { Backlogs } from './backlogs.js';
 import type { GuestNode, GuestWorld, Launch } from './guest-node.js';
 import type { GuestRole } from './guests.js';
 import type { Programs } from './programs.js';
@@ -33,6 +34,8 @@ export class LineGuests implements GuestRole {
   private readonly exchange: Exchange;
   private readonly saved: SavedFiles;
   private readonly starts = new Map<NodeId, ProbeResult | 'starting'>();
+  private readonly backlogs: Backlogs;
+  private readonly getsBacklog = new Set<NodeId>();
   private wasCarried = false;
 
   constructor(
@@ -41,6 +44,7 @@ export class LineGuests implements GuestRole {
   ) {
     const { world, clock, options } = context;
     this.checksummedFiles = node.checksummedFiles;
+    this.backlogs = new Backlogs(options.random.fork('backlogs'));
     this.saved = new SavedFiles(options.folder, LIMITS.saved);
     this.exchange = node.protocol(options.systemOptions, readText).connect({
       nodes: options.nodes,
@@ -81,6 +85,11 @@ export class LineGuests implements GuestRole {
       if (result.confirmed) node.served();
       if (node.incarnation === incarnation || !node.alive) this.starts.set(id, result);
     });
+    if (this.getsBacklog.delete(id)) this.backlogs.deliverTo(id);
+  }
+
+  keepBacklog(id: NodeId): void {
+    this.getsBacklog.add(id);
   }
 
   ended(id: NodeId): void {
@@ -137,6 +146,7 @@ export class LineGuests implements GuestRole {
     invariant(link, () => `there is no link from ${from} to ${to}`);
     this.wasCarried = true;
     options.onSend?.(world.nowUs, link.link, parcel.content);
+    this.backlogs.add(link, parcel);
     const transmit = () => link.transmit(new ParcelPacket(link, parcel));
     world.at(world.nowUs + parcel.latencyUs, { happen: transmit });
   }

@@ -95,8 +95,8 @@ function measuring(haste: number): Partial<RunOptions> {
   };
 }
 
-/** What power failures do to the files of guests, each as often as it is drawn. */
-const DAMAGES = ['none', 'any', 'any', 'all'] as const;
+/** What else power failures do to guests, each as often as it is drawn. */
+const DAMAGES = ['none', 'any', 'any', 'all', 'all', 'all'] as const;
 
 /** Number of drawings after which the system's options stay at their defaults, because none of the drawn ones was possible. */
 const MAX_DRAWINGS = 20;

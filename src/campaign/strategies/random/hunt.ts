@@ -70,8 +70,8 @@ export const RANDOM: Rules = {
   conclude({ finished, search, hunt: state }) {
     const load = `${count(search?.operations ?? 0, 'operation')} and ${count(search?.faults ?? 0, 'fault')}`;
     const summary = `The runs had ${load}, and reached ${count(state?.reached.length ?? 0, 'situation')}.${describeTiming(state?.timing)}${describeGuests(search?.twice, state?.changedAfter)}`;
-    // In many runs of measured nodes, elections never end. By design, few operations succeed then.
-    const leastValid = (state?.programHash ?? state?.timing) === undefined ? 0.5 : 0.3;
+    // In many runs of measured nodes in real time, elections never end. By design, few operations succeed then.
+    const leastValid = state?.timing && state.programHash === undefined ? 0.3 : 0.5;
     return { finished, leastValid, evidence: { verdict: 'valid', summary } };
   },
   merge(shards) {

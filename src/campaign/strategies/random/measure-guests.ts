@@ -2,10 +2,11 @@ import type { TrialEnvironment } from '../../../run/trial.js';
 import { performTrial } from '../../../run/trial.js';
 import type { RunOptions } from '../../../store/run-record.js';
 import type { Timing } from '../../../store/strategy-states.js';
+import { isOnlySlow } from '../../../verdict/slow-service.js';
 import { TimingMeter } from '../../observers/timing.js';
 import type { RunDrawer } from './draw-run.js';
 
-/** The first run has too few operations a second to measure faster elections. A second one is so much faster. */
+/** The first run is so much faster than the usual one, and measures only elections that are short. Others take a second run. */
 const FAST = { belowMs: 1000, haste: 4 } as const;
 
 export interface Measurement {
@@ -25,17 +26,20 @@ export async function measureGuests(
   seed: number,
   { catalogue, signal = new AbortController().signal }: Pick<TrialEnvironment, 'catalogue'> & Partial<TrialEnvironment>,
 ): Promise<Measurement> {
-  const measure = async (options: RunOptions): Promise<Measurement> => {
+  const measure = async (options: RunOptions) => {
     const meter = new TimingMeter();
-    const { verdict, error, facts } = await performTrial(options, { catalogue, signal, onEvent: meter.onEvent });
+    const record = await performTrial(options, { catalogue, signal, onEvent: meter.onEvent });
     const seen = meter.timing();
     const timing = seen && { ...seen, ...(drawer.hasNoLeader(options) && { leaderless: true }) };
-    return { timing, programHash: facts.programHash, failing: verdict === 'invalid' || error ? options : undefined };
+    const failing = record.verdict === 'invalid' || record.error ? options : undefined;
+    return { timing, programHash: record.facts.programHash, failing, isOnlySlow: isOnlySlow(record) };
   };
-  const slow = await measure(await drawer.drawMeasuring(seed));
-  const isFast = !slow.failing && slow.timing && !slow.timing.leaderless && slow.timing.electionMs < FAST.belowMs;
-  const fast = isFast ? await measure(await drawer.drawMeasuring(seed, FAST.haste)) : undefined;
-  const timing = fast?.timing && !fast.timing.leaderless ? fast.timing : slow.timing;
+  const hasty = await drawer.drawMeasuring(seed, FAST.haste);
+  const fast = drawer.hasNoLeader(hasty) ? undefined : await measure(hasty);
+  const isFast = fast?.timing && !fast.timing.leaderless && fast.timing.electionMs < FAST.belowMs;
+  // A hasty run may ask too much of correct nodes.
+  const stands = fast && (fast.failing ? !fast.isOnlySlow : isFast);
+  const { timing, programHash, failing } = stands ? fast : await measure(await drawer.drawMeasuring(seed));
   if (timing) drawer.adapt(timing);
-  return { ...(fast ?? slow), timing };
+  return { timing, programHash, failing };
 }

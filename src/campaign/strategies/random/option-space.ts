@@ -42,7 +42,8 @@ const spaces = new WeakMap<OptionsSchema, ReadonlyMap<string, Range>>();
 /**
  * Draws values for some of a plugin's options, as the command line takes them. The schema says what each option takes,
  * so this works for every plugin. Texts keep their defaults, because any text may be wrong; so do options that are off
- * by default, such as a system's known bugs, and those with `.meta({ drawn: false })`.
+ * by default, such as a system's known bugs, and those with `.meta({ drawn: false })`. `.meta({ undrawn: […] })` names choices
+ * that are never drawn.
  */
 export function drawOptions(schema: OptionsSchema, random: Random, variety: Variety): Record<string, string> {
   const { share, durations, tempo = 1 } = variety;
@@ -126,7 +127,8 @@ function rangeOf(field: z.ZodType): Range | undefined {
   if (!parsed.success || parsed.data === undefined) return undefined;
   const json = z.toJSONSchema(field, { io: 'input', unrepresentable: 'any' });
   if (json.drawn === false) return undefined;
-  if (json.enum) return { kind: 'choice', values: json.enum.map(String) };
+  const undrawn = (json.undrawn ?? []) as readonly unknown[];
+  if (json.enum) return { kind: 'choice', values: json.enum.filter((each) => !undrawn.includes(each)).map(String) };
   if (typeof parsed.data === 'boolean') return { kind: 'choice', values: ['true', 'false'] };
   if (typeof parsed.data !== 'number') return undefined;
   if (json.unit === 'ms') return parsed.data > 0 ? { kind: 'duration', defaultMs: parsed.data } : undefined;

@@ -169,20 +169,23 @@ export function guestScale({ electionMs, answerMs, leaderless }: Timing, promise
   return {
     ...SIMULATED,
     sizes: [3, 3, 3, 3, 3, 3, 5, 5, 4],
-    runMs: { least: 3000 * tempo, from: 4000 * tempo, to: 14_000 * tempo },
+    runMs: { least: 5000 * tempo, from: 6000 * tempo, to: 14_000 * tempo },
     directed: 0.85,
     outages: promisesService ? 0.1 : 0,
-    crashes: 0.4,
+    crashes: 0.45,
+    // Many faults are over in a moment, or leave no majority. Under a background, clients are served while one is in force.
+    backgrounds: 0.6,
     outageFactor: Math.max(1, tempo),
     longFaults: 0,
     workloadOptions: { uses: '60' },
-    rates: { from: Math.ceil(6 / tempo), to: Math.ceil(50 / tempo) },
+    rates: { from: Math.ceil(12 / tempo), to: Math.ceil(45 / tempo) },
     mostOperations: 250,
     // Those that wait for a node which is cut off must leave enough for the others.
-    clients: { from: 6, to: 30 },
+    clients: { from: 10, to: 30 },
     operationTimeoutsMs: [timeoutMs, 2 * timeoutMs],
     recoveryMs: Math.round(60_000 * Math.max(1, tempo / 2)),
-    tempo: (random) => ({ system: 1, faults: tempo * between(random, { from: 0.7, to: 1.4 }) }),
+    // The election that was measured is one of the faster ones.
+    tempo: (random) => ({ system: 1, faults: tempo * between(random, { from: 0.9, to: 1.8 }) }),
   };
 }
 
