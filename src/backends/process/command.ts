@@ -36,7 +36,10 @@ export function commandOf({ file: name, args }: Program): Command {
       : 'Check the path, and build the program if it needs that.';
     throw cannotStart(name, where, wayOut);
   }
-  if (stat.isDirectory()) throw cannotStart(name, 'it is a folder', 'Name the executable file in it.');
+  if (stat.isDirectory()) {
+    const wayOut = 'Name the executable file in it. With --backend sim, Assay compiles a folder of Go itself.';
+    throw cannotStart(name, 'it is a folder', wayOut);
+  }
   if (!stat.isFile()) throw cannotStart(name, 'it is no regular file', 'Name an executable file.');
   const binary = binaryOf(name, file);
   if (!isExecutable(file)) throw cannotStart(name, 'it is not executable', `Run: chmod +x ${name}`);

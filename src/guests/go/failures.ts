@@ -13,6 +13,7 @@ const HINTS: readonly { readonly says: RegExp; readonly wayOut: string }[] = [
     says: /go\.mod file not found|cannot find main module/,
     wayOut: 'Make the program a module: `go mod init NAME` in its top folder.',
   },
+  { says: /no required module provides|missing go\.sum entry/, wayOut: 'Run `go mod tidy` in its top folder.' },
   { says: /flag provided but not defined|is not supported on wasip1/, wayOut: 'Leave that flag out.' },
   {
     says: /undefined: \S*(mmap|munmap|madvise|msync)|\/(b?bolt|badger|mmap-go)\b.*undefined/i,
@@ -37,7 +38,7 @@ export function failureOf(folder: string, stderr: string, { missing }: Lookup, t
     missing.length > 0
       ? `It needs Debian's ${missing.join(' and ')} (\`apt-get install ${names}\`), or a module proxy (GOPROXY).`
       : (HINTS.find(({ says }) => says.test(stderr))?.wayOut ??
-        `If \`go build\` takes it, it uses files that are only for other systems, or for cgo. ${BY_TAG}`);
+        `Mend what Go names. If only this build fails, some files are for other systems or for cgo. ${BY_TAG}`);
   return new AssayError('bad-file', `Go cannot compile ${folder} for WASI:\n${said}`, wayOut);
 }
 

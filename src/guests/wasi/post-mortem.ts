@@ -46,7 +46,8 @@ export class PostMortem {
 
   haltOf(ending: Ending): Halt {
     if (ending.kind === 'returned') return { kind: 'exited', code: 0 };
-    const crashed = (reason: string): Halt => ({ kind: 'crashed', reason, stack: ending.stack.map(demangle) });
+    const stack = ending.stack.map(this.program.isGo ? demangleGo : demangleRust);
+    const crashed = (reason: string): Halt => ({ kind: 'crashed', reason, stack });
     switch (ending.kind) {
       case 'spun':
         if (!this.program.isGo || this.yields < MANY_YIELDS)
@@ -74,10 +75,15 @@ export class PostMortem {
   }
 }
 
+/** Go's linker writes `main.(*Node).run` as `main.__Node_.run`. */
+function demangleGo(name: string): string {
+  return name.replace(/\.__(\w+)_\./, '.(*$1).');
+}
+
 const ESCAPES: Readonly<Record<string, string>> = { LT: '<', GT: '>', LP: '(', RP: ')', RF: '&', BP: '*', C: ',' };
 
 /** Rust's `_ZN3ids4main17h0b0698b7b54fb2f2E` is `ids::main`. Other names stay. */
-function demangle(name: string): string {
+function demangleRust(name: string): string {
   let rest = /^_ZN(.+)17h[\da-f]{16}E/.exec(name)?.[1] ?? '';
   const parts: string[] = [];
   for (let digits = /^\d+/.exec(rest)?.[0]; digits !== undefined; digits = /^\d+/.exec(rest)?.[0]) {

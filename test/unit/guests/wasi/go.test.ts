@@ -35,7 +35,7 @@ describe.skipIf(await lacksWasi('go'))('a guest in Go', () => {
   it.each([
     ['spin', /^spins/, /^main\./],
     ['yield', /^spins/, /^runtime\./],
-    ['grow', /^outgrew its memory of 32 MiB/, /^runtime\./],
+    ['grow', /^outgrew its memory of 32 MiB/, /^runtime\.\(\*mheap\)\./],
   ])('ends with a stack if it does %s, and leaves nothing behind in its instance', (how, reason, frame) => {
     const before = live('well');
     expect(live(how).halt).toEqual({
