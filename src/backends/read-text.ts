@@ -1,10 +1,13 @@
 import { readFileSync } from 'node:fs';
 import { AssayError, messageOf } from '../kernel/errors.js';
 
-/** Reads a file that an option names. @throws AssayError `bad-file` */
+const MARKS: Readonly<Record<string, string>> = { fffe: 'utf-16le', feff: 'utf-16be' };
+
+/** Reads a file that an option names: UTF-8, or UTF-16 with a byte order mark, as PowerShell writes it. @throws AssayError `bad-file` */
 export function readText(path: string): string {
   try {
-    return readFileSync(path, 'utf8').replace(/^\uFEFF/, '');
+    const bytes = readFileSync(path);
+    return new TextDecoder(MARKS[bytes.toString('hex', 0, 2)] ?? 'utf-8').decode(bytes);
   } catch (error) {
     throw new AssayError('bad-file', `cannot read ${path}: ${messageOf(error)}`, 'Check the path.', { cause: error });
   }

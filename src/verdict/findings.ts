@@ -43,8 +43,8 @@ export function findingsOf(checks: readonly Check[]): Finding[] {
  * terminal, the page, the JSON and the campaign all use them.
  */
 export function leadOf(record: Pick<RunRecord, 'verdict' | 'checks' | 'error' | 'reproduced'>): string[] {
-  // The error of a run that ended early says its own way out.
-  const isExplained = record.verdict === 'valid' || record.error !== undefined;
+  // An unknown run that ended early opens with its error.
+  const isExplained = record.verdict === 'valid' || (record.verdict === 'unknown' && record.error !== undefined);
   const causes = isExplained ? [] : record.checks.flatMap(({ facts }) => facts[LIKELY_CAUSE] ?? []).map(String);
   return [...reasonsOf(record), ...causes, ...(record.reproduced === false ? [NOT_REPRODUCED] : [])];
 }

@@ -1,4 +1,4 @@
-import { mkdtempSync } from 'node:fs';
+import { mkdtempSync, readdirSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { fileURLToPath } from 'node:url';
@@ -7,6 +7,8 @@ import { execa } from 'execa';
 import { didYouMean } from '../../src/catalogue/did-you-mean.js';
 import { parseDurationMs } from '../../src/kernel/units.js';
 import type { FoundFailure } from '../../src/store/campaign-record.js';
+import { campaignIn } from '../../src/store/open-campaign.js';
+import { ResultsStore } from '../../src/store/results.js';
 import { PYTHON_RAFT, PYTHON_RAFT_BUGS } from '../support/python-raft.js';
 
 const PROGRAM = fileURLToPath(new URL('../../dist/src/cli/main.js', import.meta.url));
@@ -49,19 +51,19 @@ export default async function maelstromBugs(args: readonly string[]): Promise<vo
   if (budgetMs === undefined) throw new Error(`--budget ${values.budget} is no duration such as 90s or 10m`);
 
   const results = mkdtempSync(join(tmpdir(), 'assay-maelstrom-bugs-'));
-  const shared = ['--seed', values.seed, '--results', results, ...(values.jobs ? ['--jobs', values.jobs] : [])];
+  const shared = ['--seed', values.seed, ...(values.jobs ? ['--jobs', values.jobs] : [])];
   const missed: string[] = [];
   console.log(`Results: ${results}`);
   for (const name of positionals.length > 0 ? positionals : known) {
     const reached =
       name === NONE
         ? tellAlarms(
-            await hunt(values.args, [...shared, '--runs', values.runs, '--budget', '24h']),
+            await hunt(values.args, results, [...shared, '--runs', values.runs, '--budget', '24h']),
             Number(values.runs),
           )
         : tellFind(
             name,
-            await hunt(`${values.args} --bug ${name}`, [...shared, '--fail-fast', '--budget', values.budget]),
+            await hunt(`${values.args} --bug ${name}`, results, [...shared, '--budget', values.budget]),
             budgetMs,
           );
     if (!reached) missed.push(name);
@@ -70,10 +72,20 @@ export default async function maelstromBugs(args: readonly string[]): Promise<vo
   if (missed.length > 0) process.exitCode = 1;
 }
 
-async function hunt(nodeArguments: string, flags: readonly string[]): Promise<Hunted> {
+/** Interrupts the hunt at the first violation of safety, which it would go on to shrink. */
+async function hunt(nodeArguments: string, parent: string, flags: readonly string[]): Promise<Hunted> {
+  const store = new ResultsStore(mkdtempSync(join(parent, 'hunt-')));
   const node = ['--bin', PYTHON_RAFT, ...(nodeArguments ? [`--args=${nodeArguments.trim()}`] : [])];
-  const command = [PROGRAM, 'hunt', 'maelstrom', ...node, '--workload', 'lin-kv', ...flags, '--json'];
-  const { stdout, stderr } = await execa(process.execPath, command, { reject: false });
+  const command = [PROGRAM, 'hunt', 'maelstrom', ...node, '--workload', 'lin-kv', ...flags, '--results', store.path, '--json'];
+  const hunting = execa(process.execPath, command, { reject: false });
+  const watch = setInterval(() => {
+    const records = readdirSync(store.path).filter((id) => id.includes('-hunt-'));
+    if (!records.some((id) => campaignIn(store, id)?.failures?.some(isAboutSafety))) return;
+    clearInterval(watch);
+    hunting.kill('SIGINT');
+  }, 2000);
+  const { stdout, stderr } = await hunting;
+  clearInterval(watch);
   if (stdout === '') throw new Error(`the hunt failed: ${stderr}`);
   return JSON.parse(stdout);
 }
@@ -81,7 +93,7 @@ async function hunt(nodeArguments: string, flags: readonly string[]): Promise<Hu
 /** Returns whether the bug was found in time. */
 function tellFind(bug: string, { failures, runs, wallMs }: Hunted, budgetMs: number): boolean {
   const inOrder = [...failures].sort((left, right) => left.afterMs - right.afterMs);
-  const found = inOrder.find(({ checker }) => !NOT_ABOUT_SAFETY.includes(checker));
+  const found = inOrder.find(isAboutSafety);
   const how = found ? `run ${found.firstRun}: ${found.rule} (${found.checker})` : `not found in ${totalOf(runs)} runs`;
   console.log(`${bug.padEnd(18)} ${seconds(found?.afterMs ?? wallMs)}  ${how}`);
   if (!found) tellFailures(inOrder);
@@ -95,6 +107,10 @@ function tellAlarms({ failures, runs, wallMs }: Hunted, wantedRuns: number): boo
   );
   tellFailures(failures);
   return runs.invalid === 0 && totalOf(runs) >= wantedRuns;
+}
+
+function isAboutSafety({ checker }: FoundFailure): boolean {
+  return !NOT_ABOUT_SAFETY.includes(checker);
 }
 
 function tellFailures(failures: readonly FoundFailure[]): void {

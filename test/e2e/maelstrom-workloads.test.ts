@@ -36,6 +36,11 @@ it("assay check takes another isolation level than the workload's", async () => 
   expect((await check('--isolation', 'serializable')).stdout).toMatch(/contradicts\s+serializable/);
 });
 
+it('the first line names only the faults that a run gets', async () => {
+  const { stderr } = await run('python/echo.py', 'echo', '--time-limit 0.2 --nodes 1');
+  expect(stderr).toContain('workload echo, faults partition, pause, seed');
+});
+
 nightly(
   it.each([
     ['python/echo.py', 'echo'],
