@@ -1,5 +1,5 @@
 import { nodeTraitsOf } from '../../contracts/node-traits.js';
-import { type Abilities, namedImageOf, type System } from '../../contracts/system.js';
+import { type Abilities, imageOf, namedImageOf, type System } from '../../contracts/system.js';
 import { REAL_TIME_TRAITS } from '../../contracts/traits.js';
 import { FAULT_KINDS, type FaultKind } from '../../ports/faults.js';
 import type { Backend, Cluster, ClusterOptions } from '../cluster.js';
@@ -49,6 +49,11 @@ export const dockerBackend: Backend = {
     const { Engine, findEngine } = await import('./engine/engine.js');
     const found = await findEngine();
     return found instanceof Engine ? undefined : found;
+  },
+
+  async requireStartable(system, systemOptions) {
+    const image = imageOf(serverOf(system), [systemOptions]);
+    if ('copy' in image) (await import('./containers/image-recipe.js')).requireCopies(system.name, image);
   },
 
   async start(options: ClusterOptions): Promise<Cluster> {

@@ -1,4 +1,5 @@
 import { describe, expect, it } from 'vitest';
+import { dockerBackend } from '../../../src/backends/docker/backend.js';
 import { type ContainerNode, imageOf, type System } from '../../../src/contracts/system.js';
 import { errorOf } from '../../../src/systems/etcd/api.js';
 import etcd from '../../../src/systems/etcd.js';
@@ -16,6 +17,11 @@ describe("the user's own server", () => {
     expect('copy' in built && Object.values(built.copy ?? {})).toEqual(['./mine']);
     expect(imageWith({})).not.toHaveProperty('copy');
     expect(() => imageWith({ image: 'mine:1', bin: './mine' })).toThrow('cannot be given together');
+  });
+
+  it('must exist before a run begins', async () => {
+    const attempt = dockerBackend.requireStartable?.(etcd as System, etcd.options.parse({ bin: './no-such-etcd' }));
+    await expect(attempt).rejects.toThrow('no-such-etcd, which does not exist');
   });
 
   it("is not swapped for Debian's etcd", () => {

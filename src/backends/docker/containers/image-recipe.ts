@@ -54,7 +54,8 @@ export function recipeBuild(
   for (const [path, content] of Object.entries(files)) {
     add(path, (name) => [{ name, content, mode: content.startsWith('#!') ? 0o755 : 0o644 }]);
   }
-  for (const [path, source] of Object.entries(copy)) add(path, (name) => copied(system, localPath(source), name));
+  requireCopies(system, { copy });
+  for (const [path, source] of Object.entries(copy)) add(path, (name) => copied(localPath(source), name));
   for (const command of run) instructions.push([shell(command), `run ${command}`]);
   instructions.push([NAME_USER, `name the user ${SERVER_UID}`]);
   instructions.push([`USER ${SERVER_UID}:${SERVER_UID}`, 'set the user'], ['WORKDIR /assay', 'set the folder']);
@@ -76,15 +77,21 @@ export function localPath(place: string | URL): string {
   return place instanceof URL || place.startsWith('file:') ? fileURLToPath(place) : resolve(place);
 }
 
+/** @throws AssayError `not-found` if the recipe copies something that does not exist */
+export function requireCopies(system: string, { copy = {} }: ImageRecipe): void {
+  const missing = Object.values(copy)
+    .map(localPath)
+    .find((path) => !existsSync(path));
+  if (missing === undefined) return;
+  throw new AssayError(
+    'not-found',
+    `The image of ${system} needs ${missing}, which does not exist`,
+    'Correct the path.',
+  );
+}
+
 /** A single file becomes executable, because a download loses that right. */
-function copied(system: string, path: string, name: string): TarFile[] {
-  if (!existsSync(path)) {
-    throw new AssayError(
-      'not-found',
-      `The image of ${system} needs ${path}, which does not exist`,
-      'Correct the path.',
-    );
-  }
+function copied(path: string, name: string): TarFile[] {
   if (!statSync(path).isDirectory()) return [{ name, content: readFileSync(path), mode: 0o755 }];
   const entries = filesBelow(path).map((entry) => ({ ...entry, name: `${name}/${entry.name}` }));
   return [{ name: `${name}/`, content: '', mode: 0o755 }, ...entries];
