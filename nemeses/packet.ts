@@ -46,7 +46,9 @@ export default defineNemesis({
     const { options, random, nodes } = context;
     const kind = options.kind === 'any' ? inTurn(context, KINDS) : options.kind;
     const everywhere = options.links === 'all' || (options.links === 'any' && random.chance(0.5));
-    const [victim, ...others] = random.shuffle(nodes);
+    const shuffled = random.shuffle(nodes);
+    const { victim = shuffled[0] } = context;
+    const others = shuffled.filter((node) => node !== victim);
     const links = everywhere || victim === undefined ? allLinks(nodes) : linksBetween([victim], others);
     const { probability } = options;
     switch (kind) {

@@ -28,11 +28,11 @@ export default defineNemesis({
         return [name, value];
       }),
     ),
-  next({ nodes, random, available, upgrade = {}, needsOldNode = false, isLast = false }) {
+  next({ nodes, random, available, upgrade = {}, needsOldNode = false, isLast = false, victim }) {
     if (!isLast && nodes.length === 1 && needsOldNode) return undefined;
     // With several nodes, one at least keeps its version.
     const count = isLast ? nodes.length : random.int(1, Math.max(1, nodes.length - 1));
-    const targets = random.shuffle(isLast ? nodes : available()).slice(0, count);
+    const targets = victim ? [victim] : random.shuffle(isLast ? nodes : available()).slice(0, count);
     if (targets.length === 0) return undefined;
     return { faults: targets.map((node): Fault => ({ kind: 'upgrade', nodes: [node], options: upgrade })) };
   },

@@ -45,6 +45,8 @@ export interface ClusterOptions {
   readonly random: Random;
   /** Kinds of fault that may be injected. Absent: all that the backend can inject. */
   readonly kinds?: readonly FaultKind[];
+  /** Time in which servers must start. Limits on their set-up and their restarts grow with it. Default: the backend's. */
+  readonly startTimeoutMs?: number | undefined;
   /** From when on no fault is in the way, in the cluster's time. Time limits count from then on. Default: from the start. */
   readonly calmFromUs?: () => Micros;
   /** The run's folder, where the backend saves the nodes' logs. Undefined if the run is not saved. */

@@ -11,7 +11,7 @@ const DEFAULT_FLAGS: readonly string[] = [
   `operation-timeout ${RUN_DEFAULTS.operationTimeoutMs}ms`,
 ];
 
-/** The newest finished campaign before `id` whose command differs only in the seed and in flags that state a default. */
+/** The newest finished campaign before `id` whose command differs only in the seed, in its calibration and in flags that state a default. */
 export function earlierCampaign(store: ResultsStore, id: string, command: string): CampaignRecord | undefined {
   for (const name of store.names().reverse()) {
     if (name >= id || !name.includes('-certify-')) continue;
@@ -25,6 +25,6 @@ export function earlierCampaign(store: ResultsStore, id: string, command: string
 function essenceOf(command: string): string {
   return command
     .split(' --')
-    .filter((flag) => !flag.startsWith('seed ') && !DEFAULT_FLAGS.includes(flag))
+    .filter((flag) => !/^(seed|(assay-)?calibration) /.test(flag) && !DEFAULT_FLAGS.includes(flag))
     .join(' --');
 }

@@ -11,7 +11,7 @@ import { causeAndHarm, type Failure, firstFailureOf, sameFailure } from '../verd
 import { isOnlySlow } from '../verdict/slow-service.js';
 import { momentsObserver } from './observers/moments.js';
 import { situationsObserver } from './observers/situations.js';
-import { timingObserver } from './observers/timing.js';
+import { calibrationObserver, timingObserver } from './observers/timing.js';
 import { type RunSummary, summaryOfRun } from './run-summary.js';
 
 /** A run that a strategy proposes. It passes between threads. */
@@ -41,7 +41,12 @@ export interface Observer extends Listeners {
   conclude(record: RunRecord): Partial<RunSummary>;
 }
 
-const OBSERVERS = { situations: situationsObserver, moments: momentsObserver, timing: timingObserver };
+const OBSERVERS = {
+  situations: situationsObserver,
+  moments: momentsObserver,
+  timing: timingObserver,
+  calibration: calibrationObserver,
+};
 
 export type RequestEnvironment = Pick<RunEnvironment, 'catalogue' | 'signal' | 'onProgress'> & {
   readonly store: ResultsStore;

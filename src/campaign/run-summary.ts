@@ -1,8 +1,9 @@
 import type { DoubtReason } from '../contracts/checker.js';
 import { STREAMS } from '../contracts/program.js';
 import { replayCommand, withOptions } from '../run/replay-command.js';
+import type { Calibration } from '../store/calibration.js';
 import type { CampaignRun } from '../store/campaign-record.js';
-import type { RunOptions, RunRecord } from '../store/run-record.js';
+import { hasSequences, type RunOptions, type RunRecord } from '../store/run-record.js';
 import type { Timing } from '../store/strategy-states.js';
 import { doubtOf } from '../verdict/doubt.js';
 import { type Failure, firstFailureOf } from '../verdict/failure.js';
@@ -23,6 +24,7 @@ export interface RunSummary extends Omit<CampaignRun, 'runId'> {
   readonly situations?: readonly string[];
   readonly moments?: readonly Moment[];
   readonly timing?: Timing | undefined;
+  readonly calibration?: Calibration;
 }
 
 /** Their warnings are about how a run was set up, or how much its nodes wrote. */
@@ -86,12 +88,19 @@ export function isInterrupted(run: Pick<CampaignRun, 'stoppedBy' | 'verdict'>): 
   return run.stoppedBy === 'user' && isRepeatedByResume(run);
 }
 
+/** The options of all steps of its sequences would fill a page. */
+function faultsOf({ nemeses }: RunOptions): string[] {
+  return hasSequences({ nemeses })
+    ? [...new Set(nemeses.map(({ name }) => name))]
+    : nemeses.map(({ name, options }) => withOptions(name, options));
+}
+
 /** The place of a run in the campaign's matrix. */
 export function cellOf(options: RunOptions, title: string) {
   return {
     title,
     workload: withOptions(options.workload, options.workloadOptions),
-    nemesis: options.nemeses.map(({ name, options: own }) => withOptions(name, own)).join(',') || 'none',
+    nemesis: faultsOf(options).join(',') || 'none',
     backend: options.backend,
     seed: options.seed,
   };

@@ -8,6 +8,7 @@ import { wordsOf } from '../contracts/node-words.js';
 import { AssayError, messageOf } from '../kernel/errors.js';
 import { RUN_DEFAULTS } from '../run/defaults.js';
 import { commandLine, type Flag, ownFlagName } from '../run/replay-command.js';
+import { type Calibration, calibrationText } from '../store/calibration.js';
 import {
   CAMPAIGN_FILES,
   type CampaignRecord,
@@ -38,6 +39,9 @@ export interface SearchOptions {
   readonly workload?: ChosenWorkload | undefined;
   /** Of a hunt. False: runs are judged as if the system recorded no traces. */
   readonly traces?: boolean | undefined;
+  /** Of a hunt of servers: figures that take the place of measured ones, and the limit on a start. */
+  readonly calibration?: Calibration | undefined;
+  readonly startTimeoutMs?: number | undefined;
 }
 
 export interface SearchEnvironment extends CampaignEnvironment {
@@ -52,7 +56,16 @@ export interface SearchEnvironment extends CampaignEnvironment {
  */
 export function searchFrame(
   profile: 'hunt' | 'explore',
-  { system: name, systemOptions: given, nodes, seed, backend, workload }: SearchOptions & { readonly backend: string },
+  {
+    system: name,
+    systemOptions: given,
+    nodes,
+    seed,
+    backend,
+    workload,
+    calibration,
+    startTimeoutMs,
+  }: SearchOptions & { readonly backend: string },
   flags: readonly Flag[],
   { catalogue, earlier, runs, budgetMs, shard = earlier?.shard }: SearchEnvironment,
 ): CampaignFrame {
@@ -87,6 +100,8 @@ export function searchFrame(
       systemOptions,
       nodes,
       ...(workload && { workload }),
+      ...(calibration && { calibration }),
+      ...(startTimeoutMs && { startTimeoutMs }),
       continues: earlier?.id,
     },
   };
@@ -187,6 +202,12 @@ export function earlierSearch(
     ['--nodes', given.nodes, record.search?.nodes],
     ['--workload', JSON.stringify(given.workload), JSON.stringify(record.search?.workload)],
     ['--backend', given.backend, record.backends[0]],
+    [
+      '--calibration',
+      given.calibration && calibrationText(given.calibration),
+      calibrationText(record.search?.calibration ?? {}),
+    ],
+    ['--start-timeout', given.startTimeoutMs, record.search?.startTimeoutMs],
     ['--seed', given.seed, record.seed],
     ['--shard', JSON.stringify(given.shard), JSON.stringify(record.shard)],
     ['--without-traces', given.traces, record.hunt?.traces],

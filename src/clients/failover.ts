@@ -68,8 +68,12 @@ class Failover {
     private readonly context: ClientContext<unknown>,
     private readonly ask: AskNode,
   ) {
-    this.silent = SilentNodes.of(context.requests);
-    this.order = context.random.shuffle(context.nodes);
+    const { home, nodes, random, requests } = context;
+    // An adapter may have narrowed the nodes, for example to the primary.
+    const stays = home !== undefined && nodes.includes(home);
+    // What such a client sees says little about which nodes the others should avoid: it asks a node that is cut off on purpose.
+    this.silent = stays ? new SilentNodes() : SilentNodes.of(requests);
+    this.order = stays ? [home] : random.shuffle(nodes);
   }
 
   async invoke(operation: Operation): Promise<Answer> {

@@ -19,6 +19,8 @@ export interface NemesisContext<Options> {
   leader(): NodeId | undefined;
   /** With the option `cue`: the node that has just answered a client, sent the message or used its disk, if it is known. */
   readonly cued?: NodeId;
+  /** In a sequence of faults: the node at which all its steps aim. `cued` and `leader()` are this node too. */
+  readonly victim?: NodeId;
   /**
    * Values of the system's options for an `upgrade` fault: those of {@link Nemesis.upgradesTo}, checked and parsed. Absent for
    * other nemeses.

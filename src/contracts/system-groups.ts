@@ -97,7 +97,7 @@ export interface Limits<Options> extends Ignores<Options> {
   readonly stickyClients?: boolean;
   /** Defaults of a run that suit this system better than Assay's. */
   readonly runDefaults?: Partial<
-    Record<'timeLimitMs' | 'recoveryMs' | 'concurrency' | 'rate' | 'operationTimeoutMs', number>
+    Record<'timeLimitMs' | 'recoveryMs' | 'concurrency' | 'rate' | 'operationTimeoutMs' | 'startTimeoutMs', number>
   >;
 }
 

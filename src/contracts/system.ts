@@ -37,6 +37,11 @@ export interface ClientContext<Options> {
   readonly id: string;
   /** Time limit of one operation, in milliseconds. An operation without an answer by then has the outcome `info`. */
   readonly timeoutMs: number;
+  /**
+   * The node with which this client must stay, also if that node is deposed, cut off or paused. The ready-made clients then ask no
+   * other. A client that needs several nodes for one operation ignores this. Absent: the client chooses its nodes.
+   */
+  readonly home?: NodeId;
   /** Creates the client's keys. Present if the system's nodes have keys. */
   readonly identities?: Identities;
 }

@@ -1,5 +1,5 @@
-import { count } from '../kernel/count.js';
-import type { RunRecord } from '../store/run-record.js';
+import { count, enumerated } from '../kernel/count.js';
+import { hasSequences, type RunRecord } from '../store/run-record.js';
 
 /** "raft (reads=follower)" */
 export function withOptions(name: string, options: Readonly<Record<string, unknown>>): string {
@@ -21,6 +21,7 @@ export function faultSources(
   describe: typeof withOptions = (name) => name,
 ): string[] {
   if (schedule?.faults.length) return [`a schedule of ${count(schedule.faults.length, 'fault')}`];
+  if (hasSequences({ nemeses })) return [`sequences of ${enumerated([...new Set(nemeses.map(({ name }) => name))])}`];
   return nemeses.map(({ name, options }) => describe(name, options));
 }
 
@@ -28,5 +29,5 @@ export function faultSources(
 export function describeSetting({ options }: Pick<RunRecord, 'options'>): string {
   const { system, systemOptions, backend, nodes, timeLimitMs, seed } = options;
   const scenario = scenarioOf({ options });
-  return `${withOptions(system, systemOptions)} in ${backend}, ${count(nodes, 'node')}: ${scenario} for ${timeLimitMs / 1000} s, seed ${seed}`;
+  return `${withOptions(system, systemOptions)} in ${backend}, ${count(nodes, 'node')}: ${scenario} for ${hasSequences(options) ? 'at least ' : ''}${timeLimitMs / 1000} s, seed ${seed}`;
 }

@@ -20,10 +20,12 @@ export const RETRY_PAUSES_US = {
 
 const OVERDUE: Answer = { type: 'info', error: 'the client did not answer within twice the timeout' };
 
-interface ClientLoadContext {
+export interface ClientLoadContext {
   readonly clock: Clock;
   readonly recorder: Recorder;
   readonly concurrency: number;
+  /** If the run has further clients: the first process of these, and the number of all. */
+  readonly processes?: { readonly first: ProcessId; readonly all: number };
   readonly operationTimeoutMs: number;
   /** For clients that stay with one node: chooses among the free ones. Default: the one that became free last. */
   readonly choice?: Random | undefined;
@@ -62,9 +64,10 @@ export class ClientLoad {
   dropped = 0;
 
   constructor(private readonly context: ClientLoadContext) {
-    this.workers = Array.from({ length: context.concurrency }, (_, process) => ({
-      process,
-      client: context.newClient(process),
+    const first = context.processes?.first ?? 0;
+    this.workers = Array.from({ length: context.concurrency }, (_, place) => ({
+      process: first + place,
+      client: context.newClient(first + place),
       outstanding: undefined,
     }));
     this.idle = [...this.workers].reverse();
@@ -94,6 +97,17 @@ export class ClientLoad {
     };
     const first = arrivals.next();
     clock.setTimer(Math.max(0, first - clock.nowUs()), () => arrive(first));
+  }
+
+  /** Number of operations that have not ended. */
+  get outstanding(): number {
+    return this.workers.length - this.idle.length;
+  }
+
+  /** Has the process that has been free for longest invoke the operation, so that all keep their connections. One must be free. */
+  invokeNow(operation: Operation): void {
+    const worker = this.idle.shift() as Worker;
+    this.perform(worker, operation, () => this.release(worker));
   }
 
   /** Ends the schedule and waits until no operation is outstanding. */
@@ -166,7 +180,7 @@ export class ClientLoad {
   }
 
   private complete(worker: Worker, invocation: Invocation, answer: Answer): void {
-    const { clock, recorder, newClient, onOutcome, concurrency } = this.context;
+    const { clock, recorder, newClient, onOutcome, concurrency, processes } = this.context;
     // An answer to an earlier operation comes too late.
     if (worker.outstanding !== invocation) return;
     const { operation, invokedUs, done } = invocation;
@@ -175,7 +189,7 @@ export class ClientLoad {
     onOutcome(operation, answer, invokedUs);
     if (answer.type === 'info') {
       void closeClient(worker.client);
-      worker.process += concurrency;
+      worker.process += processes?.all ?? concurrency;
       worker.client = newClient(worker.process);
     }
     done(answer.type);

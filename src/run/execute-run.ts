@@ -225,6 +225,7 @@ class Run {
       workload: plan.workload.name,
       random: random.fork(timing ? `cluster ${timing}` : 'cluster'),
       kinds: plannedKinds(plan),
+      startTimeoutMs: plan.options.startTimeoutMs,
       calmFromUs: () => this.phases?.calmFromUs() ?? 0,
       ...(folder && { folder: folder.path }),
       onTrace: recorder.recordTrace,

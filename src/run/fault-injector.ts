@@ -16,6 +16,11 @@ interface InjectorContext {
   readonly clock: Clock;
   readonly faults: Faults;
   readonly record: (event: FaultEvent) => void;
+  /** Is told of each pause. The nodes resume when `beforeResume` has resolved. */
+  readonly pauses?: {
+    beforePause(nodes: readonly NodeId[]): void;
+    beforeResume(nodes: readonly NodeId[]): Promise<void> | undefined;
+  };
 }
 
 /** Injects and heals a run's faults, records both, and knows which are in force. */
@@ -90,6 +95,7 @@ export class FaultInjector {
     const id = ++this.lastId;
     // Marked before the injection, because another nemesis must not choose the same node while the injection goes on.
     for (const node of takenBy(fault)) this.away.add(node);
+    if (fault.kind === 'pause') this.context.pauses?.beforePause(fault.nodes);
     const beganUs = clock.nowUs();
     const injected = await this.probing(fault, faults.inject(fault));
     const active = { id, nemesis, fault, injected };
@@ -100,8 +106,9 @@ export class FaultInjector {
   }
 
   async heal({ id, nemesis, fault, injected }: ActiveFault): Promise<void> {
-    const { clock, record } = this.context;
+    const { clock, record, pauses } = this.context;
     if (!this.active.delete(id)) return;
+    if (pauses && fault.kind === 'pause') await pauses.beforeResume(fault.nodes);
     const beganUs = clock.nowUs();
     const probe = await this.probing(fault, injected.undo());
     const event = { kind: 'fault', timeUs: clock.nowUs(), beganUs, id, nemesis, phase: 'heal', fault, probe } as const;

@@ -3,7 +3,7 @@ import { formatDuration, type Micros, usFromMs } from '../kernel/units.js';
 import { describeBugEffects } from '../report/describe-bug-effects.js';
 import { faultSources } from '../report/describe-run.js';
 import { describeTraitors } from '../report/describe-traitors.js';
-import type { RunOptions, RunRecord } from '../store/run-record.js';
+import { hasSequences, type RunOptions, type RunRecord } from '../store/run-record.js';
 import { describePlugins } from '../store/users-plugins.js';
 import { describeError, leadOf } from '../verdict/findings.js';
 import { worstFirst } from '../verdict/run-verdict.js';
@@ -44,7 +44,7 @@ export function narrate(
 }
 
 function describeRun(options: RunOptions, counts: RunRecord['counts'], servedUs: Micros): string {
-  const wanted = `${options.timeLimitMs / 1000} s`;
+  const wanted = `${hasSequences(options) ? 'at least ' : ''}${options.timeLimitMs / 1000} s`;
   const length = servedUs < usFromMs(options.timeLimitMs) ? `${formatDuration(servedUs)} instead of ${wanted}` : wanted;
   const total = counts.ok + counts.fail + counts.info;
   const nemeses = faultSources(options, withOptions);

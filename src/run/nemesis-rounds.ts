@@ -73,7 +73,7 @@ export class NemesisRounds {
     untilUs: Micros,
   ): Promise<() => Episode | undefined> {
     const { clock, random, nodes, cues, leader, leaderless, note, signal } = this.context;
-    const { nemesis, options, upgrade, needsOldNode, durationMs, intervalMs } = planned;
+    const { nemesis, options, upgrade, needsOldNode, intervalMs } = planned;
     const { cue, rounds = Number.POSITIVE_INFINITY } = planned;
     const own = random.fork(`${nemesis.name} ${index}`);
     const pace = own.fork('pace');
@@ -126,8 +126,7 @@ export class NemesisRounds {
       this.starving.delete(planned);
       round++;
       played++;
-      const holdMs = finite(episode.holdMs) ?? (durationMs === 'any' ? drawDurationMs(pace) : durationMs);
-      await this.playRound(planned, episode, orUntilEnd(holdMs));
+      await this.playRound(planned, episode, orUntilEnd(holdMsOf(planned, episode, pace)));
       await sleep(clock, orUntilEnd(Math.max(MIN_PAUSE_MS, intervalMs * (0.5 + pace.float()))));
     }
     return () => draw(true);
@@ -147,7 +146,13 @@ export class NemesisRounds {
     }
   }
 
-  private async playRound(planned: PlannedNemesis, episode: Episode, holdUs: Micros): Promise<void> {
+  /** Injects the faults, and heals them after `holdUs`, or when `hold` has resolved. */
+  async playRound(
+    planned: PlannedNemesis,
+    episode: Episode,
+    holdUs: Micros,
+    hold?: () => Promise<void>,
+  ): Promise<void> {
     const injected: ActiveFault[] = [];
     try {
       for (const fault of episode.faults) {
@@ -156,7 +161,8 @@ export class NemesisRounds {
         if (NEEDS_LEADER.has(fault.kind)) await this.healWhileWaiting(injection, injected, holdUs);
         injected.push(await injection);
       }
-      if (episode.moves) await this.holdMoving(planned, episode, injected, holdUs);
+      if (hold) await hold();
+      else if (episode.moves) await this.holdMoving(planned, episode, injected, holdUs);
       else await this.injector.hold(holdUs);
     } finally {
       await this.injector.healAll(injected);
@@ -196,6 +202,22 @@ export class NemesisRounds {
     if (await Promise.race([isDone, this.injector.hold(holdUs).then(() => false)])) return;
     await this.injector.healAll(others.splice(0));
   }
+}
+
+/** The first round that the backend can inject, for a nemesis that plays only one. */
+export function drawEpisode(
+  planned: PlannedNemesis,
+  context: Omit<NemesisContext<Record<string, unknown>>, 'round'>,
+): Episode | undefined {
+  for (let round = 0; round < MAX_DRAWS; round++) {
+    const episode = planned.nemesis.next({ ...context, round });
+    if (!episode || isSupported(planned, episode)) return episode;
+  }
+  return undefined;
+}
+
+export function holdMsOf({ durationMs }: PlannedNemesis, episode: Episode, pace: Random): number {
+  return finite(episode.holdMs) ?? (durationMs === 'any' ? drawDurationMs(pace) : durationMs);
 }
 
 /** Whether the backend can inject all faults of the round. A round is never injected in part. */

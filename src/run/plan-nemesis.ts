@@ -25,6 +25,9 @@ export interface PlannedNemesis {
   readonly rounds?: number;
   /** What each round waits for after its pause. */
   readonly cue?: Cue;
+  /** Of a step in a sequence: what its one round waits for, and what its faults wait for before their duration begins. */
+  readonly after?: Exclude<RoundOptions['after'], 'none'>;
+  readonly until?: RoundOptions['until'];
   /** Kinds of fault that it may inject. Empty for a default nemesis if the backend can inject none. */
   readonly kinds: readonly FaultKind[];
   /** Kinds of fault that it goes without, because the backend cannot inject them. */
@@ -72,7 +75,24 @@ export function planNemesis(
   const pace = { durationMs: duration, intervalMs: interval, ...(cue && { cue }), ...(rounds > 0 && { rounds }) };
   const upgrade = planUpgrade(nemesis, options, place);
   const needsOldNode = place.system.upgrades?.keepsMembers !== undefined;
-  return { nemesis, options, ...(upgrade && { upgrade }), needsOldNode, ...pace, kinds, leftOut, spec };
+  const step = stepOf(nemesis, options as RoundOptions);
+  return { nemesis, options, ...(upgrade && { upgrade }), needsOldNode, ...pace, ...step, kinds, leftOut, spec };
+}
+
+/** @throws AssayError `bad-option` for options that do not go together */
+function stepOf(nemesis: Nemesis, options: RoundOptions): Pick<PlannedNemesis, 'after' | 'until'> {
+  const given = <Name extends 'after' | 'until' | 'cue' | 'rounds'>(name: Name) =>
+    hasOwn(nemesis, name) || options[name] === 'none' || options[name] === 0 ? undefined : options[name];
+  const [after, until] = [given('after'), given('until')];
+  const owner = `nemesis ${nemesis.name}`;
+  if (after === undefined || after === 'none') {
+    if (until === undefined) return {};
+    throw new AssayError('bad-option', `option "until" of ${owner} needs a sequence`, 'Add after=calm.');
+  }
+  const other = (['cue', 'rounds'] as const).find((name) => given(name) !== undefined);
+  if (other === undefined) return { after, ...(until && { until }) };
+  const message = `${owner} cannot have both "after" and "${other}": a step of a sequence plays one round, in its turn`;
+  throw new AssayError('bad-option', message, `Leave out "${other}".`);
 }
 
 /** Created once for each nemesis, because zod compiles a schema when it first parses with it. */

@@ -3,6 +3,7 @@ import { LEADER_WORDS, wordsOf } from '../contracts/node-words.js';
 import type { Phase } from '../history/events.js';
 import type { NodeId } from '../kernel/ids.js';
 import { type Micros, usFromMs } from '../kernel/units.js';
+import { hasSequences } from '../store/run-record.js';
 import type { RunPlan } from './plan-run.js';
 import type { RunPhases } from './run-phases.js';
 
@@ -63,10 +64,11 @@ export class ProgressReporter {
     const { options, system, systemOptions } = this.plan;
     const { ok, fail, info } = this.counts;
     const leader = this.phases?.leader();
+    const elapsedUs = this.phases?.elapsedUs() ?? 0;
     this.onProgress({
       ...this.step,
-      elapsedUs: this.phases?.elapsedUs() ?? 0,
-      totalUs: usFromMs(options.timeLimitMs),
+      elapsedUs,
+      totalUs: Math.max(usFromMs(options.timeLimitMs), hasSequences(options) ? elapsedUs : 0),
       ok,
       fail,
       info,

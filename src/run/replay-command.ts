@@ -12,8 +12,10 @@ export function replayCommand(options: RunOptions): string {
     ['time-limit', `${options.timeLimitMs / 1000}`],
     ['recovery', `${options.recoveryMs}ms`],
     ['concurrency', String(options.concurrency)],
+    ...(options.nodeClients ? [['node-clients', String(options.nodeClients)] satisfies Flag] : []),
     ['rate', String(options.rate)],
     ['operation-timeout', `${options.operationTimeoutMs}ms`],
+    ...(options.startTimeoutMs ? [['start-timeout', `${options.startTimeoutMs}ms`] satisfies Flag] : []),
     ['check-budget', `${options.checkBudgetMs}ms`],
     ['seed', String(options.seed)],
   ]);

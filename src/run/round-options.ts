@@ -20,6 +20,18 @@ export const ROUND_OPTIONS = {
     .describe(
       'begin each round right after a node has acknowledged an update, sent a new type of message, or used its disk',
     ),
+  after: z
+    .enum(['none', 'calm', 'fault', 'heal', 'election'])
+    .default('none')
+    .describe(
+      'play one round in a sequence: once the cluster serves, after the previous fault has begun or ended, or at the next leader',
+    ),
+  until: z
+    .enum(['none', 'served', 'previous', 'end'])
+    .default('none')
+    .describe(
+      'in a sequence, the duration begins only when the other nodes serve, the previous fault ends, or the sequence ends',
+    ),
 };
 
 export type RoundOptions = z.output<z.ZodObject<typeof ROUND_OPTIONS>>;

@@ -46,12 +46,12 @@ export function createWorkloadAndCheckers(
     ...statusCheckers(system, systemOptions, options, plan.traits),
     availabilityChecker(system, systemOptions, options),
     evidence({
-      nemeses: nemeses.map(({ nemesis, kinds }) => ({ name: nemesis.name, kinds })),
+      nemeses: nemeses.map(({ nemesis, kinds, after }) => ({ name: nemesis.name, kinds, isStep: after !== undefined })),
       leftOut,
       expectLeaderChange: reportsLeader(plan) && nemeses.some(({ nemesis }) => nemesis.disturbsLeader),
       words: wordsOf(system, systemOptions),
       // A schedule may have very few operations. Its run shows only whether this schedule leads to a violation.
-      ...(options.schedule ? { minOk: 1 } : { ratePerSecond: options.rate }),
+      ...(options.schedule ? { minOk: 1 } : { ratePerSecond: demandedRate(plan) }),
     }),
   ];
   return {
@@ -59,6 +59,16 @@ export function createWorkloadAndCheckers(
     checkers: checkers.map((checker) => new IsolatedChecker(checker)),
     catchUp: checkers.find((checker) => checker instanceof CatchUp),
   };
+}
+
+/**
+ * Sequences wait for restarts, and some run at a rate that is meant to be more than the cluster can take. Each also waits until the
+ * cluster serves. So they count as no faster than this.
+ */
+const RATE_OF_SEQUENCES = 20;
+
+function demandedRate({ nemeses, options }: RunPlan): number {
+  return nemeses.some(({ after }) => after) ? Math.min(options.rate, RATE_OF_SEQUENCES) : options.rate;
 }
 
 /** @throws AssayError `plugin` if the workload throws */

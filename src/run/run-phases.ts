@@ -1,7 +1,9 @@
 import type { Cluster } from '../backends/cluster.js';
 import { serviceOf } from '../checkers/availability.js';
 import type { CatchUp } from '../checkers/catch-up.js';
-import { type Client, isolationOf, promiseOf } from '../contracts/system.js';
+
+import { type Answer, type Client, isolationOf, promiseOf } from '../contracts/system.js';
+
 import type { WorkloadRun } from '../contracts/workload.js';
 import type { Operation, Outcome, Phase, ProcessId } from '../history/events.js';
 import { AssayError, messageOf } from '../kernel/errors.js';
@@ -9,12 +11,15 @@ import type { NodeId } from '../kernel/ids.js';
 import type { Random } from '../kernel/random.js';
 import { formatDuration, type Micros, usFromMs } from '../kernel/units.js';
 import { sleep } from '../ports/clock.js';
+import { processesOf } from '../store/run-record.js';
 import type { SecondLook } from '../verdict/slow-service.js';
 import { ClientLoad, RETRY_PAUSES_US } from './client-load.js';
 import type { Cues } from './cues.js';
 import { FaultInjector } from './fault-injector.js';
+import { FaultSequences } from './fault-sequences.js';
 import { refusingDamage } from './file-damage.js';
 import { NemesisRounds } from './nemesis-rounds.js';
+import { NodeClients } from './node-clients.js';
 import { isLeaderless, type RunPlan, reportsLeader } from './plan-run.js';
 import { listedOperations, playFaults } from './play-schedule.js';
 import type { Recorder } from './recorder.js';
@@ -56,10 +61,12 @@ interface PhasesContext {
 export class RunPhases {
   private readonly injector: FaultInjector;
   private readonly nemeses: NemesisRounds;
+  private readonly sequences: FaultSequences;
   private readonly poller: StatusPoller;
   private readonly syncs: SyncWatch;
   private readonly clientRandom: Random;
   private load: ClientLoad | undefined;
+  private nodeClients: NodeClients | undefined;
   private isOver = false;
   readonly unserved: Unserved;
   /** Start of the `load` phase; undefined before it. */
@@ -82,7 +89,14 @@ export class RunPhases {
         recorder.record(syncUs === undefined ? event : { ...event, syncUs });
       },
     });
-    this.injector = new FaultInjector({ clock, faults, record: (event) => recorder.record(event) });
+    const pauses = {
+      beforePause: (paused: readonly NodeId[]) => this.nodeClients?.beforePause(paused),
+      beforeResume: (paused: readonly NodeId[]) => this.nodeClients?.beforeResume(paused),
+    };
+    this.injector = new FaultInjector({
+      ...{ clock, faults, record: (event) => recorder.record(event) },
+      ...(plan.options.nodeClients && { pauses }),
+    });
     this.nemeses = new NemesisRounds(
       {
         clock,
@@ -95,6 +109,15 @@ export class RunPhases {
         signal,
       },
       this.injector,
+    );
+    this.sequences = new FaultSequences(
+      {
+        ...{ clock, nodes, note, signal, random: random.fork('sequences'), recoveryMs: plan.options.recoveryMs },
+        leaders: () => this.poller.leaders(),
+        leaderless: isLeaderless(plan),
+      },
+      this.injector,
+      this.nemeses,
     );
   }
 
@@ -143,10 +166,16 @@ export class RunPhases {
     const loadEndUs = loadStartUs + usFromMs(timeLimitMs);
     const faults = schedule
       ? playFaults(schedule.faults, { clock, injector: this.injector, signal, leader: () => this.leader() })
-      : this.nemeses.run(plan.nemeses, loadEndUs);
-    await Promise.all([faults, sleep(clock, loadEndUs - clock.nowUs())]);
+      : this.nemeses.run(
+          plan.nemeses.filter(({ after }) => after === undefined),
+          loadEndUs,
+        );
+    const steps = schedule ? [] : plan.nemeses.filter(({ after }) => after !== undefined);
+    await Promise.all([faults, this.sequences.run(steps), sleep(clock, loadEndUs - clock.nowUs())]);
 
     enter('heal');
+    // Their load must not delay the recovery.
+    const nodeClientsEnded = this.nodeClients?.stop();
     await this.injector.healEverything();
 
     enter('recovery');
@@ -155,7 +184,7 @@ export class RunPhases {
     while (!recovery.isDone && clock.nowUs() < recoveryDeadlineUs) await sleep(clock, usFromMs(50));
     // A later request of another kind can make `isDone` false again.
     const hasRecovered = recovery.isDone;
-    await load.stop();
+    await (nodeClientsEnded ? Promise.all([load.stop(), nodeClientsEnded]) : load.stop());
 
     // Where reads may be stale, replicas get time to exchange what they have.
     const mayBeStale =
@@ -197,6 +226,7 @@ export class RunPhases {
     if (this.isOver) return;
     this.isOver = true;
     this.load?.close();
+    this.nodeClients?.close();
     this.poller.stop();
     this.syncs.stop();
   }
@@ -223,30 +253,47 @@ export class RunPhases {
     const { plan, cluster, recorder, cues, random, workload } = this.context;
     const { options } = plan;
     const { clock } = cluster;
+    const onOutcome = (operation: Operation, answer: Answer, invokedUs: Micros): void => {
+      if (answer.type === 'ok') recovery.onSuccess(operation, invokedUs);
+      if (answer.type === 'ok' && serviceOf(operation) === 'update') cues.acknowledged(answer.node);
+      this.sequences.onOutcome(operation, answer, invokedUs);
+      this.tellWorkload(operation, answer);
+    };
+    const skip = (skipped: Operation) => this.tellWorkload(skipped, { type: 'fail', error: 'not in the schedule' });
     const load = new ClientLoad({
       clock,
       recorder,
       concurrency: options.concurrency,
+      processes: { first: 0, all: processesOf(options) },
       operationTimeoutMs: options.operationTimeoutMs,
       choice: plan.system.stickyClients ? random.fork('free clients') : undefined,
       newClient: (process) => this.newClient(process, options.operationTimeoutMs),
       onOutcome: (operation, answer, invokedUs) => {
-        if (answer.type === 'ok') recovery.onSuccess(operation, invokedUs);
-        if (answer.type === 'ok' && serviceOf(operation) === 'update') cues.acknowledged(answer.node);
         if (plan.traits.virtualTime) this.unserved.observe(operation, answer, invokedUs, clock.nowUs());
-        this.tellWorkload(operation, answer);
+        onOutcome(operation, answer, invokedUs);
       },
     });
     this.load = load;
     const expire = () => {
       load.expireOverdue();
+      this.nodeClients?.expireOverdue();
       if (!this.isOver) clock.setTimer(EXPIRY_INTERVAL_US, expire);
     };
     clock.setTimer(EXPIRY_INTERVAL_US, expire);
     const listed = options.schedule?.operations;
-    const draw = listedOperations(workload, listed, (skipped) =>
-      this.tellWorkload(skipped, { type: 'fail', error: 'not in the schedule' }),
-    );
+    const draw = listedOperations(workload, listed, skip);
+    if (options.nodeClients) {
+      this.nodeClients = new NodeClients({
+        ...{ clock, recorder, options, nodes: cluster.nodes, onOutcome, skip },
+        newClient: (process, home) => this.newClient(process, options.operationTimeoutMs, home),
+        draw: () => {
+          const operation = workload.next();
+          recovery.onInvoke(operation);
+          return operation;
+        },
+      });
+      this.nodeClients.start();
+    }
     load.start({
       ...(listed && { fixed: { afterUs: listed.map(({ atUs }) => atUs), forUs: usFromMs(options.timeLimitMs) } }),
       ratePerSecond: options.rate,
@@ -260,7 +307,7 @@ export class RunPhases {
     return load;
   }
 
-  private newClient(process: ProcessId, timeoutMs: number): Client {
+  private newClient(process: ProcessId, timeoutMs: number, home?: NodeId): Client {
     const { system, systemOptions } = this.context.plan;
     const { address, clock, requests, nodes, identities } = this.context.cluster;
     return system.client({
@@ -272,6 +319,7 @@ export class RunPhases {
       random: this.clientRandom.fork(String(process)),
       id: `c${process}`,
       timeoutMs,
+      ...(home !== undefined && { home }),
       ...(identities && { identities }),
     });
   }

@@ -30,15 +30,15 @@ export class StatusPoller {
 
   /** The node that reports that it leads. If several do, the one with the highest term. */
   leader(): NodeId | undefined {
-    let leader: NodeId | undefined;
-    let highest = -1;
-    for (const [node, status] of this.latest) {
-      if (status.up && status.role === 'leader' && (status.term ?? 0) > highest) {
-        leader = node;
-        highest = status.term ?? 0;
-      }
-    }
-    return leader;
+    return this.leaders()[0];
+  }
+
+  /** All nodes that report that they lead, the highest term first. */
+  leaders(): NodeId[] {
+    return [...this.latest]
+      .filter(([, { up, role }]) => up && role === 'leader')
+      .sort(([, left], [, right]) => (right.term ?? 0) - (left.term ?? 0))
+      .map(([node]) => node);
   }
 
   private async watchNode(node: NodeId): Promise<void> {

@@ -1,5 +1,5 @@
 import { msFromUs } from '../kernel/units.js';
-import type { RunOptions } from '../store/run-record.js';
+import { hasSequences, type RunOptions } from '../store/run-record.js';
 import type { Simplification } from './shrinker.js';
 
 /** Later operations and faults have no influence on the violation. */
@@ -59,7 +59,7 @@ export function fewerOptions<Options extends RunOptions>(
 export const oneRound: Simplification<RunOptions> = {
   name: 'one round',
   candidates({ options }) {
-    if (options.nemeses.every((nemesis) => 'rounds' in nemesis.options)) return [];
+    if (hasSequences(options) || options.nemeses.every((nemesis) => 'rounds' in nemesis.options)) return [];
     const nemeses = options.nemeses.map((nemesis) => ({ ...nemesis, options: { ...nemesis.options, rounds: '1' } }));
     return [{ ...options, nemeses }];
   },

@@ -1,6 +1,7 @@
 import { z } from 'zod';
 import { DOUBT_REASONS } from '../contracts/checker.js';
 import { FAULT_KINDS } from '../ports/faults.js';
+import { calibrationSchema } from './calibration.js';
 import { checkResultSchema, nodeWordsSchema, reachedSchema, runOptionsSchema, runRecordSchema } from './run-record.js';
 import { failureSchema } from './schedule.js';
 import {
@@ -136,6 +137,10 @@ const certifyOptionsSchema = z.object({
   plugins: z.array(z.string()).optional(),
   variedRuns: z.number().int().optional(),
   drawnLoad: z.array(z.enum(LOAD_OPTIONS)).optional(),
+  /** What the user gave for runs on servers. */
+  calibration: calibrationSchema.optional(),
+  startTimeoutMs: z.number().optional(),
+  nodeClients: z.number().int().optional(),
 });
 
 /** What a campaign set out to do. `--resume` and `assay merge` continue from it. */
@@ -145,7 +150,8 @@ export const campaignPlanSchema = z.object({
   runs: z.array(
     campaignRunSchema
       .pick({ title: true, workload: true, nemesis: true, backend: true, seed: true })
-      .extend({ varied: z.boolean().optional() }),
+      // A calibrated run gets its times when the server has been measured. Its `nemesis` names its faults in words.
+      .extend({ varied: z.boolean().optional(), calibrated: z.boolean().optional() }),
   ),
   /** Kinds of fault that the runs on each backend inject. */
   faults: z.array(z.object({ backend: z.string(), kinds: z.array(z.enum(FAULT_KINDS)) })),
@@ -215,6 +221,8 @@ export const campaignRecordSchema = z.object({
   hunt: huntStateSchema.optional(),
   exploration: explorationStateSchema.optional(),
   proof: proofStateSchema.optional(),
+  /** The figures of the server from which the runs in Docker follow. Of merged shards: those of the first. */
+  calibration: calibrationSchema.optional(),
   /** Only in the record of a shard. */
   shard: shardSchema.optional(),
   /** The limit of `--budget`, and the titles of the runs for which there was no time. */

@@ -108,6 +108,10 @@ export const runOptionsSchema = z.object({
   /** Time within which the cluster must serve again after all faults are healed. */
   recoveryMs: z.number().positive(),
   concurrency: z.number().int().min(1),
+  /** Further clients for each node, which stay with it. Absent: none. */
+  nodeClients: z.number().int().min(0).max(100).optional(),
+  /** Time in which the servers must start. Absent: the backend's limit. */
+  startTimeoutMs: z.number().positive().optional(),
   /** Operations a second of all processes together, on an open-loop schedule. */
   rate: z.number().positive().max(1_000_000),
   operationTimeoutMs: z.number().positive(),
@@ -118,6 +122,16 @@ export const runOptionsSchema = z.object({
 });
 
 export type RunOptions = z.infer<typeof runOptionsSchema>;
+
+/** Whether its nemeses play sequences. The load then lasts until they have ended, and the time limit is only its least length. */
+export function hasSequences({ nemeses }: Pick<RunOptions, 'nemeses'>): boolean {
+  return nemeses.some(({ options }) => options.after === 'calm');
+}
+
+/** Number of all client processes at a time. */
+export function processesOf({ concurrency, nodes, nodeClients = 0 }: RunOptions): number {
+  return concurrency + nodes * nodeClients;
+}
 
 export const runRecordSchema = z.object({
   format: z.literal(1),

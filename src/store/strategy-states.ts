@@ -1,4 +1,5 @@
 import { z } from 'zod';
+import { calibrationSchema } from './calibration.js';
 import { runOptionsSchema } from './run-record.js';
 
 const natural = z.number().int().nonnegative();
@@ -32,6 +33,9 @@ export const searchSchema = z.object({
   systemOptions: z.record(z.string(), z.unknown()),
   nodes: z.number().int().optional(),
   workload: chosenWorkloadSchema.optional(),
+  /** What the user gave for runs on servers. */
+  calibration: calibrationSchema.optional(),
+  startTimeoutMs: z.number().optional(),
   /** Operations and injected faults of all runs. */
   operations: natural,
   faults: natural,

@@ -2,6 +2,7 @@ import { mkdtempSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { certify, loadCatalogue, ResultsStore, RUN_DEFAULTS, type RunRecord } from 'assay';
+import { LOAD_OPTIONS } from '../../src/store/campaign-record.js';
 
 /** Servers whose packaged version has a known bug. */
 const SERVERS = 'nats,pysyncobj,redis';
@@ -46,7 +47,7 @@ async function firstFind(system: string, seed: number): Promise<{ found: RunReco
   let runs = 0;
   try {
     await certify(
-      { ...defaults, system, systemOptions: {}, profile: 'quick', backends: ['docker'], seed },
+      { ...defaults, system, systemOptions: {}, profile: 'quick', backends: ['docker'], seed, drawnLoad: LOAD_OPTIONS },
       {
         catalogue: await loadCatalogue(process.cwd()),
         store: new ResultsStore(results),

@@ -50,6 +50,20 @@ const syncing = {
   }),
 } as System;
 
+function startWith(command: string[], startTimeoutMs?: number) {
+  return dockerBackend.start({
+    system: { ...syncing, node: { ...syncing.node, command: () => ({ command }) } } as System,
+    ...{
+      systemOptions: syncing.options.parse({}),
+      nodes: ['n1'],
+      kinds: ['power'],
+      random: new Random(1),
+      startTimeoutMs,
+    },
+    ...{ onNote: () => {}, onProgress: () => {}, signal: new AbortController().signal },
+  });
+}
+
 describe.skipIf(await lacksDocker())('a server whose power fails', () => {
   afterAll(() => removeImagesOf(new Engine().docker, syncing.name));
 
@@ -77,5 +91,19 @@ describe.skipIf(await lacksDocker())('a server whose power fails', () => {
       }
     }
     expect({ lines: lines.slice(0, 1), crashes }).toEqual({ lines: [], crashes: [] });
+  });
+
+  it('keeps what its start script has written without a sync', async () => {
+    const install = `cd /assay/data; [ -e made ] || { touch made; sync made; echo "require('http').createServer((_, r) => r.end()).listen(8080)" >conf.cjs; }`;
+    await using cluster = await startWith(['sh', '-c', `${install}; exec node conf.cjs`]);
+    const failure = await cluster.faults.inject({ kind: 'power', nodes: ['n1'] });
+    expect(await failure.undo()).toMatchObject({ confirmed: true });
+  });
+
+  it('has as long to start as the run says, and the error names the option', async () => {
+    await expect(startWith(['sleep', '60'], 500)).rejects.toMatchObject({
+      message: expect.stringContaining('n1 did not answer within 0.5 s'),
+      wayOut: expect.stringContaining('--start-timeout'),
+    });
   });
 });

@@ -39,9 +39,9 @@ import { serverOf } from './server.js';
 import { setUpCluster } from './set-up.js';
 import { ClockOffset, readTrace } from './trace.js';
 
-/** Longest wait until all nodes answer and agree on a leader. A wait before the system's set-up has the same limit. */
+/** Longest wait until all nodes answer and agree on a leader, unless the run has its own. A wait before the system's set-up has the same limit. */
 const READY_TIMEOUT_MS = 30_000;
-/** Time in which a restarted node must answer; later, its restart counts as failed. */
+/** Time in which a restarted node must answer, unless the run's limit on the start is longer. Later, its restart counts as failed. */
 const SERVING_TIMEOUT_MS = 15_000;
 const STOP_GRACE_SECONDS = 2;
 
@@ -175,6 +175,8 @@ export class DockerCluster implements Cluster {
     await Promise.all([...containers.values()].map((node) => node.examineLibraries(peerPorts)));
     for (const node of this.nodes) this.serving.add(node);
     await Promise.all(this.nodes.map((node) => this.readMachineClock(node)));
+    // Scripts that install a server rarely sync its configuration. A real machine has written it long before its power fails.
+    await Promise.all([...containers.values()].map((node) => node.syncOwnDisk()));
     if (this.options.onLog) await Promise.all([...containers.values()].map((node) => this.noteFirstLine(node)));
   }
 
@@ -188,6 +190,7 @@ export class DockerCluster implements Cluster {
       address: this.address,
       execute: async (node, command) => await this.container(node).executeBesideServer(command, 'server'),
       signal,
+      startTimeoutMs: this.options.startTimeoutMs,
       lost: this.lost,
       lastLines: (node) => this.lastLines(node),
     });
@@ -318,8 +321,8 @@ export class DockerCluster implements Cluster {
 
   /** Waits until all nodes answer and their statuses are as wanted. */
   private async untilReady(isReady: (statuses: ReadonlyMap<NodeId, NodeStatus>) => boolean): Promise<void> {
-    const { signal } = this.options;
-    const deadline = performance.now() + READY_TIMEOUT_MS;
+    const { signal, startTimeoutMs = READY_TIMEOUT_MS } = this.options;
+    const deadline = performance.now() + startTimeoutMs;
     for (;;) {
       signal.throwIfAborted();
       const answers = this.nodes.map(async (node) => [node, await this.ask(this.direct, node, 1000)] as const);
@@ -329,12 +332,12 @@ export class DockerCluster implements Cluster {
       if (silent.length === 0 && isReady(statuses)) return;
       await this.failIfGone(silent);
       if (performance.now() > deadline) {
-        const within = `within ${READY_TIMEOUT_MS / 1000} s`;
+        const within = `within ${startTimeoutMs / 1000} s`;
         const what =
           silent.length > 0
             ? `${silent.join(', ')} did not answer ${within}`
             : `the nodes agreed on no leader ${within} (${describeAnswers(statuses)})`;
-        throw await this.notReady(what, silent);
+        throw await this.notReady(what, silent, 'If the server needs longer, raise --start-timeout. ');
       }
       await wait(50);
     }
@@ -350,12 +353,12 @@ export class DockerCluster implements Cluster {
     }
   }
 
-  private async notReady(what: string, nodes: readonly NodeId[]): Promise<AssayError> {
+  private async notReady(what: string, nodes: readonly NodeId[], hint = ''): Promise<AssayError> {
     const [id = this.nodes[0]] = nodes;
     return new AssayError(
       'not-ready',
       `The cluster does not come up: ${what}${id === undefined ? '' : await this.lastLines(id)}`,
-      "Check the system's options; `assay doctor` examines the engine and this machine.",
+      `${hint}Check the system's options; \`assay doctor\` examines the engine and this machine.`,
     );
   }
 
@@ -367,7 +370,7 @@ export class DockerCluster implements Cluster {
   }
 
   private async untilServing(id: NodeId): Promise<boolean> {
-    const deadline = performance.now() + SERVING_TIMEOUT_MS;
+    const deadline = performance.now() + Math.max(SERVING_TIMEOUT_MS, this.options.startTimeoutMs ?? 0);
     while (performance.now() < deadline) {
       if ((await this.ask(this.direct, id, 500)).up) {
         await this.clocks.get(id)?.afterStart();

@@ -8,6 +8,8 @@ const TIMEOUT_MS = 60_000;
 interface SetUpParts extends SetUpContext<unknown> {
   readonly system: System;
   readonly signal: AbortSignal;
+  /** Raises the time limit. */
+  readonly startTimeoutMs?: number | undefined;
   /** Rejects if the cluster is lost in the meantime. */
   readonly lost: Promise<never>;
   /** The end of a node's log, to append to an error. */
@@ -17,7 +19,7 @@ interface SetUpParts extends SetUpContext<unknown> {
 /**
  * Has a system prepare its cluster.
  *
- * @throws AssayError `not-ready` if the system's code throws or takes longer than a minute
+ * @throws AssayError `not-ready` if the system's code throws or takes too long
  */
 export async function setUpCluster(parts: SetUpParts): Promise<void> {
   const { system, signal, lost, lastLines, nodes, requests, address, execute } = parts;
@@ -39,8 +41,9 @@ export async function setUpCluster(parts: SetUpParts): Promise<void> {
     },
   };
   const over = new AbortController();
-  const late = wait(TIMEOUT_MS, undefined, { signal: AbortSignal.any([signal, over.signal]) }).then(() => {
-    throw new Error(`it did not end within ${TIMEOUT_MS / 1000} s`);
+  const limitMs = Math.max(TIMEOUT_MS, parts.startTimeoutMs ?? 0);
+  const late = wait(limitMs, undefined, { signal: AbortSignal.any([signal, over.signal]) }).then(() => {
+    throw new Error(`it did not end within ${limitMs / 1000} s`);
   });
   try {
     await Promise.race([system.setUp?.(context), late, lost]);

@@ -1,9 +1,16 @@
-import type { ProcessId, RunEvent } from '../../history/events.js';
+import type { CompletionEvent, ProcessId, RunEvent } from '../../history/events.js';
+import type { NodeId } from '../../kernel/ids.js';
 import { type Micros, msFromUs } from '../../kernel/units.js';
+import type { Fault } from '../../ports/faults.js';
+import { onlyReads } from '../../run/only-reads.js';
+import type { Calibration } from '../../store/calibration.js';
 import type { Timing } from '../../store/strategy-states.js';
 import type { Observer } from '../run-request.js';
 
-/** Measures how fast the nodes are, in a run that cuts off one leader after the other and has no other faults. */
+/** Time after the first success in which connections are made and code is compiled. */
+const WARM_UP_US = 500_000;
+
+/** Measures how fast the nodes are, in a run that cuts off one leader after the other. It may also restart a node. */
 export class TimingMeter {
   private readonly invokedUs = new Map<ProcessId, Micros>();
   private readonly answersUs: Micros[] = [];
@@ -14,14 +21,28 @@ export class TimingMeter {
   private outageFromUs: Micros | undefined;
   private calmFromUs: Micros = 0;
   private hadCut = false;
+  /** The node that the latest cut has isolated. What it acknowledges shows no new leader. */
+  private cutOff: NodeId | undefined;
+  private startUs: Micros | undefined;
+  private restartUs: Micros | undefined;
+  /** When operations succeeded before the first fault, and when that began. */
+  private readonly calm: { readonly successesUs: Micros[]; untilUs?: Micros } = { successesUs: [] };
 
   readonly onEvent = (event: RunEvent): void => {
     const { timeUs } = event;
-    if (event.kind === 'phase' && event.phase === 'load') this.loadUs = timeUs;
+    if (event.kind === 'fault' || (event.kind === 'phase' && event.phase === 'heal')) {
+      this.calm.untilUs ??= (event.kind === 'fault' ? event.beganUs : undefined) ?? timeUs;
+    }
+    if (event.kind === 'phase' && event.phase === 'setup') this.startUs = timeUs;
+    else if (event.kind === 'phase' && event.phase === 'load') this.loadUs = timeUs;
     else if (event.kind === 'invoke') this.invokedUs.set(event.process, timeUs);
-    else if (event.kind === 'ok') this.succeeded(this.invokedUs.get(event.process) ?? timeUs, timeUs, event.f);
-    else if (event.kind === 'fault' && event.phase === 'inject') {
+    else if (event.kind === 'ok') this.succeeded(this.invokedUs.get(event.process) ?? timeUs, event);
+    else if (event.kind === 'fault' && event.fault.kind === 'kill') {
+      if (event.phase === 'heal') this.restartUs = timeUs - (event.beganUs ?? timeUs);
+      this.calmFromUs = event.phase === 'heal' ? timeUs : Number.POSITIVE_INFINITY;
+    } else if (event.kind === 'fault' && event.phase === 'inject') {
       this.hadCut = true;
+      this.cutOff = isolatedBy(event.fault);
       // Before the first success, the fault may have hit a mere candidate.
       if (this.firstSuccessUs !== undefined) this.outageFromUs = event.beganUs ?? timeUs;
       this.calmFromUs = Number.POSITIVE_INFINITY;
@@ -48,11 +69,29 @@ export class TimingMeter {
     };
   }
 
-  private succeeded(invokedUs: Micros, timeUs: Micros, f: string): void {
+  /** The figures of a server. Those that the run did not show are absent. */
+  calibration(): Calibration {
+    const { electionMs, answerMs, leaderless } = this.timing() ?? {};
+    const { successesUs, untilUs = 0 } = this.calm;
+    const fromUs = (successesUs[0] ?? untilUs) + WARM_UP_US;
+    const successes = successesUs.filter((timeUs) => timeUs >= fromUs && timeUs < untilUs).length;
+    return {
+      ...(this.startUs !== undefined && { startMs: Math.round(msFromUs(this.startUs)) }),
+      ...(this.restartUs !== undefined && { restartMs: Math.round(msFromUs(this.restartUs)) }),
+      ...(electionMs !== undefined && !leaderless && { electionMs }),
+      ...(answerMs !== undefined && { answerMs }),
+      ...(untilUs > fromUs && { rate: Math.round((1e6 * successes) / (untilUs - fromUs)) }),
+    };
+  }
+
+  private succeeded(invokedUs: Micros, event: CompletionEvent): void {
+    const { timeUs, node } = event;
+    if (this.calm.untilUs === undefined) this.calm.successesUs.push(timeUs);
     if (invokedUs >= this.calmFromUs && this.firstSuccessUs !== undefined) this.answersUs.push(timeUs - invokedUs);
     this.firstSuccessUs ??= timeUs - (this.loadUs ?? 0);
     // Nodes may answer reads without a leader.
-    if (this.outageFromUs === undefined || invokedUs < this.outageFromUs || f === 'read') return;
+    if (this.outageFromUs === undefined || invokedUs < this.outageFromUs || onlyReads(event)) return;
+    if (node !== undefined && node === this.cutOff) return;
     this.outagesUs.push(timeUs - this.outageFromUs);
     this.outageFromUs = undefined;
   }
@@ -61,6 +100,17 @@ export class TimingMeter {
 export function timingObserver(): Observer {
   const meter = new TimingMeter();
   return { onEvent: meter.onEvent, conclude: () => ({ timing: meter.timing() }) };
+}
+
+export function calibrationObserver(): Observer {
+  const meter = new TimingMeter();
+  return { onEvent: meter.onEvent, conclude: () => ({ calibration: meter.calibration() }) };
+}
+
+function isolatedBy(fault: Fault): NodeId | undefined {
+  const links = 'links' in fault ? fault.links : [];
+  const ends = links.slice(0, 1).flatMap(({ from, to }) => [from, to]);
+  return ends.find((node) => links.every(({ from, to }) => from === node || to === node));
 }
 
 function quantile(values: readonly number[], share: number): number | undefined {

@@ -9,8 +9,12 @@ import { RunCounts } from './run-counts.js';
 export const EVIDENCE = 'evidence';
 
 export interface EvidenceOptions {
-  /** The run's nemeses, with the kinds of faults that each may inject. */
-  readonly nemeses: readonly { readonly name: string; readonly kinds: readonly FaultKind[] }[];
+  /** The run's nemeses, with the kinds of faults that each may inject. A step of a sequence must play its round. */
+  readonly nemeses: readonly {
+    readonly name: string;
+    readonly kinds: readonly FaultKind[];
+    readonly isStep?: boolean;
+  }[];
   /** Kinds of faults that the nemeses would inject too, but that the backend or the system does not support, or that it is spared. */
   readonly leftOut?: readonly {
     readonly nemesis: string;
@@ -50,6 +54,7 @@ class EvidenceChecker implements Checker {
   private readonly counts = new RunCounts();
   /** For each nemesis that injected any fault: how many of its faults were confirmed by a probe. */
   private readonly confirmedBy = new Map<string, number>();
+  private readonly injectedBy = new Map<string, number>();
   private readonly unconfirmed: FaultEvent[] = [];
   private readonly words: NodeWords;
   /** Time span of the load. */
@@ -67,6 +72,7 @@ class EvidenceChecker implements Checker {
     const { phase, probe, nemesis } = event;
     if (!probe.confirmed) this.unconfirmed.push(event);
     if (phase === 'heal') return;
+    this.injectedBy.set(nemesis, (this.injectedBy.get(nemesis) ?? 0) + 1);
     this.confirmedBy.set(nemesis, (this.confirmedBy.get(nemesis) ?? 0) + (probe.confirmed ? 1 : 0));
   }
 
@@ -115,7 +121,11 @@ class EvidenceChecker implements Checker {
     if (ok < minOk)
       doubts.push(`only ${count(ok, 'operation')} succeeded in the whole run, at least ${grouped(minOk)} are needed`);
     const idle = nemeses.filter(({ name }) => !this.confirmedBy.has(name)).map(({ name }) => name);
-    if (idle.length > 0) doubts.push(`${idle.join(', ')} never injected a fault`);
+    if (idle.length > 0) doubts.push(`${[...new Set(idle)].join(', ')} never injected a fault`);
+    for (const [name, injected] of this.injectedBy) {
+      const steps = nemeses.filter((nemesis) => nemesis.isStep && nemesis.name === name).length;
+      if (injected < steps) doubts.push(`${name} played only ${injected} of its ${steps} steps`);
+    }
     const ineffective = nemeses.filter(({ name }) => this.confirmedBy.get(name) === 0).map(({ name }) => name);
     if (ineffective.length > 0) doubts.push(`no fault of ${ineffective.join(', ')} was confirmed by its probe`);
     const [first] = this.unconfirmed;

@@ -10,10 +10,12 @@ import { nodeTraitsOf, usualBackendsOf } from '../../contracts/node-traits.js';
 import type { System } from '../../contracts/system.js';
 import { AssayError } from '../../kernel/errors.js';
 import { whyNotRunnable } from '../../run/unsupported-faults.js';
+import type { Calibration } from '../../store/calibration.js';
 import { type CampaignRecord, LOAD_OPTIONS, type LoadOption } from '../../store/campaign-record.js';
 import { openCampaign } from '../../store/open-campaign.js';
 import { ResultsStore } from '../../store/results.js';
 import type { ChosenWorkload } from '../../store/strategy-states.js';
+import { calibrationFlag, noteUnusedServerFlags } from '../flags/calibration-flag.js';
 import {
   addCampaignFlags,
   type CampaignFlags,
@@ -26,9 +28,11 @@ import {
   checkBudgetFlag,
   type LoadFlags,
   loadFlags,
+  nodeClientsFlag,
   nodesFlag,
   randomSeed,
   recoveryFlag,
+  startTimeoutFlag,
 } from '../flags/load-flags.js';
 import { givenSystemOptions } from '../flags/system-flags.js';
 import { choiceFlag, integerFlag } from '../flags/typed-flags.js';
@@ -44,6 +48,9 @@ interface CertifyFlags extends LoadFlags, CampaignFlags {
   readonly plugins?: readonly string[];
   readonly variedRuns?: number;
   readonly recovery: number;
+  readonly calibration?: Calibration;
+  readonly startTimeout?: number;
+  readonly nodeClients?: number;
   readonly checkBudget: number;
   readonly signKey?: KeyObject;
 }
@@ -79,6 +86,10 @@ export function addCertify(program: Command, session: Session): void {
     .addOption(workloadFlag());
   for (const flag of loadFlags()) command.addOption(flag);
   command.addOption(recoveryFlag()).addOption(checkBudgetFlag());
+  command
+    .addOption(calibrationFlag())
+    .addOption(startTimeoutFlag('from the calibration'))
+    .addOption(nodeClientsFlag('6 in Docker'));
   addCampaignFlags(command, 'campaign', 'start no run that would end later than this; the report names those left out')
     .addOption(signKeyFlag())
     .addHelpText('after', `\n${DURATION_HELP}\n\n${EXAMPLES}`)
@@ -107,9 +118,11 @@ export function addCertify(program: Command, session: Session): void {
 function noteUnusedFlags(
   flags: CertifyFlags,
   { backends }: CampaignRecord,
-  { workloads, nemeses }: Catalogue,
+  catalogue: Catalogue,
   session: Session,
 ): void {
+  const { workloads, nemeses } = catalogue;
+  noteUnusedServerFlags(flags, backends, catalogue, session);
   if (flags.variedRuns && !hasVariedRuns(backends))
     session.noteUnused('--varied-runs', 'no varied runs are made in Docker');
   for (const name of flags.plugins ?? []) {
@@ -164,7 +177,10 @@ async function optionsOf(
     checkBudgetMs: flags.checkBudget,
     plugins: flags.plugins,
     variedRuns: flags.variedRuns,
-    drawnLoad: hasVariedRuns(backends) ? LOAD_OPTIONS.filter(isDefault) : [],
+    drawnLoad: LOAD_OPTIONS.filter(isDefault),
+    calibration: flags.calibration,
+    startTimeoutMs: flags.startTimeout,
+    nodeClients: flags.nodeClients,
   };
   session.note(`Certifying ${system.name} in ${backends.join(' and ')}, profile ${flags.profile}, seed ${seed}`);
   return options;

@@ -9,7 +9,9 @@ import { BACKEND_NAMES, mostlyWaits } from '../../contracts/traits.js';
 import { count } from '../../kernel/count.js';
 import { AssayError } from '../../kernel/errors.js';
 import { mostWaitingRuns } from '../../run/headroom.js';
+import { calibrationFlag, noteUnusedServerFlags } from '../flags/calibration-flag.js';
 import { workloadFlag } from '../flags/campaign-flags.js';
+import { startTimeoutFlag } from '../flags/load-flags.js';
 import { addSearchFlags, chosenSearch, type SearchFlags } from '../flags/search-flags.js';
 import { choiceFlag } from '../flags/typed-flags.js';
 import { loadPlugins } from '../load-plugins.js';
@@ -28,6 +30,8 @@ export function addHunt(program: Command, session: Session): void {
       BACKEND_NAMES,
     ),
     workloadFlag(),
+    calibrationFlag(),
+    startTimeoutFlag('from the calibration'),
     new Option('--without-traces', 'judge runs as if the nodes recorded no traces'),
   ])
     .addHelpText(
@@ -57,6 +61,7 @@ export function addHunt(program: Command, session: Session): void {
       const { record } = await performCampaign({ session, command, catalogue }, (environment) =>
         hunt(options, { ...environment, ...limits }),
       );
+      noteUnusedServerFlags(flags, record.backends, catalogue, session);
       session.printJson(huntFileOf(record));
     });
 }

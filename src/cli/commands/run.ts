@@ -9,10 +9,12 @@ import {
   checkBudgetFlag,
   type LoadFlags,
   loadFlags,
+  nodeClientsFlag,
   nodesFlag,
   randomSeed,
   recoveryFlag,
   seedFlag,
+  startTimeoutFlag,
 } from '../flags/load-flags.js';
 import { parsePluginSpec, parsePluginSpecs } from '../flags/parse-plugins.js';
 import { resultsFlag } from '../flags/results-flag.js';
@@ -29,6 +31,8 @@ interface RunFlags extends LoadFlags {
   readonly nemesis: string;
   readonly timeLimit: number;
   readonly recovery: number;
+  readonly startTimeout?: number;
+  readonly nodeClients?: number;
   readonly checkBudget: number;
   readonly seed?: number;
   readonly results: string;
@@ -47,10 +51,12 @@ export function addRun(program: Command, session: Session): void {
       ),
     )
     .addOption(nodesFlag())
+    .addOption(startTimeoutFlag('30s'))
     .optionsGroup('Clients:')
     .option('--workload <name>', 'what clients do; with options: register:keys=3,reads=0.8', RUN_DEFAULTS.workload);
   for (const flag of loadFlags()) command.addOption(flag);
   command
+    .addOption(nodeClientsFlag('0'))
     .optionsGroup('Faults:')
     .option(
       '--nemesis <names>',
@@ -79,6 +85,7 @@ function runOptions(systemName: string, flags: RunFlags, command: Command, catal
   const own = ownDefaultsOf(system, systemOptions);
   const chosen = <Flag extends keyof RunFlags>(flag: Flag, ofSystem: RunFlags[Flag] | undefined): RunFlags[Flag] =>
     command.getOptionValueSource(flag) === 'default' ? (ofSystem ?? flags[flag]) : flags[flag];
+  const { nodeClients, startTimeout: startTimeoutMs = own.startTimeoutMs } = flags;
   const workload = parsePluginSpec('workload', chosen('workload', own.workload));
   return {
     system: system.name,
@@ -96,6 +103,8 @@ function runOptions(systemName: string, flags: RunFlags, command: Command, catal
     concurrency: chosen('concurrency', own.concurrency),
     rate: chosen('rate', own.rate),
     operationTimeoutMs: chosen('operationTimeout', own.operationTimeoutMs),
+    ...(nodeClients && { nodeClients }),
+    ...(startTimeoutMs && { startTimeoutMs }),
     checkBudgetMs: flags.checkBudget,
     seed: flags.seed ?? randomSeed(),
   };

@@ -36,6 +36,16 @@ export function recoveryFlag(): Option {
   );
 }
 
+/** @param usual the default, in words */
+export function startTimeoutFlag(usual: string): Option {
+  return durationFlag('start-timeout', `time in which servers in Docker must start or restart (default: ${usual})`);
+}
+
+export function nodeClientsFlag(usual: string): Option {
+  const description = `further clients for each node, which stay with it (default: ${usual})`;
+  return integerFlag('node-clients', description, { min: 0, max: 100 });
+}
+
 export function checkBudgetFlag(): Option {
   return durationFlag('check-budget', 'time limit for each checker', RUN_DEFAULTS.checkBudgetMs);
 }

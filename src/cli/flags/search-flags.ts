@@ -3,6 +3,7 @@ import { earlierSearch, type SearchEnvironment, type SearchKind } from '../../ca
 import type { ExploreOptions } from '../../campaign/strategies/exact/explore.js';
 import type { Catalogue } from '../../catalogue/catalogue.js';
 import type { System } from '../../contracts/system.js';
+import type { Calibration } from '../../store/calibration.js';
 import { ResultsStore } from '../../store/results.js';
 import type { ChosenWorkload } from '../../store/strategy-states.js';
 import { addCampaignFlags, type CampaignFlags, requireSameShards } from './campaign-flags.js';
@@ -20,6 +21,8 @@ export interface SearchFlags extends CampaignFlags {
   readonly backend?: string;
   readonly workload?: ChosenWorkload;
   readonly withoutTraces?: boolean;
+  readonly calibration?: Calibration;
+  readonly startTimeout?: number;
   /** Of an exploration. */
   readonly faults?: number;
 }
@@ -66,6 +69,8 @@ export function chosenSearch(
     backend,
     workload,
     traces,
+    calibration: flags.calibration,
+    startTimeoutMs: flags.startTimeout,
   };
   const store = new ResultsStore(flags.results);
   const earlier =

@@ -11,6 +11,7 @@ import { formatDuration, usFromMs } from '../../kernel/units.js';
 import { describeUnknownRuns } from '../../report/campaign/unknown-runs.js';
 import { renderStory } from '../../report/terminal.js';
 import { ownFlagName, quote } from '../../run/replay-command.js';
+import { describeCalibration } from '../../store/calibration.js';
 import { CAMPAIGN_FILES, type CampaignRecord, type FoundFailure } from '../../store/campaign-record.js';
 import { HUNT_FILE, REPORT_FILE } from '../../store/results.js';
 import { describePlugins } from '../../store/users-plugins.js';
@@ -50,6 +51,7 @@ export function printCampaign({ record, folder }: Campaign, session: Session, sy
       : byVerdict(tally).unknown > 0 && describeTally(tally),
     !record.finished &&
       `Stopped after ${progress ? `${progress.done} of ${count(progress.of, 'run')}` : count(runsIn(tally), 'run')}. Their results are kept.`,
+    record.calibration && describeCalibration(record.calibration),
     evidence?.summary,
     evidence?.wayOut,
     ...failureLines(record, results),

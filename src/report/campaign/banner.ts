@@ -1,6 +1,7 @@
 import { LEADER_WORDS } from '../../contracts/node-words.js';
 import { count, grouped, pluralOf } from '../../kernel/count.js';
 import { formatDuration } from '../../kernel/units.js';
+import { describeCalibration } from '../../store/calibration.js';
 import type { CampaignRecord } from '../../store/campaign-record.js';
 import { describePlugins } from '../../store/users-plugins.js';
 import { leavesOpen } from '../../verdict/judge.js';
@@ -22,7 +23,7 @@ export function verdictWordOf({ finished, verdict }: CampaignRecord): string {
 
 /** The head of a campaign's page: the verdict with its reason, the figures, and the command that repeats the campaign. */
 export function campaignBanner(campaign: CampaignRecord): Markup {
-  const { verdict, startedAt, shard, usersPlugins } = campaign;
+  const { verdict, startedAt, shard, usersPlugins, calibration } = campaign;
   const { noun } = kindOf(campaign);
   const setting = [
     ...(isCertification(campaign) ? [`profile ${campaign.profile}`] : []),
@@ -36,7 +37,7 @@ export function campaignBanner(campaign: CampaignRecord): Markup {
 <h1>${verdictSign(verdict)}<span>${verdictWordOf(campaign)}</span></h1>
 <p class="subject"><b>${system}</b> on ${campaign.backends.join(' and ')}: ${setting.join(', ')}</p>
 <p class="lead">${narrative(campaign)}</p>
-${usersPlugins && html`<p class="subject">Your plugins: ${describePlugins(usersPlugins)}</p>\n`}<dl class="figures">${figuresOf(campaign).map(([label, value]) => html`<div><dt>${label}</dt><dd>${value}</dd></div>`)}</dl>
+${calibration && html`<p class="subject">${describeCalibration(calibration)}</p>\n`}${usersPlugins && html`<p class="subject">Your plugins: ${describePlugins(usersPlugins)}</p>\n`}<dl class="figures">${figuresOf(campaign).map(([label, value]) => html`<div><dt>${label}</dt><dd>${value}</dd></div>`)}</dl>
 <div class="replay"><code tabindex="0" role="group" aria-label="Command that repeats the ${noun}">${commandWords(campaign.command)}</code></div>
 </div></header>`;
 }

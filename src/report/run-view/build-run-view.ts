@@ -7,6 +7,7 @@ import { count } from '../../kernel/count.js';
 import { runNodes } from '../../kernel/ids.js';
 import { recordedFile } from '../../store/recorded-file.js';
 import { HISTORY_FILE, RunFolder, TRACE_FILE } from '../../store/results.js';
+import { processesOf } from '../../store/run-record.js';
 import { idleTreasons } from '../fault-effect.js';
 import { readTraffic } from '../messages/read-traffic.js';
 import { PhaseSurvey } from '../phases/phase-survey.js';
@@ -89,7 +90,7 @@ export async function buildRunView(folder: string, limits: ViewLimits = {}, outl
     traffic,
     aroundUs: limits.aroundUs,
     operations: columns,
-    lanes: run.options.concurrency,
+    lanes: processesOf(run.options),
     rate: history.load.rate(),
     latency: history.load.latency(),
     anomalyOperations: forcing,

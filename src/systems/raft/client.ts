@@ -43,15 +43,15 @@ export class RaftClient implements Client {
   private serial = 1;
 
   constructor(private readonly context: ClientContext<RaftClientOptions>) {
-    this.target = context.random.pick(context.nodes);
+    this.target = context.home ?? context.random.pick(context.nodes);
     this.attached = this.target;
     this.session = `${context.id}.0`;
   }
 
   async invoke(operation: Operation): Promise<Answer> {
-    const { clock, nodes, random, requests, options: chosen, timeoutMs } = this.context;
+    const { clock, nodes, random, requests, options: chosen, timeoutMs, home } = this.context;
     const deadlineUs = clock.nowUs() + usFromMs(timeoutMs);
-    if (chosen.roaming) this.target = random.pick(nodes);
+    if (chosen.roaming && home === undefined) this.target = random.pick(nodes);
     const isRead = operation.f === 'read';
     const session = isRead ? undefined : { client: this.session, serial: this.serial };
     const body = session ? { operation, session } : { operation };
@@ -62,7 +62,7 @@ export class RaftClient implements Client {
       const leftMs = (deadlineUs - clock.nowUs()) / 1000;
       if (leftMs < 1) break;
       const node = isRead && chosen.reads === 'follower' ? this.attached : this.target;
-      const attemptTimeoutMs = Math.min(leftMs, Math.max(200, timeoutMs / 8));
+      const attemptTimeoutMs = home === undefined ? Math.min(leftMs, Math.max(200, timeoutMs / 8)) : leftMs;
       const reply = await requests.request(node, {
         method: 'POST',
         path: '/operation',
@@ -79,6 +79,7 @@ export class RaftClient implements Client {
         unknown = attempt.error;
         if (!isRead && !chosen.retries) break;
       }
+      if (home !== undefined) break;
       const leader = attempt.kind === 'unsent' ? this.otherNode(attempt.leader, node) : undefined;
       this.switchNode(node, leader);
       // The first hint is followed at once, the next one after a pause: two nodes may each take the other for the

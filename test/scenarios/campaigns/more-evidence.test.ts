@@ -7,6 +7,7 @@ import { SIMULATED_TRAITS } from '../../../src/contracts/traits.js';
 import { SMALL, smallEnvironment } from '../../support/small-campaign.js';
 import { unreliable } from '../../support/unreliable-backend.js';
 
+const calibration = { startMs: 0, restartMs: 0, electionMs: 1400, answerMs: 10 };
 const HOUR_MS = 3_600_000;
 const packet = find('nemesis', 'packet', (await loadCatalogue('.')).nemeses);
 
@@ -17,7 +18,10 @@ async function certified(backend: Backend, more: readonly Nemesis[] = [], system
     ...small,
     catalogue: { ...small.catalogue, nemeses, backends: new Map([[backend.name, backend]]) },
   };
-  const { record } = await certify({ ...SMALL, rate: 15, systemOptions, backends: [backend.name] }, environment);
+  const { record } = await certify(
+    { ...SMALL, rate: 15, systemOptions, backends: [backend.name], calibration, nodeClients: 0 },
+    environment,
+  );
   return { record, environment };
 }
 
@@ -27,14 +31,14 @@ describe('a campaign in real time', () => {
     expect(record).toMatchObject({
       verdict: 'valid',
       replaced: [{ verdict: 'unknown' }],
-      progress: { done: 4, of: 4 },
+      progress: { done: 3, of: 3 },
     });
     expect(record.evidence?.summary).toContain(record.replaced?.[0]?.runId);
     await expect(resumeCampaign(record.id, environment)).rejects.toThrow('is complete');
   });
 
   it('gives up after two repetitions', async () => {
-    const { record } = await certified(unreliable((run) => run >= 4));
+    const { record } = await certified(unreliable((run) => run >= 3));
     expect(record).toMatchObject({ verdict: 'unknown', replaced: { length: 2 } });
   });
 

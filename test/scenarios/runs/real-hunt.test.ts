@@ -9,6 +9,7 @@ import { loadCatalogue } from '../../../src/catalogue/catalogue.js';
 import { REAL_TIME_TRAITS } from '../../../src/contracts/traits.js';
 import { messageOf } from '../../../src/kernel/errors.js';
 import { ResultsStore } from '../../../src/store/results.js';
+import { hasSequences } from '../../../src/store/run-record.js';
 import { temporaryFolder } from '../../support/program.js';
 
 const all = await loadCatalogue('.');
@@ -21,13 +22,16 @@ function catalogueWith(start: Backend['start'] = simBackend.start) {
   };
 }
 
+/** With all figures given, no run measures. */
+const FIGURES = { startMs: 0, restartMs: 0, electionMs: 700, answerMs: 10, rate: 100 };
+
 async function hunted({ runs, ...given }: Partial<SearchOptions> & { runs: number }, start?: Backend['start']) {
   const store = new ResultsStore(temporaryFolder());
   const { record } = await hunt(
-    { system: 'raft', systemOptions: {}, backend: 'other', nodes: 3, seed: 1, ...given },
+    { system: 'raft', systemOptions: {}, backend: 'other', nodes: 3, seed: 1, calibration: FIGURES, ...given },
     { catalogue: catalogueWith(start), store, signal: new AbortController().signal, shrinks: true, runs },
   );
-  return { record: huntFileOf(record), store, runs: store.named('') };
+  return { record: huntFileOf(record), campaign: record, store, runs: store.named('') };
 }
 
 describe('a hunt in real time', () => {
@@ -35,6 +39,28 @@ describe('a hunt in real time', () => {
     const { record, runs } = await hunted({ runs: 3 });
     expect(record).toMatchObject({ backend: 'other', verdict: 'valid', failures: [] });
     expect(runs).toEqual([]);
+  });
+
+  it('measures the servers first, and draws sequences and limits that suit them', async () => {
+    const limitsMs: (number | undefined)[] = [];
+    const { campaign } = await hunted({ runs: 2, calibration: { startMs: 50_000 } }, (options) => {
+      limitsMs.push(options.startTimeoutMs);
+      return simBackend.start(options);
+    });
+    expect(campaign.calibration).toMatchObject({
+      startMs: 50_000,
+      electionMs: expect.any(Number),
+      rate: expect.any(Number),
+    });
+    expect(campaign.command).toMatch(/--calibration start=50000ms,restart=\S+$/);
+    expect(limitsMs).toEqual([200_000, 200_000]);
+
+    const drawer = new RunDrawer({ system: 'raft', systemOptions: {}, backend: 'other' }, catalogueWith());
+    drawer.calibrate({ rate: 300 });
+    const runs = await Promise.all(Array.from({ length: 30 }, (_, seed) => drawer.draw(seed)));
+    expect(runs.filter(hasSequences).length).toBeGreaterThan(3);
+    expect(Math.max(...runs.map(({ rate }) => rate))).toBe(1200);
+    expect(runs.every(({ nodeClients }) => nodeClients === 6)).toBe(true);
   });
 
   it('keeps the first run with a violation and its story, and no other', async () => {

@@ -32,7 +32,7 @@ async function cluster(...modes: Mode[]) {
   }
   const requests = { request: () => Promise.reject(new Error('not over HTTP')) };
   const addresses: Record<string, { host: string; port: number }> = {};
-  const newClient = (seed = 1, timeoutMs = 1000) => {
+  const newClient = (seed = 1, timeoutMs = 1000, home?: string) => {
     const address = (node: string) => {
       const found = addresses[node] ?? nodes[node]?.address;
       if (!found) throw new Error(`no node ${node}`);
@@ -47,6 +47,7 @@ async function cluster(...modes: Mode[]) {
       random: new Random(seed),
       id: `c${seed}`,
       timeoutMs,
+      ...(home && { home }),
     };
     const client = connectedClient(context, {
       connect: (node) => connectLines(address(node)),
@@ -66,6 +67,15 @@ async function cluster(...modes: Mode[]) {
 }
 
 describe('a connected client', () => {
+  it('asks no other node than its home, unless the adapter has left that node out', async () => {
+    const { newClient, addresses } = await cluster('serves', 'serves', 'serves');
+    for (const seed of [1, 2, 3])
+      expect(await newClient(seed, 1000, 'n2').invoke(READ)).toMatchObject({ type: 'ok', node: 'n2' });
+    addresses.n2 = { host: '127.0.0.1', port: await freePort() };
+    expect(await newClient(1, 1000, 'n2').invoke(READ)).toMatchObject({ type: 'fail', node: 'n2' });
+    expect(await newClient(1, 1000, 'n9').invoke(READ)).toMatchObject({ type: 'ok' });
+  });
+
   it('stays with the node that answers, over one connection', async () => {
     const { nodes, newClient } = await cluster('serves', 'serves', 'serves');
     const client = newClient();

@@ -181,6 +181,11 @@ export class NodeContainer {
     if (exitCode !== 0) this.whyNoLibraries = output.trim() || `its examination ended with exit code ${exitCode}`;
   }
 
+  /** Makes all that is on the server's own disk durable. */
+  async syncOwnDisk(): Promise<void> {
+    if (this.spec.ownDisk !== undefined) await this.runScript('sync -f /assay/disk');
+  }
+
   async createSidecar(): Promise<void> {
     const { spec } = this;
     const { settings, control, others } = await startSidecar(this.engine, {

@@ -1,5 +1,6 @@
 import type { System } from '../../../contracts/system.js';
 import { commandLine, type Flag, ownFlagName, withOptions } from '../../../run/replay-command.js';
+import { calibrationText } from '../../../store/calibration.js';
 import type { CertifyOptions } from './certify.js';
 import { variedRunsOf } from './profiles.js';
 
@@ -19,6 +20,9 @@ export function certifyCommand(options: CertifyOptions, system?: Pick<System, 'o
     ...flag(!drawnLoad.includes('rate'), 'rate', options.rate),
     ...flag(!drawnLoad.includes('recoveryMs'), 'recovery', `${options.recoveryMs}ms`),
     ...flag(!drawnLoad.includes('operationTimeoutMs'), 'operation-timeout', `${options.operationTimeoutMs}ms`),
+    ...flag(options.nodeClients !== undefined, 'node-clients', options.nodeClients),
+    ...flag(options.startTimeoutMs !== undefined, 'start-timeout', `${options.startTimeoutMs}ms`),
+    ...flag(options.calibration !== undefined, 'calibration', calibrationText(options.calibration ?? {})),
     ['check-budget', `${options.checkBudgetMs}ms`],
     ['seed', String(options.seed)],
   ]);

@@ -1,10 +1,12 @@
 import { dirname } from 'node:path';
 import { catalogueFor } from '../../../catalogue/namesakes.js';
 import { AssayError } from '../../../kernel/errors.js';
+import type { Calibration } from '../../../store/calibration.js';
 import { type CampaignPlan, campaignPlanSchema, type LoadOption } from '../../../store/campaign-record.js';
 import { cannotResume, openCampaign } from '../../../store/open-campaign.js';
 import { ResultsStore } from '../../../store/results.js';
 import type { ChosenWorkload } from '../../../store/strategy-states.js';
+import { withCalibration } from '../../calibration/calibrate.js';
 import { type CampaignEnvironment, requireJobs, runCampaign } from '../../campaign.js';
 import { type Campaign, createCampaign } from '../../campaign-files.js';
 import { cellOf } from '../../run-summary.js';
@@ -36,8 +38,13 @@ export interface CertifyOptions {
   readonly plugins?: readonly string[] | undefined;
   /** Number of short runs with drawn options, clients and faults. Default: the profile's. */
   readonly variedRuns?: number | undefined;
-  /** Which of the values above are mere defaults, so that varied runs draw their own. Default: none. */
+  /** Which of the values above are mere defaults, so that varied runs draw their own, and runs on servers follow the calibration. Default: none. */
   readonly drawnLoad?: readonly LoadOption[] | undefined;
+  /** Figures of a server that take the place of measured ones. */
+  readonly calibration?: Calibration | undefined;
+  /** Of runs on servers. Default: they follow from the calibration. */
+  readonly startTimeoutMs?: number | undefined;
+  readonly nodeClients?: number | undefined;
 }
 
 export type CertifyEnvironment = Omit<CampaignEnvironment, 'runs' | 'shrinks' | 'onFailure'>;
@@ -105,7 +112,7 @@ export async function resumeCampaign(name: string, given: CertifyEnvironment): P
     }
     const isRedrawn = JSON.stringify(now.runs) !== JSON.stringify(plan.runs);
     const leftOut = [...planned.leftOut, ...(isRedrawn ? [REDRAWN] : [])];
-    const draft = { ...record, leftOut, command: planned.command };
+    const draft = { ...record, leftOut, command: withCalibration(planned.command, record, all) };
     // The campaign may lie in another results folder than the given one. All its runs belong next to it.
     const environment = { ...given, catalogue: planned.catalogue, store: new ResultsStore(dirname(folder.path)) };
     const strategy = new MatrixStrategy(draft, planned, environment);
@@ -124,6 +131,11 @@ function fixedPartOf({ runs, faults }: CampaignPlan): string {
 
 /** Parsed, so that a plan that is read from a file equals the same plan made anew. */
 function planOf({ options, steps, faults }: PlannedCampaign): CampaignPlan {
-  const runs = steps.map((step) => ({ ...cellOf(step.options, step.title), ...(isVaried(step) && { varied: true }) }));
+  const runs = steps.map((step) => ({
+    ...cellOf(step.options, step.title),
+    ...(isVaried(step) && { varied: true }),
+    // Each shard measures by itself, and all must have the same plan.
+    ...(step.paced && { nemesis: step.paced.label, calibrated: true }),
+  }));
   return campaignPlanSchema.parse({ options, runs, faults });
 }

@@ -7,6 +7,7 @@ import type {
   CampaignRecord,
   CampaignRun,
 } from '../../../store/campaign-record.js';
+import { calibrationTitle } from '../../calibration/calibrate.js';
 import { isOfShard } from '../../campaign.js';
 import { titlesMade } from '../../ledgers/listing-ledger.js';
 import { isInterrupted } from '../../run-summary.js';
@@ -28,7 +29,8 @@ export const MATRIX: Rules = {
     const progress = { done: own.filter(({ title }) => made.has(title)).length, of: own.length };
     if (!finished || shard || !plan?.runs.length) return { finished, progress };
     const evidence = judgeTogether(plan, runs, reach, budget);
-    if (varied.length > 0) evidence.summary += ` ${describeVariedRuns(varied)}`;
+    const drawn = varied.filter(({ title, options }) => title !== calibrationTitle(options.backend));
+    if (drawn.length > 0) evidence.summary += ` ${describeVariedRuns(drawn)}`;
     if (replaced.length > 0) evidence.summary += ` ${describeReplaced(replaced)}`;
     return { finished, progress, evidence };
   },
@@ -52,7 +54,8 @@ function judgeTogether(
   if (budget === undefined || budget.leftOut.length === 0) return judged();
   const { limitMs, leftOut } = budget;
   const share = `The budget of ${formatDuration(usFromMs(limitMs))} left out ${grouped(leftOut.length)} of ${count(plan.runs.length, 'run')}`;
-  const tested = new Set(runs.map(combinationOf));
+  const made = new Set(runs.map(({ title }) => title));
+  const tested = new Set([...runs, ...plan.runs.filter(({ title }) => made.has(title))].map(combinationOf));
   const untested = [...new Set(plan.runs.filter(({ varied }) => !varied).map(combinationOf))].filter(
     (combination) => !tested.has(combination),
   );

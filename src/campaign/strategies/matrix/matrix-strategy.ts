@@ -5,21 +5,27 @@ import { renderBriefHtml } from '../../../report/brief-html.js';
 import type { CampaignPlan, CampaignRecord } from '../../../store/campaign-record.js';
 import { REPORT_FILE, RunFolder, TRACE_FILE } from '../../../store/results.js';
 import { causesOf } from '../../../verdict/causes.js';
+import { Calibrator, calibrationTitle } from '../../calibration/calibrate.js';
 import { type CampaignEnvironment, isOfShard } from '../../campaign.js';
 import { titlesMade } from '../../ledgers/listing-ledger.js';
 import { isRepeatedByResume, type RunSummary } from '../../run-summary.js';
 import { oneRun, type Strategy, type Turn } from '../../strategy.js';
 import { reachOf, sumOfReaches } from './campaign-coverage.js';
+import type { CampaignStep } from './campaign-step.js';
 import { MATRIX } from './conclude-campaign.js';
 import { nextForEvidence } from './more-evidence.js';
-import { type CampaignStep, isVaried, type PlannedCampaign } from './plan-campaign.js';
+import { isVaried, type PlannedCampaign } from './plan-campaign.js';
 import { VARIED_RUNS } from './profiles.js';
+import { MEETINGS, restartsTooSlowly } from './server-runs.js';
+import { chosenIn } from './server-steps.js';
 
 /** Makes the planned runs of a certification, and further ones if these tested too little. */
 export class MatrixStrategy implements Strategy {
   readonly rules = MATRIX;
   /** The steps of this shard. */
   private readonly steps: readonly CampaignStep[];
+  private readonly calibrator: Calibrator;
+  private hasMeasured = false;
 
   constructor(
     private readonly record: CampaignRecord,
@@ -28,6 +34,8 @@ export class MatrixStrategy implements Strategy {
   ) {
     const { budgetMs } = environment;
     this.steps = planned.steps.filter((_, index) => isOfShard(index, record.shard));
+    this.calibrator = new Calibrator(record, chosenIn(planned.options, planned.catalogue), planned.catalogue);
+    for (const step of this.steps.filter(({ paced }) => paced?.label === MEETINGS)) this.notePairsLeftOut(step);
     record.budget = budgetMs === undefined ? undefined : { limitMs: budgetMs, leftOut: [] };
   }
 
@@ -46,7 +54,14 @@ export class MatrixStrategy implements Strategy {
     const first = noTime ? varied.slice(0, VARIED_RUNS.quick) : varied;
     for (const step of new Set([...first, ...(noTime ? broadFirst(steps, record.seed) : steps)])) {
       if (made.has(step.title)) continue;
-      yield this.turnOf(step, () => noTime?.push(step.title));
+      if (step.paced) yield* this.calibration(step);
+      if (step.paced && record.calibration === undefined) {
+        // A server that did not start for its calibration would fail every run in the same way.
+        if (!this.hasFailedToMeasure(step)) noTime?.push(step.title);
+        continue;
+      }
+      if (step.paced?.label === MEETINGS) this.notePairsLeftOut(step);
+      yield this.turnOf(this.paced(step), () => noTime?.push(step.title));
       // Repeats an inconclusive run now: after the last planned run, the budget may be used up.
       if (noTime) yield* this.forEvidence(false);
     }
@@ -54,10 +69,43 @@ export class MatrixStrategy implements Strategy {
     yield* this.forEvidence(!noTime?.length);
   }
 
+  /** Measures the server before its first run. A resumed campaign keeps its figures. */
+  private *calibration(step: CampaignStep): Generator<Turn | 'wait'> {
+    const { calibrator, planned, record } = this;
+    if (this.hasMeasured || (record.calibration && !this.hasFailedToMeasure(step))) return;
+    this.hasMeasured = true;
+    const { backend } = step.options;
+    const { options } = planned.steps.find((each) => each.options.backend === backend) ?? step;
+    const like = { ...options, seed: hash32(calibrationTitle(backend), options.seed) };
+    yield {
+      propose: (before) => (before ? undefined : calibrator.request(like)),
+      leaveOut: () => {},
+      learn: ([run]) => run && calibrator.learn(run),
+    };
+    yield 'wait';
+  }
+
+  private notePairsLeftOut({ options }: CampaignStep): void {
+    const { record, planned } = this;
+    if (!restartsTooSlowly(planned.options.profile, record.calibration ?? {})) return;
+    const text = `most pairs of faults that both take a node away, on ${options.backend} (restarts are slow; --profile standard has them)`;
+    record.leftOut = [...new Set([text, ...record.leftOut])];
+  }
+
+  private hasFailedToMeasure({ options }: CampaignStep): boolean {
+    return this.record.runs.some((run) => run.title === calibrationTitle(options.backend) && isRepeatedByResume(run));
+  }
+
+  private paced(step: CampaignStep): CampaignStep {
+    return step.paced ? { ...step, options: step.paced.optionsFor(this.record.calibration ?? {}) } : step;
+  }
+
   /** @param isAllMade whether no planned run is left that could test a kind of fault */
   private *forEvidence(isAllMade: boolean): Generator<Turn | 'wait'> {
-    const { record, planned, steps } = this;
-    const faults: CampaignPlan['faults'] = isAllMade && !record.shard ? planned.faults : [];
+    const { record, planned } = this;
+    const steps = this.steps.map((step) => this.paced(step));
+    const isUnmeasured = steps.some(({ paced }) => paced) && record.calibration === undefined;
+    const faults: CampaignPlan['faults'] = isAllMade && !record.shard && !isUnmeasured ? planned.faults : [];
     for (let hasTime = true; hasTime; ) {
       const step = nextForEvidence(steps, faults, record, planned.catalogue);
       if (step === undefined) return;
@@ -68,7 +116,7 @@ export class MatrixStrategy implements Strategy {
     }
   }
 
-  private turnOf({ repetition: _, ...request }: CampaignStep, leaveOut: () => void): Turn {
+  private turnOf({ repetition: _, paced: __, ...request }: CampaignStep, leaveOut: () => void): Turn {
     return { propose: oneRun(() => request), leaveOut, learn: ([run]) => run && this.learn(run, isVaried(request)) };
   }
 

@@ -4,12 +4,16 @@ import { hash32 } from '../../../kernel/hash.js';
 import type { FaultKind } from '../../../ports/faults.js';
 import { withOptions } from '../../../run/replay-command.js';
 import { kindChoices } from '../../../run/unsupported-faults.js';
+import type { Calibration } from '../../../store/calibration.js';
 import type { CampaignPlan, CampaignRecord, CampaignRun } from '../../../store/campaign-record.js';
 import type { RunOptions } from '../../../store/run-record.js';
 import { mayRepeat } from '../../../verdict/doubt.js';
 import { doubtOfListed } from '../../../verdict/tally.js';
+import { paceOf } from '../../calibration/pace.js';
+import type { CampaignStep } from './campaign-step.js';
 import { hardlyTested } from './operations-under-faults.js';
-import type { CampaignStep } from './plan-campaign.js';
+import { SERVER_EFFORTS } from './profiles.js';
+import { longRounds, timeForRounds } from './server-runs.js';
 
 /** How often a run is repeated, and how many runs are added for one kind of fault. */
 const MOST_AGAIN = 2;
@@ -24,7 +28,7 @@ const MOST_AGAIN = 2;
 export function nextForEvidence(
   steps: readonly CampaignStep[],
   faults: CampaignPlan['faults'],
-  { runs, replaced = [] }: Pick<CampaignRecord, 'runs' | 'replaced'>,
+  { runs, replaced = [], calibration }: Pick<CampaignRecord, 'runs' | 'replaced' | 'calibration'>,
   catalogue: Catalogue,
 ): CampaignStep | undefined {
   const repetitions = ({ title }: CampaignRun) => replaced.filter((run) => run.title === title).length;
@@ -32,7 +36,7 @@ export function nextForEvidence(
   const open = runs.filter(({ verdict }) => verdict !== 'valid');
   if (!open.every((run) => wasUnlucky(run) && repetitions(run) < MOST_AGAIN)) return undefined;
   const extras = (backend: string, kind: FaultKind) =>
-    traitsOf(backend, catalogue).virtualTime ? [] : runsWithOnly(kind, backend, steps, catalogue);
+    traitsOf(backend, catalogue).virtualTime ? [] : runsWithOnly(kind, backend, steps, catalogue, calibration);
   const [first] = open;
   if (first) {
     const all = [...steps, ...faults.flatMap(({ backend, kinds }) => kinds.flatMap((kind) => extras(backend, kind)))];
@@ -57,6 +61,7 @@ function runsWithOnly(
   backend: string,
   steps: readonly CampaignStep[],
   catalogue: Catalogue,
+  calibration: Calibration | undefined,
 ): CampaignStep[] {
   const planned = steps.map(({ options }) => options).filter((options) => options.backend === backend);
   const choices = [...new Set(planned.flatMap(({ nemeses }) => nemeses.map(({ name }) => name)))].flatMap((name) => {
@@ -69,11 +74,15 @@ function runsWithOnly(
   const [best] = choices
     .filter(({ kinds }) => kinds.includes(kind))
     .sort((left, right) => left.kinds.length - right.kinds.length);
-  const [like] = planned;
+  const [like] = planned.toSorted((left, right) => left.rate - right.rate);
   if (best === undefined || like === undefined) return [];
+  const { tempo } = paceOf(calibration ?? {});
+  const isPaced = steps.some(({ paced, options }) => paced && options.backend === backend);
+  const nemesis = isPaced ? { ...best.spec, options: { ...best.spec.options, ...longRounds(tempo) } } : best.spec;
+  const timeLimitMs = isPaced ? timeForRounds(tempo, SERVER_EFFORTS.quick.timeLimitMs) : like.timeLimitMs;
   return Array.from({ length: MOST_AGAIN }, (_, repetition) => {
     const title = `${like.workload} × ${withOptions(best.spec.name, best.spec.options)} (${backend}, added run ${repetition + 1})`;
-    const options: RunOptions = { ...like, nemeses: [best.spec], seed: hash32(title, like.seed) };
+    const options: RunOptions = { ...like, nemeses: [nemesis], timeLimitMs, seed: hash32(title, like.seed) };
     return { title, repetition, options, keeps: 'always' };
   });
 }

@@ -3,30 +3,24 @@ import { usersPluginsAmong } from '../../../catalogue/namesakes.js';
 import { asWritten, parseOptions } from '../../../catalogue/parse-options.js';
 import { wordsOf } from '../../../contracts/node-words.js';
 import type { System } from '../../../contracts/system.js';
-import { mostlyWaits, traitsByName } from '../../../contracts/traits.js';
 import { AssayError } from '../../../kernel/errors.js';
-import { hash32 } from '../../../kernel/hash.js';
-import { FAULT_KINDS } from '../../../ports/faults.js';
+import { FAULT_KINDS, type FaultKind } from '../../../ports/faults.js';
 import { planRun, requireRunnable } from '../../../run/plan-run.js';
-import { withOptions } from '../../../run/replay-command.js';
 import { byDefault, sparedFaults } from '../../../run/unsupported-faults.js';
 import { validateRunOptions } from '../../../run/validate-run-options.js';
 import type { CampaignPlan } from '../../../store/campaign-record.js';
-import type { RunOptions } from '../../../store/run-record.js';
 import type { UsersPlugin } from '../../../store/users-plugins.js';
+import { runsServers } from '../../calibration/calibrate.js';
 import type { RunRequest } from '../../run-request.js';
+import { type CampaignStep, stepFor } from './campaign-step.js';
 import type { CertifyOptions } from './certify.js';
 import { certifyCommand } from './certify-command.js';
 import { choosePlugins } from './chosen-plugins.js';
 import { variedRunsOf, varyingBackend } from './profiles.js';
 import { matrixOf, type PlannedRun } from './run-matrix.js';
+import { forSize } from './server-runs.js';
+import { olderRunsOf, serverSteps, simulatedSteps } from './server-steps.js';
 import { planVariedRuns } from './varied-runs.js';
-
-/** A run that a campaign will perform. */
-export interface CampaignStep extends RunRequest {
-  /** Index among the runs that differ by their seeds alone. */
-  readonly repetition: number;
-}
 
 /** Whether the run's options were drawn. It gets a folder only if it fails. */
 export function isVaried({ keeps }: RunRequest): boolean {
@@ -77,14 +71,21 @@ export async function planCampaign(
     if (unavailable) throw new AssayError('no-engine', unavailable.reason, unavailable.wayOut);
     const abilities = await backend.abilities(system, FAULT_KINDS, systemOptions);
     requireRunnable(system, backend, abilities);
-    const wanted = byDefault(abilities, system, systemOptions);
+    const able = runsServers(traits) ? forSize(abilities, options.nodes ?? system.defaultNodes) : abilities;
+    const wanted = byDefault(able, system, systemOptions);
     const matrix = matrixOf(options.profile, name, system, wanted, catalogue, chosen);
-    const wasPlanned = ({ workload }: PlannedRun) =>
+    const wasPlanned = ({ options: { workload } }: CampaignStep) =>
       chosen !== undefined || (earlier?.runs.some((run) => run.backend === name && run.workload === workload) ?? true);
-    for (const planned of matrix.runs.filter(wasPlanned)) {
-      const run = optionsOf(options, system, name, planned);
-      validateRunOptions(system, systemOptions, run, traits);
-      steps.push({ title: titleOf(name, planned), repetition: planned.repetition, options: run, keeps: 'always' });
+    const stepOf = (planned: PlannedRun) => stepFor(options, system, name, planned);
+    const older = runsServers(traits) && earlier ? olderRunsOf(earlier, name) : undefined;
+    const place = { system, abilities: wanted, catalogue, chosen };
+    const own =
+      runsServers(traits) && !older
+        ? serverSteps(options, name, place)
+        : [...(older ?? matrix.runs).map(stepOf), ...simulatedSteps(options, name, place, earlier)];
+    for (const step of own.filter(wasPlanned)) {
+      validateRunOptions(system, systemOptions, step.options, traits);
+      steps.push(step);
     }
     const first = steps.find((step) => step.options.backend === name);
     const varies = first !== undefined && name === varyingBackend(options.backends);
@@ -96,10 +97,14 @@ export async function planCampaign(
       steps.push(...varied.steps.filter(({ title }) => titles?.has(title) ?? true));
       leftOut.push(...varied.leftOut);
     }
-    faults.push({ backend: name, kinds: [...matrix.kinds] });
+    faults.push({
+      backend: name,
+      kinds:
+        earlier?.faults.find((each) => older && each.backend === name)?.kinds ?? kindsIn(own, matrix.kinds, catalogue),
+    });
     // What a flag would add comes first: the terminal shows only a few.
-    leftOut.unshift(...sparedFaults(abilities, wanted));
-    leftOut.push(...matrixOf(options.profile, name, system, abilities, catalogue, chosen).leftOut);
+    leftOut.unshift(...sparedFaults(able, wanted));
+    leftOut.push(...matrixOf(options.profile, name, system, able, catalogue, chosen).leftOut);
   }
   const used = steps.map((step) => namesOf(step.options));
   const workloads = used.flatMap((names) => names.workloads);
@@ -110,29 +115,14 @@ export async function planCampaign(
   return { options, command, words: wordsOf(system, systemOptions), catalogue, usersPlugins, steps, faults, leftOut };
 }
 
-function optionsOf(options: CertifyOptions, system: System, backend: string, run: PlannedRun): RunOptions {
-  return {
-    system: options.system,
-    systemOptions: { ...options.systemOptions },
-    backend,
-    nodes: options.nodes ?? system.defaultNodes,
-    workload: run.workload,
-    workloadOptions: { ...options.onlyWorkload?.options },
-    nemeses: [...run.nemeses],
-    timeLimitMs: run.timeLimitMs,
-    recoveryMs: options.recoveryMs,
-    concurrency: options.concurrency,
-    rate: options.rate,
-    operationTimeoutMs: options.operationTimeoutMs,
-    checkBudgetMs: options.checkBudgetMs,
-    // Depends on the campaign's seed and the run's title only, so that a new workload or nemesis changes no other run.
-    seed: hash32(`${titleOf(backend, run)} #${run.repetition}`, options.seed % 0x1_0000_0000),
-  };
-}
-
-function titleOf(backend: string, { workload, nemeses, repetition }: PlannedRun): string {
-  const isPlain = mostlyWaits(traitsByName(backend));
-  const faults =
-    nemeses.map(({ name, options }) => (isPlain ? name : withOptions(name, options))).join(' + ') || 'no faults';
-  return `${workload} × ${faults} (${backend}${repetition > 0 ? `, seed ${repetition + 1}` : ''})`;
+/** Those of the kinds that some step may inject. Evidence is demanded for no other. */
+function kindsIn(steps: readonly CampaignStep[], kinds: readonly FaultKind[], { nemeses }: Catalogue): FaultKind[] {
+  const planned = steps
+    .flatMap(({ options }) => options.nemeses)
+    .flatMap(({ name, options }) => {
+      const nemesis = find('nemesis', name, nemeses);
+      const own = Object.entries(options).filter(([option]) => option in nemesis.options.shape);
+      return nemesis.needs(nemesis.options.parse(Object.fromEntries(own)));
+    });
+  return kinds.filter((kind) => planned.includes(kind));
 }

@@ -9,29 +9,41 @@ export interface Effort {
   readonly timeLimitMs: number;
   /** Seeds for each combination of a workload and nemeses. */
   readonly seeds: number;
-  /** `each and all`: runs without faults, with each nemesis alone, and with all together. `halves`: half of them at a time. */
-  readonly nemeses: 'each and all' | 'halves';
   /** `first`: `register` or else the first by name, and those of the user's folder. */
   readonly workloads: 'all' | 'first';
 }
 
-/** A virtual second costs little computing time, a real one costs a second, and runs that mostly wait share theirs. */
-export const EFFORTS: Readonly<Record<ProfileName, Readonly<Record<'virtual' | 'real' | 'waiting', Effort>>>> = {
+/** A virtual second costs little computing time, and runs that mostly wait share theirs. */
+export const EFFORTS: Readonly<Record<ProfileName, Readonly<Record<'virtual' | 'waiting', Effort>>>> = {
   quick: {
-    virtual: { timeLimitMs: 60_000, seeds: 1, nemeses: 'each and all', workloads: 'all' },
-    real: { timeLimitMs: 30_000, seeds: 2, nemeses: 'halves', workloads: 'first' },
-    waiting: { timeLimitMs: 30_000, seeds: 1, nemeses: 'each and all', workloads: 'first' },
+    virtual: { timeLimitMs: 60_000, seeds: 1, workloads: 'all' },
+    waiting: { timeLimitMs: 30_000, seeds: 1, workloads: 'first' },
   },
   standard: {
-    virtual: { timeLimitMs: 60_000, seeds: 5, nemeses: 'each and all', workloads: 'all' },
-    real: { timeLimitMs: 60_000, seeds: 1, nemeses: 'each and all', workloads: 'first' },
-    waiting: { timeLimitMs: 60_000, seeds: 3, nemeses: 'each and all', workloads: 'first' },
+    virtual: { timeLimitMs: 60_000, seeds: 5, workloads: 'all' },
+    waiting: { timeLimitMs: 60_000, seeds: 3, workloads: 'first' },
   },
   thorough: {
-    virtual: { timeLimitMs: 120_000, seeds: 50, nemeses: 'each and all', workloads: 'all' },
-    real: { timeLimitMs: 120_000, seeds: 2, nemeses: 'each and all', workloads: 'all' },
-    waiting: { timeLimitMs: 120_000, seeds: 10, nemeses: 'each and all', workloads: 'all' },
+    virtual: { timeLimitMs: 120_000, seeds: 50, workloads: 'all' },
+    waiting: { timeLimitMs: 120_000, seeds: 10, workloads: 'all' },
   },
+};
+
+/** What a profile does with servers, besides the sequences of faults. */
+interface ServerEffort {
+  /** The least time of a run whose nemeses play rounds at random. */
+  readonly timeLimitMs: number;
+  readonly seeds: number;
+  /** Whether there is a run with each nemesis alone, and one with all. */
+  readonly eachNemesis: boolean;
+  /** Whether every workload gets what the main one does. */
+  readonly everyWorkload: boolean;
+}
+
+export const SERVER_EFFORTS: Readonly<Record<ProfileName, ServerEffort>> = {
+  quick: { timeLimitMs: 30_000, seeds: 1, eachNemesis: false, everyWorkload: false },
+  standard: { timeLimitMs: 60_000, seeds: 1, eachNemesis: true, everyWorkload: false },
+  thorough: { timeLimitMs: 120_000, seeds: 2, eachNemesis: true, everyWorkload: true },
 };
 
 /** Number of short simulated runs with drawn options, clients and faults. */

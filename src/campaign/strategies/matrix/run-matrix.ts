@@ -2,14 +2,13 @@ import { type Catalogue, originOf, traitsOf } from '../../../catalogue/catalogue
 import type { Nemesis } from '../../../contracts/nemesis.js';
 import { areGuests } from '../../../contracts/node-traits.js';
 import type { Abilities, System } from '../../../contracts/system.js';
-import { mostlyWaits } from '../../../contracts/traits.js';
 import type { Workload } from '../../../contracts/workload.js';
 import type { FaultKind } from '../../../ports/faults.js';
 import { workloadsFor } from '../../../run/plan-run.js';
 import { ownCauses, supportOf } from '../../../run/unsupported-faults.js';
 import type { RunOptions } from '../../../store/run-record.js';
 import { acceptedBy } from '../random/option-space.js';
-import { EFFORTS, type Effort, type ProfileName } from './profiles.js';
+import { EFFORTS, type ProfileName } from './profiles.js';
 
 type NemesisSpec = RunOptions['nemeses'][number];
 
@@ -31,7 +30,7 @@ export interface RunMatrix {
 }
 
 /**
- * The runs of a profile for one system on one backend: workloads × nemeses × seeds.
+ * The runs of a profile for one system on a backend whose runs go side by side: workloads × nemeses × seeds.
  *
  * @param chosen the only workload. Default: those of the profile
  */
@@ -44,12 +43,9 @@ export function matrixOf(
   chosen?: Workload,
 ): RunMatrix {
   const traits = traitsOf(backend, catalogue);
-  const pace = traits.virtualTime ? 'virtual' : mostlyWaits(traits) ? 'waiting' : 'real';
+  const pace = traits.virtualTime ? 'virtual' : 'waiting';
   const effort = EFFORTS[profile][pace];
-  const offered = (chosen ? [chosen] : workloadsFor(system, catalogue))
-    // `register` comes first, because every system offers it.
-    .sort((a, b) => Number(b.name === 'register') - Number(a.name === 'register') || a.name.localeCompare(b.name));
-  const workloads = offered.filter(
+  const workloads = offeredWorkloads(system, catalogue, chosen).filter(
     (workload, index) => effort.workloads === 'all' || index === 0 || originOf(workload) === 'folder',
   );
   const nemeses = [...catalogue.nemeses.values()].map((nemesis) => ({
@@ -59,7 +55,7 @@ export function matrixOf(
   }));
   const possible = nemeses.filter(({ kinds }) => kinds.length > 0);
   const specs = possible.map(({ name, options }) => ({ name, options }));
-  const combinations = combine(effort, specs, ALONE[pace]);
+  const combinations = combine(specs, ALONE[pace]);
   const runs = workloads.flatMap((workload) =>
     (workload.onlyTogether && !chosen ? combinations.slice(-1) : combinations).flatMap((combination) =>
       Array.from({ length: effort.seeds }, (_, repetition) => ({
@@ -79,8 +75,15 @@ export function matrixOf(
   };
 }
 
+/** `register` comes first, because most systems offer it. */
+export function offeredWorkloads(system: System, catalogue: Catalogue, chosen?: Workload): Workload[] {
+  return (chosen ? [chosen] : workloadsFor(system, catalogue)).sort(
+    (a, b) => Number(b.name === 'register') - Number(a.name === 'register') || a.name.localeCompare(b.name),
+  );
+}
+
 /** Options of a nemesis that has a run to itself. */
-const ALONE = { virtual: { duration: 'any' }, real: {}, waiting: { interval: '3s' } } as const;
+const ALONE = { virtual: { duration: 'any' }, waiting: { interval: '3s' } } as const;
 
 /**
  * A plan cannot wait for the timing of the nodes, so its faults outlast elections of 2 to 4 s. Nodes that take their timeouts from
@@ -100,15 +103,7 @@ function forGuests({ damagesFiles, options }: Nemesis): NemesisSpec['options'] {
  * @param alone options of a nemesis that has a run to itself. Its faults may last for long; among others, they would keep the
  * other nemeses from their turns.
  */
-function combine({ nemeses }: Effort, all: readonly NemesisSpec[], alone: NemesisSpec['options']): NemesisSpec[][] {
-  if (nemeses === 'each and all') {
-    const each = all.map(({ name, options }) => [{ name, options: { ...options, ...alone } }]);
-    return [[], ...each, ...(all.length > 1 ? [[...all]] : [])];
-  }
-  if (all.length === 0) return [[]];
-  // Two halves, because the cluster would hardly serve clients under all nemeses together. In alphabetical order, the
-  // nemeses alternate between the halves. So `kill` runs with `partition`, and `pause` with `packet`: each half
-  // disturbs both processes and the network.
-  const halves = [0, 1].map((half) => all.filter((_, index) => index % 2 === half));
-  return halves.filter((half) => half.length > 0);
+function combine(all: readonly NemesisSpec[], alone: NemesisSpec['options']): NemesisSpec[][] {
+  const each = all.map(({ name, options }) => [{ name, options: { ...options, ...alone } }]);
+  return [[], ...each, ...(all.length > 1 ? [[...all]] : [])];
 }

@@ -11,8 +11,8 @@ import { LOAD_OPTIONS, type VariedRun } from '../../../store/campaign-record.js'
 import type { RunOptions } from '../../../store/run-record.js';
 import { RunDrawer } from '../random/draw-run.js';
 import { measureGuests } from '../random/measure-guests.js';
+import type { CampaignStep } from './campaign-step.js';
 import type { CertifyOptions } from './certify.js';
-import type { CampaignStep } from './plan-campaign.js';
 
 /** Drawings for one run. The user's choices may rule out some. */
 const MAX_DRAWINGS = 10;

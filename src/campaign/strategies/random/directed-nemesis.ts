@@ -1,3 +1,6 @@
+import type { Random } from '../../../kernel/random.js';
+import { asMs, between } from './option-space.js';
+
 export type Range = readonly [from: number, to: number];
 
 /**
@@ -29,6 +32,34 @@ export interface DirectedNemesis {
 }
 
 export type DirectedSchedule = readonly DirectedNemesis[];
+
+interface Stretch {
+  readonly tempo: number;
+  /** Factor for faults that must last until an outage counts. Default: 1. */
+  readonly outageFactor?: number;
+  /** Limit on options that are durations. Default: none. */
+  readonly longestMs?: number;
+}
+
+/** Draws the options of a nemesis from its ranges. */
+export function drawNemesis(
+  { name, options, lastsMs, pausesMs, isWaitedOut }: DirectedNemesis,
+  random: Random,
+  { tempo, outageFactor = 1, longestMs = Number.POSITIVE_INFINITY }: Stretch,
+): { name: string; options: Record<string, string>; durationMs: number; intervalMs: number } {
+  const range = ([from, to]: Range) => between(random, { from, to });
+  const durationMs = range(lastsMs) * (isWaitedOut ? outageFactor : tempo);
+  const intervalMs = range(pausesMs) * (isWaitedOut ? 1 : tempo);
+  const drawn = Object.entries(options).map(([option, value]) => {
+    if (typeof value === 'string') return [option, value];
+    return [
+      option,
+      option === 'probability' ? range(value).toFixed(2) : asMs(Math.min(longestMs, tempo * range(value))),
+    ];
+  });
+  const pace = { duration: asMs(durationMs), interval: asMs(intervalMs) };
+  return { name, options: { ...Object.fromEntries(drawn), ...pace }, durationMs, intervalMs };
+}
 
 function named(name: string) {
   return (options: DirectedNemesis['options'], pace: Omit<DirectedNemesis, 'name' | 'options'>): DirectedNemesis => ({

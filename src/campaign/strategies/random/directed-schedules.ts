@@ -184,6 +184,37 @@ export const DIRECTED_SCHEDULES: readonly DirectedSchedule[] = [
   ],
 ];
 
+const AT_ONCE = [1, 2] as const;
+const SOON = [50, 100] as const;
+
+/** A leader sleeps until the others serve without it. When it wakes, it hears its clients but none of the others. */
+export const PAUSE_CUT_RESUME = [
+  pause({ target: 'leader', after: 'calm', until: 'served' }, { lastsMs: [400, 600], pausesMs: SOON }),
+  partition({ shape: 'isolate-leader', after: 'fault', until: 'previous' }, { lastsMs: [300, 500], pausesMs: AT_ONCE }),
+] as const;
+
+/**
+ * Schedules whose steps wait for each other and aim at one node. Runs of servers are too few and too slow to meet these
+ * cases by chance. A certification plays all of them, and a hunt draws some.
+ */
+export const CLASSIC_SEQUENCES: readonly DirectedSchedule[] = [
+  PAUSE_CUT_RESUME,
+  // A leader is cut off just after its election, while the one before it is still cut off.
+  [
+    partition({ shape: 'isolate-leader', after: 'calm', until: 'served' }, { lastsMs: [100, 200], pausesMs: SOON }),
+    partition({ shape: 'isolate-leader', after: 'election' }, { lastsMs: [1000, 1400], pausesMs: AT_ONCE }),
+  ],
+  // A leader is alone with its clients for several elections, and crashes while it catches up.
+  [
+    partition({ shape: 'isolate-leader', after: 'calm', until: 'served' }, { lastsMs: [1400, 1800], pausesMs: SOON }),
+    kill({ target: 'leader', after: 'heal' }, { lastsMs: [50, 100], pausesMs: [10, 100] }),
+  ],
+  // A majority returns within an election timeout.
+  [kill({ target: 'majority', after: 'calm' }, { lastsMs: [100, 300], pausesMs: SOON })],
+  // All nodes restart.
+  [power({ target: 'all', after: 'calm' }, { lastsMs: [50, 100], pausesMs: SOON })],
+];
+
 const WHEN_IDLE = { ...WAITED_OUT, pausesMs: [4000, 8000], isQuiet: true } as const;
 
 /** Faults that last so long that the others must serve without their victims, also after a time in which little happened. */

@@ -6,18 +6,21 @@ import { mostlyWaits } from '../../../contracts/traits.js';
 import type { Workload } from '../../../contracts/workload.js';
 import { AssayError } from '../../../kernel/errors.js';
 import { Random } from '../../../kernel/random.js';
+import type { FaultKind } from '../../../ports/faults.js';
 import { RUN_DEFAULTS, runOptions } from '../../../run/defaults.js';
 import { isLeaderless, planRun, workloadsFor } from '../../../run/plan-run.js';
 import { byDefault, sparedFaults } from '../../../run/unsupported-faults.js';
+import type { Calibration } from '../../../store/calibration.js';
 import type { RunOptions } from '../../../store/run-record.js';
 import type { ChosenWorkload, Timing } from '../../../store/strategy-states.js';
 import { CONTESTED_SCHEDULES, PURSUITS, sparseLoad } from './contested-schedules.js';
 import { CRASH_SCHEDULES, forBlockingSyncs } from './crash-schedules.js';
-import type { DirectedNemesis, DirectedSchedule, Range } from './directed-nemesis.js';
+import { type DirectedNemesis, type DirectedSchedule, drawNemesis, type Range } from './directed-nemesis.js';
 import { BACKGROUNDS, DIRECTED_SCHEDULES, OUTAGE_SCHEDULES } from './directed-schedules.js';
+import { drawSequences, takesHighestRate } from './draw-sequences.js';
 import { drawLongFault } from './long-faults.js';
 import { acceptedBy, asMs, between, drawOptions, type Spread } from './option-space.js';
-import { guestScale, REAL, type Scale, SIMULATED, UNMEASURED, waitingScale } from './scales.js';
+import { guestScale, REAL, type Scale, SIMULATED, serverScale, UNMEASURED, waitingScale } from './scales.js';
 import { withStandIns } from './stand-ins.js';
 import { TRAITOR_SCHEDULES } from './traitor-schedules.js';
 import { withoutLeader } from './without-leader.js';
@@ -66,6 +69,9 @@ const TREASON = 0.7;
 
 /** Share of the runs that get the options of the system that their schedule favours. */
 const FAVOURED = 0.75;
+
+/** Share of the runs with sequences that go at the highest rate, if their workload can. */
+const AT_HIGHEST_RATE = 0.5;
 
 /** Shortest and longest time for which faults last, and the pauses between them. */
 const FAULTS_MS = { from: 50, to: 10_000 } as const;
@@ -119,6 +125,8 @@ export class RunDrawer {
   private readonly workloads: readonly Workload[];
   /** Names of the nemeses that have no fault for this system. Known before the first drawing. */
   private unsupported: ReadonlySet<string> | undefined;
+  /** The kinds of fault of the other nemeses. */
+  private readonly kinds: FaultKind[] = [];
 
   constructor(
     private readonly quarry: Quarry,
@@ -144,6 +152,19 @@ export class RunDrawer {
     this.scale = this.scaleFor(timing);
   }
 
+  /** Scales all further runs to a server. */
+  calibrate(calibration: Calibration): void {
+    this.scale = serverScale(calibration);
+  }
+
+  /** A run without faults, with the defaults of the system and its main workload. */
+  plain(seed: number): RunOptions {
+    const { system, systemOptions, workload: chosen, nodes = this.system.defaultNodes } = this.quarry;
+    const { name } = this.workloads.find((each) => each.name === RUN_DEFAULTS.workload) ?? this.workloads[0] ?? {};
+    const workload = { workload: name ?? RUN_DEFAULTS.workload, workloadOptions: chosen?.options ?? {} };
+    return runOptions({ system, systemOptions, nodes, ...workload, backend: this.backend, seed });
+  }
+
   private scaleFor(timing: Timing): Scale {
     return this.hasGuests ? guestScale(timing, this.system.steadiness !== undefined) : waitingScale(timing);
   }
@@ -160,7 +181,8 @@ export class RunDrawer {
   draw(seed: number): Promise<RunOptions> {
     return this.firstPossible(seed, (random, isLast) => {
       const fresh = this.drawFresh(random, isLast);
-      return isLast || !this.quarry.longFaults ? fresh : { ...fresh, ...this.longFault(random) };
+      if (isLast) return fresh;
+      return { ...fresh, ...this.sequences(fresh, random), ...(this.quarry.longFaults && this.longFault(random)) };
     });
   }
 
@@ -262,6 +284,7 @@ export class RunDrawer {
       // A run that is impossible for another reason says nothing about the nemesis; the drawing reports that reason.
       const plan = await planRun(options, this.catalogue).catch(() => undefined);
       if (plan?.nemeses.length === 0) unsupported.add(name);
+      this.kinds.push(...(plan?.nemeses[0]?.kinds ?? []));
     }
     return unsupported;
   }
@@ -351,6 +374,7 @@ export class RunDrawer {
       ),
       ...(schedule.sparse && sparseLoad(random.fork('sparse'), schedule.sparse, tempo.faults)),
       checkBudgetMs: scale.checkBudgetMs,
+      ...scale.limits,
       seed: 0,
     };
   }
@@ -373,6 +397,22 @@ export class RunDrawer {
       tempo,
     });
     return random.fork('favours').chance(FAVOURED) ? { ...drawn, ...acceptedBy(options, favours) } : drawn;
+  }
+
+  /** For some runs of servers, sequences in place of the drawn faults. */
+  private sequences(fresh: RunOptions, random: Random): Partial<RunOptions> {
+    const { sequences = 0, highestRate = fresh.rate, runMs } = this.scale;
+    const own = random.fork('sequences');
+    if (!own.chance(sequences)) return {};
+    const hasNoSuccessor = fresh.nodes < 3 || this.hasNoLeader(fresh);
+    const nemeses = drawSequences(
+      own,
+      { tempo: this.tempo(random).faults, kinds: this.kinds, hasNoSuccessor },
+      this.catalogue,
+    );
+    const isFast =
+      own.chance(AT_HIGHEST_RATE) && takesHighestRate(findWorkload(this.system, fresh.workload, this.catalogue));
+    return nemeses.length === 0 ? {} : { nemeses, timeLimitMs: runMs.least, rate: isFast ? highestRate : fresh.rate };
   }
 
   /** For a few runs, a long fault in place of the drawn ones. With shorter timeouts, such a run would cost several times as much. */
@@ -427,27 +467,17 @@ export class RunDrawer {
 
   /** Draws the options of each nemesis from their ranges. */
   private paced(chosen: DirectedSchedule, random: Random, tempo: number, usualMs: number): Schedule {
-    const range = ([from, to]: Range) => between(random, { from, to });
     const { outageFactor, runMs: limitsMs } = this.scale;
     const longestMs = this.adapts ? LONGEST_DELAY_MS : Number.POSITIVE_INFINITY;
     let runMs = usualMs;
-    const nemeses = chosen.map(({ name, options, lastsMs, pausesMs, isWaitedOut, rounds }) => {
-      const durationMs = range(lastsMs) * (isWaitedOut ? outageFactor : tempo);
-      const intervalMs = range(pausesMs) * (isWaitedOut ? 1 : tempo);
-      if (rounds !== undefined) runMs = Math.max(limitsMs.least, rounds * (intervalMs + durationMs));
-      const drawn = Object.entries(options).map(([option, value]) => {
-        if (typeof value === 'string') return [option, value];
-        return [
-          option,
-          option === 'probability' ? range(value).toFixed(2) : asMs(Math.min(longestMs, tempo * range(value))),
-        ];
+    const nemeses = chosen.map((nemesis) => {
+      const { name, options, durationMs, intervalMs } = drawNemesis(nemesis, random, {
+        tempo,
+        outageFactor,
+        longestMs,
       });
-      const pace = { duration: asMs(durationMs), interval: asMs(intervalMs) };
-      return {
-        name,
-        options: { ...Object.fromEntries(drawn), ...pace, ...this.jumpOf(name, tempo) },
-        ifPossible: true,
-      };
+      if (nemesis.rounds !== undefined) runMs = Math.max(limitsMs.least, nemesis.rounds * (intervalMs + durationMs));
+      return { name, options: { ...options, ...this.jumpOf(name, tempo) }, ifPossible: true };
     });
     return {
       nemeses,

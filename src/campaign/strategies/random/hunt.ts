@@ -6,9 +6,12 @@ import { hash32 } from '../../../kernel/hash.js';
 import { Random } from '../../../kernel/random.js';
 import { formatDuration, usFromMs } from '../../../kernel/units.js';
 import { type Flag, withOptions } from '../../../run/replay-command.js';
+import { calibrationText } from '../../../store/calibration.js';
+import type { CampaignRecord } from '../../../store/campaign-record.js';
 import { HUNT_FILE } from '../../../store/results.js';
 import type { RunOptions } from '../../../store/run-record.js';
 import type { HuntState, Timing } from '../../../store/strategy-states.js';
+import { Calibrator, runsServers, withCalibration } from '../../calibration/calibrate.js';
 import { requireJobs, runCampaign } from '../../campaign.js';
 import { type Campaign, createCampaign } from '../../campaign-files.js';
 import type { RunRequest } from '../../run-request.js';
@@ -39,6 +42,9 @@ export async function hunt(options: SearchOptions, environment: SearchEnvironmen
   const flags: Flag[] = [['backend', backend]];
   if (options.workload) flags.push(['workload', withOptions(options.workload.name, options.workload.options)]);
   if (options.traces === false) flags.push(['without-traces']);
+  const { calibration, startTimeoutMs } = options;
+  if (startTimeoutMs) flags.push(['start-timeout', `${startTimeoutMs}ms`]);
+  if (calibration) flags.push(['calibration', calibrationText(calibration)]);
   const frame = searchFrame('hunt', { ...options, backend }, flags, environment);
   const state = frame.hunt ?? { traces: options.traces, lastRun: 0, reached: [], leads: [] };
   const leftOut = [...new Set([...(frame.leftOut ?? []), ...(await drawer.spared())])];
@@ -49,7 +55,16 @@ export async function hunt(options: SearchOptions, environment: SearchEnvironmen
     : drawer.adapts
       ? SIDE_BY_SIDE
       : UNREPEATABLE;
-  return runCampaign(folder, record, new RandomStrategy(state, options.seed, drawer, pace, first), environment);
+  record.command = withCalibration(record.command, record, catalogue);
+  const servers = runsServers(traitsOf(backend, catalogue))
+    ? { record, startTimeoutMs, calibrator: new Calibrator(record, { calibration, startTimeoutMs }, catalogue) }
+    : undefined;
+  return runCampaign(
+    folder,
+    record,
+    new RandomStrategy(state, options.seed, drawer, pace, first, servers),
+    environment,
+  );
 }
 
 /** Notes the guests' timing and their program in the state. Returns a run that has failed on the way. */
@@ -143,6 +158,13 @@ const FOLLOW_UPS = 0.4;
 /** Share of those in which each leader is cut off at once. */
 const PURSUED = 0.6;
 
+/** What a hunt of servers needs to measure them first. */
+interface Servers {
+  readonly record: Pick<CampaignRecord, 'calibration'>;
+  readonly calibrator: Calibrator;
+  readonly startTimeoutMs: number | undefined;
+}
+
 /** Draws each run at random, or varies an earlier one that reached something new. */
 class RandomStrategy implements Strategy {
   readonly rules = RANDOM;
@@ -160,6 +182,7 @@ class RandomStrategy implements Strategy {
     private readonly pace: Pace,
     /** Takes the place of the next run. */
     private first?: RunOptions | undefined,
+    private readonly servers?: Servers | undefined,
   ) {
     this.ahead = pace.ahead;
     this.isUnordered = pace.isUnordered ?? false;
@@ -194,6 +217,8 @@ class RandomStrategy implements Strategy {
     const { first } = this;
     this.first = undefined;
     if (first) return { ...request, observes: 'situations', options: first };
+    if (this.servers)
+      return { ...request, observes: 'situations', ...(await this.onServers(this.servers, number, seed)) };
     const measures =
       drawer.adapts &&
       !drawer.hasGuests &&
@@ -202,6 +227,14 @@ class RandomStrategy implements Strategy {
     return measures
       ? { ...request, observes: 'timing', options: await drawer.drawMeasuring(seed) }
       : { ...request, observes: 'situations', options: await this.draw(number, seed) };
+  }
+
+  private async onServers(servers: Servers, number: number, seed: number): Promise<Pick<RunRequest, 'options'>> {
+    const { record, calibrator, startTimeoutMs } = servers;
+    const measuring = record.calibration ? undefined : await calibrator.request(this.drawer.plain(seed));
+    if (measuring) return measuring;
+    this.drawer.calibrate(record.calibration ?? {});
+    return { options: { ...(await this.draw(number, seed)), ...(startTimeoutMs && { startTimeoutMs }) } };
   }
 
   private async draw(number: number, seed: number): Promise<RunOptions> {
@@ -221,6 +254,7 @@ class RandomStrategy implements Strategy {
     const { state, drawer } = this;
     const { options, verdict, stoppedBy, timing, situations = [] } = run;
     this.errorsInARow = stoppedBy ? this.errorsInARow + 1 : 0;
+    if (run.calibration) this.servers?.calibrator.learn(run);
     if (timing && !stoppedBy) {
       const measured = [
         ...(state.measured ?? []),

@@ -105,6 +105,11 @@ export function between(random: Random, { from, to }: Bounds): number {
   return scaled(from, random, { shorter: 0, longer: Math.log2(to / from) });
 }
 
+/** The nearest value within the bounds. */
+export function within({ from, to }: Bounds, value: number): number {
+  return Math.min(to, Math.max(from, value));
+}
+
 /** Log-uniform around the default: 10 ms to 20 ms is as likely as 1 s to 2 s. */
 function scaled(defaultValue: number, random: Random, { shorter, longer }: Spread): number {
   return defaultValue * 2 ** (random.float() * (shorter + longer) - shorter);

@@ -1,7 +1,10 @@
 import type { Random } from '../../../kernel/random.js';
 import { RUN_DEFAULTS } from '../../../run/defaults.js';
+import type { Calibration } from '../../../store/calibration.js';
+import type { RunOptions } from '../../../store/run-record.js';
 import type { Timing } from '../../../store/strategy-states.js';
-import { type Bounds, between, type Spread } from './option-space.js';
+import { paceOf, WRITTEN_FOR_MS } from '../../calibration/pace.js';
+import { type Bounds, between, type Spread, within } from './option-space.js';
 
 /** Factors for durations. */
 interface Tempo {
@@ -33,6 +36,8 @@ export interface Scale {
   readonly crashes?: number;
   /** Share of the runs with a contested schedule, if the nodes have a leader. Default: none. */
   readonly contests?: number;
+  /** Share of the runs whose faults are sequences on one node. Default: none. */
+  readonly sequences?: number;
   /** Share of the directed schedules that get a slow network or slow disks besides. */
   readonly backgrounds: number;
   /** How many times as often as the others a directed schedule is drawn that disturbs messages between nodes. Default: 1. */
@@ -43,6 +48,10 @@ export interface Scale {
   readonly longFaults: number;
   /** Operations a second. */
   readonly rates: Bounds;
+  /** The rate of some sequences. Default: none goes beyond `rates`. */
+  readonly highestRate?: number;
+  /** Further options of every run. */
+  readonly limits?: Pick<RunOptions, 'startTimeoutMs' | 'nodeClients'>;
   /** The most operations that the clients of a run invoke. */
   readonly mostOperations: number;
   readonly clients: Bounds;
@@ -110,8 +119,20 @@ export const REAL: Scale = {
   },
 };
 
-/** How long clients wait for a new leader if elections take 500 to 1000 ms, for which directed schedules are written. */
-const WRITTEN_FOR_MS = 700;
+/** For a server that has been measured. Its options may be drawn, so it gets no less time than an unmeasured one. */
+export function serverScale(calibration: Calibration): Scale {
+  const { tempo, rate, highestRate, operationTimeoutMs, recoveryMs, startTimeoutMs, nodeClients } = paceOf(calibration);
+  return {
+    ...REAL,
+    sequences: 0.4,
+    rates: { from: Math.min(REAL.rates.from, rate), to: rate },
+    highestRate,
+    operationTimeoutsMs: [operationTimeoutMs],
+    recoveryMs: Math.max(REAL.recoveryMs, recoveryMs),
+    limits: { startTimeoutMs, nodeClients },
+    tempo: (random) => ({ system: 1, faults: tempo * between(random, { from: 0.8, to: 1.4 }) }),
+  };
+}
 
 /** Factors for faults. Those that are shorter end before a process has felt them. */
 const TEMPOS: Bounds = { from: 0.3, to: 8 };
@@ -187,8 +208,4 @@ export function guestScale({ electionMs, answerMs, leaderless }: Timing, promise
     // The election that was measured is one of the faster ones.
     tempo: (random) => ({ system: 1, faults: tempo * between(random, { from: 0.9, to: 1.8 }) }),
   };
-}
-
-function within({ from, to }: Bounds, value: number): number {
-  return Math.min(to, Math.max(from, value));
 }

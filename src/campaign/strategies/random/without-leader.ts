@@ -1,5 +1,6 @@
 import type { Catalogue } from '../../../catalogue/catalogue.js';
 import type { RunOptions } from '../../../store/run-record.js';
+import type { DirectedSchedule } from './directed-nemesis.js';
 
 /** The values of options that aim a nemesis at the leader, and those that aim it at any one node. */
 const AT_ONE_NODE: ReadonlyMap<unknown, string> = new Map([
@@ -10,6 +11,20 @@ const AT_ONE_NODE: ReadonlyMap<unknown, string> = new Map([
 
 /** The option that moves a cut to each new leader. */
 const FOLLOWS_LEADER = 'follow';
+
+/** About two elections. */
+const FAILOVER_MS = 1500;
+
+/** The sequence for a cluster in which no node may take over. It waits for a fixed time instead. */
+export function withoutSuccessor(sequence: DirectedSchedule): DirectedSchedule {
+  return sequence
+    .filter(({ options }) => options.after !== 'election')
+    .map((step) => {
+      const { until, ...options } = step.options;
+      const [from, to] = step.lastsMs;
+      return until === 'served' ? { ...step, options, lastsMs: [from + FAILOVER_MS, to + FAILOVER_MS] } : step;
+    });
+}
 
 /** The run for a system without a leader. A nemesis that waited for one would inject nothing, and the run would be inconclusive. */
 export function withoutLeader(run: RunOptions, catalogue: Catalogue): RunOptions {

@@ -1,6 +1,8 @@
+import { linksBetween } from 'assay/plugin';
 import { expect, it } from 'vitest';
 import { TimingMeter } from '../../../../src/campaign/observers/timing.js';
 import type { RunEvent } from '../../../../src/history/events.js';
+import type { Fault } from '../../../../src/ports/faults.js';
 
 const operation = (f: string, fromMs: number, toMs: number): RunEvent[] => [
   { kind: 'invoke', timeUs: 1000 * fromMs, process: fromMs, f },
@@ -38,4 +40,26 @@ it('a cut before the first success is no measure, so the first election counts',
 it('nodes are leaderless if no leader could be cut off, and unmeasured if they never serve', () => {
   expect(timingOf(START)?.leaderless).toBe(true);
   expect(timingOf(cut(1000, 7000))).toBeUndefined();
+});
+
+it("a server's figures are its start, its restart, its rate before the first fault, and the time until another node serves", () => {
+  const probe = { confirmed: true, detail: '' };
+  const fault = (of: Fault, phase: 'inject' | 'heal', beganMs: number, atMs: number): RunEvent => ({
+    ...{ kind: 'fault', id: 1, nemesis: '', phase, fault: of, probe, beganUs: 1000 * beganMs, timeUs: 1000 * atMs },
+  });
+  const isolated: Fault = { kind: 'cut', links: linksBetween(['n2'], ['n1', 'n3']) };
+  const killed: Fault = { kind: 'kill', nodes: ['n1'] };
+  const writeAt = (node: string, atMs: number) =>
+    operation('write', atMs, atMs + 10).map((event) => ({ ...event, node }));
+  const events: RunEvent[] = [
+    ...(['setup', 'load'] as const).map((phase) => ({ kind: 'phase', phase, timeUs: 4_000_000 }) as const),
+    ...Array.from({ length: 100 }, (_, place) => writeAt('n2', 4000 + 20 * place)).flat(),
+    fault(isolated, 'inject', 6010, 6100),
+    ...[...writeAt('n2', 6200), ...writeAt('n3', 9000)],
+    fault(isolated, 'heal', 9100, 9200),
+    ...[fault(killed, 'inject', 9300, 9400), fault(killed, 'heal', 9500, 11_000)],
+  ];
+  const meter = new TimingMeter();
+  for (const event of events) meter.onEvent(event);
+  expect(meter.calibration()).toEqual({ startMs: 4000, restartMs: 1500, electionMs: 3000, answerMs: 10, rate: 50 });
 });

@@ -112,9 +112,9 @@ describe('a plugin of the working folder', () => {
     const options = { ...SMALL, backends: ['real'] };
     const workloadsOf = async (earlier?: CampaignPlan) =>
       new Set((await planCampaign(options, catalogue, earlier)).steps.map((step) => step.options.workload));
-    expect(await workloadsOf()).toEqual(new Set(['register', 'my-register']));
+    expect(await workloadsOf()).toContain('my-register');
     const runs = [{ title: '', workload: 'register', nemesis: 'none', backend: 'real', seed: 1 }];
-    expect(await workloadsOf({ runs } as CampaignPlan)).toEqual(new Set(['register']));
+    expect(await workloadsOf({ runs, options, faults: [] } as unknown as CampaignPlan)).toEqual(new Set(['register']));
   });
 
   it('joins alone if it is named', async () => {

@@ -1,0 +1,125 @@
+import { type Catalogue, find } from '../../catalogue/catalogue.js';
+import { parseOptions } from '../../catalogue/parse-options.js';
+import type { BackendTraits } from '../../contracts/traits.js';
+import { isLeaderless, planRun } from '../../run/plan-run.js';
+import { ownFlagName } from '../../run/replay-command.js';
+import { type Calibration, calibrationText } from '../../store/calibration.js';
+import type { CampaignRecord } from '../../store/campaign-record.js';
+import type { RunOptions } from '../../store/run-record.js';
+import type { RunRequest } from '../run-request.js';
+import type { RunSummary } from '../run-summary.js';
+import { isBuiltIn } from '../strategies/random/fault-meetings.js';
+import { paceOf } from './pace.js';
+
+/** More than most servers take from ten clients. */
+const FULL_RATE = 5000;
+
+/** Time at that rate before the first fault. */
+const CALM = '3s';
+
+/** Nothing is known of the server yet. */
+const LIMITS = { startTimeoutMs: 180_000, electionMs: 30_000 } as const;
+
+/** Whether the backend runs servers: in real time, and one cluster at a time. */
+export function runsServers({ virtualTime, sideBySide }: BackendTraits): boolean {
+  return !virtualTime && !sideBySide;
+}
+
+export function calibrationTitle(backend: string): string {
+  return `calibration (${backend})`;
+}
+
+/** What the user has chosen. It outranks what is measured. */
+export interface Chosen extends Partial<Pick<RunOptions, 'rate' | 'operationTimeoutMs' | 'recoveryMs'>> {
+  readonly startTimeoutMs?: number | undefined;
+  readonly nodeClients?: number | undefined;
+  readonly calibration?: Calibration | undefined;
+}
+
+/** Measures a server in one run: clients ask as fast as they can, the leader is cut off, and a node is restarted. */
+export class Calibrator {
+  constructor(
+    private readonly record: CampaignRecord,
+    private readonly chosen: Chosen,
+    private readonly catalogue: Catalogue,
+  ) {}
+
+  /**
+   * The run that measures. Undefined if the user has given all its figures, which the record then has.
+   *
+   * @param like another run of the campaign
+   */
+  async request(like: RunOptions): Promise<RunRequest | undefined> {
+    const { calibration: given = {}, ...chosen } = this.chosen;
+    const { nemeses, hasLeader } = await this.faultsFor(like);
+    const wanted: Record<keyof Calibration, boolean> = {
+      ...{ startMs: true, answerMs: true, rate: chosen.rate === undefined },
+      restartMs: nemeses.some(({ name }) => name === 'kill'),
+      electionMs: nemeses.some(({ name }) => name === 'partition'),
+    };
+    if (Object.entries(wanted).every(([figure, isWanted]) => !isWanted || figure in given)) {
+      this.enter(given);
+      return undefined;
+    }
+    const pace = paceOf(given);
+    const options: RunOptions = {
+      ...{ ...like, nemeses, timeLimitMs: 4000 },
+      rate: chosen.rate ?? FULL_RATE,
+      nodeClients: chosen.nodeClients ?? pace.nodeClients,
+      operationTimeoutMs: chosen.operationTimeoutMs ?? pace.operationTimeoutMs,
+      recoveryMs: chosen.recoveryMs ?? Math.max(hasLeader ? LIMITS.electionMs : 0, pace.recoveryMs),
+      startTimeoutMs: chosen.startTimeoutMs ?? Math.max(LIMITS.startTimeoutMs, pace.startTimeoutMs),
+    };
+    return {
+      ...{ title: calibrationTitle(like.backend), options: longEnough(options, this.catalogue) },
+      ...{ keeps: 'failed', judgesService: false, observes: 'calibration' },
+    };
+  }
+
+  /** A run that ended early has measured nothing. */
+  learn({ stoppedBy, calibration = {} }: RunSummary): void {
+    if (stoppedBy) return;
+    // Below the highest rate, a server shows only that it keeps up.
+    const { rate: _, ...times } = calibration;
+    this.enter({ ...(this.chosen.rate === undefined ? calibration : times), ...this.chosen.calibration });
+  }
+
+  private enter(calibration: Calibration): void {
+    const { record } = this;
+    record.calibration ??= calibration;
+    record.command = withCalibration(record.command, record, this.catalogue);
+  }
+
+  private async faultsFor(like: RunOptions): Promise<{ nemeses: RunOptions['nemeses']; hasLeader: boolean }> {
+    const { catalogue } = this;
+    const step = { after: 'calm', duration: '100ms' };
+    const cut = { name: 'partition', options: { shape: 'isolate-leader', ...step, until: 'served' } };
+    const kill = { name: 'kill', options: { target: 'one', ...step } };
+    const specs = [cut, kill].filter(({ name }) => isBuiltIn(name, catalogue));
+    const plan = await planRun({ ...like, nemeses: specs.map((spec) => ({ ...spec, ifPossible: true })) }, catalogue);
+    const hasLeader = !isLeaderless(plan) && like.nodes > 2;
+    const nemeses = plan.options.nemeses
+      .filter(({ name }) => hasLeader || name !== cut.name)
+      .map(({ name, options }, place) => ({ name, options: { ...options, interval: place === 0 ? CALM : '1ms' } }));
+    return { nemeses, hasLeader };
+  }
+}
+
+/** The command with the campaign's figures, so that it repeats the same runs. */
+export function withCalibration(
+  command: string,
+  { calibration = {}, system }: Pick<CampaignRecord, 'calibration' | 'system'>,
+  { systems }: Catalogue,
+): string {
+  const flag = `--${ownFlagName('calibration', systems.get(system))}`;
+  const text = calibrationText(calibration);
+  return text === '' ? command : `${command.replace(new RegExp(` ${flag} \\S+`), '')} ${flag} ${text}`;
+}
+
+/** A run with sequences lasts as long as they do, so its time limit is short. An adapter may refuse that. */
+export function longEnough(options: RunOptions, catalogue: Catalogue): RunOptions {
+  const system = find('system', options.system, catalogue.systems);
+  const systemOptions = parseOptions(`system ${system.name}`, system.options, options.systemOptions);
+  const isRefused = system.unfit?.(systemOptions, { ...options, place: 'real' }) !== undefined;
+  return isRefused ? { ...options, timeLimitMs: Math.max(options.timeLimitMs, 30_000) } : options;
+}

@@ -1,0 +1,44 @@
+import { Option } from 'commander';
+import { runsServers } from '../../campaign/calibration/calibrate.js';
+import { type Catalogue, traitsOf } from '../../catalogue/catalogue.js';
+import { parseDurationMs } from '../../kernel/units.js';
+import { flagName } from '../../run/replay-command.js';
+import { type Calibration, FIGURES } from '../../store/calibration.js';
+import type { Session } from '../session.js';
+import { badValue } from './typed-flags.js';
+
+const EXAMPLE = 'start=40s,restart=20s,election=5s,answer=30ms,rate=800';
+
+/** Figures of a server that a campaign takes in the place of those that it would measure. */
+export function calibrationFlag(): Option {
+  const description = `figures of a server in Docker, some or all: ${EXAMPLE} (default: measured)`;
+  return new Option('--calibration <figures>', description).argParser(parseCalibration);
+}
+
+/** Says so if the campaign had no run that these flags could change. */
+export function noteUnusedServerFlags(
+  flags: { readonly calibration?: unknown; readonly startTimeout?: unknown; readonly nodeClients?: unknown },
+  backends: readonly string[],
+  catalogue: Catalogue,
+  session: Session,
+): void {
+  if (backends.some((name) => runsServers(traitsOf(name, catalogue)))) return;
+  for (const name of ['calibration', 'startTimeout', 'nodeClients'] as const) {
+    if (flags[name] !== undefined) session.noteUnused(`--${flagName(name)}`, 'no run was made in Docker');
+  }
+}
+
+function parseCalibration(text: string): Calibration {
+  const calibration: Calibration = {};
+  for (const item of text.split(',')) {
+    const [name = '', written = '', ...more] = item.split('=').map((part) => part.trim());
+    const figure = Object.hasOwn(FIGURES, name) ? FIGURES[name] : undefined;
+    const value =
+      figure === 'rate' ? (/^\d{1,6}$/.test(written) ? Number(written) : undefined) : parseDurationMs(written);
+    if (figure === undefined || value === undefined || value < 0 || more.length > 0 || figure in calibration) {
+      throw badValue('calibration', text, `"${item}" does not fit. Give each figure at most once: ${EXAMPLE}.`);
+    }
+    calibration[figure] = Math.round(value);
+  }
+  return calibration;
+}

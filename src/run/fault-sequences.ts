@@ -1,0 +1,198 @@
+import type { Episode } from '../contracts/nemesis.js';
+import type { Answer } from '../contracts/system.js';
+import type { Operation } from '../history/events.js';
+import type { NodeId } from '../kernel/ids.js';
+import type { Random } from '../kernel/random.js';
+import { type Micros, usFromMs } from '../kernel/units.js';
+import { type Clock, sleep } from '../ports/clock.js';
+import type { FaultInjector } from './fault-injector.js';
+import { drawEpisode, holdMsOf, type NemesisRounds } from './nemesis-rounds.js';
+import { onlyReads } from './only-reads.js';
+import type { PlannedNemesis } from './plan-nemesis.js';
+
+interface SequencesContext {
+  readonly clock: Clock;
+  readonly nodes: readonly NodeId[];
+  readonly random: Random;
+  /** The nodes that report that they lead, the one with the highest term first. */
+  readonly leaders: () => readonly NodeId[];
+  readonly leaderless: boolean;
+  /** The longest wait for a cluster to serve. */
+  readonly recoveryMs: number;
+  readonly note: (text: string) => void;
+  readonly signal: AbortSignal;
+}
+
+const POLL_US = usFromMs(20);
+
+/** How long a sequence waits for a cluster that serves to name one leader, and for a node that another fault has taken. */
+const SETTLE_MS = 10_000;
+
+/** A step of a sequence whose faults have been injected. */
+interface Played {
+  /** Whether its time is over. Healing may take much longer. */
+  isReleased: boolean;
+  /** With `until=end`: set when its turn to be healed has come. */
+  mayEnd: boolean;
+  readonly waitsForEnd: boolean;
+  healed: Promise<void>;
+}
+
+/**
+ * Plays the nemeses that have the option `after`: one round each, in their order. `after=calm` begins a sequence, whose steps aim at
+ * the same node. Steps wait for events, not for the clock, so a slow machine does not change which faults meet.
+ */
+export class FaultSequences {
+  /** By the node that answered: when the latest update that succeeded was invoked. */
+  private readonly updatesUs = new Map<NodeId | undefined, Micros>();
+
+  constructor(
+    private readonly context: SequencesContext,
+    private readonly injector: FaultInjector,
+    private readonly rounds: NemesisRounds,
+  ) {}
+
+  onOutcome(operation: Operation, { type, node }: Answer, invokedUs: Micros): void {
+    if (type !== 'ok' || onlyReads(operation)) return;
+    this.updatesUs.set(node, Math.max(invokedUs, this.updatesUs.get(node) ?? 0));
+  }
+
+  /** Resolves when the last fault is healed, however long that takes. */
+  async run(steps: readonly PlannedNemesis[]): Promise<void> {
+    const { clock, nodes, random, leaders, leaderless, note, signal } = this.context;
+    const turns = random.fork('victims').shuffle(nodes);
+    for (const [number, sequence] of sequencesOf(steps).entries()) {
+      if (!(await this.untilServed(clock.nowUs()))) {
+        if (!signal.aborted) note('the cluster serves no update, so the remaining sequences of faults are left out');
+        return;
+      }
+      await sleep(clock, usFromMs(sequence[0]?.intervalMs ?? 0));
+      if (!leaderless) await this.until(() => leaders().length === 1, SETTLE_MS);
+      const [victim = turns[number % turns.length] as NodeId] = leaders();
+      await this.play(sequence, victim, random.fork(`sequence ${number}`));
+    }
+  }
+
+  private async play(sequence: readonly PlannedNemesis[], first: NodeId, random: Random): Promise<void> {
+    const { clock, leaders, note, signal } = this.context;
+    const played: Played[] = [];
+    let victim = first;
+    try {
+      for (const [place, step] of sequence.entries()) {
+        const previous = played.at(-1);
+        if (previous && step.after === 'heal') await Promise.all(healing(played));
+        if (previous && step.after === 'election') {
+          const successor = () => leaders().find((node) => node !== victim);
+          await this.until(() => successor() !== undefined || previous.isReleased, this.context.recoveryMs);
+          victim = successor() ?? victim;
+        }
+        if (place > 0) await sleep(clock, usFromMs(step.intervalMs));
+        const episode = await this.draw(step, victim, random.fork(String(place)));
+        if (signal.aborted) return;
+        if (episode === undefined) {
+          note(`nemesis ${step.nemesis.name} found no fault for ${victim}, and is left out of its sequence`);
+          continue;
+        }
+        // A transfer of the leadership, for example, chooses another node.
+        if (place === 0) victim = onlyNodeOf(episode) ?? victim;
+        played.push(await this.inject(step, episode, victim, previous, random.fork(`pace ${place}`)));
+      }
+      await Promise.all(healing(played));
+      for (const step of played.toReversed()) {
+        step.mayEnd = true;
+        await step.healed;
+      }
+    } finally {
+      // After an error or an interruption, no step may wait for ever.
+      for (const step of played) step.mayEnd = true;
+    }
+  }
+
+  private async draw(step: PlannedNemesis, victim: NodeId, random: Random): Promise<Episode | undefined> {
+    const { nodes, leaderless } = this.context;
+    const { options, upgrade, needsOldNode } = step;
+    const available = () => nodes.filter((node) => !this.injector.isAway(node));
+    const aim = { victim, cued: victim, leader: () => victim };
+    const context = {
+      options,
+      random,
+      nodes,
+      available,
+      leaderless,
+      ...aim,
+      ...(upgrade && { upgrade, needsOldNode }),
+    };
+    let episode: Episode | undefined;
+    await this.until(() => {
+      episode = drawEpisode(step, context);
+      return episode !== undefined;
+    }, SETTLE_MS);
+    return episode;
+  }
+
+  /** Resolves when the step's faults are in force. They are healed in their own time. */
+  private inject(
+    step: PlannedNemesis,
+    episode: Episode,
+    victim: NodeId,
+    previous: Played | undefined,
+    pace: Random,
+  ): Promise<Played> {
+    const { clock } = this.context;
+    const holdUs = usFromMs(holdMsOf(step, episode, pace));
+    const played: Played = {
+      ...{ isReleased: false, mayEnd: false, waitsForEnd: step.until === 'end' },
+      healed: Promise.resolve(),
+    };
+    return new Promise((injected, failed) => {
+      const hold = async (): Promise<void> => {
+        injected(played);
+        if (step.until === 'served') await this.untilServed(clock.nowUs(), victim);
+        if (step.until === 'previous' && !previous?.waitsForEnd)
+          await this.until(() => previous?.isReleased !== false || played.mayEnd);
+        if (step.until === 'end') await this.until(() => played.mayEnd);
+        await this.injector.hold(holdUs);
+        played.isReleased = true;
+      };
+      played.healed = this.rounds.playRound(step, episode, holdUs, hold);
+      played.healed.catch(failed);
+    });
+  }
+
+  /** Waits until an update succeeds that was invoked after `fromUs`, and not at the node `without`. */
+  private untilServed(fromUs: Micros, without?: NodeId): Promise<boolean> {
+    const isOther = (node: NodeId | undefined) => node === undefined || node !== without;
+    const isServed = () => [...this.updatesUs].some(([node, invokedUs]) => invokedUs >= fromUs && isOther(node));
+    return this.until(isServed, this.context.recoveryMs);
+  }
+
+  /** False if the time ran out, or the run was interrupted. */
+  private async until(holds: () => boolean, limitMs = Number.POSITIVE_INFINITY): Promise<boolean> {
+    const { clock, signal } = this.context;
+    const fromUs = clock.nowUs();
+    while (!holds()) {
+      if (signal.aborted || clock.nowUs() - fromUs >= 1000 * limitMs) return false;
+      await sleep(clock, POLL_US);
+    }
+    return true;
+  }
+}
+
+function sequencesOf(steps: readonly PlannedNemesis[]): PlannedNemesis[][] {
+  const sequences: PlannedNemesis[][] = [];
+  for (const step of steps) {
+    if (step.after === 'calm' || sequences.length === 0) sequences.push([]);
+    sequences.at(-1)?.push(step);
+  }
+  return sequences;
+}
+
+/** The ends of the steps that do not wait for the end of their sequence. */
+function healing(played: readonly Played[]): Promise<void>[] {
+  return played.filter(({ waitsForEnd }) => !waitsForEnd).map(({ healed }) => healed);
+}
+
+function onlyNodeOf({ faults }: Episode): NodeId | undefined {
+  const fault = faults.at(-1);
+  return fault && 'nodes' in fault && fault.nodes.length === 1 ? fault.nodes[0] : undefined;
+}

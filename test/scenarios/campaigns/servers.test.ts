@@ -1,0 +1,147 @@
+import { dirname } from 'node:path';
+import { describe, expect, it } from 'vitest';
+import type { Backend } from '../../../src/backends/cluster.js';
+import type { CampaignEnvironment } from '../../../src/campaign/campaign.js';
+import { mergeShards } from '../../../src/campaign/merge-shards.js';
+import { type CertifyOptions, certify, resumeCampaign } from '../../../src/campaign/strategies/matrix/certify.js';
+import { planCampaign } from '../../../src/campaign/strategies/matrix/plan-campaign.js';
+import { loadCatalogue } from '../../../src/catalogue/catalogue.js';
+import type { RunEvent } from '../../../src/history/events.js';
+import { executeRun } from '../../../src/run/execute-run.js';
+import { calibrationText } from '../../../src/store/calibration.js';
+import type { RunOptions } from '../../../src/store/run-record.js';
+import { type FaultSpan, spansOf } from '../../support/fault-spans.js';
+import { SMALL, smallEnvironment } from '../../support/small-campaign.js';
+import { unreliable } from '../../support/unreliable-backend.js';
+
+const all = await loadCatalogue('.');
+const SERVERS: CertifyOptions = { ...SMALL, backends: ['real'], rate: 40, nodeClients: 2, drawnLoad: ['recoveryMs'] };
+
+/** The simulator in the place of Docker, with kills and partitions. */
+async function environmentWith(more: Partial<CampaignEnvironment> = {}, backend: Backend = unreliable(() => false)) {
+  const small = await smallEnvironment(more);
+  const nemeses = new Map([...all.nemeses].filter(([name]) => name === 'kill' || name === 'partition'));
+  const stored: RunOptions[] = [];
+  const environment: CampaignEnvironment = {
+    ...small,
+    catalogue: { ...small.catalogue, nemeses, backends: new Map([['real', backend]]) },
+    onRun: ({ options }) => void stored.push(options),
+  };
+  return { environment, stored };
+}
+
+describe('a certification of servers', () => {
+  it('measures them first, and its command repeats the same runs without measuring', async () => {
+    const first = await environmentWith();
+    const { record } = await certify({ ...SERVERS, systemOptions: { electionTimeoutMs: '2s' } }, first.environment);
+    const { calibration = {} } = record;
+    expect(record).toMatchObject({ verdict: 'valid', varied: [{ title: 'calibration (real)' }] });
+    expect(Object.keys(calibration)).toEqual(['startMs', 'restartMs', 'electionMs', 'answerMs']);
+    expect(calibration.electionMs).toBeGreaterThan(1500);
+    expect(first.stored[0]?.recoveryMs).toBeGreaterThan(17_000 + 4 * (calibration.electionMs ?? 0) - 1);
+    expect(record.command).toContain(`--calibration ${calibrationText(calibration)}`);
+
+    const second = await environmentWith();
+    const again = await certify(
+      { ...SERVERS, systemOptions: { electionTimeoutMs: '2s' }, calibration },
+      second.environment,
+    );
+    expect(again.record.varied).toBeUndefined();
+    expect(second.stored).toEqual(first.stored);
+  });
+
+  it('keeps its figures when it is resumed, and a given figure outranks the measured one', async () => {
+    const stop = new AbortController();
+    const { environment } = await environmentWith({ onCounted: () => stop.abort() });
+    const stopped = await certify(
+      { ...SERVERS, calibration: { restartMs: 31_000 } },
+      { ...environment, signal: stop.signal },
+    );
+    expect(stopped.record).toMatchObject({
+      finished: false,
+      calibration: { restartMs: 31_000, electionMs: expect.any(Number) },
+    });
+    const { record } = await resumeCampaign(stopped.record.id, environment);
+    const { calibration, command } = stopped.record;
+    expect(record).toMatchObject({ verdict: 'valid', calibration, command, varied: { length: 1 } });
+    expect(record.leftOut[0]).toContain('restarts are slow');
+  });
+
+  it('merges from shards that have measured different figures', async () => {
+    const folders: string[] = [];
+    const electionsMs = new Set<number | undefined>();
+    for (const index of [1, 2]) {
+      const real = unreliable(() => false);
+      const start: Backend['start'] = (options) =>
+        real.start({ ...options, random: options.random.fork(`machine ${index}`) });
+      const { environment } = await environmentWith({ shard: { index, of: 2 } }, { ...real, start });
+      const { folder, record } = await certify(SERVERS, environment);
+      folders.push(dirname(folder));
+      electionsMs.add(record.calibration?.electionMs);
+    }
+    expect(electionsMs.size).toBe(2);
+    const { record } = await mergeShards(folders, (await smallEnvironment()).store);
+    expect(record).toMatchObject({ verdict: 'valid', progress: { done: 3, of: 3 } });
+  });
+
+  it('makes no other run if the server does not start, and measures when it is resumed', async () => {
+    const real = unreliable(() => false);
+    const limitsMs: (number | undefined)[] = [];
+    const start: Backend['start'] = (options) =>
+      limitsMs.push(options.startTimeoutMs) === 1 ? Promise.reject(new Error('no image')) : real.start(options);
+    const { environment } = await environmentWith({}, { ...real, start });
+    const { record } = await certify(SERVERS, environment);
+    expect(record).toMatchObject({
+      verdict: 'unknown',
+      finished: false,
+      runs: [{ headline: expect.stringContaining('no image') }],
+    });
+    expect((await resumeCampaign(record.id, environment)).record.verdict).toBe('valid');
+    expect(limitsMs.slice(0, 3)).toEqual([180_000, 180_000, 60_000]);
+  });
+
+  it('lets every kind of fault meet every other on one node: at the same time, or one right after the other', async () => {
+    const catalogue = { ...all, backends: new Map([['real', unreliable(() => false)]]) };
+    const { steps, faults } = await planCampaign(
+      { ...SERVERS, onlyWorkload: { name: 'register', options: {} } },
+      catalogue,
+    );
+    const meetings = steps.find(({ title }) => title.includes('meets'))?.paced?.optionsFor({ electionMs: 700 });
+    const events: RunEvent[] = [];
+    const { verdict } = await executeRun(meetings as RunOptions, {
+      ...{ catalogue, signal: new AbortController().signal, onProgress: () => {} },
+      onEvent: (event) => events.push(event),
+    });
+    const spans = spansOf(events);
+    const meet = (one: FaultSpan, other: FaultSpan) =>
+      one.beganUs < other.untilUs + 50_000 && other.beganUs < one.untilUs + 50_000;
+    const met = new Set(
+      spans.flatMap((one) => spans.filter((other) => meet(one, other)).map(({ kind }) => `${one.kind} ${kind}`)),
+    );
+    const kinds = faults[0]?.kinds ?? [];
+    // A cut and a slow disk meet those that take a node away in the classic sequences.
+    const others = kinds.filter((kind) => kind !== 'cut' && kind !== 'disk-slow');
+    expect(others.length).toBeGreaterThan(11);
+    expect(others.flatMap((one) => others.map((other) => `${one} ${other}`)).filter((pair) => !met.has(pair))).toEqual(
+      [],
+    );
+    expect(new Set(spans.flatMap(({ nodes }) => nodes)).size).toBe(1);
+    expect(verdict).toBe('valid');
+
+    const classic = steps[1]?.options.nemeses
+      .map(({ name, options }) => `${name}:${options.kind ?? options.target ?? ''}`)
+      .join(' ');
+    for (const first of [
+      'pause:leader',
+      'kill:leader',
+      'power:leader',
+      'disk:full',
+      'disk:unreadable',
+      'disk:bit-flip',
+      'membership:',
+    ]) {
+      expect(classic).toContain(`${first === 'pause:leader' ? '' : 'disk:slow '}${first} partition:`);
+    }
+    expect(classic).toContain('partition: partition: partition: kill:leader kill:majority power:all');
+  });
+});

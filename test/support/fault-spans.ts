@@ -1,0 +1,29 @@
+import type { RunEvent } from '../../src/history/events.js';
+import type { Fault, FaultKind } from '../../src/ports/faults.js';
+
+export interface FaultSpan {
+  readonly kind: FaultKind;
+  /** Of links: the node that all of them have in common. */
+  readonly nodes: readonly string[];
+  /** When its injection began, and when a probe had confirmed it. */
+  readonly beganUs: number;
+  readonly fromUs: number;
+  readonly untilUs: number;
+}
+
+/** The faults of a history in their order, each with the time in which it was in force. */
+export function spansOf(events: readonly RunEvent[]): FaultSpan[] {
+  const faults = events.filter((event) => event.kind === 'fault');
+  return faults
+    .filter(({ phase }) => phase === 'inject')
+    .map(({ id, fault, timeUs, beganUs = timeUs }) => ({
+      ...{ kind: fault.kind, nodes: nodesOf(fault), beganUs, fromUs: timeUs },
+      untilUs: faults.find((other) => other.id === id && other.phase === 'heal')?.timeUs ?? Number.POSITIVE_INFINITY,
+    }));
+}
+
+function nodesOf(fault: Fault): readonly string[] {
+  if ('nodes' in fault) return fault.nodes;
+  const ends = new Set(fault.links.map(({ from }) => from));
+  return [...ends].filter((node) => fault.links.every(({ from, to }) => from === node || to === node));
+}
