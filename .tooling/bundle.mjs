@@ -1,7 +1,12 @@
 // Bundles what must be one self-contained file: the scripts of the report's pages; the node process, which runs in
 // containers that have nothing but Node; and dockerode, whose dependencies would compile native code on a user's machine.
 import { chmodSync, cpSync, readdirSync, readFileSync, writeFileSync } from 'node:fs';
+import { pathToFileURL } from 'node:url';
+import { gzipSync } from 'node:zlib';
 import { build } from 'esbuild';
+
+const precompiled = gzipSync(JSON.stringify(await precompiledPatches()));
+writeFileSync('dist/src/patches/precompiled.json.gz', precompiled);
 
 /**
  * Packages that dockerode uses only for its own SSH connections and for sessions of BuildKit. Assay needs neither: it
@@ -35,6 +40,7 @@ const [, , dockerode] = await Promise.all([
     platform: 'node',
     format: 'esm',
     target: 'node20',
+    define: { PRECOMPILED: JSON.stringify(precompiled.toString('base64')) },
     // Without the alias, the bundle would import dist as well, and so have two copies of some modules.
     alias: { 'assay/plugin': './src/plugin/index.ts', 'assay/spec': './src/spec/index.ts' },
     legalComments: 'none',
@@ -61,6 +67,17 @@ cpSync('src/systems/libraries', 'dist/src/systems/libraries', {
 });
 cpSync('src/guests/go/overlay', 'dist/src/guests/go/overlay', { recursive: true });
 for (const program of Object.values(JSON.parse(readFileSync('package.json', 'utf8')).bin)) chmodSync(program, 0o755);
+
+/** The known bugs of the reference protocols, ready to load without the sources (src/patches/README.md). */
+async function precompiledPatches() {
+  const built = (path) => import(pathToFileURL(`dist/src/${path}`).href);
+  const { precompile } = await built('patches/compiled-modules.js');
+  const { FORMER_HOOKS } = await built('patches/former-hooks.js');
+  const lists = readdirSync('dist/src/consensus/mutants').filter((name) => name.endsWith('.js'));
+  const modules = await Promise.all(lists.map((name) => built(`consensus/mutants/${name}`)));
+  const patches = modules.flatMap((module) => Object.values(module).flat()).map(({ patch }) => patch);
+  return precompile(pathToFileURL('./'), [...patches, FORMER_HOOKS]);
+}
 
 /** The licences of the packages that a bundle contains, as they require. */
 function licencesOf(inputs) {

@@ -12,16 +12,13 @@ export class Persistence<Message, Written extends DurableRecord> {
   private lastToken = 0;
   private durableToken = 0;
 
-  /** @param forgets whether a known bug keeps this record from the disk */
-  constructor(private readonly forgets: (record: Written) => boolean) {}
-
   write(record: Written): void {
-    if (!this.forgets(record)) this.records.push(record);
+    this.records.push(record);
   }
 
   /** Replaces all records on disk. */
   replace(records: readonly Written[]): void {
-    this.records = records.filter((record) => !this.forgets(record));
+    this.records = [...records];
     this.replaces = true;
   }
 

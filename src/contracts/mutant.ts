@@ -46,24 +46,33 @@ export interface JudgedHint extends KillHint {
 }
 
 /** A known bug that a node can be started with, to test whether Assay notices it. */
-export interface Mutant<Bug extends string = string, Hint extends KillHint = KillHint> {
+export interface Mutant<Hint extends KillHint = KillHint> {
   /** Value of the system's option `mutant`. */
   readonly name: string;
   /** What the implementation does wrong. */
   readonly summary: string;
   /** The product that had the bug, or the text that describes it. */
   readonly origin: string;
-  /** The switch of the core that turns the bug on. */
-  readonly bug: Bug;
+  /** The bug as a diff of the correct source. The report of a run shows it. */
+  readonly patch?: string;
+  /** A name of the bug that only the system itself uses. */
+  readonly bug?: string;
   readonly kill: Hint;
 }
 
-/** The core's switches, with the bug of the named mutant on. Without a name, all are off. */
-export function switchesOf<Bug extends string>(
-  mutants: readonly Mutant<Bug>[],
-  none: Readonly<Record<Bug, boolean>>,
-  name: string | undefined,
-): Readonly<Record<Bug, boolean>> {
+/** A known bug of a reference protocol. Its nodes run the source with this patch (src/patches). */
+export interface PatchedMutant<Hint extends KillHint = KillHint> extends Mutant<Hint> {
+  readonly patch: string;
+}
+
+/** The patch of the named mutant. Undefined without a name. */
+export function patchOf(mutants: readonly PatchedMutant[], name: string | undefined): string | undefined {
+  return name === undefined ? undefined : mutants.find((mutant) => mutant.name === name)?.patch;
+}
+
+/** What the record of a run keeps of the named mutant. Undefined if there is none, or if it has no patch. */
+export function patchedMutant(mutants: readonly Mutant[], name: unknown): Omit<PatchedMutant, 'kill'> | undefined {
   const mutant = mutants.find((each) => each.name === name);
-  return mutant === undefined ? none : { ...none, [mutant.bug]: true };
+  if (mutant?.patch === undefined) return undefined;
+  return { name: mutant.name, summary: mutant.summary, origin: mutant.origin, patch: mutant.patch.trim() };
 }

@@ -13,7 +13,7 @@ import type { TraitorPlan } from '../ports/traitors.js';
  * @typeParam Message type of the messages between nodes: JSON values that never change once sent
  * @typeParam Step type of the steps that the node records; default: any
  */
-export interface Protocol<Message, Step extends TraceStep = TraceStep> {
+export interface Protocol<Message, Step extends TraceStep = TraceStep> extends FormerHooks<Message, Step> {
   /** Called once per process, before any `step`. `recovered` has the records from disk, in the order of writing. */
   start(recovered: readonly DurableRecord[], nowUs: Micros): Effect<Message, Step>[];
   step(input: Input<Message>, nowUs: Micros): Effect<Message, Step>[];
@@ -36,15 +36,19 @@ export interface Protocol<Message, Step extends TraceStep = TraceStep> {
    * `ok` is the number that a new disk of the node needs (`JoinedRecord`). Absent if the membership cannot change.
    */
   changeMembership?(id: number, change: MembershipChange, nowUs: Micros): Effect<Message, Step>[];
-  /** Whether the host shall have this known bug. The host asks where the bug has an effect. Absent: it has none. */
+}
+
+/** Hooks that users' protocols may still have. Such a protocol gets a patched host, which asks them (src/patches). */
+export interface FormerHooks<Message = unknown, Step extends TraceStep = TraceStep> {
+  /** @deprecated Whether the host shall have this bug. The host asks where the bug has an effect. */
   hasDiskBug?(bug: DiskBug): boolean;
-  /** For a known bug: what the node does after a failed write. Undefined or absent: it ends, as a correct node does. */
+  /** @deprecated What the node does after a failed write. Undefined: it ends, as a correct node does. */
   surviveFailedWrite?(nowUs: Micros): Effect<Message, Step>[] | undefined;
-  /** For a known bug: `nowUs` follows the wall clock, which may jump. */
+  /** @deprecated `nowUs` follows the wall clock, which may jump. */
   readonly readsWallClock?: boolean;
 }
 
-/** A known bug in how a node uses its disk, which is the host's task. */
+/** @deprecated A bug in how the host uses its disk, for {@link FormerHooks}. */
 export type DiskBug =
   /** After a failed write the node goes on as if it had succeeded. */
   | 'ignoresFailedWrites'

@@ -82,7 +82,7 @@ export interface NodeStatus {
   readonly term?: number;
   readonly commitIndex?: number;
   readonly lastIndex?: number;
-  /** How often the known bug took effect in this process. Absent if none is switched on. */
+  /** How often the known bug took effect in this process. Absent if it has none. */
   readonly bugEffects?: number;
   /** The behaviour of a traitor, and its number of misdeeds in this process. */
   readonly behaviour?: Behaviour;

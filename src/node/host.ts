@@ -2,7 +2,6 @@ import { JOINED_FILE, parseJoined } from '../consensus/joined.js';
 import type {
   ClientRequest,
   ClientResponse,
-  DiskBug,
   DurableRecord,
   Effect,
   Input,
@@ -110,8 +109,7 @@ export class Host {
   private recover(): ReturnType<WriteAheadLog['recover']> | undefined {
     try {
       const joined = this.ports.disk.read(JOINED_FILE);
-      const has = (bug: DiskBug) => () => this.protocol.hasDiskBug?.(bug) === true;
-      const { records, tornBytes } = this.wal.recover(has('cutsDamagedLog'), has('skipsChecksums'));
+      const { records, tornBytes } = this.wal.recover();
       return { records: joined ? [parseJoined(Buffer.from(joined).toString()), ...records] : records, tornBytes };
     } catch (error) {
       this.state = 'ended';
@@ -264,8 +262,7 @@ export class Host {
   }
 
   private nowUs(): Micros {
-    const { clock } = this.ports;
-    return this.protocol.readsWallClock ? Math.round(clock.wallMs() * 1000) : clock.nowUs();
+    return this.ports.clock.nowUs();
   }
 
   private carryOut(effects: readonly Effect<unknown>[]): void {
@@ -356,11 +353,7 @@ export class Host {
   private madeDurable(upTo: number, error: Error | undefined): void {
     if (this.state === 'ended') return;
     try {
-      if (error && !this.protocol.hasDiskBug?.('ignoresFailedWrites')) {
-        const effects = this.protocol.surviveFailedWrite?.(this.nowUs());
-        if (effects === undefined) throw error;
-        this.carryOut(effects);
-      }
+      if (error) throw error;
       while (this.durable < upTo) {
         const effect = this.undurable.shift();
         if (effect === undefined) break;

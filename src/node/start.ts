@@ -5,7 +5,7 @@ import type { NodeId } from '../kernel/ids.js';
 import { Random } from '../kernel/random.js';
 import type { Keyring } from '../ports/keys.js';
 import type { NodeConfig } from './config.js';
-import { Host } from './host.js';
+import { createHost } from './create-host.js';
 import { HttpApi } from './http-api.js';
 import { nodeKeyring } from './keys/keyring.js';
 import type { Log } from './log.js';
@@ -66,7 +66,7 @@ export async function startNode(
     throw error;
   }
 
-  const host = new Host(protocol, {
+  const host = createHost(protocol, {
     clock,
     network,
     disk,

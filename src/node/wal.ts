@@ -38,21 +38,16 @@ export class WriteAheadLog {
   /**
    * Reads all records. Call it once, at boot. A torn tail is cut off the file.
    *
-   * @param isDamageTheEnd called for a damaged record: true has the known bug to cut off this record and all later ones
-   * @param isDamageUsed called for a damaged record: true has the known bug to use it as it is
    * @throws AssayError `bad-file` if a record was damaged after it had been written: acknowledged records must be
    * neither guessed nor silently dropped
    */
-  recover(
-    isDamageTheEnd: () => boolean = () => false,
-    isDamageUsed: () => boolean = () => false,
-  ): Pick<RecoveredLog, 'records' | 'tornBytes'> {
+  recover(): Pick<RecoveredLog, 'records' | 'tornBytes'> {
     const writes = this.disk.readWrites?.(this.file);
     const known = writes && recordsOf(writes);
     if (known) return { records: known, tornBytes: 0 };
     const bytes = this.disk.read(this.file);
     if (bytes === undefined) return { records: [], tornBytes: 0 };
-    const recovered = decodeRecords(bytes, this.file, isDamageTheEnd, isDamageUsed);
+    const recovered = decodeRecords(bytes, this.file);
     if (recovered.tornBytes > 0) this.disk.truncate(this.file, recovered.validBytes);
     return recovered;
   }
@@ -134,12 +129,7 @@ export function encodeRecord(record: DurableRecord): Buffer {
  *
  * @throws AssayError `bad-file` for such damage, naming file, offset and record
  */
-export function decodeRecords(
-  bytes: Uint8Array,
-  file: string,
-  isDamageTheEnd: () => boolean = () => false,
-  isDamageUsed: () => boolean = () => false,
-): RecoveredLog {
+export function decodeRecords(bytes: Uint8Array, file: string): RecoveredLog {
   const buffer = Buffer.from(bytes.buffer, bytes.byteOffset, bytes.byteLength);
   const records: DurableRecord[] = [];
   let offset = 0;
@@ -149,7 +139,6 @@ export function decodeRecords(
     if (start > buffer.length) return torn();
     if (headerAt(buffer, offset) === 'wrong') {
       if (isUnwritten(buffer, offset, Math.min(start + 1, buffer.length))) return torn();
-      if (isDamageTheEnd()) return torn();
       throw damaged(file, offset, records.length, 'its header does not match its checksum');
     }
     const end = start + buffer.readUInt32LE(offset);
@@ -157,8 +146,7 @@ export function decodeRecords(
     const payload = buffer.subarray(start, end);
     if (crc32(payload) !== buffer.readUInt32LE(offset + 4)) {
       if (isUnwritten(buffer, start, end)) return torn();
-      if (isDamageTheEnd()) return torn();
-      if (!isDamageUsed()) throw damaged(file, offset, records.length, 'its content does not match its checksum');
+      throw damaged(file, offset, records.length, 'its content does not match its checksum');
     }
     const record: unknown = JSON.parse(payload.toString());
     if (typeof record !== 'object' || record === null) {

@@ -6,6 +6,7 @@ import type { CatchUp } from '../checkers/catch-up.js';
 import { CRASHES, causesFirst, crashes } from '../checkers/crashes.js';
 import { RunCounts } from '../checkers/evidence/run-counts.js';
 import type { CheckResult } from '../contracts/checker.js';
+import { patchedMutant } from '../contracts/mutant.js';
 import { areGuests, nodeTraitsOf } from '../contracts/node-traits.js';
 import { wordsOf } from '../contracts/node-words.js';
 import type { OwnSteps } from '../contracts/own-steps.js';
@@ -362,6 +363,7 @@ class Run {
     const { id, replay } = placeOf(options, this.startedAt, this.folder);
     const counts = this.counts();
     const story = this.storyteller?.tell(checks, this.guestStory);
+    const mutant = patchedMutant(system.mutants ?? [], options.systemOptions.mutant);
     const streamHash = finished ? this.recorder.digest() : undefined;
     return {
       format: 1,
@@ -369,6 +371,7 @@ class Run {
       options,
       ...(words && { words }),
       ...(this.ownSteps && { ownSpecification: this.ownSteps.specification }),
+      ...(mutant && { mutant }),
       ...(hasSteadyClocks(this.plan) && { steadyClocks: true }),
       ...(nodeTraitsOf(system).program && { workingFolder: process.cwd() }),
       startedAt: this.startedAt.toISOString(),

@@ -141,6 +141,8 @@ export const runRecordSchema = z.object({
   words: nodeWordsSchema.optional(),
   /** Name of the user's specification whose steps the trace has. None of them is then a built-in protocol's. */
   ownSpecification: z.string().optional(),
+  /** The known bug with which the nodes started (`--mutant`), if it is a patch. */
+  mutant: z.object({ name: z.string(), summary: z.string(), origin: z.string(), patch: z.string() }).optional(),
   /** True if the checkers of the trace could take the run's time for that of the nodes' clocks. */
   steadyClocks: z.boolean().optional(),
   /** The folder from which the paths in the options count. Only if the nodes are programs. */

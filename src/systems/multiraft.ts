@@ -1,6 +1,9 @@
 import { defineSystem, durationMs, flag, wholeNumber, z } from 'assay/plugin';
 import { createMultiRaft, DEFAULT_MULTI_RAFT_OPTIONS } from '../consensus/multiraft/index.js';
-import { MULTI_RAFT_MUTANTS, multiRaftBugs } from '../consensus/mutants/multiraft.js';
+import { MULTI_RAFT_MUTANTS } from '../consensus/mutants/multiraft.js';
+import { patchOf } from '../contracts/mutant.js';
+import { withBug } from '../patches/effects.js';
+import { patched } from '../patches/load.js';
 import { MultiRaftClient } from './multiraft/client.js';
 import { electionTimeoutUnfit } from './shared/election-timeout.js';
 import { hostedStatus } from './shared/hosted-status.js';
@@ -50,8 +53,10 @@ export default defineSystem({
     kind: 'hosted',
     create({ id, nodes, random, options: given }) {
       const { groups, rebalanceMs, mutant, retries: _, ...raft } = options.parse(given);
-      const chosen = { groups, rebalanceMs, raft: { ...defaults.raft, ...raft }, bugs: multiRaftBugs(mutant) };
-      return createMultiRaft({ id, nodes, random, options: chosen });
+      const chosen = { groups, rebalanceMs, raft: { ...defaults.raft, ...raft } };
+      const patch = patchOf(MULTI_RAFT_MUTANTS, mutant);
+      const core = patched({ createMultiRaft }, 'src/consensus/multiraft/index.ts', patch);
+      return withBug(core.createMultiRaft({ id, nodes, random, options: chosen }), patch);
     },
   },
   client: (context) => new MultiRaftClient(context),

@@ -1,6 +1,9 @@
 import { defineSystem, durationMs, flag, numberOption, z } from 'assay/plugin';
-import { PARALLEL_RAFT_MUTANTS, parallelRaftBugs } from '../consensus/mutants/parallel-raft.js';
+import { PARALLEL_RAFT_MUTANTS } from '../consensus/mutants/parallel-raft.js';
 import { createParallelRaft, DEFAULT_PARALLEL_RAFT_OPTIONS } from '../consensus/parallel-raft/index.js';
+import { patchOf } from '../contracts/mutant.js';
+import { withBug } from '../patches/effects.js';
+import { patched } from '../patches/load.js';
 import { RaftClient } from './raft/client.js';
 import { electionTimeoutUnfit } from './shared/election-timeout.js';
 import { hostedStatus } from './shared/hosted-status.js';
@@ -48,8 +51,9 @@ export default defineSystem({
     kind: 'hosted',
     create({ id, nodes, random, options: given }) {
       const { mutant, retries: _, ...chosen } = options.parse(given);
-      const bugs = parallelRaftBugs(mutant);
-      return createParallelRaft({ id, nodes, random, options: { ...defaults, ...chosen, bugs } });
+      const patch = patchOf(PARALLEL_RAFT_MUTANTS, mutant);
+      const core = patched({ createParallelRaft }, 'src/consensus/parallel-raft/index.ts', patch);
+      return withBug(core.createParallelRaft({ id, nodes, random, options: { ...defaults, ...chosen } }), patch);
     },
   },
   client: (context) => {

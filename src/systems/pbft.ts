@@ -1,12 +1,16 @@
 import { AssayError, defineSystem, durationMs, flag, numberOption, pbftTraceSpecification, z } from 'assay/plugin';
-import { PBFT_MUTANTS, pbftBugs } from '../consensus/mutants/pbft.js';
+import { PBFT_MUTANTS } from '../consensus/mutants/pbft.js';
 import {
   AUTHENTICATIONS,
+  createPbft,
   createReplica,
   DEFAULT_PBFT_OPTIONS,
   PBFT_READ_MODES,
   quorumsOf,
 } from '../consensus/pbft/index.js';
+import { patchOf } from '../contracts/mutant.js';
+import { withBug } from '../patches/effects.js';
+import { patched } from '../patches/load.js';
 import { PbftClient } from './pbft/client.js';
 import { electionTimeoutUnfit } from './shared/election-timeout.js';
 import { hostedStatus } from './shared/hosted-status.js';
@@ -77,13 +81,18 @@ export default defineSystem({
       }
       if (!keys) throw new AssayError('harness', `the pbft node ${id} was given no keys`);
       const { reads: _, retryMs: __, faultyClients: ___, mutant, ...chosen } = options.parse(given);
-      return createReplica({ id, nodes, keys, random, options: { ...defaults, ...chosen, bugs: pbftBugs(mutant) } });
+      const patch = patchOf(PBFT_MUTANTS, mutant);
+      const core = patched({ createPbft, createReplica }, 'src/consensus/pbft/index.ts', patch);
+      const context = { id, nodes, keys, random, options: { ...defaults, ...chosen } };
+      // Only the effects in the honest replica count, not those in what a traitor makes up.
+      return core.createReplica(context, (honest) => withBug(core.createPbft(honest), patch));
     },
   },
   client: (context) => {
     const { identities } = context;
     if (!identities) throw new AssayError('harness', 'clients of pbft need keys, and this cluster makes none');
-    return new PbftClient({ ...context, identities }, pbftBugs(context.options.mutant));
+    const patch = patchOf(PBFT_MUTANTS, context.options.mutant);
+    return new (patched({ PbftClient }, 'src/systems/pbft/client.ts', patch).PbftClient)({ ...context, identities });
   },
   status: hostedStatus,
   specification: ({ authentication, checkpointInterval, logWindow, statusMs }) => ({

@@ -1,6 +1,9 @@
 import { defineSystem, durationMs, flag, numberOption, raftTraceSpecification, wholeNumber, z } from 'assay/plugin';
-import { RAFT_MUTANTS, raftBugs } from '../consensus/mutants/raft.js';
+import { RAFT_MUTANTS } from '../consensus/mutants/raft.js';
 import { createRaft, DEFAULT_RAFT_OPTIONS, MEMBERSHIP_CHANGES, READ_MODES } from '../consensus/raft/index.js';
+import { patchOf } from '../contracts/mutant.js';
+import { withBug } from '../patches/effects.js';
+import { patched } from '../patches/load.js';
 import { RaftClient } from './raft/client.js';
 import { electionTimeoutUnfit } from './shared/election-timeout.js';
 import { hostedMembership } from './shared/hosted-membership.js';
@@ -73,7 +76,9 @@ export default defineSystem({
     kind: 'hosted',
     create({ id, nodes, random, options: given }) {
       const { mutant, retries: _retries, roaming: _roaming, ...chosen } = options.parse(given);
-      return createRaft({ id, nodes, random, options: { ...defaults, ...chosen, bugs: raftBugs(mutant) } });
+      const patch = patchOf(RAFT_MUTANTS, mutant);
+      const core = patched({ createRaft }, 'src/consensus/raft/index.ts', patch);
+      return withBug(core.createRaft({ id, nodes, random, options: { ...defaults, ...chosen } }), patch);
     },
   },
   client: (context) => new RaftClient(context),

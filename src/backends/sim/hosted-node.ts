@@ -4,7 +4,8 @@ import type { TraceStep } from '../../history/trace.js';
 import type { NodeId } from '../../kernel/ids.js';
 import type { Random } from '../../kernel/random.js';
 import { asError } from '../../kernel/thrown.js';
-import { Host, type HostRequest, type Respond } from '../../node/host.js';
+import { createHost } from '../../node/create-host.js';
+import type { Host, HostRequest, Respond } from '../../node/host.js';
 import { WAL_FILE } from '../../node/wal.js';
 import type { Link, PowerDamage } from '../../ports/faults.js';
 import type { Network } from '../../ports/network.js';
@@ -82,7 +83,7 @@ export class HostedSimNode extends SimNode {
       if (isCurrent()) this.host?.die(error);
       else crash(asError(error));
     });
-    this.host = new Host(this.protocol, {
+    this.host = createHost(this.protocol, {
       clock: this.clock,
       network: this.connect(),
       disk: this.files,

@@ -6,14 +6,6 @@ import { type KvState, KvStore } from './store.js';
 
 export interface StateMachineOptions {
   readonly maxSessions: number;
-  /**
-   * Whether a retry is executed again, which only mutants do.
-   *
-   * @param isLatest whether no later command of its client has been executed
-   */
-  readonly executesAgain: (isLatest: boolean) => boolean;
-  /** Whether snapshots contain the sessions. False only in the mutant `snap-omits-session-table`. */
-  readonly snapshotSessions: boolean;
 }
 
 /** A state as text, and the hash of the state machine that {@link StateMachine.decode} makes from the text. */
@@ -60,10 +52,7 @@ export class StateMachine implements ReplicatedMachine {
   apply({ operation, session }: ClientRequest): Outcome {
     if (session === undefined) return this.store.execute(operation);
     const known = this.sessions.answerWithoutExecuting(session.client, session.serial);
-    if (known !== undefined) {
-      const isLatest = session.serial >= (this.sessions.latestOf(session.client)?.serial ?? 0);
-      return this.options.executesAgain(isLatest) ? this.store.execute(operation) : known;
-    }
+    if (known !== undefined) return known;
     const outcome = this.store.execute(operation);
     this.sessions.remember(session.client, session.serial, outcome);
     return outcome;
@@ -103,8 +92,7 @@ export class StateMachine implements ReplicatedMachine {
 
   /** The whole state. Replicas that have applied the same log return the same text. */
   encode(): EncodedState {
-    const sessions = this.options.snapshotSessions ? this.sessions : new Sessions(0);
-    const data = JSON.stringify({ store: this.store.state(), sessions: sessions.state() } satisfies SnapshotText);
-    return { data, hash: changed(this.store.hash, 0, sessions.hash) };
+    const data = JSON.stringify({ store: this.store.state(), sessions: this.sessions.state() } satisfies SnapshotText);
+    return { data, hash: this.hash };
   }
 }

@@ -1,7 +1,6 @@
 import type { ClientRequest } from '../../contracts/protocol.js';
 import type { Outcome } from '../../history/events.js';
 import type { GroupId, MultiRaftStep, SlotRange } from '../../history/multiraft/steps.js';
-import type { BugSwitches } from '../bug-switches.js';
 import { changed, combine, EMPTY_HASH, type StateHash } from '../kv/state-hash.js';
 import {
   type EncodedState,
@@ -9,7 +8,6 @@ import {
   StateMachine,
   type StateMachineOptions,
 } from '../kv/state-machine.js';
-import type { BugName } from './bugs.js';
 import { DONE, ELSEWHERE, type RangeCommand } from './commands.js';
 import { type Move, slotOf } from './range-map.js';
 
@@ -36,7 +34,6 @@ export interface GroupMachineContext {
   /** The ranges that the group serves in a new cluster. */
   readonly initial: readonly SlotRange[];
   readonly options: StateMachineOptions;
-  readonly bugs: BugSwitches<BugName>;
   readonly trace: (step: MultiRaftStep) => void;
 }
 
@@ -95,12 +92,7 @@ export class GroupMachine implements ReplicatedMachine {
   }
 
   private machineOf(slot: number): StateMachine | undefined {
-    const range = this.served.find(({ from, to }) => from <= slot && slot < to);
-    if (range !== undefined) return range.machine;
-    if (!this.context.bugs.strikes('ignoresMapVersion')) return undefined;
-    const machine = StateMachine.decode('', this.context.options);
-    this.served.push({ from: slot, to: slot + 1, machine });
-    return machine;
+    return this.served.find(({ from, to }) => from <= slot && slot < to)?.machine;
   }
 
   private control(command: RangeCommand): Outcome {
@@ -111,7 +103,7 @@ export class GroupMachine implements ReplicatedMachine {
 
   /** Stops serving the range and keeps its state for the target. Does nothing if the command is a repetition. */
   private release({ id, from, to }: Move): void {
-    const { group, trace, bugs } = this.context;
+    const { group, trace } = this.context;
     if (this.latest !== undefined && this.latest.move >= id) return;
     const whole = this.served.find((range) => range.from <= from && to <= range.to);
     if (whole === undefined) return;
@@ -121,10 +113,8 @@ export class GroupMachine implements ReplicatedMachine {
     };
     const isAll = whole.from === from && whole.to === to;
     const leaving = isAll ? whole.machine : whole.machine.part(isWithin);
-    if (!bugs.strikes('servesReleasedRanges')) {
-      const rest = isAll ? undefined : whole.machine.part((key) => !isWithin(key));
-      this.served = this.served.flatMap((range) => (range === whole ? remains(whole, { from, to }, rest) : [range]));
-    }
+    const rest = isAll ? undefined : whole.machine.part((key) => !isWithin(key));
+    this.served = this.served.flatMap((range) => (range === whole ? remains(whole, { from, to }, rest) : [range]));
     const { data, hash } = leaving.encode();
     this.latest = { move: id, from, to, state: data, stateHash: hash };
     trace({ name: 'ReleaseRange', group, move: id, from, to });
@@ -132,11 +122,10 @@ export class GroupMachine implements ReplicatedMachine {
 
   /** Begins to serve the range. Does nothing if the command is a repetition, because the range has changed since then. */
   private take({ id, from, to }: Move, state: string): void {
-    const { group, trace, bugs, options } = this.context;
-    if (this.latestTaken >= id && !bugs.strikes('takesTwice')) return;
+    const { group, trace, options } = this.context;
+    if (this.latestTaken >= id) return;
     this.latestTaken = id;
-    const executesAgain = () => bugs.strikes('ignoresMovedSessions');
-    const machine = StateMachine.decode(state, { ...options, executesAgain });
+    const machine = StateMachine.decode(state, options);
     this.served = [...this.served.filter((range) => range.from !== from), { from, to, machine }];
     trace({ name: 'TakeRange', group, move: id, from, to });
   }

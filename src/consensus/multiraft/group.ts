@@ -17,8 +17,6 @@ export class Group<Machine extends ReplicatedMachine = ReplicatedMachine> {
   leader: NodeId | null = null;
   /** When the leader's next heartbeat is due. Undefined on followers. */
   heartbeatUs: Micros | undefined;
-  /** When the replica last wrote to its disk. */
-  wroteUs: Micros = 0;
 
   constructor(
     readonly id: GroupId,

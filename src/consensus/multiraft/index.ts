@@ -2,7 +2,6 @@ import type { Protocol } from '../../contracts/protocol.js';
 import type { Bundle } from './messages.js';
 import { MultiRaft, type MultiRaftContext } from './multiraft.js';
 
-export { type BugName, type Bugs, NO_BUGS } from './bugs.js';
 export { DEFAULT_MULTI_RAFT_OPTIONS } from './options.js';
 export { groupOf, type RangeMap, slotOf } from './range-map.js';
 

@@ -12,9 +12,7 @@ import { unreachable } from '../../kernel/errors.js';
 import type { NodeId } from '../../kernel/ids.js';
 import type { Random } from '../../kernel/random.js';
 import { type Micros, usFromMs } from '../../kernel/units.js';
-import { BugSwitches } from '../bug-switches.js';
 import type { RaftMessage } from '../raft/index.js';
-import { type BugName, NO_BUGS } from './bugs.js';
 import { controlRequest, ELSEWHERE, type MapCommand, type RangeCommand } from './commands.js';
 import { ElectionRandom, Group } from './group.js';
 import { GroupMachine } from './group-machine.js';
@@ -81,12 +79,10 @@ export class MultiRaft implements Protocol<Bundle> {
     this.effects.push(effect);
   };
 
-  private readonly bugs: BugSwitches<BugName>;
   private readonly heartbeatUs: Micros;
 
   constructor(private readonly context: MultiRaftContext) {
     const { options } = context;
-    this.bugs = new BugSwitches(options.bugs);
     this.heartbeatUs = usFromMs(options.raft.heartbeatMs);
     this.mapGroup = new Group(MAP, this.raftContext(MAP, 0), (snapshot) => {
       const map = snapshot === '' ? initialMap(options.groups) : (JSON.parse(snapshot) as RangeMap);
@@ -167,8 +163,6 @@ export class MultiRaft implements Protocol<Bundle> {
     else {
       const slash = timer.indexOf('/');
       const group = this.anyGroup(timer.slice(0, slash));
-      const isQuiet = !group.isLeader && group.leader !== null && this.nowUs - group.wroteUs > IDLE_AFTER_US;
-      if (isQuiet && this.bugs.strikes('quiescesForEver')) return;
       this.feed(group, { kind: 'timer', timer: timer.slice(slash + 1) });
     }
   }
@@ -199,16 +193,11 @@ export class MultiRaft implements Protocol<Bundle> {
   private createGroup(id: GroupId, records: readonly DurableRecord[]): Group<GroupMachine> {
     const { options } = this.context;
     const initial = rangesOf(initialMap(options.groups)).filter(({ group }) => group === id);
-    const machineOptions = {
-      maxSessions: options.raft.maxSessions,
-      executesAgain: () => false,
-      snapshotSessions: true,
-    };
+    const machineOptions = { maxSessions: options.raft.maxSessions };
     const group = new Group(
       id,
       this.raftContext(id, Number(id.slice(1))),
-      (snapshot) =>
-        new GroupMachine({ group: id, initial, options: machineOptions, bugs: this.bugs, trace: this.trace }, snapshot),
+      (snapshot) => new GroupMachine({ group: id, initial, options: machineOptions, trace: this.trace }, snapshot),
     );
     this.groups.set(id, group);
     this.carryOut(group, group.raft.start(records, this.nowUs));
@@ -241,7 +230,6 @@ export class MultiRaft implements Protocol<Bundle> {
           this.outbox.add(effect.to, id, effect.message, this.isCalm);
           break;
         case 'persist':
-          group.wroteUs = this.nowUs;
           this.log.write(id, effect);
           break;
         case 'set-timer':
@@ -363,14 +351,9 @@ export class MultiRaft implements Protocol<Bundle> {
     if (target.machine.taken >= move.id) {
       this.propose(this.mapGroup, { type: 'finish', move: move.id });
     } else if (released !== undefined && released.move >= move.id) {
-      if (this.mapGroup.isLeader && this.bugs.strikes('finishesBeforeTaken')) {
-        this.propose(this.mapGroup, { type: 'finish', move: move.id });
-      } else this.propose(target, { type: 'take', move, state: released.state });
+      this.propose(target, { type: 'take', move, state: released.state });
     } else {
-      const hasEarlier = released?.from === move.from && released.to === move.to;
-      if (hasEarlier && target.isLeader && this.bugs.strikes('takesEarlierRelease')) {
-        this.propose(target, { type: 'take', move, state: released.state });
-      } else this.propose(source, { type: 'release', move });
+      this.propose(source, { type: 'release', move });
     }
   }
 
@@ -388,7 +371,6 @@ export class MultiRaft implements Protocol<Bundle> {
     const groups = [...this.groups.values()].map(({ id, raft }) => [id, raft.status()] as const);
     return {
       ...map,
-      ...(this.context.options.bugs !== NO_BUGS && { bugEffects: this.bugs.effects }),
       metrics: {
         ...nodeMetrics(this.map, [...this.groups.values()].filter(({ isLeader }) => isLeader).length),
         ...groupMetrics([[MAP, map], ...groups]),

@@ -1,5 +1,4 @@
 import { DEFAULT_RAFT_OPTIONS, type RaftOptions } from '../raft/index.js';
-import { type Bugs, NO_BUGS } from './bugs.js';
 
 export interface MultiRaftOptions {
   /** Number of groups that serve keys in a new cluster. */
@@ -8,7 +7,6 @@ export interface MultiRaftOptions {
   readonly rebalanceMs: number;
   /** Options of each group. */
   readonly raft: RaftOptions;
-  readonly bugs: Bugs;
 }
 
 export const DEFAULT_MULTI_RAFT_OPTIONS: MultiRaftOptions = {
@@ -16,5 +14,4 @@ export const DEFAULT_MULTI_RAFT_OPTIONS: MultiRaftOptions = {
   rebalanceMs: 1000,
   // With few messages on their way, each has more entries. That saves work at a node that takes part in all groups.
   raft: { ...DEFAULT_RAFT_OPTIONS, maxInflight: 2 },
-  bugs: NO_BUGS,
 };

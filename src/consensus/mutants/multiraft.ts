@@ -1,58 +1,103 @@
-import { type KillHint, type Mutant, switchesOf } from '../../contracts/mutant.js';
-import { type BugName, type Bugs, NO_BUGS } from '../multiraft/index.js';
-
-const multiraft = (name: string, bug: BugName, summary: string, origin: string, kill: KillHint): Mutant<BugName> => ({
-  name,
-  summary,
-  origin,
-  bug,
-  kill,
-});
+import type { PatchedMutant } from '../../contracts/mutant.js';
 
 /** Two groups between which the ranges go back and forth. */
 const RESTLESS = { groups: 1, rebalanceMs: 200 } as const;
 const SHORT = { timeLimitMs: 6000 } as const;
 
-export const MULTI_RAFT_MUTANTS: readonly Mutant<BugName>[] = [
-  multiraft(
-    'multi-serves-released-range',
-    'servesReleasedRanges',
-    'a group goes on serving a range that it has released to another group',
-    'consensus guide, MultiRaft: a key belongs to one group',
-    { nemesis: 'none', options: RESTLESS, load: SHORT, noticedBy: 'trace' },
-  ),
-  multiraft(
-    'multi-ignores-map-version',
-    'ignoresMapVersion',
-    'a group executes the command of a client whose map is old, although another group has taken the range',
-    'consensus guide, MultiRaft: a client with an old map is sent on',
-    { nemesis: 'none', options: RESTLESS, load: SHORT, noticedBy: 'history' },
-  ),
-  multiraft(
-    'multi-takes-earlier-release',
-    'takesEarlierRelease',
-    'a group takes the state that the former group released in an earlier move of the same range',
-    'consensus guide, MultiRaft: moves of a range',
-    { nemesis: 'none', options: RESTLESS, load: SHORT, noticedBy: 'history' },
-  ),
-  multiraft(
-    'multi-takes-twice',
-    'takesTwice',
-    'a group that gets the command to take a range again replaces what clients have written since',
-    'consensus guide, MultiRaft: moves of a range',
-    {
+export const MULTI_RAFT_MUTANTS: readonly PatchedMutant[] = [
+  {
+    name: 'multi-serves-released-range',
+    summary: 'a group goes on serving a range that it has released to another group',
+    origin: 'consensus guide, MultiRaft: a key belongs to one group',
+    patch: `
+--- src/consensus/multiraft/group-machine.ts
+@@ release
+     const leaving = isAll ? whole.machine : whole.machine.part(isWithin);
+-    const rest = isAll ? undefined : whole.machine.part((key) => !isWithin(key));
+-    this.served = this.served.flatMap((range) => (range === whole ? remains(whole, { from, to }, rest) : [range]));
++    tookEffect();
+     const { data, hash } = leaving.encode();
+`,
+    kill: { nemesis: 'none', options: RESTLESS, load: SHORT, noticedBy: 'trace' },
+  },
+  {
+    name: 'multi-ignores-map-version',
+    summary: 'a group executes the command of a client whose map is old, although another group has taken the range',
+    origin: 'consensus guide, MultiRaft: a client with an old map is sent on',
+    patch: `
+--- src/consensus/multiraft/group-machine.ts
+@@ machineOf
+   private machineOf(slot: number): StateMachine | undefined {
+-    return this.served.find(({ from, to }) => from <= slot && slot < to)?.machine;
++    const range = this.served.find(({ from, to }) => from <= slot && slot < to);
++    if (range !== undefined) return range.machine;
++    tookEffect();
++    const machine = StateMachine.empty(this.context.options);
++    this.served.push({ from: slot, to: slot + 1, machine });
++    return machine;
+   }
+`,
+    kill: { nemesis: 'none', options: RESTLESS, load: SHORT, noticedBy: 'history' },
+  },
+  {
+    name: 'multi-takes-earlier-release',
+    summary: 'a group takes the state that the former group released in an earlier move of the same range',
+    origin: 'consensus guide, MultiRaft: moves of a range',
+    patch: `
+--- src/consensus/multiraft/multiraft.ts
+@@ advanceMove
+     } else {
+-      this.propose(source, { type: 'release', move });
++      if (released?.from === move.from && released.to === move.to && target.isLeader) {
++        tookEffect();
++        this.propose(target, { type: 'take', move, state: released.state });
++      } else this.propose(source, { type: 'release', move });
+     }
+`,
+    kill: { nemesis: 'none', options: RESTLESS, load: SHORT, noticedBy: 'history' },
+  },
+  {
+    name: 'multi-takes-twice',
+    summary: 'a group that gets the command to take a range again replaces what clients have written since',
+    origin: 'consensus guide, MultiRaft: moves of a range',
+    patch: `
+--- src/consensus/multiraft/group-machine.ts
+@@ take
+     const { group, trace, options } = this.context;
+-    if (this.latestTaken >= id) return;
++    if (this.latestTaken >= id) tookEffect();
+     this.latestTaken = id;
+`,
+    kill: {
       nemesis: 'packet:kind=delay,delay=100ms,links=all,duration=10s,interval=100ms,kill:duration=300ms,interval=300ms',
       options: RESTLESS,
       load: { timeLimitMs: 12_000 },
       noticedBy: 'trace',
     },
-  ),
-  multiraft(
-    'multi-ignores-moved-sessions',
-    'ignoresMovedSessions',
-    'a group does not look at the sessions that came with a range, and executes a retry again',
-    'consensus guide, MultiRaft; Raft thesis §6.3',
-    {
+  },
+  {
+    name: 'multi-ignores-moved-sessions',
+    summary: 'a group does not look at the sessions that came with a range, and executes a retry again',
+    origin: 'consensus guide, MultiRaft; Raft thesis §6.3',
+    patch: `
+--- src/consensus/multiraft/group-machine.ts
+@@ take
+     this.latestTaken = id;
+-    const machine = StateMachine.decode(state, options);
++    const machine = StateMachine.decode(state, { ...options, hasMoved: true });
+     this.served = [...this.served.filter((range) => range.from !== from), { from, to, machine }];
+--- src/consensus/kv/state-machine.ts
+@@ StateMachineOptions
+   readonly maxSessions: number;
++  readonly hasMoved?: boolean;
+ }
+@@ apply
+     const known = this.sessions.answerWithoutExecuting(session.client, session.serial);
+-    if (known !== undefined) return known;
++    if (known !== undefined) return this.options.hasMoved && tookEffect() ? this.store.execute(operation) : known;
+     const outcome = this.store.execute(operation);
+`,
+    kill: {
       // A command must be executed just before its leader dies, and its range must move before the client retries it.
       nemesis: 'kill:target=any,duration=300ms,interval=300ms',
       options: { groups: 1, rebalanceMs: 50 },
@@ -60,20 +105,46 @@ export const MULTI_RAFT_MUTANTS: readonly Mutant<BugName>[] = [
       load: { timeLimitMs: 10_000, rate: 500, concurrency: 60 },
       noticedBy: 'history',
     },
-  ),
-  multiraft(
-    'multi-finishes-before-taken',
-    'finishesBeforeTaken',
-    'the map sends clients to the new group before it has taken the range',
-    'consensus guide, MultiRaft: moves of a range',
-    { nemesis: 'none', options: RESTLESS, load: SHORT, noticedBy: 'trace' },
-  ),
-  multiraft(
-    'multi-quiesced-group-never-wakes',
-    'quiescesForEver',
-    'the followers of an idle group stop their election timers, and nothing starts them again when the leader fails',
-    'analog: tikv/raft-rs issue #325',
-    {
+  },
+  {
+    name: 'multi-finishes-before-taken',
+    summary: 'the map sends clients to the new group before it has taken the range',
+    origin: 'consensus guide, MultiRaft: moves of a range',
+    patch: `
+--- src/consensus/multiraft/multiraft.ts
+@@ advanceMove
+     } else if (released !== undefined && released.move >= move.id) {
+-      this.propose(target, { type: 'take', move, state: released.state });
++      if (this.mapGroup.isLeader) {
++        tookEffect();
++        this.propose(this.mapGroup, { type: 'finish', move: move.id });
++      } else this.propose(target, { type: 'take', move, state: released.state });
+     } else {
+`,
+    kill: { nemesis: 'none', options: RESTLESS, load: SHORT, noticedBy: 'trace' },
+  },
+  {
+    name: 'multi-quiesced-group-never-wakes',
+    summary:
+      'the followers of an idle group stop their election timers, and nothing starts them again when the leader fails',
+    origin: 'analog: tikv/raft-rs issue #325',
+    patch: `
+--- src/consensus/multiraft/group.ts
+@@ Group
+   heartbeatUs: Micros | undefined;
++  wroteUs: Micros = 0;
+--- src/consensus/multiraft/multiraft.ts
+@@ timerFired
+       const group = this.anyGroup(timer.slice(0, slash));
++      const isQuiet = !group.isLeader && group.leader !== null && this.nowUs - group.wroteUs > IDLE_AFTER_US;
++      if (isQuiet && tookEffect()) return;
+       this.feed(group, { kind: 'timer', timer: timer.slice(slash + 1) });
+@@ carryOut
+         case 'persist':
++          group.wroteUs = this.nowUs;
+           this.log.write(id, effect);
+`,
+    kill: {
       // After a quiet second, a leader loses entries that its followers have. Only they could be elected.
       nemesis:
         'pause:target=all,duration=1200ms,interval=100ms,rounds=1,disk:kind=slow,target=all,delay=50ms,duration=10s,interval=1ms,power:target=one,duration=50ms,interval=3s',
@@ -83,10 +154,5 @@ export const MULTI_RAFT_MUTANTS: readonly Mutant<BugName>[] = [
       seeds: 30,
       noticedBy: 'availability',
     },
-  ),
+  },
 ];
-
-/** The switches of the core, with the one of the named mutant on. Without a name, all are off. */
-export function multiRaftBugs(name: string | undefined): Bugs {
-  return switchesOf(MULTI_RAFT_MUTANTS, NO_BUGS, name);
-}

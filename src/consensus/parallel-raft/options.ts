@@ -1,5 +1,4 @@
 import { DEFAULT_RAFT_OPTIONS, type RaftOptions } from '../raft/index.js';
-import { type Bugs, NO_BUGS } from './bugs.js';
 
 export interface ParallelRaftOptions
   extends Pick<RaftOptions, 'electionTimeoutMs' | 'heartbeatMs' | 'snapshotEntries' | 'trailingEntries'> {
@@ -13,7 +12,6 @@ export interface ParallelRaftOptions
    * reorder messages by more than this, entries are sent twice.
    */
   readonly resendMs: number;
-  readonly bugs: Bugs;
 }
 
 const { electionTimeoutMs, heartbeatMs, snapshotEntries, trailingEntries } = DEFAULT_RAFT_OPTIONS;
@@ -25,5 +23,4 @@ export const DEFAULT_PARALLEL_RAFT_OPTIONS: ParallelRaftOptions = {
   trailingEntries,
   lookBehind: 256,
   resendMs: 10,
-  bugs: NO_BUGS,
 };

@@ -13,12 +13,10 @@ import { unreachable } from '../../kernel/errors.js';
 import { majority, type NodeId } from '../../kernel/ids.js';
 import type { Random } from '../../kernel/random.js';
 import { type Micros, usFromMs } from '../../kernel/units.js';
-import { BugSwitches } from '../bug-switches.js';
 import { commandDigest } from '../kv/command-digest.js';
 import { StateMachine, type StateMachineOptions } from '../kv/state-machine.js';
 import { Persistence } from '../persistence.js';
 import { reachedBy } from '../raft/quorum.js';
-import { type BugName, NO_BUGS } from './bugs.js';
 import { areInConflict, touchedBy } from './conflicts.js';
 import { Follower } from './follower.js';
 import { IndexSet } from './index-set.js';
@@ -116,15 +114,12 @@ export class ParallelRaft implements Protocol<ParallelRaftMessage> {
   private readonly majority: number;
   private readonly random: Random;
   private readonly options: ParallelRaftOptions;
-  private readonly bugs: BugSwitches<BugName>;
   private readonly minElectionTimeoutUs: Micros;
   private readonly heartbeatUs: Micros;
   private readonly resendUs: Micros;
   private readonly machineOptions: StateMachineOptions = {
     // A full table would drop the session whose command was executed first, which may differ from node to node.
     maxSessions: Number.POSITIVE_INFINITY,
-    executesAgain: () => false,
-    snapshotSessions: true,
   };
   private readonly counters = {
     elections: 0,
@@ -141,11 +136,10 @@ export class ParallelRaft implements Protocol<ParallelRaftMessage> {
     this.majority = majority(nodes.length);
     this.random = random;
     this.options = options;
-    this.bugs = new BugSwitches(options.bugs);
     this.minElectionTimeoutUs = usFromMs(options.electionTimeoutMs);
     this.heartbeatUs = usFromMs(options.heartbeatMs);
     this.resendUs = usFromMs(options.resendMs);
-    this.persistence = new Persistence(() => false);
+    this.persistence = new Persistence();
     this.machine = StateMachine.empty(this.machineOptions);
   }
 
@@ -322,7 +316,6 @@ export class ParallelRaft implements Protocol<ParallelRaftMessage> {
       this.sendWhenDurable(peer, { type: 'AskForVote', term, mergeTerm, completeTo });
     }
     this.ownVoteToken = this.persistence.nextToken;
-    if (this.bugs.strikes('countsUnsyncedVote')) this.countVote(this.id, undefined);
   }
 
   private handleAskForVote(from: NodeId, message: AskForVote): void {
@@ -358,8 +351,7 @@ export class ParallelRaft implements Protocol<ParallelRaftMessage> {
    */
   private mayLead({ mergeTerm, completeTo }: AskForVote): boolean {
     if (mergeTerm > this.mergeTerm) return true;
-    if (mergeTerm === this.mergeTerm && completeTo >= this.log.snapshotIndex) return true;
-    return this.bugs.strikes('electsStaleLogs');
+    return mergeTerm === this.mergeTerm && completeTo >= this.log.snapshotIndex;
   }
 
   private handleAnswerVote(from: NodeId, message: AnswerVote): void {
@@ -399,13 +391,12 @@ export class ParallelRaft implements Protocol<ParallelRaftMessage> {
       this.inform(follower);
     }
     this.confirmedRound = this.round;
-    if (this.bugs.strikes('servesBeforeMerge')) this.becomeLeader();
   }
 
   private logsToMerge(from: number): (readonly PlacedEntry[])[] {
     const own = this.log.after(from - 1);
     const others = [...this.votes.values()].flatMap((answer) => (answer?.placed.length ? [answer.placed] : []));
-    return others.length > 0 && this.bugs.strikes('skipsMerge') ? [own] : [own, ...others];
+    return [own, ...others];
   }
 
   private becomeLeader(): void {
@@ -434,7 +425,7 @@ export class ParallelRaft implements Protocol<ParallelRaftMessage> {
 
   private adoptLog({ term, placed }: SendLog, snapshot: ParallelSnapshot | null): void {
     // In the same term, the message may be older than entries that this node has acknowledged since.
-    const own = this.mergeTerm === term ? this.log.after(snapshot?.index ?? 0) : this.ghostsAmong(placed);
+    const own = this.mergeTerm === term ? this.log.after(snapshot?.index ?? 0) : NOTHING;
     this.mergeTerm = term;
     if (snapshot) {
       this.snapshot = snapshot;
@@ -448,15 +439,6 @@ export class ParallelRaft implements Protocol<ParallelRaftMessage> {
     else this.persistence.write({ kind: 'merged-log', mergeTerm: term, from, entries });
     const installed = snapshot && { index: snapshot.index, stateHash: this.machine.hash };
     this.trace({ name: 'AdoptLog', term, snapshot: installed, from, entries });
-  }
-
-  /** This node's entries in places where the leader has others. Only a mutant keeps them. */
-  private ghostsAmong(placed: readonly PlacedEntry[]): readonly PlacedEntry[] {
-    if (!this.bugs.on.keepsGhosts) return NOTHING;
-    const own = placed.map(({ index, term }) => ({ entry: this.log.at(index), term }));
-    const ghosts = own.flatMap(({ entry, term }) => (entry !== undefined && entry.term !== term ? [entry] : []));
-    if (ghosts.length > 0) this.bugs.tookEffect();
-    return ghosts;
   }
 
   // ---------------------------------------------------------------- §4.2 out-of-order replication: the leader
@@ -483,9 +465,7 @@ export class ParallelRaft implements Protocol<ParallelRaftMessage> {
     for (let other = Math.max(1, index - this.options.lookBehind); other < index; other++) {
       const preceding = this.log.at(other);
       // What a dropped entry touched is unknown, and a follower may not have executed it yet.
-      const isInConflict = preceding ? areInConflict(touches, preceding.touches) : !this.bugs.on.forgetsDropped;
-      if (isInConflict) conflicts.push(other);
-      else if (!preceding) this.bugs.tookEffect();
+      if (preceding === undefined || areInConflict(touches, preceding.touches)) conflicts.push(other);
     }
     return { index, term: this.currentTerm, digest: commandDigest(command), touches, conflicts, command };
   }
@@ -517,7 +497,7 @@ export class ParallelRaft implements Protocol<ParallelRaftMessage> {
 
   /** The last index that may be accepted or executed while the first missing index is the one after `index`. */
   private windowAfter(index: number): number {
-    return this.bugs.on.ignoresWindow ? Number.POSITIVE_INFINITY : index + 1 + this.options.lookBehind;
+    return index + 1 + this.options.lookBehind;
   }
 
   private news(): LeaderNews {
@@ -696,11 +676,8 @@ export class ParallelRaft implements Protocol<ParallelRaftMessage> {
     if (isSnapshotDue && executed.beyond.length === 0) this.takeSnapshot();
   }
 
-  private mayOvertake({ index, conflicts }: PlacedEntry): boolean {
-    const { executed } = this;
-    const may = conflicts.every((other) => executed.has(other)) || this.bugs.strikes('ignoresConflicts');
-    if (may && index > executed.to + 1 + this.options.lookBehind) this.bugs.tookEffect();
-    return may;
+  private mayOvertake({ conflicts }: PlacedEntry): boolean {
+    return conflicts.every((other) => this.executed.has(other));
   }
 
   private executeEntry({ index, command }: PlacedEntry): void {
@@ -791,7 +768,6 @@ export class ParallelRaft implements Protocol<ParallelRaftMessage> {
       term: this.currentTerm,
       commitIndex: this.committed.to,
       lastIndex: this.log.lastIndex,
-      ...(this.bugs.on !== NO_BUGS && { bugEffects: this.bugs.effects }),
       metrics: {
         parallel_raft_term: this.currentTerm,
         parallel_raft_is_leader: role === 'leader' ? 1 : 0,

@@ -1,8 +1,6 @@
 import type { Outcome } from '../../history/events.js';
 import type { NodeId } from '../../kernel/ids.js';
 import type { Keyring, Principal } from '../../ports/keys.js';
-import type { BugSwitches } from '../bug-switches.js';
-import type { BugName } from './bugs.js';
 import type { Authentication, Digest, PbftMessage, PrePrepare, Proposal, Request } from './messages.js';
 import type { AuthenticationMode } from './options.js';
 
@@ -85,7 +83,6 @@ export class Authenticator {
     private readonly keys: Keyring,
     nodes: readonly NodeId[],
     private readonly mode: AuthenticationMode,
-    private readonly bugs: BugSwitches<BugName>,
   ) {
     this.peers = nodes.filter((node) => node !== keys.owner);
   }
@@ -93,27 +90,27 @@ export class Authenticator {
   /** Adds a signature or a MAC for each peer, as the type of the message requires. */
   authenticate<S extends Statement>(unsigned: Unsigned<S>): S {
     const statement = unsigned as Unsigned<Statement>;
-    const text = this.textOf(statement);
+    const text = statementText(statement);
     const auth = this.needsSignature(statement.type) ? { signature: this.keys.sign(text) } : { macs: this.macs(text) };
     return { ...unsigned, auth } as unknown as S;
   }
 
   /** Adds a signature in either mode, for messages that become part of a certificate. */
   sign<S extends Statement>(unsigned: Unsigned<S>): S {
-    const signature = this.keys.sign(this.textOf(unsigned as Unsigned<Statement>));
+    const signature = this.keys.sign(statementText(unsigned as Unsigned<Statement>));
     return { ...unsigned, auth: { signature } } as unknown as S;
   }
 
   /** Whether `message.replica` made the message. A signature is accepted where a MAC would do. */
   isAuthentic(message: Statement): boolean {
     if ('signature' in message.auth) return this.isSigned(message);
-    return !this.needsSignature(message.type) && this.hasMac(message.replica, this.textOf(message), message.auth);
+    return !this.needsSignature(message.type) && this.hasMac(message.replica, statementText(message), message.auth);
   }
 
   /** Whether `message.replica` signed the message, so that third parties can verify it. */
   isSigned(message: Statement): boolean {
     const { auth, replica } = message;
-    return 'signature' in auth && this.keys.verify(replica, this.textOf(message), auth.signature);
+    return 'signature' in auth && this.keys.verify(replica, statementText(message), auth.signature);
   }
 
   /**
@@ -127,13 +124,6 @@ export class Authenticator {
     return this.mode === 'macs' && this.hasMac(client, requestText(request), auth);
   }
 
-  /** Whether `sender` made the message, whichever replica it names. Only a mutant asks this. */
-  isAuthenticFrom(sender: NodeId, message: Statement): boolean {
-    const { auth } = message;
-    const text = this.textOf(message);
-    return 'signature' in auth ? this.keys.verify(sender, text, auth.signature) : this.hasMac(sender, text, auth);
-  }
-
   /** MAC for the client: it proves that this replica replied with this outcome. */
   replyMac(
     request: { readonly client: Principal; readonly timestamp: number },
@@ -141,15 +131,6 @@ export class Authenticator {
     outcome: Outcome,
   ): string {
     return this.keys.mac(request.client, replyText(request, view, JSON.stringify(outcome)));
-  }
-
-  private textOf(message: Unsigned<Statement>): string {
-    const text = statementText(message);
-    return this.bugs.on.signsNoType && this.isVote(message.type) ? text.slice(text.indexOf('\n')) : text;
-  }
-
-  private isVote(type: Statement['type']): boolean {
-    return type === 'Prepare' || type === 'Commit';
   }
 
   private needsSignature(type: Statement['type']): boolean {

@@ -1,5 +1,4 @@
 import type { RequestRef } from '../../history/pbft/steps.js';
-import type { Micros } from '../../kernel/units.js';
 import type { Keyring } from '../../ports/keys.js';
 import { NULL_DIGEST } from './authentication.js';
 import { digestOfDigests, requestDigest } from './digests.js';
@@ -11,7 +10,6 @@ interface KnownBatch {
   readonly requests: readonly Request[];
   /** Highest sequence number at which the batch was ordered. The batch is kept until a checkpoint covers it. */
   sequence: number;
-  readonly knownSinceUs: Micros;
 }
 
 const NO_REQUESTS: readonly Request[] = [];
@@ -45,13 +43,13 @@ export class Batches {
   }
 
   /** False if the batch was known. */
-  add(digest: Digest, requests: readonly Request[], sequence: number, nowUs: Micros = 0): boolean {
+  add(digest: Digest, requests: readonly Request[], sequence: number): boolean {
     const known = this.byDigest.get(digest);
     if (known !== undefined) {
       known.sequence = Math.max(known.sequence, sequence);
       return false;
     }
-    this.byDigest.set(digest, { digest, requests, sequence, knownSinceUs: nowUs });
+    this.byDigest.set(digest, { digest, requests, sequence });
     return true;
   }
 
@@ -62,12 +60,6 @@ export class Batches {
 
   refsOf(digest: Digest): RequestRef[] | undefined {
     return this.of(digest)?.map((request) => this.refOf(request));
-  }
-
-  /** Whether the batch was known before `thenUs`. */
-  isOlder(digest: Digest, thenUs: Micros): boolean {
-    const known = this.byDigest.get(digest);
-    return known !== undefined && known.knownSinceUs < thenUs;
   }
 
   all(): Iterable<KnownBatch> {

@@ -1,7 +1,5 @@
 import type { NodeId } from '../../kernel/ids.js';
-import type { BugSwitches } from '../bug-switches.js';
 import { type Authenticator, NULL_DIGEST } from './authentication.js';
-import type { BugName } from './bugs.js';
 import type { Checkpoint, Digest, NewView, PreparedClaim, ViewChange } from './messages.js';
 import type { PbftOptions } from './options.js';
 import { primaryOf, type Quorums } from './quorums.js';
@@ -21,7 +19,6 @@ export class Certificates {
     private readonly quorums: Quorums,
     private readonly options: PbftOptions,
     private readonly authenticator: Authenticator,
-    private readonly bugs: BugSwitches<BugName>,
   ) {}
 
   primaryOf(view: number): NodeId {
@@ -49,8 +46,7 @@ export class Certificates {
     let last = stable;
     for (const claim of prepared) {
       if (claim.sequence <= last || claim.sequence > stable + logWindow || claim.view >= view) return false;
-      if (authentication === 'signatures' && !this.isPrepared(claim) && !this.bugs.strikes('trustsPreparedClaims'))
-        return false;
+      if (authentication === 'signatures' && !this.isPrepared(claim)) return false;
       last = claim.sequence;
     }
     return prePrepared.every((claim) => {
@@ -64,8 +60,7 @@ export class Certificates {
    */
   isValidNewView({ view, viewChanges, prePrepares, replica }: NewView): boolean {
     if (replica !== this.primaryOf(view) || !this.areQuorum(viewChanges, this.quorums.quorum)) return false;
-    if (viewChanges.some((change) => change.view !== view) && !this.bugs.strikes('takesViewChangesOfAnyView'))
-      return false;
+    if (viewChanges.some((change) => change.view !== view)) return false;
     if (!viewChanges.every((change) => this.isValidViewChange(change))) return false;
     const selection = this.select(viewChanges);
     return (
@@ -100,7 +95,6 @@ export class Certificates {
           ? this.selectByProof(viewChanges, sequence)
           : this.selectByClaims(viewChanges, sequence);
       if (digest === undefined) return undefined;
-      if (digest === NULL_DIGEST && this.bugs.strikes('leavesGaps')) continue;
       proposals.push({ sequence, digest });
     }
     return { stable, proof, proposals };
@@ -113,10 +107,7 @@ export class Certificates {
     let best: PreparedClaim | undefined;
     for (const { prepared } of viewChanges) {
       const claim = prepared.find((each) => each.sequence === sequence);
-      if (claim === undefined || claim.view === best?.view) continue;
-      if (best !== undefined && claim.digest !== best.digest && this.bugs.strikes('takesLowestView')) {
-        if (claim.view < best.view) best = claim;
-      } else if (best === undefined || claim.view > best.view) best = claim;
+      if (claim !== undefined && (best === undefined || claim.view > best.view)) best = claim;
     }
     return best?.digest ?? NULL_DIGEST;
   }
@@ -130,10 +121,7 @@ export class Certificates {
   private selectByClaims(viewChanges: readonly ViewChange[], sequence: number): Digest | undefined {
     const { quorum, weak } = this.quorums;
     const claims = viewChanges.map(({ prepared }) => prepared.find((claim) => claim.sequence === sequence));
-    const latest = Math.max(...viewChanges.map(({ stable }) => stable));
-    const counted = viewChanges.map(({ stable }) => {
-      return stable < sequence && (stable === latest || !this.bugs.strikes('countsWatermarksOfSome'));
-    });
+    const counted = viewChanges.map(({ stable }) => stable < sequence);
     for (const claim of claims) {
       if (claim === undefined) continue;
       const agreeing = claims.filter((other, index) => {
@@ -174,7 +162,6 @@ export class Certificates {
 
   private areQuorum(statements: readonly { readonly replica: NodeId }[], size: number): boolean {
     if (statements.length < size) return false;
-    if (new Set(statements.map(({ replica }) => replica)).size === statements.length) return true;
-    return this.bugs.strikes('countsSignaturesOfOne');
+    return new Set(statements.map(({ replica }) => replica)).size === statements.length;
   }
 }

@@ -5,7 +5,6 @@ import { Pbft, type PbftContext } from './pbft.js';
 import { TurnableReplica } from './traitor/turnable-replica.js';
 
 export { authenticRequest, replyText } from './authentication.js';
-export { type BugName, type Bugs, NO_BUGS } from './bugs.js';
 export type { Authentication, ClientExtra, PbftMessage, Voucher } from './messages.js';
 export { AUTHENTICATIONS, DEFAULT_PBFT_OPTIONS, PBFT_READ_MODES, type PbftOptions } from './options.js';
 export type { PbftContext } from './pbft.js';
@@ -16,7 +15,14 @@ export function createPbft(context: PbftContext): Protocol<PbftMessage> {
   return new Pbft(context);
 }
 
-/** A replica that can be turned into a traitor. Only the traitor's behaviour uses `random`. */
-export function createReplica(context: PbftContext & { readonly random: Random }): Protocol<PbftMessage> {
-  return new TurnableReplica(createPbft(context), { ...context, createTwin: () => createPbft(context) });
+/**
+ * A replica that can be turned into a traitor. Only the traitor's behaviour uses `random`.
+ *
+ * @param create makes the honest replica inside
+ */
+export function createReplica(
+  context: PbftContext & { readonly random: Random },
+  create: typeof createPbft = createPbft,
+): Protocol<PbftMessage> {
+  return new TurnableReplica(create(context), { ...context, createTwin: () => create(context) });
 }

@@ -1,5 +1,3 @@
-import { type Bugs, NO_BUGS } from './bugs.js';
-
 /**
  * How messages of the normal case are authenticated. Signatures convince third parties too (OSDI '99). MACs are many
  * times cheaper, but then a view change has to rely on what a quorum claims instead of on certificates (thesis ch. 3).
@@ -34,7 +32,6 @@ export interface PbftOptions {
   readonly statusMs: number;
   readonly stateChunkCharacters: number;
   readonly maxSessions: number;
-  readonly bugs: Bugs;
 }
 
 /** The timeouts suit containers on busy machines. */
@@ -49,5 +46,4 @@ export const DEFAULT_PBFT_OPTIONS: PbftOptions = {
   statusMs: 150,
   stateChunkCharacters: 32_768,
   maxSessions: 10_000,
-  bugs: NO_BUGS,
 };

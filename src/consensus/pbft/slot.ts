@@ -7,23 +7,15 @@ import type { Commit, Digest, PrePrepare, Prepare, PreparedClaim, Proposal } fro
  */
 export class Votes<Vote extends Prepare | Commit> {
   private readonly byReplica = new Map<NodeId, Vote>();
-  /** Number of repeated votes. Only a mutant counts them. */
-  repeated = 0;
 
-  /** False if the replica has voted in this view or a later one. */
-  add(vote: Vote): boolean {
+  /** Does nothing if the replica has voted in this view or a later one. */
+  add(vote: Vote): void {
     const earlier = this.byReplica.get(vote.replica);
-    if (earlier !== undefined && earlier.view >= vote.view) return false;
-    this.byReplica.set(vote.replica, vote);
-    return true;
+    if (earlier === undefined || earlier.view < vote.view) this.byReplica.set(vote.replica, vote);
   }
 
   of(replica: NodeId): Vote | undefined {
     return this.byReplica.get(replica);
-  }
-
-  all(): Iterable<Vote> {
-    return this.byReplica.values();
   }
 
   /** Length of the list that {@link for} would return. Cheaper, because it is needed for every vote. */

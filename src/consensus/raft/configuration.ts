@@ -14,22 +14,17 @@ export interface Electorate {
   readonly progress: readonly Progress[];
 }
 
-/** @param withLearners whether learners count as well, without a larger majority; only a mutant wants this */
 export function electoratesOf(
-  { voters, next, learners = [] }: Configuration,
+  { voters, next }: Configuration,
   self: NodeId,
   progress: ReadonlyMap<NodeId, Progress>,
-  withLearners: boolean,
 ): readonly Electorate[] {
-  return (next === undefined ? [voters] : [voters, next]).map((list) => {
-    const counted = withLearners ? [...list, ...learners] : list;
-    return {
-      voters: counted,
-      majority: majority(list.length),
-      hasSelf: counted.includes(self),
-      progress: counted.flatMap((id) => progress.get(id) ?? []),
-    };
-  });
+  return (next === undefined ? [voters] : [voters, next]).map((list) => ({
+    voters: list,
+    majority: majority(list.length),
+    hasSelf: list.includes(self),
+    progress: list.flatMap((id) => progress.get(id) ?? []),
+  }));
 }
 
 /** Every node that votes in this configuration, once. */

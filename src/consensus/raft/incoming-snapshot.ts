@@ -1,5 +1,3 @@
-import type { BugSwitches } from '../bug-switches.js';
-import type { BugName } from './bugs.js';
 import type { InstallSnapshot } from './messages.js';
 import type { Snapshot } from './records.js';
 
@@ -8,8 +6,6 @@ export class IncomingSnapshot {
   private first: InstallSnapshot | undefined;
   private data = '';
 
-  constructor(private readonly bugs: BugSwitches<BugName>) {}
-
   /** @returns the offset of the chunk that is needed next, and the snapshot if it is complete */
   add(chunk: InstallSnapshot): { readonly nextOffset: number; readonly snapshot?: Snapshot } {
     const { lastIncludedIndex: index, lastIncludedTerm: term, configuration } = chunk;
@@ -17,10 +13,6 @@ export class IncomingSnapshot {
     if (first?.lastIncludedIndex !== index || first.lastIncludedTerm !== term || first.term !== chunk.term) {
       this.first = chunk;
       this.data = '';
-    }
-    if (chunk.offset > this.data.length && this.bugs.strikes('takesChunksAfterGap')) {
-      // A file that is written beyond its end has zeros in the gap.
-      this.data = this.data.padEnd(chunk.offset, '\0');
     }
     // The chunk is a duplicate, or an earlier chunk is missing.
     if (chunk.offset !== this.data.length) return { nextOffset: this.data.length };

@@ -2,7 +2,6 @@ import type { Protocol } from '../../contracts/protocol.js';
 import type { RaftMessage } from './messages.js';
 import { Raft, type RaftContext } from './raft.js';
 
-export { type BugName, type Bugs, NO_BUGS } from './bugs.js';
 export type { RaftMessage } from './messages.js';
 export { DEFAULT_RAFT_OPTIONS, MEMBERSHIP_CHANGES, type RaftOptions, READ_MODES } from './options.js';
 export type { RaftContext } from './raft.js';

@@ -2,6 +2,9 @@ import type { Configuration } from '../../history/trace.js';
 import { invariant } from '../../kernel/errors.js';
 import type { Entry } from './messages.js';
 
+/** The digest of an entry without a command. */
+export const NO_OP_DIGEST = 0;
+
 const NONE: readonly Entry[] = [];
 
 /**

@@ -2,8 +2,6 @@ import type { Configuration } from '../../history/trace.js';
 import type { NodeId } from '../../kernel/ids.js';
 import type { Micros } from '../../kernel/units.js';
 import type { MembershipChange } from '../../ports/membership.js';
-import type { BugSwitches } from '../bug-switches.js';
-import type { BugName } from './bugs.js';
 import { changed, hasMade, joint, membersOf } from './configuration.js';
 import type { Progress } from './progress.js';
 
@@ -27,8 +25,6 @@ interface Leader {
 export class MembershipRequests {
   private requests: MembershipRequest[] = [];
 
-  constructor(private readonly bugs: BugSwitches<BugName>) {}
-
   get isEmpty(): boolean {
     return this.requests.length === 0;
   }
@@ -49,13 +45,12 @@ export class MembershipRequests {
     let next = current;
     for (const request of this.requests) {
       if (request.index !== undefined || !this.isDue(request, next, leader)) continue;
-      const isVoter = request.change.change === 'add' && this.bugs.strikes('addsAsVoter');
-      next = changed(next, isVoter ? { ...request.change, change: 'promote' } : request.change);
+      next = changed(next, request.change);
       if (!isJoint) break;
     }
     if (next === current) return undefined;
     const hasSameVoters = next.voters.length === current.voters.length && next.voters.every(isIn(current.voters));
-    return isJoint && !hasSameVoters && !this.bugs.strikes('skipsJointConsensus') ? joint(current, next) : next;
+    return isJoint && !hasSameVoters ? joint(current, next) : next;
   }
 
   /** A configuration was appended at `index`: it confirms the requests that it meets. */
@@ -91,10 +86,7 @@ export class MembershipRequests {
         // A cluster needs a voter.
         return configuration.voters.some((voter) => voter !== node);
       case 'promote':
-        return (
-          membersOf(configuration).includes(node) &&
-          (hasCaughtUp(request, leader) || this.bugs.strikes('promotesLaggingLearner'))
-        );
+        return membersOf(configuration).includes(node) && hasCaughtUp(request, leader);
     }
   }
 }

@@ -1,4 +1,3 @@
-import { type Bugs, NO_BUGS } from './bugs.js';
 import { MESSAGE_VERSIONS } from './conflict-hint.js';
 
 /**
@@ -42,7 +41,6 @@ export interface RaftOptions {
   readonly membershipChanges: MembershipChanges;
   /** Version of the messages that the node sends: 1 or 2 ({@link MESSAGE_VERSIONS}). */
   readonly messageVersion: number;
-  readonly bugs: Bugs;
 }
 
 /** The timeouts suit containers on a busy machine. */
@@ -61,5 +59,4 @@ export const DEFAULT_RAFT_OPTIONS: RaftOptions = {
   maxSessions: 10_000,
   membershipChanges: 'single',
   messageVersion: MESSAGE_VERSIONS.latest,
-  bugs: NO_BUGS,
 };

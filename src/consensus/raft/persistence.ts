@@ -1,8 +1,6 @@
 import type { Effect } from '../../contracts/protocol.js';
 import { invariant } from '../../kernel/errors.js';
 import type { NodeId } from '../../kernel/ids.js';
-import type { BugSwitches } from '../bug-switches.js';
-import type { BugName } from './bugs.js';
 import type { RaftLog } from './log.js';
 import type { RaftMessage } from './messages.js';
 import { NO_SNAPSHOT, type RaftRecord, type Snapshot } from './records.js';
@@ -38,22 +36,16 @@ export class Persistence {
   private writing: { readonly token: number; readonly hardState: boolean; readonly step: DurableStep } | undefined;
   /** Effects that wait for the next write. */
   private waiting: Effect<RaftMessage>[] = [];
-  /** The snapshot of the latest write, and whether a newer one came from a leader. */
-  private stored = NO_SNAPSHOT;
-  private isInstalled = false;
   private tokens = 0;
 
-  constructor(private readonly bugs: BugSwitches<BugName>) {}
-
   /** The log was recovered from disk up to `lastIndex`, so that part is durable. */
-  recovered(lastIndex: number, snapshot = NO_SNAPSHOT): void {
-    this.stored = snapshot;
+  recovered(lastIndex: number): void {
     this.durableIndex = lastIndex;
     this.unwrittenFrom = lastIndex + 1;
   }
 
   hardStateChanged(): void {
-    this.hardStateUnwritten = !this.bugs.strikes('voteNotPersisted') && !this.bugs.strikes('persistsNothing');
+    this.hardStateUnwritten = true;
   }
 
   /** The log changed, from index `from` on. */
@@ -67,12 +59,6 @@ export class Persistence {
   snapshotChanged(unchangedTo: number): void {
     this.replaceAll = true;
     this.logChanged(unchangedTo + 1);
-  }
-
-  /** The same for a snapshot that a leader sent. */
-  snapshotInstalled(unchangedTo: number): void {
-    this.isInstalled = true;
-    this.snapshotChanged(unchangedTo);
   }
 
   /** Index up to which the current log survives a power failure. */
@@ -125,10 +111,6 @@ export class Persistence {
       votedFor: state.votedFor,
       lastIndex: state.log.lastIndex,
     };
-    const half = this.replaceAll ? this.halfOf(records) : undefined;
-    if (half) emit({ kind: 'persist', mode: 'replace', records: half, then: [] });
-    this.stored = state.snapshot;
-    this.isInstalled = false;
     const token = ++this.tokens;
     this.writing = { token, hardState: this.hardStateUnwritten, step };
     emit({
@@ -144,29 +126,14 @@ export class Persistence {
     this.unwrittenFrom = state.log.lastIndex + 1;
   }
 
-  /** What is on disk between the two writes of a mutant that does not store a snapshot atomically. */
-  private halfOf(records: readonly RaftRecord[]): readonly RaftRecord[] | undefined {
-    if (this.isInstalled && this.bugs.strikes('dropsLogBeforeSnapshot'))
-      return records.filter(({ kind }) => kind === 'hard-state');
-    if (!this.bugs.strikes('savesIndexBeforeState')) return undefined;
-    const { data } = this.stored;
-    return records.map((each) => (each.kind === 'snapshot' ? { ...each, snapshot: { ...each.snapshot, data } } : each));
-  }
-
   private takeRecords({ currentTerm, votedFor, log, snapshot }: PersistentState): RaftRecord[] {
-    if (this.bugs.on.persistsNothing) {
-      if (this.replaceAll || this.unwrittenFrom <= log.lastIndex) this.bugs.tookEffect();
-      this.replaceAll = false;
-      this.recovered(log.lastIndex);
-      return [];
-    }
     const from = this.replaceAll ? snapshot.index + 1 : this.unwrittenFrom;
     const entries: RaftRecord | undefined =
       from <= log.lastIndex ? { kind: 'entries', from, entries: log.slice(from, log.lastIndex) } : undefined;
     // By far the most frequent case. The array stays in memory for long, so it has room for only one element.
     if (entries && !this.hardStateUnwritten && !this.replaceAll) return [entries];
     const records: RaftRecord[] = [];
-    if (this.hardStateUnwritten || (this.replaceAll && !this.bugs.on.voteNotPersisted)) {
+    if (this.hardStateUnwritten || this.replaceAll) {
       records.push({ kind: 'hard-state', term: currentTerm, votedFor });
     }
     if (this.replaceAll && snapshot !== NO_SNAPSHOT) records.push({ kind: 'snapshot', snapshot });

@@ -1,11 +1,7 @@
 import type { Configuration } from '../../history/trace.js';
 import type { NodeId } from '../../kernel/ids.js';
-import type { BugSwitches } from '../bug-switches.js';
-import type { BugName } from './bugs.js';
-import { type Electorate, electoratesOf, votersOf } from './configuration.js';
+import { type Electorate, electoratesOf } from './configuration.js';
 import type { Progress } from './progress.js';
-
-const NOBODY: ReadonlySet<NodeId> = new Set();
 
 /** What a majority of the current voters has granted or reached; in joint consensus, a majority of both lists. */
 export class Quorum {
@@ -13,10 +9,7 @@ export class Quorum {
   /** One number per node: a buffer of {@link reachedBy}, reused because every response of a follower needs it. */
   private readonly scratch: number[] = [];
 
-  constructor(
-    private readonly self: NodeId,
-    private readonly bugs: BugSwitches<BugName>,
-  ) {}
+  constructor(private readonly self: NodeId) {}
 
   /** False until the first call of {@link count}. */
   get isCounted(): boolean {
@@ -29,34 +22,27 @@ export class Quorum {
 
   /** Called whenever the configuration or a leader's followers have changed. */
   count(configuration: Configuration, progress: ReadonlyMap<NodeId, Progress>): void {
-    const withLearners = configuration.learners !== undefined && this.bugs.strikes('learnersDecide');
-    const isUnited = configuration.next !== undefined && this.bugs.strikes('jointQuorumOfUnion');
-    const counted = isUnited ? { voters: votersOf(configuration) } : configuration;
-    this.electorates = electoratesOf(counted, this.self, progress, withLearners);
+    this.electorates = electoratesOf(configuration, this.self, progress);
   }
 
-  hasVotes(votes: ReadonlySet<NodeId>, except: ReadonlySet<NodeId> = NOBODY): boolean {
+  hasVotes(votes: ReadonlySet<NodeId>): boolean {
     return this.electorates.every(({ voters, majority }) => {
       let granted = 0;
-      for (const voter of voters) if (votes.has(voter) && !except.has(voter)) granted++;
+      for (const voter of voters) if (votes.has(voter)) granted++;
       return granted >= majority;
     });
   }
 
-  /**
-   * The largest value that a majority has reached. The leader has reached `own`, a follower `of(progress)`.
-   *
-   * @param fewer by how many nodes the majority is too small; only a mutant uses it
-   */
-  agreed(own: number, of: (progress: Progress) => number, fewer = 0): number {
+  /** The largest value that a majority has reached. The leader has reached `own`, a follower `of(progress)`. */
+  agreed(own: number, of: (progress: Progress) => number): number {
     const { scratch } = this;
     let agreed = Number.POSITIVE_INFINITY;
     for (const { majority, hasSelf, progress } of this.electorates) {
       let filled = 0;
-      if (hasSelf || this.bugs.strikes('removedLeaderCountsItself')) scratch[filled++] = own;
+      if (hasSelf) scratch[filled++] = own;
       for (const voter of progress) scratch[filled++] = of(voter);
       if (scratch.length !== filled) scratch.length = filled;
-      agreed = Math.min(agreed, reachedBy(Math.max(1, majority - fewer), scratch));
+      agreed = Math.min(agreed, reachedBy(majority, scratch));
     }
     return agreed;
   }

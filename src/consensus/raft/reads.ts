@@ -1,8 +1,6 @@
 import type { Operation } from '../../history/events.js';
 import type { RaftStep, ReadHow } from '../../history/trace.js';
 import { type Micros, usFromMs } from '../../kernel/units.js';
-import type { BugSwitches } from '../bug-switches.js';
-import type { BugName } from './bugs.js';
 import { type LeaderStamp, NO_ROUND } from './messages.js';
 import type { RaftOptions } from './options.js';
 import type { Progress } from './progress.js';
@@ -38,19 +36,14 @@ export class Reads {
   /** The newest round that a majority has echoed. */
   private confirmedRound = 0;
   private leaseGivenUp = false;
-  /** Time of the latest heartbeat, which a mutant takes for the present. */
-  private tickUs: Micros = 0;
-  private readonly electionTimeoutUs: Micros;
   private readonly leaseUs: Micros;
 
   constructor(
     private readonly node: ReadingNode,
     private readonly quorum: Quorum,
-    private readonly bugs: BugSwitches<BugName>,
     options: RaftOptions,
   ) {
-    this.electionTimeoutUs = usFromMs(options.electionTimeoutMs);
-    this.leaseUs = Math.floor(this.electionTimeoutUs / options.clockDriftBound);
+    this.leaseUs = Math.floor(usFromMs(options.electionTimeoutMs) / options.clockDriftBound);
   }
 
   get size(): number {
@@ -70,10 +63,6 @@ export class Reads {
     return this.pending.splice(0).map(({ id }) => id);
   }
 
-  tick(nowUs: Micros): void {
-    this.tickUs = nowUs;
-  }
-
   /** The round for a message that the leader sends now. */
   roundToSend(): number {
     this.roundSent = true;
@@ -81,9 +70,7 @@ export class Reads {
   }
 
   recordEcho(progress: Progress, { round, sentAtUs }: LeaderStamp): void {
-    if (round === NO_ROUND) return;
-    const confirmsLaterRead = round < (this.pending.at(-1)?.round ?? 0) && this.bugs.strikes('acceptsOldRounds');
-    progress.recordEcho(confirmsLaterRead ? this.round : round, sentAtUs);
+    if (round !== NO_ROUND) progress.recordEcho(round, sentAtUs);
   }
 
   /** Answers without asking any other node. */
@@ -125,7 +112,7 @@ export class Reads {
     let ready = 0;
     for (const { readIndex, round } of this.pending) {
       if (round > this.confirmedRound) break;
-      if (readIndex > this.node.lastApplied() && !this.bugs.strikes('servesBeforeApplied')) break;
+      if (readIndex > this.node.lastApplied()) break;
       ready++;
     }
     if (ready === 0) return;
@@ -148,12 +135,7 @@ export class Reads {
    */
   holdsLease(nowUs: Micros): boolean {
     const start = this.quorum.agreed(nowUs, echoedSentAtUsOf);
-    const elapsedUs = nowUs - start;
-    if (elapsedUs < this.leaseUs) return !this.leaseGivenUp || this.bugs.strikes('keepsLeaseInTransfer');
-    if (this.leaseGivenUp) return false;
-    if (this.tickUs - start < this.leaseUs && this.bugs.strikes('checksLeaseByLastTick')) return true;
-    if (elapsedUs < this.electionTimeoutUs && this.bugs.strikes('leaseWithoutMargin')) return true;
-    return elapsedUs < 2 * this.electionTimeoutUs && this.bugs.strikes('leaseWithoutDriftBound');
+    return nowUs - start < this.leaseUs && !this.leaseGivenUp;
   }
 
   /** For the rest of this leadership, no read is served by lease. */

@@ -3,7 +3,8 @@ import type { Protocol } from '../../contracts/protocol.js';
 import type { NodeStatus } from '../../history/events.js';
 import type { NodeId } from '../../kernel/ids.js';
 import type { Body, Message } from '../../systems/maelstrom/message.js';
-import { Host, type HostPorts } from '../host.js';
+import { createHost } from '../create-host.js';
+import type { Host, HostPorts } from '../host.js';
 import { Forwarder } from './forwarder.js';
 import { answerTo, errorBody } from './requests.js';
 
@@ -65,7 +66,7 @@ export class MaelstromNode {
     const onReceive = (receive: (from: NodeId, message: unknown) => void) => {
       this.toProtocol = receive;
     };
-    const host = new Host(protocol, { ...ports, network: { send, onReceive } });
+    const host = createHost(protocol, { ...ports, network: { send, onReceive } });
     host.boot();
     return { nodes, host, forwarder: new Forwarder(`${id}.${this.options.incarnation}`, host, ports.clock, send) };
   }

@@ -47,6 +47,12 @@ code, .mono { font-family: var(--mono); font-size: 0.88em; }
 .figures div { min-width: 0; }
 .figures dt { color: var(--muted); font-size: 12.5px; }
 .figures dd { margin: 0; font: 600 21px/1.25 var(--sans); }
+.known-bug { margin: 0 0 14px; }
+.known-bug > summary { cursor: pointer; overflow-wrap: anywhere; }
+.known-bug pre { margin: 0; padding: 8px 12px; overflow-x: auto; font: 13px/1.4 var(--mono); border: 1px solid var(--line); border-radius: 6px; background: var(--panel); }
+.known-bug ins, .known-bug del { text-decoration: none; }
+.known-bug ins { background: var(--valid-tint); }
+.known-bug del { background: var(--invalid-tint); }
 .replay { display: flex; align-items: stretch; max-width: 100%; width: fit-content; border: 1px solid var(--line); border-radius: 6px; background: var(--panel); overflow: hidden; }
 .replay code { padding: 8px 12px; overflow-x: auto; white-space: pre-wrap; overflow-wrap: anywhere; user-select: all; font-size: 13px; }
 .replay button { border: 0; border-left: 1px solid var(--line); border-radius: 0; min-width: 76px; }

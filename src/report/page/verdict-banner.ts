@@ -5,6 +5,7 @@ import { scenarioOf, withOptions } from '../describe-run.js';
 import { headFigures } from '../head-figures.js';
 import type { RunView } from '../run-view/run-view.js';
 import { commandWords } from './command-words.js';
+import { knownBug } from './known-bug.js';
 import { html, type Markup } from './markup.js';
 import { VERDICT_WORDS, verdictSign } from './verdict-badge.js';
 
@@ -20,6 +21,7 @@ ${run.error ? html`<p class="error"><b>${run.error.code}:</b> ${run.error.messag
 ${run.finished ? html`<p class="lead">${openingOf(run).map((sentence, index) => (index === 0 ? html`<b>${sentence}</b>` : html` ${sentence}`))}</p>` : undefined}
 <dl class="figures">${headFigures(run).map(({ label, value }) => html`<div><dt>${label}</dt><dd>${value}</dd></div>`)}</dl>
 ${run.counts.bugEffects ? html`<p>${describeBugEffects(run.counts.bugEffects)}</p>` : undefined}
+${run.mutant ? knownBug(run.mutant) : undefined}
 ${replayCommand(run.replay, { hasScript })}
 </div></header>`;
 }

@@ -1,21 +1,6 @@
-import {
-  type Answer,
-  type Client,
-  type ClientContext,
-  type Identities,
-  type Keyring,
-  type NodeId,
-  type Operation,
-  type Reply,
-  usFromMs,
-} from 'assay/plugin';
-import {
-  authenticRequest,
-  type Bugs,
-  type ClientExtra,
-  type PbftOptions,
-  quorumsOf,
-} from '../../consensus/pbft/index.js';
+import type { Answer, Client, ClientContext, Identities, Keyring, NodeId, Operation, Reply } from 'assay/plugin';
+import { authenticRequest, type ClientExtra, type PbftOptions, quorumsOf } from '../../consensus/pbft/index.js';
+import { usFromMs } from '../../kernel/units.js';
 import { type Vouched, Vouchers } from './vouchers.js';
 import { withWrongMacs } from './wrong-macs.js';
 
@@ -26,9 +11,6 @@ export interface PbftClientOptions extends Pick<PbftOptions, 'authentication'> {
   /** Whether the client first sends each ordered request with MACs that are wrong for f replicas. Default: false. */
   readonly faultyClients?: boolean;
 }
-
-/** Known bugs as switches. Their effects are not counted, because clients have no status. */
-type ClientBugs = Pick<Bugs, 'clientAcceptsFirstReply' | 'clientReadsWithWeakQuorum'>;
 
 /** A client name with increasing timestamps. */
 interface Session {
@@ -73,10 +55,7 @@ export class PbftClient implements Client {
   private unordered: Session | undefined;
   private view = 0;
 
-  constructor(
-    private readonly context: ClientContext<PbftClientOptions> & { readonly identities: Identities },
-    private readonly bugs: ClientBugs,
-  ) {
+  constructor(private readonly context: ClientContext<PbftClientOptions> & { readonly identities: Identities }) {
     this.identities = context.identities;
     this.session = this.newSession();
   }
@@ -90,7 +69,7 @@ export class PbftClient implements Client {
       this.unordered ??= { keys: this.identities.create(`${this.context.id}.reads`), timestamp: 0 };
       const result = await this.send(this.unordered, operation, {
         readOnly: true,
-        needed: this.bugs.clientReadsWithWeakQuorum ? weak : quorum,
+        needed: quorum,
         first: nodes,
         deadlineUs,
       });
@@ -101,7 +80,7 @@ export class PbftClient implements Client {
     const needed = options.reads === 'read-only' ? quorum : weak;
     const result = await this.send(this.session, operation, {
       readOnly: false,
-      needed: this.bugs.clientAcceptsFirstReply ? 1 : needed,
+      needed,
       first: [primary],
       deadlineUs,
     });

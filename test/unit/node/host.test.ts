@@ -1,6 +1,7 @@
 import { describe, expect, it } from 'vitest';
-import type { DurableRecord, Effect, Input, Protocol, ProtocolStatus } from '../../../src/contracts/protocol.js';
-import { Host, type HostPorts } from '../../../src/node/host.js';
+import type { DiskBug, FormerHooks, DurableRecord, Effect, Input, Protocol, ProtocolStatus } from '../../../src/contracts/protocol.js';
+import { createHost } from '../../../src/node/create-host.js';
+import type { Host, HostPorts } from '../../../src/node/host.js';
 import { encodeRecord, WAL_FILE } from '../../../src/node/wal.js';
 import { bytesOf } from '../../../src/ports/disk.js';
 
@@ -25,7 +26,7 @@ class Bench {
   constructor(
     step: Step,
     start: Effect<unknown>[] = [],
-    optional: Pick<Protocol<unknown>, 'turn' | 'transferLeadership' | 'changeMembership'> = {},
+    optional: Omit<Protocol<unknown>, 'start' | 'step' | 'status'> = {},
   ) {
     const protocol: Protocol<unknown> = {
       ...optional,
@@ -84,7 +85,7 @@ class Bench {
         this.fatal = error;
       },
     };
-    this.host = new Host(protocol, ports);
+    this.host = createHost(protocol, ports);
   }
 
   booted(): this {
@@ -191,6 +192,32 @@ describe('the node host', () => {
     expect(bench.fatal?.message).toBe('EIO');
     bench.receive('n2', 'again');
     expect(bench.take()).toEqual([]);
+  });
+
+  it("still asks the deprecated hooks of a user's protocol", () => {
+    const writing: Step = (input) => (input.kind === 'receive' ? [persist(1, [send('n2', 'durable')])] : []);
+    const afterFailedSync = (hooks: FormerHooks) => {
+      const bench = new Bench(writing, [], hooks).booted();
+      bench.receive('n2', 'go');
+      bench.take();
+      bench.syncs[0]?.(new Error('EIO'));
+      return bench.fatal?.message ?? bench.take();
+    };
+    expect(afterFailedSync({ hasDiskBug: () => false })).toBe('EIO');
+    expect(afterFailedSync({ hasDiskBug: (bug) => bug === 'ignoresFailedWrites' })).toEqual(['send n2 durable']);
+    const surviveFailedWrite = (nowUs: number) => [send('n2', `at ${nowUs}`)];
+    expect(afterFailedSync({ surviveFailedWrite })).toContain('send n2 at 0');
+    expect(afterFailedSync({ surviveFailedWrite, readsWallClock: true })).toContain('send n2 at 1000000');
+
+    const recoveredWith = (name: DiskBug) => {
+      const bench = new Bench(writing, [], { hasDiskBug: (bug) => bug === name });
+      const damaged = encodeRecord({ a: 2 });
+      damaged.write('3', damaged.length - 2);
+      bench.file = Buffer.concat([encodeRecord({ a: 1 }), damaged]);
+      return bench.booted().recovered;
+    };
+    expect(recoveredWith('cutsDamagedLog')).toEqual([{ a: 1 }]);
+    expect(recoveredWith('skipsChecksums')).toEqual([{ a: 1 }, { a: 3 }]);
   });
 
   it('ends if the protocol throws', () => {

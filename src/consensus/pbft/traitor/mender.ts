@@ -1,4 +1,3 @@
-import { BugSwitches } from '../../bug-switches.js';
 import type { Statement } from '../authentication.js';
 import { Certificates } from '../certificates.js';
 import { batchDigest } from '../digests.js';
@@ -20,8 +19,7 @@ export class Mender {
   constructor(private readonly tools: TraitorTools) {
     const { context, options, authenticator } = tools;
     const { nodes } = context;
-    const bugs = new BugSwitches(options.bugs);
-    this.certificates = new Certificates(nodes, quorumsOf(nodes.length), options, authenticator, bugs);
+    this.certificates = new Certificates(nodes, quorumsOf(nodes.length), options, authenticator);
     this.headers = new BoundedMap(2 * options.logWindow);
   }
 

@@ -4,7 +4,6 @@ import type { NodeId } from '../../../kernel/ids.js';
 import type { Random } from '../../../kernel/random.js';
 import type { Micros } from '../../../kernel/units.js';
 import type { Keyring } from '../../../ports/keys.js';
-import { BugSwitches } from '../../bug-switches.js';
 import { Authenticator, replyText, type Statement, type Unsigned } from '../authentication.js';
 import { clientExtra } from '../batches.js';
 import type { Digest, PbftMessage, Request, Voucher } from '../messages.js';
@@ -50,12 +49,7 @@ export class TraitorTools {
     this.keys = context.keys;
     this.options = context.options;
     this.peers = context.nodes.filter((node) => node !== context.id);
-    this.authenticator = new Authenticator(
-      context.keys,
-      context.nodes,
-      context.options.authentication,
-      new BugSwitches(context.options.bugs),
-    );
+    this.authenticator = new Authenticator(context.keys, context.nodes, context.options.authentication);
     const { logWindow, batchRequests } = context.options;
     this.limits = { nodes: new Set(context.nodes), logWindow, batchRequests };
     this.against = new Set(against);

@@ -1,5 +1,4 @@
 import type { NodeId } from '../../../kernel/ids.js';
-import { BugSwitches } from '../../bug-switches.js';
 import { Certificates } from '../certificates.js';
 import type { NewView, PbftMessage, PrePrepare, Proposal, ViewChange } from '../messages.js';
 import { primaryOf, quorumsOf } from '../quorums.js';
@@ -19,7 +18,7 @@ export function usurp(tools: TraitorTools): Hooks {
   const { id, random, authenticator, options } = tools;
   const { nodes } = tools.context;
   const quorums = quorumsOf(nodes.length);
-  const certificates = new Certificates(nodes, quorums, options, authenticator, new BugSwitches(options.bugs));
+  const certificates = new Certificates(nodes, quorums, options, authenticator);
   /** The last VIEW-CHANGE that each other replica sent. */
   const heard = new Map<NodeId, ViewChange>();
 

@@ -116,7 +116,7 @@ describe('a ledger', () => {
 });
 
 describe('a repeated transfer', () => {
-  const options = { maxSessions: 10, executesAgain: () => false, snapshotSessions: true };
+  const options = { maxSessions: 10 };
   const commands = [
     { operation: open({ alice: 100, bob: 0 }), session: { client: 'c', serial: 1 } },
     { operation: transfer('alice', 'bob', 60), session: { client: 'c', serial: 2 } },
@@ -130,12 +130,5 @@ describe('a repeated transfer', () => {
       expect(each.read(key)).toEqual({ alice: 40, bob: 60 });
       expect(each.hash).toBe(machine.hash);
     }
-  });
-
-  it('is executed twice if sessions are ignored', () => {
-    const machine = StateMachine.empty({ ...options, executesAgain: () => true });
-    for (const command of commands) machine.apply(command);
-    machine.apply({ operation: transfer('alice', 'bob', 30), session: { client: 'c', serial: 2 } });
-    expect(machine.read(key)).toEqual({ alice: 10, bob: 90 });
   });
 });

@@ -7,7 +7,7 @@ import { KvStore } from '../../../../src/consensus/kv/store.js';
 import type { ClientRequest } from '../../../../src/contracts/protocol.js';
 import type { Outcome, Value } from '../../../../src/history/events.js';
 
-const options = { maxSessions: 3, executesAgain: () => false, snapshotSessions: true };
+const options = { maxSessions: 3 };
 
 const request: fc.Arbitrary<ClientRequest> = fc
   .record({
@@ -259,13 +259,6 @@ describe('the hash of the state', () => {
       sessions('a', 1, { type: 'info', error: 'no' }),
     ];
     expect(new Set([...states, ...tables]).size).toBe(states.length + tables.length);
-  });
-
-  it('of a snapshot without sessions is the hash of the store alone', () => {
-    const machine = StateMachine.empty({ ...options, snapshotSessions: false });
-    machine.apply({ operation: { f: 'write', key: 'x', value: 1 }, session: { client: 'c', serial: 1 } });
-    expect(machine.encode().hash).not.toBe(machine.hash);
-    expect(machine.encode().hash).toBe(hashFromText(machine));
   });
 });
 

@@ -1,6 +1,4 @@
 import { expect, it } from 'vitest';
-import { BugSwitches } from '../../../../src/consensus/bug-switches.js';
-import { NO_BUGS } from '../../../../src/consensus/multiraft/bugs.js';
 import { controlRequest, ELSEWHERE } from '../../../../src/consensus/multiraft/commands.js';
 import { GroupMachine } from '../../../../src/consensus/multiraft/group-machine.js';
 import { SLOTS, slotOf } from '../../../../src/consensus/multiraft/range-map.js';
@@ -10,8 +8,7 @@ const machineOf = (group: string, initial: { from: number; to: number }[], snaps
     {
       group,
       initial,
-      options: { maxSessions: 100, executesAgain: () => false, snapshotSessions: true },
-      bugs: new BugSwitches(NO_BUGS),
+      options: { maxSessions: 100 },
       trace: () => {},
     },
     snapshot,

@@ -2,9 +2,8 @@ import { describe, expect, it } from 'vitest';
 import { tracedRaft } from '../../../../spec/raft/traced.js';
 import { RECEIVED_WAS_SENT } from '../../../../src/conformance/engine/receipts.js';
 import { KINDS } from '../../../../src/conformance/raft/describe-step.js';
-import { BugSwitches } from '../../../../src/consensus/bug-switches.js';
-import { RAFT_MUTANTS, raftBugs } from '../../../../src/consensus/mutants/raft.js';
-import { NO_BUGS, type RaftOptions } from '../../../../src/consensus/raft/index.js';
+import { RAFT_MUTANTS } from '../../../../src/consensus/mutants/raft.js';
+import type { RaftOptions } from '../../../../src/consensus/raft/index.js';
 import { runChaos } from '../raft/chaos.js';
 
 /**
@@ -47,19 +46,6 @@ const SEEN: readonly Seen[] = [
 ];
 
 describe('known bugs', () => {
-  it('every switch belongs to exactly one mutant', () => {
-    expect(RAFT_MUTANTS.map(({ bug }) => bug).sort()).toEqual(Object.keys(NO_BUGS).sort());
-    expect(new Set(RAFT_MUTANTS.map(({ name }) => name)).size).toBe(RAFT_MUTANTS.length);
-  });
-
-  it('a mutant turns on only its own switch', () => {
-    for (const { name, bug } of RAFT_MUTANTS) {
-      const on = Object.entries(raftBugs(name)).flatMap(([switchName, value]) => (value ? [switchName] : []));
-      expect(on).toEqual([bug]);
-    }
-    expect(raftBugs(undefined)).toEqual(NO_BUGS);
-  });
-
   it('every mutant names an existing rule of step conformance, or the reason why no rule notices it', () => {
     const { actions, handlers, stepInvariants } = tracedRaft({ servers: 3, preVote: true });
     const names = [...actions, ...handlers, ...stepInvariants, RECEIVED_WAS_SENT].map(({ name }) => name);
@@ -68,17 +54,6 @@ describe('known bugs', () => {
       if ('rule' in kill.steps) expect(rules).toContain(kill.steps.rule);
       else expect(kill.steps.blind).toMatch(/\w+ \w+ \w+/);
     }
-  });
-
-  it('a switch counts its effects only if it is on', () => {
-    const bugs = new BugSwitches(raftBugs('elect-double-vote'));
-    expect([bugs.strikes('doubleVote'), bugs.strikes('noUpToDateCheck'), bugs.strikes('doubleVote')]).toEqual([
-      true,
-      false,
-      true,
-    ]);
-    expect(bugs.effects).toBe(2);
-    expect(new BugSwitches(NO_BUGS).strikes('doubleVote')).toBe(false);
   });
 
   it.each(SEEN)(
@@ -91,7 +66,7 @@ describe('known bugs', () => {
         const { violations } = runChaos(seed, nodes, 3000, {
           preVote: seed % 2 === 0,
           checkQuorum: seed % 3 !== 0,
-          bugs: raftBugs(name),
+          mutant: name,
           ...options,
         });
         found.push(...violations);

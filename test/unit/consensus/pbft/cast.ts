@@ -1,6 +1,4 @@
-import { BugSwitches } from '../../../../src/consensus/bug-switches.js';
 import { Authenticator, authenticRequest, type Statement } from '../../../../src/consensus/pbft/authentication.js';
-import { NO_BUGS } from '../../../../src/consensus/pbft/bugs.js';
 import { batchDigest } from '../../../../src/consensus/pbft/digests.js';
 import type {
   Checkpoint,
@@ -24,7 +22,7 @@ export class Cast {
   constructor(readonly mode: AuthenticationMode = 'signatures') {}
 
   authenticator(node: NodeId): Authenticator {
-    return new Authenticator(new TestKeyring(node), NODES, this.mode, new BugSwitches(NO_BUGS));
+    return new Authenticator(new TestKeyring(node), NODES, this.mode);
   }
 
   request(client: string, timestamp = 1, operation: Operation = { f: 'append', key: 'x', value: timestamp }): Request {

@@ -1,7 +1,6 @@
 import { describe, expect, it } from 'vitest';
-import { BugSwitches } from '../../../../src/consensus/bug-switches.js';
 import { Authenticator, NULL_DIGEST } from '../../../../src/consensus/pbft/authentication.js';
-import { AUTHENTICATIONS, NO_BUGS, type PbftOptions } from '../../../../src/consensus/pbft/index.js';
+import { AUTHENTICATIONS, type PbftOptions } from '../../../../src/consensus/pbft/index.js';
 import type { Decided } from '../../../../src/consensus/pbft/messages.js';
 import type { Outcome } from '../../../../src/history/events.js';
 import type { NodeId } from '../../../../src/kernel/ids.js';
@@ -19,8 +18,8 @@ class Lonely {
   private readonly client: Keyring;
   private timestamp = 0;
 
-  constructor(options: Partial<PbftOptions> = {}) {
-    this.world = new PbftWorld({ options: { batchIntervalMs: 0, ...options } });
+  constructor(options: Partial<PbftOptions> = {}, ...mutants: string[]) {
+    this.world = new PbftWorld({ mutants, options: { batchIntervalMs: 0, ...options } });
     this.world.onTrace = (node, step) => {
       this.watcher.observe(node, step);
       if (node !== 'n4') return;
@@ -56,8 +55,7 @@ class Lonely {
   /** Delivers a DECIDED message of this replica to n4. Its content may be false. */
   says(replica: NodeId, sequence: number, digest: string): void {
     const { options, ids, keys } = this.world;
-    const switches = new BugSwitches(NO_BUGS);
-    const author = new Authenticator(keys.keyring(replica), ids, options.authentication, switches);
+    const author = new Authenticator(keys.keyring(replica), ids, options.authentication);
     const message = author.authenticate<Decided>({ type: 'Decided', sequence, digest, replica });
     this.world.deliver({ from: replica, to: 'n4', message });
   }
@@ -120,7 +118,7 @@ describe.each(AUTHENTICATIONS)('a replica that waits alone for a later view, wit
 
 describe('a decision reported by other replicas', () => {
   it('is accepted from f+1 replicas, each of which counts once, with its first report', () => {
-    const lonely = new Lonely({ bugs: { ...NO_BUGS, tellsNoDecisions: true } });
+    const lonely = new Lonely({}, 'pbft-readonly-starves-ordered-ops');
     for (const digest of [NULL_DIGEST, 'other', NULL_DIGEST]) lonely.says('n2', 1, digest);
     lonely.says('n3', 1, 'other');
     expect(lonely.learnt).toEqual([]);
@@ -129,7 +127,7 @@ describe('a decision reported by other replicas', () => {
   });
 
   it('may be the null request', () => {
-    const lonely = new Lonely({ bugs: { ...NO_BUGS, tellsNoDecisions: true } });
+    const lonely = new Lonely({}, 'pbft-readonly-starves-ordered-ops');
     for (const replica of ['n2', 'n3']) lonely.says(replica, 1, NULL_DIGEST);
     expect(lonely.executed).toEqual([1]);
   });
@@ -165,7 +163,7 @@ describe('a decision reported by other replicas', () => {
 
 describe('known bugs', () => {
   it('a replica that receives no decisions stays behind, so no client has the answers of all correct replicas', () => {
-    const lonely = new Lonely({ bugs: { ...NO_BUGS, tellsNoDecisions: true } });
+    const lonely = new Lonely({}, 'pbft-readonly-starves-ordered-ops');
     const asked = lonely.ask();
     lonely.world.run(20_000);
     expect(asked.answers.has('n4')).toBe(false);
@@ -173,7 +171,7 @@ describe('known bugs', () => {
   });
 
   it('a replica that believes a single report executes a batch that no other replica executed', () => {
-    const lonely = new Lonely({ bugs: { ...NO_BUGS, believesOneDecision: true } });
+    const lonely = new Lonely({}, 'pbft-decision-of-one');
     lonely.says('n2', 1, NULL_DIGEST);
     expect(lonely.executed).toEqual([1]);
     expect(lonely.watcher.violations).toContainEqual(expect.stringMatching(/^Agreement at 1/));

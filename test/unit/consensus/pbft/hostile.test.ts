@@ -1,12 +1,10 @@
 import fc from 'fast-check';
 import { describe, expect, it } from 'vitest';
-import { BugSwitches } from '../../../../src/consensus/bug-switches.js';
 import { Authenticator } from '../../../../src/consensus/pbft/authentication.js';
 import {
   AUTHENTICATIONS,
   createPbft,
   DEFAULT_PBFT_OPTIONS,
-  NO_BUGS,
   type PbftMessage,
   type PbftOptions,
 } from '../../../../src/consensus/pbft/index.js';
@@ -81,7 +79,7 @@ function recorded(world: PbftWorld, act: () => void, isLost: (sent: Sent) => boo
 
 /** Authenticates messages in the name of a traitor. */
 function authenticatorOf(world: PbftWorld, traitor: string, authentication: PbftOptions['authentication']) {
-  return new Authenticator(world.keys.keyring(traitor), world.ids, authentication, new BugSwitches(NO_BUGS));
+  return new Authenticator(world.keys.keyring(traitor), world.ids, authentication);
 }
 
 /** Up to four messages of each type. */

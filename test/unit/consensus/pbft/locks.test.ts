@@ -1,10 +1,13 @@
 import { expect, it } from 'vitest';
-import { AUTHENTICATIONS, NO_BUGS } from '../../../../src/consensus/pbft/index.js';
+import { AUTHENTICATIONS } from '../../../../src/consensus/pbft/index.js';
 import { PbftWorld } from './world.js';
 
 /** The batches that n4 executes after it alone prepared a batch in view 0 and view 1 orders another batch there. */
-function executedAfterOrphan(authentication: (typeof AUTHENTICATIONS)[number], bugs = NO_BUGS): readonly string[] {
-  const world = new PbftWorld({ options: { authentication, bugs, batchIntervalMs: 0 } });
+function executedAfterOrphan(
+  authentication: (typeof AUTHENTICATIONS)[number],
+  ...mutants: string[]
+): readonly string[] {
+  const world = new PbftWorld({ mutants, options: { authentication, batchIntervalMs: 0 } });
   const prepared: number[] = [];
   const executed: string[] = [];
   world.onTrace = (node, step) => {
@@ -36,17 +39,17 @@ it.each(AUTHENTICATIONS)(
 );
 
 it('a replica that never gives up a prepared batch stays behind (IBFT without unlocking) until others report their decisions', () => {
-  const bugs = { ...NO_BUGS, locksForEver: true };
-  expect(executedAfterOrphan('signatures', { ...bugs, tellsNoDecisions: true })).toEqual([]);
-  expect(executedAfterOrphan('signatures', bugs)).toContain('1 in view 1');
+  const locks = 'pbft-vc-lock-without-unlock';
+  expect(executedAfterOrphan('signatures', locks, 'pbft-readonly-starves-ordered-ops')).toEqual([]);
+  expect(executedAfterOrphan('signatures', locks)).toContain('1 in view 1');
 });
 
 /**
  * For each sequence number, the digests that replicas executed. A checkpoint becomes stable between two view changes.
  */
-function executedAroundCheckpoint(bugs = NO_BUGS): ReadonlyMap<number, ReadonlySet<string>> {
-  const options = { bugs, checkpointInterval: 2, logWindow: 8, batchIntervalMs: 0 };
-  const world = new PbftWorld({ options });
+function executedAroundCheckpoint(...mutants: string[]): ReadonlyMap<number, ReadonlySet<string>> {
+  const options = { checkpointInterval: 2, logWindow: 8, batchIntervalMs: 0 };
+  const world = new PbftWorld({ options, mutants });
   const executed = new Map<number, Set<string>>();
   let isCheckpointTold = false;
   world.onTrace = (_, step) => {
@@ -80,6 +83,6 @@ function executedAroundCheckpoint(bugs = NO_BUGS): ReadonlyMap<number, ReadonlyS
 
 it('a VIEW-CHANGE has a prepared batch even if an earlier checkpoint became stable since the last view change', () => {
   for (const digests of executedAroundCheckpoint().values()) expect(digests.size).toBe(1);
-  const forgotten = executedAroundCheckpoint({ ...NO_BUGS, forgetsDuringViewChange: true });
+  const forgotten = executedAroundCheckpoint('pbft-ckpt-gc-during-view-change');
   expect(forgotten.get(3)?.size).toBe(2);
 });

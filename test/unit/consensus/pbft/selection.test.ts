@@ -1,22 +1,23 @@
 import { describe, expect, it } from 'vitest';
-import { BugSwitches } from '../../../../src/consensus/bug-switches.js';
 import { Authenticator, NULL_DIGEST } from '../../../../src/consensus/pbft/authentication.js';
 import { Certificates } from '../../../../src/consensus/pbft/certificates.js';
-import { type BugName, DEFAULT_PBFT_OPTIONS, NO_BUGS, quorumsOf } from '../../../../src/consensus/pbft/index.js';
+import { DEFAULT_PBFT_OPTIONS, quorumsOf } from '../../../../src/consensus/pbft/index.js';
 import type { PrePreparedClaim, PreparedClaim, ViewChange } from '../../../../src/consensus/pbft/messages.js';
 import type { AuthenticationMode } from '../../../../src/consensus/pbft/options.js';
 import { nodeIds } from '../../../../src/kernel/ids.js';
 import { Random } from '../../../../src/kernel/random.js';
 import { RunKeys } from '../../../../src/node/keys/run-keys.js';
+import { patched } from '../../../../src/patches/load.js';
+import { patchWith } from '../../../support/patches.js';
 
 const nodes = nodeIds(4);
 const keys = new RunKeys(new Random(1), nodes);
 
 /** Selects proposals from VIEW-CHANGEs, whose validity is not checked here. */
-function certificates(authentication: AuthenticationMode, bug?: BugName): Certificates {
-  const bugs = new BugSwitches<BugName>(bug === undefined ? NO_BUGS : { ...NO_BUGS, [bug]: true });
-  const authenticator = new Authenticator(keys.keyring('n1'), nodes, authentication, bugs);
-  return new Certificates(nodes, quorumsOf(4), { ...DEFAULT_PBFT_OPTIONS, authentication }, authenticator, bugs);
+function certificates(authentication: AuthenticationMode, ...mutants: string[]): Certificates {
+  const core = patched({ Certificates }, 'src/consensus/pbft/certificates.ts', patchWith(...mutants));
+  const authenticator = new Authenticator(keys.keyring('n1'), nodes, authentication);
+  return new core.Certificates(nodes, quorumsOf(4), { ...DEFAULT_PBFT_OPTIONS, authentication }, authenticator);
 }
 
 const prepared = (sequence: number, view: number, digest: string): PreparedClaim => ({
@@ -38,7 +39,8 @@ function change(
 }
 
 describe('what a new view proposes by proofs (§4.4)', () => {
-  const select = (changes: readonly ViewChange[], bug?: BugName) => certificates('signatures', bug).select(changes);
+  const select = (changes: readonly ViewChange[], ...mutants: string[]) =>
+    certificates('signatures', ...mutants).select(changes);
 
   it('is the batch that prepared in the highest view, because a quorum may have committed it', () => {
     const changes = [
@@ -48,7 +50,9 @@ describe('what a new view proposes by proofs (§4.4)', () => {
     ];
     for (const order of [changes, changes.toReversed()]) {
       expect(select(order)?.proposals).toEqual([{ sequence: 1, digest: 'late' }]);
-      expect(select(order, 'takesLowestView')?.proposals).toEqual([{ sequence: 1, digest: 'early' }]);
+      expect(select(order, 'pbft-vc-not-highest-view-certificate')?.proposals).toEqual([
+        { sequence: 1, digest: 'early' },
+      ]);
     }
   });
 
@@ -74,7 +78,7 @@ describe('what a new view proposes by proofs (§4.4)', () => {
       { sequence: 3, digest: 'c' },
     ];
     expect(select(changes)?.proposals).toEqual(all);
-    expect(select(changes, 'leavesGaps')?.proposals).toEqual([all[0], all[2]]);
+    expect(select(changes, 'pbft-vc-gap-without-null-request')?.proposals).toEqual([all[0], all[2]]);
   });
 });
 

@@ -1,5 +1,5 @@
 import { describe, expect, it } from 'vitest';
-import { AUTHENTICATIONS, NO_BUGS, type PbftMessage, type PbftOptions } from '../../../../src/consensus/pbft/index.js';
+import { AUTHENTICATIONS, type PbftMessage, type PbftOptions } from '../../../../src/consensus/pbft/index.js';
 import type { NodeId } from '../../../../src/kernel/ids.js';
 import { Cast } from './cast.js';
 import { QUICK_KEYS } from './keys.js';
@@ -19,16 +19,16 @@ const metricOf = (world: PbftWorld, id: NodeId, name: string) => world.core(id).
 
 describe.each(AUTHENTICATIONS)('with %s', (authentication) => {
   const small = { authentication, checkpointInterval: 4, logWindow: 8, stateChunkCharacters: 20, batchIntervalMs: 0 };
-  const worldOf = (size: number, options: Partial<PbftOptions> = {}) =>
-    new PbftWorld({ size, keys: QUICK_KEYS, options: { ...small, ...options } });
+  const worldOf = (size: number, options: Partial<PbftOptions> = {}, mutants: string[] = []) =>
+    new PbftWorld({ size, mutants, keys: QUICK_KEYS, options: { ...small, ...options } });
 
   describe.each([
     { size: 4, traitors: ['n1'], victims: ['n4'] },
     { size: 7, traitors: ['n1', 'n2'], victims: ['n6', 'n7'] },
   ])('replicas that missed 22 batches among $size', ({ size, traitors, victims }) => {
     /** The traitors' votes have made checkpoint 20 stable. No further request comes. */
-    function behind(isWithheld: (message: PbftMessage) => boolean, bugs = NO_BUGS): PbftWorld {
-      const world = worldOf(size, { bugs });
+    function behind(isWithheld: (message: PbftMessage) => boolean, ...mutants: string[]): PbftWorld {
+      const world = worldOf(size, {}, mutants);
       for (const id of victims) world.crash(id);
       execute(world, 22);
       world.onSend = (sent) =>
@@ -68,7 +68,7 @@ describe.each(AUTHENTICATIONS)('with %s', (authentication) => {
     });
 
     it('stay behind for good if nobody relays the proof', () => {
-      expect(catchUp(behind(() => true, { ...NO_BUGS, relaysNoProof: true }))).toBe(false);
+      expect(catchUp(behind(() => true, 'pbft-ckpt-proof-not-relayed'))).toBe(false);
     });
   });
 

@@ -21,8 +21,6 @@ export class Watcher {
   private readonly outcomes = new Map<string, Outcome>();
   private readonly model = StateMachine.empty({
     maxSessions: DEFAULT_PBFT_OPTIONS.maxSessions,
-    executesAgain: () => false,
-    snapshotSessions: true,
   });
   executed = 0;
 

@@ -13,8 +13,10 @@ import type { BuiltInStep } from '../../../../src/history/trace.js';
 import { type NodeId, nodeIds } from '../../../../src/kernel/ids.js';
 import { Random } from '../../../../src/kernel/random.js';
 import { RunKeys } from '../../../../src/node/keys/run-keys.js';
+import { patched } from '../../../../src/patches/load.js';
 import type { Identities, Keyring } from '../../../../src/ports/keys.js';
 import type { TraitorPlan } from '../../../../src/ports/traitors.js';
+import { patchWith } from '../../../support/patches.js';
 
 interface Replica {
   readonly id: NodeId;
@@ -57,6 +59,8 @@ export interface WorldOptions {
   readonly size?: number;
   readonly seed?: number;
   readonly options?: Partial<PbftOptions>;
+  /** Names of the known bugs that all replicas have. */
+  readonly mutants?: readonly string[];
   /** Called for every step, from the start of the replicas on. */
   readonly onTrace?: (node: NodeId, step: BuiltInStep) => void;
   /** Keys of replicas and clients. Default: real ones. */
@@ -91,14 +95,16 @@ export class PbftWorld {
   private requestId = 0;
   private readonly create: NonNullable<WorldOptions['create']>;
 
-  constructor({ size = 4, seed = 1, options = {}, create, keys, onTrace }: WorldOptions = {}) {
+  constructor({ size = 4, seed = 1, options = {}, mutants = [], create, keys, onTrace }: WorldOptions = {}) {
     if (onTrace) this.onTrace = onTrace;
     this.ids = nodeIds(size);
     this.options = { ...DEFAULT_PBFT_OPTIONS, viewChangeTimeoutMs: 200, statusMs: 50, ...options };
     this.random = new Random(seed);
     this.keys = keys ?? new RunKeys(this.random.fork('keys'), this.ids);
     this.delayUs = () => this.random.int(500, 5000);
-    this.create = create ?? ((id, nodes, keyring, given) => createPbft({ id, nodes, keys: keyring, options: given }));
+    const core = patched({ createPbft }, 'src/consensus/pbft/index.ts', patchWith(...mutants));
+    this.create =
+      create ?? ((id, nodes, keyring, given) => core.createPbft({ id, nodes, keys: keyring, options: given }));
     for (const id of this.ids) {
       this.replicas.set(id, { id, core: undefined, disk: [], incarnation: 0, timers: new Map(), busyUntilUs: 0 });
     }

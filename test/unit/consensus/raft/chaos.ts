@@ -3,6 +3,7 @@ import type { ClientRequest, ClientResponse } from '../../../../src/contracts/pr
 import type { Value } from '../../../../src/history/events.js';
 import { type NodeId, nodeIds } from '../../../../src/kernel/ids.js';
 import { Random } from '../../../../src/kernel/random.js';
+import type { ClusterOptions } from './cluster.js';
 import { TestCluster } from './cluster.js';
 import { Observer } from './observer.js';
 
@@ -51,7 +52,7 @@ export function runChaos(
   seed: number,
   nodeCount: number,
   steps: number,
-  options: Partial<RaftOptions>,
+  options: ClusterOptions,
   hasTransfers = false,
 ): ChaosReport {
   return new Chaos(seed, nodeCount, options, hasTransfers).run(steps);
@@ -75,7 +76,7 @@ class Chaos {
   constructor(
     seed: number,
     nodeCount: number,
-    options: Partial<RaftOptions>,
+    options: ClusterOptions,
     /** Whether leaders are asked to hand their leadership over. */
     private readonly hasTransfers: boolean,
   ) {

@@ -9,7 +9,9 @@ import type { ClientRequest, ClientResponse, Effect, Protocol } from '../../../.
 import type { BuiltInStep } from '../../../../src/history/trace.js';
 import type { NodeId } from '../../../../src/kernel/ids.js';
 import { Random } from '../../../../src/kernel/random.js';
+import { patched } from '../../../../src/patches/load.js';
 import type { MembershipChange } from '../../../../src/ports/membership.js';
+import { patchWith } from '../../../support/patches.js';
 
 type RaftEffect = Effect<RaftMessage>;
 type Persist = Extract<RaftEffect, { kind: 'persist' }>;
@@ -46,6 +48,7 @@ export class TestCluster {
   nowUs = 0;
   private requests = 0;
   private readonly options: RaftOptions;
+  private readonly createRaft: typeof createRaft;
 
   /** Observers that a test can set. */
   onTrace: (node: TestNode, step: BuiltInStep) => void = () => {};
@@ -53,10 +56,12 @@ export class TestCluster {
 
   constructor(
     readonly ids: readonly NodeId[],
-    options: Partial<RaftOptions> = {},
+    { mutant, ...options }: ClusterOptions = {},
     private readonly seed = 1,
   ) {
     this.options = { ...DEFAULT_RAFT_OPTIONS, ...options };
+    const patch = mutant === undefined ? undefined : patchWith(mutant);
+    this.createRaft = patched({ createRaft }, 'src/consensus/raft/index.ts', patch).createRaft;
     for (const id of ids) this.nodes.set(id, new TestNode(id));
   }
 
@@ -69,7 +74,7 @@ export class TestCluster {
   start(id: NodeId): void {
     const node = this.node(id);
     const random = new Random(this.seed).fork(id).fork(String(node.boots++));
-    node.core = createRaft({ id, nodes: this.ids, random, options: this.options });
+    node.core = this.createRaft({ id, nodes: this.ids, random, options: this.options });
     this.carryOut(node, node.core.start(node.disk, this.localUs(node)));
   }
 
@@ -204,3 +209,6 @@ export class TestCluster {
     }
   }
 }
+
+/** `mutant` is the name of a known bug that all nodes have. */
+export type ClusterOptions = Partial<RaftOptions> & { readonly mutant?: string };

@@ -1,11 +1,15 @@
-import { readFileSync } from 'node:fs';
+import { readdirSync, readFileSync } from 'node:fs';
 import { describe, expect, it } from 'vitest';
 import { pbft } from '../../../../spec/pbft/pbft.js';
 import { EXPECTED, PRIMARY } from './expected-defects.js';
 
 const readme = readFileSync(new URL('../../../../spec/README.md', import.meta.url), 'utf8');
 const part = readme.split(/^## /m).find((text) => text.startsWith('PBFT: rules')) ?? '';
-const core = readFileSync(new URL('../../../../src/consensus/pbft/pbft.ts', import.meta.url), 'utf8');
+const folder = new URL('../../../../src/consensus/pbft/', import.meta.url);
+const core = readdirSync(folder)
+  .filter((name) => name.endsWith('.ts'))
+  .map((name) => readFileSync(new URL(name, folder), 'utf8'))
+  .join('');
 /**
  * The rows of the tables: the rule, its section, functions of the implementation (only for actions), and the names in
  * the last column.
@@ -39,10 +43,10 @@ describe("the specification's README", () => {
     }
   });
 
-  it('names existing functions of `pbft.ts` for each action of honest replicas', () => {
+  it('names existing functions of the core for each action of honest replicas', () => {
     for (const { name, functions } of rows.slice(0, steps.length)) {
       expect([name, functions.length > 0]).toEqual([name, !name.startsWith('Traitor')]);
-      for (const each of functions) expect(core).toMatch(new RegExp(`^  private ${each}\\(`, 'm'));
+      for (const each of functions) expect(core).toMatch(new RegExp(`^  (private )?${each}\\(`, 'm'));
     }
   });
 

@@ -1,11 +1,13 @@
-import { readFileSync } from 'node:fs';
+import { readdirSync, readFileSync } from 'node:fs';
 import { describe, expect, it } from 'vitest';
 import { FEATURES, type Feature } from '../../../../spec/raft/features.js';
 import { raft } from '../../../../spec/raft/raft.js';
 
 const root = new URL('../../../../', import.meta.url);
 const read = (path: string) => readFileSync(new URL(path, root), 'utf8');
-const core = ['raft', 'reads', 'quorum', 'ballot'].map((name) => read(`src/consensus/raft/${name}.ts`)).join('');
+const core = readdirSync(new URL('../../../../src/consensus/raft', import.meta.url))
+  .map((name) => read(`src/consensus/raft/${name}`))
+  .join('');
 const raftPart =
   read('spec/README.md')
     .split(/^## /m)

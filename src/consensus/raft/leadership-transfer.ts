@@ -1,0 +1,88 @@
+import type { ClientResponse } from '../../contracts/protocol.js';
+import type { NodeId } from '../../kernel/ids.js';
+import type { TimeoutNow } from './messages.js';
+import type { Progress } from './progress.js';
+import type { Raft } from './raft.js';
+import { TRANSFER_TIMER } from './timers.js';
+
+/** A transfer that has begun. */
+interface Transfer {
+  /** The request that asked for it. */
+  readonly id: number;
+  readonly target: NodeId;
+  readonly term: number;
+}
+
+const NOT_TRANSFERRED: ClientResponse = { type: 'info', error: 'not-transferred' };
+
+/** A leader hands its leadership over to another voter (thesis §3.10). */
+export class LeadershipTransfer {
+  private transfer: Transfer | undefined;
+
+  constructor(private readonly node: Raft) {}
+
+  /** While a transfer runs, the leader takes no requests. */
+  get isTransferring(): boolean {
+    return this.transfer !== undefined;
+  }
+
+  /** Stops taking requests, brings `target` up to date, and then tells it to campaign. */
+  beginTransfer(id: number, target: NodeId): void {
+    const { node } = this;
+    const progress = node.progress.get(target);
+    if (node.role !== 'leader') node.reply(id, { type: 'redirect', leader: node.leader });
+    else if (target === node.id) node.reply(id, { type: 'ok' });
+    else if (!node.initialConfiguration.voters.includes(target))
+      node.reply(id, { type: 'fail', error: 'unknown-node' });
+    else if (progress === undefined || !node.peers.includes(target)) {
+      node.reply(id, { type: 'fail', error: 'not-a-voter' });
+    } else if (this.transfer !== undefined) node.reply(id, { type: 'fail', error: 'transfer-in-progress' });
+    else {
+      this.transfer = { id, target, term: node.currentTerm };
+      node.counters.transfers++;
+      node.trace({ name: 'TransferLeadership', term: node.currentTerm, target });
+      node.emit({ kind: 'set-timer', timer: TRANSFER_TIMER, afterUs: node.minElectionTimeoutUs });
+      this.sendTimeoutNow(progress);
+    }
+  }
+
+  /**
+   * Tells the target to campaign, if it has the whole log. Called after each of its acknowledgements, so that the next
+   * heartbeat makes up for a lost message.
+   *
+   * The lease ends here (thesis §6.4.1), for the rest of the term: the message may arrive late, when this leader has long
+   * resumed, and voters then elect the target although they hear from this leader.
+   */
+  sendTimeoutNow(progress: Progress): void {
+    const { node } = this;
+    if (this.transfer?.target !== progress.id) return;
+    if (progress.matchIndex < node.log.lastIndex) return;
+    node.reads.giveUpLease();
+    node.send(progress.id, { type: 'TimeoutNow', term: node.currentTerm });
+  }
+
+  /** The target needs neither an election timeout nor pre-votes. */
+  handleTimeoutNow(from: NodeId, { term }: TimeoutNow): void {
+    const { node } = this;
+    if (node.follower.followIfLeader(from, term)) node.election.becomeCandidate(true);
+  }
+
+  /** The target may be down: after an election timeout, the leader takes requests again. */
+  transferTimerFired(): void {
+    const { node } = this;
+    if (this.transfer === undefined) return;
+    node.trace({ name: 'ResumeLeadership', term: node.currentTerm });
+    this.endTransfer();
+    node.membership.changeConfiguration();
+  }
+
+  /** A later term shows that another node campaigns, so the transfer has succeeded. */
+  endTransfer(): void {
+    const { node, transfer } = this;
+    if (transfer === undefined) return;
+    this.transfer = undefined;
+    node.emit({ kind: 'clear-timer', timer: TRANSFER_TIMER });
+    const hasMadeWay = node.currentTerm > transfer.term;
+    node.reply(transfer.id, hasMadeWay ? { type: 'ok' } : NOT_TRANSFERRED);
+  }
+}

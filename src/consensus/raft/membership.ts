@@ -1,0 +1,107 @@
+import type { MembershipChange } from '../../ports/membership.js';
+import { afterJoint, configurationDigest, hasMade, membersOf, votersOf } from './configuration.js';
+import { NO_OP_DIGEST } from './log.js';
+import { MembershipRequests } from './membership-requests.js';
+import { Progress } from './progress.js';
+import type { Raft } from './raft.js';
+
+/** Membership changes (thesis §4): which configuration a node uses, and when a leader appends the next one. */
+export class Membership {
+  private readonly requests = new MembershipRequests();
+
+  constructor(private readonly node: Raft) {}
+
+  /** Has the leader append a configuration with this change, as soon as it may. */
+  requestChange(id: number, change: MembershipChange): void {
+    const { node } = this;
+    if (node.role !== 'leader') node.reply(id, { type: 'redirect', leader: node.leader });
+    else if (node.leadershipTransfer.isTransferring) node.reply(id, { type: 'fail', error: 'transfer-in-progress' });
+    else if (!node.initialConfiguration.voters.includes(change.node)) {
+      node.reply(id, { type: 'fail', error: 'unknown-node' });
+    } else {
+      const isMade = hasMade(node.configuration, change);
+      const replaced = this.requests.add(id, change, isMade ? node.log.lastIndex + 1 : undefined);
+      if (replaced !== undefined) node.reply(replaced, { type: 'info', error: 'another request followed' });
+      // A leader that is cut off may have an old configuration. Only a committed entry shows that this one is the latest.
+      if (isMade) node.replication.appendAsLeader({ term: node.currentTerm, digest: NO_OP_DIGEST, command: null });
+      else this.changeConfiguration();
+    }
+  }
+
+  /** The leadership has ended. The next leader may still commit the changes. */
+  abandonChanges(): void {
+    for (const id of this.requests.takeAll()) this.node.reply(id, { type: 'info', error: 'leadership-lost' });
+  }
+
+  /** Called whenever the log has changed: a node uses the latest configuration in it, committed or not. */
+  useConfiguration(): void {
+    const { node } = this;
+    const configuration = node.log.configuration ?? node.initialConfiguration;
+    if (configuration === node.configuration && node.quorum.isCounted) return;
+    node.configuration = configuration;
+    node.peers = votersOf(configuration).filter((voter) => voter !== node.id);
+    if (node.role === 'leader') this.followMembers();
+    node.quorum.count(node.configuration, node.progress);
+  }
+
+  /** A leader sends entries to all members, also to learners. */
+  followMembers(): void {
+    const { node } = this;
+    const { progress } = node;
+    const members = membersOf(node.configuration);
+    for (const former of progress.keys()) if (!members.includes(former)) progress.delete(former);
+    for (const member of members) {
+      if (member === node.id || progress.has(member)) continue;
+      progress.set(member, new Progress(member, node.log.lastIndex + 1, node.nowUs));
+    }
+  }
+
+  /**
+   * Appends the next configuration, if one is due. The last one must be committed before. So must an entry of this term:
+   * otherwise an earlier leader could still be elected by its own uncommitted configuration, whose majorities need not
+   * overlap with those of the new one (Ongaro, "bug in single-server membership changes", raft-dev, 2015-07-10).
+   */
+  changeConfiguration(): void {
+    const { node } = this;
+    const { configuration, log, commitIndex } = node;
+    if (this.requests.isEmpty && configuration.next === undefined) return;
+    if (node.role !== 'leader' || node.leadershipTransfer.isTransferring) return;
+    if (log.configurationIndex > commitIndex) return;
+    if (commitIndex < node.noOpIndex) return;
+    const next =
+      configuration.next === undefined
+        ? this.requests.next(
+            configuration,
+            {
+              lastIndex: log.lastIndex,
+              nowUs: node.nowUs,
+              electionTimeoutUs: node.minElectionTimeoutUs,
+              progressOf: (member) => node.progress.get(member),
+            },
+            node.options.membershipChanges === 'joint',
+          )
+        : afterJoint(configuration);
+    if (next === undefined) return;
+    node.counters.membershipChanges++;
+    this.requests.appended(log.lastIndex + 1, next);
+    node.replication.appendAsLeader({
+      term: node.currentTerm,
+      digest: configurationDigest(next),
+      command: null,
+      configuration: next,
+    });
+    // The majority may be smaller now.
+    node.reads.confirm();
+  }
+
+  /** Called after each advance of a leader's commit index. A leader that has committed its own removal steps down. */
+  configurationCommitted(): void {
+    const { node } = this;
+    for (const { id, index } of this.requests.takeCommitted(node.commitIndex)) {
+      node.reply(id, { type: 'ok', value: index });
+    }
+    const isCommitted = node.log.configurationIndex <= node.commitIndex;
+    if (!isCommitted || node.quorum.hasSelf) this.changeConfiguration();
+    else node.becomeFollower(node.currentTerm, null);
+  }
+}
