@@ -1,6 +1,7 @@
 // Prints the same in Node and in the simulator.
 const { AsyncLocalStorage } = require('node:async_hooks');
 const { EventEmitter, once } = require('node:events');
+const { stat } = require('node:fs');
 const { Readable, Transform } = require('node:stream');
 const timers = require('node:timers/promises');
 const { promisify } = require('node:util');
@@ -10,7 +11,8 @@ const { log } = console;
 async function main() {
   await timers.setTimeout(1);
   await new Promise((resolve) => {
-    setTimeout(() => {
+    // Only after I/O do immediates surely come before timers.
+    stat('.', () => {
       setTimeout(() => resolve(log('timeout')));
       setImmediate(() => {
         log('immediate');
@@ -43,9 +45,9 @@ async function main() {
   log((await Readable.from(['a', 'b']).pipe(slowly).toArray()).join(''));
   const storage = new AsyncLocalStorage();
   await new Promise((resolve) => storage.run('stored', () => setTimeout(() => resolve(log(storage.getStore())))));
-  const before = [Date.now(), performance.now(), process.hrtime.bigint()];
-  while (Date.now() < before[0] + 5);
-  log(performance.now() - before[1] > 3, process.hrtime.bigint() - before[2] > 3_000_000n);
+  const before = [performance.now(), process.hrtime.bigint(), Date.now()];
+  while (Date.now() < before[2] + 5);
+  log(performance.now() - before[0] > 3, process.hrtime.bigint() - before[1] > 3_000_000n);
   log(new Date(0) instanceof Date, new Date(2020, 1, 2).toString(), new (class extends Date {})(5).getTime());
   process.once('uncaughtException', (error) => log('caught', error.message));
   process.once('unhandledRejection', (error) => log('rejected', error.message));

@@ -63,7 +63,7 @@ it('makes the paths of the program and of existing files absolute, and leaves ot
 
 it('each backend refuses the nodes of the others, and names the one that runs them', async () => {
   const cases = [
-    [simBackend, witnessProgram, 'process'],
+    [simBackend, witnessServer, 'docker'],
     [dockerBackend, witnessProgram, 'process'],
     [processBackend, hostedWitness, 'sim'],
     [processBackend, witnessServer, 'docker'],
