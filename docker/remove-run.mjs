@@ -1,4 +1,4 @@
-// Removes the containers and networks with a given label, and nothing else. The harness starts this program if it exits
+// Removes the containers and networks with all given labels, and nothing else. The harness starts this program if it exits
 // in the middle of a run (src/backends/docker/containers/remove-at-exit.ts). It imports nothing, so that its path is
 // enough to run it.
 //
@@ -7,7 +7,9 @@ import { readFileSync } from 'node:fs';
 import { request } from 'node:http';
 import { request as secureRequest } from 'node:https';
 
-const [label] = process.argv.slice(2);
+const labels = process.argv.slice(2);
+// Without a filter, the engine would list everything.
+if (labels.length === 0) throw new Error('Give a label, such as assay.run=RUN.');
 // The engine's address, as options of `request`: a socket, or host and port, with certificates for TLS.
 const { apiVersion, ...place } = JSON.parse(readFileSync(0, 'utf8'));
 const send = place.protocol === 'https:' ? secureRequest : request;
@@ -26,7 +28,7 @@ function call(method, path) {
   });
 }
 
-const filters = encodeURIComponent(JSON.stringify({ label: [label] }));
+const filters = encodeURIComponent(JSON.stringify({ label: labels }));
 const ids = async (path) => JSON.parse(await call('GET', path)).map(({ Id }) => Id);
 for (const id of await ids(`/containers/json?all=true&filters=${filters}`)) {
   await call('DELETE', `/containers/${id}?force=true&v=true`);

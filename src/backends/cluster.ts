@@ -132,5 +132,14 @@ export interface Backend {
    * @throws AssayError if these options name a program or a file that the backend cannot use
    */
   requireStartable?(system: System, systemOptions: unknown): void | Promise<void>;
+  /** Prepares for clusters on several threads, which compete for the machine. Absent: `sideBySide` of its traits decides. */
+  share?(): Promise<Sharing>;
   start(options: ClusterOptions): Promise<Cluster>;
+}
+
+export interface Sharing {
+  /** The most clusters at a time. */
+  readonly most: number;
+  /** Called when all of them are gone. */
+  close(): void;
 }

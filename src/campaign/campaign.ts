@@ -2,7 +2,6 @@ import type { KeyObject } from 'node:crypto';
 import { setMaxListeners } from 'node:events';
 import { setTimeout as delay } from 'node:timers/promises';
 import { type Catalogue, hasGuests, traitsOf } from '../catalogue/catalogue.js';
-import { mostlyWaits } from '../contracts/traits.js';
 import { AssayError } from '../kernel/errors.js';
 import { HEADROOM_POLL_MS, Headroom } from '../run/headroom.js';
 import type { Progress } from '../run/progress.js';
@@ -36,7 +35,7 @@ export interface CampaignEnvironment {
    * run with a plugin that has no file stays on the calling thread.
    */
   readonly jobs?: number | undefined;
-  /** The most runs at a time that mostly wait. Fewer go on if the machine does not keep up. Default: `jobs`. */
+  /** The most runs at a time in real time. Fewer go on if the machine does not keep up. Default: `jobs`. */
   readonly waitingJobs?: number | undefined;
   /** Performs the runs instead of `jobs` threads. The caller closes it. */
   readonly pool?: Pool | undefined;
@@ -202,13 +201,13 @@ class Loop {
       this.learn();
       return true;
     }
-    const traits = traitsOf(request.options.backend, this.environment.catalogue);
-    const { virtualTime, sideBySide } = traits;
+    const { virtualTime, sideBySide } = traitsOf(request.options.backend, this.environment.catalogue);
     const hasRoom = () => running.size < this.pool.width(request);
-    // The machine may get room for a run that mostly waits although no other ends.
-    const untilRoom = () => (mostlyWaits(traits) ? poll(() => this.isEnding() || hasRoom()) : this.until(hasRoom));
+    // The machine may get room for a run in real time although no other ends.
+    const untilRoom = () =>
+      virtualTime ? this.until(hasRoom) : this.until(() => this.isEnding() || hasRoom(), HEADROOM_POLL_MS);
     await untilRoom();
-    // Shrinking an earlier failure would take the machine from a run that needs it for itself.
+    // Shrinking an earlier failure needs the machine for itself.
     if (!virtualTime && !sideBySide) await this.ledger.settled();
     if (this.isEnding()) return false;
     if (budget && !(turn.leaveOut ? budget.hasTimeFor(request.options, virtualTime) : budget.hasTime())) {
@@ -282,8 +281,9 @@ class Loop {
     }
   }
 
-  private async until(holds: () => boolean): Promise<void> {
-    while (!holds()) await Promise.race(this.running);
+  /** Asks again whenever a turn ends, and after `pollMs`. */
+  private async until(holds: () => boolean, pollMs?: number): Promise<void> {
+    while (!holds()) await Promise.race(pollMs === undefined ? this.running : [...this.running, delay(pollMs)]);
   }
 
   private write(): void {
@@ -292,8 +292,4 @@ class Loop {
     record.progress = writeCampaign(folder, record, strategy.rules, environment.store).progress;
     this.dueMs = Date.now() + WRITE_MS;
   }
-}
-
-async function poll(holds: () => boolean): Promise<void> {
-  while (!holds()) await delay(HEADROOM_POLL_MS);
 }

@@ -2,7 +2,7 @@ import { type Catalogue, traitsOf } from '../catalogue/catalogue.js';
 import { comparing } from '../run/determinism.js';
 import { executeRun, type RunEnvironment } from '../run/execute-run.js';
 import type { Listeners } from '../run/listeners.js';
-import { performTrial } from '../run/trial.js';
+import { performTrial, type TrialEnvironment } from '../run/trial.js';
 import { tryRun } from '../run/try-run.js';
 import { deleteResult } from '../store/clean-results.js';
 import type { ResultsStore } from '../store/results.js';
@@ -32,6 +32,8 @@ export interface RunRequest {
   readonly traces?: boolean | undefined;
   /** True: the run is made twice, and has the check `determinism`. Default: false. */
   readonly twice?: boolean | undefined;
+  /** Of a run on servers. True: no other goes on meanwhile, because it measures or needs the whole machine. Default: false. */
+  readonly alone?: boolean | undefined;
   /** What the strategy learns from, instead of the whole record. That would cost more to pass between threads than a short run. */
   readonly observes?: keyof typeof OBSERVERS;
 }
@@ -48,9 +50,10 @@ const OBSERVERS = {
   calibration: calibrationObserver,
 };
 
-export type RequestEnvironment = Pick<RunEnvironment, 'catalogue' | 'signal' | 'onProgress'> & {
-  readonly store: ResultsStore;
-};
+export type RequestEnvironment = Pick<RunEnvironment, 'catalogue' | 'signal' | 'onProgress'> &
+  Pick<TrialEnvironment, 'isAmongServers'> & {
+    readonly store: ResultsStore;
+  };
 
 /**
  * Performs a run of a campaign on the calling thread. A valid run loses its trace if a replay restores it.

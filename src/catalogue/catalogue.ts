@@ -185,12 +185,11 @@ export function namesOf({
 }
 
 /**
- * The files from which another thread can load all that a run needs. Undefined if its backend allows no runs side by side,
- * or if the backend or one of the plugins exists only in memory.
+ * The files from which another thread can load all that a run needs. Undefined if its backend or one of its plugins
+ * exists only in memory.
  */
 export function pluginFilesOf(options: RunOptions, catalogue: Catalogue): PluginFiles | undefined {
-  const isOwn = BACKENDS.some((backend) => backend === catalogue.backends.get(options.backend));
-  if (!isOwn || !traitsOf(options.backend, catalogue).sideBySide) return undefined;
+  if (!BACKENDS.some((backend) => backend === catalogue.backends.get(options.backend))) return undefined;
   const names = namesOf(options);
   const system = catalogue.systems.get(options.system);
   const files: Record<PluginKind, string[]> = { systems: [], workloads: [], nemeses: [] };

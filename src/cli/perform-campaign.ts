@@ -4,7 +4,7 @@ import pc from 'picocolors';
 import type { CampaignEnvironment } from '../campaign/campaign.js';
 import type { Campaign } from '../campaign/campaign-files.js';
 import { defaultJobs } from '../campaign/pool/default-jobs.js';
-import { type Catalogue, traitsOf } from '../catalogue/catalogue.js';
+import type { Catalogue } from '../catalogue/catalogue.js';
 import { count, grouped } from '../kernel/count.js';
 import { formatDuration, usFromMs } from '../kernel/units.js';
 import { mostWaitingRuns } from '../run/headroom.js';
@@ -63,9 +63,6 @@ export async function performCampaign(
   });
   const { record, folder } = campaign;
   printCampaign(campaign, session, catalogue.systems.get(record.system));
-  if ((jobs ?? 1) > 1 && !record.backends.some((backend) => traitsOf(backend, catalogue).sideBySide)) {
-    session.noteUnused('--jobs', 'a run in Docker runs alone');
-  }
   if (command.getOptionValueSource('results') === 'cli' && dirname(folder) !== resolve(results)) {
     session.noteUnused('--results', 'the runs of a resumed campaign are stored next to it');
   }

@@ -42,7 +42,10 @@ export function compiledModules(patch: string): CodeOf {
   const here = new URL(import.meta.url);
   if (here.pathname.endsWith('.ts')) return fromSources(new URL('../../', here), patch);
   if (precompiled === undefined) {
-    const bytes = typeof PRECOMPILED === 'string' ? Buffer.from(PRECOMPILED, 'base64') : readFileSync(new URL('precompiled.json.gz', here));
+    const bytes =
+      typeof PRECOMPILED === 'string'
+        ? Buffer.from(PRECOMPILED, 'base64')
+        : readFileSync(new URL('precompiled.json.gz', here));
     precompiled = JSON.parse(gunzipSync(bytes).toString()) as Precompiled;
   }
   return fromPrecompiled(precompiled, patch);

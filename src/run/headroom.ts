@@ -1,5 +1,6 @@
 import { availableParallelism, totalmem } from 'node:os';
 import { setTimeout as delay } from 'node:timers/promises';
+import { CoreMeter } from './core-meter.js';
 import { LagMeter } from './lag-meter.js';
 
 /** Time after which it is worth asking again whether there is room. */
@@ -15,6 +16,9 @@ const TOLERATED_LAG_MS = 4;
 
 /** Each core takes on a further run so often, because the load of a run shows only after its nodes have started. */
 const START_MS = 1000;
+
+/** The same for servers, which take longer to start. Restarts and checks need the rest of the cores. */
+const SERVERS = { startMs: 8000, leastStartMs: 2000, mostCoreShare: 0.7 } as const;
 
 /** The memory of the machine, or of the container: that often sees all cores of its host, but has little memory. */
 export function usableBytes(): number {
@@ -32,9 +36,28 @@ export interface Machine {
   nowMs(): number;
   /** How long a process has lately waited for a core. */
   lagMs(): number;
+  /** Which share of the cores has lately been in use. */
+  coreShare(): number;
 }
 
+/** Whether the machine takes a further run beside `running` others, of which the latest began `sinceMs` ago. */
+export type Admission = (machine: Machine, running: number, sinceMs: number) => boolean;
+
+/** One run for each core, and more while the machine keeps up. */
+export const OF_PROGRAMS: Admission = (machine, running, sinceMs) => {
+  const keepsUp = machine.lagMs() < TOLERATED_LAG_MS;
+  return running < machine.cores || (keepsUp && sinceMs >= START_MS / machine.cores);
+};
+
+/** One cluster may need all cores. */
+export const OF_SERVERS: Admission = (machine, running, sinceMs) => {
+  const [lagMs, share] = [machine.lagMs(), machine.coreShare()];
+  const hasSettled = sinceMs >= Math.max(SERVERS.leastStartMs, SERVERS.startMs / machine.cores);
+  return running === 0 || (hasSettled && lagMs < TOLERATED_LAG_MS && share < SERVERS.mostCoreShare);
+};
+
 let meter: LagMeter | undefined;
+let coreMeter: CoreMeter | undefined;
 
 const THIS_MACHINE: Machine = {
   cores: availableParallelism(),
@@ -43,9 +66,13 @@ const THIS_MACHINE: Machine = {
     meter ??= new LagMeter(2000);
     return meter.usualMs();
   },
+  coreShare() {
+    coreMeter ??= new CoreMeter(2000);
+    return coreMeter.share();
+  },
 };
 
-/** Admits runs that mostly wait: one for each core, and more while the machine keeps up. It never ends one. */
+/** Admits runs that mostly wait, while the machine keeps up. It never ends one. */
 export class Headroom {
   private running = 0;
   private waiting = 0;
@@ -53,6 +80,7 @@ export class Headroom {
 
   constructor(
     readonly most: number,
+    private readonly admission = OF_PROGRAMS,
     private readonly machine = THIS_MACHINE,
   ) {}
 
@@ -77,8 +105,6 @@ export class Headroom {
 
   private admits(): boolean {
     const { machine, running } = this;
-    const keepsUp = machine.lagMs() < TOLERATED_LAG_MS;
-    if (running >= this.most) return false;
-    return running < machine.cores || (keepsUp && machine.nowMs() - this.latestStartMs >= START_MS / machine.cores);
+    return this.admission(machine, running, machine.nowMs() - this.latestStartMs) && running < this.most;
   }
 }

@@ -7,7 +7,11 @@ import { excusingOverload } from './overload.js';
 /** Real time after which a simulated run is given up: faulty nodes may exchange messages without end. */
 const LONGEST_SIMULATION_MS = 300_000;
 
-export type TrialEnvironment = Omit<RunEnvironment, 'onProgress'> & Partial<Pick<RunEnvironment, 'onProgress'>>;
+export type TrialEnvironment = Omit<RunEnvironment, 'onProgress'> &
+  Partial<Pick<RunEnvironment, 'onProgress'>> & {
+    /** Whether the servers of other runs may use the machine meanwhile. */
+    readonly isAmongServers?: boolean | undefined;
+  };
 
 /** Whether the user or {@link LONGEST_SIMULATION_MS} ended the run. */
 export function isCutShort({ error, wallMs }: RunRecord, signal: AbortSignal): boolean {
@@ -26,7 +30,10 @@ export async function performTrial(options: RunOptions, environment: TrialEnviro
   try {
     const whole = { onProgress: () => {}, ...environment, signal: own.signal };
     const perform = (given: RunEnvironment) => executeRun(options, given);
-    return await (mostlyWaits(traits) ? excusingOverload(whole, perform) : perform(whole));
+    const { isAmongServers } = environment;
+    return await (mostlyWaits(traits) || isAmongServers
+      ? excusingOverload(whole, perform, isAmongServers)
+      : perform(whole));
   } finally {
     clearTimeout(timer);
     environment.signal.removeEventListener('abort', stop);

@@ -34,14 +34,18 @@ export function isOnlySlow({ verdict, checks }: Pick<RunRecord, 'verdict' | 'che
   );
 }
 
-/** The checks of a run on a machine whose timers were `lagMs` late: those that a lack of time can fail decide nothing. */
+/**
+ * The checks of a run on an overloaded machine: those that a lack of time can fail decide nothing.
+ *
+ * @param sign what showed the overload: "timers were 40 ms late"
+ */
 export function withoutSlowness(
   { checks, error }: { readonly checks: readonly CheckResult[]; readonly error?: RunRecord['error'] },
-  lagMs: number,
+  sign: string,
 ): CheckResult[] {
   const excused = ({ checker, summary, facts }: Pick<CheckResult, 'checker' | 'summary' | 'facts'>): CheckResult => ({
     ...{ checker, verdict: 'unknown', reason: 'overloaded', anomalies: [], facts },
-    summary: `The machine was overloaded (timers were ${Math.round(lagMs)} ms late), which may explain this: ${summary}`,
+    summary: `The machine was overloaded (${sign}), which may explain this: ${summary}`,
   });
   const isSlow = ({ checker, verdict, reason, anomalies }: CheckResult): boolean =>
     verdict === 'invalid'

@@ -89,9 +89,6 @@ nightly(it)('the shards of a hunt are merged, and --shard needs a seed', async (
 
 it('a hunt of a server says what it needs, and leaves no folder', async () => {
   const folder = temporaryFolder();
-  const several = await quickAssay(folder, ['hunt', 'etcd', '--jobs', '2']);
-  expect(several.stderr).toContain('--jobs must be 1 with backend docker');
-  expect(several.exitCode).toBe(254);
   expect((await quickAssay(folder, ['hunt', 'etcd', '--seed', '624347280'])).stderr).toMatch(/no Docker engine/i);
   expect(readdirSync(folder)).toEqual([]);
 });

@@ -56,6 +56,10 @@ export const dockerBackend: Backend = {
     if ('copy' in image) (await import('./containers/image-recipe.js')).requireCopies(system.name, image);
   },
 
+  async share() {
+    return await (await import('./sharing.js')).shareEngine();
+  },
+
   async start(options: ClusterOptions): Promise<Cluster> {
     const { Engine } = await import('./engine/engine.js');
     const { removeLeftovers } = await import('./containers/leftovers.js');

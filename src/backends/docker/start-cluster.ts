@@ -8,7 +8,7 @@ import { versionsOf } from '../upgrades.js';
 import { type ClusterParts, DockerCluster } from './cluster.js';
 import { harnessContainer } from './containers/harness-container.js';
 import { imagesOf, type SystemImages } from './containers/images.js';
-import { labelsOf, thisProcess } from './containers/labels.js';
+import { LABEL, labelsOf, thisProcess } from './containers/labels.js';
 import { removeRun } from './containers/leftovers.js';
 import { NodeContainer } from './containers/node-container.js';
 import { publishedPortsOf } from './containers/published-ports.js';
@@ -24,7 +24,7 @@ export async function startCluster(engine: Engine, options: ClusterOptions): Pro
   signal.throwIfAborted();
   const run = `assay-${crypto.randomUUID().slice(0, 8)}`;
   const publishedPorts = await publishedPortsOf(engine);
-  const cancelRemovalAtExit = removeAtExit(engine, run);
+  const cancelRemovalAtExit = removeAtExit(engine, { [LABEL.run]: run });
   let cluster: DockerCluster | undefined;
   try {
     onProgress(`starting ${options.nodes.length} containers`);

@@ -20,7 +20,7 @@ const CALM = '3s';
 /** Nothing is known of the server yet. */
 const LIMITS = { startTimeoutMs: 180_000, electionMs: 30_000 } as const;
 
-/** Whether the backend runs servers: in real time, and one cluster at a time. */
+/** Whether the backend runs servers: in real time, and clusters compete for the machine. */
 export function runsServers({ virtualTime, sideBySide }: BackendTraits): boolean {
   return !virtualTime && !sideBySide;
 }
@@ -72,7 +72,7 @@ export class Calibrator {
     };
     return {
       ...{ title: calibrationTitle(like.backend), options: longEnough(options, this.catalogue) },
-      ...{ keeps: 'failed', judgesService: false, observes: 'calibration' },
+      ...{ keeps: 'failed', judgesService: false, observes: 'calibration', alone: true },
     };
   }
 

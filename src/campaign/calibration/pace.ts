@@ -11,7 +11,8 @@ const USUAL_ELECTION_MS = 2500;
 /** A busy machine can make one election take long. Faults that must outlast an election also wait for its end. */
 const TEMPOS: Bounds = { from: 1, to: 12 };
 
-const HIGHEST_RATES: Bounds = { from: 2 * RUN_DEFAULTS.rate, to: 10_000 };
+/** A server that takes 100 contended transactions a second may take 2,000 that do not conflict. */
+const HIGHEST_RATES: Bounds = { from: 2000, to: 10_000 };
 
 /** Three for updates and three for reads. */
 const NODE_CLIENTS = 6;

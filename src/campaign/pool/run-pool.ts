@@ -1,10 +1,11 @@
 import { MessageChannel } from 'node:worker_threads';
 import { Piscina } from 'piscina';
+import type { Sharing } from '../../backends/cluster.js';
 import { pluginFilesOf, traitsOf } from '../../catalogue/catalogue.js';
 import { asPluginError, withPluginStack } from '../../catalogue/plugin-stack.js';
 import { mostlyWaits } from '../../contracts/traits.js';
 import { AssayError, messageOf } from '../../kernel/errors.js';
-import { Headroom } from '../../run/headroom.js';
+import { Headroom, OF_SERVERS } from '../../run/headroom.js';
 import { replayCommand } from '../../run/replay-command.js';
 import { performRequest, type RequestEnvironment, type RunRequest } from '../run-request.js';
 import { notPerformed, type RunSummary } from '../run-summary.js';
@@ -32,14 +33,16 @@ type Threads = Piscina<Job, RunSummary | undefined>;
 
 /**
  * Performs simulated runs on up to `threads` threads, which load the plugins from their files. A run that mostly waits gets a thread
- * of its own when there is headroom, so that the checkers of one run delay no messages of another. The calling thread performs the
- * others, one at a time: a run in containers, whose nodes a busy core would delay, and one whose plugins exist only in memory.
+ * of its own when there is headroom, so that the checkers of one run delay no messages of another. So does a run on servers whose
+ * backend can share the machine. The calling thread performs the others, one at a time, such as a run whose plugins exist only in memory.
  */
 export class RunPool implements Pool {
   private computing: Threads | undefined;
   private waiting: Threads | undefined;
   /** Number of the runs under way that mostly wait. */
   private admitted = 0;
+  /** By backend, from its first run on. */
+  private readonly shared = new Map<string, Sharing & { readonly headroom: Headroom }>();
 
   constructor(
     private readonly threads: number,
@@ -49,29 +52,49 @@ export class RunPool implements Pool {
 
   width(request: RunRequest): number {
     if (!this.filesOf(request)) return 1;
-    if (this.waits(request)) return this.admitted + (this.headroom.hasRoom() ? 1 : 0);
+    const headroom = this.headroomOf(request);
+    if (headroom) return this.admitted + (headroom.hasRoom() ? 1 : 0);
     // With a second short run waiting, no thread is idle while the next one is drawn.
     return this.threads * (request.observes ? 2 : 1);
   }
 
   async perform(request: RunRequest, environment: RequestEnvironment): Promise<RunSummary> {
-    if (!this.waits(request)) return await this.performNow(request, environment);
+    await this.share(request.options.backend);
+    const headroom = this.headroomOf(request);
+    if (!headroom) return await this.performNow(request, environment);
     this.admitted++;
-    return await this.headroom.perform(() => this.performNow(request, environment)).finally(() => this.admitted--);
+    return await headroom.perform(() => this.performNow(request, environment)).finally(() => this.admitted--);
   }
 
   async close(): Promise<void> {
     await Promise.all([this.computing?.destroy(), this.waiting?.destroy()]);
+    for (const sharing of this.shared.values()) sharing.close();
+  }
+
+  private async share(name: string): Promise<void> {
+    if (this.shared.has(name) || this.headroom.most === 1) return;
+    // The run itself reports a backend that does not answer.
+    const sharing = await this.catalogue.backends
+      .get(name)
+      ?.share?.()
+      .catch(() => undefined);
+    if (!sharing) return;
+    this.shared.set(name, {
+      ...sharing,
+      headroom: new Headroom(Math.min(sharing.most, this.headroom.most), OF_SERVERS),
+    });
   }
 
   private async performNow(request: RunRequest, environment: RequestEnvironment): Promise<RunSummary> {
     const plugins = this.filesOf(request);
+    const isAmongServers = plugins !== undefined && this.shared.has(request.options.backend);
     const startMs = performance.now();
     try {
       // A plugin may load on the main thread only. Any other reason why the run could not start is thrown here again.
       const summary =
-        plugins && (await this.onThread({ request, plugins, results: environment.store.path }, environment));
-      return summary ?? (await performRequest(request, environment));
+        plugins &&
+        (await this.onThread({ request, plugins, results: environment.store.path, isAmongServers }, environment));
+      return summary ?? (await performRequest(request, { ...environment, isAmongServers }));
     } catch (error) {
       if (!request.observes) throw error;
       const { aborted } = environment.signal;
@@ -81,12 +104,20 @@ export class RunPool implements Pool {
     }
   }
 
-  private waits({ options }: RunRequest): boolean {
-    return mostlyWaits(traitsOf(options.backend, this.catalogue));
+  /** What admits a run in real time beside others. Undefined for one that runs alone, and for a simulated one. */
+  private headroomOf({ options: { backend }, alone }: RunRequest): Headroom | undefined {
+    if (mostlyWaits(traitsOf(backend, this.catalogue))) return this.headroom;
+    const { headroom } = this.shared.get(backend) ?? {};
+    return headroom && headroom.most > 1 && !alone ? headroom : undefined;
+  }
+
+  private waits(request: RunRequest): boolean {
+    return this.headroomOf(request) !== undefined;
   }
 
   private filesOf(request: RunRequest): Job['plugins'] | undefined {
-    const hasThreads = this.threads > 0 || (this.waits(request) && this.headroom.most > 1);
+    const { sideBySide } = traitsOf(request.options.backend, this.catalogue);
+    const hasThreads = (sideBySide && this.threads > 0) || (this.waits(request) && this.headroom.most > 1);
     return hasThreads ? pluginFilesOf(request.options, this.catalogue) : undefined;
   }
 

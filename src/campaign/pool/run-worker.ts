@@ -10,6 +10,7 @@ export interface Job {
   readonly plugins: PluginFiles;
   /** The folder of all results. */
   readonly results: string;
+  readonly isAmongServers: boolean;
   /** Gets the run's progress. Any message from it interrupts the run. */
   readonly port?: MessagePort | undefined;
 }
@@ -17,7 +18,13 @@ export interface Job {
 const catalogues = new Map<string, Catalogue>();
 
 /** Undefined if the run could not start on this thread. */
-export default async function perform({ request, plugins, results, port }: Job): Promise<RunSummary | undefined> {
+export default async function perform({
+  request,
+  plugins,
+  results,
+  isAmongServers,
+  port,
+}: Job): Promise<RunSummary | undefined> {
   const stop = new AbortController();
   port?.on('message', () => stop.abort());
   try {
@@ -26,6 +33,7 @@ export default async function perform({ request, plugins, results, port }: Job):
     catalogues.set(key, catalogue);
     const summary = await performRequest(request, {
       catalogue,
+      isAmongServers,
       store: new ResultsStore(results),
       signal: stop.signal,
       onProgress: (progress) => port?.postMessage(progress),

@@ -5,9 +5,8 @@ import { HUNTS, huntFileOf } from '../../campaign/strategies/random/hunt-file.js
 import { find, requireAllWorkloadsAndNemeses, traitsOf } from '../../catalogue/catalogue.js';
 import { DURATION_HELP } from '../../catalogue/parse-options.js';
 import { defaultBackendOf } from '../../contracts/node-traits.js';
-import { BACKEND_NAMES, mostlyWaits } from '../../contracts/traits.js';
+import { BACKEND_NAMES, type BackendTraits } from '../../contracts/traits.js';
 import { count } from '../../kernel/count.js';
-import { AssayError } from '../../kernel/errors.js';
 import { mostWaitingRuns } from '../../run/headroom.js';
 import { calibrationFlag, noteUnusedServerFlags } from '../flags/calibration-flag.js';
 import { workloadFlag } from '../flags/campaign-flags.js';
@@ -44,24 +43,18 @@ export function addHunt(program: Command, session: Session): void {
       requireAllWorkloadsAndNemeses(catalogue);
       const { options, limits } = chosenSearch(command, HUNTS, system, catalogue);
       const { systemOptions, backend = defaultBackendOf(system, systemOptions), seed } = options;
-      const traits = traitsOf(backend, catalogue);
-      const { sideBySide } = traits;
-      const waits = mostlyWaits(traits);
-      const { jobs = waits ? mostWaitingRuns() : sideBySide ? defaultJobs() : 1 } = flags;
-      if (!sideBySide && jobs > 1) {
-        throw new AssayError(
-          'bad-argument',
-          `--jobs must be 1 with backend ${backend}: runs side by side would delay each other's nodes`,
-          'Leave --jobs out. On several machines, start a hunt on each with --shard.',
-        );
-      }
-      session.note(
-        `Hunting bugs in ${system.name}, seed ${seed}, ${waits && jobs > 1 ? 'up to ' : ''}${count(jobs, 'run')} at a time. Ctrl-C ends the hunt.`,
-      );
+      const width = describeWidth(traitsOf(backend, catalogue), flags.jobs);
+      session.note(`Hunting bugs in ${system.name}, seed ${seed}, ${width}. Ctrl-C ends the hunt.`);
       const { record } = await performCampaign({ session, command, catalogue }, (environment) =>
         hunt(options, { ...environment, ...limits }),
       );
       noteUnusedServerFlags(flags, record.backends, catalogue, session);
       session.printJson(huntFileOf(record));
     });
+}
+
+function describeWidth({ virtualTime, sideBySide }: BackendTraits, given: number | undefined): string {
+  if (!sideBySide && given === undefined) return 'as many runs at a time as the machine keeps up with';
+  const jobs = given ?? (virtualTime ? defaultJobs() : mostWaitingRuns());
+  return `${!virtualTime && jobs > 1 ? 'up to ' : ''}${count(jobs, 'run')} at a time`;
 }

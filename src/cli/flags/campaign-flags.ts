@@ -30,7 +30,7 @@ export function addCampaignFlags(command: Command, noun: string, budget: string)
     .addOption(
       integerFlag(
         'jobs',
-        'most runs at a time (default: a simulated one for each core; of processes, as many as the machine keeps up with)',
+        'most runs at a time (default: a simulated one for each core; of processes and servers, as many as the machine keeps up with)',
         { min: 1, max: 256 },
       ),
     )

@@ -1,5 +1,13 @@
 import { describe, expect, it } from 'vitest';
-import type { DiskBug, FormerHooks, DurableRecord, Effect, Input, Protocol, ProtocolStatus } from '../../../src/contracts/protocol.js';
+import type {
+  DiskBug,
+  DurableRecord,
+  Effect,
+  FormerHooks,
+  Input,
+  Protocol,
+  ProtocolStatus,
+} from '../../../src/contracts/protocol.js';
 import { createHost } from '../../../src/node/create-host.js';
 import type { Host, HostPorts } from '../../../src/node/host.js';
 import { encodeRecord, WAL_FILE } from '../../../src/node/wal.js';

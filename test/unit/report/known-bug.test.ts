@@ -5,7 +5,15 @@ import { verdictBanner } from '../../../src/report/page/verdict-banner.js';
 const catalogue = await loadCatalogue(process.cwd());
 
 async function bannerWith(systemOptions: Record<string, string>): Promise<string> {
-  const options = runOptions({ system: 'raft', systemOptions, nodes: 1, nemeses: [], timeLimitMs: 3000, rate: 5, seed: 1 });
+  const options = runOptions({
+    system: 'raft',
+    systemOptions,
+    nodes: 1,
+    nemeses: [],
+    timeLimitMs: 3000,
+    rate: 5,
+    seed: 1,
+  });
   const run = await executeRun(options, { catalogue, signal: new AbortController().signal, onProgress: () => {} });
   return verdictBanner({ run }).text;
 }

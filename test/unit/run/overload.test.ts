@@ -5,6 +5,11 @@ import { excusingOverload } from '../../../src/run/overload.js';
 import type { RunRecord } from '../../../src/store/run-record.js';
 import { doubtOf } from '../../../src/verdict/doubt.js';
 
+const cores = vi.hoisted(() => ({ busyMs: 0, idleMs: 0 }));
+vi.mock('node:os', () => ({
+  cpus: () => [{ times: { user: cores.busyMs, sys: 0, irq: 0, nice: 0, idle: cores.idleMs } }],
+}));
+
 afterEach(() => void vi.restoreAllMocks().useRealTimers());
 
 const violated = (checker: string): CheckResult => ({
@@ -35,6 +40,25 @@ it('an overloaded machine excuses a late recovery, and no stale read', async () 
     { verdict: 'unknown', reason: 'overloaded', summary: expect.stringContaining('40 ms late') },
   ]);
 });
+
+it.each([
+  [0.95, true, 'unknown'],
+  [0.5, true, 'invalid'],
+  [0.95, false, 'invalid'],
+])(
+  'with a share of %d of the cores in use, and other servers: %s, a late recovery is %s',
+  async (share, isShared, verdict) => {
+    vi.useFakeTimers();
+    const perform = async ({ review }: RunEnvironment) => {
+      for (let tick = 0; tick < 30; tick++) {
+        Object.assign(cores, { busyMs: cores.busyMs + 500 * share, idleMs: cores.idleMs + 500 * (1 - share) });
+        vi.advanceTimersByTime(500);
+      }
+      return review?.([violated('availability')], undefined);
+    };
+    expect(await excusingOverload({} as RunEnvironment, perform, isShared)).toMatchObject([{ verdict }]);
+  },
+);
 
 it('a machine that keeps up excuses nothing', async () => {
   expect(await reviewed(5, [violated('availability')])).toEqual([violated('availability')]);

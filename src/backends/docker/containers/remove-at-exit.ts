@@ -2,21 +2,21 @@ import { spawnSync } from 'node:child_process';
 import { join } from 'node:path';
 import { packageFolder } from '../../package-files.js';
 import type { Engine } from '../engine/engine.js';
-import { LABEL } from './labels.js';
 
 /** The longest time for which this may delay the end of the process. */
 const TIMEOUT_MS = 20_000;
 
 /**
- * Removes a run's containers and networks if the process exits without having done so (`process.exit`, an uncaught
- * error). An exit handler cannot await anything, so another process does the work while this one waits. After a
+ * Removes the containers and networks with all these labels if the process exits without having done so (`process.exit`, an
+ * uncaught error). An exit handler cannot await anything, so another process does the work while this one waits. After a
  * SIGKILL, the next run removes them instead.
  *
  * @returns cancels this, once everything has been removed in the normal way
  */
-export function removeAtExit(engine: Engine, run: string): () => void {
+export function removeAtExit(engine: Engine, labels: Readonly<Record<string, string>>): () => void {
+  const filters = Object.entries(labels).map(([label, value]) => `${label}=${value}`);
   const remove = () => {
-    spawnSync(process.execPath, [join(packageFolder(), 'docker', 'remove-run.mjs'), `${LABEL.run}=${run}`], {
+    spawnSync(process.execPath, [join(packageFolder(), 'docker', 'remove-run.mjs'), ...filters], {
       // On standard input, because every user of this machine can read arguments, and this may contain a key.
       input: JSON.stringify({ ...engine.endpoint, apiVersion: engine.apiVersion }),
       timeout: TIMEOUT_MS,

@@ -41,7 +41,7 @@ export function nextForEvidence(
   if (first) {
     const all = [...steps, ...faults.flatMap(({ backend, kinds }) => kinds.flatMap((kind) => extras(backend, kind)))];
     const step = all.find(({ title }) => title === first.title);
-    return step && { ...step, options: { ...step.options, seed: hash32('again', first.seed) } };
+    return step && { ...step, alone: true, options: { ...step.options, seed: hash32('again', first.seed) } };
   }
   const unused = hardlyTested(faults, runs).map(({ backend, kind }) =>
     extras(backend, kind).find(({ title }) => runs.every((run) => run.title !== title)),
@@ -83,6 +83,6 @@ function runsWithOnly(
   return Array.from({ length: MOST_AGAIN }, (_, repetition) => {
     const title = `${like.workload} × ${withOptions(best.spec.name, best.spec.options)} (${backend}, added run ${repetition + 1})`;
     const options: RunOptions = { ...like, nemeses: [nemesis], timeLimitMs, seed: hash32(title, like.seed) };
-    return { title, repetition, options, keeps: 'always' };
+    return { title, repetition, options, keeps: 'always', alone: true };
   });
 }

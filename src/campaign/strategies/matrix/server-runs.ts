@@ -59,7 +59,7 @@ export function simulatedMeetings(
 const LEAST_MS = 6000;
 
 /** Time at the highest rate before the first fault. Some anomalies show once in thousands of transactions. */
-const CALM = { usualMs: 3000, transactions: 20_000, transactionsMs: { from: 10_000, to: 75_000 } } as const;
+const CALM = { usualMs: 3000, transactions: 20_000, transactionsMs: { from: 10_000, to: 30_000 } } as const;
 
 /** Runs that find most in the least time come first. */
 const ORDER = ['highest rate', 'classic sequences', 'some classic sequences'];

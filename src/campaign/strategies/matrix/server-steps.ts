@@ -36,7 +36,7 @@ export function serverSteps(options: CertifyOptions, backend: string, place: Pla
   return serverRunsOf(options.profile, { ...place, nodes, workloads, isSimulated }).map((run) => {
     const step = stepFor(options, system, backend, { ...run, nemeses: [], timeLimitMs: 0 }, run.label);
     const optionsFor = (calibration: Calibration) => pacedRun(run, step.options, calibration, { chosen, catalogue });
-    return { ...step, options: optionsFor({}), paced: { label: run.label, optionsFor } };
+    return { ...step, options: optionsFor({}), alone: run.isAtHighestRate, paced: { label: run.label, optionsFor } };
   });
 }
 

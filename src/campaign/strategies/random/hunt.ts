@@ -52,9 +52,7 @@ export async function hunt(options: SearchOptions, environment: SearchEnvironmen
   const { folder, record } = createCampaign(store, { ...frame, hunt: state, leftOut });
   const pace = traitsOf(backend, catalogue).replayable
     ? { ...REPLAYABLE, lanes: Math.max(REPLAYABLE.lanes, record.shard?.of ?? state.ends?.length ?? 1) }
-    : drawer.adapts
-      ? SIDE_BY_SIDE
-      : UNREPEATABLE;
+    : UNREPEATABLE;
   record.command = withCalibration(record.command, record, catalogue);
   const servers = runsServers(traitsOf(backend, catalogue))
     ? { record, startTimeoutMs, calibrator: new Calibrator(record, { calibration, startTimeoutMs }, catalogue) }
@@ -140,11 +138,8 @@ interface Pace {
 
 const REPLAYABLE: Pace = { ahead: 64, lanes: 8, varied: 0.5, mostErrors: Number.POSITIVE_INFINITY };
 
-/** A few dozen runs explore more by differing. */
-const UNREPEATABLE: Pace = { ahead: 1, lanes: 1, varied: 0.2, mostErrors: 3 };
-
-/** As many go on at a time as the machine allows. */
-const SIDE_BY_SIDE: Pace = { ...UNREPEATABLE, ahead: Number.POSITIVE_INFINITY, isUnordered: true };
+/** As many go on at a time as the machine allows. A few hundred runs explore more by differing. */
+const UNREPEATABLE: Pace = { ahead: Number.POSITIVE_INFINITY, isUnordered: true, lanes: 1, varied: 0.2, mostErrors: 3 };
 
 /** The first run measures the timing of the nodes, and then each so many, until one wrong result cannot decide it. */
 const MEASURING = { every: 8, times: 3 } as const;
@@ -172,6 +167,8 @@ class RandomStrategy implements Strategy {
   readonly isUnordered: boolean;
   private errorsInARow = 0;
   private proposed = 0;
+  /** Runs on servers whose slow service an overloaded machine may explain. Alone, they have no such excuse. */
+  private readonly excused: RunOptions[] = [];
   /** What the runs of each lane have reached. */
   private readonly lanes: Set<string>[];
 
@@ -229,10 +226,16 @@ class RandomStrategy implements Strategy {
       : { ...request, observes: 'situations', options: await this.draw(number, seed) };
   }
 
-  private async onServers(servers: Servers, number: number, seed: number): Promise<Pick<RunRequest, 'options'>> {
+  private async onServers(
+    servers: Servers,
+    number: number,
+    seed: number,
+  ): Promise<Pick<RunRequest, 'options' | 'alone'>> {
     const { record, calibrator, startTimeoutMs } = servers;
     const measuring = record.calibration ? undefined : await calibrator.request(this.drawer.plain(seed));
     if (measuring) return measuring;
+    const again = this.excused.shift();
+    if (again) return { options: again, alone: true };
     this.drawer.calibrate(record.calibration ?? {});
     return { options: { ...(await this.draw(number, seed)), ...(startTimeoutMs && { startTimeoutMs }) } };
   }
@@ -254,6 +257,7 @@ class RandomStrategy implements Strategy {
     const { state, drawer } = this;
     const { options, verdict, stoppedBy, timing, situations = [] } = run;
     this.errorsInARow = stoppedBy ? this.errorsInARow + 1 : 0;
+    if (this.servers && run.doubt?.reason === 'overloaded') this.excused.push(options);
     if (run.calibration) this.servers?.calibrator.learn(run);
     if (timing && !stoppedBy) {
       const measured = [

@@ -1,0 +1,27 @@
+import type { Sharing } from '../cluster.js';
+import { LABEL, thisProcess } from './containers/labels.js';
+import { removeAtExit } from './containers/remove-at-exit.js';
+import { Engine } from './engine/engine.js';
+
+/** An engine has address ranges for about 30 networks, and others use it too. */
+const MOST = { all: 12, perCore: 4 } as const;
+
+/** Three servers on a JVM, with their sidecars. */
+const BYTES_PER_CLUSTER = 2 ** 31;
+
+/** How many clusters the engine takes at a time. The load of another machine cannot be seen from here, so it gets one. */
+export async function shareEngine(): Promise<Sharing> {
+  const engine = new Engine();
+  if (engine.ssh || !('socketPath' in engine.endpoint)) return { most: 1, close() {} };
+  await engine.mustAnswer();
+  const { NCPU, MemTotal } = await engine.ask(
+    'describe itself',
+    (docker) => docker.info() as Promise<{ readonly NCPU: number; readonly MemTotal: number }>,
+  );
+  const { host, pid, pidStart } = thisProcess();
+  return {
+    most: Math.max(1, Math.min(MOST.all, MOST.perCore * NCPU, Math.floor(MemTotal / BYTES_PER_CLUSTER))),
+    // When the process exits, its threads end without their own handlers.
+    close: removeAtExit(engine, { [LABEL.host]: host, [LABEL.pid]: String(pid), [LABEL.pidStart]: pidStart }),
+  };
+}

@@ -1,0 +1,40 @@
+import { cpus } from 'node:os';
+
+const TICK_MS = 500;
+
+/**
+ * Measures which share of its cores the machine uses. Timers do not show that servers in containers lack cores: the kernel
+ * prefers a process that mostly sleeps.
+ */
+export class CoreMeter {
+  /** The latest, oldest first. */
+  private readonly readings = [read()];
+  private readonly timer = setInterval(() => this.tick(), TICK_MS).unref();
+  /** The highest {@link share} of a whole window so far. */
+  worst = 0;
+
+  /** @param windowMs over how much time the share is averaged */
+  constructor(private readonly windowMs: number) {}
+
+  /** From 0 to 1. Work with a low priority gives way, so it does not count. */
+  share(): number {
+    const [first = read(), last = first] = [this.readings[0], this.readings.at(-1)];
+    return last.allMs > first.allMs ? (last.busyMs - first.busyMs) / (last.allMs - first.allMs) : 0;
+  }
+
+  stop(): void {
+    clearInterval(this.timer);
+  }
+
+  private tick(): void {
+    if (this.readings.push(read()) <= 1 + this.windowMs / TICK_MS) return;
+    this.readings.shift();
+    this.worst = Math.max(this.worst, this.share());
+  }
+}
+
+function read(): { readonly busyMs: number; readonly allMs: number } {
+  const times = cpus().map((core) => core.times);
+  const busyMs = times.reduce((sum, { user, sys, irq }) => sum + user + sys + irq, 0);
+  return { busyMs, allMs: times.reduce((sum, { idle, nice }) => sum + idle + nice, busyMs) };
+}
