@@ -5,10 +5,10 @@ import type { Random } from '../../kernel/random.js';
 import type { Link } from '../../ports/faults.js';
 import type { ActiveFault } from '../active-fault.js';
 import type { ClusterOptions } from '../cluster.js';
+import type { Finding } from '../lines/findings.js';
+import { formatSize, LINE_OVERHEAD } from '../lines/limits.js';
 import { disturbLinks, type LinkFault } from '../network/link-faults.js';
 import { LinkNetwork, type NetworkLink, Packet } from '../network/network.js';
-import type { Finding } from './findings.js';
-import { formatSize, LINE_OVERHEAD } from './limits.js';
 import type { RealScheduler } from './scheduler.js';
 
 /** This share of the duplicates comes late. The others come right behind their original. */

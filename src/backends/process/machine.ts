@@ -4,7 +4,7 @@ import type { NodeId } from '../../kernel/ids.js';
 import { msFromUs } from '../../kernel/units.js';
 import type { ProbeResult } from '../../ports/faults.js';
 import type { CrashReports } from '../crashes/crash-reports.js';
-import type { Finding } from './findings.js';
+import type { Finding } from '../lines/findings.js';
 import { NodeProcess, type ProcessEnd, type ProcessPorts } from './node-process.js';
 import { continueTree, type Signalled, stopTree, type TreeMarks } from './tree/process-tree.js';
 

@@ -1,10 +1,10 @@
 import type { LineProtocol } from '../../contracts/program.js';
 import { count } from '../../kernel/count.js';
 import type { Cluster, ClusterOptions } from '../cluster.js';
+import { LIMITS, type Limits } from '../lines/limits.js';
 import { ProcessCluster } from './cluster.js';
 import type { Command } from './command.js';
 import { clockLibraryFor } from './faults/clock-library.js';
-import { LIMITS, type Limits } from './limits.js';
 import { Workspace } from './workspace.js';
 
 /** Starts a cluster and waits until all its nodes are ready. If that fails, everything that was started is removed. */

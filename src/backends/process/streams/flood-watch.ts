@@ -3,8 +3,8 @@ import { count } from '../../../kernel/count.js';
 import type { NodeId } from '../../../kernel/ids.js';
 import { formatDuration, type Micros } from '../../../kernel/units.js';
 import type { Clock } from '../../../ports/clock.js';
-import type { Finding } from '../findings.js';
-import { formatSize, type Limits } from '../limits.js';
+import type { Finding } from '../../lines/findings.js';
+import { formatSize, type Limits } from '../../lines/limits.js';
 
 /** A burst that is shorter is no flood. */
 const WINDOW_US = 2_000_000;

@@ -2,8 +2,8 @@ import { count } from '../../../kernel/count.js';
 import type { NodeId } from '../../../kernel/ids.js';
 import { formatDuration, type Micros } from '../../../kernel/units.js';
 import type { Clock } from '../../../ports/clock.js';
-import type { Finding } from '../findings.js';
-import { formatSize, LINE_OVERHEAD, type Limits } from '../limits.js';
+import type { Finding } from '../../lines/findings.js';
+import { formatSize, LINE_OVERHEAD, type Limits } from '../../lines/limits.js';
 import { type Fifo, PIPE_BYTES } from './fifo.js';
 
 /** The longest wait before the next try to write into a full pipe. */

@@ -1,8 +1,8 @@
 import type { NodeId } from '../../../kernel/ids.js';
 import type { Micros } from '../../../kernel/units.js';
 import type { Clock } from '../../../ports/clock.js';
-import type { Finding } from '../findings.js';
-import { formatSize } from '../limits.js';
+import type { Finding } from '../../lines/findings.js';
+import { formatSize } from '../../lines/limits.js';
 import { type Fifo, PIPE_BYTES } from './fifo.js';
 
 /** The wait until the pipe is read again: if it was filling up, if it held something, and if it was empty. */

@@ -3,10 +3,10 @@ import { setImmediate, setTimeout as wait } from 'node:timers/promises';
 import type { NodeId } from '../../../kernel/ids.js';
 import type { Micros } from '../../../kernel/units.js';
 import type { Clock } from '../../../ports/clock.js';
-import type { Finding } from '../findings.js';
-import { formatSize, type Limits } from '../limits.js';
+import type { Finding } from '../../lines/findings.js';
+import { formatSize, type Limits } from '../../lines/limits.js';
+import { LineSplitter } from '../../lines/line-splitter.js';
 import { FloodWatch } from './flood-watch.js';
-import { LineSplitter } from './line-splitter.js';
 
 /** Lines of one node before the harness's other work gets a turn. */
 const LINES_PER_TURN = 250;

@@ -7,7 +7,7 @@ import type { Micros } from '../../../kernel/units.js';
 import type { HostRequest, Respond } from '../../../node/host.js';
 import type { PowerDamage } from '../../../ports/faults.js';
 import type { ClusterOptions } from '../../cluster.js';
-import { LineSplitter } from '../../process/streams/line-splitter.js';
+import { LineSplitter } from '../../lines/line-splitter.js';
 import type { FlippedBit } from '../files/file.js';
 import { SimNode } from '../node.js';
 import type { Host, Tcp } from '../streams/tcp.js';

@@ -5,7 +5,7 @@ import type { NodeId } from '../../../kernel/ids.js';
 import type { Random } from '../../../kernel/random.js';
 import { sleep } from '../../../ports/clock.js';
 import type { Requests } from '../../../ports/requests.js';
-import { lateClients } from '../../process/late-clients.js';
+import { lateClients } from '../../network/late-clients.js';
 import { saveLog } from '../../saved-log.js';
 import type { Population, Surroundings } from '../population.js';
 import type { SimRequests } from '../requests.js';

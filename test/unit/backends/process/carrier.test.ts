@@ -1,9 +1,9 @@
 import { afterEach, beforeEach, expect, it, vi } from 'vitest';
 import { injected } from '../../../../src/backends/active-fault.js';
+import { lateClients } from '../../../../src/backends/network/late-clients.js';
 import { LateRequests } from '../../../../src/backends/network/late-requests.js';
 import type { LinkFault } from '../../../../src/backends/network/link-faults.js';
 import { Carrier } from '../../../../src/backends/process/carrier.js';
-import { lateClients } from '../../../../src/backends/process/late-clients.js';
 import { RealScheduler } from '../../../../src/backends/process/scheduler.js';
 import { Random } from '../../../../src/kernel/random.js';
 import type { Clock } from '../../../../src/ports/clock.js';

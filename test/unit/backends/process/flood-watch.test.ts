@@ -1,5 +1,5 @@
 import { expect, it } from 'vitest';
-import { LIMITS } from '../../../../src/backends/process/limits.js';
+import { LIMITS } from '../../../../src/backends/lines/limits.js';
 import { FloodWatch } from '../../../../src/backends/process/streams/flood-watch.js';
 
 /** What is found if a node writes so many lines and bytes in each of these seconds. */

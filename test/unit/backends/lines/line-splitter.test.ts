@@ -1,6 +1,6 @@
 import fc from 'fast-check';
 import { expect, it } from 'vitest';
-import { LineSplitter } from '../../../../src/backends/process/streams/line-splitter.js';
+import { LineSplitter } from '../../../../src/backends/lines/line-splitter.js';
 
 function split(text: string, chunkBytes: number, mostBytes = 1000, linesPerTurn = 2) {
   const lines: string[] = [];

@@ -1,7 +1,7 @@
 import { formatDuration, msFromUs, usFromMs } from '../../kernel/units.js';
 import { type Clock, sleep } from '../../ports/clock.js';
 import type { Reply, Requests } from '../../ports/requests.js';
-import type { LateRequests } from '../network/late-requests.js';
+import type { LateRequests } from './late-requests.js';
 
 /**
  * The requests of clients, some of which a fault holds back. Such a request reaches its node even if its client has given up
