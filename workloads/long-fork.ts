@@ -1,6 +1,7 @@
 import {
   afterFinalReads,
   defineWorkload,
+  flag,
   guarantee,
   type IsolationLevel,
   numberOption,
@@ -14,6 +15,9 @@ import {
 
 const FORKS_ALLOWED: readonly IsolationLevel[] = ['read-uncommitted', 'read-committed'];
 
+/** A group of a burst waits for its writes for at most so many times its `uses`. */
+const PATIENCE = 10;
+
 export default defineWorkload({
   name: 'long-fork',
   description:
@@ -22,11 +26,15 @@ export default defineWorkload({
     keys: numberOption(2, { min: 1 }).describe('groups of registers in use at a time'),
     size: wholeNumber(3, { min: 2 }).describe('registers in each group'),
     uses: numberOption(12, { min: 1 }).describe('transactions on a group before a new group replaces it'),
+    bursts: flag(false).describe('write all registers of one group at once, and read it until these writes have ended'),
   }),
   needs: ['txn'],
   onlyTogether: true,
+  atHighestRate: { bursts: 'true', size: '4' },
+  ignores: ({ bursts }) => ({ keys: bursts && 'a burst uses one group at a time' }),
   create({ options, random, isolation = 'strict-serializable' }) {
-    const groups = new RotatingKeys(random.fork('keys'), options.keys, options.uses);
+    const { bursts, keys, uses } = options;
+    const groups = new RotatingKeys(random.fork('keys'), bursts ? 1 : keys, bursts ? 1 : uses);
     /** The registers of each group that no transaction has written yet. */
     const unwritten = new Map<string, string[]>();
     const registers = (group: string) => Array.from({ length: options.size }, (_, index) => `${group}/${index + 1}`);
@@ -34,14 +42,28 @@ export default defineWorkload({
       f: 'txn',
       value: random.shuffle(registers(group)).map((key) => ['r', key, null]),
     });
+    /** The group of the burst, with the writes that have not ended. */
+    let burst: { readonly group: string; readonly open: Set<unknown>; uses: number } | undefined;
+    const groupOfBurst = (): string => {
+      if (!burst || burst.uses >= (burst.open.size > 0 ? PATIENCE * uses : uses)) {
+        const group = groups.next();
+        burst = { group, open: new Set(registers(group)), uses: 0 };
+      }
+      burst.uses++;
+      return burst.group;
+    };
     return {
       next() {
-        const group = groups.next();
+        const group = bursts ? groupOfBurst() : groups.next();
         const left = unwritten.get(group) ?? registers(group);
         unwritten.set(group, left);
         // Half of the transactions write at first, so that the writes of a group run at the same time.
-        const key = random.chance(0.5) ? left.pop() : undefined;
+        const key = bursts || random.chance(0.5) ? left.pop() : undefined;
         return key === undefined ? read(group) : { f: 'txn', value: [['w', key, 1]] };
+      },
+      learn({ value }) {
+        const [[f, key] = []] = value as unknown[][];
+        if (f === 'w') burst?.open.delete(key);
       },
       finalReads: () => groups.all().map(read),
       checkers() {

@@ -58,6 +58,8 @@ export interface Workload<Schema extends OptionsSchema = OptionsSchema> extends 
    * operation under each nemesis by itself. Default: false.
    */
   readonly onlyTogether?: boolean;
+  /** Its options, as a user types them, in a campaign's runs on servers at the highest rate. Default: none. */
+  readonly atHighestRate?: Readonly<Record<string, string>>;
   /** Whether nodes serve these operations without a leader, so that no fault aims at one. Default: as the system says. */
   readonly leaderless?: boolean;
   /** Further operations, which the workload leaves out if the system does not offer them. Default: none. */

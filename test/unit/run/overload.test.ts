@@ -1,3 +1,5 @@
+import { syncBuiltinESMExports } from 'node:module';
+import os from 'node:os';
 import { afterEach, expect, it, vi } from 'vitest';
 import type { CheckResult } from '../../../src/contracts/checker.js';
 import type { RunEnvironment } from '../../../src/run/execute-run.js';
@@ -5,12 +7,10 @@ import { excusingOverload } from '../../../src/run/overload.js';
 import type { RunRecord } from '../../../src/store/run-record.js';
 import { doubtOf } from '../../../src/verdict/doubt.js';
 
-const cores = vi.hoisted(() => ({ busyMs: 0, idleMs: 0 }));
-vi.mock('node:os', () => ({
-  cpus: () => [{ times: { user: cores.busyMs, sys: 0, irq: 0, nice: 0, idle: cores.idleMs } }],
-}));
-
-afterEach(() => void vi.restoreAllMocks().useRealTimers());
+afterEach(() => {
+  vi.restoreAllMocks().useRealTimers();
+  syncBuiltinESMExports();
+});
 
 const violated = (checker: string): CheckResult => ({
   checker,
@@ -49,11 +49,12 @@ it.each([
   'with a share of %d of the cores in use, and other servers: %s, a late recovery is %s',
   async (share, isShared, verdict) => {
     vi.useFakeTimers();
+    let ms = 0;
+    const times = () => ({ user: ms * share, sys: 0, irq: 0, nice: 0, idle: ms * (1 - share) });
+    vi.spyOn(os, 'cpus').mockImplementation(() => [{ model: '', speed: 0, times: times() }]);
+    syncBuiltinESMExports();
     const perform = async ({ review }: RunEnvironment) => {
-      for (let tick = 0; tick < 30; tick++) {
-        Object.assign(cores, { busyMs: cores.busyMs + 500 * share, idleMs: cores.idleMs + 500 * (1 - share) });
-        vi.advanceTimersByTime(500);
-      }
+      for (ms = 500; ms < 15_000; ms += 500) vi.advanceTimersByTime(500);
       return review?.([violated('availability')], undefined);
     };
     expect(await excusingOverload({} as RunEnvironment, perform, isShared)).toMatchObject([{ verdict }]);

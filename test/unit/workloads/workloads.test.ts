@@ -110,6 +110,19 @@ describe.each([listAppend, rwRegister, longFork] as Workload[])('workload $name'
   });
 });
 
+it('a burst of long-fork writes a group at once, and reads it until these writes have ended', () => {
+  const run = start(longFork as Workload, { bursts: true, uses: 5 }, 1);
+  const next = (count: number) => Array.from({ length: count }, () => run.next());
+  const groupsOf = (operations: Operation[]) =>
+    operations.flatMap(stepsOf).map(([f, key]) => `${f} ${key.slice(0, -2)}`);
+  const writes = next(3);
+  expect(groupsOf(writes)).toEqual(['w k1', 'w k1', 'w k1']);
+  expect(new Set(groupsOf(next(20)))).toEqual(new Set(['r k1']));
+  for (const write of writes) run.learn?.(write, { type: 'ok' });
+  expect(groupsOf(next(1))).toEqual(['w k1.1']);
+  expect(groupsOf(next(50)).at(-1)).toBe('w k1.2');
+});
+
 describe('workload register', () => {
   it('has the requested shares of reads and compare-and-sets', () => {
     const operations = draw(register, { reads: 0.9, cas: 0.5 }, 1, 20_000);

@@ -22,6 +22,8 @@ export interface ServerRun {
   readonly label: string;
   readonly repetition: number;
   readonly isAtHighestRate: boolean;
+  /** Those that the user gives outrank them. */
+  readonly workloadOptions?: Workload['atHighestRate'];
   /** Whether no other node takes over, or none leads. */
   readonly hasNoSuccessor: boolean;
   faults(calibration: Calibration, random: Random): Pick<RunOptions, 'nemeses' | 'timeLimitMs'>;
@@ -59,7 +61,7 @@ export function simulatedMeetings(
 const LEAST_MS = 6000;
 
 /** Time at the highest rate before the first fault. Some anomalies show once in thousands of transactions. */
-const CALM = { usualMs: 3000, transactions: 20_000, transactionsMs: { from: 10_000, to: 30_000 } } as const;
+const CALM = { usualMs: 3000, transactions: 20_000, transactionsMs: { from: 10_000, to: 45_000 } } as const;
 
 /** Runs that find most in the least time come first. */
 const ORDER = ['highest rate', 'classic sequences', 'some classic sequences'];
@@ -108,7 +110,7 @@ function runsOfWorkload(
           },
         ];
   const fast = {
-    ...{ ...common, label: 'highest rate', isAtHighestRate: true },
+    ...{ ...common, label: 'highest rate', isAtHighestRate: true, workloadOptions: workload.atHighestRate },
     faults: (calibration: Calibration, random: Random) =>
       played([deposing], calibration, random, calmMsOf(hasTransactions, calibration)),
   };

@@ -93,6 +93,7 @@ function pacedRun(
   const pace = paceOf(calibration);
   const options: RunOptions = {
     ...base,
+    workloadOptions: { ...run.workloadOptions, ...base.workloadOptions },
     ...run.faults(calibration, new Random(base.seed).fork('sequences')),
     rate: chosen.rate ?? (run.isAtHighestRate ? pace.highestRate : Math.min(base.rate, pace.rate)),
     operationTimeoutMs: chosen.operationTimeoutMs ?? pace.operationTimeoutMs,

@@ -410,9 +410,14 @@ export class RunDrawer {
       { tempo: this.tempo(random).faults, kinds: this.kinds, hasNoSuccessor },
       this.catalogue,
     );
-    const isFast =
-      own.chance(AT_HIGHEST_RATE) && takesHighestRate(findWorkload(this.system, fresh.workload, this.catalogue));
-    return nemeses.length === 0 ? {} : { nemeses, timeLimitMs: runMs.least, rate: isFast ? highestRate : fresh.rate };
+    if (nemeses.length === 0) return {};
+    const workload = findWorkload(this.system, fresh.workload, this.catalogue);
+    const fast = { rate: highestRate, workloadOptions: { ...workload.atHighestRate, ...fresh.workloadOptions } };
+    return {
+      nemeses,
+      timeLimitMs: runMs.least,
+      ...(own.chance(AT_HIGHEST_RATE) && takesHighestRate(workload) && fast),
+    };
   }
 
   /** For a few runs, a long fault in place of the drawn ones. With shorter timeouts, such a run would cost several times as much. */

@@ -35,6 +35,7 @@ describe('the runs of a certification on servers', () => {
     );
     const fast = all.filter(({ rate }) => rate >= 180).map(({ workload }) => workload);
     expect(fast).toEqual(['register', 'list-append', 'long-fork', 'rw-register']);
+    expect(all.find(({ workload }) => workload === 'long-fork')?.workloadOptions).toMatchObject({ bursts: 'true' });
     for (const run of all) await expect(planRun(run, catalogue)).resolves.toBeDefined();
   });
 
