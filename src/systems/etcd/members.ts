@@ -22,12 +22,16 @@ export function peerUrl(node: NodeId): string {
 
 /** The members of the cluster, as one of them knows them. Empty if it does not answer. */
 export async function listMembers(requests: Requests, node: NodeId): Promise<readonly EtcdMember[]> {
+  return (await askForMembers(requests, node)) ?? [];
+}
+
+/** The same, but undefined if it does not answer. Empty if it refuses. */
+export async function askForMembers(requests: Requests, node: NodeId): Promise<readonly EtcdMember[] | undefined> {
   const reply = await requests.request(node, {
     method: 'POST',
     path: '/v3/cluster/member/list',
     body: {},
     timeoutMs: TIMEOUT_MS,
   });
-  const list = reply.kind === 'answered' ? listSchema.safeParse(reply.body) : undefined;
-  return list?.data?.members ?? [];
+  return reply.kind === 'answered' ? (listSchema.safeParse(reply.body).data?.members ?? []) : undefined;
 }

@@ -1,5 +1,5 @@
 import { type NodeId, type NodeStatus, type Requests, z } from 'assay/plugin';
-import { listMembers } from './members.js';
+import { askForMembers } from './members.js';
 
 const STATUS_TIMEOUT_MS = 1000;
 
@@ -11,10 +11,14 @@ const statusSchema = z.object({
   raftIndex: z.coerce.number().optional(),
 });
 
-/** Node ids by etcd's member ids, which no two members share. etcd reports its leader by member id. */
+/** Node ids by etcd's member ids, which no two members share. etcd reports its leader by member id, and a learner lists no members. */
 const memberNames = new WeakMap<Requests, Map<string, NodeId>>();
 
 export async function readStatus(requests: Requests, node: NodeId, nodes: readonly NodeId[]): Promise<NodeStatus> {
+  const members = await askForMembers(requests, node);
+  if (members === undefined) return { up: false };
+  // A removed member runs on for a second. If it is asked for its status then, it panics (etcd-io/etcd 21966).
+  if (members.length > 0 && !members.some(({ name }) => name === node)) return { up: true };
   const reply = await requests.request(node, {
     method: 'POST',
     path: '/v3/maintenance/status',
@@ -27,9 +31,7 @@ export async function readStatus(requests: Requests, node: NodeId, nodes: readon
   const { header, leader, raftTerm, raftIndex } = parsed.data;
   const names = memberNames.get(requests) ?? new Map<string, NodeId>();
   memberNames.set(requests, names);
-  if (leader !== '0' && !names.has(leader)) {
-    for (const { ID, name } of await listMembers(requests, node)) if (nodes.includes(name)) names.set(ID, name);
-  }
+  for (const { ID, name } of members) if (nodes.includes(name)) names.set(ID, name);
   const leaderNode = names.get(leader);
   return {
     up: true,
