@@ -25,7 +25,7 @@ export function dataFilesOf(archive: Readable, folder: string, pattern: string):
       let zeros = 0;
       entry.on('data', (piece: Buffer) => {
         if (!isWanted) return;
-        const end = piece.findLastIndex((byte) => byte !== 0) + 1;
+        const end = isBlank(piece) ? 0 : piece.findLastIndex((byte) => byte !== 0) + 1;
         if (end > 0) {
           pieces.push(new Uint8Array(zeros), piece.subarray(0, end));
           zeros = 0;
@@ -42,4 +42,9 @@ export function dataFilesOf(archive: Readable, folder: string, pattern: string):
     archive.on('error', reject);
     archive.pipe(entries);
   });
+}
+
+/** A server may reserve 64 MB for its log. Testing each byte of it in JavaScript would take a second. */
+function isBlank(piece: Buffer): boolean {
+  return piece[0] === 0 && piece.subarray(1).equals(piece.subarray(0, -1));
 }
