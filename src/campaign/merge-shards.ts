@@ -129,7 +129,7 @@ function joinedRuns(parts: readonly CampaignRecord[]): Partial<CampaignRecord> {
     if (known) known.runs += seen.runs;
     else warnings.push(seen);
   }
-  const total = (figure: 'operations' | 'faults' | 'twice') =>
+  const total = (figure: 'operations' | 'faults' | 'twice' | 'laterSchedules') =>
     parts.reduce((sum, part) => sum + (part.search?.[figure] ?? 0), 0);
   return {
     failures,
@@ -138,6 +138,7 @@ function joinedRuns(parts: readonly CampaignRecord[]): Partial<CampaignRecord> {
       ...search,
       operations: total('operations'),
       faults: total('faults'),
+      ...(total('laterSchedules') > 0 && { laterSchedules: total('laterSchedules') }),
       ...(total('twice') > 0 && { twice: total('twice') }),
       ...(warnings.length > 0 && { warnings }),
       continues: undefined,

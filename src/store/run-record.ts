@@ -125,7 +125,11 @@ export type RunOptions = z.infer<typeof runOptionsSchema>;
 
 /** Whether its nemeses play sequences. The load then lasts until they have ended, and the time limit is only its least length. */
 export function hasSequences({ nemeses }: Pick<RunOptions, 'nemeses'>): boolean {
-  return nemeses.some(({ options }) => options.after === 'calm');
+  return sequencesIn({ nemeses }) > 0;
+}
+
+export function sequencesIn({ nemeses }: Pick<RunOptions, 'nemeses'>): number {
+  return nemeses.filter(({ options }) => options.after === 'calm').length;
 }
 
 /** Number of all client processes at a time. */

@@ -39,6 +39,8 @@ export const searchSchema = z.object({
   /** Operations and injected faults of all runs. */
   operations: natural,
   faults: natural,
+  /** Schedules that a cluster played after its first: a run with four sequences of faults adds three. */
+  laterSchedules: natural.optional(),
   /** Runs of guests that gave the same events when they were made twice. */
   twice: natural.optional(),
   /** Only of runs that no seed repeats, and of guests. */

@@ -1,3 +1,4 @@
+import { setTimeout as delay } from 'node:timers/promises';
 import Docker from 'dockerode';
 import { describe, expect, it } from 'vitest';
 import { LABEL } from '../../src/backends/docker/containers/labels.js';
@@ -27,6 +28,19 @@ describe.skipIf(await lacksDocker())('a run in containers', () => {
       sendSignal(running, signal);
       await untilOutput(running, /Stop/);
     }
+    expect((await running).exitCode).toBe(255);
+    expect(await containers()).toEqual([]);
+  });
+
+  it('of a hunt leaves no container after a second Ctrl-C, although it has a thread of its own', async () => {
+    const figures = 'start=2s,restart=1s,election=1s,answer=10ms,rate=100';
+    const running = assay(temporaryFolder(), ['hunt', 'etcd', '--seed', '1', '--calibration', figures]);
+    const containers = () =>
+      new Docker().listContainers({ all: true, filters: { label: [`${LABEL.pid}=${running.pid}`] } });
+    while ((await containers()).length < 6) await delay(200);
+    sendSignal(running, 'SIGINT');
+    await untilOutput(running, /Stop/);
+    sendSignal(running, 'SIGINT');
     expect((await running).exitCode).toBe(255);
     expect(await containers()).toEqual([]);
   });

@@ -7,7 +7,7 @@ import { shrinkFailure } from '../../shrink/shrink-failure.js';
 import { type CampaignRecord, type FoundFailure, storedRunsOf } from '../../store/campaign-record.js';
 import { deleteResult } from '../../store/clean-results.js';
 import type { RunFolder } from '../../store/results.js';
-import type { RunRecord } from '../../store/run-record.js';
+import { type RunRecord, sequencesIn } from '../../store/run-record.js';
 import { scheduleText } from '../../store/schedule-file.js';
 import { mayRepeat } from '../../verdict/doubt.js';
 import { type Failure, failureOf, nameOf, sameFailure } from '../../verdict/failure.js';
@@ -77,6 +77,9 @@ export class SearchLedger implements Ledger {
     if (run.checks.some(({ checker, verdict }) => checker === DETERMINISM && verdict === 'valid')) {
       search.twice = (search.twice ?? 0) + 1;
     }
+    // An inconclusive run may have left some out.
+    const later = run.verdict === 'unknown' ? 0 : sequencesIn(options) - 1;
+    if (later > 0) search.laterSchedules = (search.laterSchedules ?? 0) + later;
     search.operations += counts.ok + counts.fail + counts.info;
     search.faults += Object.values(counts.faults).reduce((sum, { injected }) => sum + injected, 0);
   }

@@ -1,6 +1,8 @@
 import { describe, expect, it } from 'vitest';
 import type { Backend } from '../../../src/backends/cluster.js';
 import { simBackend } from '../../../src/backends/sim/backend.js';
+import { type Pool, RunPool } from '../../../src/campaign/pool/run-pool.js';
+import type { RunRequest } from '../../../src/campaign/run-request.js';
 import type { SearchOptions } from '../../../src/campaign/search.js';
 import { RunDrawer } from '../../../src/campaign/strategies/random/draw-run.js';
 import { hunt } from '../../../src/campaign/strategies/random/hunt.js';
@@ -25,11 +27,15 @@ function catalogueWith(start: Backend['start'] = simBackend.start) {
 /** With all figures given, no run measures. */
 const FIGURES = { startMs: 0, restartMs: 0, electionMs: 700, answerMs: 10, rate: 100 };
 
-async function hunted({ runs, ...given }: Partial<SearchOptions> & { runs: number }, start?: Backend['start']) {
+async function hunted(
+  { runs, ...given }: Partial<SearchOptions> & { runs: number },
+  start?: Backend['start'],
+  pool?: Pool,
+) {
   const store = new ResultsStore(temporaryFolder());
   const { record } = await hunt(
     { system: 'raft', systemOptions: {}, backend: 'other', nodes: 3, seed: 1, calibration: FIGURES, ...given },
-    { catalogue: catalogueWith(start), store, signal: new AbortController().signal, shrinks: true, runs },
+    { catalogue: catalogueWith(start), store, signal: new AbortController().signal, shrinks: true, runs, pool },
   );
   return { record: huntFileOf(record), campaign: record, store, runs: store.named('') };
 }
@@ -59,8 +65,27 @@ describe('a hunt in real time', () => {
     drawer.calibrate({ rate: 300 });
     const runs = await Promise.all(Array.from({ length: 30 }, (_, seed) => drawer.draw(seed)));
     expect(runs.filter(hasSequences).length).toBeGreaterThan(3);
-    expect(Math.max(...runs.map(({ rate }) => rate))).toBe(1200);
+    expect(Math.max(...runs.map(({ rate }) => rate))).toBe(2000);
     expect(runs.every(({ nodeClients }) => nodeClients === 6)).toBe(true);
+  });
+
+  it('makes a run again alone if a crowded machine has excused it, and counts the schedules of all', async () => {
+    const requests: RunRequest[] = [];
+    const own = new RunPool(0, catalogueWith());
+    const pool: Pool = {
+      ...{ width: () => 1, close: () => own.close() },
+      async perform(request, environment) {
+        const step = { name: 'kill', options: { target: 'one', after: 'calm', duration: '1s', interval: '1s' } };
+        const nemeses = Array(requests.length + 1).fill(step);
+        const run = await own.perform({ ...request, options: { ...request.options, nemeses } }, environment);
+        const doubt = { reason: 'overloaded', summary: 'slow' } as const;
+        return requests.push(request) === 1 ? { ...run, verdict: 'unknown', doubt } : run;
+      },
+    };
+    const { campaign } = await hunted({ runs: 3 }, undefined, pool);
+    expect(requests.map(({ alone }) => alone ?? false)).toEqual([false, true, false]);
+    expect(requests[1]?.options.seed).toBe(requests[0]?.options.seed);
+    expect(campaign.evidence?.summary).toContain('The runs played 6 schedules');
   });
 
   it('keeps the first run with a violation and its story, and no other', async () => {

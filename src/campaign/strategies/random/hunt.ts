@@ -11,6 +11,7 @@ import type { CampaignRecord } from '../../../store/campaign-record.js';
 import { HUNT_FILE } from '../../../store/results.js';
 import type { RunOptions } from '../../../store/run-record.js';
 import type { HuntState, Timing } from '../../../store/strategy-states.js';
+import { runsIn } from '../../../verdict/tally.js';
 import { Calibrator, runsServers, withCalibration } from '../../calibration/calibrate.js';
 import { requireJobs, runCampaign } from '../../campaign.js';
 import { type Campaign, createCampaign } from '../../campaign-files.js';
@@ -80,9 +81,10 @@ async function prepareForGuests(
 }
 
 export const RANDOM: Rules = {
-  conclude({ finished, search, hunt: state }) {
+  conclude({ finished, search, tally = [], hunt: state }) {
+    const played = search?.laterSchedules ? `played ${count(runsIn(tally) + search.laterSchedules, 'schedule')}, ` : '';
     const load = `${count(search?.operations ?? 0, 'operation')} and ${count(search?.faults ?? 0, 'fault')}`;
-    const summary = `The runs had ${load}, and reached ${count(state?.reached.length ?? 0, 'situation')}.${describeTiming(state?.timing)}${describeGuests(search?.twice, state?.changedAfter)}`;
+    const summary = `The runs ${played}had ${load}, and reached ${count(state?.reached.length ?? 0, 'situation')}.${describeTiming(state?.timing)}${describeGuests(search?.twice, state?.changedAfter)}`;
     // In many runs of measured nodes in real time, elections never end. By design, few operations succeed then.
     const leastValid = state?.timing && state.programHash === undefined ? 0.3 : 0.5;
     return { finished, leastValid, evidence: { verdict: 'valid', summary } };
