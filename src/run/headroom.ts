@@ -17,8 +17,8 @@ const TOLERATED_LAG_MS = 4;
 /** Each core takes on a further run so often, because the load of a run shows only after its nodes have started. */
 const START_MS = 1000;
 
-/** The same for servers, which take longer to start. Restarts and checks need the rest of the cores. */
-const SERVERS = { startMs: 8000, leastStartMs: 2000, mostCoreShare: 0.7 } as const;
+/** How long the load of servers is watched after their start, and the share of the cores that all of them may be expected to use. */
+const SERVERS = { watchedMs: 2000, mostCoreShare: 0.9 } as const;
 
 /** The memory of the machine, or of the container: that often sees all cores of its host, but has little memory. */
 export function usableBytes(): number {
@@ -40,7 +40,7 @@ export interface Machine {
   coreShare(): number;
 }
 
-/** Whether the machine takes a further run beside `running` others, of which the latest began `sinceMs` ago. */
+/** Whether the machine takes a further run beside `running` others, of which the latest has started `sinceMs` ago. */
 export type Admission = (machine: Machine, running: number, sinceMs: number) => boolean;
 
 /** One run for each core, and more while the machine keeps up. */
@@ -49,11 +49,11 @@ export const OF_PROGRAMS: Admission = (machine, running, sinceMs) => {
   return running < machine.cores || (keepsUp && sinceMs >= START_MS / machine.cores);
 };
 
-/** One cluster may need all cores. */
+/** One cluster may need all cores. A further one is expected to need as much as each of the others. */
 export const OF_SERVERS: Admission = (machine, running, sinceMs) => {
   const [lagMs, share] = [machine.lagMs(), machine.coreShare()];
-  const hasSettled = sinceMs >= Math.max(SERVERS.leastStartMs, SERVERS.startMs / machine.cores);
-  return running === 0 || (hasSettled && lagMs < TOLERATED_LAG_MS && share < SERVERS.mostCoreShare);
+  const fits = share * (running + 1) < SERVERS.mostCoreShare * running;
+  return running === 0 || (sinceMs >= SERVERS.watchedMs && lagMs < TOLERATED_LAG_MS && fits);
 };
 
 let meter: LagMeter | undefined;
@@ -67,7 +67,7 @@ const THIS_MACHINE: Machine = {
     return meter.usualMs();
   },
   coreShare() {
-    coreMeter ??= new CoreMeter(2000);
+    coreMeter ??= new CoreMeter(SERVERS.watchedMs);
     return coreMeter.share();
   },
 };
@@ -87,6 +87,11 @@ export class Headroom {
   /** Whether a further run would begin at once. */
   hasRoom(): boolean {
     return this.waiting === 0 && this.admits();
+  }
+
+  /** Says that the nodes of a run have not started yet, so that its load does not show. */
+  noteStarting(): void {
+    this.latestStartMs = this.machine.nowMs();
   }
 
   /** Begins the run as soon as there is room for it. */

@@ -6,6 +6,7 @@ import { asPluginError, withPluginStack } from '../../catalogue/plugin-stack.js'
 import { mostlyWaits } from '../../contracts/traits.js';
 import { AssayError, messageOf } from '../../kernel/errors.js';
 import { Headroom, OF_SERVERS } from '../../run/headroom.js';
+import type { Progress } from '../../run/progress.js';
 import { replayCommand } from '../../run/replay-command.js';
 import { performRequest, type RequestEnvironment, type RunRequest } from '../run-request.js';
 import { notPerformed, type RunSummary } from '../run-summary.js';
@@ -146,6 +147,10 @@ export class RunPool implements Pool {
       : setTimeout(() => kill.abort(`the run did not end within ${LONGEST_RUN_MS / 1000} s`), LONGEST_RUN_MS);
     const stop = () => (channel ? channel.port1.postMessage('stop') : kill.abort('the run was interrupted'));
     if (!job.request.observes) channel?.port1.on('message', onProgress);
+    if (job.isAmongServers) {
+      const headroom = this.headroomOf(job.request);
+      channel?.port1.on('message', ({ phase }: Progress) => phase === 'starting' && headroom?.noteStarting());
+    }
     if (signal.aborted) stop();
     signal.addEventListener('abort', stop);
     try {

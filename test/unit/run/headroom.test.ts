@@ -34,12 +34,16 @@ it('a machine that lags gets one run for each core, and more once it has recover
   expect(startedIn(1)).toBe(2);
 });
 
-it('servers that use most of the cores run alone, and others get company one after the other', () => {
-  const { state, startedIn } = machineWith(12, OF_SERVERS);
-  state.coreShare = 0.8;
+it('servers get company only if the cores suffice for one more like them, and not while they start', () => {
+  const { state, headroom, startedIn } = machineWith(12, OF_SERVERS);
+  state.coreShare = 0.5;
   expect(startedIn(60)).toBe(1);
-  state.coreShare = 0.3;
-  expect(startedIn(10)).toBe(3);
+  state.coreShare = 0.4;
+  headroom.noteStarting();
+  expect(startedIn(1.5)).toBe(0);
+  expect(startedIn(4)).toBe(2);
+  state.coreShare = 0.7;
+  expect(startedIn(60)).toBe(0);
 });
 
 it('a run waits for the place of another, also of one that throws', async () => {
