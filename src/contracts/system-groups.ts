@@ -174,7 +174,7 @@ export interface Observation<Options> {
   /** Lets `assay spec trace --spec NAME` check traces that other implementations of the protocol recorded. */
   readonly traceSpecification?: TraceSpecification;
   /**
-   * Known bugs that the system's option `mutant` switches on, one at a time, to test whether Assay notices them.
+   * Known bugs of which the system's option `mutant` chooses one, to test whether Assay notices them.
    * Default: none.
    */
   readonly mutants?: readonly Mutant[];

@@ -65,7 +65,7 @@ const options = z
 
 export default defineSystem({
   name: 'raft',
-  description: 'The reference Raft over a key-value store, with known bugs to switch on.',
+  description: 'The reference Raft over a key-value store, with known bugs as patches.',
   options,
   offers: [
     ...['read', 'write', 'cas', 'append', 'txn', 'open', 'transfer'],

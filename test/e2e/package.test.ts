@@ -37,7 +37,7 @@ describe('installing Assay', () => {
     expect(here.length).toBeLessThan(60);
   });
 
-  it('leads to a verdict on a first node with one command', async () => {
+  it('leads to a verdict on a first node with one command, and runs a known bug without its source', async () => {
     const folder = temporaryFolder();
     await install(folder);
     for (const file of ['go/go.mod', 'go/main.go', 'javascript/main.mjs']) {
@@ -46,6 +46,12 @@ describe('installing Assay', () => {
     const { tryIt } = JSON.parse(await shell(folder, 'node_modules/.bin/assay new node mine --json'));
     const command = tryIt.replace('npx ', sized('node_modules/.bin/', 'npx --no ')) + sized(' --time-limit 0.5', '');
     expect(await shell(folder, command)).toMatch(/^VALID /m);
+
+    const run = 'run raft --mutant persist-ack-before-fsync --nodes 3 --nemesis none --time-limit 1 --seed 1 --json';
+    const { stdout } = await execa('node_modules/.bin/assay', run.split(' '), { cwd: folder, reject: false });
+    const { id, verdict } = JSON.parse(stdout);
+    expect(verdict).toBe('invalid');
+    expect(readFileSync(join(folder, 'results', id, 'report.html'), 'utf8')).toMatch(/<ins>\+.*tookEffect/);
   });
 
   nightly(it)('adds less than 40 MB', async () => {

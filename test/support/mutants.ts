@@ -54,7 +54,7 @@ export function sampleOf<M extends Mutant>(mutants: readonly M[]): readonly M[] 
   return sized([...sample], mutants);
 }
 
-/** Keeps one mutant for each hint. With the bug switched off, mutants that share a hint would repeat the same run. */
+/** Keeps one mutant for each hint. Without the bug, mutants that share a hint would repeat the same run. */
 export function oneForEachHint<M extends Mutant>(mutants: readonly M[]): M[] {
   const hints = mutants.map((mutant) => {
     const { nemesis, options, nodes, workload, load } = mutant.kill;
