@@ -14,6 +14,7 @@ import { DiskFull } from './files/disk-full.js';
 import type { FlippedBit } from './files/file.js';
 import { HostDisk } from './files/host-disk.js';
 import { SimNode } from './node.js';
+import type { StormWatch } from './storm-watch.js';
 import type { World } from './world.js';
 
 /** Callbacks from a simulated machine to its cluster. */
@@ -23,6 +24,7 @@ export interface NodeEvents {
   crash(node: NodeId, error: Error): void;
   send?(link: Link, message: unknown): void;
   note(text: string): void;
+  readonly storms: StormWatch;
 }
 
 /** Creates the protocol of a process. `onStray` crashes that process. */
@@ -39,6 +41,7 @@ export class HostedSimNode extends SimNode {
   private protocol: Protocol<unknown> | undefined;
   private bugEffectsBefore = 0;
   private receive: (from: NodeId, message: unknown) => void = () => {};
+  private isReceiving = false;
   private isStopped = false;
 
   constructor(
@@ -107,7 +110,9 @@ export class HostedSimNode extends SimNode {
   }
 
   receiveMessage(from: NodeId, message: unknown): void {
+    this.isReceiving = true;
     this.receive(from, message);
+    this.isReceiving = false;
   }
 
   handleRequest(request: HostRequest, respond: Respond): void {
@@ -156,6 +161,8 @@ export class HostedSimNode extends SimNode {
       send: (id, message) => {
         const route = routes.get(id);
         if (route === undefined) return;
+        if (!this.isReceiving) this.events.storms.cause();
+        else if (!this.events.storms.answer(this.id)) return;
         this.events.send?.(route.link.link, message);
         route.link.transmit(new Message(route, message));
       },

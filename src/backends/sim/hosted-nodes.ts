@@ -11,6 +11,7 @@ import { type CreateProtocol, HostedSimNode, type NodeEvents } from './hosted-no
 import type { Population, Surroundings } from './population.js';
 import { createProtocol, createWatchedProtocol } from './process-protocol.js';
 import { realTimersCheck } from './real-timers.js';
+import { StormWatch } from './storm-watch.js';
 import { traceEvent } from './trace-event.js';
 
 /** The nodes of a cluster whose processes are a `Protocol` in Assay's host. */
@@ -36,6 +37,7 @@ export function hostedNodes({ world, network, options }: Surroundings, node: Hos
     crash: (id, error) => options.onCrash?.(crashEvent(world.nowUs, id, error)),
     send: (link, message) => options.onSend?.(world.nowUs, link, message),
     note: options.onNote,
+    storms: new StormWatch(world, nodes.length),
   };
   const keys = node.keys ? new RunKeys(options.random.fork('keys'), nodes) : undefined;
   const peers = new Map<NodeId, HostedSimNode>();
