@@ -21,6 +21,7 @@ export const BEHAVIOURS = [
   'fuzz',
   'mute',
   'withhold',
+  'malformed',
 ] as const;
 export type Behaviour = (typeof BEHAVIOURS)[number];
 

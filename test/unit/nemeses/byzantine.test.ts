@@ -72,7 +72,7 @@ describe('the traitors of a run', () => {
 describe('the behaviour of the traitors', () => {
   it('goes through all behaviours but fuzz if none is named', () => {
     const done = rounds(BEHAVIOURS.length, 4, 1).map(([fault]) => fault?.behaviour);
-    expect(new Set(done)).toEqual(new Set(BEHAVIOURS.filter((name) => !['fuzz', 'mute', 'withhold'].includes(name))));
+    expect(new Set(done)).toEqual(new Set(BEHAVIOURS.slice(0, BEHAVIOURS.indexOf('fuzz'))));
   });
 
   it('is one of the named behaviours', () => {

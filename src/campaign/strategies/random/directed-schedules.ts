@@ -141,8 +141,8 @@ export const DIRECTED_SCHEDULES: readonly DirectedSchedule[] = [
   [disk({}, { lastsMs: [50, 500], pausesMs: [50, 500] })],
   // A leader is alone with its clients until the others have a new one.
   [partition({ shape: 'isolate-leader' }, { lastsMs: [1000, 3000], pausesMs: [100, 1000], rounds: 4 })],
-  // Transfers fail in one way after the other.
-  [transfer({}, { lastsMs: [500, 1500], pausesMs: [200, 1000], rounds: 4 })],
+  // Transfers fail in one way after the other. Each is an election for which no lease has to end.
+  [transfer({}, { lastsMs: [500, 1500], pausesMs: [200, 1000], rounds: 4, favours: { reads: 'lease' } })],
   // Disks are so slow that most crashes fall between two writes.
   [
     disk({ kind: 'slow', target: 'all', delay: [60, 200] }, { lastsMs: [5000, 10_000], pausesMs: [1, 50] }),

@@ -69,6 +69,11 @@ export const TRAITOR_SCHEDULES: readonly DirectedSchedule[] = [
   ],
   [fuzzes({}), { ...LEADERS_FALL, outrunsLog: true }, LOSSY],
   [fuzzes({ stay: 'true' }), { ...LAGGARD, outrunsLog: true }],
+  // Traitors send messages of the wrong shape: as the first leader, in the election after it, and to a node that lags.
+  ...times(3, [
+    { ...fuzzes({ behaviour: 'malformed', nodes: 'n1' }), favours: FEW_CERTIFICATES },
+    { ...LEADERS_FALL, rounds: 2, outrunsLog: true },
+  ]),
   // All nodes restart at once, so that clients meet a quorum that has not recovered yet.
   ...times(2, [
     power({ target: 'all' }, { lastsMs: [1, 50], pausesMs: [500, 1500], rounds: 4, favours: { reads: 'read-only' } }),

@@ -9,6 +9,7 @@ import { forgedSender } from './forged-sender.js';
 import { fuzz } from './fuzz.js';
 import type { Hooks } from './hooks.js';
 import { lyingCheckpoint } from './lying-checkpoint.js';
+import { malformed } from './malformed.js';
 import { mute } from './mute.js';
 import { replayOldView } from './replay-old-view.js';
 import { selectivelySilent } from './selectively-silent.js';
@@ -41,6 +42,7 @@ const BEHAVIOURS: Readonly<Record<Behaviour, (tools: TraitorTools) => Hooks>> = 
   fuzz,
   mute,
   withhold,
+  malformed,
 };
 
 export function hooksOf(behaviour: Behaviour, tools: TraitorTools): Hooks {

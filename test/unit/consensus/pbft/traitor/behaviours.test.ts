@@ -81,6 +81,17 @@ describe('withhold', () => {
   });
 });
 
+describe('malformed', () => {
+  it('sends copies of the wrong shape before the true message, and some of them are authentic', () => {
+    const told = sentTo('n2', new Turned(cast, 'malformed').broadcasts(commit));
+    expect(told.pop()).toBe(commit);
+    const limits = { nodes: new Set(NODES), logWindow: 200, batchRequests: 64 };
+    const rejected = told.filter((copy) => wellFormed(copy, limits) === undefined);
+    expect(rejected.length).toBeGreaterThan(told.length / 2);
+    expect(rejected.some((copy) => 'surplus' in copy && cast.isAuthenticTo('n2', copy))).toBe(true);
+  });
+});
+
 describe('wrong-digest', () => {
   it.each([commit, decided])('sends a signed $type for a digest that was never proposed, the same to all', (vote) => {
     const turned = new Turned(cast, 'wrong-digest');
