@@ -5,6 +5,7 @@ import { pathToFileURL } from 'node:url';
 import { build } from 'esbuild';
 import { type Mutant, mutated, mutationsOf, probed } from './mutations.js';
 import type { Report } from './plain-vitest.js';
+import { processorTime } from './processor-time.js';
 
 /**
  * Usage: `mutate.ts TESTS FILE[:LINE-LINE]…`
@@ -60,19 +61,6 @@ interface Run {
   /** Why a test failed or did not end; `undefined` if all passed. */
   readonly killed?: string;
   readonly by?: string;
-}
-
-/** Processor time that a process has used, in milliseconds; `undefined` if the system does not report it. */
-function processorTime(pid: number | undefined): number | undefined {
-  try {
-    const [user, system] = readFileSync(`/proc/${pid}/stat`, 'utf8')
-      .replace(/^.*\) /, '')
-      .split(' ')
-      .slice(11);
-    return 10 * (Number(user) + Number(system));
-  } catch {
-    return undefined;
-  }
 }
 
 let bundles = 0;

@@ -3,6 +3,9 @@ import ts from 'typescript';
 /** One small change of a source text that tests should notice. */
 export interface Mutant {
   readonly line: number;
+  readonly kind: 'comparison' | 'constant' | 'condition' | 'statement' | 'calculation';
+  /** The innermost named function, method or field with the change. */
+  readonly within: string | undefined;
   /** A readable text: `< becomes <=`. */
   readonly change: string;
   readonly start: number;
@@ -40,8 +43,12 @@ const SWAPPED: ReadonlyMap<ts.SyntaxKind, readonly string[]> = new Map([
   [ts.SyntaxKind.AmpersandEqualsToken, ['=']],
 ]);
 
-/** Finds all mutants of a file: changed operators, boundaries, constants and conditions, and statements left out. */
-export function mutationsOf(path: string, text: string): Mutations {
+/**
+ * Finds all mutants of a file: changed operators, boundaries, constants and conditions, and statements left out.
+ *
+ * @param isSpared whether a node, and all in it, stays as it is
+ */
+export function mutationsOf(path: string, text: string, isSpared?: (node: ts.Node) => boolean): Mutations {
   const file = ts.createSourceFile(path, text, ts.ScriptTarget.Latest, true);
   const mutants: Mutant[] = [];
   const blocks: number[] = [0];
@@ -53,6 +60,8 @@ export function mutationsOf(path: string, text: string): Mutations {
     const was = node.getText(file).replace(/\s+/g, ' ');
     mutants.push({
       line,
+      kind: kindOf(node, replacement),
+      within: ts.findAncestor(node, isNamed)?.name?.getText(file),
       change: words ?? `${was} becomes ${replacement || 'nothing'}`,
       start,
       end: node.end,
@@ -107,7 +116,7 @@ export function mutationsOf(path: string, text: string): Mutations {
 
   const visit = (node: ts.Node) => {
     if (ts.isTypeNode(node) || ts.isImportDeclaration(node) || ts.isInterfaceDeclaration(node)) return;
-    if (ts.isTypeAliasDeclaration(node) || ts.isThrowStatement(node)) return;
+    if (ts.isTypeAliasDeclaration(node) || ts.isThrowStatement(node) || isSpared?.(node)) return;
     const outer = block;
     mutate(node);
     if (ts.isBlock(node)) {
@@ -118,6 +127,20 @@ export function mutationsOf(path: string, text: string): Mutations {
   };
   visit(file);
   return { mutants, blocks };
+}
+
+function kindOf(node: ts.Node, replacement: string): Mutant['kind'] {
+  if (ts.isStatement(node)) return 'statement';
+  const was = node.getText();
+  if (ts.isNumericLiteral(node) || was === 'true' || was === 'false') return 'constant';
+  if (/^([<>]=?|[=!]==)$/.test(was)) return 'comparison';
+  const isNegation = ts.isPrefixUnaryExpression(node) && node.operator === ts.SyntaxKind.ExclamationToken;
+  return isNegation || ['true', 'false', '&&', '||'].includes(replacement) ? 'condition' : 'calculation';
+}
+
+function isNamed(node: ts.Node): node is ts.NamedDeclaration {
+  if (ts.isVariableDeclaration(node)) return ts.isSourceFile(node.parent.parent.parent);
+  return ts.isFunctionDeclaration(node) || ts.isClassElement(node);
 }
 
 export function mutated(text: string, { start, end, replacement }: Mutant): string {

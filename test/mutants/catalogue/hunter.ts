@@ -48,10 +48,14 @@ export interface Effort {
   readonly kill?: Kill;
   /** The first run that could not be performed, and why. */
   readonly error?: string;
+  /** Why the search had to be ended: a run did not end, or its process died. */
+  readonly cutOff?: string;
+  /** Of a generated mutant: how many of its runs the correct system has made too, and how many of these went otherwise. */
+  readonly compared?: { readonly runs: number; readonly differing: number };
 }
 
 /** CPU time beyond the budget after which a run that has not ended is given up. */
-const OVERTIME_S = 10;
+export const OVERTIME_S = 10;
 
 /** CPU time for a story. */
 const STORY_S = 30;
@@ -61,18 +65,18 @@ export class Hunter {
   private pool: Pool;
   private readonly warm = new Set<string>();
 
-  constructor(private readonly catalogue: Catalogue) {
-    this.pool = new RunPool(1, catalogue);
+  /** @param threads with 0, the calling thread makes the runs, and another process must end one that hangs */
+  constructor(
+    private readonly catalogue: Catalogue,
+    private readonly threads: 0 | 1 = 1,
+  ) {
+    this.pool = new RunPool(threads, catalogue);
   }
 
-  async search({
-    system,
-    options,
-    seed,
-    traces,
-    budgetS,
-    mostRuns = Number.MAX_SAFE_INTEGER,
-  }: Search): Promise<Effort> {
+  async search(
+    { system, options, seed, traces, budgetS, mostRuns = Number.MAX_SAFE_INTEGER }: Search,
+    onRun?: (run: RunSummary, effort: Effort) => void,
+  ): Promise<Effort> {
     await this.warmUp(system);
     const beganS = cpuSeconds();
     let effort: Effort = { runs: 0, cpuS: 0 };
@@ -85,6 +89,7 @@ export class Hunter {
         runs: effort.runs + 1,
         cpuS: cpuSeconds() - beganS,
       };
+      onRun?.(run, effort);
       if (run.failure) {
         const { checker, rule } = run.failure;
         const examined = await this.examine(run.options, traces, Object.keys(options));
@@ -143,6 +148,7 @@ export class Hunter {
 
   /** Gives the run up at the deadline: faulty nodes may send each other messages without end. */
   private async runUntil(deadlineS: number, request: RunRequest): Promise<RunSummary> {
+    if (this.threads === 0) return this.perform(request);
     let watch: NodeJS.Timeout | undefined;
     const late = new Promise<undefined>((resolve) => {
       watch = setInterval(() => cpuSeconds() > deadlineS && resolve(undefined), 1000);
@@ -151,7 +157,7 @@ export class Hunter {
     clearInterval(watch);
     if (run !== undefined) return run;
     await this.close();
-    this.pool = new RunPool(1, this.catalogue);
+    this.pool = new RunPool(this.threads, this.catalogue);
     this.warm.clear();
     return notPerformed(request, 'the run did not end', false);
   }

@@ -23,6 +23,7 @@ export class Journal {
     if (known === undefined) return false;
     return (
       known.kill !== undefined ||
+      known.cutOff !== undefined ||
       known.cpuS >= search.budgetS ||
       known.runs >= (search.mostRuns ?? Number.POSITIVE_INFINITY)
     );

@@ -1,10 +1,11 @@
 import { mkdirSync, writeFileSync } from 'node:fs';
 import { dirname } from 'node:path';
-import { Command, InvalidArgumentError, Option } from 'commander';
+import { Command, Option } from 'commander';
 import { loadCatalogue } from '../../../src/catalogue/catalogue.js';
 import { didYouMean } from '../../../src/catalogue/did-you-mean.js';
 import { Hunter, type Search } from './hunter.js';
 import { type Entry, Journal, type ServerEntry } from './journal.js';
+import { positive } from './positive.js';
 import { type Difficulty, ROWS, type Row, type Server, type Simulated } from './rows.js';
 import { inDocker, SERVER_RUNS, searchServer } from './servers.js';
 import { storyLength, tablesOf, typicalKill } from './tables.js';
@@ -31,6 +32,7 @@ interface Flags {
 
 const program = new Command('npm run mutants --')
   .description('Hunts each documented bug without a hint, and the correct systems. Exits with 1 after a false alarm.')
+  .option('--generated', 'hunt generated mutants instead; with --help, shows the options for that')
   .option('--rows <names>', 'beginnings of ids, difficulties, none or none-SYSTEM, with commas (default: all)')
   .option('--seeds <number>', 'hunts for each row', positive, 5)
   .option('--first-seed <number>', 'seed of the first hunt; the others count up from it', positive, 1)
@@ -55,11 +57,6 @@ const program = new Command('npm run mutants --')
 const flags = program.opts<Flags>();
 const seeds = Array.from({ length: flags.seeds }, (_, index) => flags.firstSeed + index);
 if (flags.stories === 'only' && !flags.journal) program.error('--stories only needs a --journal.', { exitCode: 254 });
-
-function positive(text: string): number {
-  if (!/^[1-9]\d*$/.test(text)) throw new InvalidArgumentError('Give a whole number from 1 on.');
-  return Number(text);
-}
 
 /** A row that Assay can run, or a correct system, which has no difficulty. */
 type Target = (Simulated | Server) & Pick<Row, 'id'> & Partial<Pick<Row, 'difficulty'>>;

@@ -67,7 +67,7 @@ export function tablesOf(rows: readonly Row[], journal: Journal): string {
   ].join('\n\n');
 }
 
-function isKill({ kill }: Entry | ServerEntry): boolean {
+export function isKill({ kill }: Entry | ServerEntry): boolean {
   return kill !== undefined && !kill.isFalseAlarm;
 }
 
@@ -203,6 +203,6 @@ function measured(row: Row, journal: Journal): Cells {
   ];
 }
 
-function table(head: Cells, lines: readonly Cells[]): string {
+export function table(head: Cells, lines: readonly Cells[]): string {
   return [head, head.map(() => '---'), ...lines].map((cells) => `| ${cells.join(' | ')} |`).join('\n');
 }
