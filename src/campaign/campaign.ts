@@ -99,6 +99,8 @@ interface Begun {
   readonly turn: Turn;
   readonly runs: RunSummary[];
   isOver: boolean;
+  /** On servers, a run may last for minutes. It must not keep the user from a violation that a later one has found. */
+  readonly isUnordered?: boolean;
 }
 
 class Loop {
@@ -214,7 +216,7 @@ class Loop {
       turn.leaveOut?.();
       return turn.leaveOut !== undefined;
     }
-    const begun: Begun = { turn, runs: [], isOver: false };
+    const begun: Begun = { turn, runs: [], isOver: false, isUnordered: !virtualTime && !sideBySide };
     this.begun.push(begun);
     const performing: Promise<void> = this.perform(begun, request)
       .catch((error: unknown) => void this.errors.push(error))
@@ -261,7 +263,8 @@ class Loop {
   /** Counts the turns that are over, in their order if the strategy needs that. */
   private learn(): void {
     const { begun, ledger, record, environment } = this;
-    const isDue = ({ isOver }: Begun, place: number) => isOver && (place === 0 || this.strategy.isUnordered);
+    const isDue = ({ isOver, isUnordered }: Begun, place: number) =>
+      isOver && (place === 0 || isUnordered || this.strategy.isUnordered);
     for (let place = begun.findIndex(isDue); place >= 0; place = begun.findIndex(isDue)) {
       const [{ turn, runs }] = begun.splice(place, 1) as [Begun];
       try {

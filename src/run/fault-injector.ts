@@ -25,6 +25,8 @@ interface InjectorContext {
 
 /** Injects and heals a run's faults, records both, and knows which are in force. */
 export class FaultInjector {
+  /** Whether a node did not come back when its fault was healed. */
+  hasLostNode = false;
   private readonly active = new Map<number, ActiveFault>();
   /** Ids of faults that stay in force to the end of the run. */
   private readonly lasting = new Set<number>();
@@ -111,6 +113,7 @@ export class FaultInjector {
     if (pauses && fault.kind === 'pause') await pauses.beforeResume(fault.nodes);
     const beganUs = clock.nowUs();
     const probe = await this.probing(fault, injected.undo());
+    this.hasLostNode ||= !probe.confirmed && takenBy(fault).length > 0;
     const event = { kind: 'fault', timeUs: clock.nowUs(), beganUs, id, nemesis, phase: 'heal', fault, probe } as const;
     this.calmUs = Math.max(this.calmUs, event.timeUs);
     if (fault.kind === 'clock-jump') this.jumpedUs = Math.max(this.jumpedUs, event.timeUs + usFromMs(fault.byMs));

@@ -62,6 +62,10 @@ export class FaultSequences {
     const { clock, nodes, random, leaders, leaderless, note, signal } = this.context;
     const turns = random.fork('victims').shuffle(nodes);
     for (const [number, sequence] of sequencesOf(steps).entries()) {
+      if (this.injector.hasLostNode) {
+        note('a node has not come back, so the remaining sequences of faults are left out');
+        return;
+      }
       if (!(await this.untilServed(clock.nowUs()))) {
         if (!signal.aborted) note('the cluster serves no update, so the remaining sequences of faults are left out');
         return;
@@ -159,9 +163,13 @@ export class FaultSequences {
     });
   }
 
-  /** Waits until an update succeeds that was invoked after `fromUs`, and not at the node `without`. */
+  /**
+   * Waits until an update succeeds that was invoked after `fromUs`, and not at the node `without`. While that node goes on serving,
+   * clients may ask no other. Then it is enough that another leads.
+   */
   private untilServed(fromUs: Micros, without?: NodeId): Promise<boolean> {
-    const isOther = (node: NodeId | undefined) => node === undefined || node !== without;
+    const isOther = (node: NodeId | undefined) =>
+      node === undefined || node !== without || this.context.leaders().some((leader) => leader !== without);
     const isServed = () => [...this.updatesUs].some(([node, invokedUs]) => invokedUs >= fromUs && isOther(node));
     return this.until(isServed, this.context.recoveryMs);
   }

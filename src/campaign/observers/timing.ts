@@ -23,6 +23,8 @@ export class TimingMeter {
   private hadCut = false;
   /** The node that the latest cut has isolated. What it acknowledges shows no new leader. */
   private cutOff: NodeId | undefined;
+  /** Whether another node has since reported that it leads. Clients that the old leader still serves may never ask it. */
+  private hasSuccessor = false;
   private startUs: Micros | undefined;
   private restartUs: Micros | undefined;
   /** When operations succeeded before the first fault, and when that began. */
@@ -35,6 +37,8 @@ export class TimingMeter {
     }
     if (event.kind === 'phase' && event.phase === 'setup') this.startUs = timeUs;
     else if (event.kind === 'phase' && event.phase === 'load') this.loadUs = timeUs;
+    else if (event.kind === 'status')
+      this.hasSuccessor ||= event.status.role === 'leader' && event.node !== this.cutOff;
     else if (event.kind === 'invoke') this.invokedUs.set(event.process, timeUs);
     else if (event.kind === 'ok') this.succeeded(this.invokedUs.get(event.process) ?? timeUs, event);
     else if (event.kind === 'fault' && event.fault.kind === 'kill') {
@@ -43,6 +47,7 @@ export class TimingMeter {
     } else if (event.kind === 'fault' && event.phase === 'inject') {
       this.hadCut = true;
       this.cutOff = isolatedBy(event.fault);
+      this.hasSuccessor = false;
       // Before the first success, the fault may have hit a mere candidate.
       if (this.firstSuccessUs !== undefined) this.outageFromUs = event.beganUs ?? timeUs;
       this.calmFromUs = Number.POSITIVE_INFINITY;
@@ -91,7 +96,7 @@ export class TimingMeter {
     this.firstSuccessUs ??= timeUs - (this.loadUs ?? 0);
     // Nodes may answer reads without a leader.
     if (this.outageFromUs === undefined || invokedUs < this.outageFromUs || onlyReads(event)) return;
-    if (node !== undefined && node === this.cutOff) return;
+    if (node !== undefined && node === this.cutOff && !this.hasSuccessor) return;
     this.outagesUs.push(timeUs - this.outageFromUs);
     this.outageFromUs = undefined;
   }

@@ -6,6 +6,7 @@ import { executeRun } from '../../../src/run/execute-run.js';
 import { planRun } from '../../../src/run/plan-run.js';
 import type { RunOptions } from '../../../src/store/run-record.js';
 import { spansOf } from '../../support/fault-spans.js';
+import { unreliable } from '../../support/unreliable-backend.js';
 
 const catalogue = await loadCatalogue('.');
 
@@ -17,10 +18,10 @@ function optionsWith(nemesis: string, more: Partial<RunOptions> = {}): RunOption
   return runOptions({ system: 'raft', nodes: 3, timeLimitMs: 1000, rate: 40, nemeses, ...more });
 }
 
-async function runWith(nemesis: string, more: Partial<RunOptions> = {}) {
+async function runWith(nemesis: string, more: Partial<RunOptions> = {}, own = catalogue) {
   const events: RunEvent[] = [];
   const record = await executeRun(optionsWith(nemesis, more), {
-    ...{ catalogue, signal: new AbortController().signal, onProgress: () => {} },
+    ...{ catalogue: own, signal: new AbortController().signal, onProgress: () => {} },
     onEvent: (event) => events.push(event),
   });
   const leaderAt = (atUs: number) =>
@@ -48,6 +49,14 @@ describe('a sequence of faults', () => {
       expect(pause.untilUs - (served?.timeUs ?? Number.NaN)).toBeGreaterThanOrEqual(1_000_000);
     }
     expect(record.verdict).toBe('valid');
+  });
+
+  it('is left out once a node has not come back', async () => {
+    const kill = 'kill:target=one,after=calm,duration=100ms,interval=1ms';
+    const backends = new Map([['real', unreliable(() => true, 'undo')]]);
+    const { record, spans } = await runWith(`${kill},${kill}`, { backend: 'real' }, { ...catalogue, backends });
+    expect(spans).toHaveLength(1);
+    expect(record.verdict).toBe('unknown');
   });
 
   it('follows an election to the next leader, and a heal to the node that returns', async () => {

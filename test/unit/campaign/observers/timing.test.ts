@@ -62,4 +62,11 @@ it("a server's figures are its start, its restart, its rate before the first fau
   const meter = new TimingMeter();
   for (const event of events) meter.onEvent(event);
   expect(meter.calibration()).toEqual({ startMs: 4000, restartMs: 1500, electionMs: 3000, answerMs: 10, rate: 50 });
+
+  // As with Redis, whose clients stay with a master that is cut off.
+  const successor: RunEvent = { kind: 'status', timeUs: 8_000_000, node: 'n1', status: { up: true, role: 'leader' } };
+  const split = new TimingMeter();
+  const inOrder = [...events, successor, ...writeAt('n2', 8000)].sort((left, right) => left.timeUs - right.timeUs);
+  for (const event of inOrder) split.onEvent(event);
+  expect(split.calibration().electionMs).toBe(2000);
 });
