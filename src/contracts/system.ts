@@ -232,6 +232,8 @@ export interface TraceContext<Options> {
   readonly inOrder: boolean;
   /** Whether the times of events are those of the nodes' own clocks: in the simulator, without `clock-rate`. Default: false. */
   readonly steadyClocks?: boolean;
+  /** Whether the times of events are virtual and `afterFault` gets every fault, so that timers can be judged. Default: false. */
+  readonly virtualTime?: boolean;
 }
 
 /** What {@link System.logSteps} receives besides the logs. */

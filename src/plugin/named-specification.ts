@@ -28,6 +28,7 @@ const builtInSchema = z.discriminatedUnion('name', [
     ...OF_RAFT,
     leases: flag,
     leaseMs: time,
+    timers: z.strictObject({ electionTimeoutMs: z.number().positive(), heartbeatMs: z.number().positive() }).optional(),
     recorded: z
       .array(z.enum(Object.keys(RECORDED) as Recorded[]))
       .readonly()
@@ -40,6 +41,7 @@ const builtInSchema = z.discriminatedUnion('name', [
     logWindow: size,
     checkpointInterval: size,
     statusMs: z.number().nonnegative().optional(),
+    viewChangeTimeoutMs: time,
   }),
   z.strictObject({ name: z.literal('parallel-raft'), complete: flag, lookBehind: size }),
   z.strictObject({ name: z.literal('multiraft'), ...OF_RAFT, complete: z.literal(true) }),
@@ -133,11 +135,13 @@ function raftSettings(given: Settings<'raft'>, seenPreVote: boolean): RaftCheckS
     stickToLeaderMs,
     leaseMs,
     leases = leaseMs !== undefined,
+    timers,
   } = given;
   return {
     ...{ preVote, stickToLeader, leases },
     stickToLeaderUs: stickToLeaderMs && usFromMs(stickToLeaderMs),
     leaseUs: leaseMs && Math.ceil(leaseMs * 1000),
+    timeouts: timers && { electionUs: usFromMs(timers.electionTimeoutMs), heartbeatUs: usFromMs(timers.heartbeatMs) },
   };
 }
 

@@ -1,13 +1,15 @@
 import { dirname, join } from 'node:path';
 import { type Catalogue, find } from '../catalogue/catalogue.js';
 import { parseOptions } from '../catalogue/parse-options.js';
+import type { Checker } from '../contracts/checker.js';
 import { TRACE_LIMITS } from '../history/trace-limits.js';
 import { count } from '../kernel/count.js';
 import { AssayError } from '../kernel/errors.js';
 import { inOrder, type NodeId, nodeIds } from '../kernel/ids.js';
 import { notUsed } from '../kernel/notes.js';
 import { namesFile } from '../model-checker/protocol-file.js';
-import { fileOfRun, isFolder, recordedFile, TRACE_FILE } from '../store/recorded-file.js';
+import { readEvents } from '../store/event-reader.js';
+import { fileOfRun, HISTORY_FILE, isFolder, recordedFile, TRACE_FILE } from '../store/recorded-file.js';
 import { checkOwnTrace } from './check-own-trace.js';
 import { checkTraceFiles } from './check-trace-files.js';
 import { type CheckedTrace, checkTraceSteps, requireFewNodes } from './check-trace-steps.js';
@@ -59,7 +61,7 @@ export async function checkTrace(targets: readonly string[], options: TraceOptio
 
 /** The run's record decides, so options that contradict it are only noted. */
 async function checkTraceOfRun(file: string, options: TraceOptions): Promise<CheckedTrace> {
-  const { system, nodes, traceCheckers } = await openStoredRun(dirname(file), options.catalogue);
+  const { system, nodes, traceCheckers, needsFaults } = await openStoredRun(dirname(file), options.catalogue);
   const { spec, system: name = system.name, nodes: size = nodes.length } = options;
   const notes: string[] = [];
   if (name !== system.name) notes.push(notUsed(`--system ${name}`, `this is a run of ${system.name}`));
@@ -72,7 +74,14 @@ async function checkTraceOfRun(file: string, options: TraceOptions): Promise<Che
     notes.push(`checked against the specification of ${spec}, with the options of this run of ${system.name}`);
   }
   if (traceCheckers.length === 0) throw noTrace(system.name, '`assay check` judges the rest of the run.');
+  if (needsFaults) await passFaults(dirname(file), traceCheckers);
   return checkTraceSteps(new TraceFiles([file], notes), nodes, traceCheckers, options);
+}
+
+async function passFaults(folder: string, checkers: readonly Checker[]): Promise<void> {
+  for await (const event of readEvents(recordedFile(join(folder, HISTORY_FILE)), { onTornTail: () => {} })) {
+    if (event.kind === 'fault') for (const checker of checkers) checker.afterFault?.(event);
+  }
 }
 
 async function checkTraceOfSystem(file: string, name: string, options: TraceOptions): Promise<CheckedTrace> {

@@ -1,3 +1,5 @@
+import { existsSync } from 'node:fs';
+import { join } from 'node:path';
 import { type Catalogue, find, traitsOf } from '../catalogue/catalogue.js';
 import { catalogueForJudging } from '../catalogue/namesakes.js';
 import { parseOptions } from '../catalogue/parse-options.js';
@@ -5,7 +7,8 @@ import type { Checker } from '../contracts/checker.js';
 import type { System } from '../contracts/system.js';
 import type { BackendTraits } from '../contracts/traits.js';
 import { type NodeId, runNodes } from '../kernel/ids.js';
-import { RunFolder } from '../store/results.js';
+import { recordedFile } from '../store/recorded-file.js';
+import { HISTORY_FILE, RunFolder } from '../store/results.js';
 import type { RunRecord } from '../store/run-record.js';
 
 /** A stored run with the plugins that it had, to be judged again. */
@@ -17,6 +20,8 @@ export interface StoredRun {
   readonly nodes: readonly NodeId[];
   readonly traits: BackendTraits;
   readonly traceCheckers: readonly Checker[];
+  /** Whether these rely on getting the faults of the history. */
+  readonly needsFaults: boolean;
 }
 
 export async function openStoredRun(folder: string, all: Catalogue): Promise<StoredRun> {
@@ -27,6 +32,9 @@ export async function openStoredRun(folder: string, all: Catalogue): Promise<Sto
   const systemOptions = parseOptions(`system ${system.name}`, system.options, options.systemOptions);
   const nodes = runNodes(options);
   const traits = traitsOf(options.backend, catalogue);
-  const context = { nodes, options: systemOptions, inOrder: traits.orderedTraces, steadyClocks };
-  return { record, catalogue, system, systemOptions, nodes, traits, traceCheckers: system.traceCheckers(context) };
+  // Only the history says which faults have disturbed the nodes' timers.
+  const virtualTime = traits.virtualTime && existsSync(recordedFile(join(folder, HISTORY_FILE)));
+  const context = { nodes, options: systemOptions, inOrder: traits.orderedTraces, steadyClocks, virtualTime };
+  const traceCheckers = system.traceCheckers(context);
+  return { record, catalogue, system, systemOptions, nodes, traits, traceCheckers, needsFaults: virtualTime };
 }

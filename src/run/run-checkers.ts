@@ -37,6 +37,7 @@ export function createWorkloadAndCheckers(
       options: systemOptions,
       inOrder: plan.traits.orderedTraces,
       steadyClocks: hasSteadyClocks(plan),
+      virtualTime: plan.traits.virtualTime,
     }),
   );
   const checkers = [

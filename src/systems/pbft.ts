@@ -95,13 +95,14 @@ export default defineSystem({
     return new (patched({ PbftClient }, 'src/systems/pbft/client.ts', patch).PbftClient)({ ...context, identities });
   },
   status: hostedStatus,
-  specification: ({ authentication, checkpointInterval, logWindow, statusMs }) => ({
+  specification: ({ authentication, checkpointInterval, logWindow, statusMs, viewChangeTimeoutMs }) => ({
     name: 'pbft',
     complete: true,
     authentication,
     checkpointInterval,
     logWindow,
     statusMs,
+    viewChangeTimeoutMs,
   }),
   promises: {
     consistency: 'linearizable',

@@ -83,7 +83,7 @@ export default defineSystem({
   },
   client: (context) => new RaftClient(context),
   status: hostedStatus,
-  specification: ({ checkQuorum, clockDriftBound, electionTimeoutMs, preVote, reads }) => ({
+  specification: ({ checkQuorum, clockDriftBound, electionTimeoutMs, heartbeatMs, preVote, reads }) => ({
     name: 'raft',
     complete: true,
     preVote,
@@ -91,6 +91,7 @@ export default defineSystem({
     stickToLeaderMs: checkQuorum ? electionTimeoutMs : undefined,
     leases: reads === 'lease',
     leaseMs: electionTimeoutMs / clockDriftBound,
+    timers: { electionTimeoutMs, heartbeatMs },
   }),
   promises: {
     consistency: 'linearizable',

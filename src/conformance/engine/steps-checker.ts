@@ -57,7 +57,9 @@ export function withSecondOpinion(
     result ??= safety.conclude(budgetMs);
     return result;
   };
-  return [{ name: safety.name, reads: safety.reads, observe: safety.observe.bind(safety), conclude }, steps(conclude)];
+  const { name, reads } = safety;
+  const afterFault: Checker['afterFault'] = (event) => safety.afterFault?.(event);
+  return [{ name, reads, observe: safety.observe.bind(safety), afterFault, conclude }, steps(conclude)];
 }
 
 function verdictOf<Node, Message extends Addressed, Shared>(

@@ -14,17 +14,20 @@ export interface PbftCheckSettings {
   readonly checkpointInterval?: number;
   /** Time between the status messages of Assay's reference. It also holds a simulated trace to the reference's own rules. */
   readonly statusMs?: number;
+  /** The shortest timeout of view changes. With `statusMs`, the timers of a simulated trace are held to it. */
+  readonly viewChangeTimeoutMs?: number;
 }
 
 /** The checkers for a complete trace of PBFT. */
 export function pbftCheckers(
-  { nodes, inOrder }: Omit<TraceContext<unknown>, 'options'>,
-  { authentication, logWindow, checkpointInterval, statusMs }: PbftCheckSettings,
+  { nodes, inOrder, virtualTime }: Omit<TraceContext<unknown>, 'options'>,
+  { authentication, logWindow, checkpointInterval, statusMs, viewChangeTimeoutMs }: PbftCheckSettings,
 ): Checker[] {
   const reader = new PbftReader(nodes);
   const isReference = inOrder && statusMs !== undefined;
   const context = { nodes, inOrder, authentication, logWindow, checkpointInterval, statusMs, isReference };
+  const timers = isReference && virtualTime ? { viewChangeTimeoutMs } : {};
   return withSecondOpinion(pbftSafety({ nodes, inOrder, logWindow }, reader), (secondOpinion) =>
-    pbftSteps({ ...context, secondOpinion }, reader),
+    pbftSteps({ ...context, ...timers, secondOpinion }, reader),
   );
 }

@@ -26,6 +26,8 @@ export interface PbftStepsContext {
   readonly checkpointInterval?: number | undefined;
   /** Time between two rounds of STATUS messages of a replica. Undefined if unknown. */
   readonly statusMs?: number | undefined;
+  /** The shortest timeout of view changes. Only if time is virtual and `afterFault` gets every fault. Default: not checked. */
+  readonly viewChangeTimeoutMs?: number | undefined;
   /** Whether events of different nodes are in the order in which they happened, and none is missing. Default: false. */
   readonly inOrder?: boolean | undefined;
   /** Whether all nodes' times come from one clock. Default: true. Otherwise, forged messages are not reported. */
@@ -94,7 +96,9 @@ export function pbftSteps(context: PbftStepsContext, reader = new PbftReader(con
   const signatures = isReference && inOrder ? new Signatures(mailboxes) : undefined;
   const cluster: Cluster = { nodes, setting, reader, mailboxes, signatures };
   const statusUs = statusMs === undefined ? undefined : usFromMs(statusMs);
-  const duties = new Duties(cluster, { interval: context.checkpointInterval, statusUs, inOrder, isReference });
+  const { checkpointInterval: interval, viewChangeTimeoutMs } = context;
+  const viewChangeUs = viewChangeTimeoutMs && usFromMs(viewChangeTimeoutMs);
+  const duties = new Duties(cluster, { interval, statusUs, viewChangeUs, inOrder, isReference });
   const coverage = new PbftCoverage(cluster);
 
   /** Beyond f traitors, and after a violation that only `pbft-safety` can see, its findings contradict nothing. */
@@ -118,7 +122,14 @@ export function pbftSteps(context: PbftStepsContext, reader = new PbftReader(con
         `In the trace (${consumed}), no honest replica received a message or none executed a batch, so it matched trivially.`,
     }),
   });
-  return { ...steps, conclude: (budgetMs) => then(steps.conclude(budgetMs), (result) => withDuties(result, duties)) };
+  return {
+    ...steps,
+    afterFault(event) {
+      steps.afterFault?.(event);
+      duties.timing.afterFault(event);
+    },
+    conclude: (budgetMs) => then(steps.conclude(budgetMs), (result) => withDuties(result, duties)),
+  };
 }
 
 function withDuties(result: CheckResult, duties: Duties): CheckResult {

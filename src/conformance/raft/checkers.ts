@@ -5,6 +5,7 @@ import { withSecondOpinion } from '../engine/steps-checker.js';
 import { raftSteps } from './raft-steps.js';
 import { RaftReader } from './reader.js';
 import { raftSafety } from './safety/raft-safety.js';
+import type { Timeouts } from './safety/timers/timing.js';
 
 /** What the check of a trace must know about an implementation of Raft. */
 export interface RaftCheckSettings {
@@ -18,18 +19,27 @@ export interface RaftCheckSettings {
   readonly leases?: boolean | undefined;
   /** The longest lease. Absent: its end is not checked. */
   readonly leaseUs?: Micros | undefined;
+  /** The nodes' timeouts. Absent: their timers are not checked. */
+  readonly timeouts?: Timeouts | undefined;
 }
 
 /** The checkers for a complete trace of one Raft cluster. */
 export function raftCheckers(
-  { nodes, inOrder, steadyClocks, oneClock }: Omit<TraceContext<unknown>, 'options'> & { readonly oneClock?: boolean },
-  { preVote, stickToLeader, stickToLeaderUs, leases, leaseUs: longest }: RaftCheckSettings,
+  {
+    nodes,
+    inOrder,
+    steadyClocks,
+    virtualTime,
+    oneClock,
+  }: Omit<TraceContext<unknown>, 'options'> & { readonly oneClock?: boolean },
+  { preVote, stickToLeader, stickToLeaderUs, leases, leaseUs: longest, timeouts: given }: RaftCheckSettings,
 ): [safety: Checker, steps: Checker] {
   const reader = new RaftReader(nodes);
   // Any other trace may come from nodes with other timeouts than these settings.
   const leaseUs = inOrder ? longest : undefined;
+  const timeouts = virtualTime ? given : undefined;
   return withSecondOpinion(
-    raftSafety({ nodes, inOrder, stickToLeader, stickToLeaderUs, steadyClocks, leases }, reader),
+    raftSafety({ nodes, inOrder, stickToLeader, stickToLeaderUs, steadyClocks, leases, timeouts }, reader),
     (secondOpinion) => raftSteps({ nodes, preVote, stickToLeader, leaseUs, inOrder, oneClock, secondOpinion }, reader),
   );
 }

@@ -14,6 +14,7 @@ export interface RaftMessageView {
   readonly lastLogIndex?: unknown;
   readonly lastLogTerm?: unknown;
   readonly transfer?: unknown;
+  readonly sentAtUs?: unknown;
 }
 
 export function viewMessage(message: unknown): RaftMessageView {

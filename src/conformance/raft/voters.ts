@@ -53,6 +53,16 @@ export class Voters {
     return this.lists.some(({ ids }) => ids.includes(id));
   }
 
+  /** Whether the node gets entries: as a voter or as a learner. */
+  isMember(id: NodeId): boolean {
+    return this.includes(id) || this.configuration.learners?.includes(id) === true;
+  }
+
+  /** Whether this is a joint configuration that the leader must replace once it is committed. */
+  get mustBeLeft(): boolean {
+    return this.lists.length > 1;
+  }
+
   /** How many more nodes a majority needs; 0 if the nodes for which `has` is true are one. */
   lacking(has: Has): number {
     let lacking = 0;

@@ -6,6 +6,7 @@ import type { NodeId } from '../../../kernel/ids.js';
 import { type Micros, showTime } from '../../../kernel/units.js';
 import type { Watched } from '../../engine/engine-options.js';
 import { ruleInWords } from '../../engine/refusals.js';
+import { TimingFindings } from '../../timing-findings.js';
 import { Violations } from '../../violations.js';
 import type { Cluster } from '../mapping.js';
 import { describeState } from '../words.js';
@@ -18,6 +19,8 @@ export interface DutySettings {
   readonly interval: number | undefined;
   /** Time between two rounds of STATUS messages; undefined if unknown. */
   readonly statusUs: Micros | undefined;
+  /** The shortest timeout of view changes; undefined unless time is virtual and all faults are known. */
+  readonly viewChangeUs?: Micros | undefined;
   readonly inOrder: boolean;
   readonly isReference: boolean;
 }
@@ -43,6 +46,9 @@ export class Duties {
   readonly violations = new Violations();
   /** Number of lapses that could not be decided. */
   unobserved = 0;
+  readonly timing = new TimingFindings<Anomaly>();
+  /** Time of the latest event. */
+  lastUs: Micros = 0;
   private readonly held: { readonly of: readonly number[]; readonly anomaly: Anomaly }[] = [];
 
   constructor(
@@ -59,11 +65,26 @@ export class Duties {
   }
 
   /** Unless events are in order, a lapse that depends on others is decided at the end, when all traitors are known. */
-  report(node: Node, { rule, due, did, since, of = [] }: Lapse): void {
+  report(node: Node, lapse: Lapse): void {
+    const { rule, of = [] } = lapse;
     if (!of.every((replica) => this.isHonest(replica))) return;
+    const anomaly = this.anomalyOf(node, lapse);
+    this.violations.step = node.current.event;
+    if (this.settings.inOrder || of.length === 0) this.violations.add(rule.name, () => anomaly);
+    else if (this.held.length < HELD) this.held.push({ of, anomaly });
+    else this.unobserved++;
+  }
+
+  /** Reports a timer that fired early or late, unless a fault disturbed the replica's clock between these times. */
+  suspect(node: Node, fromUs: Micros, toUs: Micros, lapse: Lapse): void {
+    const nodes = [this.cluster.nodes[node.self] as NodeId];
+    this.timing.add({ nodes, fromUs, toUs }, () => this.anomalyOf(node, lapse));
+  }
+
+  private anomalyOf(node: Node, { rule, due, did, since }: Lapse): Anomaly {
     const id = this.cluster.nodes[node.self] as NodeId;
     const { eventNumber, timeUs } = since ?? { eventNumber: node.eventNumber, timeUs: node.current.timeUs };
-    const anomaly: Anomaly = {
+    return {
       kind: rule.name,
       title: `${id} ${did} (its event ${eventNumber})`,
       story: [
@@ -74,14 +95,12 @@ export class Duties {
       ],
       ...{ operations: [], nodes: [id], fromUs: timeUs, toUs: timeUs },
     };
-    this.violations.step = node.current.event;
-    if (this.settings.inOrder || of.length === 0) this.violations.add(rule.name, () => anomaly);
-    else if (this.held.length < HELD) this.held.push({ of, anomaly });
-    else this.unobserved++;
   }
 
   finish(): void {
     this.violations.step = undefined;
+    for (const anomaly of this.timing.take(this.lastUs)) this.violations.add(anomaly.kind, () => anomaly);
+    this.unobserved += this.timing.excused;
     for (const { of, anomaly } of this.held.splice(0))
       if (of.every((replica) => this.isHonest(replica))) this.violations.add(anomaly.kind, () => anomaly);
   }

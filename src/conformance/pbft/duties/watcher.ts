@@ -8,11 +8,13 @@ import type { Duties, Node } from './duties.js';
 import { Promptness } from './promptness.js';
 import { Retransmission } from './retransmission.js';
 import { Timers } from './timers.js';
+import { ViewChangeTimer } from './view-change-timer.js';
 
 interface OfReplica {
   readonly promptness: Promptness;
   readonly retransmission: Retransmission;
   readonly timers: Timers;
+  readonly viewChangeTimer: ViewChangeTimer | undefined;
 }
 
 /** Shows each event of an honest replica to its duties and to the coverage. */
@@ -24,7 +26,10 @@ export function watcherOf(duties: Duties, coverage: PbftCoverage): Watcher<Repli
     const mailbox = mailboxes[node.self] as Mailbox;
     const promptness = new Promptness(duties, node, mailbox);
     const timers = replicas[node.self]?.timers ?? new Timers(duties, node, mailbox);
-    replicas[node.self] = { promptness, retransmission: new Retransmission(duties, node, promptness.batches), timers };
+    const retransmission = new Retransmission(duties, node, promptness.batches);
+    const { viewChangeUs } = duties.settings;
+    const viewChangeTimer = viewChangeUs ? new ViewChangeTimer(duties, node, mailbox, viewChangeUs) : undefined;
+    replicas[node.self] = { promptness, retransmission, timers, viewChangeTimer };
     return replicas[node.self] as OfReplica;
   }
 
@@ -36,7 +41,10 @@ export function watcherOf(duties: Duties, coverage: PbftCoverage): Watcher<Repli
     afterEvent(node) {
       const { name, message } = node.current;
       const event = node.current.event as PbftStep;
-      const { promptness, retransmission, timers } = (name !== 'InitReplica' && replicas[node.self]) || started(node);
+      const { promptness, retransmission, timers, viewChangeTimer } =
+        (name !== 'InitReplica' && replicas[node.self]) || started(node);
+      duties.lastUs = node.current.timeUs;
+      viewChangeTimer?.afterEvent(event);
       if (message === undefined) {
         promptness.afterStep(event);
         retransmission.afterStep(event);

@@ -1,5 +1,6 @@
 import type { Checker, CheckResult } from '../../../contracts/checker.js';
-import type { RunEvent } from '../../../history/events.js';
+import type { FaultEvent, RunEvent } from '../../../history/events.js';
+import type { BuiltInStep } from '../../../history/trace.js';
 import { count } from '../../../kernel/count.js';
 import type { NodeId } from '../../../kernel/ids.js';
 import type { Micros } from '../../../kernel/units.js';
@@ -16,6 +17,8 @@ import { receive, send } from './messages.js';
 import { Reads } from './reads.js';
 import { stateAfterApply, stateFacts, stateOfSnapshot } from './states.js';
 import { enterTerm, initState } from './terms.js';
+import { Timers } from './timers/timers.js';
+import type { Timeouts } from './timers/timing.js';
 
 /** Highest rate of a node's clock (src/node/http-api.ts): an election timeout passes this many times faster there. */
 const FASTEST_CLOCK = 100;
@@ -32,6 +35,8 @@ export interface RaftSafetyContext {
   readonly leases?: boolean | undefined;
   /** Whether events of different nodes come in the order in which they happened, as in the simulator; default: false. */
   readonly inOrder?: boolean | undefined;
+  /** The nodes' timeouts. Only if time is virtual and `afterFault` gets every fault. Default: timers are not checked. */
+  readonly timeouts?: Timeouts | undefined;
   /** Number of entries that are kept after all nodes have compacted them; default: 16,384. */
   readonly keptEntries?: number | undefined;
 }
@@ -45,8 +50,8 @@ export interface RaftSafetyContext {
  * true: which node led a term, and what was committed at an index. It compares two such facts as soon as both are
  * known. Two rules about reads need the real order and are not checked without it.
  *
- * The trace of a killed node may lack its last events, so no rule concludes anything from a missing event. The only
- * exception is a missing restart: if a node may do something only once, such as vote in a term, it must not do it twice
+ * The trace of a killed node may lack its last events, so no rule concludes anything from a missing event, unless
+ * the same process takes a later step. If a node may do something only once, such as vote in a term, it must not do it twice
  * without a restart in between.
  */
 export function raftSafety(context: RaftSafetyContext, reader = new RaftReader(context.nodes)): Checker {
@@ -59,6 +64,7 @@ class RaftSafety implements Checker {
   private readonly cluster: Cluster;
   private readonly servedReads: Reads;
   private readonly sticksOverRestarts: boolean;
+  private readonly timers: Timers | undefined;
   private events = 0;
   private messages = 0;
 
@@ -70,6 +76,7 @@ class RaftSafety implements Checker {
       steadyClocks = false,
       leases = false,
       inOrder = false,
+      timeouts,
       keptEntries,
     }: RaftSafetyContext,
     private readonly reader: RaftReader,
@@ -79,6 +86,11 @@ class RaftSafety implements Checker {
       stickToLeaderUs === undefined ? undefined : stickToLeaderUs / (steadyClocks ? 1 : FASTEST_CLOCK);
     this.sticksOverRestarts = steadyClocks && leases;
     this.cluster = new Cluster(nodes, ignoresCandidatesUs, keptEntries, stickToLeader || stickToLeaderUs !== undefined);
+    this.timers = timeouts && new Timers(this.cluster, timeouts);
+  }
+
+  afterFault(event: FaultEvent): void {
+    this.timers?.afterFault(event);
   }
 
   observe(observed: RunEvent): void {
@@ -90,6 +102,8 @@ class RaftSafety implements Checker {
     this.events++;
     cluster.violations.step = event;
     const { timeUs } = reader;
+    const timers = this.timers?.nodes[reader.node];
+    timers?.beforeStep(event as BuiltInStep, reader);
     if (node.duty !== null) checkDuty(cluster, node, node.duty, event);
     switch (event.name) {
       case 'Send':
@@ -103,6 +117,7 @@ class RaftSafety implements Checker {
       case 'Append':
         enterTerm(cluster, node, event.term, timeUs);
         append(cluster, node, event.from, event.entries, timeUs);
+        timers?.logChanged();
         break;
       case 'Durable':
         durable(cluster, node, event.term, event.votedFor, event.lastIndex, timeUs);
@@ -110,6 +125,7 @@ class RaftSafety implements Checker {
       case 'AdvanceCommit':
         enterTerm(cluster, node, event.term, timeUs);
         advanceCommit(cluster, node, event.commitIndex, event.leader, timeUs);
+        timers?.logChanged();
         break;
       case 'Apply':
         apply(cluster, node, event.from, event.entries, timeUs);
@@ -191,6 +207,7 @@ class RaftSafety implements Checker {
       restarts: cluster.restarts,
       ...stateFacts(cluster),
       ...this.servedReads.facts(),
+      ...this.timers?.conclude(),
       ...violations.byRule(),
     };
     const consumed = `${count(this.events, 'trace event')} with ${count(cluster.leaders.size, 'leader')} and ${count(cluster.highestCommit, 'committed entry')}`;

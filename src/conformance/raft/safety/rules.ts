@@ -1,4 +1,4 @@
-/** The rules in the order in which violations are listed: Raft's five properties, then the nodes' duties. */
+/** The rules in the order in which violations are listed: Raft's five properties, then the nodes' duties and their timers. */
 export const RULES = [
   'ElectionSafety',
   'StateMachineSafety',
@@ -33,6 +33,18 @@ export const RULES = [
   'TruncateOnlyOnConflict',
   'AppliedContiguous',
   'AppliedMonotonic',
+  'NoEarlyElection',
+  'TimelyElection',
+  'RandomTimeouts',
+  'StickinessEnds',
+  'VotersAsked',
+  'VotesCounted',
+  'NoEarlyHeartbeat',
+  'TimelyHeartbeat',
+  'NoEarlyStepDown',
+  'TimelyStepDown',
+  'TransferTimeout',
+  'JointConsensusEnds',
 ] as const;
 
 export type RaftRule = (typeof RULES)[number];

@@ -401,4 +401,43 @@ export const VIEW_CHANGES: readonly PatchedMutant[] = [
       noticedBy: 'steps',
     },
   },
+  {
+    name: 'pbft-vc-timer-before-quorum',
+    summary: 'the timer for the NEW-VIEW starts without a quorum, so a replica that is alone runs ahead of the others',
+    origin: 'Castro and Liskov §4.5.2',
+    patch: `
+--- src/consensus/pbft/view-change.ts
+@@ considerViewChanges
+-    if (left < quorum || this.timedView === node.view) return;
++    if (this.timedView === node.view) return;
++    if (left < quorum) tookEffect();
+     this.timedView = node.view;
+`,
+    kill: {
+      nemesis: 'partition:shape=isolate-one,duration=1s,interval=50ms',
+      options: HASTY,
+      load: BRIEF,
+      noticedBy: 'steps',
+    },
+  },
+  {
+    name: 'pbft-vc-timer-not-restarted',
+    summary: 'the timer goes on for the next request when the first has been executed, so a busy primary is replaced',
+    origin: 'Castro and Liskov §4.4',
+    patch: `
+--- src/consensus/pbft/view-change.ts
+@@ updateViewChangeTimer
++    const wasRunning = this.timedRequest !== undefined;
+     this.timedRequest = node.requests.oldest();
+     if (this.timedRequest === undefined) node.emit({ kind: 'clear-timer', timer: VIEW_CHANGE_TIMER });
++    else if (wasRunning) tookEffect();
+     else node.setTimer(VIEW_CHANGE_TIMER, this.currentTimeoutUs());
+`,
+    kill: {
+      nemesis: 'packet:kind=delay,links=all,delay=5ms,duration=10s,interval=1ms',
+      options: { ...HASTY, authentication: 'macs', batchRequests: 4 },
+      load: { ...BRIEF, timeLimitMs: 1000, rate: 150 },
+      noticedBy: 'steps',
+    },
+  },
 ];

@@ -1,5 +1,5 @@
 import type { JudgedHint, PatchedMutant } from '../../../contracts/mutant.js';
-import { BRIEF, FAST, SLOW_LINKS } from './triggers.js';
+import { BRIEF, FAST, LONELY_LEADERS, SLOW_LINKS } from './triggers.js';
 
 export const ELECTION: readonly PatchedMutant<JudgedHint>[] = [
   {
@@ -390,6 +390,46 @@ export const ELECTION: readonly PatchedMutant<JudgedHint>[] = [
       load: { timeLimitMs: 20_000, rate: 20, operationTimeoutMs: 1000 },
       noticedBy: 'steady-service',
       steps: { blind: 'the specification lets a leader stay for any time' },
+    },
+  },
+  {
+    name: 'elect-timer-not-reset-on-vote',
+    summary: 'a vote does not restart the election timer, so the voter soon campaigns against its own candidate',
+    origin: 'hashicorp/raft commit 30f065a; Raft Figure 2',
+    patch: `
+--- src/consensus/raft/election.ts
+@@ handleRequestVote
+       node.trace({ name: 'Vote', term, candidate: from });
+-      this.postponeElection();
++      tookEffect();
+     }
+`,
+    kill: {
+      ...BRIEF,
+      nemesis: `${LONELY_LEADERS},${SLOW_LINKS}`,
+      noticedBy: 'trace',
+      steps: { blind: 'steps have no durations; the rule `NoEarlyElection` knows when the node has voted' },
+    },
+  },
+  {
+    name: 'elect-timer-reset-by-any-request',
+    summary:
+      'a refused request for a vote restarts the election timer: a node that cannot win keeps the others waiting',
+    origin: 'Raft Figure 2, "Rules for Servers"',
+    patch: `
+--- src/consensus/raft/election.ts
+@@ handleRequestVote
+     const { term, preVote, transfer = false } = message;
++    if (node.role !== 'leader' && tookEffect()) this.postponeElection();
+     if (preVote) {
+`,
+    kill: {
+      ...BRIEF,
+      nemesis: 'partition:shape=random-links,duration=600ms,interval=50ms',
+      noticedBy: 'trace',
+      steps: {
+        blind: 'steps have no durations; the rule `TimelyElection` knows when the node has last heard a leader',
+      },
     },
   },
 ];

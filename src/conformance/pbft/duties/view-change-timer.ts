@@ -1,0 +1,147 @@
+import { primaryIn } from '../../../../spec/pbft/setting.js';
+import type { Rule } from '../../../../spec/specification.js';
+import type { PbftStep, RequestRef } from '../../../history/pbft/steps.js';
+import { formatDuration, type Micros, showTime } from '../../../kernel/units.js';
+import type { Mailbox } from '../network/mailbox.js';
+import type { Duties, Node } from './duties.js';
+import { mayJoin } from './timers.js';
+
+const NO_EARLY_VIEW_CHANGE: Rule = {
+  name: 'NoEarlyViewChange',
+  section: '§4.4, §4.5.2',
+  statement:
+    'A replica leaves a view by itself only when it has waited a whole timeout: for a request, or for the NEW-VIEW after a quorum has left the earlier views.',
+};
+const REQUEST_TIMER: Rule = {
+  name: 'RequestTimer',
+  section: '§4.4',
+  statement: 'A backup that waits for a request and executes nothing starts a view change after its timeout.',
+};
+
+/** A backup may wait this many times its timeout. */
+const SLACK = 1.25;
+
+const NEVER = Number.POSITIVE_INFINITY;
+
+/** The view-change timer of one process, in virtual time: it must fire neither early nor late. */
+export class ViewChangeTimer {
+  private view: number;
+  private isActive: boolean;
+  /** When the view began here; in a view change, when a quorum may have left the earlier views. */
+  private sinceUs: Micros = NEVER;
+  /** The timeout of its latest view change, and whether that has yet to bring progress. */
+  private timeoutUs: Micros;
+  private isStalled = false;
+  /** The clients whose requests it may be waiting for, the oldest first. */
+  private readonly waiting = new Map<string, { readonly sinceUs: Micros; timestamp: number }>();
+  /** Since when its timer has surely been running. */
+  private runsUs: Micros = NEVER;
+
+  constructor(
+    private readonly duties: Duties,
+    private readonly node: Node,
+    private readonly mailbox: Mailbox,
+    private readonly shortestUs: Micros,
+  ) {
+    this.view = node.state.view;
+    this.isActive = node.state.active;
+    this.timeoutUs = shortestUs;
+    if (this.isActive) this.sinceUs = node.current.timeUs;
+  }
+
+  afterEvent(event: PbftStep): void {
+    const { timeUs } = this.node.current;
+    if (timeUs > this.runsUs + SLACK * this.timeoutUs) this.isLate();
+    switch (event.name) {
+      case 'Send': {
+        const message = event.message as Partial<RequestRef> & { readonly type?: unknown };
+        if (message.type !== 'Request') break;
+        this.waitsFor(message as RequestRef, timeUs);
+        if (this.isActive) this.runsUs = Math.min(this.runsUs, timeUs);
+        break;
+      }
+      case 'AcceptPrePrepare':
+        for (const request of event.requests ?? []) this.waitsFor(request, timeUs);
+        break;
+      case 'Execute':
+        for (const { client, timestamp } of event.skipped.length === 0 ? event.requests : [])
+          if (timestamp >= (this.waiting.get(client)?.timestamp ?? 0)) this.waiting.delete(client);
+        this.progresses();
+        break;
+      case 'CommittedLocal':
+      case 'InstallState':
+        this.progresses();
+        break;
+      case 'StartViewChange':
+        if (!mayJoin(this.mailbox, event.view, this.duties.cluster.setting.quorums.weak)) this.fires(timeUs);
+        this.enters(event.view, NEVER);
+        this.timeoutUs = Math.max(this.shortestUs, event.timeoutUs ?? this.timeoutUs * 2);
+        this.isStalled = event.timeoutUs !== undefined;
+        break;
+      case 'EnterView':
+        this.enters(event.view, timeUs);
+        break;
+      default:
+        break;
+    }
+    if (this.sinceUs === NEVER && this.mayQuorumHaveLeft()) this.sinceUs = timeUs;
+  }
+
+  /** A later request of a client takes the place of its earlier one, and may restart the timer. */
+  private waitsFor({ client, timestamp }: RequestRef, timeUs: Micros): void {
+    const known = this.waiting.get(client);
+    if (known === undefined) this.waiting.set(client, { sinceUs: timeUs, timestamp });
+    else {
+      known.timestamp = Math.max(known.timestamp, timestamp);
+      this.runsUs = NEVER;
+    }
+  }
+
+  private progresses(): void {
+    this.isStalled = false;
+    this.runsUs = NEVER;
+  }
+
+  private enters(view: number, activeUs: Micros): void {
+    this.view = view;
+    this.isActive = activeUs !== NEVER;
+    this.sinceUs = activeUs;
+    this.runsUs = NEVER;
+    this.waiting.clear();
+  }
+
+  private mayQuorumHaveLeft(): boolean {
+    const left = this.mailbox.viewChanges.filter((heard) => heard.mayHaveLeftFor(this.view));
+    return left.length + 1 >= this.duties.cluster.setting.quorums.quorum;
+  }
+
+  /** A trace does not show which requests the primary has got. */
+  private fires(timeUs: Micros): void {
+    const { duties, node, view, isActive } = this;
+    const isBackup = isActive && primaryIn(duties.cluster.setting, view) !== node.self;
+    const fromUs = isBackup ? (this.waiting.values().next().value?.sinceUs ?? NEVER) : this.sinceUs;
+    const leastUs = this.isStalled ? this.timeoutUs : this.shortestUs;
+    if (timeUs - fromUs >= leastUs) return;
+    const awaited = isActive ? 'a request' : 'the NEW-VIEW';
+    const unfounded = isActive ? 'it waited for no request' : 'no quorum had asked for that view';
+    duties.suspect(node, Math.min(fromUs, timeUs), timeUs, {
+      rule: NO_EARLY_VIEW_CHANGE,
+      due: `to stay in view ${view} until it has waited ${formatDuration(leastUs)} for ${awaited}`,
+      did:
+        fromUs === NEVER
+          ? `left view ${view}, although ${unfounded}`
+          : `left view ${view} when it had waited only ${formatDuration(timeUs - fromUs)} for ${awaited}`,
+    });
+  }
+
+  private isLate(): void {
+    const { duties, node, view, runsUs, timeoutUs } = this;
+    const dueUs = runsUs + SLACK * timeoutUs;
+    this.runsUs = NEVER;
+    duties.suspect(node, runsUs, dueUs, {
+      rule: REQUEST_TIMER,
+      due: `to leave view ${view} after ${formatDuration(timeoutUs)}, because it has waited for a request since ${showTime(runsUs)}`,
+      did: `was still in view ${view} after ${formatDuration(dueUs - runsUs)} in which it had executed nothing`,
+    });
+  }
+}

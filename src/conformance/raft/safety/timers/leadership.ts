@@ -1,0 +1,240 @@
+import { enumerated } from '../../../../kernel/count.js';
+import type { NodeId } from '../../../../kernel/ids.js';
+import { formatDuration, type Micros, showTime } from '../../../../kernel/units.js';
+import type { RaftMessageView } from '../../message.js';
+import type { Voters } from '../../voters.js';
+import type { RaftNode } from '../node.js';
+import { type Lapse, LONG_AGO, NEVER, type Timing } from './timing.js';
+
+/** A member of the leader's configuration. */
+interface Follower {
+  readonly id: NodeId;
+  /** When the leader last sent it something, or began to lead it. */
+  sentUs: Micros;
+  dueUs: Micros;
+  /** When it last answered, or the leader began to lead it. */
+  heardUs: Micros;
+  /** `sentAtUs` of the first message to it. An answer to an earlier one is from another leadership or membership. */
+  firstStamp: number | undefined;
+}
+
+/** The timers of one leader in one term: heartbeats, stepping down without a majority, and transfers. */
+export class Leadership {
+  /** Nothing is due before. */
+  dueUs: Micros = LONG_AGO;
+  private voters: Voters;
+  private configuredUs: Micros;
+  private followers: (Follower | undefined)[] = [];
+  private tickUs: Micros;
+  private transferUs: Micros = NEVER;
+  /** Since when the leader could have appended the configuration that follows a joint one. */
+  private mayLeaveJointUs: Micros = NEVER;
+  private isStayingReported = false;
+
+  constructor(
+    private readonly timing: Timing,
+    private readonly node: RaftNode,
+    readonly term: number,
+    electedUs: Micros,
+  ) {
+    this.voters = node.voters;
+    this.configuredUs = electedUs;
+    this.tickUs = electedUs;
+    // "Upon election: send initial empty AppendEntries" (Figure 2): that must not wait for the first interval.
+    this.followMembers(electedUs, Math.ceil(timing.heartbeatUs / 2));
+  }
+
+  /** The leader has appended or committed entries, or has ended a transfer. */
+  logChanged(timeUs: Micros): void {
+    const { node } = this;
+    if (node.voters !== this.voters) {
+      this.voters = node.voters;
+      this.configuredUs = timeUs;
+      this.mayLeaveJointUs = NEVER;
+      this.followMembers(timeUs, 2 * this.timing.heartbeatUs);
+    }
+    if (!this.voters.mustBeLeft || this.mayLeaveJointUs !== NEVER || this.transferUs !== NEVER) return;
+    const committed = node.cellAt(node.commitIndex);
+    if (committed?.term !== this.term || committed.voters !== this.voters) return;
+    this.mayLeaveJointUs = timeUs;
+    this.dueUs = LONG_AGO;
+  }
+
+  private followMembers(timeUs: Micros, firstWithinUs: Micros): void {
+    const fresh = { sentUs: timeUs, dueUs: timeUs + firstWithinUs, heardUs: timeUs, firstStamp: undefined };
+    this.followers = this.timing.ids.map((id, place) =>
+      id !== this.node.id && this.voters.isMember(id) ? (this.followers[place] ?? { id, ...fresh }) : undefined,
+    );
+    this.dueUs = LONG_AGO;
+  }
+
+  /** A leader may leave out the heartbeat after an interval in which it has sent something, so two intervals may pass. */
+  sends(place: number, message: RaftMessageView, timeUs: Micros): void {
+    const follower = this.followers[place];
+    if (follower === undefined) return;
+    follower.sentUs = timeUs;
+    follower.dueUs = timeUs + 2 * this.timing.heartbeatUs;
+    follower.firstStamp ??= stampOf(message);
+  }
+
+  hears(place: number, response: RaftMessageView, timeUs: Micros): void {
+    const follower = this.followers[place];
+    if (follower !== undefined && stampOf(response) >= (follower.firstStamp ?? 0)) follower.heardUs = timeUs;
+  }
+
+  /** NoEarlyHeartbeat. The leader sends something although nothing has happened, so its timer has fired. */
+  ticks(timeUs: Micros): void {
+    const { tickUs: fromUs } = this;
+    const { heartbeatUs } = this.timing;
+    this.tickUs = timeUs;
+    if (timeUs - fromUs >= heartbeatUs) return;
+    this.suspect(fromUs, timeUs, (id) => ({
+      rule: 'NoEarlyHeartbeat',
+      title: `the heartbeat timer of ${id} fired after only ${formatDuration(timeUs - fromUs)}`,
+      story: [
+        `${showTime(fromUs)}: ${id}, the leader of term ${this.term}, started its heartbeat timer.`,
+        `${showTime(timeUs)}: it sent a message that no other step had caused. Its heartbeats are ${formatDuration(heartbeatUs)} apart.`,
+      ],
+    }));
+  }
+
+  /** NoEarlyStepDown. The leader becomes a follower in its own term. */
+  stepsDown(timeUs: Micros): void {
+    const { electionUs } = this.timing;
+    const heardUs = Math.min(timeUs, this.majorityHeardUs());
+    if (timeUs - heardUs >= electionUs || !this.voters.includes(this.node.id)) return;
+    this.suspect(heardUs, timeUs, (id) => ({
+      rule: 'NoEarlyStepDown',
+      title: `${id} gave up the leadership of term ${this.term}, although a majority had answered it within ${formatDuration(timeUs - heardUs)}`,
+      story: [
+        `From ${showTime(heardUs)} on, ${id} heard from a majority of the voters.`,
+        ...this.voters.explain(id),
+        `${showTime(timeUs)}: it stepped down. It may do so only after ${formatDuration(electionUs)} without a majority (thesis §6.2).`,
+      ],
+    }));
+  }
+
+  beginsTransfer(timeUs: Micros): void {
+    this.transferUs = timeUs;
+    this.mayLeaveJointUs = NEVER;
+    this.dueUs = LONG_AGO;
+  }
+
+  resumes(timeUs: Micros): void {
+    const { transferUs } = this;
+    this.transferUs = NEVER;
+    if (transferUs !== NEVER && timeUs - transferUs < this.timing.electionUs)
+      this.transferTimeout(transferUs, timeUs, 'gave up');
+  }
+
+  /** The leader takes a step after {@link dueUs}, so its process has lived until then. */
+  overdue(timeUs: Micros): void {
+    this.dueUs = Math.min(
+      this.heartbeatsDue(timeUs),
+      this.stepDownDue(timeUs),
+      this.resumptionDue(timeUs),
+      this.nextConfigurationDue(timeUs),
+    );
+  }
+
+  // Each of these four reports what was due before `timeUs`, and returns when the same is due next.
+
+  private heartbeatsDue(timeUs: Micros): Micros {
+    const { heartbeatUs } = this.timing;
+    let nextUs = NEVER;
+    for (const follower of this.followers) {
+      if (follower === undefined) continue;
+      const { sentUs, dueUs } = follower;
+      if (timeUs > dueUs) {
+        follower.dueUs = NEVER;
+        const isFirst = follower.firstStamp === undefined;
+        this.suspect(sentUs, dueUs, (id) => ({
+          rule: 'TimelyHeartbeat',
+          title: `${id}, the leader of term ${this.term}, had sent ${follower.id} nothing for ${formatDuration(dueUs - sentUs)}`,
+          story: [
+            `${showTime(sentUs)}: ${id} ${isFirst ? 'became the leader of' : 'sent its last message to'} ${follower.id}.`,
+            ...this.voters.explain(id),
+            `${showTime(dueUs)}: it had sent it nothing since. A leader sends each member a message at once, and then every ${formatDuration(heartbeatUs)} (§5.2).`,
+          ],
+        }));
+      }
+      nextUs = Math.min(nextUs, follower.dueUs, timeUs + 2 * heartbeatUs);
+    }
+    return nextUs;
+  }
+
+  /** The leader may look only at each heartbeat whether it still has a majority. */
+  private stepDownDue(timeUs: Micros): Micros {
+    const { electionUs, heartbeatUs, sticksToLeader } = this.timing;
+    if (!sticksToLeader || this.isStayingReported) return NEVER;
+    const heardUs = this.majorityHeardUs();
+    const dueUs = Math.max(heardUs + electionUs, this.configuredUs) + heartbeatUs;
+    if (timeUs <= dueUs) return dueUs;
+    this.isStayingReported = true;
+    const silent = this.followers.flatMap((each) => (each && each.heardUs <= heardUs ? [each.id] : []));
+    this.suspect(heardUs, dueUs, (id) => ({
+      rule: 'TimelyStepDown',
+      title: `${id} still led term ${this.term}, although no majority had answered it for ${formatDuration(dueUs - heardUs)}`,
+      story: [
+        `From ${showTime(heardUs)} on, ${id} got no answer from ${enumerated(silent)}, and so from no majority.`,
+        ...this.voters.explain(id),
+        `${showTime(dueUs)}: it had not stepped down. It must after ${formatDuration(electionUs)}: nodes that hear it vote for no other (thesis §6.2).`,
+      ],
+    }));
+    return NEVER;
+  }
+
+  private resumptionDue(timeUs: Micros): Micros {
+    const { transferUs } = this;
+    const dueUs = transferUs + this.timing.electionUs + this.timing.heartbeatUs;
+    if (timeUs <= dueUs) return dueUs;
+    this.transferUs = NEVER;
+    this.transferTimeout(transferUs, dueUs, 'had not given up');
+    return NEVER;
+  }
+
+  private nextConfigurationDue(timeUs: Micros): Micros {
+    const { mayLeaveJointUs: fromUs } = this;
+    const dueUs = fromUs + this.timing.heartbeatUs;
+    if (timeUs <= dueUs) return dueUs;
+    this.mayLeaveJointUs = NEVER;
+    this.suspect(fromUs, dueUs, (id) => ({
+      rule: 'JointConsensusEnds',
+      title: `${id} stayed in a joint configuration that it had committed`,
+      story: [
+        `${showTime(fromUs)}: ${id} had committed an entry of its term ${this.term}, and the configuration with ${this.voters.describe()}.`,
+        `${showTime(dueUs)}: it had not appended the new configuration. Whoever leads must complete the change (thesis §4.3).`,
+      ],
+    }));
+    return NEVER;
+  }
+
+  private transferTimeout(fromUs: Micros, toUs: Micros, did: string): void {
+    this.suspect(fromUs, toUs, (id) => ({
+      rule: 'TransferTimeout',
+      title: `${id} ${did} the transfer of its leadership after ${formatDuration(toUs - fromUs)}`,
+      story: [
+        `${showTime(fromUs)}: ${id} began to hand over its leadership of term ${this.term}.`,
+        `${showTime(toUs)}: it ${did} the transfer. It must wait for ${formatDuration(this.timing.electionUs)}, and then take requests again (thesis §3.10).`,
+      ],
+    }));
+  }
+
+  /** The latest time since which a majority has answered. {@link NEVER} if the leader alone is one. */
+  private majorityHeardUs(): Micros {
+    const times = this.timing.ids.map((id, place) =>
+      id === this.node.id ? NEVER : (this.followers[place]?.heardUs ?? LONG_AGO),
+    );
+    const isMajority = (sinceUs: Micros) => this.voters.lacking((place) => (times[place] ?? LONG_AGO) >= sinceUs) <= 0;
+    return Math.max(...times.filter(isMajority));
+  }
+
+  private suspect(fromUs: Micros, toUs: Micros, describe: (id: NodeId) => Omit<Lapse, 'atUs'>): void {
+    const { id } = this.node;
+    this.timing.suspect({ nodes: [id], fromUs, toUs }, () => ({ atUs: toUs, ...describe(id) }));
+  }
+}
+
+function stampOf({ sentAtUs }: RaftMessageView): number {
+  return typeof sentAtUs === 'number' ? sentAtUs : 0;
+}

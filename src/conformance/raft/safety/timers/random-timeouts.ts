@@ -1,0 +1,65 @@
+import { enumerated } from '../../../../kernel/count.js';
+import type { NodeId } from '../../../../kernel/ids.js';
+import { formatDuration, type Micros, showTime } from '../../../../kernel/units.js';
+import type { Timing } from './timing.js';
+
+/** Timeouts count as not random if random ones are so close together less often than this. */
+const LEAST_CHANCE = 1e-12;
+
+/** So many show timeouts that use 60 % of their range. */
+const KEPT = 64;
+
+interface Wait {
+  readonly node: NodeId;
+  readonly fromUs: Micros;
+  readonly tookUs: Micros;
+}
+
+/**
+ * RandomTimeouts: the latest timeouts of candidates must be spread over their range (§5.2). Those of followers do not count,
+ * because only the shortest of them expires.
+ */
+export class RandomTimeouts {
+  private waits: Wait[] = [];
+
+  constructor(private readonly timing: Timing) {}
+
+  /** Something else ended a candidate's wait. If its timeout could have expired by then, it was one of the longer ones. */
+  interrupted(afterUs: Micros): void {
+    if (afterUs >= this.timing.electionUs) this.waits = [];
+  }
+
+  expired(wait: Wait): void {
+    const { waits, timing } = this;
+    if (waits.push(wait) > KEPT) waits.shift();
+    let leastUs = wait.tookUs;
+    let mostUs = wait.tookUs;
+    for (let number = 2; number <= waits.length; number++) {
+      const { tookUs } = waits[waits.length - number] as Wait;
+      leastUs = Math.min(leastUs, tookUs);
+      mostUs = Math.max(mostUs, tookUs);
+      const share = (mostUs - leastUs + 1) / timing.electionUs;
+      if (number * share ** (number - 1) >= LEAST_CHANCE) continue;
+      this.report(waits.splice(0).slice(-number), leastUs, mostUs);
+      return;
+    }
+  }
+
+  private report(waits: readonly Wait[], leastUs: Micros, mostUs: Micros): void {
+    const { timing } = this;
+    const nodes = [...new Set(waits.map(({ node }) => node))].sort();
+    const fromUs = Math.min(...waits.map((wait) => wait.fromUs));
+    const toUs = Math.max(...waits.map((wait) => wait.fromUs + wait.tookUs));
+    const [least, most] = [formatDuration(leastUs), formatDuration(mostUs)];
+    const took = least === most ? least : `${least} to ${most}`;
+    timing.suspect({ nodes, fromUs, toUs }, () => ({
+      rule: 'RandomTimeouts',
+      atUs: toUs,
+      title: `${waits.length} election timeouts of ${enumerated(nodes)} in a row were all ${took}`,
+      story: [
+        `${showTime(fromUs)} to ${showTime(toUs)}: ${enumerated(nodes)} campaigned again ${waits.length} times, each time after ${took}.`,
+        `Each campaign must draw a new timeout from ${formatDuration(timing.electionUs)} to ${formatDuration(2 * timing.electionUs)}, so that votes do not split again and again (§5.2).`,
+      ],
+    }));
+  }
+}

@@ -1,0 +1,33 @@
+import type { NodeId } from '../../../../kernel/ids.js';
+import type { Micros } from '../../../../kernel/units.js';
+import type { Span } from '../../../timing-findings.js';
+import type { RaftRule } from '../rules.js';
+
+/** The timeouts that all nodes have. */
+export interface Timeouts {
+  /** The shortest election timeout. Each is drawn evenly from this to twice as much. */
+  readonly electionUs: Micros;
+  readonly heartbeatUs: Micros;
+}
+
+/** A step that came too early or too late. It counts from `atUs` on. */
+export interface Lapse {
+  readonly rule: RaftRule;
+  readonly atUs: Micros;
+  readonly title: string;
+  readonly story: readonly string[];
+}
+
+/** What the rules about time share. */
+export interface Timing extends Timeouts {
+  /** All nodes, by their places. */
+  readonly ids: readonly NodeId[];
+  /** Whether leaders step down without a majority, and voters ignore candidates while they hear a leader. */
+  readonly sticksToLeader: boolean;
+  /** Reports a lapse, unless a fault disturbed the nodes' clocks within the span. */
+  suspect(span: Span, describe: () => Lapse): void;
+}
+
+/** The time of something that has not happened, and of a step that is not due. */
+export const LONG_AGO = Number.NEGATIVE_INFINITY;
+export const NEVER = Number.POSITIVE_INFINITY;

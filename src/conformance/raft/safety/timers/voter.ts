@@ -1,0 +1,100 @@
+import type { NodeId } from '../../../../kernel/ids.js';
+import { formatDuration, type Micros, showTime } from '../../../../kernel/units.js';
+import { isUpToDate, type RaftMessageView } from '../../message.js';
+import type { RaftNode } from '../node.js';
+import { LONG_AGO, NEVER, type Timing } from './timing.js';
+
+interface Request {
+  readonly from: NodeId;
+  readonly what: 'vote' | 'pre-vote';
+  readonly term: number;
+  readonly timeUs: Micros;
+  /** When the node had last heard from a leader, or had last had an excuse to think so. */
+  readonly sinceUs: Micros;
+}
+
+/** For how long one node ignores candidates after it has heard from a leader: for the shortest election timeout (thesis §4.2.3). */
+export class Voter {
+  /** The node must have granted {@link owed} before any later step. */
+  dueUs: Micros = NEVER;
+  private heardUs: Micros = LONG_AGO;
+  private mayHaveHeardUs: Micros = LONG_AGO;
+  private owed: Request | undefined;
+  private forbidden: Request | undefined;
+
+  constructor(
+    private readonly timing: Timing,
+    private readonly node: RaftNode,
+  ) {}
+
+  heardFromLeader(timeUs: Micros): void {
+    this.heardUs = timeUs;
+    this.mayHaveHeardUs = timeUs;
+  }
+
+  /** It has restarted, or has led until now. */
+  mayHaveHeard(timeUs: Micros): void {
+    this.heardUs = LONG_AGO;
+    this.mayHaveHeardUs = timeUs;
+  }
+
+  isAsked(from: NodeId, term: number, message: RaftMessageView, timeUs: Micros): void {
+    const { node, timing } = this;
+    const { lastLogIndex, lastLogTerm } = message;
+    const what = message.preVote === true ? 'pre-vote' : 'vote';
+    const isLed = timing.sticksToLeader && (node.leading || timeUs - this.heardUs < timing.electionUs);
+    const heardUs = node.leading ? timeUs : this.heardUs;
+    this.forbidden = isLed && what === 'pre-vote' ? { from, what, term, timeUs, sinceUs: heardUs } : undefined;
+    if (node.leading || timeUs - this.mayHaveHeardUs < timing.electionUs) return;
+    if (typeof lastLogIndex !== 'number' || typeof lastLogTerm !== 'number') return;
+    const { last } = node;
+    const isFree = term > node.term || (what === 'vote' && term === node.term && node.votedFor === null);
+    if (!isFree || last.index < node.joinedIndex || !isUpToDate(lastLogTerm, lastLogIndex, last.term, last.index))
+      return;
+    this.owed = { from, what, term, timeUs, sinceUs: this.mayHaveHeardUs };
+    this.dueUs = timeUs;
+  }
+
+  /** The node votes or grants a pre-vote, or its process has ended. */
+  settle(): void {
+    this.owed = undefined;
+    this.dueUs = NEVER;
+  }
+
+  /** LeaderStickiness, for pre-votes (thesis §9.6). */
+  grantsPreVote(to: NodeId, timeUs: Micros): void {
+    const { forbidden, timing } = this;
+    const { id, leading } = this.node;
+    this.settle();
+    if (forbidden?.from !== to || forbidden.timeUs !== timeUs) return;
+    const { sinceUs: fromUs, term } = forbidden;
+    const although = leading ? 'was the leader' : `had heard from its leader ${formatDuration(timeUs - fromUs)} before`;
+    timing.suspect({ nodes: [id], fromUs, toUs: timeUs }, () => ({
+      rule: 'LeaderStickiness',
+      atUs: timeUs,
+      title: `${id} granted ${to} a pre-vote, although it ${although}`,
+      story: [
+        `${showTime(timeUs)}: ${to} asked ${id} for a pre-vote for term ${term}, and got it. ${id} ${although}.`,
+        `Within ${formatDuration(timing.electionUs)} of hearing from a leader, a node must refuse. Otherwise a node that hears nobody deposes a working leader (thesis §9.6).`,
+      ],
+    }));
+  }
+
+  /** StickinessEnds. The node takes a step after {@link dueUs}. */
+  overdue(): void {
+    const { owed, timing } = this;
+    const { id } = this.node;
+    this.settle();
+    if (owed === undefined) return;
+    const { from, what, term, timeUs, sinceUs: fromUs } = owed;
+    timing.suspect({ nodes: [id], fromUs, toUs: timeUs }, () => ({
+      rule: 'StickinessEnds',
+      atUs: timeUs,
+      title: `${id} refused ${from} its ${what}, although it had heard from no leader for ${formatDuration(timeUs - fromUs)}`,
+      story: [
+        `From ${showTime(fromUs)} on, ${id} heard from no leader.`,
+        `${showTime(timeUs)}: ${from} asked for its ${what} for term ${term}, with a log that is at least as up-to-date, and did not get it. A node may ignore candidates only for ${formatDuration(timing.electionUs)} (thesis §4.2.3).`,
+      ],
+    }));
+  }
+}

@@ -1,0 +1,65 @@
+import type { FaultEvent } from '../history/events.js';
+import type { NodeId } from '../kernel/ids.js';
+import { type Micros, usFromMs } from '../kernel/units.js';
+import type { FaultKind } from '../ports/faults.js';
+
+/** Faults under which a node's timers do not keep the run's time. An upgrade may change its timeouts. */
+const SPOILS_TIMERS: ReadonlySet<FaultKind> = new Set(['pause', 'clock-rate', 'upgrade']);
+
+/** The event of a change of a clock's rate comes this much later, at most. An interrupted run may lack the last one. */
+const PROBE_US = usFromMs(20);
+
+/** The most findings that are kept. */
+const KEPT = 1000;
+
+/** A time that these nodes have measured with their own clocks. */
+export interface Span {
+  readonly nodes: readonly NodeId[];
+  readonly fromUs: Micros;
+  readonly toUs: Micros;
+}
+
+interface Disturbance {
+  readonly nodes: readonly NodeId[];
+  readonly fromUs: Micros;
+  toUs: Micros;
+}
+
+/**
+ * Timers that seem to have fired early or late, in virtual time. That is no violation if a fault paused the node or changed its
+ * clock's rate meanwhile. The event of a fault comes only after its probe, so the findings are held until the trace has ended.
+ */
+export class TimingFindings<Finding> {
+  /** Number of findings that a fault explains. */
+  excused = 0;
+  private readonly disturbances = new Map<number, Disturbance>();
+  private held: { readonly span: Span; readonly finding: Finding }[] = [];
+
+  afterFault({ id, phase, fault, timeUs, beganUs = 0 }: FaultEvent): void {
+    if (!SPOILS_TIMERS.has(fault.kind) || !('nodes' in fault)) return;
+    const disturbance = this.disturbances.get(id) ?? { nodes: fault.nodes, fromUs: beganUs, toUs: Infinity };
+    if (phase === 'heal') disturbance.toUs = timeUs;
+    this.disturbances.set(id, disturbance);
+    const left = this.held.filter(({ span }) => !overlaps(disturbance, span));
+    this.excused += this.held.length - left.length;
+    this.held = left;
+  }
+
+  add(span: Span, describe: () => Finding): void {
+    for (const disturbance of this.disturbances.values()) {
+      if (!overlaps(disturbance, span)) continue;
+      this.excused++;
+      return;
+    }
+    if (this.held.length < KEPT) this.held.push({ span, finding: describe() });
+  }
+
+  /** Removes and returns the findings that no fault explains, in a trace that ends at `endUs`. */
+  take(endUs: Micros): Finding[] {
+    return this.held.splice(0).flatMap(({ span, finding }) => (span.toUs + PROBE_US <= endUs ? [finding] : []));
+  }
+}
+
+function overlaps({ nodes, fromUs, toUs }: Disturbance, span: Span): boolean {
+  return fromUs <= span.toUs && span.fromUs <= toUs && span.nodes.some((node) => nodes.includes(node));
+}

@@ -1,0 +1,33 @@
+import { type Catalogue, loadCatalogue, type RunRecord } from 'assay';
+import { createRaft, DEFAULT_RAFT_OPTIONS } from '../../src/consensus/raft/index.js';
+import type { KillHint } from '../../src/contracts/mutant.js';
+import type { System } from '../../src/contracts/system.js';
+import { patched } from '../../src/patches/load.js';
+import { runHint } from './mutants.js';
+
+const catalogue = await loadCatalogue(process.cwd());
+
+/** A file of `src/consensus/raft` without its ending, one of its lines with its indentation, and what takes its place. */
+export type ChangedLine = readonly [file: string, before: string, after: string];
+
+/** Runs the reference Raft with one line changed, or without a change. */
+export function runChanged(
+  change: ChangedLine | undefined,
+  hint: Omit<KillHint, 'noticedBy'>,
+  seed = 1,
+): Promise<RunRecord> {
+  const mutant = { name: '', summary: '', origin: '', kill: { ...hint, noticedBy: 'trace' } } as const;
+  return runHint(change ? withChange(change) : catalogue, 'raft', mutant, seed, 'correct');
+}
+
+function withChange([file, before, after]: ChangedLine): Catalogue {
+  const patch = `--- src/consensus/raft/${file}.ts\n@@\n-${before}\n+${after}\n`;
+  const core = patched({ createRaft }, 'src/consensus/raft/index.ts', patch);
+  const raft = catalogue.systems.get('raft') as System;
+  const node: System['node'] = {
+    kind: 'hosted',
+    create: ({ id, nodes, random, options }) =>
+      core.createRaft({ id, nodes, random, options: { ...DEFAULT_RAFT_OPTIONS, ...raft.options.parse(options) } }),
+  };
+  return { ...catalogue, systems: new Map([['raft', { ...raft, node }]]) };
+}
