@@ -86,6 +86,7 @@ function noticedBy(system: string, { noticedBy }: KillHint): string {
     availability: '`availability`',
     'steady-service': '`steady-service`',
     'catch-up': '`catch-up`',
+    membership: '`membership`',
   };
   return checkers[noticedBy];
 }

@@ -1,6 +1,6 @@
 import type { System } from '../contracts/system.js';
 import type { NodeId } from '../kernel/ids.js';
-import { usFromMs } from '../kernel/units.js';
+import { type Micros, usFromMs } from '../kernel/units.js';
 import { sleep } from '../ports/clock.js';
 import type { ProbeResult } from '../ports/faults.js';
 import type { AddressOf, Requests } from '../ports/requests.js';
@@ -13,24 +13,28 @@ export interface LeaderPorts extends PatiencePorts {
   readonly nodes: readonly NodeId[];
   readonly requests: Requests;
   readonly address: AddressOf;
+  /** See `ClusterOptions`. */
+  readonly isChangeHopeless?: ((askedUs: Micros) => boolean) | undefined;
 }
 
 /**
  * Asks whoever leads, until a leader confirms. The leader may change or fail meanwhile, so the next one is asked too.
  *
  * @param patienceMs how long to look for a leader that confirms, once other faults have ended
+ * @param isHopeless whether to give up before that
  */
 export async function askLeader<Reply extends ProbeResult>(
   ports: LeaderPorts,
   patienceMs: number,
   ask: (leader: NodeId) => Promise<Reply>,
+  isHopeless = (): boolean => false,
 ): Promise<Reply | ProbeResult> {
   const patience = new Patience(ports, patienceMs);
   for (;;) {
     const leader = await leaderOf(ports);
     const probe = leader === undefined ? { confirmed: false, detail: 'no node leads' } : await ask(leader);
     if (probe.confirmed) return probe;
-    if (patience.isOver()) return { confirmed: false, detail: patience.gaveUp(probe.detail) };
+    if (patience.isOver() || isHopeless()) return { confirmed: false, detail: patience.gaveUp(probe.detail) };
     await sleep(ports.clock, usFromMs(PAUSE_MS));
   }
 }

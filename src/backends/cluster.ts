@@ -49,6 +49,8 @@ export interface ClusterOptions {
   readonly startTimeoutMs?: number | undefined;
   /** From when on no fault is in the way, in the cluster's time. Time limits count from then on. Default: from the start. */
   readonly calmFromUs?: () => Micros;
+  /** Whether to give up a change of the members that has been asked for since then, before its time limit. Default: never. */
+  readonly isChangeHopeless?: (askedUs: Micros) => boolean;
   /** The run's folder, where the backend saves the nodes' logs. Undefined if the run is not saved. */
   readonly folder?: string;
   /**

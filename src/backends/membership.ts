@@ -77,10 +77,12 @@ export class Removal {
 
   private ask(change: MembershipChange['change']): Promise<MembershipReply> {
     const { ports, server } = this;
-    const { system, requests, address } = ports;
-    return askLeader<MembershipReply>(ports, PATIENCE_MS.membership, async (leader) => {
+    const { system, requests, address, clock, isChangeHopeless } = ports;
+    const askedUs = clock.nowUs();
+    const askOne = async (leader: NodeId): Promise<MembershipReply> => {
       const reply = await system.changeMembership?.(requests, leader, { change, node: server.id }, address);
       return reply ?? { confirmed: false, detail: 'not supported' };
-    });
+    };
+    return askLeader(ports, PATIENCE_MS.membership, askOne, () => isChangeHopeless?.(askedUs) === true);
   }
 }

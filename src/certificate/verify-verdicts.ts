@@ -5,6 +5,7 @@ import { count, enumerated, grouped } from '../kernel/count.js';
 import { AssayError } from '../kernel/errors.js';
 import { checkFile } from '../recordings/check-history.js';
 import { executeRun } from '../run/execute-run.js';
+import { optionsToRepeat } from '../run/relocated.js';
 import { HISTORY_FILE, RunFolder, TRACE_FILE } from '../store/results.js';
 import type { RunRecord } from '../store/run-record.js';
 import type { UsersPlugin } from '../store/users-plugins.js';
@@ -146,7 +147,7 @@ async function hasSameEvents(
   { unchecked }: Remarks,
 ): Promise<boolean> {
   const catalogue = await catalogueForRun(record, all);
-  const again = await executeRun(record.options, { catalogue, signal, hashed: true, onProgress: () => {} });
+  const again = await executeRun(optionsToRepeat(record), { catalogue, signal, hashed: true, onProgress: () => {} });
   if (again.streamHash === events && again.verdict === verdict) return true;
   unchecked.push(
     `${id} gave other events when it was repeated. Either it was changed, this is another version of Assay, Node or a plugin, or a plugin does not take time and chance from its context.`,

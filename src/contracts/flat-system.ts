@@ -13,6 +13,7 @@ const GROUP_OF: ReadonlyMap<string, string> = new Map(
     isolation: 'promises',
     steadiness: 'promises',
     catchUpMs: 'promises',
+    membershipChangeMs: 'promises',
     leastNodes: 'limits',
     unfit: 'limits',
     intolerable: 'limits',

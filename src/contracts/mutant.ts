@@ -32,9 +32,10 @@ export interface KillHint {
   /**
    * The check that notices the bug; others may notice it as well. `history`: the clients' operations; `trace`: the safety
    * properties over the nodes' traces; `steps`: step conformance; `availability`: recovery and availability;
-   * `steady-service`: service while a minority is down; `catch-up`: no node is left behind.
+   * `steady-service`: service while a minority is down; `catch-up`: no node is left behind; `membership`: changes of the
+   * members finish.
    */
-  readonly noticedBy: 'history' | 'trace' | 'steps' | 'availability' | 'steady-service' | 'catch-up';
+  readonly noticedBy: 'history' | 'trace' | 'steps' | 'availability' | 'steady-service' | 'catch-up' | 'membership';
   /** Why random faults do not show the bug. Tests then do not expect that it is noticed. */
   readonly notYet?: string;
   readonly steps?: StepVerdict;

@@ -42,6 +42,12 @@ export interface Promises<Options> {
    * @returns how long the system's timeouts may keep such a node from making progress, in milliseconds
    */
   catchUpMs?(options: Options): number;
+  /**
+   * Promises that a healthy cluster carries out every change that `changeMembership` asks for. Simulated runs then check that.
+   *
+   * @returns how long that may take with one leader and no node that is catching up, in milliseconds; undefined for no promise
+   */
+  membershipChangeMs?(options: Options): number | undefined;
 }
 
 /** How Assay treats a kind of fault under which correct nodes may fail. */

@@ -14,7 +14,7 @@ import { cutOffNote, notUsed } from '../kernel/notes.js';
 import { Random } from '../kernel/random.js';
 import { checkServerLogs } from '../run/check-server-logs.js';
 import { DETERMINISM } from '../run/determinism.js';
-import { availabilityChecker, statusCheckers } from '../run/status-checkers.js';
+import { availabilityChecker, membershipChecker, statusCheckers } from '../run/status-checkers.js';
 import { readEvents } from '../store/event-reader.js';
 import { recordedFile, TRACE_FILE } from '../store/recorded-file.js';
 import type { RunRecord } from '../store/run-record.js';
@@ -129,6 +129,7 @@ function checkersOfRun(
     ...run.checkers(),
     ...traceCheckers,
     ...[crashes(), ...statusCheckers(system, systemOptions, options, traits)].filter(wasUsed),
+    ...membershipChecker(system, systemOptions, options, traits).filter(wasUsed),
     // An interrupted run had no recovery phase in which the cluster could have served again.
     ...(finished && !error ? [availabilityChecker(system, systemOptions, options)] : []),
   ];

@@ -5,6 +5,7 @@ import { withPluginStack } from '../catalogue/plugin-stack.js';
 import type { CatchUp } from '../checkers/catch-up.js';
 import { CRASHES, causesFirst, crashes } from '../checkers/crashes.js';
 import { RunCounts } from '../checkers/evidence/run-counts.js';
+import type { MembershipChanges } from '../checkers/membership-changes.js';
 import type { CheckResult } from '../contracts/checker.js';
 import { patchedMutant } from '../contracts/mutant.js';
 import { areGuests, nodeTraitsOf } from '../contracts/node-traits.js';
@@ -94,6 +95,7 @@ class Run {
   private readonly workload: WorkloadRun;
   private readonly checkers: readonly IsolatedChecker[];
   private readonly catchUp: CatchUp | undefined;
+  private readonly membership: MembershipChanges | undefined;
   private readonly folder: RunFolder | undefined;
   private readonly recorder: Recorder;
   private readonly ownSteps: OwnSteps | undefined;
@@ -130,11 +132,12 @@ class Run {
     this.progress = new ProgressReporter(plan, this.runCounts, environment.onProgress);
     this.likelyCause = new LikelyCause(plan);
     this.random = new Random(options.seed);
-    const { workload, checkers, catchUp } = createWorkloadAndCheckers(plan, this.random.fork('workload'));
+    const { workload, checkers, catchUp, membership } = createWorkloadAndCheckers(plan, this.random.fork('workload'));
     this.workload = workload;
     this.ownSteps = system.ownSteps?.(plan.systemOptions);
     this.checkers = checkers;
     this.catchUp = catchUp;
+    this.membership = membership;
     this.guestStory = options.schedule?.shows && areGuests(system, plan.traits) ? new GuestStory() : undefined;
     // Created last, so that a plugin that throws leaves no empty folder.
     this.folder = environment.store && createFolder(environment.store, options, startedAt);
@@ -228,6 +231,7 @@ class Run {
       kinds: plannedKinds(plan),
       startTimeoutMs: plan.options.startTimeoutMs,
       calmFromUs: () => this.phases?.calmFromUs() ?? 0,
+      isChangeHopeless: (askedUs) => this.phases?.isChangeHopeless(askedUs) ?? false,
       ...(folder && { folder: folder.path }),
       onTrace: recorder.recordTrace,
       ...this.nodeListeners(),
@@ -251,6 +255,7 @@ class Run {
       recorder,
       cues: this.cues,
       catchUp: this.catchUp,
+      membership: this.membership,
       random,
       signal,
       enter: (phase) => {

@@ -1,7 +1,15 @@
 import { existsSync, statSync } from 'node:fs';
 import { resolve } from 'node:path';
+import { MEMBERSHIP } from '../checkers/membership-changes.js';
 import type { RunOptions, RunRecord } from '../store/run-record.js';
 import { quote } from './replay-command.js';
+
+/** The options that give the events of a stored run. Without the check `membership`, it waited longer for a change that was stuck. */
+export function optionsToRepeat({ options, checks, counts }: RunRecord): RunOptions {
+  const mayHaveWaited = 'remove-member' in counts.faults && checks.some(({ facts }) => Number(facts.failedProbes) > 0);
+  const wasJudged = checks.some(({ checker }) => checker === MEMBERSHIP);
+  return mayHaveWaited && !wasJudged ? { ...options, judgesChanges: false } : options;
+}
 
 /**
  * The options of a stored run, for the current folder. A file that they name and that is not here gets its path in the folder from

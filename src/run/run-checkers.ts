@@ -1,6 +1,7 @@
 import { CatchUp } from '../checkers/catch-up.js';
 import { crashes } from '../checkers/crashes.js';
 import { evidence } from '../checkers/evidence/evidence.js';
+import { MembershipChanges } from '../checkers/membership-changes.js';
 import { wordsOf } from '../contracts/node-words.js';
 import { isolationOf, promiseOf } from '../contracts/system.js';
 import type { WorkloadRun } from '../contracts/workload.js';
@@ -8,8 +9,8 @@ import { AssayError, messageOf } from '../kernel/errors.js';
 import { runNodes } from '../kernel/ids.js';
 import type { Random } from '../kernel/random.js';
 import { IsolatedChecker } from './isolated-checker.js';
-import { hasSteadyClocks, type RunPlan, reportsLeader } from './plan-run.js';
-import { availabilityChecker, statusCheckers } from './status-checkers.js';
+import { hasSteadyClocks, plannedKinds, type RunPlan, reportsLeader } from './plan-run.js';
+import { availabilityChecker, membershipChecker, statusCheckers } from './status-checkers.js';
 
 /**
  * Creates the run's workload and all checkers that judge the run: the workload's own, the system's trace checkers, and
@@ -20,7 +21,7 @@ import { availabilityChecker, statusCheckers } from './status-checkers.js';
 export function createWorkloadAndCheckers(
   plan: RunPlan,
   random: Random,
-): { workload: WorkloadRun; checkers: IsolatedChecker[]; catchUp: CatchUp | undefined } {
+): { workload: WorkloadRun; checkers: IsolatedChecker[]; catchUp: CatchUp | undefined; membership: MembershipChanges | undefined } {
   const { options, system, systemOptions, workload, nemeses, leftOut } = plan;
   const run = createWorkload(plan, random);
   const ofWorkload = callPlugin(`workload ${workload.name}`, () => run.checkers());
@@ -45,6 +46,7 @@ export function createWorkloadAndCheckers(
     ...traceCheckers,
     crashes(),
     ...statusCheckers(system, systemOptions, options, plan.traits),
+    ...(plannedKinds(plan).includes('remove-member') ? membershipChecker(system, systemOptions, options, plan.traits) : []),
     availabilityChecker(system, systemOptions, options),
     evidence({
       nemeses: nemeses.map(({ nemesis, kinds, after }) => ({ name: nemesis.name, kinds, isStep: after !== undefined })),
@@ -59,6 +61,7 @@ export function createWorkloadAndCheckers(
     workload: run,
     checkers: checkers.map((checker) => new IsolatedChecker(checker)),
     catchUp: checkers.find((checker) => checker instanceof CatchUp),
+    membership: checkers.find((checker) => checker instanceof MembershipChanges),
   };
 }
 

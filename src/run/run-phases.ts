@@ -1,6 +1,7 @@
 import type { Cluster } from '../backends/cluster.js';
 import { serviceOf } from '../checkers/availability.js';
 import type { CatchUp } from '../checkers/catch-up.js';
+import type { MembershipChanges } from '../checkers/membership-changes.js';
 
 import { type Answer, type Client, isolationOf, promiseOf } from '../contracts/system.js';
 
@@ -46,6 +47,7 @@ interface PhasesContext {
   readonly recorder: Recorder;
   readonly cues: Cues;
   readonly catchUp: CatchUp | undefined;
+  readonly membership: MembershipChanges | undefined;
   readonly random: Random;
   readonly signal: AbortSignal;
   readonly enter: (phase: Phase) => void;
@@ -139,6 +141,14 @@ export class RunPhases {
   /** See {@link FaultInjector.calmFromUs}. */
   calmFromUs(): Micros {
     return this.injector.calmFromUs;
+  }
+
+  /** See {@link MembershipChanges.isHopeless}. */
+  isChangeHopeless(askedUs: Micros): boolean {
+    const { cluster, membership } = this.context;
+    const nowUs = cluster.clock.nowUs();
+    const calmUs = this.faultsInForce().length > 0 ? nowUs : this.calmFromUs();
+    return membership?.isHopeless(Math.max(askedUs, calmUs), nowUs) ?? false;
   }
 
   /** Operations that were due but never invoked, because every client was busy. */

@@ -1,5 +1,6 @@
 import { availability } from '../checkers/availability.js';
 import { CatchUp } from '../checkers/catch-up.js';
+import { MembershipChanges } from '../checkers/membership-changes.js';
 import { reportedStatus } from '../checkers/reported-status.js';
 import { steadyService } from '../checkers/steady-service.js';
 import type { Checker } from '../contracts/checker.js';
@@ -43,6 +44,17 @@ export function statusCheckers(
       ? []
       : [new CatchUp(steady.nodes, Math.max(catchUpMs, recoveryMs + timeLimitMs), reportsCounter)]),
   ];
+}
+
+/** The check that changes of the members finish. None unless the system promises that, and time is virtual. */
+export function membershipChecker(
+  system: System,
+  systemOptions: Record<string, unknown>,
+  { schedule, judgesChanges = schedule?.shows === undefined }: Pick<RunOptions, 'schedule' | 'judgesChanges'>,
+  { virtualTime }: BackendTraits,
+): MembershipChanges[] {
+  const limitMs = virtualTime && judgesChanges ? system.membershipChangeMs?.(systemOptions) : undefined;
+  return limitMs === undefined ? [] : [new MembershipChanges(limitMs)];
 }
 
 /** The check that the cluster recovers, for a run and for judging its files again. */

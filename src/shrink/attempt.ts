@@ -1,6 +1,6 @@
 import { AssayError } from '../kernel/errors.js';
 import type { Micros } from '../kernel/units.js';
-import { relocated } from '../run/relocated.js';
+import { optionsToRepeat, relocated } from '../run/relocated.js';
 import { performTrial, type TrialEnvironment } from '../run/trial.js';
 import { readEvents } from '../store/event-reader.js';
 import { recordedFile } from '../store/recorded-file.js';
@@ -57,7 +57,7 @@ export async function readFailingRun(folder: RunFolder, failure: Failure): Promi
   const record = await folder.readRecord();
   const recorder = new ScheduleRecorder();
   for await (const event of readEvents(recordedFile(folder.file(HISTORY_FILE)))) recorder.observe(event);
-  return failingRun(relocated(record.options, record), record, failureOf(failure), recorder);
+  return failingRun(relocated(optionsToRepeat(record), record), record, failureOf(failure), recorder);
 }
 
 function failingRun<Options extends RunOptions>(

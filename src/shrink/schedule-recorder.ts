@@ -54,9 +54,11 @@ export class ScheduleRecorder {
     const loadUs = usFromMs(options.timeLimitMs);
     const operations = this.dueUs.flatMap((atUs, number) => (atUs < loadUs ? [{ atUs, number }] : []));
     const schedule: Schedule = { shows, faults, operations };
+    const changesMembers = faults.some(({ fault }) => fault.kind === 'remove-member');
     return {
       ...options,
       nemeses: [],
+      ...(!options.schedule?.shows && changesMembers && { judgesChanges: options.judgesChanges ?? true }),
       schedule: { ...schedule, ...options.schedule, shows, ...(programHash && { programHash }) },
     };
   }

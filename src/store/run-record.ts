@@ -112,6 +112,11 @@ export const runOptionsSchema = z.object({
   nodeClients: z.number().int().min(0).max(100).optional(),
   /** Time in which the servers must start. Absent: the backend's limit. */
   startTimeoutMs: z.number().positive().optional(),
+  /**
+   * Whether the check `membership` judges the run, and ends the wait for a change that is stuck. Runs and schedules from before
+   * that check have other events. Default: true, except with a schedule that `shows` a violation.
+   */
+  judgesChanges: z.boolean().optional(),
   /** Operations a second of all processes together, on an open-loop schedule. */
   rate: z.number().positive().max(1_000_000),
   operationTimeoutMs: z.number().positive(),

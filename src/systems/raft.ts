@@ -98,6 +98,8 @@ export default defineSystem({
     // A roaming client may spend one operation after the other with a node that is paused.
     steadiness: (chosen, nodes) => (chosen.roaming ? undefined : raftSteadiness(chosen, nodes)),
     catchUpMs: ({ electionTimeoutMs }) => 20 * electionTimeoutMs,
+    // A learner gets its vote after a round of replication within an election timeout, which must be well above a round trip.
+    membershipChangeMs: ({ electionTimeoutMs }) => (electionTimeoutMs < 50 ? undefined : 10 * electionTimeoutMs),
   },
   limits: {
     unfit({ electionTimeoutMs, heartbeatMs, reads, clockDriftBound }, run) {

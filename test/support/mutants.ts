@@ -15,6 +15,7 @@ export function checkerOf(system: string, noticedBy: KillHint['noticedBy']): str
     case 'availability':
     case 'steady-service':
     case 'catch-up':
+    case 'membership':
       return noticedBy;
   }
 }

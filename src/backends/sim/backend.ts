@@ -121,6 +121,7 @@ class SimCluster implements Cluster {
       nodes,
       clock: this.clock,
       calmFromUs: options.calmFromUs ?? (() => 0),
+      isChangeHopeless: options.isChangeHopeless,
       requests: this.ownRequests,
       address: this.address,
     });

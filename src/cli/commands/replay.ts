@@ -5,7 +5,7 @@ import pc from 'picocolors';
 import { type Catalogue, traitsOf } from '../../catalogue/catalogue.js';
 import { catalogueFor, catalogueForRun } from '../../catalogue/namesakes.js';
 import { mostlyWaits } from '../../contracts/traits.js';
-import { relocated } from '../../run/relocated.js';
+import { optionsToRepeat, relocated } from '../../run/relocated.js';
 import { MOST_AT_ONCE } from '../../shrink/side-by-side.js';
 import { ResultsStore, RUN_RECORD_FILE, RunFolder } from '../../store/results.js';
 import type { RunOptions, RunRecord } from '../../store/run-record.js';
@@ -60,7 +60,7 @@ export function addReplay(program: Command, session: Session): void {
       const earlier = await store.open(run).readRecord();
       const catalogue = await loadPlugins(session, (all) => catalogueForRun(earlier, all));
       session.note(`Replaying ${earlier.id}: ${earlier.replay}`);
-      const options = relocated(earlier.options, earlier);
+      const options = relocated(optionsToRepeat(earlier), earlier);
       if (await replayedOften(options, earlier.options.schedule?.shows ?? firstFailureOf(earlier), catalogue)) return;
       const again = await performRun(options, catalogue, store, session);
       noteMissingViolation(again, session);

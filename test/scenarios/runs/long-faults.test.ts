@@ -66,7 +66,7 @@ describe('a fault that outlasts the time limits of the harness', () => {
       [1, 3, { ...REPLACE, nodes: ['n1'] }],
       [2, AFTER_THE_LIMIT, { kind: 'clock-jump', nodes: ['n2'], byMs: 1000 }],
     ];
-    expect(violated(await played(faults, { mutant: 'member-progress-survives-removal' }))).toContain('catch-up');
+    expect(violated(await played(faults, { mutant: 'member-progress-survives-removal' }))).toContain('membership');
   });
 });
 

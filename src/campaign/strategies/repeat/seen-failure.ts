@@ -2,7 +2,7 @@ import { existsSync } from 'node:fs';
 import { dirname, join, resolve } from 'node:path';
 import { storedOptions } from '../../../catalogue/namesakes.js';
 import { AssayError } from '../../../kernel/errors.js';
-import { relocated } from '../../../run/relocated.js';
+import { optionsToRepeat, relocated } from '../../../run/relocated.js';
 import { CAMPAIGN_FILES, type CampaignRun } from '../../../store/campaign-record.js';
 import { campaignIn, openCampaign } from '../../../store/open-campaign.js';
 import { ResultsStore, RunFolder } from '../../../store/results.js';
@@ -57,7 +57,7 @@ async function failureOfRun(store: ResultsStore, name: string): Promise<SeenFail
       'Name the run from which it was shrunk, or repeat the search that found it.',
     );
   }
-  const options = [{ ...relocated(storedOptions(run), run), judgesService: inItsCampaign(folder)?.judgesService }];
+  const options = [{ ...relocated(storedOptions({ ...run, options: optionsToRepeat(run) }), run), judgesService: inItsCampaign(folder)?.judgesService }];
   return {
     id: run.id,
     causes: [causeNameOf(run) ?? 'violation'],

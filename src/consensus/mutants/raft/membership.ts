@@ -1,5 +1,5 @@
 import type { JudgedHint, PatchedMutant } from '../../../contracts/mutant.js';
-import { BRIEF, FAST, LOSSY_JOINS, SLOW_LINKS } from './triggers.js';
+import { BRIEF, FAST, LONELY_LEADERS, LOSSY_JOINS, SLOW_LINKS } from './triggers.js';
 
 export const MEMBERSHIP: readonly PatchedMutant<JudgedHint>[] = [
   {
@@ -412,8 +412,45 @@ export const MEMBERSHIP: readonly PatchedMutant<JudgedHint>[] = [
       ...BRIEF,
       nemesis: 'membership:change=replace,duration=300ms,interval=300ms,rounds=1',
       load: { ...BRIEF.load, rate: 5 },
-      noticedBy: 'catch-up',
+      noticedBy: 'membership',
       steps: { blind: 'messages may be lost, so sending none is no wrong step' },
+    },
+  },
+  {
+    name: 'member-joint-left-only-by-its-author',
+    summary: 'only the leader that appended a joint configuration leaves it: after a change of leader, the members never change again',
+    origin: 'Raft thesis §4.3',
+    patch: `
+--- src/consensus/raft/membership.ts
+@@ changeConfiguration
+     if (commitIndex < node.noOpIndex) return;
++    if (configuration.next !== undefined && log.configurationIndex < node.noOpIndex && tookEffect()) return;
+     const next =
+`,
+    kill: {
+      ...BRIEF,
+      nemesis: `membership:change=remove,duration=50ms,interval=50ms,${LONELY_LEADERS},${SLOW_LINKS}`,
+      options: { ...FAST, membershipChanges: 'joint' },
+      noticedBy: 'trace',
+      steps: { blind: 'the specification lets a leader wait for any time; the rule `JointConsensusEnds` does not' },
+    },
+  },
+  {
+    name: 'member-learner-never-caught-up',
+    summary: 'a learner must have more entries than the leader before it gets its vote, so it never gets it',
+    origin: 'Raft thesis §4.2.1',
+    patch: `
+--- src/consensus/raft/membership-requests.ts
+@@ hasCaughtUp
+-  if (round !== undefined && matchIndex < round.end) return false;
++  if (round !== undefined && (matchIndex < round.end || (matchIndex <= lastIndex && tookEffect()))) return false;
+`,
+    kill: {
+      ...BRIEF,
+      nemesis: 'membership:change=remove,duration=300ms,interval=300ms,rounds=1',
+      load: { ...BRIEF.load, timeLimitMs: 1000, rate: 20 },
+      noticedBy: 'membership',
+      steps: { blind: 'the specification lets a learner stay one for any time' },
     },
   },
 ];

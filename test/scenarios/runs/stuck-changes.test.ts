@@ -1,0 +1,26 @@
+import { run } from 'assay';
+import { describe, expect, it } from 'vitest';
+import { FAST } from '../../../src/consensus/mutants/raft/triggers.js';
+import { optionsToRepeat } from '../../../src/run/relocated.js';
+import { violated } from '../../support/mutants.js';
+
+const OPTIONS = {
+  ...{ system: 'raft', nodes: 3, timeLimitMs: 1000, rate: 5, seed: 1 },
+  systemOptions: { ...FAST, mutant: 'member-learner-never-caught-up' },
+  nemeses: [{ name: 'membership', options: { change: 'remove', duration: '200ms', interval: '200ms' } }],
+};
+
+describe('a promotion that never ends', () => {
+  it('is a violation, and the run ends long before the harness would give up', async () => {
+    const record = await run(OPTIONS);
+    expect(violated(record)).toEqual(['membership']);
+    expect(record.durationUs).toBeLessThan(15e6);
+  });
+
+  it('is waited out again if a run from before that check is repeated', async () => {
+    const stored = await run({ ...OPTIONS, judgesChanges: false });
+    const { judgesChanges: _, ...options } = stored.options;
+    expect([stored.verdict, stored.durationUs > 60e6]).toEqual(['unknown', true]);
+    expect(optionsToRepeat({ ...stored, options })).toEqual(stored.options);
+  });
+});
