@@ -11,21 +11,25 @@ import {
 
 /** What happens to the cluster's members. */
 const CHANGES = ['remove', 'replace', 'leader', 'two', 'deposed', 'shrink'] as const;
-type Change = (typeof CHANGES)[number];
+/** Changes that stay unfinished for the round. Not every system can do that, so `any` leaves them out. */
+const STAGES = ['learner', 'joint'] as const;
+type Change = (typeof CHANGES)[number] | (typeof STAGES)[number];
 
 export default defineNemesis({
   name: 'membership',
   description: 'Has the leader remove nodes from the cluster and add them again, also without their data.',
   options: z.object({
     change: z
-      .enum(['any', ...CHANGES])
+      .enum(['any', ...CHANGES, ...STAGES])
       .default('any')
+      .meta({ undrawn: [...STAGES] })
       .describe(
-        'remove one node, replace it by an empty one, remove the leader or two nodes at once, ask a leader that is cut off, or shrink to one node',
+        'remove one node, replace it by an empty one, remove the leader or two nodes at once, ask a leader that is cut off, shrink to one node, or keep a node a learner or a configuration joint',
       ),
   }),
   needs: ({ change }) => (change === 'any' || change === 'deposed' ? ['remove-member', 'cut'] : ['remove-member']),
   essential: 'remove-member',
+  staysAt: ({ change }) => STAGES.find((stage) => stage === change),
   disturbsLeader: false,
   next(context) {
     const { nodes, options, random } = context;
@@ -75,6 +79,9 @@ function episodeOf(
     case 'shrink':
       // With a stopped member, the smaller cluster would have no majority.
       return removal(available.slice(0, available.length === nodes.length ? nodes.length - 1 : room), wipe);
+    case 'learner':
+    case 'joint':
+      return { faults: [{ kind: 'remove-member', nodes: [one], wipe, staysAt: change }] };
   }
 }
 

@@ -14,7 +14,15 @@ import {
 
 /** The shapes that `any` uses: after each of them, some node still hears another. */
 const SHAPES = ['halves', 'majorities-ring', 'bridge', 'isolate-one', 'isolate-leader', 'one-way'] as const;
-const ALL_SHAPES = [...SHAPES, 'isolate-all', 'leader-minority', 'tie', 'random-links', 'funnel'] as const;
+const ALL_SHAPES = [
+  ...SHAPES,
+  'isolate-all',
+  'leader-minority',
+  'tie',
+  'random-links',
+  'funnel',
+  'one-way-follower',
+] as const;
 type Shape = (typeof ALL_SHAPES)[number] | 'third';
 
 const AT_LEADER: readonly Shape[] = ['isolate-leader', 'leader-minority'];
@@ -34,7 +42,7 @@ export default defineNemesis({
     shape: z
       .enum(['any', ...ALL_SHAPES])
       .default('any')
-      .meta({ undrawn: ['funnel'] })
+      .meta({ undrawn: ['funnel', 'one-way-follower'] })
       .describe('which links to cut; in majorities-ring each node sees a majority, but no two see the same one'),
     mix: z
       .enum(['jepsen'])
@@ -142,6 +150,14 @@ function cutLinks(shape: Shape, context: NemesisContext<unknown>): Link[] | unde
       return nodes
         .filter((other) => other !== node)
         .map((other) => (deaf ? { from: other, to: node } : { from: node, to: other }));
+    }
+    case 'one-way-follower': {
+      const leader = context.leader();
+      const node = nodes.find((each) => each !== leader);
+      if (node === undefined) return undefined;
+      const isDeaf = random.chance(0.5);
+      const others = leader !== undefined && random.chance(0.5) ? [leader] : nodes.filter((other) => other !== node);
+      return others.map((other) => (isDeaf ? { from: other, to: node } : { from: node, to: other }));
     }
   }
 }

@@ -1,7 +1,8 @@
 import type { System } from '../contracts/system.js';
+import { invariant } from '../kernel/errors.js';
 import type { NodeId } from '../kernel/ids.js';
 import type { Ability, ProbeResult } from '../ports/faults.js';
-import type { MembershipChange, MembershipReply } from '../ports/membership.js';
+import type { ChangeStage, MembershipChange, MembershipReply } from '../ports/membership.js';
 import { askLeader, type LeaderPorts } from './ask-leader.js';
 import { PATIENCE_MS } from './patience.js';
 
@@ -36,28 +37,55 @@ export function membershipAbility({ name, changeMembership }: System): Ability {
  */
 export class Removal {
   private isRemoved = false;
+  private isLearner = false;
 
   constructor(
     private readonly ports: LeaderPorts,
     private readonly server: MemberServer,
-    private readonly wipe: boolean,
-  ) {}
+    private readonly fault: { readonly wipe: boolean; readonly staysAt?: ChangeStage | undefined },
+  ) {
+    const { name, changeStages = [] } = ports.system;
+    const { staysAt } = fault;
+    invariant(!staysAt || changeStages.includes(staysAt), () => `${name} has no stage ${staysAt} in \`changeStages\``);
+  }
 
-  /** Has the leader remove the server. */
-  async confirm(): Promise<ProbeResult> {
+  /** Has the leader remove the server, or take the change as far as its stage. */
+  confirm(): Promise<ProbeResult> {
+    const { staysAt } = this.fault;
+    return staysAt === 'learner' ? this.demote() : this.remove(staysAt === 'joint');
+  }
+
+  /** Has the leader do the rest, and waits until the server runs and is a full member. */
+  undo(): Promise<ProbeResult> {
+    if (this.isLearner) return this.ask('promote').then(({ confirmed, detail }) => ({ confirmed, detail }));
+    if (this.fault.staysAt !== 'joint') return this.addAgain('voter');
+    return this.remove().then(() => this.addAgain('voter'));
+  }
+
+  private async remove(staysJoint = false): Promise<ProbeResult> {
     this.server.leaves();
-    const { confirmed, detail } = await this.ask('remove');
-    this.isRemoved = confirmed;
+    const { confirmed, detail } = await this.ask('remove', staysJoint);
+    this.isRemoved = confirmed && !staysJoint;
     return { confirmed, detail };
   }
 
-  /** Has the leader add the server again, and waits until it runs and is a full member. */
-  async undo(): Promise<ProbeResult> {
-    const { server, wipe } = this;
+  private async demote(): Promise<ProbeResult> {
+    const removed = await this.remove();
+    if (!removed.confirmed) return removed;
+    const added = await this.addAgain('learner');
+    // Even an addition that was not confirmed may have been committed, so the disk must not be emptied again.
+    this.isRemoved = false;
+    this.isLearner = added.confirmed;
+    return added;
+  }
+
+  private async addAgain(role: 'voter' | 'learner'): Promise<ProbeResult> {
+    const { server } = this;
+    const { wipe } = this.fault;
     const mustBeEmpty = this.ports.system.returnsEmpty === true;
     if (mustBeEmpty && !this.isRemoved) {
       // The removal may have been committed all the same, and then the server could not return with its data.
-      const removed = await this.confirm();
+      const removed = await this.remove();
       if (!removed.confirmed) return { confirmed: false, detail: `${removed.detail}; ${server.id} may be no member` };
     }
     const returnsEmpty = this.isRemoved && (wipe || mustBeEmpty);
@@ -71,16 +99,22 @@ export class Removal {
     if (returnsEmpty) await server.empty();
     const runs = await server.returns(returnsEmpty ? (added.files ?? {}) : {});
     if (!runs.confirmed) return runs;
+    if (role === 'learner') return { confirmed: true, detail: `${added.detail} as a learner; ${runs.detail}` };
     const { confirmed, detail } = await this.ask('promote');
     return { confirmed, detail: `${added.detail}; ${runs.detail}; ${detail}` };
   }
 
-  private ask(change: MembershipChange['change']): Promise<MembershipReply> {
+  private ask(change: MembershipChange['change'], staysJoint = false): Promise<MembershipReply> {
     const { ports, server } = this;
     const { system, requests, address, clock, isChangeHopeless } = ports;
     const askedUs = clock.nowUs();
     const askOne = async (leader: NodeId): Promise<MembershipReply> => {
-      const reply = await system.changeMembership?.(requests, leader, { change, node: server.id }, address);
+      const reply = await system.changeMembership?.(
+        requests,
+        leader,
+        { change, node: server.id, ...(staysJoint && { staysJoint }) },
+        address,
+      );
       return reply ?? { confirmed: false, detail: 'not supported' };
     };
     return askLeader(ports, PATIENCE_MS.membership, askOne, () => isChangeHopeless?.(askedUs) === true);

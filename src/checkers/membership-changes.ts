@@ -70,7 +70,11 @@ export class MembershipChanges implements Checker {
     const [first] = anomalies;
     if (first) return { ...base, verdict: 'invalid', summary: `${first.title}.` };
     if (finished > 0 && unfinished === 0)
-      return { ...base, verdict: 'valid', summary: `The cluster carried out ${count(finished, 'change')} of its members.` };
+      return {
+        ...base,
+        verdict: 'valid',
+        summary: `The cluster carried out ${count(finished, 'change')} of its members.`,
+      };
     const why = this.excuse ?? 'the members were never changed';
     return { ...base, verdict: 'valid', caveat: 'not-judged', summary: `Not judged: ${why}.` };
   }
@@ -117,7 +121,8 @@ export class MembershipChanges implements Checker {
     if (standstill && this.inForce.size === 0 && timeUs > overUs)
       this.stuck.push({ overUs, anomaly: stuckChange(nodes, event, standstill, overUs) });
     this.unfinished++;
-    this.excuse ??= 'a change did not finish, but the cluster was never left alone with one leader and nobody catching up';
+    this.excuse ??=
+      'a change did not finish, but the cluster was never left alone with one leader and nobody catching up';
   }
 
   /** When the limit passes for a change that has been asked for since `askedUs`. */
@@ -139,7 +144,8 @@ function stuckChange(nodes: readonly NodeId[], event: FaultEvent, standstill: St
   const { phase, probe, timeUs, beganUs = timeUs } = event;
   const { leader, term } = standstill;
   const fromUs = Math.max(beganUs, standstill.fromUs);
-  const change = phase === 'inject' ? `take the vote from ${enumerated(nodes)}` : `make ${enumerated(nodes)} a voter again`;
+  const change =
+    phase === 'inject' ? `take the vote from ${enumerated(nodes)}` : `make ${enumerated(nodes)} a voter again`;
   return {
     kind: 'change-stuck',
     title: `${leader} did not ${change} in the next ${formatDuration(timeUs - fromUs)}, although it led a healthy cluster`,

@@ -241,6 +241,8 @@ class StatusChecker implements Checker {
     this.slowWrites.observe(event);
     if (fault.kind === 'byzantine') for (const node of fault.nodes) this.traitors.add(node);
     if (fault.kind === 'remove-member') this.observeRemoval(fault.nodes, id, phase);
+    if (fault.kind === 'remove-member' && fault.staysAt === 'learner' && phase === 'inject')
+      this.forgetFalls(fault.nodes, event.beganUs ?? 0);
     if (fault.kind === 'upgrade') for (const node of fault.nodes) this.explainFalls(this.reportsOf(node));
     if (!RESTARTS[fault.kind] || !('nodes' in fault)) return;
     for (const node of fault.nodes) {
@@ -262,6 +264,14 @@ class StatusChecker implements Checker {
       if (phase === 'inject') reports.removed.add(id);
       else reports.removed.delete(id);
     }
+  }
+
+  /** A learner has returned as a new node before the event of its fault. */
+  private forgetFalls(nodes: readonly NodeId[], sinceUs: Micros): void {
+    const isExplained = ({ node, timeUs }: Fall) => nodes.includes(node) && timeUs >= sinceUs;
+    this.falls.splice(0, this.falls.length, ...this.falls.filter((fall) => !isExplained(fall)));
+    for (const { doubtful } of this.nodes.values())
+      for (const [kind, fall] of doubtful) if (isExplained(fall)) doubtful.delete(kind);
   }
 
   /** Forgets the falls that a restart explains. */

@@ -28,6 +28,7 @@ const GROUP_OF: ReadonlyMap<string, string> = new Map(
     transferLeadership: 'administration',
     changeMembership: 'administration',
     returnsEmpty: 'administration',
+    changeStages: 'administration',
     upgrades: 'administration',
     leaderless: 'observation',
     guessesRoles: 'observation',

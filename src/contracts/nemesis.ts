@@ -2,6 +2,7 @@ import type { z } from 'zod';
 import type { NodeId } from '../kernel/ids.js';
 import type { Random } from '../kernel/random.js';
 import type { Fault, FaultKind } from '../ports/faults.js';
+import type { ChangeStage } from '../ports/membership.js';
 import type { Ignores, OptionsSchema } from './options.js';
 
 /** What a nemesis knows when it chooses the faults of a round. */
@@ -73,6 +74,8 @@ export interface Nemesis<Schema extends OptionsSchema = OptionsSchema> extends I
    * begin. Absent: false.
    */
   damagesFiles?(options: z.output<Schema>): boolean;
+  /** The `staysAt` of its `remove-member` faults. Runs of a system that lacks this stage are refused before they begin. */
+  staysAt?(options: z.output<Schema>): ChangeStage | undefined;
   /** Whether a run of some length should see at least one leader change. If it sees none, its verdict is `unknown`. */
   readonly disturbsLeader: boolean;
   /**

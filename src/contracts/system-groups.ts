@@ -1,6 +1,6 @@
 import type { NodeId } from '../kernel/ids.js';
 import type { FaultKind, ProbeResult } from '../ports/faults.js';
-import type { MembershipChange, MembershipReply } from '../ports/membership.js';
+import type { ChangeStage, MembershipChange, MembershipReply } from '../ports/membership.js';
 import type { AddressOf, Requests } from '../ports/requests.js';
 import type { Consistency } from './consistency.js';
 import type { IsolationLevel } from './isolation.js';
@@ -141,6 +141,11 @@ export interface Administration<Options> {
    * Default: false.
    */
   readonly returnsEmpty?: boolean;
+  /**
+   * The stages at which a change of the members can stay while other faults strike. `learner`: an added server has no vote
+   * until `promote`. `joint`: `changeMembership` obeys `staysJoint`. Default: none.
+   */
+  readonly changeStages?: readonly ChangeStage[];
   /** What the nemesis `upgrade` may change. Default: nothing, because nodes with different options may not agree. */
   readonly upgrades?: Upgrades<Options>;
 }

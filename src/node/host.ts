@@ -456,6 +456,7 @@ function parseClientRequest(body: unknown): ClientRequest | string {
 function parseMembershipChange(body: unknown): MembershipChange | undefined {
   if (!isObject(body) || typeof body.node !== 'string') return undefined;
   const { change, node } = body;
+  if (change === 'remove' && body.staysJoint === true) return { change, node, staysJoint: true };
   return change === 'remove' || change === 'add' || change === 'promote' ? { change, node } : undefined;
 }
 

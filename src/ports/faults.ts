@@ -1,4 +1,5 @@
 import type { NodeId } from '../kernel/ids.js';
+import type { ChangeStage } from './membership.js';
 import type { TraitorPlan } from './traitors.js';
 
 /** One direction of one connection between two nodes. */
@@ -44,9 +45,15 @@ export type Fault =
   | { readonly kind: 'transfer-leadership'; readonly nodes: readonly [NodeId] }
   /**
    * The leader is asked at once to remove each of these nodes from the cluster. The undo adds them again; with `wipe` they
-   * have lost all their data, as new machines that replace broken ones.
+   * have lost all their data, as new machines that replace broken ones. With `staysAt`, the injection goes only as far as
+   * the joint configuration, or on until the nodes are learners, and the undo does the rest.
    */
-  | { readonly kind: 'remove-member'; readonly nodes: readonly NodeId[]; readonly wipe: boolean }
+  | {
+      readonly kind: 'remove-member';
+      readonly nodes: readonly NodeId[];
+      readonly wipe: boolean;
+      readonly staysAt?: ChangeStage | undefined;
+    }
   /**
    * These nodes restart with other values of some of the system's options, such as its version. The undo restarts them with
    * the former ones.

@@ -10,7 +10,13 @@ import type { ProbeResult } from './faults.js';
 export interface MembershipChange {
   readonly change: 'remove' | 'add' | 'promote';
   readonly node: NodeId;
+  /** Of `remove`: the change stops at its joint configuration, until the leader is asked for any other change. */
+  readonly staysJoint?: true;
 }
+
+/** States within a change of the members that can be made to last: a server is a learner, or the configuration is joint. */
+export const CHANGE_STAGES = ['learner', 'joint'] as const;
+export type ChangeStage = (typeof CHANGE_STAGES)[number];
 
 /** A leader's answer. Confirmed if the change is committed, or if there was nothing to change. */
 export interface MembershipReply extends ProbeResult {

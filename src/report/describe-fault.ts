@@ -22,7 +22,7 @@ export function describeFault(fault: Fault): string {
     case 'transfer-leadership':
       return `to ${fault.nodes[0]}`;
     case 'remove-member':
-      return `${fault.nodes.join(' ')}${fault.wipe ? ', to return without data' : ''}`;
+      return `${fault.nodes.join(' ')}${fault.staysAt ? `, held at ${fault.staysAt}` : ''}${fault.wipe ? ', to return without data' : ''}`;
     case 'upgrade':
       return `${fault.nodes.join(' ')} to ${describeOptions(fault.options)}`;
     case 'byzantine': {

@@ -3,7 +3,11 @@ import type { FaultEvent } from '../history/events.js';
 import type { NodeId } from '../kernel/ids.js';
 import { type Micros, usFromMs } from '../kernel/units.js';
 import { type Clock, sleep } from '../ports/clock.js';
-import { type Fault, type Faults, type InjectedFault, nodesOf, TAKES_AWAY } from '../ports/faults.js';
+import { type Fault, type FaultKind, type Faults, type InjectedFault, nodesOf, TAKES_AWAY } from '../ports/faults.js';
+import { stageOf } from './change-stages.js';
+
+/** Time after which the undo of a held change looks again whether other faults have given its nodes back. */
+const RETRY_US = 10_000;
 
 export interface ActiveFault {
   readonly id: number;
@@ -34,6 +38,8 @@ export class FaultInjector {
   private readonly away = new Set<NodeId>();
   /** Nodes that never come back: a lasting fault has taken them, or the harness has given up adding them again. */
   private readonly gone = new Set<NodeId>();
+  /** Nodes whose change of the members stays at a stage. Any fault may hit them, except another such change. */
+  private readonly held = new Set<NodeId>();
   private lastId = 0;
   private calmUs: Micros = 0;
   private jumpedUs: Micros = 0;
@@ -64,13 +70,14 @@ export class FaultInjector {
     return sleep(clock, durationUs);
   }
 
-  isAway(node: NodeId): boolean {
-    return this.away.has(node);
+  /** @param kinds the faults that the caller may inject */
+  isAway(node: NodeId, kinds: readonly FaultKind[]): boolean {
+    return this.away.has(node) || (this.held.has(node) && kinds.includes('remove-member'));
   }
 
   /** Whether the fault would take a node away that another fault has yet to give back. */
   isBlocked(fault: Fault): boolean {
-    return takenBy(fault).some((node) => this.away.has(node) && !this.gone.has(node));
+    return takenBy(fault).some((node) => this.isAway(node, [fault.kind]) && !this.gone.has(node));
   }
 
   /** Injects a fault that stays in force to the end of the run. */
@@ -103,6 +110,10 @@ export class FaultInjector {
     const active = { id, nemesis, fault, injected };
     this.active.set(id, active);
     const { probe } = injected;
+    for (const node of stageOf(fault) && probe.confirmed ? takenBy(fault) : []) {
+      this.away.delete(node);
+      this.held.add(node);
+    }
     record({ kind: 'fault', timeUs: clock.nowUs(), beganUs, id, nemesis, phase: 'inject', fault, probe });
     return active;
   }
@@ -111,6 +122,7 @@ export class FaultInjector {
     const { clock, record, pauses } = this.context;
     if (!this.active.delete(id)) return;
     if (pauses && fault.kind === 'pause') await pauses.beforeResume(fault.nodes);
+    if (stageOf(fault) && injected.probe.confirmed) await this.takeBack(takenBy(fault));
     const beganUs = clock.nowUs();
     const probe = await this.probing(fault, injected.undo());
     this.hasLostNode ||= !probe.confirmed && takenBy(fault).length > 0;
@@ -122,6 +134,15 @@ export class FaultInjector {
       else if (!this.gone.has(node)) this.away.delete(node);
     }
     record(event);
+  }
+
+  /** The rest of a held change may empty the nodes' disks, so it must have the nodes to itself. */
+  private async takeBack(nodes: readonly NodeId[]): Promise<void> {
+    while (nodes.some((node) => this.away.has(node) && !this.gone.has(node))) await sleep(this.context.clock, RETRY_US);
+    for (const node of nodes) {
+      this.held.delete(node);
+      this.away.add(node);
+    }
   }
 
   /** A slow link or disk is in the way long before its probe ends. Other probes do not count: they may themselves wait for calm. */

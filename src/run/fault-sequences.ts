@@ -115,7 +115,7 @@ export class FaultSequences {
   private async draw(step: PlannedNemesis, victim: NodeId, random: Random): Promise<Episode | undefined> {
     const { nodes, leaderless } = this.context;
     const { options, upgrade, needsOldNode } = step;
-    const available = () => nodes.filter((node) => !this.injector.isAway(node));
+    const available = () => nodes.filter((node) => !this.injector.isAway(node, step.kinds));
     const aim = { victim, cued: victim, leader: () => victim };
     const context = {
       options,

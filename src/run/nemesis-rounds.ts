@@ -84,7 +84,7 @@ export class NemesisRounds {
       random: own,
       nodes,
       round,
-      available: () => nodes.filter((node) => !this.injector.isAway(node)),
+      available: () => nodes.filter((node) => !this.injector.isAway(node, planned.kinds)),
       leader,
       leaderless,
       isLast,

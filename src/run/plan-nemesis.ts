@@ -8,6 +8,7 @@ import type { OptionValues } from '../contracts/upgrades.js';
 import { AssayError } from '../kernel/errors.js';
 import { FAULT_KINDS, type FaultKind } from '../ports/faults.js';
 import type { RunOptions } from '../store/run-record.js';
+import { requireStage } from './change-stages.js';
 import type { Cue } from './cues.js';
 import { cannotDamageFiles } from './file-damage.js';
 import { planUpgrade, type UpgradedRun } from './plan-upgrade.js';
@@ -68,6 +69,7 @@ export function planNemesis(
   const isImpossible = kinds.length === 0 && leftOut.length > 0;
   if (isImpossible && !ifPossible) throw unsupportedNemesis(nemesis, leftOut, place, abilities);
   if (nemesis.damagesFiles?.(options) && !place.traits.virtualTime) throw cannotDamageFiles(`nemesis ${name}`);
+  if (!isImpossible) requireStage(place.system, nemesis.staysAt?.(options), `nemesis ${name}`);
   const { interval, duration } = options as RoundOptions;
   const rounds = hasOwn(nemesis, 'rounds') ? 0 : (options as RoundOptions).rounds;
   const spec = { name, options: asWritten(schema, given) };

@@ -9,6 +9,7 @@ import type { Workload } from '../contracts/workload.js';
 import { AssayError } from '../kernel/errors.js';
 import type { FaultKind } from '../ports/faults.js';
 import type { RunOptions } from '../store/run-record.js';
+import { requireStage, stageOf } from './change-stages.js';
 import { type LeftOut, leftOutOf, type PlannedNemesis, planNemesis } from './plan-nemesis.js';
 import { requirePlayable, scheduledFaults } from './plan-schedule.js';
 import { whyNotRunnable } from './unsupported-faults.js';
@@ -56,6 +57,7 @@ export async function planRun(options: RunOptions, catalogue: Catalogue): Promis
   const kinds = [...wanted, ...scheduledFaults(options).map(({ kind }) => kind)];
   const tried = await backend.abilities(system, kinds, systemOptions);
   requirePlayable({ ...options, ...names }, tried, traits.virtualTime);
+  for (const fault of scheduledFaults(options)) requireStage(system, stageOf(fault), 'the schedule');
   const planned = planWith(tried);
   const nemeses = planned.filter(({ kinds, leftOut }) => kinds.length > 0 || leftOut.length === 0);
   const unavailable = await backend.unavailable();

@@ -78,9 +78,14 @@ export class Recorder {
     const varies = event.kind === 'crash' && event.sampledStack !== undefined;
     if (varies) this.unhashed?.add(eventBytes({ ...event, sampledStack: [] }));
     const line = eventBytes(event, this.options.hasOwnSteps);
-    if (!varies) this.unhashed?.add(line);
+    if (!varies && !this.isNewerThanHashes(event)) this.unhashed?.add(line);
     if (!file) return;
     file.write(line);
     this.options.onStored?.(event, line.length);
+  }
+
+  /** Stored hashes of runs from before this step must still match. The events that it follows from are hashed. */
+  private isNewerThanHashes(event: RunEvent): boolean {
+    return event.kind === 'trace' && event.name === 'UseConfiguration' && !this.options.hasOwnSteps;
   }
 }

@@ -21,7 +21,12 @@ import { availabilityChecker, membershipChecker, statusCheckers } from './status
 export function createWorkloadAndCheckers(
   plan: RunPlan,
   random: Random,
-): { workload: WorkloadRun; checkers: IsolatedChecker[]; catchUp: CatchUp | undefined; membership: MembershipChanges | undefined } {
+): {
+  workload: WorkloadRun;
+  checkers: IsolatedChecker[];
+  catchUp: CatchUp | undefined;
+  membership: MembershipChanges | undefined;
+} {
   const { options, system, systemOptions, workload, nemeses, leftOut } = plan;
   const run = createWorkload(plan, random);
   const ofWorkload = callPlugin(`workload ${workload.name}`, () => run.checkers());
@@ -46,7 +51,9 @@ export function createWorkloadAndCheckers(
     ...traceCheckers,
     crashes(),
     ...statusCheckers(system, systemOptions, options, plan.traits),
-    ...(plannedKinds(plan).includes('remove-member') ? membershipChecker(system, systemOptions, options, plan.traits) : []),
+    ...(plannedKinds(plan).includes('remove-member')
+      ? membershipChecker(system, systemOptions, options, plan.traits)
+      : []),
     availabilityChecker(system, systemOptions, options),
     evidence({
       nemeses: nemeses.map(({ nemesis, kinds, after }) => ({ name: nemesis.name, kinds, isStep: after !== undefined })),

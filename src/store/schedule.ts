@@ -1,5 +1,6 @@
 import { z } from 'zod';
 import { type Fault, POWER_DAMAGES } from '../ports/faults.js';
+import { CHANGE_STAGES } from '../ports/membership.js';
 import { BEHAVIOURS } from '../ports/traitors.js';
 
 const nodes = z.array(z.string()).min(1).readonly();
@@ -17,7 +18,7 @@ const faultSchema: z.ZodType<Fault> = z.discriminatedUnion('kind', [
   z.object({ kind: z.literal('clock-jump'), nodes, byMs: z.number() }),
   z.object({ kind: z.literal('clock-rate'), nodes, rate: z.number().positive() }),
   z.object({ kind: z.literal('transfer-leadership'), nodes: z.tuple([z.string()]) }),
-  z.object({ kind: z.literal('remove-member'), nodes, wipe: z.boolean() }),
+  z.object({ kind: z.literal('remove-member'), nodes, wipe: z.boolean(), staysAt: z.enum(CHANGE_STAGES).optional() }),
   z.object({ kind: z.literal('upgrade'), nodes, options: z.record(z.string(), z.unknown()) }),
   z.object({ kind: z.literal('byzantine'), nodes, behaviour: z.enum(BEHAVIOURS), against: z.array(z.string()) }),
   z.object({ kind: z.literal('cut'), links }),

@@ -120,6 +120,7 @@ export default defineSystem({
   administration: {
     transferLeadership: hostedTransfer,
     changeMembership: hostedMembership,
+    changeStages: ['learner', 'joint'],
     upgrades: {
       options: ['messageVersion', 'reads', 'heartbeatMs', 'snapshotEntries', 'trailingEntries', 'mutant'],
       otherVersion: ({ messageVersion }) => ({ messageVersion: messageVersion === 1 ? '2' : '1' }),

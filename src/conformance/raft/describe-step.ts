@@ -50,6 +50,8 @@ export function describeStep(event: BuiltInStep): string {
       return `began to hand its leadership of term ${event.term} over to ${event.target}`;
     case 'ResumeLeadership':
       return `took requests again as leader of term ${event.term}`;
+    case 'UseConfiguration':
+      return `began to use the voters ${event.configuration.voters.join(', ')}`;
     case 'Send':
       return `sent ${event.to} ${describeContent(event.message)}`;
     case 'Receive':

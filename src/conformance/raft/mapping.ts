@@ -151,6 +151,8 @@ export function raftMapping(
     TransferLeadership: (node, event) =>
       input(node, event, 'TransferLeadership', { to: translation.server(event.target) }),
     ResumeLeadership: (node, event) => input(node, event, 'ResumeLeadership'),
+    // In the specification, the configuration follows from the log. `raft-safety` compares the two.
+    UseConfiguration: () => {},
   };
 
   /** A leader's message may wait for the disk while the node is deposed. That is the same as a delay in the network. */

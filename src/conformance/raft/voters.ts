@@ -60,7 +60,7 @@ export class Voters {
 
   /** Whether this is a joint configuration that the leader must replace once it is committed. */
   get mustBeLeft(): boolean {
-    return this.lists.length > 1;
+    return this.lists.length > 1 && this.configuration.held !== true;
   }
 
   /** How many more nodes a majority needs; 0 if the nodes for which `has` is true are one. */

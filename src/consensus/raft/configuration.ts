@@ -38,9 +38,13 @@ export function membersOf(configuration: Configuration): readonly NodeId[] {
   return learners.length === 0 ? votersOf(configuration) : [...votersOf(configuration), ...learners];
 }
 
-/** Whether the change has been made. In joint consensus it has not: the next configuration must follow first. */
-export function hasMade(configuration: Configuration, { change, node }: MembershipChange): boolean {
-  if (configuration.next !== undefined) return false;
+/**
+ * Whether the change has been made. In joint consensus it has not: the next configuration must follow first,
+ * unless the change is to stop there.
+ */
+export function hasMade(configuration: Configuration, { change, node, staysJoint }: MembershipChange): boolean {
+  if (configuration.next !== undefined)
+    return staysJoint === true && !configuration.next.includes(node) && configuration.held === true;
   switch (change) {
     case 'remove':
       return !membersOf(configuration).includes(node);
@@ -68,8 +72,12 @@ export function changed({ voters, learners = [] }: Configuration, { change, node
 }
 
 /** The configuration between two that have different voters (thesis §4.3). */
-export function joint({ voters }: Configuration, { voters: next, learners }: Configuration): Configuration {
-  return { voters, next, ...(learners && { learners }) };
+export function joint(
+  { voters }: Configuration,
+  { voters: next, learners }: Configuration,
+  held = false,
+): Configuration {
+  return { voters, next, ...(learners && { learners }), ...(held && { held }) };
 }
 
 /** The configuration that a joint one leads to. */

@@ -29,6 +29,16 @@ export class MembershipRequests {
     return this.requests.length === 0;
   }
 
+  /** Whether a request needs another configuration. */
+  get isWaiting(): boolean {
+    return this.requests.some(({ index }) => index === undefined);
+  }
+
+  /** Whether such a request is to stop at its joint configuration. */
+  get holdsJoint(): boolean {
+    return this.requests.some(({ index, change }) => index === undefined && change.staysJoint === true);
+  }
+
   /**
    * @param index the entry that confirms the change, if there is nothing to change
    * @returns the number of an unanswered request about the same node, which this one replaces
@@ -50,7 +60,7 @@ export class MembershipRequests {
     }
     if (next === current) return undefined;
     const hasSameVoters = next.voters.length === current.voters.length && next.voters.every(isIn(current.voters));
-    return isJoint && !hasSameVoters ? joint(current, next) : next;
+    return isJoint && !hasSameVoters ? joint(current, next, this.holdsJoint) : next;
   }
 
   /** A configuration was appended at `index`: it confirms the requests that it meets. */

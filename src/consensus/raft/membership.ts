@@ -1,3 +1,4 @@
+import type { Configuration } from '../../history/trace.js';
 import type { MembershipChange } from '../../ports/membership.js';
 import { afterJoint, configurationDigest, hasMade, membersOf, votersOf } from './configuration.js';
 import { NO_OP_DIGEST } from './log.js';
@@ -8,8 +9,11 @@ import type { Raft } from './raft.js';
 /** Membership changes (thesis §4): which configuration a node uses, and when a leader appends the next one. */
 export class Membership {
   private readonly requests = new MembershipRequests();
+  private traced: Configuration;
 
-  constructor(private readonly node: Raft) {}
+  constructor(private readonly node: Raft) {
+    this.traced = node.configuration;
+  }
 
   /** Has the leader append a configuration with this change, as soon as it may. */
   requestChange(id: number, change: MembershipChange): void {
@@ -44,6 +48,14 @@ export class Membership {
     node.quorum.count(node.configuration, node.progress);
   }
 
+  /** Called at the end of each step. */
+  traceConfiguration(): void {
+    const { configuration } = this.node;
+    if (configuration === this.traced) return;
+    this.traced = configuration;
+    this.node.trace({ name: 'UseConfiguration', configuration });
+  }
+
   /** A leader sends entries to all members, also to learners. */
   followMembers(): void {
     const { node } = this;
@@ -65,6 +77,7 @@ export class Membership {
     const { node } = this;
     const { configuration, log, commitIndex } = node;
     if (this.requests.isEmpty && configuration.next === undefined) return;
+    if (configuration.held && !this.requests.isWaiting) return;
     if (node.role !== 'leader' || node.leadershipTransfer.isTransferring) return;
     if (log.configurationIndex > commitIndex) return;
     if (commitIndex < node.noOpIndex) return;
@@ -78,7 +91,7 @@ export class Membership {
               electionTimeoutUs: node.minElectionTimeoutUs,
               progressOf: (member) => node.progress.get(member),
             },
-            node.options.membershipChanges === 'joint',
+            node.options.membershipChanges === 'joint' || this.requests.holdsJoint,
           )
         : afterJoint(configuration);
     if (next === undefined) return;

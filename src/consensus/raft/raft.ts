@@ -225,6 +225,7 @@ export class Raft implements Protocol<RaftMessage> {
   }
 
   private end(): Effect<RaftMessage>[] {
+    this.membership.traceConfiguration();
     if (!this.persistence.isIdle(this.log.lastIndex)) {
       this.persistence.flush(
         { currentTerm: this.currentTerm, votedFor: this.votedFor, log: this.log, snapshot: this.snapshot },

@@ -23,6 +23,7 @@ const configuration = z
   .object({
     voters: voters.describe('the servers that vote and whose copies of an entry count'),
     next: voters.optional().describe('in joint consensus: the voters of the next configuration'),
+    held: z.boolean().optional().describe('whether this joint configuration stays until another change is asked for'),
     learners: voters.optional().describe('servers that get all entries but do not vote'),
   })
   .readonly()
@@ -139,6 +140,9 @@ function stepsOf<Entry extends z.ZodType>(entry: Entry) {
       { term, target: node },
     ),
     ResumeLeadership: step('ResumeLeadership', 'A transfer failed, and the leader takes requests again.', { term }),
+    UseConfiguration: step('UseConfiguration', 'The node counts votes and copies by this configuration from now on.', {
+      configuration,
+    }),
     Send: step('Send', 'A message leaves the node.', { to: node, message }),
     Receive: step('Receive', 'The node starts to handle a message. The steps that result from it come later.', {
       from: node,

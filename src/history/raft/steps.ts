@@ -5,6 +5,8 @@ export interface Configuration {
   readonly voters: readonly NodeId[];
   /** In joint consensus, the voters of the next configuration. Decisions then need a majority of both. */
   readonly next?: readonly NodeId[] | undefined;
+  /** Whether this joint configuration stays until the leader is asked for another change. */
+  readonly held?: boolean | undefined;
   /** Servers that get all entries but do not vote. */
   readonly learners?: readonly NodeId[] | undefined;
 }
@@ -26,7 +28,7 @@ export type ReadHow = 'read-index' | 'lease' | 'follower';
 /**
  * Raft's steps, named as in the paper and in ongardie/raft.tla. `stateHash` is a hash of the whole state machine,
  * including the clients' sessions: a whole number below 2⁵³, in Assay's own nodes below 2³¹. Older traces lack it, and
- * also the steps `TakeSnapshot`, `ReadRequest` and `ServeRead`, and those of leadership transfers.
+ * also the steps `TakeSnapshot`, `ReadRequest` and `ServeRead`, `UseConfiguration`, and those of leadership transfers.
  *
  * `configuration` is that of the snapshot, without the entries after it. If it is absent, it is the initial one: all nodes
  * vote.
@@ -109,5 +111,7 @@ export type RaftStep =
   | { readonly name: 'TransferLeadership'; readonly term: number; readonly target: NodeId }
   /** The transfer has not succeeded in time. The leader takes requests again. */
   | { readonly name: 'ResumeLeadership'; readonly term: number }
+  /** The node counts votes and copies by this configuration from now on. A process begins with the initial one. */
+  | { readonly name: 'UseConfiguration'; readonly configuration: Configuration }
   | { readonly name: 'Send'; readonly to: NodeId; readonly message: unknown }
   | { readonly name: 'Receive'; readonly from: NodeId; readonly message: unknown };

@@ -48,10 +48,7 @@ function wordsFor(fault: Fault): Words {
     case 'transfer-leadership':
       return [`the leader is asked to hand over to ${who}`, undefined];
     case 'remove-member':
-      return [
-        `the leader is asked to remove ${who}`,
-        `the leader is asked to add ${who} again${fault.wipe ? ', with an empty disk' : ''}`,
-      ];
+      return memberWords(fault);
     case 'upgrade':
       return [`${restart} with ${describeOptions(fault.options)}`, `${restart} with the former options`];
     case 'late-requests':
@@ -67,6 +64,20 @@ function wordsFor(fault: Fault): Words {
       ];
     }
   }
+}
+
+function memberWords({ nodes, wipe, staysAt }: Extract<Fault, { readonly kind: 'remove-member' }>): Words {
+  const who = named(nodes);
+  const asked = 'the leader is asked to';
+  const disk = wipe ? ', with an empty disk' : '';
+  if (staysAt === 'learner')
+    return [`${asked} remove ${who} and add it as a learner${disk}`, `${asked} give ${who} a vote again`];
+  if (staysAt === 'joint')
+    return [
+      `${asked} stay in the joint configuration that removes ${who}`,
+      `${asked} remove ${who} and add it again${disk}`,
+    ];
+  return [`${asked} remove ${who}`, `${asked} add ${who} again${disk}`];
 }
 
 const DAMAGE_WORDS: Readonly<Record<PowerDamage, string>> = {

@@ -10,12 +10,12 @@ const DONE = { remove: 'removed', add: 'added', promote: 'gave a vote to' } as c
 export async function hostedMembership(
   requests: Requests,
   leader: NodeId,
-  { change, node }: MembershipChange,
+  { change, node, staysJoint }: MembershipChange,
 ): Promise<MembershipReply> {
   const reply = await requests.request(leader, {
     method: 'POST',
     path: '/change-membership',
-    body: { change, node },
+    body: { change, node, ...(staysJoint && { staysJoint }) },
     timeoutMs: TIMEOUT_MS,
   });
   if (reply.kind !== 'answered') return { confirmed: false, detail: `${leader}: ${reply.error}` };
@@ -30,7 +30,7 @@ export async function hostedMembership(
   }
   return {
     confirmed: true,
-    detail: `${leader} ${DONE[change]} ${node}`,
+    detail: `${leader} ${staysJoint ? 'began to remove' : DONE[change]} ${node}`,
     files: { [`/assay/data/${JOINED_FILE}`]: joinedText(Number(value)) },
   };
 }

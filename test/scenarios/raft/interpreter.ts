@@ -169,6 +169,7 @@ function describeStep(step: BuiltInStep): string | undefined {
   switch (step.name) {
     case 'Receive':
     case 'Durable':
+    case 'UseConfiguration':
       return undefined;
     case 'InitState':
       return `starts in term ${step.term} with ${step.snapshotIndex + step.log.length} entries`;

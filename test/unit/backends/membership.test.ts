@@ -30,7 +30,7 @@ async function undone(
     },
   };
   const ports = { system, nodes: ['n1'], clock: new HurriedClock(), calmFromUs: () => 0 } as unknown as LeaderPorts;
-  const removal = new Removal(ports, server, true);
+  const removal = new Removal(ports, server, { wipe: true });
   await removal.confirm();
   isUndo = true;
   return { ...(await removal.undo()), deeds };

@@ -8,7 +8,15 @@ const KILL: Fault = { kind: 'kill', nodes: ['n2'] };
 
 function fault(id: number, what: Fault, phase: FaultEvent['phase'], [from, to]: [number, number], confirmed = true) {
   const times = { beganUs: from * 1e6, timeUs: to * 1e6 };
-  return { kind: 'fault', ...times, id, nemesis: 'test', phase, fault: what, probe: { confirmed, detail: '' } } as const;
+  return {
+    kind: 'fault',
+    ...times,
+    id,
+    nemesis: 'test',
+    phase,
+    fault: what,
+    probe: { confirmed, detail: '' },
+  } as const;
 }
 
 interface Cluster {

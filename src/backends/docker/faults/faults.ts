@@ -110,7 +110,7 @@ export class DockerFaults implements Faults {
       case 'transfer-leadership':
         return injected(await transferLeadership(this.options.leader, fault.nodes[0]), async () => NOTHING_TO_UNDO);
       case 'remove-member':
-        return await this.removeMembers(fault.nodes, fault.wipe);
+        return await this.removeMembers(fault);
       case 'upgrade':
         return await this.upgrade(fault.nodes, fault.options);
       case 'byzantine':
@@ -129,11 +129,11 @@ export class DockerFaults implements Faults {
     }
   }
 
-  private async removeMembers(ids: readonly NodeId[], wipe: boolean): Promise<InjectedFault> {
+  private async removeMembers(fault: Extract<Fault, { readonly kind: 'remove-member' }>): Promise<InjectedFault> {
     const { nodes, leader, onDown } = this.options;
-    const removals = ids.map((id) => {
+    const removals = fault.nodes.map((id) => {
       const server = new ContainerMember(lookUp(nodes, id), onDown, (node) => this.processes.probeReleased(node));
-      return new Removal(leader, server, wipe);
+      return new Removal(leader, server, fault);
     });
     return injected(summarize(await Promise.all(removals.map((removal) => removal.confirm()))), async () =>
       summarize(await Promise.all(removals.map((removal) => removal.undo()))),

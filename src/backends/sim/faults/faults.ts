@@ -74,7 +74,7 @@ export class SimFaults implements Faults {
         return { confirm: () => transferLeadership(this.leader, target), undo: () => Promise.resolve(NOTHING_TO_UNDO) };
       }
       case 'remove-member':
-        return removeMembers(machines, this.leader, fault.nodes, fault.wipe);
+        return removeMembers(machines, this.leader, fault);
       case 'upgrade':
         return upgradeNodes(machines, fault.nodes, fault.options);
       case 'byzantine':

@@ -1,6 +1,6 @@
 import { invariant } from '../../../kernel/errors.js';
 import type { NodeId } from '../../../kernel/ids.js';
-import type { ProbeResult } from '../../../ports/faults.js';
+import type { Fault, ProbeResult } from '../../../ports/faults.js';
 import type { ActiveFault } from '../../active-fault.js';
 import type { LeaderPorts } from '../../ask-leader.js';
 import { type MemberServer, Removal } from '../../membership.js';
@@ -10,10 +10,10 @@ import { killNodes, probeServing } from './process-faults.js';
 export function removeMembers(
   machines: Machines,
   leader: LeaderPorts,
-  ids: readonly NodeId[],
-  wipe: boolean,
+  fault: Extract<Fault, { readonly kind: 'remove-member' }>,
 ): ActiveFault {
-  const removals = new Map(ids.map((id) => [id, new Removal(leader, memberOf(machines, id), wipe)]));
+  const { nodes: ids } = fault;
+  const removals = new Map(ids.map((id) => [id, new Removal(leader, memberOf(machines, id), fault)]));
   const each = (act: (removal: Removal | undefined) => Promise<ProbeResult> | undefined) =>
     machines.probe(ids, async ({ node }) => (await act(removals.get(node.id))) ?? { confirmed: false, detail: '' });
   return {

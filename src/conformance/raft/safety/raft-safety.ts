@@ -9,6 +9,7 @@ import { RaftReader } from '../reader.js';
 import { apply } from './apply.js';
 import { Cluster } from './cluster.js';
 import { advanceCommit, leaderCompleteness } from './commit.js';
+import { ConfigurationsInUse } from './configurations-in-use.js';
 import { durable } from './durability.js';
 import { checkDuty } from './duties.js';
 import { becomeLeader, candidacy, vote } from './elections.js';
@@ -64,6 +65,7 @@ class RaftSafety implements Checker {
   private readonly cluster: Cluster;
   private readonly servedReads: Reads;
   private readonly sticksOverRestarts: boolean;
+  private readonly inUse: ConfigurationsInUse;
   private readonly timers: Timers | undefined;
   private events = 0;
   private messages = 0;
@@ -86,6 +88,7 @@ class RaftSafety implements Checker {
       stickToLeaderUs === undefined ? undefined : stickToLeaderUs / (steadyClocks ? 1 : FASTEST_CLOCK);
     this.sticksOverRestarts = steadyClocks && leases;
     this.cluster = new Cluster(nodes, ignoresCandidatesUs, keptEntries, stickToLeader || stickToLeaderUs !== undefined);
+    this.inUse = new ConfigurationsInUse(this.cluster);
     this.timers = timeouts && new Timers(this.cluster, timeouts);
   }
 
@@ -112,6 +115,7 @@ class RaftSafety implements Checker {
         break;
       case 'Receive':
         this.messages++;
+        this.inUse.receives(node, timeUs);
         receive(cluster, node, reader, timeUs);
         break;
       case 'Append':
@@ -158,10 +162,14 @@ class RaftSafety implements Checker {
         break;
       case 'InitState':
         initState(cluster, node, event);
+        this.inUse.starts(node, timeUs);
         // The node cannot know how long ago it renewed a lease. In term 0 it has renewed none.
         if (this.sticksOverRestarts && event.term > 0) node.heardFromLeaderUs = timeUs;
         stateOfSnapshot(cluster, node, { ...event, index: event.snapshotIndex }, 'recovered', timeUs);
         this.servedReads.forget(node.id);
+        break;
+      case 'UseConfiguration':
+        this.inUse.adopts(node, event.configuration, timeUs);
         break;
       case 'TakeSnapshot':
         stateOfSnapshot(cluster, node, event, 'took', timeUs);
@@ -205,6 +213,7 @@ class RaftSafety implements Checker {
       leaders: cluster.leaders.size,
       committed: cluster.highestCommit,
       restarts: cluster.restarts,
+      ...(this.inUse.shown > 0 && { configurationsShown: this.inUse.shown }),
       ...stateFacts(cluster),
       ...this.servedReads.facts(),
       ...this.timers?.conclude(),

@@ -9,6 +9,7 @@ export const RULES = [
   'StateHash',
   'SnapshotContent',
   'SnapshotConfiguration',
+  'ConfigurationInUse',
   'ReadFreshness',
   'LeaseDisjoint',
   'VoteOnce',

@@ -175,7 +175,7 @@ export const MEMBERSHIP: readonly PatchedMutant<JudgedHint>[] = [
 --- src/consensus/raft/membership-requests.ts
 @@ next
      const hasSameVoters = next.voters.length === current.voters.length && next.voters.every(isIn(current.voters));
--    return isJoint && !hasSameVoters ? joint(current, next) : next;
+-    return isJoint && !hasSameVoters ? joint(current, next, this.holdsJoint) : next;
 +    if (isJoint && !hasSameVoters) tookEffect();
 +    return next;
    }
@@ -418,7 +418,8 @@ export const MEMBERSHIP: readonly PatchedMutant<JudgedHint>[] = [
   },
   {
     name: 'member-joint-left-only-by-its-author',
-    summary: 'only the leader that appended a joint configuration leaves it: after a change of leader, the members never change again',
+    summary:
+      'only the leader that appended a joint configuration leaves it: after a change of leader, the members never change again',
     origin: 'Raft thesis §4.3',
     patch: `
 --- src/consensus/raft/membership.ts
@@ -451,6 +452,53 @@ export const MEMBERSHIP: readonly PatchedMutant<JudgedHint>[] = [
       load: { ...BRIEF.load, timeLimitMs: 1000, rate: 20 },
       noticedBy: 'membership',
       steps: { blind: 'the specification lets a learner stay one for any time' },
+    },
+  },
+  {
+    name: 'member-snapshot-configuration-unused',
+    summary: 'a node installs a snapshot, but goes on with the configuration that it had before',
+    origin: 'Raft Figure 13; thesis §5.1',
+    patch: `
+--- src/consensus/raft/compaction.ts
+@@ installSnapshot
+     });
+-    node.membership.useConfiguration();
++    if ((node.log.configuration ?? node.initialConfiguration) !== node.configuration) tookEffect();
+   }
+`,
+    kill: {
+      ...BRIEF,
+      nemesis: 'membership:change=replace,duration=300ms,interval=200ms',
+      options: { ...FAST, snapshotEntries: 1, trailingEntries: 0 },
+      noticedBy: 'trace',
+      steps: {
+        blind: 'in the specification, the configuration follows from the log; the rule `ConfigurationInUse` compares',
+      },
+    },
+  },
+  {
+    name: 'member-learner-enlarges-majority',
+    summary: 'the size of a majority includes the learners, although their votes and copies do not count',
+    origin: 'Raft thesis §4.2.1',
+    patch: `
+--- src/consensus/raft/configuration.ts
+@@ electoratesOf
+ export function electoratesOf(
+-  { voters, next }: Configuration,
++  { voters, next, learners = [] }: Configuration,
+   self: NodeId,
+@@ electoratesOf
+     voters: list,
+-    majority: majority(list.length),
++    majority: majority(list.length + (learners.length > 0 && tookEffect() ? learners.length : 0)),
+`,
+    kill: {
+      nodes: 4,
+      nemesis: 'membership:change=learner,duration=20s,interval=10ms,kill:target=one,duration=2500ms,interval=300ms',
+      options: FAST,
+      load: { timeLimitMs: 6000, rate: 20, operationTimeoutMs: 1000 },
+      noticedBy: 'steady-service',
+      steps: { rule: 'AdvanceCommitIndex', onlyIf: 'the leader commits less than it could' },
     },
   },
 ];

@@ -39,6 +39,7 @@ const EVENTS = {
   ServeRead: ['term', 'how', 'reads', 'index'],
   TransferLeadership: ['term', 'target'],
   ResumeLeadership: ['term'],
+  UseConfiguration: [],
   State: ['role', 'term', 'votedFor', 'lastIndex', 'lastTerm', 'commitIndex', 'applied'],
   Send: [],
   Receive: [],

@@ -1,0 +1,55 @@
+import type { Configuration } from '../../../history/trace.js';
+import { type Micros, showTime } from '../../../kernel/units.js';
+import type { Voters } from '../voters.js';
+import type { Cluster } from './cluster.js';
+import type { RaftNode } from './node.js';
+
+/** Number of violations that are kept while it is unknown whether the nodes record `UseConfiguration`. */
+const KEPT = 16;
+
+interface Use {
+  readonly voters: Voters;
+  readonly sinceUs: Micros;
+  /** The configuration of the log with which it was last compared. */
+  compared: Voters | undefined;
+}
+
+/**
+ * ConfigurationInUse: when a node handles a message, it uses the latest configuration in its log or snapshot (thesis §4.1). Only
+ * a trace with some `UseConfiguration` says which one that is.
+ */
+export class ConfigurationsInUse {
+  /** Number of `UseConfiguration` steps. */
+  shown = 0;
+  private readonly uses: (Use | undefined)[] = [];
+  private readonly reports: (() => void)[] = [];
+
+  constructor(private readonly cluster: Cluster) {}
+
+  starts(node: RaftNode, sinceUs: Micros): void {
+    this.uses[node.place] = { voters: this.cluster.tree.root.voters, sinceUs, compared: undefined };
+  }
+
+  adopts(node: RaftNode, configuration: Configuration, sinceUs: Micros): void {
+    this.shown++;
+    this.uses[node.place] = { voters: this.cluster.configurations.of(configuration), sinceUs, compared: undefined };
+    for (const report of this.reports.splice(0)) report();
+  }
+
+  receives(node: RaftNode, timeUs: Micros): void {
+    const use = this.uses[node.place];
+    const { id, voters, last } = node;
+    if (use === undefined || use.compared === voters) return;
+    use.compared = voters;
+    if (use.voters.equals(voters)) return;
+    const title = `${id} used another configuration than the latest in its log`;
+    const report = () =>
+      this.cluster.report('ConfigurationInUse', title, [id], timeUs, [
+        `From ${showTime(use.sinceUs)} on, ${id} used the configuration with ${use.voters.describe()}.`,
+        `${showTime(timeUs)}: it handled a message. Its log ended at index ${last.index}, and the latest configuration up to there had ${voters.describe()}.`,
+        'A node uses that configuration at once, committed or not, and also if it is from a snapshot (thesis §4.1).',
+      ]);
+    if (this.shown > 0) report();
+    else if (this.reports.length < KEPT) this.reports.push(report);
+  }
+}
