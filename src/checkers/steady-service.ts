@@ -6,6 +6,7 @@ import { count, enumerated } from '../kernel/count.js';
 import type { NodeId } from '../kernel/ids.js';
 import { formatDuration, type Micros, msFromUs, showTime, usFromMs } from '../kernel/units.js';
 import { serviceOf } from './availability.js';
+import { ElectionTimes } from './election-times.js';
 import { LeaderChanges } from './evidence/leader-changes.js';
 import { HealthyQuorum } from './healthy-quorum.js';
 import { RealMachine } from './real-machine.js';
@@ -102,6 +103,7 @@ class SteadyServiceChecker implements Checker {
   private readonly operationTimeoutUs: Micros;
   /** Undefined in the simulator. */
   private readonly machine: RealMachine | undefined;
+  private readonly elections: ElectionTimes | undefined;
   /** When a stall ended a period. */
   private stallsUs: Micros[] = [];
   private readonly invokedUs = new Map<ProcessId, Micros>();
@@ -133,6 +135,9 @@ class SteadyServiceChecker implements Checker {
     this.backsOff = backsOff;
     this.isSharded = options.sharded === true;
     this.judgesPartialPartitions = options.partialPartitions === true && !options.isReal;
+    const { slowElections } = options;
+    const timesElections = slowElections !== undefined && !options.isReal && !this.isSharded;
+    this.elections = timesElections ? new ElectionTimes(this.electionUs, slowElections) : undefined;
     this.isTooHasty = this.isSharded && operationTimeoutMs < searchMs;
   }
 
@@ -157,9 +162,11 @@ class SteadyServiceChecker implements Checker {
         this.forgetSince(event.beganUs ?? 0);
         this.healthy.observe(event);
         this.beginPeriod(event.timeUs, event.beganUs);
+        this.elections?.observeFault(event, this.period?.keepsLeader ? this.period.quorum : undefined);
         break;
       case 'status':
         if (!this.isSharded) this.observeStatus(event);
+        this.elections?.observeStatus(event);
         break;
       case 'invoke':
         for (const service of this.servicesOf(event)) this.observeInvocation(service, event.timeUs);
@@ -182,14 +189,16 @@ class SteadyServiceChecker implements Checker {
   }
 
   conclude(): CheckResult {
-    const [first] = this.anomalies;
+    const anomalies = this.anomalies.concat(this.elections?.anomaly(this.words) ?? []);
+    const [first] = anomalies;
     const judgedUs = this.judged.reduce((sum, { fromUs, untilUs }) => sum + untilUs - fromUs, 0);
     const facts = {
       judgedMs: msFromUs(judgedUs),
       longestWaitMs: msFromUs(this.longestWaitUs),
+      ...this.elections?.facts(),
       ...(this.machine && { stalls: this.stallsUs.length }),
     };
-    const base = { checker: this.name, facts, anomalies: this.anomalies };
+    const base = { checker: this.name, facts, anomalies };
     if (first && !this.hasEnded) {
       // The event of a fault comes late, so a fault may have been the cause.
       const summary =

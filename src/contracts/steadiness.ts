@@ -8,6 +8,11 @@ export interface Steadiness {
   /** Longest time that one election, or view change, takes after the leader's last sign of life, in milliseconds. */
   readonly electionMs: number;
   /**
+   * The largest share of elections that take longer all the same, because votes split: from 0 to 1. Simulated runs with many
+   * elections check it. Default: elections are not timed.
+   */
+  readonly slowElections?: number;
+  /**
    * Whether each failed election makes the next one slower. Faults then have an effect after they end, so an outage counts only
    * if clients were served shortly before it. Default: false.
    */

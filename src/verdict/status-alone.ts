@@ -9,6 +9,7 @@ const FROM_STATUS: ReadonlySet<string> = new Set([
   'not-added',
   'needless-leader-change',
   'leader-churn',
+  'slow-elections',
 ]);
 
 export const STATUS_ALONE =

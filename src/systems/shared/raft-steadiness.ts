@@ -20,6 +20,8 @@ export function raftSteadiness(timeouts: Timeouts, nodes: number): Steadiness | 
   return {
     quorum: majority(nodes),
     electionMs: 2 * electionTimeoutMs,
+    // Votes split if two timeouts are closer together than an election takes.
+    slowElections: 0.05 + 50 / electionTimeoutMs,
     ...(preVote && { partialPartitions: true }),
     toleratedStallMs: electionTimeoutMs - heartbeatMs,
   };

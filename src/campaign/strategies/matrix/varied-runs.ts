@@ -17,6 +17,9 @@ import type { CertifyOptions } from './certify.js';
 /** Drawings for one run. The user's choices may rule out some. */
 const MAX_DRAWINGS = 10;
 
+/** Every so many runs, the next of the rare runs has its turn. Even a quick certification has room for all. */
+const RARE_EVERY = 7;
+
 /**
  * Short runs as a hunt draws them: each with its own options, cluster, clients and times of faults. What the user chose
  * stays. Only an adapter with `intolerable` has said which options are safe, so any other keeps its options, and in the simulator its nodes.
@@ -50,10 +53,10 @@ export async function planVariedRuns(
   if (checkBudgetMs !== RUN_DEFAULTS.checkBudgetMs) chosen.checkBudgetMs = checkBudgetMs;
   for (const name of LOAD_OPTIONS) if (!drawnLoad.includes(name)) chosen[name] = options[name];
 
-  const draw = async (title: string): Promise<CampaignStep | undefined> => {
+  const draw = async (title: string, rare: number | undefined): Promise<CampaignStep | undefined> => {
     for (let attempt = 0; attempt < MAX_DRAWINGS; attempt++) {
       try {
-        const drawn = await drawer.draw(hash32(`${title} #${attempt}`, options.seed % 0x1_0000_0000));
+        const drawn = await drawer.draw(hash32(`${title} #${attempt}`, options.seed % 0x1_0000_0000), rare);
         const { options: run } = await planRun({ ...drawn, ...chosen }, catalogue);
         const judgesService = (isVariable || adapts) && !isHarder(run, drawn);
         return { title, options: run, repetition: 1, keeps: 'failed', judgesService };
@@ -67,7 +70,10 @@ export async function planVariedRuns(
   const { failing } = drawer.hasGuests ? await measureGuests(drawer, options.seed, { catalogue }) : {};
   if (failing) steps.push({ title: `varied run 1 (${backend})`, options: failing, repetition: 1, keeps: 'failed' });
   for (let number = steps.length + 1; number <= options.variedRuns; number++) {
-    const step = await draw(`varied run ${number} (${backend})`);
+    const step = await draw(
+      `varied run ${number} (${backend})`,
+      number % RARE_EVERY === 0 ? number / RARE_EVERY - 1 : undefined,
+    );
     if (step) steps.push(step);
   }
   const leftOut: string[] = [];

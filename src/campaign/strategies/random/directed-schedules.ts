@@ -22,7 +22,7 @@ const CUED_RESTARTS = power({ target: 'one', cue: 'message' }, { lastsMs: [1, 50
 
 export const THROUGHOUT = { lastsMs: [10_000, 30_000], pausesMs: [1, 20] } as const;
 
-const WAITED_OUT = { lastsMs: [5000, 9000], pausesMs: [200, 3000], rounds: 1, isWaitedOut: true } as const;
+export const WAITED_OUT = { lastsMs: [5000, 9000], pausesMs: [200, 3000], rounds: 1, isWaitedOut: true } as const;
 
 const SLOW_NETWORK = packet({ kind: 'delay', links: 'all', delay: [30, 150] }, THROUGHOUT);
 

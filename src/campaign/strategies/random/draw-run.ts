@@ -20,6 +20,7 @@ import { BACKGROUNDS, DIRECTED_SCHEDULES, OUTAGE_SCHEDULES } from './directed-sc
 import { drawSequences, takesHighestRate } from './draw-sequences.js';
 import { drawLongFault } from './long-faults.js';
 import { acceptedBy, asMs, between, drawOptions, type Spread } from './option-space.js';
+import { manyElections, RARE_SCHEDULES } from './rare-schedules.js';
 import { guestScale, REAL, type Scale, SIMULATED, serverScale, UNMEASURED, waitingScale } from './scales.js';
 import { withStandIns } from './stand-ins.js';
 import { TRAITOR_SCHEDULES } from './traitor-schedules.js';
@@ -177,9 +178,15 @@ export class RunDrawer {
     }));
   }
 
-  /** The same seed gives the same options, whatever was drawn before, until it is told to {@link adapt}. */
-  draw(seed: number): Promise<RunOptions> {
+  /**
+   * The same seed gives the same options, whatever was drawn before, until it is told to {@link adapt}.
+   *
+   * @param rare which of the rare runs to make, from 0, if the system can have it. Default: a drawn one, or mostly none
+   */
+  draw(seed: number, rare?: number): Promise<RunOptions> {
     return this.firstPossible(seed, (random, isLast) => {
+      const aimed = isLast ? undefined : this.drawRare(random, rare);
+      if (aimed) return aimed;
       const fresh = this.drawFresh(random, isLast);
       if (isLast) return fresh;
       return { ...fresh, ...this.sequences(fresh, random), ...(this.quarry.longFaults && this.longFault(random)) };
@@ -397,6 +404,23 @@ export class RunDrawer {
       tempo,
     });
     return random.fork('favours').chance(FAVOURED) ? { ...drawn, ...acceptedBy(options, favours) } : drawn;
+  }
+
+  private drawRare(random: Random, chosen: number | undefined): RunOptions | undefined {
+    const { system, quarry, scale } = this;
+    const own = random.fork('rare');
+    if (!scale.rare || (chosen === undefined && !own.chance(scale.rare))) return undefined;
+    const number = chosen ?? own.int(0, RARE_SCHEDULES.length);
+    if (number === RARE_SCHEDULES.length) {
+      // The fewer nodes there are, the longer it takes until the first of them campaigns.
+      const nodes = quarry.nodes ?? Math.max(3, system.leastNodes ?? 1);
+      const elections = nodes >= 3 && manyElections(system.steadiness?.(this.chosenOptions(), nodes));
+      return elections ? { ...this.drawFresh(random, true), ...elections, nodes } : undefined;
+    }
+    const schedule = RARE_SCHEDULES[number];
+    const isPossible = ({ name, options: { change } }: DirectedNemesis) =>
+      this.supports(name) && (change === undefined || system.changeStages?.some((stage) => stage === change));
+    return schedule?.every(isPossible) ? this.drawFresh(random, false, [schedule]) : undefined;
   }
 
   /** For some runs of servers, sequences in place of the drawn faults. */

@@ -36,6 +36,8 @@ export interface Scale {
   readonly crashes?: number;
   /** Share of the runs with a contested schedule, if the nodes have a leader. Default: none. */
   readonly contests?: number;
+  /** Share of the runs with a schedule for rare states, or with very many elections. Default: none. */
+  readonly rare?: number;
   /** Share of the runs whose faults are sequences on one node. Default: none. */
   readonly sequences?: number;
   /** Share of the directed schedules that get a slow network or slow disks besides. */
@@ -73,6 +75,7 @@ export const SIMULATED: Scale = {
   runMs: { least: 600, from: 1500, to: 12_000 },
   directed: 0.7,
   outages: 0.18,
+  rare: 0.1,
   backgrounds: 0.3,
   outageFactor: 1,
   longFaults: 0.05,
@@ -193,6 +196,7 @@ export function guestScale({ electionMs, answerMs, leaderless }: Timing, promise
     runMs: { least: 5000 * tempo, from: 6000 * tempo, to: 14_000 * tempo },
     directed: 0.85,
     outages: promisesService ? 0.1 : 0,
+    rare: 0,
     crashes: 0.45,
     // Many faults are over in a moment, or leave no majority. Under a background, clients are served while one is in force.
     backgrounds: 0.6,

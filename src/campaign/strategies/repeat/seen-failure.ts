@@ -57,7 +57,12 @@ async function failureOfRun(store: ResultsStore, name: string): Promise<SeenFail
       'Name the run from which it was shrunk, or repeat the search that found it.',
     );
   }
-  const options = [{ ...relocated(storedOptions({ ...run, options: optionsToRepeat(run) }), run), judgesService: inItsCampaign(folder)?.judgesService }];
+  const options = [
+    {
+      ...relocated(storedOptions({ ...run, options: optionsToRepeat(run) }), run),
+      judgesService: inItsCampaign(folder)?.judgesService,
+    },
+  ];
   return {
     id: run.id,
     causes: [causeNameOf(run) ?? 'violation'],

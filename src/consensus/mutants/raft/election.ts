@@ -412,6 +412,27 @@ export const ELECTION: readonly PatchedMutant<JudgedHint>[] = [
     },
   },
   {
+    name: 'elect-timeout-waited-twice',
+    summary:
+      'a follower lets its election timeout pass twice before it campaigns, so every election takes twice as long',
+    origin: 'Raft §5.2, §9.3',
+    patch: `
+--- src/consensus/raft/election.ts
+@@ postponeElection
+   postponeElection(): void {
+-    this.electionDeadlineUs = this.node.nowUs + this.electionTimeoutUs;
++    tookEffect();
++    this.electionDeadlineUs = this.node.nowUs + 2 * this.electionTimeoutUs;
+`,
+    kill: {
+      nodes: 3,
+      nemesis: 'kill:target=leader,duration=1500ms,interval=1s',
+      load: { timeLimitMs: 200_000, rate: 3, concurrency: 3 },
+      noticedBy: 'steady-service',
+      steps: { blind: 'steps have no durations', safety: 'TimelyElection' },
+    },
+  },
+  {
     name: 'elect-timer-reset-by-any-request',
     summary:
       'a refused request for a vote restarts the election timer: a node that cannot win keeps the others waiting',
