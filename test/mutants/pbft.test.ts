@@ -23,7 +23,7 @@ describe('known bugs of PBFT in the simulator', () => {
 });
 
 it('a timeout that does not grow shows in the trace, even if the cluster recovers', async () => {
-  const mutant = PBFT_MUTANTS.find(({ bug }) => bug === 'noBackOff');
+  const mutant = PBFT_MUTANTS.find(({ name }) => name === 'pbft-vc-no-timeout-backoff');
   if (mutant === undefined) throw new Error('no such mutant');
   const kill = {
     nemesis: 'packet:kind=delay,links=all,delay=150ms,interval=50ms',

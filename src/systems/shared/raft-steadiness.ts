@@ -21,7 +21,7 @@ export function raftSteadiness(timeouts: Timeouts, nodes: number): Steadiness | 
     quorum: majority(nodes),
     electionMs: 2 * electionTimeoutMs,
     // Votes split if two timeouts are closer together than an election takes.
-    slowElections: 0.05 + 50 / electionTimeoutMs,
+    slowElections: 0.04 + 30 / electionTimeoutMs,
     ...(preVote && { partialPartitions: true }),
     toleratedStallMs: electionTimeoutMs - heartbeatMs,
   };

@@ -44,8 +44,8 @@ export const RARE_SCHEDULES: readonly DirectedSchedule[] = [
   [partition({ shape: 'one-way-follower' }, { ...WAITED_OUT, favours: STEADY })],
 ];
 
-/** So many show that half of the elections are slow, where a seventh may be. */
-const ELECTIONS = 90;
+/** So many show that half of the elections are slow, where a tenth may be. */
+const ELECTIONS = 60;
 
 /** Kills one leader after the other, to time the elections. Undefined unless the system promises that few of them are slow. */
 export function manyElections(steadiness: Steadiness | undefined): Partial<RunOptions> | undefined {

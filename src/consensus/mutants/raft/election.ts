@@ -427,7 +427,7 @@ export const ELECTION: readonly PatchedMutant<JudgedHint>[] = [
     kill: {
       nodes: 3,
       nemesis: 'kill:target=leader,duration=1500ms,interval=1s',
-      load: { timeLimitMs: 200_000, rate: 3, concurrency: 3 },
+      load: { timeLimitMs: 150_000, rate: 3, concurrency: 3 },
       noticedBy: 'steady-service',
       steps: { blind: 'steps have no durations', safety: 'TimelyElection' },
     },
