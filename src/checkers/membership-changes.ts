@@ -9,27 +9,30 @@ export const MEMBERSHIP = 'membership';
 /** However short the timeouts, the limit spans so many requests for the nodes' status that it is known who is catching up. */
 const LEAST_LIMIT_MS = 5000;
 
+/** Factor for the limit if the cluster has no lasting leader: several elections in a row may fail. */
+const WITHOUT_LEADER = 4;
+
 /** A node that receives a snapshot shows no progress until it has all of it. It gets this much time for each entry. */
 const SNAPSHOT_US_PER_ENTRY = 20_000;
 
-/** A time in which one node has led, no fault has changed and nobody has been catching up. */
-interface Standstill {
-  readonly fromUs: Micros;
-  readonly leader: NodeId;
+interface Leadership {
+  readonly node: NodeId;
   readonly term: number;
-  /** The leader's commit index at each of its answers. */
-  readonly commits: { readonly timeUs: Micros; readonly index: number }[];
+  readonly sinceUs: Micros;
 }
 
-interface Stuck {
-  readonly anomaly: Anomaly;
-  /** When the limit had passed. */
+/** A time in which the cluster has had no excuse for leaving a change undone. */
+interface Standstill {
+  readonly fromUs: Micros;
+  /** When the limit passes. */
   readonly overUs: Micros;
+  /** Who has led all the time. */
+  readonly leadership?: Leadership;
 }
 
 /**
  * Checks that a healthy cluster carries out each change of its members. The time of a change counts only while no other fault is
- * in force, one node leads, and no node is catching up: a leader need not promote a learner that never gets level (thesis §4.2.1).
+ * in force and no node is catching up: a leader need not promote a learner that never gets level (thesis §4.2.1).
  */
 export class MembershipChanges implements Checker {
   readonly name = MEMBERSHIP;
@@ -40,15 +43,26 @@ export class MembershipChanges implements Checker {
   private readonly logs = new Map<NodeId, { readonly index: number; readonly behind: number }>();
   /** The index that a node has unless it is behind, and the leader's latest last index. */
   private level = { index: 0, lastIndex: 0 };
-  private standstill: Standstill | undefined;
+  private leadership: Leadership | undefined;
+  /** When a node last reported that it leads. */
+  private ledUs: Micros = 0;
+  /** Since when no fault has changed and nobody has been catching up, and the commit indexes that leaders have reported since. */
+  private calmUs: Micros = 0;
+  private commits: { readonly timeUs: Micros; readonly index: number }[] = [];
   /** Why the cluster may not be healthy any more. */
   private excuse: string | undefined;
-  private stuck: Stuck[] = [];
+  private stuck: { readonly anomaly: Anomaly; readonly overUs: Micros }[] = [];
   private finished = 0;
   private unfinished = 0;
 
-  /** @param limitMs how long the system's timeouts may delay a change */
-  constructor(limitMs: number) {
+  /**
+   * @param limitMs how long the system's timeouts may delay a change under one leader
+   * @param keepsLeader false if a removed node may depose one leader after the other (thesis §4.2.3)
+   */
+  constructor(
+    limitMs: number,
+    private readonly keepsLeader = false,
+  ) {
     this.limitUs = usFromMs(Math.max(LEAST_LIMIT_MS, limitMs));
   }
 
@@ -60,7 +74,7 @@ export class MembershipChanges implements Checker {
 
   /** Whether to wait no longer for a change that has been asked for since `askedUs` without any fault: it is stuck, or an earlier one was. */
   isHopeless(askedUs: Micros, nowUs: Micros): boolean {
-    return this.stuck.length > 0 || nowUs > this.overUs(askedUs);
+    return this.stuck.length > 0 || this.overdue(askedUs, nowUs) !== undefined;
   }
 
   conclude(): CheckResult {
@@ -69,25 +83,21 @@ export class MembershipChanges implements Checker {
     const base = { checker, anomalies, facts: { changes: finished + unfinished, unfinished } };
     const [first] = anomalies;
     if (first) return { ...base, verdict: 'invalid', summary: `${first.title}.` };
-    if (finished > 0 && unfinished === 0)
-      return {
-        ...base,
-        verdict: 'valid',
-        summary: `The cluster carried out ${count(finished, 'change')} of its members.`,
-      };
+    const done = `The cluster carried out ${count(finished, 'change')} of its members.`;
+    if (finished > 0 && unfinished === 0) return { ...base, verdict: 'valid', summary: done };
     const why = this.excuse ?? 'the members were never changed';
     return { ...base, verdict: 'valid', caveat: 'not-judged', summary: `Not judged: ${why}.` };
   }
 
   private observeStatus({ node, timeUs, status }: StatusEvent): void {
     const { role, term = 0, commitIndex = 0, lastIndex: index = commitIndex } = status;
-    const known = this.standstill;
+    const known = this.leadership;
     const leads = status.up && role === 'leader';
-    if (leads && (known === undefined || term > known.term))
-      this.standstill = { fromUs: timeUs, leader: node, term, commits: [] };
-    else if (!leads && node === known?.leader) this.standstill = undefined;
-    if (node === this.standstill?.leader) {
-      this.standstill.commits.push({ timeUs, index: commitIndex });
+    if (leads) this.ledUs = timeUs;
+    if (leads && (known === undefined || term > known.term)) this.leadership = { node, term, sinceUs: timeUs };
+    else if (!leads && node === known?.node) this.leadership = undefined;
+    if (node === this.leadership?.node) {
+      this.commits.push({ timeUs, index: commitIndex });
       this.level = { index: Math.max(commitIndex, this.level.lastIndex), lastIndex: index };
       this.logs.delete(node);
     } else if (status.up) {
@@ -116,46 +126,55 @@ export class MembershipChanges implements Checker {
       this.finished++;
       return;
     }
-    const { standstill } = this;
-    const overUs = this.overUs(beganUs);
-    if (standstill && this.inForce.size === 0 && timeUs > overUs)
-      this.stuck.push({ overUs, anomaly: stuckChange(nodes, event, standstill, overUs) });
+    const standstill = this.inForce.size === 0 ? this.overdue(beganUs, timeUs) : undefined;
+    if (standstill) this.stuck.push({ overUs: standstill.overUs, anomaly: stuckChange(nodes, event, standstill) });
     this.unfinished++;
-    this.excuse ??=
-      'a change did not finish, but the cluster was never left alone with one leader and nobody catching up';
+    this.excuse ??= 'a change did not finish, but faults, elections or nodes that were catching up may explain that';
   }
 
-  /** When the limit passes for a change that has been asked for since `askedUs`. */
-  private overUs(askedUs: Micros): Micros {
-    const { standstill } = this;
-    if (standstill === undefined || this.excuse !== undefined) return Number.POSITIVE_INFINITY;
-    const fromUs = Math.max(askedUs, standstill.fromUs);
-    const isAnyBehind = [...this.logs.values()].some(({ behind }) => behind > 1);
-    const entries = isAnyBehind ? (standstill.commits.find(({ timeUs }) => timeUs >= fromUs)?.index ?? Infinity) : 0;
-    return fromUs + this.limitUs + entries * SNAPSHOT_US_PER_ENTRY;
+  /** Undefined unless the limit has passed for a change that has been asked for since `askedUs`. */
+  private overdue(askedUs: Micros, nowUs: Micros): Standstill | undefined {
+    const { leadership, limitUs } = this;
+    if (this.excuse !== undefined) return undefined;
+    const calmUs = Math.max(askedUs, this.calmUs);
+    const fromUs = Math.max(calmUs, leadership?.sinceUs ?? nowUs);
+    const overUs = fromUs + limitUs + this.snapshotUs(fromUs);
+    if (leadership && nowUs > overUs) return { fromUs, overUs, leadership };
+    const withoutUs = this.keepsLeader ? calmUs : Math.max(calmUs, this.ledUs);
+    const laterUs = withoutUs + WITHOUT_LEADER * limitUs + this.snapshotUs(fromUs);
+    return nowUs > laterUs ? { fromUs: withoutUs, overUs: laterUs } : undefined;
   }
 
-  private beginAnew(fromUs: Micros): void {
-    this.standstill &&= { ...this.standstill, fromUs, commits: [] };
+  /** The time for a snapshot that a leader began to send at `fromUs`, if any node may need one. */
+  private snapshotUs(fromUs: Micros): Micros {
+    if (![...this.logs.values()].some(({ behind }) => behind > 1)) return 0;
+    return SNAPSHOT_US_PER_ENTRY * (this.commits.find(({ timeUs }) => timeUs >= fromUs) ?? this.level).index;
+  }
+
+  private beginAnew(timeUs: Micros): void {
+    this.calmUs = timeUs;
+    this.commits = [];
   }
 }
 
-function stuckChange(nodes: readonly NodeId[], event: FaultEvent, standstill: Standstill, overUs: Micros): Anomaly {
+function stuckChange(nodes: readonly NodeId[], event: FaultEvent, { fromUs, overUs, leadership }: Standstill): Anomaly {
   const { phase, probe, timeUs, beganUs = timeUs } = event;
-  const { leader, term } = standstill;
-  const fromUs = Math.max(beganUs, standstill.fromUs);
-  const change =
-    phase === 'inject' ? `take the vote from ${enumerated(nodes)}` : `make ${enumerated(nodes)} a voter again`;
+  const who = enumerated(nodes);
+  const change = phase === 'inject' ? `take the vote from ${who}` : `make ${who} a voter again`;
+  const failed = `did not ${change} in the next ${formatDuration(timeUs - fromUs)}`;
+  const led = leadership ? `${leadership.node} led term ${leadership.term}` : 'no node led for long';
   return {
     kind: 'change-stuck',
-    title: `${leader} did not ${change} in the next ${formatDuration(timeUs - fromUs)}, although it led a healthy cluster`,
+    title: leadership
+      ? `${leadership.node} ${failed}, although it led a healthy cluster`
+      : `the cluster kept no leader and ${failed}, although it was healthy`,
     story: [
-      `From ${showTime(beganUs)} on, the leader was asked again and again to ${change}.`,
-      `From ${showTime(fromUs)} on, ${leader} led term ${term}, no other fault was in force, and no node was catching up.`,
+      `From ${showTime(beganUs)} on, whoever led was asked again and again to ${change}.`,
+      `From ${showTime(fromUs)} on, ${led}, no other fault was in force, and no node was catching up.`,
       `${showTime(timeUs)}: the change had not finished (${probe.detail}). The limit is ${formatDuration(overUs - fromUs)}.`,
     ],
     operations: [],
-    nodes: [...new Set([leader, ...nodes])],
+    nodes: [...new Set([...(leadership ? [leadership.node] : []), ...nodes])],
     // A story ends where the standstill begins: nothing after that explains it.
     fromUs,
     toUs: fromUs,

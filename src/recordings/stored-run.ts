@@ -33,7 +33,7 @@ export async function openStoredRun(folder: string, all: Catalogue): Promise<Sto
   const nodes = runNodes(options);
   const traits = traitsOf(options.backend, catalogue);
   // Only the history says which faults have disturbed the nodes' timers.
-  const virtualTime = traits.virtualTime && existsSync(recordedFile(join(folder, HISTORY_FILE)));
+  const virtualTime = record.virtualTime === true && existsSync(recordedFile(join(folder, HISTORY_FILE)));
   const context = { nodes, options: systemOptions, inOrder: traits.orderedTraces, steadyClocks, virtualTime };
   const traceCheckers = system.traceCheckers(context);
   return { record, catalogue, system, systemOptions, nodes, traits, traceCheckers, needsFaults: virtualTime };

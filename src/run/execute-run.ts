@@ -378,6 +378,7 @@ class Run {
       ...(this.ownSteps && { ownSpecification: this.ownSteps.specification }),
       ...(mutant && { mutant }),
       ...(hasSteadyClocks(this.plan) && { steadyClocks: true }),
+      ...(this.plan.traits.virtualTime && { virtualTime: true }),
       ...(nodeTraitsOf(system).program && { workingFolder: process.cwd() }),
       startedAt: this.startedAt.toISOString(),
       finished,

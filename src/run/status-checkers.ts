@@ -50,11 +50,13 @@ export function statusCheckers(
 export function membershipChecker(
   system: System,
   systemOptions: Record<string, unknown>,
-  { schedule, judgesChanges = schedule?.shows === undefined }: Pick<RunOptions, 'schedule' | 'judgesChanges'>,
+  options: Pick<RunOptions, 'nodes' | 'schedule' | 'judgesChanges'>,
   { virtualTime }: BackendTraits,
 ): MembershipChanges[] {
+  const { nodes, schedule, judgesChanges = schedule?.shows === undefined } = options;
+  const keepsLeader = system.steadiness?.(systemOptions, nodes)?.partialPartitions;
   const limitMs = virtualTime && judgesChanges ? system.membershipChangeMs?.(systemOptions) : undefined;
-  return limitMs === undefined ? [] : [new MembershipChanges(limitMs)];
+  return limitMs === undefined ? [] : [new MembershipChanges(limitMs, keepsLeader)];
 }
 
 /** The check that the cluster recovers, for a run and for judging its files again. */

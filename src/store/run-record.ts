@@ -154,6 +154,8 @@ export const runRecordSchema = z.object({
   mutant: z.object({ name: z.string(), summary: z.string(), origin: z.string(), patch: z.string() }).optional(),
   /** True if the checkers of the trace could take the run's time for that of the nodes' clocks. */
   steadyClocks: z.boolean().optional(),
+  /** Whether the checkers of its trace could judge timers. Absent in runs from before they did. */
+  virtualTime: z.boolean().optional(),
   /** The folder from which the paths in the options count. Only if the nodes are programs. */
   workingFolder: z.string().optional(),
   /** ISO time of the start. */
@@ -190,7 +192,7 @@ export const runRecordSchema = z.object({
   facts: z.record(z.string(), z.string()),
   /** The command that repeats the run. */
   replay: z.string(),
-  /** SHA-256 of all events. Only in the simulator, where equal seeds give equal hashes. */
+  /** SHA-256 of all events but `UseConfiguration`. Only in the simulator, where equal seeds give equal hashes. */
   streamHash: z.string().optional(),
   /** Failure of the harness. A run with an error is never valid. */
   error: z.object({ code: z.string(), message: z.string(), wayOut: z.string().optional() }).optional(),

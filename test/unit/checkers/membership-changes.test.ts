@@ -23,11 +23,12 @@ interface Cluster {
   /** What differs in the status of the leader n1 and of the learner n3, by seconds. Both logs end at 100. */
   readonly leader?: (seconds: number) => Partial<NodeStatus>;
   readonly learner?: (seconds: number) => Partial<NodeStatus>;
+  readonly keepsLeader?: boolean;
   readonly others?: readonly RunEvent[];
 }
 
 /** n3 is removed at 1 s. Its promotion is asked for from 2 s on, and given up at `untilSeconds`. */
-function judged(untilSeconds: number, { leader, learner, others = [] }: Cluster = {}) {
+function judged(untilSeconds: number, { leader, learner, keepsLeader, others = [] }: Cluster = {}) {
   const events: RunEvent[] = [fault(1, REMOVAL, 'inject', [1, 1]), fault(1, REMOVAL, 'heal', [2, untilSeconds], false)];
   const level = { up: true, term: 1, commitIndex: 100, lastIndex: 100 };
   for (let seconds = 0; seconds < untilSeconds; seconds += 0.25) {
@@ -35,7 +36,7 @@ function judged(untilSeconds: number, { leader, learner, others = [] }: Cluster 
     events.push({ ...at, node: 'n1', status: { ...level, role: 'leader', ...leader?.(seconds) } });
     events.push({ ...at, node: 'n3', status: { ...level, role: 'follower', ...learner?.(seconds) } });
   }
-  const checker = new MembershipChanges(10_000);
+  const checker = new MembershipChanges(10_000, keepsLeader);
   for (const event of [...events, ...others].sort((left, right) => left.timeUs - right.timeUs)) checker.observe(event);
   return checker.conclude();
 }
@@ -53,10 +54,16 @@ describe('a change of the members that does not finish', () => {
     expect([judged(13.9, { learner }).verdict, judged(14.1, { learner }).verdict]).toEqual(['valid', 'invalid']);
   });
 
+  it('gets four times as long without a leader, or with changing ones if removed nodes cannot depose them', () => {
+    const changing = (seconds: number) => ({ term: 1 + Math.floor(seconds / 8) });
+    const clusters: Cluster[] = [{ leader: () => ({ role: 'candidate' }) }, { leader: changing, keepsLeader: true }];
+    expect(clusters.map((cluster) => judged(41.9, cluster).verdict)).toEqual(['valid', 'valid']);
+    expect(clusters.map((cluster) => judged(42.1, cluster).verdict)).toEqual(['invalid', 'invalid']);
+    expect(judged(60, { leader: changing }).verdict).toBe('valid');
+  });
+
   it.each<[string, Cluster]>([
     ['the learner is catching up', { learner: (seconds) => ({ lastIndex: Math.floor(seconds) }) }],
-    ['leaders change', { leader: (seconds) => ({ term: 1 + Math.floor(seconds / 8) }) }],
-    ['nobody leads', { leader: () => ({ role: 'candidate' }) }],
     ['another fault is in force', { others: [fault(2, KILL, 'inject', [3, 3])] }],
     ['another fault has just ended', { others: [fault(2, KILL, 'inject', [3, 3]), fault(2, KILL, 'heal', [21, 21])] }],
     ['the event of another fault comes late', { others: [fault(2, KILL, 'inject', [5, 31])] }],
