@@ -76,6 +76,7 @@ const THIS_MACHINE: Machine = {
 export class Headroom {
   private running = 0;
   private waiting = 0;
+  private readonly starting = new Set<symbol>();
   private latestStartMs = Number.NEGATIVE_INFINITY;
 
   constructor(
@@ -89,9 +90,13 @@ export class Headroom {
     return this.waiting === 0 && this.admits();
   }
 
-  /** Says that the nodes of a run have not started yet, so that its load does not show. */
-  noteStarting(): void {
-    this.latestStartMs = this.machine.nowMs();
+  /** For a run whose load does not show before its nodes have started. Its start counts from the first call of the returned function. */
+  noteStarting(): () => void {
+    const run = Symbol();
+    this.starting.add(run);
+    return () => {
+      if (this.starting.delete(run)) this.latestStartMs = this.machine.nowMs();
+    };
   }
 
   /** Begins the run as soon as there is room for it. */
@@ -110,6 +115,7 @@ export class Headroom {
 
   private admits(): boolean {
     const { machine, running } = this;
-    return this.admission(machine, running, machine.nowMs() - this.latestStartMs) && running < this.most;
+    const sinceMs = this.starting.size > 0 ? 0 : machine.nowMs() - this.latestStartMs;
+    return this.admission(machine, running, sinceMs) && running < this.most;
   }
 }

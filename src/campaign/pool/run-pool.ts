@@ -147,10 +147,8 @@ export class RunPool implements Pool {
       : setTimeout(() => kill.abort(`the run did not end within ${LONGEST_RUN_MS / 1000} s`), LONGEST_RUN_MS);
     const stop = () => (channel ? channel.port1.postMessage('stop') : kill.abort('the run was interrupted'));
     if (!job.request.observes) channel?.port1.on('message', onProgress);
-    if (job.isAmongServers) {
-      const headroom = this.headroomOf(job.request);
-      channel?.port1.on('message', ({ phase }: Progress) => phase === 'starting' && headroom?.noteStarting());
-    }
+    const started = job.isAmongServers ? this.headroomOf(job.request)?.noteStarting() : undefined;
+    if (started) channel?.port1.on('message', ({ phase }: Progress) => phase !== 'starting' && started());
     if (signal.aborted) stop();
     signal.addEventListener('abort', stop);
     try {
@@ -164,6 +162,7 @@ export class RunPool implements Pool {
         `The other runs are kept, and --resume continues with them; --jobs 1 needs no threads. The run was: ${replayCommand(job.request.options)}`,
       );
     } finally {
+      started?.();
       clearTimeout(timer);
       signal.removeEventListener('abort', stop);
       channel?.port1.close();

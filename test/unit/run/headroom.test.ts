@@ -39,7 +39,9 @@ it('servers get company only if the cores suffice for one more like them, and no
   state.coreShare = 0.5;
   expect(startedIn(60)).toBe(1);
   state.coreShare = 0.4;
-  headroom.noteStarting();
+  const started = headroom.noteStarting();
+  expect(startedIn(60)).toBe(0);
+  started();
   expect(startedIn(1.5)).toBe(0);
   expect(startedIn(4)).toBe(2);
   state.coreShare = 0.7;
