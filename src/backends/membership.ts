@@ -59,7 +59,7 @@ export class Removal {
   undo(): Promise<ProbeResult> {
     if (this.isLearner) return this.ask('promote').then(({ confirmed, detail }) => ({ confirmed, detail }));
     if (this.fault.staysAt !== 'joint') return this.addAgain('voter');
-    return this.remove().then(() => this.addAgain('voter'));
+    return this.remove().then((removed) => (removed.confirmed ? this.addAgain('voter') : removed));
   }
 
   private async remove(staysJoint = false): Promise<ProbeResult> {

@@ -158,9 +158,8 @@ export class MembershipChanges implements Checker {
 }
 
 function stuckChange(nodes: readonly NodeId[], event: FaultEvent, { fromUs, overUs, leadership }: Standstill): Anomaly {
-  const { phase, probe, timeUs, beganUs = timeUs } = event;
-  const who = enumerated(nodes);
-  const change = phase === 'inject' ? `take the vote from ${who}` : `make ${who} a voter again`;
+  const { probe, timeUs, beganUs = timeUs } = event;
+  const change = changeOf(enumerated(nodes), event);
   const failed = `did not ${change} in the next ${formatDuration(timeUs - fromUs)}`;
   const led = leadership ? `${leadership.node} led term ${leadership.term}` : 'no node led for long';
   return {
@@ -179,4 +178,10 @@ function stuckChange(nodes: readonly NodeId[], event: FaultEvent, { fromUs, over
     fromUs,
     toUs: fromUs,
   };
+}
+
+function changeOf(who: string, { phase, fault }: FaultEvent): string {
+  if (fault.kind === 'remove-member' && fault.staysAt === 'joint')
+    return phase === 'inject' ? `begin to remove ${who}` : `remove ${who} and add it again`;
+  return phase === 'inject' ? `take the vote from ${who}` : `make ${who} a voter again`;
 }

@@ -2,6 +2,7 @@ import { run } from 'assay';
 import { describe, expect, it } from 'vitest';
 import { FAST } from '../../../src/consensus/mutants/raft/triggers.js';
 import { optionsToRepeat } from '../../../src/run/relocated.js';
+import { runChanged } from '../../support/changed-raft.js';
 import { violated } from '../../support/mutants.js';
 
 const OPTIONS = {
@@ -23,4 +24,13 @@ describe('a promotion that never ends', () => {
     expect([stored.verdict, stored.durationUs > 60e6]).toEqual(['unknown', true]);
     expect(optionsToRepeat({ ...stored, options })).toEqual(stored.options);
   });
+});
+
+it('a joint configuration that is never left is a violation after one limit, not one for each step', async () => {
+  const held = '    if (configuration.held && !this.requests.isWaiting) return;';
+  const record = await runChanged(['membership', held, '    if (configuration.held) return;'], {
+    ...{ nodes: 3, options: FAST, load: { timeLimitMs: 1000, rate: 5 } },
+    nemesis: 'membership:change=joint,duration=200ms,interval=200ms',
+  });
+  expect([violated(record), record.durationUs < 12e6]).toEqual([['membership'], true]);
 });
