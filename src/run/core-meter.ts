@@ -16,7 +16,7 @@ export class CoreMeter {
   /** @param windowMs over how much time the share is averaged */
   constructor(private readonly windowMs: number) {}
 
-  /** From 0 to 1. Work with a low priority gives way, so it does not count. */
+  /** From 0 to 1. */
   share(): number {
     const [first = read(), last = first] = [this.readings[0], this.readings.at(-1)];
     return last.allMs > first.allMs ? (last.busyMs - first.busyMs) / (last.allMs - first.allMs) : 0;
@@ -35,6 +35,6 @@ export class CoreMeter {
 
 function read(): { readonly busyMs: number; readonly allMs: number } {
   const times = cpus().map((core) => core.times);
-  const busyMs = times.reduce((sum, { user, sys, irq }) => sum + user + sys + irq, 0);
-  return { busyMs, allMs: times.reduce((sum, { idle, nice }) => sum + idle + nice, busyMs) };
+  const busyMs = times.reduce((sum, { user, nice, sys, irq }) => sum + user + nice + sys + irq, 0);
+  return { busyMs, allMs: times.reduce((sum, { idle }) => sum + idle, busyMs) };
 }

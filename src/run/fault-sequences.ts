@@ -19,6 +19,7 @@ interface SequencesContext {
   readonly leaderless: boolean;
   /** The longest wait for a cluster to serve. */
   readonly recoveryMs: number;
+  readonly startTimeoutMs: number | undefined;
   readonly note: (text: string) => void;
   readonly signal: AbortSignal;
 }
@@ -84,7 +85,7 @@ export class FaultSequences {
     try {
       for (const [place, step] of sequence.entries()) {
         const previous = played.at(-1);
-        if (previous && step.after === 'heal') await Promise.all(healing(played));
+        if (previous && step.after === 'heal') await this.untilHealed(played);
         if (previous && step.after === 'election') {
           const successor = () => leaders().find((node) => node !== victim);
           await this.until(() => successor() !== undefined || previous.isReleased, this.context.recoveryMs);
@@ -101,7 +102,7 @@ export class FaultSequences {
         if (place === 0) victim = onlyNodeOf(episode) ?? victim;
         played.push(await this.inject(step, episode, victim, previous, random.fork(`pace ${place}`)));
       }
-      await Promise.all(healing(played));
+      await this.untilHealed(played);
       for (const step of played.toReversed()) {
         step.mayEnd = true;
         await step.healed;
@@ -110,6 +111,23 @@ export class FaultSequences {
       // After an error or an interruption, no step may wait for ever.
       for (const step of played) step.mayEnd = true;
     }
+  }
+
+  /** A correct node may be unable to restart under the faults that wait for the end. So they end early if it takes too long. */
+  private async untilHealed(played: readonly Played[]): Promise<void> {
+    const { recoveryMs, startTimeoutMs = 0, note, signal } = this.context;
+    const lasting = played.filter(({ waitsForEnd, mayEnd }) => waitsForEnd && !mayEnd);
+    let isHealed = false;
+    const watch = async (): Promise<void> => {
+      await this.until(() => isHealed || played.every(({ waitsForEnd, isReleased }) => waitsForEnd || isReleased));
+      if ((await this.until(() => isHealed, recoveryMs + startTimeoutMs / 4)) || signal.aborted) return;
+      note('a node does not come back under the faults with until=end, so these end early');
+      for (const step of lasting) step.mayEnd = true;
+    };
+    if (lasting.length > 0) void watch();
+    await Promise.all(healing(played)).finally(() => {
+      isHealed = true;
+    });
   }
 
   private async draw(step: PlannedNemesis, victim: NodeId, random: Random): Promise<Episode | undefined> {

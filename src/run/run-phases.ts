@@ -115,6 +115,7 @@ export class RunPhases {
     this.sequences = new FaultSequences(
       {
         ...{ clock, nodes, note, signal, random: random.fork('sequences'), recoveryMs: plan.options.recoveryMs },
+        startTimeoutMs: plan.options.startTimeoutMs,
         leaders: () => this.poller.leaders(),
         leaderless: isLeaderless(plan),
       },

@@ -139,6 +139,7 @@ export class DockerCluster implements Cluster {
       sidecars: this.sidecars,
       peerPorts: serverOf(system).peerPorts,
       dataDir: DATA_DIR,
+      startTimeoutMs: options.startTimeoutMs,
       random: random.fork('power'),
       onDown: (node) => this.serving.delete(node),
       onSpoilt: (node, fromMs) => this.crashes.expected(node, fromMs, Date.now()),

@@ -59,6 +59,16 @@ describe('a sequence of faults', () => {
     expect(record.verdict).toBe('unknown');
   });
 
+  it('ends its lasting faults early if a node cannot come back under them', async () => {
+    const cut = 'partition:shape=isolate-all,after=fault,until=end,duration=1ms,interval=1ms';
+    const nemeses = `membership:change=remove,after=calm,duration=1s,interval=1ms,${cut}`;
+    const { record, spans } = await runWith(nemeses, { recoveryMs: 8000 });
+    const [removal, lasting] = spans;
+    expect(lasting?.untilUs).toBeLessThan(removal?.untilUs ?? 0);
+    expect(removal?.untilUs).toBeLessThan(20_000_000);
+    expect(record.verdict).toBe('valid');
+  });
+
   it('follows an election to the next leader, and a heal to the node that returns', async () => {
     const cut = 'partition:shape=isolate-leader,interval=1ms,duration=3s';
     const { spans, leaderAt } = await runWith(

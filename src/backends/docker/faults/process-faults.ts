@@ -18,6 +18,8 @@ export interface ProcessFaultsOptions extends PatiencePorts {
   /** The nodes' data folder in their containers. */
   readonly dataDir: string;
   readonly random: Random;
+  /** Raises the limit on a restart under other faults. */
+  readonly startTimeoutMs?: number | undefined;
   /** Called when clients must stop sending requests to a node. */
   readonly onDown: (node: NodeId) => void;
   /** Waits until the node answers clients; false if it does not in time. */
@@ -101,7 +103,7 @@ export class ProcessFaults {
     const node = this.node(id);
     const { clock } = this.options;
     const beganUs = clock.nowUs();
-    const patience = new Patience(this.options, PATIENCE_MS.restart);
+    const patience = new Patience(this.options, Math.max(PATIENCE_MS.restart, this.options.startTimeoutMs ?? 0));
     for (;;) {
       if (node.isSpoilt) return { confirmed: true, detail: `${id} need not answer: another fault spoils its disk` };
       // Another fault may still hold the node, or hold it again. The node is then in that fault's state.
