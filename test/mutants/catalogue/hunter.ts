@@ -50,8 +50,6 @@ export interface Effort {
   readonly error?: string;
   /** Why the search had to be ended: a run did not end, or its process died. */
   readonly cutOff?: string;
-  /** Of a generated mutant: how many of its runs the correct system has made too, and how many of these went otherwise. */
-  readonly compared?: { readonly runs: number; readonly differing: number };
 }
 
 /** CPU time beyond the budget after which a run that has not ended is given up. */

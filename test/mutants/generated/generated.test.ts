@@ -73,11 +73,11 @@ describe('generated mutants', () => {
       hunted({ kill: { ...kill, isFalseAlarm: true } }),
       hunted({ cutOff: 'run 8 did not end' }),
       hunted({}, { miss: 'no fault reaches it' }),
-      hunted({ compared: { runs: 7, differing: 0 } }, { harmless: 'a || b holds anyway' }),
+      hunted({}, { harmless: 'a || b holds anyway' }),
       { ...hunted({}, { harmless: 'nothing reads it' }), entry: undefined },
     ]);
     expect(table).toContain('| raft | 7 | 1 | 2 | 2 | 2 | 1 | 1 of 5, 20 % | 2.0 |');
-    expect(table).toContain("0 of 7 differ from the correct system's | harmless: a \\|\\| b holds anyway |");
+    expect(table).toContain('survives 7 runs | harmless: a \\|\\| b holds anyway |');
   });
 });
 
@@ -93,11 +93,10 @@ nightly(it)('a mutant that hangs or fills the memory does not stop the hunts aft
   });
   const hunter = new SupervisedHunter(planted, { overtimeS: 8, heapMb: 300 });
   onTestFinished(() => hunter.close());
-  const hunt = (mutant?: string, budgetS = 1000) =>
-    hunter.search({ ...SEARCH, options: mutant ? { mutant } : {}, budgetS, mostRuns: 2 });
+  const hunt = (mutant: string, budgetS = 1000) =>
+    hunter.search({ ...SEARCH, options: { mutant }, budgetS, mostRuns: 2 });
   expect(await hunt('hangs', 1)).toMatchObject({ cutOff: 'run 1 did not end' });
   expect(await hunt('fills')).toMatchObject({ cutOff: 'run 1 ran out of memory' });
-  expect((await hunt()).kill).toBeUndefined();
-  expect(await hunt('same')).toEqual({ runs: 2, cpuS: expect.any(Number), compared: { runs: 2, differing: 0 } });
-  expect(await hunt('forgets')).toMatchObject({ kill: { isFalseAlarm: false }, compared: { differing: 1 } });
+  expect(await hunt('same')).toEqual({ runs: 2, cpuS: expect.any(Number) });
+  expect(await hunt('forgets')).toMatchObject({ kill: { isFalseAlarm: false } });
 });

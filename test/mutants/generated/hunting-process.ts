@@ -5,7 +5,6 @@ import { loadCatalogue } from '../../../src/catalogue/catalogue.js';
 import { PBFT_MUTANTS } from '../../../src/consensus/mutants/pbft.js';
 import { RAFT_MUTANTS } from '../../../src/consensus/mutants/raft.js';
 import type { Mutant } from '../../../src/contracts/mutant.js';
-import { hash53 } from '../../../src/kernel/hash.js';
 import { type Effort, Hunter, type Search } from '../catalogue/hunter.js';
 import type { Generated } from './mutants.js';
 
@@ -14,25 +13,15 @@ export type Planted = readonly Pick<Generated, 'id' | 'system' | 'change' | 'pat
 
 export type Report =
   | { readonly kind: 'ready' }
-  | {
-      readonly kind: 'run';
-      readonly effort: Effort;
-      readonly isInvalid: boolean;
-      /** Hashes of the run's options, without the mutant, and of how it went. */
-      readonly options: number;
-      readonly course: number;
-    }
+  | { readonly kind: 'run'; readonly effort: Effort; readonly isInvalid: boolean }
   | { readonly kind: 'end'; readonly effort: Effort };
 
 function report(message: Report): void {
   process.send?.(message);
 }
 
-function reportRun({ options, verdict, durationUs, counts, situations }: RunSummary, effort: Effort): void {
-  const hashOf = (value: object) =>
-    hash53(JSON.stringify(value, (key, each) => (key === 'mutant' || key === 'bugEffects' ? undefined : each)));
-  const course = hashOf({ verdict, durationUs, counts, situations });
-  report({ kind: 'run', effort, isInvalid: verdict === 'invalid', options: hashOf(options), course });
+function reportRun({ verdict }: RunSummary, effort: Effort): void {
+  report({ kind: 'run', effort, isInvalid: verdict === 'invalid' });
 }
 
 const [planted] = (await once(process, 'message')) as [Planted];

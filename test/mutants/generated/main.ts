@@ -2,7 +2,7 @@ import { mkdirSync, writeFileSync } from 'node:fs';
 import { dirname } from 'node:path';
 import { Command } from 'commander';
 import { didYouMean } from '../../../src/catalogue/did-you-mean.js';
-import type { Search } from '../catalogue/hunter.js';
+import { hash32 } from '../../../src/kernel/hash.js';
 import { Journal } from '../catalogue/journal.js';
 import { positive } from '../catalogue/positive.js';
 import { LABELS } from './labels.js';
@@ -27,7 +27,7 @@ const program = new Command('npm run mutants --')
     'Changes the correct cores in one place each, and hunts these mutants. Exits with 1 after a false alarm.',
   )
   .requiredOption('--generated', 'hunt generated mutants, not the documented bugs')
-  .option('--seed <number>', 'chooses the mutants, and is the seed of their hunts', positive, 2)
+  .option('--seed <number>', 'chooses the mutants, and the seeds of their hunts', positive, 2)
   .option('--raft <number>', 'mutants of Raft', size, 100)
   .option('--pbft <number>', 'mutants of PBFT', size, 50)
   .option('--rows <names>', 'in place of a sample: beginnings of ids, with commas, such as raft/election.isUpToDate')
@@ -56,29 +56,21 @@ async function huntAll(mutants: readonly Generated[]): Promise<void> {
   for (const file of [flags.out, flags.journal]) if (file) mkdirSync(dirname(file), { recursive: true });
   const journal = new Journal(flags.journal);
   const hunter = new SupervisedHunter(mutants);
-  const searchOf = (system: Core, options: Search['options']): Search => {
-    return { system, options, seed: flags.seed, traces: true, budgetS: flags.budget };
-  };
-  const hunt = async (name: string, search: Search): Promise<void> => {
-    const entry = { ...search, ...(await hunter.search(search)) };
-    journal.add(entry);
-    console.log(`${name}: ${outcomeOf(entry)}`);
-  };
   const hunted: Hunted[] = [];
-  const controlled = new Set<Core>();
   try {
     for (const mutant of mutants) {
       const { id, system } = mutant;
-      const search = searchOf(system, { mutant: id });
+      // With one seed for all, one costly run among the first would take the time of every hunt.
+      const seed = hash32(id, flags.seed);
+      const search = { system, options: { mutant: id }, seed, traces: true, budgetS: flags.budget };
       const label = LABELS[id];
       const isSkipped = label !== undefined && 'harmless' in label && !flags.harmless && flags.rows === undefined;
       if (!isSkipped && !journal.settles(search)) {
-        // The correct system must survive the same hunt, and shows which runs a mutant changes.
-        if (!controlled.has(system)) await hunt(`the correct ${system}`, searchOf(system, {}));
-        controlled.add(system);
-        await hunt(id, search);
+        const entry = { ...search, ...(await hunter.search(search)) };
+        journal.add(entry);
+        console.log(`${id}: ${outcomeOf(entry)}`);
       }
-      const entry = journal.of(search, true).find(({ seed }) => seed === flags.seed);
+      const entry = journal.of(search, true).find((each) => each.seed === seed);
       hunted.push({ mutant, entry, label });
     }
   } finally {

@@ -17,20 +17,16 @@ export class SupervisedHunter {
   private child: ChildProcess | undefined;
   /** The end of what the process has written to stderr. */
   private errors = '';
-  /** How each run of the correct systems went, by its options. */
-  private readonly correct = new Map<number, number>();
 
   constructor(
     private readonly planted: Planted,
     private readonly limits: Limits = { overtimeS: OVERTIME_S, heapMb: 1500 },
   ) {}
 
-  /** The runs of a mutant are compared with those of the earlier searches without one. */
   async search(search: Search): Promise<Effort> {
     this.child ??= await this.start();
     const { child } = this;
     const clockS = () => (processorTime(child.pid) ?? performance.now()) / 1000;
-    const compared = { runs: 0, differing: 0 };
     let effort: Effort = { runs: 0, cpuS: 0 };
     let deadlineS = clockS() + search.budgetS + this.limits.overtimeS;
     let isLate = false;
@@ -45,11 +41,6 @@ export class SupervisedHunter {
         // An invalid run is made twice more, which is no part of the budget.
         const leftS = report.isInvalid ? 2 * (search.budgetS + this.limits.overtimeS) : search.budgetS - effort.cpuS;
         deadlineS = clockS() + leftS + this.limits.overtimeS;
-        if (search.options.mutant === undefined) this.correct.set(report.options, report.course);
-        else if (this.correct.has(report.options)) {
-          compared.runs++;
-          if (this.correct.get(report.options) !== report.course) compared.differing++;
-        }
       });
       child.on('close', () => {
         this.child = undefined;
@@ -59,7 +50,7 @@ export class SupervisedHunter {
     });
     clearInterval(watch);
     child.removeAllListeners('message').removeAllListeners('close');
-    return { ...ended, compared };
+    return ended;
   }
 
   close(): void {

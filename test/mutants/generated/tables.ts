@@ -20,13 +20,12 @@ function fateOf({ entry, label }: Hunted): Fate {
 }
 
 /** What the hunt saw. */
-export function outcomeOf({ kill, cutOff, error, runs, cpuS, budgetS, compared }: Entry): string {
+export function outcomeOf({ kill, cutOff, error, runs, cpuS, budgetS }: Entry): string {
   if (kill) {
     const caveat = kill.isFalseAlarm ? 'FALSE ALARM, ' : cpuS > budgetS ? 'too late, ' : '';
     return `${caveat}${kill.checker}: ${kill.rule} (run ${runs}, ${cpuS.toFixed(1)} s)`;
   }
-  const differs = compared?.runs ? `; ${compared.differing} of ${compared.runs} differ from the correct system's` : '';
-  return `${cutOff ?? `survives ${runs} runs`}${differs}${error ? `; not judged: ${error}` : ''}`;
+  return `${cutOff ?? `survives ${runs} runs`}${error ? `; not judged: ${error}` : ''}`;
 }
 
 /** One line for each system. A survivor without a label counts as harmful. */
