@@ -37,8 +37,13 @@ export default defineNemesis({
       .default('any')
       .describe(`which nodes are traitors: any, or node names joined by "${SEPARATOR}", such as n1${SEPARATOR}n3`),
     stay: flag(false).describe('whether they stay traitors until the run ends, even when all other faults are undone'),
+    last: z
+      .enum(BEHAVIOURS)
+      .optional()
+      .describe('with stay: what they do after all other faults; if they are silent, clients need every honest node'),
   }),
   needs: () => ['byzantine'],
+  ignores: ({ stay }) => ({ last: !stay && 'it needs stay=true' }),
   disturbsLeader: false,
   lasts: ({ stay }) => stay,
   next(context) {
@@ -48,7 +53,8 @@ export default defineNemesis({
     if (targets.length === 0) return undefined;
     const honest = context.nodes.filter((node) => !traitors.includes(node));
     const against = otherSide(context, honest);
-    const plots = plotsOf(context, targets);
+    const { last } = context.options;
+    const plots = context.isLast && last ? [[targets, last] as const] : plotsOf(context, targets);
     return { faults: plots.map(([nodes, behaviour]): Fault => ({ kind: 'byzantine', nodes, behaviour, against })) };
   },
 });

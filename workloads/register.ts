@@ -1,4 +1,5 @@
 import {
+  BoundaryValues,
   defineWorkload,
   linearizability,
   numberOption,
@@ -17,9 +18,12 @@ export default defineWorkload({
     reads: numberOption(0.5, { min: 0, max: 1 }).describe('share of reads'),
     cas: numberOption(0.4, { min: 0, max: 1 }).describe('share of compare-and-sets among the updates'),
     values: z
-      .enum(['unique', 'few'])
+      .enum(['unique', 'few', 'boundary'])
       .default('unique')
-      .describe('unique: every write has its own value; few: all writes share five values'),
+      .meta({ undrawn: ['boundary'] })
+      .describe(
+        'unique: every write has its own value; few: all writes share five values; boundary: keys and values such as 0, "" and 2^53',
+      ),
   }),
   needs: ['read', 'write'],
   uses: ['cas'],
@@ -30,20 +34,23 @@ export default defineWorkload({
     /** The last known value of each register. A compare-and-set that expects it often succeeds. */
     const seen = new Map<string, Value>();
     let written = 0;
-    const value = () => (options.values === 'unique' ? ++written : random.int(1, 5));
+    const boundaries = options.values === 'boundary' ? new BoundaryValues(random.fork('boundaries')) : undefined;
+    const named = (key: string) => boundaries?.key(key) ?? key;
+    const value = (key: string) =>
+      options.values === 'few' ? random.int(1, 5) : (boundaries?.value(key) ?? ++written);
     return {
       next() {
-        const key = keys.next();
+        const key = named(keys.next());
         if (random.chance(options.reads)) return { f: 'read', key };
-        if (random.chance(cas)) return { f: 'cas', key, value: [seen.get(key) ?? null, value()] };
-        return { f: 'write', key, value: value() };
+        if (random.chance(cas)) return { f: 'cas', key, value: [seen.get(key) ?? null, value(key)] };
+        return { f: 'write', key, value: value(key) };
       },
       learn({ f, key, value: asked }, outcome) {
         if (outcome.type !== 'ok' || key === undefined) return;
         const held = f === 'read' ? outcome.value : f === 'cas' && Array.isArray(asked) ? asked[1] : asked;
         seen.set(key, held ?? null);
       },
-      finalReads: () => keys.all().map((key) => ({ f: 'read', key })),
+      finalReads: () => keys.all().map((key) => ({ f: 'read', key: named(key) })),
       checkers() {
         const checker = linearizability({ model: 'cas-register', promise });
         return promise === 'linearizable' ? [checker] : [checker, survivingWrites()];

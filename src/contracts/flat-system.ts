@@ -19,6 +19,8 @@ const GROUP_OF: ReadonlyMap<string, string> = new Map(
     intolerable: 'limits',
     mayFailUnder: 'limits',
     leastThroughput: 'limits',
+    mostClients: 'limits',
+    takesAnyJson: 'limits',
     ownWorkloads: 'limits',
     firstNode: 'limits',
     stickyClients: 'limits',

@@ -89,6 +89,10 @@ export interface Limits<Options> extends Ignores<Options> {
    * serve before they give up. Absent: any number.
    */
   leastThroughput?(options: Options): number;
+  /** The most clients that a cluster with these options serves at a time. A hunt draws no more. Absent: any number. */
+  mostClients?(options: Options): number;
+  /** Whether a key may be any text of up to 1,024 characters, and a value any JSON. A hunt then draws boundary values. Default: false. */
+  readonly takesAnyJson?: boolean;
   /**
    * Workloads that belong to this system, for nodes that each implement only one of them. The first is the default, and
    * campaigns use no other unless the user names it. They take the place of Assay's own workloads of the same names.

@@ -41,6 +41,7 @@ export type { BackendTraits } from '../contracts/traits.js';
 export type * from '../contracts/upgrades.js';
 export * from '../contracts/workload.js';
 export { Arrivals } from '../generator/arrivals.js';
+export { BoundaryValues } from '../generator/boundary-values.js';
 export { mix } from '../generator/mix.js';
 export { RandomTransactions, type TransactionOptions } from '../generator/random-transactions.js';
 export { RotatingKeys } from '../generator/rotating-keys.js';

@@ -22,6 +22,8 @@ export const BEHAVIOURS = [
   'mute',
   'withhold',
   'malformed',
+  'misquote',
+  'boundary-values',
 ] as const;
 export type Behaviour = (typeof BEHAVIOURS)[number];
 

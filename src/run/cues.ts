@@ -3,6 +3,7 @@ import type { Micros } from '../kernel/units.js';
 import type { Clock } from '../ports/clock.js';
 import type { Link } from '../ports/faults.js';
 import { kindOfStep } from './guest-signs.js';
+import { MessageOrders, orderOption } from './message-orders.js';
 import { messageType } from './message-type.js';
 
 /**
@@ -11,12 +12,16 @@ import { messageType } from './message-type.js';
  * - `ack`: a node has told a client that its update succeeded.
  * - `message`: a node has begun to send another type of message on a link, such as a vote or a new leader's first entries.
  * - `disk`: a guest has changed or synced a file. The fault falls before its next step.
+ * - `rare`: a node has sent two kinds of messages in an order that the run has hardly seen, or in the one that a nemesis names.
  */
-export const CUES = ['ack', 'message', 'disk'] as const;
+export const CUES = ['ack', 'message', 'disk', 'rare'] as const;
 export type Cue = (typeof CUES)[number];
 
 /** So many messages of one type in a row are cues. The second and third often end what the first began. */
 const FIRST_MESSAGES = 3;
+
+/** So many times in a run, an order of messages is rare. */
+const RARE_TIMES = 3;
 
 /** Later steps of one burst on a disk count as alike. */
 const LONGEST_BURST = 16;
@@ -31,6 +36,7 @@ export interface Cued {
 
 interface Waiter {
   readonly cue: Cue;
+  readonly order: string | undefined;
   skips: number;
   readonly wake: (cued: Cued) => void;
 }
@@ -44,6 +50,9 @@ export class Cues {
   private readonly bursts = new Map<NodeId, number>();
   /** How often each kind of disk step was taken at each place of a burst. */
   private readonly steps = new Map<string, number>();
+  /** How often each order of messages was sent. */
+  private readonly orderTimes = new Map<string, number>();
+  readonly orders = new MessageOrders((order, from) => this.ordered(order, from));
 
   acknowledged(node: NodeId | undefined): void {
     this.give('ack', node);
@@ -72,8 +81,24 @@ export class Cues {
     this.give('disk', node, Math.min(1, Math.max(LEAST_WEIGHT, usual / times)));
   }
 
-  /** Lets `skips` cues pass and resolves after the next one. Undefined if that has not come by `untilUs`. */
-  next(cue: Cue, skips: number, clock: Clock, untilUs: Micros): Promise<Cued | undefined> {
+  /** Such moments are few. So none is let pass, and all nemeses that wait get the same one: their faults meet. */
+  private ordered(order: string, node: NodeId): void {
+    const times = (this.orderTimes.get(order) ?? 0) + 1;
+    this.orderTimes.set(order, times);
+    for (const waiter of this.waiters) {
+      const isDue = waiter.order === undefined ? times <= RARE_TIMES : waiter.order === orderOption(order);
+      if (waiter.cue !== 'rare' || !isDue) continue;
+      this.waiters.delete(waiter);
+      waiter.wake({ node });
+    }
+  }
+
+  /**
+   * Lets `skips` cues pass and resolves after the next one. Undefined if that has not come by `untilUs`.
+   *
+   * @param order for `rare`: the only order of messages that counts
+   */
+  next(cue: Cue, skips: number, clock: Clock, untilUs: Micros, order?: string): Promise<Cued | undefined> {
     return new Promise((resolve) => {
       const timer = clock.setTimer(Math.max(0, untilUs - clock.nowUs()), () => {
         this.waiters.delete(waiter);
@@ -84,7 +109,7 @@ export class Cues {
         // One microsecond later, so that a schedule with this time also injects the fault after the event.
         clock.setTimer(1, () => resolve(cued));
       };
-      const waiter: Waiter = { cue, skips, wake };
+      const waiter: Waiter = { cue, order, skips, wake };
       this.waiters.add(waiter);
     });
   }

@@ -287,7 +287,10 @@ class Run {
       ...((awaited.has('message') || awaited.has('disk')) && { onSend: (_, link, sent) => cues.sent(link, sent) }),
       ...(awaited.has('disk') && { onDiskStep: (_, node, step, path) => cues.stepped(node, step, path) }),
     };
-    const { onSend, onLogLine, onDiskStep } = joinListeners(this.environment, this.guestStory, ofCues);
+    const ofOrders: Listeners = awaited.has('rare')
+      ? { onSend: (_, { from }, sent) => cues.orders.sent(from, sent) }
+      : {};
+    const { onSend, onLogLine, onDiskStep } = joinListeners(this.environment, this.guestStory, ofCues, ofOrders);
     const whileOpen = <Args extends unknown[]>(listener: ((...args: Args) => void) | undefined) =>
       listener && ((...args: Args) => void (recorder.isClosed || listener(...args)));
     return { onSend: whileOpen(onSend), onLogLine: whileOpen(onLogLine), onDiskStep: whileOpen(onDiskStep) };

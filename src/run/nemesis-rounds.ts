@@ -74,7 +74,7 @@ export class NemesisRounds {
   ): Promise<() => Episode | undefined> {
     const { clock, random, nodes, cues, leader, leaderless, note, signal } = this.context;
     const { nemesis, options, upgrade, needsOldNode, intervalMs } = planned;
-    const { cue, rounds = Number.POSITIVE_INFINITY } = planned;
+    const { cue, order, rounds = Number.POSITIVE_INFINITY } = planned;
     const own = random.fork(`${nemesis.name} ${index}`);
     const pace = own.fork('pace');
     const orUntilEnd = (ms: number) => Math.max(0, Math.min(usFromMs(ms), untilUs - clock.nowUs()));
@@ -110,8 +110,9 @@ export class NemesisRounds {
         continue;
       }
       if (cue !== undefined) {
-        cued = await cues.next(cue, pace.int(0, SKIPPED_CUES_PER_NODE * nodes.length), clock, untilUs);
-        if (cued === undefined && played === 0) note(`nemesis ${nemesis.name} waited in vain for cue=${cue}`);
+        cued = await cues.next(cue, pace.int(0, SKIPPED_CUES_PER_NODE * nodes.length), clock, untilUs, order);
+        if (cued === undefined && played === 0)
+          note(`nemesis ${nemesis.name} waited in vain for ${order ? `order=${order}` : `cue=${cue}`}`);
         if (cued === undefined || signal.aborted) break;
       }
       const episode = draw(false);

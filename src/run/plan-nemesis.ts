@@ -26,6 +26,8 @@ export interface PlannedNemesis {
   readonly rounds?: number;
   /** What each round waits for after its pause. */
   readonly cue?: Cue;
+  /** With the cue `rare`: the only order of messages that counts. */
+  readonly order?: string;
   /** Of a step in a sequence: what its one round waits for, and what its faults wait for before their duration begins. */
   readonly after?: Exclude<RoundOptions['after'], 'none'>;
   readonly until?: RoundOptions['until'];
@@ -75,10 +77,22 @@ export function planNemesis(
   const spec = { name, options: asWritten(schema, given) };
   const cue = cueOf(nemesis, options as RoundOptions, place);
   const pace = { durationMs: duration, intervalMs: interval, ...(cue && { cue }), ...(rounds > 0 && { rounds }) };
+  const order = orderOf(nemesis, options as RoundOptions, cue);
   const upgrade = planUpgrade(nemesis, options, place);
   const needsOldNode = place.system.upgrades?.keepsMembers !== undefined;
   const step = stepOf(nemesis, options as RoundOptions);
-  return { nemesis, options, ...(upgrade && { upgrade }), needsOldNode, ...pace, ...step, kinds, leftOut, spec };
+  return {
+    nemesis,
+    options,
+    ...(upgrade && { upgrade }),
+    needsOldNode,
+    ...pace,
+    ...order,
+    ...step,
+    kinds,
+    leftOut,
+    spec,
+  };
 }
 
 /** @throws AssayError `bad-option` for options that do not go together */
@@ -121,9 +135,15 @@ function cueOf(nemesis: Nemesis, { cue }: RoundOptions, { run, traits, system }:
   if (cue === 'ack' || traits.seesMessages) return cue;
   throw new AssayError(
     'unsupported',
-    `nemesis ${nemesis.name} cannot wait for cue=message: backend ${run.backend} does not read the nodes' messages`,
+    `nemesis ${nemesis.name} cannot wait for cue=${cue}: backend ${run.backend} does not read the nodes' messages`,
     'Try cue=ack, or --backend sim.',
   );
+}
+
+function orderOf(nemesis: Nemesis, { order }: RoundOptions, cue: Cue | undefined): Pick<PlannedNemesis, 'order'> {
+  if (order === undefined || hasOwn(nemesis, 'order')) return {};
+  if (cue === 'rare') return { order };
+  throw new AssayError('bad-option', `option "order" of nemesis ${nemesis.name} needs its cue`, 'Add cue=rare.');
 }
 
 export function leftOutOf({ nemesis, leftOut }: PlannedNemesis): LeftOut[] {

@@ -18,7 +18,14 @@ export const ROUND_OPTIONS = {
     .enum(['none', ...CUES])
     .default('none')
     .describe(
-      'begin each round right after a node has acknowledged an update, sent a new type of message, or used its disk',
+      'begin each round right after a node has acknowledged an update, sent a new type of message, used its disk, or sent messages in a rare order',
+    ),
+  order: z
+    .string()
+    .regex(/^[\w.-]+\/[\w.-]+$/, 'must be two kinds of messages, such as RequestVote/AppendEntries')
+    .optional()
+    .describe(
+      'with cue=rare: wait only for a node that sends these two kinds of messages one after the other, as in A/B',
     ),
   after: z
     .enum(['none', 'calm', 'fault', 'heal', 'election'])

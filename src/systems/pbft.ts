@@ -33,6 +33,9 @@ const options = z
     faultyClients: flag(false).describe(
       'whether clients first send each request with MACs that are wrong for f replicas; no effect with signatures',
     ),
+    lateDuplicates: flag(false).describe(
+      'clients send some answered requests again, and report the answer to that copy',
+    ),
     mutant: z
       .enum(PBFT_MUTANTS.map(({ name }) => name))
       .optional()
@@ -80,7 +83,14 @@ export default defineSystem({
         throw new AssayError('bad-argument', `pbft needs at least ${LEAST_NODES} nodes, not ${nodes.length}`);
       }
       if (!keys) throw new AssayError('harness', `the pbft node ${id} was given no keys`);
-      const { reads: _, retryMs: __, faultyClients: ___, mutant, ...chosen } = options.parse(given);
+      const {
+        reads: _,
+        retryMs: __,
+        faultyClients: ___,
+        lateDuplicates: _late,
+        mutant,
+        ...chosen
+      } = options.parse(given);
       const patch = patchOf(PBFT_MUTANTS, mutant);
       const core = patched({ createPbft, createReplica }, 'src/consensus/pbft/index.ts', patch);
       const context = { id, nodes, keys, random, options: { ...defaults, ...chosen } };
@@ -138,6 +148,7 @@ export default defineSystem({
       return electionTimeoutUnfit('viewChangeTimeoutMs', viewChangeTimeoutMs, run);
     },
     intolerable: () => [],
+    takesAnyJson: true,
     // A batch takes up to 30 ms to commit.
     leastThroughput: ({ batchRequests, batchIntervalMs, batchesInFlight }) =>
       (1000 * batchRequests) / Math.max(batchIntervalMs, 30 / batchesInFlight),

@@ -51,6 +51,14 @@ const options = z
     messageVersion: wholeNumber(defaults.messageVersion, { min: 1, max: 2 }).describe(
       'version of the messages that nodes send: 1 has no hint where two logs differ',
     ),
+    maxSessions: wholeNumber(defaults.maxSessions, { min: 1 })
+      .meta({ drawn: [8, 24, defaults.maxSessions, defaults.maxSessions] })
+      .describe(
+        'the most client sessions that nodes keep; with fewer than by default, clients register theirs and often begin new ones',
+      ),
+    lateDuplicates: flag(false).describe(
+      'clients send some answered commands again, and report the answer to that copy',
+    ),
     retries: flag(true).describe('clients send an unanswered command again, in the same session'),
     roaming: flag(false).describe('clients begin each operation at a random node, and so also meet a second leader'),
   })
@@ -75,7 +83,7 @@ export default defineSystem({
   node: {
     kind: 'hosted',
     create({ id, nodes, random, options: given }) {
-      const { mutant, retries: _retries, roaming: _roaming, ...chosen } = options.parse(given);
+      const { mutant, retries: _retries, roaming: _roaming, lateDuplicates: _late, ...chosen } = options.parse(given);
       const patch = patchOf(RAFT_MUTANTS, mutant);
       const core = patched({ createRaft }, 'src/consensus/raft/index.ts', patch);
       return withBug(core.createRaft({ id, nodes, random, options: { ...defaults, ...chosen } }), patch);
@@ -116,6 +124,9 @@ export default defineSystem({
       // The nemesis `clock` lets one clock run up to four times as fast as another.
       return reads === 'lease' && clockDriftBound < 4 ? ['clock-rate'] : [];
     },
+    // More would drop each other's sessions before they are used.
+    mostClients: ({ maxSessions }) => maxSessions,
+    takesAnyJson: true,
   },
   administration: {
     transferLeadership: hostedTransfer,

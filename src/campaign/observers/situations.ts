@@ -1,16 +1,14 @@
 import { type Catalogue, hasGuests } from '../../catalogue/catalogue.js';
-import type { NodeId } from '../../kernel/ids.js';
-import type { Micros } from '../../kernel/units.js';
-import type { Link } from '../../ports/faults.js';
-import { kindOfLine, kindOfMessage } from '../../run/guest-signs.js';
-import { joinListeners } from '../../run/listeners.js';
+import { kindOfLine } from '../../run/guest-signs.js';
+import { joinListeners, type Listeners } from '../../run/listeners.js';
+import { MessageOrders } from '../../run/message-orders.js';
 import type { RunRecord } from '../../store/run-record.js';
 import type { Observer, RunRequest } from '../run-request.js';
 import { GuestSituations } from './guest-situations.js';
 
 /** Collects the actions, outcomes of guards and states that a run reaches, each with a magnitude: `state split vote ×4`. */
 export function situationsObserver({ options, traces = true }: RunRequest, catalogue: Catalogue): Observer {
-  const orders = traces && catalogue.systems.get(options.system)?.traceSpecification ? undefined : new MessageOrders();
+  const orders = traces && catalogue.systems.get(options.system)?.traceSpecification ? undefined : sentOrders();
   if (hasGuests(options, catalogue)) {
     const guests = new GuestSituations();
     return {
@@ -24,6 +22,13 @@ export function situationsObserver({ options, traces = true }: RunRequest, catal
     onSend: orders?.onSend,
     conclude: (record) => ({ situations: [...reachedBy(record), ...(orders?.reached ?? [])] }),
   };
+}
+
+/** What a run reaches if there is no trace. */
+function sentOrders(): Listeners & { readonly reached: ReadonlySet<string> } {
+  const reached = new Set<string>();
+  const orders = new MessageOrders((order) => reached.add(order));
+  return { reached, onSend: (_, { from }, message) => orders.sent(from, message) };
 }
 
 /** A warning proves nothing, but variations of its run may make the harm show. */
@@ -41,30 +46,4 @@ function reachedBy({ checks, counts }: RunRecord): string[] {
 /** 0, 1 or 4 for "several". Larger numbers would only favour long runs, of which a hunt can make few. */
 function magnitude(times: number): number {
   return times < 4 ? Math.min(times, 1) : 4;
-}
-
-/**
- * What a run reaches if there is no trace: which kinds of messages a node sent one after the other. A vote right after a
- * snapshot, or a rejection right after a request for votes, shows a rare state of the sender.
- */
-export class MessageOrders {
-  readonly reached = new Set<string>();
-  private readonly latest = new Map<NodeId, string>();
-
-  readonly onSend = (_: Micros, { from }: Link, message: unknown): void => {
-    for (const each of unbundled(message)) this.note(from, kindOfMessage(each));
-  };
-
-  private note(from: NodeId, kind: string): void {
-    const before = this.latest.get(from);
-    if (kind === before) return;
-    this.latest.set(from, kind);
-    if (before !== undefined) this.reached.add(`sent ${before}, then ${kind}`);
-  }
-}
-
-/** The messages in a bundle's field `messages`, where each may be wrapped as `[group, message]`. Otherwise the message itself. */
-function unbundled(message: unknown): readonly unknown[] {
-  const inside = (message as { readonly messages?: unknown } | null | undefined)?.messages;
-  return Array.isArray(inside) ? inside.map((each) => (Array.isArray(each) ? each.at(-1) : each)) : [message];
 }

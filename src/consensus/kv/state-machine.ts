@@ -1,5 +1,5 @@
 import type { ClientRequest } from '../../contracts/protocol.js';
-import type { Outcome, Value } from '../../history/events.js';
+import type { Operation, Outcome, Value } from '../../history/events.js';
 import { Sessions, type SessionsState } from './sessions.js';
 import { changed, type StateHash } from './state-hash.js';
 import { type KvState, KvStore } from './store.js';
@@ -23,6 +23,16 @@ export interface ReplicatedMachine {
   readonly hash: StateHash;
   readonly sessionCount: number;
   encode(): EncodedState;
+}
+
+/** Asks for a new session. Its outcome has the session's number. */
+export const REGISTER_CLIENT: Operation = { f: 'register-client' };
+
+/** The key that counts the registered sessions. */
+const REGISTERED = '#sessions';
+
+export function registeredName(number: Value | undefined): string {
+  return `#${number}`;
 }
 
 interface SnapshotText {
@@ -50,11 +60,22 @@ export class StateMachine implements ReplicatedMachine {
   }
 
   apply({ operation, session }: ClientRequest): Outcome {
-    if (session === undefined) return this.store.execute(operation);
+    if (session === undefined)
+      return operation.f === REGISTER_CLIENT.f ? this.register() : this.store.execute(operation);
     const known = this.sessions.answerWithoutExecuting(session.client, session.serial);
     if (known !== undefined) return known;
     const outcome = this.store.execute(operation);
     this.sessions.remember(session.client, session.serial, outcome);
+    return outcome;
+  }
+
+  /**
+   * RegisterClient (thesis §6.3): opens a session under a name that none has had, and counts as its command 1. A session that its
+   * client has named itself cannot tell a retry of its first command from a new one once it has been dropped.
+   */
+  private register(): Outcome {
+    const outcome = this.store.execute({ f: 'generate', key: REGISTERED });
+    if (outcome.type === 'ok') this.sessions.remember(registeredName(outcome.value), 1, outcome);
     return outcome;
   }
 

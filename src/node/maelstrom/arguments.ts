@@ -10,8 +10,8 @@ export interface Arguments {
   readonly dataDir: string | undefined;
 }
 
-/** These are options of Assay's own clients, which a node of this protocol does not have. */
-const OF_CLIENTS = ['retries', 'roaming'];
+/** These are options of Assay's own clients and their sessions, which a node of this protocol does not have. */
+const OF_CLIENTS = ['retries', 'roaming', 'lateDuplicates', 'maxSessions'];
 const WAY_OUT = '`assay-raft-node --help` lists the options.';
 
 const RAFT_FLAGS = Object.entries(raft.options instanceof z.ZodObject ? raft.options.shape : {})

@@ -1,6 +1,17 @@
-import type { Answer, Client, ClientContext, Identities, Keyring, NodeId, Operation, Reply } from 'assay/plugin';
+import type {
+  Answer,
+  Client,
+  ClientContext,
+  Identities,
+  Keyring,
+  NodeId,
+  Operation,
+  Outcome,
+  Reply,
+} from 'assay/plugin';
 import { authenticRequest, type ClientExtra, type PbftOptions, quorumsOf } from '../../consensus/pbft/index.js';
 import { usFromMs } from '../../kernel/units.js';
+import { afterLateDuplicate } from '../shared/late-duplicates.js';
 import { type Vouched, Vouchers } from './vouchers.js';
 import { withWrongMacs } from './wrong-macs.js';
 
@@ -10,6 +21,8 @@ export interface PbftClientOptions extends Pick<PbftOptions, 'authentication'> {
   readonly retryMs: number;
   /** Whether the client first sends each ordered request with MACs that are wrong for f replicas. Default: false. */
   readonly faultyClients?: boolean;
+  /** Whether some answered updates are sent again. Default: false. */
+  readonly lateDuplicates?: boolean;
 }
 
 /** A client name with increasing timestamps. */
@@ -86,13 +99,37 @@ export class PbftClient implements Client {
     });
     if ('outcome' in result) {
       this.view = Math.max(this.view, result.view);
-      return result.outcome;
+      return options.lateDuplicates && !isRead
+        ? this.repeat(operation, result.outcome, needed, deadlineUs)
+        : result.outcome;
     }
     // The outcome is unknown. A new session keeps it apart from later requests.
     this.session = this.newSession();
     return isRead || !result.arrived
       ? { type: 'fail', error: result.arrived ? 'timeout' : 'no replica could be reached' }
       : { type: 'info', error: 'timeout' };
+  }
+
+  /** Sometimes sends the answered request again, to all replicas. They may keep silent if they have executed a later one. */
+  private repeat(operation: Operation, first: Outcome, needed: number, deadlineUs: number): Promise<Outcome> {
+    const { context, session } = this;
+    const { timestamp } = session;
+    const ask = async (from: Session, asked: Operation) => {
+      const soonUs = context.clock.nowUs() + usFromMs(context.timeoutMs / 8);
+      const result = await this.send(from, asked, {
+        readOnly: false,
+        needed,
+        first: context.nodes,
+        deadlineUs: soonUs,
+      });
+      return 'outcome' in result ? result.outcome : undefined;
+    };
+    const sendNext = (next: Operation, serial: number) => {
+      session.timestamp = serial - 1;
+      return ask(session, next);
+    };
+    const sendAgain = () => ask({ ...session, timestamp: timestamp - 1 }, operation);
+    return afterLateDuplicate(first, { serial: timestamp, sendNext, sendAgain }, context, deadlineUs);
   }
 
   private newSession(): Session {

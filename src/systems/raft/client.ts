@@ -9,9 +9,12 @@ import {
   sleep,
   usFromMs,
 } from 'assay/plugin';
-import type { RaftOptions } from '../../consensus/raft/index.js';
+import { REGISTER_CLIENT, registeredName } from '../../consensus/kv/state-machine.js';
+import { DEFAULT_RAFT_OPTIONS, type RaftOptions } from '../../consensus/raft/index.js';
+import type { ClientRequest } from '../../contracts/protocol.js';
+import { afterLateDuplicate } from '../shared/late-duplicates.js';
 
-export interface RaftClientOptions extends Pick<RaftOptions, 'reads'> {
+export interface RaftClientOptions extends Pick<RaftOptions, 'reads'>, Partial<Pick<RaftOptions, 'maxSessions'>> {
   /** Whether a command without an answer is sent again, in the same session. */
   readonly retries: boolean;
   /**
@@ -19,6 +22,8 @@ export interface RaftClientOptions extends Pick<RaftOptions, 'reads'> {
    * Default: false.
    */
   readonly roaming?: boolean;
+  /** Whether some answered commands are sent again. Default: false. */
+  readonly lateDuplicates?: boolean;
 }
 
 /**
@@ -30,6 +35,16 @@ type Attempt =
   | { readonly kind: 'unsent'; readonly error: string; readonly leader: NodeId | null }
   | { readonly kind: 'unknown'; readonly error: string };
 
+/** Answers of the state machine that no retry changes. */
+const EXPIRED = 'session-expired';
+const REFUSALS: readonly string[] = [EXPIRED, 'stale-serial'];
+
+/** If the nodes keep few sessions: share of the commands after which the client leaves its session behind. */
+const ABANDONED = 0.25;
+
+/** With `lateDuplicates`: so many answered commands are kept, and this share of the commands is preceded by a copy of one. */
+const COPIES = { kept: 16, share: 0.2 } as const;
+
 /**
  * A client with a session (Raft §8, thesis §6.3). It looks for the leader. An update without an answer is sent again
  * with the same serial, so that the cluster executes it only once. Reads change nothing and may always be sent again.
@@ -39,22 +54,84 @@ export class RaftClient implements Client {
   private target: NodeId;
   private attached: NodeId;
   private sessions = 0;
-  private session: string;
-  private serial = 1;
+  /** The next command's. Undefined if that begins a new session. */
+  private session: ClientRequest['session'];
+  private readonly hasFewSessions: boolean;
+  /** Whether the cluster names the sessions. That is needed if a copy of a command may arrive after its session was dropped. */
+  private readonly registers: boolean;
+  private answered: ClientRequest[] = [];
 
   constructor(private readonly context: ClientContext<RaftClientOptions>) {
+    const { maxSessions = DEFAULT_RAFT_OPTIONS.maxSessions, lateDuplicates = false } = context.options;
     this.target = context.home ?? context.random.pick(context.nodes);
     this.attached = this.target;
-    this.session = `${context.id}.0`;
+    this.hasFewSessions = maxSessions < DEFAULT_RAFT_OPTIONS.maxSessions;
+    this.registers = this.hasFewSessions || lateDuplicates;
   }
 
-  async invoke(operation: Operation): Promise<Answer> {
-    const { clock, nodes, random, requests, options: chosen, timeoutMs, home } = this.context;
+  invoke(operation: Operation): Promise<Answer> {
+    const { id, clock, nodes, random, options: chosen, timeoutMs, home } = this.context;
     const deadlineUs = clock.nowUs() + usFromMs(timeoutMs);
     if (chosen.roaming && home === undefined) this.target = random.pick(nodes);
-    const isRead = operation.f === 'read';
-    const session = isRead ? undefined : { client: this.session, serial: this.serial };
-    const body = session ? { operation, session } : { operation };
+    if (operation.f === 'read') return this.send({ operation }, deadlineUs);
+    if (this.registers) return this.updateRegistered(operation, deadlineUs);
+    this.session ??= { client: `${id}.${this.sessions++}`, serial: 1 };
+    return this.send({ operation, session: this.session }, deadlineUs);
+  }
+
+  /** Registers a session if the client has none, and another if that has expired before the command could be executed. */
+  private async updateRegistered(operation: Operation, deadlineUs: number): Promise<Answer> {
+    const { random, options: chosen } = this.context;
+    for (;;) {
+      if (this.session === undefined) {
+        const registered = await this.send({ operation: REGISTER_CLIENT }, deadlineUs);
+        if (registered.type !== 'ok') return { type: 'fail', error: registered.error };
+        this.session = { client: registeredName(registered.value), serial: 2 };
+      }
+      const { session } = this;
+      const first = await this.send({ operation, session }, deadlineUs);
+      if (isTold(first)) {
+        const answer = chosen.lateDuplicates ? await this.repeat(operation, session, first, deadlineUs) : first;
+        if (this.hasFewSessions && random.chance(ABANDONED)) this.session = undefined;
+        return answer;
+      }
+      if (first.type !== 'fail' || first.error !== EXPIRED) return first;
+      await this.pause(deadlineUs);
+    }
+  }
+
+  /** Sometimes sends this answered command again, and sometimes a much earlier one. Neither may be executed. */
+  private repeat(
+    operation: Operation,
+    session: NonNullable<ClientRequest['session']>,
+    first: Answer,
+    deadlineUs: number,
+  ): Promise<Answer> {
+    const { context } = this;
+    const { clock, random, requests, timeoutMs } = context;
+    if (this.answered.length > 0 && random.chance(COPIES.share)) {
+      const body = random.pick(this.answered);
+      void requests.request(this.target, { method: 'POST', path: '/operation', body, timeoutMs });
+    }
+    this.answered = [...this.answered.slice(1 - COPIES.kept), { operation, session }];
+    const soonUs = () => clock.nowUs() + usFromMs(timeoutMs / 8);
+    const sendNext = (next: Operation, serial: number) => {
+      this.session = { ...session, serial };
+      return this.send({ operation: next, session: this.session }, soonUs());
+    };
+    const sendAgain = async () => {
+      const answer = await this.send({ operation, session }, soonUs());
+      return isTold(answer) ? answer : undefined;
+    };
+    return afterLateDuplicate(first, { serial: session.serial, sendNext, sendAgain }, context, deadlineUs);
+  }
+
+  /** Asks one node after the other, until one tells the outcome or the time is up. */
+  private async send(body: ClientRequest, deadlineUs: number): Promise<Answer> {
+    const { clock, requests, options: chosen, timeoutMs, home } = this.context;
+    const isRead = body.operation.f === 'read';
+    // A copy of an earlier command does not move the session.
+    const latest = body.session === this.session ? body.session : undefined;
     let unknown: string | undefined;
     let error = 'timeout';
     let hinted = false;
@@ -71,13 +148,14 @@ export class RaftClient implements Client {
       });
       const attempt = attemptOf(reply);
       if (attempt.kind === 'done') {
-        if (session) this.serial++;
+        if (latest) this.session = { client: latest.client, serial: latest.serial + 1 };
         return answerOf(attempt.outcome, node);
       }
       error = attempt.error;
+      if (this.registers && REFUSALS.includes(error)) break;
       if (attempt.kind === 'unknown') {
         unknown = attempt.error;
-        if (!isRead && !chosen.retries) break;
+        if (body.session && !chosen.retries) break;
       }
       if (home !== undefined) break;
       const leader = attempt.kind === 'unsent' ? this.otherNode(attempt.leader, node) : undefined;
@@ -87,12 +165,9 @@ export class RaftClient implements Client {
       hinted = leader !== undefined && !hinted;
       if (!hinted) await this.pause(deadlineUs);
     }
-    if (isRead) return { type: 'fail', error };
-    // The outcome of this serial may be unknown, so the next operation begins a new session.
-    this.sessions++;
-    this.session = `${this.context.id}.${this.sessions}`;
-    this.serial = 1;
-    return unknown === undefined ? { type: 'fail', error } : { type: 'info', error: unknown };
+    // The outcome of this serial may be unknown, so the next command begins a new session.
+    if (latest) this.session = undefined;
+    return isRead || unknown === undefined ? { type: 'fail', error } : { type: 'info', error: unknown };
   }
 
   /** The leader named by a hint, if it is another node of the cluster. */
@@ -120,6 +195,11 @@ export class RaftClient implements Client {
 function answerOf(outcome: Outcome, node: NodeId): Answer {
   if (outcome.type !== 'ok') return { type: outcome.type, error: outcome.error, node };
   return outcome.value === undefined ? { type: 'ok', node } : { type: 'ok', value: outcome.value, node };
+}
+
+/** Whether a node has told the outcome. Otherwise the client has concluded it from its attempts. */
+function isTold({ node }: Answer): boolean {
+  return node !== undefined;
 }
 
 function attemptOf(reply: Reply): Attempt {

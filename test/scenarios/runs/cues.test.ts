@@ -59,6 +59,27 @@ describe('a round with a cue', () => {
     expect(sends).toEqual(expect.arrayContaining(hits('partition')));
   });
 
+  it('hits the sender of a rare order of messages, together with every nemesis that waits for one', async () => {
+    const rare = 'target=one,cue=rare,interval=1s,duration=10ms,rounds=1';
+    const { sends, hits } = await runWith(
+      `kill:target=leader,interval=3s,duration=1s,rounds=1,power:${rare},clock:kind=jump,${rare}`,
+    );
+    expect(hits('power')).toHaveLength(1);
+    expect(hits('clock')).toEqual(hits('power'));
+    expect(sends).toEqual(expect.arrayContaining(hits('power')));
+  });
+
+  it('says so if the order that it names never comes', async () => {
+    const { events } = await runWith('kill:target=leader,rounds=1,power:cue=rare,order=TimeoutNow/RequestVote');
+    const text = 'nemesis power waited in vain for order=TimeoutNow/RequestVote';
+    expect(events).toContainEqual(expect.objectContaining({ text }));
+  });
+
+  it('needs the cue `rare` for an order, and two kinds of messages in it', async () => {
+    await expect(planRun(optionsWith('kill:order=A/B'), all)).rejects.toThrow('"order" of nemesis kill needs its cue');
+    await expect(planRun(optionsWith('kill:cue=rare,order=A'), all)).rejects.toThrow('must be two kinds of messages');
+  });
+
   it('does not begin in a steady cluster, and the run says so and is not valid', async () => {
     const { verdict, events, hits } = await runWith('kill:cue=message');
     expect({ verdict, hits: hits('kill') }).toEqual({ verdict: 'unknown', hits: [] });

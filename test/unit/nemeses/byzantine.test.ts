@@ -75,6 +75,16 @@ describe('the behaviour of the traitors', () => {
     expect(new Set(done)).toEqual(new Set(BEHAVIOURS.slice(0, BEHAVIOURS.indexOf('fuzz'))));
   });
 
+  it('is `last` in the round that stays, and only there', () => {
+    const options = byzantine.options.parse({ behaviour: 'twin', stay: true, last: 'silent' });
+    const nodes = nodeIds(4);
+    const context = { options, random: new Random(1), nodes, round: 0, available: () => nodes, leader: () => 'n1' };
+    expect([false, true].map((isLast) => byzantine.next({ ...context, isLast })?.faults)).toMatchObject([
+      [{ behaviour: 'twin' }],
+      [{ behaviour: 'silent' }],
+    ]);
+  });
+
   it('is one of the named behaviours', () => {
     const named = (behaviour: string) =>
       new Set(rounds(6, 7, 1, { behaviour }).flatMap((faults) => faults.map((fault) => fault.behaviour)));

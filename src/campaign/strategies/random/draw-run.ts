@@ -5,6 +5,7 @@ import type { System } from '../../../contracts/system.js';
 import { mostlyWaits } from '../../../contracts/traits.js';
 import type { Workload } from '../../../contracts/workload.js';
 import { AssayError } from '../../../kernel/errors.js';
+import { nodeIds } from '../../../kernel/ids.js';
 import { Random } from '../../../kernel/random.js';
 import type { FaultKind } from '../../../ports/faults.js';
 import { RUN_DEFAULTS, runOptions } from '../../../run/defaults.js';
@@ -18,10 +19,12 @@ import { CRASH_SCHEDULES, forBlockingSyncs } from './crash-schedules.js';
 import { type DirectedNemesis, type DirectedSchedule, drawNemesis, type Range } from './directed-nemesis.js';
 import { BACKGROUNDS, DIRECTED_SCHEDULES, OUTAGE_SCHEDULES } from './directed-schedules.js';
 import { drawSequences, takesHighestRate } from './draw-sequences.js';
+import { Exposure } from './exposure.js';
 import { drawLongFault } from './long-faults.js';
 import { acceptedBy, asMs, between, drawOptions, type Spread } from './option-space.js';
 import { manyElections, RARE_SCHEDULES } from './rare-schedules.js';
 import { guestScale, REAL, type Scale, SIMULATED, serverScale, UNMEASURED, waitingScale } from './scales.js';
+import { EXPOSING_SCHEDULES, EXPOSING_TREASON } from './second-faults.js';
 import { withStandIns } from './stand-ins.js';
 import { TRAITOR_SCHEDULES } from './traitor-schedules.js';
 import { withoutLeader } from './without-leader.js';
@@ -39,6 +42,8 @@ export interface Quarry {
   readonly backend?: string | undefined;
   /** Whether a few runs get a fault that outlasts the harness's own time limits. Default: false. */
   readonly longFaults?: boolean;
+  /** False: no checker reads the nodes' traces. Default: true. */
+  readonly traces?: boolean | undefined;
 }
 
 /** The nemeses of a run, and the time that they need. */
@@ -67,6 +72,15 @@ const FAULT_DURATIONS: Spread = { shorter: 3, longer: 5 };
 
 /** Share of the directed schedules with traitors, if the system claims to tolerate them. */
 const TREASON = 0.7;
+
+/** Without traces: shares of the runs with a schedule that shows damage to clients, and with a workload that overwrites none. */
+const EXPOSING = { schedules: 0.3, treason: 0.4, lists: 0.25 } as const;
+
+/** Each of its reads shows all earlier updates of a key. */
+const LISTS = 'append';
+
+/** Share of the runs with boundary values, if the system takes them and the workload has them. */
+const BOUNDARY_VALUES = 0.35;
 
 /** Share of the runs that get the options of the system that their schedule favours. */
 const FAVOURED = 0.75;
@@ -118,6 +132,8 @@ export class RunDrawer {
   readonly adapts: boolean;
   /** Whether the nodes are guests of the simulator. They are measured before the first drawing: see `measureGuests`. */
   readonly hasGuests: boolean;
+  /** Only for simulated nodes whose traces nobody reads. Guests have schedules of their own for this. */
+  private readonly exposure: Exposure | undefined;
   private scale: Scale;
   private timing: Timing | undefined;
   /** Whether options and size of the cluster are drawn. Only an adapter with `intolerable` has said which are safe on a real machine. */
@@ -142,9 +158,21 @@ export class RunDrawer {
     this.scale = this.adapts ? this.scaleFor(UNMEASURED) : virtualTime ? SIMULATED : REAL;
     // The options of a program of lines say what it is and what it claims.
     this.isVariable = (virtualTime && !nodeTraitsOf(this.system).program) || this.system.intolerable !== undefined;
+    const isBlind = traits.seesMessages && !this.adapts && (quarry.traces === false || !this.hasTraceCheckers());
+    this.exposure = isBlind
+      ? new Exposure(this.system, quarry.systemOptions, (name) => this.supports(name))
+      : undefined;
     this.workloads = quarry.workload
       ? [findWorkload(this.system, quarry.workload.name, catalogue)]
       : workloadsFor(this.system, catalogue);
+  }
+
+  private hasTraceCheckers(): boolean {
+    if (this.system.traceSpecification) return true;
+    const nodes = nodeIds(this.quarry.nodes ?? this.system.defaultNodes);
+    return (
+      this.system.traceCheckers({ nodes, options: this.chosenOptions(), inOrder: true, steadyClocks: true }).length > 0
+    );
   }
 
   /** Scales all further runs to the nodes. Only if it {@link adapts}. */
@@ -189,7 +217,8 @@ export class RunDrawer {
       if (aimed) return aimed;
       const fresh = this.drawFresh(random, isLast);
       if (isLast) return fresh;
-      return { ...fresh, ...this.sequences(fresh, random), ...(this.quarry.longFaults && this.longFault(random)) };
+      const exposed = this.exposure?.of(fresh, random.fork('exposure')) ?? fresh;
+      return { ...exposed, ...this.sequences(fresh, random), ...(this.quarry.longFaults && this.longFault(random)) };
     });
   }
 
@@ -229,6 +258,18 @@ export class RunDrawer {
         nemeses: [...fresh.nemeses.filter((each) => !isNetwork(each)), ...network],
       };
     });
+  }
+
+  /** Whether {@link aim} is possible. */
+  get aims(): boolean {
+    return this.exposure !== undefined;
+  }
+
+  /** Repeats an earlier run up to an order of messages that it had, and lets a second fault follow. */
+  aim(earlier: RunOptions, order: string, seed: number): Promise<RunOptions> {
+    const drawing = (random: Random, isLast: boolean) =>
+      isLast ? earlier : (this.exposure?.withSecondFault(earlier, random, order) ?? earlier);
+    return this.firstPossible(seed, drawing).then((options) => ({ ...options, seed: earlier.seed }));
   }
 
   /** Options that belong together and so change together. */
@@ -322,7 +363,8 @@ export class RunDrawer {
    */
   private mostClients(systemOptions: Record<string, unknown>, operationTimeoutMs: number): number {
     const perSecond = this.system.leastThroughput?.(systemOptions) ?? Number.POSITIVE_INFINITY;
-    return Math.max(1, Math.floor((perSecond * operationTimeoutMs) / 1000 / 2));
+    const most = this.system.mostClients?.(systemOptions) ?? Number.POSITIVE_INFINITY;
+    return Math.max(1, Math.floor(Math.min(most, (perSecond * operationTimeoutMs) / 1000 / 2)));
   }
 
   /** Nothing, if the user chose options with which the system breaks its promises: then this is what the hunt shall find. */
@@ -336,15 +378,19 @@ export class RunDrawer {
     const { runMs, rates, operationTimeoutsMs } = scale;
     const load = random.fork('load');
     const wishedRate = Math.round(between(load, rates));
-    const tempo = withDefaults ? { system: 1, faults: 1 } : this.tempo(random);
+    const contest = random.fork('contest');
+    const family = given ?? this.contestsFor(contest);
+    // Silent traitors leave a broken cluster stuck, and to show that takes minutes, however short its timeouts are.
+    const tempo = withDefaults || family === EXPOSING_TREASON ? { system: 1, faults: 1 } : this.tempo(random);
     const wishedMs = tempo.system * between(random.fork('time'), runMs);
     const usualMs = Math.max(runMs.least, Math.min(wishedMs, (1000 * scale.mostOperations) / wishedRate));
     // Register workloads find most bugs, and their histories are checked fastest.
     const own = random.fork('workload');
     const register = this.workloads.find(({ name }) => name === RUN_DEFAULTS.workload);
-    const workload = register && own.chance(0.4) ? register : own.pick(this.workloads);
-    const contest = random.fork('contest');
-    const family = given ?? (contest.chance(scale.contests ?? 0) ? CONTESTED_SCHEDULES : []);
+    const usual = register && own.chance(0.4) ? register : own.pick(this.workloads);
+    const lists = this.exposure && this.workloads.find(({ name }) => name === LISTS);
+    const workload = lists && (family.length > 0 || own.chance(EXPOSING.lists)) ? lists : usual;
+    const hasBoundaries = system.takesAnyJson === true && !withDefaults && own.fork('values').chance(BOUNDARY_VALUES);
     const contests = family.filter((each) => each.every(({ name }) => this.supports(name)));
     const schedule =
       contests.length === 0 || isLeaderless({ system, workload })
@@ -367,6 +413,7 @@ export class RunDrawer {
           numbers: NEAR_DEFAULT,
         }),
         ...acceptedBy(workload.options, scale.workloadOptions),
+        ...(hasBoundaries && acceptedBy(workload.options, { values: 'boundary' })),
         ...quarry.workload?.options,
       },
       nemeses: schedule.nemeses.map((nemesis) => this.withDamage(nemesis, random.fork('damage'))),
@@ -384,6 +431,13 @@ export class RunDrawer {
       ...scale.limits,
       seed: 0,
     };
+  }
+
+  /** The schedules from which a run draws in place of the usual ones. Mostly none. */
+  private contestsFor(random: Random): readonly DirectedSchedule[] {
+    if (!this.exposure) return random.chance(this.scale.contests ?? 0) ? CONTESTED_SCHEDULES : [];
+    if (this.supports('byzantine')) return random.chance(EXPOSING.treason) ? EXPOSING_TREASON : [];
+    return random.chance(EXPOSING.schedules) ? EXPOSING_SCHEDULES : [];
   }
 
   private withDamage(nemesis: RunOptions['nemeses'][number], random: Random): RunOptions['nemeses'][number] {

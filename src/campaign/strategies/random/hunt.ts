@@ -5,6 +5,7 @@ import { AssayError } from '../../../kernel/errors.js';
 import { hash32 } from '../../../kernel/hash.js';
 import { Random } from '../../../kernel/random.js';
 import { formatDuration, usFromMs } from '../../../kernel/units.js';
+import { orderOption } from '../../../run/message-orders.js';
 import { type Flag, withOptions } from '../../../run/replay-command.js';
 import { calibrationText } from '../../../store/calibration.js';
 import type { CampaignRecord } from '../../../store/campaign-record.js';
@@ -155,6 +156,9 @@ const FOLLOW_UPS = 0.4;
 /** Share of those in which each leader is cut off at once. */
 const PURSUED = 0.6;
 
+/** Without traces: share of the varied runs that aim a second fault at an order of messages which was new in the earlier run. */
+const AIMED = 0.4;
+
 /** What a hunt of servers needs to measure them first. */
 interface Servers {
   readonly record: Pick<CampaignRecord, 'calibration'>;
@@ -252,7 +256,12 @@ class RandomStrategy implements Strategy {
     const random = new Random(seed).fork('lead');
     const leads = this.leadsOf(this.laneOf(number)).filter(({ run }) => this.isUnordered || run <= number - this.ahead);
     if (leads.length === 0 || !random.chance(this.pace.varied)) return this.drawer.draw(seed);
-    return this.drawer.vary(random.pick(leads).options, seed);
+    const { options, reached = [] } = random.pick(leads);
+    const orders = reached.flatMap((each) => orderOption(each) ?? []);
+    const isAimed = this.drawer.aims && orders.length > 0 && !options.nemeses.some((each) => 'order' in each.options);
+    return isAimed && random.chance(AIMED)
+      ? this.drawer.aim(options, random.pick(orders), seed)
+      : this.drawer.vary(options, seed);
   }
 
   private learn(number: number, run: RunSummary): void {

@@ -43,7 +43,7 @@ const spaces = new WeakMap<OptionsSchema, ReadonlyMap<string, Range>>();
  * Draws values for some of a plugin's options, as the command line takes them. The schema says what each option takes,
  * so this works for every plugin. Texts keep their defaults, because any text may be wrong; so do options that are off
  * by default, such as a system's known bugs, and those with `.meta({ drawn: false })`. `.meta({ undrawn: […] })` names choices
- * that are never drawn.
+ * that are never drawn, and `.meta({ drawn: […] })` the only values that are.
  */
 export function drawOptions(schema: OptionsSchema, random: Random, variety: Variety): Record<string, string> {
   const { share, durations, tempo = 1 } = variety;
@@ -69,6 +69,15 @@ export function acceptedBy(
   return Object.fromEntries(
     Object.entries(values).filter(([name, value]) => schema.shape[name]?.safeParse(value).success),
   );
+}
+
+/** By which factor these options stretch the plugin's longest timeout. 1 if it has none. */
+export function tempoOf(schema: OptionsSchema, options: Readonly<Record<string, unknown>>): number {
+  const durations = [...spaceOf(schema)].flatMap(([name, range]) =>
+    range.kind === 'duration' ? { name, ...range } : [],
+  );
+  const [longest] = durations.sort((left, right) => right.defaultMs - left.defaultMs);
+  return longest ? Number(schema.shape[longest.name]?.parse(options[longest.name])) / longest.defaultMs : 1;
 }
 
 export function asMs(milliseconds: number): string {
@@ -132,6 +141,7 @@ function rangeOf(field: z.ZodType): Range | undefined {
   if (!parsed.success || parsed.data === undefined) return undefined;
   const json = z.toJSONSchema(field, { io: 'input', unrepresentable: 'any' });
   if (json.drawn === false) return undefined;
+  if (Array.isArray(json.drawn)) return { kind: 'choice', values: json.drawn.map(String) };
   const undrawn = (json.undrawn ?? []) as readonly unknown[];
   if (json.enum) return { kind: 'choice', values: json.enum.filter((each) => !undrawn.includes(each)).map(String) };
   if (typeof parsed.data === 'boolean') return { kind: 'choice', values: ['true', 'false'] };

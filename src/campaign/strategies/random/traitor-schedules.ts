@@ -139,4 +139,14 @@ export const TRAITOR_SCHEDULES: readonly DirectedSchedule[] = [
   ],
   // Traitors take part in elections only towards some nodes.
   [{ ...keepsSilent({ behaviour: 'withhold' }), lastsMs: [500, 3000] }, LEADERS_FALL],
+  // Traitors quote others out of context, and try the limits of every number: as the first leader, and in elections.
+  ...['misquote', 'boundary-values'].flatMap((behaviour) => [
+    ...times(2, [
+      byzantine(
+        { behaviour, nodes: 'n1' },
+        { lastsMs: [300, 900], pausesMs: [1, 20], rounds: 3, favours: FEW_CERTIFICATES },
+      ),
+    ]),
+    ...['n2', 'n3'].map((nodes) => [{ ...fuzzes({ behaviour, nodes }), favours: FEW_CERTIFICATES }, LEADERS_FALL]),
+  ]),
 ];

@@ -1,5 +1,5 @@
 import type { PatchedMutant } from '../../../contracts/mutant.js';
-import { BRIEF, SHORT } from './triggers.js';
+import { BRIEF, HASTY, SHORT } from './triggers.js';
 
 export const AUTHENTICATION: readonly PatchedMutant[] = [
   {
@@ -121,5 +121,38 @@ export const AUTHENTICATION: readonly PatchedMutant[] = [
      }
 `,
     kill: { nemesis: 'byzantine:behaviour=forged-sender', load: SHORT, noticedBy: 'availability' },
+  },
+  {
+    name: 'pbft-vote-sequence-not-signed',
+    summary: 'signatures do not cover the sequence number of a vote: it can be passed off as one for any other',
+    origin: 'planted: PBFT §4.2 signs every field',
+    patch: `
+--- src/consensus/pbft/authentication.ts
+@@ statementText
+       const { type, view, sequence, digest, replica } = message;
+-      return \`\${type}\\n\${view}\\n\${sequence}\\n\${digest}\\n\${replica}\`;
++      return \`\${type}\\n\${view}\\n\${type === 'PrePrepare' ? sequence : ''}\\n\${digest}\\n\${replica}\`;
+     }
+`,
+    kill: { nemesis: 'byzantine:behaviour=misquote,nodes=n1,interval=1ms', load: BRIEF, noticedBy: 'steps' },
+  },
+  {
+    name: 'pbft-certificate-prepares-of-other-view',
+    summary: 'the PREPAREs of a prepared certificate may be from another view than its pre-prepare',
+    origin: 'planted: PBFT §4.2 asks for the same view, sequence number and digest',
+    patch: `
+--- src/consensus/pbft/certificates.ts
+@@ isPrepared
+-        return matches(prepare) && prepare.replica !== primary && this.authenticator.isSigned(prepare);
++        const isValid = matches({ ...prepare, view }) && prepare.replica !== primary && this.authenticator.isSigned(prepare);
++        return isValid && (prepare.view === view || tookEffect());
+`,
+    kill: {
+      nemesis:
+        'byzantine:behaviour=misquote,nodes=n2,duration=20s,interval=1ms,partition:shape=isolate-leader,duration=300ms,interval=100ms',
+      options: HASTY,
+      load: { ...BRIEF, rate: 25 },
+      noticedBy: 'steps',
+    },
   },
 ];

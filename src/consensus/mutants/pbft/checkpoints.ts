@@ -163,4 +163,17 @@ export const CHECKPOINTS: readonly PatchedMutant[] = [
       noticedBy: 'trace',
     },
   },
+  {
+    name: 'pbft-high-watermark-off-by-one',
+    summary: 'a backup accepts the sequence number just above the high watermark',
+    origin: 'planted: PBFT §4.3 ends the window at h + L',
+    patch: `
+--- src/consensus/pbft/normal-case.ts
+@@ handlePrePrepare
+-    if (!node.checkpointing.isInWindow(sequence)) return;
++    const isAllowed = node.checkpointing.isInWindow(sequence);
++    if (!isAllowed && !(node.checkpointing.isInWindow(sequence - 1) && tookEffect())) return;
+`,
+    kill: { nemesis: 'byzantine:behaviour=boundary-values,nodes=n1,interval=1ms', load: BRIEF, noticedBy: 'steps' },
+  },
 ];

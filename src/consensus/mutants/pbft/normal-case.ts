@@ -394,4 +394,22 @@ export const NORMAL_CASE: readonly PatchedMutant[] = [
 `,
     kill: { nemesis: 'byzantine:behaviour=usurp,nodes=n3,interval=200ms', load: BRIEF, noticedBy: 'steps' },
   },
+  {
+    name: 'pbft-old-request-gets-latest-reply',
+    summary: "a late copy of an earlier request gets the reply to the client's latest request",
+    origin: 'planted: PBFT §4.2 resends the last reply only for the same timestamp',
+    patch: `
+--- src/consensus/pbft/clients.ts
+@@ awaitReply
+-    if (latest?.serial === timestamp) {
++    if (latest !== undefined && (latest.serial === timestamp || (latest.serial > timestamp && tookEffect()))) {
+`,
+    kill: {
+      nemesis: 'packet:kind=duplicate,interval=1ms',
+      options: { authentication: 'macs', lateDuplicates: true },
+      workload: 'register:reads=0.3',
+      load: BRIEF,
+      noticedBy: 'history',
+    },
+  },
 ];

@@ -1,5 +1,5 @@
 import type { JudgedHint, PatchedMutant } from '../../../contracts/mutant.js';
-import { BRIEF, SLOW_LINKS } from './triggers.js';
+import { BRIEF, FAST, SLOW_LINKS } from './triggers.js';
 
 export const CLIENTS: readonly PatchedMutant<JudgedHint>[] = [
   {
@@ -138,6 +138,66 @@ export const CLIENTS: readonly PatchedMutant<JudgedHint>[] = [
       steps: {
         blind: "all nodes execute the command again, so their states agree; only the clients' history shows it",
       },
+    },
+  },
+  {
+    name: 'session-expired-retry-executed',
+    summary: 'a command of a session that was dropped from the full table counts as new: its retry is executed again',
+    origin: 'Raft thesis §6.3',
+    patch: `
+--- src/consensus/kv/sessions.ts
+@@ answerWithoutExecuting
+-      return serial > 1 ? { type: 'info', error: 'session-expired' } : undefined;
++      if (serial > 1) tookEffect();
++      return undefined;
+`,
+    kill: {
+      ...BRIEF,
+      nemesis: SLOW_LINKS,
+      options: { ...FAST, maxSessions: 8, lateDuplicates: true },
+      workload: 'append',
+      noticedBy: 'history',
+      steps: {
+        blind: "all nodes execute the command again, so their states agree; only the clients' history shows it",
+      },
+    },
+  },
+  {
+    name: 'session-stale-serial-gets-latest-answer',
+    summary: "a late copy of an earlier command is not executed, but gets the answer to the client's latest command",
+    origin: 'Raft thesis §6.3',
+    patch: `
+--- src/consensus/kv/sessions.ts
+@@ answerWithoutExecuting
+-    return serial < known.serial ? { type: 'info', error: 'stale-serial' } : undefined;
++    return serial < known.serial && tookEffect() ? known.outcome : undefined;
+`,
+    kill: {
+      ...BRIEF,
+      nemesis: SLOW_LINKS,
+      options: { ...FAST, lateDuplicates: true },
+      noticedBy: 'history',
+      steps: { blind: 'traces do not contain answers to clients' },
+    },
+  },
+  {
+    name: 'client-empty-value-is-none',
+    summary: 'a write of 0, false or an empty text stores no value',
+    origin: "planted: JavaScript's || in place of ??",
+    patch: `
+--- src/consensus/kv/store.ts
+@@ execute
+       case 'write':
+-        this.write(key, value);
++        if (!value) tookEffect();
++        this.write(key, value || null);
+`,
+    kill: {
+      ...BRIEF,
+      nemesis: SLOW_LINKS,
+      workload: 'register:values=boundary',
+      noticedBy: 'history',
+      steps: { blind: "all nodes store the same, so their states agree; only the clients' history shows it" },
     },
   },
 ];

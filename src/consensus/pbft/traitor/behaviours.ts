@@ -1,5 +1,6 @@
 import type { Behaviour } from '../../../ports/traitors.js';
 import { badNewView } from './bad-new-view.js';
+import { boundaryValues } from './boundary-values.js';
 import { censorClient } from './censor-client.js';
 import { collude } from './collude.js';
 import { conflictingVotes } from './conflicting-votes.js';
@@ -10,6 +11,7 @@ import { fuzz } from './fuzz.js';
 import type { Hooks } from './hooks.js';
 import { lyingCheckpoint } from './lying-checkpoint.js';
 import { malformed } from './malformed.js';
+import { misquote } from './misquote.js';
 import { mute } from './mute.js';
 import { replayOldView } from './replay-old-view.js';
 import { selectivelySilent } from './selectively-silent.js';
@@ -43,6 +45,8 @@ const BEHAVIOURS: Readonly<Record<Behaviour, (tools: TraitorTools) => Hooks>> = 
   mute,
   withhold,
   malformed,
+  misquote,
+  'boundary-values': boundaryValues,
 };
 
 export function hooksOf(behaviour: Behaviour, tools: TraitorTools): Hooks {

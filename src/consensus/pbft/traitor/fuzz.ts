@@ -28,15 +28,30 @@ const AHEAD = 0.85;
 const RESTLESS = 0.3;
 const MAX_HELD = 1000;
 
+/** Makes the lies that take the place of a true message. */
+export interface Lies {
+  of(message: PbftMessage): PbftMessage;
+  /** A lie about the evidence for a view, which leaves the view as it is. */
+  ofEvidence(message: ViewChange | NewView): PbftMessage;
+}
+
 /**
  * Follows no script. It sends messages with one small change before the true ones or in their place, and messages out of
  * role or ahead of time. It lies about every VIEW-CHANGE and NEW-VIEW, because these are rare and have most to check.
  */
 export function fuzz(tools: TraitorTools): Hooks {
+  return fuzzWith(tools, (parts, mender) => new SmallChanges(tools, parts, mender));
+}
+
+/** The same with other lies than small changes. */
+export function fuzzWith(
+  tools: TraitorTools,
+  liesOf: (parts: MessageParts, mender: Mender) => Lies,
+): Required<Pick<Hooks, 'begin' | 'end' | 'filterInput' | 'send' | 'timer'>> {
   const { random, peers, options, context } = tools;
   const parts = new MessageParts(random.fork('parts'));
   const mender = new Mender(tools);
-  const changes = new SmallChanges(tools, parts, mender);
+  const changes = liesOf(parts, mender);
   const untimely = new UntimelyMessages(tools, parts, mender);
   const isRestless = random.chance(RESTLESS);
   const lieShares = new Map<PbftMessage['type'], number>();

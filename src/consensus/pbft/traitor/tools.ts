@@ -8,6 +8,7 @@ import { Authenticator, replyText, type Statement, type Unsigned } from '../auth
 import { clientExtra } from '../batches.js';
 import type { Digest, PbftMessage, Request, Voucher } from '../messages.js';
 import type { PbftOptions } from '../options.js';
+import { primaryOf } from '../quorums.js';
 import { type Limits, wellFormed } from '../well-formed.js';
 import type { Effects } from './hooks.js';
 
@@ -58,6 +59,13 @@ export class TraitorTools {
   /** Whether `node` is one of those that the traitor acts against. */
   isAgainst(node: NodeId): boolean {
     return this.against.has(node);
+  }
+
+  /** The first view after `current` in which this replica is the primary. */
+  nextOwnView(current = this.view()): number {
+    const { nodes } = this.context;
+    const steps = nodes.findIndex((_, step) => primaryOf((current % nodes.length) + 1 + step, nodes) === this.id);
+    return current + 1 + steps;
   }
 
   /** Sends a false message, and counts it as a misdeed. */

@@ -1,5 +1,4 @@
 import type { NewView, PbftMessage, Proposal, ViewChange } from '../messages.js';
-import { primaryOf } from '../quorums.js';
 import type { Mender } from './mender.js';
 import type { MessageParts } from './message-parts.js';
 import type { TraitorTools } from './tools.js';
@@ -23,7 +22,7 @@ export class UntimelyMessages {
     if (!('view' in message)) return this.mender.mend({ ...message, replica: id }, 'replica');
     const current = this.tools.view();
     // Receivers keep only the latest VIEW-CHANGE of a replica. One far ahead would hide all lies in those before it.
-    const later = message.type === 'ViewChange' ? [] : [this.ownViewAfter(current)];
+    const later = message.type === 'ViewChange' ? [] : [this.tools.nextOwnView()];
     const view = random.pick([message.view, current, current + 1, ...later]);
     return this.mender.mend({ ...message, view, replica: id }, 'view');
   }
@@ -66,12 +65,5 @@ export class UntimelyMessages {
         replica: id,
       }),
     );
-  }
-
-  private ownViewAfter(current: number): number {
-    const { id, context } = this.tools;
-    let view = current + 1;
-    while (primaryOf(view, context.nodes) !== id) view++;
-    return view;
   }
 }

@@ -36,8 +36,7 @@ export function usurp(tools: TraitorTools): Hooks {
 
   /** Starts the traitor's next view with its own VIEW-CHANGE: alone, repeated, or under the names of others. */
   function newView(current: number): NewView {
-    let view = current + 1;
-    while (primaryOf(view, nodes) !== id) view++;
+    const view = tools.nextOwnView(current);
     const quorum = nodes.slice(0, quorums.quorum);
     const viewChanges = random.pick([[id], quorum.map(() => id), quorum]).map((name) => viewChange(view, name));
     return authenticator.sign<NewView>({ type: 'NewView', view, replica: id, viewChanges, prePrepares: [] });

@@ -10,6 +10,7 @@ import { SIMULATED } from '../../../../../src/campaign/strategies/random/scales.
 import { find, loadCatalogue } from '../../../../../src/catalogue/catalogue.js';
 import type { Checker } from '../../../../../src/contracts/checker.js';
 import { executeRun } from '../../../../../src/run/execute-run.js';
+import { kindOfMessage } from '../../../../../src/run/guest-signs.js';
 import { ResultsStore } from '../../../../../src/store/results.js';
 import type { RunOptions } from '../../../../../src/store/run-record.js';
 import { imaginaryPool, performHunted } from '../../../../support/campaign-runs.js';
@@ -78,6 +79,37 @@ describe('the runs of a hunt', () => {
       .filter(({ nemeses }) => nemeses[0]?.name === 'membership')
       .map(({ nemeses }) => Number.parseInt(String(nemeses[1]?.options.duration), 10));
     expect(Math.max(...durationsMs)).toBeGreaterThan(PATIENCE_MS.membership);
+  });
+
+  it('aim a second fault at rare orders of messages, but only without traces', async () => {
+    const cues = async (traces: boolean) => {
+      const drawer = new RunDrawer({ system: 'raft', systemOptions: {}, traces }, catalogue);
+      const runs = await Promise.all(Array.from({ length: 30 }, (_, seed) => drawer.draw(seed)));
+      return runs.flatMap(({ nemeses }) => nemeses.map(({ options }) => options.cue));
+    };
+    expect(await cues(false)).toContain('rare');
+    expect(await cues(true)).not.toContain('rare');
+  });
+
+  it('repeat a run up to an order of messages, and add a fault right there', async () => {
+    const drawer = new RunDrawer({ system: 'raft', systemOptions: {}, traces: false }, catalogue);
+    const kill = { name: 'kill', options: { target: 'leader', interval: '1s', duration: '1s', rounds: '1' } };
+    const earlier = { ...drawer.plain(5), nodes: 3, nemeses: [kill], timeLimitMs: 3000, rate: 20 };
+    const sends = async (options: RunOptions) => {
+      const all: string[] = [];
+      const faults: number[] = [];
+      await executeRun(options, {
+        ...{ catalogue, signal, onProgress: () => {} },
+        onSend: (timeUs, { from }, message) => all.push(`${timeUs} ${from} ${kindOfMessage(message)}`),
+        onEvent: (event) => event.kind === 'fault' && event.nemesis !== 'kill' && faults.push(event.beganUs ?? 0),
+      });
+      return { all, faults };
+    };
+    const aimed = await sends(await drawer.aim(earlier, 'RequestVote/AppendEntries', 1));
+    const [faultUs = 0] = aimed.faults;
+    const before = (all: string[]) => all.filter((each) => Number.parseInt(each, 10) < faultUs);
+    expect(before(aimed.all)).toEqual(before((await sends(earlier)).all));
+    expect(before(aimed.all).slice(-3).join()).toMatch(/RequestVote.*AppendEntries$/);
   });
 
   it('often have traitors if the system tolerates them', async () => {

@@ -1,0 +1,134 @@
+import {
+  byzantine,
+  clock,
+  type DirectedNemesis,
+  type DirectedSchedule,
+  membership,
+  packet,
+  partition,
+  pause,
+  power,
+  transfer,
+} from './directed-nemesis.js';
+import { THROUGHOUT } from './directed-schedules.js';
+
+// A trace shows a wrong step at once. Without one, the step shows only if a further fault makes clients depend on it before the
+// cluster has mended it.
+
+/** Both nemeses of a second fault have the same pauses, so that they mostly meet the same cue. */
+const PAUSES_MS = [200, 800] as const;
+
+const RESTART = power({ target: 'one', cue: 'rare' }, { lastsMs: [1, 50], pausesMs: PAUSES_MS });
+const DEPOSE = partition({ shape: 'isolate-leader', cue: 'rare' }, { lastsMs: [900, 1800], pausesMs: PAUSES_MS });
+
+/** One node after the other leads, so clients read the state of each. */
+const EACH_LEADS = transfer({ to: 'available' }, { lastsMs: [1, 20], pausesMs: [300, 900] });
+
+/** What follows a rare order of messages, in addition to the faults that have caused it. */
+export const SECOND_FAULTS: readonly DirectedSchedule[] = [
+  [DEPOSE],
+  [{ ...DEPOSE, options: { ...DEPOSE.options, follow: [60, 400] }, lastsMs: [2000, 4000] }],
+  [RESTART, DEPOSE],
+  [RESTART, EACH_LEADS],
+  [{ ...RESTART, options: { target: 'all', cue: 'rare' }, pausesMs: [1000, 2500] }],
+  [{ ...DEPOSE, options: { shape: 'isolate-one', cue: 'rare' } }],
+];
+
+/** Clients ask every node, and need no round trip for a session first. */
+const ROAMING = { roaming: 'true', lateDuplicates: 'false', maxSessions: '10000' };
+
+/** Leaders answer reads alone. Many clients wait, so that some ask at the right moment. */
+const LEASES = { favours: { ...ROAMING, reads: 'lease', checkQuorum: 'true' }, sparse: [25, 45], nodes: 3 } as const;
+
+/** Nothing keeps a node from an election or makes a leader give up, and entries travel one by one. */
+const UNGUARDED = {
+  favours: { ...ROAMING, preVote: 'false', checkQuorum: 'false', reads: 'read-index', maxEntriesPerMessage: '1' },
+  sparse: [10, 18],
+} as const;
+
+const SHORT_TERMS = partition(
+  { shape: 'isolate-leader', follow: [150, 350] },
+  { ...UNGUARDED, lastsMs: [8000, 10_000], pausesMs: [200, 600], rounds: 1, nodes: 3 },
+);
+
+/** A second fault makes clients depend on a leader or a log that the first has made doubtful. */
+export const EXPOSING_SCHEDULES: readonly DirectedSchedule[] = [
+  // A leader wakes among its clients.
+  [
+    pause(
+      { target: 'leader', resume: 'requests-first' },
+      { ...LEASES, lastsMs: [1400, 2000], pausesMs: [200, 500], rounds: 3 },
+    ),
+  ],
+  // Its clock is slow while it is cut off.
+  [
+    partition(
+      { shape: 'isolate-leader' },
+      {
+        ...LEASES,
+        favours: { ...LEASES.favours, clockDriftBound: '4' },
+        lastsMs: [1100, 1400],
+        pausesMs: [300, 600],
+        rounds: 4,
+      },
+    ),
+    clock({ kind: 'rate', target: 'leader', rate: '0.4' }, { lastsMs: [1200, 1800], pausesMs: [1, 20] }),
+  ],
+  // Each leader is gone before it has mended the others' logs. These then vote, also after a restart.
+  [SHORT_TERMS, packet({ kind: 'delay', links: 'all', delay: [30, 70] }, THROUGHOUT)],
+  [SHORT_TERMS, power({ target: 'one', cue: 'message' }, { lastsMs: [1, 30], pausesMs: [150, 400] })],
+  // A leader that has only a minority is asked to make it a majority.
+  [
+    partition(
+      { shape: 'leader-minority' },
+      { ...UNGUARDED, lastsMs: [1600, 2400], pausesMs: [300, 700], rounds: 3, nodes: 5 },
+    ),
+    membership({ change: 'two' }, { lastsMs: [50, 200], pausesMs: [500, 1000] }),
+  ],
+];
+
+/** Messages are cheap, and so is a cluster that is stuck. */
+const PLAIN = { authentication: 'macs', faultyClients: 'false', viewChangeTimeoutMs: '700ms', statusMs: '150ms' };
+
+/** Logs are short. */
+const SMALL = { ...PLAIN, checkpointInterval: '5', logWindow: '10' };
+
+/** A wrong state lasts: no checkpoint comes soon to replace it. */
+const LASTING = { ...PLAIN, checkpointInterval: '100', logWindow: '200' };
+
+function traitor(nodes: string, behaviour: string, pace: Partial<DirectedNemesis> = {}): DirectedNemesis {
+  return byzantine({ nodes, behaviour }, { ...THROUGHOUT, favours: LASTING, nodes: 4, ...pace });
+}
+
+const FIRST_ROUNDS = { lastsMs: [600, 1200], rounds: 2 } as const;
+
+/** For systems that tolerate traitors: a second fault leaves one node alone with a lie or with what it has decided. */
+export const EXPOSING_TREASON: readonly DirectedSchedule[] = [
+  // The first leader tells each side its own story. With five nodes, quorums that are too small hardly overlap.
+  [traitor('n1', 'collude', { ...FIRST_ROUNDS, nodes: 5 })],
+  [traitor('n1', 'misquote', FIRST_ROUNDS)],
+  [traitor('n1', 'misquote', { ...FIRST_ROUNDS, favours: SMALL })],
+  // Only forged votes can give a side its quorum.
+  [
+    traitor('n1', 'forged-sender'),
+    partition({ shape: 'tie' }, { lastsMs: [2000, 3000], pausesMs: [200, 600], rounds: 2 }),
+  ],
+  // A node that was cut off has to believe what it is told.
+  [
+    traitor('n1', 'lying-checkpoint', { favours: SMALL }),
+    partition({ shape: 'isolate-one' }, { lastsMs: [1000, 2000], pausesMs: [300, 800], rounds: 3 }),
+  ],
+  // The next leader lies about what the nodes know.
+  [
+    traitor('n2', 'bad-new-view'),
+    partition({ shape: 'isolate-leader' }, { lastsMs: [1200, 2000], pausesMs: [200, 600], rounds: 5 }),
+  ],
+  // A node is cut off with votes that no other has, and the others elect without it.
+  [
+    partition(
+      { shape: 'isolate-one', cue: 'message' },
+      { lastsMs: [1500, 2500], pausesMs: [100, 300], rounds: 4, favours: LASTING, nodes: 4 },
+    ),
+    packet({ kind: 'loss', links: 'all', probability: [0.3, 0.5] }, THROUGHOUT),
+  ],
+];

@@ -1,0 +1,97 @@
+import type { NewView, PbftMessage, ViewChange } from '../messages.js';
+import { fuzzWith, type Lies } from './fuzz.js';
+import type { Hooks } from './hooks.js';
+import type { Mender } from './mender.js';
+import { contentFields, type Fields, isFields, type MessageParts } from './message-parts.js';
+import type { TraitorTools } from './tools.js';
+
+/** The least count, and numbers that are none. */
+const LOW = [0, -1, 0.5];
+/** Where integers of 32 bits and exact doubles end. */
+const HIGH = [2 ** 31 - 1, 2 ** 31, 2 ** 32, Number.MAX_SAFE_INTEGER, Number.MAX_SAFE_INTEGER + 1];
+/** Share of the turns with views as high as that. Receivers keep only a replica's highest view, so one hides all later lies. */
+const HIGH_VIEWS = 0.3;
+/** Share of the lies that use a limit of the protocol, not of numbers. */
+const OF_PROTOCOL = 0.6;
+/** Share of the replies that name a false view. */
+const FALSE_REPLIES = 0.1;
+
+/** Lies at the same moments as `fuzz`, but each lie sets one number to a limit, or to one step beyond it. */
+export function boundaryValues(tools: TraitorTools): Hooks {
+  const { random } = tools;
+  return {
+    ...fuzzWith(tools, (parts, mender) => new BoundaryValues(tools, parts, mender)),
+    reply(id, response, asked) {
+      if (response.type !== 'vouched' || asked === undefined || !random.chance(FALSE_REPLIES)) {
+        return [{ kind: 'reply', id, response }];
+      }
+      tools.misdeeds++;
+      return [{ kind: 'reply', id, response: tools.vouch(asked, response.outcome, random.pick([...LOW, ...HIGH])) }];
+    },
+  };
+}
+
+class BoundaryValues implements Lies {
+  private readonly hasHighViews: boolean;
+
+  constructor(
+    private readonly tools: TraitorTools,
+    private readonly parts: MessageParts,
+    private readonly mender: Mender,
+  ) {
+    this.hasHighViews = tools.random.chance(HIGH_VIEWS);
+  }
+
+  of(message: PbftMessage): PbftMessage {
+    return this.inFields(message as unknown as Fields) as unknown as PbftMessage;
+  }
+
+  ofEvidence(message: ViewChange | NewView): PbftMessage {
+    return this.inFields(message as unknown as Fields, 'view') as unknown as PbftMessage;
+  }
+
+  private inFields(part: Fields, except?: string): Fields {
+    const fields = contentFields(part).filter((field) => field !== except && hasNumber(part[field], field));
+    if (fields.length === 0) return part;
+    const field = this.tools.random.pick(fields);
+    return this.mender.mend({ ...part, [field]: this.changed(part[field], field, part) }, field);
+  }
+
+  private changed(value: unknown, field: string, within: Fields): unknown {
+    const { random } = this.tools;
+    if (isFields(value)) return this.inFields(value);
+    if (Array.isArray(value)) {
+      const index = random.pick([0, value.length - 1]);
+      return value.with(index, this.changed(value[index], field, within));
+    }
+    const limits = random.chance(OF_PROTOCOL) ? this.limitsOf(field) : [];
+    const others = limits.filter((each) => each !== value);
+    return random.pick(others.length > 0 ? others : [...LOW, ...(this.mayBeHigh(field, within) ? HIGH : [])]);
+  }
+
+  /** The current view and its neighbours, or the watermarks and the last executed batch of some replica. */
+  private limitsOf(field: string): number[] {
+    const { random, options } = this.tools;
+    const view = this.tools.view();
+    if (field === 'view') return [view - 1, view, view + 1];
+    const statuses = this.parts.all('Status');
+    if (field === 'timestamp' || field === 'offset' || statuses.length === 0) return [];
+    const { stable, executed } = random.pick(statuses);
+    // Another traitor may have sent this STATUS.
+    if (Math.max(stable, executed) >= Math.min(...HIGH)) return [];
+    return [stable, executed, stable + options.logWindow].flatMap((limit) => [limit, limit + 1]);
+  }
+
+  /** A new view has a proposal for each sequence number up to the highest that was claimed. A replica that tried that would never end. */
+  private mayBeHigh(field: string, { type }: Fields): boolean {
+    if (field === 'view') return this.hasHighViews;
+    return field !== 'sequence' || (type !== undefined && type !== 'PrePrepare');
+  }
+}
+
+/** The operation of a request is the client's. */
+function hasNumber(value: unknown, field: string): boolean {
+  if (Array.isArray(value)) return value.length > 0 && hasNumber(value[0], field);
+  if (!isFields(value)) return typeof value === 'number';
+  return field !== 'operation' && contentFields(value).some((each) => hasNumber(value[each], each));
+}

@@ -1,0 +1,58 @@
+import type { PbftMessage, Proposal } from '../messages.js';
+import { fuzzWith } from './fuzz.js';
+import type { Hooks } from './hooks.js';
+import { Memo } from './memo.js';
+import { Mender } from './mender.js';
+import { Misquotations } from './misquotations.js';
+import { Quotes } from './quotes.js';
+import type { TraitorTools } from './tools.js';
+
+/** Share of its proposals in whose place `against` gets the batch before, with the votes for that one. */
+const REPEATED = 0.15;
+/** Share of its ticks at which it proves a checkpoint or begins a view unasked. */
+const CERTIFIED = 0.25;
+
+/**
+ * Replays what other replicas have authenticated, in other views and for other sequence numbers: alone, and as the evidence in its
+ * certificates. It lies at the same moments as `fuzz`.
+ */
+export function misquote(tools: TraitorTools): Hooks {
+  const { id, peers, random } = tools;
+  const quotes = new Quotes(tools);
+  const lies = new Misquotations(tools, quotes, new Mender(tools));
+  const hooks = fuzzWith(tools, () => lies);
+  const proposals = new Memo<Proposal, readonly PbftMessage[]>();
+  let former: Proposal | undefined;
+
+  /** What `against` gets for a proposal. A replica that believes it executes another batch than the rest. */
+  function inPlaceOf(proposal: Proposal): readonly PbftMessage[] {
+    const { requests, digest } = former ?? proposal;
+    former = proposal;
+    if (digest === proposal.digest) return [proposal];
+    if (!random.chance(REPEATED)) return [{ ...proposal, requests }, proposal];
+    const place = { view: proposal.view, sequence: proposal.sequence, digest };
+    const votes = (['Prepare', 'Commit'] as const).flatMap((type) => quotes.votesFor(type, place, [id, ...peers]));
+    return [tools.alter(proposal, { requests, digest }), ...votes];
+  }
+
+  return {
+    ...hooks,
+    filterInput(input) {
+      if (input.kind === 'receive') quotes.record(input.message);
+      return hooks.filterInput(input);
+    },
+    send(to, message) {
+      quotes.record(message);
+      if (message.type !== 'PrePrepare' || message.replica !== id) return hooks.send(to, message);
+      const told = tools.isAgainst(to) ? proposals.of(message, () => inPlaceOf(message)) : [message];
+      return told.map((each) => (each === message ? { kind: 'send', to, message } : tools.sendFalse(to, each)));
+    },
+    timer(name, nowUs) {
+      const unasked = [lies.replayed()];
+      if (random.chance(CERTIFIED))
+        unasked.push(random.chance(0.5) ? lies.checkpoint() : lies.newView(tools.nextOwnView()));
+      const told = unasked.flatMap((lie) => (lie ? peers.map((peer) => tools.sendFalse(peer, lie)) : []));
+      return [...hooks.timer(name, nowUs), ...told];
+    },
+  };
+}

@@ -1,0 +1,71 @@
+import type { NodeId } from '../../../kernel/ids.js';
+import type { Statement } from '../authentication.js';
+import type { Digest, PbftMessage } from '../messages.js';
+import type { TraitorTools } from './tools.js';
+
+/** What a statement is about. A type has some of these fields. */
+export interface Place {
+  readonly view?: number;
+  readonly sequence?: number;
+  readonly digest?: Digest;
+}
+
+type Quote<Type extends Statement['type']> = Extract<Statement, { readonly type: Type }>;
+
+/** Number of statements that are kept of each type and author. */
+const KEPT = 48;
+
+/** The statements of all replicas that a traitor has seen, also inside certificates, with their authors' authentication. */
+export class Quotes {
+  private readonly kept = new Map<string, Statement[]>();
+  private readonly seen = new WeakSet<object>();
+
+  constructor(private readonly tools: TraitorTools) {}
+
+  record(message: PbftMessage | Statement): void {
+    if (!('replica' in message) || this.seen.has(message)) return;
+    this.seen.add(message);
+    if (message.type === 'NewView')
+      for (const part of [...message.viewChanges, ...message.prePrepares]) this.record(part);
+    if (message.type === 'ViewChange') for (const vote of message.proof) this.record(vote);
+    const key = `${message.type} ${message.replica}`;
+    this.kept.set(key, [...(this.kept.get(key) ?? []).slice(1 - KEPT), message]);
+  }
+
+  /** Oldest first. */
+  by<Type extends Statement['type']>(type: Type, author: NodeId): readonly Quote<Type>[] {
+    return (this.kept.get(`${type} ${author}`) ?? []) as Quote<Type>[];
+  }
+
+  /** A random statement of another replica. Rare types are as likely as frequent ones. */
+  any(): Statement | undefined {
+    const { random, id } = this.tools;
+    const lists = [...this.kept.values()].filter(([first]) => first?.replica !== id);
+    return lists.length === 0 ? undefined : random.pick(random.pick(lists));
+  }
+
+  /**
+   * Votes of `authors` for a place for which they did not vote. Each is the author's vote that differs least, so mostly a single check
+   * rejects it. Either all are as their authors made them, or all name the place under the authentication of the real vote. The
+   * traitor's own vote is valid.
+   */
+  votesFor<Type extends Statement['type']>(type: Type, place: Place, authors: readonly NodeId[]): Quote<Type>[] {
+    const { random, id, authenticator } = this.tools;
+    const isRelabelled = random.chance(0.5);
+    return authors.flatMap((author) => {
+      const votes = this.by(type, author).filter((vote) => author === id || distance(vote, place) > 0);
+      const least = Math.min(...votes.map((vote) => distance(vote, place)));
+      const nearest = votes.findLast((vote) => distance(vote, place) === least);
+      if (nearest === undefined) return [];
+      const moved = { ...nearest, ...place };
+      if (author === id) return [authenticator.sign<Statement>(moved) as Quote<Type>];
+      return [isRelabelled ? moved : nearest];
+    });
+  }
+}
+
+/** In how many fields the statement is about something else. */
+function distance(statement: Statement, place: Place): number {
+  const { view, sequence, digest } = statement as Place;
+  return Number(view !== place.view) + Number(sequence !== place.sequence) + Number(digest !== place.digest);
+}
