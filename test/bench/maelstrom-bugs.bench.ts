@@ -76,7 +76,18 @@ export default async function maelstromBugs(args: readonly string[]): Promise<vo
 async function hunt(nodeArguments: string, parent: string, flags: readonly string[]): Promise<Hunted> {
   const store = new ResultsStore(mkdtempSync(join(parent, 'hunt-')));
   const node = ['--bin', PYTHON_RAFT, ...(nodeArguments ? [`--args=${nodeArguments.trim()}`] : [])];
-  const command = [PROGRAM, 'hunt', 'maelstrom', ...node, '--workload', 'lin-kv', ...flags, '--results', store.path, '--json'];
+  const command = [
+    PROGRAM,
+    'hunt',
+    'maelstrom',
+    ...node,
+    '--workload',
+    'lin-kv',
+    ...flags,
+    '--results',
+    store.path,
+    '--json',
+  ];
   const hunting = execa(process.execPath, command, { reject: false });
   const watch = setInterval(() => {
     const records = readdirSync(store.path).filter((id) => id.includes('-hunt-'));
