@@ -91,4 +91,36 @@ export const LABELS: Readonly<Record<string, Label>> = {
     harmless: 'A duplicate of the first chunk begins the transfer again. The limit on polls still holds.',
   },
   'pbft/well-formed.MAX_CLIENT-b0b059': { harmless: 'The name of a client may have one more character.' },
+
+  // Seed 2, after their hunts.
+  'raft/persistence.flush-7e9477': {
+    miss: 'After its first snapshot, a node writes its whole state again and again. No check counts writes.',
+  },
+  'raft/configuration.hasMade-b6aeb9': {
+    miss: 'A request to stay in a joint configuration is never answered. No check waits for the answer.',
+  },
+  'raft/replication.recordMatch-0e2aa7': {
+    miss: 'A leader that has removed itself sends entries once more. `raft-steps` rejects that, but no run of this hunt had it.',
+  },
+  'raft/leadership-transfer.beginTransfer-3a98a6': {
+    miss: 'A follower never answers a request for a transfer. The nemesis asks leaders.',
+  },
+  'pbft/well-formed.isOperation-bd0507': {
+    miss: 'A malformed operation passes if its client has signed it. No client sends one.',
+  },
+  'pbft/pbft.status-6bd49d': {
+    miss: 'The status names no primary in a view, and names one between views. No check compares it with the roles.',
+  },
+  'pbft/clients.handleClientRequest-fe84d5': {
+    miss: 'A replica that recovers never answers a read-only request. Clients take it for a silent one.',
+  },
+  'pbft/normal-case.propose-e6b7b3': {
+    miss: 'A request waits for the next one, or for a view change. No check saw that, and run 25 did not end.',
+  },
+  'pbft/normal-case.executeCommitted-d69534': {
+    miss: 'A restart forgets batches that only DECIDEDs brought. A stale read needs that, a restart and read-only reads at once.',
+  },
+  'pbft/checkpointing.makeStable-ca53fb': {
+    miss: 'A replica forgets a later proven checkpoint, so its watermarks go back. That needs one that lags by two checkpoints.',
+  },
 };
