@@ -1,3 +1,4 @@
+import { SECOND_START } from '../checkers/evidence/evidence.js';
 import type { Episode } from '../contracts/nemesis.js';
 import type { Answer } from '../contracts/system.js';
 import type { Operation } from '../history/events.js';
@@ -81,11 +82,12 @@ export class FaultSequences {
   private async play(sequence: readonly PlannedNemesis[], first: NodeId, random: Random): Promise<void> {
     const { clock, leaders, note, signal } = this.context;
     const played: Played[] = [];
+    const mayKill = sequence.some(({ kinds }) => kinds.includes('kill'));
     let victim = first;
     try {
       for (const [place, step] of sequence.entries()) {
         const previous = played.at(-1);
-        if (previous && step.after === 'heal') await this.untilHealed(played);
+        if (previous && step.after === 'heal') await this.untilHealed(played, mayKill ? victim : undefined);
         if (previous && step.after === 'election') {
           const successor = () => leaders().find((node) => node !== victim);
           await this.until(() => successor() !== undefined || previous.isReleased, this.context.recoveryMs);
@@ -102,7 +104,7 @@ export class FaultSequences {
         if (place === 0) victim = onlyNodeOf(episode) ?? victim;
         played.push(await this.inject(step, episode, victim, previous, random.fork(`pace ${place}`)));
       }
-      await this.untilHealed(played);
+      await this.untilHealed(played, mayKill ? victim : undefined);
       for (const step of played.toReversed()) {
         step.mayEnd = true;
         await step.healed;
@@ -113,8 +115,12 @@ export class FaultSequences {
     }
   }
 
-  /** A correct node may be unable to restart under the faults that wait for the end. So they end early if it takes too long. */
-  private async untilHealed(played: readonly Played[]): Promise<void> {
+  /**
+   * A correct node may be unable to restart under the faults that wait for the end. So they end early if it takes too long.
+   *
+   * @param victim is then started once more, because a start that has gone wrong may hang for ever
+   */
+  private async untilHealed(played: readonly Played[], victim: NodeId | undefined): Promise<void> {
     const { recoveryMs, startTimeoutMs = 0, note, signal } = this.context;
     const lasting = played.filter(({ waitsForEnd, mayEnd }) => waitsForEnd && !mayEnd);
     let isHealed = false;
@@ -123,11 +129,14 @@ export class FaultSequences {
       if ((await this.until(() => isHealed, recoveryMs + startTimeoutMs / 4)) || signal.aborted) return;
       note('a node does not come back under the faults with until=end, so these end early');
       for (const step of lasting) step.mayEnd = true;
+      await Promise.all(lasting.map(({ healed }) => healed));
+      if (victim === undefined || isHealed) return;
+      await this.injector.heal(await this.injector.inject(SECOND_START, { kind: 'kill', nodes: [victim] }));
     };
-    if (lasting.length > 0) void watch();
-    await Promise.all(healing(played)).finally(() => {
+    const healed = Promise.all(healing(played)).finally(() => {
       isHealed = true;
     });
+    await Promise.all([healed, lasting.length > 0 && watch()]);
   }
 
   private async draw(step: PlannedNemesis, victim: NodeId, random: Random): Promise<Episode | undefined> {

@@ -8,6 +8,9 @@ import { RunCounts } from './run-counts.js';
 
 export const EVIDENCE = 'evidence';
 
+/** In place of a nemesis: the harness has killed a node that did not come back under other faults, to start it without them. */
+export const SECOND_START = 'second start';
+
 export interface EvidenceOptions {
   /** The run's nemeses, with the kinds of faults that each may inject. A step of a sequence must play its round. */
   readonly nemeses: readonly {
@@ -55,6 +58,7 @@ class EvidenceChecker implements Checker {
   /** For each nemesis that injected any fault: how many of its faults were confirmed by a probe. */
   private readonly confirmedBy = new Map<string, number>();
   private readonly injectedBy = new Map<string, number>();
+  private readonly secondStarts: string[] = [];
   private readonly unconfirmed: FaultEvent[] = [];
   private readonly words: NodeWords;
   /** Time span of the load. */
@@ -72,6 +76,11 @@ class EvidenceChecker implements Checker {
     const { phase, probe, nemesis } = event;
     if (!probe.confirmed) this.unconfirmed.push(event);
     if (phase === 'heal') return;
+    if (nemesis === SECOND_START && 'nodes' in event.fault) {
+      this.secondStarts.push(
+        `${event.fault.nodes.join(', ')} did not come back under other faults, and was started again without them.`,
+      );
+    }
     this.injectedBy.set(nemesis, (this.injectedBy.get(nemesis) ?? 0) + 1);
     this.confirmedBy.set(nemesis, (this.confirmedBy.get(nemesis) ?? 0) + (probe.confirmed ? 1 : 0));
   }
@@ -87,7 +96,7 @@ class EvidenceChecker implements Checker {
       ...(leaders.changes > 0 ? [count(leaders.changes, this.words.change)] : []),
     ].join(', ');
     const found = doubts.length > 0 ? `Inconclusive: ${doubts.join('; ')}.` : `Evidence: ${enough}.`;
-    const untested = this.untested();
+    const untested = [...this.untested(), ...this.secondStarts];
     return {
       checker: this.name,
       verdict: doubts.length > 0 ? 'unknown' : 'valid',

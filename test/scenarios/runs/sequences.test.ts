@@ -59,13 +59,17 @@ describe('a sequence of faults', () => {
     expect(record.verdict).toBe('unknown');
   });
 
-  it('ends its lasting faults early if a node cannot come back under them', async () => {
+  it('ends its lasting faults early if a node cannot come back under them, and starts it once more', async () => {
     const cut = 'partition:shape=isolate-all,after=fault,until=end,duration=1ms,interval=1ms';
-    const nemeses = `membership:change=remove,after=calm,duration=1s,interval=1ms,${cut}`;
+    const nemeses = `membership:change=remove,after=calm,duration=1s,interval=1ms,${cut},kill:target=one,after=heal,duration=1ms`;
     const { record, spans } = await runWith(nemeses, { recoveryMs: 8000 });
     const [removal, lasting] = spans;
     expect(lasting?.untilUs).toBeLessThan(removal?.untilUs ?? 0);
     expect(removal?.untilUs).toBeLessThan(20_000_000);
+    expect(record.checks.find(({ checker }) => checker === 'evidence')).toMatchObject({
+      caveat: 'warning',
+      summary: expect.stringContaining('was started again without them'),
+    });
     expect(record.verdict).toBe('valid');
   });
 
