@@ -1,4 +1,4 @@
-import { getHeapSpaceStatistics, getHeapStatistics, setFlagsFromString } from 'node:v8';
+import { getHeapStatistics, setFlagsFromString } from 'node:v8';
 import { runInNewContext } from 'node:vm';
 import { resourceLimits } from 'node:worker_threads';
 import { type HostMemory, hostMemory, useHostMemory } from '../linearizability-checker/budget/host-memory.js';
@@ -20,12 +20,12 @@ export function watchNodeMemory(): HostMemory {
   useHostMemory({
     limitBytes,
     isFull() {
-      if (oldBytes() < COLLECT * limitBytes) return false;
+      if (usedBytes() < COLLECT * limitBytes) return false;
       // Most of it may be garbage, for example of the previous check.
       if (collect === undefined) setFlagsFromString('--expose-gc');
       collect ??= runInNewContext('gc') as () => void;
       collect();
-      return oldBytes() >= FULL * limitBytes;
+      return usedBytes() >= FULL * limitBytes;
     },
   });
   return hostMemory();
@@ -38,9 +38,7 @@ function oldSpaceMebibytes(): number {
   return given || Math.round(getHeapStatistics().heap_size_limit / MEBIBYTE - young);
 }
 
-function oldBytes(): number {
-  return getHeapSpaceStatistics().reduce(
-    (sum, space) => sum + (space.space_name === 'new_space' ? 0 : space.space_used_size),
-    0,
-  );
+/** New objects count too: one collection may move 16 MB of them to the old space, which is a quarter of a small heap. */
+function usedBytes(): number {
+  return getHeapStatistics().used_heap_size;
 }

@@ -16,23 +16,29 @@ function hardQueue(key: string, firstProcess: number): object[] {
   return [...enqueues('invoke'), ...enqueues('ok'), ...dequeues.flat()];
 }
 
+/** With several threads, the moments of V8's collections decide how near the limit the heap comes. So that runs at night. */
+const CASES = [
+  ['one thread', hardQueue('a', 0)],
+  ['several threads', [...hardQueue('a', 0), ...hardQueue('b', 100)]],
+] as const;
+
 describe('assay check with a small heap', () => {
-  it.each([
-    ['one thread', hardQueue('a', 0)],
-    ['several threads', [...hardQueue('a', 0), ...hardQueue('b', 100)]],
-  ])('says unknown on %s, and names the limit and the way out', async (_, records) => {
-    const folder = temporaryFolder();
-    writeFileSync(join(folder, 'queue.json'), records.map((record) => JSON.stringify(record)).join('\n'));
-    const { exitCode, stdout } = await assay(
-      folder,
-      ['check', 'queue.json', '--model', 'fifo-queue', '--timeout', '10m'],
-      {
-        NODE_OPTIONS: '--max-old-space-size=64',
-      },
-    );
-    expect(stdout).toMatch(/within the memory limit: .* Node may use 64 MB\. .*--max-old-space-size=128/);
-    expect(exitCode).toBe(2);
-  });
+  it.each(CASES.slice(0, sized(1, undefined)))(
+    'says unknown on %s, and names the limit and the way out',
+    async (_, records) => {
+      const folder = temporaryFolder();
+      writeFileSync(join(folder, 'queue.json'), records.map((record) => JSON.stringify(record)).join('\n'));
+      const { exitCode, stdout } = await assay(
+        folder,
+        ['check', 'queue.json', '--model', 'fifo-queue', '--timeout', '10m'],
+        {
+          NODE_OPTIONS: '--max-old-space-size=64',
+        },
+      );
+      expect(stdout).toMatch(/within the memory limit: .* Node may use 64 MB\. .*--max-old-space-size=128/);
+      expect(exitCode).toBe(2);
+    },
+  );
 });
 
 describe('assay spec trace with a small heap', () => {
