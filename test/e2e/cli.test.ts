@@ -344,7 +344,7 @@ describe('the help of run and certify', () => {
 describe('other commands', () => {
   it('list shows systems, workloads and nemeses with their options, and the faults that a backend does not support', async () => {
     const { exitCode, stdout } = await quickAssay(temporaryFolder(), ['list']);
-    for (const part of ['Systems', 'raft', '--reads', 'register', 'partition', 'shape=any|halves', 'docker']) {
+    for (const part of ['Systems', 'raft', '--reads', 'register', 'partition', 'majorities-ring', 'docker']) {
       expect(stdout).toContain(part);
     }
     expect(exitCode).toBe(0);

@@ -120,9 +120,11 @@ describe('a cluster that does not recover in time', () => {
 
   it.for([true, false])('is only slow if a removed node is added when the harness asks later: %s', async (relents) => {
     const raft = find('system', 'raft', all.systems);
+    // With a limit on changes, the run itself would be invalid.
+    const { membershipChangeMs: _, ...unpromised } = raft;
     let hasEnded = false;
     const system: System = {
-      ...raft,
+      ...unpromised,
       changeMembership: async (requests, leader, wish, address) =>
         (wish.change === 'remove' || (relents && hasEnded)
           ? await raft.changeMembership?.(requests, leader, wish, address)
