@@ -75,7 +75,8 @@ export async function planCampaign(
     const wanted = byDefault(able, system, systemOptions);
     const matrix = matrixOf(options.profile, name, system, wanted, catalogue, chosen);
     const wasPlanned = ({ options: { workload } }: CampaignStep) =>
-      chosen !== undefined || (earlier?.runs.some((run) => run.backend === name && run.workload === workload) ?? true);
+      chosen !== undefined ||
+      (earlier?.runs.some((run) => run.backend === name && run.workload.split(':')[0] === workload) ?? true);
     const stepOf = (planned: PlannedRun) => stepFor(options, system, name, planned);
     const older = runsServers(traits) && earlier ? olderRunsOf(earlier, name) : undefined;
     const place = { system, abilities: wanted, catalogue, chosen };

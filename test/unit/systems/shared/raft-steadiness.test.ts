@@ -3,7 +3,12 @@ import { raftSteadiness } from '../../../../src/systems/shared/raft-steadiness.j
 
 it('promises a steady leader only with options that give one', () => {
   const timeouts = { electionTimeoutMs: 500, heartbeatMs: 100 };
-  expect(raftSteadiness(timeouts, 5)).toEqual({ quorum: 3, electionMs: 1000, toleratedStallMs: 400 });
+  expect(raftSteadiness(timeouts, 5)).toEqual({
+    quorum: 3,
+    electionMs: 1000,
+    toleratedStallMs: 400,
+    slowElections: expect.closeTo(0.1),
+  });
   expect(raftSteadiness({ ...timeouts, heartbeatMs: 200 }, 5)).toBeUndefined();
   expect(raftSteadiness({ ...timeouts, checkQuorum: false }, 5)).toBeUndefined();
 });

@@ -1,5 +1,6 @@
 import { describe, expect, it } from 'vitest';
 import { simBackend } from '../../../../../src/backends/sim/backend.js';
+import { cellOf } from '../../../../../src/campaign/run-summary.js';
 import type { CertifyOptions } from '../../../../../src/campaign/strategies/matrix/certify.js';
 import { planCampaign } from '../../../../../src/campaign/strategies/matrix/plan-campaign.js';
 import { find, loadCatalogue } from '../../../../../src/catalogue/catalogue.js';
@@ -86,6 +87,14 @@ describe('the runs of a certification on servers', () => {
       'register × classic sequences (real)',
       'register × faults pile up on the leader (real)',
     ]);
+  });
+
+  it('are the same when the campaign is resumed, also those whose workload has options', async () => {
+    const { titles, steps, faults } = await plan();
+    const runs = steps.map(({ options, title }) => ({ ...cellOf(options, title), calibrated: true }));
+    expect((await plan({}, {}, { options: { profile: 'quick' }, runs, faults } as CampaignPlan)).titles).toEqual(
+      titles,
+    );
   });
 
   it('stay as they were in a campaign that a version without calibration has planned', async () => {
