@@ -46,8 +46,11 @@ export class NetworkTrace {
       if (snapshotTerm !== undefined) node.gets(snapshotTerm, { from: 0, to: snapshotIndex });
       context.snapshotIndex = Math.max(context.snapshotIndex, snapshotIndex);
     }
-    if (event.name === 'State' && event.voters)
-      context.quorum = Math.min(context.quorum, majority(event.voters[0]?.length ?? 0));
+    if (event.name === 'State' && event.voters) {
+      const [voters = []] = event.voters;
+      context.quorum = Math.min(context.quorum, majority(voters.length));
+      for (const each of context.nodes.values()) each.mayBeNoVoter ||= !voters.includes(each.id);
+    }
     if (event.name !== 'Send' && event.name !== 'Receive') return;
     const { message } = event;
     const peer = event.name === 'Send' ? event.to : event.from;

@@ -47,6 +47,8 @@ export function asksForVotes(sighting: Sighting, request: MessageOf<'RequestVote
 
 /** No second leader can come of this unless the node goes on to count its own vote. So it is no violation of VoteOnce yet. */
 function votesAsCandidate(sighting: Sighting, term: number, other: NodeId, evidence: string): void {
+  // A server whose removal is not committed may campaign without its own vote (thesis §4.2.2).
+  if (sighting.node.mayBeNoVoter) return;
   report(sighting, {
     rule: PARTIAL_RULES.handleRequestVote,
     evidence: [evidence],

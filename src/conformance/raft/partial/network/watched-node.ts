@@ -39,6 +39,8 @@ export class WatchedNode {
   readonly id: NodeId;
   /** Number of its starts. */
   process = 0;
+  /** Whether some configuration so far has lacked it. The network cannot tell whether it still uses that one. */
+  mayBeNoVoter = false;
   shown: ShownTerm = { term: 0, line: 0 };
   /** The same for votes and acknowledgements, which wait until the term is durable. */
   promised: ShownTerm = this.shown;

@@ -242,6 +242,18 @@ describe('a trace of messages', () => {
     });
   });
 
+  it.each([
+    ['n2', []],
+    ['n1', ['HandleRequestVoteRequest']],
+  ])('lets the candidate n2 vote for another only if it may be no voter: %s is being removed', (removed, rules) => {
+    const voters = [['n0', 'n1', 'n2'].filter((node) => node !== removed)];
+    const wire = new Wire({ implied: ({ body }) => (body.type === 'remove' ? { name: 'State', voters } : undefined) });
+    wire.write('n0', 'c1', { type: 'remove' });
+    wire.ask('n2', 'n1', 1);
+    wire.answer(wire.ask('n0', 'n2', 1));
+    expect(brokenRules(wire.conclude())).toEqual(rules);
+  });
+
   it('shows a leader without a committed entry at its first heartbeat, and names the lines that prove it', () => {
     const wire = new Wire().replicated();
     wire.append('n0', 'n1', 1, [3, 1], [], 3);
