@@ -30,6 +30,7 @@ export default defineWorkload({
           [1 - options.reads, () => ({ f: 'append', key, value: ++appended })],
         ]);
       },
+      renewKeys: () => keys.renew(),
       finalReads: () => keys.all().map((key) => ({ f: 'read', key })),
       checkers() {
         if (promise === 'eventual') return [afterFinalReads(guarantee('set-full'))];

@@ -31,6 +31,7 @@ export default defineWorkload({
           [1 - options.reads, () => ({ f: 'increment', key, value: random.int(1, options.most) })],
         ]);
       },
+      renewKeys: () => keys.renew(),
       finalReads: () => keys.all().map((key) => ({ f: 'read', key })),
       checkers() {
         if (promise === 'linearizable') return [linearizability({ model: 'counter' })];

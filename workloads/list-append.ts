@@ -25,6 +25,7 @@ export default defineWorkload({
     const generator = new RandomTransactions(random, { ...options, write: 'append' });
     return {
       next: () => generator.next(),
+      renewKeys: () => generator.renewKeys(),
       finalReads: () => generator.finalReads(),
       checkers() {
         const isolated = transactions({ model: 'list-append', isolation });

@@ -65,6 +65,7 @@ export default defineWorkload({
         const [[f, key] = []] = value as unknown[][];
         if (f === 'w') burst?.open.delete(key);
       },
+      renewKeys: () => groups.renew(),
       finalReads: () => groups.all().map(read),
       checkers() {
         const isolated = transactions({ model: 'rw-register', isolation });

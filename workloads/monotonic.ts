@@ -44,6 +44,7 @@ export default defineWorkload({
         if (random.chance(options.reads)) return read(group);
         return { f: 'increment', key: random.pick(counters(group)), value: 1 };
       },
+      renewKeys: () => groups.renew(),
       finalReads: () => groups.all().map(read),
       checkers() {
         const order = ORDERS[isolation];

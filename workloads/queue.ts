@@ -32,6 +32,7 @@ export default defineWorkload({
         if (f === 'dequeue' && outcome.type === 'ok' && (outcome.value ?? null) !== null) change(key, -1);
       },
       // The last dequeue of each queue must find it empty.
+      renewKeys: () => keys.renew(),
       finalReads: () =>
         keys.all().flatMap((key) => Array.from({ length: (held.get(key) ?? 0) + 1 }, () => ({ f: 'dequeue', key }))),
       checkers() {

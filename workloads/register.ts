@@ -50,6 +50,7 @@ export default defineWorkload({
         const held = f === 'read' ? outcome.value : f === 'cas' && Array.isArray(asked) ? asked[1] : asked;
         seen.set(key, held ?? null);
       },
+      renewKeys: () => keys.renew(),
       finalReads: () => keys.all().map((key) => ({ f: 'read', key: named(key) })),
       checkers() {
         const checker = linearizability({ model: 'cas-register', promise });

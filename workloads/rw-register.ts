@@ -25,6 +25,7 @@ export default defineWorkload({
     const strict = isolation === 'strict-serializable';
     return {
       next: () => generator.next(),
+      renewKeys: () => generator.renewKeys(),
       finalReads: () => generator.finalReads(),
       checkers() {
         const isolated = transactions({

@@ -31,6 +31,7 @@ export default defineWorkload({
           [1 - options.reads, () => ({ f: 'add', key, value: ++added })],
         ]);
       },
+      renewKeys: () => keys.renew(),
       finalReads: () => keys.all().map((key) => ({ f: 'read', key })),
       checkers: () => [
         ...(promise === 'linearizable'

@@ -39,6 +39,7 @@ export default defineWorkload({
       learn({ f, key = '' }, { type }) {
         if (f === 'open' && type === 'ok') open.add(key);
       },
+      renewKeys: () => keys.renew(),
       finalReads: () => keys.all().map((key) => ({ f: 'read', key })),
       checkers() {
         if (promise !== 'linearizable') return [guarantee('bank-totals')];

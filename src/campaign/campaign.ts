@@ -2,6 +2,7 @@ import type { KeyObject } from 'node:crypto';
 import { setMaxListeners } from 'node:events';
 import { setTimeout as delay } from 'node:timers/promises';
 import { type Catalogue, hasGuests, traitsOf } from '../catalogue/catalogue.js';
+import { runsServers } from '../contracts/traits.js';
 import { AssayError } from '../kernel/errors.js';
 import { HEADROOM_POLL_MS, Headroom } from '../run/headroom.js';
 import type { Progress } from '../run/progress.js';
@@ -203,20 +204,21 @@ class Loop {
       this.learn();
       return true;
     }
-    const { virtualTime, sideBySide } = traitsOf(request.options.backend, this.environment.catalogue);
+    const traits = traitsOf(request.options.backend, this.environment.catalogue);
+    const { virtualTime } = traits;
     const hasRoom = () => running.size < this.pool.width(request);
     // The machine may get room for a run in real time although no other ends.
     const untilRoom = () =>
       virtualTime ? this.until(hasRoom) : this.until(() => this.isEnding() || hasRoom(), HEADROOM_POLL_MS);
     await untilRoom();
     // Shrinking an earlier failure needs the machine for itself.
-    if (!virtualTime && !sideBySide) await this.ledger.settled();
+    if (runsServers(traits)) await this.ledger.settled();
     if (this.isEnding()) return false;
     if (budget && !(turn.leaveOut ? budget.hasTimeFor(request.options, virtualTime) : budget.hasTime())) {
       turn.leaveOut?.();
       return turn.leaveOut !== undefined;
     }
-    const begun: Begun = { turn, runs: [], isOver: false, isUnordered: !virtualTime && !sideBySide };
+    const begun: Begun = { turn, runs: [], isOver: false, isUnordered: runsServers(traits) };
     this.begun.push(begun);
     const performing: Promise<void> = this.perform(begun, request)
       .catch((error: unknown) => void this.errors.push(error))

@@ -36,6 +36,11 @@ export function mostlyWaits({ sideBySide, virtualTime }: BackendTraits): boolean
   return sideBySide && !virtualTime;
 }
 
+/** Whether the backend runs servers: in real time, and clusters compete for the machine. */
+export function runsServers({ virtualTime, sideBySide }: BackendTraits): boolean {
+  return !virtualTime && !sideBySide;
+}
+
 const BUILT_IN: ReadonlyMap<string, BackendTraits> = new Map([
   ['sim', SIMULATED_TRAITS],
   ['docker', REAL_TIME_TRAITS],

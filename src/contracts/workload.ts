@@ -34,6 +34,11 @@ export interface WorkloadRun {
    */
   learn?(operation: Operation, outcome: Outcome): void;
   /**
+   * Called between two sequences of faults. Later operations should use fresh keys, so that they overwrite no damage of the earlier
+   * sequence before the final reads. Default: the keys stay.
+   */
+  renewKeys?(): void;
+  /**
    * Time without operations before the final reads, in milliseconds, for example until all leases have ended. Called once
    * the last operation before it has ended. Default: none.
    */

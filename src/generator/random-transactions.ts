@@ -42,6 +42,11 @@ export class RandomTransactions {
     return { f: 'txn', value };
   }
 
+  /** Later transactions use other keys. */
+  renewKeys(): void {
+    this.keys.renew();
+  }
+
   /** One read of every key that the transactions have used. */
   finalReads(): Operation[] {
     return this.keys.all().map((key) => ({ f: 'txn', value: [['r', key, null]] }));

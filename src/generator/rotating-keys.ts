@@ -28,6 +28,11 @@ export class RotatingKeys {
     return this.keyOf(index % this.slots.length, isWrite ? 1 : 0);
   }
 
+  /** Retires every key that has been used. */
+  renew(): void {
+    for (const slot of this.slots) if (slot.uses > 0) slot.uses = Number.POSITIVE_INFINITY;
+  }
+
   /** All keys that have been used so far. */
   all(): string[] {
     const current = this.slots.flatMap(({ name, uses }) => (uses > 0 ? [name] : []));

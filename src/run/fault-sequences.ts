@@ -21,6 +21,8 @@ interface SequencesContext {
   /** The longest wait for a cluster to serve. */
   readonly recoveryMs: number;
   readonly startTimeoutMs: number | undefined;
+  /** Lets the load go on with fresh keys. */
+  readonly renewKeys: () => void;
   readonly note: (text: string) => void;
   readonly signal: AbortSignal;
 }
@@ -75,6 +77,7 @@ export class FaultSequences {
       await sleep(clock, usFromMs(sequence[0]?.intervalMs ?? 0));
       if (!leaderless) await this.until(() => leaders().length === 1, SETTLE_MS);
       const [victim = turns[number % turns.length] as NodeId] = leaders();
+      if (number > 0) this.context.renewKeys();
       await this.play(sequence, victim, random.fork(`sequence ${number}`));
     }
   }

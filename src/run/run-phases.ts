@@ -116,6 +116,7 @@ export class RunPhases {
       {
         ...{ clock, nodes, note, signal, random: random.fork('sequences'), recoveryMs: plan.options.recoveryMs },
         startTimeoutMs: plan.options.startTimeoutMs,
+        renewKeys: () => context.workload.renewKeys?.(),
         leaders: () => this.poller.leaders(),
         leaderless: isLeaderless(plan),
       },

@@ -1,6 +1,5 @@
 import { type Catalogue, find } from '../../catalogue/catalogue.js';
 import { parseOptions } from '../../catalogue/parse-options.js';
-import type { BackendTraits } from '../../contracts/traits.js';
 import { isLeaderless, planRun } from '../../run/plan-run.js';
 import { ownFlagName } from '../../run/replay-command.js';
 import { type Calibration, calibrationText } from '../../store/calibration.js';
@@ -19,11 +18,6 @@ const CALM = '3s';
 
 /** Nothing is known of the server yet. */
 const LIMITS = { startTimeoutMs: 180_000, electionMs: 30_000 } as const;
-
-/** Whether the backend runs servers: in real time, and clusters compete for the machine. */
-export function runsServers({ virtualTime, sideBySide }: BackendTraits): boolean {
-  return !virtualTime && !sideBySide;
-}
 
 export function calibrationTitle(backend: string): string {
   return `calibration (${backend})`;

@@ -1,6 +1,6 @@
 import { Option } from 'commander';
-import { runsServers } from '../../campaign/calibration/calibrate.js';
 import { type Catalogue, traitsOf } from '../../catalogue/catalogue.js';
+import { runsServers } from '../../contracts/traits.js';
 import { parseDurationMs } from '../../kernel/units.js';
 import { flagName } from '../../run/replay-command.js';
 import { type Calibration, FIGURES } from '../../store/calibration.js';

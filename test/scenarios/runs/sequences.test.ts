@@ -51,6 +51,26 @@ describe('a sequence of faults', () => {
     expect(record.verdict).toBe('valid');
   });
 
+  it.each(['register', 'set', 'list-append'])(
+    'has its own keys of %s, and all are read at the end',
+    async (workload) => {
+      const { record, events, spans } = await runWith(`${PAUSE_CUT_RESUME},${PAUSE_CUT_RESUME}`, {
+        ...{ workload, workloadOptions: { uses: '100000' } },
+      });
+      const keysIn = (fromUs: number, untilUs: number) =>
+        events
+          .filter(({ kind, timeUs }) => kind === 'invoke' && timeUs > fromUs && timeUs < untilUs)
+          .flatMap((event) => JSON.stringify(event).match(/"k[\d.]+"/g) ?? []);
+      const secondUs = spans[2]?.fromUs ?? Number.NaN;
+      const finalUs = events.find((event) => event.kind === 'phase' && event.phase === 'final')?.timeUs ?? Number.NaN;
+      const [first, second] = [keysIn(0, spans[1]?.untilUs ?? Number.NaN), keysIn(secondUs, finalUs)];
+      expect(second.length).toBeGreaterThan(10);
+      expect(second.filter((key) => first.includes(key))).toEqual([]);
+      expect(new Set(keysIn(finalUs - 1, Number.POSITIVE_INFINITY))).toEqual(new Set(keysIn(0, finalUs)));
+      expect(record.verdict).toBe('valid');
+    },
+  );
+
   it('is left out once a node has not come back', async () => {
     const kill = 'kill:target=one,after=calm,duration=100ms,interval=1ms';
     const backends = new Map([['real', unreliable(() => true, 'undo')]]);

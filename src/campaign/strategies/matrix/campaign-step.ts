@@ -59,3 +59,8 @@ function labelOf(backend: string, { nemeses }: PlannedRun): string {
   const isPlain = mostlyWaits(traitsByName(backend));
   return nemeses.map(({ name, options }) => (isPlain ? name : withOptions(name, options))).join(' + ') || 'no faults';
 }
+
+/** A stored plan lists each workload with its options. */
+export function workloadNameOf({ workload }: { readonly workload: string }): string {
+  return workload.replace(/:.*/, '');
+}

@@ -3,6 +3,7 @@ import { usersPluginsAmong } from '../../../catalogue/namesakes.js';
 import { asWritten, parseOptions } from '../../../catalogue/parse-options.js';
 import { wordsOf } from '../../../contracts/node-words.js';
 import type { System } from '../../../contracts/system.js';
+import { runsServers } from '../../../contracts/traits.js';
 import { AssayError } from '../../../kernel/errors.js';
 import { FAULT_KINDS, type FaultKind } from '../../../ports/faults.js';
 import { planRun, requireRunnable } from '../../../run/plan-run.js';
@@ -10,9 +11,8 @@ import { byDefault, sparedFaults } from '../../../run/unsupported-faults.js';
 import { validateRunOptions } from '../../../run/validate-run-options.js';
 import type { CampaignPlan } from '../../../store/campaign-record.js';
 import type { UsersPlugin } from '../../../store/users-plugins.js';
-import { runsServers } from '../../calibration/calibrate.js';
 import type { RunRequest } from '../../run-request.js';
-import { type CampaignStep, stepFor } from './campaign-step.js';
+import { type CampaignStep, stepFor, workloadNameOf } from './campaign-step.js';
 import type { CertifyOptions } from './certify.js';
 import { certifyCommand } from './certify-command.js';
 import { choosePlugins } from './chosen-plugins.js';
@@ -76,7 +76,7 @@ export async function planCampaign(
     const matrix = matrixOf(options.profile, name, system, wanted, catalogue, chosen);
     const wasPlanned = ({ options: { workload } }: CampaignStep) =>
       chosen !== undefined ||
-      (earlier?.runs.some((run) => run.backend === name && run.workload.split(':')[0] === workload) ?? true);
+      (earlier?.runs.some((run) => run.backend === name && workloadNameOf(run) === workload) ?? true);
     const stepOf = (planned: PlannedRun) => stepFor(options, system, name, planned);
     const older = runsServers(traits) && earlier ? olderRunsOf(earlier, name) : undefined;
     const place = { system, abilities: wanted, catalogue, chosen };

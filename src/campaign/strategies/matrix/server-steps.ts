@@ -1,14 +1,15 @@
 import { type Catalogue, find, originOf, traitsOf } from '../../../catalogue/catalogue.js';
 import type { Abilities, System } from '../../../contracts/system.js';
+import { runsServers } from '../../../contracts/traits.js';
 import type { Workload } from '../../../contracts/workload.js';
 import { Random } from '../../../kernel/random.js';
 import type { Calibration } from '../../../store/calibration.js';
 import type { CampaignPlan, LoadOption } from '../../../store/campaign-record.js';
 import type { RunOptions } from '../../../store/run-record.js';
-import { type Chosen, longEnough, runsServers } from '../../calibration/calibrate.js';
+import { type Chosen, longEnough } from '../../calibration/calibrate.js';
 import { paceOf } from '../../calibration/pace.js';
 import { withoutLeader } from '../random/without-leader.js';
-import { type CampaignStep, stepFor } from './campaign-step.js';
+import { type CampaignStep, stepFor, workloadNameOf } from './campaign-step.js';
 import type { CertifyOptions } from './certify.js';
 import { SERVER_EFFORTS } from './profiles.js';
 import { offeredWorkloads, type PlannedRun } from './run-matrix.js';
@@ -108,8 +109,8 @@ function pacedRun(
 export function olderRunsOf({ runs, options }: CampaignPlan, backend: string): PlannedRun[] | undefined {
   const own = runs.filter((run) => run.backend === backend);
   if (own.some(({ calibrated }) => calibrated)) return undefined;
-  return own.map(({ workload, nemesis, title }) => ({
-    workload: workload.replace(/:.*/, ''),
+  return own.map(({ nemesis, title, ...run }) => ({
+    workload: workloadNameOf(run),
     nemeses: nemesis === 'none' ? [] : nemesis.split(',').map((name) => ({ name, options: {} })),
     timeLimitMs: SERVER_EFFORTS[options.profile].timeLimitMs,
     repetition: Number(/, seed (\d+)\)$/.exec(title)?.[1] ?? 1) - 1,

@@ -1,5 +1,6 @@
 import { find, traitsOf } from '../../../catalogue/catalogue.js';
 import { asWritten } from '../../../catalogue/parse-options.js';
+import { runsServers } from '../../../contracts/traits.js';
 import { count } from '../../../kernel/count.js';
 import { AssayError } from '../../../kernel/errors.js';
 import { hash32 } from '../../../kernel/hash.js';
@@ -13,7 +14,7 @@ import { HUNT_FILE } from '../../../store/results.js';
 import type { RunOptions } from '../../../store/run-record.js';
 import type { HuntState, Timing } from '../../../store/strategy-states.js';
 import { runsIn } from '../../../verdict/tally.js';
-import { Calibrator, runsServers, withCalibration } from '../../calibration/calibrate.js';
+import { Calibrator, withCalibration } from '../../calibration/calibrate.js';
 import { requireJobs, runCampaign } from '../../campaign.js';
 import { type Campaign, createCampaign } from '../../campaign-files.js';
 import type { RunRequest } from '../../run-request.js';
