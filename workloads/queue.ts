@@ -31,8 +31,8 @@ export default defineWorkload({
         if (f === 'enqueue' && outcome.type === 'fail') change(key, -1);
         if (f === 'dequeue' && outcome.type === 'ok' && (outcome.value ?? null) !== null) change(key, -1);
       },
-      // The last dequeue of each queue must find it empty.
       renewKeys: () => keys.renew(),
+      // The last dequeue of each queue must find it empty.
       finalReads: () =>
         keys.all().flatMap((key) => Array.from({ length: (held.get(key) ?? 0) + 1 }, () => ({ f: 'dequeue', key }))),
       checkers() {

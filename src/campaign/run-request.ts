@@ -66,7 +66,9 @@ export async function performRequest(request: RunRequest, given: RequestEnvironm
   const catalogue = request.traces === false ? withoutTraceCheckers(given.catalogue) : given.catalogue;
   const observer: Observer | undefined = observes && OBSERVERS[observes](request, catalogue);
   const { conclude = (record: RunRecord) => ({ record }), ...listeners } = observer ?? {};
-  const once = { ...given, ...listeners, catalogue, dropReplayableTrace: true };
+  // The shrunk run of a search tells whether its cluster was stuck.
+  const needsOnlyVerdict = judgesService && keeps !== 'always' && observes !== undefined;
+  const once = { ...given, ...listeners, catalogue, needsOnlyVerdict, dropReplayableTrace: true };
   const environment = request.twice ? await comparing(options, once) : once;
   // Faults at exact moments aim at the harm that a broken rule can do.
   const failuresOf = (record: RunRecord): Failure[] =>

@@ -14,6 +14,7 @@ const GROUP_OF: ReadonlyMap<string, string> = new Map(
     steadiness: 'promises',
     catchUpMs: 'promises',
     membershipChangeMs: 'promises',
+    atRestMs: 'promises',
     leastNodes: 'limits',
     unfit: 'limits',
     intolerable: 'limits',

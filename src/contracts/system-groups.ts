@@ -48,6 +48,13 @@ export interface Promises<Options> {
    * @returns how long that may take with one leader and no node that is catching up, in milliseconds; undefined for no promise
    */
   membershipChangeMs?(options: Options): number | undefined;
+  /**
+   * Promises that a healthy cluster without load answers each request at the first try and keeps its leader, that it carries out
+   * what {@link Administration} asks for, and that all nodes hold the same state. Simulated runs check that after their end.
+   *
+   * @returns the longest time that one election takes, in milliseconds; undefined for no promise
+   */
+  atRestMs?(options: Options): number | undefined;
 }
 
 /** How Assay treats a kind of fault under which correct nodes may fail. */

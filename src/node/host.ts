@@ -14,12 +14,13 @@ import type { TraceStep } from '../history/trace.js';
 import { messageOf, unreachable } from '../kernel/errors.js';
 import { asError, isPromise } from '../kernel/thrown.js';
 import type { Micros } from '../kernel/units.js';
-import type { Clock, TimerHandle } from '../ports/clock.js';
+import type { Clock } from '../ports/clock.js';
 import type { Disk } from '../ports/disk.js';
 import type { MembershipChange } from '../ports/membership.js';
 import type { Network } from '../ports/network.js';
 import type { TraitorPlan } from '../ports/traitors.js';
 import { prometheusText } from './metrics.js';
+import { NamedTimer } from './named-timer.js';
 import { WriteAheadLog } from './wal.js';
 
 /** Everything outside of a node that its host uses, real or simulated. */
@@ -386,53 +387,6 @@ export class Host {
     this.openRequests.clear();
     this.stopped?.();
   }
-}
-
-/**
- * A timer that is restarted far more often than it fires, such as an election timer. A restart only moves the deadline.
- * If the clock's timer then fires too early, it is set again for the remaining time.
- */
-class NamedTimer {
-  private deadlineUs: Micros | undefined;
-  private armed: { readonly handle: TimerHandle; readonly atUs: Micros } | undefined;
-
-  constructor(
-    private readonly clock: Clock,
-    private readonly fire: () => void,
-  ) {}
-
-  set(afterUs: Micros): void {
-    const deadlineUs = this.clock.nowUs() + afterUs;
-    this.deadlineUs = deadlineUs;
-    if (this.armed) {
-      if (this.armed.atUs <= deadlineUs) return;
-      this.clock.clearTimer(this.armed.handle);
-    }
-    this.arm(deadlineUs, afterUs);
-  }
-
-  clear(): void {
-    this.deadlineUs = undefined;
-    if (!this.armed) return;
-    this.clock.clearTimer(this.armed.handle);
-    this.armed = undefined;
-  }
-
-  private arm(atUs: Micros, afterUs: Micros): void {
-    this.armed = { handle: this.clock.setTimer(afterUs, this.expired), atUs };
-  }
-
-  private readonly expired = (): void => {
-    this.armed = undefined;
-    if (this.deadlineUs === undefined) return;
-    const remainingUs = this.deadlineUs - this.clock.nowUs();
-    if (remainingUs > 0) {
-      this.arm(this.deadlineUs, remainingUs);
-      return;
-    }
-    this.deadlineUs = undefined;
-    this.fire();
-  };
 }
 
 /** Returns the request, or a description of the error in it. */

@@ -250,3 +250,12 @@ function completionEvent(process: ProcessId, operation: Operation, timeUs: Micro
   if (answer.node !== undefined) event.node = answer.node;
   return event;
 }
+
+/** A client that ignores its timeout must not hang the run. */
+export function askInTime(client: Client, operation: Operation, timeoutMs: number, clock: Clock): Promise<Answer> {
+  const overdue = sleep(clock, 2 * usFromMs(timeoutMs));
+  return Promise.race([
+    new Promise<Answer>((done) => answerOf(client, operation, done)),
+    overdue.then((): Answer => ({ type: 'info', error: 'no answer' })),
+  ]);
+}

@@ -62,6 +62,8 @@ export interface RunEnvironment {
    * every valid run; a function decides for each run.
    */
   readonly dropReplayableTrace?: boolean | ((record: RunRecord) => boolean);
+  /** Whether to leave out the long wait that tells a stuck cluster from a slow one, if the run is invalid either way. */
+  readonly needsOnlyVerdict?: boolean;
   /** Changes the checks before the verdict follows from them. */
   readonly review?: (checks: CheckResult[], error: RunRecord['error']) => CheckResult[];
   /** Changes the finished record before it is stored. */
@@ -200,6 +202,7 @@ class Run {
     if (virtualTime) {
       await this.keepingError(async () => {
         checks = await this.tellStuckFromSlow(checks);
+        checks = await this.withCheckAtRest(checks);
       });
       checks = withRealTimersBlamed(checks);
       await removeCluster();
@@ -321,7 +324,7 @@ class Run {
     const { phases, environment } = this;
     const verdict = verdictOf(checks, undefined);
     const wasSlow = isOnlySlow({ verdict, checks });
-    if (!phases || this.error || (verdict === 'invalid' && !wasSlow)) return checks;
+    if (!phases || this.error || (verdict === 'invalid' && (!wasSlow || environment.needsOnlyVerdict))) return checks;
     // A user's workload may ask for what a correct cluster never does, such as a write to a key that is read-only.
     const isUsers = this.plan.options.usersPlugins?.some(({ kind }) => kind === 'workload');
     const mayRefuse = isUsers && availabilityIn(checks)?.verdict === 'valid';
@@ -330,10 +333,22 @@ class Run {
     if (checks.some(({ facts }) => 'unhealed' in facts)) return checks;
     this.progress.say('whether the cluster is stuck');
     const look = await untilAborted(phases.lookAgain(wasSlow), environment.signal);
+    return this.withLateCrashes(withSecondLook(checks, look, this.durationUs));
+  }
+
+  /** Unless the run is invalid, adds what its cluster does wrong at rest. */
+  private async withCheckAtRest(checks: CheckResult[]): Promise<CheckResult[]> {
+    const { phases, environment } = this;
+    const isSound =
+      !this.error && checks.every(({ verdict, facts }) => verdict !== 'invalid' && !('unhealed' in facts));
+    if (!phases || !isSound) return checks;
+    const found = await untilAborted(phases.checkAtRest(), environment.signal);
+    return this.withLateCrashes(found ? [...checks, found] : checks);
+  }
+
+  private async withLateCrashes(checks: readonly CheckResult[]): Promise<CheckResult[]> {
     const crashed = await this.lateCrashes.conclude(0);
-    return withSecondLook(checks, look, this.durationUs).map((check) =>
-      check.checker === CRASHES && crashed.verdict === 'invalid' ? crashed : check,
-    );
+    return checks.map((check) => (check.checker === CRASHES && crashed.verdict === 'invalid' ? crashed : check));
   }
 
   private async writeFiles(record: RunRecord): Promise<void> {

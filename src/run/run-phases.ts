@@ -2,9 +2,8 @@ import type { Cluster } from '../backends/cluster.js';
 import { serviceOf } from '../checkers/availability.js';
 import type { CatchUp } from '../checkers/catch-up.js';
 import type { MembershipChanges } from '../checkers/membership-changes.js';
-
-import { type Answer, type Client, isolationOf, promiseOf } from '../contracts/system.js';
-
+import type { CheckResult } from '../contracts/checker.js';
+import { type Answer, type Client, type ClientContext, isolationOf, promiseOf } from '../contracts/system.js';
 import type { WorkloadRun } from '../contracts/workload.js';
 import type { Operation, Outcome, Phase, ProcessId } from '../history/events.js';
 import { AssayError, messageOf } from '../kernel/errors.js';
@@ -14,6 +13,7 @@ import { formatDuration, type Micros, usFromMs } from '../kernel/units.js';
 import { sleep } from '../ports/clock.js';
 import { processesOf } from '../store/run-record.js';
 import type { SecondLook } from '../verdict/slow-service.js';
+import { checkAtRest } from './at-rest.js';
 import { ClientLoad, RETRY_PAUSES_US } from './client-load.js';
 import type { Cues } from './cues.js';
 import { FaultInjector } from './fault-injector.js';
@@ -39,6 +39,9 @@ const EXPIRY_INTERVAL_US = 1_000_000;
 
 /** Higher than the id of any process of the load. */
 const FIRST_LATE_PROCESS = 1_000_000_000;
+
+/** So many that most workloads have an update among them. */
+const LONE_OPERATIONS = 4;
 
 interface PhasesContext {
   readonly plan: RunPlan;
@@ -69,6 +72,8 @@ export class RunPhases {
   private readonly clientRandom: Random;
   private load: ClientLoad | undefined;
   private nodeClients: NodeClients | undefined;
+  private finalReads: Operation[] = [];
+  private lateProcess = FIRST_LATE_PROCESS;
   private isOver = false;
   readonly unserved: Unserved;
   /** Start of the `load` phase; undefined before it. */
@@ -208,7 +213,8 @@ export class RunPhases {
     if (quietMs !== undefined) await sleep(clock, this.untilClocksCatchUp() + usFromMs(quietMs));
 
     enter('final');
-    await load.performAll(workload.finalReads(), {
+    this.finalReads = workload.finalReads();
+    await load.performAll(this.finalReads, {
       untilUs: clock.nowUs() + usFromMs(recoveryMs),
       pauseUs: plan.system.stickyClients ? RETRY_PAUSES_US.sticky : RETRY_PAUSES_US.usual,
     });
@@ -220,7 +226,6 @@ export class RunPhases {
   /** See {@link stuckOrSlow}. Only after {@link run}, and in virtual time, where patience is cheap. */
   lookAgain(wasSlow: boolean): Promise<SecondLook> {
     const { plan, cluster, catchUp, random } = this.context;
-    let process = FIRST_LATE_PROCESS;
     return stuckOrSlow({
       system: plan.system,
       cluster,
@@ -229,7 +234,20 @@ export class RunPhases {
       wasSlow,
       workload: createWorkload(plan, random.fork('second look')),
       operationTimeoutMs: plan.options.operationTimeoutMs,
-      newClient: (timeoutMs) => this.newClient(process++, timeoutMs),
+      newClient: (timeoutMs) => this.newClient(this.lateProcess++, { timeoutMs }),
+    });
+  }
+
+  /** See {@link checkAtRest}. Only after {@link run}, and in virtual time. */
+  async checkAtRest(): Promise<CheckResult | undefined> {
+    const { plan, cluster, random } = this.context;
+    const electionMs = plan.system.atRestMs?.(plan.systemOptions);
+    if (electionMs === undefined || this.faultsInForce().length > 0) return undefined;
+    const workload = createWorkload(plan, random.fork('at rest'));
+    return checkAtRest({
+      ...{ system: plan.system, cluster, electionMs, reads: this.finalReads },
+      operations: Array.from({ length: LONE_OPERATIONS }, () => workload.next()),
+      newClient: (context) => this.newClient(this.lateProcess++, context),
     });
   }
 
@@ -279,7 +297,7 @@ export class RunPhases {
       processes: { first: 0, all: processesOf(options) },
       operationTimeoutMs: options.operationTimeoutMs,
       choice: plan.system.stickyClients ? random.fork('free clients') : undefined,
-      newClient: (process) => this.newClient(process, options.operationTimeoutMs),
+      newClient: (process) => this.newClient(process, { timeoutMs: options.operationTimeoutMs }),
       onOutcome: (operation, answer, invokedUs) => {
         if (plan.traits.virtualTime) this.unserved.observe(operation, answer, invokedUs, clock.nowUs());
         onOutcome(operation, answer, invokedUs);
@@ -297,7 +315,7 @@ export class RunPhases {
     if (options.nodeClients) {
       this.nodeClients = new NodeClients({
         ...{ clock, recorder, options, nodes: cluster.nodes, onOutcome, skip },
-        newClient: (process, home) => this.newClient(process, options.operationTimeoutMs, home),
+        newClient: (process, home) => this.newClient(process, { timeoutMs: options.operationTimeoutMs, home }),
         draw: () => {
           const operation = workload.next();
           recovery.onInvoke(operation);
@@ -319,20 +337,22 @@ export class RunPhases {
     return load;
   }
 
-  private newClient(process: ProcessId, timeoutMs: number, home?: NodeId): Client {
+  private newClient(
+    process: ProcessId,
+    own: Pick<ClientContext<unknown>, 'timeoutMs'> & Partial<ClientContext<unknown>>,
+  ): Client {
     const { system, systemOptions } = this.context.plan;
     const { address, clock, requests, nodes, identities } = this.context.cluster;
     return system.client({
-      options: systemOptions,
       nodes,
       requests,
       address,
       clock,
       random: this.clientRandom.fork(String(process)),
       id: `c${process}`,
-      timeoutMs,
-      ...(home !== undefined && { home }),
       ...(identities && { identities }),
+      ...own,
+      options: systemOptions,
     });
   }
 

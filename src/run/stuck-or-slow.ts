@@ -8,7 +8,7 @@ import type { NodeId } from '../kernel/ids.js';
 import { formatDuration, type Micros, usFromMs } from '../kernel/units.js';
 import { sleep } from '../ports/clock.js';
 import type { SecondLook } from '../verdict/slow-service.js';
-import { answerOf, closeClient } from './client-load.js';
+import { askInTime, closeClient } from './client-load.js';
 
 /** Operations that a working cluster completes in any state. It may rightly refuse others, such as a `cas`, an `enqueue` or a transaction across shards. */
 const UNCONDITIONAL = new Set(['read', 'write', 'append', 'add', 'increment', 'generate']);
@@ -154,7 +154,7 @@ class Inquiry {
         for (let tries = 0; tries < TRIES_OF_A_CLIENT && this.nowUs() < untilUs; tries++) {
           const operation = next();
           const invokedUs = this.nowUs();
-          const answer = await this.ask(client, operation, timeoutMs);
+          const answer = await askInTime(client, operation, timeoutMs, cluster.clock);
           if (isServed(operation, answer)) return undefined;
           if (answer.type !== 'ok') error = ` (${answer.error})`;
           const isTimedOut = this.nowUs() - invokedUs >= usFromMs(timeoutMs) / 2;
@@ -166,15 +166,6 @@ class Inquiry {
       }
     }
     return `although a single client tried for ${formatDuration(this.nowUs() - sinceUs)}${error}`;
-  }
-
-  /** A client that ignores its timeout must not hang the run. */
-  private async ask(client: Client, operation: Operation, timeoutMs: number): Promise<Answer> {
-    const overdue = sleep(this.context.cluster.clock, 2 * usFromMs(timeoutMs));
-    return Promise.race([
-      new Promise<Answer>((done) => answerOf(client, operation, done)),
-      overdue.then((): Answer => ({ type: 'info', error: 'no answer' })),
-    ]);
   }
 
   private async whoStaysBehind(): Promise<string | undefined> {

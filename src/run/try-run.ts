@@ -28,7 +28,7 @@ export async function tryRun(
   options: RunOptions,
   { store, keeps, ...environment }: TrialEnvironment & { store: ResultsStore; keeps(record: RunRecord): boolean },
 ): Promise<TriedRun> {
-  const { catalogue, onEvent, review } = environment;
+  const { catalogue, onEvent, review, needsOnlyVerdict = false } = environment;
   const held = new HeldEvents(undefined, ownStepsOf(options, catalogue) !== undefined);
   try {
     const first = await performTrial(options, {
@@ -46,7 +46,7 @@ export async function tryRun(
     const again = isCutShort(first, environment.signal)
       ? undefined
       : await performTrial(options, {
-          ...{ catalogue, store, signal: new AbortController().signal },
+          ...{ catalogue, store, needsOnlyVerdict, signal: new AbortController().signal },
           ...(review && { review }),
           amend: (second) => (stands(second) ? comparedWith(second, first) : second),
           dropReplayableTrace: (second) => isSameRun(first, second) && dropsTrace(environment, second),

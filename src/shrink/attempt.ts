@@ -9,6 +9,7 @@ import type { RunOptions, RunRecord } from '../store/run-record.js';
 import type { ScheduledRun } from '../store/schedule-file.js';
 import { type Failure, failureOf, findingOf, firstFailureOf, sameFailure } from '../verdict/failure.js';
 import { provenAtUs } from '../verdict/findings.js';
+import { STUCK } from '../verdict/slow-service.js';
 import { ScheduleRecorder } from './schedule-recorder.js';
 
 /** A run that showed a failure. */
@@ -38,10 +39,13 @@ export async function attempt<Options extends RunOptions>(
   environment: AttemptEnvironment,
 ): Promise<FailingRun<Options> | undefined> {
   const recorder = new ScheduleRecorder();
-  const record = await performTrial(options, { ...environment, onEvent: recorder.observe }).catch((error) => {
-    if (error instanceof AssayError && error.code !== 'no-space') return undefined;
-    throw error;
-  });
+  const needsOnlyVerdict = environment.store === undefined && failure.rule !== STUCK;
+  const record = await performTrial(options, { ...environment, needsOnlyVerdict, onEvent: recorder.observe }).catch(
+    (error) => {
+      if (error instanceof AssayError && error.code !== 'no-space') return undefined;
+      throw error;
+    },
+  );
   if (record === undefined) return undefined;
   if (environment.store) environment.onStored?.(record);
   const run = failingRun(options, record, failure, recorder);

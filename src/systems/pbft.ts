@@ -130,6 +130,11 @@ export default defineSystem({
     },
     // A replica asks for what it lacks with each status message, and needs dozens of them to fetch a state.
     catchUpMs: ({ statusMs }) => 100 * statusMs,
+    // A request waits for the next batch, and that takes up to 30 ms to commit.
+    atRestMs: ({ authentication, faultyClients, viewChangeTimeoutMs, batchIntervalMs }) =>
+      (faultyClients && authentication === 'macs') || viewChangeTimeoutMs < 2 * (batchIntervalMs + 30)
+        ? undefined
+        : viewChangeTimeoutMs,
   },
   limits: {
     leastNodes: LEAST_NODES,

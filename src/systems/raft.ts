@@ -108,6 +108,8 @@ export default defineSystem({
     catchUpMs: ({ electionTimeoutMs }) => 20 * electionTimeoutMs,
     // A learner gets its vote after a round of replication within an election timeout, which must be well above a round trip.
     membershipChangeMs: ({ electionTimeoutMs }) => (electionTimeoutMs < 50 ? undefined : 10 * electionTimeoutMs),
+    atRestMs: ({ electionTimeoutMs, heartbeatMs }) =>
+      electionTimeoutMs < Math.max(50, 3 * heartbeatMs) ? undefined : 2 * electionTimeoutMs,
   },
   limits: {
     unfit({ electionTimeoutMs, heartbeatMs, reads, clockDriftBound }, run) {

@@ -11,7 +11,8 @@ const TOO_SLOW: readonly string[] = ['too-unavailable', 'stable-latency'];
 /** The code of the error with which a run ends if a node does not start in time. */
 export const NOT_READY = 'not-ready';
 
-const STUCK = 'stuck';
+/** The kind of anomaly of a cluster that does not serve even without load. */
+export const STUCK = 'stuck';
 
 /** What a cluster did after the run, without load. */
 export interface SecondLook {

@@ -34,3 +34,16 @@ it('nodes that answer each message with two are ended, and the simulation goes o
 it('as many answers are no storm if a timer has caused them', async () => {
   expect(await echo(30_000, 2, 1)).toEqual({ received: 90_000, crashes: [] });
 });
+
+it('a node whose timer fires without end at one moment is ended too', async () => {
+  const again: Effect<number>[] = [{ kind: 'set-timer', timer: 'again', afterUs: 0 }];
+  const create = (): Protocol<number> => ({
+    start: () => again,
+    step: () => again,
+    status: () => ({ up: true, metrics: {} }),
+  });
+  const system = { ...primaryBackup, node: { kind: 'hosted', create } } as System;
+  const { cluster, crashes } = await startCluster(1, { system, nodes: 1 });
+  await cluster.run(() => sleep(cluster.clock, 10_000));
+  expect(crashes.map(({ reason }) => reason)).toEqual([expect.stringContaining('100000 times at one moment')]);
+});
