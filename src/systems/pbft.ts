@@ -1,4 +1,13 @@
-import { AssayError, defineSystem, durationMs, flag, numberOption, pbftTraceSpecification, z } from 'assay/plugin';
+import {
+  AssayError,
+  defineSystem,
+  durationMs,
+  flag,
+  numberOption,
+  pbftTraceSpecification,
+  wholeNumber,
+  z,
+} from 'assay/plugin';
 import { PBFT_MUTANTS } from '../consensus/mutants/pbft.js';
 import {
   AUTHENTICATIONS,
@@ -58,6 +67,9 @@ const options = z
     batchIntervalMs: durationMs(defaults.batchIntervalMs).describe(
       'the least time between two batches: requests that arrive in between share a batch and its signatures',
     ),
+    stateChunkCharacters: wholeNumber(defaults.stateChunkCharacters, { min: 128, max: 1_000_000 })
+      .meta({ drawn: [1024, 1024, defaults.stateChunkCharacters] })
+      .describe('size of the chunks in which a state is sent'),
   })
   .refine(({ checkpointInterval, logWindow }) => logWindow >= 2 * checkpointInterval, {
     path: ['logWindow'],

@@ -9,19 +9,13 @@ export type Label = { readonly harmless: string } | { readonly miss: string };
 
 /** By the id of the mutant. */
 export const LABELS: Readonly<Record<string, Label>> = {
-  // Seed 1, with which the hunt was mended.
+  // Seeds 1 and 2, with which the hunt was mended.
   'raft/conflict-hint.MESSAGE_VERSIONS-b085f3': { harmless: 'Nothing reads `first`.' },
-  'raft/leadership-transfer.endTransfer-066f75': {
-    miss: 'A request for a transfer is never answered. That only makes the run inconclusive.',
-  },
   'raft/leadership-transfer.transferTimerFired-661fde': {
     harmless: 'The next acknowledgement begins the waiting change of the members.',
   },
   'raft/log.termAt-5c48ea': {
     miss: 'Nodes exchange snapshots without end. The first run takes longer than the budget.',
-  },
-  'raft/membership.requestChange-1c376c': {
-    miss: 'A change of the members during a transfer is never answered. No check waits for the answer.',
   },
   'raft/membership.useConfiguration-8df6ed': {
     harmless: 'Only a leader uses its progress, and a new one clears it first.',
@@ -40,8 +34,6 @@ export const LABELS: Readonly<Record<string, Label>> = {
   'pbft/view-change.beginView-2e994b': {
     miss: 'A primary that cannot select yet starts no timer. That needs MACs and claims that decide nothing, which no run had.',
   },
-
-  // Seed 2. These were labelled before any hunt.
   'raft/compaction.installSnapshot-6faa71': {
     harmless: 'The node counts less of its log as durable until the next write ends, so answers wait a little.',
   },
@@ -91,31 +83,20 @@ export const LABELS: Readonly<Record<string, Label>> = {
     harmless: 'A duplicate of the first chunk begins the transfer again. The limit on polls still holds.',
   },
   'pbft/well-formed.MAX_CLIENT-b0b059': { harmless: 'The name of a client may have one more character.' },
-
-  // Seed 2, after their hunts.
   'raft/persistence.flush-7e9477': {
     miss: 'After its first snapshot, a node writes its whole state again and again. No check counts writes.',
   },
   'raft/configuration.hasMade-b6aeb9': {
-    miss: 'A request to stay in a joint configuration is never answered. No check waits for the answer.',
+    miss: 'A joint configuration that is to stay ends at once. No check sees how long it lasts.',
   },
   'raft/replication.recordMatch-0e2aa7': {
     miss: 'A leader that has removed itself sends entries once more. `raft-steps` rejects that, but no run of this hunt had it.',
   },
-  'raft/leadership-transfer.beginTransfer-3a98a6': {
-    miss: 'A follower never answers a request for a transfer. The nemesis asks leaders.',
-  },
   'pbft/well-formed.isOperation-bd0507': {
     miss: 'A malformed operation passes if its client has signed it. No client sends one.',
   },
-  'pbft/pbft.status-6bd49d': {
-    miss: 'The status names no primary in a view, and names one between views. No check compares it with the roles.',
-  },
   'pbft/clients.handleClientRequest-fe84d5': {
     miss: 'A replica that recovers never answers a read-only request. Clients take it for a silent one.',
-  },
-  'pbft/normal-case.propose-e6b7b3': {
-    miss: 'A request waits for the next one, or for a view change. No check saw that, and run 25 did not end.',
   },
   'pbft/normal-case.executeCommitted-d69534': {
     miss: 'A restart forgets batches that only DECIDEDs brought. A stale read needs that, a restart and read-only reads at once.',

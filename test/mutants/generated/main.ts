@@ -27,7 +27,7 @@ const program = new Command('npm run mutants --')
     'Changes the correct cores in one place each, and hunts these mutants. Exits with 1 after a false alarm.',
   )
   .requiredOption('--generated', 'hunt generated mutants, not the documented bugs')
-  .option('--seed <number>', 'chooses the mutants, and the seeds of their hunts', positive, 2)
+  .option('--seed <number>', 'chooses the mutants, and the seeds of their hunts', positive, 3)
   .option('--raft <number>', 'mutants of Raft', size, 100)
   .option('--pbft <number>', 'mutants of PBFT', size, 50)
   .option('--rows <names>', 'in place of a sample: beginnings of ids, with commas, such as raft/election.isUpToDate')
