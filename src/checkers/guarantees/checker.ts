@@ -26,6 +26,11 @@ export interface GuaranteeOptions {
   /** Only for `set-full`: whether each final read must return all that was acknowledged or read before them. Default: false. */
   readonly everyFinalRead?: boolean;
   /**
+   * Only for `total-queue`: whether a drained queue is valid, with a warning, if each missing value may have been removed by a
+   * dequeue with an unknown outcome. Default: false, so it is unknown.
+   */
+  readonly excusesRemovals?: boolean;
+  /**
    * How to check the transactions (`txn`) of a run. `steps`: each step counts as an operation on its key. `snapshots`: each
    * transaction that only reads counts as one read that returns a map, and all other operations are ignored. Default:
    * transactions are operations of their own, which only `long-fork` knows.
@@ -92,11 +97,17 @@ class GuaranteeChecker implements Checker {
       idle.length > 0
         ? ` ${count(idle.length, 'key')} of ${all.length} had nothing to judge: ${names.join(', ')}${idle.length > MAX_NAMED ? ', …' : ''}.`
         : '';
-    const result = this.undecided(`${where}${worst[0]?.summary.replace(/\.$/, '')}${others}.${skipped}`);
+    const excused = verdict === 'valid' ? found.reduce((sum, each) => sum + (each.excused ?? 0), 0) : 0;
+    const warning =
+      excused > 0
+        ? ` Excused: ${count(excused, 'acknowledged value')} never came out, but as many dequeues have an unknown outcome.`
+        : '';
+    const result = this.undecided(`${where}${worst[0]?.summary.replace(/\.$/, '')}${others}.${skipped}${warning}`);
     return {
       ...result,
       ...(idle.length > 0 && { facts: { ...result.facts, keysNotJudged: idle.length } }),
       verdict,
+      ...(excused > 0 && { caveat: 'warning' }),
       ...(!isJudged && { caveat: 'not-judged' }),
       anomalies: found.flatMap(({ anomalies }) => anomalies).slice(0, MAX_ANOMALIES),
     };
@@ -108,7 +119,7 @@ class GuaranteeChecker implements Checker {
   }
 
   private checkKey(key: string, operations: Operation[]): KeyResult {
-    const { initial, assumed = false, order, everyFinalRead } = this.options;
+    const { initial, assumed = false, order, everyFinalRead, excusesRemovals = false } = this.options;
     operations.sort((left, right) => left.call - right.call);
     const { adds } = this.kind;
     const elements = adds !== undefined && Array.isArray(initial) ? (initial as readonly Value[]) : [];
@@ -117,6 +128,7 @@ class GuaranteeChecker implements Checker {
     const found = this.kind.check(first.length === 0 ? operations : [...first, ...operations], {
       key,
       assumed,
+      excusesRemovals,
       ...(initial !== undefined && { initial }),
       ...(order && { order }),
       ...(everyFinalRead && { everyFinalRead }),

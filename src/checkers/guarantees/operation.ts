@@ -37,6 +37,7 @@ export interface GuaranteeContext {
   readonly order?: ReadOrder;
   /** Only for `set-full`: whether each final read must return all that was acknowledged or read before them. Default: false. */
   readonly everyFinalRead?: boolean;
+  readonly excusesRemovals?: boolean;
 }
 
 /** The result for one object. */
@@ -48,6 +49,8 @@ export interface KeyResult {
   /** Set if the verdict is `unknown` only because nothing happened to the object that the guarantee is about. */
   readonly idle?: true;
   readonly caveat?: 'not-judged';
+  /** Of a valid object: how many values are missing that operations with an unknown outcome may have removed. */
+  readonly excused?: number;
 }
 
 /** The result for an object with too few operations to break the guarantee. */

@@ -26,7 +26,7 @@ interface ValueOperations {
  * order, and no other value was (jepsen.checker, `total-queue`). A missing value is lost only if a drain began after its
  * acknowledgement and no operation with an unknown outcome can have removed it.
  */
-export const checkTotalQueue: CheckGuarantee = (operations, { key }) => {
+export const checkTotalQueue: CheckGuarantee = (operations, { key, excusesRemovals }) => {
   const byValue = operationsByValue(operations);
   const drains = operations.filter(({ f, end }) => f === 'drain' && end === 'ok');
   const lastDrain = drains.at(-1)?.call ?? Number.NEGATIVE_INFINITY;
@@ -58,6 +58,10 @@ export const checkTotalQueue: CheckGuarantee = (operations, { key }) => {
     return invalid(anomaly('lost-value', title, [worst, drain], ['The queue was drained after that.']));
   }
   const repeated = twice > 0 ? `; it returned ${count(twice, 'value')} more often than enqueued, which is allowed` : '';
+  if (excusesRemovals && lost.length > 0 && lost.length === missing.length && !unknownDrain) {
+    const summary = `The queue returned ${acknowledged - lost.length} of ${count(acknowledged, 'acknowledged value')} and nothing else${repeated}.`;
+    return { verdict: 'valid', summary, anomalies: [], excused: lost.length };
+  }
   if (missing.length > 0) {
     const why =
       lost.length > 0 ? 'operations with an unknown outcome may have removed them' : 'the queue was not drained';

@@ -3,6 +3,7 @@ import { checkBankTotals } from '../../../../src/checkers/guarantees/bank-totals
 import { type GuaranteeName, guaranteeNamed } from '../../../../src/checkers/guarantees/catalogue.js';
 import { guarantee } from '../../../../src/checkers/guarantees/checker.js';
 import { checkBoundedCounter } from '../../../../src/checkers/guarantees/counters.js';
+import { drainedQueue } from '../../../../src/checkers/guarantees/drained-queue.js';
 import { checkFinalReads } from '../../../../src/checkers/guarantees/final-reads.js';
 import { checkLongFork } from '../../../../src/checkers/guarantees/long-fork.js';
 import { checkMonotonic } from '../../../../src/checkers/guarantees/monotonic.js';
@@ -100,6 +101,21 @@ describe('a guarantee weaker than linearizability', () => {
       expect((await judge(name, events([f, 1]))).verdict).toBe('unknown');
     },
   );
+
+  it.each([
+    [1, { verdict: 'invalid' }],
+    [2, { verdict: 'valid', caveat: 'warning', summary: expect.stringContaining('2 acknowledged values never came') }],
+  ])('in a run, excuses one missing value for each of %i dequeues with an unknown outcome', async (open, result) => {
+    const checker = drainedQueue();
+    const history: RunEvent[] = [
+      ...Array.from({ length: open }, (_, process) => invoke(0, 7 + process, 'dequeue')),
+      ...events(['enqueue', 1], ['enqueue', 2]),
+      { kind: 'phase', timeUs: 50, phase: 'final' },
+      ...done(60, 65, 0, 'dequeue'),
+    ];
+    for (const event of history) checker.observe(event);
+    expect(await checker.conclude(1000)).toMatchObject(result);
+  });
 
   it('reports no loss if an operation with an unknown outcome may have removed the value, or if the queue was not drained', async () => {
     const lost = events(['enqueue', 1], ['drain', null, []]);
