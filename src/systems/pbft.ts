@@ -142,11 +142,12 @@ export default defineSystem({
     },
     // A replica asks for what it lacks with each status message, and needs dozens of them to fetch a state.
     catchUpMs: ({ statusMs }) => 100 * statusMs,
-    // A request waits for the next batch, and that takes up to 30 ms to commit.
-    atRestMs: ({ authentication, faultyClients, viewChangeTimeoutMs, batchIntervalMs }) =>
-      (faultyClients && authentication === 'macs') || viewChangeTimeoutMs < 2 * (batchIntervalMs + 30)
-        ? undefined
-        : viewChangeTimeoutMs,
+    atRestMs({ authentication, faultyClients, lateDuplicates, viewChangeTimeoutMs, batchIntervalMs }) {
+      // Replicas ignore the copy of a request once they have executed a later one.
+      if (lateDuplicates || (faultyClients && authentication === 'macs')) return undefined;
+      // A request waits for the next batch, and that takes up to 30 ms to commit.
+      return viewChangeTimeoutMs < 2 * (batchIntervalMs + 30) ? undefined : viewChangeTimeoutMs;
+    },
   },
   limits: {
     leastNodes: LEAST_NODES,

@@ -77,4 +77,10 @@ describe('a cluster at rest', () => {
     const line = '    if (ready === 0) return;';
     expect((await runWith(['raft/reads', line, `${line} `])).verdict).toBe('valid');
   });
+
+  it('of PBFT is not asked by clients that send late copies, which replicas may ignore', () => {
+    const pbft = find('system', 'pbft', all.systems);
+    const promised = (lateDuplicates: string) => pbft.atRestMs?.(pbft.options.parse({ lateDuplicates }));
+    expect([promised('false'), promised('true')]).toEqual([1000, undefined]);
+  });
 });
