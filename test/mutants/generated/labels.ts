@@ -104,4 +104,109 @@ export const LABELS: Readonly<Record<string, Label>> = {
   'pbft/checkpointing.makeStable-ca53fb': {
     miss: 'A replica forgets a later proven checkpoint, so its watermarks go back. That needs one that lags by two checkpoints.',
   },
+
+  // Seed 3, after its hunts.
+  'raft/follower.handleAppendEntries-3d3335': {
+    harmless: 'The sender steps down because of the term, and never reads the hint.',
+  },
+  'raft/replication.replicate-d29f63': {
+    harmless: '`sendAppendEntries` starts the snapshot instead. Some entries are sent in vain.',
+  },
+  'raft/replication.replicate-55cc89': {
+    harmless: '`sendAppendEntries` starts the snapshot instead. Some entries are sent in vain.',
+  },
+  'raft/commitment.advanceCommit-eba91a': { harmless: 'Each commit takes a snapshot, as with `--snapshot-entries 1`.' },
+  'raft/persistence.isDurable-479fef': { harmless: 'An answer waits for the end of the step, or for the next write.' },
+  'raft/replication.heartbeatTimerFired-4828f6': {
+    harmless: 'The probe has no entries. Its answer has the same effect.',
+  },
+  'raft/replication.progressOf-190090': {
+    miss: 'An acknowledgement from before a node was wiped counts. It must be late by a removal and an addition.',
+  },
+  'raft/election.restartElectionTimer-4ee8fa': {
+    harmless: 'The timer still fires. An older deadline delays an election by less than a timeout.',
+  },
+  'raft/quorum.reachedBy-741e3c': { harmless: 'Equal values change places.' },
+  'raft/log.lastIndexOfTerm-b74e58': { harmless: 'The leader goes back further, so more entries are sent.' },
+  'raft/log.lastIndexOfTerm-ba375c': { harmless: 'The search goes on, and finds nothing.' },
+  'raft/membership-requests.add-845963': {
+    miss: 'A change cancels one that waits for another node. The nemesis asks again.',
+  },
+  'raft/commitment.advanceLeaderCommit-1b7c97': { harmless: '`advanceCommit` makes the same test.' },
+  'raft/replication.progressOf-67729e': {
+    miss: "Only the time of sending then tells an earlier term's answer. That fails after a reboot, and simulated clocks survive one.",
+  },
+  'raft/replication.progressOf-78cb73': {
+    miss: "Only the time of sending then tells an earlier term's answer. That fails after a reboot, and simulated clocks survive one.",
+  },
+  'raft/replication.recordMatch-c8526d': { harmless: 'The leader counts again, and finds nothing new.' },
+  'raft/leadership-transfer.beginTransfer-78240b': {
+    miss: 'A second transfer during the first is never answered. Nobody asks for two.',
+  },
+  'raft/reads.add-6d91df': { harmless: 'Each read gets a round of its own.' },
+  'raft/log.configurationIndex-f29e8a': {
+    harmless: 'A leader commits entry 1 before any change, and an overwritten entry 1 has none to drop.',
+  },
+  'raft/reads.broadcast-8fc81e': { harmless: 'The leader sends heartbeats that it could have saved.' },
+  'raft/election.handleRequestVote-b8e5e4': { harmless: 'A node with an empty log answers at the end of the step.' },
+  'raft/clients.abandonRequests-c9a329': { miss: 'Abandoned requests stay in memory. No check counts them.' },
+  'raft/progress.advanceMatch-f898af': { harmless: 'The same value is assigned.' },
+  'raft/membership-requests.takeAll-de445e': {
+    miss: 'An abandoned change is made when the node leads again. The nemesis has asked for the same by then.',
+  },
+  'raft/membership-requests.takeCommitted-0f738e': {
+    harmless: 'One answered request for each node stays, and its further replies are dropped.',
+  },
+  'raft/progress.advanceMatch-4cda3f': { harmless: 'At worst, entries are sent again.' },
+  'raft/reads.beginLeadership-5efda9': {
+    harmless: 'After a transfer, the node confirms each read with a round of heartbeats.',
+  },
+  'raft/log.reset-6e3419': {
+    miss: 'A cached slice outlasts a snapshot that replaces the log. The same range must be asked for next.',
+  },
+  'raft/reads.holdsLease-ddb490': {
+    miss: 'A lease is used only after a transfer has ended it. No run had a failed transfer with leases and a read.',
+  },
+  'raft/persistence.recovered-a30269': { harmless: 'The next change of the log sets it right.' },
+  'raft/configuration.hasMade-66dad1': {
+    miss: 'A joint configuration that is to stay ends at once. No check sees how long it lasts.',
+  },
+  'raft/membership.changeConfiguration-c99f42': {
+    miss: 'A joint configuration that is to stay ends at once. No check sees how long it lasts.',
+  },
+  'raft/membership.abandonChanges-e38e18': {
+    miss: 'A deposed leader never answers a request for a change. The nemesis asks the next one.',
+  },
+  'raft/log.reset-f20cfe': {
+    miss: 'A configuration outlasts a snapshot that replaces the log. It must lie beyond that snapshot.',
+  },
+  'raft/persistence.flush-17db06': { harmless: 'An empty list replaces an empty one.' },
+  'raft/membership.requestChange-bb5058': { harmless: 'The host drops a reply to no request.' },
+  'raft/persistence.flush-bad0f8': { harmless: 'The node sometimes syncs although it has written nothing.' },
+  'pbft/retransmission.resendVotes-47f492': {
+    harmless: 'The receiver drops a missing vote, and one of an earlier view.',
+  },
+  'pbft/retransmission.handleStatus-cad1aa': { harmless: 'A replica that lags gets help one STATUS sooner.' },
+  'pbft/peer-statuses.add-9ecba7': { harmless: 'A replica that lags gets help one STATUS later.' },
+  'pbft/state-transfer.poll-5d227f': { harmless: 'A chunk may be asked for twice.' },
+  'pbft/view-change.enterView-2073e2': {
+    miss: 'A replica accepts pre-prepares above its watermark. It must lag by a checkpoint when the view begins.',
+  },
+  'pbft/authentication.isAuthenticRequest-7ade39': {
+    miss: 'Any MAC of a client passes. No run in the time had a forged request with MACs.',
+  },
+  'pbft/well-formed.roomLeft-c7599f': { harmless: 'The room stays negative to the end of the loop.' },
+  'pbft/batches.clientExtra-c08e19': { harmless: 'The check of the whole request rejects the same.' },
+  'pbft/requests.add-6927e5': { harmless: 'A repeated request is relayed again, and moves to the end of the queue.' },
+  'pbft/checkpointing.learnStable-1924ee': { harmless: 'One more slot stays until the state arrives.' },
+  'pbft/checkpointing.handleCheckpoint-1c2f06': {
+    miss: 'With a full window, requests wait for the next one or for a view change. Under load, the next one comes.',
+  },
+  'pbft/certificates.isValidViewChange-d7b62c': {
+    miss: 'A VIEW-CHANGE with a false proof of its checkpoint passes. No run in the time had one.',
+  },
+  'pbft/well-formed.MAX_VALUE-8cbb96': { harmless: 'A value may have one more character.' },
+  'pbft/clients.replyError-4c03de': {
+    miss: 'A refused request is never answered. Clients take the replica for a silent one.',
+  },
 };
