@@ -12,6 +12,7 @@ import { isolationOf, promiseOf } from '../contracts/system.js';
 import type { RunEvent } from '../history/events.js';
 import { cutOffNote, notUsed } from '../kernel/notes.js';
 import { Random } from '../kernel/random.js';
+import { AT_REST } from '../run/at-rest.js';
 import { checkServerLogs } from '../run/check-server-logs.js';
 import { DETERMINISM } from '../run/determinism.js';
 import { availabilityChecker, membershipChecker, statusCheckers } from '../run/status-checkers.js';
@@ -60,7 +61,7 @@ export async function checkRecordedRun(
   const fromLogs = checkServerLogs({ ...run, logs, files: recordedDataFiles(folder, nodes) });
   if (fromLogs) checks.push(fromLogs);
   notes.push(...notJudgedAgain(record, checks));
-  checks.push(...findingsInMessages(run, checks));
+  checks.push(...findingsOutsideHistory(run, checks));
   const verdict = worstVerdict(checks.map((check) => check.verdict));
   return { file: historyFile, verdict, format: 'assay', checks: causesFirst(checks), operations, notes };
 }
@@ -89,11 +90,11 @@ function violationsInTrace({ checks }: RunRecord, checkers: readonly Checker[]):
   return checks.filter(({ checker, verdict }) => verdict === 'invalid' && isOfTrace(checker)) as CheckResult[];
 }
 
-/** What the run found in the output of programs. The history does not show it, so the run's verdict stands. */
-function findingsInMessages({ record, system }: StoredRun, judged: readonly CheckResult[]): CheckResult[] {
+/** What the run found in the output of programs, in a second performance, or at rest. The history does not show it, so the run's verdict stands. */
+function findingsOutsideHistory({ record, system }: StoredRun, judged: readonly CheckResult[]): CheckResult[] {
   if (!nodeTraitsOf(system).program) {
     return record.checks.filter(
-      ({ checker, verdict }) => checker === DETERMINISM && verdict !== 'valid',
+      ({ checker, verdict }) => [DETERMINISM, AT_REST].includes(checker) && verdict !== 'valid',
     ) as CheckResult[];
   }
   const isJudged = (name: string) => name === EVIDENCE || judged.some(({ checker }) => checker === name);

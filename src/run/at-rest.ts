@@ -10,6 +10,8 @@ import type { Requests } from '../ports/requests.js';
 import { askInTime, closeClient } from './client-load.js';
 import { onlyReads } from './only-reads.js';
 
+export const AT_REST = 'at-rest';
+
 /** A late request of the load, or a timer from before, may spoil one try. */
 const TRIES = 3;
 
@@ -26,7 +28,7 @@ interface Context {
   readonly electionMs: number;
   /** The run's final reads. */
   readonly reads: readonly Operation[];
-  /** Some operations of the workload. */
+  /** Some operations of the run. */
   readonly operations: readonly Operation[];
   readonly newClient: (context: Pick<ClientContext<unknown>, 'requests' | 'timeoutMs' | 'home'>) => Client;
 }
@@ -250,7 +252,7 @@ function violation(problems: readonly Problem[], endUs: Micros): CheckResult {
     ...problems.map((problem, index) => `Try ${index + 1}: ${problem.said}.`),
   ];
   return {
-    checker: 'at-rest',
+    checker: AT_REST,
     verdict: 'invalid',
     summary: `After the run, ${title}. ${TRIES} tries failed.`,
     anomalies: [{ kind: rule, title, story, operations: [], fromUs: endUs, toUs: endUs }],

@@ -341,8 +341,11 @@ class Run {
     const { phases, environment } = this;
     const isSound =
       !this.error && checks.every(({ verdict, facts }) => verdict !== 'invalid' && !('unhealed' in facts));
-    if (!phases || !isSound) return checks;
-    const found = await untilAborted(phases.checkAtRest(), environment.signal);
+    // An adapter that throws cannot show what the cluster does. The run gets a warning for that.
+    const hasThrown = () => this.plugins.conclude() !== undefined;
+    if (!phases || !isSound || hasThrown()) return checks;
+    const examined = phases.checkAtRest().catch((error: unknown) => (hasThrown() ? undefined : Promise.reject(error)));
+    const found = await untilAborted(examined, environment.signal);
     return this.withLateCrashes(found ? [...checks, found] : checks);
   }
 

@@ -40,7 +40,7 @@ const EXPIRY_INTERVAL_US = 1_000_000;
 /** Higher than the id of any process of the load. */
 const FIRST_LATE_PROCESS = 1_000_000_000;
 
-/** So many that most workloads have an update among them. */
+/** So many operations are repeated at rest. With most workloads, an update is among them. */
 const LONE_OPERATIONS = 4;
 
 interface PhasesContext {
@@ -72,6 +72,7 @@ export class RunPhases {
   private readonly clientRandom: Random;
   private load: ClientLoad | undefined;
   private nodeClients: NodeClients | undefined;
+  private readonly firstOperations: Operation[] = [];
   private finalReads: Operation[] = [];
   private lateProcess = FIRST_LATE_PROCESS;
   private isOver = false;
@@ -240,13 +241,14 @@ export class RunPhases {
 
   /** See {@link checkAtRest}. Only after {@link run}, and in virtual time. */
   async checkAtRest(): Promise<CheckResult | undefined> {
-    const { plan, cluster, random } = this.context;
+    const { plan, cluster } = this.context;
     const electionMs = plan.system.atRestMs?.(plan.systemOptions);
-    if (electionMs === undefined || this.faultsInForce().length > 0) return undefined;
-    const workload = createWorkload(plan, random.fork('at rest'));
+    // A run from before changes were judged keeps its verdict when it is repeated.
+    const isOlder = plan.options.judgesChanges === false;
+    if (electionMs === undefined || isOlder || this.faultsInForce().length > 0) return undefined;
     return checkAtRest({
       ...{ system: plan.system, cluster, electionMs, reads: this.finalReads },
-      operations: Array.from({ length: LONE_OPERATIONS }, () => workload.next()),
+      operations: this.firstOperations,
       newClient: (context) => this.newClient(this.lateProcess++, context),
     });
   }
@@ -286,6 +288,7 @@ export class RunPhases {
     const onOutcome = (operation: Operation, answer: Answer, invokedUs: Micros): void => {
       if (answer.type === 'ok') recovery.onSuccess(operation, invokedUs);
       if (answer.type === 'ok' && serviceOf(operation) === 'update') cues.acknowledged(answer.node);
+      if (this.firstOperations.length < LONE_OPERATIONS) this.firstOperations.push(operation);
       this.sequences.onOutcome(operation, answer, invokedUs);
       this.tellWorkload(operation, answer);
     };

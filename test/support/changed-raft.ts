@@ -20,7 +20,8 @@ export function runChanged(
   return runHint(change ? withChange(change) : catalogue, 'raft', mutant, seed, 'correct');
 }
 
-function withChange([file, before, after]: ChangedLine): Catalogue {
+/** The catalogue with that Raft as its only system. */
+export function withChange([file, before, after]: ChangedLine, more: Partial<System> = {}): Catalogue {
   const patch = `--- src/consensus/raft/${file}.ts\n@@\n-${before}\n+${after}\n`;
   const core = patched({ createRaft }, 'src/consensus/raft/index.ts', patch);
   const raft = catalogue.systems.get('raft') as System;
@@ -29,5 +30,5 @@ function withChange([file, before, after]: ChangedLine): Catalogue {
     create: ({ id, nodes, random, options }) =>
       core.createRaft({ id, nodes, random, options: { ...DEFAULT_RAFT_OPTIONS, ...raft.options.parse(options) } }),
   };
-  return { ...catalogue, systems: new Map([['raft', { ...raft, node }]]) };
+  return { ...catalogue, systems: new Map([['raft', { ...raft, node, ...more }]]) };
 }

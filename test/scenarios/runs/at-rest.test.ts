@@ -1,52 +1,47 @@
 import { describe, expect, it } from 'vitest';
 import { withoutTraceCheckers } from '../../../src/campaign/run-request.js';
 import { find, loadCatalogue } from '../../../src/catalogue/catalogue.js';
-import { createRaft, DEFAULT_RAFT_OPTIONS } from '../../../src/consensus/raft/index.js';
 import type { System } from '../../../src/contracts/system.js';
 import { run } from '../../../src/library.js';
-import { patched } from '../../../src/patches/load.js';
+import { checkFile } from '../../../src/recordings/check-history.js';
+import { ResultsStore } from '../../../src/store/results.js';
 import type { RunRecord } from '../../../src/store/run-record.js';
 import { firstFailureOf } from '../../../src/verdict/failure.js';
+import { type ChangedLine, withChange } from '../../support/changed-raft.js';
+import { temporaryFolder } from '../../support/program.js';
 
-const all = withoutTraceCheckers(await loadCatalogue(process.cwd()));
-const raft = find('system', 'raft', all.systems);
+const all = await loadCatalogue(process.cwd());
 
-type Change = readonly [file: string, before: string, after: string];
-
-/** A run without faults of a Raft with this change in one line. */
-function runWith([file, before, after]: Change, more: Partial<System> = {}): Promise<RunRecord> {
-  const patch = `--- src/consensus/${file}.ts\n@@ anywhere\n-${before}\n+${after}`;
-  const core = patched({ createRaft }, 'src/consensus/raft/index.ts', patch);
-  const system: System = {
-    ...raft,
-    node: { kind: 'hosted', create: (context) => core.createRaft({ ...context, options: DEFAULT_RAFT_OPTIONS }) },
-    ...more,
-  };
-  const catalogue = { ...all, systems: new Map([['raft', system]]) };
-  return run({ system: 'raft', nodes: 3, nemeses: [], timeLimitMs: 1000, seed: 1 }, { catalogue });
+/** A run without faults, whose trace nobody checks. */
+function runWith(change: ChangedLine, more: Partial<System> = {}, store?: ResultsStore): Promise<RunRecord> {
+  const catalogue = withoutTraceCheckers(withChange(change, more));
+  return run(
+    { system: 'raft', nodes: 3, nemeses: [], timeLimitMs: 1000, seed: 1 },
+    { catalogue, ...(store && { store }) },
+  );
 }
 
-const BUGS: readonly (readonly [rule: string, said: RegExp, change: Change])[] = [
+const BUGS: readonly (readonly [rule: string, said: RegExp, change: ChangedLine])[] = [
   [
     'unanswered-request',
     /n\d did not answer POST \/operation {"operation":{"f":"read"/,
-    ['raft/reads', '    if (ready === 0) return;', '    if (ready <= 1) return;'],
+    ['reads', '    if (ready === 0) return;', '    if (ready <= 1) return;'],
   ],
   [
     'wrong-leader-named',
     /n\d led, but the status of n\d named nobody/,
-    ['raft/raft', '      ...(leader !== null && { leader }),', "      ...(role === 'leader' && { leader }),"],
+    ['raft', '      ...(leader !== null && { leader }),', "      ...(role === 'leader' && { leader }),"],
   ],
   [
     'failed-transfer',
     /n\d did not hand its leadership over to n\d/,
-    ['raft/leadership-transfer', '    if (progress.matchIndex < node.log.lastIndex) return;', '    return;'],
+    ['leadership-transfer', '    if (progress.matchIndex < node.log.lastIndex) return;', '    return;'],
   ],
   [
     'failed-change',
     /n\d has not removed n\d: transfer-in-progress/,
     [
-      'raft/membership',
+      'membership',
       "    else if (node.leadershipTransfer.isTransferring) node.reply(id, { type: 'fail', error: 'transfer-in-progress' });",
       "    else if (node.counters.transfers > 0) node.reply(id, { type: 'fail', error: 'transfer-in-progress' });",
     ],
@@ -55,7 +50,7 @@ const BUGS: readonly (readonly [rule: string, said: RegExp, change: Change])[] =
     'different-states',
     /n\d answered read k\d with (\d+, and n2 with null|null, and n\d with \d+)/,
     [
-      'raft/election',
+      'election',
       '    node.leader = node.id;',
       "    node.leader = node.id; if (node.currentTerm > 1 && node.id === 'n2') node.machine = node.restore('');",
     ],
@@ -73,9 +68,19 @@ describe('a cluster at rest', () => {
     expect(unpromised.counts).toEqual(record.counts);
   });
 
+  it('keeps a run invalid when its folder is judged again', async () => {
+    const store = new ResultsStore(temporaryFolder());
+    const { id } = await runWith(['reads', '    if (ready === 0) return;', '    if (ready <= 1) return;'], {}, store);
+    const { verdict, checks } = await checkFile(store.open(id).path, {
+      catalogue: withoutTraceCheckers(all),
+      budgetMs: 60_000,
+    });
+    expect([verdict, checks.find((check) => check.verdict === 'invalid')?.checker]).toEqual(['invalid', 'at-rest']);
+  });
+
   it('shows nothing if it is correct', async () => {
     const line = '    if (ready === 0) return;';
-    expect((await runWith(['raft/reads', line, `${line} `])).verdict).toBe('valid');
+    expect((await runWith(['reads', line, `${line} `])).verdict).toBe('valid');
   });
 
   it('of PBFT is not asked by clients that send late copies, which replicas may ignore', () => {
