@@ -2,6 +2,7 @@ import type { Cluster } from '../backends/cluster.js';
 import type { CheckResult } from '../contracts/checker.js';
 import type { Answer, Client, ClientContext, System } from '../contracts/system.js';
 import type { NodeStatus, Operation } from '../history/events.js';
+import { excerpt } from '../history/importers/importer.js';
 import type { NodeId } from '../kernel/ids.js';
 import { type Micros, showTime, usFromMs } from '../kernel/units.js';
 import { sleep } from '../ports/clock.js';
@@ -15,7 +16,7 @@ export const AT_REST = 'at-rest';
 /** A late request of the load, or a timer from before, may spoil one try. */
 const TRIES = 3;
 
-/** The nodes are asked for their status so often in an election's time, and so often in all. */
+/** While waiting for the cluster to rest: polls of the status during one election's time, and polls before giving up. */
 const POLLS = { inElection: 8, most: 80 } as const;
 
 const TIMEOUT_MS = 5000;
@@ -72,7 +73,7 @@ class Examination {
       const { tries } = this;
       const reply = await this.context.cluster.requests.request(node, request);
       if (reply.kind === 'lost' && tries === this.tries) {
-        const said = `${node} did not answer ${request.method} ${request.path} ${excerpt(request.body)}`;
+        const said = `${node} did not answer ${request.method} ${request.path} ${shown(request.body)}`;
         this.unanswered ??= { rule: 'unanswered-request', said };
       }
       return reply;
@@ -183,8 +184,8 @@ class Examination {
         const [first, read] = [expected[index], reads[index]];
         if (answer.type !== 'ok' || first?.type !== 'ok') continue;
         if (JSON.stringify(answer.value) === JSON.stringify(first.value)) continue;
-        const asked = `${read?.f} ${read?.key ?? excerpt(read?.value)}`;
-        const said = `${leader} answered ${asked} with ${excerpt(first.value)}, and ${node} with ${excerpt(answer.value)}`;
+        const asked = `${read?.f} ${read?.key ?? shown(read?.value)}`;
+        const said = `${leader} answered ${asked} with ${shown(first.value)}, and ${node} with ${shown(answer.value)}`;
         return { rule: 'different-states', said };
       }
     }
@@ -239,9 +240,8 @@ function wrongLeader({ leader, statuses }: Rest): Problem | undefined {
   };
 }
 
-function excerpt(value: unknown): string {
-  const text = JSON.stringify(value ?? null);
-  return text.length > 100 ? `${text.slice(0, 100)}…` : text;
+function shown(value: unknown): string {
+  return excerpt(JSON.stringify(value ?? null), 100);
 }
 
 function violation(problems: readonly Problem[], endUs: Micros): CheckResult {
