@@ -47,6 +47,15 @@ const BUGS: readonly (readonly [rule: string, said: RegExp, change: ChangedLine]
     ],
   ],
   [
+    'needless-election',
+    /n\d was deposed while one client asked/,
+    [
+      'commitment',
+      '    node.membership.configurationCommitted();',
+      '    if (node.currentTerm > 1 && index > node.noOpIndex) node.becomeFollower(node.currentTerm + 1, null);',
+    ],
+  ],
+  [
     'different-states',
     /n\d answered read k\d with (\d+, and n2 with null|null, and n\d with \d+)/,
     [
