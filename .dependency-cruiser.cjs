@@ -1,79 +1,34 @@
-/** What every folder that performs or judges runs may import. */
-const BASE = ['kernel', 'ports', 'history', 'contracts', 'store', 'verdict'];
-
-/**
- * The folders of src from bottom to top, each with the folders that it may import. `npm run layers` fails on any other
- * import, and prints the name and the comment of the violated rule.
- */
+/** The rooms of src from bottom to top, each with the rooms that it may import. `npm run layers` fails on any other import. */
 const MAY_IMPORT = {
-  kernel: [],
-  ports: ['kernel'],
-  history: ['kernel', 'ports'],
-  contracts: ['kernel', 'ports', 'history'],
-  consensus: ['kernel', 'ports', 'history', 'contracts'],
-  patches: ['kernel', 'contracts'],
-  generator: ['kernel', 'ports', 'history'],
-  'linearizability-checker': [],
-  typescript: [],
-  'parallel-checker': ['linearizability-checker', 'typescript'],
-  'model-checker': ['kernel', 'catalogue'],
-  clients: ['kernel', 'ports', 'history', 'contracts'],
-  checkers: ['kernel', 'ports', 'history', 'linearizability-checker', 'contracts'],
-  conformance: ['kernel', 'ports', 'history', 'consensus', 'contracts'],
-  spec: ['kernel', 'history', 'contracts', 'conformance'],
-  plugin: ['kernel', 'ports', 'history', 'generator', 'contracts', 'clients', 'checkers', 'conformance'],
-  systems: ['kernel', 'ports', 'history', 'consensus', 'contracts', 'patches', 'checkers', 'plugin'],
-  node: ['kernel', 'ports', 'history', 'consensus', 'contracts', 'patches', 'systems'],
-  guests: ['kernel', 'ports', 'contracts', 'typescript'],
-  backends: ['kernel', 'ports', 'history', 'consensus', 'contracts', 'systems', 'node', 'guests'],
-  store: ['kernel', 'ports', 'history', 'contracts'],
-  verdict: ['kernel', 'ports', 'history', 'contracts', 'store'],
-  report: ['kernel', 'ports', 'history', 'contracts', 'store', 'verdict'],
-  catalogue: [...BASE, 'typescript', 'checkers', 'plugin', 'backends'],
-  run: [...BASE, 'generator', 'parallel-checker', 'checkers', 'conformance', 'backends', 'report', 'catalogue'],
-  recordings: [
-    ...BASE,
-    'spec',
-    'model-checker',
-    'parallel-checker',
-    'checkers',
-    'conformance',
-    'backends',
-    'catalogue',
-    'run',
-  ],
-  quint: ['kernel', 'history', 'contracts', 'store', 'catalogue'],
-  shrink: [...BASE, 'report', 'catalogue', 'run'],
-  certificate: [...BASE, 'report', 'catalogue', 'run', 'recordings'],
-  campaign: [...BASE, 'backends', 'report', 'catalogue', 'run', 'shrink', 'certificate'],
+  core: [],
+  consensus: ['core'],
+  checkers: ['core'],
+  conformance: ['core', 'consensus'],
+  systems: ['core', 'consensus', 'checkers', 'conformance'],
+  backends: ['core', 'consensus'],
+  results: ['core', 'checkers'],
+  run: ['core', 'checkers', 'conformance', 'systems', 'backends', 'results'],
+  campaign: ['core', 'backends', 'results', 'run'],
+  cli: ['core', 'consensus', 'checkers', 'conformance', 'systems', 'backends', 'results', 'run', 'campaign'],
 };
 
-const PURE = [
-  'kernel',
-  'ports',
-  'history',
-  'consensus',
-  'generator',
-  'linearizability-checker',
-  'contracts',
-  'clients',
-  'checkers',
-  'conformance',
-  'spec',
-  'plugin',
-  'systems',
-];
+/** Code that a seed replays, and the folders inside it that load modules, read files or start threads. */
+const PURE = '^(src/(core|consensus|checkers|conformance|systems)|spec|workloads|nemeses)/';
+const IMPURE =
+  '^src/(core/(modules|reading|typescript)|consensus/(node|patches)|checkers/parallel-checker|conformance/(model-checker|quint))/';
 
-const layers = Object.entries(MAY_IMPORT).map(([folder, below]) => ({
-  name: `${folder}-imports-down`,
-  comment: `src/${folder} may import ${below.length > 0 ? below.join(', ') : 'nothing of src'} (src/README.md). Move the importing code to a higher folder, or the imported code to a lower one.`,
+const layers = Object.entries(MAY_IMPORT).map(([room, below]) => ({
+  name: `${room}-imports-down`,
+  comment: `src/${room} may import ${below.length > 0 ? below.join(', ') : 'nothing of src'} (src/README.md). Move the importing code to a higher room, or the imported code to a lower one.`,
   severity: 'error',
-  from: { path: `^src/${folder}/` },
-  to: { path: '^src/', pathNot: `^src/(${[folder, ...below].join('|')})/` },
+  from: { path: `^src/${room}/` },
+  to: { path: '^src/', pathNot: `^src/(${[room, ...below].join('|')})/` },
 }));
 
-/** Folders of src that may import spec/: `model-checker` explores it, and `conformance` checks traces against it. */
-const KNOW_THE_SPECIFICATIONS = ['cli', 'plugin', 'conformance', 'model-checker', 'spec', 'recordings'];
+/** Folders of src that may import spec/. */
+const KNOW_THE_SPECIFICATIONS = ['cli', 'conformance', 'systems/plugin', 'run/recordings'];
+
+const FRONT_DOOR = ['^assay/plugin$', '^(dist/)?src/systems/plugin/index\\.'];
 
 module.exports = {
   forbidden: [
@@ -96,17 +51,18 @@ module.exports = {
     {
       name: 'pure-folders-use-no-node',
       comment:
-        'This folder must be deterministic, so that the simulator can replay a run: use the interfaces in src/ports instead of the API of Node.',
+        'This folder must be deterministic, so that the simulator can replay a run: use the interfaces in src/core/ports instead of the API of Node.',
       severity: 'error',
-      from: { path: [`^src/(${PURE.join('|')})/`, '^(spec|workloads|nemeses)/'] },
+      from: { path: PURE, pathNot: IMPURE },
       to: { dependencyTypes: ['core'] },
     },
     {
       name: 'linearizability-checker-stands-alone',
-      comment: 'src/linearizability-checker imports nothing else, so that it can be used without the rest of Assay.',
+      comment:
+        'src/checkers/linearizability-checker imports nothing else, so that it can be used without the rest of Assay.',
       severity: 'error',
-      from: { path: '^src/linearizability-checker/' },
-      to: { pathNot: '^src/linearizability-checker/' },
+      from: { path: '^src/checkers/linearizability-checker/' },
+      to: { pathNot: '^src/checkers/linearizability-checker/' },
     },
     {
       name: 'plugins-use-the-front-door',
@@ -114,7 +70,29 @@ module.exports = {
         'workloads/ and nemeses/ import only assay/plugin, like the plugins of users. If a plugin needs more, export it from there for everyone.',
       severity: 'error',
       from: { path: '^(workloads|nemeses)/' },
-      to: { pathNot: ['^assay/plugin$', '^src/plugin/index\\.ts$', '^dist/src/plugin/index\\.'] },
+      to: { pathNot: FRONT_DOOR },
+    },
+    {
+      name: 'adapters-use-the-front-door',
+      comment:
+        "A built-in adapter imports only assay/plugin, assay/systems' own files and the implementation that it starts, like a user's. If it needs more, export that for everyone.",
+      severity: 'error',
+      from: { path: '^src/systems/', pathNot: '^src/systems/(plugin|clients)/' },
+      to: { path: '^src/', pathNot: [...FRONT_DOOR, '^src/systems/(?!plugin/|clients/)', '^src/consensus/'] },
+    },
+    {
+      name: 'judges-share-no-code-with-the-judged',
+      comment: 'Conformance may import the types of a protocol, but none of its code: a shared bug would hide itself.',
+      severity: 'error',
+      from: { path: '^src/conformance/' },
+      to: { path: '^src/consensus/', dependencyTypesNot: ['type-only'] },
+    },
+    {
+      name: 'a-run-knows-no-report-and-no-protocol',
+      comment: 'A run hands its events to results/run-writer.ts, and gets the checkers of a protocol from the system.',
+      severity: 'error',
+      from: { path: '^src/run/', pathNot: '^src/run/recordings/' },
+      to: { path: '^src/(results/report|conformance/(raft|pbft|parallel-raft|multiraft))/' },
     },
     {
       name: 'only-the-docker-backend-speaks-docker',
@@ -145,6 +123,14 @@ module.exports = {
       to: { circular: true, viaOnly: { dependencyTypesNot: ['type-only'] } },
     },
     {
+      name: 'no-circles-of-types',
+      comment: "These modules import each other's types. Give the shared type a file of its own.",
+      severity: 'error',
+      // The parts of one protocol refer to each other.
+      from: { path: '^src/', pathNot: '^src/consensus/(raft|pbft)/' },
+      to: { circular: true },
+    },
+    {
       name: 'everything-resolves',
       comment: 'The import names a file or a package that does not exist.',
       severity: 'error',
@@ -160,7 +146,7 @@ module.exports = {
       // A library's node is a guest, whose loader says which package is missing.
       from: {
         path: '^(src|workloads|nemeses)/',
-        pathNot: '^src/report/app/|-from-source[.]mjs$|^src/vitest[.]ts$|^src/systems/libraries/.*[.]mjs$',
+        pathNot: '^src/results/report/app/|-from-source[.]mjs$|^src/vitest[.]ts$|^src/systems/libraries/.*[.]mjs$',
       },
       to: { dependencyTypes: ['npm-dev'], dependencyTypesNot: ['type-only'], dynamic: false },
     },

@@ -8,9 +8,10 @@ const source = (path: string) => fileURLToPath(new URL(path, import.meta.url));
 /** Tests import the sources, also where these import `assay/plugin`. */
 const alias = [
   { find: /^assay$/, replacement: source('./src/index.ts') },
-  { find: /^assay\/plugin$/, replacement: source('./src/plugin/index.ts') },
-  { find: /^assay\/spec$/, replacement: source('./src/spec/index.ts') },
-  { find: /^assay\/linearizability-checker$/, replacement: source('./src/linearizability-checker/index.ts') },
+  { find: /^assay\/plugin$/, replacement: source('./src/systems/plugin/index.ts') },
+  { find: /^assay\/systems$/, replacement: source('./src/systems/index.ts') },
+  { find: /^assay\/spec$/, replacement: source('./src/conformance/spec/index.ts') },
+  { find: /^assay\/linearizability-checker$/, replacement: source('./src/checkers/linearizability-checker/index.ts') },
 ];
 
 /** Files that start containers. They run one at a time, because each compares the engine's containers before and after. */

@@ -1,12 +1,12 @@
 // Bundles what must be one self-contained file: the scripts of the report's pages; the node process, which runs in
 // containers that have nothing but Node; and dockerode, whose dependencies would compile native code on a user's machine.
-import { chmodSync, cpSync, readdirSync, readFileSync, writeFileSync } from 'node:fs';
+import { chmodSync, cpSync, mkdirSync, readdirSync, readFileSync, writeFileSync } from 'node:fs';
 import { pathToFileURL } from 'node:url';
 import { gzipSync } from 'node:zlib';
 import { build } from 'esbuild';
 
 const precompiled = gzipSync(JSON.stringify(await precompiledPatches()));
-writeFileSync('dist/src/patches/precompiled.json.gz', precompiled);
+writeFileSync('dist/src/consensus/patches/precompiled.json.gz', precompiled);
 
 /**
  * Packages that dockerode uses only for its own SSH connections and for sessions of BuildKit. Assay needs neither: it
@@ -23,8 +23,8 @@ const withoutUnused = {
 
 const [, , dockerode] = await Promise.all([
   build({
-    entryPoints: ['src/report/app/report.ts', 'src/report/app/list.ts'],
-    outdir: 'dist/src/report/app',
+    entryPoints: ['src/results/report/app/report.ts', 'src/results/report/app/list.ts'],
+    outdir: 'dist/src/results/report/app',
     bundle: true,
     minify: true,
     platform: 'browser',
@@ -34,7 +34,7 @@ const [, , dockerode] = await Promise.all([
     legalComments: 'none',
   }),
   build({
-    entryPoints: ['src/node/main.ts'],
+    entryPoints: ['src/cli/node/main.ts'],
     outfile: 'dist/assay-node.mjs',
     bundle: true,
     platform: 'node',
@@ -42,7 +42,7 @@ const [, , dockerode] = await Promise.all([
     target: 'node20',
     define: { PRECOMPILED: JSON.stringify(precompiled.toString('base64')) },
     // Without the alias, the bundle would import dist as well, and so have two copies of some modules.
-    alias: { 'assay/plugin': './src/plugin/index.ts', 'assay/spec': './src/spec/index.ts' },
+    alias: { 'assay/plugin': './src/systems/plugin/index.ts', 'assay/spec': './src/conformance/spec/index.ts' },
     legalComments: 'none',
   }),
   build({
@@ -65,14 +65,17 @@ cpSync('src/systems/libraries', 'dist/src/systems/libraries', {
   recursive: true,
   filter: (path) => !/(\.ts|\.md|finds)$/.test(path),
 });
-cpSync('src/guests/go/overlay', 'dist/src/guests/go/overlay', { recursive: true });
+cpSync('src/backends/sim/guests/go/overlay', 'dist/src/backends/sim/guests/go/overlay', { recursive: true });
+// Users' scripts and stored replay commands name `assay-raft-node` by this path.
+mkdirSync('dist/src/node/maelstrom', { recursive: true });
+writeFileSync('dist/src/node/maelstrom/main.js', "#!/usr/bin/env node\nimport '../../cli/raft-node/main.js';\n");
 for (const program of Object.values(JSON.parse(readFileSync('package.json', 'utf8')).bin)) chmodSync(program, 0o755);
 
-/** The known bugs of the reference protocols, ready to load without the sources (src/patches/README.md). */
+/** The known bugs of the reference protocols, ready to load without the sources (src/consensus/patches/README.md). */
 async function precompiledPatches() {
   const built = (path) => import(pathToFileURL(`dist/src/${path}`).href);
-  const { precompile } = await built('patches/compiled-modules.js');
-  const { FORMER_HOOKS } = await built('patches/former-hooks.js');
+  const { precompile } = await built('consensus/patches/compiled-modules.js');
+  const { FORMER_HOOKS } = await built('consensus/patches/former-hooks.js');
   const lists = readdirSync('dist/src/consensus/mutants').filter((name) => name.endsWith('.js'));
   const modules = await Promise.all(lists.map((name) => built(`consensus/mutants/${name}`)));
   const patches = modules.flatMap((module) => Object.values(module).flat()).map(({ patch }) => patch);

@@ -1,7 +1,7 @@
 import { writeFileSync } from 'node:fs';
 import { pathToFileURL } from 'node:url';
 import { z } from 'zod';
-import { certificateSchema } from '../src/certificate/schema.js';
+import { certificateSchema } from '../src/campaign/certificate/schema.js';
 
 export const SCHEMA_FILE = new URL('../results/certificate.schema.json', import.meta.url);
 

@@ -1,16 +1,16 @@
 import { readdirSync, readFileSync, writeFileSync } from 'node:fs';
 import { pathToFileURL } from 'node:url';
-import { RAREST_REQUIRED } from '../src/campaign/strategies/matrix/profile-requirements.js';
-import { PROFILES } from '../src/campaign/strategies/matrix/profiles.js';
-import { loadCatalogue } from '../src/catalogue/catalogue.js';
+import { RAREST_REQUIRED } from '../src/campaign/strategies/certify/profile-requirements.js';
+import { PROFILES } from '../src/campaign/strategies/certify/profiles.js';
+import { FORMATS } from '../src/checkers/importers/formats.js';
 import { describeOptions, formatOption, formatValue } from '../src/cli/describe-options.js';
 import { CLASSES } from '../src/conformance/raft/reach/classes.js';
-import type { CoverageClass } from '../src/contracts/coverage.js';
-import type { KillHint, Mutant, StepVerdict } from '../src/contracts/mutant.js';
-import type { OptionsSchema } from '../src/contracts/options.js';
-import { FORMATS } from '../src/history/importers/formats.js';
-import { MODELS } from '../src/recordings/history-models.js';
-import { flagName } from '../src/run/replay-command.js';
+import type { CoverageClass } from '../src/core/contracts/coverage.js';
+import type { KillHint, Mutant, StepVerdict } from '../src/core/contracts/mutant.js';
+import type { OptionsSchema } from '../src/core/contracts/options.js';
+import { loadCatalogue } from '../src/run/catalogue/catalogue.js';
+import { flagName } from '../src/run/record/replay-command.js';
+import { MODELS } from '../src/run/recordings/history-models.js';
 
 const TOP = new URL('../', import.meta.url);
 

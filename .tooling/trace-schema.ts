@@ -1,6 +1,6 @@
 import { writeFileSync } from 'node:fs';
 import { pathToFileURL } from 'node:url';
-import { traceJsonSchema } from '../src/history/raft/schema.js';
+import { traceJsonSchema } from '../src/core/history/raft/schema.js';
 
 export const SCHEMA_FILE = new URL('../spec/trace/trace.schema.json', import.meta.url);
 

@@ -11,15 +11,17 @@
  * ```
  */
 
-export { type CertifyEnvironment, type CertifyOptions, certify } from './campaign/strategies/matrix/certify.js';
-export { type Catalogue, loadCatalogue } from './catalogue/catalogue.js';
-export { AssayError, type ErrorCode } from './kernel/errors.js';
+export { type CertifyEnvironment, certify } from './campaign/strategies/certify/certify.js';
+export type { CertifyOptions } from './campaign/strategies/certify/options.js';
+export { AssayError, type ErrorCode } from './core/kernel/errors.js';
 export { check, run } from './library.js';
-export { checkFile } from './recordings/check-history.js';
-export type { CheckedHistory } from './recordings/checked-history.js';
-export { RUN_DEFAULTS, runOptions } from './run/defaults.js';
-export { executeRun, type RunEnvironment } from './run/execute-run.js';
-export type { Progress } from './run/progress.js';
-export type { CampaignRecord } from './store/campaign-record.js';
-export { ResultsStore, RunFolder } from './store/results.js';
-export type { RunOptions, RunRecord } from './store/run-record.js';
+export type { CampaignRecord } from './results/store/campaign-record.js';
+export { ResultsStore, RunFolder } from './results/store/results.js';
+export type { RunOptions, RunRecord } from './results/store/run-record.js';
+export { type Catalogue, loadCatalogue } from './run/catalogue/catalogue.js';
+export type { RunEnvironment } from './run/environment.js';
+export { executeRun } from './run/execute-run.js';
+export { RUN_DEFAULTS, runOptions } from './run/plan/defaults.js';
+export type { Progress } from './run/record/progress.js';
+export { checkFile } from './run/recordings/check-history.js';
+export type { CheckedHistory } from './run/recordings/checked-history.js';

@@ -1,10 +1,11 @@
-import { type Catalogue, loadCatalogue } from './catalogue/catalogue.js';
-import { checkFile } from './recordings/check-history.js';
-import type { CheckOptions } from './recordings/check-options.js';
-import type { CheckedHistory } from './recordings/checked-history.js';
-import { ownDefaultsOf, RUN_DEFAULTS, runOptions } from './run/defaults.js';
-import { executeRun, type RunEnvironment } from './run/execute-run.js';
-import type { RunRecord } from './store/run-record.js';
+import type { RunRecord } from './results/store/run-record.js';
+import { type Catalogue, loadCatalogue } from './run/catalogue/catalogue.js';
+import type { RunEnvironment } from './run/environment.js';
+import { executeRun } from './run/execute-run.js';
+import { ownDefaultsOf, RUN_DEFAULTS, runOptions } from './run/plan/defaults.js';
+import { checkFile } from './run/recordings/check-history.js';
+import type { CheckOptions } from './run/recordings/check-options.js';
+import type { CheckedHistory } from './run/recordings/checked-history.js';
 
 /**
  * Executes one run, with the plugins of the current folder. Writes no files unless `environment` has a `store`.

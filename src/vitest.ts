@@ -16,7 +16,7 @@
  * ```
  */
 import { expect } from 'vitest';
-import { type CheckOptions, check, type Model, type Operation } from './linearizability-checker/index.js';
+import { type CheckOptions, check, type Model, type Operation } from './checkers/linearizability-checker/index.js';
 
 declare module 'vitest' {
   // The parameter must be there, because vitest declares it.

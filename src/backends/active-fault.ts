@@ -1,4 +1,5 @@
-import type { InjectedFault, ProbeResult } from '../ports/faults.js';
+import type { InjectedFault } from '../core/ports/faults.js';
+import type { ProbeResult } from '../core/ports/probe.js';
 
 /** One fault in force. `confirm` probes whether it took effect; `undo` removes it and probes whether that worked. */
 export interface ActiveFault {

@@ -1,9 +1,9 @@
-import type { System } from '../contracts/system.js';
-import type { NodeId } from '../kernel/ids.js';
-import { type Micros, usFromMs } from '../kernel/units.js';
-import { sleep } from '../ports/clock.js';
-import type { ProbeResult } from '../ports/faults.js';
-import type { AddressOf, Requests } from '../ports/requests.js';
+import type { System } from '../core/contracts/system.js';
+import type { NodeId } from '../core/kernel/ids.js';
+import { type Micros, usFromMs } from '../core/kernel/units.js';
+import { sleep } from '../core/ports/clock.js';
+import type { ProbeResult } from '../core/ports/probe.js';
+import type { AddressOf, Requests } from '../core/ports/requests.js';
 import { Patience, type PatiencePorts } from './patience.js';
 
 const PAUSE_MS = 50;

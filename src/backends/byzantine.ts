@@ -1,8 +1,9 @@
-import { nodeTraitsOf } from '../contracts/node-traits.js';
-import type { System } from '../contracts/system.js';
-import type { Ability, ProbeResult } from '../ports/faults.js';
-import type { Reply } from '../ports/requests.js';
-import type { Behaviour } from '../ports/traitors.js';
+import { nodeTraitsOf } from '../core/contracts/node-traits.js';
+import type { System } from '../core/contracts/system.js';
+import type { Ability } from '../core/ports/faults.js';
+import type { ProbeResult } from '../core/ports/probe.js';
+import type { Reply } from '../core/ports/requests.js';
+import type { Behaviour } from '../core/ports/traitors.js';
 
 /** Whether this system's nodes can become traitors, on a backend that can run the system. */
 export function byzantineAbility(system: System): Ability {

@@ -1,35 +1,17 @@
-import type { CheckResult } from '../contracts/checker.js';
-import type { DataFile } from '../contracts/server-logs.js';
-import type { Abilities, System } from '../contracts/system.js';
-import type { BackendTraits } from '../contracts/traits.js';
-import type { OptionValues } from '../contracts/upgrades.js';
-import type { CrashEvent, NodeStatus } from '../history/events.js';
-import type { TraceEvent } from '../history/trace.js';
-import type { NodeId } from '../kernel/ids.js';
-import type { Random } from '../kernel/random.js';
-import type { Micros } from '../kernel/units.js';
-import type { Clock } from '../ports/clock.js';
-import type { FaultKind, Faults, Link } from '../ports/faults.js';
-import type { Identities } from '../ports/keys.js';
-import type { AddressOf, Requests } from '../ports/requests.js';
-
-/** The log of one node, over all its restarts. */
-export interface ServerLog {
-  readonly lines: readonly ServerLogLine[];
-  /** Whether the backend dropped the beginning, because the log became too long. */
-  readonly isCutOff: boolean;
-}
-
-export interface ServerLogLine {
-  readonly text: string;
-  /** When the server wrote the line, in the run's time. Undefined if that is unknown. */
-  readonly timeUs?: Micros;
-}
-
-/** Where the backend saves a node's data file in the run's folder. `path` is the file's absolute path on the node. */
-export function savedDataFile(node: NodeId, path: string): string {
-  return `nodes/${node}${path}`;
-}
+import type { CheckResult } from '../core/contracts/checker.js';
+import type { DataFile, ServerLog } from '../core/contracts/server-logs.js';
+import type { Abilities, System } from '../core/contracts/system.js';
+import type { BackendTraits } from '../core/contracts/traits.js';
+import type { OptionValues } from '../core/contracts/upgrades.js';
+import type { CrashEvent, NodeStatus } from '../core/history/events.js';
+import type { TraceEvent } from '../core/history/trace.js';
+import type { NodeId } from '../core/kernel/ids.js';
+import type { Random } from '../core/kernel/random.js';
+import type { Micros } from '../core/kernel/units.js';
+import type { Clock } from '../core/ports/clock.js';
+import type { FaultKind, Faults, Link } from '../core/ports/faults.js';
+import type { Identities } from '../core/ports/keys.js';
+import type { AddressOf, Requests } from '../core/ports/requests.js';
 
 export interface ClusterOptions {
   readonly system: System;

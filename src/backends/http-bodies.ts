@@ -1,5 +1,5 @@
 import { validateHeaderName, validateHeaderValue } from 'node:http';
-import type { Request } from '../ports/requests.js';
+import type { Request } from '../core/ports/requests.js';
 
 /** A request as it goes over a connection. */
 export interface EncodedRequest {

@@ -1,7 +1,7 @@
 import { Agent, request as httpRequest, type IncomingMessage } from 'node:http';
-import { messageOf } from '../kernel/errors.js';
-import type { NodeId } from '../kernel/ids.js';
-import type { Reply, Request, Requests } from '../ports/requests.js';
+import { messageOf } from '../core/kernel/errors.js';
+import type { NodeId } from '../core/kernel/ids.js';
+import type { Reply, Request, Requests } from '../core/ports/requests.js';
 import { decodeBody, encodeRequest } from './http-bodies.js';
 
 /** Longer answers are abandoned. No known client port sends one. */

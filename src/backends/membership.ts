@@ -1,8 +1,9 @@
-import type { System } from '../contracts/system.js';
-import { invariant } from '../kernel/errors.js';
-import type { NodeId } from '../kernel/ids.js';
-import type { Ability, ProbeResult } from '../ports/faults.js';
-import type { ChangeStage, MembershipChange, MembershipReply } from '../ports/membership.js';
+import type { System } from '../core/contracts/system.js';
+import { invariant } from '../core/kernel/errors.js';
+import type { NodeId } from '../core/kernel/ids.js';
+import type { Ability } from '../core/ports/faults.js';
+import type { ChangeStage, MembershipChange, MembershipReply } from '../core/ports/membership.js';
+import type { ProbeResult } from '../core/ports/probe.js';
 import { askLeader, type LeaderPorts } from './ask-leader.js';
 import { PATIENCE_MS } from './patience.js';
 

@@ -1,7 +1,7 @@
 import { existsSync } from 'node:fs';
 import { dirname, join, relative } from 'node:path';
 import { fileURLToPath } from 'node:url';
-import { invariant } from '../kernel/errors.js';
+import { invariant } from '../core/kernel/errors.js';
 
 /** This package's folder, whether this file runs from `src/` or from `dist/src/`. */
 export function packageFolder(): string {

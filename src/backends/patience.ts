@@ -1,5 +1,5 @@
-import { formatDuration, type Micros, usFromMs } from '../kernel/units.js';
-import type { Clock } from '../ports/clock.js';
+import { formatDuration, type Micros, usFromMs } from '../core/kernel/units.js';
+import type { Clock } from '../core/ports/clock.js';
 
 /**
  * How long the harness waits for a cluster while it injects or undoes a fault, in milliseconds. Hunts derive their longest

@@ -1,6 +1,6 @@
-import type { Micros } from '../kernel/units.js';
-import { RealClock } from '../node/ports/clock.js';
-import type { Clock, TimerHandle } from '../ports/clock.js';
+import { RealClock } from '../consensus/node/ports/clock.js';
+import type { Micros } from '../core/kernel/units.js';
+import type { Clock, TimerHandle } from '../core/ports/clock.js';
 
 /** The harness's clock: real time since the clock was created. Its timers never fire early. */
 export class RunClock implements Clock {

@@ -1,6 +1,6 @@
-import { defaultBackendOf, nodeTraitsOf } from '../contracts/node-traits.js';
-import type { Abilities, System } from '../contracts/system.js';
-import { FAULT_KINDS } from '../ports/faults.js';
+import { defaultBackendOf, nodeTraitsOf } from '../core/contracts/node-traits.js';
+import type { Abilities, System } from '../core/contracts/system.js';
+import { FAULT_KINDS } from '../core/ports/faults.js';
 
 /** For a backend that cannot run the system: what its nodes are, and which backend can. */
 export function runsElsewhere(system: System): { readonly what: string; readonly wayOut: string } {

@@ -1,7 +1,7 @@
 import { mkdirSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
-import type { NodeId } from '../kernel/ids.js';
-import type { ServerLogLine } from './cluster.js';
+import type { ServerLogLine } from '../core/contracts/server-logs.js';
+import type { NodeId } from '../core/kernel/ids.js';
 
 /** Writes a node's log into the run's folder, where the report finds it. */
 export function saveLog(folder: string, node: NodeId, lines: readonly Required<ServerLogLine>[]): void {

@@ -1,5 +1,5 @@
 import { setTimeout as wait } from 'node:timers/promises';
-import type { NodeStatus } from '../history/events.js';
+import type { NodeStatus } from '../core/history/events.js';
 
 /** Longest wait for a real node's status during the run. */
 export const STATUS_TIMEOUT_MS = 3000;

@@ -1,6 +1,7 @@
-import type { System } from '../contracts/system.js';
-import { describeOptions, type OptionValues } from '../contracts/upgrades.js';
-import type { Ability, FaultKind, ProbeResult } from '../ports/faults.js';
+import type { System } from '../core/contracts/system.js';
+import { describeOptions, type OptionValues } from '../core/contracts/upgrades.js';
+import type { Ability, FaultKind } from '../core/ports/faults.js';
+import type { ProbeResult } from '../core/ports/probe.js';
 import type { ClusterOptions } from './cluster.js';
 
 /**

@@ -1,12 +1,12 @@
 import type { KeyObject } from 'node:crypto';
-import { issueCertificate } from '../certificate/issue-certificate.js';
-import { renderCampaignHtml } from '../report/campaign-html.js';
-import { campaignJunit } from '../report/junit.js';
-import { CAMPAIGN_FILES, type CampaignRecord } from '../store/campaign-record.js';
-import { type ResultsStore, type RunFolder, timeStamp } from '../store/results.js';
-import { changesSince } from '../verdict/causes.js';
-import { judge } from '../verdict/judge.js';
-import { tallyOfLists } from '../verdict/tally.js';
+import { renderCampaignHtml } from '../results/report/campaign-html.js';
+import { campaignJunit } from '../results/report/junit.js';
+import { CAMPAIGN_FILES, type CampaignRecord } from '../results/store/campaign-record.js';
+import { type ResultsStore, type RunFolder, timeStamp } from '../results/store/results.js';
+import { changesSince } from '../results/verdict/causes.js';
+import { judge } from '../results/verdict/judge.js';
+import { tallyOfLists } from '../results/verdict/tally.js';
+import { issueCertificate } from './certificate/issue-certificate.js';
 import { earlierCampaign } from './earlier-campaign.js';
 import type { Rules } from './strategy.js';
 

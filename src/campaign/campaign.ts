@@ -1,15 +1,14 @@
-import type { KeyObject } from 'node:crypto';
 import { setMaxListeners } from 'node:events';
 import { setTimeout as delay } from 'node:timers/promises';
-import { type Catalogue, hasGuests, traitsOf } from '../catalogue/catalogue.js';
-import { runsServers } from '../contracts/traits.js';
-import { AssayError } from '../kernel/errors.js';
-import { HEADROOM_POLL_MS, Headroom } from '../run/headroom.js';
-import type { Progress } from '../run/progress.js';
-import type { CampaignRecord, FoundFailure, Shard } from '../store/campaign-record.js';
-import type { ResultsStore, RunFolder } from '../store/results.js';
-import type { RunRecord } from '../store/run-record.js';
+import { runsServers } from '../core/contracts/traits.js';
+import { AssayError } from '../core/kernel/errors.js';
+import type { CampaignRecord, Shard } from '../results/store/campaign-record.js';
+import type { RunFolder } from '../results/store/results.js';
+import { hasGuests, traitsOf } from '../run/catalogue/catalogue.js';
+import { HEADROOM_POLL_MS, Headroom } from '../run/machine/headroom.js';
+import type { Progress } from '../run/record/progress.js';
 import { type Campaign, finishCampaign, writeCampaign } from './campaign-files.js';
+import type { CampaignEnvironment } from './environment.js';
 import type { Ledger } from './ledgers/ledger.js';
 import { ListingLedger } from './ledgers/listing-ledger.js';
 import { SearchLedger } from './ledgers/search-ledger.js';
@@ -18,46 +17,6 @@ import type { RunRequest } from './run-request.js';
 import { isInterrupted, type RunSummary } from './run-summary.js';
 import type { Strategy, Turn } from './strategy.js';
 import { TimeBudget } from './time-budget.js';
-
-export interface CampaignEnvironment {
-  readonly catalogue: Catalogue;
-  readonly store: ResultsStore;
-  readonly signal: AbortSignal;
-  /** Performs only this part of the campaign. `mergeShards` joins the parts. */
-  readonly shard?: Shard | undefined;
-  /** Real time after which no further run begins. */
-  readonly budgetMs?: number | undefined;
-  /** Number of runs after which a search ends, those of other shards included. */
-  readonly runs?: number | undefined;
-  /** Whether no further run begins after the first violation. */
-  readonly failFast?: boolean | undefined;
-  /**
-   * Number of simulated runs at a time. Default: 1, on the calling thread. Other threads load plugins from their files; a
-   * run with a plugin that has no file stays on the calling thread.
-   */
-  readonly jobs?: number | undefined;
-  /** The most runs at a time in real time. Fewer go on if the machine does not keep up. Default: `jobs`. */
-  readonly waitingJobs?: number | undefined;
-  /** Performs the runs instead of `jobs` threads. The caller closes it. */
-  readonly pool?: Pool | undefined;
-  /** Whether a search shrinks its failures and tells their stories. Default: false. */
-  readonly shrinks?: boolean | undefined;
-  /** Ed25519 private key that signs the certificate. */
-  readonly signKey?: KeyObject | undefined;
-  /** Default: the machine's clock. */
-  readonly nowMs?: () => number;
-  /** Reports the progress of the oldest run that is under way. `of` is 0 in a search. */
-  readonly onProgress?: (
-    progress: Progress,
-    position: { readonly number: number; readonly of: number; readonly title: string },
-  ) => void;
-  /** Called for each run that a certification or a proof stores. A varied run is stored only if it failed. */
-  readonly onRun?: (record: RunRecord, title: string) => void;
-  /** Called as soon as a search has found a new failure. */
-  readonly onFailure?: (failure: FoundFailure) => void;
-  /** Called after each run. */
-  readonly onCounted?: (record: CampaignRecord, run: RunSummary) => void;
-}
 
 /** @throws AssayError `bad-argument` unless `jobs` is a number of runs */
 export function requireJobs({ jobs = 1 }: CampaignEnvironment): void {

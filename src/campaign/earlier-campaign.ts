@@ -1,7 +1,7 @@
-import { RUN_DEFAULTS } from '../run/defaults.js';
-import type { CampaignRecord } from '../store/campaign-record.js';
-import { campaignIn } from '../store/open-campaign.js';
-import type { ResultsStore } from '../store/results.js';
+import type { CampaignRecord } from '../results/store/campaign-record.js';
+import { campaignIn } from '../results/store/open-campaign.js';
+import type { ResultsStore } from '../results/store/results.js';
+import { RUN_DEFAULTS } from '../run/plan/defaults.js';
 
 /** Commands of older versions have these flags even if the user gave none. */
 const DEFAULT_FLAGS: readonly string[] = [

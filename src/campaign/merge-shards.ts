@@ -1,21 +1,26 @@
 import type { KeyObject } from 'node:crypto';
 import { existsSync, readdirSync, statSync } from 'node:fs';
 import { dirname, join } from 'node:path';
-import { AssayError } from '../kernel/errors.js';
-import { replayFileCommand } from '../run/replay-command.js';
-import { CAMPAIGN_FILES, type CampaignRecord, type FoundFailure, storedRunsOf } from '../store/campaign-record.js';
-import { copyRun } from '../store/copy-run.js';
-import { readCampaign } from '../store/open-campaign.js';
-import type { ResultsStore } from '../store/results.js';
-import { SCHEDULE_FILE } from '../store/schedule-file.js';
-import type { SearchWarning } from '../store/strategy-states.js';
-import { sameFailure } from '../verdict/failure.js';
-import { sumOf } from '../verdict/tally.js';
+import { AssayError } from '../core/kernel/errors.js';
+import {
+  CAMPAIGN_FILES,
+  type CampaignRecord,
+  type FoundFailure,
+  storedRunsOf,
+} from '../results/store/campaign-record.js';
+import { copyRun } from '../results/store/copy-run.js';
+import { readCampaign } from '../results/store/open-campaign.js';
+import type { ResultsStore } from '../results/store/results.js';
+import { SCHEDULE_FILE } from '../results/store/schedule-file.js';
+import type { SearchWarning } from '../results/store/strategy-states.js';
+import { sameFailure } from '../results/verdict/failure.js';
+import { sumOf } from '../results/verdict/tally.js';
+import { replayFileCommand } from '../run/record/replay-command.js';
 import { type Campaign, createCampaign, finishCampaign } from './campaign-files.js';
-import { EXACT } from './strategies/exact/explore.js';
-import { MATRIX } from './strategies/matrix/conclude-campaign.js';
-import { RANDOM } from './strategies/random/hunt.js';
-import { REPEAT } from './strategies/repeat/conclude-proof.js';
+import { CERTIFICATION } from './strategies/certify/conclude-campaign.js';
+import { EXACT } from './strategies/explore/explore.js';
+import { RANDOM } from './strategies/hunt/hunt.js';
+import { REPEAT } from './strategies/prove-fix/conclude-proof.js';
 import type { Rules } from './strategy.js';
 
 interface ShardOnDisk {
@@ -72,7 +77,7 @@ export async function mergeShards(
   const parts = shards.map(({ campaign }) => campaign);
   const present = new Set(parts.map((part) => part.shard?.index));
   const missing = Array.from({ length: shard.of }, (_, index) => index + 1).filter((index) => !present.has(index));
-  const rules = RULES[first.campaign.profile] ?? MATRIX;
+  const rules = RULES[first.campaign.profile] ?? CERTIFICATION;
   const startMs = Math.min(...parts.map(({ startedAt }) => Date.parse(startedAt)));
   const endMs = Math.max(...parts.map(({ startedAt, wallMs }) => Date.parse(startedAt) + wallMs));
   const whole = {

@@ -1,14 +1,14 @@
-import type { DoubtReason } from '../contracts/checker.js';
-import { STREAMS } from '../contracts/program.js';
-import { replayCommand, withOptions } from '../run/replay-command.js';
-import type { Calibration } from '../store/calibration.js';
-import type { CampaignRun } from '../store/campaign-record.js';
-import { hasSequences, type RunOptions, type RunRecord } from '../store/run-record.js';
-import type { Timing } from '../store/strategy-states.js';
-import { doubtOf } from '../verdict/doubt.js';
-import { type Failure, firstFailureOf } from '../verdict/failure.js';
-import { causeNameOf, leadOf } from '../verdict/findings.js';
-import type { Moment } from './observers/moments.js';
+import type { DoubtReason } from '../core/contracts/checker.js';
+import { STREAMS } from '../core/contracts/program.js';
+import type { Calibration } from '../results/store/calibration.js';
+import type { CampaignRun } from '../results/store/campaign-record.js';
+import { hasSequences, type RunOptions, type RunRecord } from '../results/store/run-record.js';
+import type { Timing } from '../results/store/strategy-states.js';
+import { doubtOf } from '../results/verdict/doubt.js';
+import { type Failure, firstFailureOf } from '../results/verdict/failure.js';
+import { causeNameOf, leadOf } from '../results/verdict/findings.js';
+import { replayCommand, withOptions } from '../run/record/replay-command.js';
+import type { Moment } from './observers/moment.js';
 import type { RunRequest } from './run-request.js';
 
 /** How a run of a campaign ended. It passes between threads. */

@@ -1,14 +1,9 @@
 import { existsSync, readFileSync } from 'node:fs';
 import { dirname } from 'node:path';
 import { z } from 'zod';
-import { type Catalogue, find } from '../catalogue/catalogue.js';
-import { usersSystem } from '../catalogue/namesakes.js';
-import { asWritten, parseOptions } from '../catalogue/parse-options.js';
-import { wordsOf } from '../contracts/node-words.js';
-import { AssayError, messageOf } from '../kernel/errors.js';
-import { RUN_DEFAULTS } from '../run/defaults.js';
-import { commandLine, type Flag, ownFlagName } from '../run/replay-command.js';
-import { type Calibration, calibrationText } from '../store/calibration.js';
+import { wordsOf } from '../core/contracts/node-words.js';
+import { AssayError, messageOf } from '../core/kernel/errors.js';
+import { type Calibration, calibrationText } from '../results/store/calibration.js';
 import {
   CAMPAIGN_FILES,
   type CampaignRecord,
@@ -16,15 +11,20 @@ import {
   campaignRecordSchema,
   type Shard,
   storedRunsOf,
-} from '../store/campaign-record.js';
-import { copyRun } from '../store/copy-run.js';
-import { readCampaign } from '../store/open-campaign.js';
-import { parseRecord } from '../store/parse-record.js';
-import type { ResultKind, ResultsStore, RunFolder } from '../store/results.js';
-import { type ChosenWorkload, searchSchema } from '../store/strategy-states.js';
-import { byVerdict, runsIn } from '../verdict/tally.js';
-import type { CampaignEnvironment } from './campaign.js';
+} from '../results/store/campaign-record.js';
+import { copyRun } from '../results/store/copy-run.js';
+import { readCampaign } from '../results/store/open-campaign.js';
+import { parseRecord } from '../results/store/parse-record.js';
+import type { ResultKind, ResultsStore, RunFolder } from '../results/store/results.js';
+import { type ChosenWorkload, searchSchema } from '../results/store/strategy-states.js';
+import { byVerdict, runsIn } from '../results/verdict/tally.js';
+import { type Catalogue, find } from '../run/catalogue/catalogue.js';
+import { usersSystem } from '../run/catalogue/namesakes.js';
+import { asWritten, parseOptions } from '../run/catalogue/parse-options.js';
+import { RUN_DEFAULTS } from '../run/plan/defaults.js';
+import { commandLine, type Flag, ownFlagName } from '../run/record/replay-command.js';
 import type { CampaignFrame } from './campaign-files.js';
+import type { CampaignEnvironment } from './environment.js';
 
 /** What the user chooses for a hunt or an exploration. */
 export interface SearchOptions {

@@ -1,5 +1,5 @@
-import type { CampaignRecord } from '../store/campaign-record.js';
-import type { Standard } from '../verdict/judge.js';
+import type { CampaignRecord } from '../results/store/campaign-record.js';
+import type { Standard } from '../results/verdict/judge.js';
 import type { RunRequest } from './run-request.js';
 import type { RunSummary } from './run-summary.js';
 

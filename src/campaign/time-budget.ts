@@ -1,4 +1,4 @@
-import type { RunOptions } from '../store/run-record.js';
+import type { RunOptions } from '../results/store/run-record.js';
 
 /** Decides whether there is time for another run. A run that has begun is never stopped. */
 export class TimeBudget {

@@ -1,5 +1,5 @@
-import type { Checker, CheckResult } from '../contracts/checker.js';
-import type { RunEvent } from '../history/events.js';
+import type { Checker, CheckResult } from '../core/contracts/checker.js';
+import type { RunEvent } from '../core/history/events.js';
 
 /**
  * Checks a recorded run: passes every event to the checkers that read it, then collects their results.

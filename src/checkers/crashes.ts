@@ -1,10 +1,10 @@
-import type { Anomaly, Checker, CheckResult } from '../contracts/checker.js';
-import { STREAMS } from '../contracts/program.js';
-import { describeCrash } from '../history/crash-words.js';
-import type { CrashCause, CrashEvent, FaultEvent, RunEvent } from '../history/events.js';
-import { count } from '../kernel/count.js';
-import type { NodeId } from '../kernel/ids.js';
-import { type Micros, showTime } from '../kernel/units.js';
+import type { Anomaly, Checker, CheckResult } from '../core/contracts/checker.js';
+import { STREAMS } from '../core/contracts/program.js';
+import { describeCrash } from '../core/history/crash-words.js';
+import type { CrashCause, CrashEvent, FaultEvent, RunEvent } from '../core/history/events.js';
+import { count } from '../core/kernel/count.js';
+import type { NodeId } from '../core/kernel/ids.js';
+import { type Micros, showTime } from '../core/kernel/units.js';
 
 export const CRASHES = 'crashes';
 

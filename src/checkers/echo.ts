@@ -1,8 +1,8 @@
-import type { Anomaly, Checker, CheckResult } from '../contracts/checker.js';
-import type { RunEvent, Value } from '../history/events.js';
-import { Pairing } from '../history/pairing.js';
-import { canonicalJson } from '../kernel/canonical-json.js';
-import { count } from '../kernel/count.js';
+import type { Anomaly, Checker, CheckResult } from '../core/contracts/checker.js';
+import type { RunEvent, Value } from '../core/history/events.js';
+import { Pairing } from '../core/history/pairing.js';
+import { canonicalJson } from '../core/kernel/canonical-json.js';
+import { count } from '../core/kernel/count.js';
 import { anomaly, operationOf, showShort } from './guarantees/operation.js';
 
 const MAX_ANOMALIES = 3;

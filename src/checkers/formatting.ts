@@ -1,4 +1,4 @@
-import type { Scalar } from '../linearizability-checker/index.js';
+import type { Scalar } from './linearizability-checker/index.js';
 
 /** Prefix of a list or map that is kept as JSON text. It distinguishes that text from a string with the same content. */
 export const STRUCTURED = 'json:';

@@ -1,13 +1,13 @@
-import type { Anomaly, Checker, CheckResult } from '../contracts/checker.js';
-import { LEADER_WORDS, type NodeWords } from '../contracts/node-words.js';
-import type { System } from '../contracts/system.js';
-import type { FaultEvent, NodeStatus, RunEvent, StatusEvent } from '../history/events.js';
-import { count, enumerated, pluralOf } from '../kernel/count.js';
-import type { NodeId } from '../kernel/ids.js';
-import { formatDuration, type Micros, showTime } from '../kernel/units.js';
-import type { FaultKind } from '../ports/faults.js';
+import type { Anomaly, Checker, CheckResult } from '../core/contracts/checker.js';
+import { LEADER_WORDS, type NodeWords } from '../core/contracts/node-words.js';
+import type { System } from '../core/contracts/system.js';
+import type { FaultEvent, NodeStatus, RunEvent, StatusEvent } from '../core/history/events.js';
+import { count, enumerated, pluralOf } from '../core/kernel/count.js';
+import type { NodeId } from '../core/kernel/ids.js';
+import { formatDuration, type Micros, showTime } from '../core/kernel/units.js';
+import type { FaultKind } from '../core/ports/faults.js';
+import { SlowWrites } from './liveness/slow-writes.js';
 import { type Drop, RestartingCounter } from './restarting-counter.js';
-import { SlowWrites } from './slow-writes.js';
 
 /**
  * A node may report a term that is not on its disk yet, and lose it in a crash. A term that it reported for this long,

@@ -1,6 +1,6 @@
-import type { RunEvent } from '../history/events.js';
-import type { NodeId } from '../kernel/ids.js';
-import type { Micros } from '../kernel/units.js';
+import type { RunEvent } from '../core/history/events.js';
+import type { NodeId } from '../core/kernel/ids.js';
+import type { Micros } from '../core/kernel/units.js';
 
 /** After this many rises a node has arrived in its term, and a drop no longer comes with that term. */
 const SETTLED_RISES = 8;

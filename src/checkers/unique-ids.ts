@@ -1,7 +1,7 @@
-import type { Anomaly, Checker, CheckResult } from '../contracts/checker.js';
-import type { InvokeEvent, ProcessId, RunEvent, Value } from '../history/events.js';
-import { canonicalJson } from '../kernel/canonical-json.js';
-import { count } from '../kernel/count.js';
+import type { Anomaly, Checker, CheckResult } from '../core/contracts/checker.js';
+import type { InvokeEvent, ProcessId, RunEvent, Value } from '../core/history/events.js';
+import { canonicalJson } from '../core/kernel/canonical-json.js';
+import { count } from '../core/kernel/count.js';
 import { anomaly, type Operation, operationOf, showShort } from './guarantees/operation.js';
 
 /** Checks that no two `generate` operations returned the same value. */

@@ -1,6 +1,6 @@
 import { z } from 'zod';
-import type { OptionsSchema } from '../contracts/options.js';
-import { formatDuration, usFromMs } from '../kernel/units.js';
+import type { OptionsSchema } from '../core/contracts/options.js';
+import { formatDuration, usFromMs } from '../core/kernel/units.js';
 
 /** One option of a plugin, as `assay list`, `--help` and the README show it. */
 export interface OptionDescription {

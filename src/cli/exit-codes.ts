@@ -1,6 +1,6 @@
-import type { DoubtReason, Verdict } from '../contracts/checker.js';
-import { AssayError, type ErrorCode } from '../kernel/errors.js';
-import type { CampaignRecord } from '../store/campaign-record.js';
+import type { DoubtReason, Verdict } from '../core/contracts/checker.js';
+import { AssayError, type ErrorCode } from '../core/kernel/errors.js';
+import type { CampaignRecord } from '../results/store/campaign-record.js';
 
 /** Exit codes of `assay`: one for each verdict, and two for commands that end without one. */
 export const EXIT = {

@@ -1,9 +1,9 @@
 import { z } from 'zod';
-import type { Catalogue } from '../catalogue/catalogue.js';
-import { builtInFiles, isUsers, type PluginKind } from '../catalogue/plugin-files.js';
-import type { Abilities, System } from '../contracts/system.js';
-import { ROUND_OPTIONS } from '../run/round-options.js';
-import { ownCauses, supportedKinds, unsupportedFaults, whyNotRunnable } from '../run/unsupported-faults.js';
+import type { Abilities, System } from '../core/contracts/system.js';
+import type { Catalogue } from '../run/catalogue/catalogue.js';
+import { builtInFiles, isUsers, type PluginKind } from '../run/catalogue/plugin-files.js';
+import { ROUND_OPTIONS } from '../run/faults/round-options.js';
+import { ownCauses, supportedKinds, unsupportedFaults, whyNotRunnable } from '../run/plan/unsupported-faults.js';
 import { describeOptions, type OptionDescription } from './describe-options.js';
 
 /** The document of `assay list --json`. */

@@ -1,7 +1,7 @@
 import { relative } from 'node:path';
-import { type Catalogue, find, loadCatalogue } from '../catalogue/catalogue.js';
-import { usersPluginsOf } from '../catalogue/namesakes.js';
-import { fileOf } from '../catalogue/plugin-files.js';
+import { type Catalogue, find, loadCatalogue } from '../run/catalogue/catalogue.js';
+import { usersPluginsOf } from '../run/catalogue/namesakes.js';
+import { fileOf } from '../run/catalogue/plugin-files.js';
 import type { Session } from './session.js';
 
 /**

@@ -1,9 +1,15 @@
 import { existsSync } from 'node:fs';
-import { AssayError } from '../kernel/errors.js';
-import { kindOf } from '../report/campaign/kind.js';
-import { CAMPAIGN_FILES, type CampaignRecord } from '../store/campaign-record.js';
-import { readCampaign } from '../store/open-campaign.js';
-import { EXPLORATION_FILE, HUNT_FILE, type ResultKind, type ResultsStore, type RunFolder } from '../store/results.js';
+import { AssayError } from '../core/kernel/errors.js';
+import { kindOf } from '../results/report/campaign/kind.js';
+import { CAMPAIGN_FILES, type CampaignRecord } from '../results/store/campaign-record.js';
+import { readCampaign } from '../results/store/open-campaign.js';
+import {
+  EXPLORATION_FILE,
+  HUNT_FILE,
+  type ResultKind,
+  type ResultsStore,
+  type RunFolder,
+} from '../results/store/results.js';
 import { shortPath } from './output/print-checks.js';
 
 export const CAMPAIGNS: ResultKind = { noun: 'campaign', file: CAMPAIGN_FILES.json, command: 'certify' };

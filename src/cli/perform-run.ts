@@ -1,8 +1,9 @@
-import type { Catalogue } from '../catalogue/catalogue.js';
-import { count } from '../kernel/count.js';
-import { executeRun, type RunEnvironment } from '../run/execute-run.js';
-import type { ResultsStore } from '../store/results.js';
-import type { RunOptions, RunRecord } from '../store/run-record.js';
+import { count } from '../core/kernel/count.js';
+import type { ResultsStore } from '../results/store/results.js';
+import type { RunOptions, RunRecord } from '../results/store/run-record.js';
+import type { Catalogue } from '../run/catalogue/catalogue.js';
+import type { RunEnvironment } from '../run/environment.js';
+import { executeRun } from '../run/execute-run.js';
 import { exitCodeOfRun } from './exit-codes.js';
 import { printRun } from './output/print-run.js';
 import { withProgress } from './output/with-progress.js';

@@ -1,7 +1,7 @@
 import { Command, CommanderError } from 'commander';
 import { ownerOfError } from '../backends/stray-errors.js';
-import { AssayError } from '../kernel/errors.js';
-import { assayVersion } from '../run/versions.js';
+import { AssayError } from '../core/kernel/errors.js';
+import { assayVersion } from '../run/record/versions.js';
 import { type ExitCode, exitCodesHelp } from './exit-codes.js';
 import { noteRepeatedFlags } from './flags/repeated-flags.js';
 import { nodeShortcoming } from './required-node.js';
@@ -89,7 +89,7 @@ async function withSystemFlags(
   const [name = '', ...rest] = words;
   const command = program.commands.find((each) => each.name() === name);
   if (command === undefined || !TAKES_SYSTEM_FLAGS.has(name)) return words;
-  const { loadCatalogue } = await import('../catalogue/catalogue.js');
+  const { loadCatalogue } = await import('../run/catalogue/catalogue.js');
   const { addSystemFlags } = await import('./flags/system-flags.js');
   const { systems, broken = [] } = await loadCatalogue(session.folder);
   // The flags of a broken system would be called unknown.

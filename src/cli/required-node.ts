@@ -1,4 +1,4 @@
-import { AssayError } from '../kernel/errors.js';
+import { AssayError } from '../core/kernel/errors.js';
 
 /** The same as `engines` in package.json. These versions have `zlib.crc32`; Node 21 never got it. */
 export const REQUIRED_NODE = '^20.15.0 || >=22.2.0';

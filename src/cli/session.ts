@@ -1,7 +1,7 @@
 import pc from 'picocolors';
-import { asPluginError, withPluginStack } from '../catalogue/plugin-stack.js';
-import { AssayError } from '../kernel/errors.js';
-import { notUsed } from '../kernel/notes.js';
+import { AssayError } from '../core/kernel/errors.js';
+import { notUsed } from '../core/kernel/notes.js';
+import { asPluginError, withPluginStack } from '../run/catalogue/plugin-stack.js';
 import { EXIT, type ExitCode, exitCodeOfError } from './exit-codes.js';
 
 /**

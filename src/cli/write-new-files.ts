@@ -1,6 +1,6 @@
 import { closeSync, lstatSync, mkdirSync, openSync, rmSync, writeFileSync } from 'node:fs';
 import { dirname, join } from 'node:path';
-import { AssayError, messageOf } from '../kernel/errors.js';
+import { AssayError, messageOf } from '../core/kernel/errors.js';
 
 export interface NewFile {
   /** Relative to the working folder. */

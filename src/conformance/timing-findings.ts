@@ -1,7 +1,7 @@
-import type { FaultEvent } from '../history/events.js';
-import type { NodeId } from '../kernel/ids.js';
-import { type Micros, usFromMs } from '../kernel/units.js';
-import type { FaultKind } from '../ports/faults.js';
+import type { FaultEvent } from '../core/history/events.js';
+import type { NodeId } from '../core/kernel/ids.js';
+import { type Micros, usFromMs } from '../core/kernel/units.js';
+import type { FaultKind } from '../core/ports/faults.js';
 
 /** Faults under which a node's timers do not keep the run's time. An upgrade may change its timeouts. */
 const SPOILS_TIMERS: ReadonlySet<FaultKind> = new Set(['pause', 'clock-rate', 'upgrade']);

@@ -1,7 +1,7 @@
-import type { RunEvent } from '../history/events.js';
-import type { TraceEvent } from '../history/trace.js';
-import type { NodeId } from '../kernel/ids.js';
-import type { Micros } from '../kernel/units.js';
+import type { RunEvent } from '../core/history/events.js';
+import type { TraceEvent } from '../core/history/trace.js';
+import type { NodeId } from '../core/kernel/ids.js';
+import type { Micros } from '../core/kernel/units.js';
 
 /** Stands for the place of a node that is not in the cluster, and for a number that a message lacks. */
 export const NONE = -1;

@@ -1,7 +1,7 @@
-import type { CheckResult } from '../contracts/checker.js';
-import type { Reached } from '../contracts/coverage.js';
-import { count, grouped } from '../kernel/count.js';
-import type { NodeId } from '../kernel/ids.js';
+import type { CheckResult } from '../core/contracts/checker.js';
+import type { Reached } from '../core/contracts/coverage.js';
+import { count, grouped } from '../core/kernel/count.js';
+import type { NodeId } from '../core/kernel/ids.js';
 import type { Violations } from './violations.js';
 
 /** What a checker knows at the end of a trace. */

@@ -1,5 +1,5 @@
-import type { Anomaly } from '../contracts/checker.js';
-import type { TraceEvent } from '../history/trace.js';
+import type { Anomaly } from '../core/contracts/checker.js';
+import type { TraceEvent } from '../core/history/trace.js';
 
 /** Violations of one rule that are described. Further ones are only counted. */
 const DESCRIBED = 2;

@@ -1,5 +1,5 @@
-import { AssayError } from '../kernel/errors.js';
-import { hash53 } from '../kernel/hash.js';
+import { AssayError } from '../core/kernel/errors.js';
+import { hash53 } from '../core/kernel/hash.js';
 
 /**
  * The first record of a node that joins a running cluster with an empty disk. `index` comes from the leader that added it.

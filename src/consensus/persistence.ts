@@ -1,5 +1,5 @@
-import type { DurableRecord, Effect } from '../contracts/protocol.js';
-import { invariant } from '../kernel/errors.js';
+import type { DurableRecord, Effect } from '../core/contracts/protocol.js';
+import { invariant } from '../core/kernel/errors.js';
 
 /**
  * Collects the records that a step writes, and delays messages until everything written before them is durable.

@@ -1,74 +1,45 @@
 import { setImmediate } from 'node:timers/promises';
-import type { Cluster, ClusterOptions, ServerLog } from '../backends/cluster.js';
-import type { Catalogue } from '../catalogue/catalogue.js';
-import { withPluginStack } from '../catalogue/plugin-stack.js';
-import type { CatchUp } from '../checkers/catch-up.js';
+import type { Cluster, ClusterOptions } from '../backends/cluster.js';
 import { CRASHES, causesFirst, crashes } from '../checkers/crashes.js';
 import { RunCounts } from '../checkers/evidence/run-counts.js';
-import type { MembershipChanges } from '../checkers/membership-changes.js';
-import type { CheckResult } from '../contracts/checker.js';
-import { patchedMutant } from '../contracts/mutant.js';
-import { areGuests, nodeTraitsOf } from '../contracts/node-traits.js';
-import { wordsOf } from '../contracts/node-words.js';
-import type { OwnSteps } from '../contracts/own-steps.js';
-import type { DataFile } from '../contracts/server-logs.js';
-import type { WorkloadRun } from '../contracts/workload.js';
-import type { RunEvent } from '../history/events.js';
-import { AssayError, messageOf } from '../kernel/errors.js';
-import { type NodeId, runNodes } from '../kernel/ids.js';
-import { Random } from '../kernel/random.js';
-import type { Micros } from '../kernel/units.js';
-import { KeptEvents } from '../report/run-view/kept-events.js';
-import { Storyteller } from '../report/story/storyteller.js';
-import type { ResultsStore, RunFolder } from '../store/results.js';
-import type { RunOptions, RunRecord } from '../store/run-record.js';
-import { verdictOf } from '../verdict/run-verdict.js';
-import { availabilityIn, isOnlySlow, withRealTimersBlamed, withSecondLook } from '../verdict/slow-service.js';
-import { checkServerLogs } from './check-server-logs.js';
-import { Cues } from './cues.js';
-import { GuestStory } from './guest-story.js';
-import type { IsolatedChecker } from './isolated-checker.js';
-import { LikelyCause } from './likely-cause.js';
-import { joinListeners, type Listeners } from './listeners.js';
-import { narrate } from './narrative.js';
-import { omissionsOf } from './omissions.js';
-import { hasSteadyClocks, plannedKinds, planRun, type RunPlan } from './plan-run.js';
-import { scheduledFaults } from './plan-schedule.js';
+import type { CatchUp } from '../checkers/liveness/catch-up.js';
+import type { MembershipChanges } from '../checkers/liveness/membership-changes.js';
+import { checkServerLogs } from '../conformance/server-logs.js';
+import type { CheckResult } from '../core/contracts/checker.js';
+import { patchedMutant } from '../core/contracts/mutant.js';
+import { areGuests, nodeTraitsOf } from '../core/contracts/node-traits.js';
+import { wordsOf } from '../core/contracts/node-words.js';
+import type { OwnSteps } from '../core/contracts/own-steps.js';
+import type { DataFile, ServerLog } from '../core/contracts/server-logs.js';
+import type { WorkloadRun } from '../core/contracts/workload.js';
+import { AssayError, messageOf } from '../core/kernel/errors.js';
+import { type NodeId, runNodes } from '../core/kernel/ids.js';
+import { Random } from '../core/kernel/random.js';
+import type { Micros } from '../core/kernel/units.js';
+import { RunWriter } from '../results/run-writer.js';
+import type { RunFolder } from '../results/store/results.js';
+import type { RunOptions, RunRecord } from '../results/store/run-record.js';
+import { GuestStory } from '../results/story/guest-story.js';
+import { Storyteller } from '../results/story/storyteller.js';
+import { verdictOf } from '../results/verdict/run-verdict.js';
+import { availabilityIn, isOnlySlow, withRealTimersBlamed, withSecondLook } from '../results/verdict/slow-service.js';
+import { withPluginStack } from './catalogue/plugin-stack.js';
+import type { RunEnvironment } from './environment.js';
+import { Cues } from './faults/cues.js';
+import type { IsolatedChecker } from './judge/isolated-checker.js';
+import { LikelyCause } from './judge/likely-cause.js';
+import { narrate } from './judge/narrative.js';
+import { createWorkloadAndCheckers } from './judge/run-checkers.js';
+import { omissionsOf } from './plan/omissions.js';
+import { hasSteadyClocks, plannedKinds, planRun, type RunPlan } from './plan/plan-run.js';
+import { scheduledFaults } from './plan/plan-schedule.js';
 import { PluginWatch } from './plugin-watch.js';
-import { type Progress, ProgressReporter } from './progress.js';
-import { Recorder } from './recorder.js';
-import { createWorkloadAndCheckers } from './run-checkers.js';
-import { completeFolder, createFolder, placeOf } from './run-folder.js';
+import { joinListeners, type Listeners } from './record/listeners.js';
+import { ProgressReporter } from './record/progress.js';
+import { Recorder } from './record/recorder.js';
+import { createFolder, placeOf } from './record/run-folder.js';
+import { harnessFacts } from './record/versions.js';
 import { RunPhases } from './run-phases.js';
-import { harnessFacts } from './versions.js';
-
-export interface RunEnvironment {
-  readonly catalogue: Catalogue;
-  /** Store that gets the run's folder; if undefined, no files are written and only the record is returned. */
-  readonly store?: ResultsStore;
-  readonly signal: AbortSignal;
-  readonly onProgress: (progress: Progress) => void;
-  /** Receives every event of the history and the trace. */
-  readonly onEvent?: (event: RunEvent) => void;
-  readonly onSend?: ClusterOptions['onSend'];
-  readonly onLogLine?: ClusterOptions['onLogLine'];
-  readonly onDiskStep?: ClusterOptions['onDiskStep'];
-  readonly onStderr?: ClusterOptions['onStderr'];
-  readonly onSave?: ClusterOptions['onSave'];
-  /** Whether to hash the event stream of a simulated run that is not stored; a stored one is always hashed. */
-  readonly hashed?: boolean;
-  /**
-   * Whether to delete the trace, by far the largest file, of a simulated run: a replay restores it. `true` means that of
-   * every valid run; a function decides for each run.
-   */
-  readonly dropReplayableTrace?: boolean | ((record: RunRecord) => boolean);
-  /** Whether to leave out the long wait that tells a stuck cluster from a slow one, if the run is invalid either way. */
-  readonly needsOnlyVerdict?: boolean;
-  /** Changes the checks before the verdict follows from them. */
-  readonly review?: (checks: CheckResult[], error: RunRecord['error']) => CheckResult[];
-  /** Changes the finished record before it is stored. */
-  readonly amend?: (record: RunRecord) => RunRecord;
-}
 
 /**
  * Executes one run and returns its record. If the harness fails on the way (the Docker engine dies, the disk is full),
@@ -103,7 +74,7 @@ class Run {
   private readonly ownSteps: OwnSteps | undefined;
   private readonly storyteller: Storyteller | undefined;
   private readonly guestStory: GuestStory | undefined;
-  private readonly kept = new KeptEvents();
+  private readonly writer: RunWriter | undefined;
   private readonly cues = new Cues();
   private readonly runCounts = new RunCounts();
   private readonly facts: Record<string, string>;
@@ -143,6 +114,7 @@ class Run {
     this.guestStory = options.schedule?.shows && areGuests(system, plan.traits) ? new GuestStory() : undefined;
     // Created last, so that a plugin that throws leaves no empty folder.
     this.folder = environment.store && createFolder(environment.store, options, startedAt);
+    this.writer = this.folder && new RunWriter(this.folder);
     const { schedule } = options;
     this.storyteller =
       schedule?.shows &&
@@ -161,7 +133,7 @@ class Run {
         if (event.kind === 'fault') this.likelyCause.observe(event);
         environment.onEvent?.(event);
       },
-      onStored: (event, bytes) => this.kept.observe(event, bytes),
+      onStored: (event, bytes) => this.writer?.observe(event, bytes),
       folder: this.folder,
       hashed: plan.traits.replayable && (environment.hashed === true || this.folder !== undefined),
       // A caller that relies on a replay for the trace can do so for the end of the history.
@@ -355,10 +327,8 @@ class Run {
   }
 
   private async writeFiles(record: RunRecord): Promise<void> {
-    if (!this.folder) return;
-    await completeFolder(this.folder, record, {
+    await this.writer?.complete(record, {
       dropsTrace: this.plan.traits.replayable && dropsTrace(this.environment, record),
-      outline: this.kept.outline,
     });
   }
 

@@ -1,11 +1,11 @@
 import { Owner } from '../backends/stray-errors.js';
-import { isUsers } from '../catalogue/plugin-files.js';
-import { pluginStack } from '../catalogue/plugin-stack.js';
-import type { CheckResult } from '../contracts/checker.js';
-import { count } from '../kernel/count.js';
-import { AssayError } from '../kernel/errors.js';
-import { asError, isPromise } from '../kernel/thrown.js';
-import type { RunPlan } from './plan-run.js';
+import type { CheckResult } from '../core/contracts/checker.js';
+import { count } from '../core/kernel/count.js';
+import { AssayError } from '../core/kernel/errors.js';
+import { asError, isPromise } from '../core/kernel/thrown.js';
+import { isUsers } from './catalogue/plugin-files.js';
+import { pluginStack } from './catalogue/plugin-stack.js';
+import type { RunPlan } from './plan/plan-run.js';
 
 /** Functions whose results have further functions of the plugin, and what to call these results. */
 const MAKERS: Readonly<Record<string, string>> = {

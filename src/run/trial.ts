@@ -1,8 +1,9 @@
-import { traitsOf } from '../catalogue/catalogue.js';
-import { mostlyWaits } from '../contracts/traits.js';
-import type { RunOptions, RunRecord } from '../store/run-record.js';
-import { executeRun, type RunEnvironment } from './execute-run.js';
-import { excusingOverload } from './overload.js';
+import { mostlyWaits } from '../core/contracts/traits.js';
+import type { RunOptions, RunRecord } from '../results/store/run-record.js';
+import { traitsOf } from './catalogue/catalogue.js';
+import type { RunEnvironment } from './environment.js';
+import { executeRun } from './execute-run.js';
+import { excusingOverload } from './judge/overload.js';
 
 /** Real time after which a simulated run is given up: faulty nodes may exchange messages without end. */
 const LONGEST_SIMULATION_MS = 300_000;

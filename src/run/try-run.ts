@@ -1,13 +1,14 @@
 import { isDeepStrictEqual } from 'node:util';
-import type { ResultsStore } from '../store/results.js';
-import type { RunOptions, RunRecord } from '../store/run-record.js';
-import { STORY_FILE } from '../store/schedule-file.js';
-import { findingOf, firstFailureOf } from '../verdict/failure.js';
-import { describeError, leadOf } from '../verdict/findings.js';
+import { RunWriter } from '../results/run-writer.js';
+import type { ResultsStore } from '../results/store/results.js';
+import type { RunOptions, RunRecord } from '../results/store/run-record.js';
+import { STORY_FILE } from '../results/store/schedule-file.js';
+import { findingOf, firstFailureOf } from '../results/verdict/failure.js';
+import { describeError, leadOf } from '../results/verdict/findings.js';
 import { dropsTrace } from './execute-run.js';
-import { HeldEvents } from './held-events.js';
-import { ownStepsOf } from './own-steps.js';
-import { completeFolder, createFolder, placeOf } from './run-folder.js';
+import { ownStepsOf } from './judge/own-steps.js';
+import { HeldEvents } from './record/held-events.js';
+import { createFolder, placeOf } from './record/run-folder.js';
 import { isCutShort, performTrial, type TrialEnvironment } from './trial.js';
 
 export interface TriedRun {
@@ -58,7 +59,7 @@ export async function tryRun(
     const record = { ...(again ? comparedWith(first, again) : first), ...placeOf(first.options, startedAt, folder) };
     folder.remove(STORY_FILE);
     held.moveTo(folder);
-    await completeFolder(folder, record);
+    await new RunWriter(folder).complete(record);
     return { record, isStored: true };
   } finally {
     held[Symbol.dispose]();

@@ -1,9 +1,8 @@
-import { defineSystem, durationMs, flag, wholeNumber, z } from 'assay/plugin';
+import { defineSystem, durationMs, flag, patchOf, wholeNumber, z } from 'assay/plugin';
 import { createMultiRaft, DEFAULT_MULTI_RAFT_OPTIONS } from '../consensus/multiraft/index.js';
 import { MULTI_RAFT_MUTANTS } from '../consensus/mutants/multiraft.js';
-import { patchOf } from '../contracts/mutant.js';
-import { withBug } from '../patches/effects.js';
-import { patched } from '../patches/load.js';
+import { withBug } from '../consensus/patches/effects.js';
+import { patched } from '../consensus/patches/load.js';
 import { MultiRaftClient } from './multiraft/client.js';
 import { electionTimeoutUnfit } from './shared/election-timeout.js';
 import { hostedStatus } from './shared/hosted-status.js';

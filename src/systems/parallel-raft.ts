@@ -1,9 +1,8 @@
-import { defineSystem, durationMs, flag, numberOption, z } from 'assay/plugin';
+import { defineSystem, durationMs, flag, numberOption, patchOf, z } from 'assay/plugin';
 import { PARALLEL_RAFT_MUTANTS } from '../consensus/mutants/parallel-raft.js';
 import { createParallelRaft, DEFAULT_PARALLEL_RAFT_OPTIONS } from '../consensus/parallel-raft/index.js';
-import { patchOf } from '../contracts/mutant.js';
-import { withBug } from '../patches/effects.js';
-import { patched } from '../patches/load.js';
+import { withBug } from '../consensus/patches/effects.js';
+import { patched } from '../consensus/patches/load.js';
 import { RaftClient } from './raft/client.js';
 import { electionTimeoutUnfit } from './shared/election-timeout.js';
 import { hostedStatus } from './shared/hosted-status.js';

@@ -4,11 +4,14 @@ import {
   durationMs,
   flag,
   numberOption,
+  patchOf,
   pbftTraceSpecification,
   wholeNumber,
   z,
 } from 'assay/plugin';
 import { PBFT_MUTANTS } from '../consensus/mutants/pbft.js';
+import { withBug } from '../consensus/patches/effects.js';
+import { patched } from '../consensus/patches/load.js';
 import {
   AUTHENTICATIONS,
   createPbft,
@@ -17,9 +20,6 @@ import {
   PBFT_READ_MODES,
   quorumsOf,
 } from '../consensus/pbft/index.js';
-import { patchOf } from '../contracts/mutant.js';
-import { withBug } from '../patches/effects.js';
-import { patched } from '../patches/load.js';
 import { PbftClient } from './pbft/client.js';
 import { electionTimeoutUnfit } from './shared/election-timeout.js';
 import { hostedStatus } from './shared/hosted-status.js';

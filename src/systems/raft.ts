@@ -1,9 +1,17 @@
-import { defineSystem, durationMs, flag, numberOption, raftTraceSpecification, wholeNumber, z } from 'assay/plugin';
+import {
+  defineSystem,
+  durationMs,
+  flag,
+  numberOption,
+  patchOf,
+  raftTraceSpecification,
+  wholeNumber,
+  z,
+} from 'assay/plugin';
 import { RAFT_MUTANTS } from '../consensus/mutants/raft.js';
+import { withBug } from '../consensus/patches/effects.js';
+import { patched } from '../consensus/patches/load.js';
 import { createRaft, DEFAULT_RAFT_OPTIONS, MEMBERSHIP_CHANGES, READ_MODES } from '../consensus/raft/index.js';
-import { patchOf } from '../contracts/mutant.js';
-import { withBug } from '../patches/effects.js';
-import { patched } from '../patches/load.js';
 import { RaftClient } from './raft/client.js';
 import { electionTimeoutUnfit } from './shared/election-timeout.js';
 import { hostedMembership } from './shared/hosted-membership.js';

@@ -1,5 +1,4 @@
 import { parseArgs } from 'node:util';
-import { Random } from '../../src/kernel/random.js';
 import {
   appendList,
   casRegister,
@@ -16,23 +15,24 @@ import {
   type StackInput,
   set,
   stack,
-} from '../../src/linearizability-checker/index.js';
-import { isLinearizable } from '../unit/linearizability-checker/brute-force.js';
+} from '../../src/checkers/linearizability-checker/index.js';
+import { Random } from '../../src/core/kernel/random.js';
+import { isLinearizable } from '../unit/checkers/linearizability-checker/brute-force.js';
 import {
   queueHistory,
   spoilContainer,
   stackHistory,
   tangledHistory,
-} from '../unit/linearizability-checker/container-histories.js';
+} from '../unit/checkers/linearizability-checker/container-histories.js';
 import {
   listHistory,
   registerHistory,
   type Shape,
   spoilList,
   spoilRegister,
-} from '../unit/linearizability-checker/histories.js';
-import { keyValueHistory, spoilKeyValue } from '../unit/linearizability-checker/key-value-histories.js';
-import { lossy, lossyHistory, possible } from '../unit/linearizability-checker/lossy-register.js';
+} from '../unit/checkers/linearizability-checker/histories.js';
+import { keyValueHistory, spoilKeyValue } from '../unit/checkers/linearizability-checker/key-value-histories.js';
+import { lossy, lossyHistory, possible } from '../unit/checkers/linearizability-checker/lossy-register.js';
 import {
   anyOwners,
   anyShape,
@@ -46,8 +46,8 @@ import {
   spoilLock,
   spoilMutex,
   spoilSet,
-} from '../unit/linearizability-checker/object-histories.js';
-import { streamed } from '../unit/linearizability-checker/streamed.js';
+} from '../unit/checkers/linearizability-checker/object-histories.js';
+import { streamed } from '../unit/checkers/linearizability-checker/streamed.js';
 
 interface Family {
   readonly name: string;

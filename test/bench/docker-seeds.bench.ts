@@ -1,8 +1,8 @@
 import { loadCatalogue, type RunOptions, runOptions } from 'assay';
 import { dockerBackend } from '../../src/backends/docker/backend.js';
-import { find } from '../../src/catalogue/catalogue.js';
-import { FAULT_KINDS } from '../../src/ports/faults.js';
-import { supportedKinds, unsupportedFaults } from '../../src/run/unsupported-faults.js';
+import { FAULT_KINDS } from '../../src/core/ports/faults.js';
+import { find } from '../../src/run/catalogue/catalogue.js';
+import { supportedKinds, unsupportedFaults } from '../../src/run/plan/unsupported-faults.js';
 import { campaign } from './seeds/campaign.js';
 
 /** Workloads that find real bugs of the packaged server: see src/systems/finds.md. */

@@ -1,6 +1,6 @@
 import { dockerBackend } from '../../src/backends/docker/backend.js';
-import { nodeIds } from '../../src/kernel/ids.js';
-import { Random } from '../../src/kernel/random.js';
+import { nodeIds } from '../../src/core/kernel/ids.js';
+import { Random } from '../../src/core/kernel/random.js';
 import raft from '../../src/systems/raft.js';
 
 const AT_MOST_MS = 5000;

@@ -7,14 +7,15 @@ import { httpRequests } from '../../src/backends/http-requests.js';
 import { RunClock } from '../../src/backends/run-clock.js';
 import { simBackend } from '../../src/backends/sim/backend.js';
 import { RunCounts } from '../../src/checkers/evidence/run-counts.js';
-import { type Answer, type ClientContext, defineSystem } from '../../src/contracts/system.js';
-import { nodeIds } from '../../src/kernel/ids.js';
-import { Random } from '../../src/kernel/random.js';
-import { type Clock, sleep } from '../../src/ports/clock.js';
-import type { Requests } from '../../src/ports/requests.js';
-import { ClientLoad } from '../../src/run/client-load.js';
-import { Recorder } from '../../src/run/recorder.js';
-import { RunFolder } from '../../src/store/results.js';
+import { defineSystem } from '../../src/core/contracts/define-system.js';
+import type { Answer, ClientContext } from '../../src/core/contracts/system.js';
+import { nodeIds } from '../../src/core/kernel/ids.js';
+import { Random } from '../../src/core/kernel/random.js';
+import { type Clock, sleep } from '../../src/core/ports/clock.js';
+import type { Requests } from '../../src/core/ports/requests.js';
+import { RunFolder } from '../../src/results/store/results.js';
+import { ClientLoad } from '../../src/run/load/client-load.js';
+import { Recorder } from '../../src/run/record/recorder.js';
 import { noAddress } from '../support/no-address.js';
 
 /**

@@ -1,7 +1,7 @@
 import { mkdirSync, mkdtempSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
-import { Random } from '../../src/kernel/random.js';
+import { Random } from '../../src/core/kernel/random.js';
 import { CORRUPTIONS } from '../support/etcd-reports/corrupt.js';
 import { generate, LARGE } from '../support/etcd-reports/generate.js';
 import { linesOf, type Report } from '../support/etcd-reports/records.js';

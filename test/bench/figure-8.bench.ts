@@ -1,12 +1,12 @@
 import { mkdtempSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
-import { explore } from '../../src/campaign/strategies/exact/explore.js';
-import { loadCatalogue } from '../../src/catalogue/catalogue.js';
-import { storyText } from '../../src/report/story/storyteller.js';
-import { shrinkFailure } from '../../src/shrink/shrink-failure.js';
-import type { FoundFailure } from '../../src/store/campaign-record.js';
-import { ResultsStore } from '../../src/store/results.js';
+import { shrinkFailure } from '../../src/campaign/shrink/shrink-failure.js';
+import { explore } from '../../src/campaign/strategies/explore/explore.js';
+import type { FoundFailure } from '../../src/results/store/campaign-record.js';
+import { ResultsStore } from '../../src/results/store/results.js';
+import { storyText } from '../../src/results/story/storyteller.js';
+import { loadCatalogue } from '../../src/run/catalogue/catalogue.js';
 import { cpuSeconds } from './cpu-seconds.js';
 
 const GOAL_SECONDS = 300;

@@ -2,7 +2,7 @@ import { mkdtempSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { certify, loadCatalogue, ResultsStore, RUN_DEFAULTS, type RunRecord } from 'assay';
-import { LOAD_OPTIONS } from '../../src/store/campaign-record.js';
+import { LOAD_OPTIONS } from '../../src/results/store/campaign-record.js';
 
 /** Servers whose packaged version has a known bug. */
 const SERVERS = 'nats,pysyncobj,redis';

@@ -2,10 +2,10 @@ import { mkdtempSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { parseArgs } from 'node:util';
-import { hunt } from '../../src/campaign/strategies/random/hunt.js';
-import { loadCatalogue } from '../../src/catalogue/catalogue.js';
-import { ResultsStore } from '../../src/store/results.js';
-import { describeTally } from '../../src/verdict/tally.js';
+import { hunt } from '../../src/campaign/strategies/hunt/hunt.js';
+import { ResultsStore } from '../../src/results/store/results.js';
+import { describeTally } from '../../src/results/verdict/tally.js';
+import { loadCatalogue } from '../../src/run/catalogue/catalogue.js';
 import { DURABLE_RAFT, DURABLE_RAFT_BUGS } from '../support/durable-raft.js';
 
 const GOAL_SECONDS = 120;

@@ -1,7 +1,7 @@
 import { setFlagsFromString } from 'node:v8';
 import { runInNewContext } from 'node:vm';
-import { loadCatalogue } from '../../src/catalogue/catalogue.js';
-import { runOptions } from '../../src/run/defaults.js';
+import { loadCatalogue } from '../../src/run/catalogue/catalogue.js';
+import { runOptions } from '../../src/run/plan/defaults.js';
 import { performHunted } from '../support/campaign-runs.js';
 import { cpuSeconds } from './cpu-seconds.js';
 

@@ -1,4 +1,4 @@
-import { find, loadCatalogue } from '../../src/catalogue/catalogue.js';
+import { find, loadCatalogue } from '../../src/run/catalogue/catalogue.js';
 import { Hunter } from '../mutants/catalogue/hunter.js';
 
 /** The correct system, which must survive. */

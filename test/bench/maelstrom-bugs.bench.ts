@@ -4,11 +4,11 @@ import { join } from 'node:path';
 import { fileURLToPath } from 'node:url';
 import { parseArgs } from 'node:util';
 import { execa } from 'execa';
-import { didYouMean } from '../../src/catalogue/did-you-mean.js';
-import { parseDurationMs } from '../../src/kernel/units.js';
-import type { FoundFailure } from '../../src/store/campaign-record.js';
-import { campaignIn } from '../../src/store/open-campaign.js';
-import { ResultsStore } from '../../src/store/results.js';
+import { didYouMean } from '../../src/core/kernel/did-you-mean.js';
+import { parseDurationMs } from '../../src/core/kernel/units.js';
+import type { FoundFailure } from '../../src/results/store/campaign-record.js';
+import { campaignIn } from '../../src/results/store/open-campaign.js';
+import { ResultsStore } from '../../src/results/store/results.js';
 import { PYTHON_RAFT, PYTHON_RAFT_BUGS } from '../support/python-raft.js';
 
 const PROGRAM = fileURLToPath(new URL('../../dist/src/cli/main.js', import.meta.url));

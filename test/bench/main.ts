@@ -1,5 +1,5 @@
 import { readdirSync } from 'node:fs';
-import { didYouMean } from '../../src/catalogue/did-you-mean.js';
+import { didYouMean } from '../../src/core/kernel/did-you-mean.js';
 
 /** `npm run bench -- NAME [ARGUMENTS…]` runs the default export of `NAME.bench.ts` in this folder. */
 const [name, ...args] = process.argv.slice(2);

@@ -1,10 +1,10 @@
 import { availableParallelism } from 'node:os';
-import type { CheckResult, Operation, RegisterInput } from '../../src/linearizability-checker/index.js';
+import type { CheckResult, Operation, RegisterInput } from '../../src/checkers/linearizability-checker/index.js';
 import { registers } from '../support/history-families/cells.js';
 import { generate } from '../support/history-families/generate.js';
 
 /** The built package, because its workers start at once. Workers of a checkout must first compile their sources. */
-const BUILT = new URL('../../dist/src/', import.meta.url);
+const BUILT = new URL('../../dist/src/checkers/', import.meta.url);
 
 const SIZES = [8, 32];
 const WORKERS = 2;
@@ -21,10 +21,10 @@ type Judge = () => CheckResult | Promise<CheckResult>;
  * `npm run bench -- parallel-checker`, after `npm run build`
  */
 export default async function parallelCheckerBench(): Promise<void> {
-  const { casRegister, check }: typeof import('../../src/linearizability-checker/index.js') = await import(
+  const { casRegister, check }: typeof import('../../src/checkers/linearizability-checker/index.js') = await import(
     new URL('linearizability-checker/index.js', BUILT).href
   );
-  const { checkInParallel }: typeof import('../../src/parallel-checker/index.js') = await import(
+  const { checkInParallel }: typeof import('../../src/checkers/parallel-checker/index.js') = await import(
     new URL('parallel-checker/index.js', BUILT).href
   );
   for (const keys of SIZES) {

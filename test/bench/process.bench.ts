@@ -1,11 +1,11 @@
 import { mkdtempSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
-import { loadCatalogue } from '../../src/catalogue/catalogue.js';
-import type { Micros } from '../../src/kernel/units.js';
+import type { Micros } from '../../src/core/kernel/units.js';
 import { run } from '../../src/library.js';
-import { ResultsStore } from '../../src/store/results.js';
-import type { RunOptions } from '../../src/store/run-record.js';
+import { ResultsStore } from '../../src/results/store/results.js';
+import type { RunOptions } from '../../src/results/store/run-record.js';
+import { loadCatalogue } from '../../src/run/catalogue/catalogue.js';
 import { cpuSeconds } from './cpu-seconds.js';
 
 const MESSAGES_A_SECOND = 10_000;

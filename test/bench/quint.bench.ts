@@ -1,8 +1,8 @@
 import { mkdtempSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
-import { grouped } from '../../src/kernel/count.js';
-import { checkQuintTrace } from '../../src/quint/check-quint-trace.js';
+import { checkQuintTrace } from '../../src/conformance/quint/check-quint-trace.js';
+import { grouped } from '../../src/core/kernel/count.js';
 import { cpuSeconds } from './cpu-seconds.js';
 
 /** Its set of messages grows with the trace, and `answer` has a choice that only the next event shows. */

@@ -1,7 +1,7 @@
 import { closeSync, mkdtempSync, openSync, rmSync, writeSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
-import { Random } from '../../src/kernel/random.js';
+import { Random } from '../../src/core/kernel/random.js';
 import { measureValid } from './measure-program.js';
 
 const OPERATIONS = 1_000_000;

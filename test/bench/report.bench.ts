@@ -3,10 +3,10 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { pathToFileURL } from 'node:url';
 import { chromium } from 'playwright-core';
-import { renderHtml } from '../../src/report/run-html.js';
+import { renderHtml } from '../../src/results/report/run-html.js';
 import { findChromium } from '../support/requirements.js';
-import { addMessages } from '../unit/report/sample-messages.js';
-import { writeSampleRun } from '../unit/report/sample-run.js';
+import { addMessages } from '../unit/results/report/sample-messages.js';
+import { writeSampleRun } from '../unit/results/report/sample-run.js';
 
 const OPERATIONS = 150_000;
 const RATE = 2500;

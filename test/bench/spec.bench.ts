@@ -1,4 +1,4 @@
-import { checkSpecification } from '../../src/model-checker/check-specification.js';
+import { checkSpecification } from '../../src/conformance/model-checker/check-specification.js';
 
 const [SMALL, LARGE] = [1, 2].map((log) => ({ nodes: 3, terms: 2, log, restarts: 0 }));
 

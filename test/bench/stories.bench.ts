@@ -1,9 +1,9 @@
-import { RunDrawer } from '../../src/campaign/strategies/random/draw-run.js';
-import { type Catalogue, find, loadCatalogue } from '../../src/catalogue/catalogue.js';
-import { storyText } from '../../src/report/story/storyteller.js';
+import { attempt } from '../../src/campaign/shrink/attempt.js';
+import { shrinkSchedule } from '../../src/campaign/shrink/shrink-run.js';
+import { RunDrawer } from '../../src/campaign/strategies/hunt/draw-run.js';
+import { storyText } from '../../src/results/story/storyteller.js';
+import { type Catalogue, find, loadCatalogue } from '../../src/run/catalogue/catalogue.js';
 import { performTrial } from '../../src/run/trial.js';
-import { attempt } from '../../src/shrink/attempt.js';
-import { shrinkSchedule } from '../../src/shrink/shrink-run.js';
 import { performHunted } from '../support/campaign-runs.js';
 import { cpuSeconds } from './cpu-seconds.js';
 

@@ -1,4 +1,4 @@
-import { grouped } from '../../src/kernel/count.js';
+import { grouped } from '../../src/core/kernel/count.js';
 import { compare } from '../unit/checkers/transactions/agreement.js';
 import { tinyHistory } from '../unit/checkers/transactions/tiny-histories.js';
 

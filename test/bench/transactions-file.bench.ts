@@ -3,8 +3,8 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { Readable } from 'node:stream';
 import { pipeline } from 'node:stream/promises';
-import { grouped } from '../../src/kernel/count.js';
-import { Random } from '../../src/kernel/random.js';
+import { grouped } from '../../src/core/kernel/count.js';
+import { Random } from '../../src/core/kernel/random.js';
 import { measureValid } from './measure-program.js';
 
 const ROUNDS = 3;

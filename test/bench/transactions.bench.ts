@@ -4,9 +4,9 @@ import {
   type Transaction,
   type TransactionModel,
 } from '../../src/checkers/transactions/index.js';
-import { RotatingKeys } from '../../src/generator/rotating-keys.js';
-import { grouped } from '../../src/kernel/count.js';
-import { Random } from '../../src/kernel/random.js';
+import { RotatingKeys } from '../../src/core/generator/rotating-keys.js';
+import { grouped } from '../../src/core/kernel/count.js';
+import { Random } from '../../src/core/kernel/random.js';
 
 const CLIENTS = 20;
 /** Number of micro-operations on a key before a new one replaces it. Lists thus have about 100 elements at most. */

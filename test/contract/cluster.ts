@@ -1,11 +1,11 @@
 import { afterAll, beforeAll, describe, expect, it } from 'vitest';
 import type { Backend, Cluster } from '../../src/backends/cluster.js';
-import type { Abilities, Client, System } from '../../src/contracts/system.js';
-import type { Operation } from '../../src/history/events.js';
-import { nodeIds } from '../../src/kernel/ids.js';
-import { Random } from '../../src/kernel/random.js';
-import { sleep } from '../../src/ports/clock.js';
-import { FAULT_KINDS, type Fault, type FaultKind } from '../../src/ports/faults.js';
+import type { Abilities, Client, System } from '../../src/core/contracts/system.js';
+import type { Operation } from '../../src/core/history/events.js';
+import { nodeIds } from '../../src/core/kernel/ids.js';
+import { Random } from '../../src/core/kernel/random.js';
+import { sleep } from '../../src/core/ports/clock.js';
+import { FAULT_KINDS, type Fault, type FaultKind } from '../../src/core/ports/faults.js';
 import { EXAMPLES } from './examples.js';
 
 const SECOND_US = 1_000_000;

@@ -1,4 +1,4 @@
-import type { Fault, FaultKind } from '../../src/ports/faults.js';
+import type { Fault, FaultKind } from '../../src/core/ports/faults.js';
 
 /** One example of each fault, on a cluster of at least three nodes. */
 export const EXAMPLES: { readonly [Kind in FaultKind]: Extract<Fault, { kind: Kind }> } = {

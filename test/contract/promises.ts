@@ -1,11 +1,11 @@
 import { readFileSync } from 'node:fs';
 import { afterAll, beforeAll, describe, expect, it } from 'vitest';
 import type { Backend, Cluster } from '../../src/backends/cluster.js';
-import type { Abilities, System } from '../../src/contracts/system.js';
-import { type NodeId, nodeIds } from '../../src/kernel/ids.js';
-import { Random } from '../../src/kernel/random.js';
-import { sleep } from '../../src/ports/clock.js';
-import { allLinks, FAULT_KINDS, type Fault, type FaultKind, type Link, nodesOf } from '../../src/ports/faults.js';
+import type { Abilities, System } from '../../src/core/contracts/system.js';
+import { type NodeId, nodeIds } from '../../src/core/kernel/ids.js';
+import { Random } from '../../src/core/kernel/random.js';
+import { sleep } from '../../src/core/ports/clock.js';
+import { allLinks, FAULT_KINDS, type Fault, type FaultKind, type Link, nodesOf } from '../../src/core/ports/faults.js';
 import { EXAMPLES } from './examples.js';
 import type { Testimony } from './witness/testimony.js';
 

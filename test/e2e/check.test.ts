@@ -4,7 +4,7 @@ import { gzipSync } from 'node:zlib';
 import { describe, expect, it } from 'vitest';
 import { temporaryFolder } from '../support/program.js';
 import { quickAssay } from '../support/quick-assay.js';
-import { CORPUS, CORPUS_MISSING } from '../unit/linearizability-checker/corpus.js';
+import { CORPUS, CORPUS_MISSING } from '../unit/checkers/linearizability-checker/corpus.js';
 
 const WRITTEN = `{:process 0 :type :invoke :f :write :value 1}
 {:process 0 :type :ok :f :write :value 1}

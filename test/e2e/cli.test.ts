@@ -11,7 +11,7 @@ import {
 import { dirname, join } from 'node:path';
 import { execa } from 'execa';
 import { describe, expect, it } from 'vitest';
-import { runRecordSchema } from '../../src/store/run-record.js';
+import { runRecordSchema } from '../../src/results/store/run-record.js';
 import { nightly, sized } from '../support/nightly.js';
 import { assay, installAssay, PACKAGE_ROOT, sendSignal, temporaryFolder, untilOutput } from '../support/program.js';
 import { quickAssay } from '../support/quick-assay.js';

@@ -1,6 +1,6 @@
 import { readdirSync } from 'node:fs';
 import { expect, it } from 'vitest';
-import { huntFileSchema } from '../../src/campaign/strategies/random/hunt-file.js';
+import { huntFileSchema } from '../../src/campaign/strategies/hunt/hunt-file.js';
 import { nightly, sized } from '../support/nightly.js';
 import { assay, temporaryFolder } from '../support/program.js';
 import { quickAssay } from '../support/quick-assay.js';

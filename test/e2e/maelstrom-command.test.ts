@@ -30,7 +30,7 @@ describe('assay maelstrom test', () => {
   it("passes a run without requests with a warning, prints the logs, and ignores the user's system of its name", async () => {
     const folder = folderWith({ 'systems/maelstrom.mjs': "throw new Error('loaded');" });
     const flags = '--node-count 2 --rate 0 --nemesis partition --log-net-send --log-net-recv --log-stderr --seed 1';
-    const bin = join(PACKAGE_ROOT, 'templates/python/main.py');
+    const bin = join(PACKAGE_ROOT, 'src/cli/templates/nodes/python/main.py');
     const { exitCode, stdout, stderr } = await test(folder, 'lin-kv', `${flags} --bin ${bin} -- --json`);
     expect(stdout).toMatch(/^VALID {2}No violation was found, but the run tested little/);
     expect(stdout).toMatch(/operations 0 .* faults\s+confirmed\s+1\s+of\s+1/s);

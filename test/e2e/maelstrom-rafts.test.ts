@@ -2,7 +2,7 @@ import { readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { execa } from 'execa';
 import { describe, expect, it } from 'vitest';
-import type { RunRecord } from '../../src/store/run-record.js';
+import type { RunRecord } from '../../src/results/store/run-record.js';
 import type { Body } from '../../src/systems/maelstrom/message.js';
 import { nightly } from '../support/nightly.js';
 import { PACKAGE_ROOT, temporaryFolder } from '../support/program.js';

@@ -1,8 +1,8 @@
 import { afterAll, describe, expect, it } from 'vitest';
 import { dockerBackend } from '../../src/backends/docker/backend.js';
 import { Engine } from '../../src/backends/docker/engine/engine.js';
-import type { System } from '../../src/contracts/system.js';
-import { Random } from '../../src/kernel/random.js';
+import type { System } from '../../src/core/contracts/system.js';
+import { Random } from '../../src/core/kernel/random.js';
 import etcd from '../../src/systems/etcd.js';
 import { listEverything, removeImagesOf } from '../support/docker.js';
 import { answerOf, startWith, systemOf, THEIRS, theirImage, under } from '../support/named-images.js';

@@ -1,7 +1,7 @@
 import { isDeepStrictEqual } from 'node:util';
 import { afterEach, describe, expect, test } from 'vitest';
-import type { Operation } from '../../src/history/events.js';
-import type { Reply } from '../../src/ports/requests.js';
+import type { Operation } from '../../src/core/history/events.js';
+import type { Reply } from '../../src/core/ports/requests.js';
 import raft from '../../src/systems/raft.js';
 import { until } from '../support/net.js';
 import { NodeProcesses } from '../support/node-processes.js';

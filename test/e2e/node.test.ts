@@ -4,10 +4,10 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { execa } from 'execa';
 import { afterAll, afterEach, beforeAll, describe, expect, test } from 'vitest';
-import { nodeIds } from '../../src/kernel/ids.js';
-import { Random } from '../../src/kernel/random.js';
-import type { NodeConfigInput } from '../../src/node/config.js';
-import { RunKeys } from '../../src/node/keys/run-keys.js';
+import type { NodeConfigInput } from '../../src/consensus/node/config.js';
+import { RunKeys } from '../../src/consensus/node/keys/run-keys.js';
+import { nodeIds } from '../../src/core/kernel/ids.js';
+import { Random } from '../../src/core/kernel/random.js';
 import { freePort, until } from '../support/net.js';
 import { NODE_PROGRAM, NodeProcesses, runNode } from '../support/node-processes.js';
 

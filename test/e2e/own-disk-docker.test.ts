@@ -1,10 +1,10 @@
 import { afterAll, describe, expect, it } from 'vitest';
 import { dockerBackend } from '../../src/backends/docker/backend.js';
 import { Engine } from '../../src/backends/docker/engine/engine.js';
-import type { System } from '../../src/contracts/system.js';
-import type { CrashEvent } from '../../src/history/events.js';
-import { Random } from '../../src/kernel/random.js';
-import { sleep } from '../../src/ports/clock.js';
+import type { System } from '../../src/core/contracts/system.js';
+import type { CrashEvent } from '../../src/core/history/events.js';
+import { Random } from '../../src/core/kernel/random.js';
+import { sleep } from '../../src/core/ports/clock.js';
 import fragileServer from '../scenarios/plugins/fragile-server.js';
 import { removeImagesOf } from '../support/docker.js';
 import { lacksDocker } from '../support/requirements.js';

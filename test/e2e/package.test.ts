@@ -41,7 +41,7 @@ describe('installing Assay', () => {
     const folder = temporaryFolder();
     await install(folder);
     for (const file of ['go/go.mod', 'go/main.go', 'javascript/main.mjs']) {
-      expect(existsSync(join(folder, 'node_modules/assay/templates', file)), file).toBe(true);
+      expect(existsSync(join(folder, 'node_modules/assay/src/cli/templates/nodes', file)), file).toBe(true);
     }
     const { tryIt } = JSON.parse(await shell(folder, 'node_modules/.bin/assay new node mine --json'));
     const command = tryIt.replace('npx ', sized('node_modules/.bin/', 'npx --no ')) + sized(' --time-limit 0.5', '');
@@ -52,6 +52,17 @@ describe('installing Assay', () => {
     const { id, verdict } = JSON.parse(stdout);
     expect(verdict).toBe('invalid');
     expect(readFileSync(join(folder, 'results', id, 'report.html'), 'utf8')).toMatch(/<ins>\+.*tookEffect/);
+
+    const { exports, bin } = JSON.parse(readFileSync(join(PACKAGE_ROOT, 'package.json'), 'utf8'));
+    const names = Object.keys(exports).filter((name) => !['./package.json', './vitest'].includes(name));
+    const imports = names.map((name) => `await import('assay${name.slice(1)}');`).join('');
+    await execa('node', ['--input-type=module', '--eval', imports], { cwd: folder });
+    const init = { src: 'c0', dest: 'n1', body: { type: 'init', msg_id: 1, node_id: 'n1', node_ids: ['n1'] } };
+    const node = await execa(`node_modules/assay/${bin['assay-raft-node']}`, {
+      cwd: folder,
+      input: `${JSON.stringify(init)}\n`,
+    });
+    expect(node.stdout).toContain('init_ok');
   });
 
   nightly(it)('adds less than 40 MB', async () => {
@@ -98,7 +109,8 @@ async function install(folder: string): Promise<void> {
   const { files } = JSON.parse(readFileSync(join(PACKAGE_ROOT, 'package.json'), 'utf8')) as { files: string[] };
   const copy = join(folder, 'node_modules/assay');
   mkdirSync(copy, { recursive: true });
-  await execa('cp', ['-R', 'package.json', ...files.filter((name) => /^\w+$/.test(name)), copy], { cwd: PACKAGE_ROOT });
+  const folders = files.filter((name) => /^[\w/]+$/.test(name));
+  await execa('cp', ['-R', '--parents', 'package.json', ...folders, copy], { cwd: PACKAGE_ROOT });
   linkInstalled(folder);
 }
 

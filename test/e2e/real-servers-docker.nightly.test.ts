@@ -1,8 +1,8 @@
 import { describe, expect, it } from 'vitest';
 import { dockerBackend } from '../../src/backends/docker/backend.js';
-import type { System } from '../../src/contracts/system.js';
-import { Random } from '../../src/kernel/random.js';
-import type { RunRecord } from '../../src/store/run-record.js';
+import type { System } from '../../src/core/contracts/system.js';
+import { Random } from '../../src/core/kernel/random.js';
+import type { RunRecord } from '../../src/results/store/run-record.js';
 import mariadb from '../../src/systems/mariadb.js';
 import { until } from '../support/net.js';
 import { searchFor } from '../support/repeat-run.js';

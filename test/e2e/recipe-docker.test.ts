@@ -3,7 +3,7 @@ import { join } from 'node:path';
 import { pathToFileURL } from 'node:url';
 import { afterAll, describe, expect, it } from 'vitest';
 import { Engine } from '../../src/backends/docker/engine/engine.js';
-import type { ContainerNode } from '../../src/contracts/system.js';
+import type { ContainerNode } from '../../src/core/contracts/system.js';
 import { imageFor, outputIn, removeImagesOf } from '../support/docker.js';
 import { temporaryFolder } from '../support/program.js';
 import { lacksDocker } from '../support/requirements.js';

@@ -7,7 +7,7 @@ import { execa } from 'execa';
 import { afterAll, beforeAll, describe, expect, it, onTestFinished } from 'vitest';
 import { cleanUpLeftovers } from '../../src/backends/docker/containers/leftovers.js';
 import { Engine } from '../../src/backends/docker/engine/engine.js';
-import { type RunRecord, runRecordSchema } from '../../src/store/run-record.js';
+import { type RunRecord, runRecordSchema } from '../../src/results/store/run-record.js';
 import etcd from '../../src/systems/etcd.js';
 import raft from '../../src/systems/raft.js';
 import { listEverything } from '../support/docker.js';

@@ -5,18 +5,18 @@ import { pathToFileURL } from 'node:url';
 import axe from 'axe-core';
 import { type Browser, type BrowserContextOptions, chromium, type Locator, type Page } from 'playwright-core';
 import { afterAll, afterEach, beforeAll, describe, expect, it } from 'vitest';
-import type { Verdict } from '../../src/contracts/checker.js';
-import { renderCampaignHtml } from '../../src/report/campaign-html.js';
-import { renderHtml } from '../../src/report/run-html.js';
-import { serveResults } from '../../src/report/serve.js';
-import { ResultsStore } from '../../src/store/results.js';
+import type { Verdict } from '../../src/core/contracts/checker.js';
+import { renderCampaignHtml } from '../../src/results/report/campaign-html.js';
+import { renderHtml } from '../../src/results/report/run-html.js';
+import { serveResults } from '../../src/results/report/serve.js';
+import { ResultsStore } from '../../src/results/store/results.js';
 import { nightly, sized } from '../support/nightly.js';
 import { findChromium } from '../support/requirements.js';
-import { sampleCampaign, sampleHunt } from '../unit/report/sample-campaign.js';
-import { addLog } from '../unit/report/sample-logs.js';
-import { addMessages } from '../unit/report/sample-messages.js';
-import { writePbftRun } from '../unit/report/sample-pbft-run.js';
-import { type SampleOptions, writeSampleRun } from '../unit/report/sample-run.js';
+import { sampleCampaign, sampleHunt } from '../unit/results/report/sample-campaign.js';
+import { addLog } from '../unit/results/report/sample-logs.js';
+import { addMessages } from '../unit/results/report/sample-messages.js';
+import { writePbftRun } from '../unit/results/report/sample-pbft-run.js';
+import { type SampleOptions, writeSampleRun } from '../unit/results/report/sample-run.js';
 
 const executablePath = findChromium();
 const QUIET = [

@@ -1,7 +1,7 @@
 import { readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { expect, it } from 'vitest';
-import { runRecordSchema } from '../../src/store/run-record.js';
+import { runRecordSchema } from '../../src/results/store/run-record.js';
 import { sized } from '../support/nightly.js';
 import { folderWith } from '../support/plugin-folder.js';
 import { assay, PACKAGE_ROOT, temporaryFolder } from '../support/program.js';
@@ -10,7 +10,7 @@ import { quickAssay } from '../support/quick-assay.js';
 const OFTEN = 'interval=400ms,duration=300ms';
 
 const ADAPTER = `
-import { defineSystem, flag, httpClient, outcomes, z } from '${join(PACKAGE_ROOT, 'dist/src/plugin/index.js')}';
+import { defineSystem, flag, httpClient, outcomes, z } from '${join(PACKAGE_ROOT, 'dist/src/systems/plugin/index.js')}';
 export default defineSystem({
   name: 'registers',
   description: 'Registers on the first node.',

@@ -2,10 +2,10 @@ import { copyFileSync, readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { describe, expect, it } from 'vitest';
 import { assay, PACKAGE_ROOT, temporaryFolder } from '../support/program.js';
-import { COMMIT } from '../unit/quint/support.js';
+import { COMMIT } from '../unit/conformance/quint/support.js';
 
 const [, EXAMPLE = ''] =
-  /```json\n(.*?)```/s.exec(readFileSync(join(PACKAGE_ROOT, 'src/quint/README.md'), 'utf8')) ?? [];
+  /```json\n(.*?)```/s.exec(readFileSync(join(PACKAGE_ROOT, 'src/conformance/quint/README.md'), 'utf8')) ?? [];
 
 function check(log: string, ...args: string[]) {
   const folder = temporaryFolder();

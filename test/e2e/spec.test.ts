@@ -1,5 +1,5 @@
 import { describe, expect, it } from 'vitest';
-import { PROTOCOLS } from '../../src/model-checker/protocols.js';
+import { PROTOCOLS } from '../../src/conformance/model-checker/protocols.js';
 import { assay, temporaryFolder, untilOutput } from '../support/program.js';
 import { quickAssay } from '../support/quick-assay.js';
 

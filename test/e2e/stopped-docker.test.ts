@@ -2,7 +2,7 @@ import { setTimeout as delay } from 'node:timers/promises';
 import Docker from 'dockerode';
 import { describe, expect, it } from 'vitest';
 import { LABEL } from '../../src/backends/docker/containers/labels.js';
-import type { RunRecord } from '../../src/store/run-record.js';
+import type { RunRecord } from '../../src/results/store/run-record.js';
 import { nightly, sized } from '../support/nightly.js';
 import { assay, sendSignal, temporaryFolder, untilOutput } from '../support/program.js';
 import { searchFor } from '../support/repeat-run.js';

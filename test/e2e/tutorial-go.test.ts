@@ -6,9 +6,9 @@ import { PACKAGE_ROOT } from '../support/program.js';
 import { lacksGo } from '../support/requirements.js';
 import { followTutorial, shell } from '../support/tutorial.js';
 
-const PAGE = readFileSync(join(PACKAGE_ROOT, 'src/guests/tutorial.md'), 'utf8');
+const PAGE = readFileSync(join(PACKAGE_ROOT, 'src/backends/sim/guests/tutorial.md'), 'utf8');
 
-describe.skipIf(await lacksGo())('the tutorial of src/guests/tutorial.md', () => {
+describe.skipIf(await lacksGo())('the tutorial of src/backends/sim/guests/tutorial.md', () => {
   it('builds a server from the installed package, whose run another process replays', async () => {
     const { folder } = await followTutorial(PAGE.slice(0, PAGE.indexOf('**4. ')));
     const run = 'npx assay run quorum-store --nemesis kill:interval=500ms --time-limit 2s --rate 30 --seed 1';

@@ -3,8 +3,8 @@ import type { Defect } from '../../spec/parallel-raft/defects.js';
 import { parallelRaft } from '../../spec/parallel-raft/parallel-raft.js';
 import { parallelRaftCheckers } from '../../src/conformance/parallel-raft/checkers.js';
 import { parallelRaftMapping } from '../../src/conformance/parallel-raft/mapping.js';
-import type { Checker } from '../../src/contracts/checker.js';
-import type { TraceEvent } from '../../src/history/trace.js';
+import type { Checker } from '../../src/core/contracts/checker.js';
+import type { TraceEvent } from '../../src/core/history/trace.js';
 import { breakagesOf, isNoticed, judged } from '../support/broken-specifications.js';
 import { type Simulated, simulatedTrace } from '../support/simulated-trace.js';
 

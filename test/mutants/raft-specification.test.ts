@@ -8,9 +8,9 @@ import { type RaftStepsContext, raftSteps } from '../../src/conformance/raft/raf
 import { raftSafety } from '../../src/conformance/raft/safety/raft-safety.js';
 import { RAFT_MUTANTS, type RaftMutant } from '../../src/consensus/mutants/raft.js';
 import { DEFAULT_RAFT_OPTIONS } from '../../src/consensus/raft/index.js';
-import type { Checker } from '../../src/contracts/checker.js';
-import type { TraceEvent } from '../../src/history/trace.js';
-import { nodeIds } from '../../src/kernel/ids.js';
+import type { Checker } from '../../src/core/contracts/checker.js';
+import type { TraceEvent } from '../../src/core/history/trace.js';
+import { nodeIds } from '../../src/core/kernel/ids.js';
 import { breakagesOf, isNoticed, judged } from '../support/broken-specifications.js';
 import { sized } from '../support/nightly.js';
 import { type Simulated, simulatedTrace } from '../support/simulated-trace.js';

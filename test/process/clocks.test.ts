@@ -1,8 +1,8 @@
 import { join } from 'node:path';
 import { describe, it } from 'vitest';
 import { processBackend } from '../../src/backends/process/backend.js';
-import type { System } from '../../src/contracts/system.js';
-import { nodeIds } from '../../src/kernel/ids.js';
+import type { System } from '../../src/core/contracts/system.js';
+import { nodeIds } from '../../src/core/kernel/ids.js';
 import { witnessLines } from '../contract/witness/lines.js';
 import { witnessProgram } from '../contract/witness/systems.js';
 import { compiled, lineCluster, ownTemporaryFolder } from '../support/line-cluster.js';

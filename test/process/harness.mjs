@@ -11,7 +11,7 @@ if (place === 'thread' && isMainThread) {
   if (!isMainThread) (await import('tsx/esm/api')).register();
   const { commandOf } = await import('../../src/backends/process/command.ts');
   const { startCluster } = await import('../../src/backends/process/start-cluster.ts');
-  const { Random } = await import('../../src/kernel/random.ts');
+  const { Random } = await import('../../src/core/kernel/random.ts');
   const lines = [];
   const exchange = { started: async () => ({ confirmed: true }), read: (_, line) => lines.push(line), ended() {} };
   const cluster = await startCluster(

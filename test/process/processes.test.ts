@@ -3,7 +3,7 @@ import { dirname, join } from 'node:path';
 import { execa } from 'execa';
 import { describe, it } from 'vitest';
 import { tableOfPs } from '../../src/backends/process/tree/process-table.js';
-import { nodeIds } from '../../src/kernel/ids.js';
+import { nodeIds } from '../../src/core/kernel/ids.js';
 import { compiled, eventually, lineCluster, ownTemporaryFolder, stateOf } from '../support/line-cluster.js';
 import { lacksCompiler } from '../support/requirements.js';
 

@@ -2,7 +2,7 @@ import { readFileSync, statSync } from 'node:fs';
 import { join } from 'node:path';
 import { setTimeout as wait } from 'node:timers/promises';
 import { describe, it } from 'vitest';
-import { nodeIds } from '../../src/kernel/ids.js';
+import { nodeIds } from '../../src/core/kernel/ids.js';
 import { eventually, lineCluster, ownTemporaryFolder } from '../support/line-cluster.js';
 
 const temporary = ownTemporaryFolder();

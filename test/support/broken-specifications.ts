@@ -1,6 +1,6 @@
 import type { Addressed, Rule, Specification } from '../../spec/specification.js';
-import type { Checker, CheckResult } from '../../src/contracts/checker.js';
-import type { RunEvent } from '../../src/history/events.js';
+import type { Checker, CheckResult } from '../../src/core/contracts/checker.js';
+import type { RunEvent } from '../../src/core/history/events.js';
 
 /** One way to break one rule. A check that executes the specification no longer accepts a correct run that needs it. */
 export interface Breakage {

@@ -1,13 +1,14 @@
 import { setImmediate } from 'node:timers/promises';
+import { performRequest, type RequestEnvironment } from '../../src/campaign/perform-request.js';
 import type { Pool } from '../../src/campaign/pool/run-pool.js';
-import { performRequest, type RequestEnvironment, type RunRequest } from '../../src/campaign/run-request.js';
+import type { RunRequest } from '../../src/campaign/run-request.js';
 import { notPerformed, type RunSummary } from '../../src/campaign/run-summary.js';
-import type { Catalogue } from '../../src/catalogue/catalogue.js';
-import { hash32 } from '../../src/kernel/hash.js';
-import type { Doubt } from '../../src/store/campaign-record.js';
-import { ResultsStore } from '../../src/store/results.js';
-import type { RunOptions } from '../../src/store/run-record.js';
-import type { Failure } from '../../src/verdict/failure.js';
+import { hash32 } from '../../src/core/kernel/hash.js';
+import type { Doubt } from '../../src/results/store/campaign-record.js';
+import { ResultsStore } from '../../src/results/store/results.js';
+import type { RunOptions } from '../../src/results/store/run-record.js';
+import type { Failure } from '../../src/results/verdict/failure.js';
+import type { Catalogue } from '../../src/run/catalogue/catalogue.js';
 
 /** What a run needs that leaves no files. */
 export function inMemory(catalogue: Catalogue): RequestEnvironment {

@@ -1,8 +1,8 @@
 import { type Catalogue, loadCatalogue, type RunRecord } from 'assay';
+import { patched } from '../../src/consensus/patches/load.js';
 import { createRaft, DEFAULT_RAFT_OPTIONS } from '../../src/consensus/raft/index.js';
-import type { KillHint } from '../../src/contracts/mutant.js';
-import type { System } from '../../src/contracts/system.js';
-import { patched } from '../../src/patches/load.js';
+import type { KillHint } from '../../src/core/contracts/mutant.js';
+import type { System } from '../../src/core/contracts/system.js';
 import { runHint } from './mutants.js';
 
 const catalogue = await loadCatalogue(process.cwd());

@@ -1,7 +1,7 @@
 // A harness that does not clean up. It starts three etcd members with the built program and prints "ready". Then it
 // waits until it is killed (argument `wait`), or exits in the middle of the run (`exit`).
 import { dockerBackend } from '../../dist/src/backends/docker/backend.js';
-import { Random } from '../../dist/src/kernel/random.js';
+import { Random } from '../../dist/src/core/kernel/random.js';
 import etcd from '../../dist/src/systems/etcd.js';
 
 const [what] = process.argv.slice(2);

@@ -3,7 +3,7 @@ import { IMAGE_LABEL } from '../../src/backends/docker/containers/image-build.js
 import { imagesOf } from '../../src/backends/docker/containers/images.js';
 import { isDead, LABEL, ownerOf } from '../../src/backends/docker/containers/labels.js';
 import type { Engine } from '../../src/backends/docker/engine/engine.js';
-import type { ContainerNode } from '../../src/contracts/system.js';
+import type { ContainerNode } from '../../src/core/contracts/system.js';
 
 /**
  * The names of all containers, networks and volumes of an engine, to compare before and after a test. Those of other

@@ -1,4 +1,4 @@
-import type { TraceEvent } from '../../src/history/trace.js';
+import type { TraceEvent } from '../../src/core/history/trace.js';
 import type { TraceLine } from './partial-traces.js';
 
 interface Node {

@@ -1,4 +1,4 @@
-import type { Reply, Request, Requests } from '../../src/ports/requests.js';
+import type { Reply, Request, Requests } from '../../src/core/ports/requests.js';
 
 interface Entry {
   readonly value: string;

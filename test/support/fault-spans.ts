@@ -1,5 +1,5 @@
-import type { RunEvent } from '../../src/history/events.js';
-import type { Fault, FaultKind } from '../../src/ports/faults.js';
+import type { RunEvent } from '../../src/core/history/events.js';
+import type { Fault, FaultKind } from '../../src/core/ports/faults.js';
 
 export interface FaultSpan {
   readonly kind: FaultKind;

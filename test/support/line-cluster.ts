@@ -9,10 +9,10 @@ import { LIMITS, type Limits } from '../../src/backends/lines/limits.js';
 import { commandOf } from '../../src/backends/process/command.js';
 import { startCluster } from '../../src/backends/process/start-cluster.js';
 import { entryOf } from '../../src/backends/process/tree/process-table.js';
-import type { Exchange, Program, Wires } from '../../src/contracts/program.js';
-import type { CrashEvent } from '../../src/history/events.js';
-import { type NodeId, nodeIds } from '../../src/kernel/ids.js';
-import { Random } from '../../src/kernel/random.js';
+import type { Exchange, Program, Wires } from '../../src/core/contracts/program.js';
+import type { CrashEvent } from '../../src/core/history/events.js';
+import { type NodeId, nodeIds } from '../../src/core/kernel/ids.js';
+import { Random } from '../../src/core/kernel/random.js';
 import { witnessProgram } from '../contract/witness/systems.js';
 
 interface Setup extends Partial<ClusterOptions> {

@@ -1,6 +1,6 @@
 import { type Catalogue, executeRun, type RunRecord, runOptions } from 'assay';
 import { parsePluginSpec, parsePluginSpecs } from '../../src/cli/flags/parse-plugins.js';
-import type { KillHint, Mutant } from '../../src/contracts/mutant.js';
+import type { KillHint, Mutant } from '../../src/core/contracts/mutant.js';
 import { sized } from './nightly.js';
 
 /** The checker of `system` that `noticedBy` means. */

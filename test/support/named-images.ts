@@ -4,9 +4,9 @@ import { dockerBackend } from '../../src/backends/docker/backend.js';
 import { ensureBuilt } from '../../src/backends/docker/containers/image-build.js';
 import { baseImage } from '../../src/backends/docker/containers/images.js';
 import { Engine } from '../../src/backends/docker/engine/engine.js';
-import type { ContainerNode, System } from '../../src/contracts/system.js';
-import { Random } from '../../src/kernel/random.js';
-import type { Fault } from '../../src/ports/faults.js';
+import type { ContainerNode, System } from '../../src/core/contracts/system.js';
+import { Random } from '../../src/core/kernel/random.js';
+import type { Fault } from '../../src/core/ports/faults.js';
 import fragileServer from '../scenarios/plugins/fragile-server.js';
 
 /** The name for `removeImagesOf`. */

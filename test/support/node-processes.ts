@@ -3,10 +3,10 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { execa } from 'execa';
 import { type HttpRequests, httpRequests } from '../../src/backends/http-requests.js';
-import type { TraceEvent } from '../../src/history/trace.js';
-import { nodeIds } from '../../src/kernel/ids.js';
-import type { NodeConfigInput } from '../../src/node/config.js';
-import type { Reply } from '../../src/ports/requests.js';
+import type { NodeConfigInput } from '../../src/consensus/node/config.js';
+import type { TraceEvent } from '../../src/core/history/trace.js';
+import { nodeIds } from '../../src/core/kernel/ids.js';
+import type { Reply } from '../../src/core/ports/requests.js';
 import { freePort, until } from './net.js';
 
 /** The program under test, made by `npm run build`. */

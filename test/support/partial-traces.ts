@@ -1,9 +1,9 @@
 import { Observations } from '../../src/conformance/raft/partial/observed.js';
 import { RaftPartial } from '../../src/conformance/raft/partial/raft-partial.js';
-import type { CheckResult } from '../../src/contracts/checker.js';
-import { TraceFileReader } from '../../src/history/raft/reader.js';
-import type { PartialTraceEvent } from '../../src/history/raft/schema.js';
-import type { TraceEvent } from '../../src/history/trace.js';
+import type { CheckResult } from '../../src/core/contracts/checker.js';
+import { TraceFileReader } from '../../src/core/history/raft/reader.js';
+import type { PartialTraceEvent } from '../../src/core/history/raft/schema.js';
+import type { TraceEvent } from '../../src/core/history/trace.js';
 
 /** A line of a trace file. */
 export type TraceLine = Readonly<Record<string, unknown>>;

@@ -2,8 +2,8 @@ import { MULTI_RAFT_MUTANTS } from '../../src/consensus/mutants/multiraft.js';
 import { PARALLEL_RAFT_MUTANTS } from '../../src/consensus/mutants/parallel-raft.js';
 import { PBFT_MUTANTS } from '../../src/consensus/mutants/pbft.js';
 import { RAFT_MUTANTS } from '../../src/consensus/mutants/raft.js';
-import type { PatchedMutant } from '../../src/contracts/mutant.js';
-import { FORMER_HOOKS } from '../../src/patches/former-hooks.js';
+import { FORMER_HOOKS } from '../../src/consensus/patches/former-hooks.js';
+import type { PatchedMutant } from '../../src/core/contracts/mutant.js';
 
 export const ALL_MUTANTS: readonly PatchedMutant[] = [
   ...RAFT_MUTANTS,

@@ -1,6 +1,6 @@
 import { readFileSync } from 'node:fs';
 import { gunzipSync } from 'node:zlib';
-import { recordedFile } from '../../src/store/recorded-file.js';
+import { recordedFile } from '../../src/core/reading/recorded-file.js';
 
 /** The text of a file that a run recorded, compressed or not. */
 export function readRecorded(path: string): string {

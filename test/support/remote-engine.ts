@@ -3,7 +3,7 @@ import { join } from 'node:path';
 import { execa } from 'execa';
 import { baseImage, imagesOf } from '../../src/backends/docker/containers/images.js';
 import { Engine } from '../../src/backends/docker/engine/engine.js';
-import type { System } from '../../src/contracts/system.js';
+import type { System } from '../../src/core/contracts/system.js';
 import { PACKAGE_ROOT } from './program.js';
 import { asRoot } from './requirements.js';
 

@@ -1,6 +1,6 @@
-import { traitsByName } from '../../src/contracts/traits.js';
-import type { RunRecord } from '../../src/store/run-record.js';
-import { doubtOf, mayRepeat } from '../../src/verdict/doubt.js';
+import { traitsByName } from '../../src/core/contracts/traits.js';
+import type { RunRecord } from '../../src/results/store/run-record.js';
+import { doubtOf, mayRepeat } from '../../src/results/verdict/doubt.js';
 
 const MOST_RUNS = 4;
 

@@ -1,5 +1,5 @@
 import { expect } from 'vitest';
-import { type RunRecord, runRecordSchema } from '../../src/store/run-record.js';
+import { type RunRecord, runRecordSchema } from '../../src/results/store/run-record.js';
 import { assay, temporaryFolder } from './program.js';
 
 const EXIT_CODES = { valid: 0, invalid: 1, unknown: 2 };

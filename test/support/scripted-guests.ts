@@ -1,12 +1,12 @@
 import { LinkNetwork } from '../../src/backends/network/network.js';
 import { HarnessClock } from '../../src/backends/sim/clocks.js';
-import { GuestNode } from '../../src/backends/sim/guests/guest-node.js';
+import type { GuestProgram, Machine } from '../../src/backends/sim/guests/guest.js';
+import { GuestNode } from '../../src/backends/sim/guests/hosting/guest-node.js';
 import { Tcp } from '../../src/backends/sim/streams/tcp.js';
 import { World } from '../../src/backends/sim/world.js';
-import type { GuestProgram, Machine } from '../../src/guests/guest.js';
-import type { CrashEvent } from '../../src/history/events.js';
-import { Random } from '../../src/kernel/random.js';
-import { sleep } from '../../src/ports/clock.js';
+import type { CrashEvent } from '../../src/core/history/events.js';
+import { Random } from '../../src/core/kernel/random.js';
+import { sleep } from '../../src/core/ports/clock.js';
 import raft from '../../src/systems/raft.js';
 
 /** A process. Each `yield` ends a turn. */

@@ -1,10 +1,10 @@
 import { HarnessClock } from '../../src/backends/sim/clocks.js';
 import { World } from '../../src/backends/sim/world.js';
-import type { Answer } from '../../src/contracts/system.js';
-import type { NodeStatus, Operation } from '../../src/history/events.js';
-import { type NodeId, runNodes } from '../../src/kernel/ids.js';
-import { Random } from '../../src/kernel/random.js';
-import { sleep } from '../../src/ports/clock.js';
+import type { Answer } from '../../src/core/contracts/system.js';
+import type { NodeStatus, Operation } from '../../src/core/history/events.js';
+import { type NodeId, runNodes } from '../../src/core/kernel/ids.js';
+import { Random } from '../../src/core/kernel/random.js';
+import { sleep } from '../../src/core/ports/clock.js';
 import { MaelstromExchange } from '../../src/systems/maelstrom/exchange.js';
 import type { Body, Message } from '../../src/systems/maelstrom/message.js';
 import { optionsSchema } from '../../src/systems/maelstrom/options.js';

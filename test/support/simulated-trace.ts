@@ -3,10 +3,10 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { executeRun, loadCatalogue, ResultsStore, runOptions } from 'assay';
 import { parsePluginSpec, parsePluginSpecs } from '../../src/cli/flags/parse-plugins.js';
-import type { TraceEvent } from '../../src/history/trace.js';
-import { readEvents } from '../../src/store/event-reader.js';
-import { recordedFile } from '../../src/store/recorded-file.js';
-import { TRACE_FILE } from '../../src/store/results.js';
+import type { TraceEvent } from '../../src/core/history/trace.js';
+import { recordedFile } from '../../src/core/reading/recorded-file.js';
+import { readEvents } from '../../src/results/store/event-reader.js';
+import { TRACE_FILE } from '../../src/results/store/results.js';
 
 export interface Simulated {
   /** Default: our Raft. */

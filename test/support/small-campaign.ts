@@ -2,11 +2,11 @@ import { mkdtempSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { onTestFinished } from 'vitest';
-import type { CampaignEnvironment } from '../../src/campaign/campaign.js';
-import type { CertifyOptions } from '../../src/campaign/strategies/matrix/certify.js';
-import { type Catalogue, loadCatalogue } from '../../src/catalogue/catalogue.js';
-import type { CampaignRecord } from '../../src/store/campaign-record.js';
-import { ResultsStore } from '../../src/store/results.js';
+import type { CampaignEnvironment } from '../../src/campaign/environment.js';
+import type { CertifyOptions } from '../../src/campaign/strategies/certify/options.js';
+import type { CampaignRecord } from '../../src/results/store/campaign-record.js';
+import { ResultsStore } from '../../src/results/store/results.js';
+import { type Catalogue, loadCatalogue } from '../../src/run/catalogue/catalogue.js';
 
 /** A campaign of four short runs: without faults, with `kill`, with `pause`, and with both. */
 export const SMALL: CertifyOptions = {

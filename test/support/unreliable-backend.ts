@@ -1,6 +1,6 @@
 import type { Backend } from '../../src/backends/cluster.js';
 import { simBackend } from '../../src/backends/sim/backend.js';
-import { REAL_TIME_TRAITS } from '../../src/contracts/traits.js';
+import { REAL_TIME_TRAITS } from '../../src/core/contracts/traits.js';
 
 /** The simulator with the traits of real time. The probes of some runs fail. */
 export function unreliable(isSpoilt: (run: number) => boolean, which: 'probe' | 'undo' = 'probe'): Backend {

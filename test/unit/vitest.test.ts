@@ -1,5 +1,5 @@
 import { describe, expect, it } from 'vitest';
-import { casRegister } from '../../src/linearizability-checker/index.js';
+import { casRegister } from '../../src/checkers/linearizability-checker/index.js';
 import '../../src/vitest.js';
 
 const write = { input: { f: 'write', value: 1 }, call: 0, return: 10 } as const;

@@ -1,7 +1,7 @@
-import type { CrashCause, CrashEvent } from '../../history/events.js';
-import type { NodeId } from '../../kernel/ids.js';
-import { type Micros, usFromMs } from '../../kernel/units.js';
-import type { Clock } from '../../ports/clock.js';
+import type { CrashCause, CrashEvent } from '../../core/history/events.js';
+import type { NodeId } from '../../core/kernel/ids.js';
+import { type Micros, usFromMs } from '../../core/kernel/units.js';
+import type { Clock } from '../../core/ports/clock.js';
 import { findPanics, type Panic, uncaughtInPython } from './find-panics.js';
 import { type LogLine, plainText } from './log-line.js';
 

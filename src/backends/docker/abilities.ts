@@ -1,6 +1,6 @@
-import { nodeTraitsOf } from '../../contracts/node-traits.js';
-import type { Abilities, System } from '../../contracts/system.js';
-import type { Ability, FaultKind } from '../../ports/faults.js';
+import { nodeTraitsOf } from '../../core/contracts/node-traits.js';
+import type { Abilities, System } from '../../core/contracts/system.js';
+import type { Ability, FaultKind } from '../../core/ports/faults.js';
 import { byzantineAbility } from '../byzantine.js';
 import { transferAbility } from '../leadership-transfer.js';
 import { membershipAbility } from '../membership.js';

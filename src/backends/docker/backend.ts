@@ -1,7 +1,7 @@
-import { nodeTraitsOf } from '../../contracts/node-traits.js';
-import { type Abilities, imageOf, namedImageOf, type System } from '../../contracts/system.js';
-import { REAL_TIME_TRAITS } from '../../contracts/traits.js';
-import { FAULT_KINDS, type FaultKind } from '../../ports/faults.js';
+import { nodeTraitsOf } from '../../core/contracts/node-traits.js';
+import { type Abilities, imageOf, namedImageOf, type System } from '../../core/contracts/system.js';
+import { REAL_TIME_TRAITS } from '../../core/contracts/traits.js';
+import { FAULT_KINDS, type FaultKind } from '../../core/ports/faults.js';
 import type { Backend, Cluster, ClusterOptions } from '../cluster.js';
 import { unableAtAll, whyElsewhere } from '../runs-elsewhere.js';
 import { abilitiesFor, needsOwnDisk, OF_LIBRARIES, unable } from './abilities.js';

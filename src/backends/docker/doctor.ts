@@ -1,4 +1,4 @@
-import { AssayError, messageOf } from '../../kernel/errors.js';
+import { AssayError, messageOf } from '../../core/kernel/errors.js';
 import type { Requirement } from '../requirement.js';
 import { baseImage, ensureImage, wayToBase } from './containers/images.js';
 import { labelsOf, thisProcess } from './containers/labels.js';

@@ -1,7 +1,7 @@
-import type { System } from '../../contracts/system.js';
-import { AssayError } from '../../kernel/errors.js';
-import { nodeIds } from '../../kernel/ids.js';
-import { Random } from '../../kernel/random.js';
+import type { System } from '../../core/contracts/system.js';
+import { AssayError } from '../../core/kernel/errors.js';
+import { nodeIds } from '../../core/kernel/ids.js';
+import { Random } from '../../core/kernel/random.js';
 import { OF_LIBRARIES } from './abilities.js';
 import { imageId } from './containers/image-pull.js';
 import { imagesOf } from './containers/images.js';

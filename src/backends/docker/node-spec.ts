@@ -1,15 +1,15 @@
-import { namedImageOf } from '../../contracts/system.js';
-import { AssayError } from '../../kernel/errors.js';
-import type { NodeId } from '../../kernel/ids.js';
-import { CONFIG_VARIABLE, type NodeConfigInput } from '../../node/config.js';
-import type { RunKeys } from '../../node/keys/run-keys.js';
-import { FAULT_KINDS } from '../../ports/faults.js';
+import { CONFIG_VARIABLE, type NodeConfigInput } from '../../consensus/node/config.js';
+import type { RunKeys } from '../../consensus/node/keys/run-keys.js';
+import { namedImageOf } from '../../core/contracts/system.js';
+import { AssayError } from '../../core/kernel/errors.js';
+import type { NodeId } from '../../core/kernel/ids.js';
+import { FAULT_KINDS } from '../../core/ports/faults.js';
 import type { ClusterOptions } from '../cluster.js';
 import { versionsOf } from '../upgrades.js';
 import { abilitiesFor, needsOwnDisk, OF_LIBRARIES } from './abilities.js';
+import type { NodeSpec } from './containers/container-spec.js';
 import { DATA_DIR } from './containers/first-files.js';
 import type { SystemImages } from './containers/images.js';
-import type { NodeSpec } from './containers/node-container.js';
 import { HOSTED_PEER_PORT, serverOf } from './server.js';
 
 /** Not in the data folder, because the trace must survive when that folder is emptied. */

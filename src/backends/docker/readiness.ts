@@ -1,5 +1,5 @@
-import type { NodeStatus } from '../../history/events.js';
-import type { NodeId } from '../../kernel/ids.js';
+import type { NodeStatus } from '../../core/history/events.js';
+import type { NodeId } from '../../core/kernel/ids.js';
 
 /**
  * The leader on which a cluster agrees. Either all nodes name it, or it is the only one that reports to be leader and no

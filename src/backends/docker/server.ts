@@ -1,6 +1,6 @@
-import type { ContainerNode, System } from '../../contracts/system.js';
-import { AssayError } from '../../kernel/errors.js';
-import { WAL_FILE } from '../../node/wal.js';
+import { WAL_FILE } from '../../consensus/node/wal.js';
+import type { ContainerNode, System } from '../../core/contracts/system.js';
+import { AssayError } from '../../core/kernel/errors.js';
 import { DATA_DIR } from './containers/first-files.js';
 
 export const HOSTED_PEER_PORT = 7081;
@@ -8,7 +8,7 @@ export const HOSTED_PEER_PORT = 7081;
 /** What this backend needs to know of the program in a container, besides its command. */
 export type Server = Pick<ContainerNode, 'image' | 'peerPorts' | 'dataFolder' | 'checksummedFiles' | 'immune'>;
 
-/** `src/node/main.ts`, described as an adapter would describe it. */
+/** `src/cli/node/main.ts`, described as an adapter would describe it. */
 const NODE_PROGRAM: Server = {
   image: { target: 'node' },
   peerPorts: [HOSTED_PEER_PORT],

@@ -1,7 +1,8 @@
 import { setTimeout as wait } from 'node:timers/promises';
-import type { SetUpContext, System } from '../../contracts/system.js';
-import { AssayError, messageOf } from '../../kernel/errors.js';
-import type { NodeId } from '../../kernel/ids.js';
+import type { System } from '../../core/contracts/system.js';
+import type { SetUpContext } from '../../core/contracts/system-groups.js';
+import { AssayError, messageOf } from '../../core/kernel/errors.js';
+import type { NodeId } from '../../core/kernel/ids.js';
 
 const TIMEOUT_MS = 60_000;
 

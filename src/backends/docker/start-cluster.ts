@@ -1,7 +1,7 @@
-import { nodeTraitsOf } from '../../contracts/node-traits.js';
-import { AssayError, messageOf } from '../../kernel/errors.js';
-import type { NodeId } from '../../kernel/ids.js';
-import { RunKeys } from '../../node/keys/run-keys.js';
+import { RunKeys } from '../../consensus/node/keys/run-keys.js';
+import { nodeTraitsOf } from '../../core/contracts/node-traits.js';
+import { AssayError, messageOf } from '../../core/kernel/errors.js';
+import type { NodeId } from '../../core/kernel/ids.js';
 import type { ClusterOptions } from '../cluster.js';
 import type { UnexpectedExit } from '../crashes/crash-reports.js';
 import { versionsOf } from '../upgrades.js';

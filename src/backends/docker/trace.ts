@@ -1,6 +1,6 @@
-import type { TraceEvent } from '../../history/trace.js';
-import type { NodeId } from '../../kernel/ids.js';
-import type { Micros } from '../../kernel/units.js';
+import type { TraceEvent } from '../../core/history/trace.js';
+import type { NodeId } from '../../core/kernel/ids.js';
+import type { Micros } from '../../core/kernel/units.js';
 
 /** One reading of the clock of the nodes' machine, taken between `askedUs` and `answeredUs` of the harness's clock. */
 export interface ClockReading {

@@ -1,5 +1,5 @@
-import type { CheckResult } from '../../contracts/checker.js';
-import { STREAMS } from '../../contracts/program.js';
+import type { CheckResult } from '../../core/contracts/checker.js';
+import { STREAMS } from '../../core/contracts/program.js';
 
 /** A way in which a node strained the harness. It breaks no rule. */
 export interface Finding {

@@ -1,6 +1,6 @@
 import { appendFileSync, mkdirSync } from 'node:fs';
 import { dirname, join } from 'node:path';
-import { count } from '../../kernel/count.js';
+import { count } from '../../core/kernel/count.js';
 import type { Finding } from './findings.js';
 import { formatSize } from './limits.js';
 

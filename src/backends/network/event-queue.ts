@@ -1,4 +1,4 @@
-import type { Micros } from '../../kernel/units.js';
+import type { Micros } from '../../core/kernel/units.js';
 
 /** An event at one moment. */
 export interface TimedEvent {

@@ -1,6 +1,6 @@
-import { formatDuration, msFromUs, usFromMs } from '../../kernel/units.js';
-import { type Clock, sleep } from '../../ports/clock.js';
-import type { Reply, Requests } from '../../ports/requests.js';
+import { formatDuration, msFromUs, usFromMs } from '../../core/kernel/units.js';
+import { type Clock, sleep } from '../../core/ports/clock.js';
+import type { Reply, Requests } from '../../core/ports/requests.js';
 import type { LateRequests } from './late-requests.js';
 
 /**

@@ -1,7 +1,8 @@
-import type { NodeId } from '../../kernel/ids.js';
-import type { Random } from '../../kernel/random.js';
-import { type Micros, usFromMs } from '../../kernel/units.js';
-import type { Fault, ProbeResult } from '../../ports/faults.js';
+import type { NodeId } from '../../core/kernel/ids.js';
+import type { Random } from '../../core/kernel/random.js';
+import { type Micros, usFromMs } from '../../core/kernel/units.js';
+import type { Fault } from '../../core/ports/faults.js';
+import type { ProbeResult } from '../../core/ports/probe.js';
 import { type ActiveFault, addTo } from '../active-fault.js';
 
 /** Number of delays that a probe draws for each node. It sends no request. */

@@ -1,6 +1,7 @@
-import { formatDuration, type Micros, usFromMs } from '../../kernel/units.js';
-import type { Clock } from '../../ports/clock.js';
-import type { Fault, ProbeResult } from '../../ports/faults.js';
+import { formatDuration, type Micros, usFromMs } from '../../core/kernel/units.js';
+import type { Clock } from '../../core/ports/clock.js';
+import type { Fault } from '../../core/ports/faults.js';
+import type { ProbeResult } from '../../core/ports/probe.js';
 import { type ActiveFault, addTo } from '../active-fault.js';
 import { type IsShown, type LinkMeasurement, measureLinks } from './link-probes.js';
 import type { LinkFaults, LinkNetwork, NetworkLink } from './network.js';

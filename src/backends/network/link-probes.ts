@@ -1,5 +1,5 @@
-import type { Micros } from '../../kernel/units.js';
-import { type Clock, sleep } from '../../ports/clock.js';
+import type { Micros } from '../../core/kernel/units.js';
+import { type Clock, sleep } from '../../core/ports/clock.js';
 import { type NetworkLink, Packet } from './network.js';
 
 /** Result of the probe packets on one link. */

@@ -1,7 +1,7 @@
-import type { NodeId } from '../../kernel/ids.js';
-import type { Random } from '../../kernel/random.js';
-import type { Micros } from '../../kernel/units.js';
-import type { Link } from '../../ports/faults.js';
+import type { NodeId } from '../../core/kernel/ids.js';
+import type { Random } from '../../core/kernel/random.js';
+import type { Micros } from '../../core/kernel/units.js';
+import type { Link } from '../../core/ports/faults.js';
 import type { Scheduler, TimedEvent } from './event-queue.js';
 
 /** The least and the greatest mean delay that a link may have without faults. */

@@ -1,5 +1,5 @@
-import type { Abilities } from '../../contracts/system.js';
-import type { Ability } from '../../ports/faults.js';
+import type { Abilities } from '../../core/contracts/system.js';
+import type { Ability } from '../../core/ports/faults.js';
 
 const ABLE: Ability = { able: true };
 

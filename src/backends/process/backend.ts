@@ -1,8 +1,8 @@
-import { nodeTraitsOf } from '../../contracts/node-traits.js';
-import type { ProgramNode } from '../../contracts/program.js';
-import type { Abilities, System } from '../../contracts/system.js';
-import { PROCESS_TRAITS } from '../../contracts/traits.js';
-import { AssayError } from '../../kernel/errors.js';
+import { nodeTraitsOf } from '../../core/contracts/node-traits.js';
+import type { ProgramNode } from '../../core/contracts/program.js';
+import type { Abilities, System } from '../../core/contracts/system.js';
+import { PROCESS_TRAITS } from '../../core/contracts/traits.js';
+import { AssayError } from '../../core/kernel/errors.js';
 import type { Backend, Cluster, ClusterOptions } from '../cluster.js';
 import { readText } from '../read-text.js';
 import { runsElsewhere, unableAtAll, whyElsewhere } from '../runs-elsewhere.js';

@@ -1,8 +1,8 @@
-import type { Parcel } from '../../contracts/program.js';
-import { invariant } from '../../kernel/errors.js';
-import type { NodeId } from '../../kernel/ids.js';
-import type { Random } from '../../kernel/random.js';
-import type { Link } from '../../ports/faults.js';
+import type { Parcel } from '../../core/contracts/program.js';
+import { invariant } from '../../core/kernel/errors.js';
+import type { NodeId } from '../../core/kernel/ids.js';
+import type { Random } from '../../core/kernel/random.js';
+import type { Link } from '../../core/ports/faults.js';
 import type { ActiveFault } from '../active-fault.js';
 import type { ClusterOptions } from '../cluster.js';
 import type { Finding } from '../lines/findings.js';

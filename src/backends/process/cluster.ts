@@ -1,11 +1,11 @@
 import { release, type } from 'node:os';
-import type { CheckResult } from '../../contracts/checker.js';
-import type { Exchange, LineProtocol } from '../../contracts/program.js';
-import type { NodeStatus } from '../../history/events.js';
-import { AssayError, messageOf } from '../../kernel/errors.js';
-import type { NodeId } from '../../kernel/ids.js';
-import type { Faults } from '../../ports/faults.js';
-import type { AddressOf, Requests } from '../../ports/requests.js';
+import type { CheckResult } from '../../core/contracts/checker.js';
+import type { Exchange, LineProtocol } from '../../core/contracts/program.js';
+import type { NodeStatus } from '../../core/history/events.js';
+import { AssayError, messageOf } from '../../core/kernel/errors.js';
+import type { NodeId } from '../../core/kernel/ids.js';
+import type { Faults } from '../../core/ports/faults.js';
+import type { AddressOf, Requests } from '../../core/ports/requests.js';
 import type { Cluster, ClusterOptions } from '../cluster.js';
 import { CrashReports } from '../crashes/crash-reports.js';
 import { checksOf } from '../lines/findings.js';

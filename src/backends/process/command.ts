@@ -1,7 +1,7 @@
 import { accessSync, closeSync, constants, openSync, readSync, type Stats, statSync } from 'node:fs';
 import { basename, delimiter, isAbsolute, resolve } from 'node:path';
-import type { Program } from '../../contracts/program.js';
-import { AssayError } from '../../kernel/errors.js';
+import type { Program } from '../../core/contracts/program.js';
+import { AssayError } from '../../core/kernel/errors.js';
 
 /** A program that can be started from any folder. */
 export interface Command {

@@ -1,4 +1,4 @@
-import { AssayError, messageOf } from '../../kernel/errors.js';
+import { AssayError, messageOf } from '../../core/kernel/errors.js';
 import type { Requirement } from '../requirement.js';
 import { processBackend } from './backend.js';
 import { clockLibraryFor } from './faults/clock-library.js';

@@ -1,8 +1,8 @@
-import type { Exchange } from '../../contracts/program.js';
-import { count } from '../../kernel/count.js';
-import type { NodeId } from '../../kernel/ids.js';
-import { msFromUs } from '../../kernel/units.js';
-import type { ProbeResult } from '../../ports/faults.js';
+import type { Exchange } from '../../core/contracts/program.js';
+import { count } from '../../core/kernel/count.js';
+import type { NodeId } from '../../core/kernel/ids.js';
+import { msFromUs } from '../../core/kernel/units.js';
+import type { ProbeResult } from '../../core/ports/probe.js';
 import type { CrashReports } from '../crashes/crash-reports.js';
 import type { Finding } from '../lines/findings.js';
 import { NodeProcess, type ProcessEnd, type ProcessPorts } from './node-process.js';

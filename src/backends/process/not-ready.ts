@@ -1,5 +1,5 @@
 import { basename } from 'node:path';
-import { AssayError } from '../../kernel/errors.js';
+import { AssayError } from '../../core/kernel/errors.js';
 import { plainText } from '../crashes/log-line.js';
 import type { Machine } from './machine.js';
 

@@ -1,5 +1,5 @@
-import type { LineProtocol } from '../../contracts/program.js';
-import { count } from '../../kernel/count.js';
+import type { LineProtocol } from '../../core/contracts/program.js';
+import { count } from '../../core/kernel/count.js';
 import type { Cluster, ClusterOptions } from '../cluster.js';
 import { LIMITS, type Limits } from '../lines/limits.js';
 import { ProcessCluster } from './cluster.js';

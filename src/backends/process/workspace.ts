@@ -3,8 +3,8 @@ import { rm } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { execa } from 'execa';
-import { AssayError, messageOf } from '../../kernel/errors.js';
-import type { NodeId } from '../../kernel/ids.js';
+import { AssayError, messageOf } from '../../core/kernel/errors.js';
+import type { NodeId } from '../../core/kernel/ids.js';
 import { Guard } from './tree/guard.js';
 
 /** The files of one node. */

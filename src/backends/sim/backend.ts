@@ -1,15 +1,15 @@
-import type { CheckResult } from '../../contracts/checker.js';
-import { nodeTraitsOf } from '../../contracts/node-traits.js';
-import type { Abilities, System } from '../../contracts/system.js';
-import { SIMULATED_TRAITS } from '../../contracts/traits.js';
-import type { NodeStatus } from '../../history/events.js';
-import { AssayError } from '../../kernel/errors.js';
-import type { NodeId } from '../../kernel/ids.js';
-import type { Micros } from '../../kernel/units.js';
-import type { Clock } from '../../ports/clock.js';
-import type { Faults } from '../../ports/faults.js';
-import type { Identities } from '../../ports/keys.js';
-import type { AddressOf, Requests } from '../../ports/requests.js';
+import type { CheckResult } from '../../core/contracts/checker.js';
+import { nodeTraitsOf } from '../../core/contracts/node-traits.js';
+import type { Abilities, System } from '../../core/contracts/system.js';
+import { SIMULATED_TRAITS } from '../../core/contracts/traits.js';
+import type { NodeStatus } from '../../core/history/events.js';
+import { AssayError } from '../../core/kernel/errors.js';
+import type { NodeId } from '../../core/kernel/ids.js';
+import type { Micros } from '../../core/kernel/units.js';
+import type { Clock } from '../../core/ports/clock.js';
+import type { Faults } from '../../core/ports/faults.js';
+import type { Identities } from '../../core/ports/keys.js';
+import type { AddressOf, Requests } from '../../core/ports/requests.js';
 import type { Backend, Cluster, ClusterOptions } from '../cluster.js';
 import { LinkNetwork } from '../network/network.js';
 import { readText } from '../read-text.js';
@@ -51,7 +51,7 @@ export const simBackend: Backend = {
   async requireStartable(system: System, systemOptions: unknown): Promise<void> {
     const { hosted, program } = nodeTraitsOf(system);
     if (hosted) return;
-    const { Programs } = await import('./guests/programs.js');
+    const { Programs } = await import('./guests/hosting/programs.js');
     await Programs.load(system, [systemOptions]);
     program?.protocol(systemOptions, readText);
   },
@@ -62,8 +62,8 @@ export const simBackend: Backend = {
     if (hosted) return new SimCluster(options, (surroundings) => hostedNodes(surroundings, hosted));
     if (!program && !guest) throw new AssayError('unsupported', cannotRun(system), runsElsewhere(system).wayOut);
     const [{ Programs }, { Guests }] = await Promise.all([
-      import('./guests/programs.js'),
-      import('./guests/guests.js'),
+      import('./guests/hosting/programs.js'),
+      import('./guests/hosting/guests.js'),
     ]);
     const programs = await Programs.load(system, versionsOf(options));
     return new SimCluster(options, (surroundings) => new Guests(surroundings, programs));

@@ -1,5 +1,5 @@
-import type { Micros } from '../../kernel/units.js';
-import type { Clock, TimerHandle } from '../../ports/clock.js';
+import type { Micros } from '../../core/kernel/units.js';
+import type { Clock, TimerHandle } from '../../core/ports/clock.js';
 import type { TimedEvent } from '../network/event-queue.js';
 import type { World } from './world.js';
 

@@ -1,8 +1,8 @@
-import type { CrashEvent } from '../../history/events.js';
-import { AssayError } from '../../kernel/errors.js';
-import type { NodeId } from '../../kernel/ids.js';
-import { framesOf } from '../../kernel/thrown.js';
-import type { Micros } from '../../kernel/units.js';
+import type { CrashEvent } from '../../core/history/events.js';
+import { AssayError } from '../../core/kernel/errors.js';
+import type { NodeId } from '../../core/kernel/ids.js';
+import { framesOf } from '../../core/kernel/thrown.js';
+import type { Micros } from '../../core/kernel/units.js';
 
 /**
  * The event for an error that a protocol threw. Its stack has no folders, so that a seed gives the same bytes on every

@@ -1,6 +1,6 @@
-import type { Random } from '../../kernel/random.js';
-import type { Micros } from '../../kernel/units.js';
-import type { PowerDamage } from '../../ports/faults.js';
+import type { Random } from '../../core/kernel/random.js';
+import type { Micros } from '../../core/kernel/units.js';
+import type { PowerDamage } from '../../core/ports/faults.js';
 import type { TimedEvent } from '../network/event-queue.js';
 import { DiskFull } from './files/disk-full.js';
 import type { FlippedBit } from './files/file.js';

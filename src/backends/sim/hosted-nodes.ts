@@ -1,10 +1,10 @@
-import type { HostedNode } from '../../contracts/system.js';
-import type { OptionValues } from '../../contracts/upgrades.js';
-import type { TraceEvent, TraceStep } from '../../history/trace.js';
-import { eventOfStep } from '../../history/trace-codec.js';
-import type { NodeId } from '../../kernel/ids.js';
-import type { Random } from '../../kernel/random.js';
-import { RunKeys } from '../../node/keys/run-keys.js';
+import { RunKeys } from '../../consensus/node/keys/run-keys.js';
+import type { HostedNode } from '../../core/contracts/system.js';
+import type { OptionValues } from '../../core/contracts/upgrades.js';
+import type { TraceEvent, TraceStep } from '../../core/history/trace.js';
+import { eventOfStep } from '../../core/history/trace-codec.js';
+import type { NodeId } from '../../core/kernel/ids.js';
+import type { Random } from '../../core/kernel/random.js';
 import type { Owner } from '../stray-errors.js';
 import { crashEvent } from './crash-event.js';
 import { type CreateProtocol, HostedSimNode, type NodeEvents } from './hosted-node.js';

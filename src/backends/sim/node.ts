@@ -1,10 +1,10 @@
-import type { OptionValues } from '../../contracts/upgrades.js';
-import type { NodeId } from '../../kernel/ids.js';
-import type { Random } from '../../kernel/random.js';
-import type { Micros } from '../../kernel/units.js';
-import type { HostRequest, Respond } from '../../node/host.js';
-import type { PowerDamage } from '../../ports/faults.js';
-import type { TraitorPlan } from '../../ports/traitors.js';
+import type { HostRequest, Respond } from '../../consensus/node/host.js';
+import type { OptionValues } from '../../core/contracts/upgrades.js';
+import type { NodeId } from '../../core/kernel/ids.js';
+import type { Random } from '../../core/kernel/random.js';
+import type { Micros } from '../../core/kernel/units.js';
+import type { PowerDamage } from '../../core/ports/faults.js';
+import type { TraitorPlan } from '../../core/ports/traitors.js';
 import { NodeClock } from './clocks.js';
 import { SimDisk } from './disk.js';
 import type { FlippedBit } from './files/file.js';

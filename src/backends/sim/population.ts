@@ -1,9 +1,9 @@
-import type { CheckResult } from '../../contracts/checker.js';
-import type { NodeId } from '../../kernel/ids.js';
-import type { Random } from '../../kernel/random.js';
-import type { Clock } from '../../ports/clock.js';
-import type { Identities } from '../../ports/keys.js';
-import type { AddressOf, Requests } from '../../ports/requests.js';
+import type { CheckResult } from '../../core/contracts/checker.js';
+import type { NodeId } from '../../core/kernel/ids.js';
+import type { Random } from '../../core/kernel/random.js';
+import type { Clock } from '../../core/ports/clock.js';
+import type { Identities } from '../../core/ports/keys.js';
+import type { AddressOf, Requests } from '../../core/ports/requests.js';
 import type { ClusterOptions } from '../cluster.js';
 import type { LinkNetwork } from '../network/network.js';
 import type { SimNode } from './node.js';

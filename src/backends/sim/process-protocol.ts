@@ -1,6 +1,6 @@
-import type { Protocol } from '../../contracts/protocol.js';
-import { AssayError } from '../../kernel/errors.js';
-import { isPromise } from '../../kernel/thrown.js';
+import type { Protocol } from '../../core/contracts/protocol.js';
+import { AssayError } from '../../core/kernel/errors.js';
+import { isPromise } from '../../core/kernel/thrown.js';
 import { Owner } from '../stray-errors.js';
 import type { World } from './world.js';
 

@@ -1,6 +1,6 @@
-import type { CheckResult } from '../../contracts/checker.js';
-import { REAL_TIMERS } from '../../contracts/protocol.js';
-import type { NodeId } from '../../kernel/ids.js';
+import type { CheckResult } from '../../core/contracts/checker.js';
+import { REAL_TIMERS } from '../../core/contracts/protocol.js';
+import type { NodeId } from '../../core/kernel/ids.js';
 
 /** Warns of hosted protocols that set Node's timers, most often in a library that they wrap. */
 export function realTimersCheck(nodes: ReadonlySet<NodeId>): CheckResult[] {
@@ -8,6 +8,6 @@ export function realTimersCheck(nodes: ReadonlySet<NodeId>): CheckResult[] {
   const summary =
     `The protocol of ${[...nodes].sort().join(', ')} called setTimeout or setInterval. These wait in real time, so in the ` +
     'simulator they fire too late or never. Run such code as a guest, whose timers are simulated: a node of kind ' +
-    "'guest', or `assay run maelstrom --bin node.js --backend sim` (src/guests/script/README.md).";
+    "'guest', or `assay run maelstrom --bin node.js --backend sim` (src/backends/sim/guests/script/README.md).";
   return [{ checker: REAL_TIMERS, verdict: 'valid', caveat: 'warning', summary, anomalies: [], facts: {} }];
 }

@@ -1,7 +1,7 @@
-import type { NodeId } from '../../kernel/ids.js';
-import type { Random } from '../../kernel/random.js';
-import { formatDuration, type Micros, usFromMs } from '../../kernel/units.js';
-import type { Reply, Request, Requests } from '../../ports/requests.js';
+import type { NodeId } from '../../core/kernel/ids.js';
+import type { Random } from '../../core/kernel/random.js';
+import { formatDuration, type Micros, usFromMs } from '../../core/kernel/units.js';
+import type { Reply, Request, Requests } from '../../core/ports/requests.js';
 import type { TimedEvent } from '../network/event-queue.js';
 import { LateRequests } from '../network/late-requests.js';
 import type { Connection, SimNode } from './node.js';

@@ -1,7 +1,7 @@
-import type { BuiltInStep, TraceEvent, TraceStep } from '../../history/trace.js';
-import { eventOfStep } from '../../history/trace-codec.js';
-import type { NodeId } from '../../kernel/ids.js';
-import type { Micros } from '../../kernel/units.js';
+import type { BuiltInStep, TraceEvent, TraceStep } from '../../core/history/trace.js';
+import { eventOfStep } from '../../core/history/trace-codec.js';
+import type { NodeId } from '../../core/kernel/ids.js';
+import type { Micros } from '../../core/kernel/units.js';
 
 /**
  * A node's step as an event of the run: `{ kind: 'trace', timeUs, node, ...step }`. Frequent steps are copied field by

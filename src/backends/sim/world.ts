@@ -1,5 +1,5 @@
-import { AssayError } from '../../kernel/errors.js';
-import type { Micros } from '../../kernel/units.js';
+import { AssayError } from '../../core/kernel/errors.js';
+import type { Micros } from '../../core/kernel/units.js';
 import { EventQueue, type Scheduler, type TimedEvent } from '../network/event-queue.js';
 
 /**

@@ -1,13 +1,13 @@
-import { type Catalogue, find } from '../../catalogue/catalogue.js';
-import { parseOptions } from '../../catalogue/parse-options.js';
-import { isLeaderless, planRun } from '../../run/plan-run.js';
-import { ownFlagName } from '../../run/replay-command.js';
-import { type Calibration, calibrationText } from '../../store/calibration.js';
-import type { CampaignRecord } from '../../store/campaign-record.js';
-import type { RunOptions } from '../../store/run-record.js';
+import { type Calibration, calibrationText } from '../../results/store/calibration.js';
+import type { CampaignRecord } from '../../results/store/campaign-record.js';
+import type { RunOptions } from '../../results/store/run-record.js';
+import { type Catalogue, find } from '../../run/catalogue/catalogue.js';
+import { parseOptions } from '../../run/catalogue/parse-options.js';
+import { isLeaderless, planRun } from '../../run/plan/plan-run.js';
+import { ownFlagName } from '../../run/record/replay-command.js';
 import type { RunRequest } from '../run-request.js';
 import type { RunSummary } from '../run-summary.js';
-import { isBuiltIn } from '../strategies/random/fault-meetings.js';
+import { isBuiltIn } from '../strategies/hunt/fault-meetings.js';
 import { paceOf } from './pace.js';
 
 /** More than most servers take from ten clients. */

@@ -1,6 +1,6 @@
-import { RUN_DEFAULTS } from '../../run/defaults.js';
-import type { Calibration } from '../../store/calibration.js';
-import { type Bounds, within } from '../strategies/random/option-space.js';
+import type { Calibration } from '../../results/store/calibration.js';
+import { RUN_DEFAULTS } from '../../run/plan/defaults.js';
+import { type Bounds, within } from '../strategies/hunt/option-space.js';
 
 /** How long clients wait for a new leader if elections take 500 to 1000 ms, for which directed schedules are written. */
 export const WRITTEN_FOR_MS = 700;

@@ -1,6 +1,6 @@
-import { BrokenInvariant } from '../../kernel/errors.js';
-import type { CampaignRecord } from '../../store/campaign-record.js';
-import type { CampaignEnvironment } from '../campaign.js';
+import { BrokenInvariant } from '../../core/kernel/errors.js';
+import type { CampaignRecord } from '../../results/store/campaign-record.js';
+import type { CampaignEnvironment } from '../environment.js';
 import type { RunRequest } from '../run-request.js';
 import { isInterrupted, isRepeatedByResume, type RunSummary } from '../run-summary.js';
 import type { Ledger } from './ledger.js';

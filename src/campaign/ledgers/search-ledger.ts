@@ -1,20 +1,21 @@
-import { hasGuests, traitsOf } from '../../catalogue/catalogue.js';
-import { messageOf } from '../../kernel/errors.js';
-import { DETERMINISM } from '../../run/determinism.js';
-import type { Headroom } from '../../run/headroom.js';
-import { replayFileCommand } from '../../run/replay-command.js';
-import { shrinkFailure } from '../../shrink/shrink-failure.js';
-import { type CampaignRecord, type FoundFailure, storedRunsOf } from '../../store/campaign-record.js';
-import { deleteResult } from '../../store/clean-results.js';
-import type { RunFolder } from '../../store/results.js';
-import { type RunRecord, sequencesIn } from '../../store/run-record.js';
-import { scheduleText } from '../../store/schedule-file.js';
-import { mayRepeat } from '../../verdict/doubt.js';
-import { type Failure, failureOf, nameOf, sameFailure } from '../../verdict/failure.js';
-import { countOf, runsIn, sumOf } from '../../verdict/tally.js';
-import type { CampaignEnvironment } from '../campaign.js';
-import { type RunRequest, withoutTraceCheckers } from '../run-request.js';
+import { messageOf } from '../../core/kernel/errors.js';
+import { type CampaignRecord, type FoundFailure, storedRunsOf } from '../../results/store/campaign-record.js';
+import { deleteResult } from '../../results/store/clean-results.js';
+import type { RunFolder } from '../../results/store/results.js';
+import { type RunRecord, sequencesIn } from '../../results/store/run-record.js';
+import { scheduleText } from '../../results/store/schedule-file.js';
+import { mayRepeat } from '../../results/verdict/doubt.js';
+import { type Failure, failureOf, nameOf, sameFailure } from '../../results/verdict/failure.js';
+import { countOf, runsIn, sumOf } from '../../results/verdict/tally.js';
+import { hasGuests, traitsOf } from '../../run/catalogue/catalogue.js';
+import { DETERMINISM } from '../../run/judge/determinism.js';
+import type { Headroom } from '../../run/machine/headroom.js';
+import { replayFileCommand } from '../../run/record/replay-command.js';
+import type { CampaignEnvironment } from '../environment.js';
+import { withoutTraceCheckers } from '../perform-request.js';
+import type { RunRequest } from '../run-request.js';
 import { isInterrupted, type RunSummary, suspicionsOf } from '../run-summary.js';
+import { shrinkFailure } from '../shrink/shrink-failure.js';
 import type { Ledger } from './ledger.js';
 
 /** A hunt's later failures are mostly consequences of the first ones. So only this many are shrunk, and get a story. */

@@ -1,8 +1,8 @@
-import type { RunEvent } from '../../history/events.js';
-import type { NodeId } from '../../kernel/ids.js';
-import type { Micros } from '../../kernel/units.js';
-import type { Link } from '../../ports/faults.js';
-import { kindOfLine, kindOfMessage, kindOfStep } from '../../run/guest-signs.js';
+import type { RunEvent } from '../../core/history/events.js';
+import { kindOfLine, kindOfMessage, kindOfStep } from '../../core/history/signs.js';
+import type { NodeId } from '../../core/kernel/ids.js';
+import type { Micros } from '../../core/kernel/units.js';
+import type { Link } from '../../core/ports/faults.js';
 
 /** A guest that logs random words would make every run look new. */
 const MOST_KINDS_OF_LINES = 100;

@@ -1,27 +1,17 @@
-import type { RunEvent } from '../../history/events.js';
-import { nodeChangeOf } from '../../history/protocols.js';
-import { nameInGroup } from '../../history/trace-vocabulary.js';
-import type { NodeId } from '../../kernel/ids.js';
-import { runNodes } from '../../kernel/ids.js';
-import type { Micros } from '../../kernel/units.js';
-import { usFromMs } from '../../kernel/units.js';
-import type { Link } from '../../ports/faults.js';
-import { kindOfStep } from '../../run/guest-signs.js';
-import { messageType } from '../../run/message-type.js';
-import { findingsOf, provenAtUs } from '../../verdict/findings.js';
-import type { Observer, RunRequest } from '../run-request.js';
-
-/** A point of a run at which a fault may matter: a node takes a step, uses its disk, or sends a message. */
-export interface Moment {
-  /** Time since the start of the load. */
-  readonly atUs: Micros;
-  readonly node: NodeId;
-  /** The name of the step, or the type of the message. */
-  readonly name: string;
-  /** Receiver of the message. Undefined for a step. */
-  readonly to?: NodeId | undefined;
-  readonly isLeader: boolean;
-}
+import type { RunEvent } from '../../core/history/events.js';
+import { messageType } from '../../core/history/message-type.js';
+import { nodeChangeOf } from '../../core/history/protocols.js';
+import { kindOfStep } from '../../core/history/signs.js';
+import { nameInGroup } from '../../core/history/trace-vocabulary.js';
+import type { NodeId } from '../../core/kernel/ids.js';
+import { runNodes } from '../../core/kernel/ids.js';
+import type { Micros } from '../../core/kernel/units.js';
+import { usFromMs } from '../../core/kernel/units.js';
+import type { Link } from '../../core/ports/faults.js';
+import { findingsOf, provenAtUs } from '../../results/verdict/findings.js';
+import type { RunRequest } from '../run-request.js';
+import type { Moment } from './moment.js';
+import type { Observer } from './observer.js';
 
 /** Name of the moment at which a node broke a rule. */
 export const VIOLATION = 'violation';

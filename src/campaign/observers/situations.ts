@@ -1,10 +1,11 @@
-import { type Catalogue, hasGuests } from '../../catalogue/catalogue.js';
-import { kindOfLine } from '../../run/guest-signs.js';
-import { joinListeners, type Listeners } from '../../run/listeners.js';
-import { MessageOrders } from '../../run/message-orders.js';
-import type { RunRecord } from '../../store/run-record.js';
-import type { Observer, RunRequest } from '../run-request.js';
+import { kindOfLine } from '../../core/history/signs.js';
+import type { RunRecord } from '../../results/store/run-record.js';
+import { type Catalogue, hasGuests } from '../../run/catalogue/catalogue.js';
+import { MessageOrders } from '../../run/faults/message-orders.js';
+import { joinListeners, type Listeners } from '../../run/record/listeners.js';
+import type { RunRequest } from '../run-request.js';
 import { GuestSituations } from './guest-situations.js';
+import type { Observer } from './observer.js';
 
 /** Collects the actions, outcomes of guards and states that a run reaches, each with a magnitude: `state split vote ×4`. */
 export function situationsObserver({ options, traces = true }: RunRequest, catalogue: Catalogue): Observer {

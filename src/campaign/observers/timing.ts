@@ -1,11 +1,11 @@
-import type { CompletionEvent, ProcessId, RunEvent } from '../../history/events.js';
-import type { NodeId } from '../../kernel/ids.js';
-import { type Micros, msFromUs } from '../../kernel/units.js';
-import type { Fault } from '../../ports/faults.js';
-import { onlyReads } from '../../run/only-reads.js';
-import type { Calibration } from '../../store/calibration.js';
-import type { Timing } from '../../store/strategy-states.js';
-import type { Observer } from '../run-request.js';
+import type { CompletionEvent, ProcessId, RunEvent } from '../../core/history/events.js';
+import type { NodeId } from '../../core/kernel/ids.js';
+import { type Micros, msFromUs } from '../../core/kernel/units.js';
+import type { Fault } from '../../core/ports/faults.js';
+import type { Calibration } from '../../results/store/calibration.js';
+import type { Timing } from '../../results/store/strategy-states.js';
+import { onlyReads } from '../../run/plan/only-reads.js';
+import type { Observer } from './observer.js';
 
 /** Time after the first success in which connections are made and code is compiled. */
 const WARM_UP_US = 500_000;

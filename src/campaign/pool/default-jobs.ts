@@ -1,5 +1,5 @@
 import { availableParallelism } from 'node:os';
-import { usableBytes } from '../../run/headroom.js';
+import { usableBytes } from '../../run/machine/headroom.js';
 
 /** Memory for a thread with a long simulated run and its report. */
 const BYTES_PER_JOB = 768 * 2 ** 20;

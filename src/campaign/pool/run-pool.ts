@@ -1,14 +1,15 @@
 import { MessageChannel } from 'node:worker_threads';
 import { Piscina } from 'piscina';
 import type { Sharing } from '../../backends/cluster.js';
-import { pluginFilesOf, traitsOf } from '../../catalogue/catalogue.js';
-import { asPluginError, withPluginStack } from '../../catalogue/plugin-stack.js';
-import { mostlyWaits } from '../../contracts/traits.js';
-import { AssayError, messageOf } from '../../kernel/errors.js';
-import { Headroom, OF_SERVERS } from '../../run/headroom.js';
-import type { Progress } from '../../run/progress.js';
-import { replayCommand } from '../../run/replay-command.js';
-import { performRequest, type RequestEnvironment, type RunRequest } from '../run-request.js';
+import { mostlyWaits } from '../../core/contracts/traits.js';
+import { AssayError, messageOf } from '../../core/kernel/errors.js';
+import { pluginFilesOf, traitsOf } from '../../run/catalogue/catalogue.js';
+import { asPluginError, withPluginStack } from '../../run/catalogue/plugin-stack.js';
+import { Headroom, OF_SERVERS } from '../../run/machine/headroom.js';
+import type { Progress } from '../../run/record/progress.js';
+import { replayCommand } from '../../run/record/replay-command.js';
+import { performRequest, type RequestEnvironment } from '../perform-request.js';
+import type { RunRequest } from '../run-request.js';
 import { notPerformed, type RunSummary } from '../run-summary.js';
 import type { Job } from './run-worker.js';
 

@@ -1,8 +1,9 @@
 import type { MessagePort } from 'node:worker_threads';
-import { type Catalogue, loadPluginFiles, type PluginFiles } from '../../catalogue/catalogue.js';
-import { AssayError } from '../../kernel/errors.js';
-import { ResultsStore } from '../../store/results.js';
-import { performRequest, type RunRequest } from '../run-request.js';
+import { AssayError } from '../../core/kernel/errors.js';
+import { ResultsStore } from '../../results/store/results.js';
+import { type Catalogue, loadPluginFiles, type PluginFiles } from '../../run/catalogue/catalogue.js';
+import { performRequest } from '../perform-request.js';
+import type { RunRequest } from '../run-request.js';
 import type { RunSummary } from '../run-summary.js';
 
 export interface Job {

@@ -1,6 +1,6 @@
-import type { FaultEvent, Phase, RunEvent } from '../../history/events.js';
-import { type Micros, showTime } from '../../kernel/units.js';
-import { nodesOf } from '../../ports/faults.js';
+import type { FaultEvent, Phase, RunEvent } from '../../core/history/events.js';
+import { type Micros, showTime } from '../../core/kernel/units.js';
+import { nodesOf } from '../../core/ports/faults.js';
 import { LeaderChanges } from '../evidence/leader-changes.js';
 
 /**

@@ -1,4 +1,4 @@
-import { type Micros, usFromMs } from '../../kernel/units.js';
+import { type Micros, usFromMs } from '../../core/kernel/units.js';
 
 /** How much faster a node's clock may run than the harness's: 1 in 1000, many times what quartz clocks drift. */
 const CLOCK_DRIFT = 0.001;

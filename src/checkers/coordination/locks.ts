@@ -1,9 +1,9 @@
 import { z } from 'zod';
-import type { Anomaly, Checker, CheckResult } from '../../contracts/checker.js';
-import type { InvokeEvent, RunEvent, Value } from '../../history/events.js';
-import { type PairedOperation, Pairing } from '../../history/pairing.js';
-import { count } from '../../kernel/count.js';
-import { formatDuration, type Micros, showTime, usFromMs } from '../../kernel/units.js';
+import type { Anomaly, Checker, CheckResult } from '../../core/contracts/checker.js';
+import type { InvokeEvent, RunEvent, Value } from '../../core/history/events.js';
+import { type PairedOperation, Pairing } from '../../core/history/pairing.js';
+import { count } from '../../core/kernel/count.js';
+import { formatDuration, type Micros, showTime, usFromMs } from '../../core/kernel/units.js';
 import { livesUntil } from './lease.js';
 import { isOperation, type Step, storyOf } from './story.js';
 

@@ -1,7 +1,7 @@
-import type { Anomaly } from '../../contracts/checker.js';
-import type { OperationEvent, RunEvent } from '../../history/events.js';
-import type { PairedOperation } from '../../history/pairing.js';
-import { showTime } from '../../kernel/units.js';
+import type { Anomaly } from '../../core/contracts/checker.js';
+import type { OperationEvent, RunEvent } from '../../core/history/events.js';
+import type { PairedOperation } from '../../core/history/pairing.js';
+import { showTime } from '../../core/kernel/units.js';
 
 /** A completed operation, with what it did: "registered i7". */
 export interface Step extends Required<PairedOperation> {

@@ -1,10 +1,10 @@
 import { z } from 'zod';
-import type { Anomaly, Checker, CheckResult } from '../../contracts/checker.js';
-import type { InvokeEvent, Phase, RunEvent } from '../../history/events.js';
-import { type PairedOperation, Pairing } from '../../history/pairing.js';
-import { firstAt } from '../../kernel/binary-search.js';
-import { count } from '../../kernel/count.js';
-import { showTime } from '../../kernel/units.js';
+import type { Anomaly, Checker, CheckResult } from '../../core/contracts/checker.js';
+import type { InvokeEvent, Phase, RunEvent } from '../../core/history/events.js';
+import { type PairedOperation, Pairing } from '../../core/history/pairing.js';
+import { firstAt } from '../../core/kernel/binary-search.js';
+import { count } from '../../core/kernel/count.js';
+import { showTime } from '../../core/kernel/units.js';
 import { isOperation, type Step, storyOf } from './story.js';
 
 const MAX_ANOMALIES = 3;

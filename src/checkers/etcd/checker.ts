@@ -1,9 +1,9 @@
-import type { CheckResult } from '../../contracts/checker.js';
-import type { OperationEvent, RunEvent } from '../../history/events.js';
-import { count, enumerated } from '../../kernel/count.js';
-import { Deadline } from '../../linearizability-checker/budget/deadline.js';
+import type { CheckResult } from '../../core/contracts/checker.js';
+import type { OperationEvent, RunEvent } from '../../core/history/events.js';
+import { count, enumerated } from '../../core/kernel/count.js';
 import { detailsOf, type LinearizabilityChecker, type LinearizabilityDetails } from '../linearizability/details.js';
 import { limitReached } from '../linearizability/limits.js';
+import { Deadline } from '../linearizability-checker/budget/deadline.js';
 import { describe } from '../models/etcd-words.js';
 import { type Contradiction, contradictionOf, type EtcdOperation, isDelivery } from './contradiction.js';
 import { type Decision, decide, type EtcdHistory } from './decide.js';

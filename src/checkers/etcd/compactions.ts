@@ -1,4 +1,4 @@
-import { firstAt } from '../../kernel/binary-search.js';
+import { firstAt } from '../../core/kernel/binary-search.js';
 import { Contradiction, type EtcdOperation, who } from './contradiction.js';
 import type { RevisionOrder } from './revision-order.js';
 

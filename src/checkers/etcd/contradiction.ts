@@ -1,5 +1,5 @@
-import type { Anomaly } from '../../contracts/checker.js';
-import { type Micros, showTime } from '../../kernel/units.js';
+import type { Anomaly } from '../../core/contracts/checker.js';
+import { type Micros, showTime } from '../../core/kernel/units.js';
 import type { ClientOperation } from '../linearizability/client-operation.js';
 import { interval } from '../linearizability/stories/shared-sentences.js';
 import type { EtcdRequest, EtcdResponse } from '../models/etcd-requests.js';

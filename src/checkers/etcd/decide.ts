@@ -1,5 +1,5 @@
-import type { Deadline } from '../../linearizability-checker/budget/deadline.js';
-import { OutOfBudget } from '../../linearizability-checker/budget/out-of-budget.js';
+import type { Deadline } from '../linearizability-checker/budget/deadline.js';
+import { OutOfBudget } from '../linearizability-checker/budget/out-of-budget.js';
 import { checkCompactions, type Refusal } from './compactions.js';
 import { Contradiction, type EtcdOperation } from './contradiction.js';
 import { Facts } from './facts.js';

@@ -1,4 +1,4 @@
-import { firstAt } from '../../kernel/binary-search.js';
+import { firstAt } from '../../core/kernel/binary-search.js';
 import {
   type EtcdFound,
   type EtcdRange,

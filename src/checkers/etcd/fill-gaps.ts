@@ -1,4 +1,4 @@
-import { Random } from '../../kernel/random.js';
+import { Random } from '../../core/kernel/random.js';
 import { describe } from '../models/etcd-words.js';
 import { Contradiction, type EtcdOperation, who } from './contradiction.js';
 import { type Filler, type Gap, type Known, type Pool, unfilled } from './gaps.js';

@@ -1,4 +1,4 @@
-import type { Pulse } from '../../linearizability-checker/budget/deadline.js';
+import type { Pulse } from '../linearizability-checker/budget/deadline.js';
 import type { EtcdCondition } from '../models/etcd-requests.js';
 import { Contradiction, type EtcdOperation } from './contradiction.js';
 import { type Change, changeText, type Facts, saw } from './facts.js';

@@ -1,4 +1,4 @@
-import { firstAt } from '../../kernel/binary-search.js';
+import { firstAt } from '../../core/kernel/binary-search.js';
 import type { EtcdCondition } from '../models/etcd-requests.js';
 import { Contradiction, isDelivery, type Witness, who } from './contradiction.js';
 import { type Change, type Presence, saw } from './facts.js';

@@ -1,4 +1,4 @@
-import { firstAt } from '../../kernel/binary-search.js';
+import { firstAt } from '../../core/kernel/binary-search.js';
 import type { EtcdState } from '../models/etcd-store.js';
 import type { Filler, Gap, HiddenWrite, Known, Pool } from './gaps.js';
 import type { Cost, KeyCourse, Opening } from './key-course.js';

@@ -1,4 +1,4 @@
-import { count, grouped } from '../../kernel/count.js';
+import { count, grouped } from '../../core/kernel/count.js';
 import { mayChange } from '../models/etcd-store.js';
 import type { EtcdOperation } from './contradiction.js';
 import type { Watch } from './watch-records.js';

@@ -1,6 +1,6 @@
-import type { OperationEvent } from '../../history/events.js';
-import { refusalIn } from '../../history/importers/etcd-operations.js';
-import { type PairedOperation, Pairing } from '../../history/pairing.js';
+import type { OperationEvent } from '../../core/history/events.js';
+import { type PairedOperation, Pairing } from '../../core/history/pairing.js';
+import { refusalIn } from '../importers/etcd-operations.js';
 import { type EtcdRequest, readRequest, readResponse } from '../models/etcd-requests.js';
 import { unreadable } from '../models/event-pairs.js';
 import type { Refusal } from './compactions.js';

@@ -1,4 +1,4 @@
-import { firstAt } from '../../kernel/binary-search.js';
+import { firstAt } from '../../core/kernel/binary-search.js';
 import type { EtcdStep } from '../models/etcd-requests.js';
 import { mayChange } from '../models/etcd-store.js';
 import { Contradiction, type EtcdOperation, who } from './contradiction.js';

@@ -1,6 +1,6 @@
-import type { Value } from '../../history/events.js';
-import type { PairedOperation } from '../../history/pairing.js';
-import type { Micros } from '../../kernel/units.js';
+import type { Value } from '../../core/history/events.js';
+import type { PairedOperation } from '../../core/history/pairing.js';
+import type { Micros } from '../../core/kernel/units.js';
 import {
   type EtcdFound,
   fields,

@@ -1,5 +1,5 @@
-import type { CheckResult } from '../../contracts/checker.js';
-import { count, enumerated } from '../../kernel/count.js';
+import type { CheckResult } from '../../core/contracts/checker.js';
+import { count, enumerated } from '../../core/kernel/count.js';
 import { limitReached } from '../linearizability/limits.js';
 import type { Contradiction } from './contradiction.js';
 import type { Decision } from './decide.js';

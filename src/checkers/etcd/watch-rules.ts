@@ -1,4 +1,4 @@
-import { firstAt } from '../../kernel/binary-search.js';
+import { firstAt } from '../../core/kernel/binary-search.js';
 import { includes } from '../models/etcd-requests.js';
 import { Contradiction, contradictionOf, type Delivery } from './contradiction.js';
 import { byRevision, changeText, type Facts } from './facts.js';

@@ -1,5 +1,5 @@
-import type { StatusEvent } from '../../history/events.js';
-import type { NodeId } from '../../kernel/ids.js';
+import type { StatusEvent } from '../../core/history/events.js';
+import type { NodeId } from '../../core/kernel/ids.js';
 
 /**
  * Counts how often an enabled mutant (a known bug) took effect. Nodes report the count in their status and restart at 0

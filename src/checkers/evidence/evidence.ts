@@ -1,9 +1,9 @@
-import type { Checker, CheckResult, DoubtReason } from '../../contracts/checker.js';
-import { LEADER_WORDS, type NodeWords } from '../../contracts/node-words.js';
-import type { FaultEvent, RunEvent } from '../../history/events.js';
-import { count, enumerated, grouped } from '../../kernel/count.js';
-import { showTime } from '../../kernel/units.js';
-import type { FaultKind } from '../../ports/faults.js';
+import type { Checker, CheckResult, DoubtReason } from '../../core/contracts/checker.js';
+import { LEADER_WORDS, type NodeWords } from '../../core/contracts/node-words.js';
+import type { FaultEvent, RunEvent } from '../../core/history/events.js';
+import { count, enumerated, grouped } from '../../core/kernel/count.js';
+import { showTime } from '../../core/kernel/units.js';
+import type { FaultKind } from '../../core/ports/faults.js';
 import { RunCounts } from './run-counts.js';
 
 export const EVIDENCE = 'evidence';

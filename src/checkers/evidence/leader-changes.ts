@@ -1,4 +1,4 @@
-import type { Phase, StatusEvent } from '../../history/events.js';
+import type { Phase, StatusEvent } from '../../core/history/events.js';
 
 /**
  * Counts leader changes from the status that nodes report. A new term with a leader is a change even if the same node

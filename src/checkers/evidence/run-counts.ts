@@ -1,6 +1,6 @@
-import type { FaultEvent, Phase, RunEvent } from '../../history/events.js';
-import { Traitors } from '../../history/traitors.js';
-import type { FaultKind } from '../../ports/faults.js';
+import type { FaultEvent, Phase, RunEvent } from '../../core/history/events.js';
+import { Traitors } from '../../core/history/traitors.js';
+import type { FaultKind } from '../../core/ports/faults.js';
 import { BugEffects } from './bug-effects.js';
 import { LeaderChanges } from './leader-changes.js';
 

@@ -1,4 +1,4 @@
-import type { Checker, CheckResult } from '../../contracts/checker.js';
+import type { Checker, CheckResult } from '../../core/contracts/checker.js';
 import { stepsOf } from './steps.js';
 
 /**

@@ -1,6 +1,6 @@
-import { count } from '../../kernel/count.js';
-import { AssayError } from '../../kernel/errors.js';
-import type { Balances } from '../../linearizability-checker/index.js';
+import { count } from '../../core/kernel/count.js';
+import { AssayError } from '../../core/kernel/errors.js';
+import type { Balances } from '../linearizability-checker/index.js';
 import { balancesOf } from '../models/bank-operations.js';
 import { unreadable } from '../models/event-pairs.js';
 import { anomaly, type CheckGuarantee, idle, type KeyResult, nameOf, type Operation, showShort } from './operation.js';

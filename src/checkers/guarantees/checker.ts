@@ -1,7 +1,7 @@
-import { type Checker, type CheckResult, worstVerdict } from '../../contracts/checker.js';
-import type { OperationEvent, RunEvent, Value } from '../../history/events.js';
-import { type PairedOperation, Pairing } from '../../history/pairing.js';
-import { count } from '../../kernel/count.js';
+import { type Checker, type CheckResult, worstVerdict } from '../../core/contracts/checker.js';
+import type { OperationEvent, RunEvent, Value } from '../../core/history/events.js';
+import { type PairedOperation, Pairing } from '../../core/history/pairing.js';
+import { count } from '../../core/kernel/count.js';
 import { unknownOperation } from '../models/event-pairs.js';
 import { AnsweredSteps } from '../transactions/answered-steps.js';
 import { GUARANTEES, type GuaranteeKind, type GuaranteeName } from './catalogue.js';

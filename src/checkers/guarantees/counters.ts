@@ -1,6 +1,6 @@
-import { firstAt } from '../../kernel/binary-search.js';
-import { count } from '../../kernel/count.js';
-import { AssayError } from '../../kernel/errors.js';
+import { firstAt } from '../../core/kernel/binary-search.js';
+import { count } from '../../core/kernel/count.js';
+import { AssayError } from '../../core/kernel/errors.js';
 import { unreadable } from '../models/event-pairs.js';
 import {
   anomaly,

@@ -1,5 +1,5 @@
-import type { Checker } from '../../contracts/checker.js';
-import type { InvokeEvent, ProcessId, RunEvent } from '../../history/events.js';
+import type { Checker } from '../../core/contracts/checker.js';
+import type { InvokeEvent, ProcessId, RunEvent } from '../../core/history/events.js';
 import { guarantee } from './checker.js';
 
 /**

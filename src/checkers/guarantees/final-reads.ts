@@ -1,4 +1,4 @@
-import { count } from '../../kernel/count.js';
+import { count } from '../../core/kernel/count.js';
 import { additionsOf, checkAnySums, initialSum, sumsRead } from './counters.js';
 import {
   anomaly,

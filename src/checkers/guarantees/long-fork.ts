@@ -1,5 +1,5 @@
-import type { Value } from '../../history/events.js';
-import { count } from '../../kernel/count.js';
+import type { Value } from '../../core/history/events.js';
+import { count } from '../../core/kernel/count.js';
 import { unreadable } from '../models/event-pairs.js';
 import { initialOf } from '../transactions/initial-value.js';
 import { anomaly, type CheckGuarantee, idle, type KeyResult, type Operation, showShort, tooFew } from './operation.js';

@@ -1,8 +1,8 @@
-import type { Anomaly, Checker } from '../../contracts/checker.js';
-import type { CompletionEvent, InvokeEvent, ProcessId, Value } from '../../history/events.js';
-import { canonicalJson } from '../../kernel/canonical-json.js';
-import { count, grouped } from '../../kernel/count.js';
-import { showTime } from '../../kernel/units.js';
+import type { Anomaly, Checker } from '../../core/contracts/checker.js';
+import type { CompletionEvent, InvokeEvent, ProcessId, Value } from '../../core/history/events.js';
+import { canonicalJson } from '../../core/kernel/canonical-json.js';
+import { count, grouped } from '../../core/kernel/count.js';
+import { showTime } from '../../core/kernel/units.js';
 
 /** Maximum number of elements to list for each node. */
 const MAX_LISTED = 10;

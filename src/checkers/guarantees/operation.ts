@@ -1,7 +1,7 @@
-import type { Anomaly, Verdict } from '../../contracts/checker.js';
-import type { Value } from '../../history/events.js';
-import type { PairedOperation } from '../../history/pairing.js';
-import { type Micros, showTime } from '../../kernel/units.js';
+import type { Anomaly, Verdict } from '../../core/contracts/checker.js';
+import type { Value } from '../../core/history/events.js';
+import type { PairedOperation } from '../../core/history/pairing.js';
+import { type Micros, showTime } from '../../core/kernel/units.js';
 import { argumentOf, isFinalRead } from '../models/event-pairs.js';
 
 /** An invocation and its completion. */

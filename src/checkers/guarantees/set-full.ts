@@ -1,6 +1,6 @@
-import type { Value } from '../../history/events.js';
-import { canonicalJson } from '../../kernel/canonical-json.js';
-import { count } from '../../kernel/count.js';
+import type { Value } from '../../core/history/events.js';
+import { canonicalJson } from '../../core/kernel/canonical-json.js';
+import { count } from '../../core/kernel/count.js';
 import { elementsIn } from '../models/event-pairs.js';
 import { anomaly, type CheckGuarantee, idle, nameOf, type Operation, returnOf, showShort } from './operation.js';
 

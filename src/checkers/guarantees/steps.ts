@@ -1,5 +1,5 @@
-import type { Operation as Invoked, Value } from '../../history/events.js';
-import type { PairedOperation } from '../../history/pairing.js';
+import type { Operation as Invoked, Value } from '../../core/history/events.js';
+import type { PairedOperation } from '../../core/history/pairing.js';
 import { type Operation, operationOf } from './operation.js';
 
 /** One access to one key, with the names that single operations have: `read`, `write`, `append`. */

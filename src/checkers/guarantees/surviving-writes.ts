@@ -1,6 +1,6 @@
-import type { Anomaly, Checker } from '../../contracts/checker.js';
-import type { CompletionEvent, InvokeEvent, ProcessId } from '../../history/events.js';
-import { count } from '../../kernel/count.js';
+import type { Anomaly, Checker } from '../../core/contracts/checker.js';
+import type { CompletionEvent, InvokeEvent, ProcessId } from '../../core/history/events.js';
+import { count } from '../../core/kernel/count.js';
 import { anomaly, operationOf } from './operation.js';
 import { stepsOf } from './steps.js';
 

@@ -1,6 +1,6 @@
-import type { Checker, CheckResult } from '../../contracts/checker.js';
-import type { RunEvent } from '../../history/events.js';
-import { FINAL_READ } from '../../history/importers/dialects.js';
+import type { Checker, CheckResult } from '../../core/contracts/checker.js';
+import type { RunEvent } from '../../core/history/events.js';
+import { FINAL_READ } from '../importers/dialects.js';
 import type { LinearizabilityDetails } from '../linearizability/details.js';
 import { isFinalRead } from '../models/event-pairs.js';
 

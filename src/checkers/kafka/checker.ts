@@ -1,8 +1,8 @@
-import type { Checker, CheckResult } from '../../contracts/checker.js';
-import type { RunEvent } from '../../history/events.js';
-import { Pairing } from '../../history/pairing.js';
-import { count, grouped } from '../../kernel/count.js';
-import { showTime } from '../../kernel/units.js';
+import type { Checker, CheckResult } from '../../core/contracts/checker.js';
+import type { RunEvent } from '../../core/history/events.js';
+import { Pairing } from '../../core/history/pairing.js';
+import { count, grouped } from '../../core/kernel/count.js';
+import { showTime } from '../../core/kernel/units.js';
 import { showShort } from '../guarantees/operation.js';
 import { Observations, type Tally } from './observations.js';
 import { anomalyOf } from './story.js';

@@ -1,7 +1,7 @@
-import type { Value } from '../../history/events.js';
-import type { PairedOperation } from '../../history/pairing.js';
-import { canonicalJson } from '../../kernel/canonical-json.js';
-import type { Micros } from '../../kernel/units.js';
+import type { Value } from '../../core/history/events.js';
+import type { PairedOperation } from '../../core/history/pairing.js';
+import { canonicalJson } from '../../core/kernel/canonical-json.js';
+import type { Micros } from '../../core/kernel/units.js';
 import type { Pair } from './operations.js';
 
 /** The part of an operation that concerns one log. */

@@ -1,7 +1,7 @@
-import type { InvokeEvent, ProcessId } from '../../history/events.js';
-import type { PairedOperation } from '../../history/pairing.js';
-import { canonicalJson } from '../../kernel/canonical-json.js';
-import type { Micros } from '../../kernel/units.js';
+import type { InvokeEvent, ProcessId } from '../../core/history/events.js';
+import type { PairedOperation } from '../../core/history/pairing.js';
+import { canonicalJson } from '../../core/kernel/canonical-json.js';
+import type { Micros } from '../../core/kernel/units.js';
 import { Log, type Poll, type Send } from './log.js';
 import { FINAL_POLL, fieldOf, isSteps, keysIn, offsetsIn, type Polled, returnedBy, sendsOf } from './operations.js';
 

@@ -1,4 +1,4 @@
-import type { InvokeEvent, Value } from '../../history/events.js';
+import type { InvokeEvent, Value } from '../../core/history/events.js';
 import { showShort } from '../guarantees/operation.js';
 import { unreadable } from '../models/event-pairs.js';
 

@@ -1,6 +1,6 @@
-import type { Anomaly } from '../../contracts/checker.js';
-import { count } from '../../kernel/count.js';
-import { showTime } from '../../kernel/units.js';
+import type { Anomaly } from '../../core/contracts/checker.js';
+import { count } from '../../core/kernel/count.js';
+import { showTime } from '../../core/kernel/units.js';
 import { showShort } from '../guarantees/operation.js';
 import type { Step } from './log.js';
 import type { Pair } from './operations.js';

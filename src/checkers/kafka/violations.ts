@@ -1,5 +1,5 @@
-import { firstAt } from '../../kernel/binary-search.js';
-import { type Micros, showTime } from '../../kernel/units.js';
+import { firstAt } from '../../core/kernel/binary-search.js';
+import { type Micros, showTime } from '../../core/kernel/units.js';
 import { showShort } from '../guarantees/operation.js';
 import type { Log, Send, Slot, Step } from './log.js';
 import type { Observations } from './observations.js';

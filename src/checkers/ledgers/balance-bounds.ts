@@ -1,5 +1,5 @@
-import type { Micros } from '../../kernel/units.js';
-import type { Balances } from '../../linearizability-checker/index.js';
+import type { Micros } from '../../core/kernel/units.js';
+import type { Balances } from '../linearizability-checker/index.js';
 
 /** A transfer that did not fail. */
 export interface Transfer {

@@ -1,6 +1,6 @@
-import type { Anomaly, Checker, CheckResult } from '../../contracts/checker.js';
-import type { CompletionEvent, InvokeEvent, ProcessId, RunEvent } from '../../history/events.js';
-import { count } from '../../kernel/count.js';
+import type { Anomaly, Checker, CheckResult } from '../../core/contracts/checker.js';
+import type { CompletionEvent, InvokeEvent, ProcessId, RunEvent } from '../../core/history/events.js';
+import { count } from '../../core/kernel/count.js';
 import { balancesOf, orderOf } from '../models/bank-operations.js';
 import { BalanceBounds, type Certain, type Transfer } from './balance-bounds.js';
 import { findViolation, type ReturnedBalances } from './violations.js';

@@ -1,6 +1,6 @@
-import type { Anomaly } from '../../contracts/checker.js';
-import { type Micros, showTime } from '../../kernel/units.js';
-import type { Balances } from '../../linearizability-checker/index.js';
+import type { Anomaly } from '../../core/contracts/checker.js';
+import { type Micros, showTime } from '../../core/kernel/units.js';
+import type { Balances } from '../linearizability-checker/index.js';
 import { type BalanceBounds, type Bounds, type Certain, type Transfer, totalOf } from './balance-bounds.js';
 
 /** The balances in the result of an operation. A read returns all accounts, a transfer only its two. */

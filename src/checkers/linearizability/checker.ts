@@ -1,10 +1,11 @@
-import type { Anomaly, CheckResult } from '../../contracts/checker.js';
-import type { Consistency } from '../../contracts/consistency.js';
-import type { OperationEvent, RunEvent, Value } from '../../history/events.js';
-import { CAS_MISMATCH, NIL_READ, UNEXPLAINED } from '../../history/importers/dialects.js';
-import { type PairedOperation, Pairing } from '../../history/pairing.js';
-import { count } from '../../kernel/count.js';
-import { showTime } from '../../kernel/units.js';
+import type { Anomaly, CheckResult } from '../../core/contracts/checker.js';
+import type { Consistency } from '../../core/contracts/consistency.js';
+import type { OperationEvent, RunEvent, Value } from '../../core/history/events.js';
+import { type PairedOperation, Pairing } from '../../core/history/pairing.js';
+import { count } from '../../core/kernel/count.js';
+import { showTime } from '../../core/kernel/units.js';
+import { etcdChecker } from '../etcd/checker.js';
+import { CAS_MISMATCH, NIL_READ, UNEXPLAINED } from '../importers/dialects.js';
 import {
   type CheckResult as Checked,
   type CheckOptions,
@@ -15,8 +16,7 @@ import {
   type Scalar,
   type WeakerModelResult,
   weakerModels,
-} from '../../linearizability-checker/index.js';
-import { etcdChecker } from '../etcd/checker.js';
+} from '../linearizability-checker/index.js';
 import { withReadName } from '../models/event-pairs.js';
 import { type Answer, type ObjectModel, type ObjectName, withObjectModel } from '../models/linearizable-objects.js';
 import type { ClientOperation, Ending } from './client-operation.js';

@@ -1,4 +1,4 @@
-import type { Operation } from '../../linearizability-checker/index.js';
+import type { Operation } from '../linearizability-checker/index.js';
 
 /** How an operation ended for its client. `pending`: it had not ended when the history did. */
 export type Ending = 'ok' | 'fail' | 'info' | 'pending';

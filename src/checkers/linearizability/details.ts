@@ -1,5 +1,5 @@
-import type { Checker, CheckResult } from '../../contracts/checker.js';
-import type { WeakerModelResult } from '../../linearizability-checker/index.js';
+import type { Checker, CheckResult } from '../../core/contracts/checker.js';
+import type { WeakerModelResult } from '../linearizability-checker/index.js';
 import type { ClientOperation, Ending } from './client-operation.js';
 import type { LinearizabilityResult } from './result.js';
 

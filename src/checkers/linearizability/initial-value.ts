@@ -1,6 +1,6 @@
-import type { Value } from '../../history/events.js';
-import { check, type Operation } from '../../linearizability-checker/index.js';
+import type { Value } from '../../core/history/events.js';
 import { showValue } from '../formatting.js';
+import { check, type Operation } from '../linearizability-checker/index.js';
 import { type ObjectName, withObjectModel } from '../models/linearizable-objects.js';
 
 /** Objects that can hold a value before any client writes one. */

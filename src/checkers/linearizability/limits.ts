@@ -1,5 +1,5 @@
-import type { CheckResult } from '../../contracts/checker.js';
-import { hostMemory } from '../../linearizability-checker/budget/host-memory.js';
+import type { CheckResult } from '../../core/contracts/checker.js';
+import { hostMemory } from '../linearizability-checker/budget/host-memory.js';
 
 /** Says which limit kept a check from deciding. @param scope what is undecided: "2 of 5 keys" */
 export function limitReached(reason: 'time' | 'memory', scope: string): string {

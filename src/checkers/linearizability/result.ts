@@ -6,7 +6,7 @@ import type {
   Undecided,
   Verdict,
   Violation,
-} from '../../linearizability-checker/index.js';
+} from '../linearizability-checker/index.js';
 
 /** The result for a history, whether it was checked at once or while it was read. */
 export interface LinearizabilityResult<Recorded> {

@@ -3,7 +3,7 @@ import {
   type Model,
   type Operation,
   type StreamHandle,
-} from '../../linearizability-checker/index.js';
+} from '../linearizability-checker/index.js';
 import { type LinearizabilityResult, violationOf } from './result.js';
 import { TimeOrder } from './time-order.js';
 

@@ -1,12 +1,12 @@
-import type { InvokeEvent, Value } from '../../history/events.js';
-import type { PairedOperation } from '../../history/pairing.js';
+import type { InvokeEvent, Value } from '../../core/history/events.js';
+import type { PairedOperation } from '../../core/history/pairing.js';
 import {
   type Balances,
   type BankInput,
   type BankOutput,
   type Operation,
   REFUSALS,
-} from '../../linearizability-checker/index.js';
+} from '../linearizability-checker/index.js';
 import { operationOf, unknownOperation, unreadable } from './event-pairs.js';
 
 /**

@@ -1,4 +1,4 @@
-import type { Value } from '../../history/events.js';
+import type { Value } from '../../core/history/events.js';
 
 /** A value as etcd's robustness tests record it: a short one in full, a longer one as its 32-bit FNV-1a hash. */
 export type StoredValue = string;

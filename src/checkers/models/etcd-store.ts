@@ -1,5 +1,5 @@
-import type { PairedOperation } from '../../history/pairing.js';
-import type { Model, Operation } from '../../linearizability-checker/index.js';
+import type { PairedOperation } from '../../core/history/pairing.js';
+import type { Model, Operation } from '../linearizability-checker/index.js';
 import {
   type EtcdFound,
   type EtcdRange,

@@ -1,11 +1,11 @@
-import type { Value } from '../../history/events.js';
-import { CAS_MISMATCH } from '../../history/importers/dialects.js';
-import type { PairedOperation } from '../../history/pairing.js';
-import { canonicalJson } from '../../kernel/canonical-json.js';
-import { AssayError } from '../../kernel/errors.js';
-import { showTime } from '../../kernel/units.js';
-import type { Operation, Scalar } from '../../linearizability-checker/index.js';
+import type { Value } from '../../core/history/events.js';
+import type { PairedOperation } from '../../core/history/pairing.js';
+import { canonicalJson } from '../../core/kernel/canonical-json.js';
+import { AssayError } from '../../core/kernel/errors.js';
+import { showTime } from '../../core/kernel/units.js';
 import { STRUCTURED } from '../formatting.js';
+import { CAS_MISMATCH } from '../importers/dialects.js';
+import type { Operation, Scalar } from '../linearizability-checker/index.js';
 
 /**
  * Turns an invocation and its completion into an operation of a model. The output is absent if it is unknown, and if the

@@ -1,7 +1,7 @@
-import type { RunEvent, Value } from '../../history/events.js';
-import { FINAL_READ } from '../../history/importers/dialects.js';
+import type { RunEvent, Value } from '../../core/history/events.js';
 import type { GuaranteeName } from '../guarantees/catalogue.js';
 import type { UnstatedGuarantees } from '../guarantees/unstated-guarantee.js';
+import { FINAL_READ } from '../importers/dialects.js';
 import { LOG_FUNCTIONS } from '../kafka/operations.js';
 import type { TransactionModel } from '../transactions/transaction.js';
 import { balancesOf } from './bank-operations.js';

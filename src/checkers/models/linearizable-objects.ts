@@ -1,6 +1,6 @@
-import type { Value } from '../../history/events.js';
-import type { PairedOperation } from '../../history/pairing.js';
-import { AssayError } from '../../kernel/errors.js';
+import type { Value } from '../../core/history/events.js';
+import type { PairedOperation } from '../../core/history/pairing.js';
+import { AssayError } from '../../core/kernel/errors.js';
 import {
   appendList,
   type Balances,
@@ -17,7 +17,7 @@ import {
   set,
   stack,
   unorderedQueue,
-} from '../../linearizability-checker/index.js';
+} from '../linearizability-checker/index.js';
 import { balancesOf, bankOperation } from './bank-operations.js';
 import { etcdStore } from './etcd-store.js';
 import type { Interpretation } from './event-pairs.js';

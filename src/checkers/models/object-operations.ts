@@ -1,5 +1,5 @@
-import type { Value } from '../../history/events.js';
-import type { PairedOperation } from '../../history/pairing.js';
+import type { Value } from '../../core/history/events.js';
+import type { PairedOperation } from '../../core/history/pairing.js';
 import type {
   CounterInput,
   CounterOutput,
@@ -23,7 +23,7 @@ import type {
   SetOutput,
   StackInput,
   StackOutput,
-} from '../../linearizability-checker/index.js';
+} from '../linearizability-checker/index.js';
 import {
   argumentOf,
   elementsIn,

@@ -1,8 +1,8 @@
-import type { CheckResult } from '../../contracts/checker.js';
-import type { CompletionEvent, InvokeEvent, ProcessId, RunEvent, Value } from '../../history/events.js';
-import { canonicalJson } from '../../kernel/canonical-json.js';
-import { count } from '../../kernel/count.js';
-import { showTime } from '../../kernel/units.js';
+import type { CheckResult } from '../../core/contracts/checker.js';
+import type { CompletionEvent, InvokeEvent, ProcessId, RunEvent, Value } from '../../core/history/events.js';
+import { canonicalJson } from '../../core/kernel/canonical-json.js';
+import { count } from '../../core/kernel/count.js';
+import { showTime } from '../../core/kernel/units.js';
 import { showShort } from '../guarantees/operation.js';
 import { argumentOf } from './event-pairs.js';
 

@@ -1,6 +1,6 @@
-import { ISOLATION_LEVELS, type IsolationLevel } from '../../contracts/isolation.js';
-import { Deadline, type Pulse } from '../../linearizability-checker/budget/deadline.js';
-import { inBudget } from '../../linearizability-checker/budget/out-of-budget.js';
+import { ISOLATION_LEVELS, type IsolationLevel } from '../../core/contracts/isolation.js';
+import { Deadline, type Pulse } from '../linearizability-checker/budget/deadline.js';
+import { inBudget } from '../linearizability-checker/budget/out-of-budget.js';
 import { findListAnomalies } from './anomalies/list-reads.js';
 import { findLostUpdates } from './anomalies/lost-updates.js';
 import { findRegisterAnomalies, reportCyclicVersions } from './anomalies/register-reads.js';

@@ -1,9 +1,9 @@
-import type { Anomaly, CheckResult } from '../../contracts/checker.js';
-import type { Value } from '../../history/events.js';
-import type { PairedOperation } from '../../history/pairing.js';
-import { canonicalJson } from '../../kernel/canonical-json.js';
-import { count } from '../../kernel/count.js';
-import { showTime } from '../../kernel/units.js';
+import type { Anomaly, CheckResult } from '../../core/contracts/checker.js';
+import type { Value } from '../../core/history/events.js';
+import type { PairedOperation } from '../../core/history/pairing.js';
+import { canonicalJson } from '../../core/kernel/canonical-json.js';
+import { count } from '../../core/kernel/count.js';
+import { showTime } from '../../core/kernel/units.js';
 import { UnreadableOperation } from '../models/event-pairs.js';
 import type { MicroOperation } from './transaction.js';
 

@@ -1,4 +1,4 @@
-import type { Value } from '../../history/events.js';
+import type { Value } from '../../core/history/events.js';
 import { type AnalysisOptions, analyse, deadlineOf, type TransactionsResult } from './analysis.js';
 import { TransactionLog } from './log/transaction-log.js';
 import type { Transaction, TransactionModel } from './transaction.js';

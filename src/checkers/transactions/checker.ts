@@ -1,7 +1,7 @@
-import type { Anomaly, Checker, CheckResult } from '../../contracts/checker.js';
-import type { RunEvent } from '../../history/events.js';
-import { type PairedOperation, Pairing } from '../../history/pairing.js';
-import { count } from '../../kernel/count.js';
+import type { Anomaly, Checker, CheckResult } from '../../core/contracts/checker.js';
+import type { RunEvent } from '../../core/history/events.js';
+import { type PairedOperation, Pairing } from '../../core/history/pairing.js';
+import { count } from '../../core/kernel/count.js';
 import { moreMemory } from '../linearizability/limits.js';
 import { analyse, type TransactionsResult } from './analysis.js';
 import { AnsweredSteps } from './answered-steps.js';

@@ -1,4 +1,4 @@
-import type { IsolationLevel } from '../../contracts/isolation.js';
+import type { IsolationLevel } from '../../core/contracts/isolation.js';
 import { type AnomalyKind, levelsExcludedBy, severity } from './isolation-levels.js';
 
 /** A behaviour that at least one isolation level forbids, with the transactions that prove it. */

@@ -1,4 +1,4 @@
-export type { IsolationLevel } from '../../contracts/isolation.js';
+export type { IsolationLevel } from '../../core/contracts/isolation.js';
 export { type CheckTransactionsOptions, checkTransactions } from './check.js';
 export { transactions } from './checker.js';
 export type { AnomalyKind } from './isolation-levels.js';

@@ -1,4 +1,4 @@
-import type { Value } from '../../history/events.js';
+import type { Value } from '../../core/history/events.js';
 
 /** What a key holds at first, given the value of every key or a map with the value of each. */
 export function initialOf(initial: Value, key: string): Value {

@@ -1,4 +1,4 @@
-import { ISOLATION_LEVELS, type IsolationLevel } from '../../contracts/isolation.js';
+import { ISOLATION_LEVELS, type IsolationLevel } from '../../core/contracts/isolation.js';
 
 const CYCLES = ['G0', 'G1c', 'G-single', 'G-nonadjacent', 'G2-item'] as const;
 

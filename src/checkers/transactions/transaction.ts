@@ -1,5 +1,5 @@
-import type { ProcessId, Value } from '../../history/events.js';
-import type { Micros } from '../../kernel/units.js';
+import type { ProcessId, Value } from '../../core/history/events.js';
+import type { Micros } from '../../core/kernel/units.js';
 
 /** Whether the keys are lists that grow by appends, or registers that are overwritten. By default, both are null at first. */
 export type TransactionModel = 'list-append' | 'rw-register';

@@ -1,8 +1,8 @@
 import { existsSync, readdirSync, statSync } from 'node:fs';
 import { basename, dirname, relative, resolve } from 'node:path';
 import type { Command } from 'commander';
-import { compileGo } from '../../guests/go/compile.js';
-import { AssayError } from '../../kernel/errors.js';
+import { compileGo } from '../../backends/sim/guests/go/compile.js';
+import { AssayError } from '../../core/kernel/errors.js';
 import type { Session } from '../session.js';
 
 /** Flags of `go build` that Assay sets itself, or with which it writes no module. */

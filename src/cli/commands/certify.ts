@@ -1,20 +1,21 @@
 import type { KeyObject } from 'node:crypto';
 import type { Command } from 'commander';
-import { type CertifyOptions, certify, resumeCampaign } from '../../campaign/strategies/matrix/certify.js';
-import { PROFILES, type ProfileName, varyingBackend } from '../../campaign/strategies/matrix/profiles.js';
-import { type Catalogue, find, originOf } from '../../catalogue/catalogue.js';
-import { didYouMean } from '../../catalogue/did-you-mean.js';
-import { catalogueFor } from '../../catalogue/namesakes.js';
-import { DURATION_HELP } from '../../catalogue/parse-options.js';
-import { nodeTraitsOf, usualBackendsOf } from '../../contracts/node-traits.js';
-import type { System } from '../../contracts/system.js';
-import { AssayError } from '../../kernel/errors.js';
-import { whyNotRunnable } from '../../run/unsupported-faults.js';
-import type { Calibration } from '../../store/calibration.js';
-import { type CampaignRecord, LOAD_OPTIONS, type LoadOption } from '../../store/campaign-record.js';
-import { openCampaign } from '../../store/open-campaign.js';
-import { ResultsStore } from '../../store/results.js';
-import type { ChosenWorkload } from '../../store/strategy-states.js';
+import { certify, resumeCampaign } from '../../campaign/strategies/certify/certify.js';
+import type { CertifyOptions } from '../../campaign/strategies/certify/options.js';
+import { PROFILES, type ProfileName, varyingBackend } from '../../campaign/strategies/certify/profiles.js';
+import { nodeTraitsOf, usualBackendsOf } from '../../core/contracts/node-traits.js';
+import type { System } from '../../core/contracts/system.js';
+import { didYouMean } from '../../core/kernel/did-you-mean.js';
+import { AssayError } from '../../core/kernel/errors.js';
+import type { Calibration } from '../../results/store/calibration.js';
+import { type CampaignRecord, LOAD_OPTIONS, type LoadOption } from '../../results/store/campaign-record.js';
+import { openCampaign } from '../../results/store/open-campaign.js';
+import { ResultsStore } from '../../results/store/results.js';
+import type { ChosenWorkload } from '../../results/store/strategy-states.js';
+import { type Catalogue, find, originOf } from '../../run/catalogue/catalogue.js';
+import { catalogueFor } from '../../run/catalogue/namesakes.js';
+import { DURATION_HELP } from '../../run/catalogue/parse-options.js';
+import { whyNotRunnable } from '../../run/plan/unsupported-faults.js';
 import { calibrationFlag, noteUnusedServerFlags } from '../flags/calibration-flag.js';
 import {
   addCampaignFlags,

@@ -1,15 +1,15 @@
 import { type Command, Option } from 'commander';
-import { didYouMean } from '../../catalogue/did-you-mean.js';
-import { ISOLATION_LEVELS, type IsolationLevel } from '../../contracts/isolation.js';
-import type { Value } from '../../history/events.js';
-import type { DialectOptions } from '../../history/importers/dialects.js';
-import { FORMATS, type HistoryFormat } from '../../history/importers/formats.js';
-import { count } from '../../kernel/count.js';
-import { AssayError } from '../../kernel/errors.js';
-import { notUsed } from '../../kernel/notes.js';
-import { checkFile } from '../../recordings/check-history.js';
-import { MODELS, type ModelName, modelNamed } from '../../recordings/history-models.js';
-import { RUN_DEFAULTS } from '../../run/defaults.js';
+import type { DialectOptions } from '../../checkers/importers/dialects.js';
+import { FORMATS, type HistoryFormat } from '../../checkers/importers/formats.js';
+import { ISOLATION_LEVELS, type IsolationLevel } from '../../core/contracts/isolation.js';
+import type { Value } from '../../core/history/events.js';
+import { count } from '../../core/kernel/count.js';
+import { didYouMean } from '../../core/kernel/did-you-mean.js';
+import { AssayError } from '../../core/kernel/errors.js';
+import { notUsed } from '../../core/kernel/notes.js';
+import { RUN_DEFAULTS } from '../../run/plan/defaults.js';
+import { checkFile } from '../../run/recordings/check-history.js';
+import { MODELS, type ModelName, modelNamed } from '../../run/recordings/history-models.js';
 import { exitCodeOfRun } from '../exit-codes.js';
 import { filesOrRuns } from '../flags/file-or-run.js';
 import { resultsFlag } from '../flags/results-flag.js';
@@ -82,7 +82,7 @@ export function addCheck(program: Command, session: Session): void {
         ...(isolation && { isolation }),
         dialect: dialectOf(flags),
         budgetMs: flags.budget ?? flags.timeout,
-        catalogue: async () => (await import('../../catalogue/catalogue.js')).loadCatalogue(session.folder),
+        catalogue: async () => (await import('../../run/catalogue/catalogue.js')).loadCatalogue(session.folder),
       });
       const isGiven = (flag: string) => command.getOptionValueSource(flag) === 'cli';
       if (isGiven('timeout') && isGiven('budget')) unused.unshift(notUsed('--timeout', '--budget replaces it'));

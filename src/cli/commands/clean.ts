@@ -1,10 +1,10 @@
 import { type Command, Option } from 'commander';
 import { LABEL } from '../../backends/docker/containers/labels.js';
 import { cleanUpLeftovers, type Leftovers } from '../../backends/docker/containers/leftovers.js';
-import { count } from '../../kernel/count.js';
-import { AssayError } from '../../kernel/errors.js';
-import { deleteResult, resultsToDelete } from '../../store/clean-results.js';
-import { ResultsStore } from '../../store/results.js';
+import { count } from '../../core/kernel/count.js';
+import { AssayError } from '../../core/kernel/errors.js';
+import { deleteResult, resultsToDelete } from '../../results/store/clean-results.js';
+import { ResultsStore } from '../../results/store/results.js';
 import { badValue, integerFlag } from '../flags/typed-flags.js';
 import type { Session } from '../session.js';
 

@@ -5,7 +5,7 @@ import type { Command } from 'commander';
 import pc from 'picocolors';
 import { examineDocker } from '../../backends/docker/doctor.js';
 import type { Requirement } from '../../backends/requirement.js';
-import { messageOf } from '../../kernel/errors.js';
+import { messageOf } from '../../core/kernel/errors.js';
 import { resultsFlag } from '../flags/results-flag.js';
 import { nodeShortcoming } from '../required-node.js';
 import type { Session } from '../session.js';

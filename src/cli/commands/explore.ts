@@ -1,10 +1,10 @@
 import type { Command } from 'commander';
 import { defaultJobs } from '../../campaign/pool/default-jobs.js';
-import { EXPLORATIONS, explorationFileOf } from '../../campaign/strategies/exact/exploration-file.js';
-import { explore } from '../../campaign/strategies/exact/explore.js';
-import { find } from '../../catalogue/catalogue.js';
-import { DURATION_HELP } from '../../catalogue/parse-options.js';
-import { count } from '../../kernel/count.js';
+import { EXPLORATIONS, explorationFileOf } from '../../campaign/strategies/explore/exploration-file.js';
+import { explore } from '../../campaign/strategies/explore/explore.js';
+import { count } from '../../core/kernel/count.js';
+import { find } from '../../run/catalogue/catalogue.js';
+import { DURATION_HELP } from '../../run/catalogue/parse-options.js';
 import { addSearchFlags, chosenSearch, type SearchFlags } from '../flags/search-flags.js';
 import { integerFlag } from '../flags/typed-flags.js';
 import { loadPlugins } from '../load-plugins.js';

@@ -1,7 +1,7 @@
 import type { Command } from 'commander';
 import pc from 'picocolors';
-import { DURATION_HELP } from '../../catalogue/parse-options.js';
-import { flagName } from '../../run/replay-command.js';
+import { DURATION_HELP } from '../../run/catalogue/parse-options.js';
+import { flagName } from '../../run/record/replay-command.js';
 import { formatOption, formatValue, MANY_CHOICES, type OptionDescription } from '../describe-options.js';
 import { EXIT } from '../exit-codes.js';
 import { type Inventory, type NemesisSupport, type PluginEntry, takeInventory } from '../inventory.js';

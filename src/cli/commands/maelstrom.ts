@@ -1,9 +1,9 @@
 import type { Command } from 'commander';
-import { loadCatalogue } from '../../catalogue/catalogue.js';
-import { AssayError } from '../../kernel/errors.js';
-import { quote } from '../../run/replay-command.js';
-import { ResultsStore } from '../../store/results.js';
-import type { RunRecord } from '../../store/run-record.js';
+import { AssayError } from '../../core/kernel/errors.js';
+import { ResultsStore } from '../../results/store/results.js';
+import type { RunRecord } from '../../results/store/run-record.js';
+import { loadCatalogue } from '../../run/catalogue/catalogue.js';
+import { quote } from '../../run/record/replay-command.js';
 import { EXIT } from '../exit-codes.js';
 import { figureLines } from '../maelstrom/figure-lines.js';
 import { liveLog } from '../maelstrom/live-log.js';

@@ -1,7 +1,7 @@
 import type { KeyObject } from 'node:crypto';
 import type { Command } from 'commander';
 import { mergeShards } from '../../campaign/merge-shards.js';
-import { ResultsStore } from '../../store/results.js';
+import { ResultsStore } from '../../results/store/results.js';
 import { exitCodeOfCampaign } from '../exit-codes.js';
 import { noteUnusedKey, signKeyFlag } from '../flags/key-flags.js';
 import { resultsFlag } from '../flags/results-flag.js';

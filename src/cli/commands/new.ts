@@ -1,11 +1,12 @@
 import { readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { Argument, type Command } from 'commander';
-import { didYouMean } from '../../catalogue/did-you-mean.js';
-import { builtInFiles, PLUGIN_KINDS } from '../../catalogue/plugin-files.js';
-import { AssayError } from '../../kernel/errors.js';
+import { didYouMean } from '../../core/kernel/did-you-mean.js';
+import { AssayError } from '../../core/kernel/errors.js';
+import { builtInFiles, PLUGIN_KINDS } from '../../run/catalogue/plugin-files.js';
 import { choiceFlag } from '../flags/typed-flags.js';
-import { firstNode, LANGUAGES, type Language } from '../node-templates.js';
+import type { Session } from '../session.js';
+import { firstNode, LANGUAGES, type Language } from '../templates/node-templates.js';
 import {
   nemesisSource,
   nemesisTestSource,
@@ -14,10 +15,9 @@ import {
   systemTestSource,
   workloadSource,
   workloadTestSource,
-} from '../plugin-templates.js';
-import { protocolSource, protocolTestSource } from '../protocol-templates.js';
-import type { Session } from '../session.js';
-import { specificationSource, specificationTestSource } from '../specification-templates.js';
+} from '../templates/plugin-templates.js';
+import { protocolSource, protocolTestSource } from '../templates/protocol-templates.js';
+import { specificationSource, specificationTestSource } from '../templates/specification-templates.js';
 import { type NewFile, writeNewFiles } from '../write-new-files.js';
 
 const KINDS = {

@@ -1,11 +1,11 @@
 import { writeFileSync } from 'node:fs';
 import type { Command } from 'commander';
-import { AssayError, messageOf } from '../../kernel/errors.js';
-import { showTime, usFromMs } from '../../kernel/units.js';
-import { runJunit } from '../../report/junit.js';
-import { renderHtml } from '../../report/run-html.js';
-import { RUN_DEFAULTS } from '../../run/defaults.js';
-import { REPORT_FILE, ResultsStore, type RunFolder } from '../../store/results.js';
+import { AssayError, messageOf } from '../../core/kernel/errors.js';
+import { showTime, usFromMs } from '../../core/kernel/units.js';
+import { runJunit } from '../../results/report/junit.js';
+import { renderHtml } from '../../results/report/run-html.js';
+import { REPORT_FILE, ResultsStore, type RunFolder } from '../../results/store/results.js';
+import { RUN_DEFAULTS } from '../../run/plan/defaults.js';
 import { exitCodeOfRun } from '../exit-codes.js';
 import { resultsFlag } from '../flags/results-flag.js';
 import { durationFlag } from '../flags/typed-flags.js';

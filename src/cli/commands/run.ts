@@ -1,10 +1,10 @@
 import { type Command, Option } from 'commander';
-import { type Catalogue, find } from '../../catalogue/catalogue.js';
-import { DURATION_HELP } from '../../catalogue/parse-options.js';
-import { BACKEND_NAMES } from '../../contracts/traits.js';
-import { ownDefaultsOf, RUN_DEFAULTS } from '../../run/defaults.js';
-import { ResultsStore } from '../../store/results.js';
-import type { RunOptions } from '../../store/run-record.js';
+import { BACKEND_NAMES } from '../../core/contracts/traits.js';
+import { ResultsStore } from '../../results/store/results.js';
+import type { RunOptions } from '../../results/store/run-record.js';
+import { type Catalogue, find } from '../../run/catalogue/catalogue.js';
+import { DURATION_HELP } from '../../run/catalogue/parse-options.js';
+import { ownDefaultsOf, RUN_DEFAULTS } from '../../run/plan/defaults.js';
 import {
   checkBudgetFlag,
   type LoadFlags,

@@ -1,6 +1,6 @@
 import type { Command, Option } from 'commander';
-import { serveResults } from '../../report/serve.js';
-import { ResultsStore } from '../../store/results.js';
+import { serveResults } from '../../results/report/serve.js';
+import { ResultsStore } from '../../results/store/results.js';
 import { resultsFlag } from '../flags/results-flag.js';
 import { badValue, integerFlag } from '../flags/typed-flags.js';
 import type { Session } from '../session.js';

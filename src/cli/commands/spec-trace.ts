@@ -1,9 +1,9 @@
 import { type Command, Option } from 'commander';
-import { loadCatalogue } from '../../catalogue/catalogue.js';
-import { count } from '../../kernel/count.js';
-import { checkTrace } from '../../recordings/check-trace.js';
-import type { CheckedTrace } from '../../recordings/check-trace-steps.js';
-import { RUN_DEFAULTS } from '../../run/defaults.js';
+import { count } from '../../core/kernel/count.js';
+import { loadCatalogue } from '../../run/catalogue/catalogue.js';
+import { RUN_DEFAULTS } from '../../run/plan/defaults.js';
+import { checkTrace } from '../../run/recordings/check-trace.js';
+import type { CheckedTrace } from '../../run/recordings/check-trace-steps.js';
 import { exitCodeOfRun } from '../exit-codes.js';
 import { filesOrRuns } from '../flags/file-or-run.js';
 import { addQuintFlags, quintOptionsOf } from '../flags/quint-flags.js';
@@ -49,7 +49,7 @@ export function addTrace(spec: Command, session: Session): void {
       const { targets, unused } = await filesOrRuns(traces, command);
       const quint = quintOptionsOf(command);
       const { parts, ...found }: CheckedTrace = quint
-        ? await (await import('../../quint/check-quint-trace.js')).checkQuintTrace(targets, quint)
+        ? await (await import('../../conformance/quint/check-quint-trace.js')).checkQuintTrace(targets, quint)
         : await checkTrace(targets, {
             spec: protocol,
             system,

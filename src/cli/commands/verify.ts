@@ -3,18 +3,22 @@ import { existsSync, statSync } from 'node:fs';
 import { basename, dirname, join } from 'node:path';
 import type { Command } from 'commander';
 import pc from 'picocolors';
-import { loadNamedPlugins } from '../../catalogue/named-plugins.js';
-import { CERTIFICATE_PAGES } from '../../certificate/certificate-pages.js';
-import { isCertifiable } from '../../certificate/issue-certificate.js';
-import { CERTIFICATE_FILES } from '../../certificate/schema.js';
-import { type Verification, type VerifyDepth, verifyCertificate } from '../../certificate/verify-certificate.js';
-import { worstVerdict } from '../../contracts/checker.js';
-import { AssayError } from '../../kernel/errors.js';
-import { RUN_DEFAULTS } from '../../run/defaults.js';
-import { CAMPAIGN_FILES } from '../../store/campaign-record.js';
-import { campaignIn } from '../../store/open-campaign.js';
-import { ResultsStore, RunFolder } from '../../store/results.js';
-import { describeTally } from '../../verdict/tally.js';
+import { CERTIFICATE_PAGES } from '../../campaign/certificate/certificate-pages.js';
+import { isCertifiable } from '../../campaign/certificate/issue-certificate.js';
+import { CERTIFICATE_FILES } from '../../campaign/certificate/schema.js';
+import {
+  type Verification,
+  type VerifyDepth,
+  verifyCertificate,
+} from '../../campaign/certificate/verify-certificate.js';
+import { worstVerdict } from '../../core/contracts/checker.js';
+import { AssayError } from '../../core/kernel/errors.js';
+import { CAMPAIGN_FILES } from '../../results/store/campaign-record.js';
+import { campaignIn } from '../../results/store/open-campaign.js';
+import { ResultsStore, RunFolder } from '../../results/store/results.js';
+import { describeTally } from '../../results/verdict/tally.js';
+import { loadNamedPlugins } from '../../run/catalogue/named-plugins.js';
+import { RUN_DEFAULTS } from '../../run/plan/defaults.js';
 import { EXIT } from '../exit-codes.js';
 import { publicKeyFlag } from '../flags/key-flags.js';
 import { resultsFlag } from '../flags/results-flag.js';

@@ -1,9 +1,9 @@
 import { Option } from 'commander';
-import { type Catalogue, traitsOf } from '../../catalogue/catalogue.js';
-import { runsServers } from '../../contracts/traits.js';
-import { parseDurationMs } from '../../kernel/units.js';
-import { flagName } from '../../run/replay-command.js';
-import { type Calibration, FIGURES } from '../../store/calibration.js';
+import { runsServers } from '../../core/contracts/traits.js';
+import { parseDurationMs } from '../../core/kernel/units.js';
+import { type Calibration, FIGURES } from '../../results/store/calibration.js';
+import { type Catalogue, traitsOf } from '../../run/catalogue/catalogue.js';
+import { flagName } from '../../run/record/replay-command.js';
 import type { Session } from '../session.js';
 import { badValue } from './typed-flags.js';
 

@@ -1,6 +1,6 @@
 import { type Command, Option } from 'commander';
-import { AssayError } from '../../kernel/errors.js';
-import type { Shard } from '../../store/campaign-record.js';
+import { AssayError } from '../../core/kernel/errors.js';
+import type { Shard } from '../../results/store/campaign-record.js';
 import { seedFlag } from './load-flags.js';
 import { parsePluginSpec } from './parse-plugins.js';
 import { resultsFlag } from './results-flag.js';

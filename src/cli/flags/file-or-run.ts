@@ -1,6 +1,6 @@
 import { existsSync } from 'node:fs';
 import type { Command } from 'commander';
-import { notUsed } from '../../kernel/notes.js';
+import { notUsed } from '../../core/kernel/notes.js';
 
 /** The paths of the files and runs that a command is to judge, and a note if its `--results` had no effect. */
 export async function filesOrRuns(
@@ -23,7 +23,7 @@ export async function filesOrRuns(
 async function fileOrRun(name: string, results: string): Promise<string> {
   if (name === '-' || existsSync(name)) return name;
   // Imported only here, because a history of another tool does not need the store's schemas, which take long to load.
-  const { ResultsStore } = await import('../../store/results.js');
+  const { ResultsStore } = await import('../../results/store/results.js');
   const store = new ResultsStore(results);
   return store.named(name).length === 0 ? name : store.open(name).path;
 }

@@ -1,7 +1,7 @@
 import type { KeyObject } from 'node:crypto';
 import { Option } from 'commander';
 import type { Campaign } from '../../campaign/campaign-files.js';
-import { readPrivateKey, readPublicKey } from '../../certificate/keys.js';
+import { readPrivateKey, readPublicKey } from '../../campaign/certificate/keys.js';
 import type { Session } from '../session.js';
 
 /** The key is read with the command line, so that a wrong file stops a campaign before it begins. */

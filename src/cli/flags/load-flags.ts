@@ -1,6 +1,6 @@
 import { randomInt } from 'node:crypto';
 import type { Option } from 'commander';
-import { RUN_DEFAULTS } from '../../run/defaults.js';
+import { RUN_DEFAULTS } from '../../run/plan/defaults.js';
 import { durationFlag, integerFlag, rateFlag } from './typed-flags.js';
 
 /** Flags that `assay run` and `assay certify` have in common. */

@@ -1,4 +1,4 @@
-import { AssayError } from '../../kernel/errors.js';
+import { AssayError } from '../../core/kernel/errors.js';
 
 /** A plugin as the command line names it: `partition:shape=bridge,interval=5s`. */
 export interface PluginSpec {

@@ -1,6 +1,6 @@
 import { type Command, Option } from 'commander';
-import { AssayError } from '../../kernel/errors.js';
-import type { QuintTraceOptions } from '../../quint/check-quint-trace.js';
+import type { QuintTraceOptions } from '../../conformance/quint/check-quint-trace.js';
+import { AssayError } from '../../core/kernel/errors.js';
 import { integerFlag } from './typed-flags.js';
 
 interface QuintFlags
@@ -9,7 +9,7 @@ interface QuintFlags
   readonly const?: Readonly<Record<string, string>>;
 }
 
-const GROUP = 'With --spec FILE.qnt (format of events: src/quint/README.md):';
+const GROUP = 'With --spec FILE.qnt (format of events: src/conformance/quint/README.md):';
 
 /** Adds the options of `assay spec trace` for a Quint specification. */
 export function addQuintFlags(command: Command): void {

@@ -1,11 +1,11 @@
 import type { Command, Option } from 'commander';
 import { earlierSearch, type SearchEnvironment, type SearchKind } from '../../campaign/search.js';
-import type { ExploreOptions } from '../../campaign/strategies/exact/explore.js';
-import type { Catalogue } from '../../catalogue/catalogue.js';
-import type { System } from '../../contracts/system.js';
-import type { Calibration } from '../../store/calibration.js';
-import { ResultsStore } from '../../store/results.js';
-import type { ChosenWorkload } from '../../store/strategy-states.js';
+import type { ExploreOptions } from '../../campaign/strategies/explore/explore.js';
+import type { System } from '../../core/contracts/system.js';
+import type { Calibration } from '../../results/store/calibration.js';
+import { ResultsStore } from '../../results/store/results.js';
+import type { ChosenWorkload } from '../../results/store/strategy-states.js';
+import type { Catalogue } from '../../run/catalogue/catalogue.js';
 import { addCampaignFlags, type CampaignFlags, requireSameShards } from './campaign-flags.js';
 import { randomSeed } from './load-flags.js';
 import { givenSystemOptions } from './system-flags.js';

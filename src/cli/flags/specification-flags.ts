@@ -1,11 +1,11 @@
 import { Option } from 'commander';
 import type { Bounds, DefectOfProtocol, Protocol } from '../../../spec/protocol.js';
 import { nodeName } from '../../../spec/specification.js';
-import { didYouMean } from '../../catalogue/did-you-mean.js';
-import { AssayError } from '../../kernel/errors.js';
-import type { Model } from '../../model-checker/model.js';
-import { loadProtocol, namesFile, otherProtocols } from '../../model-checker/protocol-file.js';
-import { PROTOCOLS } from '../../model-checker/protocols.js';
+import type { Model } from '../../conformance/model-checker/model.js';
+import { loadProtocol, namesFile, otherProtocols } from '../../conformance/model-checker/protocol-file.js';
+import { PROTOCOLS } from '../../conformance/model-checker/protocols.js';
+import { didYouMean } from '../../core/kernel/did-you-mean.js';
+import { AssayError } from '../../core/kernel/errors.js';
 import { badValue, integerFlag } from './typed-flags.js';
 
 /** The flags of a bounded model. Absent ones have a default or follow from the others. */

@@ -1,8 +1,8 @@
 import { type Command, Help, Option } from 'commander';
-import { didYouMean } from '../../catalogue/did-you-mean.js';
-import type { System } from '../../contracts/system.js';
-import { AssayError } from '../../kernel/errors.js';
-import { flagName, OWN_FLAG_PREFIX } from '../../run/replay-command.js';
+import type { System } from '../../core/contracts/system.js';
+import { didYouMean } from '../../core/kernel/did-you-mean.js';
+import { AssayError } from '../../core/kernel/errors.js';
+import { flagName, OWN_FLAG_PREFIX } from '../../run/record/replay-command.js';
 import { describeOptions, MANY_CHOICES, type OptionDescription } from '../describe-options.js';
 
 /**

@@ -1,7 +1,7 @@
 import { Option } from 'commander';
-import { didYouMean } from '../../catalogue/did-you-mean.js';
-import { AssayError } from '../../kernel/errors.js';
-import { parseDurationMs } from '../../kernel/units.js';
+import { didYouMean } from '../../core/kernel/did-you-mean.js';
+import { AssayError } from '../../core/kernel/errors.js';
+import { parseDurationMs } from '../../core/kernel/units.js';
 
 /** Flags with typed values. A bad value throws an AssayError that names the flag. */
 

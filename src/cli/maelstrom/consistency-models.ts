@@ -1,4 +1,4 @@
-import type { IsolationLevel } from '../../contracts/isolation.js';
+import type { IsolationLevel } from '../../core/contracts/isolation.js';
 import type { Session } from '../session.js';
 
 /** Elle's models that Assay has no check for (`consistency_model.clj`), by the strongest of Assay's levels that they imply. */

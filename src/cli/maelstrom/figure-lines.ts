@@ -1,4 +1,4 @@
-import type { RunRecord } from '../../store/run-record.js';
+import type { RunRecord } from '../../results/store/run-record.js';
 
 /** Maelstrom's figures under its own names: each with its parts, and the facts of the checks that have them. */
 const FIGURES = {

@@ -1,7 +1,7 @@
 import { StringDecoder } from 'node:string_decoder';
-import type { NodeId } from '../../kernel/ids.js';
-import { showTime } from '../../kernel/units.js';
-import type { RunEnvironment } from '../../run/execute-run.js';
+import type { NodeId } from '../../core/kernel/ids.js';
+import { showTime } from '../../core/kernel/units.js';
+import type { RunEnvironment } from '../../run/environment.js';
 import { JOURNAL_FILE } from '../../systems/maelstrom/journal.js';
 import type { TestFlags } from './test-flags.js';
 

@@ -1,6 +1,6 @@
 import { readFileSync } from 'node:fs';
-import { AssayError, messageOf } from '../../kernel/errors.js';
-import { runNodes } from '../../kernel/ids.js';
+import { AssayError, messageOf } from '../../core/kernel/errors.js';
+import { runNodes } from '../../core/kernel/ids.js';
 import type { Session } from '../session.js';
 import { MOST_NODES, type TestFlags } from './test-flags.js';
 

@@ -1,5 +1,5 @@
 import { Command, Option } from 'commander';
-import { parseDurationMs } from '../../kernel/units.js';
+import { parseDurationMs } from '../../core/kernel/units.js';
 import { TOPOLOGIES } from '../../systems/maelstrom/topology.js';
 import { checkBudgetFlag, seedFlag } from '../flags/load-flags.js';
 import { resultsFlag } from '../flags/results-flag.js';

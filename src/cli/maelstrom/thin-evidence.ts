@@ -1,6 +1,6 @@
-import { narrate } from '../../run/narrative.js';
-import type { RunRecord } from '../../store/run-record.js';
-import { THIN_BUT_EXCUSED } from '../../verdict/findings.js';
+import type { RunRecord } from '../../results/store/run-record.js';
+import { THIN_BUT_EXCUSED } from '../../results/verdict/findings.js';
+import { narrate } from '../../run/judge/narrative.js';
 
 type Check = RunRecord['checks'][number];
 

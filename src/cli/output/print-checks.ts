@@ -1,9 +1,9 @@
 import { relative } from 'node:path';
 import pc from 'picocolors';
-import type { CheckResult } from '../../contracts/checker.js';
-import { paintsOf } from '../../report/terminal.js';
-import { type Mark, markOf } from '../../verdict/marks.js';
-import { restsOnStatusAlone, STATUS_ALONE } from '../../verdict/status-alone.js';
+import type { CheckResult } from '../../core/contracts/checker.js';
+import { paintsOf } from '../../results/report/terminal.js';
+import { type Mark, markOf } from '../../results/verdict/marks.js';
+import { restsOnStatusAlone, STATUS_ALONE } from '../../results/verdict/status-alone.js';
 import type { Session } from '../session.js';
 
 /** A verdict or a caveat as a word that stands out on a terminal. */

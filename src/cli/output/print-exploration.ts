@@ -2,10 +2,10 @@ import pc from 'picocolors';
 import type { AnySpecification } from '../../../spec/protocol.js';
 import type { ActionCoverage } from '../../../spec/search/findings.js';
 import { nodeName } from '../../../spec/specification.js';
-import { count, grouped } from '../../kernel/count.js';
-import type { CheckedSpecification } from '../../model-checker/check-specification.js';
-import type { Model } from '../../model-checker/model.js';
-import type { SimulatedSpecification } from '../../model-checker/simulate-specification.js';
+import type { CheckedSpecification } from '../../conformance/model-checker/check-specification.js';
+import type { Model } from '../../conformance/model-checker/model.js';
+import type { SimulatedSpecification } from '../../conformance/model-checker/simulate-specification.js';
+import { count, grouped } from '../../core/kernel/count.js';
 
 /** "raft with 3 nodes, terms up to 2, 1 value, no restarts, features reads + leases, 2 reads, defect double-vote" */
 export function modelInWords({ protocol, bounds, defect, file }: Model): string {

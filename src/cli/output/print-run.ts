@@ -1,6 +1,6 @@
-import { renderVerdict } from '../../report/terminal.js';
-import { REPORT_FILE, type RunFolder } from '../../store/results.js';
-import type { RunRecord } from '../../store/run-record.js';
+import { renderVerdict } from '../../results/report/terminal.js';
+import { REPORT_FILE, type RunFolder } from '../../results/store/results.js';
+import type { RunRecord } from '../../results/store/run-record.js';
 import type { Session } from '../session.js';
 import { shortPath } from './print-checks.js';
 

@@ -1,6 +1,6 @@
-import type { CheckResult } from '../../contracts/checker.js';
-import type { SummaryParts } from '../../contracts/trace-specification.js';
-import { count } from '../../kernel/count.js';
+import type { CheckResult } from '../../core/contracts/checker.js';
+import type { SummaryParts } from '../../core/contracts/trace-specification.js';
+import { count } from '../../core/kernel/count.js';
 import type { Session } from '../session.js';
 import { printChecks } from './print-checks.js';
 

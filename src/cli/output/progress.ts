@@ -1,6 +1,6 @@
 import pc from 'picocolors';
-import { formatDuration, type Micros } from '../../kernel/units.js';
-import type { Progress } from '../../run/progress.js';
+import { formatDuration, type Micros } from '../../core/kernel/units.js';
+import type { Progress } from '../../run/record/progress.js';
 
 /** Shows the progress of a run. */
 export interface ProgressView {

@@ -1,6 +1,6 @@
 import type { Addressed } from '../../../spec/specification.js';
-import type { TraceEvent } from '../../history/trace.js';
-import type { Micros } from '../../kernel/units.js';
+import type { TraceEvent } from '../../core/history/trace.js';
+import type { Micros } from '../../core/kernel/units.js';
 
 /** An event, with what the engine has read of it. */
 export interface ReadEvent<Message> {

@@ -1,4 +1,4 @@
-import type { Micros } from '../../kernel/units.js';
+import type { Micros } from '../../core/kernel/units.js';
 
 /**
  * By default, a cut follows each step as long as the steps are fewer than this, or the JSON of the cluster is shorter. Then the

@@ -1,7 +1,7 @@
 import type { TraceMapping } from '../../../spec/mapping.js';
 import type { Addressed, Step } from '../../../spec/specification.js';
-import type { NodeId } from '../../kernel/ids.js';
-import type { Micros } from '../../kernel/units.js';
+import type { NodeId } from '../../core/kernel/ids.js';
+import type { Micros } from '../../core/kernel/units.js';
 import type { TraceReader } from '../trace-reader.js';
 import type { FollowedNode } from './followed-node.js';
 import type { PlaceOf } from './refusals.js';

@@ -2,7 +2,7 @@ import { canonicalText } from '../../../spec/canonical-text.js';
 import type { TracedEvent, TracedNode } from '../../../spec/mapping.js';
 import type { Addressed, Guard, Rule, Step } from '../../../spec/specification.js';
 import { failedGuard, takeStep } from '../../../spec/steps.js';
-import type { Micros } from '../../kernel/units.js';
+import type { Micros } from '../../core/kernel/units.js';
 import type { ReadEvent } from './causal-order.js';
 import { Outbox } from './outbox.js';
 import type { Refusal, Refusals } from './refusals.js';

@@ -1,6 +1,6 @@
 import type { Addressed, Cluster, Rule, Specification, Step } from '../../../spec/specification.js';
-import type { NodeId } from '../../kernel/ids.js';
-import { type Micros, showTime } from '../../kernel/units.js';
+import type { NodeId } from '../../core/kernel/ids.js';
+import { type Micros, showTime } from '../../core/kernel/units.js';
 import { Violations } from '../violations.js';
 import { type Refusals, ruleInWords } from './refusals.js';
 

@@ -1,6 +1,6 @@
 import type { TracedNode } from '../../../spec/mapping.js';
 import type { Action, Addressed, Specification } from '../../../spec/specification.js';
-import type { NodeId } from '../../kernel/ids.js';
+import type { NodeId } from '../../core/kernel/ids.js';
 import { OF_EVERY_EVENT } from './refusals.js';
 
 /** An event that is neither a step nor a refused one, because it lacks something. The message follows its place. */

@@ -1,6 +1,6 @@
 import { type Addressed, nodeName, type Rule } from '../../../spec/specification.js';
-import type { NodeId } from '../../kernel/ids.js';
-import type { Micros } from '../../kernel/units.js';
+import type { NodeId } from '../../core/kernel/ids.js';
+import type { Micros } from '../../core/kernel/units.js';
 import type { EngineOptions } from './engine-options.js';
 import type { FollowedNode } from './followed-node.js';
 import type { Refusals } from './refusals.js';

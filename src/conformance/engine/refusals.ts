@@ -1,7 +1,7 @@
 import type { TraceMapping } from '../../../spec/mapping.js';
 import { type Addressed, type Guard, nodeName, type Rule } from '../../../spec/specification.js';
-import type { NodeId } from '../../kernel/ids.js';
-import { type Micros, showTime } from '../../kernel/units.js';
+import type { NodeId } from '../../core/kernel/ids.js';
+import { type Micros, showTime } from '../../core/kernel/units.js';
 import { Violations } from '../violations.js';
 import type { ReadEvent } from './causal-order.js';
 

@@ -1,5 +1,5 @@
 import type { Action, Addressed, Guard, Handler, Rule, Specification } from '../../../spec/specification.js';
-import type { Reached } from '../../contracts/coverage.js';
+import type { Reached } from '../../core/contracts/coverage.js';
 
 /** An action or a handler, and how often a trace reached it. */
 export interface CountedRule<Node, Message, Shared> {

@@ -1,6 +1,6 @@
 import type { Addressed } from '../../../spec/specification.js';
-import type { NodeId } from '../../kernel/ids.js';
-import type { Micros } from '../../kernel/units.js';
+import type { NodeId } from '../../core/kernel/ids.js';
+import type { Micros } from '../../core/kernel/units.js';
 
 /** Words of the Bloom filter: 1 MiB. Each digest sets two bits of one word. */
 const WORDS = 1 << 18;

@@ -1,7 +1,7 @@
 import type { Addressed } from '../../../spec/specification.js';
-import type { Checker, CheckResult } from '../../contracts/checker.js';
-import type { Reached } from '../../contracts/coverage.js';
-import { count, grouped } from '../../kernel/count.js';
+import type { Checker, CheckResult } from '../../core/contracts/checker.js';
+import type { Reached } from '../../core/contracts/coverage.js';
+import { count, grouped } from '../../core/kernel/count.js';
 import { doubtForeignEvents, doubtMissingStarts, verdictOnTrace } from '../verdict.js';
 import { Violations } from '../violations.js';
 import { Engine } from './engine.js';

@@ -1,5 +1,5 @@
-import type { Checker } from '../../contracts/checker.js';
-import type { TraceContext } from '../../contracts/system.js';
+import type { Checker } from '../../core/contracts/checker.js';
+import type { TraceContext } from '../../core/contracts/system.js';
 import { type RaftCheckSettings, raftCheckers } from '../raft/checkers.js';
 import { eachGroup } from './each-group.js';
 import { multiRaftSafety } from './multiraft-safety.js';

@@ -1,7 +1,7 @@
-import type { Checker, CheckResult } from '../../contracts/checker.js';
-import type { GroupId } from '../../history/multiraft/steps.js';
-import type { TraceEvent } from '../../history/trace.js';
-import { count } from '../../kernel/count.js';
+import type { Checker, CheckResult } from '../../core/contracts/checker.js';
+import type { GroupId } from '../../core/history/multiraft/steps.js';
+import type { TraceEvent } from '../../core/history/trace.js';
+import { count } from '../../core/kernel/count.js';
 
 export interface OfGroups {
   /** The name of one checker of each group, and of the one that puts their results together. */

@@ -1,10 +1,10 @@
-import type { Anomaly, Checker, CheckResult } from '../../contracts/checker.js';
-import type { RunEvent } from '../../history/events.js';
-import type { GroupId, SlotRange } from '../../history/multiraft/steps.js';
-import type { TraceEvent } from '../../history/trace.js';
-import { count } from '../../kernel/count.js';
-import type { NodeId } from '../../kernel/ids.js';
-import { type Micros, showTime } from '../../kernel/units.js';
+import type { Anomaly, Checker, CheckResult } from '../../core/contracts/checker.js';
+import type { RunEvent } from '../../core/history/events.js';
+import type { GroupId, SlotRange } from '../../core/history/multiraft/steps.js';
+import type { TraceEvent } from '../../core/history/trace.js';
+import { count } from '../../core/kernel/count.js';
+import type { NodeId } from '../../core/kernel/ids.js';
+import { type Micros, showTime } from '../../core/kernel/units.js';
 import { verdictOnTrace } from '../verdict.js';
 import { Violations } from '../violations.js';
 

@@ -15,8 +15,8 @@ import type { Message, SendEntries } from '../../../spec/parallel-raft/messages.
 import type { Node, Setting, Shared } from '../../../spec/parallel-raft/node.js';
 import { parallelRaft } from '../../../spec/parallel-raft/parallel-raft.js';
 import { entriesInWords, entryName, indexesInWords, listed } from '../../../spec/parallel-raft/words.js';
-import type { TraceEvent } from '../../history/trace.js';
-import { count } from '../../kernel/count.js';
+import type { TraceEvent } from '../../core/history/trace.js';
+import { count } from '../../core/kernel/count.js';
 import { digestOf, specifiedMessage } from './messages.js';
 
 type Traced = TracedNode<Node, Message>;

@@ -2,7 +2,7 @@ import { logFrom } from '../../../spec/log.js';
 import { upTo, withIndexes } from '../../../spec/parallel-raft/entries.js';
 import type { Message } from '../../../spec/parallel-raft/messages.js';
 import type { ParallelRaftMessage } from '../../consensus/parallel-raft/messages.js';
-import { mix32 } from '../../kernel/hash.js';
+import { mix32 } from '../../core/kernel/hash.js';
 
 const NO_INDEXES = upTo(0);
 

@@ -1,5 +1,5 @@
-import type { Checker } from '../../contracts/checker.js';
-import type { TraceContext } from '../../contracts/system.js';
+import type { Checker } from '../../core/contracts/checker.js';
+import type { TraceContext } from '../../core/contracts/system.js';
 import { withSecondOpinion } from '../engine/steps-checker.js';
 import { pbftSteps } from './pbft-steps.js';
 import { PbftReader } from './reader.js';

@@ -1,4 +1,4 @@
-import type { NodeId } from '../../kernel/ids.js';
+import type { NodeId } from '../../core/kernel/ids.js';
 
 /** The digest of the null request, which has no effect (§4.4). */
 export const NULL_DIGEST = 'null';
@@ -55,7 +55,7 @@ type Fields = { readonly [key: string]: unknown };
 
 /*
  * Messages have the form in which replicas send them, or the one in which trace files store them
- * (`history/pbft/compact-message.ts`). These functions read both, and return undefined if a field is missing.
+ * (`core/history/pbft/compact-message.ts`). These functions read both, and return undefined if a field is missing.
  */
 
 /** In the simulator, senders, receivers and NEW-VIEWs share one VIEW-CHANGE, which may have hundreds of certificates. */

@@ -1,4 +1,4 @@
-import type { NodeId } from '../../kernel/ids.js';
+import type { NodeId } from '../../core/kernel/ids.js';
 import { NONE, TraceReader } from '../trace-reader.js';
 
 /** Fields that most messages of PBFT have. */

@@ -1,8 +1,8 @@
-import type { Checker } from '../../contracts/checker.js';
-import type { TraceSpecification, TraceSurvey } from '../../contracts/trace-specification.js';
-import { pbftStepProblem } from '../../history/pbft/schema.js';
-import type { TraceEvent } from '../../history/trace.js';
-import type { NodeId } from '../../kernel/ids.js';
+import type { Checker } from '../../core/contracts/checker.js';
+import type { TraceSpecification, TraceSurvey } from '../../core/contracts/trace-specification.js';
+import { pbftStepProblem } from '../../core/history/pbft/schema.js';
+import type { TraceEvent } from '../../core/history/trace.js';
+import type { NodeId } from '../../core/kernel/ids.js';
 import { withSecondOpinion } from '../engine/steps-checker.js';
 import { readNewView, readViewChange, type ViewChangeRef } from './message.js';
 import { pbftSteps } from './pbft-steps.js';

@@ -1,8 +1,8 @@
 import type { TracedEvent } from '../../../spec/mapping.js';
 import type { Replica } from '../../../spec/pbft/replica.js';
 import { shortened } from '../../../spec/pbft/words.js';
-import type { PbftStep } from '../../history/pbft/steps.js';
-import { count } from '../../kernel/count.js';
+import type { PbftStep } from '../../core/history/pbft/steps.js';
+import { count } from '../../core/kernel/count.js';
 
 /** "in view 3, stable checkpoint 100, executed up to 117" */
 export function describeState({

@@ -1,6 +1,6 @@
-import type { Checker } from '../../contracts/checker.js';
-import type { TraceContext } from '../../contracts/system.js';
-import type { Micros } from '../../kernel/units.js';
+import type { Checker } from '../../core/contracts/checker.js';
+import type { TraceContext } from '../../core/contracts/system.js';
+import type { Micros } from '../../core/kernel/units.js';
 import { withSecondOpinion } from '../engine/steps-checker.js';
 import { raftSteps } from './raft-steps.js';
 import { RaftReader } from './reader.js';

@@ -2,8 +2,8 @@ import { CHANGES } from '../../../spec/raft/configurations.js';
 import { appliedIndex, endOf, type Server } from '../../../spec/raft/server.js';
 import { roleOf } from '../../../spec/raft/words.js';
 import { nodeName } from '../../../spec/specification.js';
-import type { BuiltInStep } from '../../history/trace.js';
-import { count } from '../../kernel/count.js';
+import type { BuiltInStep } from '../../core/history/trace.js';
+import { count } from '../../core/kernel/count.js';
 import { readMessage, type TracedMessage } from './traced-messages.js';
 
 export const entries = (number: number): string => count(number, 'entry', 'entries');

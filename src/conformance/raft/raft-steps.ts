@@ -1,9 +1,9 @@
 import type { Defect } from '../../../spec/raft/defects.js';
 import type { RaftSpecification } from '../../../spec/raft/raft.js';
 import { type TracedServers, tracedRaft } from '../../../spec/raft/traced.js';
-import type { Checker } from '../../contracts/checker.js';
-import type { NodeId } from '../../kernel/ids.js';
-import type { Micros } from '../../kernel/units.js';
+import type { Checker } from '../../core/contracts/checker.js';
+import type { NodeId } from '../../core/kernel/ids.js';
+import type { Micros } from '../../core/kernel/units.js';
 import { stepsChecker } from '../engine/steps-checker.js';
 import { raftMapping } from './mapping.js';
 import { Coverage } from './reach/coverage.js';

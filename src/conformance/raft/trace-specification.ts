@@ -1,12 +1,12 @@
-import type { Checker } from '../../contracts/checker.js';
+import type { Checker } from '../../core/contracts/checker.js';
 import type {
   PartialTraceChecker,
   PartialTraceSurvey,
   TraceFileFacts,
   TraceSpecification,
-} from '../../contracts/trace-specification.js';
-import type { PartialTraceEvent } from '../../history/raft/schema.js';
-import type { NodeId } from '../../kernel/ids.js';
+} from '../../core/contracts/trace-specification.js';
+import type { PartialTraceEvent } from '../../core/history/raft/schema.js';
+import type { NodeId } from '../../core/kernel/ids.js';
 import { raftCheckers } from './checkers.js';
 import { Observations } from './partial/observed.js';
 import { RaftPartial } from './partial/raft-partial.js';

@@ -5,10 +5,10 @@ import type { AppendEntriesResponse, RaftMessage, Stamp } from '../../../spec/ra
 import { ascending, type Entry } from '../../../spec/raft/server.js';
 import type { InstallSnapshotResponse } from '../../../spec/raft/snapshots.js';
 import type * as Wire from '../../consensus/raft/messages.js';
-import { sizeOfData } from '../../history/data-size.js';
-import type { Configuration, EntryRef } from '../../history/trace.js';
-import { mix32 } from '../../kernel/hash.js';
-import type { NodeId } from '../../kernel/ids.js';
+import { sizeOfData } from '../../core/history/data-size.js';
+import type { Configuration, EntryRef } from '../../core/history/trace.js';
+import { mix32 } from '../../core/kernel/hash.js';
+import type { NodeId } from '../../core/kernel/ids.js';
 
 /** A message as a trace has it. Another implementation's may lack any field. */
 type Recorded = Omit<Wire.AppendEntries, 'entries'> & { readonly entries: readonly EntryRef[] };

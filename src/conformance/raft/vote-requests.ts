@@ -3,8 +3,8 @@ import type { RaftMessage, RequestVoteRequest } from '../../../spec/raft/message
 import type { PreVoteRequest } from '../../../spec/raft/pre-vote.js';
 import type { RaftSpecification } from '../../../spec/raft/raft.js';
 import { failedGuard } from '../../../spec/steps.js';
-import type { RaftStep } from '../../history/trace.js';
-import type { NodeId } from '../../kernel/ids.js';
+import type { RaftStep } from '../../core/history/trace.js';
+import type { NodeId } from '../../core/kernel/ids.js';
 import { handle, type Node } from './shown-changes.js';
 import { readMessage } from './traced-messages.js';
 

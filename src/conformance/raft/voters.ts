@@ -1,5 +1,5 @@
-import type { Configuration } from '../../history/trace.js';
-import { majority, type NodeId } from '../../kernel/ids.js';
+import type { Configuration } from '../../core/history/trace.js';
+import { majority, type NodeId } from '../../core/kernel/ids.js';
 
 /** Tells whether the node at this place in the cluster has granted, acknowledged or answered something. */
 type Has = (place: number) => boolean;

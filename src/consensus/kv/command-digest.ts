@@ -1,6 +1,6 @@
-import type { ClientRequest } from '../../contracts/protocol.js';
-import type { Value } from '../../history/events.js';
-import { hash53 } from '../../kernel/hash.js';
+import type { ClientRequest } from '../../core/contracts/protocol.js';
+import type { Value } from '../../core/history/events.js';
+import { hash53 } from '../../core/kernel/hash.js';
 
 /** A 53-bit hash that identifies a command in traces. Computed once per command, when it enters a log. */
 export function commandDigest({ operation, session }: ClientRequest): number {

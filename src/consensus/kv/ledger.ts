@@ -1,4 +1,4 @@
-import type { Outcome, Value } from '../../history/events.js';
+import type { Outcome, Value } from '../../core/history/events.js';
 import { changed, combine, EMPTY_HASH, hashText, hashValue } from './state-hash.js';
 
 interface Account {

@@ -1,4 +1,4 @@
-import type { Outcome } from '../../history/events.js';
+import type { Outcome } from '../../core/history/events.js';
 import { changed, combine, EMPTY_HASH, hashOutcome, hashText, type StateHash } from './state-hash.js';
 
 /** The latest command of one client, and its outcome. */

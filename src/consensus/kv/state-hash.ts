@@ -1,5 +1,5 @@
-import type { Outcome, Value } from '../../history/events.js';
-import { hash32, mix32 } from '../../kernel/hash.js';
+import type { Outcome, Value } from '../../core/history/events.js';
+import { hash32, mix32 } from '../../core/kernel/hash.js';
 
 /**
  * A hash of the replicated state, for the trace: the sum, modulo 2³¹, of one hash per key with its value and one per

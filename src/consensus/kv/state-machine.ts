@@ -1,5 +1,5 @@
-import type { ClientRequest } from '../../contracts/protocol.js';
-import type { Operation, Outcome, Value } from '../../history/events.js';
+import type { ClientRequest } from '../../core/contracts/protocol.js';
+import type { Operation, Outcome, Value } from '../../core/history/events.js';
 import { Sessions, type SessionsState } from './sessions.js';
 import { changed, type StateHash } from './state-hash.js';
 import { type KvState, KvStore } from './store.js';

@@ -1,4 +1,4 @@
-import type { Operation, Outcome, Value } from '../../history/events.js';
+import type { Operation, Outcome, Value } from '../../core/history/events.js';
 import { Ledger } from './ledger.js';
 import { changed, combine, EMPTY_HASH, EMPTY_LIST_HASH, hashText, hashValue, type StateHash } from './state-hash.js';
 

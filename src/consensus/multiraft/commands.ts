@@ -1,6 +1,6 @@
-import type { ClientRequest } from '../../contracts/protocol.js';
-import type { Outcome } from '../../history/events.js';
-import type { GroupId } from '../../history/multiraft/steps.js';
+import type { ClientRequest } from '../../core/contracts/protocol.js';
+import type { Outcome } from '../../core/history/events.js';
+import type { GroupId } from '../../core/history/multiraft/steps.js';
 import type { Move } from './range-map.js';
 
 /** Commands of the node itself, for the logs of its groups. Clients cannot send them. */

@@ -1,6 +1,6 @@
-import type { ClientRequest } from '../../contracts/protocol.js';
-import type { Outcome } from '../../history/events.js';
-import type { GroupId, MultiRaftStep, SlotRange } from '../../history/multiraft/steps.js';
+import type { ClientRequest } from '../../core/contracts/protocol.js';
+import type { Outcome } from '../../core/history/events.js';
+import type { GroupId, MultiRaftStep, SlotRange } from '../../core/history/multiraft/steps.js';
 import { changed, combine, EMPTY_HASH, type StateHash } from '../kv/state-hash.js';
 import {
   type EncodedState,

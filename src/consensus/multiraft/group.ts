@@ -1,9 +1,9 @@
-import type { Protocol } from '../../contracts/protocol.js';
-import type { GroupId } from '../../history/multiraft/steps.js';
-import type { RaftStep } from '../../history/trace.js';
-import type { NodeId } from '../../kernel/ids.js';
-import { Random } from '../../kernel/random.js';
-import type { Micros } from '../../kernel/units.js';
+import type { Protocol } from '../../core/contracts/protocol.js';
+import type { GroupId } from '../../core/history/multiraft/steps.js';
+import type { RaftStep } from '../../core/history/trace.js';
+import type { NodeId } from '../../core/kernel/ids.js';
+import { Random } from '../../core/kernel/random.js';
+import type { Micros } from '../../core/kernel/units.js';
 import type { ReplicatedMachine } from '../kv/state-machine.js';
 import { createRaft, type RaftContext, type RaftMessage } from '../raft/index.js';
 

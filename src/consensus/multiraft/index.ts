@@ -1,4 +1,4 @@
-import type { Protocol } from '../../contracts/protocol.js';
+import type { Protocol } from '../../core/contracts/protocol.js';
 import type { Bundle } from './messages.js';
 import { MultiRaft, type MultiRaftContext } from './multiraft.js';
 

@@ -1,6 +1,6 @@
-import type { ClientRequest } from '../../contracts/protocol.js';
-import type { Outcome } from '../../history/events.js';
-import type { MultiRaftStep } from '../../history/multiraft/steps.js';
+import type { ClientRequest } from '../../core/contracts/protocol.js';
+import type { Outcome } from '../../core/history/events.js';
+import type { MultiRaftStep } from '../../core/history/multiraft/steps.js';
 import { hashText, type StateHash } from '../kv/state-hash.js';
 import type { EncodedState, ReplicatedMachine } from '../kv/state-machine.js';
 import { DONE, ELSEWHERE, type MapCommand } from './commands.js';

@@ -1,4 +1,4 @@
-import type { GroupId } from '../../history/multiraft/steps.js';
+import type { GroupId } from '../../core/history/multiraft/steps.js';
 import type { RaftMessage } from '../raft/index.js';
 
 /** Everything that one step of a node has to tell another node, for all groups. */

@@ -6,12 +6,12 @@ import type {
   Input,
   Protocol,
   ProtocolStatus,
-} from '../../contracts/protocol.js';
-import type { GroupId, MultiRaftStep } from '../../history/multiraft/steps.js';
-import { unreachable } from '../../kernel/errors.js';
-import type { NodeId } from '../../kernel/ids.js';
-import type { Random } from '../../kernel/random.js';
-import { type Micros, usFromMs } from '../../kernel/units.js';
+} from '../../core/contracts/protocol.js';
+import type { GroupId, MultiRaftStep } from '../../core/history/multiraft/steps.js';
+import { unreachable } from '../../core/kernel/errors.js';
+import type { NodeId } from '../../core/kernel/ids.js';
+import type { Random } from '../../core/kernel/random.js';
+import { type Micros, usFromMs } from '../../core/kernel/units.js';
 import type { RaftMessage } from '../raft/index.js';
 import { controlRequest, ELSEWHERE, type MapCommand, type RangeCommand } from './commands.js';
 import { ElectionRandom, Group } from './group.js';

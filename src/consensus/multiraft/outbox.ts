@@ -1,5 +1,5 @@
-import type { GroupId } from '../../history/multiraft/steps.js';
-import type { NodeId } from '../../kernel/ids.js';
+import type { GroupId } from '../../core/history/multiraft/steps.js';
+import type { NodeId } from '../../core/kernel/ids.js';
 import type { RaftMessage } from '../raft/index.js';
 import type { Bundle } from './messages.js';
 

@@ -1,6 +1,6 @@
-import type { GroupId, SlotRange } from '../../history/multiraft/steps.js';
-import { invariant } from '../../kernel/errors.js';
-import { hash32 } from '../../kernel/hash.js';
+import type { GroupId, SlotRange } from '../../core/history/multiraft/steps.js';
+import { invariant } from '../../core/kernel/errors.js';
+import { hash32 } from '../../core/kernel/hash.js';
 
 /** Number of slots. A key's slot is a hash of the key, so that any keys spread evenly over the ranges. */
 export const SLOTS = 65_536;

@@ -1,5 +1,5 @@
-import type { GroupId, SlotRange } from '../../history/multiraft/steps.js';
-import type { Random } from '../../kernel/random.js';
+import type { GroupId, SlotRange } from '../../core/history/multiraft/steps.js';
+import type { Random } from '../../core/kernel/random.js';
 import type { MapCommand } from './commands.js';
 import { groupName, type RangeMap, rangesOf } from './range-map.js';
 

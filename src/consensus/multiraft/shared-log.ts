@@ -1,5 +1,5 @@
-import type { DurableRecord, Effect, PersistEffect } from '../../contracts/protocol.js';
-import type { GroupId } from '../../history/multiraft/steps.js';
+import type { DurableRecord, Effect, PersistEffect } from '../../core/contracts/protocol.js';
+import type { GroupId } from '../../core/history/multiraft/steps.js';
 import type { RaftMessage } from '../raft/index.js';
 
 /** What one group wrote in one step. */

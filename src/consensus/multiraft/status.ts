@@ -1,5 +1,5 @@
-import type { ProtocolStatus } from '../../contracts/protocol.js';
-import type { GroupId } from '../../history/multiraft/steps.js';
+import type { ProtocolStatus } from '../../core/contracts/protocol.js';
+import type { GroupId } from '../../core/history/multiraft/steps.js';
 import type { RangeMap } from './range-map.js';
 
 export function nodeMetrics({ version, ranges, move }: RangeMap, groupsLed: number): Record<string, number> {

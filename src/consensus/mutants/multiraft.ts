@@ -1,4 +1,4 @@
-import type { PatchedMutant } from '../../contracts/mutant.js';
+import type { PatchedMutant } from '../../core/contracts/mutant.js';
 
 /** Two groups between which the ranges go back and forth. */
 const RESTLESS = { groups: 1, rebalanceMs: 200 } as const;

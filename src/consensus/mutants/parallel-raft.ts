@@ -1,4 +1,4 @@
-import type { PatchedMutant } from '../../contracts/mutant.js';
+import type { PatchedMutant } from '../../core/contracts/mutant.js';
 
 /** Faults that leave followers behind and then change the leader. */
 const LEADER_CHANGES = 'partition,kill:target=leader';

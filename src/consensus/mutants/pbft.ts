@@ -1,4 +1,4 @@
-import type { PatchedMutant } from '../../contracts/mutant.js';
+import type { PatchedMutant } from '../../core/contracts/mutant.js';
 import { AUTHENTICATION } from './pbft/authentication.js';
 import { CHECKPOINTS } from './pbft/checkpoints.js';
 import { NORMAL_CASE } from './pbft/normal-case.js';

@@ -1,4 +1,4 @@
-import type { JudgedHint, PatchedMutant } from '../../contracts/mutant.js';
+import type { JudgedHint, PatchedMutant } from '../../core/contracts/mutant.js';
 import { CLIENTS } from './raft/clients.js';
 import { COMMIT } from './raft/commit.js';
 import { ELECTION } from './raft/election.js';

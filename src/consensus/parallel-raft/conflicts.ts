@@ -1,5 +1,5 @@
-import type { ClientRequest } from '../../contracts/protocol.js';
-import type { Value } from '../../history/events.js';
+import type { ClientRequest } from '../../core/contracts/protocol.js';
+import type { Value } from '../../core/history/events.js';
 
 /**
  * What a command reads or writes. PolarFS compares ranges of blocks; here it is keys, and the client's session, because

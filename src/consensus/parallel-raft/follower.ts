@@ -1,5 +1,5 @@
-import type { NodeId } from '../../kernel/ids.js';
-import type { Micros } from '../../kernel/units.js';
+import type { NodeId } from '../../core/kernel/ids.js';
+import type { Micros } from '../../core/kernel/units.js';
 import { IndexSet } from './index-set.js';
 
 /** A leader's view of one follower. */

@@ -1,4 +1,4 @@
-import type { Protocol } from '../../contracts/protocol.js';
+import type { Protocol } from '../../core/contracts/protocol.js';
 import type { ParallelRaftMessage } from './messages.js';
 import { ParallelRaft, type ParallelRaftContext } from './parallel-raft.js';
 

@@ -1,4 +1,4 @@
-import { invariant } from '../../kernel/errors.js';
+import { invariant } from '../../core/kernel/errors.js';
 import { IndexSet } from './index-set.js';
 import type { PlacedEntry } from './messages.js';
 

@@ -1,5 +1,5 @@
-import type { ClientRequest } from '../../contracts/protocol.js';
-import type { PlacedEntryRef } from '../../history/parallel-raft/steps.js';
+import type { ClientRequest } from '../../core/contracts/protocol.js';
+import type { PlacedEntryRef } from '../../core/history/parallel-raft/steps.js';
 import type { LeaderStamp } from '../raft/messages.js';
 
 /** One entry of the log. Immutable, and shared between nodes in the simulator. */

@@ -6,13 +6,13 @@ import type {
   Input,
   Protocol,
   ProtocolStatus,
-} from '../../contracts/protocol.js';
-import type { Operation } from '../../history/events.js';
-import type { BuiltInStep } from '../../history/trace.js';
-import { unreachable } from '../../kernel/errors.js';
-import { majority, type NodeId } from '../../kernel/ids.js';
-import type { Random } from '../../kernel/random.js';
-import { type Micros, usFromMs } from '../../kernel/units.js';
+} from '../../core/contracts/protocol.js';
+import type { Operation } from '../../core/history/events.js';
+import type { BuiltInStep } from '../../core/history/trace.js';
+import { unreachable } from '../../core/kernel/errors.js';
+import { majority, type NodeId } from '../../core/kernel/ids.js';
+import type { Random } from '../../core/kernel/random.js';
+import { type Micros, usFromMs } from '../../core/kernel/units.js';
 import { commandDigest } from '../kv/command-digest.js';
 import { StateMachine, type StateMachineOptions } from '../kv/state-machine.js';
 import { Persistence } from '../persistence.js';

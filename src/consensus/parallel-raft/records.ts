@@ -1,4 +1,4 @@
-import type { NodeId } from '../../kernel/ids.js';
+import type { NodeId } from '../../core/kernel/ids.js';
 import type { ParallelSnapshot, PlacedEntry } from './messages.js';
 
 /** A record in a node's write-ahead log. */

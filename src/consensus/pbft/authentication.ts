@@ -1,6 +1,6 @@
-import type { Outcome } from '../../history/events.js';
-import type { NodeId } from '../../kernel/ids.js';
-import type { Keyring, Principal } from '../../ports/keys.js';
+import type { Outcome } from '../../core/history/events.js';
+import type { NodeId } from '../../core/kernel/ids.js';
+import type { Keyring, Principal } from '../../core/ports/keys.js';
 import type { Authentication, Digest, PbftMessage, PrePrepare, Proposal, Request } from './messages.js';
 import type { AuthenticationMode } from './options.js';
 

@@ -1,5 +1,5 @@
-import type { RequestRef } from '../../history/pbft/steps.js';
-import type { Keyring } from '../../ports/keys.js';
+import type { RequestRef } from '../../core/history/pbft/steps.js';
+import type { Keyring } from '../../core/ports/keys.js';
 import { NULL_DIGEST } from './authentication.js';
 import { digestOfDigests, requestDigest } from './digests.js';
 import type { ClientExtra, Digest, Request } from './messages.js';

@@ -1,4 +1,4 @@
-import type { NodeId } from '../../kernel/ids.js';
+import type { NodeId } from '../../core/kernel/ids.js';
 import { type Authenticator, NULL_DIGEST } from './authentication.js';
 import type { Checkpoint, Digest, NewView, PreparedClaim, ViewChange } from './messages.js';
 import type { PbftOptions } from './options.js';

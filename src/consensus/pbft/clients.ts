@@ -1,6 +1,6 @@
-import type { ClientRequest } from '../../contracts/protocol.js';
-import type { Outcome } from '../../history/events.js';
-import type { Principal } from '../../ports/keys.js';
+import type { ClientRequest } from '../../core/contracts/protocol.js';
+import type { Outcome } from '../../core/history/events.js';
+import type { Principal } from '../../core/ports/keys.js';
 import { clientExtra } from './batches.js';
 import type { Request } from './messages.js';
 import type { Pbft } from './pbft.js';

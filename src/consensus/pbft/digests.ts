@@ -1,4 +1,4 @@
-import type { Keyring } from '../../ports/keys.js';
+import type { Keyring } from '../../core/ports/keys.js';
 import { batchText, NULL_DIGEST, requestText, type Unsigned } from './authentication.js';
 import type { Digest, Request } from './messages.js';
 

@@ -1,5 +1,5 @@
-import type { Protocol } from '../../contracts/protocol.js';
-import type { Random } from '../../kernel/random.js';
+import type { Protocol } from '../../core/contracts/protocol.js';
+import type { Random } from '../../core/kernel/random.js';
 import type { PbftMessage } from './messages.js';
 import { Pbft, type PbftContext } from './pbft.js';
 import { TurnableReplica } from './traitor/turnable-replica.js';

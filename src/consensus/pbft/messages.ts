@@ -1,6 +1,6 @@
-import type { Operation } from '../../history/events.js';
-import type { NodeId } from '../../kernel/ids.js';
-import type { Principal } from '../../ports/keys.js';
+import type { Operation } from '../../core/history/events.js';
+import type { NodeId } from '../../core/kernel/ids.js';
+import type { Principal } from '../../core/ports/keys.js';
 
 /** SHA-256 in base64url. */
 export type Digest = string;

@@ -1,5 +1,5 @@
-import type { RequestRef } from '../../history/pbft/steps.js';
-import { type Micros, usFromMs } from '../../kernel/units.js';
+import type { RequestRef } from '../../core/history/pbft/steps.js';
+import { type Micros, usFromMs } from '../../core/kernel/units.js';
 import type { Commit, Digest, PrePrepare, Prepare, Proposal, Request } from './messages.js';
 import type { Pbft } from './pbft.js';
 import type { Slot } from './slot.js';

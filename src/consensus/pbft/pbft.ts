@@ -1,9 +1,9 @@
-import type { DurableRecord, Effect, Input, Protocol, ProtocolStatus } from '../../contracts/protocol.js';
-import type { PbftStep } from '../../history/pbft/steps.js';
-import { unreachable } from '../../kernel/errors.js';
-import type { NodeId } from '../../kernel/ids.js';
-import { type Micros, usFromMs } from '../../kernel/units.js';
-import type { Keyring } from '../../ports/keys.js';
+import type { DurableRecord, Effect, Input, Protocol, ProtocolStatus } from '../../core/contracts/protocol.js';
+import type { PbftStep } from '../../core/history/pbft/steps.js';
+import { unreachable } from '../../core/kernel/errors.js';
+import type { NodeId } from '../../core/kernel/ids.js';
+import { type Micros, usFromMs } from '../../core/kernel/units.js';
+import type { Keyring } from '../../core/ports/keys.js';
 import { StateMachine, type StateMachineOptions } from '../kv/state-machine.js';
 import { Persistence } from '../persistence.js';
 import { Authenticator, type Statement } from './authentication.js';

@@ -1,5 +1,5 @@
-import { invariant } from '../../kernel/errors.js';
-import { mostTraitors, type NodeId } from '../../kernel/ids.js';
+import { invariant } from '../../core/kernel/errors.js';
+import { mostTraitors, type NodeId } from '../../core/kernel/ids.js';
 
 /**
  * Sizes of certificates among `n` replicas, of which at most `f` are Byzantine. For n = 3f+1 they are those of the

@@ -1,4 +1,4 @@
-import { unreachable } from '../../kernel/errors.js';
+import { unreachable } from '../../core/kernel/errors.js';
 import type { NewView } from './messages.js';
 import type { Pbft } from './pbft.js';
 import type { PbftRecord } from './records.js';

@@ -1,4 +1,4 @@
-import type { Principal } from '../../ports/keys.js';
+import type { Principal } from '../../core/ports/keys.js';
 import type { Request } from './messages.js';
 
 /** Connections of one client that wait for the reply to its request. */

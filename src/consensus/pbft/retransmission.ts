@@ -1,5 +1,5 @@
-import type { NodeId } from '../../kernel/ids.js';
-import { usFromMs } from '../../kernel/units.js';
+import type { NodeId } from '../../core/kernel/ids.js';
+import { usFromMs } from '../../core/kernel/units.js';
 import type { Batch, Checkpoint, Decided, Digest, FetchBatch, Request, Status } from './messages.js';
 import type { Pbft } from './pbft.js';
 import { PeerStatuses } from './peer-statuses.js';

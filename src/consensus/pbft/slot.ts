@@ -1,4 +1,4 @@
-import type { NodeId } from '../../kernel/ids.js';
+import type { NodeId } from '../../core/kernel/ids.js';
 import type { Commit, Digest, PrePrepare, Prepare, PreparedClaim, Proposal } from './messages.js';
 
 /**

@@ -1,4 +1,4 @@
-import type { NodeId } from '../../kernel/ids.js';
+import type { NodeId } from '../../core/kernel/ids.js';
 import { StateMachine } from '../kv/state-machine.js';
 import type { FetchState, StateChunk } from './messages.js';
 import type { Pbft } from './pbft.js';

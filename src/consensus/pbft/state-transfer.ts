@@ -1,4 +1,4 @@
-import type { NodeId } from '../../kernel/ids.js';
+import type { NodeId } from '../../core/kernel/ids.js';
 import type { Digest, StateChunk } from './messages.js';
 
 /** Asks one replica for the state of checkpoint `sequence` or a later one, from character `offset` on. */

@@ -1,4 +1,4 @@
-import type { Micros } from '../../kernel/units.js';
+import type { Micros } from '../../core/kernel/units.js';
 import type { Selection } from './certificates.js';
 import type { NewView, PrePrepare, Request, ViewChange } from './messages.js';
 import type { Pbft } from './pbft.js';

@@ -1,4 +1,4 @@
-import type { NodeId } from '../../kernel/ids.js';
+import type { NodeId } from '../../core/kernel/ids.js';
 import type { Authentication, PbftMessage } from './messages.js';
 
 /** Limits on what a replica accepts from the network. No honest replica exceeds them. */

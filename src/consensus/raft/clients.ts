@@ -1,5 +1,5 @@
-import type { ClientRequest } from '../../contracts/protocol.js';
-import type { Operation, Outcome } from '../../history/events.js';
+import type { ClientRequest } from '../../core/contracts/protocol.js';
+import type { Operation, Outcome } from '../../core/history/events.js';
 import { commandDigest } from '../kv/command-digest.js';
 import type { Raft } from './raft.js';
 

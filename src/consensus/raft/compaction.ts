@@ -1,4 +1,4 @@
-import type { NodeId } from '../../kernel/ids.js';
+import type { NodeId } from '../../core/kernel/ids.js';
 import type { EncodedState } from '../kv/state-machine.js';
 import { IncomingSnapshot } from './incoming-snapshot.js';
 import type { InstallSnapshot, InstallSnapshotResponse } from './messages.js';

@@ -1,7 +1,7 @@
-import type { Configuration } from '../../history/trace.js';
-import { hash53 } from '../../kernel/hash.js';
-import { majority, type NodeId } from '../../kernel/ids.js';
-import type { MembershipChange } from '../../ports/membership.js';
+import type { Configuration } from '../../core/history/trace.js';
+import { hash53 } from '../../core/kernel/hash.js';
+import { majority, type NodeId } from '../../core/kernel/ids.js';
+import type { MembershipChange } from '../../core/ports/membership.js';
 import type { Progress } from './progress.js';
 
 /** One list of voters, of which a majority decides. Joint consensus has two, and both must agree (thesis §4.3). */

@@ -1,5 +1,5 @@
-import type { NodeId } from '../../kernel/ids.js';
-import type { Micros } from '../../kernel/units.js';
+import type { NodeId } from '../../core/kernel/ids.js';
+import type { Micros } from '../../core/kernel/units.js';
 import { membersOf, votersOf } from './configuration.js';
 import { NO_OP_DIGEST } from './log.js';
 import type { RequestVote, RequestVoteResponse } from './messages.js';

@@ -1,4 +1,4 @@
-import type { NodeId } from '../../kernel/ids.js';
+import type { NodeId } from '../../core/kernel/ids.js';
 import { MESSAGE_VERSIONS, NO_HINT } from './conflict-hint.js';
 import { type AppendEntries, type Entry, type InstallSnapshot, NO_ROUND } from './messages.js';
 import type { Raft } from './raft.js';

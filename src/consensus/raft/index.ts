@@ -1,4 +1,4 @@
-import type { Protocol } from '../../contracts/protocol.js';
+import type { Protocol } from '../../core/contracts/protocol.js';
 import type { RaftMessage } from './messages.js';
 import { Raft, type RaftContext } from './raft.js';
 

@@ -1,5 +1,5 @@
-import type { ClientResponse } from '../../contracts/protocol.js';
-import type { NodeId } from '../../kernel/ids.js';
+import type { ClientResponse } from '../../core/contracts/protocol.js';
+import type { NodeId } from '../../core/kernel/ids.js';
 import type { TimeoutNow } from './messages.js';
 import type { Progress } from './progress.js';
 import type { Raft } from './raft.js';

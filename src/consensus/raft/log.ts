@@ -1,5 +1,5 @@
-import type { Configuration } from '../../history/trace.js';
-import { invariant } from '../../kernel/errors.js';
+import type { Configuration } from '../../core/history/trace.js';
+import { invariant } from '../../core/kernel/errors.js';
 import type { Entry } from './messages.js';
 
 /** The digest of an entry without a command. */

@@ -1,7 +1,7 @@
-import type { Configuration } from '../../history/trace.js';
-import type { NodeId } from '../../kernel/ids.js';
-import type { Micros } from '../../kernel/units.js';
-import type { MembershipChange } from '../../ports/membership.js';
+import type { Configuration } from '../../core/history/trace.js';
+import type { NodeId } from '../../core/kernel/ids.js';
+import type { Micros } from '../../core/kernel/units.js';
+import type { MembershipChange } from '../../core/ports/membership.js';
 import { changed, hasMade, joint, membersOf } from './configuration.js';
 import type { Progress } from './progress.js';
 

@@ -1,5 +1,5 @@
-import type { Configuration } from '../../history/trace.js';
-import type { MembershipChange } from '../../ports/membership.js';
+import type { Configuration } from '../../core/history/trace.js';
+import type { MembershipChange } from '../../core/ports/membership.js';
 import { afterJoint, configurationDigest, hasMade, membersOf, votersOf } from './configuration.js';
 import { NO_OP_DIGEST } from './log.js';
 import { MembershipRequests } from './membership-requests.js';

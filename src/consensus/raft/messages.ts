@@ -1,6 +1,6 @@
-import type { ClientRequest } from '../../contracts/protocol.js';
-import type { Configuration, EntryRef } from '../../history/trace.js';
-import type { Micros } from '../../kernel/units.js';
+import type { ClientRequest } from '../../core/contracts/protocol.js';
+import type { Configuration, EntryRef } from '../../core/history/trace.js';
+import type { Micros } from '../../core/kernel/units.js';
 
 /** One entry of the log. Immutable, and shared between nodes in the simulator. */
 export interface Entry extends EntryRef {

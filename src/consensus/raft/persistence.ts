@@ -1,6 +1,6 @@
-import type { Effect } from '../../contracts/protocol.js';
-import { invariant } from '../../kernel/errors.js';
-import type { NodeId } from '../../kernel/ids.js';
+import type { Effect } from '../../core/contracts/protocol.js';
+import { invariant } from '../../core/kernel/errors.js';
+import type { NodeId } from '../../core/kernel/ids.js';
 import type { RaftLog } from './log.js';
 import type { RaftMessage } from './messages.js';
 import { NO_SNAPSHOT, type RaftRecord, type Snapshot } from './records.js';

@@ -1,5 +1,5 @@
-import type { NodeId } from '../../kernel/ids.js';
-import type { Micros } from '../../kernel/units.js';
+import type { NodeId } from '../../core/kernel/ids.js';
+import type { Micros } from '../../core/kernel/units.js';
 import type { Snapshot } from './records.js';
 
 /** A snapshot that the leader is sending. The transfer continues with this snapshot even if a newer one exists. */

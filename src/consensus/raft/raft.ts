@@ -5,13 +5,13 @@ import type {
   Input,
   Protocol,
   ProtocolStatus,
-} from '../../contracts/protocol.js';
-import type { Configuration, RaftStep } from '../../history/trace.js';
-import { unreachable } from '../../kernel/errors.js';
-import type { NodeId } from '../../kernel/ids.js';
-import type { Random } from '../../kernel/random.js';
-import { type Micros, usFromMs } from '../../kernel/units.js';
-import type { MembershipChange } from '../../ports/membership.js';
+} from '../../core/contracts/protocol.js';
+import type { Configuration, RaftStep } from '../../core/history/trace.js';
+import { unreachable } from '../../core/kernel/errors.js';
+import type { NodeId } from '../../core/kernel/ids.js';
+import type { Random } from '../../core/kernel/random.js';
+import { type Micros, usFromMs } from '../../core/kernel/units.js';
+import type { MembershipChange } from '../../core/ports/membership.js';
 import { type ReplicatedMachine, StateMachine } from '../kv/state-machine.js';
 import { Clients } from './clients.js';
 import { Commitment } from './commitment.js';

@@ -1,6 +1,6 @@
-import type { Operation } from '../../history/events.js';
-import type { RaftStep, ReadHow } from '../../history/trace.js';
-import { type Micros, usFromMs } from '../../kernel/units.js';
+import type { Operation } from '../../core/history/events.js';
+import type { RaftStep, ReadHow } from '../../core/history/trace.js';
+import { type Micros, usFromMs } from '../../core/kernel/units.js';
 import { type LeaderStamp, NO_ROUND } from './messages.js';
 import type { RaftOptions } from './options.js';
 import type { Progress } from './progress.js';

@@ -1,5 +1,5 @@
-import type { Configuration } from '../../history/trace.js';
-import type { NodeId } from '../../kernel/ids.js';
+import type { Configuration } from '../../core/history/trace.js';
+import type { NodeId } from '../../core/kernel/ids.js';
 import type { JoinedRecord } from '../joined.js';
 import type { Entry } from './messages.js';
 

@@ -1,5 +1,4 @@
-import type { NodeId, Requests } from 'assay/plugin';
-import type { Administration } from '../../contracts/system-groups.js';
+import type { Administration, NodeId, Requests } from 'assay/plugin';
 import type { Answered } from '../maelstrom/dialect.js';
 import { ASK, type Question } from '../maelstrom/exchange.js';
 

@@ -1,5 +1,4 @@
-import { type Answer, type Client, type ClientContext, type NodeId, usFromMs } from 'assay/plugin';
-import { sleep } from '../../ports/clock.js';
+import { type Answer, type Client, type ClientContext, type NodeId, sleep, usFromMs } from 'assay/plugin';
 import type { Order } from '../maelstrom/exchange.js';
 
 export const OFFERS = ['read', 'write', 'cas', 'append'];

@@ -1,7 +1,4 @@
-import type { CheckResult } from '../../contracts/checker.js';
-import type { ProgramNode } from '../../contracts/program.js';
-import type { PartialStep } from '../../history/raft/schema.js';
-import type { NodeId } from '../../kernel/ids.js';
+import type { CheckResult, NodeId, PartialStep, ProgramNode } from 'assay/plugin';
 import { MaelstromExchange } from '../maelstrom/exchange.js';
 import type { Envelope } from '../maelstrom/message.js';
 import { optionsSchema } from '../maelstrom/options.js';

@@ -2,6 +2,7 @@ import {
   type Answer,
   type CheckResult,
   type Exchange,
+  LIKELY_CAUSE,
   type Micros,
   type NodeId,
   type NodeStatus,
@@ -12,7 +13,6 @@ import {
   type Wires,
   z,
 } from 'assay/plugin';
-import { LIKELY_CAUSE } from '../../contracts/checker.js';
 import { Clients } from './clients.js';
 import { Figures } from './figures.js';
 import { Greeting } from './greeting.js';

@@ -1,5 +1,5 @@
 import type { Anomaly, CheckResult, Micros, Outcome } from 'assay/plugin';
-import { count, grouped } from '../../kernel/count.js';
+import { count, grouped } from 'assay/plugin';
 import type { Envelope } from './message.js';
 import type { Observer } from './observer.js';
 import type { Options } from './options.js';

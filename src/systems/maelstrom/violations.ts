@@ -1,6 +1,5 @@
 import type { Anomaly, CheckResult, Micros, NodeId } from 'assay/plugin';
-import { count } from '../../kernel/count.js';
-import { showTime } from '../../kernel/units.js';
+import { count, showTime } from 'assay/plugin';
 
 /** The name of the check in a run's record. */
 const PROTOCOL = 'protocol';

@@ -1,5 +1,4 @@
-import { AssayError, type Micros, type Wires } from 'assay/plugin';
-import { enumerated } from '../../kernel/count.js';
+import { AssayError, enumerated, type Micros, type Wires } from 'assay/plugin';
 import type { Answered } from './dialect.js';
 
 const NOT_SUPPORTED = 10;

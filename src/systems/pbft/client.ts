@@ -9,8 +9,8 @@ import type {
   Outcome,
   Reply,
 } from 'assay/plugin';
+import { usFromMs } from 'assay/plugin';
 import { authenticRequest, type ClientExtra, type PbftOptions, quorumsOf } from '../../consensus/pbft/index.js';
-import { usFromMs } from '../../kernel/units.js';
 import { afterLateDuplicate } from '../shared/late-duplicates.js';
 import { type Vouched, Vouchers } from './vouchers.js';
 import { withWrongMacs } from './wrong-macs.js';

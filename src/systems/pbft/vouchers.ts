@@ -1,6 +1,5 @@
-import type { NodeId, Outcome, Reply } from 'assay/plugin';
+import type { Keyring, NodeId, Outcome, Reply } from 'assay/plugin';
 import { replyText, type Voucher } from '../../consensus/pbft/index.js';
-import type { Keyring } from '../../ports/keys.js';
 
 /** An outcome that enough replicas vouch for. */
 export interface Vouched {

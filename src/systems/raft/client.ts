@@ -1,3 +1,4 @@
+import type { ClientRequest } from 'assay/plugin';
 import {
   type Answer,
   type Client,
@@ -11,7 +12,6 @@ import {
 } from 'assay/plugin';
 import { REGISTER_CLIENT, registeredName } from '../../consensus/kv/state-machine.js';
 import { DEFAULT_RAFT_OPTIONS, type RaftOptions } from '../../consensus/raft/index.js';
-import type { ClientRequest } from '../../contracts/protocol.js';
 import { afterLateDuplicate } from '../shared/late-duplicates.js';
 
 export interface RaftClientOptions extends Pick<RaftOptions, 'reads'>, Partial<Pick<RaftOptions, 'maxSessions'>> {

@@ -1,4 +1,4 @@
-import type { CheckResult } from '../../../src/linearizability-checker/index.js';
+import type { CheckResult } from '../../../src/checkers/linearizability-checker/index.js';
 import type { Prepared } from './row.js';
 import { rows } from './rows.js';
 

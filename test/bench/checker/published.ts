@@ -1,10 +1,10 @@
-import { type CheckOptions, check } from '../../../src/linearizability-checker/index.js';
+import { type CheckOptions, check } from '../../../src/checkers/linearizability-checker/index.js';
 import {
   CORPUS_MISSING,
   type Expected,
   expectations,
   withPublished,
-} from '../../unit/linearizability-checker/corpus.js';
+} from '../../unit/checkers/linearizability-checker/corpus.js';
 import { GENERAL_LIMIT, type Prepared, type Row } from './row.js';
 
 /** Time limit for all etcd logs together. */

@@ -1,4 +1,9 @@
-import { type CheckOptions, type CheckResult, check, type Model } from '../../../src/linearizability-checker/index.js';
+import {
+  type CheckOptions,
+  type CheckResult,
+  check,
+  type Model,
+} from '../../../src/checkers/linearizability-checker/index.js';
 import { generate } from '../../support/history-families/generate.js';
 import { nameOf, type Shape } from '../../support/history-families/shape.js';
 import type { Subject } from '../../support/history-families/subject.js';

@@ -7,7 +7,7 @@ import {
   mutex,
   set,
   stack,
-} from '../../../src/linearizability-checker/index.js';
+} from '../../../src/checkers/linearizability-checker/index.js';
 import { keyValues, registers } from '../../support/history-families/cells.js';
 import { counters } from '../../support/history-families/counters.js';
 import { lists } from '../../support/history-families/lists.js';

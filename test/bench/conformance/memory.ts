@@ -8,11 +8,11 @@ import { runInNewContext } from 'node:vm';
 import { raftSteps } from '../../../src/conformance/raft/raft-steps.js';
 import { RaftReader } from '../../../src/conformance/raft/reader.js';
 import { raftSafety } from '../../../src/conformance/raft/safety/raft-safety.js';
-import type { Checker } from '../../../src/contracts/checker.js';
-import { nodeIds } from '../../../src/kernel/ids.js';
-import { readEvents } from '../../../src/store/event-reader.js';
-import { recordedFile } from '../../../src/store/recorded-file.js';
-import { TRACE_FILE } from '../../../src/store/results.js';
+import type { Checker } from '../../../src/core/contracts/checker.js';
+import { nodeIds } from '../../../src/core/kernel/ids.js';
+import { recordedFile } from '../../../src/core/reading/recorded-file.js';
+import { readEvents } from '../../../src/results/store/event-reader.js';
+import { TRACE_FILE } from '../../../src/results/store/results.js';
 import { NODES } from './record.js';
 
 const MEBIBYTE = 2 ** 20;

@@ -1,4 +1,4 @@
-import type { KeyValueInput, Operation, Scalar } from '../../../src/linearizability-checker/index.js';
+import type { KeyValueInput, Operation, Scalar } from '../../../src/checkers/linearizability-checker/index.js';
 import { generate } from '../../support/history-families/generate.js';
 import { lists } from '../../support/history-families/lists.js';
 import type { Shape } from '../../support/history-families/shape.js';

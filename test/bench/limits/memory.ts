@@ -6,10 +6,10 @@ import {
   fifoQueue,
   type Model,
   type Operation,
-} from '../../../src/linearizability-checker/index.js';
+} from '../../../src/checkers/linearizability-checker/index.js';
 import { registers } from '../../support/history-families/cells.js';
 import { generate } from '../../support/history-families/generate.js';
-import { hardQueue } from '../../unit/parallel-checker/hard-queue.js';
+import { hardQueue } from '../../unit/checkers/parallel-checker/hard-queue.js';
 
 const MEBIBYTE = 2 ** 20;
 /** A limit so low that almost only the memory outside the searches is measured. */

@@ -1,4 +1,3 @@
-import { checkTransactions, type TransactionModel } from '../../../src/checkers/transactions/index.js';
 import {
   appendList,
   casRegister,
@@ -13,8 +12,9 @@ import {
   set,
   stack,
   weakerModels,
-} from '../../../src/linearizability-checker/index.js';
-import { checkInParallel } from '../../../src/parallel-checker/index.js';
+} from '../../../src/checkers/linearizability-checker/index.js';
+import { checkInParallel } from '../../../src/checkers/parallel-checker/index.js';
+import { checkTransactions, type TransactionModel } from '../../../src/checkers/transactions/index.js';
 import { keyValues, registers } from '../../support/history-families/cells.js';
 import { counters } from '../../support/history-families/counters.js';
 import { generate } from '../../support/history-families/generate.js';

@@ -1,5 +1,5 @@
-import type { Effect, Input, Protocol } from '../../../src/contracts/protocol.js';
-import type { Micros } from '../../../src/kernel/units.js';
+import type { Effect, Input, Protocol } from '../../../src/core/contracts/protocol.js';
+import type { Micros } from '../../../src/core/kernel/units.js';
 
 const WORK_TIMER = 'work';
 

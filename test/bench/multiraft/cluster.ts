@@ -1,12 +1,12 @@
 import { simBackend } from '../../../src/backends/sim/backend.js';
 import { createMultiRaft, DEFAULT_MULTI_RAFT_OPTIONS } from '../../../src/consensus/multiraft/index.js';
 import type { Bundle } from '../../../src/consensus/multiraft/messages.js';
-import type { Input, Protocol } from '../../../src/contracts/protocol.js';
-import type { System } from '../../../src/contracts/system.js';
-import { nodeIds } from '../../../src/kernel/ids.js';
-import { Random } from '../../../src/kernel/random.js';
-import { usFromMs } from '../../../src/kernel/units.js';
-import { sleep } from '../../../src/ports/clock.js';
+import type { Input, Protocol } from '../../../src/core/contracts/protocol.js';
+import type { System } from '../../../src/core/contracts/system.js';
+import { nodeIds } from '../../../src/core/kernel/ids.js';
+import { Random } from '../../../src/core/kernel/random.js';
+import { usFromMs } from '../../../src/core/kernel/units.js';
+import { sleep } from '../../../src/core/ports/clock.js';
 import multiraft from '../../../src/systems/multiraft.js';
 import { BusyNode } from './busy-node.js';
 

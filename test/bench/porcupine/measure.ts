@@ -7,7 +7,7 @@ import {
   fifoQueue,
   keyValue,
   type Model,
-} from '../../../src/linearizability-checker/index.js';
+} from '../../../src/checkers/linearizability-checker/index.js';
 import { cpuSeconds } from '../cpu-seconds.js';
 
 const MODELS = { register: casRegister, keyValue, queue: fifoQueue };

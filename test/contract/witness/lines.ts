@@ -1,6 +1,6 @@
-import type { Exchange, LineProtocol, Wires } from '../../../src/contracts/program.js';
-import { usFromMs } from '../../../src/kernel/units.js';
-import type { Reply, Requests } from '../../../src/ports/requests.js';
+import type { Exchange, LineProtocol, Wires } from '../../../src/core/contracts/program.js';
+import { usFromMs } from '../../../src/core/kernel/units.js';
+import type { Reply, Requests } from '../../../src/core/ports/requests.js';
 
 type Line = { readonly to: string; readonly number: number } | { readonly answers: number; readonly body: unknown };
 

@@ -1,6 +1,6 @@
-import type { DurableRecord, Effect, Input, Protocol, ProtocolStatus } from '../../../src/contracts/protocol.js';
-import type { NodeId } from '../../../src/kernel/ids.js';
-import type { Micros } from '../../../src/kernel/units.js';
+import type { DurableRecord, Effect, Input, Protocol, ProtocolStatus } from '../../../src/core/contracts/protocol.js';
+import type { NodeId } from '../../../src/core/kernel/ids.js';
+import type { Micros } from '../../../src/core/kernel/units.js';
 
 const TICK_US = 20_000;
 

@@ -1,8 +1,9 @@
 import { readFileSync } from 'node:fs';
 import { fileURLToPath } from 'node:url';
 import { z } from 'zod';
-import { defineSystem, type System } from '../../../src/contracts/system.js';
-import type { NodeStatus, Outcome } from '../../../src/history/events.js';
+import { defineSystem } from '../../../src/core/contracts/define-system.js';
+import type { System } from '../../../src/core/contracts/system.js';
+import type { NodeStatus, Outcome } from '../../../src/core/history/events.js';
 import { witnessLines } from './lines.js';
 import { WitnessProtocol } from './protocol.js';
 

@@ -1,4 +1,4 @@
-import type { NodeId } from '../../../src/kernel/ids.js';
+import type { NodeId } from '../../../src/core/kernel/ids.js';
 
 /** A node's report about its environment. */
 export interface Testimony {

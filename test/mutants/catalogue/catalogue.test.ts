@@ -1,11 +1,11 @@
 import { join } from 'node:path';
 import { loadCatalogue, type RunRecord, runOptions } from 'assay';
 import { describe, expect, it, onTestFinished } from 'vitest';
-import { find } from '../../../src/catalogue/catalogue.js';
-import { parseOptions } from '../../../src/catalogue/parse-options.js';
 import { parsePluginSpec, parsePluginSpecs } from '../../../src/cli/flags/parse-plugins.js';
-import { AssayError } from '../../../src/kernel/errors.js';
-import { planRun } from '../../../src/run/plan-run.js';
+import { AssayError } from '../../../src/core/kernel/errors.js';
+import { find } from '../../../src/run/catalogue/catalogue.js';
+import { parseOptions } from '../../../src/run/catalogue/parse-options.js';
+import { planRun } from '../../../src/run/plan/plan-run.js';
 import { nightly } from '../../support/nightly.js';
 import { temporaryFolder } from '../../support/program.js';
 import { Hunter, type Kill } from './hunter.js';

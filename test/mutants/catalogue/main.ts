@@ -1,8 +1,8 @@
 import { mkdirSync, writeFileSync } from 'node:fs';
 import { dirname } from 'node:path';
 import { Command, Option } from 'commander';
-import { loadCatalogue } from '../../../src/catalogue/catalogue.js';
-import { didYouMean } from '../../../src/catalogue/did-you-mean.js';
+import { didYouMean } from '../../../src/core/kernel/did-you-mean.js';
+import { loadCatalogue } from '../../../src/run/catalogue/catalogue.js';
 import { Hunter, type Search } from './hunter.js';
 import { type Entry, Journal, type ServerEntry } from './journal.js';
 import { positive } from './positive.js';

@@ -1,11 +1,11 @@
 import { dockerBackend } from '../../../src/backends/docker/backend.js';
-import type { Catalogue } from '../../../src/catalogue/catalogue.js';
 import { parsePluginSpec, parsePluginSpecs } from '../../../src/cli/flags/parse-plugins.js';
-import { AssayError } from '../../../src/kernel/errors.js';
-import { runOptions } from '../../../src/run/defaults.js';
+import { AssayError } from '../../../src/core/kernel/errors.js';
+import type { RunOptions, RunRecord } from '../../../src/results/store/run-record.js';
+import { findingsOf, leadOf } from '../../../src/results/verdict/findings.js';
+import type { Catalogue } from '../../../src/run/catalogue/catalogue.js';
+import { runOptions } from '../../../src/run/plan/defaults.js';
 import { performTrial } from '../../../src/run/trial.js';
-import type { RunOptions, RunRecord } from '../../../src/store/run-record.js';
-import { findingsOf, leadOf } from '../../../src/verdict/findings.js';
 import type { Kill } from './hunter.js';
 import type { Server } from './rows.js';
 

@@ -1,5 +1,5 @@
-import { count } from '../../../src/kernel/count.js';
-import { flagName } from '../../../src/run/replay-command.js';
+import { count } from '../../../src/core/kernel/count.js';
+import { flagName } from '../../../src/run/record/replay-command.js';
 import type { Entry, Journal, ServerEntry } from './journal.js';
 import { DIFFICULTIES, type Row, type Server } from './rows.js';
 

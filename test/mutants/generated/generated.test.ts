@@ -1,7 +1,7 @@
 import { readFileSync } from 'node:fs';
 import { transformSync } from 'esbuild';
 import { describe, expect, it, onTestFinished } from 'vitest';
-import { applyPatch } from '../../../src/patches/apply.js';
+import { applyPatch } from '../../../src/consensus/patches/apply.js';
 import { nightly, sized } from '../../support/nightly.js';
 import type { Entry } from '../catalogue/journal.js';
 import type { Label } from './labels.js';

@@ -1,10 +1,10 @@
 // Hunts generated mutants for `SupervisedHunter`, which ends this process if one of them hangs.
 import { once } from 'node:events';
 import type { RunSummary } from '../../../src/campaign/run-summary.js';
-import { loadCatalogue } from '../../../src/catalogue/catalogue.js';
 import { PBFT_MUTANTS } from '../../../src/consensus/mutants/pbft.js';
 import { RAFT_MUTANTS } from '../../../src/consensus/mutants/raft.js';
-import type { Mutant } from '../../../src/contracts/mutant.js';
+import type { Mutant } from '../../../src/core/contracts/mutant.js';
+import { loadCatalogue } from '../../../src/run/catalogue/catalogue.js';
 import { type Effort, Hunter, type Search } from '../catalogue/hunter.js';
 import type { Generated } from './mutants.js';
 

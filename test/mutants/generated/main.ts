@@ -1,8 +1,8 @@
 import { mkdirSync, writeFileSync } from 'node:fs';
 import { dirname } from 'node:path';
 import { Command } from 'commander';
-import { didYouMean } from '../../../src/catalogue/did-you-mean.js';
-import { hash32 } from '../../../src/kernel/hash.js';
+import { didYouMean } from '../../../src/core/kernel/did-you-mean.js';
+import { hash32 } from '../../../src/core/kernel/hash.js';
 import { Journal } from '../catalogue/journal.js';
 import { positive } from '../catalogue/positive.js';
 import { LABELS } from './labels.js';

@@ -2,7 +2,7 @@ import { readdirSync, readFileSync } from 'node:fs';
 import { basename } from 'node:path';
 import ts from 'typescript';
 import { type Mutant, mutated, mutationsOf } from '../../../.tooling/mutations.js';
-import { hash53 } from '../../../src/kernel/hash.js';
+import { hash53 } from '../../../src/core/kernel/hash.js';
 
 export const CORES = ['raft', 'pbft'] as const;
 export type Core = (typeof CORES)[number];

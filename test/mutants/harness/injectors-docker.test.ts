@@ -3,7 +3,7 @@ import type { Cluster } from '../../../src/backends/cluster.js';
 import { dockerBackend } from '../../../src/backends/docker/backend.js';
 import { NodeContainer } from '../../../src/backends/docker/containers/node-container.js';
 import { Sidecars } from '../../../src/backends/docker/faults/sidecars.js';
-import type { Fault } from '../../../src/ports/faults.js';
+import type { Fault } from '../../../src/core/ports/faults.js';
 import { EXAMPLES } from '../../contract/examples.js';
 import { startWitnesses } from '../../contract/promises.js';
 import { witnessServer } from '../../contract/witness/systems.js';

@@ -8,7 +8,7 @@ import { SimDisk } from '../../../src/backends/sim/disk.js';
 import { SimFaults } from '../../../src/backends/sim/faults/faults.js';
 import { SimNode } from '../../../src/backends/sim/node.js';
 import { parsePluginSpecs } from '../../../src/cli/flags/parse-plugins.js';
-import type { FaultKind } from '../../../src/ports/faults.js';
+import type { FaultKind } from '../../../src/core/ports/faults.js';
 import { EXAMPLES } from '../../contract/examples.js';
 import { expectPromisesKept, startWitnesses } from '../../contract/promises.js';
 import { hostedWitness } from '../../contract/witness/systems.js';

@@ -1,8 +1,8 @@
 import { readFileSync } from 'node:fs';
 import { expect, it } from 'vitest';
-import { certify } from '../../../src/campaign/strategies/matrix/certify.js';
-import type { CampaignRun } from '../../../src/store/campaign-record.js';
-import { causesOf } from '../../../src/verdict/causes.js';
+import { certify } from '../../../src/campaign/strategies/certify/certify.js';
+import type { CampaignRun } from '../../../src/results/store/campaign-record.js';
+import { causesOf } from '../../../src/results/verdict/causes.js';
 import { SMALL, smallEnvironment } from '../../support/small-campaign.js';
 
 it('varied runs that repeat a cause have brief reports, and the run that shows the cause has a full one', async () => {

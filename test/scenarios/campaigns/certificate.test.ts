@@ -3,12 +3,12 @@ import { existsSync, readdirSync, readFileSync, renameSync, rmSync, symlinkSync,
 import { dirname, join } from 'node:path';
 import { gunzipSync, gzipSync } from 'node:zlib';
 import { expect, it } from 'vitest';
-import { certify } from '../../../src/campaign/strategies/matrix/certify.js';
-import { issueCertificate } from '../../../src/certificate/issue-certificate.js';
-import { certificateText, seal } from '../../../src/certificate/seal.js';
-import { type VerifyOptions, verifyCertificate } from '../../../src/certificate/verify-certificate.js';
-import { renderHtml } from '../../../src/report/run-html.js';
-import { RunFolder } from '../../../src/store/results.js';
+import { issueCertificate } from '../../../src/campaign/certificate/issue-certificate.js';
+import { certificateText, seal } from '../../../src/campaign/certificate/seal.js';
+import { type VerifyOptions, verifyCertificate } from '../../../src/campaign/certificate/verify-certificate.js';
+import { certify } from '../../../src/campaign/strategies/certify/certify.js';
+import { renderHtml } from '../../../src/results/report/run-html.js';
+import { RunFolder } from '../../../src/results/store/results.js';
 import { SMALL, smallEnvironment } from '../../support/small-campaign.js';
 
 it('a certificate shows every change of a byte in the options, histories, verdicts and pages', async () => {

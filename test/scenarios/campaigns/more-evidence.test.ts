@@ -1,9 +1,9 @@
 import { describe, expect, it } from 'vitest';
 import type { Backend } from '../../../src/backends/cluster.js';
-import { certify, resumeCampaign } from '../../../src/campaign/strategies/matrix/certify.js';
-import { find, loadCatalogue } from '../../../src/catalogue/catalogue.js';
-import type { Nemesis } from '../../../src/contracts/nemesis.js';
-import { SIMULATED_TRAITS } from '../../../src/contracts/traits.js';
+import { certify, resumeCampaign } from '../../../src/campaign/strategies/certify/certify.js';
+import type { Nemesis } from '../../../src/core/contracts/nemesis.js';
+import { SIMULATED_TRAITS } from '../../../src/core/contracts/traits.js';
+import { find, loadCatalogue } from '../../../src/run/catalogue/catalogue.js';
 import { SMALL, smallEnvironment } from '../../support/small-campaign.js';
 import { unreliable } from '../../support/unreliable-backend.js';
 

@@ -4,9 +4,9 @@ import { describe, expect, it } from 'vitest';
 import { simBackend } from '../../../src/backends/sim/backend.js';
 import { earlierCampaign } from '../../../src/campaign/earlier-campaign.js';
 import { mergeShards } from '../../../src/campaign/merge-shards.js';
-import { certify, resumeCampaign } from '../../../src/campaign/strategies/matrix/certify.js';
-import { deleteWithRuns } from '../../../src/store/clean-results.js';
-import { causesOf } from '../../../src/verdict/causes.js';
+import { certify, resumeCampaign } from '../../../src/campaign/strategies/certify/certify.js';
+import { deleteWithRuns } from '../../../src/results/store/clean-results.js';
+import { causesOf } from '../../../src/results/verdict/causes.js';
 import { outcomeOf, SMALL, smallEnvironment } from '../../support/small-campaign.js';
 
 const VARIED = { ...SMALL, variedRuns: 3 };

@@ -1,8 +1,8 @@
 import { expect, it } from 'vitest';
-import { planProof, proveFix } from '../../../src/campaign/strategies/repeat/prove-fix.js';
-import { findFailure } from '../../../src/campaign/strategies/repeat/seen-failure.js';
-import { runOptions } from '../../../src/run/defaults.js';
+import { planProof, proveFix } from '../../../src/campaign/strategies/prove-fix/prove-fix.js';
+import { findFailure } from '../../../src/campaign/strategies/prove-fix/seen-failure.js';
 import { executeRun } from '../../../src/run/execute-run.js';
+import { runOptions } from '../../../src/run/plan/defaults.js';
 import { smallEnvironment } from '../../support/small-campaign.js';
 import { unreliable } from '../../support/unreliable-backend.js';
 

@@ -4,12 +4,12 @@ import { describe, expect, it } from 'vitest';
 import { runCampaign } from '../../../src/campaign/campaign.js';
 import { createCampaign } from '../../../src/campaign/campaign-files.js';
 import { type Pool, RunPool } from '../../../src/campaign/pool/run-pool.js';
-import { certify } from '../../../src/campaign/strategies/matrix/certify.js';
-import { hunt } from '../../../src/campaign/strategies/random/hunt.js';
+import { certify } from '../../../src/campaign/strategies/certify/certify.js';
+import { hunt } from '../../../src/campaign/strategies/hunt/hunt.js';
 import { oneRun, type Turn } from '../../../src/campaign/strategy.js';
-import { type Catalogue, find, loadCatalogue } from '../../../src/catalogue/catalogue.js';
-import { runOptions } from '../../../src/run/defaults.js';
-import type { RunOptions, RunRecord } from '../../../src/store/run-record.js';
+import type { RunOptions, RunRecord } from '../../../src/results/store/run-record.js';
+import { type Catalogue, find, loadCatalogue } from '../../../src/run/catalogue/catalogue.js';
+import { runOptions } from '../../../src/run/plan/defaults.js';
 import { temporaryFolder } from '../../support/program.js';
 import { SMALL, smallEnvironment } from '../../support/small-campaign.js';
 

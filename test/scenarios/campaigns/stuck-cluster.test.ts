@@ -1,6 +1,6 @@
 import { expect, it } from 'vitest';
-import { certify } from '../../../src/campaign/strategies/matrix/certify.js';
-import { LOAD_OPTIONS } from '../../../src/store/campaign-record.js';
+import { certify } from '../../../src/campaign/strategies/certify/certify.js';
+import { LOAD_OPTIONS } from '../../../src/results/store/campaign-record.js';
 import { type Queueing, queueingSystem } from '../../support/queueing-system.js';
 import { SMALL, smallCatalogue, smallEnvironment } from '../../support/small-campaign.js';
 

@@ -1,15 +1,15 @@
 import { readdirSync } from 'node:fs';
 import { join } from 'node:path';
 import { describe, expect, it } from 'vitest';
-import { performRequest } from '../../../src/campaign/run-request.js';
-import { certify } from '../../../src/campaign/strategies/matrix/certify.js';
-import { planProof, proveFix } from '../../../src/campaign/strategies/repeat/prove-fix.js';
-import { findFailure } from '../../../src/campaign/strategies/repeat/seen-failure.js';
-import { find } from '../../../src/catalogue/catalogue.js';
-import { verifyCertificate } from '../../../src/certificate/verify-certificate.js';
-import type { Verdict } from '../../../src/contracts/checker.js';
-import { runOptions } from '../../../src/run/defaults.js';
-import { LOAD_OPTIONS } from '../../../src/store/campaign-record.js';
+import { verifyCertificate } from '../../../src/campaign/certificate/verify-certificate.js';
+import { performRequest } from '../../../src/campaign/perform-request.js';
+import { certify } from '../../../src/campaign/strategies/certify/certify.js';
+import { planProof, proveFix } from '../../../src/campaign/strategies/prove-fix/prove-fix.js';
+import { findFailure } from '../../../src/campaign/strategies/prove-fix/seen-failure.js';
+import type { Verdict } from '../../../src/core/contracts/checker.js';
+import { LOAD_OPTIONS } from '../../../src/results/store/campaign-record.js';
+import { find } from '../../../src/run/catalogue/catalogue.js';
+import { runOptions } from '../../../src/run/plan/defaults.js';
 import { SMALL, smallCatalogue, smallEnvironment } from '../../support/small-campaign.js';
 
 const catalogue = await smallCatalogue();

@@ -1,9 +1,9 @@
 import { expect, it } from 'vitest';
-import { loadCatalogue } from '../../../src/catalogue/catalogue.js';
-import type { PowerDamage } from '../../../src/ports/faults.js';
-import { runOptions } from '../../../src/run/defaults.js';
+import type { PowerDamage } from '../../../src/core/ports/faults.js';
+import { loadCatalogue } from '../../../src/run/catalogue/catalogue.js';
+import { runOptions } from '../../../src/run/plan/defaults.js';
 import { performTrial } from '../../../src/run/trial.js';
-import { writeProgram } from '../../unit/guests/script/run-script.js';
+import { writeProgram } from '../../unit/backends/sim/guests/script/run-script.js';
 
 const catalogue = await loadCatalogue('.');
 

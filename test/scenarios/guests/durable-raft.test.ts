@@ -1,8 +1,8 @@
 import { fileURLToPath } from 'node:url';
 import { describe, expect, it } from 'vitest';
-import { loadCatalogue } from '../../../src/catalogue/catalogue.js';
+import { readScheduleFile } from '../../../src/results/store/schedule-file.js';
+import { loadCatalogue } from '../../../src/run/catalogue/catalogue.js';
 import { performTrial } from '../../../src/run/trial.js';
-import { readScheduleFile } from '../../../src/store/schedule-file.js';
 import { DURABLE_RAFT, DURABLE_RAFT_BUGS } from '../../support/durable-raft.js';
 
 const catalogue = await loadCatalogue('.');

@@ -1,9 +1,9 @@
 import { readdirSync } from 'node:fs';
 import { fileURLToPath } from 'node:url';
 import { describe, expect, it } from 'vitest';
-import { loadCatalogue } from '../../../src/catalogue/catalogue.js';
+import { readScheduleFile } from '../../../src/results/store/schedule-file.js';
+import { loadCatalogue } from '../../../src/run/catalogue/catalogue.js';
 import { performTrial } from '../../../src/run/trial.js';
-import { readScheduleFile } from '../../../src/store/schedule-file.js';
 import { lacksRaftLibraries } from '../../support/libraries.js';
 
 const environment = { catalogue: await loadCatalogue('.'), signal: new AbortController().signal };

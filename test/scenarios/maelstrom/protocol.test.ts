@@ -2,11 +2,11 @@ import { readFileSync } from 'node:fs';
 import { describe, expect, it } from 'vitest';
 import type { Cluster } from '../../../src/backends/cluster.js';
 import { processBackend } from '../../../src/backends/process/backend.js';
-import type { CheckResult } from '../../../src/contracts/checker.js';
-import type { Answer } from '../../../src/contracts/system.js';
-import type { Operation } from '../../../src/history/events.js';
-import { Random } from '../../../src/kernel/random.js';
-import { sleep } from '../../../src/ports/clock.js';
+import type { CheckResult } from '../../../src/core/contracts/checker.js';
+import type { Answer } from '../../../src/core/contracts/system.js';
+import type { Operation } from '../../../src/core/history/events.js';
+import { Random } from '../../../src/core/kernel/random.js';
+import { sleep } from '../../../src/core/ports/clock.js';
 import maelstrom from '../../../src/systems/maelstrom.js';
 
 /** The table of `src/systems/maelstrom/README.md`, row by row, with real nodes in two languages. */

@@ -1,11 +1,11 @@
 import { writeFileSync } from 'node:fs';
 import { join, resolve } from 'node:path';
 import { expect, it } from 'vitest';
-import { findWorkload, loadCatalogue } from '../../../src/catalogue/catalogue.js';
-import { defineWorkload } from '../../../src/contracts/workload.js';
+import { defineWorkload } from '../../../src/core/contracts/workload.js';
 import { check, ResultsStore, run } from '../../../src/index.js';
-import { z } from '../../../src/plugin/index.js';
+import { findWorkload, loadCatalogue } from '../../../src/run/catalogue/catalogue.js';
 import maelstrom from '../../../src/systems/maelstrom.js';
+import { z } from '../../../src/systems/plugin/index.js';
 import { temporaryFolder } from '../../support/program.js';
 
 const catalogue = await loadCatalogue(undefined);

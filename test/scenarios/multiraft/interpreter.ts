@@ -6,11 +6,11 @@ import {
   slotOf,
 } from '../../../src/consensus/multiraft/index.js';
 import { initialMap } from '../../../src/consensus/multiraft/range-map.js';
-import type { ClientResponse, Effect, Input, PersistEffect, Protocol } from '../../../src/contracts/protocol.js';
-import type { Value } from '../../../src/history/events.js';
-import type { BuiltInStep } from '../../../src/history/trace.js';
-import { type NodeId, nodeIds } from '../../../src/kernel/ids.js';
-import { Random } from '../../../src/kernel/random.js';
+import type { ClientResponse, Effect, Input, PersistEffect, Protocol } from '../../../src/core/contracts/protocol.js';
+import type { Value } from '../../../src/core/history/events.js';
+import type { BuiltInStep } from '../../../src/core/history/trace.js';
+import { type NodeId, nodeIds } from '../../../src/core/kernel/ids.js';
+import { Random } from '../../../src/core/kernel/random.js';
 
 type Node = Protocol<unknown>;
 

@@ -1,12 +1,12 @@
 import { pbftSafety } from '../../../src/conformance/pbft/index.js';
 import { AUTHENTICATIONS, createReplica } from '../../../src/consensus/pbft/index.js';
-import type { Operation, Outcome } from '../../../src/history/events.js';
-import type { RequestRef } from '../../../src/history/pbft/steps.js';
-import type { BuiltInStep } from '../../../src/history/trace.js';
-import { type NodeId, nodeIds } from '../../../src/kernel/ids.js';
-import { Random } from '../../../src/kernel/random.js';
-import type { Keyring } from '../../../src/ports/keys.js';
-import { BEHAVIOURS } from '../../../src/ports/traitors.js';
+import type { Operation, Outcome } from '../../../src/core/history/events.js';
+import type { RequestRef } from '../../../src/core/history/pbft/steps.js';
+import type { BuiltInStep } from '../../../src/core/history/trace.js';
+import { type NodeId, nodeIds } from '../../../src/core/kernel/ids.js';
+import { Random } from '../../../src/core/kernel/random.js';
+import type { Keyring } from '../../../src/core/ports/keys.js';
+import { BEHAVIOURS } from '../../../src/core/ports/traitors.js';
 import { type Asked, PbftWorld } from '../../unit/consensus/pbft/world.js';
 
 /** Steps of a replica for one batch, in the order of the protocol. */

@@ -1,9 +1,9 @@
 import { describe, expect, it } from 'vitest';
-import { loadCatalogue } from '../../../src/catalogue/catalogue.js';
-import type { System } from '../../../src/contracts/system.js';
-import { runOptions } from '../../../src/run/defaults.js';
+import type { System } from '../../../src/core/contracts/system.js';
+import type { RunRecord } from '../../../src/results/store/run-record.js';
+import { loadCatalogue } from '../../../src/run/catalogue/catalogue.js';
 import { executeRun } from '../../../src/run/execute-run.js';
-import type { RunRecord } from '../../../src/store/run-record.js';
+import { runOptions } from '../../../src/run/plan/defaults.js';
 import carelessPrimary from './careless-primary.js';
 
 async function run(system: System): Promise<RunRecord> {

@@ -1,9 +1,9 @@
 import { describe, expect, it } from 'vitest';
-import { type Catalogue, find, loadCatalogue } from '../../../src/catalogue/catalogue.js';
-import { asPluginError } from '../../../src/catalogue/plugin-stack.js';
-import type { Protocol } from '../../../src/contracts/protocol.js';
-import type { System } from '../../../src/contracts/system.js';
+import type { Protocol } from '../../../src/core/contracts/protocol.js';
+import type { System } from '../../../src/core/contracts/system.js';
 import { run } from '../../../src/library.js';
+import { type Catalogue, find, loadCatalogue } from '../../../src/run/catalogue/catalogue.js';
+import { asPluginError } from '../../../src/run/catalogue/plugin-stack.js';
 
 // Errors that nobody can catch are in `test/e2e/plugins.test.ts`, because the test runner would see them too.
 

@@ -1,14 +1,14 @@
 import { readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { describe, expect, it } from 'vitest';
-import { certify } from '../../../src/campaign/strategies/matrix/certify.js';
-import { type Catalogue, find, loadCatalogue, withPlugins } from '../../../src/catalogue/catalogue.js';
-import type { NodeStatus } from '../../../src/history/events.js';
-import type { NodeId } from '../../../src/kernel/ids.js';
-import { runOptions } from '../../../src/run/defaults.js';
+import { certify } from '../../../src/campaign/strategies/certify/certify.js';
+import type { NodeStatus } from '../../../src/core/history/events.js';
+import type { NodeId } from '../../../src/core/kernel/ids.js';
+import type { RunRecord } from '../../../src/results/store/run-record.js';
+import { STATUS_ALONE } from '../../../src/results/verdict/status-alone.js';
+import { type Catalogue, find, loadCatalogue, withPlugins } from '../../../src/run/catalogue/catalogue.js';
 import { executeRun } from '../../../src/run/execute-run.js';
-import type { RunRecord } from '../../../src/store/run-record.js';
-import { STATUS_ALONE } from '../../../src/verdict/status-alone.js';
+import { runOptions } from '../../../src/run/plan/defaults.js';
 import { SMALL, smallEnvironment } from '../../support/small-campaign.js';
 
 const catalogue = await loadCatalogue('test');

@@ -1,8 +1,8 @@
 import type { RaftMessage, RaftOptions } from '../../../src/consensus/raft/index.js';
 import { READ_MODES } from '../../../src/consensus/raft/index.js';
-import type { BuiltInStep } from '../../../src/history/trace.js';
-import { type NodeId, nodeIds } from '../../../src/kernel/ids.js';
-import { usFromMs } from '../../../src/kernel/units.js';
+import type { BuiltInStep } from '../../../src/core/history/trace.js';
+import { type NodeId, nodeIds } from '../../../src/core/kernel/ids.js';
+import { usFromMs } from '../../../src/core/kernel/units.js';
 import { type InFlight, TestCluster } from '../../unit/consensus/raft/cluster.js';
 
 /**

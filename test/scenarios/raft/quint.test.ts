@@ -1,12 +1,12 @@
 import { readFileSync } from 'node:fs';
 import { describe, expect, it } from 'vitest';
-import { checkQuintTrace } from '../../../src/quint/check-quint-trace.js';
-import { checkEvents } from '../../../src/quint/checker.js';
-import { convertRaft } from '../../../src/quint/reference-raft.js';
-import { QuintSpecification } from '../../../src/quint/specification.js';
+import { checkQuintTrace } from '../../../src/conformance/quint/check-quint-trace.js';
+import { checkEvents } from '../../../src/conformance/quint/checker.js';
+import { convertRaft } from '../../../src/conformance/quint/reference-raft.js';
+import { QuintSpecification } from '../../../src/conformance/quint/specification.js';
 import { nightly } from '../../support/nightly.js';
 import { simulatedTrace } from '../../support/simulated-trace.js';
-import { COMMIT, told, written } from '../../unit/quint/support.js';
+import { COMMIT, told, written } from '../../unit/conformance/quint/support.js';
 import { RAFT_MIRROR } from '../../unit/spec/quint.js';
 
 const PARTITIONS = 'partition:duration=500ms,interval=300ms';

@@ -1,12 +1,12 @@
 import { describe, expect, it } from 'vitest';
-import { withoutTraceCheckers } from '../../../src/campaign/run-request.js';
-import { find, loadCatalogue } from '../../../src/catalogue/catalogue.js';
-import type { System } from '../../../src/contracts/system.js';
+import { withoutTraceCheckers } from '../../../src/campaign/perform-request.js';
+import type { System } from '../../../src/core/contracts/system.js';
 import { run } from '../../../src/library.js';
-import { checkFile } from '../../../src/recordings/check-history.js';
-import { ResultsStore } from '../../../src/store/results.js';
-import type { RunRecord } from '../../../src/store/run-record.js';
-import { firstFailureOf } from '../../../src/verdict/failure.js';
+import { ResultsStore } from '../../../src/results/store/results.js';
+import type { RunRecord } from '../../../src/results/store/run-record.js';
+import { firstFailureOf } from '../../../src/results/verdict/failure.js';
+import { find, loadCatalogue } from '../../../src/run/catalogue/catalogue.js';
+import { checkFile } from '../../../src/run/recordings/check-history.js';
 import { type ChangedLine, withChange } from '../../support/changed-raft.js';
 import { temporaryFolder } from '../../support/program.js';
 

@@ -2,9 +2,9 @@ import { loadCatalogue, run, runOptions } from 'assay';
 import { describe, expect, it } from 'vitest';
 import { parsePluginSpecs } from '../../../src/cli/flags/parse-plugins.js';
 import { FAST } from '../../../src/consensus/mutants/raft/triggers.js';
-import type { RunEvent } from '../../../src/history/events.js';
-import type { Configuration } from '../../../src/history/trace.js';
-import { planRun } from '../../../src/run/plan-run.js';
+import type { RunEvent } from '../../../src/core/history/events.js';
+import type { Configuration } from '../../../src/core/history/trace.js';
+import { planRun } from '../../../src/run/plan/plan-run.js';
 import { violated } from '../../support/mutants.js';
 
 const RESTARTS =

@@ -1,11 +1,11 @@
 import { loadCatalogue, runOptions } from 'assay';
 import { defineNemesis, z } from 'assay/plugin';
 import { describe, expect, it } from 'vitest';
-import type { Catalogue } from '../../../src/catalogue/catalogue.js';
 import { parsePluginSpecs } from '../../../src/cli/flags/parse-plugins.js';
-import type { RunEvent } from '../../../src/history/events.js';
+import type { RunEvent } from '../../../src/core/history/events.js';
+import type { Catalogue } from '../../../src/run/catalogue/catalogue.js';
 import { executeRun } from '../../../src/run/execute-run.js';
-import { planRun } from '../../../src/run/plan-run.js';
+import { planRun } from '../../../src/run/plan/plan-run.js';
 
 const all = await loadCatalogue('.');
 

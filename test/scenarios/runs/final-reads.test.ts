@@ -1,7 +1,7 @@
 import { expect, it } from 'vitest';
-import { loadCatalogue } from '../../../src/catalogue/catalogue.js';
-import type { System } from '../../../src/contracts/system.js';
+import type { System } from '../../../src/core/contracts/system.js';
 import { run } from '../../../src/index.js';
+import { loadCatalogue } from '../../../src/run/catalogue/catalogue.js';
 
 const all = await loadCatalogue(undefined);
 const raft = all.systems.get('raft') as System;

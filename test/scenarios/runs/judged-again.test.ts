@@ -4,8 +4,8 @@ import { join } from 'node:path';
 import { gunzipSync, gzipSync } from 'node:zlib';
 import { check, ResultsStore, run } from 'assay';
 import { describe, expect, it, onTestFinished } from 'vitest';
-import { encodeTraceEvent } from '../../../src/history/trace-codec.js';
-import { allLinks } from '../../../src/ports/faults.js';
+import { encodeTraceEvent } from '../../../src/core/history/trace-codec.js';
+import { allLinks } from '../../../src/core/ports/faults.js';
 
 async function storedRun(options: Parameters<typeof run>[0]): Promise<{ folder: string; verdict: string }> {
   const store = new ResultsStore(mkdtempSync(join(tmpdir(), 'assay-again-')));

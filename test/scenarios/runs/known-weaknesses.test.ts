@@ -1,11 +1,11 @@
 import { expect, it } from 'vitest';
-import { loadCatalogue } from '../../../src/catalogue/catalogue.js';
-import type { System } from '../../../src/contracts/system.js';
-import type { Workload } from '../../../src/contracts/workload.js';
-import type { FaultEvent, RunEvent } from '../../../src/history/events.js';
+import type { System } from '../../../src/core/contracts/system.js';
+import type { Workload } from '../../../src/core/contracts/workload.js';
+import type { FaultEvent, RunEvent } from '../../../src/core/history/events.js';
 import { run } from '../../../src/index.js';
-import { headFigures } from '../../../src/report/head-figures.js';
-import type { RunOptions } from '../../../src/store/run-record.js';
+import { headFigures } from '../../../src/results/report/head-figures.js';
+import type { RunOptions } from '../../../src/results/store/run-record.js';
+import { loadCatalogue } from '../../../src/run/catalogue/catalogue.js';
 
 const all = await loadCatalogue(undefined);
 const raft = all.systems.get('raft') as System;

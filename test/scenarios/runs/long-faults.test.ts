@@ -2,8 +2,8 @@ import { type RunRecord, run } from 'assay';
 import { describe, expect, it } from 'vitest';
 import { PATIENCE_MS } from '../../../src/backends/patience.js';
 import { parsePluginSpecs } from '../../../src/cli/flags/parse-plugins.js';
-import type { RunEvent } from '../../../src/history/events.js';
-import { allLinks, type Fault } from '../../../src/ports/faults.js';
+import type { RunEvent } from '../../../src/core/history/events.js';
+import { allLinks, type Fault } from '../../../src/core/ports/faults.js';
 import { violated } from '../../support/mutants.js';
 
 const NODES = ['n1', 'n2', 'n3'];

@@ -1,7 +1,7 @@
 import { expect, it } from 'vitest';
-import { loadCatalogue } from '../../../src/catalogue/catalogue.js';
-import { runOptions } from '../../../src/run/defaults.js';
+import { loadCatalogue } from '../../../src/run/catalogue/catalogue.js';
 import { executeRun } from '../../../src/run/execute-run.js';
+import { runOptions } from '../../../src/run/plan/defaults.js';
 
 it('eight Raft groups stay correct while their ranges split and move, under crashes and partitions', async () => {
   const options = runOptions({

@@ -1,8 +1,8 @@
 import { expect, it } from 'vitest';
-import { loadCatalogue } from '../../../src/catalogue/catalogue.js';
-import { runOptions } from '../../../src/run/defaults.js';
+import type { RunOptions, RunRecord } from '../../../src/results/store/run-record.js';
+import { loadCatalogue } from '../../../src/run/catalogue/catalogue.js';
 import { executeRun } from '../../../src/run/execute-run.js';
-import type { RunOptions, RunRecord } from '../../../src/store/run-record.js';
+import { runOptions } from '../../../src/run/plan/defaults.js';
 
 const FAULTS = ['partition', 'kill', 'pause', 'power', 'clock', 'packet'];
 

@@ -1,10 +1,10 @@
 import { loadCatalogue, runOptions } from 'assay';
 import { describe, expect, it } from 'vitest';
 import { parsePluginSpecs } from '../../../src/cli/flags/parse-plugins.js';
-import type { RunEvent } from '../../../src/history/events.js';
+import type { RunEvent } from '../../../src/core/history/events.js';
+import type { RunOptions } from '../../../src/results/store/run-record.js';
 import { executeRun } from '../../../src/run/execute-run.js';
-import { planRun } from '../../../src/run/plan-run.js';
-import type { RunOptions } from '../../../src/store/run-record.js';
+import { planRun } from '../../../src/run/plan/plan-run.js';
 import { spansOf } from '../../support/fault-spans.js';
 import { unreliable } from '../../support/unreliable-backend.js';
 

@@ -2,15 +2,16 @@ import { existsSync, mkdirSync, mkdtempSync, readdirSync, readFileSync, rmSync, 
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { afterEach, beforeEach, describe, expect, it } from 'vitest';
-import { loadCatalogue } from '../../../src/catalogue/catalogue.js';
-import { checkFile } from '../../../src/recordings/check-history.js';
-import { renderHtml } from '../../../src/report/run-html.js';
-import { runOptions } from '../../../src/run/defaults.js';
-import { executeRun, type RunEnvironment } from '../../../src/run/execute-run.js';
-import type { Progress } from '../../../src/run/progress.js';
-import { recordedFile } from '../../../src/store/recorded-file.js';
-import { ResultsStore } from '../../../src/store/results.js';
-import type { RunOptions, RunRecord } from '../../../src/store/run-record.js';
+import { recordedFile } from '../../../src/core/reading/recorded-file.js';
+import { renderHtml } from '../../../src/results/report/run-html.js';
+import { ResultsStore } from '../../../src/results/store/results.js';
+import type { RunOptions, RunRecord } from '../../../src/results/store/run-record.js';
+import { loadCatalogue } from '../../../src/run/catalogue/catalogue.js';
+import type { RunEnvironment } from '../../../src/run/environment.js';
+import { executeRun } from '../../../src/run/execute-run.js';
+import { runOptions } from '../../../src/run/plan/defaults.js';
+import type { Progress } from '../../../src/run/record/progress.js';
+import { checkFile } from '../../../src/run/recordings/check-history.js';
 import { sized } from '../../support/nightly.js';
 
 let folder: string;

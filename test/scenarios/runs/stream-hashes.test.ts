@@ -1,7 +1,7 @@
 import { fileURLToPath } from 'node:url';
 import { describe, expect, it } from 'vitest';
 import { run } from '../../../src/library.js';
-import { readScheduleFile } from '../../../src/store/schedule-file.js';
+import { readScheduleFile } from '../../../src/results/store/schedule-file.js';
 
 const FAST = { interval: '400ms', duration: '600ms' };
 

@@ -1,7 +1,7 @@
 import { run } from 'assay';
 import { describe, expect, it } from 'vitest';
 import { FAST } from '../../../src/consensus/mutants/raft/triggers.js';
-import { optionsToRepeat } from '../../../src/run/relocated.js';
+import { optionsToRepeat } from '../../../src/run/record/relocated.js';
 import { runChanged } from '../../support/changed-raft.js';
 import { violated } from '../../support/mutants.js';
 

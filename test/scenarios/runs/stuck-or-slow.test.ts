@@ -1,13 +1,13 @@
 import { describe, expect, it } from 'vitest';
-import { find, loadCatalogue } from '../../../src/catalogue/catalogue.js';
-import type { System } from '../../../src/contracts/system.js';
-import type { Workload } from '../../../src/contracts/workload.js';
-import type { Operation } from '../../../src/history/events.js';
+import type { System } from '../../../src/core/contracts/system.js';
+import type { Workload } from '../../../src/core/contracts/workload.js';
+import type { Operation } from '../../../src/core/history/events.js';
 import { run } from '../../../src/library.js';
-import { checkFile } from '../../../src/recordings/check-history.js';
-import { ResultsStore } from '../../../src/store/results.js';
-import type { RunOptions } from '../../../src/store/run-record.js';
-import { isOnlySlow } from '../../../src/verdict/slow-service.js';
+import { ResultsStore } from '../../../src/results/store/results.js';
+import type { RunOptions } from '../../../src/results/store/run-record.js';
+import { isOnlySlow } from '../../../src/results/verdict/slow-service.js';
+import { find, loadCatalogue } from '../../../src/run/catalogue/catalogue.js';
+import { checkFile } from '../../../src/run/recordings/check-history.js';
 import { temporaryFolder } from '../../support/program.js';
 import { type Queueing, queueingSystem } from '../../support/queueing-system.js';
 

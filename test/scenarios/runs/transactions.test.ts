@@ -1,11 +1,11 @@
 import { describe, expect, it } from 'vitest';
-import { loadCatalogue } from '../../../src/catalogue/catalogue.js';
-import type { IsolationLevel } from '../../../src/contracts/isolation.js';
-import type { Answer, System } from '../../../src/contracts/system.js';
-import type { Operation, Value } from '../../../src/history/events.js';
-import { RUN_DEFAULTS, runOptions } from '../../../src/run/defaults.js';
+import type { IsolationLevel } from '../../../src/core/contracts/isolation.js';
+import type { Answer, System } from '../../../src/core/contracts/system.js';
+import type { Operation, Value } from '../../../src/core/history/events.js';
+import type { RunRecord } from '../../../src/results/store/run-record.js';
+import { loadCatalogue } from '../../../src/run/catalogue/catalogue.js';
 import { executeRun } from '../../../src/run/execute-run.js';
-import type { RunRecord } from '../../../src/store/run-record.js';
+import { RUN_DEFAULTS, runOptions } from '../../../src/run/plan/defaults.js';
 import pbft from '../../../src/systems/pbft.js';
 import raft from '../../../src/systems/raft.js';
 import { sized } from '../../support/nightly.js';

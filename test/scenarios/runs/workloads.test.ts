@@ -1,11 +1,11 @@
 import { describe, expect, it } from 'vitest';
-import { loadCatalogue } from '../../../src/catalogue/catalogue.js';
-import type { Consistency } from '../../../src/contracts/consistency.js';
-import type { Client, System } from '../../../src/contracts/system.js';
-import type { Operation } from '../../../src/history/events.js';
-import { runOptions } from '../../../src/run/defaults.js';
+import type { Consistency } from '../../../src/core/contracts/consistency.js';
+import type { Client, System } from '../../../src/core/contracts/system.js';
+import type { Operation } from '../../../src/core/history/events.js';
+import type { RunRecord } from '../../../src/results/store/run-record.js';
+import { loadCatalogue } from '../../../src/run/catalogue/catalogue.js';
 import { executeRun } from '../../../src/run/execute-run.js';
-import type { RunRecord } from '../../../src/store/run-record.js';
+import { runOptions } from '../../../src/run/plan/defaults.js';
 import raft from '../../../src/systems/raft.js';
 import { sized } from '../../support/nightly.js';
 

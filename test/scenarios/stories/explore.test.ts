@@ -1,15 +1,15 @@
 import { assert, describe, expect, it } from 'vitest';
 import { Moments } from '../../../src/campaign/observers/moments.js';
 import { RunPool } from '../../../src/campaign/pool/run-pool.js';
-import { explorationFileOf } from '../../../src/campaign/strategies/exact/exploration-file.js';
-import { type ExploreOptions, explore } from '../../../src/campaign/strategies/exact/explore.js';
-import { extended, MOVES } from '../../../src/campaign/strategies/exact/moves.js';
-import { find, loadCatalogue } from '../../../src/catalogue/catalogue.js';
-import type { RunEvent } from '../../../src/history/events.js';
-import { runOptions } from '../../../src/run/defaults.js';
+import { explorationFileOf } from '../../../src/campaign/strategies/explore/exploration-file.js';
+import { type ExploreOptions, explore } from '../../../src/campaign/strategies/explore/explore.js';
+import { extended, MOVES } from '../../../src/campaign/strategies/explore/moves.js';
+import type { RunEvent } from '../../../src/core/history/events.js';
+import { ResultsStore } from '../../../src/results/store/results.js';
+import type { ScheduledRun } from '../../../src/results/store/schedule-file.js';
+import { find, loadCatalogue } from '../../../src/run/catalogue/catalogue.js';
+import { runOptions } from '../../../src/run/plan/defaults.js';
 import { performTrial } from '../../../src/run/trial.js';
-import { ResultsStore } from '../../../src/store/results.js';
-import type { ScheduledRun } from '../../../src/store/schedule-file.js';
 import { nightly } from '../../support/nightly.js';
 import { temporaryFolder } from '../../support/program.js';
 

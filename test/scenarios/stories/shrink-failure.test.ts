@@ -1,13 +1,13 @@
 import { describe, expect, it } from 'vitest';
 import type { Backend } from '../../../src/backends/cluster.js';
 import { simBackend } from '../../../src/backends/sim/backend.js';
-import { loadCatalogue } from '../../../src/catalogue/catalogue.js';
-import { REAL_TIME_TRAITS } from '../../../src/contracts/traits.js';
-import { runOptions } from '../../../src/run/defaults.js';
+import { type ShrinkSettings, shrinkFailure } from '../../../src/campaign/shrink/shrink-failure.js';
+import { REAL_TIME_TRAITS } from '../../../src/core/contracts/traits.js';
+import { ResultsStore } from '../../../src/results/store/results.js';
+import { firstFailureOf } from '../../../src/results/verdict/failure.js';
+import { loadCatalogue } from '../../../src/run/catalogue/catalogue.js';
+import { runOptions } from '../../../src/run/plan/defaults.js';
 import { performTrial } from '../../../src/run/trial.js';
-import { type ShrinkSettings, shrinkFailure } from '../../../src/shrink/shrink-failure.js';
-import { ResultsStore } from '../../../src/store/results.js';
-import { firstFailureOf } from '../../../src/verdict/failure.js';
 import { temporaryFolder } from '../../support/program.js';
 
 const all = await loadCatalogue('.');

@@ -1,17 +1,17 @@
 import { describe, expect, it } from 'vitest';
 import { simBackend } from '../../../src/backends/sim/backend.js';
-import { loadCatalogue } from '../../../src/catalogue/catalogue.js';
-import { REAL_TIME_TRAITS } from '../../../src/contracts/traits.js';
-import type { RunEvent } from '../../../src/history/events.js';
-import { FAULT_KINDS } from '../../../src/ports/faults.js';
-import { runOptions } from '../../../src/run/defaults.js';
+import { attempt, readFailingRun } from '../../../src/campaign/shrink/attempt.js';
+import { ScheduleRecorder } from '../../../src/campaign/shrink/schedule-recorder.js';
+import { shrinkOptions, shrinkSchedule } from '../../../src/campaign/shrink/shrink-run.js';
+import { REAL_TIME_TRAITS } from '../../../src/core/contracts/traits.js';
+import type { RunEvent } from '../../../src/core/history/events.js';
+import { FAULT_KINDS } from '../../../src/core/ports/faults.js';
+import { ResultsStore } from '../../../src/results/store/results.js';
+import type { RunOptions } from '../../../src/results/store/run-record.js';
+import { type ScheduledFault, scheduleSchema } from '../../../src/results/store/schedule.js';
+import { loadCatalogue } from '../../../src/run/catalogue/catalogue.js';
+import { runOptions } from '../../../src/run/plan/defaults.js';
 import { performTrial } from '../../../src/run/trial.js';
-import { attempt, readFailingRun } from '../../../src/shrink/attempt.js';
-import { ScheduleRecorder } from '../../../src/shrink/schedule-recorder.js';
-import { shrinkOptions, shrinkSchedule } from '../../../src/shrink/shrink-run.js';
-import { ResultsStore } from '../../../src/store/results.js';
-import type { RunOptions } from '../../../src/store/run-record.js';
-import { type ScheduledFault, scheduleSchema } from '../../../src/store/schedule.js';
 import { temporaryFolder } from '../../support/program.js';
 
 const catalogue = await loadCatalogue('.');

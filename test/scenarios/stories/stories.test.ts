@@ -1,10 +1,10 @@
 import { readdirSync, readFileSync, writeFileSync } from 'node:fs';
 import { fileURLToPath } from 'node:url';
 import { describe, expect, it } from 'vitest';
-import { loadCatalogue } from '../../../src/catalogue/catalogue.js';
-import { storyText } from '../../../src/report/story/storyteller.js';
+import { readScheduleFile } from '../../../src/results/store/schedule-file.js';
+import { storyText } from '../../../src/results/story/storyteller.js';
+import { loadCatalogue } from '../../../src/run/catalogue/catalogue.js';
 import { performTrial } from '../../../src/run/trial.js';
-import { readScheduleFile } from '../../../src/store/schedule-file.js';
 
 const environment = { catalogue: await loadCatalogue('.'), signal: new AbortController().signal };
 const folder = fileURLToPath(new URL('.', import.meta.url));

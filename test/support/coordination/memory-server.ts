@@ -1,7 +1,7 @@
-import type { Operation, Outcome, Value } from '../../../src/history/events.js';
-import type { Random } from '../../../src/kernel/random.js';
-import { type Micros, usFromMs } from '../../../src/kernel/units.js';
-import { outcomes } from '../../../src/plugin/index.js';
+import type { Operation, Outcome, Value } from '../../../src/core/history/events.js';
+import type { Random } from '../../../src/core/kernel/random.js';
+import { type Micros, usFromMs } from '../../../src/core/kernel/units.js';
+import { outcomes } from '../../../src/systems/plugin/index.js';
 
 const ELECTION_US = 1_000_000;
 /** How often the leader looks for ended leases. */

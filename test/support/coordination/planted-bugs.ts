@@ -1,4 +1,4 @@
-import type { Operation, Outcome, Value } from '../../../src/history/events.js';
+import type { Operation, Outcome, Value } from '../../../src/core/history/events.js';
 
 /** A proxy between clients and a correct server: it changes some of the server's answers. */
 export type AnswerProxy = (operation: Operation, outcome: Outcome) => Outcome;

@@ -1,8 +1,8 @@
-import type { CheckResult } from '../../../src/contracts/checker.js';
-import type { Workload, WorkloadRun } from '../../../src/contracts/workload.js';
-import type { Operation, Outcome, Phase, RunEvent } from '../../../src/history/events.js';
-import { Random } from '../../../src/kernel/random.js';
-import { type Micros, usFromMs } from '../../../src/kernel/units.js';
+import type { CheckResult } from '../../../src/core/contracts/checker.js';
+import type { Workload, WorkloadRun } from '../../../src/core/contracts/workload.js';
+import type { Operation, Outcome, Phase, RunEvent } from '../../../src/core/history/events.js';
+import { Random } from '../../../src/core/kernel/random.js';
+import { type Micros, usFromMs } from '../../../src/core/kernel/units.js';
 import { MemoryServer } from './memory-server.js';
 import type { AnswerProxy } from './planted-bugs.js';
 

@@ -1,4 +1,4 @@
-import type { Random } from '../../../src/kernel/random.js';
+import type { Random } from '../../../src/core/kernel/random.js';
 import type { Recorded, Report, Result } from './records.js';
 
 type Corruption = (report: Report, random: Random) => void;

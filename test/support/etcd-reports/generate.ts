@@ -1,4 +1,4 @@
-import { Random } from '../../../src/kernel/random.js';
+import { Random } from '../../../src/core/kernel/random.js';
 import { get, type Input, put, type Recorded, type Report, range, remove, Store, txn, type Watch } from './records.js';
 
 export interface Shape {

@@ -1,6 +1,6 @@
+import { EtcdOperations } from '../../../src/checkers/importers/etcd-operations.js';
 import { linearizability } from '../../../src/checkers/linearizability/checker.js';
-import { type CheckResult, type Verdict, worstVerdict } from '../../../src/contracts/checker.js';
-import { EtcdOperations } from '../../../src/history/importers/etcd-operations.js';
+import { type CheckResult, type Verdict, worstVerdict } from '../../../src/core/contracts/checker.js';
 import { linesOf } from './records.js';
 
 /** Reads and judges records of operations and watches, as `assay check` does. */

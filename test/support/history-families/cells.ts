@@ -1,5 +1,10 @@
-import type { Random } from '../../../src/kernel/random.js';
-import type { KeyValueInput, Operation, RegisterInput, Scalar } from '../../../src/linearizability-checker/index.js';
+import type {
+  KeyValueInput,
+  Operation,
+  RegisterInput,
+  Scalar,
+} from '../../../src/checkers/linearizability-checker/index.js';
+import type { Random } from '../../../src/core/kernel/random.js';
 import type { Fault, Shape } from './shape.js';
 import { type SequentialObject, simulate } from './simulate.js';
 import { deadValue, type Production, type Subject, UNWRITTEN } from './subject.js';

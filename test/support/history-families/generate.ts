@@ -1,5 +1,5 @@
-import { Random } from '../../../src/kernel/random.js';
-import type { Operation } from '../../../src/linearizability-checker/index.js';
+import type { Operation } from '../../../src/checkers/linearizability-checker/index.js';
+import { Random } from '../../../src/core/kernel/random.js';
 import type { Shape } from './shape.js';
 import type { Subject } from './subject.js';
 

@@ -1,5 +1,5 @@
-import type { Random } from '../../../src/kernel/random.js';
-import type { MutexInput, MutexOutput, Operation } from '../../../src/linearizability-checker/index.js';
+import type { MutexInput, MutexOutput, Operation } from '../../../src/checkers/linearizability-checker/index.js';
+import type { Random } from '../../../src/core/kernel/random.js';
 import { CallOrder } from './call-order.js';
 import { latencyUs, type Shape, thinkUs } from './shape.js';
 import { precedes, type Subject } from './subject.js';

@@ -1,5 +1,5 @@
-import type { Random } from '../../../src/kernel/random.js';
-import type { Operation, QueueInput, Scalar, StackInput } from '../../../src/linearizability-checker/index.js';
+import type { Operation, QueueInput, Scalar, StackInput } from '../../../src/checkers/linearizability-checker/index.js';
+import type { Random } from '../../../src/core/kernel/random.js';
 import { type SequentialObject, simulate } from './simulate.js';
 import { precedes, type Subject, UNWRITTEN } from './subject.js';
 

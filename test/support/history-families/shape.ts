@@ -1,4 +1,4 @@
-import type { Random } from '../../../src/kernel/random.js';
+import type { Random } from '../../../src/core/kernel/random.js';
 
 /** The properties of a history. Each client has one operation outstanding at a time. */
 export interface Shape {

@@ -1,5 +1,5 @@
-import type { Random } from '../../../src/kernel/random.js';
-import type { Operation } from '../../../src/linearizability-checker/index.js';
+import type { Operation } from '../../../src/checkers/linearizability-checker/index.js';
+import type { Random } from '../../../src/core/kernel/random.js';
 import { CallOrder } from './call-order.js';
 import { CRASHED_DELAY_MEAN_US, latencyUs, type Shape, thinkUs } from './shape.js';
 import { TimeQueue } from './time-queue.js';

@@ -1,5 +1,5 @@
-import type { Random } from '../../../src/kernel/random.js';
-import type { Operation } from '../../../src/linearizability-checker/index.js';
+import type { Operation } from '../../../src/checkers/linearizability-checker/index.js';
+import type { Random } from '../../../src/core/kernel/random.js';
 import type { Fault, Shape } from './shape.js';
 
 /** A kind of object: it generates legal histories, and can put a fault into one of their operations. */

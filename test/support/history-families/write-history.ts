@@ -1,5 +1,5 @@
 import { closeSync, openSync, writeSync } from 'node:fs';
-import type { Operation } from '../../../src/linearizability-checker/index.js';
+import type { Operation } from '../../../src/checkers/linearizability-checker/index.js';
 import { operationsOf } from './generate.js';
 import type { Shape } from './shape.js';
 import type { Subject } from './subject.js';

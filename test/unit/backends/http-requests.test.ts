@@ -3,7 +3,7 @@ import { connect, createServer, type Server, type Socket } from 'node:net';
 import { execa } from 'execa';
 import { afterEach, describe, expect, test } from 'vitest';
 import { type HttpRequests, httpRequests } from '../../../src/backends/http-requests.js';
-import type { Reply } from '../../../src/ports/requests.js';
+import type { Reply } from '../../../src/core/ports/requests.js';
 import { freePort } from '../../support/net.js';
 
 const closers: (() => void)[] = [];

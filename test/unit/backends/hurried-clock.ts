@@ -1,5 +1,5 @@
-import type { Micros } from '../../../src/kernel/units.js';
-import type { Clock } from '../../../src/ports/clock.js';
+import type { Micros } from '../../../src/core/kernel/units.js';
+import type { Clock } from '../../../src/core/ports/clock.js';
 
 /** A clock for one sleeper. Each timer moves the time forward and fires in the next turn of the event loop. */
 export class HurriedClock implements Clock {

@@ -1,5 +1,5 @@
 import { describe, expect, it } from 'vitest';
-import { sleep } from '../../../src/ports/clock.js';
+import { sleep } from '../../../src/core/ports/clock.js';
 import raft from '../../../src/systems/raft.js';
 import { startCluster } from './sim/cluster.js';
 

@@ -1,7 +1,7 @@
 import { describe, expect, it } from 'vitest';
 import type { LeaderPorts } from '../../../src/backends/ask-leader.js';
 import { type MemberServer, Removal } from '../../../src/backends/membership.js';
-import type { MembershipChange } from '../../../src/ports/membership.js';
+import type { MembershipChange } from '../../../src/core/ports/membership.js';
 import { HurriedClock } from './hurried-clock.js';
 
 /** A removal of n2 that is undone at once. `deeds` lists what the leader confirmed and what happened to the server. */

@@ -1,6 +1,6 @@
 import { describe, expect, it } from 'vitest';
 import { RunClock } from '../../../src/backends/run-clock.js';
-import { sleep } from '../../../src/ports/clock.js';
+import { sleep } from '../../../src/core/ports/clock.js';
 
 describe("the harness's clock", () => {
   it('starts at zero', () => {

@@ -1,12 +1,12 @@
 import { describe, expect, it } from 'vitest';
-import { RunDrawer } from '../../../src/campaign/strategies/random/draw-run.js';
-import { loadCatalogue } from '../../../src/catalogue/catalogue.js';
-import { Cues } from '../../../src/run/cues.js';
-import { runOptions } from '../../../src/run/defaults.js';
-import { compare } from '../../../src/run/determinism.js';
-import { kindOfLine } from '../../../src/run/guest-signs.js';
-import { planRun } from '../../../src/run/plan-run.js';
-import type { RunOptions } from '../../../src/store/run-record.js';
+import { RunDrawer } from '../../../src/campaign/strategies/hunt/draw-run.js';
+import { kindOfLine } from '../../../src/core/history/signs.js';
+import type { RunOptions } from '../../../src/results/store/run-record.js';
+import { loadCatalogue } from '../../../src/run/catalogue/catalogue.js';
+import { Cues } from '../../../src/run/faults/cues.js';
+import { compare } from '../../../src/run/judge/determinism.js';
+import { runOptions } from '../../../src/run/plan/defaults.js';
+import { planRun } from '../../../src/run/plan/plan-run.js';
 import { DURABLE_RAFT } from '../../support/durable-raft.js';
 import { ScriptedGuests } from '../../support/scripted-guests.js';
 

@@ -1,8 +1,8 @@
 import { describe, expect, it } from 'vitest';
 import { checkEvents } from '../../../src/checkers/check-events.js';
 import { crashes } from '../../../src/checkers/crashes.js';
-import type { CheckResult } from '../../../src/contracts/checker.js';
-import type { CrashEvent, RunEvent } from '../../../src/history/events.js';
+import type { CheckResult } from '../../../src/core/contracts/checker.js';
+import type { CrashEvent, RunEvent } from '../../../src/core/history/events.js';
 import { kill } from './events.js';
 
 async function judge(...events: RunEvent[]): Promise<CheckResult> {

@@ -1,4 +1,4 @@
-import type { FaultEvent, Phase, RunEvent, Value } from '../../../src/history/events.js';
+import type { FaultEvent, Phase, RunEvent, Value } from '../../../src/core/history/events.js';
 
 type Extra = { readonly key?: string; readonly value?: Value; readonly error?: string };
 

@@ -6,8 +6,8 @@ import { lostElements } from '../../../src/checkers/guarantees/lost-elements.js'
 import { survivingWrites } from '../../../src/checkers/guarantees/surviving-writes.js';
 import { linearizability } from '../../../src/checkers/linearizability/checker.js';
 import { uniqueIds } from '../../../src/checkers/unique-ids.js';
-import type { Checker } from '../../../src/contracts/checker.js';
-import type { Value } from '../../../src/history/events.js';
+import type { Checker } from '../../../src/core/contracts/checker.js';
+import type { Value } from '../../../src/core/history/events.js';
 import { done } from './events.js';
 
 type Step = readonly [f: string, value: Value, key?: string];

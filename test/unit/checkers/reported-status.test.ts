@@ -1,7 +1,7 @@
 import { describe, expect, it } from 'vitest';
 import { reportedStatus } from '../../../src/checkers/reported-status.js';
-import type { CheckResult } from '../../../src/contracts/checker.js';
-import type { FaultEvent, NodeStatus, RunEvent } from '../../../src/history/events.js';
+import type { CheckResult } from '../../../src/core/contracts/checker.js';
+import type { FaultEvent, NodeStatus, RunEvent } from '../../../src/core/history/events.js';
 
 const at = (seconds: number) => seconds * 1_000_000;
 

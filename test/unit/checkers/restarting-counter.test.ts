@@ -1,7 +1,7 @@
 import { describe, expect, it } from 'vitest';
 import { reportedStatus } from '../../../src/checkers/reported-status.js';
-import type { CheckResult } from '../../../src/contracts/checker.js';
-import type { NodeStatus, RunEvent } from '../../../src/history/events.js';
+import type { CheckResult } from '../../../src/core/contracts/checker.js';
+import type { NodeStatus, RunEvent } from '../../../src/core/history/events.js';
 
 /**
  * Judges one line of reports for each node, a column for each poll. `2:30` is term 2 and commit index 30, `L` before it marks

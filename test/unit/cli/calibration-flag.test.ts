@@ -1,6 +1,6 @@
 import { expect, it } from 'vitest';
 import { calibrationFlag } from '../../../src/cli/flags/calibration-flag.js';
-import { calibrationText } from '../../../src/store/calibration.js';
+import { calibrationText } from '../../../src/results/store/calibration.js';
 
 const parse = (text: string) => calibrationFlag().parseArg?.(text, {});
 

@@ -1,7 +1,7 @@
 import { describe, expect, it } from 'vitest';
 import { z } from 'zod';
 import { describeOptions, formatOption } from '../../../src/cli/describe-options.js';
-import { durationMs, flag, numberOption } from '../../../src/contracts/options.js';
+import { durationMs, flag, numberOption } from '../../../src/core/contracts/options.js';
 
 const described = describeOptions(
   z.object({

@@ -1,6 +1,6 @@
 import { describe, expect, it } from 'vitest';
 import { exitCodeOfError, exitCodeOfRun } from '../../../src/cli/exit-codes.js';
-import { AssayError } from '../../../src/kernel/errors.js';
+import { AssayError } from '../../../src/core/kernel/errors.js';
 
 describe('exit codes', () => {
   it('are 0, 1 and 2 for the verdicts', () => {

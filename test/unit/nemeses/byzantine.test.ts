@@ -1,10 +1,10 @@
 import fc from 'fast-check';
 import { describe, expect, it } from 'vitest';
 import byzantine from '../../../nemeses/byzantine.js';
-import { nodeIds } from '../../../src/kernel/ids.js';
-import { Random } from '../../../src/kernel/random.js';
-import type { Fault } from '../../../src/ports/faults.js';
-import { BEHAVIOURS } from '../../../src/ports/traitors.js';
+import { nodeIds } from '../../../src/core/kernel/ids.js';
+import { Random } from '../../../src/core/kernel/random.js';
+import type { Fault } from '../../../src/core/ports/faults.js';
+import { BEHAVIOURS } from '../../../src/core/ports/traitors.js';
 
 type TraitorPeriod = Extract<Fault, { kind: 'byzantine' }>;
 

@@ -9,11 +9,11 @@ import pause from '../../../nemeses/pause.js';
 import power from '../../../nemeses/power.js';
 import transfer from '../../../nemeses/transfer.js';
 import upgrade from '../../../nemeses/upgrade.js';
-import type { Nemesis } from '../../../src/contracts/nemesis.js';
-import { majority, nodeIds } from '../../../src/kernel/ids.js';
-import { Random } from '../../../src/kernel/random.js';
-import type { Fault, Link } from '../../../src/ports/faults.js';
-import { nodesOf } from '../../../src/ports/faults.js';
+import type { Nemesis } from '../../../src/core/contracts/nemesis.js';
+import { majority, nodeIds } from '../../../src/core/kernel/ids.js';
+import { Random } from '../../../src/core/kernel/random.js';
+import type { Fault, Link } from '../../../src/core/ports/faults.js';
+import { nodesOf } from '../../../src/core/ports/faults.js';
 
 const ALL: readonly Nemesis[] = [clock, disk, kill, packet, partition, pause, power, transfer, upgrade];
 

@@ -2,9 +2,6 @@ import { mkdtempSync, readFileSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { describe, expect, it } from 'vitest';
-import { decodeEvent } from '../../../src/history/codec.js';
-import type { OperationEvent } from '../../../src/history/events.js';
-import { Pairing } from '../../../src/history/pairing.js';
 import {
   appendList,
   casRegister,
@@ -16,7 +13,10 @@ import {
   type Scalar,
   set,
   stack,
-} from '../../../src/linearizability-checker/index.js';
+} from '../../../src/checkers/linearizability-checker/index.js';
+import { decodeEvent } from '../../../src/core/history/codec.js';
+import type { OperationEvent } from '../../../src/core/history/events.js';
+import { Pairing } from '../../../src/core/history/pairing.js';
 import { keyValues, registers } from '../../support/history-families/cells.js';
 import { counters } from '../../support/history-families/counters.js';
 import { generate } from '../../support/history-families/generate.js';
@@ -27,7 +27,7 @@ import { sets } from '../../support/history-families/sets.js';
 import type { Shape } from '../../support/history-families/shape.js';
 import { deadValue, type Subject } from '../../support/history-families/subject.js';
 import { linesOf, writeHistoryFile } from '../../support/history-families/write-history.js';
-import { isLinearizable } from '../linearizability-checker/brute-force.js';
+import { isLinearizable } from '../checkers/linearizability-checker/brute-force.js';
 
 const heavy: Shape = { operations: 4000, clients: 20, overlap: 'heavy', values: 'unique' };
 

@@ -1,6 +1,6 @@
 import { expect, it, onTestFinished, vi } from 'vitest';
-import type { DoubtReason } from '../../../src/contracts/checker.js';
-import type { RunRecord } from '../../../src/store/run-record.js';
+import type { DoubtReason } from '../../../src/core/contracts/checker.js';
+import type { RunRecord } from '../../../src/results/store/run-record.js';
 import { repeatIfUnlucky, searchFor } from '../../support/repeat-run.js';
 
 type Outcome = DoubtReason | 'valid' | 'invalid';

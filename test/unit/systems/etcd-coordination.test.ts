@@ -1,7 +1,7 @@
 import { describe, expect, it } from 'vitest';
-import type { Operation, Value } from '../../../src/history/events.js';
-import { Random } from '../../../src/kernel/random.js';
-import type { Request } from '../../../src/ports/requests.js';
+import type { Operation, Value } from '../../../src/core/history/events.js';
+import { Random } from '../../../src/core/kernel/random.js';
+import type { Request } from '../../../src/core/ports/requests.js';
 import etcd from '../../../src/systems/etcd.js';
 import { noAddress } from '../../support/no-address.js';
 

@@ -1,5 +1,5 @@
 import { describe, expect, it } from 'vitest';
-import type { Requests } from '../../../src/ports/requests.js';
+import type { Requests } from '../../../src/core/ports/requests.js';
 import { CLUSTER_FILE, changeMembers } from '../../../src/systems/etcd/membership.js';
 
 const url = (node: string) => `http://${node}:2380`;

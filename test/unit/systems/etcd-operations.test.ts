@@ -1,11 +1,11 @@
 import fc from 'fast-check';
 import { describe, expect, it } from 'vitest';
 import { KvStore } from '../../../src/consensus/kv/store.js';
-import type { Checker } from '../../../src/contracts/checker.js';
-import type { Workload } from '../../../src/contracts/workload.js';
-import type { CompletionEvent, Operation, Value } from '../../../src/history/events.js';
-import { Random } from '../../../src/kernel/random.js';
-import type { Requests } from '../../../src/ports/requests.js';
+import type { Checker } from '../../../src/core/contracts/checker.js';
+import type { Workload } from '../../../src/core/contracts/workload.js';
+import type { CompletionEvent, Operation, Value } from '../../../src/core/history/events.js';
+import { Random } from '../../../src/core/kernel/random.js';
+import type { Requests } from '../../../src/core/ports/requests.js';
 import etcd from '../../../src/systems/etcd.js';
 import append from '../../../workloads/append.js';
 import counter from '../../../workloads/counter.js';

@@ -1,5 +1,5 @@
 import { expect, it } from 'vitest';
-import type { Requests } from '../../../src/ports/requests.js';
+import type { Requests } from '../../../src/core/ports/requests.js';
 import { readStatus } from '../../../src/systems/etcd/status.js';
 
 /** Asks n1, which leads and knows these members. */

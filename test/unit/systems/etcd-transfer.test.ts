@@ -1,5 +1,5 @@
 import { describe, expect, it } from 'vitest';
-import type { Reply, Requests } from '../../../src/ports/requests.js';
+import type { Reply, Requests } from '../../../src/core/ports/requests.js';
 import { moveLeader } from '../../../src/systems/etcd/transfer.js';
 
 /** The leader n1 with the answers of etcd 3.4, of which `move` is its answer to the transfer. */

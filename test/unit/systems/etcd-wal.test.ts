@@ -1,6 +1,6 @@
 import { readFileSync } from 'node:fs';
 import { describe, expect, it } from 'vitest';
-import { checkServerLogs } from '../../../src/run/check-server-logs.js';
+import { checkServerLogs } from '../../../src/conformance/server-logs.js';
 import { readWriteAheadLog } from '../../../src/systems/etcd/write-ahead-log.js';
 import etcd from '../../../src/systems/etcd.js';
 

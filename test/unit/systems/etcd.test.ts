@@ -1,8 +1,8 @@
 import { describe, expect, it } from 'vitest';
-import type { Operation } from '../../../src/history/events.js';
-import { Random } from '../../../src/kernel/random.js';
-import { usFromMs } from '../../../src/kernel/units.js';
-import type { Reply, Request, Requests } from '../../../src/ports/requests.js';
+import type { Operation } from '../../../src/core/history/events.js';
+import { Random } from '../../../src/core/kernel/random.js';
+import { usFromMs } from '../../../src/core/kernel/units.js';
+import type { Reply, Request, Requests } from '../../../src/core/ports/requests.js';
 import etcd from '../../../src/systems/etcd.js';
 import { noAddress } from '../../support/no-address.js';
 

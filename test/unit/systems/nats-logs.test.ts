@@ -1,6 +1,6 @@
 import { readFileSync } from 'node:fs';
 import { describe, expect, it } from 'vitest';
-import { checkServerLogs } from '../../../src/run/check-server-logs.js';
+import { checkServerLogs } from '../../../src/conformance/server-logs.js';
 import nats from '../../../src/systems/nats.js';
 
 const NODES = ['n1', 'n2', 'n3'];

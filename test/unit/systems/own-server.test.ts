@@ -1,6 +1,6 @@
 import { describe, expect, it } from 'vitest';
 import { dockerBackend } from '../../../src/backends/docker/backend.js';
-import { type ContainerNode, imageOf, type System } from '../../../src/contracts/system.js';
+import { type ContainerNode, imageOf, type System } from '../../../src/core/contracts/system.js';
 import { errorOf } from '../../../src/systems/etcd/api.js';
 import etcd from '../../../src/systems/etcd.js';
 import mariadb from '../../../src/systems/mariadb.js';

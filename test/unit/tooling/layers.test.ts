@@ -32,26 +32,26 @@ const EGG = "import { hen } from './hen.js';\nexport const egg = () => hen;\n";
 describe('npm run layers', () => {
   nightly(it)('fails on modules that import each other, and names them', async () => {
     const { exitCode, text } = await layersOf({
-      'src/kernel/egg.ts': EGG,
-      'src/kernel/hen.ts': "import { egg } from './egg.js';\nexport const hen = () => egg;\n",
+      'src/core/egg.ts': EGG,
+      'src/core/hen.ts': "import { egg } from './egg.js';\nexport const hen = () => egg;\n",
     });
-    expect(text).toMatch(/error no-circles: src\/kernel\/(egg|hen)\.ts/);
+    expect(text).toMatch(/error no-circles: src\/core\/(egg|hen)\.ts/);
     expect(exitCode).not.toBe(0);
   });
 
   it('fails on an import that points up', async () => {
     const { exitCode, text } = await layersOf({
-      'src/kernel/egg.ts': EGG.replace('./hen.js', '../cli/hen.js'),
+      'src/core/egg.ts': EGG.replace('./hen.js', '../cli/hen.js'),
       'src/cli/hen.ts': 'export const hen = 1;\n',
     });
-    expect(text).toMatch(/error kernel-imports-down: src\/kernel\/egg\.ts/);
+    expect(text).toMatch(/error core-imports-down: src\/core\/egg\.ts/);
     expect(exitCode).not.toBe(0);
   });
 
   nightly(it)('passes modules of which only one imports the other', async () => {
     const { exitCode, text } = await layersOf({
-      'src/kernel/egg.ts': EGG,
-      'src/kernel/hen.ts': 'export const hen = 1;\n',
+      'src/core/egg.ts': EGG,
+      'src/core/hen.ts': 'export const hen = 1;\n',
     });
     expect(text).toContain('no dependency violations found (2 modules');
     expect(exitCode).toBe(0);

@@ -1,8 +1,8 @@
 import fc from 'fast-check';
 import { describe, expect, it } from 'vitest';
-import type { Workload, WorkloadRun } from '../../../src/contracts/workload.js';
-import type { Operation, Value } from '../../../src/history/events.js';
-import { Random } from '../../../src/kernel/random.js';
+import type { Workload, WorkloadRun } from '../../../src/core/contracts/workload.js';
+import type { Operation, Value } from '../../../src/core/history/events.js';
+import { Random } from '../../../src/core/kernel/random.js';
 import append from '../../../workloads/append.js';
 import counter from '../../../workloads/counter.js';
 import listAppend from '../../../workloads/list-append.js';

@@ -1,6 +1,6 @@
 import { existsSync } from 'node:fs';
-import type { ImageDockerfile, ImageRecipe } from '../../../contracts/system.js';
-import { AssayError } from '../../../kernel/errors.js';
+import type { ImageDockerfile, ImageRecipe } from '../../../core/contracts/system.js';
+import { AssayError } from '../../../core/kernel/errors.js';
 import type { Engine } from '../engine/engine.js';
 import { EXCLUDED_DOCKERFILE, ensureDockerfileBuilt } from './dockerfile-build.js';
 import { BuildFailure, ensureBuilt } from './image-build.js';

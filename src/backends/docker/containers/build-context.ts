@@ -1,6 +1,6 @@
 import { existsSync, lstatSync, readdirSync, readFileSync, readlinkSync, realpathSync, statSync } from 'node:fs';
 import { dirname, join, sep } from 'node:path';
-import { AssayError } from '../../../kernel/errors.js';
+import { AssayError } from '../../../core/kernel/errors.js';
 import { Dockerignore } from './dockerignore.js';
 import type { TarFile } from './tar.js';
 

@@ -1,7 +1,7 @@
 import { posix } from 'node:path';
 import type { Readable } from 'node:stream';
 import { extract } from 'tar-stream';
-import type { DataFile } from '../../../contracts/server-logs.js';
+import type { DataFile } from '../../../core/contracts/server-logs.js';
 
 /** Whether a file has the name in the pattern, in which `*` stands for any characters. */
 export function hasName(pattern: string, name: string): boolean {

@@ -1,5 +1,5 @@
 import { posix } from 'node:path';
-import { AssayError } from '../../../kernel/errors.js';
+import { AssayError } from '../../../core/kernel/errors.js';
 
 interface Rule {
   /** Whether the line begins with `!`. */

@@ -1,5 +1,5 @@
 import { posix } from 'node:path';
-import { AssayError } from '../../../kernel/errors.js';
+import { AssayError } from '../../../core/kernel/errors.js';
 import { SERVER_UID } from './sidecar-contract.js';
 import type { TarFile } from './tar.js';
 

@@ -1,6 +1,6 @@
 import { createHash } from 'node:crypto';
 import { Readable } from 'node:stream';
-import { messageOf } from '../../../kernel/errors.js';
+import { messageOf } from '../../../core/kernel/errors.js';
 import type { Engine } from '../engine/engine.js';
 import { followProgress } from '../engine/progress.js';
 import { BuildLog, type BuildStep } from './build-log.js';

@@ -1,4 +1,4 @@
-import { AssayError, messageOf } from '../../../kernel/errors.js';
+import { AssayError, messageOf } from '../../../core/kernel/errors.js';
 import { credentialsFor } from '../engine/credentials.js';
 import { type Engine, hasStatus } from '../engine/engine.js';
 import { followProgress } from '../engine/progress.js';

@@ -1,8 +1,8 @@
 import { existsSync, readFileSync, statSync } from 'node:fs';
 import { resolve } from 'node:path';
 import { fileURLToPath } from 'node:url';
-import type { ImageRecipe } from '../../../contracts/system.js';
-import { AssayError } from '../../../kernel/errors.js';
+import type { ImageRecipe } from '../../../core/contracts/system.js';
+import { AssayError } from '../../../core/kernel/errors.js';
 import { filesBelow } from './build-context.js';
 import { SERVER_UID } from './sidecar-contract.js';
 import type { TarFile } from './tar.js';

@@ -1,7 +1,7 @@
 import { readFile } from 'node:fs/promises';
 import { join } from 'node:path';
-import { imageOf, type System } from '../../../contracts/system.js';
-import { AssayError, messageOf } from '../../../kernel/errors.js';
+import { imageOf, type System } from '../../../core/contracts/system.js';
+import { AssayError, messageOf } from '../../../core/kernel/errors.js';
 import { dockerScript, packageFolder, runsFromSource } from '../../package-files.js';
 import type { Engine } from '../engine/engine.js';
 import { serverOf } from '../server.js';
@@ -122,7 +122,7 @@ async function contextFor(target: string): Promise<TarFile[]> {
 }
 
 /**
- * `src/node/main.ts` and all its imports as one file. A checkout bundles it each time, so that it is never outdated.
+ * `src/cli/node/main.ts` and all its imports as one file. A checkout bundles it each time, so that it is never outdated.
  */
 async function nodeBundle(): Promise<Uint8Array> {
   const folder = packageFolder();
@@ -131,14 +131,14 @@ async function nodeBundle(): Promise<Uint8Array> {
     if (!runsFromSource()) return await readFile(join(folder, 'dist', 'assay-node.mjs'));
     const { build: bundle } = await import('esbuild');
     const { outputFiles } = await bundle({
-      entryPoints: [join(folder, 'src', 'node', 'main.ts')],
+      entryPoints: [join(folder, 'src', 'cli', 'node', 'main.ts')],
       bundle: true,
       platform: 'node',
       format: 'esm',
       target: 'node20',
       alias: {
-        'assay/plugin': join(folder, 'src', 'plugin', 'index.ts'),
-        'assay/spec': join(folder, 'src', 'spec', 'index.ts'),
+        'assay/plugin': join(folder, 'src', 'systems', 'plugin', 'index.ts'),
+        'assay/spec': join(folder, 'src', 'conformance', 'spec', 'index.ts'),
       },
       write: false,
       logLevel: 'silent',

@@ -1,8 +1,8 @@
 import { posix } from 'node:path';
 import type Docker from 'dockerode';
 import { borrowedOwnDisk, FUNCTIONS, inBorrowedShell } from './borrowed-tools.js';
+import type { NodeSpec } from './container-spec.js';
 import { commandScript, quoted, startScript } from './helpers.js';
-import type { NodeSpec } from './node-container.js';
 import { OWN_DISK, OWN_DISK_SETTINGS } from './own-disk.js';
 import { SERVER_UID } from './sidecar-contract.js';
 

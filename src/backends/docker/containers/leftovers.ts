@@ -1,5 +1,5 @@
 import { setTimeout as wait } from 'node:timers/promises';
-import { AssayError } from '../../../kernel/errors.js';
+import { AssayError } from '../../../core/kernel/errors.js';
 import { Engine, hasStatus } from '../engine/engine.js';
 import { inspectContainer } from './harness-container.js';
 import { isDead, isOfThisMachine, LABEL, type Owner, ownerOf } from './labels.js';

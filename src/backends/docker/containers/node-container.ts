@@ -1,52 +1,26 @@
 import { posix } from 'node:path';
 import type { Readable } from 'node:stream';
-import type { DataFile } from '../../../contracts/server-logs.js';
-import type { Executed, NodeCommand } from '../../../contracts/system.js';
-import { AssayError, invariant } from '../../../kernel/errors.js';
-import type { NodeId } from '../../../kernel/ids.js';
-import type { ProbeResult } from '../../../ports/faults.js';
-import type { Address } from '../../../ports/requests.js';
+import type { DataFile } from '../../../core/contracts/server-logs.js';
+import type { Executed } from '../../../core/contracts/system-groups.js';
+import { AssayError, invariant } from '../../../core/kernel/errors.js';
+import type { NodeId } from '../../../core/kernel/ids.js';
+import type { ProbeResult } from '../../../core/ports/probe.js';
+import type { Address } from '../../../core/ports/requests.js';
 import type { UnexpectedExit } from '../../crashes/crash-reports.js';
 import type { LogLine } from '../../crashes/log-line.js';
 import { type Engine, hasStatus } from '../engine/engine.js';
 import { BORROWED, borrowedOwnDisk, withBorrowedCommands } from './borrowed-tools.js';
+import type { NodeSpec } from './container-spec.js';
 import { dataFilesOf } from './data-files.js';
 import { DATA_DIR, firstFiles, foreignFolders } from './first-files.js';
 import { COMMAND_FILE } from './helpers.js';
 import { borrowsTools, Launch } from './launch.js';
 import { logLines } from './log-lines.js';
 import { EMPTY_DISK, OWN_DISK } from './own-disk.js';
-import type { PublishedPorts } from './published-ports.js';
 import { type Hold, type ProcessState, ServerProcess } from './server-process.js';
 import { startSidecar } from './sidecar-container.js';
 import { SERVER_UID } from './sidecar-contract.js';
 import { firstFileOfTar, packTar, type TarFile } from './tar.js';
-
-export interface NodeSpec extends Omit<NodeCommand, 'env'> {
-  readonly id: NodeId;
-  /** Prefix of the container names, unique to the run. */
-  readonly prefix: string;
-  readonly network: string;
-  readonly publishedPorts: PublishedPorts;
-  readonly image: string;
-  readonly sidecarImage: string;
-  /** Present if the image is not ours. The server then keeps the image's user and the default capabilities. */
-  readonly foreign?: {
-    /** Whether the server loads the libraries for clock jumps and slow disks. */
-    readonly preloads: boolean;
-    readonly skipsEntrypoint: boolean;
-    readonly dataFolder: string | undefined;
-  };
-  /** The data folder, if the server gets a disk of its own for it. */
-  readonly ownDisk?: string | undefined;
-  readonly labels: Readonly<Record<string, string>>;
-  readonly env: Readonly<Record<string, string>>;
-  readonly clientPort: number;
-  /** Whether {@link NodeContainer.changeCommand} is needed. */
-  readonly changeable?: boolean;
-  /** Further ports for clients, by name. */
-  readonly namedPorts?: Readonly<Record<string, number>>;
-}
 
 /** Size of /dev/shm. The engine's default of 64 MB is too small for some servers. */
 const SHARED_MEMORY_BYTES = 1 << 30;

@@ -1,5 +1,5 @@
 import type Docker from 'dockerode';
-import { messageOf } from '../../../kernel/errors.js';
+import { messageOf } from '../../../core/kernel/errors.js';
 import { plainText } from '../../crashes/log-line.js';
 import type { Engine } from '../engine/engine.js';
 import { DATA_DIR } from './first-files.js';

@@ -1,6 +1,6 @@
 import { setTimeout as wait } from 'node:timers/promises';
 import type Docker from 'dockerode';
-import { AssayError } from '../../../kernel/errors.js';
+import { AssayError } from '../../../core/kernel/errors.js';
 import type { UnexpectedExit } from '../../crashes/crash-reports.js';
 import type { Engine } from '../engine/engine.js';
 

@@ -1,6 +1,6 @@
 import type Docker from 'dockerode';
-import { AssayError, invariant, messageOf } from '../../../kernel/errors.js';
-import type { Address } from '../../../ports/requests.js';
+import { AssayError, invariant, messageOf } from '../../../core/kernel/errors.js';
+import type { Address } from '../../../core/ports/requests.js';
 import type { Engine } from '../engine/engine.js';
 import { type PublishedPorts, waitUntilReachable } from './published-ports.js';
 import { CONTROL_PORT, SIDECAR_UID } from './sidecar-contract.js';

@@ -3,7 +3,7 @@ import { existsSync, readdirSync, readFileSync } from 'node:fs';
 import { homedir } from 'node:os';
 import { join } from 'node:path';
 import { z } from 'zod';
-import { AssayError, messageOf } from '../../../kernel/errors.js';
+import { AssayError, messageOf } from '../../../core/kernel/errors.js';
 
 /** The context's name that means "no context". */
 const DEFAULT_CONTEXT = 'default';

@@ -3,7 +3,7 @@ import { homedir } from 'node:os';
 import { join } from 'node:path';
 import { execa } from 'execa';
 import { z } from 'zod';
-import { AssayError, messageOf } from '../../../kernel/errors.js';
+import { AssayError, messageOf } from '../../../core/kernel/errors.js';
 
 /** The name under which the `docker` command stores the credentials of Docker Hub. */
 const HUB_KEY = 'https://index.docker.io/v1/';

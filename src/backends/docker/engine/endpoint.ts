@@ -1,7 +1,7 @@
 import { Agent } from 'node:https';
 import { createRequire } from 'node:module';
 import type Docker from 'dockerode';
-import { AssayError } from '../../../kernel/errors.js';
+import { AssayError } from '../../../core/kernel/errors.js';
 import type { EngineChoice } from './choice.js';
 
 /** The endpoint of an engine's API, in the options of Node's `http.request` and `https.request`. */

@@ -1,7 +1,7 @@
 import { PassThrough } from 'node:stream';
 import type Docker from 'dockerode';
-import type { Executed } from '../../../contracts/system.js';
-import { AssayError, messageOf } from '../../../kernel/errors.js';
+import type { Executed } from '../../../core/contracts/system-groups.js';
+import { AssayError, messageOf } from '../../../core/kernel/errors.js';
 import { apiVersionFor } from './api-version.js';
 import { chooseEngine, type EngineChoice } from './choice.js';
 import { clientAt, type EngineEndpoint, endpointOf } from './endpoint.js';

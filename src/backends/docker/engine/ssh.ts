@@ -4,7 +4,7 @@ import { createServer } from 'node:net';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { promisify } from 'node:util';
-import { AssayError, messageOf } from '../../../kernel/errors.js';
+import { AssayError, messageOf } from '../../../core/kernel/errors.js';
 
 const CONNECT_TIMEOUT_SECONDS = 10;
 const DEFAULT_ENGINE = '/var/run/docker.sock';

@@ -1,9 +1,9 @@
-import type { Abilities } from '../../../contracts/system.js';
-import type { OptionValues } from '../../../contracts/upgrades.js';
-import { AssayError, BrokenInvariant, invariant, unreachable } from '../../../kernel/errors.js';
-import type { NodeId } from '../../../kernel/ids.js';
-import type { Fault, Faults, InjectedFault } from '../../../ports/faults.js';
-import type { TraitorPlan } from '../../../ports/traitors.js';
+import type { Abilities } from '../../../core/contracts/system.js';
+import type { OptionValues } from '../../../core/contracts/upgrades.js';
+import { AssayError, BrokenInvariant, invariant, unreachable } from '../../../core/kernel/errors.js';
+import type { NodeId } from '../../../core/kernel/ids.js';
+import type { Fault, Faults, InjectedFault } from '../../../core/ports/faults.js';
+import type { TraitorPlan } from '../../../core/ports/traitors.js';
 import type { LeaderPorts } from '../../ask-leader.js';
 import { NOTHING_TO_UNDO, transferLeadership } from '../../leadership-transfer.js';
 import { Removal } from '../../membership.js';

@@ -1,4 +1,5 @@
-import type { InjectedFault, ProbeResult } from '../../../ports/faults.js';
+import type { InjectedFault } from '../../../core/ports/faults.js';
+import type { ProbeResult } from '../../../core/ports/probe.js';
 
 /** A fault in force. `undo` runs once; a second call gets the first call's answer. */
 export function injected(probe: ProbeResult, undo: () => Promise<ProbeResult>): InjectedFault {

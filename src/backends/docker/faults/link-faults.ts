@@ -1,7 +1,8 @@
 import { setTimeout as wait } from 'node:timers/promises';
-import { AssayError, invariant } from '../../../kernel/errors.js';
-import type { NodeId } from '../../../kernel/ids.js';
-import type { InjectedFault, Link, ProbeResult } from '../../../ports/faults.js';
+import { AssayError, invariant } from '../../../core/kernel/errors.js';
+import type { NodeId } from '../../../core/kernel/ids.js';
+import type { InjectedFault, Link } from '../../../core/ports/faults.js';
+import type { ProbeResult } from '../../../core/ports/probe.js';
 import type { NodeContainer } from '../containers/node-container.js';
 import { injected, summarize } from './injected.js';
 import { describeLink, healToleranceMs, judgeDatagrams, judgeRoundTrip } from './link-probes.js';

@@ -1,4 +1,5 @@
-import type { Link, ProbeResult } from '../../../ports/faults.js';
+import type { Link } from '../../../core/ports/faults.js';
+import type { ProbeResult } from '../../../core/ports/probe.js';
 import type { LinkState } from './link-rules.js';
 
 /** Tolerances for a busy machine: it drops a few datagrams, and wakes processes late. */

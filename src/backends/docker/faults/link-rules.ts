@@ -1,5 +1,5 @@
-import type { NodeId } from '../../../kernel/ids.js';
-import type { Fault, Link } from '../../../ports/faults.js';
+import type { NodeId } from '../../../core/kernel/ids.js';
+import type { Fault, Link } from '../../../core/ports/faults.js';
 import { ECHO_PORT, FIRST_RELAY_PORT, SIDECAR_UID } from '../containers/sidecar-contract.js';
 import type { Delay, RelayRoute } from './sidecars.js';
 

@@ -1,5 +1,5 @@
-import type { NodeId } from '../../../kernel/ids.js';
-import type { ProbeResult } from '../../../ports/faults.js';
+import type { NodeId } from '../../../core/kernel/ids.js';
+import type { ProbeResult } from '../../../core/ports/probe.js';
 import type { MemberServer } from '../../membership.js';
 import type { NodeContainer } from '../containers/node-container.js';
 

@@ -1,7 +1,7 @@
-import type { NodeId } from '../../../kernel/ids.js';
-import type { ProbeResult } from '../../../ports/faults.js';
-import type { Requests } from '../../../ports/requests.js';
-import type { TraitorPlan } from '../../../ports/traitors.js';
+import type { NodeId } from '../../../core/kernel/ids.js';
+import type { ProbeResult } from '../../../core/ports/probe.js';
+import type { Requests } from '../../../core/ports/requests.js';
+import type { TraitorPlan } from '../../../core/ports/traitors.js';
 import { checkBehaviour } from '../../byzantine.js';
 import type { PatiencePorts } from '../../patience.js';
 import type { NodeContainer } from '../containers/node-container.js';

@@ -1,8 +1,8 @@
 import { setTimeout as wait } from 'node:timers/promises';
 import { z } from 'zod';
-import type { NodeId } from '../../../kernel/ids.js';
-import type { ProbeResult } from '../../../ports/faults.js';
-import type { Requests } from '../../../ports/requests.js';
+import type { NodeId } from '../../../core/kernel/ids.js';
+import type { ProbeResult } from '../../../core/ports/probe.js';
+import type { Requests } from '../../../core/ports/requests.js';
 import type { PatiencePorts } from '../../patience.js';
 import type { NodeContainer } from '../containers/node-container.js';
 import { retryProbe } from './retry-probe.js';
@@ -14,7 +14,7 @@ const OFFSET_FILE = 'offset';
 /** Largest accepted error of a jump: a busy machine delays the reading of a clock. */
 const JUMP_TOLERANCE_MS = 200;
 
-/** The clocks in a hosted node's status; see src/node/README.md. */
+/** The clocks in a hosted node's status; see src/consensus/node/README.md. */
 const clockSchema = z.object({
   clock: z.object({ localUs: z.number(), monotonicUs: z.number(), machineUs: z.number() }),
 });

@@ -1,8 +1,9 @@
 import { setTimeout as wait } from 'node:timers/promises';
-import type { NodeId } from '../../../kernel/ids.js';
-import type { Random } from '../../../kernel/random.js';
-import type { Fault, ProbeResult } from '../../../ports/faults.js';
-import type { Requests } from '../../../ports/requests.js';
+import type { NodeId } from '../../../core/kernel/ids.js';
+import type { Random } from '../../../core/kernel/random.js';
+import type { Fault } from '../../../core/ports/faults.js';
+import type { ProbeResult } from '../../../core/ports/probe.js';
+import type { Requests } from '../../../core/ports/requests.js';
 import type { PatiencePorts } from '../../patience.js';
 import type { NodeContainer } from '../containers/node-container.js';
 import { DISK_FAULTS_FILE, DISK_REPORT_FILE } from '../containers/own-disk.js';

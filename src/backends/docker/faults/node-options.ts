@@ -1,12 +1,13 @@
-import { nodeTraitsOf } from '../../../contracts/node-traits.js';
-import type { System } from '../../../contracts/system.js';
-import type { OptionValues } from '../../../contracts/upgrades.js';
-import type { NodeId } from '../../../kernel/ids.js';
-import type { ProbeResult } from '../../../ports/faults.js';
-import type { Requests } from '../../../ports/requests.js';
+import { nodeTraitsOf } from '../../../core/contracts/node-traits.js';
+import type { System } from '../../../core/contracts/system.js';
+import type { OptionValues } from '../../../core/contracts/upgrades.js';
+import type { NodeId } from '../../../core/kernel/ids.js';
+import type { ProbeResult } from '../../../core/ports/probe.js';
+import type { Requests } from '../../../core/ports/requests.js';
 import type { PatiencePorts } from '../../patience.js';
 import { checkOptions } from '../../upgrades.js';
-import type { NodeContainer, NodeSpec } from '../containers/node-container.js';
+import type { NodeSpec } from '../containers/container-spec.js';
+import type { NodeContainer } from '../containers/node-container.js';
 import { retryProbe } from './retry-probe.js';
 
 const TIMEOUT_MS = 2000;

@@ -1,14 +1,15 @@
-import { invariant } from '../../../kernel/errors.js';
-import type { NodeId } from '../../../kernel/ids.js';
-import type { Random } from '../../../kernel/random.js';
-import { msFromUs } from '../../../kernel/units.js';
-import type { Fault, InjectedFault, ProbeResult } from '../../../ports/faults.js';
+import { invariant } from '../../../core/kernel/errors.js';
+import type { NodeId } from '../../../core/kernel/ids.js';
+import type { Random } from '../../../core/kernel/random.js';
+import { msFromUs } from '../../../core/kernel/units.js';
+import type { Fault, InjectedFault } from '../../../core/ports/faults.js';
+import type { ProbeResult } from '../../../core/ports/probe.js';
 import { PATIENCE_MS, Patience, type PatiencePorts } from '../../patience.js';
 import type { NodeContainer } from '../containers/node-container.js';
 import { injected, summarize } from './injected.js';
 import { retryProbe } from './retry-probe.js';
 
-/** The node program looks for this file at boot; see src/node/ports/power-loss.ts. */
+/** The node program looks for this file at boot; see src/consensus/node/ports/power-loss.ts. */
 const POWER_LOSS_FILE = 'power-loss.json';
 /** The most unsynced bytes that survive a power failure: enough to tear a record in its middle. */
 const MAX_TORN_BYTES = 256;

@@ -1,7 +1,7 @@
-import { messageOf } from '../../../kernel/errors.js';
-import { usFromMs } from '../../../kernel/units.js';
-import { sleep } from '../../../ports/clock.js';
-import type { ProbeResult } from '../../../ports/faults.js';
+import { messageOf } from '../../../core/kernel/errors.js';
+import { usFromMs } from '../../../core/kernel/units.js';
+import { sleep } from '../../../core/ports/clock.js';
+import type { ProbeResult } from '../../../core/ports/probe.js';
 import { PATIENCE_MS, Patience, type PatiencePorts } from '../../patience.js';
 import type { NodeContainer } from '../containers/node-container.js';
 import { isStateChange } from '../engine/engine.js';

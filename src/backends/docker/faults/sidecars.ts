@@ -1,8 +1,8 @@
 import { setTimeout as wait } from 'node:timers/promises';
 import { z } from 'zod';
-import { AssayError } from '../../../kernel/errors.js';
-import type { NodeId } from '../../../kernel/ids.js';
-import type { Requests } from '../../../ports/requests.js';
+import { AssayError } from '../../../core/kernel/errors.js';
+import type { NodeId } from '../../../core/kernel/ids.js';
+import type { Requests } from '../../../core/ports/requests.js';
 import { SERVER_UID } from '../containers/sidecar-contract.js';
 import type { Engine } from '../engine/engine.js';
 

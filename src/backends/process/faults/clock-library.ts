@@ -3,7 +3,7 @@ import { existsSync, mkdirSync, readFileSync, renameSync, rmSync, statSync, writ
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { execa } from 'execa';
-import { messageOf } from '../../../kernel/errors.js';
+import { messageOf } from '../../../core/kernel/errors.js';
 import { packageFolder } from '../../package-files.js';
 import { type Command, findInPath } from '../command.js';
 import { whyDeafToPreload } from './binary-kind.js';

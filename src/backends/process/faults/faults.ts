@@ -1,7 +1,8 @@
-import type { Abilities } from '../../../contracts/system.js';
-import { AssayError, invariant } from '../../../kernel/errors.js';
-import type { NodeId } from '../../../kernel/ids.js';
-import type { Fault, Faults, InjectedFault, ProbeResult } from '../../../ports/faults.js';
+import type { Abilities } from '../../../core/contracts/system.js';
+import { AssayError, invariant } from '../../../core/kernel/errors.js';
+import type { NodeId } from '../../../core/kernel/ids.js';
+import type { Fault, Faults, InjectedFault } from '../../../core/ports/faults.js';
+import type { ProbeResult } from '../../../core/ports/probe.js';
 import { type ActiveFault, injected } from '../../active-fault.js';
 import type { LateRequests } from '../../network/late-requests.js';
 import type { Carrier } from '../carrier.js';

@@ -1,7 +1,7 @@
 import { readFileSync, renameSync, writeFileSync } from 'node:fs';
 import { basename, join } from 'node:path';
 import { setTimeout as wait } from 'node:timers/promises';
-import type { ProbeResult } from '../../../ports/faults.js';
+import type { ProbeResult } from '../../../core/ports/probe.js';
 import type { Machine } from '../machine.js';
 import { procLink, procText } from '../tree/process-table.js';
 import { processesOf, type TreeMarks } from '../tree/process-tree.js';

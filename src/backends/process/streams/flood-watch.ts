@@ -1,8 +1,8 @@
 import { performance } from 'node:perf_hooks';
-import { count } from '../../../kernel/count.js';
-import type { NodeId } from '../../../kernel/ids.js';
-import { formatDuration, type Micros } from '../../../kernel/units.js';
-import type { Clock } from '../../../ports/clock.js';
+import { count } from '../../../core/kernel/count.js';
+import type { NodeId } from '../../../core/kernel/ids.js';
+import { formatDuration, type Micros } from '../../../core/kernel/units.js';
+import type { Clock } from '../../../core/ports/clock.js';
 import type { Finding } from '../../lines/findings.js';
 import { formatSize, type Limits } from '../../lines/limits.js';
 

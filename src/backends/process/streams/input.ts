@@ -1,7 +1,7 @@
-import { count } from '../../../kernel/count.js';
-import type { NodeId } from '../../../kernel/ids.js';
-import { formatDuration, type Micros } from '../../../kernel/units.js';
-import type { Clock } from '../../../ports/clock.js';
+import { count } from '../../../core/kernel/count.js';
+import type { NodeId } from '../../../core/kernel/ids.js';
+import { formatDuration, type Micros } from '../../../core/kernel/units.js';
+import type { Clock } from '../../../core/ports/clock.js';
 import type { Finding } from '../../lines/findings.js';
 import { formatSize, LINE_OVERHEAD, type Limits } from '../../lines/limits.js';
 import { type Fifo, PIPE_BYTES } from './fifo.js';

@@ -1,6 +1,6 @@
-import type { NodeId } from '../../../kernel/ids.js';
-import type { Micros } from '../../../kernel/units.js';
-import type { Clock } from '../../../ports/clock.js';
+import type { NodeId } from '../../../core/kernel/ids.js';
+import type { Micros } from '../../../core/kernel/units.js';
+import type { Clock } from '../../../core/ports/clock.js';
 import type { Finding } from '../../lines/findings.js';
 import { formatSize } from '../../lines/limits.js';
 import { type Fifo, PIPE_BYTES } from './fifo.js';

@@ -1,8 +1,8 @@
 import type { Readable } from 'node:stream';
 import { setImmediate, setTimeout as wait } from 'node:timers/promises';
-import type { NodeId } from '../../../kernel/ids.js';
-import type { Micros } from '../../../kernel/units.js';
-import type { Clock } from '../../../ports/clock.js';
+import type { NodeId } from '../../../core/kernel/ids.js';
+import type { Micros } from '../../../core/kernel/units.js';
+import type { Clock } from '../../../core/ports/clock.js';
 import type { Finding } from '../../lines/findings.js';
 import { formatSize, type Limits } from '../../lines/limits.js';
 import { LineSplitter } from '../../lines/line-splitter.js';

@@ -1,6 +1,6 @@
-import type { NodeId } from '../../../kernel/ids.js';
-import type { ProbeResult } from '../../../ports/faults.js';
-import type { TraitorPlan } from '../../../ports/traitors.js';
+import type { NodeId } from '../../../core/kernel/ids.js';
+import type { ProbeResult } from '../../../core/ports/probe.js';
+import type { TraitorPlan } from '../../../core/ports/traitors.js';
 import { type ActiveFault, addTo } from '../../active-fault.js';
 import { checkBehaviour } from '../../byzantine.js';
 import { describeReply, type Machine, type Machines } from './machines.js';

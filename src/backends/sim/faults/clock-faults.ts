@@ -1,5 +1,5 @@
-import type { NodeId } from '../../../kernel/ids.js';
-import { sleep } from '../../../ports/clock.js';
+import type { NodeId } from '../../../core/kernel/ids.js';
+import { sleep } from '../../../core/ports/clock.js';
 import { type ActiveFault, addTo } from '../../active-fault.js';
 import type { Machines } from './machines.js';
 

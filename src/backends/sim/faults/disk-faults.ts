@@ -1,6 +1,6 @@
-import type { NodeId } from '../../../kernel/ids.js';
-import { formatDuration, type Micros } from '../../../kernel/units.js';
-import { sleep } from '../../../ports/clock.js';
+import type { NodeId } from '../../../core/kernel/ids.js';
+import { formatDuration, type Micros } from '../../../core/kernel/units.js';
+import { sleep } from '../../../core/ports/clock.js';
 import type { ActiveFault } from '../../active-fault.js';
 import type { SimDisk } from '../disk.js';
 import type { SimNode } from '../node.js';

@@ -1,9 +1,9 @@
-import type { Abilities } from '../../../contracts/system.js';
-import { AssayError, unreachable } from '../../../kernel/errors.js';
-import type { NodeId } from '../../../kernel/ids.js';
-import { usFromMs } from '../../../kernel/units.js';
-import type { Clock } from '../../../ports/clock.js';
-import type { Fault, Faults, InjectedFault } from '../../../ports/faults.js';
+import type { Abilities } from '../../../core/contracts/system.js';
+import { AssayError, unreachable } from '../../../core/kernel/errors.js';
+import type { NodeId } from '../../../core/kernel/ids.js';
+import { usFromMs } from '../../../core/kernel/units.js';
+import type { Clock } from '../../../core/ports/clock.js';
+import type { Fault, Faults, InjectedFault } from '../../../core/ports/faults.js';
 import { type ActiveFault, injected } from '../../active-fault.js';
 import type { LeaderPorts } from '../../ask-leader.js';
 import { NOTHING_TO_UNDO, transferLeadership } from '../../leadership-transfer.js';

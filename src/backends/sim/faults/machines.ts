@@ -1,9 +1,9 @@
-import type { OptionValues } from '../../../contracts/upgrades.js';
-import type { NodeId } from '../../../kernel/ids.js';
-import type { Clock } from '../../../ports/clock.js';
-import type { ProbeResult } from '../../../ports/faults.js';
-import type { Reply, Requests } from '../../../ports/requests.js';
-import type { TraitorPlan } from '../../../ports/traitors.js';
+import type { OptionValues } from '../../../core/contracts/upgrades.js';
+import type { NodeId } from '../../../core/kernel/ids.js';
+import type { Clock } from '../../../core/ports/clock.js';
+import type { ProbeResult } from '../../../core/ports/probe.js';
+import type { Reply, Requests } from '../../../core/ports/requests.js';
+import type { TraitorPlan } from '../../../core/ports/traitors.js';
 import type { SimNode } from '../node.js';
 import type { World } from '../world.js';
 

@@ -1,6 +1,7 @@
-import { invariant } from '../../../kernel/errors.js';
-import type { NodeId } from '../../../kernel/ids.js';
-import type { Fault, ProbeResult } from '../../../ports/faults.js';
+import { invariant } from '../../../core/kernel/errors.js';
+import type { NodeId } from '../../../core/kernel/ids.js';
+import type { Fault } from '../../../core/ports/faults.js';
+import type { ProbeResult } from '../../../core/ports/probe.js';
 import type { ActiveFault } from '../../active-fault.js';
 import type { LeaderPorts } from '../../ask-leader.js';
 import { type MemberServer, Removal } from '../../membership.js';

@@ -1,7 +1,8 @@
-import type { NodeId } from '../../../kernel/ids.js';
-import { formatDuration } from '../../../kernel/units.js';
-import { sleep } from '../../../ports/clock.js';
-import type { PowerDamage, ProbeResult } from '../../../ports/faults.js';
+import type { NodeId } from '../../../core/kernel/ids.js';
+import { formatDuration } from '../../../core/kernel/units.js';
+import { sleep } from '../../../core/ports/clock.js';
+import type { PowerDamage } from '../../../core/ports/faults.js';
+import type { ProbeResult } from '../../../core/ports/probe.js';
 import type { ActiveFault } from '../../active-fault.js';
 import type { SimNode } from '../node.js';
 import { describeReply, type Machine, type Machines } from './machines.js';

@@ -1,6 +1,6 @@
-import type { OptionValues } from '../../../contracts/upgrades.js';
-import type { NodeId } from '../../../kernel/ids.js';
-import type { ProbeResult } from '../../../ports/faults.js';
+import type { OptionValues } from '../../../core/contracts/upgrades.js';
+import type { NodeId } from '../../../core/kernel/ids.js';
+import type { ProbeResult } from '../../../core/ports/probe.js';
 import { type ActiveFault, addTo } from '../../active-fault.js';
 import { checkOptions } from '../../upgrades.js';
 import { describeReply, type Machine, type Machines } from './machines.js';

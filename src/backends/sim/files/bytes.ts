@@ -1,4 +1,4 @@
-import { bytesOf, type Write } from '../../../ports/disk.js';
+import { bytesOf, type Write } from '../../../core/ports/disk.js';
 
 /** The content of a file. */
 export class Bytes {

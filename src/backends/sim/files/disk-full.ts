@@ -1,4 +1,4 @@
-import { AssayError } from '../../../kernel/errors.js';
+import { AssayError } from '../../../core/kernel/errors.js';
 
 /** The error of a write for which a fault leaves no space. */
 export class DiskFull extends AssayError {

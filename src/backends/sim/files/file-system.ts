@@ -1,9 +1,9 @@
 import { posix } from 'node:path';
-import type { Random } from '../../../kernel/random.js';
-import type { Micros } from '../../../kernel/units.js';
-import type { Write } from '../../../ports/disk.js';
-import type { PowerDamage } from '../../../ports/faults.js';
-import { SystemError } from '../../../ports/system-error.js';
+import type { Random } from '../../../core/kernel/random.js';
+import type { Micros } from '../../../core/kernel/units.js';
+import type { Write } from '../../../core/ports/disk.js';
+import type { PowerDamage } from '../../../core/ports/faults.js';
+import { SystemError } from '../../../core/ports/system-error.js';
 import { File, type FlippedBit } from './file.js';
 import { Folder, type Inode, UnsyncedNames } from './names.js';
 

@@ -1,7 +1,7 @@
-import type { Random } from '../../../kernel/random.js';
-import type { Micros } from '../../../kernel/units.js';
-import { bytesOf, type Write } from '../../../ports/disk.js';
-import type { PowerDamage } from '../../../ports/faults.js';
+import type { Random } from '../../../core/kernel/random.js';
+import type { Micros } from '../../../core/kernel/units.js';
+import { bytesOf, type Write } from '../../../core/ports/disk.js';
+import type { PowerDamage } from '../../../core/ports/faults.js';
 import { Bytes } from './bytes.js';
 
 /** What a disk writes whole or not at all. */

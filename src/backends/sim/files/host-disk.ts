@@ -1,5 +1,5 @@
-import { AssayError } from '../../../kernel/errors.js';
-import { bytesOf, type Disk, type Write } from '../../../ports/disk.js';
+import { AssayError } from '../../../core/kernel/errors.js';
+import { bytesOf, type Disk, type Write } from '../../../core/ports/disk.js';
 import type { TimedEvent } from '../../network/event-queue.js';
 import type { SimDisk } from '../disk.js';
 import { DiskFull } from './disk-full.js';

@@ -1,9 +1,9 @@
 import { posix } from 'node:path';
-import type { Micros } from '../../../kernel/units.js';
-import type { FileStatus, Files, OpenFile } from '../../../ports/files.js';
-import { SystemError } from '../../../ports/system-error.js';
+import type { Micros } from '../../../core/kernel/units.js';
+import type { FileStatus, Files, OpenFile } from '../../../core/ports/files.js';
+import { SystemError } from '../../../core/ports/system-error.js';
 import type { SimDisk } from '../disk.js';
-import type { ProcessTime } from '../guests/process-time.js';
+import type { ProcessTime } from '../guests/hosting/process-time.js';
 import { File, type FileChange } from './file.js';
 import { asFolder } from './file-system.js';
 import { Folder, type Inode, type Naming } from './names.js';

@@ -1,7 +1,7 @@
-import type { NodeId } from '../../../kernel/ids.js';
-import { usFromMs } from '../../../kernel/units.js';
-import type { Clock } from '../../../ports/clock.js';
-import type { Reply, Request, Requests } from '../../../ports/requests.js';
+import type { NodeId } from '../../../core/kernel/ids.js';
+import { usFromMs } from '../../../core/kernel/units.js';
+import type { Clock } from '../../../core/ports/clock.js';
+import type { Reply, Request, Requests } from '../../../core/ports/requests.js';
 import { decodeBody, encodeRequest } from '../../http-bodies.js';
 import type { World } from '../world.js';
 import { type HttpAnswer, parseAnswer } from './http-answer.js';

@@ -1,6 +1,6 @@
-import type { Listener, Stream, Streams } from '../../../ports/streams.js';
-import { SystemError } from '../../../ports/system-error.js';
-import type { ProcessTime } from '../guests/process-time.js';
+import type { Listener, Stream, Streams } from '../../../core/ports/streams.js';
+import { SystemError } from '../../../core/ports/system-error.js';
+import type { ProcessTime } from '../guests/hosting/process-time.js';
 import type { Socket } from './socket.js';
 import type { Host, Tcp } from './tcp.js';
 

@@ -1,8 +1,8 @@
-import type { Micros } from '../../../kernel/units.js';
-import type { Address } from '../../../ports/requests.js';
-import type { Stream } from '../../../ports/streams.js';
-import { type Errno, SystemError } from '../../../ports/system-error.js';
-import type { ProcessTime } from '../guests/process-time.js';
+import type { Micros } from '../../../core/kernel/units.js';
+import type { Address } from '../../../core/ports/requests.js';
+import type { Stream } from '../../../core/ports/streams.js';
+import { type Errno, SystemError } from '../../../core/ports/system-error.js';
+import type { ProcessTime } from '../guests/hosting/process-time.js';
 import type { World } from '../world.js';
 
 /** Bytes that may be written and not yet read by the other side. */

@@ -1,9 +1,9 @@
-import type { NodeId } from '../../../kernel/ids.js';
-import type { Random } from '../../../kernel/random.js';
-import type { Micros } from '../../../kernel/units.js';
-import type { Link } from '../../../ports/faults.js';
-import type { Address } from '../../../ports/requests.js';
-import { SystemError } from '../../../ports/system-error.js';
+import type { NodeId } from '../../../core/kernel/ids.js';
+import type { Random } from '../../../core/kernel/random.js';
+import type { Micros } from '../../../core/kernel/units.js';
+import type { Link } from '../../../core/ports/faults.js';
+import type { Address } from '../../../core/ports/requests.js';
+import { SystemError } from '../../../core/ports/system-error.js';
 import { type LinkNetwork, type NetworkLink, Packet } from '../../network/network.js';
 import type { World } from '../world.js';
 import { Socket } from './socket.js';

@@ -1,5 +1,5 @@
-import type { Anomaly } from '../../../contracts/checker.js';
-import { type Micros, showTime } from '../../../kernel/units.js';
+import type { Anomaly } from '../../../core/contracts/checker.js';
+import { type Micros, showTime } from '../../../core/kernel/units.js';
 import { conclusion, interval } from './shared-sentences.js';
 
 /** One operation in the words of its model. */

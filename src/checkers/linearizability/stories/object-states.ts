@@ -1,6 +1,6 @@
-import type { ObjectStates } from '../../../contracts/checker.js';
-import type { Model, Operation, Scalar } from '../../../linearizability-checker/index.js';
+import type { ObjectStates } from '../../../core/contracts/checker.js';
 import { showList, showValue } from '../../formatting.js';
+import type { Model, Operation, Scalar } from '../../linearizability-checker/index.js';
 import type { ClientOperation } from '../client-operation.js';
 import type { KeyViolation } from '../result.js';
 

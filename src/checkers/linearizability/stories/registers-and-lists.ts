@@ -1,7 +1,7 @@
-import type { Anomaly } from '../../../contracts/checker.js';
-import { showTime } from '../../../kernel/units.js';
-import type { ListOutput, Scalar } from '../../../linearizability-checker/index.js';
+import type { Anomaly } from '../../../core/contracts/checker.js';
+import { showTime } from '../../../core/kernel/units.js';
 import { showList, showValue } from '../../formatting.js';
+import type { ListOutput, Scalar } from '../../linearizability-checker/index.js';
 import { conclusion, interval } from './shared-sentences.js';
 import { classify, clientOf, type Recorded, type ViolationContext, writtenValue } from './violation-kinds.js';
 

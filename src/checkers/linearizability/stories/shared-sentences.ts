@@ -1,4 +1,4 @@
-import { type Micros, showTime } from '../../../kernel/units.js';
+import { type Micros, showTime } from '../../../core/kernel/units.js';
 
 /** "1.007 s to 1.008 s", or "from 1.007 s" if the operation never returned. */
 export function interval({ call, return: returned }: { readonly call: Micros; readonly return?: Micros }): string {

@@ -1,6 +1,6 @@
-import { showTime } from '../../../kernel/units.js';
-import type { ListOutput, RegisterInput, Scalar } from '../../../linearizability-checker/index.js';
+import { showTime } from '../../../core/kernel/units.js';
 import { showList, showValue } from '../../formatting.js';
+import type { ListOutput, RegisterInput, Scalar } from '../../linearizability-checker/index.js';
 import type { ClientOperation } from '../client-operation.js';
 
 /** An operation of a register or a list. */

@@ -1,6 +1,6 @@
-import { LOOK, type Pulse, unhurried } from '../../../linearizability-checker/budget/deadline.js';
-import type { Scalar } from '../../../linearizability-checker/index.js';
 import { showList, showValue } from '../../formatting.js';
+import { LOOK, type Pulse, unhurried } from '../../linearizability-checker/budget/deadline.js';
+import type { Scalar } from '../../linearizability-checker/index.js';
 import type { Findings } from '../findings.js';
 import { type KeyAccesses, previousWrite } from '../log/key-accesses.js';
 import { DIVERGENT, NOBODY, type TransactionLog } from '../log/transaction-log.js';

@@ -1,6 +1,6 @@
-import type { IsolationLevel } from '../../../contracts/isolation.js';
-import { LOOK, type Pulse, unhurried } from '../../../linearizability-checker/budget/deadline.js';
+import type { IsolationLevel } from '../../../core/contracts/isolation.js';
 import { showValue } from '../../formatting.js';
+import { LOOK, type Pulse, unhurried } from '../../linearizability-checker/budget/deadline.js';
 import type { CyclicVersions } from '../dependencies/register-dependencies.js';
 import type { Findings } from '../findings.js';
 import type { KeyAccesses } from '../log/key-accesses.js';

@@ -1,5 +1,5 @@
-import { type Deadline, LOOK, type Pulse } from '../../../linearizability-checker/budget/deadline.js';
 import { showValue } from '../../formatting.js';
+import { type Deadline, LOOK, type Pulse } from '../../linearizability-checker/budget/deadline.js';
 import { findCycles } from '../cycles/find-cycles.js';
 import { GraphBuilder, WW } from '../dependencies/graph.js';
 import type { Findings } from '../findings.js';

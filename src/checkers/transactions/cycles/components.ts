@@ -1,4 +1,4 @@
-import { LOOK, type Pulse, unhurried } from '../../../linearizability-checker/budget/deadline.js';
+import { LOOK, type Pulse, unhurried } from '../../linearizability-checker/budget/deadline.js';
 import { type Graph, isWithin, RW } from '../dependencies/graph.js';
 
 /** The strongly connected component of each vertex. Only edges within `mask` count. */

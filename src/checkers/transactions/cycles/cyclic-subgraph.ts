@@ -1,4 +1,4 @@
-import { LOOK, type Pulse, unhurried } from '../../../linearizability-checker/budget/deadline.js';
+import { LOOK, type Pulse, unhurried } from '../../linearizability-checker/budget/deadline.js';
 import { compressed, type Graph } from '../dependencies/graph.js';
 
 /** The part of a graph that can contain cycles. Its vertices have new numbers. */

@@ -1,5 +1,5 @@
-import { type Deadline, LOOK } from '../../../linearizability-checker/budget/deadline.js';
-import { inBudget } from '../../../linearizability-checker/budget/out-of-budget.js';
+import { type Deadline, LOOK } from '../../linearizability-checker/budget/deadline.js';
+import { inBudget } from '../../linearizability-checker/budget/out-of-budget.js';
 import { type Graph, isWithin, PROCESS, REALTIME, RW, WR, WW } from '../dependencies/graph.js';
 import { MAX_DESCRIBED } from '../findings.js';
 import type { CycleKind } from '../isolation-levels.js';

@@ -1,4 +1,4 @@
-import { LOOK, type Pulse } from '../../../linearizability-checker/budget/deadline.js';
+import { LOOK, type Pulse } from '../../linearizability-checker/budget/deadline.js';
 import type { UnseenAppends } from '../dependencies/list-dependencies.js';
 import { countBelow, inOrderOfInvocation, Sessions, sortedInvocations } from '../dependencies/time-order.js';
 import type { KeyAccesses } from '../log/key-accesses.js';

@@ -1,4 +1,4 @@
-import type { Pulse } from '../../../linearizability-checker/budget/deadline.js';
+import type { Pulse } from '../../linearizability-checker/budget/deadline.js';
 import type { TransactionLog } from '../log/transaction-log.js';
 import type { ListOrder } from '../version-order/list-order.js';
 import { GraphBuilder, WW } from './graph.js';

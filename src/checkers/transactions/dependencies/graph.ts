@@ -1,4 +1,4 @@
-import { LOOK, type Pulse, unhurried } from '../../../linearizability-checker/budget/deadline.js';
+import { LOOK, type Pulse, unhurried } from '../../linearizability-checker/budget/deadline.js';
 import { Column } from '../log/columns.js';
 
 /*

@@ -1,4 +1,4 @@
-import { LOOK, type Pulse, unhurried } from '../../../linearizability-checker/budget/deadline.js';
+import { LOOK, type Pulse, unhurried } from '../../linearizability-checker/budget/deadline.js';
 import type { KeyAccesses } from '../log/key-accesses.js';
 import { readersOf } from '../log/readers.js';
 import { INITIAL, NOBODY, type TransactionLog } from '../log/transaction-log.js';

@@ -1,5 +1,5 @@
-import { LOOK, type Pulse, unhurried } from '../../../linearizability-checker/budget/deadline.js';
-import { numbers, sortedBy } from '../../../linearizability-checker/budget/interruptible-sort.js';
+import { LOOK, type Pulse, unhurried } from '../../linearizability-checker/budget/deadline.js';
+import { numbers, sortedBy } from '../../linearizability-checker/budget/interruptible-sort.js';
 import type { TransactionLog } from '../log/transaction-log.js';
 import { type GraphBuilder, PROCESS, REALTIME } from './graph.js';
 

@@ -1,4 +1,4 @@
-import { LOOK, type Pulse, unhurried } from '../../../linearizability-checker/budget/deadline.js';
+import { LOOK, type Pulse, unhurried } from '../../linearizability-checker/budget/deadline.js';
 import type { TransactionLog } from './transaction-log.js';
 
 /** How each micro-operation relates to the others of its transaction on the same key. */

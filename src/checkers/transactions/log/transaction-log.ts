@@ -1,5 +1,5 @@
-import type { Value } from '../../../history/events.js';
-import type { Scalar } from '../../../linearizability-checker/index.js';
+import type { Value } from '../../../core/history/events.js';
+import type { Scalar } from '../../linearizability-checker/index.js';
 import { scalar, UnreadableOperation } from '../../models/event-pairs.js';
 import { initialOf } from '../initial-value.js';
 import type { Transaction, TransactionModel } from '../transaction.js';

@@ -1,6 +1,6 @@
-import type { IsolationLevel } from '../../../contracts/isolation.js';
-import type { Deadline } from '../../../linearizability-checker/budget/deadline.js';
-import { inBudget } from '../../../linearizability-checker/budget/out-of-budget.js';
+import type { IsolationLevel } from '../../../core/contracts/isolation.js';
+import type { Deadline } from '../../linearizability-checker/budget/deadline.js';
+import { inBudget } from '../../linearizability-checker/budget/out-of-budget.js';
 import { type Graph, PROCESS, REALTIME, RW, WR, WW } from '../dependencies/graph.js';
 import type { Findings } from '../findings.js';
 import { levelsExcludedBy } from '../isolation-levels.js';

@@ -1,4 +1,4 @@
-import { LOOK, type Pulse, unhurried } from '../../../linearizability-checker/budget/deadline.js';
+import { LOOK, type Pulse, unhurried } from '../../linearizability-checker/budget/deadline.js';
 import type { States } from '../log/readers.js';
 import { NOBODY, SEVERAL, type TransactionLog } from '../log/transaction-log.js';
 

@@ -1,5 +1,5 @@
-import { type Deadline, LOOK, type Pulse } from '../../../linearizability-checker/budget/deadline.js';
-import { inBudget, OutOfBudget } from '../../../linearizability-checker/budget/out-of-budget.js';
+import { type Deadline, LOOK, type Pulse } from '../../linearizability-checker/budget/deadline.js';
+import { inBudget, OutOfBudget } from '../../linearizability-checker/budget/out-of-budget.js';
 import { components } from '../cycles/components.js';
 import { type Graph, GraphBuilder, isWithin, RW, WW } from '../dependencies/graph.js';
 import { Reachability } from './reachability.js';

@@ -1,4 +1,4 @@
-import type { Pulse } from '../../../linearizability-checker/budget/deadline.js';
+import type { Pulse } from '../../linearizability-checker/budget/deadline.js';
 
 type Link = readonly [from: number, to: number];
 

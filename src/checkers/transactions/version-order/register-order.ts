@@ -1,4 +1,4 @@
-import { LOOK, type Pulse, unhurried } from '../../../linearizability-checker/budget/deadline.js';
+import { LOOK, type Pulse, unhurried } from '../../linearizability-checker/budget/deadline.js';
 import { inOrderOfInvocation, Sessions } from '../dependencies/time-order.js';
 import type { KeyAccesses } from '../log/key-accesses.js';
 import type { States } from '../log/readers.js';

@@ -1,4 +1,4 @@
-import { LOOK, type Pulse } from '../../../linearizability-checker/budget/deadline.js';
+import { LOOK, type Pulse } from '../../linearizability-checker/budget/deadline.js';
 import type { KeyAccesses } from '../log/key-accesses.js';
 import { readersOf as readersOfAll, type States } from '../log/readers.js';
 import { NOBODY, type TransactionLog } from '../log/transaction-log.js';

@@ -1,6 +1,6 @@
-import { IndexSet } from '../../../consensus/parallel-raft/index-set.js';
-import type { PlacedEntryRef } from '../../../history/parallel-raft/steps.js';
-import type { NodeId } from '../../../kernel/ids.js';
+import type { PlacedEntryRef } from '../../../core/history/parallel-raft/steps.js';
+import type { NodeId } from '../../../core/kernel/ids.js';
+import { Indexes } from './indexes.js';
 
 /** What the safety rules know of one node. */
 export class SafetyNode {
@@ -8,10 +8,10 @@ export class SafetyNode {
   term = 0;
   mergeTerm = 0;
   readonly log = new Map<number, PlacedEntryRef>();
-  executed = new IndexSet();
+  executed = new Indexes();
   /** What the node has acknowledged since it adopted the merged log of `acknowledgedTerm`. */
   acknowledgedTerm = 0;
-  acknowledged = new IndexSet();
+  acknowledged = new Indexes();
 
   constructor(readonly id: NodeId) {}
 

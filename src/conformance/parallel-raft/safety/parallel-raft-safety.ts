@@ -1,15 +1,15 @@
-import { IndexSet } from '../../../consensus/parallel-raft/index-set.js';
 import type { ReportEntries } from '../../../consensus/parallel-raft/messages.js';
-import type { Checker, CheckResult } from '../../../contracts/checker.js';
-import type { RunEvent } from '../../../history/events.js';
-import type { ParallelRaftStep, PlacedEntryRef } from '../../../history/parallel-raft/steps.js';
-import { count } from '../../../kernel/count.js';
-import type { NodeId } from '../../../kernel/ids.js';
-import { type Micros, showTime } from '../../../kernel/units.js';
+import type { Checker, CheckResult } from '../../../core/contracts/checker.js';
+import type { RunEvent } from '../../../core/history/events.js';
+import type { ParallelRaftStep, PlacedEntryRef } from '../../../core/history/parallel-raft/steps.js';
+import { count } from '../../../core/kernel/count.js';
+import type { NodeId } from '../../../core/kernel/ids.js';
+import { type Micros, showTime } from '../../../core/kernel/units.js';
 import { StateHashes } from '../../state-hashes.js';
 import { doubtMissingStarts, verdictOnTrace } from '../../verdict.js';
 import { Violations } from '../../violations.js';
 import { ParallelRaftReader } from '../reader.js';
+import { Indexes } from './indexes.js';
 import { SafetyNode } from './node.js';
 import { SAFETY_RULES, type SafetyRule } from './rules.js';
 
@@ -122,7 +122,7 @@ class ParallelRaftSafety implements Checker {
     node.mergeTerm = mergeTerm;
     node.log.clear();
     node.replaceLog(1, entries);
-    node.executed = new IndexSet(snapshotIndex);
+    node.executed = new Indexes(snapshotIndex);
     this.compareStates(node, stateHash, 'recovered');
   }
 
@@ -130,7 +130,7 @@ class ParallelRaftSafety implements Checker {
     node: SafetyNode,
     { index, stateHash }: { readonly index: number; readonly stateHash: number },
   ): void {
-    node.executed = new IndexSet(index);
+    node.executed = new Indexes(index);
     this.compareStates(node, stateHash, 'installed');
   }
 
@@ -182,7 +182,7 @@ class ParallelRaftSafety implements Checker {
   /** A state can be compared only if the node has executed everything up to one index, and nothing after it. */
   private compareStates(node: SafetyNode, hash: number, origin: 'applied' | 'installed' | 'recovered'): void {
     const { to, beyond } = node.executed;
-    if (beyond.length > 0) return;
+    if (beyond.size > 0) return;
     const other = this.states.compare(to, hash, node.id, this.reader.timeUs, origin);
     if (other === undefined) return;
     const title = `${other.node === node.id ? `${node.id} had two` : `${node.id} and ${other.node} have`} different states after the same ${count(to, 'entry')}`;
@@ -246,7 +246,7 @@ class ParallelRaftSafety implements Checker {
 
 function acknowledge(node: SafetyNode, { merged, term, completeTo, beyond }: ReportEntries): void {
   if (!merged) return;
-  if (term !== node.acknowledgedTerm) node.acknowledged = new IndexSet();
+  if (term !== node.acknowledgedTerm) node.acknowledged = new Indexes();
   node.acknowledgedTerm = term;
   node.acknowledged.addAllTo(completeTo);
   for (const index of beyond) node.acknowledged.add(index);

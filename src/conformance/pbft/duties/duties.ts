@@ -1,9 +1,9 @@
 import type { PbftMessage } from '../../../../spec/pbft/messages.js';
 import type { Replica } from '../../../../spec/pbft/replica.js';
 import type { Rule } from '../../../../spec/specification.js';
-import type { Anomaly } from '../../../contracts/checker.js';
-import type { NodeId } from '../../../kernel/ids.js';
-import { type Micros, showTime } from '../../../kernel/units.js';
+import type { Anomaly } from '../../../core/contracts/checker.js';
+import type { NodeId } from '../../../core/kernel/ids.js';
+import { type Micros, showTime } from '../../../core/kernel/units.js';
 import type { Watched } from '../../engine/engine-options.js';
 import { ruleInWords } from '../../engine/refusals.js';
 import { TimingFindings } from '../../timing-findings.js';

@@ -1,4 +1,4 @@
-import type { Micros } from '../../../kernel/units.js';
+import type { Micros } from '../../../core/kernel/units.js';
 
 /** A message that a replica must send again. */
 export interface Owed {

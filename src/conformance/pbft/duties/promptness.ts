@@ -12,7 +12,7 @@ import {
 import { primaryIn } from '../../../../spec/pbft/setting.js';
 import { isCommitted, isPrepared } from '../../../../spec/pbft/votes.js';
 import { requestName } from '../../../../spec/pbft/words.js';
-import type { PbftStep } from '../../../history/pbft/steps.js';
+import type { PbftStep } from '../../../core/history/pbft/steps.js';
 import { NONE } from '../../trace-reader.js';
 import { isKept, isWithin, type Mailbox } from '../network/mailbox.js';
 import type { Duties, Lapse, Node } from './duties.js';

@@ -5,7 +5,7 @@ import { type Digest, itemAt, provedBy } from '../../../../spec/pbft/replica.js'
 import { primaryIn } from '../../../../spec/pbft/setting.js';
 import { requestName } from '../../../../spec/pbft/words.js';
 import type { Rule } from '../../../../spec/specification.js';
-import type { PbftStep } from '../../../history/pbft/steps.js';
+import type { PbftStep } from '../../../core/history/pbft/steps.js';
 import { NULL_DIGEST, readMissing, readStatus, type StatusRef } from '../message.js';
 import { isKept } from '../network/mailbox.js';
 import { isVote } from '../network/messages.js';

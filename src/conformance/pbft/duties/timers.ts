@@ -1,6 +1,6 @@
 import type { Rule } from '../../../../spec/specification.js';
-import type { PbftStep } from '../../../history/pbft/steps.js';
-import { formatDuration, type Micros } from '../../../kernel/units.js';
+import type { PbftStep } from '../../../core/history/pbft/steps.js';
+import { formatDuration, type Micros } from '../../../core/kernel/units.js';
 import type { Mailbox } from '../network/mailbox.js';
 import type { Duties, Node } from './duties.js';
 

@@ -1,7 +1,7 @@
 import { primaryIn } from '../../../../spec/pbft/setting.js';
 import type { Rule } from '../../../../spec/specification.js';
-import type { PbftStep, RequestRef } from '../../../history/pbft/steps.js';
-import { formatDuration, type Micros, showTime } from '../../../kernel/units.js';
+import type { PbftStep, RequestRef } from '../../../core/history/pbft/steps.js';
+import { formatDuration, type Micros, showTime } from '../../../core/kernel/units.js';
 import type { Mailbox } from '../network/mailbox.js';
 import type { Duties, Node } from './duties.js';
 import { mayJoin } from './timers.js';

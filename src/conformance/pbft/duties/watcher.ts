@@ -1,6 +1,6 @@
 import type { PbftMessage } from '../../../../spec/pbft/messages.js';
 import type { Replica } from '../../../../spec/pbft/replica.js';
-import type { PbftStep } from '../../../history/pbft/steps.js';
+import type { PbftStep } from '../../../core/history/pbft/steps.js';
 import type { Watcher } from '../../engine/engine-options.js';
 import type { Mailbox } from '../network/mailbox.js';
 import type { PbftCoverage } from '../reach/coverage.js';

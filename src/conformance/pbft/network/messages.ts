@@ -1,7 +1,7 @@
 import type { Commit, PbftMessage, PrePrepare, Prepare } from '../../../../spec/pbft/messages.js';
 import type { Digest, SignedViewChange } from '../../../../spec/pbft/replica.js';
 import type { Assignment } from '../../../../spec/pbft/view-change.js';
-import { mix32 } from '../../../kernel/hash.js';
+import { mix32 } from '../../../core/kernel/hash.js';
 import { NONE } from '../../trace-reader.js';
 import { NULL_DIGEST, type Proposed, readNewView, readViewChange, type ViewChangeRef } from '../message.js';
 import type { PbftReader } from '../reader.js';

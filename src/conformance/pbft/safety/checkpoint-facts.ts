@@ -1,4 +1,4 @@
-import { type Micros, showTime } from '../../../kernel/units.js';
+import { type Micros, showTime } from '../../../core/kernel/units.js';
 import type { Replica } from './replica.js';
 import type { Replicas } from './replicas.js';
 

@@ -1,6 +1,6 @@
-import type { Anomaly } from '../../../contracts/checker.js';
-import type { NodeId } from '../../../kernel/ids.js';
-import type { Micros } from '../../../kernel/units.js';
+import type { Anomaly } from '../../../core/contracts/checker.js';
+import type { NodeId } from '../../../core/kernel/ids.js';
+import type { Micros } from '../../../core/kernel/units.js';
 import { Violations } from '../../violations.js';
 import { withShortDigests } from '../digest-words.js';
 import type { Replica } from './replica.js';

@@ -1,4 +1,4 @@
-import { type Micros, showTime } from '../../../kernel/units.js';
+import { type Micros, showTime } from '../../../core/kernel/units.js';
 import { type CheckpointVote, readNewView, readStateProof, readViewChange, type ViewChangeRef } from '../message.js';
 import type { PbftReader } from '../reader.js';
 import type { PbftCluster } from './cluster.js';

@@ -1,8 +1,8 @@
-import type { Checker, CheckResult } from '../../../contracts/checker.js';
-import type { RunEvent } from '../../../history/events.js';
-import type { TraceEvent } from '../../../history/trace.js';
-import { count, grouped } from '../../../kernel/count.js';
-import type { NodeId } from '../../../kernel/ids.js';
+import type { Checker, CheckResult } from '../../../core/contracts/checker.js';
+import type { RunEvent } from '../../../core/history/events.js';
+import type { TraceEvent } from '../../../core/history/trace.js';
+import { count, grouped } from '../../../core/kernel/count.js';
+import type { NodeId } from '../../../core/kernel/ids.js';
 import { doubtMissingStarts, verdictOnTrace } from '../../verdict.js';
 import { PbftReader } from '../reader.js';
 import { installState, stabilizeCheckpoint, takeCheckpoint } from './checkpoints.js';

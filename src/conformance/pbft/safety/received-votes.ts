@@ -1,5 +1,5 @@
-import { enumerated } from '../../../kernel/count.js';
-import { type Micros, showTime } from '../../../kernel/units.js';
+import { enumerated } from '../../../core/kernel/count.js';
+import { type Micros, showTime } from '../../../core/kernel/units.js';
 import { type Content, mismatchOf } from '../mismatch.js';
 import { inView } from './claims.js';
 import type { PbftCluster } from './cluster.js';

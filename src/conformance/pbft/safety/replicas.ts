@@ -1,7 +1,7 @@
 import { primaryOf, type Quorums, quorumsOf } from '../../../../spec/pbft/quorums.js';
-import type { RequestRef } from '../../../history/pbft/steps.js';
-import type { NodeId } from '../../../kernel/ids.js';
-import type { Micros } from '../../../kernel/units.js';
+import type { RequestRef } from '../../../core/history/pbft/steps.js';
+import type { NodeId } from '../../../core/kernel/ids.js';
+import type { Micros } from '../../../core/kernel/units.js';
 import { Findings } from './findings.js';
 import { Replica } from './replica.js';
 import type { SafetyRule } from './rules.js';

@@ -1,5 +1,5 @@
-import type { RequestRef } from '../../../history/pbft/steps.js';
-import { type Micros, showTime } from '../../../kernel/units.js';
+import type { RequestRef } from '../../../core/history/pbft/steps.js';
+import { type Micros, showTime } from '../../../core/kernel/units.js';
 import { NULL_DIGEST } from '../message.js';
 import type { Replica } from './replica.js';
 import type { Replicas } from './replicas.js';

@@ -1,6 +1,6 @@
-import type { RequestRef } from '../../../history/pbft/steps.js';
+import type { RequestRef } from '../../../core/history/pbft/steps.js';
 
-/** The public key at the end of a client's name: 32 bytes in base64url (`src/node/keys/keyring.ts`). */
+/** The public key at the end of a client's name: 32 bytes in base64url (`src/consensus/node/keys/keyring.ts`). */
 const PUBLIC_KEY = /\.[\w-]{43}$/;
 
 type RequestName = Pick<RequestRef, 'client' | 'timestamp'>;

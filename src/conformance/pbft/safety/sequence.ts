@@ -1,5 +1,5 @@
-import type { RequestRef } from '../../../history/pbft/steps.js';
-import type { Micros } from '../../../kernel/units.js';
+import type { RequestRef } from '../../../core/history/pbft/steps.js';
+import type { Micros } from '../../../core/kernel/units.js';
 import type { Replica } from './replica.js';
 import type { SafetyRule } from './rules.js';
 

@@ -1,7 +1,7 @@
-import type { PbftStep } from '../../../history/pbft/steps.js';
-import { count } from '../../../kernel/count.js';
-import type { NodeId } from '../../../kernel/ids.js';
-import { type Micros, showTime } from '../../../kernel/units.js';
+import type { PbftStep } from '../../../core/history/pbft/steps.js';
+import { count } from '../../../core/kernel/count.js';
+import type { NodeId } from '../../../core/kernel/ids.js';
+import { type Micros, showTime } from '../../../core/kernel/units.js';
 import { claim } from './claims.js';
 import type { PbftCluster } from './cluster.js';
 import { checkReceived } from './received-votes.js';

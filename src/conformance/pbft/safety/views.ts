@@ -1,5 +1,5 @@
-import type { PbftStep } from '../../../history/pbft/steps.js';
-import { type Micros, showTime } from '../../../kernel/units.js';
+import type { PbftStep } from '../../../core/history/pbft/steps.js';
+import { type Micros, showTime } from '../../../core/kernel/units.js';
 import type { PbftCluster } from './cluster.js';
 import { stateAfter } from './execution.js';
 import type { Replica } from './replica.js';

@@ -1,5 +1,5 @@
-import type { PartialMessage, PartialTraceEvent } from '../../../history/raft/schema.js';
-import type { Configuration } from '../../../history/trace.js';
+import type { PartialMessage, PartialTraceEvent } from '../../../core/history/raft/schema.js';
+import type { Configuration } from '../../../core/history/trace.js';
 import type { KnownLog } from './known-log.js';
 import { includes } from './range.js';
 

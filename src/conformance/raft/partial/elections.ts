@@ -1,5 +1,5 @@
-import type { PartialTraceEvent } from '../../../history/raft/schema.js';
-import type { NodeId } from '../../../kernel/ids.js';
+import type { PartialTraceEvent } from '../../../core/history/raft/schema.js';
+import type { NodeId } from '../../../core/kernel/ids.js';
 import { contradict, type PartialContext, take } from './context.js';
 import { NEEDS } from './needs.js';
 import type { PartialNode, RequestVote } from './node.js';

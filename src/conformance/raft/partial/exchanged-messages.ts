@@ -1,5 +1,5 @@
-import type { PartialMessage, PartialTraceEvent } from '../../../history/raft/schema.js';
-import type { NodeId } from '../../../kernel/ids.js';
+import type { PartialMessage, PartialTraceEvent } from '../../../core/history/raft/schema.js';
+import type { NodeId } from '../../../core/kernel/ids.js';
 import type { PartialNode } from './node.js';
 import type { PossibleState } from './possible-state.js';
 

@@ -1,6 +1,6 @@
-import type { PartialTraceEvent } from '../../../history/raft/schema.js';
-import { count } from '../../../kernel/count.js';
-import { showTime } from '../../../kernel/units.js';
+import type { PartialTraceEvent } from '../../../core/history/raft/schema.js';
+import { count } from '../../../core/kernel/count.js';
+import { showTime } from '../../../core/kernel/units.js';
 import { Violations } from '../../violations.js';
 import type { Need } from './needs.js';
 import type { PartialNode } from './node.js';

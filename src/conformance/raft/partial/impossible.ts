@@ -1,4 +1,4 @@
-import type { PartialMessage, PartialTraceEvent } from '../../../history/raft/schema.js';
+import type { PartialMessage, PartialTraceEvent } from '../../../core/history/raft/schema.js';
 import type { Finding } from './findings.js';
 import { describeMessage } from './messages.js';
 import type { Observations, Observed } from './observed.js';

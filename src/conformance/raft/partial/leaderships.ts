@@ -1,4 +1,4 @@
-import type { PartialTraceEvent } from '../../../history/raft/schema.js';
+import type { PartialTraceEvent } from '../../../core/history/raft/schema.js';
 
 /** Steps of one node, of which the first and the last show it as leader of one term, and none shows anything else. */
 export interface Leadership {

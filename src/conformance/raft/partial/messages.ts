@@ -1,5 +1,5 @@
-import type { PartialMessage, PartialTraceEvent } from '../../../history/raft/schema.js';
-import type { NodeId } from '../../../kernel/ids.js';
+import type { PartialMessage, PartialTraceEvent } from '../../../core/history/raft/schema.js';
+import type { NodeId } from '../../../core/kernel/ids.js';
 import { onDisk, type PartialContext, take } from './context.js';
 import { hasVoted, inTerm, isElected, isUpToDate, leads, termOf, voteArrived } from './elections.js';
 import type { Point } from './known-log.js';

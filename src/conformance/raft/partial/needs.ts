@@ -1,4 +1,4 @@
-import type { Recorded } from '../../../history/raft/schema.js';
+import type { Recorded } from '../../../core/history/raft/schema.js';
 import type { Observations } from './observed.js';
 
 /** Something that a trace must record, so that every violation of a rule shows in it. */

@@ -1,5 +1,5 @@
-import type { PartialMessage, PartialTraceEvent } from '../../../history/raft/schema.js';
-import { majority, type NodeId } from '../../../kernel/ids.js';
+import type { PartialMessage, PartialTraceEvent } from '../../../core/history/raft/schema.js';
+import { majority, type NodeId } from '../../../core/kernel/ids.js';
 import type { RecordedConfigurations, VoterLists } from './configurations.js';
 import { KnownLog } from './known-log.js';
 import { type Leadership, ownTerm } from './leaderships.js';

@@ -1,4 +1,4 @@
-import type { PartialMessage, PartialTraceEvent, Recorded, TraceHeader } from '../../../history/raft/schema.js';
+import type { PartialMessage, PartialTraceEvent, Recorded, TraceHeader } from '../../../core/history/raft/schema.js';
 import { RecordedConfigurations } from './configurations.js';
 import { Leaderships } from './leaderships.js';
 import { RecordedFields } from './recorded-fields.js';

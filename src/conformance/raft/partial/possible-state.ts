@@ -1,4 +1,4 @@
-import type { NodeId } from '../../../kernel/ids.js';
+import type { NodeId } from '../../../core/kernel/ids.js';
 import { KnownLog } from './known-log.js';
 import { ANY, contains, hull, inWords, type Range } from './range.js';
 

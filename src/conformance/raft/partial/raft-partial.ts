@@ -1,7 +1,7 @@
-import type { PartialTraceResult } from '../../../contracts/trace-specification.js';
-import type { PartialTraceEvent } from '../../../history/raft/schema.js';
-import { count } from '../../../kernel/count.js';
-import type { NodeId } from '../../../kernel/ids.js';
+import type { PartialTraceResult } from '../../../core/contracts/trace-specification.js';
+import type { PartialTraceEvent } from '../../../core/history/raft/schema.js';
+import { count } from '../../../core/kernel/count.js';
+import type { NodeId } from '../../../core/kernel/ids.js';
 import { doubtForeignEvents, verdictOnTrace } from '../../verdict.js';
 import { Cluster } from './cluster.js';
 import { contradict, type PartialContext } from './context.js';

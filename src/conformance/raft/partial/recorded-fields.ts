@@ -1,4 +1,4 @@
-import type { PartialTraceEvent } from '../../../history/raft/schema.js';
+import type { PartialTraceEvent } from '../../../core/history/raft/schema.js';
 
 interface Shape {
   times: number;

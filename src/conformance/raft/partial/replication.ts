@@ -1,5 +1,5 @@
-import type { PartialMessage, PartialStep, PartialTraceEvent } from '../../../history/raft/schema.js';
-import { count } from '../../../kernel/count.js';
+import type { PartialMessage, PartialStep, PartialTraceEvent } from '../../../core/history/raft/schema.js';
+import { count } from '../../../core/kernel/count.js';
 import { contradict, onDisk, type PartialContext, take } from './context.js';
 import { termOf } from './elections.js';
 import { KnownLog } from './known-log.js';

@@ -1,4 +1,4 @@
-import type { PartialTraceEvent } from '../../../history/raft/schema.js';
+import type { PartialTraceEvent } from '../../../core/history/raft/schema.js';
 import { type PartialContext, take } from './context.js';
 import { KnownLog } from './known-log.js';
 import { NEEDS } from './needs.js';

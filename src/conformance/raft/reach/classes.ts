@@ -1,4 +1,4 @@
-import type { CoverageClass, Reached } from '../../../contracts/coverage.js';
+import type { CoverageClass, Reached } from '../../../core/contracts/coverage.js';
 import { OUTCOMES, type When } from './outcomes.js';
 import { STATES } from './states.js';
 

@@ -11,8 +11,8 @@ import { agreedIndex, isQuorumOf, isVoter } from '../../../../spec/raft/quorums.
 import { durableIndexOf, endOf, type Server, snapshotIndexOf, termAt } from '../../../../spec/raft/server.js';
 import type { InstallSnapshotRequest } from '../../../../spec/raft/snapshots.js';
 import { nodeName } from '../../../../spec/specification.js';
-import type { Reached } from '../../../contracts/coverage.js';
-import type { Micros } from '../../../kernel/units.js';
+import type { Reached } from '../../../core/contracts/coverage.js';
+import type { Micros } from '../../../core/kernel/units.js';
 import { CLASSES, type Cluster, type CoverageKey, listed, type Times } from './classes.js';
 import { type Leadership, Leaderships } from './leaderships.js';
 import { countAcceptedEntries, countVoteResponse, PRE_VOTE_OUTCOMES, rejectionOf, voteOutcome } from './receipts.js';

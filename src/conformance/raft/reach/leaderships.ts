@@ -1,4 +1,4 @@
-import type { Micros } from '../../../kernel/units.js';
+import type { Micros } from '../../../core/kernel/units.js';
 
 /** The time during which a node leads one term. */
 export interface Leadership {

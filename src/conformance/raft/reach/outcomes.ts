@@ -1,4 +1,4 @@
-import type { CoverageClass } from '../../../contracts/coverage.js';
+import type { CoverageClass } from '../../../core/contracts/coverage.js';
 
 export type When = 'preVote' | 'stickToLeader' | 'seen';
 type Outcome = CoverageClass & { readonly kind: 'outcome'; readonly when?: When };

@@ -1,4 +1,4 @@
-import type { CoverageClass } from '../../../contracts/coverage.js';
+import type { CoverageClass } from '../../../core/contracts/coverage.js';
 
 type State = CoverageClass & { readonly kind: 'state' };
 

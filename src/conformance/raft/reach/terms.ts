@@ -1,4 +1,4 @@
-import { majority, type NodeId } from '../../../kernel/ids.js';
+import { majority, type NodeId } from '../../../core/kernel/ids.js';
 
 interface TermFacts {
   readonly term: number;

@@ -1,6 +1,6 @@
-import type { EntryRef } from '../../../history/trace.js';
-import type { NodeId } from '../../../kernel/ids.js';
-import { type Micros, showTime } from '../../../kernel/units.js';
+import type { EntryRef } from '../../../core/history/trace.js';
+import type { NodeId } from '../../../core/kernel/ids.js';
+import { type Micros, showTime } from '../../../core/kernel/units.js';
 import type { Cluster } from './cluster.js';
 import { describeEntry } from './describe-entry.js';
 import type { RaftNode } from './node.js';

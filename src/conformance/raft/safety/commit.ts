@@ -1,4 +1,4 @@
-import { type Micros, showTime } from '../../../kernel/units.js';
+import { type Micros, showTime } from '../../../core/kernel/units.js';
 import type { Cluster, Commit, Leadership } from './cluster.js';
 import { describeCell } from './describe-entry.js';
 import { ancestorAt, type Cell, firstDifference } from './log-tree.js';

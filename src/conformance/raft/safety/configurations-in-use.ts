@@ -1,5 +1,5 @@
-import type { Configuration } from '../../../history/trace.js';
-import { type Micros, showTime } from '../../../kernel/units.js';
+import type { Configuration } from '../../../core/history/trace.js';
+import { type Micros, showTime } from '../../../core/kernel/units.js';
 import type { Voters } from '../voters.js';
 import type { Cluster } from './cluster.js';
 import type { RaftNode } from './node.js';

@@ -1,6 +1,6 @@
-import type { Configuration } from '../../../history/trace.js';
-import type { NodeId } from '../../../kernel/ids.js';
-import { type Micros, showTime } from '../../../kernel/units.js';
+import type { Configuration } from '../../../core/history/trace.js';
+import type { NodeId } from '../../../core/kernel/ids.js';
+import { type Micros, showTime } from '../../../core/kernel/units.js';
 import type { Voters } from '../voters.js';
 import type { Cluster } from './cluster.js';
 import type { Cell } from './log-tree.js';

@@ -1,5 +1,5 @@
-import type { NodeId } from '../../../kernel/ids.js';
-import { type Micros, showTime } from '../../../kernel/units.js';
+import type { NodeId } from '../../../core/kernel/ids.js';
+import { type Micros, showTime } from '../../../core/kernel/units.js';
 import type { Cluster } from './cluster.js';
 import { describeCell } from './describe-entry.js';
 import { certainVote } from './elections.js';

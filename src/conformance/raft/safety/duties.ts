@@ -1,5 +1,5 @@
-import type { TraceEvent } from '../../../history/trace.js';
-import { type Micros, showTime } from '../../../kernel/units.js';
+import type { TraceEvent } from '../../../core/history/trace.js';
+import { type Micros, showTime } from '../../../core/kernel/units.js';
 import { isUpToDate, type RaftMessageView } from '../message.js';
 import type { Cluster } from './cluster.js';
 import { describeCell } from './describe-entry.js';

@@ -1,6 +1,6 @@
-import { count } from '../../../kernel/count.js';
-import type { NodeId } from '../../../kernel/ids.js';
-import { type Micros, showTime } from '../../../kernel/units.js';
+import { count } from '../../../core/kernel/count.js';
+import type { NodeId } from '../../../core/kernel/ids.js';
+import { type Micros, showTime } from '../../../core/kernel/units.js';
 import { isUpToDate, type RaftMessageView } from '../message.js';
 import type { Cluster } from './cluster.js';
 import { describeCell } from './describe-entry.js';

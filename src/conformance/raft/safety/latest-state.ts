@@ -1,5 +1,5 @@
-import type { NodeId } from '../../../kernel/ids.js';
-import type { Micros } from '../../../kernel/units.js';
+import type { NodeId } from '../../../core/kernel/ids.js';
+import type { Micros } from '../../../core/kernel/units.js';
 import type { RecordedState, StateOrigin } from '../../state-hashes.js';
 
 /** The latest state that a node recorded. Updated in place, because nodes record one for each `Apply`. */

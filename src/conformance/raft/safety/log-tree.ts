@@ -1,6 +1,6 @@
-import type { EntryRef } from '../../../history/trace.js';
-import type { NodeId } from '../../../kernel/ids.js';
-import type { Micros } from '../../../kernel/units.js';
+import type { EntryRef } from '../../../core/history/trace.js';
+import type { NodeId } from '../../../core/kernel/ids.js';
+import type { Micros } from '../../../core/kernel/units.js';
 import type { Configurations, Voters } from '../voters.js';
 import { ByIndex } from './by-index.js';
 

@@ -1,6 +1,6 @@
-import type { EntryRef, TraceEvent } from '../../../history/trace.js';
-import { count } from '../../../kernel/count.js';
-import { type Micros, showTime } from '../../../kernel/units.js';
+import type { EntryRef, TraceEvent } from '../../../core/history/trace.js';
+import { count } from '../../../core/kernel/count.js';
+import { type Micros, showTime } from '../../../core/kernel/units.js';
 import type { Cluster } from './cluster.js';
 import { sameVoters, snapshotEnd } from './configurations.js';
 import { describeCell, describeRange } from './describe-entry.js';

@@ -1,5 +1,5 @@
-import type { NodeId } from '../../../kernel/ids.js';
-import type { Micros } from '../../../kernel/units.js';
+import type { NodeId } from '../../../core/kernel/ids.js';
+import type { Micros } from '../../../core/kernel/units.js';
 import { NONE } from '../../trace-reader.js';
 import { acknowledgedIndex, grantsPreVote, grantsVote } from '../message.js';
 import type { RaftReader } from '../reader.js';

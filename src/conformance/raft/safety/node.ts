@@ -1,5 +1,5 @@
-import type { NodeId } from '../../../kernel/ids.js';
-import type { Micros } from '../../../kernel/units.js';
+import type { NodeId } from '../../../core/kernel/ids.js';
+import type { Micros } from '../../../core/kernel/units.js';
 import type { Voters } from '../voters.js';
 import { LatestState } from './latest-state.js';
 import { ancestorAt, type Cell } from './log-tree.js';

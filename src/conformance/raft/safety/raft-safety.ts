@@ -1,9 +1,9 @@
-import type { Checker, CheckResult } from '../../../contracts/checker.js';
-import type { FaultEvent, RunEvent } from '../../../history/events.js';
-import type { BuiltInStep } from '../../../history/trace.js';
-import { count } from '../../../kernel/count.js';
-import type { NodeId } from '../../../kernel/ids.js';
-import type { Micros } from '../../../kernel/units.js';
+import type { Checker, CheckResult } from '../../../core/contracts/checker.js';
+import type { FaultEvent, RunEvent } from '../../../core/history/events.js';
+import type { BuiltInStep } from '../../../core/history/trace.js';
+import { count } from '../../../core/kernel/count.js';
+import type { NodeId } from '../../../core/kernel/ids.js';
+import type { Micros } from '../../../core/kernel/units.js';
 import { doubtMissingStarts, verdictOnTrace } from '../../verdict.js';
 import { RaftReader } from '../reader.js';
 import { apply } from './apply.js';
@@ -21,7 +21,7 @@ import { enterTerm, initState } from './terms.js';
 import { Timers } from './timers/timers.js';
 import type { Timeouts } from './timers/timing.js';
 
-/** Highest rate of a node's clock (src/node/http-api.ts): an election timeout passes this many times faster there. */
+/** Highest rate of a node's clock (src/consensus/node/http-api.ts): an election timeout passes this many times faster there. */
 const FASTEST_CLOCK = 100;
 
 export interface RaftSafetyContext {

@@ -1,6 +1,6 @@
-import type { TraceEvent } from '../../../history/trace.js';
-import type { NodeId } from '../../../kernel/ids.js';
-import { type Micros, showTime } from '../../../kernel/units.js';
+import type { TraceEvent } from '../../../core/history/trace.js';
+import type { NodeId } from '../../../core/kernel/ids.js';
+import { type Micros, showTime } from '../../../core/kernel/units.js';
 import type { Cluster } from './cluster.js';
 
 type Served = TraceEvent & { readonly name: 'ServeRead' };

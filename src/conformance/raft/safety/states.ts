@@ -1,4 +1,4 @@
-import { type Micros, showTime } from '../../../kernel/units.js';
+import { type Micros, showTime } from '../../../core/kernel/units.js';
 import type { RecordedState, StateOrigin } from '../../state-hashes.js';
 import type { Cluster } from './cluster.js';
 import type { RaftNode } from './node.js';

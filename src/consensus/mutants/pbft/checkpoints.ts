@@ -1,4 +1,4 @@
-import type { PatchedMutant } from '../../../contracts/mutant.js';
+import type { PatchedMutant } from '../../../core/contracts/mutant.js';
 import { BRIEF, HASTY, SHORT } from './triggers.js';
 
 export const CHECKPOINTS: readonly PatchedMutant[] = [

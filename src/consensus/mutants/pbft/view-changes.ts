@@ -1,4 +1,4 @@
-import type { PatchedMutant } from '../../../contracts/mutant.js';
+import type { PatchedMutant } from '../../../core/contracts/mutant.js';
 import { BRIEF, BUSY, HASTY, LAGGARD_NEEDED, SHORT, STALE_CERTIFICATE } from './triggers.js';
 
 export const VIEW_CHANGES: readonly PatchedMutant[] = [

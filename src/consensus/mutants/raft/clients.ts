@@ -1,4 +1,4 @@
-import type { JudgedHint, PatchedMutant } from '../../../contracts/mutant.js';
+import type { JudgedHint, PatchedMutant } from '../../../core/contracts/mutant.js';
 import { BRIEF, FAST, SLOW_LINKS } from './triggers.js';
 
 export const CLIENTS: readonly PatchedMutant<JudgedHint>[] = [

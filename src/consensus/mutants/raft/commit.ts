@@ -1,4 +1,4 @@
-import type { JudgedHint, PatchedMutant } from '../../../contracts/mutant.js';
+import type { JudgedHint, PatchedMutant } from '../../../core/contracts/mutant.js';
 import { BRIEF, LONELY_LEADERS } from './triggers.js';
 
 export const COMMIT: readonly PatchedMutant<JudgedHint>[] = [

@@ -1,4 +1,4 @@
-import type { JudgedHint, PatchedMutant } from '../../../contracts/mutant.js';
+import type { JudgedHint, PatchedMutant } from '../../../core/contracts/mutant.js';
 
 export const LEADERSHIP_TRANSFER: readonly PatchedMutant<JudgedHint>[] = [
   {

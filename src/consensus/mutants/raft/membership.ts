@@ -1,4 +1,4 @@
-import type { JudgedHint, PatchedMutant } from '../../../contracts/mutant.js';
+import type { JudgedHint, PatchedMutant } from '../../../core/contracts/mutant.js';
 import { BRIEF, FAST, LONELY_LEADERS, LOSSY_JOINS, SLOW_LINKS } from './triggers.js';
 
 export const MEMBERSHIP: readonly PatchedMutant<JudgedHint>[] = [

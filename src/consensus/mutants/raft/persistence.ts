@@ -1,4 +1,4 @@
-import type { JudgedHint, PatchedMutant } from '../../../contracts/mutant.js';
+import type { JudgedHint, PatchedMutant } from '../../../core/contracts/mutant.js';
 import { BRIEF, FAST, RESTARTS, SLOW_DISKS, SLOW_LINKS } from './triggers.js';
 
 export const PERSISTENCE: readonly PatchedMutant<JudgedHint>[] = [
@@ -84,7 +84,7 @@ export const PERSISTENCE: readonly PatchedMutant<JudgedHint>[] = [
     summary: 'after a write that failed, a node goes on as if its disk had the records',
     origin: 'cockroachdb/cockroach PR #37102; rostamlabs/rostam issue #94',
     patch: `
---- src/node/host.ts
+--- src/consensus/node/host.ts
 @@ madeDurable
      try {
 -      if (error) throw error;
@@ -106,7 +106,7 @@ export const PERSISTENCE: readonly PatchedMutant<JudgedHint>[] = [
     summary: 'a node takes a damaged record for the end of its log, and forgets all later ones',
     origin: 'Alagappan et al., Protocol-Aware Recovery for Consensus-Based Storage (FAST 2018)',
     patch: `
---- src/node/wal.ts
+--- src/consensus/node/wal.ts
 @@ decodeRecords
        if (isUnwritten(buffer, offset, Math.min(start + 1, buffer.length))) return torn();
 -      throw damaged(file, offset, records.length, 'its header does not match its checksum');
@@ -135,7 +135,7 @@ export const PERSISTENCE: readonly PatchedMutant<JudgedHint>[] = [
     summary: 'a node uses a record that does not match its checksum',
     origin: 'nats-io/nats-server issue #7549',
     patch: `
---- src/node/wal.ts
+--- src/consensus/node/wal.ts
 @@ decodeRecords
        if (isUnwritten(buffer, start, end)) return torn();
 -      throw damaged(file, offset, records.length, 'its content does not match its checksum');

@@ -1,4 +1,4 @@
-import type { JudgedHint, PatchedMutant } from '../../../contracts/mutant.js';
+import type { JudgedHint, PatchedMutant } from '../../../core/contracts/mutant.js';
 import { BRIEF, FAST, LONELY_LEADERS, SLOW_LINKS } from './triggers.js';
 
 export const READS: readonly PatchedMutant<JudgedHint>[] = [
@@ -294,7 +294,7 @@ export const READS: readonly PatchedMutant<JudgedHint>[] = [
     summary: 'leases and the time since the last contact follow the wall clock, which may jump',
     origin: 'sofastack/sofa-jraft issue #24; tikv/tikv issue #964',
     patch: `
---- src/node/host.ts
+--- src/consensus/node/host.ts
 @@ nowUs
    private nowUs(): Micros {
 -    return this.ports.clock.nowUs();

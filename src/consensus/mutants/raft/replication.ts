@@ -1,4 +1,4 @@
-import type { JudgedHint, PatchedMutant } from '../../../contracts/mutant.js';
+import type { JudgedHint, PatchedMutant } from '../../../core/contracts/mutant.js';
 import { BRIEF, LONELY_LEADERS, SLOW_LINKS } from './triggers.js';
 
 export const REPLICATION: readonly PatchedMutant<JudgedHint>[] = [
@@ -271,7 +271,7 @@ export const REPLICATION: readonly PatchedMutant<JudgedHint>[] = [
       'a leader whose write failed drops entries that it has sent, and uses their indexes again in the same term',
     origin: 'canonical/raft issue #320',
     patch: `
---- src/node/host.ts
+--- src/consensus/node/host.ts
 @@ madeDurable
      try {
 -      if (error) throw error;

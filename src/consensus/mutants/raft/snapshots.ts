@@ -1,4 +1,4 @@
-import type { JudgedHint, PatchedMutant } from '../../../contracts/mutant.js';
+import type { JudgedHint, PatchedMutant } from '../../../core/contracts/mutant.js';
 import { BRIEF, FAST, RESTARTS, SLOW_DISKS, SLOW_LINKS } from './triggers.js';
 
 export const SNAPSHOTS: readonly PatchedMutant<JudgedHint>[] = [

@@ -1,4 +1,4 @@
-import type { NodeId } from '../../../kernel/ids.js';
+import type { NodeId } from '../../../core/kernel/ids.js';
 import { NULL_DIGEST } from '../authentication.js';
 import type { NewView, PbftMessage, PrePrepare, ViewChange } from '../messages.js';
 import { BoundedMap } from './bounded-map.js';

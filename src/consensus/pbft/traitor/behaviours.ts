@@ -1,4 +1,4 @@
-import type { Behaviour } from '../../../ports/traitors.js';
+import type { Behaviour } from '../../../core/ports/traitors.js';
 import { badNewView } from './bad-new-view.js';
 import { boundaryValues } from './boundary-values.js';
 import { censorClient } from './censor-client.js';

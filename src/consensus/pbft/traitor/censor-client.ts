@@ -1,5 +1,5 @@
-import type { Input } from '../../../contracts/protocol.js';
-import { hash32 } from '../../../kernel/hash.js';
+import type { Input } from '../../../core/contracts/protocol.js';
+import { hash32 } from '../../../core/kernel/hash.js';
 import type { PbftMessage } from '../messages.js';
 import type { Hooks } from './hooks.js';
 import { requestOf, type TraitorTools } from './tools.js';

@@ -1,5 +1,5 @@
-import type { ClientRequest } from '../../../contracts/protocol.js';
-import { hash32 } from '../../../kernel/hash.js';
+import type { ClientRequest } from '../../../core/contracts/protocol.js';
+import { hash32 } from '../../../core/kernel/hash.js';
 import { Equivocation } from './equivocation.js';
 import { falseOutcome } from './false-outcomes.js';
 import type { Effects, Hooks } from './hooks.js';

@@ -1,4 +1,4 @@
-import { usFromMs } from '../../../kernel/units.js';
+import { usFromMs } from '../../../core/kernel/units.js';
 import type { Effects, Hooks } from './hooks.js';
 import type { TraitorTools } from './tools.js';
 

@@ -1,5 +1,5 @@
-import type { Effect, Input } from '../../../contracts/protocol.js';
-import type { NodeId } from '../../../kernel/ids.js';
+import type { Effect, Input } from '../../../core/contracts/protocol.js';
+import type { NodeId } from '../../../core/kernel/ids.js';
 import { batchDigest } from '../digests.js';
 import type { Commit, Digest, PbftMessage, Prepare, Proposal, Request } from '../messages.js';
 import { primaryOf } from '../quorums.js';

@@ -1,5 +1,5 @@
-import type { ClientRequest, ClientResponse } from '../../../contracts/protocol.js';
-import type { Operation, Outcome } from '../../../history/events.js';
+import type { ClientRequest, ClientResponse } from '../../../core/contracts/protocol.js';
+import type { Operation, Outcome } from '../../../core/history/events.js';
 import type { Effects } from './hooks.js';
 import type { TraitorTools } from './tools.js';
 

@@ -1,4 +1,4 @@
-import type { NodeId } from '../../../kernel/ids.js';
+import type { NodeId } from '../../../core/kernel/ids.js';
 import type { Unsigned } from '../authentication.js';
 import type { Checkpoint, Commit, Decided, PbftMessage, Prepare, ViewChange, Voucher } from '../messages.js';
 import { BoundedMap } from './bounded-map.js';

@@ -1,6 +1,6 @@
-import type { Effect } from '../../../contracts/protocol.js';
-import type { NodeId } from '../../../kernel/ids.js';
-import { usFromMs } from '../../../kernel/units.js';
+import type { Effect } from '../../../core/contracts/protocol.js';
+import type { NodeId } from '../../../core/kernel/ids.js';
+import { usFromMs } from '../../../core/kernel/units.js';
 import type { NewView, PbftMessage, ViewChange } from '../messages.js';
 import { primaryOf } from '../quorums.js';
 import type { Effects, Hooks } from './hooks.js';

@@ -1,6 +1,6 @@
-import type { ClientRequest, ClientResponse, Effect, Input } from '../../../contracts/protocol.js';
-import type { NodeId } from '../../../kernel/ids.js';
-import type { Micros } from '../../../kernel/units.js';
+import type { ClientRequest, ClientResponse, Effect, Input } from '../../../core/contracts/protocol.js';
+import type { NodeId } from '../../../core/kernel/ids.js';
+import type { Micros } from '../../../core/kernel/units.js';
 import type { PbftMessage } from '../messages.js';
 
 export type Effects = readonly Effect<PbftMessage>[];

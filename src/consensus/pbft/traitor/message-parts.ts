@@ -1,4 +1,4 @@
-import type { Random } from '../../../kernel/random.js';
+import type { Random } from '../../../core/kernel/random.js';
 import type { PbftMessage } from '../messages.js';
 
 /** A message, or an object inside one. */

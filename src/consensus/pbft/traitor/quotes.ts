@@ -1,4 +1,4 @@
-import type { NodeId } from '../../../kernel/ids.js';
+import type { NodeId } from '../../../core/kernel/ids.js';
 import type { Statement } from '../authentication.js';
 import type { Digest, PbftMessage } from '../messages.js';
 import type { TraitorTools } from './tools.js';

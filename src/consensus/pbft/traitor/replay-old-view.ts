@@ -1,4 +1,4 @@
-import type { NodeId } from '../../../kernel/ids.js';
+import type { NodeId } from '../../../core/kernel/ids.js';
 import { batchDigest } from '../digests.js';
 import type { Commit, Digest, PbftMessage, Proposal, Request } from '../messages.js';
 import { BoundedMap } from './bounded-map.js';

@@ -1,4 +1,4 @@
-import type { Operation } from '../../../history/events.js';
+import type { Operation } from '../../../core/history/events.js';
 import type { NewView, PbftMessage, ViewChange } from '../messages.js';
 import type { Mender } from './mender.js';
 import { contentFields, type Fields, isFields, type MessageParts } from './message-parts.js';

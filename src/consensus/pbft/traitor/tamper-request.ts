@@ -1,4 +1,4 @@
-import type { Operation, Value } from '../../../history/events.js';
+import type { Operation, Value } from '../../../core/history/events.js';
 import { requestText } from '../authentication.js';
 import { batchDigest } from '../digests.js';
 import type { Digest, PbftMessage, Proposal, Request } from '../messages.js';

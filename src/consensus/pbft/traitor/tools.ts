@@ -1,9 +1,9 @@
-import type { ClientRequest, ClientResponse, Effect, Protocol } from '../../../contracts/protocol.js';
-import type { Outcome } from '../../../history/events.js';
-import type { NodeId } from '../../../kernel/ids.js';
-import type { Random } from '../../../kernel/random.js';
-import type { Micros } from '../../../kernel/units.js';
-import type { Keyring } from '../../../ports/keys.js';
+import type { ClientRequest, ClientResponse, Effect, Protocol } from '../../../core/contracts/protocol.js';
+import type { Outcome } from '../../../core/history/events.js';
+import type { NodeId } from '../../../core/kernel/ids.js';
+import type { Random } from '../../../core/kernel/random.js';
+import type { Micros } from '../../../core/kernel/units.js';
+import type { Keyring } from '../../../core/ports/keys.js';
 import { Authenticator, replyText, type Statement, type Unsigned } from '../authentication.js';
 import { clientExtra } from '../batches.js';
 import type { Digest, PbftMessage, Request, Voucher } from '../messages.js';

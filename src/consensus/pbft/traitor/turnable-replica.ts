@@ -5,9 +5,9 @@ import type {
   Input,
   Protocol,
   ProtocolStatus,
-} from '../../../contracts/protocol.js';
-import type { Micros } from '../../../kernel/units.js';
-import type { Behaviour, TraitorPlan } from '../../../ports/traitors.js';
+} from '../../../core/contracts/protocol.js';
+import type { Micros } from '../../../core/kernel/units.js';
+import type { Behaviour, TraitorPlan } from '../../../core/ports/traitors.js';
 import type { PbftMessage } from '../messages.js';
 import { wellFormed } from '../well-formed.js';
 import { hooksOf } from './behaviours.js';

@@ -1,5 +1,5 @@
-import type { Effect } from '../../../contracts/protocol.js';
-import type { Micros } from '../../../kernel/units.js';
+import type { Effect } from '../../../core/contracts/protocol.js';
+import type { Micros } from '../../../core/kernel/units.js';
 import type { PbftMessage } from '../messages.js';
 import type { Effects, Hooks } from './hooks.js';
 import type { TraitorTools } from './tools.js';

@@ -1,4 +1,4 @@
-import type { NodeId } from '../../../kernel/ids.js';
+import type { NodeId } from '../../../core/kernel/ids.js';
 import { Certificates } from '../certificates.js';
 import type { NewView, PbftMessage, PrePrepare, Proposal, ViewChange } from '../messages.js';
 import { primaryOf, quorumsOf } from '../quorums.js';

@@ -1,4 +1,4 @@
-import type { NodeId } from '../../../kernel/ids.js';
+import type { NodeId } from '../../../core/kernel/ids.js';
 import type { PbftMessage } from '../messages.js';
 import type { Hooks } from './hooks.js';
 import type { TraitorTools } from './tools.js';

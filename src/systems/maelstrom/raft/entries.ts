@@ -1,5 +1,4 @@
-import { canonicalJson } from '../../../kernel/canonical-json.js';
-import { hash53 } from '../../../kernel/hash.js';
+import { canonicalJson, hash53 } from 'assay/plugin';
 import { isDeeperThan } from '../lines.js';
 import { type Fields, fieldsOf, type Names } from './fields.js';
 

@@ -1,5 +1,4 @@
-import { AssayError, z } from 'assay/plugin';
-import { messageOf } from '../../../kernel/errors.js';
+import { AssayError, messageOf, z } from 'assay/plugin';
 
 /** Raft's messages, as a trace names them. */
 export const KINDS = ['RequestVote', 'RequestVoteResponse', 'AppendEntries', 'AppendEntriesResponse'] as const;

@@ -1,6 +1,5 @@
+import type { PartialMessage, PartialStep, PartialTraceChecker } from 'assay/plugin';
 import { type CheckResult, type Micros, type NodeId, raftTraceSpecification, type Wires } from 'assay/plugin';
-import type { PartialTraceChecker } from '../../../contracts/trace-specification.js';
-import type { PartialMessage, PartialStep } from '../../../history/raft/schema.js';
 import type { Body, Envelope } from '../message.js';
 import type { Observer } from '../observer.js';
 import { type Mapping, TUTORIAL } from './mapping.js';

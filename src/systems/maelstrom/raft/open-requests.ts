@@ -1,4 +1,4 @@
-import type { PartialMessage } from '../../../history/raft/schema.js';
+import type { PartialMessage } from 'assay/plugin';
 
 export type Request = Extract<PartialMessage, { readonly type: 'RequestVote' | 'AppendEntries' }>;
 

@@ -1,13 +1,15 @@
 import {
   type Anomaly,
   type CheckResult,
+  count,
   type Micros,
   type NodeId,
+  type PartialStep,
+  type PartialTraceEvent,
+  parseTraceLine,
   raftTraceSpecification,
   type Wires,
 } from 'assay/plugin';
-import { type PartialStep, type PartialTraceEvent, parseTraceLine } from '../../../history/raft/schema.js';
-import { count } from '../../../kernel/count.js';
 import { isDeeperThan } from '../lines.js';
 import type { Observer } from '../observer.js';
 import { TraceFile } from './trace-file.js';

@@ -1,4 +1,4 @@
-import type { PartialMessage } from '../../../history/raft/schema.js';
+import type { PartialMessage } from 'assay/plugin';
 import type { Envelope } from '../message.js';
 import type { Kind } from './mapping.js';
 

@@ -1,10 +1,5 @@
 import type { Micros, NodeId, Wires } from 'assay/plugin';
-import {
-  type PartialStep,
-  type PartialTraceEvent,
-  TRACE_FORMAT,
-  type TraceHeader,
-} from '../../../history/raft/schema.js';
+import { type PartialStep, type PartialTraceEvent, TRACE_FORMAT, type TraceHeader } from 'assay/plugin';
 
 /** Characters after which a file ends. */
 const MAX_SIZE = 32 * 2 ** 20;

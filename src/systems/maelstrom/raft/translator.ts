@@ -1,5 +1,4 @@
-import type { NodeId } from 'assay/plugin';
-import type { PartialMessage } from '../../../history/raft/schema.js';
+import type { NodeId, PartialMessage } from 'assay/plugin';
 import type { Envelope } from '../message.js';
 import { SentEntries } from './entries.js';
 import { type Fields, Names, plain, unwrapped } from './fields.js';

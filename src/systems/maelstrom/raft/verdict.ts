@@ -1,5 +1,5 @@
 import type { Anomaly, CheckResult, NodeId } from 'assay/plugin';
-import { count, enumerated, grouped } from '../../../kernel/count.js';
+import { count, enumerated, grouped } from 'assay/plugin';
 import { KINDS, type Kind, type Mapping } from './mapping.js';
 import type { Tally } from './tally.js';
 import type { TraceFile } from './trace-file.js';

@@ -1,4 +1,4 @@
-import { canonicalJson } from '../../../kernel/canonical-json.js';
+import { canonicalJson } from 'assay/plugin';
 import type { Body } from '../message.js';
 import { error, MALFORMED_REQUEST, type Service, unknownRequest } from './service.js';
 

@@ -1,5 +1,4 @@
-import { defineWorkload, z } from 'assay/plugin';
-import { echoes } from '../../../checkers/echo.js';
+import { defineWorkload, echoes, z } from 'assay/plugin';
 import type { Dialect } from '../dialect.js';
 import { ANY, outcomeOf } from './answers.js';
 

@@ -1,5 +1,5 @@
 import type { CompletionEvent, InvokeEvent, Micros, RunEvent, Value } from 'assay/plugin';
-import { FINAL_READ } from '../../../history/importers/dialects.js';
+import { FINAL_READ } from 'assay/plugin';
 
 const NEVER = Number.NEGATIVE_INFINITY;
 

@@ -4,12 +4,12 @@ import {
   type Checker,
   type CheckResult,
   durationMs,
+  FINAL_READ,
   type NodeId,
   type OperationRef,
   type RunEvent,
   type WorkloadRun,
 } from 'assay/plugin';
-import { FINAL_READ } from '../../../history/importers/dialects.js';
 
 /** A hunt must not draw this option: with less rest, correct nodes have not converged. */
 export const REST = durationMs(10_000)

@@ -1,16 +1,17 @@
 import {
   defineWorkload,
+  FINAL_POLL,
+  kafkaLogs,
   type NodeId,
   numberOption,
   type Operation,
   type Outcome,
   outcomes,
+  type Pair,
   RotatingKeys,
   wholeNumber,
   z,
 } from 'assay/plugin';
-import { kafkaLogs } from '../../../checkers/kafka/checker.js';
-import { FINAL_POLL, type Pair } from '../../../checkers/kafka/operations.js';
 import type { Conversation, Dialect } from '../dialect.js';
 import { ANY, listOf, NO_FIELDS, outcomeOf } from './answers.js';
 import { REST } from './final-reads.js';

@@ -1,6 +1,5 @@
 import type { Anomaly, Checker, CheckResult } from 'assay/plugin';
-import { count } from '../../../kernel/count.js';
-import { showTime } from '../../../kernel/units.js';
+import { count, showTime } from 'assay/plugin';
 import { ElementTimelines, type SetFigures } from './element-timelines.js';
 
 /** Limits on the stable latencies. Undefined: none. */

@@ -2,7 +2,7 @@ import { beforeEach, describe, expect, it } from 'vitest';
 import { CrashReports } from '../../../../src/backends/crashes/crash-reports.js';
 import type { LogLine } from '../../../../src/backends/crashes/log-line.js';
 import { RunClock } from '../../../../src/backends/run-clock.js';
-import type { CrashEvent } from '../../../../src/history/events.js';
+import type { CrashEvent } from '../../../../src/core/history/events.js';
 
 /** The engine's clock is an hour ahead of the harness's. */
 const AHEAD_MS = 3_600_000;

@@ -1,6 +1,6 @@
 import { describe, expect, it } from 'vitest';
 import { agreedLeader, describeAnswers } from '../../../../src/backends/docker/readiness.js';
-import type { NodeStatus } from '../../../../src/history/events.js';
+import type { NodeStatus } from '../../../../src/core/history/events.js';
 
 const statuses = (...all: Omit<NodeStatus, 'up'>[]) =>
   new Map(all.map((status, index) => [`n${index + 1}`, { up: true, ...status }]));

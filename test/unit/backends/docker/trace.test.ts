@@ -1,7 +1,7 @@
 import fc from 'fast-check';
 import { describe, expect, it } from 'vitest';
 import { ClockOffset, readTrace } from '../../../../src/backends/docker/trace.js';
-import type { TraceEvent } from '../../../../src/history/trace.js';
+import type { TraceEvent } from '../../../../src/core/history/trace.js';
 
 describe("the offset of a node's machine clock", () => {
   it('differs from the true offset by no more than its stated error, whatever the delays are', () => {

@@ -5,8 +5,8 @@ import { LateRequests } from '../../../../src/backends/network/late-requests.js'
 import type { LinkFault } from '../../../../src/backends/network/link-faults.js';
 import { Carrier } from '../../../../src/backends/process/carrier.js';
 import { RealScheduler } from '../../../../src/backends/process/scheduler.js';
-import { Random } from '../../../../src/kernel/random.js';
-import type { Clock } from '../../../../src/ports/clock.js';
+import { Random } from '../../../../src/core/kernel/random.js';
+import type { Clock } from '../../../../src/core/ports/clock.js';
 import { EXAMPLES } from '../../../contract/examples.js';
 
 beforeEach(() => void vi.useFakeTimers());

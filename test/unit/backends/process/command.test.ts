@@ -5,7 +5,7 @@ import { dockerBackend } from '../../../../src/backends/docker/backend.js';
 import { processBackend } from '../../../../src/backends/process/backend.js';
 import { commandOf } from '../../../../src/backends/process/command.js';
 import { simBackend } from '../../../../src/backends/sim/backend.js';
-import { whyNotRunnable } from '../../../../src/run/unsupported-faults.js';
+import { whyNotRunnable } from '../../../../src/run/plan/unsupported-faults.js';
 import { hostedWitness, witnessProgram, witnessServer } from '../../../contract/witness/systems.js';
 import { temporaryFolder } from '../../../support/program.js';
 

@@ -4,10 +4,10 @@ import { HarnessClock } from '../../../../src/backends/sim/clocks.js';
 import { SimDisk } from '../../../../src/backends/sim/disk.js';
 import { HostDisk } from '../../../../src/backends/sim/files/host-disk.js';
 import { World } from '../../../../src/backends/sim/world.js';
-import { Random } from '../../../../src/kernel/random.js';
-import { decodeRecords, WAL_FILE, WriteAheadLog } from '../../../../src/node/wal.js';
-import { sleep } from '../../../../src/ports/clock.js';
-import type { PowerDamage } from '../../../../src/ports/faults.js';
+import { decodeRecords, WAL_FILE, WriteAheadLog } from '../../../../src/consensus/node/wal.js';
+import { Random } from '../../../../src/core/kernel/random.js';
+import { sleep } from '../../../../src/core/ports/clock.js';
+import type { PowerDamage } from '../../../../src/core/ports/faults.js';
 
 class Machine {
   readonly world = new World();

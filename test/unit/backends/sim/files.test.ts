@@ -1,6 +1,6 @@
 import { describe, expect, it } from 'vitest';
-import type { PowerDamage } from '../../../../src/ports/faults.js';
-import type { Files } from '../../../../src/ports/files.js';
+import type { PowerDamage } from '../../../../src/core/ports/faults.js';
+import type { Files } from '../../../../src/core/ports/files.js';
 import { ScriptedGuests } from '../../../support/scripted-guests.js';
 
 const FOLDER = '/assay/data';

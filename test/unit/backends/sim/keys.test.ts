@@ -1,8 +1,8 @@
 import { describe, expect, it } from 'vitest';
 import type { Cluster } from '../../../../src/backends/cluster.js';
-import { sleep } from '../../../../src/ports/clock.js';
-import type { Keyring } from '../../../../src/ports/keys.js';
-import type { Reply } from '../../../../src/ports/requests.js';
+import { sleep } from '../../../../src/core/ports/clock.js';
+import type { Keyring } from '../../../../src/core/ports/keys.js';
+import type { Reply } from '../../../../src/core/ports/requests.js';
 import { startCluster } from './cluster.js';
 import { witnesses } from './witnesses.js';
 

@@ -1,8 +1,14 @@
 import { z } from 'zod';
-import type { DurableRecord, Effect, Input, Protocol, ProtocolStatus } from '../../../../src/contracts/protocol.js';
-import { defineSystem } from '../../../../src/contracts/system.js';
-import type { NodeStatus, Value } from '../../../../src/history/events.js';
-import type { NodeId } from '../../../../src/kernel/ids.js';
+import { defineSystem } from '../../../../src/core/contracts/define-system.js';
+import type {
+  DurableRecord,
+  Effect,
+  Input,
+  Protocol,
+  ProtocolStatus,
+} from '../../../../src/core/contracts/protocol.js';
+import type { NodeStatus, Value } from '../../../../src/core/history/events.js';
+import type { NodeId } from '../../../../src/core/kernel/ids.js';
 
 type Message = { readonly kind: 'store' | 'stored' | 'beat'; readonly number: number; readonly value?: Value };
 

@@ -1,7 +1,7 @@
 import { expect, it } from 'vitest';
-import type { Effect, Protocol } from '../../../../src/contracts/protocol.js';
-import type { System } from '../../../../src/contracts/system.js';
-import { sleep } from '../../../../src/ports/clock.js';
+import type { Effect, Protocol } from '../../../../src/core/contracts/protocol.js';
+import type { System } from '../../../../src/core/contracts/system.js';
+import { sleep } from '../../../../src/core/ports/clock.js';
 import { startCluster } from './cluster.js';
 import { primaryBackup } from './primary-backup.js';
 

@@ -1,8 +1,15 @@
-import type { ClientRequest, Effect, Input, Protocol, ProtocolStatus } from '../../../../src/contracts/protocol.js';
-import { defineSystem, type NodeContext } from '../../../../src/contracts/system.js';
-import type { NodeId } from '../../../../src/kernel/ids.js';
-import type { Keyring } from '../../../../src/ports/keys.js';
-import type { TraitorPlan } from '../../../../src/ports/traitors.js';
+import { defineSystem } from '../../../../src/core/contracts/define-system.js';
+import type {
+  ClientRequest,
+  Effect,
+  Input,
+  Protocol,
+  ProtocolStatus,
+} from '../../../../src/core/contracts/protocol.js';
+import type { NodeContext } from '../../../../src/core/contracts/system.js';
+import type { NodeId } from '../../../../src/core/kernel/ids.js';
+import type { Keyring } from '../../../../src/core/ports/keys.js';
+import type { TraitorPlan } from '../../../../src/core/ports/traitors.js';
 import { primaryBackup } from './primary-backup.js';
 
 interface Oath {

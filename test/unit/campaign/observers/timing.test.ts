@@ -1,8 +1,8 @@
 import { linksBetween } from 'assay/plugin';
 import { expect, it } from 'vitest';
 import { TimingMeter } from '../../../../src/campaign/observers/timing.js';
-import type { RunEvent } from '../../../../src/history/events.js';
-import type { Fault } from '../../../../src/ports/faults.js';
+import type { RunEvent } from '../../../../src/core/history/events.js';
+import type { Fault } from '../../../../src/core/ports/faults.js';
 
 const operation = (f: string, fromMs: number, toMs: number): RunEvent[] => [
   { kind: 'invoke', timeUs: 1000 * fromMs, process: fromMs, f },

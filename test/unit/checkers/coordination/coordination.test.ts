@@ -1,6 +1,6 @@
 import fc from 'fast-check';
 import { describe, expect, it } from 'vitest';
-import type { Workload } from '../../../../src/contracts/workload.js';
+import type { Workload } from '../../../../src/core/contracts/workload.js';
 import lock from '../../../../workloads/lock.js';
 import registry from '../../../../workloads/registry.js';
 import watch from '../../../../workloads/watch.js';

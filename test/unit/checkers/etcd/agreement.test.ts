@@ -1,6 +1,6 @@
 import fc from 'fast-check';
 import { describe, expect, it } from 'vitest';
-import { Random } from '../../../../src/kernel/random.js';
+import { Random } from '../../../../src/core/kernel/random.js';
 import { isValid } from '../../../support/etcd-reports/all-orders.js';
 import { CORRUPTIONS } from '../../../support/etcd-reports/corrupt.js';
 import { generate, type Shape } from '../../../support/etcd-reports/generate.js';

@@ -1,5 +1,5 @@
 import { describe, expect, it } from 'vitest';
-import { EtcdOperations } from '../../../../src/history/importers/etcd-operations.js';
+import { EtcdOperations } from '../../../../src/checkers/importers/etcd-operations.js';
 import { judge } from '../../../support/etcd-reports/judge.js';
 import {
   COMPACTED,

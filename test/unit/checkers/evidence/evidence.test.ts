@@ -1,9 +1,9 @@
 import { expect, it } from 'vitest';
 import { checkEvents } from '../../../../src/checkers/check-events.js';
 import { evidence } from '../../../../src/checkers/evidence/evidence.js';
-import type { CheckResult } from '../../../../src/contracts/checker.js';
-import { LEADER_WORDS, type NodeWords } from '../../../../src/contracts/node-words.js';
-import type { RunEvent } from '../../../../src/history/events.js';
+import type { CheckResult } from '../../../../src/core/contracts/checker.js';
+import { LEADER_WORDS, type NodeWords } from '../../../../src/core/contracts/node-words.js';
+import type { RunEvent } from '../../../../src/core/history/events.js';
 import { done, kill, leads, phase } from '../events.js';
 
 const judge = (...events: RunEvent[]) => judgeAs(undefined, ...events);

@@ -1,6 +1,6 @@
 import { expect, it } from 'vitest';
 import { RunCounts } from '../../../../src/checkers/evidence/run-counts.js';
-import type { RunEvent } from '../../../../src/history/events.js';
+import type { RunEvent } from '../../../../src/core/history/events.js';
 import { done, kill, leads, phase } from '../events.js';
 
 function countsOf(...events: RunEvent[]): RunCounts {

@@ -10,10 +10,10 @@ import { checkMonotonic } from '../../../../src/checkers/guarantees/monotonic.js
 import type { Operation } from '../../../../src/checkers/guarantees/operation.js';
 import { checkSetFull } from '../../../../src/checkers/guarantees/set-full.js';
 import { checkTotalQueue } from '../../../../src/checkers/guarantees/total-queue.js';
-import type { RunEvent, Value } from '../../../../src/history/events.js';
-import { counter, type Operation as Linear, set } from '../../../../src/linearizability-checker/index.js';
-import { isLinearizable } from '../../linearizability-checker/brute-force.js';
+import { counter, type Operation as Linear, set } from '../../../../src/checkers/linearizability-checker/index.js';
+import type { RunEvent, Value } from '../../../../src/core/history/events.js';
 import { done, fail, info, invoke } from '../events.js';
+import { isLinearizable } from '../linearizability-checker/brute-force.js';
 import { compare, randomHistory, returnOf } from './histories.js';
 
 /** Sequential operations of two clients in turns: `[f, argument, result]`. */

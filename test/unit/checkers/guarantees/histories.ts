@@ -1,7 +1,7 @@
 import type { CheckGuarantee, Operation } from '../../../../src/checkers/guarantees/operation.js';
-import type { Verdict } from '../../../../src/contracts/checker.js';
-import type { Value } from '../../../../src/history/events.js';
-import { Random } from '../../../../src/kernel/random.js';
+import type { Verdict } from '../../../../src/core/contracts/checker.js';
+import type { Value } from '../../../../src/core/history/events.js';
+import { Random } from '../../../../src/core/kernel/random.js';
 
 /** An operation between two times. Without a return, its outcome is unknown. */
 export function operation(

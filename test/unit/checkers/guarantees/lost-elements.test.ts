@@ -1,6 +1,6 @@
 import { describe, expect, it } from 'vitest';
 import { lostElements } from '../../../../src/checkers/guarantees/lost-elements.js';
-import type { CheckResult } from '../../../../src/contracts/checker.js';
+import type { CheckResult } from '../../../../src/core/contracts/checker.js';
 
 /** n1 acknowledges 1 and 3, n2 acknowledges 2; then the set is read for the last time. */
 function check(final: readonly number[] | undefined): CheckResult {

@@ -2,8 +2,8 @@ import fc from 'fast-check';
 import { describe, expect, it } from 'vitest';
 import { kafkaLogs } from '../../../../src/checkers/kafka/checker.js';
 import type { Pair } from '../../../../src/checkers/kafka/operations.js';
-import type { CheckResult } from '../../../../src/contracts/checker.js';
-import type { Operation, Value } from '../../../../src/history/events.js';
+import type { CheckResult } from '../../../../src/core/contracts/checker.js';
+import type { Operation, Value } from '../../../../src/core/history/events.js';
 import { sized } from '../../../support/nightly.js';
 
 interface Done extends Operation {

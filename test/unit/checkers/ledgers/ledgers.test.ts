@@ -2,13 +2,13 @@ import { describe, expect, it } from 'vitest';
 import { checkEvents } from '../../../../src/checkers/check-events.js';
 import { ledgers } from '../../../../src/checkers/ledgers/checker.js';
 import { linearizability } from '../../../../src/checkers/linearizability/checker.js';
-import type { CheckResult } from '../../../../src/contracts/checker.js';
-import type { RunEvent } from '../../../../src/history/events.js';
-import { Random } from '../../../../src/kernel/random.js';
-import { bank, check } from '../../../../src/linearizability-checker/index.js';
-import { type BankHistory, bankHistory, spoilBank } from '../../linearizability-checker/bank-histories.js';
-import { anyShape } from '../../linearizability-checker/object-histories.js';
+import { bank, check } from '../../../../src/checkers/linearizability-checker/index.js';
+import type { CheckResult } from '../../../../src/core/contracts/checker.js';
+import type { RunEvent } from '../../../../src/core/history/events.js';
+import { Random } from '../../../../src/core/kernel/random.js';
 import { done, fail, info, invoke, ok } from '../events.js';
+import { type BankHistory, bankHistory, spoilBank } from '../linearizability-checker/bank-histories.js';
+import { anyShape } from '../linearizability-checker/object-histories.js';
 
 type Balances = Readonly<Record<string, number>>;
 

@@ -1,8 +1,8 @@
 import { describe, expect, it } from 'vitest';
 import { checkEvents } from '../../../../src/checkers/check-events.js';
 import { linearizability } from '../../../../src/checkers/linearizability/checker.js';
-import type { CheckResult } from '../../../../src/contracts/checker.js';
-import type { RunEvent } from '../../../../src/history/events.js';
+import type { CheckResult } from '../../../../src/core/contracts/checker.js';
+import type { RunEvent } from '../../../../src/core/history/events.js';
 import { done, fail, info, invoke, ok } from '../events.js';
 
 async function judge(model: 'cas-register' | 'append-list', ...events: RunEvent[]): Promise<CheckResult> {

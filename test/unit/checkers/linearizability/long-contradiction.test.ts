@@ -1,8 +1,8 @@
 import { expect, it } from 'vitest';
 import { checkEvents } from '../../../../src/checkers/check-events.js';
 import { linearizability } from '../../../../src/checkers/linearizability/checker.js';
-import type { Consistency } from '../../../../src/contracts/consistency.js';
-import type { Value } from '../../../../src/history/events.js';
+import type { Consistency } from '../../../../src/core/contracts/consistency.js';
+import type { Value } from '../../../../src/core/history/events.js';
 import { invoke, ok } from '../events.js';
 
 /** Twelve clients count to 60 with compare-and-sets. Then another one reads 60, and after that 1. */

@@ -1,7 +1,7 @@
 import { describe, expect, it } from 'vitest';
 import { linearizability } from '../../../../src/checkers/linearizability/checker.js';
-import type { Consistency } from '../../../../src/contracts/consistency.js';
-import type { Value } from '../../../../src/history/events.js';
+import type { Consistency } from '../../../../src/core/contracts/consistency.js';
+import type { Value } from '../../../../src/core/history/events.js';
 
 type Step = readonly [process: number, f: 'read' | 'write', value: Value];
 

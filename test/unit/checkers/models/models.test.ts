@@ -2,9 +2,9 @@ import { describe, expect, it } from 'vitest';
 import { linearizability } from '../../../../src/checkers/linearizability/checker.js';
 import { inferModel } from '../../../../src/checkers/models/infer-model.js';
 import { objectNamed, type withObjectModel } from '../../../../src/checkers/models/linearizable-objects.js';
-import type { RunEvent, Value } from '../../../../src/history/events.js';
-import { imported } from '../../history/importers/import.js';
+import type { RunEvent, Value } from '../../../../src/core/history/events.js';
 import { done, fail, info, invoke, ok } from '../events.js';
+import { imported } from '../importers/import.js';
 
 /** `read 3` as an operation that answered 3; `write 3` as one that asked for it. */
 function history(...operations: readonly (readonly [f: string, asked?: Value, answered?: Value])[]): RunEvent[] {

@@ -3,7 +3,7 @@ import {
   type Transaction,
   type TransactionModel,
 } from '../../../../src/checkers/transactions/index.js';
-import { ISOLATION_LEVELS } from '../../../../src/contracts/isolation.js';
+import { ISOLATION_LEVELS } from '../../../../src/core/contracts/isolation.js';
 import { isAllowed } from './brute-force.js';
 
 export interface Compared {

@@ -1,8 +1,8 @@
 import { describe, expect, it } from 'vitest';
 import { checkEvents } from '../../../../src/checkers/check-events.js';
 import { transactions } from '../../../../src/checkers/transactions/index.js';
-import type { CheckResult } from '../../../../src/contracts/checker.js';
-import type { RunEvent, Value } from '../../../../src/history/events.js';
+import type { CheckResult } from '../../../../src/core/contracts/checker.js';
+import type { RunEvent, Value } from '../../../../src/core/history/events.js';
 import { fail, info, invoke, ok } from '../events.js';
 
 async function judge(options: Parameters<typeof transactions>[0], ...events: RunEvent[]): Promise<CheckResult> {

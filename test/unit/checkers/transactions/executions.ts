@@ -4,7 +4,7 @@ import type {
   Transaction,
   TransactionModel,
 } from '../../../../src/checkers/transactions/index.js';
-import { Random } from '../../../../src/kernel/random.js';
+import { Random } from '../../../../src/core/kernel/random.js';
 
 export interface ExecutionShape {
   readonly model: TransactionModel;

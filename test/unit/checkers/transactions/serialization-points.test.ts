@@ -1,4 +1,5 @@
 import { expect, it } from 'vitest';
+import { Deadline, unhurried } from '../../../../src/checkers/linearizability-checker/budget/deadline.js';
 import { findListAnomalies } from '../../../../src/checkers/transactions/anomalies/list-reads.js';
 import { findCycles } from '../../../../src/checkers/transactions/cycles/find-cycles.js';
 import { haveSerializationPoints } from '../../../../src/checkers/transactions/cycles/serialization-points.js';
@@ -12,7 +13,6 @@ import { Findings } from '../../../../src/checkers/transactions/findings.js';
 import { keyAccessesOf } from '../../../../src/checkers/transactions/log/key-accesses.js';
 import { TransactionLog } from '../../../../src/checkers/transactions/log/transaction-log.js';
 import { listOrder } from '../../../../src/checkers/transactions/version-order/list-order.js';
-import { Deadline, unhurried } from '../../../../src/linearizability-checker/budget/deadline.js';
 import { execute, spoil } from './executions.js';
 
 it('transactions have serialization points exactly if their graph has no cycle', () => {

@@ -1,5 +1,5 @@
 import type { MicroOperation, Transaction, TransactionModel } from '../../../../src/checkers/transactions/index.js';
-import { Random } from '../../../../src/kernel/random.js';
+import { Random } from '../../../../src/core/kernel/random.js';
 
 /**
  * Creates two to five transactions of up to three steps on up to three keys. Their results are random, and mostly

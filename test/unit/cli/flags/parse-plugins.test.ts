@@ -1,7 +1,7 @@
 import fc from 'fast-check';
 import { describe, expect, it } from 'vitest';
 import { parsePluginSpec, parsePluginSpecs } from '../../../../src/cli/flags/parse-plugins.js';
-import { withOptions } from '../../../../src/run/replay-command.js';
+import { withOptions } from '../../../../src/run/record/replay-command.js';
 
 const parse = (text: string) => parsePluginSpecs('nemesis', text);
 

@@ -4,10 +4,10 @@ import { z } from 'zod';
 import { addCertify } from '../../../../src/cli/commands/certify.js';
 import { addSystemFlags, givenSystemOptions } from '../../../../src/cli/flags/system-flags.js';
 import { Session } from '../../../../src/cli/session.js';
-import type { OptionsSchema } from '../../../../src/contracts/options.js';
-import { flag } from '../../../../src/contracts/options.js';
-import type { System } from '../../../../src/contracts/system.js';
-import { ownFlagName } from '../../../../src/run/replay-command.js';
+import type { OptionsSchema } from '../../../../src/core/contracts/options.js';
+import { flag } from '../../../../src/core/contracts/options.js';
+import type { System } from '../../../../src/core/contracts/system.js';
+import { ownFlagName } from '../../../../src/run/record/replay-command.js';
 
 const left = system('left', z.object({ reads: z.enum(['log', 'follower']).default('log'), preVote: flag(true) }));
 const right = system('right', z.object({ reads: z.string().optional(), maxBatch: z.coerce.number().default(8) }));

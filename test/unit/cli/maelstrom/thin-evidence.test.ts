@@ -1,7 +1,7 @@
 import { describe, expect, it } from 'vitest';
 import { excuseThinEvidence } from '../../../../src/cli/maelstrom/thin-evidence.js';
 import { run } from '../../../../src/index.js';
-import type { RunRecord } from '../../../../src/store/run-record.js';
+import type { RunRecord } from '../../../../src/results/store/run-record.js';
 
 const thin = await run({ system: 'raft', nodes: 1, nemeses: [], timeLimitMs: 3000, rate: 1, seed: 1 });
 const withCheck = (check: Pick<RunRecord['checks'][number], 'verdict' | 'reason'>): RunRecord => ({

@@ -1,12 +1,12 @@
 import { writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { describe, expect, it } from 'vitest';
-import { find, loadCatalogue } from '../../../../src/catalogue/catalogue.js';
-import { parseOptions } from '../../../../src/catalogue/parse-options.js';
 import { TestCommand } from '../../../../src/cli/maelstrom/test-flags.js';
 import { translate } from '../../../../src/cli/maelstrom/translate.js';
-import { notUsed } from '../../../../src/kernel/notes.js';
-import { replayCommand } from '../../../../src/run/replay-command.js';
+import { notUsed } from '../../../../src/core/kernel/notes.js';
+import { find, loadCatalogue } from '../../../../src/run/catalogue/catalogue.js';
+import { parseOptions } from '../../../../src/run/catalogue/parse-options.js';
+import { replayCommand } from '../../../../src/run/record/replay-command.js';
 import { wordsOf as splitArguments } from '../../../../src/systems/maelstrom/arguments.js';
 import { CHALLENGES, wordsOf } from '../../../support/fly-challenges.js';
 import { temporaryFolder } from '../../../support/program.js';

@@ -1,6 +1,6 @@
 import { afterEach, beforeEach, describe, expect, it, vi } from 'vitest';
 import { describe as describeProgress, progressView } from '../../../../src/cli/output/progress.js';
-import type { Progress } from '../../../../src/run/progress.js';
+import type { Progress } from '../../../../src/run/record/progress.js';
 
 const PROGRESS: Progress = {
   phase: 'load',

@@ -2,9 +2,9 @@ import { describe, expect, it } from 'vitest';
 import type { TraceMapping } from '../../../../spec/mapping.js';
 import { explore } from '../../../../spec/search/explore.js';
 import { type StepsOptions, stepsChecker } from '../../../../src/conformance/engine/steps-checker.js';
-import type { CheckResult } from '../../../../src/contracts/checker.js';
-import type { FaultEvent } from '../../../../src/history/events.js';
-import type { TraceEvent } from '../../../../src/history/trace.js';
+import type { CheckResult } from '../../../../src/core/contracts/checker.js';
+import type { FaultEvent } from '../../../../src/core/history/events.js';
+import type { TraceEvent } from '../../../../src/core/history/trace.js';
 import { breakagesOf } from '../../../support/broken-specifications.js';
 import { type Holder, type Token, token } from './token.js';
 

@@ -1,7 +1,7 @@
 import { describe, expect, it } from 'vitest';
 import type { Addressed } from '../../../../spec/specification.js';
 import { SentMessages } from '../../../../src/conformance/engine/sent-messages.js';
-import { mix32 } from '../../../../src/kernel/hash.js';
+import { mix32 } from '../../../../src/core/kernel/hash.js';
 
 const message = { type: 'Ping', from: 0, to: 1 };
 /** Receives the messages with these numbers, as the engine does. */

@@ -1,6 +1,6 @@
 import { expect, it } from 'vitest';
 import { parallelRaftSafety } from '../../../../src/conformance/parallel-raft/safety/parallel-raft-safety.js';
-import type { BuiltInStep } from '../../../../src/history/trace.js';
+import type { BuiltInStep } from '../../../../src/core/history/trace.js';
 
 function start(snapshotIndex: number): BuiltInStep {
   return { name: 'StartNode', term: 1, votedFor: null, mergeTerm: 1, snapshotIndex, entries: [], stateHash: 0 };

@@ -1,8 +1,8 @@
 import { describe, expect, it } from 'vitest';
 import { parallelRaft } from '../../../../spec/parallel-raft/parallel-raft.js';
 import { parallelRaftCheckers } from '../../../../src/conformance/parallel-raft/checkers.js';
-import type { CheckResult } from '../../../../src/contracts/checker.js';
-import type { TraceEvent } from '../../../../src/history/trace.js';
+import type { CheckResult } from '../../../../src/core/contracts/checker.js';
+import type { TraceEvent } from '../../../../src/core/history/trace.js';
 
 /** Judges the trace of node a in a cluster of a, b and c, whose look-behind window has one entry. */
 function judge(steps: readonly object[]): CheckResult {

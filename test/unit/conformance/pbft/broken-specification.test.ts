@@ -1,8 +1,8 @@
 import { describe, expect, it } from 'vitest';
 import { pbft } from '../../../../spec/pbft/pbft.js';
 import { type PbftStepsContext, pbftSteps, tracedBounds } from '../../../../src/conformance/pbft/pbft-steps.js';
-import type { TraceEvent } from '../../../../src/history/trace.js';
-import { nodeIds } from '../../../../src/kernel/ids.js';
+import type { TraceEvent } from '../../../../src/core/history/trace.js';
+import { nodeIds } from '../../../../src/core/kernel/ids.js';
 import { breakagesOf, isNoticed, judged } from '../../../support/broken-specifications.js';
 import { traceTraitors } from './chaos-run.js';
 

@@ -1,7 +1,7 @@
 import { createReplica } from '../../../../src/consensus/pbft/index.js';
-import type { TraceEvent } from '../../../../src/history/trace.js';
-import { Random } from '../../../../src/kernel/random.js';
-import { BEHAVIOURS, type Behaviour } from '../../../../src/ports/traitors.js';
+import type { TraceEvent } from '../../../../src/core/history/trace.js';
+import { Random } from '../../../../src/core/kernel/random.js';
+import { BEHAVIOURS, type Behaviour } from '../../../../src/core/ports/traitors.js';
 import { type ChaosOptions, type ChaosResult, runChaos } from '../../consensus/pbft/chaos.js';
 
 /** Runs PBFT under faults and passes each trace event to `observe` when it happens. */

@@ -1,9 +1,9 @@
 import { describe, expect, it } from 'vitest';
 import { pbftSafety, pbftSteps } from '../../../../src/conformance/pbft/index.js';
 import { AUTHENTICATIONS } from '../../../../src/consensus/pbft/index.js';
-import type { Checker } from '../../../../src/contracts/checker.js';
-import type { TraceEvent } from '../../../../src/history/trace.js';
-import { nodeIds } from '../../../../src/kernel/ids.js';
+import type { Checker } from '../../../../src/core/contracts/checker.js';
+import type { TraceEvent } from '../../../../src/core/history/trace.js';
+import { nodeIds } from '../../../../src/core/kernel/ids.js';
 import { sized } from '../../../support/nightly.js';
 import type { ChaosOptions } from '../../consensus/pbft/chaos.js';
 import { traceChaos, traceTraitors } from './chaos-run.js';

@@ -1,7 +1,7 @@
 import { expect } from 'vitest';
 import { pbftSafety } from '../../../../src/conformance/pbft/index.js';
-import type { CheckResult } from '../../../../src/contracts/checker.js';
-import type { TraceEvent } from '../../../../src/history/trace.js';
+import type { CheckResult } from '../../../../src/core/contracts/checker.js';
+import type { TraceEvent } from '../../../../src/core/history/trace.js';
 import { eventsOf, type Line, NODES, nodeByNode, orders, STARTS, WINDOW } from './trace.js';
 
 export async function judgeEvents(

@@ -1,7 +1,7 @@
 import { expect } from 'vitest';
 import { pbftSteps } from '../../../../src/conformance/pbft/index.js';
-import type { CheckResult } from '../../../../src/contracts/checker.js';
-import type { TraceEvent } from '../../../../src/history/trace.js';
+import type { CheckResult } from '../../../../src/core/contracts/checker.js';
+import type { TraceEvent } from '../../../../src/core/history/trace.js';
 import { BEGINNING } from './judge-safety.js';
 import { eventsOf, INTERVAL, type Line, NODES, nodeByNode, WINDOW } from './trace.js';
 

@@ -1,5 +1,5 @@
 import { expect, it } from 'vitest';
-import { compactMessage } from '../../../../src/history/pbft/compact-message.js';
+import { compactMessage } from '../../../../src/core/history/pbft/compact-message.js';
 import { BEGINNING, breaks, holds, judge } from './judge-safety.js';
 import { diverges, steps } from './judge-steps.js';
 import {

@@ -1,8 +1,8 @@
 import { describe, expect, it } from 'vitest';
 import { withShortDigests } from '../../../../src/conformance/pbft/digest-words.js';
 import { requestWords } from '../../../../src/conformance/pbft/safety/request-words.js';
-import { Random } from '../../../../src/kernel/random.js';
-import { RunKeys } from '../../../../src/node/keys/run-keys.js';
+import { RunKeys } from '../../../../src/consensus/node/keys/run-keys.js';
+import { Random } from '../../../../src/core/kernel/random.js';
 import { BEGINNING, breaks, holds, judge, judgeEvents } from './judge-safety.js';
 import {
   accepts,

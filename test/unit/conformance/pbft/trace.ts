@@ -1,5 +1,5 @@
-import type { PbftStep, RequestRef, SlotRef } from '../../../../src/history/pbft/steps.js';
-import type { TraceEvent } from '../../../../src/history/trace.js';
+import type { PbftStep, RequestRef, SlotRef } from '../../../../src/core/history/pbft/steps.js';
+import type { TraceEvent } from '../../../../src/core/history/trace.js';
 
 /** A step of a node. Its time follows from its place in the trace. */
 export type Line = readonly [node: string, step: PbftStep];

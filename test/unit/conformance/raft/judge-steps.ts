@@ -1,7 +1,7 @@
 import { expect } from 'vitest';
 import { raftSteps } from '../../../../src/conformance/raft/raft-steps.js';
-import type { CheckResult } from '../../../../src/contracts/checker.js';
-import type { EntryRef, TraceEvent } from '../../../../src/history/trace.js';
+import type { CheckResult } from '../../../../src/core/contracts/checker.js';
+import type { EntryRef, TraceEvent } from '../../../../src/core/history/trace.js';
 import { append, durable, entry, init, type Line, NODES, receive, send } from './trace.js';
 
 const STAMP = { round: 1, sentAtUs: 5_000_000_000 };

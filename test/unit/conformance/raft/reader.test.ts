@@ -1,7 +1,7 @@
 import { describe, expect, it } from 'vitest';
 import { RaftReader } from '../../../../src/conformance/raft/reader.js';
 import { NONE } from '../../../../src/conformance/trace-reader.js';
-import type { RunEvent } from '../../../../src/history/events.js';
+import type { RunEvent } from '../../../../src/core/history/events.js';
 
 const event = (name: string, over: object = {}, node = 'n1') =>
   ({ kind: 'trace', timeUs: 7, node, name, ...over }) as unknown as RunEvent;

@@ -1,6 +1,6 @@
 import { raftSafety } from '../../../../src/conformance/raft/safety/raft-safety.js';
-import type { CheckResult } from '../../../../src/contracts/checker.js';
-import type { RaftStep, TraceEvent } from '../../../../src/history/trace.js';
+import type { CheckResult } from '../../../../src/core/contracts/checker.js';
+import type { RaftStep, TraceEvent } from '../../../../src/core/history/trace.js';
 
 /** A step of a node. Its time follows from its place in the trace. */
 export type Line = readonly [node: string, step: RaftStep];

@@ -2,7 +2,7 @@ import fc from 'fast-check';
 import { describe, expect, it } from 'vitest';
 import { StateMachine } from '../../../../src/consensus/kv/state-machine.js';
 import { KvStore } from '../../../../src/consensus/kv/store.js';
-import type { Outcome, Value } from '../../../../src/history/events.js';
+import type { Outcome, Value } from '../../../../src/core/history/events.js';
 
 const key = 'bank';
 const open = (value: Value) => ({ f: 'open', key, value });

@@ -4,8 +4,8 @@ import { commandDigest } from '../../../../src/consensus/kv/command-digest.js';
 import { Sessions } from '../../../../src/consensus/kv/sessions.js';
 import { StateMachine } from '../../../../src/consensus/kv/state-machine.js';
 import { KvStore } from '../../../../src/consensus/kv/store.js';
-import type { ClientRequest } from '../../../../src/contracts/protocol.js';
-import type { Outcome, Value } from '../../../../src/history/events.js';
+import type { ClientRequest } from '../../../../src/core/contracts/protocol.js';
+import type { Outcome, Value } from '../../../../src/core/history/events.js';
 
 const options = { maxSessions: 3 };
 

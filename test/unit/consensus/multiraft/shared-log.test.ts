@@ -1,6 +1,6 @@
 import { expect, it } from 'vitest';
 import { SharedLog } from '../../../../src/consensus/multiraft/shared-log.js';
-import type { DurableRecord, Effect } from '../../../../src/contracts/protocol.js';
+import type { DurableRecord, Effect } from '../../../../src/core/contracts/protocol.js';
 
 /** A disk that carries out what the log asks for. */
 class Disk {

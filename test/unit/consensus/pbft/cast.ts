@@ -11,8 +11,8 @@ import type {
   ViewChange,
 } from '../../../../src/consensus/pbft/messages.js';
 import type { AuthenticationMode } from '../../../../src/consensus/pbft/options.js';
-import type { Operation } from '../../../../src/history/events.js';
-import type { NodeId } from '../../../../src/kernel/ids.js';
+import type { Operation } from '../../../../src/core/history/events.js';
+import type { NodeId } from '../../../../src/core/kernel/ids.js';
 import { TestKeyring } from './keys.js';
 
 export const NODES = ['n1', 'n2', 'n3', 'n4'] as const;

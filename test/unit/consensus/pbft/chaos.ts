@@ -1,5 +1,5 @@
-import { mostTraitors, type NodeId } from '../../../../src/kernel/ids.js';
-import { Random } from '../../../../src/kernel/random.js';
+import { mostTraitors, type NodeId } from '../../../../src/core/kernel/ids.js';
+import { Random } from '../../../../src/core/kernel/random.js';
 
 import { Watcher } from './watcher.js';
 import { type Asked, PbftWorld, type WorldOptions } from './world.js';

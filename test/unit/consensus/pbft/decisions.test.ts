@@ -2,9 +2,9 @@ import { describe, expect, it } from 'vitest';
 import { Authenticator, NULL_DIGEST } from '../../../../src/consensus/pbft/authentication.js';
 import { AUTHENTICATIONS, type PbftOptions } from '../../../../src/consensus/pbft/index.js';
 import type { Decided } from '../../../../src/consensus/pbft/messages.js';
-import type { Outcome } from '../../../../src/history/events.js';
-import type { NodeId } from '../../../../src/kernel/ids.js';
-import type { Keyring } from '../../../../src/ports/keys.js';
+import type { Outcome } from '../../../../src/core/history/events.js';
+import type { NodeId } from '../../../../src/core/kernel/ids.js';
+import type { Keyring } from '../../../../src/core/ports/keys.js';
 import { Watcher } from './watcher.js';
 import { PbftWorld } from './world.js';
 

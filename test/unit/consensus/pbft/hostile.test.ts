@@ -9,7 +9,7 @@ import {
   type PbftOptions,
 } from '../../../../src/consensus/pbft/index.js';
 import type { Checkpoint, Commit, Prepare } from '../../../../src/consensus/pbft/messages.js';
-import { Random } from '../../../../src/kernel/random.js';
+import { Random } from '../../../../src/core/kernel/random.js';
 import { HOSTILITIES, type Hostility, hostileMessages, malformedMessages } from '../../../support/hostile-messages.js';
 import { sized } from '../../../support/nightly.js';
 import { Cast, NODES } from './cast.js';

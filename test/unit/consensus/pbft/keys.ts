@@ -1,5 +1,5 @@
-import { hash32, hash53 } from '../../../../src/kernel/hash.js';
-import type { Keyring, Principal } from '../../../../src/ports/keys.js';
+import { hash32, hash53 } from '../../../../src/core/kernel/hash.js';
+import type { Keyring, Principal } from '../../../../src/core/ports/keys.js';
 
 /**
  * Keys for tests. A signature is a hash that contains the owner's name. That is fast, and sufficient because no test

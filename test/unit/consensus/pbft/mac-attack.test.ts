@@ -1,8 +1,8 @@
 import { describe, expect, it } from 'vitest';
+import { patched } from '../../../../src/consensus/patches/load.js';
 import { createPbft, DEFAULT_PBFT_OPTIONS } from '../../../../src/consensus/pbft/index.js';
 import type { PbftMessage, Request } from '../../../../src/consensus/pbft/messages.js';
-import type { NodeId } from '../../../../src/kernel/ids.js';
-import { patched } from '../../../../src/patches/load.js';
+import type { NodeId } from '../../../../src/core/kernel/ids.js';
 import { patchWith } from '../../../support/patches.js';
 import { Cast, NODES } from './cast.js';
 import { TestKeyring } from './keys.js';

@@ -1,13 +1,13 @@
 import { describe, expect, it } from 'vitest';
+import { RunKeys } from '../../../../src/consensus/node/keys/run-keys.js';
+import { patched } from '../../../../src/consensus/patches/load.js';
 import { Authenticator, NULL_DIGEST } from '../../../../src/consensus/pbft/authentication.js';
 import { Certificates } from '../../../../src/consensus/pbft/certificates.js';
 import { DEFAULT_PBFT_OPTIONS, quorumsOf } from '../../../../src/consensus/pbft/index.js';
 import type { PrePreparedClaim, PreparedClaim, ViewChange } from '../../../../src/consensus/pbft/messages.js';
 import type { AuthenticationMode } from '../../../../src/consensus/pbft/options.js';
-import { nodeIds } from '../../../../src/kernel/ids.js';
-import { Random } from '../../../../src/kernel/random.js';
-import { RunKeys } from '../../../../src/node/keys/run-keys.js';
-import { patched } from '../../../../src/patches/load.js';
+import { nodeIds } from '../../../../src/core/kernel/ids.js';
+import { Random } from '../../../../src/core/kernel/random.js';
 import { patchWith } from '../../../support/patches.js';
 
 const nodes = nodeIds(4);

@@ -1,6 +1,6 @@
 import { describe, expect, it } from 'vitest';
 import { AUTHENTICATIONS, type PbftMessage, type PbftOptions } from '../../../../src/consensus/pbft/index.js';
-import type { NodeId } from '../../../../src/kernel/ids.js';
+import type { NodeId } from '../../../../src/core/kernel/ids.js';
 import { Cast } from './cast.js';
 import { QUICK_KEYS } from './keys.js';
 import { PbftWorld, type Sent } from './world.js';

@@ -1,7 +1,7 @@
 import { AUTHENTICATIONS, createReplica, quorumsOf } from '../../../../src/consensus/pbft/index.js';
-import { type NodeId, nodeIds } from '../../../../src/kernel/ids.js';
-import { Random } from '../../../../src/kernel/random.js';
-import type { Behaviour, TraitorPlan } from '../../../../src/ports/traitors.js';
+import { type NodeId, nodeIds } from '../../../../src/core/kernel/ids.js';
+import { Random } from '../../../../src/core/kernel/random.js';
+import type { Behaviour, TraitorPlan } from '../../../../src/core/ports/traitors.js';
 import { type ChaosOptions, type ChaosResult, runChaos } from './chaos.js';
 import { QUICK_KEYS } from './keys.js';
 

@@ -1,6 +1,6 @@
 import { describe, expect, it } from 'vitest';
-import { Random } from '../../../../src/kernel/random.js';
-import { BEHAVIOURS } from '../../../../src/ports/traitors.js';
+import { Random } from '../../../../src/core/kernel/random.js';
+import { BEHAVIOURS } from '../../../../src/core/ports/traitors.js';
 import { sized } from '../../../support/nightly.js';
 import { runWithTraitors } from './traitor-run.js';
 

@@ -1,7 +1,7 @@
 import { describe, expect, it } from 'vitest';
 import { createPbft, DEFAULT_PBFT_OPTIONS, type PbftMessage } from '../../../../src/consensus/pbft/index.js';
 import type { ViewChange } from '../../../../src/consensus/pbft/messages.js';
-import type { DurableRecord, Effect, Input } from '../../../../src/contracts/protocol.js';
+import type { DurableRecord, Effect, Input } from '../../../../src/core/contracts/protocol.js';
 import { Cast, NODES } from './cast.js';
 import { TestKeyring } from './keys.js';
 import { PbftWorld } from './world.js';

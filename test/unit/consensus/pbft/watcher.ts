@@ -1,9 +1,9 @@
 import { StateMachine } from '../../../../src/consensus/kv/state-machine.js';
 import { DEFAULT_PBFT_OPTIONS } from '../../../../src/consensus/pbft/index.js';
-import type { Outcome } from '../../../../src/history/events.js';
-import type { RequestRef } from '../../../../src/history/pbft/steps.js';
-import type { BuiltInStep } from '../../../../src/history/trace.js';
-import type { NodeId } from '../../../../src/kernel/ids.js';
+import type { Outcome } from '../../../../src/core/history/events.js';
+import type { RequestRef } from '../../../../src/core/history/pbft/steps.js';
+import type { BuiltInStep } from '../../../../src/core/history/trace.js';
+import type { NodeId } from '../../../../src/core/kernel/ids.js';
 import type { Asked } from './world.js';
 
 type Execute = Extract<BuiltInStep, { name: 'Execute' }>;

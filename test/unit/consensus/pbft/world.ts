@@ -1,3 +1,5 @@
+import { RunKeys } from '../../../../src/consensus/node/keys/run-keys.js';
+import { patched } from '../../../../src/consensus/patches/load.js';
 import {
   authenticRequest,
   createPbft,
@@ -7,15 +9,19 @@ import {
   replyText,
   type Voucher,
 } from '../../../../src/consensus/pbft/index.js';
-import type { ClientResponse, DurableRecord, Effect, Input, Protocol } from '../../../../src/contracts/protocol.js';
-import type { Operation, Outcome } from '../../../../src/history/events.js';
-import type { BuiltInStep } from '../../../../src/history/trace.js';
-import { type NodeId, nodeIds } from '../../../../src/kernel/ids.js';
-import { Random } from '../../../../src/kernel/random.js';
-import { RunKeys } from '../../../../src/node/keys/run-keys.js';
-import { patched } from '../../../../src/patches/load.js';
-import type { Identities, Keyring } from '../../../../src/ports/keys.js';
-import type { TraitorPlan } from '../../../../src/ports/traitors.js';
+import type {
+  ClientResponse,
+  DurableRecord,
+  Effect,
+  Input,
+  Protocol,
+} from '../../../../src/core/contracts/protocol.js';
+import type { Operation, Outcome } from '../../../../src/core/history/events.js';
+import type { BuiltInStep } from '../../../../src/core/history/trace.js';
+import { type NodeId, nodeIds } from '../../../../src/core/kernel/ids.js';
+import { Random } from '../../../../src/core/kernel/random.js';
+import type { Identities, Keyring } from '../../../../src/core/ports/keys.js';
+import type { TraitorPlan } from '../../../../src/core/ports/traitors.js';
 import { patchWith } from '../../../support/patches.js';
 
 interface Replica {

@@ -1,8 +1,8 @@
 import type { RaftOptions } from '../../../../src/consensus/raft/index.js';
-import type { ClientRequest, ClientResponse } from '../../../../src/contracts/protocol.js';
-import type { Value } from '../../../../src/history/events.js';
-import { type NodeId, nodeIds } from '../../../../src/kernel/ids.js';
-import { Random } from '../../../../src/kernel/random.js';
+import type { ClientRequest, ClientResponse } from '../../../../src/core/contracts/protocol.js';
+import type { Value } from '../../../../src/core/history/events.js';
+import { type NodeId, nodeIds } from '../../../../src/core/kernel/ids.js';
+import { Random } from '../../../../src/core/kernel/random.js';
 import type { ClusterOptions } from './cluster.js';
 import { TestCluster } from './cluster.js';
 import { Observer } from './observer.js';

@@ -1,3 +1,4 @@
+import { patched } from '../../../../src/consensus/patches/load.js';
 import {
   createRaft,
   DEFAULT_RAFT_OPTIONS,
@@ -5,12 +6,11 @@ import {
   type RaftOptions,
   type RaftRecord,
 } from '../../../../src/consensus/raft/index.js';
-import type { ClientRequest, ClientResponse, Effect, Protocol } from '../../../../src/contracts/protocol.js';
-import type { BuiltInStep } from '../../../../src/history/trace.js';
-import type { NodeId } from '../../../../src/kernel/ids.js';
-import { Random } from '../../../../src/kernel/random.js';
-import { patched } from '../../../../src/patches/load.js';
-import type { MembershipChange } from '../../../../src/ports/membership.js';
+import type { ClientRequest, ClientResponse, Effect, Protocol } from '../../../../src/core/contracts/protocol.js';
+import type { BuiltInStep } from '../../../../src/core/history/trace.js';
+import type { NodeId } from '../../../../src/core/kernel/ids.js';
+import { Random } from '../../../../src/core/kernel/random.js';
+import type { MembershipChange } from '../../../../src/core/ports/membership.js';
 import { patchWith } from '../../../support/patches.js';
 
 type RaftEffect = Effect<RaftMessage>;

@@ -1,9 +1,9 @@
 import { describe, expect, it } from 'vitest';
 import type { RaftOptions } from '../../../../src/consensus/raft/index.js';
-import type { ClientResponse } from '../../../../src/contracts/protocol.js';
-import type { BuiltInStep, Configuration } from '../../../../src/history/trace.js';
-import { type NodeId, nodeIds } from '../../../../src/kernel/ids.js';
-import type { MembershipChange } from '../../../../src/ports/membership.js';
+import type { ClientResponse } from '../../../../src/core/contracts/protocol.js';
+import type { BuiltInStep, Configuration } from '../../../../src/core/history/trace.js';
+import { type NodeId, nodeIds } from '../../../../src/core/kernel/ids.js';
+import type { MembershipChange } from '../../../../src/core/ports/membership.js';
 import { TestCluster } from './cluster.js';
 
 const write = (value: number) => ({ operation: { f: 'write', key: 'x', value } });

@@ -1,6 +1,6 @@
 import type { RaftMessage, RaftRecord } from '../../../../src/consensus/raft/index.js';
-import type { BuiltInStep, EntryRef } from '../../../../src/history/trace.js';
-import type { NodeId } from '../../../../src/kernel/ids.js';
+import type { BuiltInStep, EntryRef } from '../../../../src/core/history/trace.js';
+import type { NodeId } from '../../../../src/core/kernel/ids.js';
 import type { TestCluster, TestNode } from './cluster.js';
 
 /** A log as a plain list from index 1; `null` where a snapshot took the entry's place. */

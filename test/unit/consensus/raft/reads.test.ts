@@ -1,6 +1,6 @@
 import { describe, expect, it } from 'vitest';
-import type { ClientResponse } from '../../../../src/contracts/protocol.js';
-import type { NodeId } from '../../../../src/kernel/ids.js';
+import type { ClientResponse } from '../../../../src/core/contracts/protocol.js';
+import type { NodeId } from '../../../../src/core/kernel/ids.js';
 import { TestCluster } from './cluster.js';
 
 const READ = { operation: { f: 'read', key: 'x' } };

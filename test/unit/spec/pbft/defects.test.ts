@@ -4,7 +4,7 @@ import { type PbftSpecification, pbft } from '../../../../spec/pbft/pbft.js';
 import type { PbftBounds } from '../../../../spec/pbft/setting.js';
 import { explore } from '../../../../spec/search/explore.js';
 import { simulate } from '../../../../spec/search/simulate.js';
-import { Random } from '../../../../src/kernel/random.js';
+import { Random } from '../../../../src/core/kernel/random.js';
 import { expectReplay } from '../expect-replay.js';
 import { asItIs, BACKUP, bounds, CONFLICT, EXPECTED, NEXT, PRIMARY } from './expected-defects.js';
 

@@ -2,7 +2,7 @@ import { describe, expect, it } from 'vitest';
 import { pbft } from '../../../../spec/pbft/pbft.js';
 import type { PbftBounds } from '../../../../spec/pbft/setting.js';
 import { simulate } from '../../../../spec/search/simulate.js';
-import { Random } from '../../../../src/kernel/random.js';
+import { Random } from '../../../../src/core/kernel/random.js';
 import { nightly, sized } from '../../../support/nightly.js';
 
 /** Six views, so that every replica is primary once, with checkpoints and close watermarks. */

@@ -6,7 +6,7 @@ import { FEATURES, type Feature } from '../../../../spec/raft/features.js';
 import { type RaftSpecification, raft } from '../../../../spec/raft/raft.js';
 import { difference, diskOf, durableIndexOf, range, type Server } from '../../../../spec/raft/server.js';
 import { simulate } from '../../../../spec/search/simulate.js';
-import { Random } from '../../../../src/kernel/random.js';
+import { Random } from '../../../../src/core/kernel/random.js';
 import { sized } from '../../../support/nightly.js';
 import { committed, lagging, type Start, startingFrom } from './starts.js';
 import { stepsBy } from './taken.js';

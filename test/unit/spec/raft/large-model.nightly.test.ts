@@ -4,8 +4,8 @@ import type { Feature } from '../../../../spec/raft/features.js';
 import { raft } from '../../../../spec/raft/raft.js';
 import { explore } from '../../../../spec/search/explore.js';
 import { simulate } from '../../../../spec/search/simulate.js';
-import { Random } from '../../../../src/kernel/random.js';
-import { checkSpecification } from '../../../../src/model-checker/check-specification.js';
+import { checkSpecification } from '../../../../src/conformance/model-checker/check-specification.js';
+import { Random } from '../../../../src/core/kernel/random.js';
 import { expectReplay } from '../expect-replay.js';
 
 describe('the larger model of standard-raft', () => {

@@ -8,7 +8,7 @@ import { type RaftSpecification, raft } from '../../../../spec/raft/raft.js';
 import type { Bookkeeping, Entry, Server } from '../../../../spec/raft/server.js';
 import { explore } from '../../../../spec/search/explore.js';
 import { simulate } from '../../../../spec/search/simulate.js';
-import { Random } from '../../../../src/kernel/random.js';
+import { Random } from '../../../../src/core/kernel/random.js';
 import { sized } from '../../../support/nightly.js';
 import { expectReplay } from '../expect-replay.js';
 import { handledBy, stepsBy } from './taken.js';

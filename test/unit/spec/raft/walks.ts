@@ -3,7 +3,7 @@ import type { RaftMessage } from '../../../../spec/raft/messages.js';
 import type { RaftSpecification } from '../../../../spec/raft/raft.js';
 import type { Server } from '../../../../spec/raft/server.js';
 import type { Addressed, Specification } from '../../../../spec/specification.js';
-import { Random } from '../../../../src/kernel/random.js';
+import { Random } from '../../../../src/core/kernel/random.js';
 import { type State, steps, type TwinStep } from '../twin.js';
 
 /** Steps of the specification, beginning in the initial state. */

@@ -3,7 +3,7 @@ import { defineSpecification } from '../../../../spec/define.js';
 import { explore } from '../../../../spec/search/explore.js';
 import { simulate } from '../../../../spec/search/simulate.js';
 import type { Addressed } from '../../../../spec/specification.js';
-import { Random } from '../../../../src/kernel/random.js';
+import { Random } from '../../../../src/core/kernel/random.js';
 
 interface Counter {
   readonly sent: boolean;

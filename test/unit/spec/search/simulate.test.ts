@@ -1,7 +1,7 @@
 import { describe, expect, it } from 'vitest';
 import { raft } from '../../../../spec/raft/raft.js';
 import { simulate } from '../../../../spec/search/simulate.js';
-import { Random } from '../../../../src/kernel/random.js';
+import { Random } from '../../../../src/core/kernel/random.js';
 import { expectReplay } from '../expect-replay.js';
 import { figure8, startingFrom } from '../raft/starts.js';
 

@@ -1,8 +1,8 @@
 import fc from 'fast-check';
 import { describe, expect, it } from 'vitest';
 import { checkEvents } from '../../../../src/checkers/check-events.js';
-import type { Operation, RunEvent } from '../../../../src/history/events.js';
-import { Random } from '../../../../src/kernel/random.js';
+import type { Operation, RunEvent } from '../../../../src/core/history/events.js';
+import { Random } from '../../../../src/core/kernel/random.js';
 import type { Conversation } from '../../../../src/systems/maelstrom/dialect.js';
 import type { Body } from '../../../../src/systems/maelstrom/message.js';
 import { kafka } from '../../../../src/systems/maelstrom/workloads/kafka.js';

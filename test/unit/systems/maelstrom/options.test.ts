@@ -1,8 +1,8 @@
 import fc from 'fast-check';
 import { expect, it } from 'vitest';
 import { z } from 'zod';
-import { runNodes } from '../../../../src/kernel/ids.js';
-import { quote } from '../../../../src/run/replay-command.js';
+import { runNodes } from '../../../../src/core/kernel/ids.js';
+import { quote } from '../../../../src/run/record/replay-command.js';
 import { wordsOf } from '../../../../src/systems/maelstrom/arguments.js';
 import { neighboursIn, TOPOLOGIES } from '../../../../src/systems/maelstrom/topology.js';
 import { DIALECTS } from '../../../../src/systems/maelstrom/workloads/index.js';

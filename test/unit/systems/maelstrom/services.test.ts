@@ -1,5 +1,5 @@
 import { describe, expect, it } from 'vitest';
-import { Random } from '../../../../src/kernel/random.js';
+import { Random } from '../../../../src/core/kernel/random.js';
 import type { Body } from '../../../../src/systems/maelstrom/message.js';
 import { createServices } from '../../../../src/systems/maelstrom/services/index.js';
 

@@ -1,16 +1,16 @@
 import { describe, expect, it } from 'vitest';
-import { loadCatalogue } from '../../../../src/catalogue/catalogue.js';
+import { RunKeys } from '../../../../src/consensus/node/keys/run-keys.js';
 import { type ClientExtra, replyText } from '../../../../src/consensus/pbft/index.js';
-import type { Client } from '../../../../src/contracts/system.js';
-import type { Operation, Outcome } from '../../../../src/history/events.js';
-import { nodeIds } from '../../../../src/kernel/ids.js';
-import { Random } from '../../../../src/kernel/random.js';
-import { type Micros, usFromMs } from '../../../../src/kernel/units.js';
-import { RunKeys } from '../../../../src/node/keys/run-keys.js';
-import type { Clock } from '../../../../src/ports/clock.js';
-import type { Reply, Request, Requests } from '../../../../src/ports/requests.js';
-import { runOptions } from '../../../../src/run/defaults.js';
-import { planRun } from '../../../../src/run/plan-run.js';
+import type { Client } from '../../../../src/core/contracts/system.js';
+import type { Operation, Outcome } from '../../../../src/core/history/events.js';
+import { nodeIds } from '../../../../src/core/kernel/ids.js';
+import { Random } from '../../../../src/core/kernel/random.js';
+import { type Micros, usFromMs } from '../../../../src/core/kernel/units.js';
+import type { Clock } from '../../../../src/core/ports/clock.js';
+import type { Reply, Request, Requests } from '../../../../src/core/ports/requests.js';
+import { loadCatalogue } from '../../../../src/run/catalogue/catalogue.js';
+import { runOptions } from '../../../../src/run/plan/defaults.js';
+import { planRun } from '../../../../src/run/plan/plan-run.js';
 import pbft from '../../../../src/systems/pbft.js';
 import { noAddress } from '../../../support/no-address.js';
 

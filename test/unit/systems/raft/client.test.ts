@@ -1,12 +1,12 @@
 import { describe, expect, it } from 'vitest';
-import { loadCatalogue } from '../../../../src/catalogue/catalogue.js';
-import type { Operation } from '../../../../src/history/events.js';
-import { Random } from '../../../../src/kernel/random.js';
-import { type Micros, usFromMs } from '../../../../src/kernel/units.js';
-import type { Clock } from '../../../../src/ports/clock.js';
-import type { Reply, Request, Requests } from '../../../../src/ports/requests.js';
-import { runOptions } from '../../../../src/run/defaults.js';
-import { planRun } from '../../../../src/run/plan-run.js';
+import type { Operation } from '../../../../src/core/history/events.js';
+import { Random } from '../../../../src/core/kernel/random.js';
+import { type Micros, usFromMs } from '../../../../src/core/kernel/units.js';
+import type { Clock } from '../../../../src/core/ports/clock.js';
+import type { Reply, Request, Requests } from '../../../../src/core/ports/requests.js';
+import { loadCatalogue } from '../../../../src/run/catalogue/catalogue.js';
+import { runOptions } from '../../../../src/run/plan/defaults.js';
+import { planRun } from '../../../../src/run/plan/plan-run.js';
 import raft from '../../../../src/systems/raft.js';
 import { noAddress } from '../../../support/no-address.js';
 

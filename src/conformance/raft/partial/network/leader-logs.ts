@@ -1,5 +1,5 @@
-import { firstAt } from '../../../../kernel/binary-search.js';
-import type { NodeId } from '../../../../kernel/ids.js';
+import { firstAt } from '../../../../core/kernel/binary-search.js';
+import type { NodeId } from '../../../../core/kernel/ids.js';
 import { KnownLog, type Point } from '../known-log.js';
 import type { Range } from '../range.js';
 import type { Holding, WatchedNode } from './watched-node.js';

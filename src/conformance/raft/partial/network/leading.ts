@@ -1,4 +1,4 @@
-import { enumerated } from '../../../../kernel/count.js';
+import { enumerated } from '../../../../core/kernel/count.js';
 import { impossible } from '../impossible.js';
 import type { Point } from '../known-log.js';
 import { ANY, includes, inWords as rangeInWords } from '../range.js';

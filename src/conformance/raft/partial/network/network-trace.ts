@@ -1,5 +1,5 @@
-import type { PartialMessage, PartialTraceEvent } from '../../../../history/raft/schema.js';
-import { majority, type NodeId } from '../../../../kernel/ids.js';
+import type { PartialMessage, PartialTraceEvent } from '../../../../core/history/raft/schema.js';
+import { majority, type NodeId } from '../../../../core/kernel/ids.js';
 import type { PartialContext } from '../context.js';
 import type { PartialNode } from '../node.js';
 import { answersLeader, getsAcknowledgement, getsAnything, getsEntries } from './following.js';

@@ -1,5 +1,5 @@
-import { enumerated } from '../../../../kernel/count.js';
-import type { NodeId } from '../../../../kernel/ids.js';
+import { enumerated } from '../../../../core/kernel/count.js';
+import type { NodeId } from '../../../../core/kernel/ids.js';
 import type { Point } from '../known-log.js';
 import { NEEDS } from '../needs.js';
 import { PARTIAL_RULES } from '../rules.js';

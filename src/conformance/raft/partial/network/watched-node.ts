@@ -1,5 +1,5 @@
-import type { PartialMessage } from '../../../../history/raft/schema.js';
-import type { NodeId } from '../../../../kernel/ids.js';
+import type { PartialMessage } from '../../../../core/history/raft/schema.js';
+import type { NodeId } from '../../../../core/kernel/ids.js';
 import type { Point } from '../known-log.js';
 import type { PartialNode } from '../node.js';
 import { hull, includes, type Range } from '../range.js';

@@ -1,5 +1,5 @@
-import { enumerated } from '../../../../kernel/count.js';
-import { formatDuration, type Micros, showTime } from '../../../../kernel/units.js';
+import { enumerated } from '../../../../core/kernel/count.js';
+import { formatDuration, type Micros, showTime } from '../../../../core/kernel/units.js';
 import type { RaftMessageView } from '../../message.js';
 import type { RaftNode } from '../node.js';
 import { NEVER, type Timing } from './timing.js';

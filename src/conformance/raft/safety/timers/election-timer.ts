@@ -1,4 +1,4 @@
-import { formatDuration, type Micros, showTime } from '../../../../kernel/units.js';
+import { formatDuration, type Micros, showTime } from '../../../../core/kernel/units.js';
 import type { RaftNode } from '../node.js';
 import type { RandomTimeouts } from './random-timeouts.js';
 import { LONG_AGO, NEVER, type Timing } from './timing.js';

@@ -1,6 +1,6 @@
-import { enumerated } from '../../../../kernel/count.js';
-import type { NodeId } from '../../../../kernel/ids.js';
-import { formatDuration, type Micros, showTime } from '../../../../kernel/units.js';
+import { enumerated } from '../../../../core/kernel/count.js';
+import type { NodeId } from '../../../../core/kernel/ids.js';
+import { formatDuration, type Micros, showTime } from '../../../../core/kernel/units.js';
 import type { RaftMessageView } from '../../message.js';
 import type { Voters } from '../../voters.js';
 import type { RaftNode } from '../node.js';

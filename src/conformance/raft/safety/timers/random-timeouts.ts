@@ -1,6 +1,6 @@
-import { enumerated } from '../../../../kernel/count.js';
-import type { NodeId } from '../../../../kernel/ids.js';
-import { formatDuration, type Micros, showTime } from '../../../../kernel/units.js';
+import { enumerated } from '../../../../core/kernel/count.js';
+import type { NodeId } from '../../../../core/kernel/ids.js';
+import { formatDuration, type Micros, showTime } from '../../../../core/kernel/units.js';
 import type { Timing } from './timing.js';
 
 /** Timeouts count as not random if random ones are so close together less often than this. */

@@ -1,7 +1,7 @@
-import type { FaultEvent } from '../../../../history/events.js';
-import type { BuiltInStep } from '../../../../history/trace.js';
-import type { NodeId } from '../../../../kernel/ids.js';
-import type { Micros } from '../../../../kernel/units.js';
+import type { FaultEvent } from '../../../../core/history/events.js';
+import type { BuiltInStep } from '../../../../core/history/trace.js';
+import type { NodeId } from '../../../../core/kernel/ids.js';
+import type { Micros } from '../../../../core/kernel/units.js';
 import { TimingFindings } from '../../../timing-findings.js';
 import type { RaftReader } from '../../reader.js';
 import type { Cluster } from '../cluster.js';

@@ -1,5 +1,5 @@
-import type { NodeId } from '../../../../kernel/ids.js';
-import { formatDuration, type Micros, showTime } from '../../../../kernel/units.js';
+import type { NodeId } from '../../../../core/kernel/ids.js';
+import { formatDuration, type Micros, showTime } from '../../../../core/kernel/units.js';
 import { isUpToDate, type RaftMessageView } from '../../message.js';
 import type { RaftNode } from '../node.js';
 import { LONG_AGO, NEVER, type Timing } from './timing.js';

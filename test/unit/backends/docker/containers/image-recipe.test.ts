@@ -1,7 +1,7 @@
 import { describe, expect, it } from 'vitest';
 import { tagOf } from '../../../../../src/backends/docker/containers/image-build.js';
 import { recipeBuild } from '../../../../../src/backends/docker/containers/image-recipe.js';
-import type { ImageRecipe } from '../../../../../src/contracts/system.js';
+import type { ImageRecipe } from '../../../../../src/core/contracts/system.js';
 
 const RECIPE: ImageRecipe = {
   packages: ['redis-server', 'python3=3.11.2-1+b1'],

@@ -1,5 +1,5 @@
 import type { Engine } from '../../../../../src/backends/docker/engine/engine.js';
-import { AssayError } from '../../../../../src/kernel/errors.js';
+import { AssayError } from '../../../../../src/core/kernel/errors.js';
 
 /**
  * An engine with one container that runs a server. The server crashes when the engine receives its request number

@@ -5,7 +5,7 @@ import { afterEach, describe, expect, it } from 'vitest';
 import { containerIdsIn } from '../../../../../src/backends/docker/containers/harness-container.js';
 import { publishedPortsOf, waitUntilReachable } from '../../../../../src/backends/docker/containers/published-ports.js';
 import { Engine } from '../../../../../src/backends/docker/engine/engine.js';
-import { AssayError } from '../../../../../src/kernel/errors.js';
+import { AssayError } from '../../../../../src/core/kernel/errors.js';
 
 /** An engine without containers, so this process does not run in one of them. */
 class StrangeEngine extends Engine {

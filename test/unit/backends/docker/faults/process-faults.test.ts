@@ -1,8 +1,9 @@
 import { describe, expect, it } from 'vitest';
-import { NodeContainer, type NodeSpec } from '../../../../../src/backends/docker/containers/node-container.js';
+import type { NodeSpec } from '../../../../../src/backends/docker/containers/container-spec.js';
+import { NodeContainer } from '../../../../../src/backends/docker/containers/node-container.js';
 import { ProcessFaults, type ProcessFaultsOptions } from '../../../../../src/backends/docker/faults/process-faults.js';
-import { Random } from '../../../../../src/kernel/random.js';
-import { sleep } from '../../../../../src/ports/clock.js';
+import { Random } from '../../../../../src/core/kernel/random.js';
+import { sleep } from '../../../../../src/core/ports/clock.js';
 import { HurriedClock } from '../../hurried-clock.js';
 import { OneContainer } from '../containers/one-container.js';
 

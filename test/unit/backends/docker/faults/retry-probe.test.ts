@@ -1,7 +1,7 @@
 import { describe, expect, it } from 'vitest';
 import { retryProbe } from '../../../../../src/backends/docker/faults/retry-probe.js';
-import { AssayError } from '../../../../../src/kernel/errors.js';
-import type { ProbeResult } from '../../../../../src/ports/faults.js';
+import { AssayError } from '../../../../../src/core/kernel/errors.js';
+import type { ProbeResult } from '../../../../../src/core/ports/probe.js';
 import { HurriedClock } from '../../hurried-clock.js';
 
 const refused = (statusCode: number, text = `refused with ${statusCode}`) =>

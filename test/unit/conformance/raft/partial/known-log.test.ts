@@ -1,7 +1,7 @@
 import { describe, expect, it } from 'vitest';
 import { KnownLog } from '../../../../../src/conformance/raft/partial/known-log.js';
 import { exactly, type Range } from '../../../../../src/conformance/raft/partial/range.js';
-import { Random } from '../../../../../src/kernel/random.js';
+import { Random } from '../../../../../src/core/kernel/random.js';
 
 /** The terms of a log's entries. */
 type Log = readonly number[];

@@ -1,6 +1,6 @@
 import { describe, expect, it } from 'vitest';
 import { Observations } from '../../../../../src/conformance/raft/partial/observed.js';
-import type { PartialTraceEvent, Recorded } from '../../../../../src/history/raft/schema.js';
+import type { PartialTraceEvent, Recorded } from '../../../../../src/core/history/raft/schema.js';
 
 type Event = Readonly<Record<string, unknown>> & { readonly name: string };
 

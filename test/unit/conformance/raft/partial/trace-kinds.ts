@@ -1,4 +1,4 @@
-import type { TraceEvent } from '../../../../../src/history/trace.js';
+import type { TraceEvent } from '../../../../../src/core/history/trace.js';
 import { asEtcd } from '../../../../support/etcd-trace.js';
 import type { TraceLine } from '../../../../support/partial-traces.js';
 import { recorded, state } from './partial-steps.js';

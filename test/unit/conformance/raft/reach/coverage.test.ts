@@ -4,7 +4,7 @@ import { CLASSES, type CoverageKey } from '../../../../../src/conformance/raft/r
 import type { OUTCOMES } from '../../../../../src/conformance/raft/reach/outcomes.js';
 import type { STATES } from '../../../../../src/conformance/raft/reach/states.js';
 import { Terms } from '../../../../../src/conformance/raft/reach/terms.js';
-import type { CoverageClass } from '../../../../../src/contracts/coverage.js';
+import type { CoverageClass } from '../../../../../src/core/contracts/coverage.js';
 import {
   type Assumed,
   accepts,

@@ -1,5 +1,5 @@
 import { describe, expect, it } from 'vitest';
-import type { Configuration, EntryRef } from '../../../../../src/history/trace.js';
+import type { Configuration, EntryRef } from '../../../../../src/core/history/trace.js';
 import {
   accepted,
   after,

@@ -1,7 +1,7 @@
 import { describe, expect, it } from 'vitest';
 import { raftSafety } from '../../../../../src/conformance/raft/safety/raft-safety.js';
-import type { RunEvent } from '../../../../../src/history/events.js';
-import type { RaftStep } from '../../../../../src/history/trace.js';
+import type { RunEvent } from '../../../../../src/core/history/events.js';
+import type { RaftStep } from '../../../../../src/core/history/trace.js';
 import {
   accepted,
   after,

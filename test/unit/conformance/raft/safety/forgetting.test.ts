@@ -1,6 +1,6 @@
 import { describe, expect, it } from 'vitest';
 import { raftSafety } from '../../../../../src/conformance/raft/safety/raft-safety.js';
-import type { RaftStep, TraceEvent } from '../../../../../src/history/trace.js';
+import type { RaftStep, TraceEvent } from '../../../../../src/core/history/trace.js';
 import {
   append,
   appendEntries,

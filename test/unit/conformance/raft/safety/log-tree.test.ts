@@ -6,7 +6,7 @@ import {
   LogTree,
 } from '../../../../../src/conformance/raft/safety/log-tree.js';
 import { Configurations } from '../../../../../src/conformance/raft/voters.js';
-import type { EntryRef } from '../../../../../src/history/trace.js';
+import type { EntryRef } from '../../../../../src/core/history/trace.js';
 import { entry } from '../trace.js';
 
 /** An empty tree, and functions that add cells and logs to it. */

@@ -1,6 +1,6 @@
 import { describe, expect, it } from 'vitest';
 import { raftSafety } from '../../../../../src/conformance/raft/safety/raft-safety.js';
-import type { ReadHow, TraceEvent } from '../../../../../src/history/trace.js';
+import type { ReadHow, TraceEvent } from '../../../../../src/core/history/trace.js';
 import { append, durable, elect, entry, init, type Line, NODES, PROLOGUE, replicate } from '../trace.js';
 
 const takes = (node: string, term: number, read: number, readIndex: number, round: number): Line => [

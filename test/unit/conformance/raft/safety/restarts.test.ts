@@ -1,6 +1,6 @@
 import { describe, expect, it } from 'vitest';
 import { raftSafety } from '../../../../../src/conformance/raft/safety/raft-safety.js';
-import type { CheckResult } from '../../../../../src/contracts/checker.js';
+import type { CheckResult } from '../../../../../src/core/contracts/checker.js';
 import {
   accepted,
   after,

@@ -1,5 +1,5 @@
 import { describe, expect, it } from 'vitest';
-import type { EntryRef } from '../../../../../src/history/trace.js';
+import type { EntryRef } from '../../../../../src/core/history/trace.js';
 import { append, appendEntries, durable, entry, follow, init, judge, type Line, PROLOGUE, receive } from '../trace.js';
 
 const BOTH = [entry(1, 0), entry(1, 11)];

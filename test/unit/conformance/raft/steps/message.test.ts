@@ -9,7 +9,7 @@ import {
   viewMessage,
 } from '../../../../../src/conformance/raft/message.js';
 import { digestOf, readMessage, Translation } from '../../../../../src/conformance/raft/traced-messages.js';
-import { sizeOfData } from '../../../../../src/history/data-size.js';
+import { sizeOfData } from '../../../../../src/core/history/data-size.js';
 import { accepts, answersVote, asksVote, E1, entriesAfter, installed, rejects, snapshot } from '../judge-steps.js';
 import { entry, NODES } from '../trace.js';
 

@@ -1,6 +1,6 @@
 import { describe, expect, it } from 'vitest';
 import { raftCheckers } from '../../../../../src/conformance/raft/checkers.js';
-import type { TraceEvent } from '../../../../../src/history/trace.js';
+import type { TraceEvent } from '../../../../../src/core/history/trace.js';
 import {
   accepts,
   answersVote,

@@ -1,5 +1,5 @@
 import { describe, it } from 'vitest';
-import type { ReadHow } from '../../../../../src/history/trace.js';
+import type { ReadHow } from '../../../../../src/core/history/trace.js';
 import {
   accepts,
   answersVote,

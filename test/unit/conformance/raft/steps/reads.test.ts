@@ -1,6 +1,6 @@
 import { describe, expect, it } from 'vitest';
 import { NO_ROUND } from '../../../../../src/consensus/raft/messages.js';
-import type { ReadHow } from '../../../../../src/history/trace.js';
+import type { ReadHow } from '../../../../../src/core/history/trace.js';
 import {
   accepts,
   applies,

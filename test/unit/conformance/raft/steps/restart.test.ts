@@ -1,7 +1,7 @@
 import { describe, expect, it } from 'vitest';
 import { raftSteps } from '../../../../../src/conformance/raft/raft-steps.js';
-import type { RunEvent } from '../../../../../src/history/events.js';
-import type { TraceEvent } from '../../../../../src/history/trace.js';
+import type { RunEvent } from '../../../../../src/core/history/events.js';
+import type { TraceEvent } from '../../../../../src/core/history/trace.js';
 import {
   type Assumed,
   accepts,

@@ -1,5 +1,5 @@
 import { describe, expect, it } from 'vitest';
-import type { RaftStep } from '../../../../../src/history/trace.js';
+import type { RaftStep } from '../../../../../src/core/history/trace.js';
 import {
   accepts,
   answersVote,

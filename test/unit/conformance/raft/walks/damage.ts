@@ -1,5 +1,5 @@
-import { nodeIds } from '../../../../../src/kernel/ids.js';
-import type { Random } from '../../../../../src/kernel/random.js';
+import { nodeIds } from '../../../../../src/core/kernel/ids.js';
+import type { Random } from '../../../../../src/core/kernel/random.js';
 import type { TraceLine } from '../../../../support/partial-traces.js';
 
 /** Fields that say what a line is, and are not changed. */

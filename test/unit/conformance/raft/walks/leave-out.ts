@@ -1,7 +1,7 @@
 import fc from 'fast-check';
-import { RECORDED, type Recorded, TRACE_FORMAT } from '../../../../../src/history/raft/schema.js';
-import { nodeIds } from '../../../../../src/kernel/ids.js';
-import { Random } from '../../../../../src/kernel/random.js';
+import { RECORDED, type Recorded, TRACE_FORMAT } from '../../../../../src/core/history/raft/schema.js';
+import { nodeIds } from '../../../../../src/core/kernel/ids.js';
+import { Random } from '../../../../../src/core/kernel/random.js';
 import type { TraceLine } from '../../../../support/partial-traces.js';
 
 /* All that `spec/trace/README.md` lets a trace leave out. */

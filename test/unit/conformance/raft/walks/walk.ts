@@ -9,7 +9,7 @@ import type { RaftSpecification } from '../../../../../spec/raft/raft.js';
 import { type Persistent, type Server, snapshotIndexOf } from '../../../../../spec/raft/server.js';
 import { tracedRaft } from '../../../../../spec/raft/traced.js';
 import { failedGuard, takeStep } from '../../../../../spec/steps.js';
-import { Random } from '../../../../../src/kernel/random.js';
+import { Random } from '../../../../../src/core/kernel/random.js';
 
 /* Random walks of `spec/raft`. Each step is one that the specification offers and whose guards hold. */
 

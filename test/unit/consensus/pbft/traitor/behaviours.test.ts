@@ -7,7 +7,7 @@ import { isLiedTo } from '../../../../../src/consensus/pbft/traitor/collude.js';
 import { falseOutcome } from '../../../../../src/consensus/pbft/traitor/false-outcomes.js';
 import { tamperedOperation } from '../../../../../src/consensus/pbft/traitor/tamper-request.js';
 import { wellFormed } from '../../../../../src/consensus/pbft/well-formed.js';
-import type { Operation, Outcome } from '../../../../../src/history/events.js';
+import type { Operation, Outcome } from '../../../../../src/core/history/events.js';
 import { Cast, NODES } from '../cast.js';
 import { TestKeyring } from '../keys.js';
 import { clientRequest, type PbftEffect, sends, sentTo, Turned } from './turned.js';

@@ -1,6 +1,6 @@
 import { describe, expect, it } from 'vitest';
 import type { PbftMessage, Status } from '../../../../../src/consensus/pbft/messages.js';
-import type { Behaviour } from '../../../../../src/ports/traitors.js';
+import type { Behaviour } from '../../../../../src/core/ports/traitors.js';
 import { Cast } from '../cast.js';
 import { sentTo, Turned } from './turned.js';
 

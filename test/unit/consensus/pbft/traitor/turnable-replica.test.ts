@@ -1,6 +1,6 @@
 import { describe, expect, it } from 'vitest';
 import type { PbftMessage } from '../../../../../src/consensus/pbft/messages.js';
-import { BEHAVIOURS } from '../../../../../src/ports/traitors.js';
+import { BEHAVIOURS } from '../../../../../src/core/ports/traitors.js';
 import { Cast, NODES } from '../cast.js';
 import { type PbftEffect, sends, Turned } from './turned.js';
 

@@ -1,10 +1,10 @@
 import type { PbftMessage, Request } from '../../../../../src/consensus/pbft/messages.js';
 import { DEFAULT_PBFT_OPTIONS, type PbftOptions } from '../../../../../src/consensus/pbft/options.js';
 import { TurnableReplica } from '../../../../../src/consensus/pbft/traitor/turnable-replica.js';
-import type { ClientRequest, Effect, Input, Protocol } from '../../../../../src/contracts/protocol.js';
-import type { NodeId } from '../../../../../src/kernel/ids.js';
-import { Random } from '../../../../../src/kernel/random.js';
-import type { Behaviour } from '../../../../../src/ports/traitors.js';
+import type { ClientRequest, Effect, Input, Protocol } from '../../../../../src/core/contracts/protocol.js';
+import type { NodeId } from '../../../../../src/core/kernel/ids.js';
+import { Random } from '../../../../../src/core/kernel/random.js';
+import type { Behaviour } from '../../../../../src/core/ports/traitors.js';
 import { type Cast, NODES } from '../cast.js';
 import { TestKeyring } from '../keys.js';
 

@@ -3,7 +3,7 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { loadCatalogue } from 'assay';
 import { describe, expect, it, onTestFinished } from 'vitest';
-import { checkTraceFiles } from '../../../../../src/recordings/check-trace-files.js';
+import { checkTraceFiles } from '../../../../../src/run/recordings/check-trace-files.js';
 import { parseMapping } from '../../../../../src/systems/maelstrom/raft/mapping.js';
 import { nightly } from '../../../../support/nightly.js';
 import { brokenRules, Wire } from './wire.js';

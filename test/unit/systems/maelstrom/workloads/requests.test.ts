@@ -1,6 +1,6 @@
 import { describe, expect, it } from 'vitest';
-import { drawOptions } from '../../../../../src/campaign/strategies/random/option-space.js';
-import { Random } from '../../../../../src/kernel/random.js';
+import { drawOptions } from '../../../../../src/campaign/strategies/hunt/option-space.js';
+import { Random } from '../../../../../src/core/kernel/random.js';
 import type { Body } from '../../../../../src/systems/maelstrom/message.js';
 import { plainClient } from '../../../../../src/systems/maelstrom/workloads/index.js';
 import { keyInRequest } from '../../../../../src/systems/maelstrom/workloads/keys.js';

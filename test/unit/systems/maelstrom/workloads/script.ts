@@ -1,9 +1,9 @@
-import { parseOptions } from '../../../../../src/catalogue/parse-options.js';
 import { checkEvents } from '../../../../../src/checkers/check-events.js';
-import type { CheckResult } from '../../../../../src/contracts/checker.js';
-import type { WorkloadRun } from '../../../../../src/contracts/workload.js';
-import type { Operation, Outcome, RunEvent } from '../../../../../src/history/events.js';
-import { Random } from '../../../../../src/kernel/random.js';
+import type { CheckResult } from '../../../../../src/core/contracts/checker.js';
+import type { WorkloadRun } from '../../../../../src/core/contracts/workload.js';
+import type { Operation, Outcome, RunEvent } from '../../../../../src/core/history/events.js';
+import { Random } from '../../../../../src/core/kernel/random.js';
+import { parseOptions } from '../../../../../src/run/catalogue/parse-options.js';
 import { readAnswer } from '../../../../../src/systems/maelstrom/answers.js';
 import type { Dialect } from '../../../../../src/systems/maelstrom/dialect.js';
 import type { Body } from '../../../../../src/systems/maelstrom/message.js';

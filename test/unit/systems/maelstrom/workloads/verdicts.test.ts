@@ -1,5 +1,5 @@
 import { describe, expect, it } from 'vitest';
-import type { Value } from '../../../../../src/history/events.js';
+import type { Value } from '../../../../../src/core/history/events.js';
 import type { Body } from '../../../../../src/systems/maelstrom/message.js';
 import { create, error, judge, type Line } from './script.js';
 

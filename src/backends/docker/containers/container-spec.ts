@@ -1,0 +1,29 @@
+import type { NodeCommand } from '../../../core/contracts/system.js';
+import type { NodeId } from '../../../core/kernel/ids.js';
+import type { PublishedPorts } from './published-ports.js';
+
+export interface NodeSpec extends Omit<NodeCommand, 'env'> {
+  readonly id: NodeId;
+  /** Prefix of the container names, unique to the run. */
+  readonly prefix: string;
+  readonly network: string;
+  readonly publishedPorts: PublishedPorts;
+  readonly image: string;
+  readonly sidecarImage: string;
+  /** Present if the image is not ours. The server then keeps the image's user and the default capabilities. */
+  readonly foreign?: {
+    /** Whether the server loads the libraries for clock jumps and slow disks. */
+    readonly preloads: boolean;
+    readonly skipsEntrypoint: boolean;
+    readonly dataFolder: string | undefined;
+  };
+  /** The data folder, if the server gets a disk of its own for it. */
+  readonly ownDisk?: string | undefined;
+  readonly labels: Readonly<Record<string, string>>;
+  readonly env: Readonly<Record<string, string>>;
+  readonly clientPort: number;
+  /** Whether {@link NodeContainer.changeCommand} is needed. */
+  readonly changeable?: boolean;
+  /** Further ports for clients, by name. */
+  readonly namedPorts?: Readonly<Record<string, number>>;
+}

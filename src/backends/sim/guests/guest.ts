@@ -1,0 +1,69 @@
+import type { Random } from '../../../core/kernel/random.js';
+import type { Micros } from '../../../core/kernel/units.js';
+import type { Files } from '../../../core/ports/files.js';
+import type { Streams } from '../../../core/ports/streams.js';
+
+/** A user's program, ready to run in the simulator. One serves all nodes and runs of a thread. */
+export interface GuestProgram {
+  /** SHA-256 of the code, in hexadecimal digits. */
+  readonly hash: string;
+  /** How it is executed, for the report: "WebAssembly, on a worker". */
+  readonly way: string;
+  /** The paths of the user's own files, if there are several. A change to one makes Assay load the program again. */
+  readonly sources?: readonly string[];
+  /** Present if it surely cannot reach {@link Machine.streams}, and so cannot be a server. */
+  readonly lacksStreams?: { readonly why: string; readonly wayOut: string };
+  /** A new process. None of its code runs before its first turn. */
+  start(machine: Machine): Guest;
+}
+
+/** One process. What it does depends only on its code and on its {@link Machine}. */
+export interface Guest {
+  /**
+   * Runs it until it waits or ends. It gets a turn at the time that it asked for, and whenever its input, a stream or a
+   * sync has changed. A turn may find nothing to do. Whatever the process does, this returns within seconds and does not throw.
+   */
+  turn(): Halt;
+  /** Releases its memory and its thread. Called once, between turns, also after it has ended. */
+  dispose(): void;
+}
+
+/** Why a turn ended. */
+export type Halt =
+  /** @param untilUs by {@link Machine.nowUs}. Undefined: it has no timer. */
+  | { readonly kind: 'waits'; readonly untilUs?: Micros | undefined }
+  | { readonly kind: 'exited'; readonly code: number }
+  /** It trapped, threw, outgrew its memory, or never waited. `reason` continues "n1 …": "trapped: unreachable". */
+  | {
+      readonly kind: 'crashed';
+      readonly reason: string;
+      readonly stack: readonly string[];
+      /** In place of `stack`, if it was interrupted at a place that depends on the real machine. */
+      readonly sampledStack?: readonly string[];
+    }
+  /** It asked for something that the simulator lacks, which is no bug of its own. The run ends with this message. */
+  | { readonly kind: 'unsupported'; readonly what: string; readonly wayOut: string };
+
+/** All that a process gets from the simulator. It may use it only during its turns. */
+export interface Machine {
+  /** The node's name, which is also its host name. */
+  readonly name: string;
+  /** With the program's name first. */
+  readonly args: readonly string[];
+  readonly env: Readonly<Record<string, string>>;
+  /** The working directory in {@link files}. It exists. */
+  readonly folder: string;
+  /** The monotonic clock. Each reading takes a little time, so that a loop on the clock ends. */
+  nowUs(): Micros;
+  /** The wall clock, since 1970. Faults make it jump. */
+  wallUs(): Micros;
+  readonly random: Random;
+  /** Whether {@link readInput} has bytes. */
+  readonly hasInput: boolean;
+  /** From stdin, which never ends. Undefined if nothing has arrived. */
+  readInput(most: number): Uint8Array | undefined;
+  /** Does not keep the bytes. */
+  writeOutput(to: 'stdout' | 'stderr', bytes: Uint8Array): void;
+  readonly files: Files;
+  readonly streams: Streams;
+}

@@ -1,0 +1,27 @@
+import type { Micros } from '../../../../core/kernel/units.js';
+import { plainText } from '../../../crashes/log-line.js';
+
+/** A longer log loses its first half, and a longer line its end. */
+const MOST = { lines: 100_000, characters: 16 * 2 ** 20, lineLength: 16_000 } as const;
+
+/** What one node has logged, over all its processes. */
+export class GuestLog {
+  readonly lines: { readonly text: string; readonly timeUs: Micros }[] = [];
+  isCutOff = false;
+  private characters = 0;
+
+  add(timeUs: Micros, line: string): void {
+    const text = line.length > MOST.lineLength ? `${line.slice(0, MOST.lineLength)}… (cut off)` : line;
+    this.lines.push({ text, timeUs });
+    this.characters += text.length;
+    if (this.lines.length <= MOST.lines && this.characters <= MOST.characters) return;
+    this.isCutOff = true;
+    for (const dropped of this.lines.splice(0, this.lines.length / 2)) this.characters -= dropped.text.length;
+  }
+
+  /** The last lines from this time on, fit for a terminal. */
+  tail(count: number, fromUs: Micros = 0): string[] {
+    const own = this.lines.slice(-count).filter(({ timeUs }) => timeUs >= fromUs);
+    return own.map(({ text }) => plainText({ text, wallMs: 0 })).filter((text) => text.trim() !== '');
+  }
+}

@@ -1,0 +1,189 @@
+import type { HostRequest, Respond } from '../../../../consensus/node/host.js';
+import type { OptionValues } from '../../../../core/contracts/upgrades.js';
+import { AssayError } from '../../../../core/kernel/errors.js';
+import type { NodeId } from '../../../../core/kernel/ids.js';
+import type { Random } from '../../../../core/kernel/random.js';
+import type { Micros } from '../../../../core/kernel/units.js';
+import type { PowerDamage } from '../../../../core/ports/faults.js';
+import type { ClusterOptions } from '../../../cluster.js';
+import { LineSplitter } from '../../../lines/line-splitter.js';
+import type { FlippedBit } from '../../files/file.js';
+import { SimNode } from '../../node.js';
+import type { Host, Tcp } from '../../streams/tcp.js';
+import type { World } from '../../world.js';
+import type { GuestProgram } from '../guest.js';
+import { crashOf } from './guest-crash.js';
+import { GuestLog } from './guest-log.js';
+import { DATA_FOLDER, type Ending, GuestProcess } from './guest-process.js';
+
+/** Time in which a guest must be ready for clients. A server may first wait for its peers. */
+export const START_US: Micros = 30_000_000;
+
+const MOST_LINE_BYTES = 32 * 2 ** 20;
+
+/** A panic with the stacks of all goroutines fits into so many lines. */
+const LAST_WORDS = 2000;
+
+/** What a node's next process is started with. */
+export interface Launch {
+  readonly program: GuestProgram;
+  readonly args: readonly string[];
+  readonly env: Readonly<Record<string, string>>;
+  /** Texts by absolute path, for an empty disk. */
+  readonly files: Readonly<Record<string, string>>;
+}
+
+/** How the rest of the cluster deals with a guest: by lines, or as with a server. */
+export interface Role {
+  launch(node: NodeId, options: OptionValues): Launch;
+  started?(node: NodeId): void;
+  ended?(node: NodeId): void;
+  /** The node's next process shall first get the messages that it has missed. */
+  keepBacklog?(node: NodeId): void;
+  /** Takes a line of stdout. Absent: stdout is part of the log. */
+  read?(node: NodeId, line: string): void;
+  /** Whether the running process is ready for clients. */
+  isReady(node: GuestNode): boolean;
+  readonly checksummedFiles?: string | undefined;
+}
+
+export interface GuestWorld {
+  readonly world: World;
+  readonly tcp: Tcp;
+  readonly options: ClusterOptions;
+}
+
+/** A machine whose process is a user's program. */
+export class GuestNode extends SimNode {
+  readonly log = new GuestLog();
+  readonly host: Host;
+  override readonly servesWithinUs = START_US;
+  private isDiskNew = true;
+  private process: GuestProcess | undefined;
+  private startedUs: Micros = 0;
+  private hasServed = false;
+  private mayLeave = false;
+  private outputs: Readonly<Record<'stdout' | 'stderr', LineSplitter>> | undefined;
+
+  constructor(
+    private readonly cluster: GuestWorld,
+    id: NodeId,
+    private readonly random: Random,
+    private readonly role: Role,
+  ) {
+    super(cluster.world, id, random, cluster.options.systemOptions as OptionValues);
+    this.host = cluster.tcp.host(id) as Host;
+  }
+
+  get alive(): boolean {
+    return this.process !== undefined;
+  }
+
+  boot(): void {
+    if (this.process) return;
+    const { id, role, host, log } = this;
+    const { world, tcp, options } = this.cluster;
+    const { files, ...launch } = role.launch(id, this.options);
+    if (this.isDiskNew) for (const [path, text] of Object.entries(files)) this.putFile(path, text);
+    this.isDiskNew = false;
+    for (const folder of [DATA_FOLDER, '/tmp']) this.disk.system.putFolder(folder, this.wallUs());
+    this.incarnation++;
+    this.startedUs = world.nowUs;
+    host.hasPower = true;
+    const toLog = (line: string) => {
+      log.add(world.nowUs, line);
+      options.onLogLine?.(world.nowUs, id, line);
+    };
+    const outputs = {
+      stdout: new LineSplitter(MOST_LINE_BYTES, role.read ? (line) => role.read?.(id, line) : toLog),
+      stderr: new LineSplitter(MOST_LINE_BYTES, toLog),
+    };
+    this.outputs = outputs;
+    this.process = new GuestProcess({
+      ...launch,
+      world,
+      tcp,
+      host,
+      node: this,
+      random: this.random.fork(`process ${this.incarnation}`),
+      onOutput: (to, bytes) => {
+        if (to === 'stderr') options.onStderr?.(id, bytes);
+        outputs[to].push(bytes, Number.POSITIVE_INFINITY);
+        if (role.read && outputs.stdout.tooLong.count > 0) {
+          throw new AssayError('unsupported', `${id} wrote a line of more than ${MOST_LINE_BYTES / 2 ** 20} MiB`);
+        }
+      },
+      onDiskStep: (step, path) => options.onDiskStep?.(world.nowUs, id, step, path),
+      onEnd: (ending) => this.ended(ending),
+    });
+    role.started?.(id);
+  }
+
+  /** Adds to the stdin of the process with this number, if that still runs. */
+  feed(incarnation: number, bytes: Uint8Array): void {
+    if (incarnation === this.incarnation) this.process?.feed(bytes);
+  }
+
+  /** Answers the probes of faults. Clients reach a guest in its own way. */
+  handleRequest({ path }: HostRequest, respond: Respond): void {
+    if (path === '/options') respond(200, this.options);
+    else if (this.role.isReady(this)) respond(200, {});
+    else respond(503, { error: 'the node is not ready' });
+  }
+
+  /** Call it when the node has answered anything. */
+  served(): void {
+    this.hasServed = true;
+  }
+
+  override losePower(damage: readonly PowerDamage[] = []): number {
+    this.host.hasPower = false;
+    this.host.outages++;
+    this.kill();
+    if (damage.includes('backlog')) this.role.keepBacklog?.(this.id);
+    return this.disk.losePower(damage, this.random.fork(`power ${this.host.outages}`));
+  }
+
+  override leave(): void {
+    this.mayLeave = true;
+  }
+
+  override rejoin(): boolean {
+    this.mayLeave = false;
+    return !this.alive;
+  }
+
+  override emptyDisk(): void {
+    super.emptyDisk();
+    this.isDiskNew = true;
+  }
+
+  flipBit(): FlippedBit | undefined {
+    const pattern = this.role.checksummedFiles ?? '';
+    return this.disk.damagedBy(this.disk.system.flipBit(pattern, this.random.fork(`bit ${this.incarnation}`)));
+  }
+
+  stop(): void {
+    this.kill();
+  }
+
+  protected endProcess(): void {
+    this.process?.kill();
+    this.process = undefined;
+    this.outputs?.stderr.finish();
+    this.role.ended?.(this.id);
+  }
+
+  private ended(ending: Ending): void {
+    const { id, disk } = this;
+    const { world, options } = this.cluster;
+    if (ending.kind === 'unsupported') throw new AssayError('unsupported', `${id} ${ending.what}`, ending.wayOut);
+    this.outputs?.stdout.finish();
+    this.kill();
+    const crash = crashOf(ending, this.log.tail(LAST_WORDS, this.startedUs), this.hasServed);
+    // A node is right to stop if its disk fails, or once it is no member.
+    const excuse = disk.faults.full > 0 || disk.isDamaged ? 'on a bad disk' : this.mayLeave ? 'after its removal' : '';
+    if (excuse) options.onNote(`${id} stopped ${excuse}${crash.reason === undefined ? '' : `: ${crash.reason}`}`);
+    else options.onCrash?.({ kind: 'crash', timeUs: world.nowUs, node: id, ...crash });
+  }
+}

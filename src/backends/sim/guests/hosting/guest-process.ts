@@ -1,0 +1,166 @@
+import type { Random } from '../../../../core/kernel/random.js';
+import type { Micros } from '../../../../core/kernel/units.js';
+import type { Files } from '../../../../core/ports/files.js';
+import { type DiskStep, ProcessFiles } from '../../files/process-files.js';
+import type { SimNode } from '../../node.js';
+import { ProcessStreams } from '../../streams/process-streams.js';
+import type { Host, Tcp } from '../../streams/tcp.js';
+import type { World } from '../../world.js';
+import type { Guest, GuestProgram, Halt, Machine } from '../guest.js';
+import { ProcessTime } from './process-time.js';
+
+/** The working directory. It has the same path in containers. */
+export const DATA_FOLDER = '/assay/data';
+
+/** How long the machine has been up when a run begins. Some runtimes refuse a monotonic clock that shows 0. */
+const UPTIME_US = 60_000_000;
+
+/** How long things take. A process that never sleeps takes ever longer turns, so that virtual time passes. */
+const COST_US = { reading: 1, output: 2, turn: 20, restlessTurn: 1000 } as const;
+
+/** What a process may do in one turn, and leave unread. Beyond that, it floods. */
+const MOST = { effects: 500_000, bytes: 64 * 2 ** 20 } as const;
+
+/** The end of a process that no fault had ended. */
+export type Ending = Exclude<Halt, { kind: 'waits' }>;
+
+export interface ProcessContext {
+  readonly world: World;
+  readonly node: SimNode;
+  readonly tcp: Tcp;
+  readonly host: Host;
+  readonly program: GuestProgram;
+  readonly args: readonly string[];
+  readonly env: Readonly<Record<string, string>>;
+  readonly random: Random;
+  readonly onOutput: (to: 'stdout' | 'stderr', bytes: Buffer) => void;
+  readonly onDiskStep: (step: DiskStep, path: string) => void;
+  readonly onEnd: (ending: Ending) => void;
+}
+
+/** One process of a guest, and the machine as it sees it. */
+export class GuestProcess implements Machine {
+  readonly name: string;
+  readonly args: readonly string[];
+  readonly env: Readonly<Record<string, string>>;
+  readonly folder = DATA_FOLDER;
+  readonly random: Random;
+  readonly files: Files;
+  readonly streams: ProcessStreams;
+  private readonly time: ProcessTime;
+  /** Nodes that start at the same moment must not read the same time: some seed their election timeouts with it. */
+  private readonly wallAheadUs: Micros;
+  private guest: Guest | undefined;
+  private hasEnded = false;
+  private readonly input: Uint8Array[] = [];
+  private inputBytes = 0;
+  private outputBytes = 0;
+  private shownUs: Micros = 0;
+  private turnUs: Micros = COST_US.turn;
+  private alarm: { readonly untilUs: Micros; readonly timer: unknown } | undefined;
+
+  constructor(private readonly context: ProcessContext) {
+    const { world, node, tcp, host, onDiskStep } = context;
+    const time = new ProcessTime(world, node, () => this.turn());
+    this.name = node.id;
+    this.args = context.args;
+    this.env = { PWD: DATA_FOLDER, HOME: DATA_FOLDER, ASSAY_DATA_DIR: DATA_FOLDER, HOSTNAME: node.id, ...context.env };
+    this.random = context.random;
+    this.wallAheadUs = context.random.fork('wall clock').int(0, 999);
+    this.time = time;
+    this.files = new ProcessFiles({ disk: node.disk, time, wallUs: () => this.wallUs(), onStep: onDiskStep });
+    this.streams = new ProcessStreams(tcp, host, time);
+    time.wake();
+  }
+
+  nowUs(): Micros {
+    const { time, context } = this;
+    time.spend(COST_US.reading);
+    // A slow clock may show less at the next turn than the process, which ran ahead, has seen.
+    const localUs = UPTIME_US + context.node.clock.nowUs() + time.reachedUs - context.world.nowUs;
+    this.shownUs = Math.max(this.shownUs + COST_US.reading, localUs);
+    return this.shownUs;
+  }
+
+  wallUs(): Micros {
+    const { clock } = this.context.node;
+    return Math.round(1000 * clock.wallMs()) - clock.nowUs() + this.nowUs() - UPTIME_US + this.wallAheadUs;
+  }
+
+  get hasInput(): boolean {
+    return this.input.length > 0;
+  }
+
+  readInput(most: number): Uint8Array | undefined {
+    const [first] = this.input;
+    if (!first) return undefined;
+    if (first.length > most) this.input[0] = first.subarray(most);
+    else this.input.shift();
+    this.inputBytes -= Math.min(most, first.length);
+    return first.subarray(0, most);
+  }
+
+  writeOutput(to: 'stdout' | 'stderr', bytes: Uint8Array): void {
+    this.outputBytes += bytes.length;
+    if (this.floods()) return;
+    const copy = Buffer.from(bytes);
+    this.time.spend(COST_US.output);
+    this.time.defer(() => this.context.onOutput(to, copy));
+  }
+
+  /** Adds to its stdin. */
+  feed(bytes: Uint8Array): void {
+    this.inputBytes += bytes.length;
+    if (this.inputBytes <= MOST.bytes) this.input.push(bytes);
+    this.time.wake();
+  }
+
+  kill(): void {
+    this.time.end();
+    this.streams.abandon();
+    this.guest?.dispose();
+    this.guest = undefined;
+  }
+
+  private floods(): boolean {
+    return this.outputBytes > MOST.bytes || this.time.deferred > MOST.effects;
+  }
+
+  private turn(): void {
+    if (this.hasEnded) return;
+    this.outputBytes = 0;
+    this.time.spend(this.turnUs);
+    this.guest ??= this.context.program.start(this);
+    const halt = this.withinLimits(this.guest.turn());
+    if (halt.kind === 'waits') this.sleep(halt.untilUs);
+    else {
+      this.hasEnded = true;
+      this.time.defer(() => this.context.onEnd(halt));
+    }
+  }
+
+  private withinLimits(halt: Halt): Halt {
+    if (halt.kind !== 'waits') return halt;
+    const most = `${MOST.bytes / 2 ** 20} MiB`;
+    if (this.floods()) {
+      const what = `wrote more than ${most}, or ${MOST.effects} times, without waiting once`;
+      return { kind: 'unsupported', what, wayOut: 'Look for a loop that sends or logs.' };
+    }
+    if (this.inputBytes <= MOST.bytes) return halt;
+    return { kind: 'unsupported', what: `left ${most} of its stdin unread`, wayOut: 'Read it, and send less.' };
+  }
+
+  private sleep(untilUs: Micros | undefined): void {
+    const { clock } = this.context.node;
+    const isRestless = untilUs !== undefined && untilUs <= this.shownUs + COST_US.turn;
+    this.turnUs = isRestless ? Math.min(COST_US.restlessTurn, this.turnUs + 1) : COST_US.turn;
+    if (untilUs === this.alarm?.untilUs) return;
+    clock.clearTimer(this.alarm?.timer);
+    const ring = () => {
+      this.alarm = undefined;
+      this.time.wake();
+    };
+    this.alarm =
+      untilUs === undefined ? undefined : { untilUs, timer: clock.setTimer(untilUs - UPTIME_US - clock.nowUs(), ring) };
+  }
+}

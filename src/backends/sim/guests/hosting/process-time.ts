@@ -1,0 +1,113 @@
+import type { Micros } from '../../../../core/kernel/units.js';
+import type { SimNode } from '../../node.js';
+import type { World } from '../../world.js';
+
+interface Effect {
+  readonly atUs: Micros;
+  readonly happen: () => void;
+  readonly undo: (() => void) | undefined;
+}
+
+/**
+ * The time of a guest's process. The simulator cannot stop a guest in the middle of a turn, so the guest runs ahead of the
+ * world, and what it does takes effect when the world has caught up. A process that is killed in between has never done the
+ * rest. So a crash can fall between any two writes, or into a sync.
+ */
+export class ProcessTime {
+  /** The world's time that the process has reached. */
+  reachedUs: Micros;
+  private effects: Effect[] = [];
+  private next = 0;
+  private wantsTurn = false;
+  /** Whether an event of the world will come to this process, or it is handling one. */
+  private isBusy = false;
+  private isOver = false;
+
+  constructor(
+    private readonly world: World,
+    private readonly node: Pick<SimNode, 'deliver'>,
+    private readonly turn: () => void,
+  ) {
+    this.reachedUs = world.nowUs;
+  }
+
+  /** How far the process has run ahead of the world. */
+  get aheadUs(): Micros {
+    return this.reachedUs - this.world.nowUs;
+  }
+
+  /** The number of effects that wait for their time. */
+  get deferred(): number {
+    return this.effects.length - this.next;
+  }
+
+  /** The process is busy for so long. */
+  spend(us: Micros): void {
+    this.reachedUs += us;
+  }
+
+  /**
+   * @param happen called when the world has reached the process's present time, in the order of these calls; later if the
+   * process is paused
+   * @param undo called instead if the process dies before that, in reverse order
+   */
+  defer(happen: () => void, undo?: () => void): void {
+    if (this.isOver) return;
+    this.effects.push({ atUs: this.reachedUs, happen, undo });
+    this.schedule();
+  }
+
+  /** Calls `happen` so long after the process's present time, unless it has died, and gives it a turn. */
+  after(us: Micros, happen: () => void): void {
+    const { world } = this;
+    const arrive = () => {
+      if (this.isOver) return;
+      happen();
+      this.wake();
+    };
+    this.defer(() => world.at(world.nowUs + us, { happen: arrive }));
+  }
+
+  /** Gives the process a turn as soon as it can take one. Does nothing if it is dead. */
+  wake(): void {
+    this.wantsTurn = true;
+    this.schedule();
+  }
+
+  /** The process has died. */
+  end(): void {
+    this.isOver = true;
+    for (const { undo } of this.effects.splice(this.next).reverse()) undo?.();
+  }
+
+  /** As an event of the world. */
+  happen(): void {
+    if (!this.isOver) this.node.deliver(this);
+  }
+
+  /** As a delivery to a process that is not paused. */
+  handle(): void {
+    const { nowUs } = this.world;
+    for (let due = this.effects[this.next]; due && due.atUs <= nowUs; due = this.effects[this.next]) {
+      this.next++;
+      due.happen();
+    }
+    if (this.deferred === 0) {
+      this.effects = [];
+      this.next = 0;
+      if (this.wantsTurn && this.reachedUs <= nowUs && !this.isOver) {
+        this.wantsTurn = false;
+        this.reachedUs = nowUs;
+        this.turn();
+      }
+    }
+    this.isBusy = false;
+    this.schedule();
+  }
+
+  private schedule(): void {
+    if (this.isBusy || this.isOver || (this.deferred === 0 && !this.wantsTurn)) return;
+    this.isBusy = true;
+    this.world.at(Math.max(this.world.nowUs, this.effects[this.next]?.atUs ?? this.reachedUs), this);
+  }
+}

@@ -1,0 +1,95 @@
+import type { GuestServer } from '../../../../core/contracts/system.js';
+import type { OptionValues } from '../../../../core/contracts/upgrades.js';
+import { AssayError } from '../../../../core/kernel/errors.js';
+import type { NodeId } from '../../../../core/kernel/ids.js';
+import type { Clock } from '../../../../core/ports/clock.js';
+import type { AddressOf, Requests } from '../../../../core/ports/requests.js';
+import { simulatedHttp } from '../../streams/http-requests.js';
+import { type GuestNode, type GuestWorld, type Launch, START_US } from './guest-node.js';
+import type { GuestRole } from './guest-role.js';
+import { type Programs, programOfServer } from './programs.js';
+
+const LINES_SHOWN = 16;
+
+interface Context extends GuestWorld {
+  readonly clock: Clock;
+  readonly programs: Programs;
+  readonly address: AddressOf;
+  readonly nodes: ReadonlyMap<NodeId, GuestNode>;
+}
+
+/** Guests that are servers: they reach each other over streams, and clients reach them over HTTP. */
+export class ServerGuests implements GuestRole {
+  readonly requests: Requests;
+  readonly checksummedFiles: string | undefined;
+
+  constructor(
+    private readonly context: Context,
+    private readonly server: GuestServer,
+  ) {
+    this.checksummedFiles = server.checksummedFiles;
+    this.requests = simulatedHttp({ ...context, port: server.clientPort });
+  }
+
+  launch(id: NodeId, options: OptionValues): Launch {
+    const { server, context } = this;
+    const {
+      command,
+      env = {},
+      files = {},
+      beside,
+      envFile,
+    } = server.command({ id, nodes: context.options.nodes, options });
+    if (envFile !== undefined) {
+      throw new AssayError('unsupported', 'a node in the simulator has no shell to read `envFile`', 'Use `env`.');
+    }
+    if (beside) {
+      throw new AssayError(
+        'unsupported',
+        'a node in the simulator has one process, so it cannot have `beside`',
+        'Try --backend docker.',
+      );
+    }
+    return { program: context.programs.of(programOfServer(server, options)).program, args: command, env, files };
+  }
+
+  isReady(node: GuestNode): boolean {
+    const listens = node.host.listeners.has(this.server.clientPort);
+    if (listens) node.served();
+    return listens;
+  }
+
+  /** @throws AssayError `not-ready` if a node has failed to start */
+  async haveStarted(): Promise<boolean> {
+    const { world, nodes, options, address } = this.context;
+    const late = [...nodes.values()].filter((node) => !this.isReady(node));
+    const failed = late.find(({ alive, incarnation }) => (incarnation > 0 && !alive) || world.nowUs > START_US);
+    if (failed) throw this.notReady(failed);
+    if (late.length > 0) return false;
+    const execute = () => {
+      throw new AssayError(
+        'unsupported',
+        '`setUp` cannot execute commands in the simulator',
+        'Use `requests`, or try --backend docker.',
+      );
+    };
+    const { requests } = this;
+    await options.system.setUp?.({
+      options: options.systemOptions as OptionValues,
+      nodes: options.nodes,
+      requests,
+      address,
+      execute,
+    });
+    return true;
+  }
+
+  private notReady({ id, alive, log }: GuestNode): AssayError {
+    const port = `port ${this.server.clientPort}`;
+    const what = alive ? `did not listen on ${port} within ${START_US / 1e6} s` : `ended before it listened on ${port}`;
+    const lines = log.tail(LINES_SHOWN);
+    const told = lines.length > 0 ? [`The last lines of ${id}'s log:`, ...lines] : [`${id} logged nothing.`];
+    const wayOut = "Check the adapter's `command` and `clientPort`.";
+    return new AssayError('not-ready', [`The cluster does not come up: ${id} ${what}`, ...told].join('\n'), wayOut);
+  }
+}

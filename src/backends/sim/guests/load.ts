@@ -1,0 +1,81 @@
+import { readdirSync, readFileSync, statSync } from 'node:fs';
+import { resolve } from 'node:path';
+import type { Program } from '../../../core/contracts/program.js';
+import { AssayError } from '../../../core/kernel/errors.js';
+import type { GuestProgram } from './guest.js';
+
+/** A way into the simulator. Its code is loaded when a program needs it. */
+interface Way {
+  takes(program: Program): boolean;
+  load(program: Program): Promise<GuestProgram>;
+}
+
+/** The first that takes a program executes it. */
+const WAYS: readonly Way[] = [
+  {
+    takes: ({ lockStep }) => lockStep === true,
+    load: async (program) => (await import('./lock-step/load.js')).loadLockStep(program),
+  },
+  {
+    takes: ({ file }) => file.endsWith('.wasm'),
+    load: async ({ file }) => (await import('./wasi/load.js')).loadWasi(readFileSync(file), file),
+  },
+  {
+    takes: ({ file }) => /\.[cm]?[jt]s$/.test(file) || /^#!.*\b(node|nodejs|tsx)\b/.test(firstLineOf(file)),
+    load: async ({ file }) => (await import('./script/load.js')).loadScript(file),
+  },
+  {
+    takes: ({ file }) => holdsGo(file),
+    async load({ file }) {
+      const module = await (await import('./go/compile.js')).compileGo(file);
+      return (await import('./wasi/load.js')).loadWasi(readFileSync(module), file);
+    },
+  },
+];
+
+/** By program. A campaign loads each once on each thread, and again if one of its files has changed. */
+const loaded = new Map<string, Promise<{ readonly stamp: string; readonly guest: GuestProgram }>>();
+
+/** @throws AssayError `bad-file` or `unsupported` if the simulator cannot run the program */
+export async function loadGuest(program: Program): Promise<GuestProgram> {
+  const { file, args, lockStep } = program;
+  const stat = statSync(file, { throwIfNoEntry: false });
+  // A program in lock-step may be a command in PATH.
+  if (!stat && !lockStep) {
+    throw new AssayError(
+      'bad-file',
+      `there is no file ${resolve(file)}`,
+      'Check the path, and build the program if it needs that.',
+    );
+  }
+  const way = WAYS.find((each) => each.takes(program));
+  if (!way) {
+    throw new AssayError(
+      'unsupported',
+      `the simulator cannot run ${file}, which is neither WebAssembly nor JavaScript`,
+      'Compile it for WASI, let it opt into --lock-step, or try --backend process.',
+    );
+  }
+  const key = JSON.stringify([resolve(file), lockStep ? args : []]);
+  const stampOf = ({ sources = [] }: GuestProgram) => [file, ...sources].map(versionOf).join();
+  const known = loaded.has(key) ? await loaded.get(key) : undefined;
+  if (known && known.stamp === stampOf(known.guest)) return known.guest;
+  const loading = way.load(program).then((guest) => ({ guest, stamp: stampOf(guest) }));
+  loaded.set(key, loading);
+  loading.catch(() => loaded.delete(key));
+  return (await loading).guest;
+}
+
+function versionOf(path: string): string {
+  const stat = statSync(path, { throwIfNoEntry: false });
+  return `${stat?.mtimeMs} ${stat?.size}`;
+}
+
+function firstLineOf(file: string): string {
+  return statSync(file).isFile() ? (readFileSync(file).toString('latin1', 0, 256).split('\n')[0] as string) : '';
+}
+
+function holdsGo(path: string): boolean {
+  const isFolder = statSync(path, { throwIfNoEntry: false })?.isDirectory() === true;
+  return isFolder && readdirSync(path).some((name) => name.endsWith('.go'));
+}

@@ -1,0 +1,89 @@
+import { type ChildProcess, spawn } from 'node:child_process';
+import { closeSync } from 'node:fs';
+import type { Program } from '../../../../core/contracts/program.js';
+import type { Halt } from '../guest.js';
+import { type Pipes, readNow, takePipes, writeNow } from './pipes.js';
+import { Watch } from './watch.js';
+
+/**
+ * Runs its arguments and reports their exit code, which Node would learn only in its event loop. Descriptor 3 closes when the
+ * harness ends, however that happens, and the whole group is killed.
+ */
+const SHELL = `(read -r _ <&3; kill -9 0) <&- >&- 2>&- & "$@" 3<&-; printf '\\n{"exited":%d}\\n' $?`;
+
+/** The pause between two looks at the pipes grows from the first to the last. */
+const PAUSE_MS = { first: 0.02, last: 20 } as const;
+const SLEEPER = new Int32Array(new SharedArrayBuffer(4));
+
+/** A line with which a child ends its step. */
+const LAST_LINE = /(?:^|\n)[^\S\n]*\{\s*"(?:idle|wake_us|exited)"\s*:[^\n]*\n\s*$/;
+const LAST_LINE_LENGTH = 300;
+
+/** What a child wrote during one step. */
+export interface Step {
+  readonly stdout: string;
+  readonly stderr: Buffer;
+  /** Present if the step did not end properly. */
+  readonly halt?: Halt;
+}
+
+/** A real process that works only while the simulator waits for it. */
+export class Child {
+  private readonly pipes: Pipes = takePipes();
+  private readonly shell: ChildProcess;
+
+  constructor({ file, args }: Program, env: Readonly<Record<string, string>>) {
+    this.shell = spawn('/bin/sh', ['-c', SHELL, 'sh', file, ...args], {
+      env: { ...process.env, ...env },
+      stdio: [...this.pipes.childs, 'pipe'],
+      detached: true,
+    });
+    // The next step finds the pipes closed, and says so.
+    this.shell.on('error', () => {});
+    for (const descriptor of this.pipes.childs) closeSync(descriptor);
+  }
+
+  /** Writes a line, and waits until the child is idle. */
+  step(line: string): Step {
+    const [stdin, stdout, stderr] = this.pipes.ours;
+    const written = { stdout: [] as Buffer[], stderr: [] as Buffer[], bytes: 0 };
+    const end = (halt?: Halt): Step => ({
+      stdout: Buffer.concat(written.stdout).toString(),
+      stderr: Buffer.concat([...written.stderr, readNow(stderr) ?? Buffer.alloc(0)]),
+      ...(halt && { halt }),
+    });
+    const watch = new Watch(this.shell.pid);
+    let unsent: Buffer = Buffer.from(`${line}\n`);
+    let tail = '';
+    for (let pauseMs: number = PAUSE_MS.first; ; pauseMs = Math.min(PAUSE_MS.last, 1.5 * pauseMs)) {
+      if (unsent.length > 0) unsent = writeNow(stdin, unsent);
+      const output = readNow(stdout);
+      if (output?.length === 0) return end({ kind: 'crashed', reason: 'was killed from outside', stack: [] });
+      if (output) {
+        written.stdout.push(output);
+        tail = `${tail}${output.toString('latin1', Math.max(0, output.length - LAST_LINE_LENGTH))}`.slice(
+          -LAST_LINE_LENGTH,
+        );
+        if (LAST_LINE.test(tail)) return end();
+      }
+      const logged = readNow(stderr);
+      if (logged) written.stderr.push(logged);
+      written.bytes += (output?.length ?? 0) + (logged?.length ?? 0);
+      const halt = watch.overstep(written.bytes);
+      if (halt) return end(halt);
+      if (output || logged?.length) pauseMs = PAUSE_MS.first;
+      else Atomics.wait(SLEEPER, 0, 0, pauseMs);
+    }
+  }
+
+  kill(): void {
+    const { pid, stdio } = this.shell;
+    for (const descriptor of this.pipes.ours) closeSync(descriptor);
+    stdio[3]?.destroy();
+    try {
+      if (pid !== undefined) process.kill(-pid, 'SIGKILL');
+    } catch {
+      // All of its processes have ended.
+    }
+  }
+}

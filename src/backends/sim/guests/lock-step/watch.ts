@@ -1,0 +1,77 @@
+import { readdirSync, readFileSync } from 'node:fs';
+import type { Halt } from '../guest.js';
+
+/**
+ * The limits of one step. A busy machine can delay any process, so only CPU time proves a loop, and only threads that all sleep
+ * prove that no answer will come. `waitMs` is for systems that tell neither.
+ */
+const MOST = {
+  cpuMs: 5000,
+  sleepMs: 10_000,
+  waitMs: 20_000,
+  memoryBytes: 2 * 2 ** 30,
+  outputBytes: 64 * 2 ** 20,
+} as const;
+
+const LOOK_MS = 100;
+
+/** Holds one step to its limits. It looks at the process only if the step is long. */
+export class Watch {
+  private nextLookMs = performance.now() + LOOK_MS;
+  private firstCpuMs: number | undefined;
+  private sleptMs = 0;
+
+  /** @param shell the id of the process whose descendants are the node */
+  constructor(private readonly shell: number | undefined) {}
+
+  overstep(outputBytes: number): Halt | undefined {
+    const crashed = (reason: string): Halt => ({ kind: 'crashed', reason, stack: [] });
+    if (outputBytes > MOST.outputBytes) return crashed(`wrote ${MOST.outputBytes / 2 ** 20} MiB without becoming idle`);
+    const nowMs = performance.now();
+    if (nowMs < this.nextLookMs) return undefined;
+    this.nextLookMs = nowMs + LOOK_MS;
+    const { cpuMs, memoryBytes, threads, asleep } = usageBelow(this.shell);
+    this.firstCpuMs ??= cpuMs;
+    if (cpuMs - this.firstCpuMs > MOST.cpuMs)
+      return crashed(`computed for ${MOST.cpuMs / 1000} s without becoming idle`);
+    if (memoryBytes > MOST.memoryBytes) return crashed(`outgrew its ${MOST.memoryBytes / 2 ** 30} GiB of memory`);
+    // Runtimes have threads that wake now and then, so the sleep is summed up.
+    if (asleep === threads) this.sleptMs += LOOK_MS;
+    const mostMs = threads > 0 ? MOST.sleepMs : MOST.waitMs;
+    if (this.sleptMs < mostMs) return undefined;
+    return {
+      kind: 'unsupported',
+      what: `has waited for ${mostMs / 1000} s of real time, and has not said that it is idle`,
+      wayOut:
+        'With --lock-step, answer each input with the line {"idle":true}, and flush stdout (src/backends/sim/guests/lock-step/README.md). ' +
+        'A plain node for Maelstrom runs without --lock-step.',
+    };
+  }
+}
+
+/** What the descendants of a process use. Only Linux tells; elsewhere it is nothing. */
+function usageBelow(pid: number | string | undefined, usage = { cpuMs: 0, memoryBytes: 0, threads: 0, asleep: 0 }) {
+  try {
+    for (const child of readFileSync(`/proc/${pid}/task/${pid}/children`, 'utf8').split(' ').filter(Boolean)) {
+      const fields = statusOf(`/proc/${child}`).map(Number);
+      // Its own time, and that of its children that have ended.
+      usage.cpuMs += 10 * fields.slice(11, 15).reduce((sum, ticks) => sum + ticks);
+      usage.memoryBytes += 4096 * (fields[21] ?? 0);
+      for (const thread of readdirSync(`/proc/${child}/task`)) {
+        usage.threads++;
+        if (!/^[RD]$/.test(statusOf(`/proc/${child}/task/${thread}`)[0] ?? '')) usage.asleep++;
+      }
+      usageBelow(child, usage);
+    }
+  } catch {
+    // The process has just ended, or there is no /proc.
+  }
+  return usage;
+}
+
+/** The fields after the name: see proc_pid_stat(5). */
+function statusOf(folder: string): string[] {
+  return readFileSync(`${folder}/stat`, 'utf8')
+    .replace(/^.*\) /s, '')
+    .split(' ');
+}

@@ -1,0 +1,142 @@
+import { constants } from 'node:os';
+import { getHeapStatistics } from 'node:v8';
+import { Random } from '../../../../../core/kernel/random.js';
+import type { Micros } from '../../../../../core/kernel/units.js';
+import type { Halt } from '../../guest.js';
+import type { Calls, Event } from '../calls.js';
+import { outgrew, SPINS } from '../limits.js';
+import { type Channel, SIDE } from '../threads/channel.js';
+import { type Answer, MOST_BYTES, type Start, type Wish } from '../threads/messages.js';
+import { framesOf } from './stacks.js';
+
+const READINGS_PER_CALL = 20;
+
+/** A look at the memory costs as much as a short turn. */
+const WAITS_PER_LOOK = 8;
+
+/** Unwinds the code of a process that has ended. If the guest catches it, its next call throws it again. */
+const OVER = Symbol('the process has ended');
+
+/** A call has failed. The module that made it turns this into Node's error. */
+export class Failed {
+  constructor(readonly code: string) {}
+}
+
+export function errnoOf(code: string): number {
+  return -((constants.errno as Record<string, number>)[code] ?? 3008);
+}
+
+/** The machine, as the worker of one process reaches it. */
+export class System {
+  readonly start: Start;
+  readonly random: Random;
+  readonly startedUs: Micros;
+  /** The working directory. */
+  folder: string;
+  isOver = false;
+  private shownUs: Micros = 0;
+  private wallAheadUs: Micros = 0;
+  private readings = 0;
+  private waits = 0;
+  /** In this turn. */
+  private calls = 0;
+
+  constructor(
+    private readonly channel: Channel,
+    first: Answer,
+  ) {
+    this.start = this.accept(first) as Start;
+    this.random = new Random(this.start.seed);
+    this.startedUs = this.shownUs;
+    this.folder = this.start.folder;
+  }
+
+  /** A reading takes a microsecond, which the machine is told with the next request. */
+  nowUs(): Micros {
+    this.readings++;
+    this.count(1 / READINGS_PER_CALL);
+    return ++this.shownUs;
+  }
+
+  wallUs(): Micros {
+    return this.nowUs() + this.wallAheadUs;
+  }
+
+  /** @throws Failed */
+  call<Name extends keyof Calls>(name: Name, ...args: Parameters<Calls[Name]>): ReturnType<Calls[Name]> {
+    this.add({ kind: 'call', name, args });
+    return this.exchange() as ReturnType<Calls[Name]>;
+  }
+
+  /** A call that cannot fail. It travels with the next one. */
+  post<Name extends 'output' | 'want' | 'end' | 'close'>(name: Name, ...args: Parameters<Calls[Name]>): void {
+    if (this.channel.usedBytes > MOST_BYTES) this.exchange();
+    this.add({ kind: 'call', name, args });
+  }
+
+  output(to: 'stdout' | 'stderr', bytes: Uint8Array): void {
+    for (let at = 0; at < bytes.length; at += MOST_BYTES) this.post('output', to, bytes.subarray(at, at + MOST_BYTES));
+  }
+
+  /** Blocks until something has happened, or until that time. */
+  wait(untilUs: Micros | undefined, onlyInput = false): Event[] {
+    if (this.waits++ % WAITS_PER_LOOK === 0) this.checkMemory();
+    this.add({ kind: 'wait', untilUs, onlyInput });
+    return this.exchange() as Event[];
+  }
+
+  /** Ends the process here, whatever its code catches. */
+  end(halt: Halt): never {
+    if (this.isOver) throw OVER;
+    this.channel.add({ kind: 'end', halt, readings: this.readings });
+    this.exchange();
+    throw OVER;
+  }
+
+  /** @param what continues "n1 …" */
+  refuse(what: string, wayOut = 'Do without it, or try --backend process.'): never {
+    return this.end({ kind: 'unsupported', what, wayOut });
+  }
+
+  private checkMemory(): void {
+    const { limits } = this.start;
+    const { external_memory, used_heap_size } = getHeapStatistics();
+    // A flag of Node may have lifted the limit of the heap.
+    if (Math.max(external_memory, used_heap_size / 4) > limits.memoryMiB * 2 ** 20)
+      this.end({ kind: 'crashed', reason: outgrew(limits), stack: [] });
+  }
+
+  private add(wish: Wish): void {
+    this.count(1);
+    this.calls += this.channel.add({ ...wish, readings: this.readings }) / 1024;
+    this.readings = 0;
+  }
+
+  private count(calls: number): void {
+    if (this.isOver) throw OVER;
+    this.calls += calls;
+    if (this.calls > this.start.limits.calls)
+      this.end({ kind: 'crashed', reason: SPINS, stack: framesOf(new Error()) });
+  }
+
+  private exchange(): unknown {
+    if (this.isOver) throw OVER;
+    this.channel.handTo(SIDE.simulator);
+    this.channel.waitWhile(SIDE.simulator);
+    return this.accept(this.channel.takeAll()[0] as Answer);
+  }
+
+  private accept({ value, errno, nowUs = 0, wallAheadUs, isOver }: Answer): unknown {
+    if (isOver) {
+      this.isOver = true;
+      throw OVER;
+    }
+    this.shownUs = Math.max(this.shownUs, nowUs);
+    if (wallAheadUs !== undefined) {
+      this.wallAheadUs = wallAheadUs;
+      this.calls = 0;
+    }
+    if (errno) throw new Failed(errno);
+    return value;
+  }
+}

@@ -1,0 +1,76 @@
+import { SystemError } from '../../../../core/ports/system-error.js';
+import type { Guest, Halt, Machine } from '../guest.js';
+import { Calls } from './calls.js';
+import type { Code } from './code.js';
+import { type Limits, outgrew, SPINS } from './limits.js';
+import { framesIn } from './node/stacks.js';
+import type { Answer, Request, Start } from './threads/messages.js';
+import { Thread } from './threads/thread.js';
+
+/** A guest in JavaScript, as the simulator's thread sees it. Its code runs on a worker, and blocks in each call. */
+export class ScriptProcess implements Guest {
+  private readonly calls: Calls;
+  private thread: Thread | undefined;
+  private waits: Extract<Request, { kind: 'wait' }> | undefined;
+
+  constructor(
+    private readonly machine: Machine,
+    private readonly code: Code,
+    private readonly limits: Limits,
+  ) {
+    this.calls = new Calls(machine);
+  }
+
+  turn(): Halt {
+    const answer = this.thread ? this.wake() : this.start();
+    const thread = this.thread as Thread;
+    if (answer === undefined) return { kind: 'waits', untilUs: this.waits?.untilUs };
+    const { machine } = this;
+    thread.beginTurn(this.limits.cpuMs);
+    thread.answer({ ...answer, wallAheadUs: machine.wallUs() - machine.nowUs(), nowUs: machine.nowUs() });
+    for (;;) {
+      const { requests, failure, stack } = thread.receive();
+      let last: Answer | Halt | undefined;
+      for (const request of requests) last = this.serve(request);
+      if (failure === 'spun') return { kind: 'crashed', reason: SPINS, stack: [], sampledStack: framesIn(stack) };
+      if (failure) return { kind: 'crashed', reason: outgrew(this.limits), stack: [] };
+      if (last && 'kind' in last) return last;
+      thread.answer({ ...last, nowUs: machine.nowUs() });
+    }
+  }
+
+  dispose(): void {
+    this.thread?.release();
+  }
+
+  private start(): Answer {
+    const { name, args, env, folder, random } = this.machine;
+    this.thread = Thread.take(this.code, this.limits);
+    const value: Start = { name, args, env, folder, seed: random.uint32(), limits: this.limits };
+    return { value };
+  }
+
+  /** Undefined if the turn has nothing for the guest. That spares two changes of thread. */
+  private wake(): Answer | undefined {
+    const { untilUs, onlyInput } = this.waits ?? {};
+    const events = this.calls.poll(onlyInput);
+    const isDue = untilUs !== undefined && untilUs <= this.machine.nowUs();
+    return events.length > 0 || isDue ? { value: events } : undefined;
+  }
+
+  private serve(request: Request): Answer | Halt {
+    for (let reading = 0; reading < request.readings; reading++) this.machine.nowUs();
+    if (request.kind === 'end') return request.halt;
+    if (request.kind === 'wait') {
+      this.waits = request;
+      const events = this.calls.poll(request.onlyInput);
+      return events.length > 0 ? { value: events } : { kind: 'waits', untilUs: request.untilUs };
+    }
+    try {
+      return { value: Reflect.apply(this.calls[request.name], this.calls, request.args) };
+    } catch (error) {
+      if (error instanceof SystemError) return { errno: error.code };
+      throw error;
+    }
+  }
+}

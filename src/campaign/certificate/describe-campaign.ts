@@ -1,0 +1,66 @@
+import { count, grouped } from '../../core/kernel/count.js';
+import { sumCounts } from '../../results/report/campaign/sum-counts.js';
+import type { CampaignRecord } from '../../results/store/campaign-record.js';
+import { caveatsOf } from '../../results/verdict/marks.js';
+import { STATUS_ALONE } from '../../results/verdict/status-alone.js';
+import { byVerdict, countOf, runsIn } from '../../results/verdict/tally.js';
+import type { Certificate } from './schema.js';
+
+/** The parts of a certificate that follow from the campaign's record alone, so that they can be compared with it. */
+export function factsOf(campaign: CampaignRecord) {
+  const { runs, reach, tally } = campaign;
+  // The certificates of records without a tally count only the listed runs.
+  const counted = tally ?? runs.map((run) => countOf(run, 'required'));
+  const { operations, acknowledged, acknowledgedUnderFaults, faults } = sumCounts(runs);
+  const never = reach?.classes.filter(({ times }) => times === 0).map(({ name }) => name) ?? [];
+  return {
+    system: campaign.system,
+    verdict: campaign.verdict,
+    campaign: campaign.id,
+    command: campaign.command,
+    startedAt: campaign.startedAt,
+    totals: { runs: runsIn(counted), ...byVerdict(counted), operations, acknowledged, acknowledgedUnderFaults },
+    tally: tally?.map(({ verdict, role, runs, reason, checker }) => ({ verdict, role, runs, reason, checker })),
+    faults,
+    coverage: reach && { reached: reach.classes.length - never.length, of: reach.classes.length, never },
+    usersPlugins: campaign.usersPlugins,
+    notTested: [...campaign.leftOut, ...(campaign.budget?.leftOut.map((title) => `${title}: no time`) ?? [])],
+  } satisfies Partial<Certificate>;
+}
+
+/** What was found, in words that promise no more than the runs show. */
+export function statementOf(campaign: CampaignRecord): string {
+  const { system, verdict, totals } = factsOf(campaign);
+  const { runs, backends } = campaign;
+  const { operations, confirmed } = sumCounts(runs);
+  const scope = `${count(totals.runs, 'run')} of ${system} on ${backends.join(' and ')}`;
+  const inconclusive = totals.unknown > 0 ? ` (${grouped(totals.unknown)} inconclusive)` : '';
+  const where = runs.length < totals.runs ? ` in the ${count(runs.length, 'listed run')}` : '';
+  const tested = `${scope}${inconclusive}, with ${count(operations, 'operation')} and ${count(confirmed, 'confirmed fault')}${where}`;
+  if (verdict === 'valid') return `No violation in ${tested}.`;
+  if (verdict === 'invalid') return `Violations in ${grouped(totals.invalid)} of ${tested}.`;
+  return `No violation in ${tested}, but this is too little evidence.`;
+}
+
+/** What weakens the verdict: violations that only the nodes' status shows or that did not repeat, warnings, and checks that judged nothing. */
+export function caveatsOfCampaign({ runs }: Pick<CampaignRecord, 'runs'>): string[] {
+  const byStatus = runs.filter(({ headline }) => headline.includes(STATUS_ALONE)).length;
+  const once = runs.filter(({ verdict, reproduced }) => verdict === 'invalid' && reproduced === false).length;
+  return [
+    ...(byStatus > 0 ? [`Violations in ${count(byStatus, 'run')}: ${STATUS_ALONE}`] : []),
+    ...(once > 0 ? [`In ${count(once, 'run')}, the violation did not occur again with the same seed.`] : []),
+    ...caveatsOf(runs).map(({ caveat, checker, share, summary }) =>
+      caveat === 'warning'
+        ? `Warning of ${checker} ${share}. The first: ${summary}`
+        : `Not judged, or only in part: ${checker} ${share}.`,
+    ),
+  ];
+}
+
+/** What the verdict does not say. */
+export const MEANING = {
+  valid:
+    'This holds for these runs with their options, seeds and versions. It is no proof that the system is correct: other runs may find a violation.',
+  invalid: 'At least one run broke what the system promises. The report of the run shows how.',
+  unknown: 'The runs allow no verdict. They neither found a violation nor tested enough to call the system valid.',
+} as const;

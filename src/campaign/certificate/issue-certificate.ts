@@ -1,0 +1,76 @@
+import type { KeyObject } from 'node:crypto';
+import { existsSync } from 'node:fs';
+import { join } from 'node:path';
+import { isCertification } from '../../results/report/campaign/kind.js';
+import { CAMPAIGN_FILES, type CampaignRecord } from '../../results/store/campaign-record.js';
+import { REPORT_FILE, RUN_RECORD_FILE, RunFolder } from '../../results/store/results.js';
+import { CERTIFICATE_PAGES, hashPages } from './certificate-pages.js';
+import { caveatsOfCampaign, factsOf, MEANING, statementOf } from './describe-campaign.js';
+import { filesIn, hashFiles } from './run-files.js';
+import { CERTIFICATE_FILES, type Certificate, type CertificateContent, type CertifiedFolder } from './schema.js';
+import { certificateText, seal } from './seal.js';
+
+/** Whether the campaign gets a certificate when it ends. */
+export function isCertifiable(campaign: CampaignRecord): boolean {
+  return isCertification(campaign) && campaign.shard === undefined;
+}
+
+/**
+ * Writes the certificate of a finished certification into its folder: as JSON, HTML and text. Any other
+ * campaign gets none, and loses one that it had.
+ *
+ * @param results folder that holds the runs
+ * @param privateKey Ed25519 key that signs it; without one, the certificate is not signed
+ */
+export async function issueCertificate(
+  folder: RunFolder,
+  campaign: CampaignRecord,
+  results: string,
+  privateKey?: KeyObject,
+): Promise<Certificate | undefined> {
+  if (!campaign.finished || !isCertifiable(campaign) || campaign.runs.length === 0) {
+    for (const file of Object.values(CERTIFICATE_FILES)) folder.remove(file);
+    return undefined;
+  }
+  const versions = new Map<string, Set<string>>();
+  const runs: Certificate['runs'] = [];
+  for (const { runId, title, seed, verdict, reproduced } of campaign.runs) {
+    const run = new RunFolder(join(results, runId));
+    // The shards of a merged campaign may have been kept without the folders of their runs.
+    const record = existsSync(run.file(RUN_RECORD_FILE)) ? await run.readRecord() : undefined;
+    for (const [fact, value] of Object.entries(record?.facts ?? {})) {
+      if (fact !== 'notTested' && fact !== 'notUsed') versions.set(fact, (versions.get(fact) ?? new Set()).add(value));
+    }
+    const hashes = await hashRun(run.path);
+    runs.push({ id: runId, title, seed, verdict, reproduced, events: record?.streamHash, ...hashes });
+  }
+  const { system, verdict, ...facts } = factsOf(campaign);
+  const replaced: CertifiedFolder[] = [];
+  for (const { runId } of campaign.replaced ?? [])
+    replaced.push({ id: runId, ...(await hashRun(join(results, runId))) });
+  const caveats = caveatsOfCampaign(campaign);
+  const content: CertificateContent = {
+    format: 1,
+    system,
+    verdict,
+    statement: statementOf(campaign),
+    meaning: MEANING[verdict],
+    ...(caveats.length > 0 && { caveats }),
+    ...facts,
+    versions: Object.fromEntries([...versions].map(([fact, values]) => [fact, [...values]])),
+    runs,
+    ...(replaced.length > 0 && { replaced }),
+    files: await hashFiles(folder.path, Object.values(CAMPAIGN_FILES)),
+  };
+  const certificate = seal({ ...content, pages: hashPages(seal(content, privateKey)) }, privateKey);
+  folder.write(CERTIFICATE_FILES.json, certificateText(certificate));
+  for (const [name, render] of Object.entries(CERTIFICATE_PAGES)) folder.write(name, render(certificate));
+  return certificate;
+}
+
+/** Leaves out the files that a killed harness left half written. */
+async function hashRun(folder: string): Promise<Omit<CertifiedFolder, 'id'>> {
+  const paths = filesIn(folder).filter((path) => !path.endsWith('.tmp'));
+  const { [REPORT_FILE]: report, ...files } = await hashFiles(folder, paths);
+  return { files, report };
+}

@@ -1,0 +1,123 @@
+import { count, grouped } from '../../core/kernel/count.js';
+import { describeUnknownRuns, effectOf, unknownRows } from '../../results/report/campaign/unknown-runs.js';
+import { html, type Markup } from '../../results/report/page/markup.js';
+import { renderPage } from '../../results/report/page/shell.js';
+import { VERDICT_WORDS, verdictBadge, verdictSign } from '../../results/report/page/verdict-badge.js';
+import { readableTime } from '../../results/report/page/verdict-banner.js';
+import { describePlugins } from '../../results/store/users-plugins.js';
+import { fingerprint, parsePublicLine } from './keys.js';
+import type { Certificate } from './schema.js';
+
+/** The certificate for a mail or a terminal. */
+export function renderCertificateText(certificate: Certificate): string {
+  const { caveats = [], faults, notTested, runs } = certificate;
+  const rows = rowsOf(certificate);
+  const width = Math.max(...rows.map(([name]) => name.length));
+  return [
+    `CERTIFICATE: ${VERDICT_WORDS[certificate.verdict].toUpperCase()}`,
+    '',
+    certificate.statement,
+    certificate.meaning,
+    ...caveats,
+    '',
+    ...rows.map(([name, value]) => `${name.padEnd(width)}  ${value}`),
+    '',
+    'Faults',
+    ...faults.map((fault) => `  ${describeFault(fault)}`),
+    ...(notTested.length > 0 ? ['', 'Not tested', ...notTested.map((reason) => `  ${reason}`)] : []),
+    '',
+    runsHeading(certificate),
+    ...runs.map(({ verdict, title, seed }) => `  ${verdict.padEnd(7)}  ${title}, seed ${seed}`),
+    '',
+    howToVerify(certificate),
+    '',
+  ].join('\n');
+}
+
+/** The certificate as one page without a script. */
+export function renderCertificateHtml(certificate: Certificate): string {
+  const word = VERDICT_WORDS[certificate.verdict];
+  const { caveats = [], faults, notTested, runs } = certificate;
+  return renderPage({
+    title: `Certificate: ${certificate.system}, ${word.toLowerCase()}`,
+    body: html`<header class="verdict ${certificate.verdict}"><div class="column">
+<p class="eyebrow"><span><b>Assay</b> certificate</span><time datetime="${certificate.startedAt}">${readableTime(certificate.startedAt)}</time></p>
+<h1>${verdictSign(certificate.verdict)}<span>${word}</span></h1>
+<p class="lead">${certificate.statement}</p><p>${certificate.meaning}</p>${caveats.map((caveat) => html`<p>${caveat}</p>`)}
+</div></header>
+<main class="column">
+<section id="facts"><h2>What was tested</h2>${table(['Fact', 'Value'], rowsOf(certificate))}</section>
+<section id="faults"><h2>Faults</h2>${table(
+      ['Kind', 'Injected', 'Confirmed', 'Acknowledged operations'],
+      faults.map(({ kind, injected, confirmed, acknowledged }) => [
+        kind,
+        grouped(injected),
+        grouped(confirmed),
+        grouped(acknowledged),
+      ]),
+    )}</section>
+${notTested.length === 0 ? undefined : html`<section id="left-out"><h2>Not tested</h2><ul>${notTested.map((reason) => html`<li>${reason}</li>`)}</ul></section>`}
+<section id="runs"><h2>${runsHeading(certificate)}</h2><table class="stack"><thead><tr><th scope="col">Verdict</th><th scope="col">Run</th><th scope="col" class="number">Seed</th></tr></thead><tbody>${runs.map(
+      (run) =>
+        html`<tr><td class="nowrap">${verdictBadge(run.verdict)}</td><th scope="row">${run.title}</th><td class="number" data-label="seed">${run.seed}</td></tr>`,
+    )}</tbody></table></section>
+</main>
+<footer class="column">${howToVerify(certificate)}</footer>`,
+  });
+}
+
+/** The pages of a certificate without `pages` are verified by their words, so these must stay as they were. */
+function howToVerify({ pages }: Certificate): string {
+  return pages === undefined
+    ? 'This page can be changed by anyone. Only certificate.json can be checked: npx assay verify certificate.json'
+    : 'To check this page and the results, run your own installation of Assay: assay verify certificate.json';
+}
+
+/** The fingerprint of the key that signed the certificate, or "nobody". */
+export function signerOf({ signature }: Certificate): string {
+  return signature ? fingerprint(parsePublicLine(signature.publicKey)) : 'nobody';
+}
+
+type Row = [name: string, value: string];
+
+function rowsOf(certificate: Certificate): Row[] {
+  const { totals, tally, coverage, versions, usersPlugins } = certificate;
+  const verdicts = `${grouped(totals.valid)} valid, ${grouped(totals.invalid)} invalid, ${grouped(totals.unknown)} unknown`;
+  const never = coverage?.never.length ? `; never: ${coverage.never.join(', ')}` : '';
+  const rows: [name: string, value: string | undefined][] = [
+    ['Campaign', certificate.campaign],
+    ['Started', certificate.startedAt],
+    ['Runs', verdicts],
+    ...unknownRows(tally ?? []).map((row): Row => ['Unknown', `${describeUnknownRuns(row)}: ${effectOf(row)}`]),
+    [
+      'Operations',
+      `${grouped(totals.operations)}, of which ${grouped(totals.acknowledged)} were acknowledged, ${grouped(totals.acknowledgedUnderFaults)} under faults`,
+    ],
+    [
+      'Coverage',
+      coverage && `${grouped(coverage.reached)} of ${grouped(coverage.of)} actions, outcomes and states${never}`,
+    ],
+    ['Plugins', usersPlugins && describePlugins(usersPlugins)],
+    ...Object.entries(versions).map(([fact, values]): Row => [fact, values.join('; ')]),
+    ['Repeat', certificate.command],
+    ['Digest', certificate.digest],
+    ['Signed by', signerOf(certificate)],
+  ];
+  return rows.filter((row): row is Row => row[1] !== undefined);
+}
+
+/** "Runs", or what else the list of runs is if it does not have all of them. */
+function runsHeading({ runs, totals }: Certificate): string {
+  return runs.length < totals.runs ? 'Listed runs, without repeated ones and varied ones that found nothing' : 'Runs';
+}
+
+function describeFault({ kind, injected, confirmed, acknowledged }: Certificate['faults'][number]): string {
+  return `${kind}: ${grouped(confirmed)} of ${grouped(injected)} confirmed, ${count(acknowledged, 'acknowledged operation')}`;
+}
+
+function table(heads: readonly string[], rows: readonly (readonly string[])[]): Markup {
+  return html`<table class="stack"><thead><tr>${heads.map((head) => html`<th scope="col">${head}</th>`)}</tr></thead><tbody>${rows.map(
+    ([first, ...others]) =>
+      html`<tr><th scope="row">${first}</th>${others.map((value, index) => html`<td data-label="${heads[index + 1]}">${value}</td>`)}</tr>`,
+  )}</tbody></table>`;
+}

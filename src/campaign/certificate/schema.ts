@@ -1,0 +1,121 @@
+import { z } from 'zod';
+import { REASONS } from '../../results/store/campaign-record.js';
+import { usersPluginsSchema } from '../../results/store/users-plugins.js';
+
+/** The files of a certificate, in the campaign's folder. */
+export const CERTIFICATE_FILES = {
+  json: 'certificate.json',
+  html: 'certificate.html',
+  text: 'certificate.txt',
+} as const;
+
+const sha256Schema = z.string().regex(/^[0-9a-f]{64}$/);
+const verdictSchema = z.enum(['valid', 'invalid', 'unknown']);
+const countSchema = z.number().int().nonnegative();
+const filesSchema = z.record(z.string(), sha256Schema);
+
+const runFolderSchema = z.object({
+  id: z.string().describe("Name of the run's folder, next to the campaign's."),
+  files: filesSchema.describe('SHA-256 of each file but the report.'),
+  report: sha256Schema
+    .optional()
+    .describe('SHA-256 of the report. `assay report` may replace it by another of the same run.'),
+});
+
+/** `results/certificate.schema.json` is generated from this schema with `npm run docs`. */
+export const certificateSchema = z
+  .object({
+    format: z.literal(1).describe('Version of this format.'),
+    system: z.string(),
+    verdict: verdictSchema,
+    statement: z.string().describe('What was found, in how many runs and operations.'),
+    meaning: z.string().describe('What this verdict does not say.'),
+    caveats: z
+      .array(z.string())
+      .optional()
+      .describe(
+        "What weakens the verdict: violations that only the nodes' status shows or that did not repeat, warnings, and checks that judged nothing.",
+      ),
+    campaign: z.string().describe("Name of the campaign's folder."),
+    command: z.string().describe('The command that repeats the campaign, with all options and the seed.'),
+    startedAt: z.string().describe('Time of the start, in ISO 8601.'),
+    versions: z
+      .record(z.string(), z.array(z.string()))
+      .describe('Versions of Assay, Node and the machine; in Docker also of the engine and the image.'),
+    totals: z.object({
+      runs: countSchema.describe(
+        'Every run that was made: those in `runs`, those in `replaced`, and short varied runs that left no folder. Without `tally`, only those in `runs`.',
+      ),
+      valid: countSchema.describe('Of these, the valid ones.'),
+      invalid: countSchema.describe('Those with a violation.'),
+      unknown: countSchema.describe('The inconclusive ones. A valid campaign may have some: `tally` says why.'),
+      operations: countSchema.describe('Operations of the runs in `runs`, whatever their outcome.'),
+      acknowledged: countSchema.describe('Of these, the ones that succeeded.'),
+      acknowledgedUnderFaults: countSchema.describe('Those that succeeded while a fault was in force.'),
+    }),
+    tally: z
+      .array(
+        z.object({
+          verdict: verdictSchema,
+          role: z
+            .enum(['required', 'drawn', 'replaced'])
+            .describe(
+              '`required`: the campaign is valid only if these runs are. `drawn`: a random sample, whose runs may be unknown unless the harness failed. `replaced`: each was repeated.',
+            ),
+          runs: countSchema,
+          reason: z.enum(REASONS).optional().describe('Why the runs are unknown.'),
+          checker: z.string().optional().describe('The checker that said so.'),
+        }),
+      )
+      .optional()
+      .describe('Every run that was made, by verdict and reason. Absent in certificates of older versions.'),
+    faults: z
+      .array(z.object({ kind: z.string(), injected: countSchema, confirmed: countSchema, acknowledged: countSchema }))
+      .describe(
+        'For each kind, in the runs in `runs`: how many were injected, how many had a measured effect, and operations under them.',
+      ),
+    coverage: z
+      .object({ reached: countSchema, of: countSchema, never: z.array(z.string()) })
+      .optional()
+      .describe("Actions, outcomes and states in the nodes' traces. Absent for a system without traces."),
+    usersPlugins: usersPluginsSchema.describe(
+      "The systems, workloads and nemeses that took part and are not Assay's own.",
+    ),
+    notTested: z.array(z.string()),
+    runs: z
+      .array(
+        runFolderSchema.extend({
+          title: z.string(),
+          seed: countSchema,
+          verdict: verdictSchema,
+          reproduced: z
+            .boolean()
+            .optional()
+            .describe('Whether the violation occurred again with the same seed. Absent if that was not tried.'),
+          events: sha256Schema
+            .optional()
+            .describe('SHA-256 of all events of a simulated run, which a replay gives again.'),
+        }),
+      )
+      .describe('The runs that have folders, but those that were repeated.'),
+    replaced: z.array(runFolderSchema).optional().describe('Inconclusive runs that were repeated.'),
+    files: filesSchema.describe("SHA-256 of the campaign's own files."),
+    pages: filesSchema
+      .optional()
+      .describe('SHA-256 of the pages that show this certificate, with 64 zeros in place of the digest.'),
+    digest: sha256Schema.describe('SHA-256 of this document without `digest` and `signature`.'),
+    signature: z
+      .object({
+        publicKey: z.string().regex(/^ssh-ed25519 [A-Za-z0-9+/]{68}$/),
+        value: z.string().regex(/^[0-9a-f]{128}$/),
+      })
+      .optional()
+      .describe('Ed25519 signature of the text `assay certificate ` followed by the digest.'),
+  })
+  .describe('What a campaign of Assay tested and found.');
+
+export type Certificate = z.infer<typeof certificateSchema>;
+export type CertifiedRun = Certificate['runs'][number];
+export type CertifiedFolder = z.infer<typeof runFolderSchema>;
+/** A certificate before it is sealed. */
+export type CertificateContent = Omit<Certificate, 'digest' | 'signature'>;

@@ -1,0 +1,82 @@
+import { type KeyObject, sign, verify } from 'node:crypto';
+import { AssayError, messageOf } from '../../core/kernel/errors.js';
+import { parseRecord } from '../../results/store/parse-record.js';
+import { parsePublicLine, publicLine } from './keys.js';
+import { sha256 } from './run-files.js';
+import { type Certificate, type CertificateContent, certificateSchema } from './schema.js';
+
+/** Adds the digest and, with a key, the signature. */
+export function seal(content: CertificateContent, privateKey?: KeyObject): Certificate {
+  const digest = digestOf(content);
+  if (privateKey === undefined) return { ...content, digest };
+  const value = sign(null, signedText(digest), privateKey).toString('hex');
+  return { ...content, digest, signature: { publicKey: publicLine(privateKey), value } };
+}
+
+/** The text of `certificate.json`. Only this text is accepted: the same values in another form are a change. */
+export function certificateText(certificate: Certificate): string {
+  return `${JSON.stringify(certificate, null, 2)}\n`;
+}
+
+export interface OpenedSeal {
+  readonly certificate: Certificate;
+  /** What is wrong with the certificate itself, each in a sentence. */
+  readonly changes: readonly string[];
+  /** The key that signed the certificate. Undefined if it is not signed, or not by this key. */
+  readonly signer: KeyObject | undefined;
+}
+
+/**
+ * Reads a certificate and checks that none of its bytes was changed.
+ *
+ * @throws AssayError `bad-file` if it cannot be read as a certificate at all
+ */
+export function openSeal(file: string, bytes: Buffer): OpenedSeal {
+  const document = parse(file, bytes);
+  const { digest, signature, ...content } = document;
+  const changes: string[] = [];
+  const intact = digestOf(content) === digest;
+  if (!intact) {
+    changes.push('The certificate was changed after it was written: its contents do not have its digest.');
+  } else if (!bytes.equals(Buffer.from(certificateText(document)))) {
+    changes.push('The text of the certificate was changed, although its values are the same.');
+  }
+  const signer = signature && keyOf(signature.publicKey);
+  const signed = signature && signer && verify(null, signedText(digest), signer, Buffer.from(signature.value, 'hex'));
+  if (signature && !signed) changes.push('The signature does not belong to this certificate and the key in it.');
+  return { certificate: document, changes, signer: signed ? signer : undefined };
+}
+
+function parse(file: string, bytes: Buffer): Certificate {
+  try {
+    const document: unknown = parseRecord(bytes.toString('utf8'));
+    certificateSchema.parse(document);
+    // Throws if the indented text would be longer than a string can be.
+    certificateText(document as Certificate);
+    // Not the parsed copy, which lacks unknown fields: they must be in the digest.
+    return document as Certificate;
+  } catch (error) {
+    throw new AssayError(
+      'bad-file',
+      `${file} is not a certificate, or was changed so that it is none: ${messageOf(error)}`,
+      'Get the certificate from its issuer again.',
+      { cause: error },
+    );
+  }
+}
+
+function keyOf(line: string): KeyObject | undefined {
+  try {
+    return parsePublicLine(line);
+  } catch {
+    return undefined;
+  }
+}
+
+function digestOf(content: CertificateContent): string {
+  return sha256(JSON.stringify(content, null, 2));
+}
+
+function signedText(digest: string): Buffer {
+  return Buffer.from(`assay certificate ${digest}`);
+}

@@ -1,0 +1,99 @@
+import type { KeyObject } from 'node:crypto';
+import { existsSync, readFileSync, statSync } from 'node:fs';
+import { dirname, resolve } from 'node:path';
+import type { Verdict } from '../../core/contracts/checker.js';
+import { AssayError, messageOf } from '../../core/kernel/errors.js';
+import { fingerprint } from './keys.js';
+import { Remarks } from './remarks.js';
+import type { Certificate } from './schema.js';
+import { openSeal } from './seal.js';
+import { checkFiles, checkPages } from './verify-files.js';
+import { checkVerdicts, type JudgingOptions } from './verify-verdicts.js';
+
+export interface VerifyOptions extends JudgingOptions {
+  /** The key that must have signed the certificate. */
+  readonly publicKey?: KeyObject | undefined;
+  /** What to check besides the certificate itself. Default: `histories`. */
+  readonly depth?: VerifyDepth;
+}
+
+/**
+ * `seal`: only the certificate and its pages; `files`: also the hashes of the stored results; `histories`: also judges them
+ * again; `replay`: also repeats the simulated runs, which restores deleted traces.
+ */
+export type VerifyDepth = 'seal' | 'files' | 'histories' | 'replay';
+
+export interface Verification extends Remarks {
+  /** `invalid`: something was changed. `unknown`: something could not be checked. `valid`: all is as certified. */
+  readonly intact: Verdict;
+  readonly certificate: Certificate;
+  /** Ids of the runs that were not judged again, because the catalogue lacks one of their plugins. */
+  readonly withoutPlugins: readonly string[];
+}
+
+/**
+ * Checks a certificate, the results that it describes, and the verdicts on them. It runs no code but that of the catalogue.
+ *
+ * @param file `certificate.json` in the campaign's folder, next to the folders of the runs
+ * @throws AssayError if the file cannot be read as a certificate
+ */
+export async function verifyCertificate(file: string, options: VerifyOptions): Promise<Verification> {
+  const { certificate, changes: ofSeal, signer } = openSeal(file, readBytes(file));
+  const { depth = 'histories' } = options;
+  const folder = dirname(resolve(file));
+  const remarks = new Remarks();
+  remarks.changes.push(...ofSeal);
+  checkSigner(certificate, signer, options.publicKey, remarks);
+  checkPages(certificate, folder, remarks);
+  const whole = depth === 'seal' ? [] : await checkFiles(certificate, folder, remarks);
+  const withoutPlugins =
+    depth === 'files'
+      ? []
+      : await checkVerdicts(whole, dirname(folder), { ...options, repeats: depth === 'replay' }, remarks);
+  const intact = remarks.changes.length > 0 ? 'invalid' : remarks.unchecked.length > 0 ? 'unknown' : 'valid';
+  return { intact, certificate, ...remarks, withoutPlugins };
+}
+
+/** Enough for 50,000 runs. */
+const MAX_MEGABYTES = 64;
+
+function readBytes(file: string): Buffer {
+  try {
+    if (statSync(file).size <= MAX_MEGABYTES * 1e6) return readFileSync(file);
+  } catch (error) {
+    throw new AssayError(
+      'not-found',
+      existsSync(file) ? `cannot read ${file}: ${messageOf(error)}` : `there is no ${file}`,
+      'Every finished certification has a certificate.json; `assay certify --resume` finishes one that was stopped.',
+      { cause: error },
+    );
+  }
+  throw new AssayError(
+    'bad-file',
+    `${file} is not a certificate: it has more than ${MAX_MEGABYTES} MB`,
+    'Get the certificate from its issuer again.',
+  );
+}
+
+function checkSigner(
+  certificate: Certificate,
+  signer: KeyObject | undefined,
+  expected: KeyObject | undefined,
+  { changes, leftOut, proved }: Remarks,
+): void {
+  if (expected !== undefined) {
+    if (certificate.signature === undefined) {
+      changes.push(`The certificate is not signed, but ${fingerprint(expected)} should have signed it.`);
+    } else if (signer && !signer.equals(expected)) {
+      changes.push(`${fingerprint(signer)} signed the certificate, not the expected ${fingerprint(expected)}.`);
+    } else if (signer) {
+      proved.push(`The owner of the key ${fingerprint(signer)} signed exactly this certificate.`);
+    }
+  } else if (signer) {
+    leftOut.push(
+      `The certificate is signed by ${fingerprint(signer)}, the key that it names itself. With --public-key, Assay checks that it is the key of the person you trust.`,
+    );
+  } else if (certificate.signature === undefined) {
+    leftOut.push('The certificate is not signed, so anyone can have made or changed it together with the results.');
+  }
+}

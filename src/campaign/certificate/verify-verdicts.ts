@@ -1,0 +1,156 @@
+import { join } from 'node:path';
+import { count, enumerated, grouped } from '../../core/kernel/count.js';
+import { AssayError } from '../../core/kernel/errors.js';
+import { HISTORY_FILE, RunFolder, TRACE_FILE } from '../../results/store/results.js';
+import type { RunRecord } from '../../results/store/run-record.js';
+import type { UsersPlugin } from '../../results/store/users-plugins.js';
+import { type Catalogue, traitsOf } from '../../run/catalogue/catalogue.js';
+import { catalogueForRun, storedOptions, usersPluginsOf } from '../../run/catalogue/namesakes.js';
+import { executeRun } from '../../run/execute-run.js';
+import { optionsToRepeat } from '../../run/record/relocated.js';
+import { checkFile } from '../../run/recordings/check-history.js';
+import type { Remarks } from './remarks.js';
+import type { CertifiedRun } from './schema.js';
+
+export interface JudgingOptions {
+  /** The plugins that may run. A run that needs another one is not judged again. */
+  readonly catalogue: Catalogue;
+  readonly signal: AbortSignal;
+  readonly budgetMs: number;
+  readonly onProgress?: (text: string) => void;
+}
+
+/**
+ * Judges the stored histories of these runs again, and with `repeats` also repeats the simulated ones.
+ *
+ * @returns the ids of the runs that were not judged again for lack of a plugin
+ */
+export async function checkVerdicts(
+  runs: readonly CertifiedRun[],
+  results: string,
+  options: JudgingOptions & { readonly repeats: boolean },
+  remarks: Remarks,
+): Promise<string[]> {
+  const { catalogue, signal, onProgress, repeats } = options;
+  const same = { judged: 0, repeated: 0 };
+  let repeated = 0;
+  const withoutPlugins: CertifiedRun[] = [];
+  const lacking = new Set<string>();
+  let withoutTrace = 0;
+  let inconclusive = 0;
+  for (const [index, run] of runs.entries()) {
+    signal.throwIfAborted();
+    onProgress?.(`judging ${index + 1} of ${runs.length}: ${run.title}`);
+    const folder = new RunFolder(join(results, run.id));
+    try {
+      const record = await folder.readRecord();
+      if (record.verdict !== run.verdict) {
+        remarks.changes.push(`${run.id} is ${record.verdict}, but the certificate has ${run.verdict}.`);
+        continue;
+      }
+      // A record that names another backend must not make the verifier start containers.
+      const isWished = repeats && traitsOf(record.options.backend, catalogue).replayable;
+      const isRepeated = isWished && run.events !== undefined;
+      if (isWished && !isRepeated) {
+        remarks.leftOut.push(
+          `${run.id} was not repeated: the certificate does not promise that its seed gives the same events.`,
+        );
+      }
+      const absent = absentPlugins(record, catalogue, isRepeated);
+      if (absent.length > 0) {
+        withoutPlugins.push(run);
+        for (const plugin of absent) lacking.add(plugin);
+        continue;
+      }
+      if (lacksTrace(run, record) && !isRepeated) withoutTrace++;
+      // An unknown verdict has reasons that the history does not show, such as a failure of the harness.
+      if (run.verdict === 'unknown') inconclusive++;
+      else if (await hasSameVerdict(run, record, folder, options, remarks)) same.judged++;
+      if (!isRepeated) continue;
+      repeated++;
+      if (await hasSameEvents(run, record, options, remarks)) same.repeated++;
+    } catch (error) {
+      if (!(error instanceof AssayError) || signal.aborted) throw error;
+      remarks.unchecked.push(`${run.id} cannot be judged again: ${error.message}.`);
+    }
+  }
+
+  if (same.judged > 0) {
+    remarks.proved.push(`${count(same.judged, 'history', 'histories')} judged again, with the same verdicts.`);
+  }
+  if (same.repeated > 0) {
+    remarks.proved.push(
+      `${grouped(same.repeated)} of ${count(repeated, 'simulated run')} repeated, with the same events and verdicts.`,
+    );
+  }
+  // Whoever asks for a replay must not take its absence for a pass.
+  if (lacking.size > 0) (repeats ? remarks.unchecked : remarks.leftOut).push(notJudged(withoutPlugins, [...lacking]));
+  if (inconclusive > 0) {
+    remarks.leftOut.push(
+      `${count(inconclusive, 'history was', 'histories were')} not judged again, because the verdict was unknown.`,
+    );
+  }
+  if (withoutTrace > 0) {
+    remarks.leftOut.push(
+      `The nodes' traces of ${count(withoutTrace, 'run')} were not stored, so the nodes' steps were not judged again. With --depth replay, Assay repeats these runs and compares all events.`,
+    );
+  }
+  return withoutPlugins.map(({ id }) => id);
+}
+
+/** "the system tiny-store": the user's plugins that a run needs and the catalogue lacks. */
+function absentPlugins(record: RunRecord, catalogue: Catalogue, isRepeated: boolean): string[] {
+  const named = ({ kind, name }: UsersPlugin) => `the ${kind} ${name}`;
+  const present = usersPluginsOf(catalogue).map(named);
+  // Only a repetition needs the nemeses.
+  const needed = (storedOptions(record).usersPlugins ?? []).filter(({ kind }) => isRepeated || kind !== 'nemesis');
+  return needed.map(named).filter((plugin) => !present.includes(plugin));
+}
+
+/** The most runs that a sentence names. */
+const MAX_TITLES = 3;
+
+function notJudged(runs: readonly CertifiedRun[], plugins: readonly string[]): string {
+  const titles = runs.slice(0, MAX_TITLES).map(({ title }) => title);
+  const more = runs.length > MAX_TITLES ? `; ${grouped(runs.length - MAX_TITLES)} more, which --json lists` : '';
+  return (
+    `${count(runs.length, 'history was', 'histories were')} not judged again (${titles.join('; ')}${more}). ` +
+    `That takes the code of ${enumerated(plugins)}, and no plugin runs unless you name its file with --plugins.`
+  );
+}
+
+function lacksTrace({ files }: CertifiedRun, { counts }: RunRecord): boolean {
+  return counts.traceEvents > 0 && !Object.keys(files).some((name) => name.startsWith(TRACE_FILE));
+}
+
+async function hasSameVerdict(
+  run: CertifiedRun,
+  record: RunRecord,
+  folder: RunFolder,
+  { catalogue, budgetMs }: JudgingOptions,
+  { changes, unchecked }: Remarks,
+): Promise<boolean> {
+  const history = Object.keys(run.files).find((name) => name.startsWith(HISTORY_FILE)) ?? HISTORY_FILE;
+  const { verdict } = await checkFile(folder.file(history), { catalogue, budgetMs });
+  if (verdict === run.verdict) return true;
+  if (verdict === 'unknown' || (lacksTrace(run, record) && verdict === 'valid')) {
+    unchecked.push(`${run.id} was ${run.verdict}. Judged again, its history gives no verdict.`);
+  } else changes.push(`${run.id} was certified as ${run.verdict}, but its history is ${verdict}.`);
+  return false;
+}
+
+/** If Assay and the plugins are the same, so is every event, and with it the deleted trace. */
+async function hasSameEvents(
+  { id, verdict, events }: CertifiedRun,
+  record: RunRecord,
+  { catalogue: all, signal }: JudgingOptions,
+  { unchecked }: Remarks,
+): Promise<boolean> {
+  const catalogue = await catalogueForRun(record, all);
+  const again = await executeRun(optionsToRepeat(record), { catalogue, signal, hashed: true, onProgress: () => {} });
+  if (again.streamHash === events && again.verdict === verdict) return true;
+  unchecked.push(
+    `${id} gave other events when it was repeated. Either it was changed, this is another version of Assay, Node or a plugin, or a plugin does not take time and chance from its context.`,
+  );
+  return false;
+}

@@ -1,0 +1,90 @@
+import { deleteResult } from '../results/store/clean-results.js';
+import type { ResultsStore } from '../results/store/results.js';
+import type { RunRecord } from '../results/store/run-record.js';
+import { causeAndHarm, type Failure, firstFailureOf, sameFailure } from '../results/verdict/failure.js';
+import { isOnlySlow } from '../results/verdict/slow-service.js';
+import { type Catalogue, traitsOf } from '../run/catalogue/catalogue.js';
+import type { RunEnvironment } from '../run/environment.js';
+import { executeRun } from '../run/execute-run.js';
+import { comparing } from '../run/judge/determinism.js';
+import { performTrial, type TrialEnvironment } from '../run/trial.js';
+import { tryRun } from '../run/try-run.js';
+import { momentsObserver } from './observers/moments.js';
+import type { Observer } from './observers/observer.js';
+import { situationsObserver } from './observers/situations.js';
+import { calibrationObserver, timingObserver } from './observers/timing.js';
+import type { RunRequest } from './run-request.js';
+import { type RunSummary, summaryOfRun } from './run-summary.js';
+
+const OBSERVERS = {
+  situations: situationsObserver,
+  moments: momentsObserver,
+  timing: timingObserver,
+  calibration: calibrationObserver,
+};
+
+export type RequestEnvironment = Pick<RunEnvironment, 'catalogue' | 'signal' | 'onProgress'> &
+  Pick<TrialEnvironment, 'isAmongServers'> & {
+    readonly store: ResultsStore;
+  };
+
+/**
+ * Performs a run of a campaign on the calling thread. A valid run loses its trace if a replay restores it.
+ *
+ * @throws AssayError as `executeRun` does
+ */
+export async function performRequest(request: RunRequest, given: RequestEnvironment): Promise<RunSummary> {
+  const { title, options, keeps, judgesService = true, observes } = request;
+  const { signal } = given;
+  const catalogue = request.traces === false ? withoutTraceCheckers(given.catalogue) : given.catalogue;
+  const observer: Observer | undefined = observes && OBSERVERS[observes](request, catalogue);
+  const { conclude = (record: RunRecord) => ({ record }), ...listeners } = observer ?? {};
+  // The shrunk run of a search tells whether its cluster was stuck.
+  const needsOnlyVerdict = judgesService && keeps !== 'always' && observes !== undefined;
+  const once = { ...given, ...listeners, catalogue, needsOnlyVerdict, dropReplayableTrace: true };
+  const environment = request.twice ? await comparing(options, once) : once;
+  // Faults at exact moments aim at the harm that a broken rule can do.
+  const failuresOf = (record: RunRecord): Failure[] =>
+    observes === 'moments' ? causeAndHarm(record) : [firstFailureOf(record) ?? []].flat();
+  const isExcused = (record: RunRecord): boolean => !judgesService && isOnlySlow(record);
+  const isKept = (record: RunRecord): boolean => {
+    if (keeps === 'never' || isExcused(record)) return false;
+    if (keeps === 'always') return true;
+    if (keeps === 'failed') return record.verdict === 'invalid' || (record.error !== undefined && !signal.aborted);
+    return failuresOf(record).some((seen) => !keeps.unless.some((each) => sameFailure(each, seen)));
+  };
+  const { replayable } = traitsOf(options.backend, catalogue);
+  const isTried = replayable && (keeps !== 'always' || !judgesService);
+  const performOnce = async () => {
+    const record = await (replayable ? executeRun : performTrial)(options, environment);
+    const isStored = keeps !== 'failed' || isKept(record);
+    if (!isStored) deleteResult(given.store, record.id);
+    return { record, isStored };
+  };
+  const { record, isStored } = isTried ? await tryRun(options, { ...environment, keeps: isKept }) : await performOnce();
+  const { runId, ...run } = summaryOfRun(record, title, signal.aborted);
+  const summary = {
+    ...run,
+    options,
+    ...(request.number && { number: request.number }),
+    ...(!judgesService && { judgesService }),
+    failures: failuresOf(record),
+    ...conclude(record),
+  };
+  if (isStored) return { ...summary, runId, record };
+  if (!isExcused(record)) return summary;
+  // A run that ended early has not looked whether its cluster was stuck.
+  const doubt = {
+    reason: record.error ? 'harness' : 'excused',
+    checker: run.failure?.checker,
+    summary: run.headline,
+  } as const;
+  return { ...summary, verdict: 'unknown', failure: undefined, failures: [], doubt };
+}
+
+export function withoutTraceCheckers(catalogue: Catalogue): Catalogue {
+  const systems = [...catalogue.systems].map(
+    ([name, system]) => [name, { ...system, traceCheckers: () => [] }] as const,
+  );
+  return { ...catalogue, systems: new Map(systems) };
+}

@@ -1,0 +1,81 @@
+import { AssayError } from '../../core/kernel/errors.js';
+import type { Micros } from '../../core/kernel/units.js';
+import { recordedFile } from '../../core/reading/recorded-file.js';
+import { readEvents } from '../../results/store/event-reader.js';
+import { HISTORY_FILE, type RunFolder } from '../../results/store/results.js';
+import type { RunOptions, RunRecord } from '../../results/store/run-record.js';
+import type { ScheduledRun } from '../../results/store/schedule-file.js';
+import { type Failure, failureOf, findingOf, firstFailureOf, sameFailure } from '../../results/verdict/failure.js';
+import { provenAtUs } from '../../results/verdict/findings.js';
+import { STUCK } from '../../results/verdict/slow-service.js';
+import { optionsToRepeat, relocated } from '../../run/record/relocated.js';
+import { performTrial, type TrialEnvironment } from '../../run/trial.js';
+import { ScheduleRecorder } from './schedule-recorder.js';
+
+/** A run that showed a failure. */
+export interface FailingRun<Options extends RunOptions = RunOptions> {
+  readonly options: Options;
+  readonly record: RunRecord;
+  readonly failure: Failure;
+  /** Whether the run broke no other rule before. */
+  readonly isFirst: boolean;
+  /** The same run with a schedule in the place of its nemeses. */
+  readonly scheduled: ScheduledRun;
+  /** When the violation was complete, from the start of the load. Negative before the load; Infinity if it has no time. */
+  readonly atUs: Micros;
+  /** Number of operations until then. */
+  readonly operations: number;
+}
+
+export interface AttemptEnvironment extends TrialEnvironment {
+  /** Called with each run that was stored, whatever it shows. */
+  readonly onStored?: (record: RunRecord) => void;
+}
+
+/** Performs a run. Undefined unless it ends and shows the failure, and also if it is impossible, as with too few nodes. */
+export async function attempt<Options extends RunOptions>(
+  options: Options,
+  failure: Failure,
+  environment: AttemptEnvironment,
+): Promise<FailingRun<Options> | undefined> {
+  const recorder = new ScheduleRecorder();
+  const needsOnlyVerdict = environment.store === undefined && failure.rule !== STUCK;
+  const record = await performTrial(options, { ...environment, needsOnlyVerdict, onEvent: recorder.observe }).catch(
+    (error) => {
+      if (error instanceof AssayError && error.code !== 'no-space') return undefined;
+      throw error;
+    },
+  );
+  if (record === undefined) return undefined;
+  if (environment.store) environment.onStored?.(record);
+  const run = failingRun(options, record, failure, recorder);
+  return !record.error && (run.isFirst || findingOf(record.checks, failure)) ? run : undefined;
+}
+
+/**
+ * A stored run that showed the failure.
+ *
+ * @throws AssayError if its files are unreadable
+ */
+export async function readFailingRun(folder: RunFolder, failure: Failure): Promise<FailingRun> {
+  const record = await folder.readRecord();
+  const recorder = new ScheduleRecorder();
+  for await (const event of readEvents(recordedFile(folder.file(HISTORY_FILE)))) recorder.observe(event);
+  return failingRun(relocated(optionsToRepeat(record), record), record, failureOf(failure), recorder);
+}
+
+function failingRun<Options extends RunOptions>(
+  options: Options,
+  record: RunRecord,
+  failure: Failure,
+  recorder: ScheduleRecorder,
+): FailingRun<Options> {
+  const finding = findingOf(record.checks, failure);
+  const atUs = finding ? provenAtUs(finding.anomaly) - recorder.startUs : Number.POSITIVE_INFINITY;
+  return {
+    ...{ options, record, failure, atUs },
+    isFirst: sameFailure(failure, firstFailureOf(record)),
+    scheduled: recorder.scheduled(options, failure, record.facts.programHash),
+    operations: recorder.operationsUntil(atUs),
+  };
+}

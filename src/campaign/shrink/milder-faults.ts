@@ -1,0 +1,49 @@
+import type { Fault, Link } from '../../core/ports/faults.js';
+
+/** A shorter delay no longer differs from the simulator's usual ones. */
+const SHORTEST_MS = 10;
+
+/** The same fault on fewer nodes or links, with half its delay, or with less damage. A cut keeps its links, because it is told by its sides. */
+export function milderThan(fault: Fault): Fault[] {
+  return [...narrower(fault), ...shorter(fault), ...lessDamaging(fault)];
+}
+
+/** A number that each milder fault lowers. It is small, so that fewer faults count for more than milder ones. */
+export function strengthOf(fault: Fault): number {
+  const reach = 'nodes' in fault ? fault.nodes.length : fault.links.length;
+  const damage = fault.kind === 'power' ? (fault.damage?.length ?? 0) : 0;
+  return (Math.log2(1 + reach) + damage + Math.log2(1 + delayMsOf(fault))) / 20;
+}
+
+function narrower(fault: Fault): Fault[] {
+  if ('links' in fault) {
+    if (fault.kind === 'cut') return [];
+    const parts = [...linksBy('from', fault.links), ...linksBy('to', fault.links)];
+    return parts.filter(({ length }) => length < fault.links.length).map((links) => ({ ...fault, links }));
+  }
+  // Which nodes are members, and which versions they run, decides whether a correct cluster tolerates the later faults.
+  if (fault.nodes.length === 1 || fault.kind === 'remove-member' || fault.kind === 'upgrade') return [];
+  return fault.nodes.map((_, at) => ({ ...fault, nodes: fault.nodes.toSpliced(at, 1) }) as Fault);
+}
+
+function linksBy(end: keyof Link, links: readonly Link[]): Link[][] {
+  return [...new Set(links.map((link) => link[end]))].map((node) => links.filter((link) => link[end] === node));
+}
+
+function shorter(fault: Fault): Fault[] {
+  const halfMs = Math.floor(delayMsOf(fault) / 2);
+  if (halfMs < SHORTEST_MS) return [];
+  if (fault.kind === 'delay') return [{ ...fault, meanMs: halfMs, jitterMs: Math.floor(fault.jitterMs / 2) }];
+  return 'byMs' in fault ? [{ ...fault, byMs: halfMs }] : [];
+}
+
+function lessDamaging(fault: Fault): Fault[] {
+  if (fault.kind !== 'power' || !fault.damage?.length) return [];
+  const { damage, ...plain } = fault;
+  return [plain, ...(damage.length > 1 ? damage.map((_, at) => ({ ...plain, damage: damage.toSpliced(at, 1) })) : [])];
+}
+
+function delayMsOf(fault: Fault): number {
+  if (fault.kind === 'delay') return fault.meanMs;
+  return 'byMs' in fault && fault.kind !== 'clock-jump' ? fault.byMs : 0;
+}

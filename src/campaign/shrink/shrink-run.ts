@@ -1,0 +1,146 @@
+import { nodeTraitsOf } from '../../core/contracts/node-traits.js';
+import { mostlyWaits } from '../../core/contracts/traits.js';
+import type { RunOptions } from '../../results/store/run-record.js';
+import type { ScheduledRun } from '../../results/store/schedule-file.js';
+import { type Catalogue, find, hasGuests, traitsOf } from '../../run/catalogue/catalogue.js';
+import { divergenceOf } from '../../run/judge/determinism.js';
+import { whyNotRunnable } from '../../run/plan/unsupported-faults.js';
+import { attempt, type FailingRun } from './attempt.js';
+import { type ShrinkEnvironment, type Simplification, type Stage, shrink } from './shrinker.js';
+import * as options from './simpler-options.js';
+import * as schedules from './simpler-schedules.js';
+
+export const SHRINK_BUDGET_MS = { simulated: 30_000, real: 30 * 60_000, waiting: 10 * 60_000 } as const;
+
+/** Time in which real nodes elect their first leader. */
+const LEAD_IN_MS = 5000;
+
+const OPTIONS: Stage<RunOptions> = {
+  // Those first that save most time in all later runs.
+  ways: [
+    ...[options.earlierEnd, options.fewerNemeses, options.halved('timeLimitMs', 250), options.fewerNodes],
+    ...[options.fewerOptions('workloadOptions'), options.fewerOptions('systemOptions')],
+    ...[options.halved('concurrency', 1), options.halved('rate', 5), options.oneRound],
+  ],
+  tries: { given: 1, simpler: 3 },
+  idlePasses: 1,
+  budgetMs: SHRINK_BUDGET_MS.simulated,
+  mostRuns: 200,
+};
+
+const SIMULATED_SCHEDULE: Stage<ScheduledRun> = {
+  ways: [
+    ...[schedules.earlierEnd(1), schedules.fewerNemeses, schedules.lessTime, schedules.fewerFaults],
+    ...[schedules.fewerNodes, schedules.fewerOperations],
+    ...[options.fewerOptions<ScheduledRun>('systemOptions'), schedules.milderFaults],
+  ],
+  tries: { given: 50, simpler: 1 },
+  idlePasses: 12,
+  budgetMs: SHRINK_BUDGET_MS.simulated,
+  // A story of fewer nodes shows no majority.
+  leastNodes: 3,
+};
+
+const FEWER_FAULTS = [schedules.earlierEnd(3000), schedules.fewerNemeses, schedules.fewerFaults];
+
+const LESS_TIME_AND_LOAD: readonly Simplification<ScheduledRun>[] = [
+  schedules.laterStart(LEAD_IN_MS),
+  schedules.shorterFaults(500),
+  options.halved('rate', 10),
+  options.halved('concurrency', 3),
+];
+
+const REAL_SCHEDULE: Stage<ScheduledRun> = {
+  ways: [...FEWER_FAULTS, ...LESS_TIME_AND_LOAD],
+  tries: { given: 3, simpler: 1 },
+  idlePasses: 2,
+  budgetMs: SHRINK_BUDGET_MS.real,
+};
+
+const WAITING_SCHEDULE: Stage<ScheduledRun> = {
+  ways: [...FEWER_FAULTS, schedules.fewerNodes, ...LESS_TIME_AND_LOAD],
+  tries: { given: 16, simpler: 2 },
+  idlePasses: 2,
+  budgetMs: SHRINK_BUDGET_MS.waiting,
+  leastNodes: 3,
+};
+
+/** For a failure that needs faults at moments which only its nemeses find, such as right after a message. */
+const WAITING_OPTIONS: Stage<RunOptions> = {
+  ...WAITING_SCHEDULE,
+  ways: [options.fewerNemeses, options.halved('timeLimitMs', 2 * LEAD_IN_MS), options.fewerNodes],
+  tries: { given: 16, simpler: 8 },
+  idlePasses: 1,
+};
+
+/** Shrinking relies on a seed to repeat a run. If it does not for these guests, says how two runs differ. */
+export async function whyNotShrinkable(found: FailingRun, environment: ShrinkEnvironment): Promise<string | undefined> {
+  const divergence =
+    hasGuests(found.options, environment.catalogue) && (await divergenceOf(found.options, environment));
+  return divergence ? `${divergence} So the run was not shrunk, and a replay may not show its violation.` : undefined;
+}
+
+/** A run with simpler options and the same failure. Undefined if there is none, and unless a seed repeats the run's nemeses. */
+export async function shrinkOptions(
+  found: FailingRun,
+  environment: ShrinkEnvironment,
+): Promise<FailingRun | undefined> {
+  if (found.options.schedule || !isReplayable(found, environment)) return undefined;
+  const simplest = await shrink([found.options], found.failure, OPTIONS, environment);
+  return simplest?.options === found.options ? undefined : simplest;
+}
+
+/**
+ * A small schedule with the same failure, whose record has the story. It is shrunk in the simulator if the system runs there and
+ * the failure shows there, otherwise on the run's own backend. Undefined if not even the run's schedule shows the failure again.
+ * Runs that mostly wait then get simpler nemeses instead.
+ */
+export async function shrinkSchedule(
+  found: FailingRun,
+  environment: ShrinkEnvironment,
+): Promise<FailingRun | undefined> {
+  const { failure, scheduled } = found;
+  const backend = await simulatorFor(scheduled, environment.catalogue);
+  if (backend !== undefined) {
+    const exact = { ...scheduled, backend };
+    const simulated = await shrink([exact, withAllOperations(exact)], failure, SIMULATED_SCHEDULE, environment);
+    if (simulated || backend === scheduled.backend) return simulated;
+  }
+  const real = [withAllOperations(scheduled)] as const;
+  if (!mostlyWaits(traitsOf(scheduled.backend, environment.catalogue)))
+    return await shrink(real, failure, REAL_SCHEDULE, environment);
+  const untilMs = performance.now() + (environment.budgetMs ?? WAITING_SCHEDULE.budgetMs);
+  const smallest = await shrink(real, failure, WAITING_SCHEDULE, environment);
+  const budgetMs = untilMs - performance.now();
+  if (smallest || found.options.schedule || budgetMs <= 0) return smallest;
+  return await shrink([found.options], failure, WAITING_OPTIONS, { ...environment, budgetMs });
+}
+
+/** The run in the store, also after Ctrl-C, so that the work is not lost. Undefined if it shows nothing when it is replayed. */
+export async function stored(
+  run: FailingRun | undefined,
+  environment: ShrinkEnvironment,
+): Promise<FailingRun | undefined> {
+  if (run === undefined || !isReplayable(run, environment)) return run;
+  return await attempt(run.options, run.failure, { ...environment, signal: new AbortController().signal });
+}
+
+function isReplayable(run: FailingRun, { catalogue }: ShrinkEnvironment): boolean {
+  return traitsOf(run.options.backend, catalogue).replayable;
+}
+
+/** A backend that can run the system and replay its runs: the run's own, or else any. */
+async function simulatorFor(run: RunOptions, catalogue: Catalogue): Promise<string | undefined> {
+  const system = find('system', run.system, catalogue.systems);
+  // A program may behave differently in the simulator, or not run there.
+  const others = nodeTraitsOf(system).program ? [] : catalogue.backends.keys();
+  for (const name of [run.backend, ...others]) {
+    if (!traitsOf(name, catalogue).replayable) continue;
+    if (whyNotRunnable(await find('backend', name, catalogue.backends).abilities(system)) === undefined) return name;
+  }
+  return undefined;
+}
+
+function withAllOperations({ schedule: { operations: _, ...schedule }, ...others }: ScheduledRun): ScheduledRun {
+  return { ...others, schedule };
+}

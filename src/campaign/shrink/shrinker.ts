@@ -1,0 +1,129 @@
+import type { RunOptions } from '../../results/store/run-record.js';
+import type { Failure } from '../../results/verdict/failure.js';
+import { find, traitsOf } from '../../run/catalogue/catalogue.js';
+import type { FailingRun } from './attempt.js';
+import { attemptAll, type SideBySideEnvironment, widthOf } from './side-by-side.js';
+import { sizeOf } from './size.js';
+
+/** What no simplification may take away. */
+interface Limits {
+  /** Options of the system that the user chose. They stay; the others may get their defaults. */
+  readonly keptOptions: readonly string[];
+  readonly leastNodes: number;
+}
+
+/** One way to make a run simpler. */
+export interface Simplification<Options extends RunOptions> {
+  /** "fewer faults" */
+  readonly name: string;
+  /** Simpler runs to try, the boldest first. */
+  candidates(failing: Pick<FailingRun<Options>, 'options' | 'atUs'>, limits: Limits): Options[];
+}
+
+/** What is simplified, and with how much patience. */
+export interface Stage<Options extends RunOptions> {
+  readonly ways: readonly Simplification<Options>[];
+  /** How often a run is tried before the next one: the given one, and each simpler one. */
+  readonly tries: { readonly given: number; readonly simpler: number };
+  /** Number of passes through all ways, in a row and without a success, after which it ends. */
+  readonly idlePasses: number;
+  /** Real time after which no further run begins. There is always time for the first. */
+  readonly budgetMs: number;
+  /** The same as a number of runs, which gives the same result on every machine. */
+  readonly mostRuns?: number;
+  /** Smallest cluster to try, unless the system needs more. */
+  readonly leastNodes?: number;
+}
+
+/** Its limits replace those of each stage. Only runs that cannot be replayed go to its store. */
+export interface ShrinkEnvironment extends SideBySideEnvironment, Pick<Limits, 'keptOptions'> {
+  readonly budgetMs?: number | undefined;
+  readonly mostRuns?: number;
+  readonly leastNodes?: number | undefined;
+  /** Called with what came of the given run's tries. */
+  readonly onRepeated?: (tries: { failed: number; runs: number }) => void;
+  /** Called after each success, with the number of runs since the one before. */
+  readonly onStep?: (step: { name: string; runs: number; options: RunOptions }) => void;
+}
+
+/**
+ * Makes a run simpler as long as it shows a failure. Any change also shifts the timeouts and delays after it, so a run that shows
+ * nothing is tried again with another seed, or with another timing if it has a schedule.
+ *
+ * @param given it starts from the first of these that shows the failure. Undefined if none does
+ */
+export async function shrink<Options extends RunOptions>(
+  given: readonly [Options, ...Options[]],
+  failure: Failure,
+  stage: Stage<Options>,
+  environment: ShrinkEnvironment,
+): Promise<FailingRun<Options> | undefined> {
+  const { catalogue, signal, keptOptions, hasTime, onStep } = environment;
+  const [{ backend, system }] = given;
+  const { replayable, virtualTime } = traitsOf(backend, catalogue);
+  const { leastNodes: needed = 1 } = find('system', system, catalogue.systems);
+  const limits = { keptOptions, leastNodes: Math.max(needed, environment.leastNodes ?? stage.leastNodes ?? 1) };
+  const untilMs = performance.now() + (environment.budgetMs ?? stage.budgetMs);
+  const mostRuns = Math.min(stage.mostRuns ?? Infinity, environment.mostRuns ?? Infinity);
+  const width = widthOf(backend, environment);
+  /** Number of simpler runs that are tried side by side. */
+  const span = Math.max(1, Math.floor(width / stage.tries.simpler));
+  let runs = 0;
+  let failed = 0;
+  let runsAtSuccess = 0;
+
+  const hasBudget = () => runs < mostRuns && (runs === 0 || performance.now() < untilMs);
+  const mayContinue = () => !signal.aborted && hasBudget() && (virtualTime || hasTime?.() !== false);
+
+  /** Tries the candidates as they are, unless that was done before, and then varied. Of runs side by side, the smallest counts. */
+  async function firstFailing(candidates: readonly Options[], tries: number, wereTried: boolean) {
+    const all = Array.from({ length: tries }, () => candidates).flat();
+    for (let from = 0; from < all.length && mayContinue(); from += width) {
+      const batch = all
+        .slice(from, from + width)
+        .map((each, at) => (wereTried || from + at >= candidates.length ? varied(each, runs + at + 1) : each));
+      const attempts = await attemptAll(batch, failure, { ...environment, hasTime: mayContinue });
+      runs += attempts.runs;
+      failed += attempts.failing.length;
+      const [smallest] = attempts.failing.sort((left, right) => sizeOf(left, replayable) - sizeOf(right, replayable));
+      if (smallest) return smallest;
+    }
+    return undefined;
+  }
+
+  function success(name: string, failing: FailingRun<Options>): FailingRun<Options> {
+    onStep?.({ name, runs: runs - runsAtSuccess, options: failing.options });
+    runsAtSuccess = runs;
+    return failing;
+  }
+
+  const found = await firstFailing(given, stage.tries.given, false);
+  environment.onRepeated?.({ failed, runs });
+  if (found === undefined) return undefined;
+  let best = success(`repeated in ${backend}`, found);
+  for (let idle = 0; idle < stage.idlePasses && mayContinue(); ) {
+    const before = best;
+    for (const way of stage.ways) {
+      let candidates = way.candidates(best, limits);
+      // After a success it stays at the same place in the list: the bolder candidates before it have just failed.
+      for (let place = 0; place < candidates.length; ) {
+        const next = candidates.slice(place, place + span);
+        // Fewer candidates than there is room for get more tries.
+        const tries = Math.max(stage.tries.simpler, Math.floor(width / next.length));
+        const failing = await firstFailing(next, tries, idle > 0);
+        if (failing && sizeOf(failing, replayable) < sizeOf(best, replayable)) {
+          best = success(way.name, failing);
+          candidates = way.candidates(best, limits);
+        } else place += span;
+      }
+    }
+    idle = best === before ? idle + 1 : 0;
+  }
+  return best;
+}
+
+function varied<Options extends RunOptions>(options: Options, number: number): Options {
+  const { schedule, seed } = options;
+  if (schedule) return { ...options, schedule: { ...schedule, timing: number } };
+  return { ...options, seed: (seed + number) % 2 ** 32 };
+}

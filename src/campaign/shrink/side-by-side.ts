@@ -1,0 +1,52 @@
+import { mostlyWaits } from '../../core/contracts/traits.js';
+import type { RunOptions } from '../../results/store/run-record.js';
+import type { Failure } from '../../results/verdict/failure.js';
+import { traitsOf } from '../../run/catalogue/catalogue.js';
+import type { Headroom } from '../../run/machine/headroom.js';
+import { type AttemptEnvironment, attempt, type FailingRun } from './attempt.js';
+
+export interface SideBySideEnvironment extends AttemptEnvironment {
+  /** Admits the runs that mostly wait. Default: they go one at a time. */
+  readonly headroom?: Headroom | undefined;
+  /** Asked before each run in real time. Unlike the signal, it interrupts none. */
+  readonly hasTime?: () => boolean;
+}
+
+/** A failure that depends on real time may show in one run of five. More at a time would delay each other on this thread. */
+export const MOST_AT_ONCE = 8;
+
+/** How many runs are worth trying at once on this backend. */
+export function widthOf(backend: string, { catalogue, headroom }: SideBySideEnvironment): number {
+  return headroom && mostlyWaits(traitsOf(backend, catalogue)) ? Math.min(MOST_AT_ONCE, headroom.most) : 1;
+}
+
+/** What came of several runs. */
+export interface Attempts<Options extends RunOptions> {
+  /** Those that showed the failure. */
+  readonly failing: FailingRun<Options>[];
+  /** Number of those that were performed. */
+  readonly runs: number;
+}
+
+/** Performs the runs as the machine has room for them. Those for which there is no time by then are left out. */
+export async function attemptAll<Options extends RunOptions>(
+  all: readonly Options[],
+  failure: Failure,
+  environment: SideBySideEnvironment,
+): Promise<Attempts<Options>> {
+  const { catalogue, signal, headroom, hasTime } = environment;
+  const failing: FailingRun<Options>[] = [];
+  let runs = 0;
+  const perform = async (options: Options): Promise<void> => {
+    const { replayable, virtualTime } = traitsOf(options.backend, catalogue);
+    if (signal.aborted || (!virtualTime && hasTime?.() === false)) return;
+    const run = await attempt(options, failure, replayable ? { catalogue, signal } : environment);
+    if (run) failing.push(run);
+    if (run || replayable || !signal.aborted) runs++;
+  };
+  if (headroom && all.every(({ backend }) => mostlyWaits(traitsOf(backend, catalogue)))) {
+    const ended = await Promise.allSettled(all.map((options) => headroom.perform(() => perform(options))));
+    for (const each of ended) if (each.status === 'rejected') throw each.reason;
+  } else for (const options of all) await perform(options);
+  return { failing, runs };
+}

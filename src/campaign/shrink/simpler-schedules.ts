@@ -1,0 +1,204 @@
+import { type NodeId, runNodes } from '../../core/kernel/ids.js';
+import { type Micros, msFromUs, usFromMs } from '../../core/kernel/units.js';
+import type { FaultKind } from '../../core/ports/faults.js';
+import type { Schedule, ScheduledFault } from '../../results/store/schedule.js';
+import type { ScheduledRun } from '../../results/store/schedule-file.js';
+import { renamedFault } from '../../run/faults/roles.js';
+import { milderThan } from './milder-faults.js';
+import type { Simplification } from './shrinker.js';
+
+/** The most parts into which a list is divided, to leave out one of them. */
+const MOST_PARTS = 32;
+
+/** Shorter pauses between faults are not worth a run. */
+const SHORTEST_GAP_US = 200_000;
+
+/** Whether a correct cluster tolerates these depends on how many of its nodes they hit. */
+const COUNTED: ReadonlySet<FaultKind> = new Set(['byzantine', 'remove-member', 'upgrade']);
+
+/** @param marginMs how much later the violation may come in the next run */
+export function earlierEnd(marginMs: number): Simplification<ScheduledRun> {
+  return {
+    name: 'an earlier end',
+    candidates({ options, atUs }) {
+      const neededMs = Math.max(1, Math.ceil(msFromUs(atUs)) + marginMs);
+      // A system may refuse the shortest run, because it would end within its election timeout.
+      const limitsMs = new Set([neededMs, Math.max(neededMs, Math.round(options.timeLimitMs / 2))]);
+      return [...limitsMs]
+        .filter((ms) => ms < options.timeLimitMs)
+        .map(usFromMs)
+        .map((endUs) => {
+          const faults = options.schedule.faults.filter(({ fromUs }) => fromUs < endUs);
+          return withoutTime(withSchedule(options, { faults }), endUs, Number.POSITIVE_INFINITY);
+        });
+    },
+  };
+}
+
+export const fewerNemeses: Simplification<ScheduledRun> = {
+  name: 'fewer nemeses',
+  candidates({ options }) {
+    const { faults } = options.schedule;
+    const names = [...new Set(faults.map(({ nemesis }) => nemesis))];
+    const lists = names.map((name) => faults.filter(({ nemesis }) => nemesis !== name));
+    return (names.length > 1 ? [[], ...lists] : lists).map((left) => withSchedule(options, { faults: left }));
+  },
+};
+
+export const fewerFaults: Simplification<ScheduledRun> = {
+  name: 'fewer faults',
+  candidates: ({ options }) => shorterLists(options.schedule.faults).map((faults) => withSchedule(options, { faults })),
+};
+
+export const milderFaults: Simplification<ScheduledRun> = {
+  name: 'milder faults',
+  candidates({ options }) {
+    const { faults } = options.schedule;
+    return faults.flatMap((each, at) =>
+      milderThan(each.fault).map((fault) => withSchedule(options, { faults: faults.with(at, { ...each, fault }) })),
+    );
+  },
+};
+
+export const fewerOperations: Simplification<ScheduledRun> = {
+  name: 'fewer operations',
+  candidates({ options }) {
+    const { operations: all = [] } = options.schedule;
+    const sparse = [16, 4, 2].flatMap((nth) => (all.length > 2 * nth ? [all.filter((_, at) => at % nth === 0)] : []));
+    const lists = all.length > 0 ? [[], ...sparse, ...shorterLists(all)] : [];
+    // The rate is that of the operations after the schedule, while the cluster recovers.
+    const slower = options.rate > 10 ? [{ ...options, rate: Math.max(10, Math.round(options.rate / 4)) }] : [];
+    return [...lists.map((operations) => withSchedule(options, { operations })), ...slower];
+  },
+};
+
+/** Leaves out the beginning of the run with its faults, or half of the time between two changes of the faults. */
+export const lessTime: Simplification<ScheduledRun> = {
+  name: 'less time',
+  candidates({ options, atUs }) {
+    const { faults } = options.schedule;
+    const spans = steadySpans(options, atUs);
+    const laterStarts = spans
+      .map(({ toUs }) => toUs - SHORTEST_GAP_US)
+      .filter((startUs) => startUs > SHORTEST_GAP_US)
+      .reverse()
+      .map((startUs) => {
+        const left = faults.filter(({ untilUs }) => untilUs === null || untilUs > startUs);
+        return withoutTime(withSchedule(options, { faults: left }), 0, startUs);
+      });
+    const long = spans.filter((span) => lengthOf(span) >= SHORTEST_GAP_US);
+    return [...laterStarts, ...long.map((span) => withHalfOf(options, span))];
+  },
+};
+
+/** Halves the times in which faults are in force: all at once, then each, the longest first. Faults overlap as before. */
+export function shorterFaults(leastMs: number): Simplification<ScheduledRun> {
+  return {
+    name: 'shorter faults',
+    candidates({ options, atUs }) {
+      const isFaulty = (span: Span) =>
+        options.schedule.faults.some(
+          ({ fromUs, untilUs }) => fromUs <= span.fromUs && (untilUs ?? Infinity) >= span.toUs,
+        );
+      const spans = steadySpans(options, atUs).filter(
+        (span) => isFaulty(span) && lengthOf(span) >= 2 * usFromMs(leastMs),
+      );
+      const all = spans.length > 1 ? [spans.reduceRight(withHalfOf, options)] : [];
+      const longestFirst = spans.toSorted((left, right) => lengthOf(right) - lengthOf(left));
+      return [...all, ...longestFirst.map((span) => withHalfOf(options, span))];
+    },
+  };
+}
+
+/** Leaves out the time without faults at the beginning, but for `leadInMs`. */
+export function laterStart(leadInMs: number): Simplification<ScheduledRun> {
+  return {
+    name: 'a later start',
+    candidates({ options, atUs }) {
+      const firstUs = Math.min(atUs, ...options.schedule.faults.map(({ fromUs }) => fromUs));
+      const leadInUs = usFromMs(leadInMs);
+      return firstUs > 1.5 * leadInUs && Number.isFinite(firstUs) ? [withoutTime(options, leadInUs, firstUs)] : [];
+    },
+  };
+}
+
+/** Leaves out one node or two. The others move up. */
+export const fewerNodes: Simplification<ScheduledRun> = {
+  name: 'fewer nodes',
+  candidates({ options }, { leastNodes }) {
+    const nodes = runNodes(options);
+    if (options.schedule.faults.some(({ fault }) => COUNTED.has(fault.kind))) return [];
+    return [2, 1]
+      .filter((fewer) => nodes.length - fewer >= leastNodes)
+      .flatMap((fewer) => nodes.slice(fewer - 1).map((_, at) => withNodes(options, nodes.toSpliced(at, fewer))))
+      .sort((left, right) => left.nodes - right.nodes);
+  },
+};
+
+function withSchedule(options: ScheduledRun, change: Partial<Schedule>): ScheduledRun {
+  return { ...options, schedule: { ...options.schedule, ...change } };
+}
+
+/** The list without each half, then without each quarter, and so on (Zeller's delta debugging). Later parts go first. */
+function shorterLists<Item>(items: readonly Item[]): Item[][] {
+  const lists: Item[][] = [];
+  for (let parts = 2; parts <= MOST_PARTS && parts < 2 * items.length; parts *= 2) {
+    const size = Math.ceil(items.length / parts);
+    for (let end = items.length; end > 0; end -= size)
+      lists.push(items.filter((_, at) => at >= end || at < end - size));
+  }
+  return lists;
+}
+
+interface Span {
+  readonly fromUs: Micros;
+  readonly toUs: Micros;
+}
+
+function lengthOf({ fromUs, toUs }: Span): Micros {
+  return toUs - fromUs;
+}
+
+/** The times between two changes of the faults, from the start of the load to the violation. */
+function steadySpans({ schedule, timeLimitMs }: ScheduledRun, atUs: Micros): Span[] {
+  const endUs = Math.min(Math.max(0, atUs), usFromMs(timeLimitMs));
+  const changes = schedule.faults.flatMap(({ fromUs, untilUs }) => [fromUs, untilUs ?? endUs]);
+  const times = [...new Set([0, ...changes.filter((us) => us < endUs), endUs])].sort((left, right) => left - right);
+  return times.slice(1).map((toUs, at) => ({ fromUs: times[at] as Micros, toUs }));
+}
+
+/** Cuts the middle out of a span. */
+function withHalfOf(options: ScheduledRun, span: Span): ScheduledRun {
+  const quarterUs = Math.round(lengthOf(span) / 4);
+  return withoutTime(options, span.fromUs + quarterUs, span.fromUs + 3 * quarterUs);
+}
+
+/** Cuts a span of time out of the run, with its operations. Faults that began or ended within it do so at the cut. */
+function withoutTime(options: ScheduledRun, fromUs: Micros, toUs: Micros): ScheduledRun {
+  const moved = (timeUs: Micros) => (timeUs < toUs ? Math.min(timeUs, fromUs) : timeUs - (toUs - fromUs));
+  const { faults, operations } = options.schedule;
+  const left = operations?.filter(({ atUs }) => atUs < fromUs || atUs >= toUs);
+  return withSchedule(
+    { ...options, timeLimitMs: Math.max(1, Math.ceil(msFromUs(moved(usFromMs(options.timeLimitMs))))) },
+    {
+      faults: faults.map((each) => ({
+        ...each,
+        fromUs: moved(each.fromUs),
+        untilUs: each.untilUs && moved(each.untilUs),
+      })),
+      ...(left && { operations: left.map(({ atUs, number }) => ({ atUs: moved(atUs), number })) }),
+    },
+  );
+}
+
+function withNodes(options: ScheduledRun, kept: readonly NodeId[]): ScheduledRun {
+  const names = runNodes({ ...options, nodes: kept.length });
+  const renamed = (node: NodeId) => names.filter((_, index) => kept[index] === node);
+  const faults = options.schedule.faults.flatMap((each): ScheduledFault[] => {
+    const { leader: scheduled, ...others } = each;
+    const fault = renamedFault(each.fault, renamed);
+    const [leader] = scheduled === undefined ? [] : renamed(scheduled);
+    return fault ? [{ ...others, fault, ...(leader !== undefined && { leader }) }] : [];
+  });
+  return withSchedule({ ...options, nodes: kept.length }, { faults });
+}

@@ -1,0 +1,26 @@
+import { msFromUs } from '../../core/kernel/units.js';
+import type { FailingRun } from './attempt.js';
+import { strengthOf } from './milder-faults.js';
+
+/** More than any run can lose. Without a schedule a run cannot say which failure it is about, so that one must come first. */
+const NOT_FIRST = 1e6;
+
+/**
+ * How much a reader must understand. Each simplification lowers one of the terms.
+ *
+ * @param isReplayable otherwise, the story and the operations differ by chance and do not count
+ */
+export function sizeOf({ options, record, operations, isFirst, atUs }: FailingRun, isReplayable: boolean): number {
+  const { schedule, nemeses, nodes, timeLimitMs, concurrency, rate } = options;
+  const chosen = Object.keys(options.systemOptions).length + Object.keys(options.workloadOptions).length;
+  const cluster = 2 * nodes + chosen / 2 + timeLimitMs / 10_000 + Math.log2(concurrency * rate) / 100;
+  if (schedule === undefined) {
+    const endless = nemeses.filter((nemesis) => !('rounds' in nemesis.options));
+    // A violation that moves behind the load makes a long story, which no schedule shortens.
+    const lateMs = Number.isFinite(atUs) ? Math.max(0, msFromUs(atUs) - timeLimitMs) : 0;
+    return cluster + 2 * nemeses.length + endless.length + lateMs / 10_000 + (isFirst ? 0 : NOT_FIRST);
+  }
+  const faults = schedule.faults.reduce((sum, { fault }) => sum + 2 + strengthOf(fault), 0);
+  const told = (record.story?.length ?? 0) + (operations + (schedule.operations?.length ?? 0)) / 20;
+  return cluster + faults + (isReplayable ? told : 0);
+}

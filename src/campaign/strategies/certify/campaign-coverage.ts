@@ -1,0 +1,40 @@
+import type { CampaignReach } from '../../../results/store/campaign-record.js';
+import type { RunRecord } from '../../../results/store/run-record.js';
+
+/**
+ * Which actions, outcomes of guards and cluster states a run reached. Undefined if it has no trace.
+ *
+ * @param runId undefined if the run has no folder
+ * @param isVaried whether its options were drawn. What they make possible is then not required of the campaign.
+ */
+export function reachOf(
+  checks: RunRecord['checks'],
+  runId: string | undefined,
+  isVaried = false,
+): CampaignReach | undefined {
+  const classes = checks
+    .flatMap(({ coverage }) => coverage ?? [])
+    .map(({ rarity, ...reached }) => ({
+      ...reached,
+      ...(rarity !== undefined && !isVaried && { rarity }),
+      runs: reached.times > 0 ? 1 : 0,
+      ...(reached.times > 0 && runId !== undefined && { example: runId }),
+    }));
+  return classes.length > 0 ? { runs: 1, classes } : undefined;
+}
+
+/** What several runs or shards reached together. Undefined if none had a trace. */
+export function sumOfReaches(all: readonly (CampaignReach | undefined)[]): CampaignReach | undefined {
+  const reaches = all.filter((reach) => reach !== undefined);
+  const classes = new Map<string, CampaignReach['classes'][number]>();
+  for (const added of reaches.flatMap((reach) => reach.classes)) {
+    const key = `${added.kind} ${added.name}`;
+    const before = classes.get(key);
+    classes.set(
+      key,
+      before ? { ...added, ...before, times: before.times + added.times, runs: before.runs + added.runs } : added,
+    );
+  }
+  const runs = reaches.reduce((sum, reach) => sum + reach.runs, 0);
+  return runs === 0 ? undefined : { runs, classes: [...classes.values()] };
+}

@@ -1,0 +1,66 @@
+import type { System } from '../../../core/contracts/system.js';
+import { mostlyWaits, traitsByName } from '../../../core/contracts/traits.js';
+import { hash32 } from '../../../core/kernel/hash.js';
+import type { Calibration } from '../../../results/store/calibration.js';
+import type { RunOptions } from '../../../results/store/run-record.js';
+import { withOptions } from '../../../run/record/replay-command.js';
+import type { RunRequest } from '../../run-request.js';
+import type { CertifyOptions } from './options.js';
+import type { PlannedRun } from './run-matrix.js';
+
+/** A run that a campaign will perform. */
+export interface CampaignStep extends RunRequest {
+  /** Index among the runs that differ by their seeds alone. */
+  readonly repetition: number;
+  /** Of a run on servers, whose `options` are those before any calibration: its faults in words, and its options for these figures. */
+  readonly paced?: { readonly label: string; optionsFor(calibration: Calibration): RunOptions };
+}
+
+/** @param label the run's faults, for its title. Default: its nemeses */
+export function stepFor(
+  options: CertifyOptions,
+  system: System,
+  backend: string,
+  run: PlannedRun,
+  label = labelOf(backend, run),
+): CampaignStep {
+  const { workload, repetition } = run;
+  const title = `${workload} × ${label} (${backend}${repetition > 0 ? `, seed ${repetition + 1}` : ''})`;
+  return { title, repetition, options: optionsOf(options, system, backend, run, title), keeps: 'always' };
+}
+
+function optionsOf(
+  options: CertifyOptions,
+  system: System,
+  backend: string,
+  run: PlannedRun,
+  title: string,
+): RunOptions {
+  return {
+    system: options.system,
+    systemOptions: { ...options.systemOptions },
+    backend,
+    nodes: options.nodes ?? system.defaultNodes,
+    workload: run.workload,
+    workloadOptions: { ...options.onlyWorkload?.options },
+    nemeses: [...run.nemeses],
+    timeLimitMs: run.timeLimitMs,
+    recoveryMs: options.recoveryMs,
+    concurrency: options.concurrency,
+    rate: options.rate,
+    operationTimeoutMs: options.operationTimeoutMs,
+    checkBudgetMs: options.checkBudgetMs,
+    // Depends on the campaign's seed and the run's title only, so that a new workload or nemesis changes no other run.
+    seed: hash32(`${title} #${run.repetition}`, options.seed % 0x1_0000_0000),
+  };
+}
+
+function labelOf(backend: string, { nemeses }: PlannedRun): string {
+  const isPlain = mostlyWaits(traitsByName(backend));
+  return nemeses.map(({ name, options }) => (isPlain ? name : withOptions(name, options))).join(' + ') || 'no faults';
+}
+
+/** A stored plan lists each workload with its options. */
+export function workloadNameOf({ workload }: { readonly workload: string }): string {
+  return workload.replace(/:.*/, '');
+}

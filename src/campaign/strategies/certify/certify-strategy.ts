@@ -1,0 +1,153 @@
+import { join } from 'node:path';
+import { hash32 } from '../../../core/kernel/hash.js';
+import { renderBriefHtml } from '../../../results/report/brief-html.js';
+import type { CampaignPlan, CampaignRecord } from '../../../results/store/campaign-record.js';
+import { REPORT_FILE, RunFolder, TRACE_FILE } from '../../../results/store/results.js';
+import { causesOf } from '../../../results/verdict/causes.js';
+import { traitsOf } from '../../../run/catalogue/catalogue.js';
+import { Calibrator, calibrationTitle } from '../../calibration/calibrate.js';
+import { isOfShard } from '../../campaign.js';
+import type { CampaignEnvironment } from '../../environment.js';
+import { titlesMade } from '../../ledgers/listing-ledger.js';
+import { isRepeatedByResume, type RunSummary } from '../../run-summary.js';
+import { oneRun, type Strategy, type Turn } from '../../strategy.js';
+import { reachOf, sumOfReaches } from './campaign-coverage.js';
+import type { CampaignStep } from './campaign-step.js';
+import { CERTIFICATION } from './conclude-campaign.js';
+import { nextForEvidence } from './more-evidence.js';
+import { isVaried, type PlannedCampaign } from './plan-campaign.js';
+import { VARIED_RUNS } from './profiles.js';
+import { MEETINGS, restartsTooSlowly } from './server-runs.js';
+import { chosenIn } from './server-steps.js';
+
+/** Makes the planned runs of a certification, and further ones if these tested too little. */
+export class CertifyStrategy implements Strategy {
+  readonly rules = CERTIFICATION;
+  /** The steps of this shard. */
+  private readonly steps: readonly CampaignStep[];
+  private readonly calibrator: Calibrator;
+  private hasMeasured = false;
+
+  constructor(
+    private readonly record: CampaignRecord,
+    private readonly planned: PlannedCampaign,
+    private readonly environment: Pick<CampaignEnvironment, 'store' | 'budgetMs'>,
+  ) {
+    const { budgetMs } = environment;
+    this.steps = planned.steps.filter((_, index) => isOfShard(index, record.shard));
+    this.calibrator = new Calibrator(record, chosenIn(planned.options, planned.catalogue), planned.catalogue);
+    for (const step of this.steps.filter(({ paced }) => paced?.label === MEETINGS)) this.notePairsLeftOut(step);
+    record.budget = budgetMs === undefined ? undefined : { limitMs: budgetMs, leftOut: [] };
+  }
+
+  isComplete(): boolean {
+    const made = titlesMade(this.record);
+    const isOpen = this.record.runs.some(isRepeatedByResume) || this.steps.some(({ title }) => !made.has(title));
+    return !isOpen && this.forEvidence(true).next().done === true;
+  }
+
+  *turns(): Generator<Turn | 'wait'> {
+    const { record, steps } = this;
+    const made = titlesMade(record);
+    const noTime = record.budget?.leftOut;
+    const varied = steps.filter(isVaried);
+    // Varied runs find most bugs, and soonest. But many of them must not use up the budget before each combination was tried.
+    const first = noTime ? varied.slice(0, VARIED_RUNS.quick) : varied;
+    for (const step of new Set([...first, ...(noTime ? broadFirst(steps, record.seed) : steps)])) {
+      if (made.has(step.title)) continue;
+      if (step.paced) yield* this.calibration(step);
+      if (step.paced && record.calibration === undefined) {
+        // A server that did not start for its calibration would fail every run in the same way.
+        if (!this.hasFailedToMeasure(step)) noTime?.push(step.title);
+        continue;
+      }
+      if (step.paced?.label === MEETINGS) this.notePairsLeftOut(step);
+      yield this.turnOf(this.paced(step), () => noTime?.push(step.title));
+      // Repeats an inconclusive run now: after the last planned run, the budget may be used up.
+      if (noTime) yield* this.forEvidence(false);
+    }
+    yield 'wait';
+    yield* this.forEvidence(!noTime?.length);
+  }
+
+  /** Measures the server before its first run. A resumed campaign keeps its figures. */
+  private *calibration(step: CampaignStep): Generator<Turn | 'wait'> {
+    const { calibrator, planned, record } = this;
+    if (this.hasMeasured || (record.calibration && !this.hasFailedToMeasure(step))) return;
+    this.hasMeasured = true;
+    const { backend } = step.options;
+    const { options } = planned.steps.find((each) => each.options.backend === backend) ?? step;
+    const like = { ...options, seed: hash32(calibrationTitle(backend), options.seed) };
+    yield {
+      propose: (before) => (before ? undefined : calibrator.request(like)),
+      leaveOut: () => {},
+      learn: ([run]) => run && calibrator.learn(run),
+    };
+    yield 'wait';
+  }
+
+  private notePairsLeftOut({ options }: CampaignStep): void {
+    const { record, planned } = this;
+    if (!restartsTooSlowly(planned.options.profile, record.calibration ?? {})) return;
+    const text = `most pairs of faults that both take a node away, on ${options.backend} (restarts are slow; --profile standard has them)`;
+    record.leftOut = [...new Set([text, ...record.leftOut])];
+  }
+
+  private hasFailedToMeasure({ options }: CampaignStep): boolean {
+    return this.record.runs.some((run) => run.title === calibrationTitle(options.backend) && isRepeatedByResume(run));
+  }
+
+  private paced(step: CampaignStep): CampaignStep {
+    return step.paced ? { ...step, options: step.paced.optionsFor(this.record.calibration ?? {}) } : step;
+  }
+
+  /** @param isAllMade whether no planned run is left that could test a kind of fault */
+  private *forEvidence(isAllMade: boolean): Generator<Turn | 'wait'> {
+    const { record, planned } = this;
+    const steps = this.steps.map((step) => this.paced(step));
+    const isUnmeasured = steps.some(({ paced }) => paced) && record.calibration === undefined;
+    const faults: CampaignPlan['faults'] = isAllMade && !record.shard && !isUnmeasured ? planned.faults : [];
+    for (let hasTime = true; hasTime; ) {
+      const step = nextForEvidence(steps, faults, record, planned.catalogue);
+      if (step === undefined) return;
+      yield this.turnOf(step, () => {
+        hasTime = false;
+      });
+      yield 'wait';
+    }
+  }
+
+  private turnOf({ repetition: _, paced: __, ...request }: CampaignStep, leaveOut: () => void): Turn {
+    return { propose: oneRun(() => request), leaveOut, learn: ([run]) => run && this.learn(run, isVaried(request)) };
+  }
+
+  private learn(run: RunSummary, wasVaried: boolean): void {
+    const { record } = this;
+    const { runId, doubt } = run;
+    if (run.record === undefined) return;
+    // A run that will be repeated must not count twice. What a varied run reached was tested only if all its checkers decided.
+    const counts = runId === undefined ? doubt === undefined || doubt.checker === 'evidence' : !isRepeatedByResume(run);
+    if (counts) record.reach = sumOfReaches([record.reach, reachOf(run.record.checks, runId, wasVaried)]);
+    const cause =
+      runId === undefined
+        ? undefined
+        : causesOf(record.runs).find(({ runs }) => runs.some((each) => each.runId === runId));
+    if (runId === undefined || cause === undefined || cause.runs.length === 1) return;
+    if (!traitsOf(run.backend, this.planned.catalogue).replayable || run.reproduced === false) return;
+    // The first run with a cause keeps its trace. Later ones add nothing that a replay could not restore.
+    const folder = new RunFolder(join(this.environment.store.path, runId));
+    folder.remove(TRACE_FILE);
+    // A common bug fails most varied runs. The page of the campaign links to the simplest, which keeps its full report.
+    const isBrief = wasVaried && run.verdict === 'invalid' && cause.shortest.runId !== runId;
+    if (isBrief) folder.write(REPORT_FILE, renderBriefHtml(run.record));
+  }
+}
+
+/**
+ * An order for a campaign that may run out of time: every combination once, mixed, and then further seeds. So even a
+ * small budget tries many workloads, nemeses and backends.
+ */
+function broadFirst(steps: readonly CampaignStep[], seed: number): CampaignStep[] {
+  const place = ({ title }: CampaignStep) => hash32(title, seed % 0x1_0000_0000);
+  return steps.toSorted((left, right) => left.repetition - right.repetition || place(left) - place(right));
+}

@@ -1,0 +1,108 @@
+import { dirname } from 'node:path';
+import { AssayError } from '../../../core/kernel/errors.js';
+import { type CampaignPlan, campaignPlanSchema } from '../../../results/store/campaign-record.js';
+import { cannotResume, openCampaign } from '../../../results/store/open-campaign.js';
+import { ResultsStore } from '../../../results/store/results.js';
+import { catalogueFor } from '../../../run/catalogue/namesakes.js';
+import { withCalibration } from '../../calibration/calibrate.js';
+import { requireJobs, runCampaign } from '../../campaign.js';
+import { type Campaign, createCampaign } from '../../campaign-files.js';
+import type { CampaignEnvironment } from '../../environment.js';
+import { cellOf } from '../../run-summary.js';
+import { CertifyStrategy } from './certify-strategy.js';
+import { usersPluginsIn } from './chosen-plugins.js';
+import type { CertifyOptions } from './options.js';
+import { isVaried, type PlannedCampaign, planCampaign } from './plan-campaign.js';
+
+export type CertifyEnvironment = Omit<CampaignEnvironment, 'runs' | 'shrinks' | 'onFailure'>;
+
+/**
+ * Makes short varied runs, and then the profile's matrix of workloads and nemeses on each backend, and gives one verdict. Each run
+ * of the matrix has a folder of its own; the campaign's folder gets the record as JSON, HTML and JUnit, and the certificate.
+ *
+ * @throws AssayError for unknown names, bad options or an unusable backend, before the first run
+ */
+export async function certify(given: CertifyOptions, environment: CertifyEnvironment): Promise<Campaign> {
+  const { store, shard } = environment;
+  requireJobs(environment);
+  const planned = await planCampaign(given, environment.catalogue);
+  const { options, steps, command, words, usersPlugins, catalogue } = planned;
+  if (shard && shard.of > steps.length) {
+    throw new AssayError(
+      'bad-argument',
+      `the campaign has ${steps.length} runs, too few for ${shard.of} shards`,
+      `Use at most ${steps.length} shards.`,
+    );
+  }
+  const { system, backends, profile, seed } = options;
+  const { folder, record } = createCampaign(store, {
+    ...{
+      system,
+      backends: [...backends],
+      profile,
+      seed,
+      command,
+      plan: planOf(planned),
+      leftOut: [...planned.leftOut],
+    },
+    ...(words && { words }),
+    ...(shard && { shard }),
+    ...(usersPlugins.length > 0 && { usersPlugins: [...usersPlugins] }),
+  });
+  return runCampaign(folder, record, new CertifyStrategy(record, planned, environment), { ...environment, catalogue });
+}
+
+/**
+ * Continues a campaign that was interrupted or that had too little time, with its own options. Runs that the harness did
+ * not complete are repeated, unless they found a violation.
+ *
+ * @param name the campaign's id, the beginning of an id, its folder, or `latest`
+ * @throws AssayError if there is no such campaign, if nothing is left to do, or if the plugins have changed since
+ */
+export async function resumeCampaign(name: string, given: CertifyEnvironment): Promise<Campaign> {
+  requireJobs(given);
+  const { folder, record } = await openCampaign(given.store, name, 'certify');
+  const { plan, command } = record;
+  if (plan === undefined) throw cannotResume(record, 'certify');
+  return folder.whileInUse(async () => {
+    const all = await catalogueFor(folder.id, record.usersPlugins, given.catalogue);
+    // Records of older versions have neither option.
+    const { plugins = usersPluginsIn(plan, all), variedRuns = 0 } = plan.options;
+    const planned = await planCampaign({ ...plan.options, plugins, variedRuns }, all, plan);
+    const now = planOf(planned);
+    if (fixedPartOf(now) !== fixedPartOf(plan)) {
+      throw new AssayError(
+        'unsupported',
+        `${folder.id} cannot continue: Assay or its plugins have changed, and would plan other runs`,
+        `Begin again: ${command}`,
+      );
+    }
+    const isRedrawn = JSON.stringify(now.runs) !== JSON.stringify(plan.runs);
+    const leftOut = [...planned.leftOut, ...(isRedrawn ? [REDRAWN] : [])];
+    const draft = { ...record, leftOut, command: withCalibration(planned.command, record, all) };
+    // The campaign may lie in another results folder than the given one. All its runs belong next to it.
+    const environment = { ...given, catalogue: planned.catalogue, store: new ResultsStore(dirname(folder.path)) };
+    const strategy = new CertifyStrategy(draft, planned, environment);
+    if (strategy.isComplete())
+      throw new AssayError('bad-argument', `${folder.id} is complete`, `Repeat it: ${command}`);
+    return runCampaign(folder, draft, strategy, environment);
+  });
+}
+
+const REDRAWN = 'some varied runs as they were first drawn (this version of Assay draws others in their place)';
+
+/** What must stay the same for a campaign to continue. Its varied runs are a random sample, which each version draws its own way. */
+function fixedPartOf({ runs, faults }: CampaignPlan): string {
+  return JSON.stringify([runs.map((run) => (run.varied ? run.title : run)), faults]);
+}
+
+/** Parsed, so that a plan that is read from a file equals the same plan made anew. */
+function planOf({ options, steps, faults }: PlannedCampaign): CampaignPlan {
+  const runs = steps.map((step) => ({
+    ...cellOf(step.options, step.title),
+    ...(isVaried(step) && { varied: true }),
+    // Each shard measures by itself, and all must have the same plan.
+    ...(step.paced && { nemesis: step.paced.label, calibrated: true }),
+  }));
+  return campaignPlanSchema.parse({ options, runs, faults });
+}

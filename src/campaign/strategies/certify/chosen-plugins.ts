@@ -1,0 +1,113 @@
+import type { Nemesis } from '../../../core/contracts/nemesis.js';
+import type { System } from '../../../core/contracts/system.js';
+import type { Workload } from '../../../core/contracts/workload.js';
+import { didYouMean } from '../../../core/kernel/did-you-mean.js';
+import { AssayError } from '../../../core/kernel/errors.js';
+import type { CampaignPlan } from '../../../results/store/campaign-record.js';
+import {
+  type Catalogue,
+  originOf,
+  requireAllWorkloadsAndNemeses,
+  withPlugins,
+} from '../../../run/catalogue/catalogue.js';
+import { withBuiltIns } from '../../../run/catalogue/namesakes.js';
+import { ownFlagName } from '../../../run/record/replay-command.js';
+
+export interface ChosenPlugins {
+  readonly catalogue: Catalogue;
+  /** The names with which the same plugins join again. */
+  readonly names: string[];
+  /** Whether a campaign without any names would have more. */
+  readonly isNarrowed: boolean;
+  /** The plugins that do not join, with the reasons. */
+  readonly leftOut: string[];
+}
+
+/**
+ * The plugins of a certification: Assay's own, those that a program made, and those of the user's folder.
+ *
+ * @param given if defined, only these of the folder join; `none` stands for no name, and `all` for undefined
+ * @throws AssayError for an unknown name, a named plugin that cannot join, a broken file, or if no workload is left
+ */
+export async function choosePlugins(
+  all: Catalogue,
+  system: System,
+  given: readonly string[] | undefined,
+): Promise<ChosenPlugins> {
+  const flag = `--${ownFlagName('plugins', system)}`;
+  const word = given?.length === 1 ? given[0] : undefined;
+  const named = word === 'all' ? undefined : word === 'none' ? [] : given;
+  if (named === undefined) requireAllWorkloadsAndNemeses(all);
+  const plugins = [...all.workloads.values(), ...all.nemeses.values()];
+  for (const name of named ?? []) requireUsable(name, all, system, flag);
+  const ofFolder = plugins.filter((plugin) => originOf(plugin) === 'folder');
+  const usable = ofFolder.filter((plugin) => obstacleOf(plugin, system) === undefined);
+  const joining = usable.filter(({ name }) => named?.includes(name) ?? true);
+  const others = usable.filter((plugin) => !joining.includes(plugin)).map(({ name }) => name);
+  const joins = (plugin: Workload | Nemesis) => originOf(plugin) !== 'folder' || joining.includes(plugin);
+  const withOwn = await withBuiltIns(all, (kind, name) => {
+    if (kind === 'systems') return true;
+    const plugin = all[kind].get(name);
+    // Without names, a namesake wins also if it cannot join.
+    return plugin !== undefined && (named === undefined || joins(plugin));
+  });
+  const catalogue = withPlugins(withOwn, joins);
+  if (others.length > 0 && [...catalogue.workloads.values()].every((each) => obstacleOf(each, system))) {
+    throw new AssayError(
+      'bad-argument',
+      `${system.name} can run none of Assay's own workloads`,
+      `Name your own: ${flag} ${[...(named ?? []), ...others].join(',')}`,
+    );
+  }
+  const broken = all.broken?.filter(({ kind }) => kind !== 'systems') ?? [];
+  return {
+    catalogue,
+    names: [...(named ?? new Set(joining.map(({ name }) => name)))],
+    isNarrowed: named !== undefined && ofFolder.length + broken.length > joining.length,
+    leftOut: [
+      ...(others.length > 0 ? [`${others.join(', ')} of the working folder (not named in ${flag})`] : []),
+      ...ofFolder.flatMap((plugin) => {
+        const obstacle = obstacleOf(plugin, system);
+        return obstacle === undefined ? [] : [`${plugin.name} of the working folder (it ${obstacle})`];
+      }),
+    ],
+  };
+}
+
+/** Why a campaign of this system cannot use the plugin. */
+function obstacleOf({ needs, options }: Workload | Nemesis, system: System): string | undefined {
+  const missing = typeof needs === 'function' ? [] : needs.filter((f) => !system.offers.includes(f));
+  if (missing.length > 0) return `needs ${missing.join(', ')}, which the client of ${system.name} does not offer`;
+  const issue = options.safeParse({}).error?.issues[0];
+  return issue && `has no usable default for its option "${issue.path.join('.')}"`;
+}
+
+function requireUsable(name: string, all: Catalogue, system: System, flag: string): void {
+  const broken = all.broken?.find(({ kind, names }) => kind !== 'systems' && names.includes(name));
+  if (broken) throw broken.error;
+  const obstacles = [all.workloads.get(name), all.nemeses.get(name)].flatMap((plugin) =>
+    plugin ? [obstacleOf(plugin, system)] : [],
+  );
+  if (obstacles.includes(undefined)) return;
+  if (obstacles.length > 0) {
+    const kind = all.workloads.has(name) ? 'workload' : 'nemesis';
+    throw new AssayError('unsupported', `${kind} ${name} ${obstacles[0]}`, 'Do not name it.');
+  }
+  if (name === 'none' || name === 'all') {
+    throw new AssayError(
+      'bad-argument',
+      `${flag} cannot combine "${name}" with names`,
+      `Leave out "${name}" or the names.`,
+    );
+  }
+  const names = [...all.workloads.keys(), ...all.nemeses.keys()];
+  throw new AssayError('unknown-name', `there is no workload or nemesis "${name}"`, didYouMean(name, names));
+}
+
+/** Names of the plugins from the user's folder that the planned runs use. */
+export function usersPluginsIn({ runs }: CampaignPlan, { workloads, nemeses }: Catalogue): string[] {
+  const used = new Set(runs.flatMap(({ workload, nemesis }) => [workload, ...nemesis.split(/[,:]/)]));
+  return [...workloads, ...nemeses].flatMap(([name, plugin]) =>
+    originOf(plugin) === 'folder' && used.has(name) ? [name] : [],
+  );
+}

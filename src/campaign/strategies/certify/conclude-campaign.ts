@@ -1,0 +1,82 @@
+import { count, grouped } from '../../../core/kernel/count.js';
+import { formatDuration, usFromMs } from '../../../core/kernel/units.js';
+import type {
+  CampaignEvidence,
+  CampaignPlan,
+  CampaignReach,
+  CampaignRecord,
+  CampaignRun,
+} from '../../../results/store/campaign-record.js';
+import { calibrationTitle } from '../../calibration/calibrate.js';
+import { isOfShard } from '../../campaign.js';
+import { titlesMade } from '../../ledgers/listing-ledger.js';
+import { isInterrupted } from '../../run-summary.js';
+import type { Rules } from '../../strategy.js';
+import { sumOfReaches } from './campaign-coverage.js';
+import { describeReplaced } from './more-evidence.js';
+import { tooFewOperationsUnderFaults } from './operations-under-faults.js';
+import { campaignEvidence } from './profile-requirements.js';
+import { describeVariedRuns } from './varied-runs.js';
+
+export const CERTIFICATION: Rules = {
+  /** A certification is finished if every planned run was made or had no time. A shard has no evidence of its own. */
+  conclude(record) {
+    const { plan, shard, runs, varied = [], replaced = [], reach, budget } = record;
+    const made = titlesMade(record, isInterrupted);
+    const own = plan?.runs.filter((_, index) => isOfShard(index, shard)) ?? [];
+    const noTime = new Set(budget?.leftOut);
+    const finished = own.every(({ title }) => made.has(title) || noTime.has(title));
+    const progress = { done: own.filter(({ title }) => made.has(title)).length, of: own.length };
+    if (!finished || shard || !plan?.runs.length) return { finished, progress };
+    const evidence = judgeTogether(plan, runs, reach, budget);
+    const drawn = varied.filter(({ title, options }) => title !== calibrationTitle(options.backend));
+    if (drawn.length > 0) evidence.summary += ` ${describeVariedRuns(drawn)}`;
+    if (replaced.length > 0) evidence.summary += ` ${describeReplaced(replaced)}`;
+    return { finished, progress, evidence };
+  },
+  merge(shards) {
+    const budgets = shards.flatMap(({ budget }) => budget ?? []);
+    const limitMs = Math.max(...budgets.map((budget) => budget.limitMs));
+    return {
+      reach: sumOfReaches(shards.map(({ reach }) => reach)),
+      budget: budgets.length > 0 ? { limitMs, leftOut: budgets.flatMap(({ leftOut }) => leftOut) } : undefined,
+    };
+  },
+};
+
+function judgeTogether(
+  plan: CampaignPlan,
+  runs: readonly CampaignRun[],
+  reach: CampaignReach | undefined,
+  budget: CampaignRecord['budget'],
+): CampaignEvidence {
+  const judged = () => tooFewOperationsUnderFaults(plan.faults, runs) ?? campaignEvidence(plan.options.profile, reach);
+  if (budget === undefined || budget.leftOut.length === 0) return judged();
+  const { limitMs, leftOut } = budget;
+  const share = `The budget of ${formatDuration(usFromMs(limitMs))} left out ${grouped(leftOut.length)} of ${count(plan.runs.length, 'run')}`;
+  const made = new Set(runs.map(({ title }) => title));
+  const tested = new Set([...runs, ...plan.runs.filter(({ title }) => made.has(title))].map(combinationOf));
+  const untested = [...new Set(plan.runs.filter(({ varied }) => !varied).map(combinationOf))].filter(
+    (combination) => !tested.has(combination),
+  );
+  if (untested.length === 0) {
+    const evidence = judged();
+    return {
+      ...evidence,
+      summary: `${evidence.summary} ${share}, which repeat others with more seeds or other options.`,
+    };
+  }
+  const more = untested.length > MAX_NAMES ? ` and ${grouped(untested.length - MAX_NAMES)} more` : '';
+  return {
+    verdict: 'unknown',
+    summary: `Inconclusive. ${share}. Nothing was tested with ${untested.slice(0, MAX_NAMES).join(', ')}${more}.`,
+    wayOut: 'Continue the campaign with a longer --budget, or without one.',
+  };
+}
+
+/** The most combinations that a sentence names. The report lists all. */
+const MAX_NAMES = 3;
+
+function combinationOf({ workload, nemesis, backend }: Pick<CampaignRun, 'workload' | 'nemesis' | 'backend'>): string {
+  return `${workload} × ${nemesis.replaceAll(',', ' + ')} (${backend})`;
+}

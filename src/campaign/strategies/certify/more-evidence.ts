@@ -1,0 +1,88 @@
+import { count } from '../../../core/kernel/count.js';
+import { hash32 } from '../../../core/kernel/hash.js';
+import type { FaultKind } from '../../../core/ports/faults.js';
+import type { Calibration } from '../../../results/store/calibration.js';
+import type { CampaignPlan, CampaignRecord, CampaignRun } from '../../../results/store/campaign-record.js';
+import type { RunOptions } from '../../../results/store/run-record.js';
+import { mayRepeat } from '../../../results/verdict/doubt.js';
+import { doubtOfListed } from '../../../results/verdict/tally.js';
+import { type Catalogue, find, traitsOf } from '../../../run/catalogue/catalogue.js';
+import { kindChoices } from '../../../run/plan/unsupported-faults.js';
+import { withOptions } from '../../../run/record/replay-command.js';
+import { paceOf } from '../../calibration/pace.js';
+import type { CampaignStep } from './campaign-step.js';
+import { hardlyTested } from './operations-under-faults.js';
+import { SERVER_EFFORTS } from './profiles.js';
+import { longRounds, timeForRounds } from './server-runs.js';
+
+/** How often a run is repeated, and how many runs are added for one kind of fault. */
+const MOST_AGAIN = 2;
+
+/**
+ * The next run that a campaign needs because its runs tested too little. That happens by chance: no fault lasts long enough to
+ * depose a leader, faults overlap so that nobody is served, or a busy machine spoils a probe. Undefined if nothing is missing,
+ * or if more runs would not change the verdict.
+ *
+ * @param faults the kinds of faults that must be tested. None while other planned runs, such as another shard's, may test them.
+ */
+export function nextForEvidence(
+  steps: readonly CampaignStep[],
+  faults: CampaignPlan['faults'],
+  { runs, replaced = [], calibration }: Pick<CampaignRecord, 'runs' | 'replaced' | 'calibration'>,
+  catalogue: Catalogue,
+): CampaignStep | undefined {
+  const repetitions = ({ title }: CampaignRun) => replaced.filter((run) => run.title === title).length;
+  const wasUnlucky = (run: CampaignRun) => mayRepeat(doubtOfListed(run), traitsOf(run.backend, catalogue));
+  const open = runs.filter(({ verdict }) => verdict !== 'valid');
+  if (!open.every((run) => wasUnlucky(run) && repetitions(run) < MOST_AGAIN)) return undefined;
+  const extras = (backend: string, kind: FaultKind) =>
+    traitsOf(backend, catalogue).virtualTime ? [] : runsWithOnly(kind, backend, steps, catalogue, calibration);
+  const [first] = open;
+  if (first) {
+    const all = [...steps, ...faults.flatMap(({ backend, kinds }) => kinds.flatMap((kind) => extras(backend, kind)))];
+    const step = all.find(({ title }) => title === first.title);
+    return step && { ...step, alone: true, options: { ...step.options, seed: hash32('again', first.seed) } };
+  }
+  const unused = hardlyTested(faults, runs).map(({ backend, kind }) =>
+    extras(backend, kind).find(({ title }) => runs.every((run) => run.title !== title)),
+  );
+  return unused.includes(undefined) ? undefined : unused[0];
+}
+
+/** "1 inconclusive run was repeated: …" */
+export function describeReplaced(replaced: readonly CampaignRun[]): string {
+  const ids = replaced.map(({ runId }) => runId).join(', ');
+  return `${count(replaced.length, 'inconclusive run')} ${replaced.length === 1 ? 'was' : 'were'} repeated: ${ids}.`;
+}
+
+/** Runs with the one nemesis of the campaign that injects this kind of fault and the fewest others. */
+function runsWithOnly(
+  kind: FaultKind,
+  backend: string,
+  steps: readonly CampaignStep[],
+  catalogue: Catalogue,
+  calibration: Calibration | undefined,
+): CampaignStep[] {
+  const planned = steps.map(({ options }) => options).filter((options) => options.backend === backend);
+  const choices = [...new Set(planned.flatMap(({ nemeses }) => nemeses.map(({ name }) => name)))].flatMap((name) => {
+    const nemesis = find('nemesis', name, catalogue.nemeses);
+    return [{}, ...kindChoices(nemesis).map((choice) => ({ kind: choice }))].map((options) => ({
+      spec: { name, options },
+      kinds: nemesis.needs(nemesis.options.parse(options)),
+    }));
+  });
+  const [best] = choices
+    .filter(({ kinds }) => kinds.includes(kind))
+    .sort((left, right) => left.kinds.length - right.kinds.length);
+  const [like] = planned.toSorted((left, right) => left.rate - right.rate);
+  if (best === undefined || like === undefined) return [];
+  const { tempo } = paceOf(calibration ?? {});
+  const isPaced = steps.some(({ paced, options }) => paced && options.backend === backend);
+  const nemesis = isPaced ? { ...best.spec, options: { ...best.spec.options, ...longRounds(tempo) } } : best.spec;
+  const timeLimitMs = isPaced ? timeForRounds(tempo, SERVER_EFFORTS.quick.timeLimitMs) : like.timeLimitMs;
+  return Array.from({ length: MOST_AGAIN }, (_, repetition) => {
+    const title = `${like.workload} × ${withOptions(best.spec.name, best.spec.options)} (${backend}, added run ${repetition + 1})`;
+    const options: RunOptions = { ...like, nemeses: [nemesis], timeLimitMs, seed: hash32(title, like.seed) };
+    return { title, repetition, options, keeps: 'always', alone: true };
+  });
+}

@@ -1,0 +1,36 @@
+import type { Calibration } from '../../../results/store/calibration.js';
+import type { LoadOption } from '../../../results/store/campaign-record.js';
+import type { ChosenWorkload } from '../../../results/store/strategy-states.js';
+import type { ProfileName } from './profiles.js';
+
+export interface CertifyOptions {
+  readonly system: string;
+  readonly systemOptions: Readonly<Record<string, unknown>>;
+  readonly profile: ProfileName;
+  /** Backends to run on, in this order. Each must be usable on this machine. */
+  readonly backends: readonly string[];
+  readonly seed: number;
+  /** Nodes of each cluster; if undefined, the system's default. */
+  readonly nodes?: number | undefined;
+  /** The workload of all runs. Default: those of the profile that the system can run. */
+  readonly onlyWorkload?: ChosenWorkload | undefined;
+  readonly concurrency: number;
+  readonly rate: number;
+  readonly operationTimeoutMs: number;
+  readonly recoveryMs: number;
+  readonly checkBudgetMs: number;
+  /**
+   * Names of the workloads and nemeses from the user's folder that join; `[]` for none. Default: all. Plugins that a program
+   * made always join.
+   */
+  readonly plugins?: readonly string[] | undefined;
+  /** Number of short runs with drawn options, clients and faults. Default: the profile's. */
+  readonly variedRuns?: number | undefined;
+  /** Which of the values above are mere defaults, so that varied runs draw their own, and runs on servers follow the calibration. Default: none. */
+  readonly drawnLoad?: readonly LoadOption[] | undefined;
+  /** Figures of a server that take the place of measured ones. */
+  readonly calibration?: Calibration | undefined;
+  /** Of runs on servers. Default: they follow from the calibration. */
+  readonly startTimeoutMs?: number | undefined;
+  readonly nodeClients?: number | undefined;
+}

@@ -1,0 +1,129 @@
+import { wordsOf } from '../../../core/contracts/node-words.js';
+import type { System } from '../../../core/contracts/system.js';
+import { runsServers } from '../../../core/contracts/traits.js';
+import { AssayError } from '../../../core/kernel/errors.js';
+import { FAULT_KINDS, type FaultKind } from '../../../core/ports/faults.js';
+import type { CampaignPlan } from '../../../results/store/campaign-record.js';
+import type { UsersPlugin } from '../../../results/store/users-plugins.js';
+import { type Catalogue, find, findWorkload, namesOf, traitsOf } from '../../../run/catalogue/catalogue.js';
+import { usersPluginsAmong } from '../../../run/catalogue/namesakes.js';
+import { asWritten, parseOptions } from '../../../run/catalogue/parse-options.js';
+import { planRun, requireRunnable } from '../../../run/plan/plan-run.js';
+import { byDefault, sparedFaults } from '../../../run/plan/unsupported-faults.js';
+import { validateRunOptions } from '../../../run/plan/validate-run-options.js';
+import type { RunRequest } from '../../run-request.js';
+import { type CampaignStep, stepFor, workloadNameOf } from './campaign-step.js';
+import { certifyCommand } from './certify-command.js';
+import { choosePlugins } from './chosen-plugins.js';
+import type { CertifyOptions } from './options.js';
+import { variedRunsOf, varyingBackend } from './profiles.js';
+import { matrixOf, type PlannedRun } from './run-matrix.js';
+import { forSize } from './server-runs.js';
+import { olderRunsOf, serverSteps, simulatedSteps } from './server-steps.js';
+import { planVariedRuns } from './varied-runs.js';
+
+/** Whether the run's options were drawn. It gets a folder only if it fails. */
+export function isVaried({ keeps }: RunRequest): boolean {
+  return keeps === 'failed';
+}
+
+export interface PlannedCampaign {
+  /** The options as the command line takes them. */
+  readonly options: CertifyOptions;
+  /** The command that repeats the campaign. */
+  readonly command: string;
+  readonly words: System['words'];
+  /** The plugins that the steps use. */
+  readonly catalogue: Catalogue;
+  readonly usersPlugins: readonly UsersPlugin[];
+  readonly steps: readonly CampaignStep[];
+  readonly faults: CampaignPlan['faults'];
+  /** What is not tested, each with the reason. */
+  readonly leftOut: readonly string[];
+}
+
+/**
+ * The runs of a campaign. They depend on the options and the installed plugins alone, so that every shard plans the same.
+ *
+ * @param earlier the plan of a campaign that is resumed. It gains no workload and no varied run, even if a new campaign would have more.
+ * @throws AssayError for unknown names, bad options or an unusable backend
+ */
+export async function planCampaign(
+  given: CertifyOptions,
+  all: Catalogue,
+  earlier?: CampaignPlan,
+): Promise<PlannedCampaign> {
+  const system = find('system', given.system, all.systems);
+  const { variedRuns = variedRunsOf(given) } = given;
+  if (!Number.isInteger(variedRuns) || variedRuns < 0) {
+    throw new AssayError('bad-argument', `variedRuns cannot be ${variedRuns}`, 'Give a whole number, or 0 for none.');
+  }
+  const { catalogue, names: plugins, isNarrowed, leftOut } = await choosePlugins(all, system, given.plugins);
+  const options = { ...given, plugins, variedRuns, systemOptions: asWritten(system.options, given.systemOptions) };
+  const systemOptions = parseOptions(`system ${system.name}`, system.options, options.systemOptions);
+  const chosen = given.onlyWorkload && findWorkload(system, given.onlyWorkload.name, catalogue);
+  const steps: CampaignStep[] = [];
+  const faults: CampaignPlan['faults'] = [];
+  for (const name of options.backends) {
+    const backend = find('backend', name, catalogue.backends);
+    const traits = traitsOf(name, catalogue);
+    const unavailable = await backend.unavailable();
+    if (unavailable) throw new AssayError('no-engine', unavailable.reason, unavailable.wayOut);
+    const abilities = await backend.abilities(system, FAULT_KINDS, systemOptions);
+    requireRunnable(system, backend, abilities);
+    const able = runsServers(traits) ? forSize(abilities, options.nodes ?? system.defaultNodes) : abilities;
+    const wanted = byDefault(able, system, systemOptions);
+    const matrix = matrixOf(options.profile, name, system, wanted, catalogue, chosen);
+    const wasPlanned = ({ options: { workload } }: CampaignStep) =>
+      chosen !== undefined ||
+      (earlier?.runs.some((run) => run.backend === name && workloadNameOf(run) === workload) ?? true);
+    const stepOf = (planned: PlannedRun) => stepFor(options, system, name, planned);
+    const older = runsServers(traits) && earlier ? olderRunsOf(earlier, name) : undefined;
+    const place = { system, abilities: wanted, catalogue, chosen };
+    const own =
+      runsServers(traits) && !older
+        ? serverSteps(options, name, place)
+        : [...(older ?? matrix.runs).map(stepOf), ...simulatedSteps(options, name, place, earlier)];
+    for (const step of own.filter(wasPlanned)) {
+      validateRunOptions(system, systemOptions, step.options, traits);
+      steps.push(step);
+    }
+    const first = steps.find((step) => step.options.backend === name);
+    const varies = first !== undefined && name === varyingBackend(options.backends);
+    // If not even this run is possible, the reason is thrown now, not after all drawings have failed.
+    if (first && (varies || chosen)) await planRun(first.options, catalogue);
+    if (varies) {
+      const varied = await planVariedRuns(options, name, system, catalogue);
+      const titles = earlier && new Set(earlier.runs.map(({ title }) => title));
+      steps.push(...varied.steps.filter(({ title }) => titles?.has(title) ?? true));
+      leftOut.push(...varied.leftOut);
+    }
+    faults.push({
+      backend: name,
+      kinds:
+        earlier?.faults.find((each) => older && each.backend === name)?.kinds ?? kindsIn(own, matrix.kinds, catalogue),
+    });
+    // What a flag would add comes first: the terminal shows only a few.
+    leftOut.unshift(...sparedFaults(able, wanted));
+    leftOut.push(...matrixOf(options.profile, name, system, able, catalogue, chosen).leftOut);
+  }
+  const used = steps.map((step) => namesOf(step.options));
+  const workloads = used.flatMap((names) => names.workloads);
+  const nemeses = used.flatMap((names) => names.nemeses);
+  const usersPlugins = usersPluginsAmong({ systems: [system.name], workloads, nemeses }, catalogue);
+  const named = isNarrowed && plugins.length === 0 ? ['none'] : plugins;
+  const command = certifyCommand({ ...options, plugins: named }, system);
+  return { options, command, words: wordsOf(system, systemOptions), catalogue, usersPlugins, steps, faults, leftOut };
+}
+
+/** Those of the kinds that some step may inject. Evidence is demanded for no other. */
+function kindsIn(steps: readonly CampaignStep[], kinds: readonly FaultKind[], { nemeses }: Catalogue): FaultKind[] {
+  const planned = steps
+    .flatMap(({ options }) => options.nemeses)
+    .flatMap(({ name, options }) => {
+      const nemesis = find('nemesis', name, nemeses);
+      const own = Object.entries(options).filter(([option]) => option in nemesis.options.shape);
+      return nemesis.needs(nemesis.options.parse(Object.fromEntries(own)));
+    });
+  return kinds.filter((kind) => planned.includes(kind));
+}

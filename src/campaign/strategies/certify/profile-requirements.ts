@@ -1,0 +1,68 @@
+import type { Rarity } from '../../../core/contracts/coverage.js';
+import { grouped } from '../../../core/kernel/count.js';
+import type { CampaignEvidence, CampaignReach } from '../../../results/store/campaign-record.js';
+import { PROFILES, type ProfileName } from './profiles.js';
+
+type ReachedInRuns = CampaignReach['classes'][number];
+
+/** The rarest situations that a campaign of the profile must reach; it must reach all the more common ones, too. */
+export const RAREST_REQUIRED: Readonly<Record<ProfileName, Rarity>> = {
+  quick: 'common',
+  standard: 'uncommon',
+  thorough: 'rare',
+};
+
+const RANK: Readonly<Record<Rarity, number>> = { common: 0, uncommon: 1, rare: 2 };
+
+/**
+ * Checks whether the runs of a campaign together reached every situation that the profile requires. If not, the
+ * campaign is `unknown`, even if every run was valid, because a situation that no run reached was not tested. The
+ * summary also names situations that only a longer profile requires, and guards that no traitor reached. They
+ * do not change the verdict.
+ */
+export function campaignEvidence(profile: ProfileName, reach: CampaignReach | undefined): CampaignEvidence {
+  const evidence = judgeReach(profile, reach);
+  const guards = reach?.classes.filter(({ guard, times }) => guard && times === 0).map(({ name }) => name) ?? [];
+  if (guards.length === 0) return evidence;
+  return { ...evidence, summary: `${evidence.summary} Guards that no traitor reached: ${guards.join(', ')}.` };
+}
+
+function judgeReach(profile: ProfileName, reach: CampaignReach | undefined): CampaignEvidence {
+  if (reach === undefined) {
+    return {
+      verdict: 'valid',
+      summary: 'No run recorded a trace, so the states that its nodes reached are not known.',
+    };
+  }
+  const withRarity = reach.classes.filter(({ rarity }) => rarity !== undefined);
+  const neverReached = withRarity.filter(({ times }) => times === 0);
+  const missing = neverReached.filter(({ rarity }) => rarity && RANK[rarity] <= RANK[RAREST_REQUIRED[profile]]);
+  if (missing.length > 0) {
+    return {
+      verdict: 'unknown',
+      summary: `Inconclusive. ${describeMissing(missing, profile)}`,
+      wayOut: wayOut(missing),
+    };
+  }
+  const reached = reach.classes.filter(({ times }) => times > 0).length;
+  const share = `The runs reached ${grouped(reached)} of ${grouped(reach.classes.length)} actions, outcomes and states`;
+  if (withRarity.length === 0) return { verdict: 'valid', summary: `${share}.` };
+  const requiring = PROFILES.findLast((each) => neverReached.some(({ rarity }) => rarity === RAREST_REQUIRED[each]));
+  if (requiring === undefined) {
+    return { verdict: 'valid', summary: `${share}, including all that any profile requires.` };
+  }
+  return { verdict: 'valid', summary: `${share}. ${describeMissing(neverReached, requiring)}` };
+}
+
+function describeMissing(classes: readonly ReachedInRuns[], requiring: ProfileName): string {
+  const names = classes.map(({ name }) => name).join(', ');
+  const pronoun = classes.length === 1 ? 'it' : 'them';
+  return `Never reached, and so not tested: ${names} (profile ${requiring} requires ${pronoun}).`;
+}
+
+/** Suggests another seed, and the nemesis that reaches the first missing state. */
+function wayOut([first]: readonly ReachedInRuns[]): string {
+  const otherSeed = 'Certify again with another --seed: its runs differ.';
+  if (first?.by === undefined) return otherSeed;
+  return `${otherSeed} To reach ${first.name} in a single run, try \`assay run\` with --nemesis ${first.by}.`;
+}

@@ -1,0 +1,72 @@
+import { mostlyWaits, traitsByName } from '../../../core/contracts/traits.js';
+import { PROFILES } from '../../../results/store/campaign-record.js';
+
+export { PROFILES };
+export type ProfileName = (typeof PROFILES)[number];
+
+/** How many runs a profile makes on one kind of backend, and how long they are. */
+export interface Effort {
+  readonly timeLimitMs: number;
+  /** Seeds for each combination of a workload and nemeses. */
+  readonly seeds: number;
+  /** `first`: `register` or else the first by name, and those of the user's folder. */
+  readonly workloads: 'all' | 'first';
+}
+
+/** A virtual second costs little computing time, and runs that mostly wait share theirs. */
+export const EFFORTS: Readonly<Record<ProfileName, Readonly<Record<'virtual' | 'waiting', Effort>>>> = {
+  quick: {
+    virtual: { timeLimitMs: 60_000, seeds: 1, workloads: 'all' },
+    waiting: { timeLimitMs: 30_000, seeds: 1, workloads: 'first' },
+  },
+  standard: {
+    virtual: { timeLimitMs: 60_000, seeds: 5, workloads: 'all' },
+    waiting: { timeLimitMs: 60_000, seeds: 3, workloads: 'first' },
+  },
+  thorough: {
+    virtual: { timeLimitMs: 120_000, seeds: 50, workloads: 'all' },
+    waiting: { timeLimitMs: 120_000, seeds: 10, workloads: 'all' },
+  },
+};
+
+/** What a profile does with servers, besides the sequences of faults. */
+interface ServerEffort {
+  /** The least time of a run whose nemeses play rounds at random. */
+  readonly timeLimitMs: number;
+  readonly seeds: number;
+  /** Whether there is a run with each nemesis alone, and one with all. */
+  readonly eachNemesis: boolean;
+  /** Whether every workload gets what the main one does. */
+  readonly everyWorkload: boolean;
+}
+
+export const SERVER_EFFORTS: Readonly<Record<ProfileName, ServerEffort>> = {
+  quick: { timeLimitMs: 30_000, seeds: 1, eachNemesis: false, everyWorkload: false },
+  standard: { timeLimitMs: 60_000, seeds: 1, eachNemesis: true, everyWorkload: false },
+  thorough: { timeLimitMs: 120_000, seeds: 2, eachNemesis: true, everyWorkload: true },
+};
+
+/** Number of short simulated runs with drawn options, clients and faults. */
+export const VARIED_RUNS: Readonly<Record<ProfileName, number>> = { quick: 100, standard: 600, thorough: 3000 };
+
+/** The same for runs that mostly wait. */
+const VARIED_WAITING_RUNS: Readonly<Record<ProfileName, number>> = { quick: 8, standard: 60, thorough: 400 };
+
+/** The backend that makes the varied runs: the simulator, or else one whose runs mostly wait. Undefined if there is neither. */
+export function varyingBackend(backends: readonly string[]): string | undefined {
+  return (
+    backends.find((name) => traitsByName(name).replayable) ?? backends.find((name) => mostlyWaits(traitsByName(name)))
+  );
+}
+
+/** Number of varied runs, unless the user gives one. */
+export function variedRunsOf({
+  profile,
+  backends,
+}: {
+  readonly profile: ProfileName;
+  readonly backends: readonly string[];
+}): number {
+  const backend = varyingBackend(backends);
+  return (backend !== undefined && mostlyWaits(traitsByName(backend)) ? VARIED_WAITING_RUNS : VARIED_RUNS)[profile];
+}

@@ -1,0 +1,109 @@
+import type { Nemesis } from '../../../core/contracts/nemesis.js';
+import { areGuests } from '../../../core/contracts/node-traits.js';
+import type { Abilities, System } from '../../../core/contracts/system.js';
+import type { Workload } from '../../../core/contracts/workload.js';
+import type { FaultKind } from '../../../core/ports/faults.js';
+import type { RunOptions } from '../../../results/store/run-record.js';
+import { type Catalogue, originOf, traitsOf } from '../../../run/catalogue/catalogue.js';
+import { workloadsFor } from '../../../run/plan/plan-run.js';
+import { ownCauses, supportOf } from '../../../run/plan/unsupported-faults.js';
+import { acceptedBy } from '../hunt/option-space.js';
+import { EFFORTS, type ProfileName } from './profiles.js';
+
+type NemesisSpec = RunOptions['nemeses'][number];
+
+/** One run of a campaign. */
+export interface PlannedRun {
+  readonly workload: string;
+  readonly nemeses: readonly NemesisSpec[];
+  readonly timeLimitMs: number;
+  /** Index among the runs with the same workload and nemeses, which differ by their seeds. */
+  readonly repetition: number;
+}
+
+export interface RunMatrix {
+  readonly runs: readonly PlannedRun[];
+  /** Kinds of fault that the runs inject. */
+  readonly kinds: readonly FaultKind[];
+  /** Faults that the backend cannot inject, each with the reason. */
+  readonly leftOut: readonly string[];
+}
+
+/**
+ * The runs of a profile for one system on a backend whose runs go side by side: workloads × nemeses × seeds.
+ *
+ * @param chosen the only workload. Default: those of the profile
+ */
+export function matrixOf(
+  profile: ProfileName,
+  backend: string,
+  system: System,
+  abilities: Abilities,
+  catalogue: Catalogue,
+  chosen?: Workload,
+): RunMatrix {
+  const traits = traitsOf(backend, catalogue);
+  const pace = traits.virtualTime ? 'virtual' : 'waiting';
+  const effort = EFFORTS[profile][pace];
+  const workloads = offeredWorkloads(system, catalogue, chosen).filter(
+    (workload, index) => effort.workloads === 'all' || index === 0 || originOf(workload) === 'folder',
+  );
+  const nemeses = [...catalogue.nemeses.values()].map((nemesis) => ({
+    name: nemesis.name,
+    options: pace === 'waiting' ? forSlowNodes(nemesis) : areGuests(system, traits) ? forGuests(nemesis) : {},
+    ...supportOf(nemesis, nemesis.options.parse({}), abilities),
+  }));
+  const possible = nemeses.filter(({ kinds }) => kinds.length > 0);
+  const specs = possible.map(({ name, options }) => ({ name, options }));
+  const combinations = combine(specs, ALONE[pace]);
+  const runs = workloads.flatMap((workload) =>
+    (workload.onlyTogether && !chosen ? combinations.slice(-1) : combinations).flatMap((combination) =>
+      Array.from({ length: effort.seeds }, (_, repetition) => ({
+        workload: workload.name,
+        nemeses: combination,
+        timeLimitMs: effort.timeLimitMs,
+        repetition,
+      })),
+    ),
+  );
+  return {
+    runs,
+    kinds: [...new Set(possible.flatMap(({ kinds }) => kinds))],
+    leftOut: nemeses.flatMap(({ name, leftOut }) =>
+      ownCauses(leftOut).map(({ kind, reason }) => `${name} on ${backend}: no ${kind} (${reason})`),
+    ),
+  };
+}
+
+/** `register` comes first, because most systems offer it. */
+export function offeredWorkloads(system: System, catalogue: Catalogue, chosen?: Workload): Workload[] {
+  return (chosen ? [chosen] : workloadsFor(system, catalogue)).sort(
+    (a, b) => Number(b.name === 'register') - Number(a.name === 'register') || a.name.localeCompare(b.name),
+  );
+}
+
+/** Options of a nemesis that has a run to itself. */
+const ALONE = { virtual: { duration: 'any' }, waiting: { interval: '3s' } } as const;
+
+/**
+ * A plan cannot wait for the timing of the nodes, so its faults outlast elections of 2 to 4 s. Nodes that take their timeouts from
+ * the wall clock stand still for as long as it went back, so it does not go far.
+ */
+function forSlowNodes({ name }: Nemesis): NemesisSpec['options'] {
+  return { duration: '5s', interval: '8s', ...(name === 'clock' && { kind: 'jump', jump: '4s' }) };
+}
+
+function forGuests({ damagesFiles, options }: Nemesis): NemesisSpec['options'] {
+  return damagesFiles ? acceptedBy(options, { damage: 'any' }) : {};
+}
+
+/**
+ * The combinations of nemeses to run with. All nemeses at once come last.
+ *
+ * @param alone options of a nemesis that has a run to itself. Its faults may last for long; among others, they would keep the
+ * other nemeses from their turns.
+ */
+function combine(all: readonly NemesisSpec[], alone: NemesisSpec['options']): NemesisSpec[][] {
+  const each = all.map(({ name, options }) => [{ name, options: { ...options, ...alone } }]);
+  return [[], ...each, ...(all.length > 1 ? [[...all]] : [])];
+}

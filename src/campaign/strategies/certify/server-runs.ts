@@ -1,0 +1,194 @@
+import type { Abilities, System } from '../../../core/contracts/system.js';
+import type { Workload } from '../../../core/contracts/workload.js';
+import type { Random } from '../../../core/kernel/random.js';
+import { FAULT_KINDS, type FaultKind } from '../../../core/ports/faults.js';
+import type { Calibration } from '../../../results/store/calibration.js';
+import type { RunOptions } from '../../../results/store/run-record.js';
+import { type Catalogue, originOf } from '../../../run/catalogue/catalogue.js';
+import { isLeaderless } from '../../../run/plan/plan-run.js';
+import { supportOf } from '../../../run/plan/unsupported-faults.js';
+import { paceOf, WRITTEN_FOR_MS } from '../../calibration/pace.js';
+import { type DirectedSchedule, drawNemesis } from '../hunt/directed-nemesis.js';
+import { hasOnlyTransactions } from '../hunt/draw-sequences.js';
+import { aimable, allMeeting, classicSequences, onLostLeader } from '../hunt/fault-meetings.js';
+import { asMs, within } from '../hunt/option-space.js';
+import { withoutSuccessor } from '../hunt/without-leader.js';
+import { type ProfileName, SERVER_EFFORTS } from './profiles.js';
+
+/** A run of a certification on servers. Its times follow from the calibration. */
+export interface ServerRun {
+  readonly workload: string;
+  /** Its faults, in a few words that are unique for the workload. */
+  readonly label: string;
+  readonly repetition: number;
+  readonly isAtHighestRate: boolean;
+  /** Those that the user gives outrank them. */
+  readonly workloadOptions?: Workload['atHighestRate'];
+  /** Whether no other node takes over, or none leads. */
+  readonly hasNoSuccessor: boolean;
+  faults(calibration: Calibration, random: Random): Pick<RunOptions, 'nemeses' | 'timeLimitMs'>;
+}
+
+interface Servers {
+  readonly system: System;
+  readonly nodes: number;
+  /** The faults to inject. */
+  readonly abilities: Abilities;
+  readonly catalogue: Catalogue;
+  /** The main one first. */
+  readonly workloads: readonly Workload[];
+  /** Whether the simulator makes the run in which all faults meet. */
+  readonly isSimulated: boolean;
+}
+
+export const MEETINGS = 'every fault meets every other';
+
+/** A quick certification would spend most of an hour on the pairs of faults that each need such a restart. */
+export function restartsTooSlowly(profile: ProfileName, { restartMs = 0 }: Calibration): boolean {
+  return profile === 'quick' && restartMs > 30_000;
+}
+
+/** The faults of the run in which all meet, for the simulator. */
+export function simulatedMeetings(
+  abilities: Abilities,
+  catalogue: Catalogue,
+  random: Random,
+): ReturnType<ServerRun['faults']> {
+  return drawSteps(allMeeting(aimable(ableKinds(abilities), catalogue)), 2, random);
+}
+
+/** The least time of load. */
+const LEAST_MS = 6000;
+
+/** Time at the highest rate before the first fault. Some anomalies show once in thousands of transactions. */
+const CALM = { usualMs: 3000, transactions: 20_000, transactionsMs: { from: 10_000, to: 45_000 } } as const;
+
+/** Runs that find most in the least time come first. */
+const ORDER = ['highest rate', 'classic sequences', 'some classic sequences'];
+
+/**
+ * The main workload gets every sequence, and each other one gets some. Nemeses that sequences cannot aim at a node run alone.
+ */
+export function serverRunsOf(profile: ProfileName, servers: Servers): ServerRun[] {
+  const { seeds } = SERVER_EFFORTS[profile];
+  const rank = ({ label }: Pick<ServerRun, 'label'>) => (ORDER.includes(label) ? ORDER.indexOf(label) : ORDER.length);
+  return servers.workloads
+    .flatMap((workload, place) => runsOfWorkload(profile, servers, workload, place))
+    .sort((left, right) => rank(left) - rank(right))
+    .flatMap((run) => Array.from({ length: seeds }, (_, repetition) => ({ ...run, repetition })));
+}
+
+function runsOfWorkload(
+  profile: ProfileName,
+  servers: Servers,
+  workload: Workload,
+  place: number,
+): Omit<ServerRun, 'repetition'>[] {
+  const { system, nodes, abilities, catalogue, isSimulated } = servers;
+  const effort = SERVER_EFFORTS[profile];
+  const kinds = aimable(ableKinds(abilities), catalogue);
+  const hasNoSuccessor = isLeaderless({ system, workload }) || nodes < 3;
+  const hasTransactions = hasOnlyTransactions(workload);
+  const onLeader = onLostLeader(kinds);
+  const deposing = onLeader[0] ?? allMeeting(kinds.filter((kind) => kind === 'cut'));
+  // Pause, cut off, resume is the first of those on the leader.
+  const classics = classicSequences(kinds).filter(([first]) => first?.name !== 'pause');
+
+  const common = { workload: workload.name, hasNoSuccessor, isAtHighestRate: false };
+  const played = (sequences: readonly DirectedSchedule[], calibration: Calibration, random: Random, calmMs = 0) => {
+    const steps = sequences.flatMap((each) => (hasNoSuccessor ? withoutSuccessor(each) : each));
+    return drawSteps(steps, paceOf(calibration).tempo, random, calmMs);
+  };
+  const inSequence = (label: string, of: (calibration: Calibration) => readonly DirectedSchedule[]) =>
+    kinds.length === 0
+      ? []
+      : [
+          {
+            ...common,
+            label,
+            faults: (calibration: Calibration, random: Random) => played(of(calibration), calibration, random),
+          },
+        ];
+  const fast = {
+    ...{ ...common, label: 'highest rate', isAtHighestRate: true, workloadOptions: workload.atHighestRate },
+    faults: (calibration: Calibration, random: Random) =>
+      played([deposing], calibration, random, calmMsOf(hasTransactions, calibration)),
+  };
+  if (place > 0 && originOf(workload) !== 'folder' && !effort.everyWorkload) {
+    const some = inSequence('some classic sequences', () => [deposing, classics[place % classics.length] ?? []]);
+    return hasTransactions || some.length === 0 ? [fast] : some;
+  }
+
+  const able = [...catalogue.nemeses.values()]
+    .map((nemesis) => ({ nemesis, ...supportOf(nemesis, nemesis.options.parse({}), abilities) }))
+    .filter((each) => each.kinds.length > 0);
+  const runsEach = effort.eachNemesis && (place === 0 || !workload.onlyTogether);
+  const alone = able.filter(
+    (each) => runsEach || originOf(each.nemesis) !== 'assay' || each.kinds.some((kind) => !kinds.includes(kind)),
+  );
+  const combinations = [...alone.map((each) => [each]), ...(effort.eachNemesis && able.length > 1 ? [able] : [])];
+  return [
+    fast,
+    ...inSequence('classic sequences', () => [...onLeader, ...classics]),
+    ...inSequence(isSimulated ? 'faults pile up on the leader' : MEETINGS, (calibration) => [
+      allMeeting(kinds, isSimulated || restartsTooSlowly(profile, calibration)),
+    ]),
+    ...combinations
+      .map((combination) => combination.map(({ nemesis }) => nemesis.name))
+      .map((names) => ({
+        ...{ ...common, label: names.join(' + ') },
+        faults: (calibration: Calibration) => atRandom(names, paceOf(calibration).tempo, effort.timeLimitMs),
+      })),
+  ];
+}
+
+function calmMsOf(hasTransactions: boolean, { rate = 0 }: Calibration): number {
+  if (!hasTransactions) return CALM.usualMs;
+  return within(CALM.transactionsMs, rate > 0 ? (1000 * CALM.transactions) / rate : 0);
+}
+
+function ableKinds(abilities: Abilities): FaultKind[] {
+  return FAULT_KINDS.filter((kind) => abilities[kind].able);
+}
+
+function drawSteps(
+  steps: DirectedSchedule,
+  tempo: number,
+  random: Random,
+  calmMs = 0,
+): ReturnType<ServerRun['faults']> {
+  const drawn = steps.map((step) => drawNemesis(step, random, { tempo }));
+  const sumMs = drawn.reduce((sum, { durationMs, intervalMs }) => sum + durationMs + intervalMs, calmMs);
+  return {
+    nemeses: drawn.map(({ name, options }, place) => ({
+      name,
+      options: { ...options, ...(place === 0 && calmMs > 0 && { interval: asMs(calmMs) }) },
+    })),
+    timeLimitMs: Math.max(LEAST_MS, 1000 * Math.floor(sumMs / 1000)),
+  };
+}
+
+/** Faults of four elections, with as much time between them. */
+export function longRounds(tempo: number): { duration: string; interval: string } {
+  return { duration: asMs(4 * WRITTEN_FOR_MS * tempo), interval: asMs(4 * WRITTEN_FOR_MS * tempo) };
+}
+
+/** Time for three rounds at least. */
+export function timeForRounds(tempo: number, leastMs: number): number {
+  return Math.max(leastMs, 1000 * Math.ceil((24 * WRITTEN_FOR_MS * tempo) / 1000));
+}
+
+function atRandom(names: readonly string[], tempo: number, leastMs: number): ReturnType<ServerRun['faults']> {
+  return {
+    nemeses: names.map((name) => ({ name, options: longRounds(tempo) })),
+    timeLimitMs: timeForRounds(tempo, leastMs),
+  };
+}
+
+/** Without the faults for which the cluster has too few nodes. */
+export function forSize(abilities: Abilities, nodes: number): Abilities {
+  const unable = (least: number, kinds: readonly FaultKind[]) =>
+    nodes >= least ? [] : kinds.map((kind) => [kind, { able: false, reason: `it needs ${least} nodes` }]);
+  const ofLinks: FaultKind[] = ['cut', 'delay', 'loss', 'duplicate', 'reorder', 'transfer-leadership', 'upgrade'];
+  return { ...abilities, ...Object.fromEntries([...unable(2, ofLinks), ...unable(3, ['remove-member'])]) };
+}

@@ -1,0 +1,118 @@
+import type { Abilities, System } from '../../../core/contracts/system.js';
+import { runsServers } from '../../../core/contracts/traits.js';
+import type { Workload } from '../../../core/contracts/workload.js';
+import { Random } from '../../../core/kernel/random.js';
+import type { Calibration } from '../../../results/store/calibration.js';
+import type { CampaignPlan, LoadOption } from '../../../results/store/campaign-record.js';
+import type { RunOptions } from '../../../results/store/run-record.js';
+import { type Catalogue, find, originOf, traitsOf } from '../../../run/catalogue/catalogue.js';
+import { type Chosen, longEnough } from '../../calibration/calibrate.js';
+import { paceOf } from '../../calibration/pace.js';
+import { withoutLeader } from '../hunt/without-leader.js';
+import { type CampaignStep, stepFor, workloadNameOf } from './campaign-step.js';
+import type { CertifyOptions } from './options.js';
+import { SERVER_EFFORTS } from './profiles.js';
+import { offeredWorkloads, type PlannedRun } from './run-matrix.js';
+import { MEETINGS, type ServerRun, serverRunsOf, simulatedMeetings } from './server-runs.js';
+
+/** The system on one backend. */
+interface Place {
+  readonly system: System;
+  /** The faults to inject. */
+  readonly abilities: Abilities;
+  readonly catalogue: Catalogue;
+  /** The only workload. */
+  readonly chosen: Workload | undefined;
+}
+
+/** The runs of a certification on a backend of servers. */
+export function serverSteps(options: CertifyOptions, backend: string, place: Place): CampaignStep[] {
+  const { system, catalogue } = place;
+  const isSimulated = sharesWithSimulator(options, place);
+  const workloads = offeredWorkloads(system, catalogue, place.chosen).filter(
+    (workload, index) => !isSimulated || index === 0 || originOf(workload) === 'folder',
+  );
+  const nodes = options.nodes ?? system.defaultNodes;
+  const chosen = chosenIn(options, catalogue);
+  return serverRunsOf(options.profile, { ...place, nodes, workloads, isSimulated }).map((run) => {
+    const step = stepFor(options, system, backend, { ...run, nemeses: [], timeLimitMs: 0 }, run.label);
+    const optionsFor = (calibration: Calibration) => pacedRun(run, step.options, calibration, { chosen, catalogue });
+    return { ...step, options: optionsFor({}), alone: run.isAtHighestRate, paced: { label: run.label, optionsFor } };
+  });
+}
+
+/** The run that the simulator makes in the place of the servers, if the backend is the simulator. */
+export function simulatedSteps(
+  options: CertifyOptions,
+  backend: string,
+  place: Place,
+  earlier?: CampaignPlan,
+): CampaignStep[] {
+  const { system, abilities, catalogue } = place;
+  const [workload] = offeredWorkloads(system, catalogue, place.chosen);
+  if (!workload || !traitsOf(backend, catalogue).virtualTime || !sharesWithSimulator(options, place)) return [];
+  const faults = simulatedMeetings(abilities, catalogue, new Random(options.seed).fork('meetings'));
+  const step = stepFor(options, system, backend, { workload: workload.name, ...faults, repetition: 0 }, MEETINGS);
+  const wasPlanned = earlier?.runs.some(({ title }) => title === step.title) ?? true;
+  return wasPlanned && faults.nemeses.length > 0 ? [{ ...step, options: longEnough(step.options, catalogue) }] : [];
+}
+
+/** A quick certification leaves to the simulator, if that takes part, the other workloads and the run with the most restarts. */
+function sharesWithSimulator(
+  { profile, backends, nodes }: CertifyOptions,
+  { system, catalogue, chosen }: Place,
+): boolean {
+  const traits = backends.map((name) => traitsOf(name, catalogue));
+  const hasBoth = traits.some(({ virtualTime }) => virtualTime) && traits.some(runsServers);
+  const hasSuccessor = (nodes ?? system.defaultNodes) > 2 && !(chosen?.leaderless ?? system.leaderless);
+  return profile === 'quick' && hasBoth && hasSuccessor;
+}
+
+/** The limits and rates that the user gave. The adapter's own defaults count as given, except for its rate, which only limits the usual one. */
+export function chosenIn(options: CertifyOptions, catalogue: Catalogue): Chosen {
+  const { runDefaults = {} } = find('system', options.system, catalogue.systems);
+  const { drawnLoad = [], calibration, nodeClients, startTimeoutMs = runDefaults.startTimeoutMs } = options;
+  const given = (name: Exclude<LoadOption, 'concurrency'>) =>
+    drawnLoad.includes(name) && (name === 'rate' || !(name in runDefaults)) ? {} : { [name]: options[name] };
+  return {
+    ...given('rate'),
+    ...given('operationTimeoutMs'),
+    ...given('recoveryMs'),
+    calibration,
+    nodeClients,
+    startTimeoutMs,
+  };
+}
+
+/** The options of the run for a server with these figures. */
+function pacedRun(
+  run: ServerRun,
+  base: RunOptions,
+  calibration: Calibration,
+  { chosen, catalogue }: { readonly chosen: Chosen; readonly catalogue: Catalogue },
+): RunOptions {
+  const pace = paceOf(calibration);
+  const options: RunOptions = {
+    ...base,
+    workloadOptions: { ...run.workloadOptions, ...base.workloadOptions },
+    ...run.faults(calibration, new Random(base.seed).fork('sequences')),
+    rate: chosen.rate ?? (run.isAtHighestRate ? pace.highestRate : Math.min(base.rate, pace.rate)),
+    operationTimeoutMs: chosen.operationTimeoutMs ?? pace.operationTimeoutMs,
+    recoveryMs: chosen.recoveryMs ?? pace.recoveryMs,
+    startTimeoutMs: chosen.startTimeoutMs ?? pace.startTimeoutMs,
+    nodeClients: chosen.nodeClients ?? pace.nodeClients,
+  };
+  return longEnough(run.hasNoSuccessor ? withoutLeader(options, catalogue) : options, catalogue);
+}
+
+/** The runs on servers that a version without calibration has planned. Undefined if the plan is not of such a version. */
+export function olderRunsOf({ runs, options }: CampaignPlan, backend: string): PlannedRun[] | undefined {
+  const own = runs.filter((run) => run.backend === backend);
+  if (own.some(({ calibrated }) => calibrated)) return undefined;
+  return own.map(({ nemesis, title, ...run }) => ({
+    workload: workloadNameOf(run),
+    nemeses: nemesis === 'none' ? [] : nemesis.split(',').map((name) => ({ name, options: {} })),
+    timeLimitMs: SERVER_EFFORTS[options.profile].timeLimitMs,
+    repetition: Number(/, seed (\d+)\)$/.exec(title)?.[1] ?? 1) - 1,
+  }));
+}

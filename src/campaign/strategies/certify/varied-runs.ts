@@ -1,0 +1,118 @@
+import { areGuests } from '../../../core/contracts/node-traits.js';
+import type { System } from '../../../core/contracts/system.js';
+import { mostlyWaits } from '../../../core/contracts/traits.js';
+import { count, grouped } from '../../../core/kernel/count.js';
+import { AssayError } from '../../../core/kernel/errors.js';
+import { hash32 } from '../../../core/kernel/hash.js';
+import { LOAD_OPTIONS, type VariedRun } from '../../../results/store/campaign-record.js';
+import type { RunOptions } from '../../../results/store/run-record.js';
+import { type Catalogue, originOf, traitsOf, withPlugins } from '../../../run/catalogue/catalogue.js';
+import { RUN_DEFAULTS } from '../../../run/plan/defaults.js';
+import { planRun, workloadsFor } from '../../../run/plan/plan-run.js';
+import { RunDrawer } from '../hunt/draw-run.js';
+import { measureGuests } from '../hunt/measure-guests.js';
+import type { CampaignStep } from './campaign-step.js';
+import type { CertifyOptions } from './options.js';
+
+/** Drawings for one run. The user's choices may rule out some. */
+const MAX_DRAWINGS = 10;
+
+/** Every so many runs, the next of the rare runs has its turn. Even a quick certification has room for all. */
+const RARE_EVERY = 7;
+
+/**
+ * Short runs as a hunt draws them: each with its own options, cluster, clients and times of faults. What the user chose
+ * stays. Only an adapter with `intolerable` has said which options are safe, so any other keeps its options, and in the simulator its nodes.
+ */
+export async function planVariedRuns(
+  options: CertifyOptions & { readonly variedRuns: number },
+  backend: string,
+  system: System,
+  all: Catalogue,
+): Promise<{ readonly steps: CampaignStep[]; readonly leftOut: string[] }> {
+  if (options.variedRuns === 0) return { steps: [], leftOut: [] };
+  // Nothing says which options of other plugins a correct system survives.
+  const catalogue = withPlugins(all, (plugin) => originOf(plugin) === 'assay');
+  const { onlyWorkload: workload } = options;
+  const isUsers = workload && catalogue.workloads.get(workload.name) !== all.workloads.get(workload.name);
+  if (isUsers || (!workload && workloadsFor(system, catalogue).length === 0)) {
+    return { steps: [], leftOut: ["varied runs (they need one of Assay's own workloads)"] };
+  }
+  const { systemOptions, checkBudgetMs, drawnLoad = [] } = options;
+  const isVariable = system.intolerable !== undefined;
+  const traits = traitsOf(backend, all);
+  // Faults and load follow from the timing of such nodes.
+  const adapts = mostlyWaits(traits) || areGuests(system, traits);
+  const nodes = options.nodes ?? (isVariable || adapts ? undefined : system.defaultNodes);
+  const drawer = new RunDrawer(
+    { system: system.name, systemOptions, backend, longFaults: true, nodes, workload },
+    catalogue,
+  );
+  const chosen: Partial<RunOptions> = isVariable ? {} : { systemOptions };
+  // The default budget is meant for long runs. With it, one short history that no checker can decide would cost a minute.
+  if (checkBudgetMs !== RUN_DEFAULTS.checkBudgetMs) chosen.checkBudgetMs = checkBudgetMs;
+  for (const name of LOAD_OPTIONS) if (!drawnLoad.includes(name)) chosen[name] = options[name];
+
+  const draw = async (title: string, rare: number | undefined): Promise<CampaignStep | undefined> => {
+    for (let attempt = 0; attempt < MAX_DRAWINGS; attempt++) {
+      try {
+        const drawn = await drawer.draw(hash32(`${title} #${attempt}`, options.seed % 0x1_0000_0000), rare);
+        const { options: run } = await planRun({ ...drawn, ...chosen }, catalogue);
+        const judgesService = (isVariable || adapts) && !isHarder(run, drawn);
+        return { title, options: run, repetition: 1, keeps: 'failed', judgesService };
+      } catch (error) {
+        if (!(error instanceof AssayError) || error.code === 'plugin') throw error;
+      }
+    }
+    return undefined;
+  };
+  const steps: CampaignStep[] = [];
+  const { failing } = drawer.hasGuests ? await measureGuests(drawer, options.seed, { catalogue }) : {};
+  if (failing) steps.push({ title: `varied run 1 (${backend})`, options: failing, repetition: 1, keeps: 'failed' });
+  for (let number = steps.length + 1; number <= options.variedRuns; number++) {
+    const step = await draw(
+      `varied run ${number} (${backend})`,
+      number % RARE_EVERY === 0 ? number / RARE_EVERY - 1 : undefined,
+    );
+    if (step) steps.push(step);
+  }
+  const leftOut: string[] = [];
+  const impossible = options.variedRuns - steps.length;
+  if (impossible > 0) leftOut.push(`${count(impossible, 'varied run')} (the drawn options did not fit the given ones)`);
+  if (!isVariable && !adapts) {
+    leftOut.push(
+      `other options and cluster sizes of ${system.name} (if it tolerates all, add \`intolerable: () => []\` to its adapter)`,
+    );
+  }
+  return { steps, leftOut };
+}
+
+/** Whether the user asks for more load or less patience than the drawn options and faults were meant for. */
+function isHarder(run: RunOptions, drawn: RunOptions): boolean {
+  return (
+    run.rate > drawn.rate ||
+    run.concurrency > drawn.concurrency ||
+    run.recoveryMs < drawn.recoveryMs ||
+    run.operationTimeoutMs < drawn.operationTimeoutMs
+  );
+}
+
+/** What the varied runs without a violation covered. Only those with enough evidence count. */
+export function describeVariedRuns(varied: readonly VariedRun[]): string {
+  const valid = varied.filter(({ verdict }) => verdict === 'valid').map(({ options }) => options);
+  const excused = varied.filter(({ doubt }) => doubt?.reason === 'excused').length;
+  const slow = excused > 0 ? ` but slow service in ${grouped(excused)}, which their load may excuse` : '';
+  const all = `${count(varied.length, 'short varied run')} found nothing${slow}`;
+  if (valid.length === 0) return `${all}; none had enough evidence.`;
+  const distinct = (of: (run: RunOptions) => number) => [...new Set(valid.map(of))].sort((a, b) => a - b);
+  const clients = distinct(({ concurrency }) => concurrency);
+  const changed = [...new Set(valid.flatMap(({ systemOptions }) => Object.keys(systemOptions)))].filter(
+    (name) => new Set(valid.map(({ systemOptions }) => JSON.stringify(systemOptions[name]))).size > 1,
+  );
+  const covered = [
+    `nodes: ${distinct(({ nodes }) => nodes).join(', ')}`,
+    `clients: ${[...new Set([clients[0], clients.at(-1)])].join(' to ')}`,
+    ...(changed.length > 0 ? [`${count(changed.length, 'option')} varied`] : []),
+  ];
+  return `${all}; ${grouped(valid.length)} had enough evidence (${covered.join('; ')}).`;
+}

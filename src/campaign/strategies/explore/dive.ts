@@ -1,0 +1,44 @@
+import type { Random } from '../../../core/kernel/random.js';
+import type { ScheduledRun } from '../../../results/store/schedule-file.js';
+import type { Moment } from '../../observers/moment.js';
+import { VIOLATION } from '../../observers/moments.js';
+import { extended } from './moves.js';
+import type { Start } from './starts.js';
+
+/** The most faults of a schedule, unless the user asks for more. */
+export const DEPTH = 5;
+
+/**
+ * Adds one random fault after the other. Each dive keeps to a style: few kinds of moves, perhaps only at leaders, perhaps only one
+ * fault at a time. Bugs tend to need the same thing several times in a row, which independent choices rarely do.
+ *
+ * It yields runs to perform, and gets the moments of each back.
+ */
+export function* dive(start: Start, random: Random): Generator<ScheduledRun, void, readonly Moment[]> {
+  const staying = start.moves.filter(({ stays }) => stays);
+  const moves = random.shuffle(random.chance(0.5) ? staying : start.moves).slice(0, random.pick([1, 1, 2, 4]));
+  const atLeaders = random.pick([0, 0.5, 1, 1]);
+  const healing = random.pick([0.5, 1, 1]);
+  let { run } = start;
+  let moments = yield run;
+  for (let faults = 0; faults < DEPTH && moves.length > 0; faults++) {
+    const move = random.pick(moves);
+    const heals = random.chance(healing);
+    const possible = moments.filter((moment) => extended(run, { moment, move, heals }, start.horizonMs));
+    const ofLeaders = possible.filter(({ isLeader }) => isLeader);
+    const violation = random.chance(0.8) ? possible.find(({ name }) => name === VIOLATION) : undefined;
+    const moment =
+      violation ?? pickMoment(random.chance(atLeaders) && ofLeaders.length > 0 ? ofLeaders : possible, random);
+    const next = moment && extended(run, { moment, move, heals }, start.horizonMs);
+    if (next === undefined) return;
+    run = next;
+    moments = yield run;
+  }
+}
+
+/** First the name, so that the one election of a run is as likely as all its heartbeats. */
+function pickMoment(moments: readonly Moment[], random: Random): Moment | undefined {
+  if (moments.length === 0) return undefined;
+  const name = random.pick([...new Set(moments.map((each) => each.name))]);
+  return random.pick(moments.filter((each) => each.name === name));
+}

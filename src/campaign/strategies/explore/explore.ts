@@ -1,0 +1,184 @@
+import { defaultBackendOf, nodeTraitsOf, replayableBackendOf } from '../../../core/contracts/node-traits.js';
+import { count } from '../../../core/kernel/count.js';
+import { AssayError } from '../../../core/kernel/errors.js';
+import { hash32 } from '../../../core/kernel/hash.js';
+import { Random } from '../../../core/kernel/random.js';
+import type { CampaignEvidence, CampaignRecord } from '../../../results/store/campaign-record.js';
+import { EXPLORATION_FILE } from '../../../results/store/results.js';
+import type { ScheduledRun } from '../../../results/store/schedule-file.js';
+import type { ExplorationState } from '../../../results/store/strategy-states.js';
+import { find } from '../../../run/catalogue/catalogue.js';
+import { asWritten } from '../../../run/catalogue/parse-options.js';
+import { RUN_DEFAULTS } from '../../../run/plan/defaults.js';
+import { requireJobs, runCampaign } from '../../campaign.js';
+import { type Campaign, createCampaign } from '../../campaign-files.js';
+import type { Moment } from '../../observers/moment.js';
+import { RunPool } from '../../pool/run-pool.js';
+import type { RunRequest } from '../../run-request.js';
+import { type SearchEnvironment, type SearchOptions, searchFrame } from '../../search.js';
+import { oneRun, type Peek, type Rules, type Strategy, type Turn } from '../../strategy.js';
+import { DEPTH, dive } from './dive.js';
+import { explorationFileOf } from './exploration-file.js';
+import { type Starts, startsOf } from './starts.js';
+import { cannotContinue, systematic, type Visit } from './systematic.js';
+
+export interface ExploreOptions extends SearchOptions {
+  /** Tries all schedules with up to this many faults, and no others. */
+  readonly faults?: number | undefined;
+}
+
+const BEGINNING: ExplorationState['position'] = {
+  systematic: { faults: 1, tried: 0, path: [] },
+  turns: 0,
+  runsOfTurn: 0,
+};
+
+/**
+ * Injects faults into a small simulated cluster at exact moments: right after a step, or when a message leaves. It tries all
+ * schedules with few faults, and in turn random ones with more faults and other options. By default the cluster has three nodes, or
+ * the least that the system needs.
+ *
+ * @throws AssayError for unknown names, bad options, a system that does not run in the simulator, or one that has changed
+ * since the earlier exploration
+ */
+export async function explore(options: ExploreOptions, environment: SearchEnvironment): Promise<Campaign> {
+  const { catalogue, store, earlier } = environment;
+  const { seed, faults } = options;
+  requireJobs(environment);
+  const system = find('system', options.system, catalogue.systems);
+  // A program of lines that cannot be a guest is refused when its first run is planned.
+  const mayBeGuest = nodeTraitsOf(system).program !== undefined && catalogue.backends.has(RUN_DEFAULTS.backend);
+  if (replayableBackendOf(system) === undefined && !mayBeGuest) {
+    const wayOut = `Try \`assay hunt ${system.name}\` or \`assay certify ${system.name} --backend ${defaultBackendOf(system)}\`.`;
+    throw new AssayError('unsupported', `${system.name} does not run in the simulator`, wayOut);
+  }
+  const nodes = options.nodes ?? Math.max(3, system.leastNodes ?? 1);
+  const systemOptions = asWritten(system.options, options.systemOptions);
+  const starts = await startsOf(system, { systemOptions, nodes, seed }, catalogue);
+  const position = { ...BEGINNING, ...earlier?.exploration?.position };
+  position.fingerprint = await fingerprintOf(starts.plain.run, position.fingerprint, environment);
+  const { backend } = starts.plain.run;
+  const frame = searchFrame(
+    'explore',
+    { ...options, nodes, backend },
+    faults ? [['faults', String(faults)]] : [],
+    environment,
+  );
+  const state = { ...frame.exploration, faults, position };
+  const { folder, record } = createCampaign(store, { ...frame, exploration: state });
+  return runCampaign(folder, record, new ExactStrategy(state, starts), environment);
+}
+
+/** Hash of the run's moments. @throws AssayError `unsupported` if it differs from the earlier one */
+async function fingerprintOf(
+  run: ScheduledRun,
+  earlier: number | undefined,
+  environment: SearchEnvironment,
+): Promise<number | undefined> {
+  const { catalogue, store, signal, pool = new RunPool(1, catalogue) } = environment;
+  const {
+    moments = [],
+    stoppedBy,
+    doubt,
+  } = await pool.perform(requestOf(run), { catalogue, store, signal, onProgress() {} });
+  if (pool !== environment.pool) await pool.close();
+  if (signal.aborted) return earlier;
+  const fingerprint = hash32(JSON.stringify(moments), 0);
+  if (fingerprint !== (earlier ?? fingerprint)) throw cannotContinue(stoppedBy && doubt?.summary);
+  return fingerprint;
+}
+
+export const EXACT: Rules = {
+  // Faults that overlap spoil a probe now and then. With more undecided runs, the search has tested too little.
+  conclude: (record) => ({ finished: record.finished, leastValid: 0.95, evidence: evidenceOf(record) }),
+  /** The search goes on where the slowest shard is. */
+  merge(shards, isWhole) {
+    const order = ({ position: { turns, systematic: place } }: ExplorationState) => [turns, place.faults, place.tried];
+    const [slowest] = shards
+      .flatMap(({ exploration }) => exploration ?? [])
+      .sort((left, right) => order(left).reduce((first, each, index) => first || each - (order(right)[index] ?? 0), 0));
+    return { exploration: isWhole ? slowest : { faults: slowest?.faults, position: BEGINNING } };
+  },
+  file: { name: EXPLORATION_FILE, of: explorationFileOf },
+};
+
+/** Without a complete search, nothing can be said about what was tried. */
+function evidenceOf({ exploration, search, shard }: CampaignRecord): CampaignEvidence {
+  const { faults = 0, schedules = 0 } = exploration?.complete ?? {};
+  const all = `all ${count(schedules, 'schedule')} with up to ${count(faults, 'fault')}`;
+  const tried = `On ${count(search?.nodes ?? 0, 'node')}, ${shard ? `this shard's part of ${all} was` : `${all} were`} tried.`;
+  if (faults >= (exploration?.faults ?? 1)) return { verdict: 'valid', summary: tried };
+  const ended = `The search ended before it had tried all schedules with ${count(faults + 1, 'fault')}.`;
+  return { verdict: 'unknown', summary: faults > 0 ? `${tried} ${ended}` : ended };
+}
+
+/** Two systematic runs for each dive, which has about six. */
+const TURNS_PER_DIVE = 3;
+
+/** Takes turns between the systematic search and dives. If the number of faults is given, there are no dives. */
+class ExactStrategy implements Strategy {
+  readonly rules = EXACT;
+  readonly runsPerTurn: number;
+
+  constructor(
+    private readonly state: ExplorationState,
+    private readonly starts: Starts,
+  ) {
+    this.runsPerTurn = state.faults === undefined ? DEPTH + 1 : 1;
+  }
+
+  async *turns(peek: Peek): AsyncGenerator<Turn> {
+    const { faults, position: from } = structuredClone(this.state);
+    const momentsOf = async (run: ScheduledRun) => (await peek(requestOf(run))).moments ?? [];
+    const visits = systematic(this.starts.plain, from.systematic, faults ?? DEPTH, momentsOf);
+    if (faults !== undefined) {
+      for await (const visit of visits) yield this.visit(visit);
+      return;
+    }
+    for (let turn = from.turns + 1; ; turn++) {
+      if (turn % TURNS_PER_DIVE === 0) yield this.dive(turn, turn === from.turns + 1 ? from.runsOfTurn : 0, momentsOf);
+      else {
+        const visit = await visits.next();
+        if (!visit.done) yield this.visit(visit.value, { turns: turn, runsOfTurn: 0 });
+      }
+    }
+  }
+
+  private visit({ run, next, complete }: Visit, turn?: Partial<ExplorationState['position']>): Turn {
+    const { state } = this;
+    return {
+      share: next.tried,
+      propose: oneRun(() => requestOf(run)),
+      learn() {
+        Object.assign(state.position, turn, { systematic: next });
+        if (complete) state.complete = complete;
+      },
+    };
+  }
+
+  /** @param counted runs of this dive that an earlier exploration has counted */
+  private dive(turn: number, counted: number, momentsOf: (run: ScheduledRun) => Promise<readonly Moment[]>): Turn {
+    const number = turn / TURNS_PER_DIVE;
+    let runs: ReturnType<typeof dive>;
+    const first = async () => {
+      const start = await this.starts.drawn(number);
+      runs = dive(start, new Random(start.run.seed).fork('dive'));
+      let next = runs.next();
+      for (let passed = 0; passed < counted && !next.done; passed++) next = runs.next(await momentsOf(next.value));
+      return next;
+    };
+    return {
+      share: number,
+      async propose(before) {
+        const next = before ? runs.next(before.moments ?? []) : await first();
+        return next.done ? undefined : requestOf(next.value);
+      },
+      learn: ({ length }) => Object.assign(this.state.position, { turns: turn - 1, runsOfTurn: counted + length }),
+    };
+  }
+}
+
+function requestOf(options: ScheduledRun): RunRequest {
+  const title = options.schedule.faults.map(({ nemesis }) => nemesis).join(', then ') || 'no faults';
+  return { title, options, keeps: 'never', observes: 'moments' };
+}

@@ -1,0 +1,93 @@
+import { majority, type NodeId, runNodes } from '../../../core/kernel/ids.js';
+import { msFromUs, usFromMs } from '../../../core/kernel/units.js';
+import { type Fault, type FaultKind, linksBetween, POWER_DAMAGES } from '../../../core/ports/faults.js';
+import type { ScheduledFault } from '../../../results/store/schedule.js';
+import type { ScheduledRun } from '../../../results/store/schedule-file.js';
+import type { Moment } from '../../observers/moment.js';
+
+/** What can happen at a moment. */
+export interface Move {
+  readonly name: string;
+  readonly kind: FaultKind;
+  /** Whether the fault stays until a later move heals it. Otherwise it is healed as soon as its probe has ended. */
+  readonly stays: boolean;
+  /** Undefined if the move does not fit the moment. */
+  fault(moment: Moment, nodes: readonly NodeId[], horizonMs: number): Fault | undefined;
+}
+
+/** Longer than a round trip with a sync, so that the answers of other nodes come first. */
+const OVERTAKEN_MS = 40;
+
+export const MOVES: readonly Move[] = [
+  // A cut loses the messages in flight, so nobody learns of the node's last step.
+  { name: 'isolate', kind: 'cut', stays: true, fault: ({ node }, nodes) => cutOff([node], nodes) },
+  {
+    name: 'isolate-pair',
+    kind: 'cut',
+    stays: true,
+    fault: ({ node, to }, nodes) => (to && majority(nodes.length) > 2 ? cutOff([node, to], nodes) : undefined),
+  },
+  { name: 'crash', kind: 'power', stays: true, fault: ({ node }) => ({ kind: 'power', nodes: [node] }) },
+  { name: 'reboot', kind: 'power', stays: false, fault: ({ node }) => ({ kind: 'power', nodes: [node] }) },
+  { name: 'pause', kind: 'pause', stays: true, fault: ({ node }) => ({ kind: 'pause', nodes: [node] }) },
+  {
+    name: 'lose',
+    kind: 'cut',
+    stays: false,
+    fault: ({ node, to }) => (to ? { kind: 'cut', links: [{ from: node, to }] } : undefined),
+  },
+  { name: 'overtake', kind: 'reorder', stays: false, fault: (moment) => late(moment, OVERTAKEN_MS) },
+  {
+    name: 'hold',
+    kind: 'reorder',
+    stays: false,
+    fault: (moment, _, horizonMs) => late(moment, Math.round(horizonMs / 2)),
+  },
+];
+
+/** For guests, a power failure also does all damage to their files. The shrinker drops what a violation does not need. */
+export const GUEST_MOVES: readonly Move[] = MOVES.map((move) =>
+  move.kind === 'power'
+    ? { ...move, fault: ({ node }) => ({ kind: 'power', nodes: [node], damage: POWER_DAMAGES }) }
+    : move,
+);
+
+export interface Choice {
+  readonly moment: Moment;
+  readonly move: Move;
+  /** Whether the faults in force end at the same time. */
+  readonly heals: boolean;
+}
+
+/**
+ * The run with one more fault. Up to the moment it has the same events, because the simulator is deterministic.
+ *
+ * @param horizonMs how long it goes on after the moment
+ */
+export function extended(
+  run: ScheduledRun,
+  { moment, move, heals }: Choice,
+  horizonMs: number,
+): ScheduledRun | undefined {
+  const fault = move.fault(moment, runNodes(run), horizonMs);
+  if (fault === undefined) return undefined;
+  // A delay must be in force when the message leaves. All other faults follow the step.
+  const fromUs = moment.atUs + (fault.kind === 'reorder' ? -1 : 1);
+  const timeLimitMs = Math.ceil(msFromUs(fromUs)) + horizonMs;
+  const endUs = usFromMs(timeLimitMs);
+  const earlier = run.schedule.faults.map((each) =>
+    each.untilUs === usFromMs(run.timeLimitMs) ? { ...each, untilUs: heals ? fromUs : endUs } : each,
+  );
+  const added: ScheduledFault = { fromUs, untilUs: move.stays ? endUs : fromUs, nemesis: move.name, fault };
+  return { ...run, timeLimitMs, schedule: { faults: [...earlier, added] } };
+}
+
+function cutOff(side: readonly NodeId[], nodes: readonly NodeId[]): Fault | undefined {
+  const others = nodes.filter((node) => !side.includes(node));
+  return others.length > 0 ? { kind: 'cut', links: linksBetween(side, others) } : undefined;
+}
+
+/** Not the fault `delay`: that measures the link first, and the message would be gone. */
+function late({ node, to }: Moment, byMs: number): Fault | undefined {
+  return to ? { kind: 'reorder', links: [{ from: node, to }], probability: 1, byMs } : undefined;
+}

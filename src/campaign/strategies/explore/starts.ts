@@ -1,0 +1,109 @@
+import type { System } from '../../../core/contracts/system.js';
+import { hash32 } from '../../../core/kernel/hash.js';
+import type { RunOptions } from '../../../results/store/run-record.js';
+import type { ScheduledRun } from '../../../results/store/schedule-file.js';
+import type { Timing } from '../../../results/store/strategy-states.js';
+import { type Catalogue, find, originOf, withPlugins } from '../../../run/catalogue/catalogue.js';
+import { parseOptions } from '../../../run/catalogue/parse-options.js';
+import { RUN_DEFAULTS, runOptions } from '../../../run/plan/defaults.js';
+import { planRun, workloadsFor } from '../../../run/plan/plan-run.js';
+import { RunDrawer } from '../hunt/draw-run.js';
+import { type Measurement, measureGuests } from '../hunt/measure-guests.js';
+import { GUEST_MOVES, MOVES, type Move } from './moves.js';
+
+/** Where a search begins. */
+export interface Start {
+  /** A run without faults. */
+  readonly run: ScheduledRun;
+  /** The moves that a correct cluster tolerates. */
+  readonly moves: readonly Move[];
+  /** How long a run goes on after its last fault. */
+  readonly horizonMs: number;
+}
+
+export interface Starts {
+  /** Of the systematic search: the user's options, and defaults for the others. */
+  readonly plain: Start;
+  /** Of a dive. It depends only on the seed and the dive's number. */
+  drawn(dive: number): Promise<Start>;
+}
+
+/** How long a run goes on after its last fault: in elections, and for a system that does not say how long they take. */
+const HORIZON = { elections: 2.5, ms: 2500, leastMs: 500, mostMs: 60_000 } as const;
+
+/** Operations within one horizon. Few, so that logs differ by single entries. */
+const OPERATIONS = 8;
+
+/** @throws AssayError for bad options */
+export async function startsOf(
+  system: System,
+  { systemOptions, nodes, seed }: Pick<RunOptions, 'systemOptions' | 'nodes' | 'seed'>,
+  catalogue: Catalogue,
+): Promise<Starts> {
+  const quarry = { system: system.name, systemOptions, nodes, backend: RUN_DEFAULTS.backend };
+  const drawer = new RunDrawer(quarry, withOwnWorkloads(catalogue, system));
+  const { name, needs } = find('workload', RUN_DEFAULTS.workload, catalogue.workloads);
+  const isOffered = !system.ownWorkloads && needs.every((f) => system.offers.includes(f));
+  const workload = isOffered ? name : (await drawer.draw(seed)).workload;
+  const guests = drawer.hasGuests ? await measureGuests(drawer, seed, { catalogue }) : undefined;
+  const { options: named } = guests ? await planRun(runOptions({ ...quarry, workload }), catalogue) : {};
+  // Moves name nodes, which may begin with n0.
+  const names = named?.firstNode === 0 ? ({ firstNode: 0 } as const) : {};
+  const plain = startOf(system, runOptions({ ...quarry, ...names, seed, workload }), guests);
+  await planRun(plain.run, catalogue);
+  // Only an adapter with `intolerable` has said which options are safe.
+  const kept = system.intolerable ? {} : { systemOptions };
+  return {
+    plain,
+    drawn: async (dive) =>
+      startOf(system, { ...(await drawer.draw(hash32(`dive ${dive}`, seed))), ...names, ...kept }, guests),
+  };
+}
+
+function startOf(system: System, options: RunOptions, guests: Measurement | undefined): Start {
+  const parsed = parseOptions(`system ${system.name}`, system.options, options.systemOptions);
+  const horizonMs = horizonOf(system, parsed, options, guests?.timing);
+  const weaknesses = system.mayFailUnder?.(parsed) ?? {};
+  const intolerable = system.intolerable?.(parsed) ?? [];
+  const rate = Math.ceil((1000 * OPERATIONS) / horizonMs);
+  const load = { rate, concurrency: 3, workloadOptions: {}, recoveryMs: recoveryAfter(horizonMs) };
+  return {
+    run: { ...options, ...load, timeLimitMs: horizonMs, nemeses: [], schedule: { faults: [] } },
+    moves: (guests ? GUEST_MOVES : MOVES)
+      .filter(({ kind }) => intolerable === 'any' || !intolerable.includes(kind))
+      .filter(({ kind }) => !guests || weaknesses[kind]?.treatment !== 'left-out'),
+    horizonMs,
+  };
+}
+
+/** Leaves out the plugins of the working folder, which may be experiments, unless the system can run no other workload. */
+function withOwnWorkloads(all: Catalogue, system: System): Catalogue {
+  const own = withPlugins(all, (plugin) => originOf(plugin) !== 'folder');
+  return workloadsFor(system, own).length > 0 ? own : all;
+}
+
+function horizonOf(
+  system: System,
+  parsed: Record<string, unknown>,
+  { nodes, operationTimeoutMs }: RunOptions,
+  timing: Timing | undefined,
+): number {
+  // Guests are measured by their usual election, and the longest takes about half as long again.
+  const measuredMs = timing && !timing.leaderless ? 1.5 * timing.electionMs : undefined;
+  const electionMs = system.steadiness?.(parsed, nodes)?.electionMs ?? measuredMs;
+  const isTooShort = (timeLimitMs: number) =>
+    system.unfit?.(parsed, {
+      timeLimitMs,
+      recoveryMs: recoveryAfter(timeLimitMs),
+      operationTimeoutMs,
+      place: 'simulated',
+    });
+  let ms = Math.max(HORIZON.leastMs, Math.round(electionMs ? HORIZON.elections * electionMs : HORIZON.ms));
+  while (ms < HORIZON.mostMs && isTooShort(ms / HORIZON.elections)) ms *= 2;
+  return ms;
+}
+
+/** So few operations may need long to include a read and an update, which both must succeed after the faults. */
+function recoveryAfter(horizonMs: number): number {
+  return Math.max(60_000, 30 * horizonMs);
+}

@@ -1,0 +1,68 @@
+import { AssayError } from '../../../core/kernel/errors.js';
+import type { ScheduledRun } from '../../../results/store/schedule-file.js';
+import type { ExplorationState, Place } from '../../../results/store/strategy-states.js';
+import type { Moment } from '../../observers/moment.js';
+import { extended } from './moves.js';
+import type { Start } from './starts.js';
+
+/** A run of the systematic search. */
+export interface Visit {
+  readonly run: ScheduledRun;
+  readonly next: Place;
+  /** What holds when this run and all before it have ended. */
+  readonly complete?: ExplorationState['complete'];
+}
+
+/**
+ * Tries every move at every moment, then every second move after each of them, and so on. It deepens step by step and repeats
+ * the shorter schedules, so that it needs no memory for them.
+ *
+ * @throws AssayError `unsupported` if there is no run at `from`
+ */
+export async function* systematic(
+  start: Start,
+  from: Place,
+  mostFaults: number,
+  momentsOf: (run: ScheduledRun) => Promise<readonly Moment[]>,
+): AsyncGenerator<Visit> {
+  let next = from;
+
+  /** @param after the path that follows this run and all its extensions */
+  async function* visit(run: ScheduledRun, path: number[], after: number[] | undefined): AsyncGenerator<Visit> {
+    const { faults, tried } = next;
+    const children = path.length < faults ? extensionsOf(run, await momentsOf(run), start) : [];
+    const pathOf = (child: number) => (child < children.length ? [...path, child] : after);
+    // A resumed search passes the runs on the way to its place. They were counted before.
+    const resumedAt = next.path[path.length];
+    if (resumedAt === undefined) {
+      const following = pathOf(0);
+      next = following ? { faults, tried: tried + 1, path: following } : { faults: faults + 1, tried: 0, path: [] };
+      // If the cluster neither took a step nor sent a message, nothing was tested.
+      yield { run, next, ...(!following && tried > 0 && { complete: { faults, schedules: tried + 1 } }) };
+    } else if (resumedAt >= children.length) throw cannotContinue();
+    for (const [index, child] of children.entries()) {
+      if (index >= (resumedAt ?? 0)) yield* visit(child, [...path, index], pathOf(index + 1));
+    }
+  }
+
+  while (next.faults <= mostFaults) yield* visit(start.run, [], undefined);
+}
+
+export function cannotContinue(
+  reason = 'the system or Assay has changed, and the same seed gives other runs',
+): AssayError {
+  return new AssayError(
+    'unsupported',
+    `the exploration cannot continue: ${reason}`,
+    'Leave out --resume to start a new one.',
+  );
+}
+
+function extensionsOf(run: ScheduledRun, moments: readonly Moment[], start: Start): ScheduledRun[] {
+  const choices = moments.flatMap((moment) =>
+    start.moves.flatMap((move) => [true, false].map((heals) => ({ moment, move, heals }))),
+  );
+  // A node takes several steps in the same microsecond, and often there is nothing to heal.
+  const children = choices.flatMap((choice) => extended(run, choice, start.horizonMs) ?? []);
+  return [...new Map(children.map((child) => [JSON.stringify(child.schedule), child])).values()];
+}

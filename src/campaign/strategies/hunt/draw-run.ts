@@ -1,0 +1,621 @@
+import { areGuests, defaultBackendOf, nodeTraitsOf } from '../../../core/contracts/node-traits.js';
+import type { System } from '../../../core/contracts/system.js';
+import { mostlyWaits } from '../../../core/contracts/traits.js';
+import type { Workload } from '../../../core/contracts/workload.js';
+import { AssayError } from '../../../core/kernel/errors.js';
+import { nodeIds } from '../../../core/kernel/ids.js';
+import { Random } from '../../../core/kernel/random.js';
+import type { FaultKind } from '../../../core/ports/faults.js';
+import type { Calibration } from '../../../results/store/calibration.js';
+import type { RunOptions } from '../../../results/store/run-record.js';
+import type { ChosenWorkload, Timing } from '../../../results/store/strategy-states.js';
+import { type Catalogue, find, findWorkload, traitsOf } from '../../../run/catalogue/catalogue.js';
+import { parseOptions } from '../../../run/catalogue/parse-options.js';
+import { RUN_DEFAULTS, runOptions } from '../../../run/plan/defaults.js';
+import { isLeaderless, planRun, workloadsFor } from '../../../run/plan/plan-run.js';
+import { byDefault, sparedFaults } from '../../../run/plan/unsupported-faults.js';
+import { CONTESTED_SCHEDULES, PURSUITS, sparseLoad } from './contested-schedules.js';
+import { CRASH_SCHEDULES, forBlockingSyncs } from './crash-schedules.js';
+import { type DirectedNemesis, type DirectedSchedule, drawNemesis, type Range } from './directed-nemesis.js';
+import { BACKGROUNDS, DIRECTED_SCHEDULES, OUTAGE_SCHEDULES } from './directed-schedules.js';
+import { drawSequences, takesHighestRate } from './draw-sequences.js';
+import { Exposure } from './exposure.js';
+import { drawLongFault } from './long-faults.js';
+import { acceptedBy, asMs, between, drawOptions, type Spread } from './option-space.js';
+import { manyElections, RARE_SCHEDULES } from './rare-schedules.js';
+import { guestScale, REAL, type Scale, SIMULATED, serverScale, UNMEASURED, waitingScale } from './scales.js';
+import { EXPOSING_SCHEDULES, EXPOSING_TREASON } from './second-faults.js';
+import { withStandIns } from './stand-ins.js';
+import { TRAITOR_SCHEDULES } from './traitor-schedules.js';
+import { withoutLeader } from './without-leader.js';
+
+/** What all runs of a hunt have in common. */
+export interface Quarry {
+  readonly system: string;
+  /** Options that the user gave. They are the same in every run. */
+  readonly systemOptions: Readonly<Record<string, unknown>>;
+  /** Nodes of each cluster. Undefined: each run draws a number. */
+  readonly nodes?: number | undefined;
+  /** Undefined: each run draws one. */
+  readonly workload?: ChosenWorkload | undefined;
+  /** Default: the simulator if the system runs there, otherwise Docker. */
+  readonly backend?: string | undefined;
+  /** Whether a few runs get a fault that outlasts the harness's own time limits. Default: false. */
+  readonly longFaults?: boolean;
+  /** False: no checker reads the nodes' traces. Default: true. */
+  readonly traces?: boolean | undefined;
+}
+
+/** The nemeses of a run, and the time that they need. */
+interface Schedule {
+  readonly nemeses: RunOptions['nemeses'];
+  readonly lastsMs: number;
+  readonly outrunsLog?: boolean;
+  readonly isQuiet?: boolean;
+  readonly isWaitedOut?: boolean;
+  readonly sparse?: Range | undefined;
+  readonly nodes?: number | undefined;
+  readonly favours?: DirectedNemesis['favours'];
+}
+
+/** Numbers of a system, such as limits of logs and batches. Small ones are reached soonest. */
+const SYSTEM_NUMBERS: Spread = { shorter: 8, longer: 2.5 };
+
+/** Share of the runs in which all these numbers are tiny at once. */
+const TINY_LIMITS = 0.3;
+
+/** Options of workloads. Extreme ones could keep every operation from succeeding, whatever the system does. */
+const NEAR_DEFAULT: Spread = { shorter: 2.3, longer: 1 };
+
+/** Durations that belong to a fault, such as a delay of 100 ms: from 12 ms to 3.2 s, longer than an election. */
+const FAULT_DURATIONS: Spread = { shorter: 3, longer: 5 };
+
+/** Share of the directed schedules with traitors, if the system claims to tolerate them. */
+const TREASON = 0.7;
+
+/** Without traces: shares of the runs with a schedule that shows damage to clients, and with a workload that overwrites none. */
+const EXPOSING = { schedules: 0.3, treason: 0.4, lists: 0.25 } as const;
+
+/** Each of its reads shows all earlier updates of a key. */
+const LISTS = 'append';
+
+/** Share of the runs with boundary values, if the system takes them and the workload has them. */
+const BOUNDARY_VALUES = 0.35;
+
+/** Share of the runs that get the options of the system that their schedule favours. */
+const FAVOURED = 0.75;
+
+/** Share of the runs with sequences that go at the highest rate, if their workload can. */
+const AT_HIGHEST_RATE = 0.5;
+
+/** Shortest and longest time for which faults last, and the pauses between them. */
+const FAULTS_MS = { from: 50, to: 10_000 } as const;
+const PAUSES_MS = { from: 50, to: 4000 } as const;
+
+/** So few operations a second that parts of a system fall idle. */
+const QUIET_RATE = 6;
+
+const LONG_FAULT_CLIENTS = 3;
+
+/** The largest jump of a clock, if faults are scaled. It stays well below the time in which nodes must converge. */
+const JUMP_MS = 2000;
+
+/** The longest delay that the nemesis `packet` takes. */
+const LONGEST_DELAY_MS = 10_000;
+
+/** Cuts off one leader after the other, each for longer than all but the slowest elections take. */
+function measuring(haste: number): Partial<RunOptions> {
+  const pace = { duration: `${6 / haste}s`, interval: `${3 / haste}s` };
+  return {
+    nemeses: [{ name: 'partition', options: { shape: 'isolate-leader', ...pace } }],
+    timeLimitMs: 20_000 / haste,
+    rate: 25 * haste,
+    // So many that one is free even if all others wait for the former leader.
+    concurrency: 135,
+    operationTimeoutMs: RUN_DEFAULTS.operationTimeoutMs / haste,
+  };
+}
+
+/** What else power failures do to guests, each as often as it is drawn. */
+const DAMAGES = ['none', 'any', 'any', 'all', 'all', 'all'] as const;
+
+/** Number of drawings after which the system's options stay at their defaults, because none of the drawn ones was possible. */
+const MAX_DRAWINGS = 20;
+
+/**
+ * Draws the options of one run: a cluster, clients, a workload and a few nemeses, each with options of its own. Few faults
+ * at a time, and different ones in each run, reach more states than all faults in every run.
+ */
+export class RunDrawer {
+  readonly backend: string;
+  /** Whether faults are scaled to the timing that the nodes show. */
+  readonly adapts: boolean;
+  /** Whether the nodes are guests of the simulator. They are measured before the first drawing: see `measureGuests`. */
+  readonly hasGuests: boolean;
+  /** Only for simulated nodes whose traces nobody reads. Guests have schedules of their own for this. */
+  private readonly exposure: Exposure | undefined;
+  private scale: Scale;
+  private timing: Timing | undefined;
+  /** Whether options and size of the cluster are drawn. Only an adapter with `intolerable` has said which are safe on a real machine. */
+  private readonly isVariable: boolean;
+  private readonly system: System;
+  private readonly workloads: readonly Workload[];
+  /** Names of the nemeses that have no fault for this system. Known before the first drawing. */
+  private unsupported: ReadonlySet<string> | undefined;
+  /** The kinds of fault of the other nemeses. */
+  private readonly kinds: FaultKind[] = [];
+
+  constructor(
+    private readonly quarry: Quarry,
+    private readonly catalogue: Catalogue,
+  ) {
+    this.system = find('system', quarry.system, catalogue.systems);
+    this.backend = quarry.backend ?? defaultBackendOf(this.system, quarry.systemOptions);
+    const traits = traitsOf(this.backend, catalogue);
+    const { virtualTime } = traits;
+    this.hasGuests = areGuests(this.system, traits);
+    this.adapts = this.hasGuests || mostlyWaits(traits);
+    this.scale = this.adapts ? this.scaleFor(UNMEASURED) : virtualTime ? SIMULATED : REAL;
+    // The options of a program of lines say what it is and what it claims.
+    this.isVariable = (virtualTime && !nodeTraitsOf(this.system).program) || this.system.intolerable !== undefined;
+    const isBlind = traits.seesMessages && !this.adapts && (quarry.traces === false || !this.hasTraceCheckers());
+    this.exposure = isBlind
+      ? new Exposure(this.system, quarry.systemOptions, (name) => this.supports(name))
+      : undefined;
+    this.workloads = quarry.workload
+      ? [findWorkload(this.system, quarry.workload.name, catalogue)]
+      : workloadsFor(this.system, catalogue);
+  }
+
+  private hasTraceCheckers(): boolean {
+    if (this.system.traceSpecification) return true;
+    const nodes = nodeIds(this.quarry.nodes ?? this.system.defaultNodes);
+    return (
+      this.system.traceCheckers({ nodes, options: this.chosenOptions(), inOrder: true, steadyClocks: true }).length > 0
+    );
+  }
+
+  /** Scales all further runs to the nodes. Only if it {@link adapts}. */
+  adapt(timing: Timing): void {
+    this.timing = timing;
+    this.scale = this.scaleFor(timing);
+  }
+
+  /** Scales all further runs to a server. */
+  calibrate(calibration: Calibration): void {
+    this.scale = serverScale(calibration);
+  }
+
+  /** A run without faults, with the defaults of the system and its main workload. */
+  plain(seed: number): RunOptions {
+    const { system, systemOptions, workload: chosen, nodes = this.system.defaultNodes } = this.quarry;
+    const { name } = this.workloads.find((each) => each.name === RUN_DEFAULTS.workload) ?? this.workloads[0] ?? {};
+    const workload = { workload: name ?? RUN_DEFAULTS.workload, workloadOptions: chosen?.options ?? {} };
+    return runOptions({ system, systemOptions, nodes, ...workload, backend: this.backend, seed });
+  }
+
+  private scaleFor(timing: Timing): Scale {
+    return this.hasGuests ? guestScale(timing, this.system.steadiness !== undefined) : waitingScale(timing);
+  }
+
+  /** A run that shows the timing of the nodes. With `haste`, all in it is so many times as fast. */
+  drawMeasuring(seed: number, haste = 1): Promise<RunOptions> {
+    return this.firstPossible(seed, (random) => ({
+      ...this.drawFresh(random, true),
+      ...measuring(haste),
+    }));
+  }
+
+  /**
+   * The same seed gives the same options, whatever was drawn before, until it is told to {@link adapt}.
+   *
+   * @param rare which of the rare runs to make, from 0, if the system can have it. Default: a drawn one, or mostly none
+   */
+  draw(seed: number, rare?: number): Promise<RunOptions> {
+    return this.firstPossible(seed, (random, isLast) => {
+      const aimed = isLast ? undefined : this.drawRare(random, rare);
+      if (aimed) return aimed;
+      const fresh = this.drawFresh(random, isLast);
+      if (isLast) return fresh;
+      const exposed = this.exposure?.of(fresh, random.fork('exposure')) ?? fresh;
+      return { ...exposed, ...this.sequences(fresh, random), ...(this.quarry.longFaults && this.longFault(random)) };
+    });
+  }
+
+  /** The faults that no run gets because correct nodes may fail under them, each with the reason. */
+  async spared(): Promise<string[]> {
+    const abilities = await find('backend', this.backend, this.catalogue.backends).abilities(this.system);
+    return sparedFaults(abilities, byDefault(abilities, this.system, this.chosenOptions()));
+  }
+
+  /** Whether the run lasts longer than usual, because of a long fault. */
+  isLong({ timeLimitMs }: RunOptions): boolean {
+    return timeLimitMs > this.scale.runMs.to;
+  }
+
+  /** Changes one or two things in the options of an earlier run, and its seed. */
+  vary(earlier: RunOptions, seed: number): Promise<RunOptions> {
+    return this.firstPossible(seed, (random, isLast) => {
+      if (isLast) return { ...earlier, seed };
+      const fresh = this.drawFresh(random.fork('fresh'), false);
+      const changed = { ...earlier };
+      for (let changes = random.int(0, 2); changes > 0; changes--) Object.assign(changed, this.oneOf(random, fresh));
+      return changed;
+    });
+  }
+
+  /** Keeps the size and the network of a run with a warning, and cuts off each leader before it can mend what it did wrong. */
+  pursue(earlier: RunOptions, seed: number): Promise<RunOptions> {
+    return this.firstPossible(seed, (random, isLast) => {
+      if (isLast) return earlier;
+      const fresh = this.drawFresh(random, false, PURSUITS);
+      const isNetwork = ({ name }: RunOptions['nemeses'][number]) => name === 'packet';
+      const network = earlier.nemeses.filter(isNetwork);
+      if (network.length === 0 || random.fork('network').chance(0.5)) return fresh;
+      return {
+        ...fresh,
+        nodes: earlier.nodes,
+        nemeses: [...fresh.nemeses.filter((each) => !isNetwork(each)), ...network],
+      };
+    });
+  }
+
+  /** Whether {@link aim} is possible. */
+  get aims(): boolean {
+    return this.exposure !== undefined;
+  }
+
+  /** Repeats an earlier run up to an order of messages that it had, and lets a second fault follow. */
+  aim(earlier: RunOptions, order: string, seed: number): Promise<RunOptions> {
+    const drawing = (random: Random, isLast: boolean) =>
+      isLast ? earlier : (this.exposure?.withSecondFault(earlier, random, order) ?? earlier);
+    return this.firstPossible(seed, drawing).then((options) => ({ ...options, seed: earlier.seed }));
+  }
+
+  /** Options that belong together and so change together. */
+  private oneOf(random: Random, fresh: RunOptions): Partial<RunOptions> {
+    const { nodes, systemOptions, workload, workloadOptions, nemeses, timeLimitMs, concurrency, rate } = fresh;
+    return random.pick([
+      { nodes },
+      { systemOptions },
+      { workload, workloadOptions },
+      { nemeses },
+      { nemeses, timeLimitMs, rate },
+      { timeLimitMs, rate },
+      { concurrency },
+    ]);
+  }
+
+  /** Draws until the run is possible: options may exclude each other, and a system may refuse some of them. */
+  private async firstPossible(
+    seed: number,
+    drawing: (random: Random, isLast: boolean) => RunOptions,
+  ): Promise<RunOptions> {
+    this.unsupported ??= await this.findUnsupported();
+    for (let attempt = 1; ; attempt++) {
+      const options = { ...drawing(new Random(seed).fork(`drawing ${attempt}`), attempt === MAX_DRAWINGS), seed };
+      const tolerable = await this.withoutIntolerable(
+        this.timing?.leaderless || this.hasNoLeader(options) ? withoutLeader(options, this.catalogue) : options,
+      );
+      if (tolerable && (tolerable.nemeses.length > 0 || attempt > MAX_DRAWINGS / 2)) return tolerable;
+      if (attempt === MAX_DRAWINGS) {
+        // Throws the reason why even the defaults are not possible.
+        await planRun(options, this.catalogue);
+        throw new AssayError('bad-option', `no run of ${this.system.name} is possible with these options`);
+      }
+    }
+  }
+
+  /** Whether the system or the run's workload says so. */
+  hasNoLeader(options: RunOptions): boolean {
+    const workload = findWorkload(this.system, options.workload, this.catalogue);
+    return isLeaderless({ system: this.system, workload });
+  }
+
+  private async findUnsupported(): Promise<ReadonlySet<string>> {
+    const { system, systemOptions, nodes = this.system.defaultNodes } = this.quarry;
+    const workload = this.workloads[0]?.name ?? RUN_DEFAULTS.workload;
+    const workloadOptions = this.quarry.workload?.options ?? {};
+    const unsupported = new Set<string>();
+    for (const name of this.catalogue.nemeses.keys()) {
+      const nemeses = [{ name, options: {}, ifPossible: true }];
+      const options = runOptions({
+        system,
+        systemOptions,
+        nodes,
+        workload,
+        workloadOptions,
+        nemeses,
+        backend: this.backend,
+        seed: 0,
+      });
+      // A run that is impossible for another reason says nothing about the nemesis; the drawing reports that reason.
+      const plan = await planRun(options, this.catalogue).catch(() => undefined);
+      if (plan?.nemeses.length === 0) unsupported.add(name);
+      this.kinds.push(...(plan?.nemeses[0]?.kinds ?? []));
+    }
+    return unsupported;
+  }
+
+  private supports(nemesis: string): boolean {
+    return this.catalogue.nemeses.has(nemesis) && !this.unsupported?.has(nemesis);
+  }
+
+  /** Leaves out the nemeses and clients that a correct system with these options does not tolerate. Undefined if no run is possible. */
+  private async withoutIntolerable(options: RunOptions): Promise<RunOptions | undefined> {
+    try {
+      const { systemOptions, nemeses } = await planRun(options, this.catalogue);
+      const intolerable = this.intolerable(systemOptions);
+      if (intolerable === 'any') return undefined;
+      const left = nemeses.filter(({ kinds }) => kinds.every((kind) => !intolerable.includes(kind)));
+      const concurrency = Math.min(options.concurrency, this.mostClients(systemOptions, options.operationTimeoutMs));
+      return { ...options, concurrency, nemeses: left.map(({ spec }) => spec) };
+    } catch (error) {
+      // Drawing again cannot help if a plugin is broken or the Docker engine is missing.
+      if (error instanceof AssayError && error.code !== 'plugin' && error.code !== 'no-engine') return undefined;
+      throw error;
+    }
+  }
+
+  /**
+   * Each client that gives up leaves a request behind and sends the next. The cluster works such a backlog off only if it is
+   * clearly faster than that.
+   */
+  private mostClients(systemOptions: Record<string, unknown>, operationTimeoutMs: number): number {
+    const perSecond = this.system.leastThroughput?.(systemOptions) ?? Number.POSITIVE_INFINITY;
+    const most = this.system.mostClients?.(systemOptions) ?? Number.POSITIVE_INFINITY;
+    return Math.max(1, Math.floor(Math.min(most, (perSecond * operationTimeoutMs) / 1000 / 2)));
+  }
+
+  /** Nothing, if the user chose options with which the system breaks its promises: then this is what the hunt shall find. */
+  private intolerable(systemOptions: Record<string, unknown>): ReturnType<NonNullable<System['intolerable']>> {
+    const { system } = this;
+    return system.intolerable?.(this.chosenOptions()) === 'any' ? [] : (system.intolerable?.(systemOptions) ?? []);
+  }
+
+  private drawFresh(random: Random, withDefaults: boolean, given?: readonly DirectedSchedule[]): RunOptions {
+    const { system, quarry, scale } = this;
+    const { runMs, rates, operationTimeoutsMs } = scale;
+    const load = random.fork('load');
+    const wishedRate = Math.round(between(load, rates));
+    const contest = random.fork('contest');
+    const family = given ?? this.contestsFor(contest);
+    // Silent traitors leave a broken cluster stuck, and to show that takes minutes, however short its timeouts are.
+    const tempo = withDefaults || family === EXPOSING_TREASON ? { system: 1, faults: 1 } : this.tempo(random);
+    const wishedMs = tempo.system * between(random.fork('time'), runMs);
+    const usualMs = Math.max(runMs.least, Math.min(wishedMs, (1000 * scale.mostOperations) / wishedRate));
+    // Register workloads find most bugs, and their histories are checked fastest.
+    const own = random.fork('workload');
+    const register = this.workloads.find(({ name }) => name === RUN_DEFAULTS.workload);
+    const usual = register && own.chance(0.4) ? register : own.pick(this.workloads);
+    const lists = this.exposure && this.workloads.find(({ name }) => name === LISTS);
+    const workload = lists && (family.length > 0 || own.chance(EXPOSING.lists)) ? lists : usual;
+    const hasBoundaries = system.takesAnyJson === true && !withDefaults && own.fork('values').chance(BOUNDARY_VALUES);
+    const contests = family.filter((each) => each.every(({ name }) => this.supports(name)));
+    const schedule =
+      contests.length === 0 || isLeaderless({ system, workload })
+        ? this.drawSchedule(random.fork('nemeses'), tempo.faults, usualMs)
+        : this.paced(contest.pick(contests), contest, tempo.faults, usualMs);
+    const timeLimitMs = Math.round(schedule.lastsMs);
+    const rate = Math.max(rates.from, Math.round(wishedRate * Math.min(1, usualMs / timeLimitMs)));
+    const leastTimeoutMs = this.adapts ? timeoutUnder(schedule.nemeses) : 0;
+    const drawn = this.isVariable && !withDefaults ? this.drawSystemOptions(random, schedule, tempo.system) : {};
+    return {
+      system: system.name,
+      systemOptions: { ...drawn, ...quarry.systemOptions },
+      backend: this.backend,
+      nodes: quarry.nodes ?? schedule.nodes ?? random.fork('nodes').pick(this.sizes()),
+      workload: workload.name,
+      workloadOptions: {
+        ...drawOptions(workload.options, own.fork('options'), {
+          share: scale.workloadShare,
+          durations: NEAR_DEFAULT,
+          numbers: NEAR_DEFAULT,
+        }),
+        ...acceptedBy(workload.options, scale.workloadOptions),
+        ...(hasBoundaries && acceptedBy(workload.options, { values: 'boundary' })),
+        ...quarry.workload?.options,
+      },
+      nemeses: schedule.nemeses.map((nemesis) => this.withDamage(nemesis, random.fork('damage'))),
+      timeLimitMs,
+      recoveryMs: scale.recoveryMs,
+      concurrency: Math.round(between(load, scale.clients)),
+      rate: schedule.isQuiet ? QUIET_RATE : rate,
+      // An outage counts only once clients give up.
+      operationTimeoutMs: Math.max(
+        leastTimeoutMs,
+        schedule.isWaitedOut ? Math.min(...operationTimeoutsMs) : load.pick(operationTimeoutsMs),
+      ),
+      ...(schedule.sparse && sparseLoad(random.fork('sparse'), schedule.sparse, tempo.faults)),
+      checkBudgetMs: scale.checkBudgetMs,
+      ...scale.limits,
+      seed: 0,
+    };
+  }
+
+  /** The schedules from which a run draws in place of the usual ones. Mostly none. */
+  private contestsFor(random: Random): readonly DirectedSchedule[] {
+    if (!this.exposure) return random.chance(this.scale.contests ?? 0) ? CONTESTED_SCHEDULES : [];
+    if (this.supports('byzantine')) return random.chance(EXPOSING.treason) ? EXPOSING_TREASON : [];
+    return random.chance(EXPOSING.schedules) ? EXPOSING_SCHEDULES : [];
+  }
+
+  private withDamage(nemesis: RunOptions['nemeses'][number], random: Random): RunOptions['nemeses'][number] {
+    const plugin = this.catalogue.nemeses.get(nemesis.name);
+    if (!this.hasGuests || !plugin?.damagesFiles) return nemesis;
+    const damage = acceptedBy(plugin.options, { damage: random.pick(DAMAGES) });
+    return { ...nemesis, options: { ...nemesis.options, ...damage } };
+  }
+
+  private drawSystemOptions(random: Random, { outrunsLog, favours }: Schedule, tempo: number): Record<string, string> {
+    const { options } = this.system;
+    const drawn = drawOptions(options, random.fork('system'), {
+      share: random.fork('share').pick([0, 0.3, 0.6, 0.9, 0.9]),
+      isTiny: outrunsLog || random.fork('tiny').chance(TINY_LIMITS),
+      durations: this.scale.systemDurations,
+      numbers: SYSTEM_NUMBERS,
+      least: 0.15,
+      tempo,
+    });
+    return random.fork('favours').chance(FAVOURED) ? { ...drawn, ...acceptedBy(options, favours) } : drawn;
+  }
+
+  private drawRare(random: Random, chosen: number | undefined): RunOptions | undefined {
+    const { system, quarry, scale } = this;
+    const own = random.fork('rare');
+    if (!scale.rare || (chosen === undefined && !own.chance(scale.rare))) return undefined;
+    const number = chosen ?? own.int(0, RARE_SCHEDULES.length);
+    if (number === RARE_SCHEDULES.length) {
+      // The fewer nodes there are, the longer it takes until the first of them campaigns.
+      const nodes = quarry.nodes ?? Math.max(3, system.leastNodes ?? 1);
+      const elections = nodes >= 3 && manyElections(system.steadiness?.(this.chosenOptions(), nodes));
+      return elections ? { ...this.drawFresh(random, true), ...elections, nodes } : undefined;
+    }
+    const schedule = RARE_SCHEDULES[number];
+    const isPossible = ({ name, options: { change } }: DirectedNemesis) =>
+      this.supports(name) && (change === undefined || system.changeStages?.some((stage) => stage === change));
+    return schedule?.every(isPossible) ? this.drawFresh(random, false, [schedule]) : undefined;
+  }
+
+  /** For some runs of servers, sequences in place of the drawn faults. */
+  private sequences(fresh: RunOptions, random: Random): Partial<RunOptions> {
+    const { sequences = 0, highestRate = fresh.rate, runMs } = this.scale;
+    const own = random.fork('sequences');
+    if (!own.chance(sequences)) return {};
+    const hasNoSuccessor = fresh.nodes < 3 || this.hasNoLeader(fresh);
+    const nemeses = drawSequences(
+      own,
+      { tempo: this.tempo(random).faults, kinds: this.kinds, hasNoSuccessor },
+      this.catalogue,
+    );
+    if (nemeses.length === 0) return {};
+    const workload = findWorkload(this.system, fresh.workload, this.catalogue);
+    const fast = { rate: highestRate, workloadOptions: { ...workload.atHighestRate, ...fresh.workloadOptions } };
+    return {
+      nemeses,
+      timeLimitMs: runMs.least,
+      ...(own.chance(AT_HIGHEST_RATE) && takesHighestRate(workload) && fast),
+    };
+  }
+
+  /** For a few runs, a long fault in place of the drawn ones. With shorter timeouts, such a run would cost several times as much. */
+  private longFault(random: Random): Partial<RunOptions> {
+    const { longFaults, mostOperations, operationTimeoutsMs, recoveryMs } = this.scale;
+    const own = random.fork('long fault');
+    const isDue = own.chance(longFaults) && this.tempo(random).system === 1;
+    const drawn = isDue ? drawLongFault(own, (name) => this.supports(name)) : undefined;
+    if (drawn === undefined) return {};
+    const { nemeses, timeLimitMs, durationMs } = drawn;
+    const rate = Math.max(QUIET_RATE, Math.round((1000 * mostOperations) / timeLimitMs));
+    // Each operation that times out makes the history harder to check, so there are few clients, and they wait long.
+    const clients = { rate, concurrency: LONG_FAULT_CLIENTS, operationTimeoutMs: Math.max(...operationTimeoutsMs) };
+    // A timeout that doubles during the fault, such as TCP's, may end as long after it.
+    return { nemeses, timeLimitMs, ...clients, recoveryMs: recoveryMs + durationMs };
+  }
+
+  private tempo(random: Random): ReturnType<Scale['tempo']> {
+    return this.scale.tempo(random.fork('tempo'), () => this.electionMs());
+  }
+
+  private electionMs(): number | undefined {
+    const { system, quarry } = this;
+    return system.steadiness?.(this.chosenOptions(), quarry.nodes ?? system.defaultNodes)?.electionMs;
+  }
+
+  /** The options that the user gave, and defaults for the others. */
+  private chosenOptions(): Record<string, unknown> {
+    const { system, quarry } = this;
+    return parseOptions(`system ${system.name}`, system.options, quarry.systemOptions);
+  }
+
+  private sizes(): readonly number[] {
+    const { leastNodes = 1, defaultNodes } = this.system;
+    if (!this.isVariable && !this.adapts) return [defaultNodes];
+    return leastNodes === 1 ? this.scale.sizes : this.scale.moreNodes.map((more) => leastNodes + more);
+  }
+
+  private directed(random: Random, tempo: number, usualMs: number): Schedule {
+    const aimsAtDisks = this.supports('power') && random.fork('crashes').chance(this.scale.crashes ?? 0);
+    const usual = aimsAtDisks ? CRASH_SCHEDULES : DIRECTED_SCHEDULES;
+    const withoutTraitors = random.fork('outage').chance(this.scale.outages) ? OUTAGE_SCHEDULES : usual;
+    const family = this.supports('byzantine') && random.chance(TREASON) ? TRAITOR_SCHEDULES : withoutTraitors;
+    const offered = family.flatMap((each) =>
+      Array<DirectedSchedule>(this.weightOf(each)).fill(this.withStandIns(each)),
+    );
+    const possible = offered.filter(([first]) => first && this.supports(first.name));
+    const chosen = possible.length === 0 ? [] : random.pick(possible).filter(({ name }) => this.supports(name));
+    chosen.push(...this.backgroundFor(chosen, random.fork('background')));
+    return this.paced(chosen, random, tempo, usualMs);
+  }
+
+  /** Draws the options of each nemesis from their ranges. */
+  private paced(chosen: DirectedSchedule, random: Random, tempo: number, usualMs: number): Schedule {
+    const { outageFactor, runMs: limitsMs } = this.scale;
+    const longestMs = this.adapts ? LONGEST_DELAY_MS : Number.POSITIVE_INFINITY;
+    let runMs = usualMs;
+    const nemeses = chosen.map((nemesis) => {
+      const { name, options, durationMs, intervalMs } = drawNemesis(nemesis, random, {
+        tempo,
+        outageFactor,
+        longestMs,
+      });
+      if (nemesis.rounds !== undefined) runMs = Math.max(limitsMs.least, nemesis.rounds * (intervalMs + durationMs));
+      return { name, options: { ...options, ...this.jumpOf(name, tempo) }, ifPossible: true };
+    });
+    return {
+      nemeses,
+      lastsMs: Math.min(limitsMs.to, runMs),
+      outrunsLog: chosen.some((each) => each.outrunsLog),
+      isWaitedOut: chosen.some((each) => each.isWaitedOut),
+      isQuiet: chosen.some((each) => each.isQuiet),
+      sparse: chosen.find((each) => each.sparse)?.sparse,
+      nodes: chosen.find((each) => each.nodes)?.nodes,
+      favours: chosen.find((each) => each.favours)?.favours,
+    };
+  }
+
+  /** Nodes that take their timeouts from the wall clock stand still for as long as it went back. The run would only wait for them. */
+  private jumpOf(nemesis: string, tempo: number): { jump?: string } {
+    return this.adapts && nemesis === 'clock' ? { jump: asMs(JUMP_MS * Math.min(2, tempo)) } : {};
+  }
+
+  private weightOf(schedule: DirectedSchedule): number {
+    const disturbs = schedule.some(({ name, options }) => name === 'packet' && options.kind !== 'late-requests');
+    return disturbs ? (this.scale.packetWeight ?? 1) : 1;
+  }
+
+  private withStandIns(schedule: DirectedSchedule): DirectedSchedule {
+    const possible = this.adapts ? withStandIns(schedule, (name) => this.supports(name)) : schedule;
+    return this.hasGuests ? possible.map(forBlockingSyncs) : possible;
+  }
+
+  private backgroundFor(chosen: readonly DirectedNemesis[], random: Random): DirectedNemesis[] {
+    const background = random.pick(this.withStandIns(BACKGROUNDS));
+    // Outages are judged only while network and disks are healthy.
+    const fits = chosen.every(({ name, isWaitedOut }) => !isWaitedOut && name !== background.name);
+    return fits && this.supports(background.name) && random.chance(this.scale.backgrounds) ? [background] : [];
+  }
+
+  private drawSchedule(random: Random, tempo: number, timeLimitMs: number): Schedule {
+    if (random.chance(this.scale.directed)) return this.directed(random.fork('directed'), tempo, timeLimitMs);
+    const shortestMs = this.adapts ? 10 * FAULTS_MS.from * tempo : FAULTS_MS.from;
+    const all = random.shuffle([...this.catalogue.nemeses.values()].filter(({ name }) => this.supports(name)));
+    const nemeses = all.slice(0, random.pick([1, 1, 2, 2, 3, 4])).map(({ name, options }) => {
+      const own = random.fork(name);
+      // The first fault must begin before the run ends, and most must end before it too.
+      const duration = asMs(between(own, { from: shortestMs, to: Math.min(FAULTS_MS.to, timeLimitMs) }));
+      const interval = asMs(between(own, { ...PAUSES_MS, to: Math.min(PAUSES_MS.to, timeLimitMs / 2) }));
+      const drawn = drawOptions(options, own, { share: 0.4, durations: FAULT_DURATIONS, numbers: NEAR_DEFAULT });
+      return { name, options: { ...drawn, duration, interval, ...this.jumpOf(name, tempo) }, ifPossible: true };
+    });
+    return { nemeses, lastsMs: timeLimitMs };
+  }
+}
+
+/** How long clients must wait to get answers over the slow network of these nemeses. Forwarding and replication take four messages. */
+function timeoutUnder(nemeses: RunOptions['nemeses']): number {
+  const delaysMs = nemeses.map(({ options }) =>
+    options.kind === 'delay' ? Number.parseInt(String(options.delay ?? 0), 10) : 0,
+  );
+  return Math.min(RUN_DEFAULTS.operationTimeoutMs, 6 * Math.max(0, ...delaysMs));
+}

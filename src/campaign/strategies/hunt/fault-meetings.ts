@@ -1,0 +1,134 @@
+import { type FaultKind, TAKES_AWAY } from '../../../core/ports/faults.js';
+import { type Catalogue, originOf } from '../../../run/catalogue/catalogue.js';
+import type { DirectedNemesis, DirectedSchedule } from './directed-nemesis.js';
+import { CLASSIC_SEQUENCES, PAUSE_CUT_RESUME } from './directed-schedules.js';
+import { withStandIns } from './stand-ins.js';
+
+type Aim = Pick<DirectedNemesis, 'name' | 'options'>;
+
+const atLeader = (name: string, options: Aim['options'] = {}): Aim => ({
+  name,
+  options: { target: 'leader', ...options },
+});
+const onLinks = (options: Aim['options']): Aim => ({ name: 'packet', options: { links: 'one-node', ...options } });
+
+/**
+ * How a sequence gets each kind of fault onto its node, in the order in which they pile up. Those that last are mild, because the node
+ * must restart under them.
+ */
+const AIMS: ReadonlyMap<FaultKind, Aim> = new Map([
+  ['transfer-leadership', { name: 'transfer', options: { to: 'available' } }],
+  ['clock-jump', atLeader('clock', { kind: 'jump' })],
+  ['clock-rate', atLeader('clock', { kind: 'rate' })],
+  ['disk-slow', atLeader('disk', { kind: 'slow', delay: '40ms' })],
+  ['delay', onLinks({ kind: 'delay', delay: '30ms' })],
+  ['loss', onLinks({ kind: 'loss', probability: '0.1' })],
+  ['duplicate', onLinks({ kind: 'duplicate' })],
+  ['reorder', onLinks({ kind: 'reorder' })],
+  ['upgrade', { name: 'upgrade', options: {} }],
+  ['cut', { name: 'partition', options: { shape: 'isolate-leader' } }],
+  ['pause', atLeader('pause')],
+  ['kill', atLeader('kill')],
+  ['power', atLeader('power')],
+  ['disk-full', atLeader('disk', { kind: 'full' })],
+  ['disk-unreadable', atLeader('disk', { kind: 'unreadable' })],
+  ['bit-flip', atLeader('disk', { kind: 'bit-flip' })],
+  ['remove-member', { name: 'membership', options: { change: 'leader' } }],
+]);
+
+/** Schedules know only the options of Assay's own nemeses. */
+export function isBuiltIn(name: string, { nemeses }: Catalogue): boolean {
+  const nemesis = nemeses.get(name);
+  return nemesis !== undefined && originOf(nemesis) === 'assay';
+}
+
+/** Those of the kinds that a sequence can aim at a node, in their order. */
+export function aimable(kinds: readonly FaultKind[], catalogue: Catalogue): FaultKind[] {
+  return [...AIMS]
+    .filter(([kind, { name }]) => kinds.includes(kind) && isBuiltIn(name, catalogue))
+    .map(([kind]) => kind);
+}
+
+/** The classic sequences, as far as these kinds of fault allow. */
+export function classicSequences(kinds: readonly FaultKind[]): DirectedSchedule[] {
+  const supports = (name: string) => kinds.some((kind) => AIMS.get(kind)?.name === name);
+  return CLASSIC_SEQUENCES.map((each) => withStandIns(each, (name) => name !== 'power' || supports(name)))
+    .filter(([first]) => first && supports(first.name))
+    .map((each) => each.filter(({ name }) => supports(name)));
+}
+
+const [PAUSED, CUT_OFF] = PAUSE_CUT_RESUME;
+
+/** Well within an election. */
+const BRIEF = { lastsMs: [60, 120], pausesMs: [1, 20] } as const;
+
+/** Pause, cut off, resume, and the same with each other fault that takes a node away. Those hit a leader whose disk is slow. */
+export function onLostLeader(kinds: readonly FaultKind[]): DirectedSchedule[] {
+  const cut = kinds.includes('cut') ? [CUT_OFF] : [];
+  return kinds
+    .filter((kind) => TAKES_AWAY[kind])
+    .map((kind) =>
+      kind === 'pause'
+        ? [PAUSED, ...cut]
+        : beginning([...slowDisk(kinds), step(kind, { after: 'fault', until: 'served' }, SERVED), ...cut]),
+    );
+}
+
+/** It does not last: a server that syncs a thousand files at its start would take minutes to restart. */
+function slowDisk(kinds: readonly FaultKind[]): DirectedNemesis[] {
+  return kinds.includes('disk-slow') ? [step('disk-slow', { after: 'fault' }, { ...BRIEF, lastsMs: [600, 700] })] : [];
+}
+
+function beginning(steps: DirectedSchedule): DirectedSchedule {
+  return steps.map((each, place) => (place === 0 ? withOptions(each, { after: 'calm' }) : each));
+}
+
+/** Long enough for some operations under the fault. */
+const SERVED = { lastsMs: [200, 300], pausesMs: [50, 100] } as const;
+
+/**
+ * One sequence on the leader, in which the pairs meet that {@link onLostLeader} lacks. Faults that leave the node in the cluster pile up and stay.
+ * Under them it is paused and cut off. Two faults cannot both take it away, so each of those then comes right before or after each other.
+ *
+ * @param isShort whether each of those comes only once. That saves most restarts, and leaves out most of their pairs.
+ */
+export function allMeeting(kinds: readonly FaultKind[], isShort = false): DirectedSchedule {
+  const lasting = (kind: FaultKind) => step(kind, { after: 'fault', until: 'end' }, { ...BRIEF, lastsMs: [1, 2] });
+  const taking = kinds.filter((kind) => TAKES_AWAY[kind]);
+  const deposing = [taking.slice(0, 1), kinds.includes('cut') ? ('cut' as const) : []].flat();
+  return beginning([
+    ...kinds.filter((kind) => !TAKES_AWAY[kind] && !['cut', 'upgrade', 'disk-slow'].includes(kind)).map(lasting),
+    ...slowDisk(kinds),
+    ...deposing.map((kind, place) => (place === 0 ? step(kind, { after: 'fault', until: 'served' }, PAUSED) : CUT_OFF)),
+    // It restarts the node, which would end its leadership too early.
+    ...(kinds.includes('upgrade') ? [withOptions(lasting('upgrade'), { after: 'heal' }), ...slowDisk(kinds)] : []),
+    ...(isShort ? taking : tourOf(taking)).map((kind) => step(kind, { after: 'heal' }, BRIEF)),
+  ]);
+}
+
+/** A list in which each kind stands next to each other one. */
+function tourOf(kinds: readonly FaultKind[]): FaultKind[] {
+  const unmet = new Map(kinds.map((kind) => [kind, new Set(kinds.filter((other) => other !== kind))]));
+  const left = (kind: FaultKind) => unmet.get(kind)?.size ?? 0;
+  const tour = kinds.slice(0, 1);
+  for (let last = tour[0]; last !== undefined && kinds.some((kind) => left(kind) > 0); last = tour.at(-1)) {
+    const choices = left(last) > 0 ? [...(unmet.get(last) ?? [])] : kinds;
+    const [next = last] = choices.toSorted((one, other) => left(other) - left(one));
+    unmet.get(last)?.delete(next);
+    unmet.get(next)?.delete(last);
+    tour.push(next);
+  }
+  return tour;
+}
+
+function step(
+  kind: FaultKind,
+  order: Aim['options'],
+  { lastsMs, pausesMs }: Pick<DirectedNemesis, 'lastsMs' | 'pausesMs'>,
+): DirectedNemesis {
+  return withOptions({ ...(AIMS.get(kind) as Aim), lastsMs, pausesMs }, order);
+}
+
+function withOptions(nemesis: DirectedNemesis, options: Aim['options']): DirectedNemesis {
+  return { ...nemesis, options: { ...nemesis.options, ...options } };
+}

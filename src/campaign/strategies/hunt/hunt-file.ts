@@ -1,0 +1,95 @@
+import { z } from 'zod';
+import { type CampaignRecord, type Count, foundFailureSchema } from '../../../results/store/campaign-record.js';
+import { HUNT_FILE } from '../../../results/store/results.js';
+import { huntStateSchema, searchSchema } from '../../../results/store/strategy-states.js';
+import { leavesOpen } from '../../../results/verdict/judge.js';
+import { runsIn, sumOf } from '../../../results/verdict/tally.js';
+import { RUN_DEFAULTS } from '../../../run/plan/defaults.js';
+import { campaignOfFile, type SearchKind, searchFileOf, searchFileSchema } from '../../search.js';
+
+/** `results/<id>/hunt.json`, which `assay hunt --json` prints too. */
+export const huntFileSchema = searchFileSchema.extend({
+  ...searchSchema.pick({ operations: true, faults: true, workload: true, warnings: true }).shape,
+  ...huntStateSchema.omit({ lastRun: true, ends: true, suspects: true, measured: true }).shape,
+  /** Absent: the simulator. */
+  backend: z.string().optional(),
+  failures: z.array(foundFailureSchema),
+  /** The first run that could not be judged, and how many there were. Those in containers keep their folders. */
+  error: z
+    .object({ runs: z.number().int(), message: z.string(), replay: z.string(), runIds: z.array(z.string()).optional() })
+    .optional(),
+  /** For each checker that could not decide in simulated runs: how many these were, and the first of them. */
+  doubts: z
+    .array(z.object({ checker: z.string(), runs: z.number().int(), summary: z.string(), replay: z.string() }))
+    .optional(),
+});
+
+export function huntFileOf(record: CampaignRecord): z.infer<typeof huntFileSchema> {
+  const { tally = [], failures = [], backends, search, hunt } = record;
+  const { operations = 0, faults = 0, workload, warnings } = search ?? {};
+  const { traces, reached = [], leads = [], timing } = hunt ?? {};
+  const [error] = sumOf(
+    tally.filter(leavesOpen).map((row) => ({ ...row, role: 'required', reason: undefined, checker: undefined })),
+  );
+  const doubts = tally
+    .filter((row) => !leavesOpen(row) && (row.reason === 'undecided' || row.reason === 'node-not-back'))
+    .map(({ checker = '', runs, first }) => ({
+      checker,
+      runs,
+      summary: first?.summary ?? '',
+      replay: first?.replay ?? '',
+    }));
+  return {
+    ...{ ...searchFileOf(record), operations, faults, failures, traces, reached, leads },
+    ...(workload && { workload }),
+    ...(timing && { timing }),
+    ...(warnings && { warnings }),
+    ...(backends[0] !== RUN_DEFAULTS.backend && { backend: backends[0] }),
+    ...(error && {
+      error: {
+        runs: error.runs,
+        message: error.first?.summary ?? '',
+        replay: error.first?.replay ?? '',
+        runIds: error.runIds,
+      },
+    }),
+    ...(doubts.length > 0 && { doubts }),
+  };
+}
+
+export const HUNTS: SearchKind = {
+  ...{ noun: 'hunt', file: HUNT_FILE, command: 'hunt' },
+  migrate(content) {
+    const {
+      backend = RUN_DEFAULTS.backend,
+      failures,
+      error,
+      doubts = [],
+      operations,
+      faults,
+      traces,
+      reached,
+      leads,
+      ...file
+    } = huntFileSchema.parse(content);
+    const unknown = { verdict: 'unknown', role: 'drawn' } as const;
+    const rows = doubts.map(({ checker, runs, ...first }): Count => {
+      return {
+        ...unknown,
+        runs,
+        checker,
+        reason: checker === 'evidence' ? 'node-not-back' : 'undecided',
+        first: { title: 'an earlier run', ...first },
+      };
+    });
+    if (error) {
+      const { runIds, message: summary, replay } = error;
+      // An invalid run may have had an error, too.
+      const runs = Math.min(error.runs, file.runs.unknown - runsIn(rows));
+      rows.push({ ...unknown, runs, runIds, reason: 'harness', first: { title: 'an earlier run', summary, replay } });
+    }
+    const { search, ...record } = campaignOfFile(file, 'hunt', rows);
+    const hunt = { traces, reached, leads, lastRun: runsIn(record.tally ?? []) };
+    return { ...record, backends: [backend], failures, hunt, search: search && { ...search, operations, faults } };
+  },
+};

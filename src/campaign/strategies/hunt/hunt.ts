@@ -1,0 +1,301 @@
+import { runsServers } from '../../../core/contracts/traits.js';
+import { count } from '../../../core/kernel/count.js';
+import { AssayError } from '../../../core/kernel/errors.js';
+import { hash32 } from '../../../core/kernel/hash.js';
+import { Random } from '../../../core/kernel/random.js';
+import { formatDuration, usFromMs } from '../../../core/kernel/units.js';
+import { calibrationText } from '../../../results/store/calibration.js';
+import type { CampaignRecord } from '../../../results/store/campaign-record.js';
+import { HUNT_FILE } from '../../../results/store/results.js';
+import type { RunOptions } from '../../../results/store/run-record.js';
+import type { HuntState, Timing } from '../../../results/store/strategy-states.js';
+import { runsIn } from '../../../results/verdict/tally.js';
+import { find, traitsOf } from '../../../run/catalogue/catalogue.js';
+import { asWritten } from '../../../run/catalogue/parse-options.js';
+import { orderOption } from '../../../run/faults/message-orders.js';
+import { type Flag, withOptions } from '../../../run/record/replay-command.js';
+import { Calibrator, withCalibration } from '../../calibration/calibrate.js';
+import { requireJobs, runCampaign } from '../../campaign.js';
+import { type Campaign, createCampaign } from '../../campaign-files.js';
+import type { RunRequest } from '../../run-request.js';
+import type { RunSummary } from '../../run-summary.js';
+import { type SearchEnvironment, type SearchOptions, searchFrame } from '../../search.js';
+import { oneRun, type Rules, type Strategy, type Turn } from '../../strategy.js';
+import { RunDrawer } from './draw-run.js';
+import { huntFileOf } from './hunt-file.js';
+import { measureGuests } from './measure-guests.js';
+import { suspectsAfter } from './suspects.js';
+
+/**
+ * Performs many short and different runs, and keeps a small run for each failure. It ends after the environment's `runs` or `budgetMs`.
+ *
+ * @throws AssayError for unknown names, bad options or an unusable backend, before the first run
+ */
+export async function hunt(options: SearchOptions, environment: SearchEnvironment): Promise<Campaign> {
+  const { catalogue, store, runs, budgetMs } = environment;
+  requireJobs(environment);
+  if (runs === undefined && budgetMs === undefined) {
+    throw new AssayError('bad-argument', 'a hunt needs a number of runs or a time after which it ends');
+  }
+  const system = find('system', options.system, catalogue.systems);
+  const systemOptions = asWritten(system.options, options.systemOptions);
+  const drawer = new RunDrawer({ ...options, systemOptions, longFaults: true }, catalogue);
+  await drawer.draw(options.seed);
+  const { backend } = drawer;
+  const flags: Flag[] = [['backend', backend]];
+  if (options.workload) flags.push(['workload', withOptions(options.workload.name, options.workload.options)]);
+  if (options.traces === false) flags.push(['without-traces']);
+  const { calibration, startTimeoutMs } = options;
+  if (startTimeoutMs) flags.push(['start-timeout', `${startTimeoutMs}ms`]);
+  if (calibration) flags.push(['calibration', calibrationText(calibration)]);
+  const frame = searchFrame('hunt', { ...options, backend }, flags, environment);
+  const state = frame.hunt ?? { traces: options.traces, lastRun: 0, reached: [], leads: [] };
+  const leftOut = [...new Set([...(frame.leftOut ?? []), ...(await drawer.spared())])];
+  const first = drawer.hasGuests ? await prepareForGuests(state, drawer, options.seed, environment) : undefined;
+  const { folder, record } = createCampaign(store, { ...frame, hunt: state, leftOut });
+  const pace = traitsOf(backend, catalogue).replayable
+    ? { ...REPLAYABLE, lanes: Math.max(REPLAYABLE.lanes, record.shard?.of ?? state.ends?.length ?? 1) }
+    : UNREPEATABLE;
+  record.command = withCalibration(record.command, record, catalogue);
+  const servers = runsServers(traitsOf(backend, catalogue))
+    ? { record, startTimeoutMs, calibrator: new Calibrator(record, { calibration, startTimeoutMs }, catalogue) }
+    : undefined;
+  return runCampaign(
+    folder,
+    record,
+    new RandomStrategy(state, options.seed, drawer, pace, first, servers),
+    environment,
+  );
+}
+
+/** Notes the guests' timing and their program in the state. Returns a run that has failed on the way. */
+async function prepareForGuests(
+  state: HuntState,
+  drawer: RunDrawer,
+  seed: number,
+  { catalogue, signal }: SearchEnvironment,
+): Promise<RunOptions | undefined> {
+  const { timing, programHash, failing } = await measureGuests(drawer, seed, { catalogue, signal });
+  if (signal.aborted) return undefined;
+  if (state.programHash && programHash && programHash !== state.programHash) state.changedAfter = state.lastRun;
+  Object.assign(state, { timing, programHash: programHash ?? state.programHash });
+  return failing;
+}
+
+export const RANDOM: Rules = {
+  conclude({ finished, search, tally = [], hunt: state }) {
+    const played = search?.laterSchedules ? `played ${count(runsIn(tally) + search.laterSchedules, 'schedule')}, ` : '';
+    const load = `${count(search?.operations ?? 0, 'operation')} and ${count(search?.faults ?? 0, 'fault')}`;
+    const summary = `The runs ${played}had ${load}, and reached ${count(state?.reached.length ?? 0, 'situation')}.${describeTiming(state?.timing)}${describeGuests(search?.twice, state?.changedAfter)}`;
+    // In many runs of measured nodes in real time, elections never end. By design, few operations succeed then.
+    const leastValid = state?.timing && state.programHash === undefined ? 0.3 : 0.5;
+    return { finished, leastValid, evidence: { verdict: 'valid', summary } };
+  },
+  merge(shards) {
+    const states = shards.flatMap(({ hunt: state }) => state ?? []);
+    const ends = Array<number>(shards[0]?.shard?.of ?? 1).fill(0);
+    for (const { shard, hunt: state } of shards) if (shard && state) ends[shard.index - 1] = state.lastRun;
+    const lastRun = Math.min(...ends);
+    const reached = [...new Set(states.flatMap((state) => state.reached))];
+    const leads = states.flatMap((state) => state.leads).sort((left, right) => left.run - right.run);
+    const timing = states.find((state) => state.timing)?.timing;
+    const { programHash, changedAfter } = states.find((state) => state.changedAfter !== undefined) ?? states[0] ?? {};
+    return {
+      hunt: {
+        traces: states[0]?.traces,
+        ...(timing && { timing }),
+        ...(programHash && { programHash }),
+        ...(changedAfter !== undefined && { changedAfter }),
+        lastRun,
+        ...(new Set(ends).size > 1 && { ends }),
+        reached,
+        leads,
+      },
+    };
+  },
+  file: { name: HUNT_FILE, of: huntFileOf },
+};
+
+function describeTiming(timing: Timing | undefined): string {
+  if (timing === undefined || timing.leaderless) return '';
+  return ` Faults were scaled to nodes that serve again ${formatDuration(usFromMs(timing.electionMs))} after their leader is cut off.`;
+}
+
+function describeGuests(twice = 0, changedAfter: number | undefined): string {
+  const same = twice > 0 ? ` ${count(twice, 'run')} gave the same events when made twice.` : '';
+  if (changedAfter === undefined) return same;
+  return `${same} The program has changed: the first ${count(changedAfter, 'run')} tested another. Start a new hunt to judge this one alone.`;
+}
+
+interface Pace {
+  /** A run varies only runs that are at least so many before it. So the same seed gives the same runs on any number of threads. */
+  readonly ahead: number;
+  /** Whether runs are learnt as they end, so that a run may vary any that is over. */
+  readonly isUnordered?: boolean;
+  /** The runs take turns in so many lanes, and vary only runs of their own. So a shard needs no other to make the runs of its lanes. */
+  readonly lanes: number;
+  /** Share of the runs that vary an earlier one. The others are drawn afresh. */
+  readonly varied: number;
+  /** After so many failures of the harness in a row, such as an image that cannot be built, further runs would fail too. */
+  readonly mostErrors: number;
+}
+
+const REPLAYABLE: Pace = { ahead: 64, lanes: 8, varied: 0.5, mostErrors: Number.POSITIVE_INFINITY };
+
+/** As many go on at a time as the machine allows. A few hundred runs explore more by differing. */
+const UNREPEATABLE: Pace = { ahead: Number.POSITIVE_INFINITY, isUnordered: true, lanes: 1, varied: 0.2, mostErrors: 3 };
+
+/** The first run measures the timing of the nodes, and then each so many, until one wrong result cannot decide it. */
+const MEASURING = { every: 8, times: 3 } as const;
+
+/** Beyond so many situations in a lane, the messages or logs of guests are random, and guide nothing. */
+const MOST_SITUATIONS = 3000;
+
+/** Share of the runs that vary one with a warning. */
+const FOLLOW_UPS = 0.4;
+
+/** Share of those in which each leader is cut off at once. */
+const PURSUED = 0.6;
+
+/** Without traces: share of the varied runs that aim a second fault at an order of messages which was new in the earlier run. */
+const AIMED = 0.4;
+
+/** What a hunt of servers needs to measure them first. */
+interface Servers {
+  readonly record: Pick<CampaignRecord, 'calibration'>;
+  readonly calibrator: Calibrator;
+  readonly startTimeoutMs: number | undefined;
+}
+
+/** Draws each run at random, or varies an earlier one that reached something new. */
+class RandomStrategy implements Strategy {
+  readonly rules = RANDOM;
+  readonly ahead: number;
+  readonly isUnordered: boolean;
+  private errorsInARow = 0;
+  private proposed = 0;
+  /** Runs on servers whose slow service an overloaded machine may explain. Alone, they have no such excuse. */
+  private readonly excused: RunOptions[] = [];
+  /** What the runs of each lane have reached. */
+  private readonly lanes: Set<string>[];
+
+  constructor(
+    private readonly state: HuntState,
+    private readonly seed: number,
+    private readonly drawer: RunDrawer,
+    private readonly pace: Pace,
+    /** Takes the place of the next run. */
+    private first?: RunOptions | undefined,
+    private readonly servers?: Servers | undefined,
+  ) {
+    this.ahead = pace.ahead;
+    this.isUnordered = pace.isUnordered ?? false;
+    if (state.timing && drawer.adapts) drawer.adapt(state.timing);
+    this.lanes = Array.from(
+      { length: pace.lanes },
+      (_, lane) => new Set(this.leadsOf(lane).flatMap(({ reached = [] }) => reached)),
+    );
+  }
+
+  *turns(): Generator<Turn> {
+    const { state, pace } = this;
+    const { ends = [0] } = state;
+    for (let number = state.lastRun + 1; this.errorsInARow < pace.mostErrors; number++) {
+      const share = pace.lanes > 1 ? this.laneOf(number) : number - 1;
+      const isMade = number <= (ends[share % ends.length] ?? 0);
+      yield {
+        share,
+        propose: isMade ? () => undefined : oneRun(() => this.request(number)),
+        learn: ([run]) => {
+          state.lastRun = Math.max(state.lastRun, number);
+          if (run) this.learn(number, run);
+        },
+      };
+    }
+  }
+
+  private async request(number: number): Promise<RunRequest> {
+    const { state, drawer } = this;
+    const seed = hash32(`run ${number}`, this.seed);
+    const request = { title: `run ${number}`, number, keeps: 'failed', traces: state.traces } as const;
+    const { first } = this;
+    this.first = undefined;
+    if (first) return { ...request, observes: 'situations', options: first };
+    if (this.servers)
+      return { ...request, observes: 'situations', ...(await this.onServers(this.servers, number, seed)) };
+    const measures =
+      drawer.adapts &&
+      !drawer.hasGuests &&
+      (state.measured?.length ?? 0) < MEASURING.times &&
+      this.proposed++ % MEASURING.every === 0;
+    return measures
+      ? { ...request, observes: 'timing', options: await drawer.drawMeasuring(seed) }
+      : { ...request, observes: 'situations', options: await this.draw(number, seed) };
+  }
+
+  private async onServers(
+    servers: Servers,
+    number: number,
+    seed: number,
+  ): Promise<Pick<RunRequest, 'options' | 'alone'>> {
+    const { record, calibrator, startTimeoutMs } = servers;
+    const measuring = record.calibration ? undefined : await calibrator.request(this.drawer.plain(seed));
+    if (measuring) return measuring;
+    const again = this.excused.shift();
+    if (again) return { options: again, alone: true };
+    this.drawer.calibrate(record.calibration ?? {});
+    return { options: { ...(await this.draw(number, seed)), ...(startTimeoutMs && { startTimeoutMs }) } };
+  }
+
+  private async draw(number: number, seed: number): Promise<RunOptions> {
+    const { suspects = [] } = this.state;
+    const own = new Random(seed).fork('suspect');
+    if (suspects.length > 0 && own.chance(FOLLOW_UPS)) {
+      const { options } = own.pick(suspects);
+      return await (own.chance(PURSUED) ? this.drawer.pursue(options, seed) : this.drawer.vary(options, seed));
+    }
+    const random = new Random(seed).fork('lead');
+    const leads = this.leadsOf(this.laneOf(number)).filter(({ run }) => this.isUnordered || run <= number - this.ahead);
+    if (leads.length === 0 || !random.chance(this.pace.varied)) return this.drawer.draw(seed);
+    const { options, reached = [] } = random.pick(leads);
+    const orders = reached.flatMap((each) => orderOption(each) ?? []);
+    const isAimed = this.drawer.aims && orders.length > 0 && !options.nemeses.some((each) => 'order' in each.options);
+    return isAimed && random.chance(AIMED)
+      ? this.drawer.aim(options, random.pick(orders), seed)
+      : this.drawer.vary(options, seed);
+  }
+
+  private learn(number: number, run: RunSummary): void {
+    const { state, drawer } = this;
+    const { options, verdict, stoppedBy, timing, situations = [] } = run;
+    this.errorsInARow = stoppedBy ? this.errorsInARow + 1 : 0;
+    if (this.servers && run.doubt?.reason === 'overloaded') this.excused.push(options);
+    if (run.calibration) this.servers?.calibrator.learn(run);
+    if (timing && !stoppedBy) {
+      const measured = [
+        ...(state.measured ?? []),
+        { ...timing, ...(drawer.hasNoLeader(options) && { leaderless: true }) },
+      ];
+      state.measured = measured.sort((left, right) => left.electionMs - right.electionMs);
+      state.timing = measured[Math.floor((measured.length - 1) / 2)] as Timing;
+      drawer.adapt(state.timing);
+    }
+    if (drawer.adapts && !drawer.hasGuests) state.suspects = suspectsAfter(run, state.suspects);
+    const lane = this.lanes[this.laneOf(number)] as Set<string>;
+    const reached = situations.filter((each) => !lane.has(each));
+    if (reached.length === 0 || (drawer.hasGuests && lane.size >= MOST_SITUATIONS)) return;
+    state.reached = [...new Set([...state.reached, ...reached])];
+    // Variations of a long run would be long too, and those of a broken one lead to more of the same.
+    if (this.drawer.isLong(options) || verdict === 'invalid') return;
+    for (const each of reached) lane.add(each);
+    state.leads.push({ run: number, options, reached });
+  }
+
+  private laneOf(number: number): number {
+    return (number - 1) % this.pace.lanes;
+  }
+
+  private leadsOf(lane: number): HuntState['leads'] {
+    return this.state.leads.filter(({ run }) => this.laneOf(run) === lane);
+  }
+}

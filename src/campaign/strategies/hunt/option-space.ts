@@ -1,0 +1,157 @@
+import { z } from 'zod';
+import type { OptionsSchema } from '../../../core/contracts/options.js';
+import type { Random } from '../../../core/kernel/random.js';
+
+/** Values of an option from which a run draws one. */
+type Range =
+  | { readonly kind: 'choice'; readonly values: readonly string[] }
+  | { readonly kind: 'share'; readonly defaultValue: number }
+  | { readonly kind: 'duration'; readonly defaultMs: number }
+  | { readonly kind: 'number'; readonly defaultValue: number; readonly min: number; readonly max: number };
+
+/** How far durations go from their default, as powers of two. */
+export interface Spread {
+  readonly shorter: number;
+  readonly longer: number;
+}
+
+export interface Bounds {
+  readonly from: number;
+  readonly to: number;
+}
+
+/** How much a run may differ from the defaults of a plugin. */
+export interface Variety {
+  /** Share of the options that get another value than their default. */
+  readonly share: number;
+  readonly durations: Spread;
+  readonly numbers: Spread;
+  /** Share of the drawn numbers that are the least possible: no entries left in the log, one request in a batch. */
+  readonly least?: number;
+  /** Whether all numbers are drawn, and are so small that a short run reaches every limit. */
+  readonly isTiny?: boolean;
+  /** Factor for all durations, also for those that otherwise keep their default. Default: 1 */
+  readonly tempo?: number;
+}
+
+/** From the least value to 16 times as much. */
+const TINY: Spread = { shorter: 0, longer: 4 };
+
+const spaces = new WeakMap<OptionsSchema, ReadonlyMap<string, Range>>();
+
+/**
+ * Draws values for some of a plugin's options, as the command line takes them. The schema says what each option takes,
+ * so this works for every plugin. Texts keep their defaults, because any text may be wrong; so do options that are off
+ * by default, such as a system's known bugs, and those with `.meta({ drawn: false })`. `.meta({ undrawn: […] })` names choices
+ * that are never drawn, and `.meta({ drawn: […] })` the only values that are.
+ */
+export function drawOptions(schema: OptionsSchema, random: Random, variety: Variety): Record<string, string> {
+  const { share, durations, tempo = 1 } = variety;
+  const drawn: Record<string, string> = {};
+  for (const [name, range] of spaceOf(schema)) {
+    // A generator for each option: a new option changes no value of the others.
+    const own = random.fork(name);
+    const isDrawn = own.chance(share);
+    if (range.kind === 'duration') {
+      const usualMs = range.defaultMs * tempo;
+      if (isDrawn) drawn[name] = asMs(scaled(usualMs, own, durations));
+      else if (tempo !== 1) drawn[name] = asMs(usualMs);
+    } else if (isDrawn || (variety.isTiny && range.kind === 'number')) drawn[name] = drawValue(range, own, variety);
+  }
+  return drawn;
+}
+
+/** Those of the values that a plugin has options for. */
+export function acceptedBy(
+  schema: OptionsSchema,
+  values: Readonly<Record<string, string>> = {},
+): Record<string, string> {
+  return Object.fromEntries(
+    Object.entries(values).filter(([name, value]) => schema.shape[name]?.safeParse(value).success),
+  );
+}
+
+/** By which factor these options stretch the plugin's longest timeout. 1 if it has none. */
+export function tempoOf(schema: OptionsSchema, options: Readonly<Record<string, unknown>>): number {
+  const durations = [...spaceOf(schema)].flatMap(([name, range]) =>
+    range.kind === 'duration' ? { name, ...range } : [],
+  );
+  const [longest] = durations.sort((left, right) => right.defaultMs - left.defaultMs);
+  return longest ? Number(schema.shape[longest.name]?.parse(options[longest.name])) / longest.defaultMs : 1;
+}
+
+export function asMs(milliseconds: number): string {
+  return `${Math.max(1, Math.round(milliseconds))}ms`;
+}
+
+function drawValue(
+  range: Exclude<Range, { readonly kind: 'duration' }>,
+  random: Random,
+  { numbers, least = 0, isTiny = false }: Variety,
+): string {
+  switch (range.kind) {
+    case 'choice':
+      return random.pick(range.values);
+    case 'share':
+      // Never close to 0 or 1: clients that hardly ever write would see no write succeed, whatever the system does.
+      return ((range.defaultValue + random.float()) / 2).toFixed(2);
+    case 'number': {
+      const { defaultValue, min, max } = range;
+      const room = min > 0 ? Math.log2(defaultValue / min) : numbers.shorter;
+      const spread = { shorter: Math.min(numbers.shorter, room), longer: numbers.longer };
+      const isWhole = Number.isInteger(defaultValue);
+      const draw = () =>
+        isTiny && isWhole ? scaled(Math.max(1, min), random, TINY) : scaled(defaultValue, random, spread);
+      const value = random.chance(least) ? min : draw();
+      const rounded = isWhole ? Math.round(value) : Number(value.toFixed(2));
+      return String(Math.min(max, Math.max(min, rounded)));
+    }
+  }
+}
+
+/** Log-uniform, so that each order of magnitude is drawn equally often. */
+export function between(random: Random, { from, to }: Bounds): number {
+  return scaled(from, random, { shorter: 0, longer: Math.log2(to / from) });
+}
+
+/** The nearest value within the bounds. */
+export function within({ from, to }: Bounds, value: number): number {
+  return Math.min(to, Math.max(from, value));
+}
+
+/** Log-uniform around the default: 10 ms to 20 ms is as likely as 1 s to 2 s. */
+function scaled(defaultValue: number, random: Random, { shorter, longer }: Spread): number {
+  return defaultValue * 2 ** (random.float() * (shorter + longer) - shorter);
+}
+
+function spaceOf(schema: OptionsSchema): ReadonlyMap<string, Range> {
+  const known = spaces.get(schema);
+  if (known) return known;
+  const space = new Map<string, Range>();
+  for (const [name, field] of Object.entries(schema.shape)) {
+    const range = rangeOf(field);
+    if (range) space.set(name, range);
+  }
+  spaces.set(schema, space);
+  return space;
+}
+
+function rangeOf(field: z.ZodType): Range | undefined {
+  const parsed = field.safeParse(undefined);
+  if (!parsed.success || parsed.data === undefined) return undefined;
+  const json = z.toJSONSchema(field, { io: 'input', unrepresentable: 'any' });
+  if (json.drawn === false) return undefined;
+  if (Array.isArray(json.drawn)) return { kind: 'choice', values: json.drawn.map(String) };
+  const undrawn = (json.undrawn ?? []) as readonly unknown[];
+  if (json.enum) return { kind: 'choice', values: json.enum.filter((each) => !undrawn.includes(each)).map(String) };
+  if (typeof parsed.data === 'boolean') return { kind: 'choice', values: ['true', 'false'] };
+  if (typeof parsed.data !== 'number') return undefined;
+  if (json.unit === 'ms') return parsed.data > 0 ? { kind: 'duration', defaultMs: parsed.data } : undefined;
+  // An infinite bound is null in JSON.
+  const min = json.minimum ?? undefined;
+  const max = json.maximum ?? Number.MAX_SAFE_INTEGER;
+  if (min === 0 && max === 1) return { kind: 'share', defaultValue: parsed.data };
+  // Without a lower bound, the smallest value that makes sense is unknown. A default of 0 often means "draw one".
+  if (min === undefined || parsed.data === 0) return undefined;
+  return { kind: 'number', defaultValue: parsed.data, min, max };
+}

@@ -1,0 +1,59 @@
+import type { Steadiness } from '../../../core/contracts/steadiness.js';
+import type { RunOptions } from '../../../results/store/run-record.js';
+import { type DirectedSchedule, kill, membership, partition, power } from './directed-nemesis.js';
+import { WAITED_OUT } from './directed-schedules.js';
+import { asMs } from './option-space.js';
+
+/** With these options, Raft promises service meanwhile. */
+const STEADY = { preVote: 'true', checkQuorum: 'true', roaming: 'false' } as const;
+
+/** One round for the whole run. */
+const HELD = { lastsMs: [20_000, 30_000], pausesMs: [1, 20], isWaitedOut: true, favours: STEADY } as const;
+
+/** With three voters, a learner's vote or copy would decide most often. */
+const LEARNER = membership({ change: 'learner' }, { ...HELD, nodes: 4 });
+
+/** Of four nodes, the old majority is the harder one to reach, and of five the new one. */
+const JOINT = [4, 5].map((nodes) => membership({ change: 'joint' }, { ...HELD, nodes }));
+
+/** Each runs while a node stays a learner, and while a configuration stays joint. */
+const MEANWHILE: readonly DirectedSchedule[] = [
+  // The others must serve with as few nodes as can.
+  [kill({ target: 'minority' }, WAITED_OUT)],
+  // Majorities of one list of voters form that are none of another.
+  [partition({ shape: 'random-links' }, { lastsMs: [700, 2000], pausesMs: [1, 300], rounds: 6 })],
+  // Nodes get the configuration from a snapshot, restart with it, and then elect a leader.
+  [
+    partition(
+      { shape: 'leader-minority' },
+      { lastsMs: [1000, 2500], pausesMs: [200, 800], rounds: 5, outrunsLog: true },
+    ),
+    power({ target: 'one' }, { lastsMs: [50, 500], pausesMs: [200, 1500] }),
+  ],
+];
+
+/** Schedules for states that are over in a moment, or that other schedules leave out. A certification plays each of them. */
+export const RARE_SCHEDULES: readonly DirectedSchedule[] = [
+  ...[LEARNER, ...JOINT].flatMap((held) => MEANWHILE.map((faults) => [held, ...faults])),
+  // A follower hears nobody, or nobody hears it.
+  [partition({ shape: 'one-way-follower' }, { lastsMs: [1200, 3000], pausesMs: [50, 500], rounds: 5 })],
+  [
+    partition({ shape: 'one-way-follower' }, { lastsMs: [2000, 5000], pausesMs: [1, 100], rounds: 3, nodes: 5 }),
+    kill({ target: 'leader' }, { lastsMs: [700, 2000], pausesMs: [500, 1500] }),
+  ],
+  [partition({ shape: 'one-way-follower' }, { ...WAITED_OUT, favours: STEADY })],
+];
+
+/** So many show that half of the elections are slow, where a tenth may be. */
+const ELECTIONS = 60;
+
+/** Kills one leader after the other, to time the elections. Undefined unless the system promises that few of them are slow. */
+export function manyElections(steadiness: Steadiness | undefined): Partial<RunOptions> | undefined {
+  const { electionMs = 0, slowElections = 1 } = steadiness ?? {};
+  if (slowElections > 0.25) return undefined;
+  // The nodes' status must show in time that an election is slow.
+  const [durationMs, intervalMs] = [electionMs + 500, electionMs];
+  const options = { target: 'leader', duration: asMs(durationMs), interval: asMs(intervalMs) };
+  const timeLimitMs = ELECTIONS * (durationMs + intervalMs);
+  return { nemeses: [{ name: 'kill', options, ifPossible: true }], timeLimitMs, rate: 3, concurrency: 3 };
+}

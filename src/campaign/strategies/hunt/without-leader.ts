@@ -1,0 +1,42 @@
+import type { RunOptions } from '../../../results/store/run-record.js';
+import type { Catalogue } from '../../../run/catalogue/catalogue.js';
+import type { DirectedSchedule } from './directed-nemesis.js';
+
+/** The values of options that aim a nemesis at the leader, and those that aim it at any one node. */
+const AT_ONE_NODE: ReadonlyMap<unknown, string> = new Map([
+  ['leader', 'one'],
+  ['isolate-leader', 'isolate-one'],
+  ['leader-minority', 'isolate-one'],
+]);
+
+/** The option that moves a cut to each new leader. */
+const FOLLOWS_LEADER = 'follow';
+
+/** About two elections. */
+const FAILOVER_MS = 1500;
+
+/** The sequence for a cluster in which no node may take over. It waits for a fixed time instead. */
+export function withoutSuccessor(sequence: DirectedSchedule): DirectedSchedule {
+  return sequence
+    .filter(({ options }) => options.after !== 'election')
+    .map((step) => {
+      const { until, ...options } = step.options;
+      const [from, to] = step.lastsMs;
+      return until === 'served' ? { ...step, options, lastsMs: [from + FAILOVER_MS, to + FAILOVER_MS] } : step;
+    });
+}
+
+/** The run for a system without a leader. A nemesis that waited for one would inject nothing, and the run would be inconclusive. */
+export function withoutLeader(run: RunOptions, catalogue: Catalogue): RunOptions {
+  const nemeses = run.nemeses.map((nemesis) => {
+    const schemas = catalogue.nemeses.get(nemesis.name)?.options.shape;
+    const options = Object.entries(nemesis.options)
+      .filter(([name]) => name !== FOLLOWS_LEADER)
+      .map(([name, value]) => {
+        const other = AT_ONE_NODE.get(value);
+        return [name, other && schemas?.[name]?.safeParse(other).success ? other : value];
+      });
+    return { ...nemesis, options: Object.fromEntries(options) };
+  });
+  return { ...run, nemeses };
+}

@@ -1,0 +1,36 @@
+import type { ProofState } from '../../../results/store/strategy-states.js';
+
+type FailureRate = ProofState['rate'];
+
+export const CONFIDENCE = 0.99;
+
+/** A limit for the search. No campaign is that long. */
+const MAX_RUNS = 1_000_000;
+
+/**
+ * The probability that `clean` runs in a row succeed although the failure is still there.
+ *
+ * A measured rate is uncertain, above all if there were few runs. So this is the mean over all rates, weighted by how well
+ * they explain the measurement: the posterior Beta(failed + 1, runs - failed + 1) of a uniform prior.
+ */
+export function chanceOfLuck(rate: FailureRate, clean: number): number {
+  if ('assumed' in rate) return (1 - rate.assumed) ** clean;
+  const succeeded = rate.runs - rate.failed;
+  let chance = 1;
+  for (let index = 0; index < clean; index++) chance *= (succeeded + 1 + index) / (rate.runs + 2 + index);
+  return chance;
+}
+
+/** The smallest number of clean runs that gives {@link CONFIDENCE} that the failure is gone. */
+export function cleanRunsNeeded(rate: FailureRate): number {
+  let low = 0;
+  let high = 1;
+  const enough = (clean: number) => chanceOfLuck(rate, clean) <= 1 - CONFIDENCE;
+  while (!enough(high) && high < MAX_RUNS) high *= 2;
+  while (high - low > 1) {
+    const middle = Math.floor((low + high) / 2);
+    if (enough(middle)) high = middle;
+    else low = middle;
+  }
+  return high;
+}

@@ -1,0 +1,75 @@
+import { count, grouped } from '../../../core/kernel/count.js';
+import type { CampaignEvidence, CampaignRecord, CampaignRun } from '../../../results/store/campaign-record.js';
+import type { ProofState } from '../../../results/store/strategy-states.js';
+import { isOfShard } from '../../campaign.js';
+import { titlesMade } from '../../ledgers/listing-ledger.js';
+import { isInterrupted, isRepeatedByResume } from '../../run-summary.js';
+import type { Rules } from '../../strategy.js';
+import { CONFIDENCE, chanceOfLuck } from './clean-runs.js';
+
+/** A run with too little evidence is replaced by another one, until there are this many times as many runs as planned. */
+export const MOST_REPLACED = 4;
+
+const REPLACED: readonly unknown[] = ['thin-evidence', 'excused'];
+
+export const REPEAT: Rules = {
+  conclude(record) {
+    const { proof, finished, shard, runs, varied = [] } = record;
+    const own = (length = 0) => Array.from({ length }).filter((_, index) => isOfShard(index, shard)).length;
+    const done = titlesMade(record, isInterrupted).size;
+    const spoilt = [...runs, ...varied].filter(
+      ({ title, doubt }) => REPLACED.includes(doubt?.reason) && !proof?.again.includes(title),
+    );
+    const drawn = proof?.measures
+      ? own(proof.runs)
+      : Math.min(own(proof?.runs) + spoilt.length, MOST_REPLACED * own(proof?.runs));
+    const progress = { done, of: Math.max(done, own(proof?.again.length) + drawn) };
+    // A shard has no evidence of its own.
+    if (!finished || shard || !proof) return { finished, progress };
+    const evidence = evidenceOf(proof, runs);
+    if (varied.length > 0) {
+      evidence.summary += ` Not counted: ${count(varied.length, 'varied run')} with slow service, which the campaign did not judge either.`;
+    }
+    return { finished, progress, evidence };
+  },
+};
+
+/** Whether `--resume` could change the verdict of a proof, or complete its measurement. */
+export function hasRunsLeft({ proof, finished, progress, verdict, runs }: CampaignRecord): boolean {
+  if (verdict === 'invalid' && !proof?.measures) return false;
+  return !finished || (progress !== undefined && progress.done < progress.of) || runs.some(isRepeatedByResume);
+}
+
+function evidenceOf({ rate, needed, causes, again }: ProofState, runs: readonly CampaignRun[]): CampaignEvidence {
+  const drawn = runs.filter(({ title }) => !again.includes(title));
+  const failed = runs.filter(({ verdict }) => verdict === 'invalid');
+  if (failed.length > 0) {
+    const names = new Set(failed.map(({ cause = 'violation' }) => cause));
+    const old = causes.filter((name) => names.has(name));
+    const what =
+      old.length > 0
+        ? `The failure is still there: ${old.join(', ')}`
+        : `There is another violation: ${[...names].sort().join(', ')}`;
+    const failedAnew = drawn.filter(({ verdict }) => verdict === 'invalid').length;
+    const extent =
+      failedAnew === 0
+        ? `The failed run showed it again with its own seed${drawn.length > 0 ? `, and none of ${count(drawn.length, 'run')} with new seeds did` : ''}.`
+        : `It was seen in ${grouped(failedAnew)} of ${count(drawn.length, 'run')} with new seeds.`;
+    return { verdict: 'invalid', summary: `${what}. ${extent}` };
+  }
+  const clean = drawn.filter(({ verdict }) => verdict === 'valid').length;
+  const confidence = `${(Math.floor((1 - chanceOfLuck(rate, clean)) * 1000) / 10).toFixed(1)} %`;
+  const condition = 'assumed' in rate ? `, if it used to occur in ${percent(rate.assumed)} of all runs or more` : '';
+  const summary = `${count(clean, 'clean run')} with new seeds give a confidence of ${confidence} that the failure is gone${condition}.`;
+  if (clean >= needed) return { verdict: 'valid', summary };
+  return {
+    verdict: 'unknown',
+    summary,
+    wayOut: `For ${percent(CONFIDENCE)}, ${count(needed, 'clean run')} are needed. Repeat the proof with --runs and a higher number.`,
+  };
+}
+
+/** "10 %", "0.5 %". */
+export function percent(share: number): string {
+  return `${Number((share * 100).toPrecision(3))} %`;
+}

@@ -1,0 +1,173 @@
+import { dirname } from 'node:path';
+import { wordsOf } from '../../../core/contracts/node-words.js';
+import { AssayError } from '../../../core/kernel/errors.js';
+import { hash32 } from '../../../core/kernel/hash.js';
+import type { CampaignRecord } from '../../../results/store/campaign-record.js';
+import { ResultsStore, type RunFolder } from '../../../results/store/results.js';
+import type { ProofState } from '../../../results/store/strategy-states.js';
+import { mayRepeat } from '../../../results/verdict/doubt.js';
+import { traitsOf } from '../../../run/catalogue/catalogue.js';
+import { planRun } from '../../../run/plan/plan-run.js';
+import { withOptions } from '../../../run/record/replay-command.js';
+import { isOfShard, requireJobs, runCampaign } from '../../campaign.js';
+import { type Campaign, createCampaign } from '../../campaign-files.js';
+import type { CampaignEnvironment } from '../../environment.js';
+import { titlesMade } from '../../ledgers/listing-ledger.js';
+import type { RunRequest } from '../../run-request.js';
+import { oneRun, type Strategy, type Turn } from '../../strategy.js';
+import { cleanRunsNeeded } from './clean-runs.js';
+import { hasRunsLeft, MOST_REPLACED, REPEAT } from './conclude-proof.js';
+import { AGAIN, type SeenFailure, type SeenRun } from './seen-failure.js';
+
+export interface ProofPlan extends Pick<ProofState, 'rate' | 'needed' | 'runs' | 'measures'> {
+  readonly failure: SeenFailure;
+  readonly seed: number;
+}
+
+/** Assumed share of runs that fail, if only one run is known. */
+export const ASSUMED_RATE = 0.1;
+
+/**
+ * Plans the runs that show whether a failure is gone.
+ *
+ * @param given.rate share of runs that fail, if it is known better than from the failure
+ * @param given.runs number of runs with new seeds, instead of as many as are needed
+ */
+export function planProof(
+  failure: SeenFailure,
+  given: { readonly rate?: number | undefined; readonly runs?: number | undefined; readonly seed: number },
+): ProofPlan {
+  const rate = given.rate === undefined && failure.seen ? failure.seen : { assumed: given.rate ?? ASSUMED_RATE };
+  const needed = cleanRunsNeeded(rate);
+  return {
+    failure,
+    rate,
+    needed,
+    runs: given.runs ?? needed,
+    measures: given.runs !== undefined,
+    seed: given.seed,
+  };
+}
+
+/**
+ * Repeats the failed runs with their own seeds, and then makes runs with new seeds. It ends at the first violation, unless
+ * the plan measures.
+ *
+ * @throws AssayError if the failed run is not possible here, before the first run
+ */
+export async function proveFix(plan: ProofPlan, environment: CampaignEnvironment): Promise<Campaign> {
+  const { failure, seed, ...state } = plan;
+  const { catalogue, store, shard } = environment;
+  requireJobs(environment);
+  const [first] = failure.failed as [SeenRun];
+  const { judgesService: _, ...options } = first;
+  const planned = await planRun(options, catalogue);
+  const [system, words] = [planned.system.name, wordsOf(planned.system, planned.systemOptions)];
+  const again = failure.failed.map((run) => requestOf(run, AGAIN).title);
+  const { folder, record } = createCampaign(store, {
+    ...{ system, profile: 'prove-fix', seed, command: commandOf(plan) },
+    backends: [...new Set([...failure.failed, ...failure.population].map(({ backend }) => backend))],
+    proof: { ...state, failed: failure.id, causes: [...failure.causes], again },
+    ...(words && { words }),
+    ...(shard && { shard }),
+  });
+  return prove(folder, record, plan, environment);
+}
+
+/**
+ * Continues a proof that was interrupted or that had too little time.
+ *
+ * @throws AssayError `bad-argument` if nothing is left to do
+ */
+export function resumeProof(
+  { folder, record }: { readonly folder: RunFolder; readonly record: CampaignRecord },
+  plan: ProofPlan,
+  environment: CampaignEnvironment,
+): Promise<Campaign> {
+  if (!hasRunsLeft(record))
+    throw new AssayError('bad-argument', `${record.id} is complete`, `Repeat it: ${record.command}`);
+  // All its runs belong next to it.
+  return prove(folder, record, plan, { ...environment, store: new ResultsStore(dirname(folder.path)) });
+}
+
+function prove(
+  folder: RunFolder,
+  record: CampaignRecord,
+  plan: ProofPlan,
+  environment: CampaignEnvironment,
+): Promise<Campaign> {
+  const strategy = new RepeatStrategy(record, plan, environment.catalogue);
+  return runCampaign(folder, record, strategy, { ...environment, failFast: environment.failFast || !plan.measures });
+}
+
+/** Makes the runs of a proof. Its state is the list of the runs that were made. */
+class RepeatStrategy implements Strategy {
+  readonly rules = REPEAT;
+  /** In a random order, because fewer runs than the campaign had must still be a fair sample of it. */
+  private readonly population: readonly SeenRun[];
+
+  constructor(
+    private readonly record: CampaignRecord,
+    private readonly plan: ProofPlan,
+    private readonly catalogue: CampaignEnvironment['catalogue'],
+  ) {
+    this.population = plan.failure.population
+      .map((run, index) => ({ run, place: hash32(`${index} ${run.seed}`, plan.seed) }))
+      .sort((left, right) => left.place - right.place)
+      .map(({ run }) => run);
+  }
+
+  *turns(): Generator<Turn | 'wait'> {
+    const { failure, runs, measures } = this.plan;
+    const { shard } = this.record;
+    const made = titlesMade(this.record);
+    function* turnsOf(requests: readonly RunRequest[]): Generator<Turn | 'wait'> {
+      for (const request of requests)
+        if (!made.has(request.title)) yield { propose: oneRun(() => request), learn() {} };
+      // These runs decide whether more are needed.
+      yield 'wait';
+    }
+    yield* turnsOf(failure.failed.filter((_, index) => isOfShard(index, shard)).map((run) => requestOf(run, AGAIN)));
+    let numbers = Array.from({ length: runs }, (_, number) => number).filter((number) => isOfShard(number, shard));
+    for (let spare = measures ? 0 : (MOST_REPLACED - 1) * numbers.length; numbers.length > 0; spare -= numbers.length) {
+      yield* turnsOf(numbers.map((number) => this.drawn(number)));
+      // The run that takes the place of another is the same shard's.
+      numbers = numbers
+        .filter((number) => this.isReplaced(number))
+        .map((number) => number + runs)
+        .slice(0, spare);
+    }
+  }
+
+  private drawn(number: number): RunRequest {
+    const seen = this.population[number % this.population.length] as SeenRun;
+    return requestOf({ ...seen, seed: hash32(`prove-fix #${number}`, this.plan.seed) });
+  }
+
+  private isReplaced(number: number): boolean {
+    const { title, options } = this.drawn(number);
+    const { runs, varied = [] } = this.record;
+    const isExcused = varied.some((run) => run.title === title);
+    return (
+      isExcused || mayRepeat(runs.find((run) => run.title === title)?.doubt, traitsOf(options.backend, this.catalogue))
+    );
+  }
+}
+
+function requestOf({ judgesService, ...options }: SeenRun, prefix = ''): RunRequest {
+  const workload = withOptions(options.workload, options.workloadOptions);
+  const nemeses = options.nemeses.map(({ name, options: own }) => withOptions(name, own)).join(' + ') || 'none';
+  const title = `${prefix}${workload} × ${nemeses} (${options.backend}, seed ${options.seed})`;
+  return { title, options, judgesService, keeps: 'always' };
+}
+
+/** The command that makes the same runs again. */
+function commandOf({ failure, rate, runs, measures, seed }: ProofPlan): string {
+  const isDefaultRate = !('assumed' in rate) || (failure.seen === undefined && rate.assumed === ASSUMED_RATE);
+  const flags = [
+    ...(isDefaultRate ? [] : [`--failure-rate ${rate.assumed}`]),
+    ...(measures ? [`--runs ${runs}`] : []),
+    `--seed ${seed}`,
+  ];
+  return `npx assay prove-fix ${failure.id} ${flags.join(' ')}`;
+}

@@ -1,0 +1,130 @@
+import { existsSync } from 'node:fs';
+import { dirname, join, resolve } from 'node:path';
+import { AssayError } from '../../../core/kernel/errors.js';
+import { CAMPAIGN_FILES, type CampaignRun } from '../../../results/store/campaign-record.js';
+import { campaignIn, openCampaign } from '../../../results/store/open-campaign.js';
+import { ResultsStore, RunFolder } from '../../../results/store/results.js';
+import type { RunOptions } from '../../../results/store/run-record.js';
+import { brokenRules, causeOf, causesOf } from '../../../results/verdict/causes.js';
+import { causeNameOf } from '../../../results/verdict/findings.js';
+import { storedOptions } from '../../../run/catalogue/namesakes.js';
+import { optionsToRepeat, relocated } from '../../../run/record/relocated.js';
+
+/** The options of a run, and whether its campaign counted slow service as a failure. Default: it did. */
+export type SeenRun = RunOptions & Pick<CampaignRun, 'judgesService'>;
+
+/** A failure that a run or a campaign showed. */
+export interface SeenFailure {
+  /** Id of the run or campaign. */
+  readonly id: string;
+  /** Names of the violations, such as `stale-read`. */
+  readonly causes: readonly string[];
+  /** How many runs of a campaign failed; of several violations, the rarest. Undefined if only one run is known. */
+  readonly seen: { readonly failed: number; readonly runs: number } | undefined;
+  /** A failed run for each violation. */
+  readonly failed: readonly SeenRun[];
+  /** The runs that could have failed, and are repeated with new seeds. */
+  readonly population: readonly SeenRun[];
+}
+
+/** The title of a run that repeats a failed run, also with its seed, begins with this. Older proofs mark these runs in no other way. */
+export const AGAIN = 'again: ';
+
+/**
+ * Finds a failure by the id or folder of its run or campaign. In a campaign, every run on the same backends counts, not
+ * only those with the options of a failed run: choosing these afterwards would make the failure look more frequent.
+ *
+ * @throws AssayError if there is no such run or campaign, or if it found no violation
+ */
+export async function findFailure(store: ResultsStore, name: string): Promise<SeenFailure> {
+  return isRun(store, name) ? failureOfRun(store, name) : failureOfCampaign(store, name);
+}
+
+/** Of `latest`, the run is meant, as everywhere. */
+function isRun(store: ResultsStore, name: string): boolean {
+  if (existsSync(join(resolve(name), CAMPAIGN_FILES.json))) return false;
+  return existsSync(resolve(name)) || store.named(name).length > 0;
+}
+
+async function failureOfRun(store: ResultsStore, name: string): Promise<SeenFailure> {
+  const folder = store.open(name);
+  const run = await folder.readRecord();
+  if (run.verdict !== 'invalid') throw noViolation(run.id);
+  if (run.options.schedule) {
+    throw new AssayError(
+      'bad-argument',
+      `${run.id} follows a schedule that fits its own seed only, so clean runs with other seeds would prove nothing`,
+      'Name the run from which it was shrunk, or repeat the search that found it.',
+    );
+  }
+  const options = [
+    {
+      ...relocated(storedOptions({ ...run, options: optionsToRepeat(run) }), run),
+      judgesService: inItsCampaign(folder)?.judgesService,
+    },
+  ];
+  return {
+    id: run.id,
+    causes: [causeNameOf(run) ?? 'violation'],
+    seen: undefined,
+    failed: options,
+    population: options,
+  };
+}
+
+function inItsCampaign(run: RunFolder): CampaignRun | undefined {
+  const store = new ResultsStore(dirname(run.path));
+  for (const id of store.names().reverse()) {
+    const found = campaignIn(store, id)?.runs.find(({ runId }) => runId === run.id);
+    if (found) return found;
+  }
+  return undefined;
+}
+
+async function failureOfCampaign(store: ResultsStore, name: string): Promise<SeenFailure> {
+  const { folder, record } = await openCampaign(store, name);
+  if (record.failures?.length) {
+    const run = record.failures.find(({ smallest }) => smallest?.runId && !smallest.options.schedule)?.smallest;
+    const wayOut = `${run ? `Name one of its runs, such as ${run.runId}, or repeat` : 'Repeat'} the search: ${record.command}`;
+    throw new AssayError('bad-argument', `${record.id} is a search, which keeps no list of its runs`, wayOut);
+  }
+  const causes = causesOf(record.runs).filter(({ verdict }) => verdict === 'invalid');
+  if (causes.length === 0) throw noViolation(record.id);
+  const backends = new Set(causes.flatMap(({ runs }) => runs.map(({ backend }) => backend)));
+  // A run that repeated a failure with its own seed was not drawn at random.
+  const isAgain = (title: string) => record.proof?.again.includes(title) ?? title.startsWith(AGAIN);
+  const isDrawn = ({ backend, title, verdict }: CampaignRun) =>
+    backends.has(backend) && verdict !== 'unknown' && !isAgain(title);
+  const drawn = record.runs.filter(isDrawn);
+  const optionsOf = async ({ runId, judgesService }: CampaignRun): Promise<SeenRun> => ({
+    ...storedOptions(await new RunFolder(join(dirname(folder.path), runId)).readRecord()),
+    judgesService,
+  });
+  const failed = await Promise.all(causes.map(({ shortest }) => optionsOf(shortest)));
+  const varied = (record.varied ?? []).filter(
+    ({ verdict, options }) => verdict === 'valid' && backends.has(options.backend),
+  );
+  const population = [
+    ...(await Promise.all(drawn.map(optionsOf))),
+    ...varied.map(({ options, judgesService }) => ({ ...options, judgesService })),
+  ];
+  const rules = brokenRules(record.runs);
+  const rarest = Math.min(
+    ...rules.map((rule) => drawn.filter((run) => run.verdict === 'invalid' && causeOf(run) === rule).length),
+  );
+  return {
+    id: record.id,
+    causes: rules,
+    seen: rarest > 0 && population.length > 1 ? { failed: rarest, runs: population.length } : undefined,
+    failed,
+    population: population.length > 0 ? population : failed,
+  };
+}
+
+function noViolation(id: string): AssayError {
+  return new AssayError(
+    'bad-argument',
+    `${id} found no violation, so there is no fix to prove`,
+    'Name a run or a campaign that is invalid. `assay serve` lists all.',
+  );
+}

@@ -1,0 +1,434 @@
+import type { CompletionEvent, InvokeEvent, OperationEvent, Value } from '../../core/history/events.js';
+import { count } from '../../core/kernel/count.js';
+import { notUsed } from '../../core/kernel/notes.js';
+import { Filler } from '../../core/reading/filler.js';
+import { malformedAt, type Place } from '../../core/reading/malformed.js';
+import {
+  CAS_MISMATCH,
+  type Dialect,
+  dialectOf,
+  FINAL_READ,
+  failureOf,
+  isKeyedCas,
+  isPair,
+  NIL_READ,
+  UNEXPLAINED,
+} from './dialects.js';
+import type { ImportOptions } from './importer.js';
+import { isTransaction, plainMicroOperations } from './micro-operations.js';
+import { inTimeOrder, isJoined, type Order, OutOfOrder } from './order.js';
+import type { HistoryRecord } from './record-reader.js';
+
+/** Number of records that decide the dialect. */
+const HEAD = 2000;
+/** Characters as which a record counts where those of the nemesis are limited. */
+const RECORD_SIZE = 512;
+/** First number for processes that continue after an operation with an unknown outcome. */
+const SUCCESSORS = 1_000_000_000;
+/** Added to a client's number for the dequeues within its drain. */
+const DRAINERS = 2 * SUCCESSORS;
+/** Added to the clients' numbers for each further file, if two files use the same numbers. */
+const PER_FILE = 10_000_000;
+
+/** Eleven days. Up to here, a number can distinguish times that differ by a nanosecond. */
+const MAX_TIME_US = 1e12;
+/** Time from one record to the next if none has a time, so that "0.012 s" is record 12. */
+const UNTIMED_US = 1000;
+
+interface OpenOperation {
+  readonly record: HistoryRecord;
+  readonly event: InvokeEvent;
+}
+
+/** A record with its time in nanoseconds. */
+type Dated = HistoryRecord & { readonly at: number };
+
+/**
+ * Turns the records of clients in a Jepsen-like history into events. The events keep the order of the file, unless its
+ * times go backwards: then they are sorted by time.
+ */
+export class JepsenEvents {
+  /** The key of the records that follow, if each key has a file of its own. Such files are read by their times. */
+  keyOfFile: string | undefined;
+  private readonly order: Order;
+  private readonly filler: Filler;
+  private head: HistoryRecord[] | undefined = [];
+  private dialect: Dialect | undefined;
+  private readonly open = new Map<number, OpenOperation>();
+  private readonly successors = new Map<number, number>();
+  /** The type of each key by its text, because 1 and "1" are two keys. */
+  private readonly keys = new Map<string, string>();
+  private originNs: number | undefined;
+  private latestNs = Number.NEGATIVE_INFINITY;
+  private lastUs = -1;
+  /** Whether records with equal times keep their order. */
+  private strictly = true;
+  private untimed = false;
+  private bystanders = 0;
+  private nilReads = 0;
+  /** What occurred that the dialect decides about. */
+  private readonly seen = { nilRead: false, failedCas: false, unkeyed: false };
+  /** For each function, whether all its answers so far were pairs [key value]. */
+  private readonly answersHaveKeys = new Map<string, boolean>();
+  private lateKeys = 0;
+  private mismatches = 0;
+  private readonly remarks: string[] = [];
+
+  constructor(
+    private readonly file: string,
+    private readonly options: ImportOptions,
+  ) {
+    this.order = options.order ?? 'written';
+    this.filler = new Filler(file);
+  }
+
+  push(records: readonly HistoryRecord[]): OperationEvent[] {
+    for (const { process } of records) {
+      if (process === undefined) this.filler.skip(RECORD_SIZE);
+      else this.filler.keep(RECORD_SIZE);
+    }
+    if (this.head === undefined) return this.convert(records);
+    const key = this.keyOfFile;
+    for (const record of records) this.head.push(key === undefined ? record : { key, ...record });
+    return this.head.length < HEAD || this.order === 'times' ? [] : this.decide();
+  }
+
+  finish(): OperationEvent[] {
+    return this.decide();
+  }
+
+  notes(): string[] {
+    const notes = [...this.remarks];
+    if (this.dialect?.independent && this.seen.unkeyed)
+      notes.push('the values are pairs [key value]: each key is judged separately');
+    if (this.bystanders > 0)
+      notes.push(
+        `skipped ${count(this.bystanders, 'record')} of the nemesis and of other processes that are not clients`,
+      );
+    if (this.nilReads > 0) {
+      notes.push(
+        `ignored ${count(this.nilReads, 'read')} that returned nil, as Knossos does; with --nil-read nothing, nil means that the object was empty`,
+      );
+    }
+    if (this.mismatches > 0) {
+      notes.push(
+        `assumed that ${count(this.mismatches, 'failed compare-and-set')} found another value; with --failed-cas nothing, a failure says only that it did not happen`,
+      );
+    }
+    if (this.lateKeys > 0) {
+      notes.push(`ignored the key of ${count(this.lateKeys, 'completion')}: only that of an invocation counts`);
+    }
+    if (this.untimed && this.originNs === undefined) {
+      notes.push('the records have no times: each counts as one millisecond, so "0.012 s" is record 12');
+    } else if (this.untimed) notes.push('some records have no time: each counts as right after the one before it');
+    return [...notes, ...this.unusedOptions()];
+  }
+
+  private unusedOptions(): string[] {
+    const { nilRead, failedCas, independent } = this.options;
+    const { seen } = this;
+    return [
+      nilRead && !seen.nilRead && notUsed('--nil-read', 'no read outside a transaction returned nil'),
+      failedCas && !seen.failedCas && notUsed('--failed-cas', 'no compare-and-set failed without giving a reason'),
+      independent && !seen.unkeyed && notUsed('--independent', 'each record with a value already has a key'),
+    ].filter((note) => typeof note === 'string');
+  }
+
+  /** @throws AssayError `bad-file` if the completion names another key than its invocation */
+  private checkKey({ record: invoke, event }: OpenOperation, { key, type, value, place }: HistoryRecord): void {
+    // Go writes an empty text for a field that was not set.
+    let other = key === '' ? undefined : key;
+    if (event.key === undefined) {
+      if (key !== undefined) this.lateKeys++;
+      return;
+    }
+    const own = invoke.key ?? ((invoke.value as readonly Value[])[0] as Value);
+    if (invoke.key === undefined && key === undefined && type === 'ok' && value !== null) {
+      const { answersHaveKeys: haveKeys } = this;
+      const first = isPair(value) || isKeyedCas(invoke.f, value) ? value[0] : undefined;
+      if (first !== undefined && isSameKey(first, own)) {
+        if (!haveKeys.has(event.f)) haveKeys.set(event.f, true);
+        return;
+      }
+      const asked = JSON.stringify(event.value);
+      // The first of two items is a key only if the rest repeats the request, or all such answers so far had their key.
+      const repeats = isPair(value) && JSON.stringify(value[1]) === asked;
+      if (first !== undefined && JSON.stringify(value) !== asked && (repeats || haveKeys.get(event.f))) {
+        other = first;
+      } else haveKeys.set(event.f, false);
+    }
+    if (other === undefined || isSameKey(other, own)) return;
+    throw malformedAt(
+      this.file,
+      place,
+      `process ${invoke.process} invoked "${event.f}" on the key ${plainKey(own)} in line ${invoke.place.line}, but the answer is about the key ${plainKey(other)}`,
+      'Either the system answered another request, or the client recorded a wrong answer. Correct or remove the operation, then check again.',
+    );
+  }
+
+  private decide(): OperationEvent[] {
+    const head = this.head;
+    if (head === undefined) return [];
+    this.head = undefined;
+    const { order: _, refused: __, hasKeys, ...options } = this.options;
+    this.dialect = dialectOf(head, options, hasKeys);
+    return this.convert(this.order === 'times' ? this.inOrder(head) : head);
+  }
+
+  /** Orders all records by their times, or leaves them as they are if their indexes confirm that order. */
+  private inOrder(records: readonly HistoryRecord[]): HistoryRecord[] {
+    const dated: Dated[] = [];
+    let late = 0;
+    let at = Number.MIN_SAFE_INTEGER;
+    let latest = at;
+    let counted = true;
+    let previous = -1;
+    for (const record of records) {
+      if (record.process === undefined) {
+        this.bystanders++;
+        continue;
+      }
+      if (record.timeNs === undefined && record.place.file !== undefined) throw this.timeless(record.place);
+      // A record without a time has that of the record before it.
+      at = record.timeNs ?? at;
+      if (at < latest) late++;
+      latest = Math.max(latest, at);
+      counted &&= record.index !== undefined && record.index > previous;
+      previous = record.index ?? previous;
+      dated.push({ ...record, at });
+    }
+    const who = `${count(late, 'record')} ${late === 1 ? 'is' : 'are'} older than records before ${late === 1 ? 'it' : 'them'}`;
+    if (counted && !isJoined(dated)) {
+      this.remarks.push(`${who}: used the order of :index, in which they were recorded`);
+      return dated;
+    }
+    if (late > 0)
+      this.remarks.push(`${who}: ordered all by their times; operations at the same time count as concurrent`);
+    this.strictly = false;
+    return inTimeOrder(withOwnNumbers(dated));
+  }
+
+  private convert(records: readonly HistoryRecord[]): OperationEvent[] {
+    const events: OperationEvent[] = [];
+    for (const record of records) {
+      const event = this.eventOf(this.apartFromDrain(record));
+      if (event) events.push(event);
+    }
+    return events;
+  }
+
+  /** Jepsen's older queue clients record each dequeue of a drain while the drain is open. These get a process of their own. */
+  private apartFromDrain(record: HistoryRecord): HistoryRecord {
+    const { f, process } = record;
+    if (f !== 'dequeue' || process === undefined || this.open.get(process)?.event.f !== 'drain') return record;
+    return { ...record, process: DRAINERS + process };
+  }
+
+  private eventOf(record: HistoryRecord): OperationEvent | undefined {
+    if (record.process === undefined) {
+      this.bystanders++;
+      return undefined;
+    }
+    const timeUs = this.tick(record);
+    const open = this.open.get(record.process);
+    if (record.type === 'invoke') {
+      if (open) throw this.twiceAtWork(record, open.record);
+      const event = this.invocation(record, timeUs);
+      this.open.set(record.process, { record, event });
+      return event;
+    }
+    if (open === undefined) {
+      // Workers also log `:info` about themselves, outside of any operation.
+      if (record.type === 'info') {
+        this.bystanders++;
+        return undefined;
+      }
+      throw this.malformed(
+        record.place,
+        `process ${record.process} has no open operation that could end with "${record.type}"`,
+      );
+    }
+    if (record.f !== undefined && open.record.f !== undefined && record.f !== open.record.f) {
+      throw this.malformed(
+        record.place,
+        `process ${record.process} invoked "${open.record.f}" in line ${open.record.place.line}, not "${record.f}"`,
+      );
+    }
+    this.checkKey(open, record);
+    this.open.delete(record.process);
+    if (record.type === 'info') {
+      this.successors.set(record.process, SUCCESSORS + this.successors.size);
+    }
+    return this.completion(open, record, timeUs);
+  }
+
+  private invocation(record: HistoryRecord, timeUs: number): InvokeEvent {
+    const { refused } = this.options;
+    if (refused?.timeUs === timeUs) throw malformedAt(this.file, record.place, refused.what, refused.wayOut);
+    const { key, value: found } = this.keyed(record);
+    const process = this.successors.get(record.process as number) ?? (record.process as number);
+    // Jepsen's long-fork test calls its transactions :read and :write.
+    const f = isTransaction(found) ? 'txn' : functionOf(record, () => this.nameless(record));
+    const value = plainMicroOperations(found, key);
+    const kind = 'invoke';
+    // Spreading would be slow: there are millions of these objects.
+    if (key === undefined) return value === null ? { kind, timeUs, process, f } : { kind, timeUs, process, f, value };
+    return value === null ? { kind, timeUs, process, f, key } : { kind, timeUs, process, f, key, value };
+  }
+
+  private completion({ record: invoke, event }: OpenOperation, record: HistoryRecord, timeUs: number): CompletionEvent {
+    const { process, f, key } = event;
+    if (record.type === 'fail') {
+      const error = failureOf(this.dialect as Dialect, invoke, record);
+      if (error === CAS_MISMATCH) this.mismatches++;
+      this.seen.failedCas ||= f === 'cas' && (error === CAS_MISMATCH || error === UNEXPLAINED);
+      return { kind: 'fail', timeUs, process, f, ...(key !== undefined && { key }), error };
+    }
+    if (record.type === 'info') {
+      const { error: reason, value } = record;
+      const error = String(reason ?? (typeof value === 'string' ? value : 'unknown'));
+      return { kind: 'info', timeUs, process, f, ...(key !== undefined && { key }), error };
+    }
+    const found = this.answer(record, key);
+    const isNilRead = found === null && (f === 'read' || f === 'get' || f === FINAL_READ);
+    this.seen.nilRead ||= isNilRead;
+    if (isNilRead && this.dialect?.nilRead === 'anything') {
+      this.nilReads++;
+      return { kind: 'fail', timeUs, process, f, ...(key !== undefined && { key }), error: NIL_READ };
+    }
+    const value = plainMicroOperations(found, key);
+    const kind = 'ok';
+    return key === undefined ? { kind, timeUs, process, f, value } : { kind, timeUs, process, f, key, value };
+  }
+
+  private keyed(record: HistoryRecord): { readonly key?: string; readonly value: Value } {
+    if (record.key !== undefined) return { key: this.keyText(record.key), value: record.value };
+    if (!this.dialect?.independent || record.value === null) return { value: record.value };
+    const { f, value } = record;
+    this.seen.unkeyed = true;
+    if (isKeyedCas(f, value)) return { key: this.keyText(value[0]), value: value.slice(1) };
+    if (!isPair(value)) {
+      throw malformedAt(
+        this.file,
+        record.place,
+        'this value is not a pair [key value], as the others are',
+        'If the values are not pairs, give --independent no.',
+      );
+    }
+    return { key: this.keyText(value[0]), value: value[1] };
+  }
+
+  /** The returned value. Some tools repeat the key in it, others do not. */
+  private answer(record: HistoryRecord, key: string | undefined): Value {
+    const { value } = record;
+    if (record.key !== undefined || !this.dialect?.independent || key === undefined) return value;
+    if (isKeyedCas(record.f, value)) return value.slice(1);
+    return isPair(value) && this.keyText(value[0]) === key ? value[1] : value;
+  }
+
+  private keyText(key: Value): string {
+    const text = typeof key === 'string' ? key : JSON.stringify(key);
+    const type = typeof key;
+    const first = this.keys.get(text);
+    if (first === undefined) this.keys.set(text, type);
+    return first === undefined || first === type ? text : `${text} (${type})`;
+  }
+
+  /** The record's time in microseconds. If records keep their order, equal times are set apart by a nanosecond. */
+  private tick({ timeNs, place }: HistoryRecord): number {
+    if (timeNs === undefined) this.untimed = true;
+    else {
+      if (timeNs < this.latestNs && this.order === 'written') throw new OutOfOrder(place);
+      this.latestNs = timeNs;
+      this.originNs ??= timeNs;
+    }
+    const timeUs = timeNs === undefined ? this.afterLastUs() : (timeNs - (this.originNs ?? 0)) / 1000;
+    this.lastUs = Math.max(timeUs < MAX_TIME_US ? timeUs : 0, this.lastUs + (this.strictly ? 0.001 : 0));
+    return this.lastUs;
+  }
+
+  /** The time of a record without one: a millisecond after the last if no record has a time, otherwise right after it. */
+  private afterLastUs(): number {
+    return this.originNs === undefined ? Math.max(0, this.lastUs) + UNTIMED_US : this.lastUs + 1;
+  }
+
+  private nameless(record: HistoryRecord): never {
+    throw this.malformed(record.place, 'the operation has no :f with its function');
+  }
+
+  private twiceAtWork({ place, process, anonymous }: HistoryRecord, { place: begun }: HistoryRecord) {
+    const first = `line ${begun.line}${begun.file === place.file ? '' : ` of ${begun.file}`}`;
+    if (anonymous !== undefined) {
+      return malformedAt(
+        this.file,
+        place,
+        `an operation is invoked before that of ${first} has returned, and no "process" tells their clients apart: the record has ${anonymous}`,
+        'Give each record the number of its client as "process".',
+      );
+    }
+    if (!this.strictly) {
+      return malformedAt(
+        this.file,
+        place,
+        `according to the times, process ${process} invokes an operation before that of ${first} has returned: these are several runs, or several clients with the same number`,
+        'Check each run separately. If the clients of one run have a file each, name them all: assay check client-1.json client-2.json',
+      );
+    }
+    return malformedAt(
+      this.file,
+      place,
+      `process ${process} invokes an operation before that of ${first} has returned`,
+      'A process has one operation at a time. Correct or remove the record. If several clients have the same number, as in joined logs, put each in its own file: assay check client-1.json client-2.json',
+    );
+  }
+
+  private timeless(place: Place) {
+    return malformedAt(
+      this.file,
+      place,
+      'the record has no time, so the records of several files cannot be ordered',
+      'Give each record its :time. If each file is a history of its own, check them separately.',
+    );
+  }
+
+  private malformed(place: Place, what: string) {
+    return malformedAt(
+      this.file,
+      place,
+      what,
+      'Each process invokes one operation at a time, which then ends with ok, fail or info. Correct or remove the record, then check again.',
+    );
+  }
+}
+
+/** Gives clients their own numbers if clients of several files have the same number and overlapping operations. */
+function withOwnNumbers(records: readonly Dated[]): readonly Dated[] {
+  const files = [...new Set(records.map(({ place }) => place.file))];
+  if (files.length < 2) return records;
+  const open = new Map<number | undefined, string | undefined>();
+  const collide = inTimeOrder(records).some(({ process, type, place }) => {
+    const by = open.get(process);
+    if (type === 'invoke') {
+      open.set(process, place.file);
+      return by !== undefined;
+    }
+    open.delete(process);
+    return by !== place.file;
+  });
+  if (!collide) return records;
+  return records.map((record) => ({
+    ...record,
+    process: (record.process as number) + PER_FILE * files.indexOf(record.place.file),
+  }));
+}
+
+const isSameKey = (one: Value, other: Value): boolean => one === other || plainKey(one) === plainKey(other);
+
+/** A key as a text. An answer may have a number or a keyword as a text. */
+function plainKey(key: Value): string {
+  return typeof key === 'string' ? key.replace(/^:/, '') : JSON.stringify(key);
+}
+
+function functionOf({ f, final }: HistoryRecord, nameless: () => never): string {
+  return final && f === 'read' ? FINAL_READ : (f ?? nameless());
+}

@@ -1,0 +1,177 @@
+import type { OperationEvent, Value } from '../../core/history/events.js';
+import { count } from '../../core/kernel/count.js';
+import { Filler } from '../../core/reading/filler.js';
+import { LineSplitter } from '../../core/reading/line-splitter.js';
+import { excerpt, malformedAt, type Place } from '../../core/reading/malformed.js';
+import type { Importer, ImportOptions } from './importer.js';
+import { JepsenEvents } from './jepsen-events.js';
+import { Stamps } from './log-timestamps.js';
+import { readFirstForm } from './read-form.js';
+import { type HistoryRecord, processOf } from './record-reader.js';
+
+/** Matches an operation of a client or of the nemesis anywhere in a line. */
+const LOG_OPERATION = /(?:^|\s)-?\d+\s*:(?:invoke|ok|fail|info)\s+:|(?:^|[:-] ):nemesis\s+:info\s+:/;
+/** Matches a line of one of Jepsen's loggers. */
+const LOGGER = /^.{0,80}\b(?:INFO|WARN|ERROR|DEBUG)\b.{0,120}\b(?:jepsen|maelstrom)\.[a-z]/;
+/** Matches a map that records an operation. */
+const RECORD = /[:"]type"?:?\s*"?:?(?:invoke|ok)\b/;
+/**
+ * Matches `0 :invoke :cas [1 2]`, with tabs or spaces, anywhere in a line. A logger writes its time and name before it:
+ * `INFO  jepsen.util - 0	:invoke	:read	nil`.
+ */
+const LOG_LINE = /(?:^|\s)(-?\d+|:[\w-]+)\s*:(invoke|ok|fail|info)\s+:(\S+)(.*)$/;
+/** Matches the beginning of such a line. If the rest is missing, the line was cut off. */
+const LOG_LINE_FRONT = /(?:^|\s)(?:-?\d+|:[\w-]+)\s+:(?:invoke|ok|fail|info)(?:\s|$)/;
+/** Matches a word that every line has which the expressions here match. */
+const MAY_MATTER = /:(?:invoke|ok|fail|info)|jepsen\.core/;
+/** Each run logs this before its first operation. */
+const RUN_BEGINS = /\bjepsen\.core\b.*\b(?:Running test|Relative time begins)\b/;
+/** Matches what a line of Jepsen's logs of 2014 has before the operation. Later logs name the thread there. */
+const OF_2014 = /\bjepsen\.util -\s*$/;
+
+/** Whether a text begins like a log of Jepsen, which may have many lines before its first operation, or no operation. */
+export function isJepsenLog(head: string): boolean {
+  const lines = head.split('\n');
+  return (
+    lines.some((line) => LOG_OPERATION.test(line)) || (lines.some((line) => LOGGER.test(line)) && !RECORD.test(head))
+  );
+}
+
+/** Reads `jepsen.log` and `history.txt`: lines with process, type, function, value and sometimes an error. */
+export class JepsenLog implements Importer {
+  private lines: LineSplitter;
+  private readonly events: JepsenEvents;
+  private readonly filler: Filler;
+  private line = 0;
+  private others = 0;
+  /** The number of the first line with an operation. */
+  private begun: number | undefined;
+  private readonly stamps = new Stamps();
+  /** The current file, if the history has several. */
+  private among: string | undefined;
+  private readonly cut: string[] = [];
+
+  constructor(
+    private file: string,
+    options: ImportOptions,
+  ) {
+    this.lines = new LineSplitter(file);
+    this.filler = new Filler(file);
+    this.events = new JepsenEvents(file, options);
+  }
+
+  push(text: string): OperationEvent[] {
+    const records: HistoryRecord[] = [];
+    for (const line of this.lines.push(text)) {
+      const record = this.record(line);
+      if (record === undefined) this.filler.skipLine(line.length);
+      else {
+        this.filler.keep(line.length);
+        records.push(record);
+      }
+    }
+    return this.events.push(records);
+  }
+
+  nextFile(file: string, key?: string): void {
+    this.events.push(this.last());
+    this.events.keyOfFile = key;
+    this.lines = new LineSplitter(file);
+    this.line = 0;
+    this.begun = undefined;
+    this.file = file;
+    this.among = file;
+  }
+
+  finish(): OperationEvent[] {
+    return [...this.events.push(this.last()), ...this.events.finish()];
+  }
+
+  notes(): string[] {
+    const others = this.others > 0 ? [`skipped ${count(this.others, 'line')} without an operation`] : [];
+    return [...this.cut, ...others, ...this.events.notes()];
+  }
+
+  /** The record of the last line. If it has no newline and cannot be read, it was cut off. */
+  private last(): HistoryRecord[] {
+    const rest = this.lines.rest();
+    if (rest.trim() === '') return [];
+    try {
+      const record = this.record(rest);
+      return record ? [record] : [];
+    } catch {
+      this.cut.push(`skipped line ${this.line}, the last: it is cut off`);
+      return [];
+    }
+  }
+
+  private record(line: string): HistoryRecord | undefined {
+    this.line++;
+    // Most lines of a long log hold no operation, and this is the fastest way to see that.
+    if (!MAY_MATTER.test(line)) {
+      if (line.trim() !== '') this.others++;
+      return undefined;
+    }
+    const found = LOG_LINE.exec(line);
+    const { among } = this;
+    const place = { line: this.line, column: 1 + (found?.index ?? 0), ...(among !== undefined && { file: among }) };
+    if (found === null) {
+      if (LOG_LINE_FRONT.test(line)) throw this.malformed(place, `the operation has no function: ${excerpt(line, 60)}`);
+      if (this.begun !== undefined && RUN_BEGINS.test(line)) throw this.secondRun(place);
+      this.others++;
+      return undefined;
+    }
+    const [, name = '', type, f, rest = ''] = found;
+    const process = processOf(name);
+    if (process !== undefined) this.begun ??= this.line;
+    const front = line.slice(0, found.index + 1);
+    const timeNs = this.stamps.read(front);
+    return {
+      place,
+      type: type as HistoryRecord['type'],
+      f,
+      process,
+      // Other processes, such as the nemesis, log values that only people need.
+      ...(process === undefined ? { value: null } : this.columns(rest, type === 'invoke' || type === 'ok', place)),
+      ...(timeNs !== undefined && { timeNs }),
+      ...(OF_2014.test(front) && { of2014: true }),
+    };
+  }
+
+  /**
+   * Reads the value, which is EDN, and the error, which is any text: it may have maps without quotes or brackets that do
+   * not match. A failed operation may have an error in place of its value.
+   */
+  private columns(rest: string, valued: boolean, place: Place): { readonly value: Value; readonly error?: Value } {
+    const text = rest.trim();
+    if (text === '' || text === 'nil') return { value: null };
+    // An error in words: `connection refused`.
+    if (/^[a-z]+ (?!\s*[:[{("\d-])/i.test(text)) return { value: text };
+    try {
+      const { value, end } = readFirstForm(text);
+      const error = text.slice(end).trim();
+      return { value: value ?? null, ...(error !== '' && { error }) };
+    } catch {
+      if (!valued || !/^[[{("]/.test(text)) return { value: text };
+      throw this.malformed(place, `the value cannot be read: ${excerpt(text, 60)}`);
+    }
+  }
+
+  private secondRun(place: Place) {
+    return malformedAt(
+      this.file,
+      place,
+      `a second run begins here; the first one began with line ${this.begun}`,
+      'Check each run separately: use the history.edn or jepsen.log in its folder, or split this file here.',
+    );
+  }
+
+  private malformed(place: Place, what: string) {
+    return malformedAt(
+      this.file,
+      place,
+      what,
+      'An operation is written as process, type, function and value: 0 :invoke :cas [1 2]. Correct or remove the line, then check again.',
+    );
+  }
+}

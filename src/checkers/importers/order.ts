@@ -1,0 +1,69 @@
+import { AssayError } from '../../core/kernel/errors.js';
+import type { Place } from '../../core/reading/malformed.js';
+
+/**
+ * The order in which records are read: as `written`, or by their `times`. A history is read as written until a record is
+ * older than one before it. Then the whole history is read again by its times.
+ */
+export type Order = 'written' | 'times';
+
+/** Thrown if a history that is read as written goes backwards in time. */
+export class OutOfOrder extends AssayError {
+  constructor(place: Place) {
+    super('bad-file', `line ${place.line} is older than a line before it`, 'The history must be read by its times.');
+  }
+}
+
+/** A record as far as its order matters. */
+export interface Moment {
+  readonly process: number | undefined;
+  readonly type: string;
+  readonly at: number;
+}
+
+/**
+ * Sorts by time. At equal times the true order is not known, so invocations come before completions. The operations
+ * then count as concurrent, which cannot accuse a correct system. Each process keeps its own order.
+ */
+export function inTimeOrder<Item extends Moment>(items: readonly Item[]): Item[] {
+  const sorted = [...items].sort((left, right) => left.at - right.at);
+  const ordered: Item[] = [];
+  for (let from = 0; from < sorted.length; ) {
+    const { at } = sorted[from] as Item;
+    let to = from + 1;
+    while (to < sorted.length && (sorted[to] as Item).at === at) to++;
+    if (to === from + 1) ordered.push(sorted[from] as Item);
+    else {
+      const ended = new Set<number | undefined>();
+      const later: Item[] = [];
+      for (const item of sorted.slice(from, to)) {
+        if (item.type === 'invoke' && !ended.has(item.process)) ordered.push(item);
+        else {
+          ended.add(item.process);
+          later.push(item);
+        }
+      }
+      for (const item of later) ordered.push(item);
+    }
+    from = to;
+  }
+  return ordered;
+}
+
+/**
+ * Whether the text consists of several clients' files, one after another: at some place the time goes backwards, and no
+ * process has records on both sides of it.
+ */
+export function isJoined(items: readonly Moment[]): boolean {
+  const last = new Map<number | undefined, number>();
+  for (const [index, { process }] of items.entries()) last.set(process, index);
+  let latest = Number.NEGATIVE_INFINITY;
+  /** The index of the last record of any process that has occurred so far. */
+  let busyUntil = -1;
+  for (const [index, { process, at }] of items.entries()) {
+    if (at < latest && busyUntil < index) return true;
+    latest = Math.max(latest, at);
+    busyUntil = Math.max(busyUntil, last.get(process) as number);
+  }
+  return false;
+}

@@ -1,0 +1,132 @@
+import type { Value } from '../../core/history/events.js';
+import { excerpt, type Place } from '../../core/reading/malformed.js';
+import { Stamps } from './log-timestamps.js';
+
+/** One record of a Jepsen history, before the dialect decides its meaning. */
+export interface HistoryRecord {
+  readonly place: Place;
+  readonly type: 'invoke' | 'ok' | 'fail' | 'info';
+  /** Undefined if the record does not say, as in some of Elle's histories. */
+  readonly f: string | undefined;
+  /** The client's number. Undefined for the nemesis and other processes that are not clients. */
+  readonly process: number | undefined;
+  /** Set if the record has a field for the key, as in Porcupine's logs. */
+  readonly key?: Value;
+  readonly value: Value;
+  readonly error?: Value;
+  readonly timeNs?: number;
+  /** Marked `:final?`, as Maelstrom marks reads after all updates had time to arrive. */
+  readonly final?: boolean;
+  /** The record's number in the order in which all records were made. */
+  readonly index?: number;
+  /** Whether the line has the form of Jepsen's logs of 2014. */
+  readonly of2014?: boolean;
+  /** The names of the record's fields, if none of them names the process. */
+  readonly anonymous?: string;
+}
+
+/** Names that other tools give to the process. */
+const CLIENT_FIELD = /^(client|proc|pid$|thread|worker)/i;
+const TIME_FIELDS = ['time', 'timestamp', 'ts'];
+const FIELDS = new Set(['type', 'f', 'process', 'key', 'value', 'error', 'final?', 'index', ...TIME_FIELDS]);
+/** Most names of ignored fields that a note lists. */
+const MAX_IGNORED = 10;
+
+/** Reads the records of one history: the maps that Jepsen, Knossos, Elle, Porcupine and many others write. */
+export class RecordReader {
+  /** Numbers for clients that have names. */
+  private readonly names = new Map<string, number>();
+  private clientField: string | undefined;
+  private anonymous = false;
+  /** Fields of clients' records that have no meaning here, or a value that cannot be read. */
+  private readonly ignored = new Set<string>();
+
+  /**
+   * Reads a record from a map in EDN or JSON: `{:process 0, :type :invoke, :f :read, :value nil, :time 12, :index 0}`.
+   * Only the type is required. If no record has a process, all belong to one client.
+   *
+   * @returns the record, or a text that says what is wrong with the map
+   */
+  read(form: Value, place: Place): HistoryRecord | string {
+    if (typeof form !== 'object' || form === null || Array.isArray(form)) return 'an operation must be a map';
+    const map = form as { readonly [key: string]: Value };
+    const type = nameOf(map.type);
+    if (type !== 'invoke' && type !== 'ok' && type !== 'fail' && type !== 'info') {
+      return map.type === undefined
+        ? 'an operation needs a type: invoke, ok, fail or info'
+        : `an operation's type is invoke, ok, fail or info, not ${JSON.stringify(map.type).slice(0, 40)}`;
+    }
+    const client = this.clientOf(map);
+    const timeNs = timeOf(TIME_FIELDS.map((field) => map[field]).find((time) => time !== undefined));
+    const process = client === undefined ? 0 : this.processOf(client);
+    if (process !== undefined) this.noteIgnored(map, timeNs);
+    return {
+      place,
+      type,
+      f: nameOf(map.f),
+      process,
+      value: map.value ?? null,
+      ...(map.key !== undefined && map.key !== null && { key: map.key }),
+      ...(map.error !== undefined && map.error !== null && { error: map.error }),
+      ...(map['final?'] === true && { final: true }),
+      ...(timeNs !== undefined && { timeNs }),
+      ...(typeof map.index === 'number' && { index: map.index }),
+      ...(client === undefined && { anonymous: Object.keys(map).join(', ') }),
+    };
+  }
+
+  notes(): string[] {
+    const names = [...this.ignored].slice(0, MAX_IGNORED).map((name) => `"${excerpt(name)}"`);
+    const more = this.ignored.size > MAX_IGNORED ? ', …' : '';
+    const ignored = `ignored the ${names.length === 1 ? 'field' : 'fields'} ${names.join(', ')}${more} of the records`;
+    return [...this.notesOnClients(), ...(names.length > 0 ? [ignored] : [])];
+  }
+
+  private noteIgnored(map: { readonly [key: string]: Value }, timeNs: number | undefined): void {
+    for (const name in map) {
+      const isUsed = FIELDS.has(name) ? timeNs !== undefined || !TIME_FIELDS.includes(name) : name === this.clientField;
+      if (!isUsed && map[name] !== null && this.ignored.size <= MAX_IGNORED) this.ignored.add(name);
+    }
+  }
+
+  private notesOnClients(): string[] {
+    if (this.clientField !== undefined) return [`the records have no "process": "${this.clientField}" is used instead`];
+    return this.anonymous ? ['the records have no "process": all count as those of one client'] : [];
+  }
+
+  private clientOf(map: { readonly [key: string]: Value }): Value | undefined {
+    if (map.process !== undefined && map.process !== null) return map.process;
+    const field = Object.keys(map).find((name) => CLIENT_FIELD.test(name) && map[name] !== null);
+    if (field === undefined) this.anonymous = true;
+    else this.clientField = field;
+    return field === undefined ? undefined : map[field];
+  }
+
+  private processOf(client: Value): number | undefined {
+    const number = processOf(client);
+    // Keywords such as `:nemesis` name processes that are not clients.
+    if (number !== undefined || typeof client !== 'string' || /^:|^nemesis/.test(client)) return number;
+    const known = this.names.get(client) ?? this.names.size;
+    this.names.set(client, known);
+    return known;
+  }
+}
+
+/** The number of a client, also if it is written as text. Undefined for `:nemesis`. */
+export function processOf(value: Value): number | undefined {
+  const number = typeof value === 'string' && /^\d+$/.test(value) ? Number(value) : value;
+  return typeof number === 'number' && Number.isSafeInteger(number) ? number : undefined;
+}
+
+/** A number as it is, usually nanoseconds, or the nanoseconds of a date with a time. */
+function timeOf(value: Value | undefined): number | undefined {
+  if (typeof value === 'number') return Number.isFinite(value) ? value : undefined;
+  if (typeof value !== 'string' || value === '') return undefined;
+  const number = Number(value);
+  return Number.isFinite(number) ? number : new Stamps().read(value);
+}
+
+/** The name of a keyword, or a text. */
+function nameOf(value: Value | undefined): string | undefined {
+  return typeof value === 'string' ? value.replace(/^:/, '') : undefined;
+}

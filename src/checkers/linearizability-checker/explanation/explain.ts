@@ -1,0 +1,75 @@
+import { type Deadline, LOOK, type Pulse } from '../budget/deadline.js';
+import { inBudget } from '../budget/out-of-budget.js';
+import { type Model, NEVER } from '../model.js';
+import type { Decision } from '../partition-decider.js';
+import { type PartitionHistory, truncate } from '../partition-history.js';
+import type { Explanation } from './explanation.js';
+import { firstFailure } from './first-failure.js';
+import { smallContradiction } from './small-contradiction.js';
+
+/** The share of the remaining time that each step of an explanation may use. */
+const SHARE = 0.5;
+/**
+ * Explains why a history is illegal: finds a small set of operations that cannot all have had their recorded results.
+ * Operations outside the set count as called, with an unknown outcome. So the set has not only the surprising result,
+ * but also the earlier operations that force the state. It is minimal: if the outcome of any one of its operations were
+ * unknown too, the history would be legal.
+ *
+ * (Deleting the other operations would explain nothing: without the write of 1, a read of 1 is illegal by itself.)
+ */
+export function explain<State, Input, Output>(
+  model: Model<State, Input, Output>,
+  history: PartitionHistory<Input, Output>,
+  decision: Decision & { readonly verdict: 'illegal' },
+  deadline: Deadline,
+): Explanation {
+  const failure = inBudget(() => firstFailure(model, history, decision, deadline.part(SHARE)));
+  const part = failure && inBudget(() => truncate(history, failure.rank, deadline.pulse));
+  if (failure === undefined || part === undefined)
+    return { ...smallContradiction(model, history, decision.core, deadline) };
+  const { rank, before } = failure;
+  const { history: failing, members } = part;
+  // At that return, the results of running operations are not known yet. So a core that uses the result of an operation
+  // which returned later does not explain this failure.
+  const core = decision.core?.every((op) => endedBy(history, op, rank)) ? decision.core : undefined;
+  const found = model.answersKept
+    ? smallContradiction(model, history, decision.core, deadline)
+    : smallContradiction(
+        model,
+        failing,
+        core?.map((op) => members.indexOf(op)),
+        deadline,
+      );
+  const prefix = before && inBudget(() => prefixOf(model, history, before, rank, deadline.pulse));
+  const back = (op: number) => (model.answersKept ? op : (members[op] as number));
+  return {
+    operations: found.operations.map(back),
+    minimal: found.minimal,
+    ...(found.since !== undefined && { since: back(found.since) }),
+    origins: found.origins.map(back),
+    failedAt: history.returnRank.indexOf(rank),
+    ...(prefix && { prefix }),
+  };
+}
+
+function prefixOf<State, Input, Output>(
+  model: Model<State, Input, Output>,
+  history: PartitionHistory<Input, Output>,
+  order: readonly number[],
+  end: number,
+  pulse: Pulse,
+): { readonly order: readonly number[]; readonly state: unknown } {
+  let { init: state } = model;
+  for (let index = 0; index < order.length; index++) {
+    if ((index & LOOK) === 0) pulse();
+    const op = order[index] as number;
+    // The results of operations that were still running were not known yet.
+    const output = (history.returnRank[op] as number) < end ? history.outputs[op] : undefined;
+    state = model.step(state, history.inputs[op] as Input, output) as State;
+  }
+  return { order, state };
+}
+
+function endedBy<Input, Output>(history: PartitionHistory<Input, Output>, op: number, rank: number): boolean {
+  return (history.returnRank[op] as number) <= rank || history.returnRank[op] === NEVER;
+}

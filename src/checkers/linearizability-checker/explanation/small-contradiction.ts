@@ -1,0 +1,233 @@
+import { type Deadline, LOOK, type Pulse, unhurried } from '../budget/deadline.js';
+import { sortedBy } from '../budget/interruptible-sort.js';
+import { inBudget, OutOfBudget } from '../budget/out-of-budget.js';
+import { type Model, NEVER } from '../model.js';
+import { PartitionDecider } from '../partition-decider.js';
+import { type PartitionHistory, restrict } from '../partition-history.js';
+import { type RegisterHistory, registerHistory } from '../register/register-history.js';
+import { findStaleRead } from '../register/stale-read.js';
+import type { Explanation } from './explanation.js';
+import { RegisterContradictions } from './register-contradictions.js';
+
+/** The size up to which an explanation is readable. If a monitor's core is larger, a window may give a smaller one. */
+const READABLE_SIZE = 12;
+/** If a monitor's core has this many operations, an explanation without the beginning of the history is better. */
+const LARGE_CORE = 50;
+/** Number of configurations that the search may visit for one test. */
+const QUESTION_CONFIGURATIONS = 100_000;
+/** A history with at most this many operations can be reduced directly. */
+const SHORT_HISTORY = 200;
+
+export type Contradiction = Pick<Explanation, 'operations' | 'minimal' | 'since' | 'origins'>;
+
+export function smallContradiction<State, Input, Output>(
+  model: Model<State, Input, Output>,
+  history: PartitionHistory<Input, Output>,
+  core: readonly number[] | undefined,
+  deadline: Deadline,
+): Contradiction {
+  return (
+    inBudget(() => reduced(model, history, core, deadline)) ?? {
+      // The core is known to be a contradiction. Without a core, only the set of all operations is.
+      operations: core ?? returnedInCallOrder(history, unhurried),
+      minimal: false,
+      origins: [],
+    }
+  );
+}
+
+/** @throws OutOfBudget if there was no time to begin */
+function reduced<State, Input, Output>(
+  model: Model<State, Input, Output>,
+  history: PartitionHistory<Input, Output>,
+  core: readonly number[] | undefined,
+  deadline: Deadline,
+): Contradiction {
+  const { pulse } = deadline;
+  const register = registerHistory(history, model, pulse);
+  if (register === undefined) {
+    const ask = contradictionTest(model, history, deadline);
+    if (model.anyBeginning === undefined) return { ...reduce(history, core, ask, pulse), origins: [] };
+    return {
+      ...windowContradiction(
+        history,
+        core,
+        inBudget(() => smallestWindow(history, ask, pulse)),
+        ask,
+        pulse,
+      ),
+      origins: [],
+    };
+  }
+
+  const questions = new RegisterContradictions(register, pulse);
+  const ask = (operations: readonly number[], since?: number) => questions.contradict(operations, since, pulse);
+  const found = registerContradiction(history, register, core, ask, pulse);
+  const named = new Set(found.operations);
+  const origins = new Set<number>();
+  for (const op of found.operations) {
+    // Finding a window takes long in a long history, and an unfinished reduction may leave very many operations.
+    if (deadline.passed()) break;
+    const origin = questions.origin(op);
+    if (origin !== undefined && !named.has(origin)) origins.add(origin);
+  }
+  return { ...found, origins: [...origins] };
+}
+
+function registerContradiction<Input, Output>(
+  history: PartitionHistory<Input, Output>,
+  register: RegisterHistory,
+  core: readonly number[] | undefined,
+  ask: (operations: readonly number[], since?: number) => boolean | undefined,
+  pulse: Pulse,
+): Omit<Contradiction, 'origins'> {
+  if ((core && core.length <= LARGE_CORE) || history.size <= SHORT_HISTORY) {
+    const whole = reduce(history, core, ask, pulse);
+    if (whole.operations.length <= READABLE_SIZE) return whole;
+  }
+  const stale = inBudget(() => findStaleRead(register, pulse));
+  const window =
+    stale?.witness !== undefined
+      ? { first: stale.witness, operations: [stale.witness, stale.op] }
+      : inBudget(() => smallestWindow(history, ask, pulse));
+  return windowContradiction(history, core, window, ask, pulse);
+}
+
+/** Tests for contradictions in the window, or in the whole history if there is no window. */
+function windowContradiction<Input, Output>(
+  history: PartitionHistory<Input, Output>,
+  core: readonly number[] | undefined,
+  window: Window | undefined,
+  ask: (operations: readonly number[], since?: number) => boolean | undefined,
+  pulse: Pulse,
+): Omit<Contradiction, 'origins'> {
+  if (window === undefined) return reduce(history, core, ask, pulse);
+  const since = history.callRank[window.first] as number;
+  return { ...reduce(history, window.operations, (operations) => ask(operations, since), pulse), since: window.first };
+}
+
+/**
+ * Returns a function that tests whether the history is illegal if only the given operations have a known outcome. With
+ * `since`, the object may have held anything at that call, and operations that had returned before are left out. The
+ * function returns `undefined` if it reaches its limit.
+ */
+function contradictionTest<State, Input, Output>(
+  model: Model<State, Input, Output>,
+  history: PartitionHistory<Input, Output>,
+  deadline: Deadline,
+): (operations: readonly number[], since?: number) => boolean | undefined {
+  const isUpdate = (op: number) => !model.readOnly?.(history.inputs[op] as Input, history.outputs[op]);
+  return (operations, since = -1) => {
+    const certain = new Uint8Array(history.size);
+    // An operation that was called before `since` may have taken effect before it, so its outcome counts as unknown.
+    for (const op of operations) if ((history.callRank[op] as number) >= since) certain[op] = 1;
+    const chosen: number[] = [];
+    for (let op = 0; op < history.size; op++) {
+      if ((op & LOOK) === 0) deadline.pulse();
+      if (certain[op] === 1 || (isUpdate(op) && (history.returnRank[op] as number) > since)) chosen.push(op);
+    }
+    const part = restrict(history, chosen, (op) => certain[op] === 1, {
+      ...(model.answersKept !== undefined && { keepAnswers: model.answersKept }),
+      pulse: deadline.pulse,
+    });
+    const decider =
+      since >= 0 && model.anyBeginning
+        ? new PartitionDecider(model.anyBeginning, part)
+        : new PartitionDecider(model, part);
+    const decision = decider.run(QUESTION_CONFIGURATIONS, deadline);
+    if (decision === undefined && deadline.passed()) throw new OutOfBudget('time');
+    return decision && decision.verdict === 'illegal';
+  };
+}
+
+interface Window {
+  /** The window begins with the call of this operation. */
+  readonly first: number;
+  readonly operations: readonly number[];
+}
+
+/**
+ * Finds the shortest suffix of the history whose operations contradict each other whatever the object held before it.
+ * Two or three recent operations may then be enough, where an explanation from the beginning needs hundreds.
+ */
+function smallestWindow<Input, Output>(
+  history: PartitionHistory<Input, Output>,
+  ask: (operations: readonly number[], since: number) => boolean | undefined,
+  pulse: Pulse,
+): Window | undefined {
+  const byCall = returnedInCallOrder(history, pulse);
+  const from = (start: number): Window => {
+    const first = byCall[start] as number;
+    const since = history.callRank[first] as number;
+    // Operations that were running at `since` are included, although they may have taken effect before it.
+    return { first, operations: byCall.filter((op) => (history.returnRank[op] as number) > since) };
+  };
+  const illegal = (start: number) => {
+    const { first, operations } = from(start);
+    return ask(operations, history.callRank[first] as number);
+  };
+  let start = Math.max(0, byCall.length - 2);
+  let legal = byCall.length;
+  for (let length = 4; illegal(start) !== true; length *= 2) {
+    if (start === 0) return undefined;
+    legal = start;
+    start = Math.max(0, byCall.length - length);
+  }
+  while (legal - start > 1) {
+    const middle = (start + legal) >> 1;
+    if (illegal(middle) === true) start = middle;
+    else legal = middle;
+  }
+  return from(start);
+}
+
+function returnedInCallOrder(
+  { size, callRank, returnRank }: PartitionHistory<unknown, unknown>,
+  pulse: Pulse,
+): number[] {
+  const certain: number[] = [];
+  for (let op = 0; op < size; op++) {
+    if ((op & LOOK) === 0) pulse();
+    if (returnRank[op] !== NEVER) certain.push(op);
+  }
+  const inCallOrder = (left: number, right: number) => (callRank[left] as number) - (callRank[right] as number);
+  return Array.from(sortedBy(Int32Array.from(certain), inCallOrder, pulse));
+}
+
+/**
+ * Removes operations in smaller and smaller groups as long as the rest is a contradiction. The oldest go first, because
+ * they matter least.
+ */
+function reduce<Input, Output>(
+  history: PartitionHistory<Input, Output>,
+  core: readonly number[] | undefined,
+  contradict: (operations: readonly number[]) => boolean | undefined,
+  pulse: Pulse,
+): Pick<Explanation, 'operations' | 'minimal'> {
+  let kept = returnedInCallOrder(history, pulse);
+  try {
+    const members = new Set(core);
+    if (core && contradict(core) === true) kept = kept.filter((op) => members.has(op));
+    let chunk = Math.max(1, kept.length >> 1);
+    while (true) {
+      let released = false;
+      let unsure = false;
+      for (let start = 0; start < kept.length; ) {
+        const rest = [...kept.slice(0, start), ...kept.slice(start + chunk)];
+        const illegal = rest.length > 0 && contradict(rest);
+        if (illegal) {
+          kept = rest;
+          released = true;
+        } else {
+          start += chunk;
+          unsure ||= illegal === undefined;
+        }
+      }
+      if (chunk > 1) chunk = chunk >> 1;
+      else if (!released) return { operations: kept, minimal: !unsure };
+    }
+  } catch (error) {
+    if (!(error instanceof OutOfBudget)) throw error;
+    return { operations: kept, minimal: false };
+  }
+}

@@ -1,0 +1,120 @@
+import { LOOK, type Pulse, unhurried } from '../budget/deadline.js';
+import { type Model, NEVER, type RankedHistory } from '../model.js';
+import type { Scalar } from '../models/operations.js';
+
+export const READ = 0;
+export const WRITE = 1;
+export const CAS = 2;
+export const NOT = 3;
+/** An operation that changes nothing and has no known result. */
+export const NOTHING = 4;
+
+/**
+ * The history of one register, as numbers. Values are numbered in the order of their first appearance. The initial
+ * value is 0.
+ */
+export interface RegisterHistory {
+  readonly size: number;
+  readonly kinds: Uint8Array;
+  readonly values: Int32Array;
+  /** The expected value of a `CAS`. */
+  readonly expected: Int32Array;
+  readonly callRank: Int32Array;
+  readonly returnRank: Int32Array;
+  /** 1 for an update that was refused. While it was running, this was not known. */
+  readonly refused: Uint8Array;
+  /** Number of different values. */
+  readonly valueCount: number;
+}
+
+/** Returns `undefined` if the model is not a register, or if it has an operation that a register does not have. */
+export function registerHistory<State, Input, Output>(
+  history: RankedHistory<Input, Output>,
+  model: Pick<Model<State, Input, Output>, 'init' | 'register' | 'readOnly'>,
+  pulse: Pulse = unhurried,
+): RegisterHistory | undefined {
+  const view = model.register;
+  if (view === undefined) return undefined;
+  const { size, inputs, outputs, callRank, returnRank } = history;
+  const kinds = new Uint8Array(size);
+  const values = new Int32Array(size);
+  const expected = new Int32Array(size);
+  const refused = new Uint8Array(size);
+  const numbers = new ValueNumbers(2 * size);
+  const numberOf = (value: Scalar) => numbers.of(value);
+  numberOf(view.valueOf(model.init));
+  for (let op = 0; op < size; op++) {
+    if ((op & LOOK) === 0) pulse();
+    const action = view.action(inputs[op] as Input, outputs[op]);
+    if (action === undefined) return undefined;
+    values[op] = numberOf(action.value);
+    switch (action.kind) {
+      case 'read':
+        kinds[op] = READ;
+        break;
+      case 'write':
+        kinds[op] = WRITE;
+        break;
+      case 'not':
+        kinds[op] = NOT;
+        break;
+      case 'cas':
+        kinds[op] = CAS;
+        expected[op] = numberOf(action.expected);
+        // It does not change the value, so it is the same as a read.
+        if (expected[op] === values[op]) kinds[op] = READ;
+    }
+    const observes = kinds[op] === READ || kinds[op] === NOT;
+    if (observes && model.readOnly && !model.readOnly(inputs[op] as Input, undefined)) refused[op] = 1;
+    if (returnRank[op] === NEVER && observes) kinds[op] = NOTHING;
+  }
+  return { size, kinds, values, expected, callRank, returnRank, refused, valueCount: numbers.count };
+}
+
+/** For each rank: 1 + op for a call, −1 − op for a return, and 0 if there is no event. */
+export function eventsByRank(
+  { size, kinds, callRank, returnRank }: RegisterHistory,
+  pulse: Pulse = unhurried,
+): Int32Array {
+  let last = -1;
+  for (let op = 0; op < size; op++) {
+    if ((op & LOOK) === 0) pulse();
+    if (returnRank[op] !== NEVER) last = Math.max(last, returnRank[op] as number);
+    last = Math.max(last, callRank[op] as number);
+  }
+  const events = new Int32Array(last + 1);
+  for (let op = 0; op < size; op++) {
+    if ((op & LOOK) === 0) pulse();
+    if (kinds[op] === NOTHING) continue;
+    events[callRank[op] as number] = 1 + op;
+    if (returnRank[op] !== NEVER) events[returnRank[op] as number] = -1 - op;
+  }
+  return events;
+}
+
+/**
+ * Numbers values in the order of their first appearance. Small non-negative integers, which counters produce, are
+ * looked up in an array.
+ */
+class ValueNumbers {
+  count = 0;
+  private readonly others = new Map<Scalar, number>();
+  private readonly small: Int32Array;
+
+  constructor(limit: number) {
+    this.small = new Int32Array(limit + 16);
+  }
+
+  of(value: Scalar): number {
+    if (typeof value === 'number' && value >= 0 && value < this.small.length && Number.isInteger(value)) {
+      const known = this.small[value] as number;
+      if (known > 0) return known - 1;
+      this.small[value] = ++this.count;
+      return this.count - 1;
+    }
+    const known = this.others.get(value);
+    if (known !== undefined) return known;
+    this.others.set(value, this.count);
+    return this.count++;
+  }
+}

@@ -1,0 +1,293 @@
+import type { Anomaly, Checker, CheckResult, OperationRef } from '../../core/contracts/checker.js';
+import type { CompletionEvent, InvokeEvent, Phase, ProcessId, RunEvent } from '../../core/history/events.js';
+import { count } from '../../core/kernel/count.js';
+import { formatDuration, type Micros, msFromUs, showTime, usFromMs } from '../../core/kernel/units.js';
+import { LastingFaults, type QuorumRule } from './lasting-faults.js';
+import { leavesLinksUnhealed } from './unhealed-faults.js';
+
+export interface AvailabilityOptions {
+  /** Time within which the cluster must serve clients again after all faults are healed, in milliseconds. */
+  readonly recoveryMs: number;
+  /** Without it, the cluster must recover whichever faults are never healed. */
+  readonly cluster?: QuorumRule;
+  /** Kinds of faults after which correct nodes may take longer, each with the reason. A late recovery is then only a warning. */
+  readonly excuses?: ReadonlyMap<string, string>;
+}
+
+/** The two kinds of operations that must succeed again after the faults. */
+export type Service = 'read' | 'update';
+
+/**
+ * Checks that the cluster recovers: once all faults are healed, a new read and a new update must succeed within
+ * `recoveryMs`, and every final read must succeed. Outages during faults appear in the facts but are no violation,
+ * because a cluster without a majority must not serve clients.
+ */
+export function availability(options: AvailabilityOptions): Checker {
+  return new AvailabilityChecker(
+    usFromMs(options.recoveryMs),
+    options.cluster && new LastingFaults(options.cluster),
+    options.excuses,
+  );
+}
+
+class AvailabilityChecker implements Checker {
+  readonly name = 'availability';
+  readonly reads = 'history';
+  private readonly outstanding = new Map<ProcessId, InvokeEvent>();
+  /** Time at which each phase began. */
+  private readonly phases = new Map<Phase, Micros>();
+  private hasUnhealedLinks = false;
+  private hadFaults = false;
+  private excuse: string | undefined;
+  /** Whether an operation had to wait for a free client after the recovery began. */
+  private wasBusy = false;
+  private lastUs: Micros = 0;
+  private readonly load = { ended: 0, ok: 0, lastOkUs: 0, outageUs: 0, outageEndUs: 0 };
+  /** Kinds of operations that clients invoked before the final reads. */
+  private readonly asked = new Set<Service>();
+  /**
+   * For each kind, after the recovery began: the time of the first invocation, and the time at which an operation
+   * invoked since then first succeeded.
+   */
+  private readonly askedUs = new Map<Service, Micros>();
+  private readonly servedUs = new Map<Service, Micros>();
+  /** Operations invoked after the recovery began that did not succeed. Only the first few. */
+  private readonly unserved: { readonly invoke: InvokeEvent; readonly completion: CompletionEvent }[] = [];
+  /** For each key: `ok` if a final read succeeded, otherwise the last one that did not. */
+  private readonly finalReads = new Map<string, InvokeEvent | 'ok'>();
+
+  constructor(
+    private readonly recoveryUs: Micros,
+    private readonly lasting: LastingFaults | undefined,
+    private readonly excuses: AvailabilityOptions['excuses'],
+  ) {}
+
+  observe(event: RunEvent): void {
+    switch (event.kind) {
+      case 'phase':
+        this.phases.set(event.phase, event.timeUs);
+        if (event.phase === 'load') this.load.lastOkUs = event.timeUs;
+        if (event.phase === 'heal') this.endOutage(event.timeUs);
+        if (event.phase === 'recovery') {
+          // Counts operations that are still waiting, so that a cluster in which all clients hang does not pass.
+          for (const invoke of this.outstanding.values()) this.askedUs.set(serviceOf(invoke), event.timeUs);
+        }
+        break;
+      case 'invoke':
+        this.outstanding.set(event.process, event);
+        this.observeAsked(event);
+        if (this.phases.has('final') && event.f === 'read' && this.finalReads.get(event.key ?? '') !== 'ok') {
+          this.finalReads.set(event.key ?? '', event);
+        }
+        break;
+      case 'ok':
+      case 'fail':
+      case 'info':
+        this.complete(event);
+        break;
+      case 'fault':
+        this.hadFaults = true;
+        this.excuse ??= this.excuses?.get(event.fault.kind);
+        this.hasUnhealedLinks ||= leavesLinksUnhealed(event);
+        this.lasting?.observe(event);
+        return;
+      default:
+        return;
+    }
+    this.lastUs = event.timeUs;
+  }
+
+  conclude(): CheckResult {
+    const recoveryAt = this.phases.get('recovery');
+    const base = { checker: this.name, facts: this.facts() };
+    if (recoveryAt === undefined) {
+      return {
+        ...base,
+        verdict: 'unknown',
+        summary: 'The history ends before the recovery phase, so it does not show whether the cluster recovers.',
+        anomalies: [],
+      };
+    }
+    const missing = [...this.asked].filter((service) => !this.servedInTime(service, recoveryAt)).sort();
+    const boundUs = recoveryAt + this.recoveryUs;
+    const cutShort = !this.phases.has('final') && this.lastUs < boundUs;
+    if (missing.length > 0 && cutShort) {
+      return {
+        ...base,
+        verdict: 'unknown',
+        summary: `The history ends ${formatDuration(this.lastUs - recoveryAt)} after all faults were healed, before the time for recovery was over.`,
+        anomalies: [],
+      };
+    }
+    // Operations that clients never invoked, or first invoked too late to expect an answer in time.
+    const untested = missing.filter(
+      (service) => (this.askedUs.get(service) ?? boundUs) > recoveryAt + this.recoveryUs / 2,
+    );
+    if (untested.length > 0 && untested.length === missing.length) {
+      // Clients that were busy with a failing cluster may have had no chance to ask.
+      const wasIdle = this.servedUs.size > 0 && this.unserved.length === 0 && !this.wasBusy;
+      return {
+        ...base,
+        verdict: 'unknown',
+        ...(wasIdle && { reason: 'thin-evidence' }),
+        summary: `Clients invoked no ${untested.join(' and no ')} soon enough after all faults were healed to show whether the cluster recovers.`,
+        anomalies: [],
+      };
+    }
+    const anomalies = [
+      ...(missing.length > 0 ? [this.notRecovered(missing, recoveryAt)] : []),
+      ...(this.phases.has('end') ? this.lostFinalReads() : []),
+    ];
+    if (anomalies.length > 0 && this.hasUnhealedLinks) {
+      const summary = 'The cluster did not recover, but no probe confirmed that its network was healed.';
+      return { ...base, verdict: 'unknown', reason: 'probe-failed', summary, anomalies: [] };
+    }
+    const unhealed = anomalies.length > 0 ? this.lasting?.withoutQuorum() : undefined;
+    if (unhealed !== undefined) {
+      const summary = `The cluster did not recover, but it had no quorum: the harness never healed ${unhealed}.`;
+      return { ...base, verdict: 'unknown', summary, anomalies: [] };
+    }
+    if (anomalies.length > 0 && this.excuse !== undefined) {
+      const summary = `The cluster was slow to recover: ${anomalies[0]?.title}. That is no violation here: ${this.excuse}.`;
+      return { ...base, verdict: 'valid', caveat: 'warning', summary, anomalies: [] };
+    }
+    if (anomalies.length > 0) {
+      return { ...base, verdict: 'invalid', summary: `${anomalies[0]?.title}.`, anomalies };
+    }
+    if (this.asked.size === 0) {
+      const summary = 'No client invoked any operation.';
+      return { ...base, verdict: 'unknown', reason: 'thin-evidence', summary, anomalies };
+    }
+    const summary = this.hadFaults
+      ? `The cluster served clients again ${formatDuration(this.recoveredAfterUs(recoveryAt))} after all faults were healed.`
+      : 'The cluster still served clients after the load. There was no fault to recover from.';
+    return { ...base, verdict: 'valid', summary, anomalies };
+  }
+
+  /** Ignores the final reads, which {@link finalReads} covers. */
+  private observeAsked(invoke: InvokeEvent): void {
+    if (this.phases.has('final')) return;
+    const service = serviceOf(invoke);
+    this.asked.add(service);
+    this.wasBusy ||= this.phases.has('recovery') && invoke.dueUs !== undefined;
+    if (this.phases.has('recovery') && !this.askedUs.has(service)) this.askedUs.set(service, invoke.timeUs);
+  }
+
+  private complete(event: CompletionEvent): void {
+    const invoke = this.outstanding.get(event.process);
+    this.outstanding.delete(event.process);
+    if (!invoke) return;
+    if (this.phases.has('load') && !this.phases.has('heal')) {
+      this.load.ended++;
+      if (event.kind === 'ok') {
+        this.load.ok++;
+        this.endOutage(event.timeUs);
+      }
+    }
+    const recoveryAt = this.phases.get('recovery');
+    if (recoveryAt === undefined || invoke.timeUs < recoveryAt) return;
+    if (event.kind === 'ok') {
+      const service = serviceOf(event);
+      if (!this.servedUs.has(service)) this.servedUs.set(service, event.timeUs);
+      if (this.phases.has('final') && event.f === 'read') this.finalReads.set(event.key ?? '', 'ok');
+    } else if (this.unserved.length < 5) this.unserved.push({ invoke, completion: event });
+  }
+
+  private endOutage(timeUs: Micros): void {
+    const outageUs = timeUs - this.load.lastOkUs;
+    if (outageUs > this.load.outageUs) {
+      this.load.outageUs = outageUs;
+      this.load.outageEndUs = timeUs;
+    }
+    this.load.lastOkUs = timeUs;
+  }
+
+  private servedInTime(service: Service, recoveryAt: Micros): boolean {
+    const servedUs = this.servedUs.get(service);
+    return servedUs !== undefined && servedUs <= recoveryAt + this.recoveryUs;
+  }
+
+  private recoveredAfterUs(recoveryAt: Micros): Micros {
+    return Math.max(0, ...[...this.servedUs.values()].map((servedUs) => servedUs - recoveryAt));
+  }
+
+  private notRecovered(missing: readonly Service[], recoveryAt: Micros): Anomaly {
+    const what = missing.join(' and no ');
+    const waiting = [...this.outstanding.values()].filter((invoke) => invoke.timeUs >= recoveryAt).slice(0, 5);
+    const story = [
+      `${showTime(recoveryAt)}: all faults were healed.`,
+      ...this.unserved.map(({ invoke, completion }) => {
+        const outcome = completion.kind === 'fail' ? 'failed' : 'outcome unknown';
+        return `${showTime(invoke.timeUs)} to ${showTime(completion.timeUs)}: ${invocation(invoke)}, ${outcome}: ${completion.error ?? 'no reason given'}.`;
+      }),
+      ...waiting.map(
+        (invoke) => `from ${showTime(invoke.timeUs)}: ${invocation(invoke)}, no answer before the history ended.`,
+      ),
+      ...missing.map((service) => {
+        const servedUs = this.servedUs.get(service);
+        return servedUs === undefined
+          ? `No ${service} succeeded after that.`
+          : `The first ${service} succeeded at ${showTime(servedUs)}, ${formatDuration(servedUs - recoveryAt)} after all faults were healed.`;
+      }),
+    ];
+    return {
+      kind: 'not-recovered',
+      title: `no ${what} succeeded within ${formatDuration(this.recoveryUs)} after all faults were healed at ${showTime(recoveryAt)}`,
+      story,
+      operations: [...this.unserved.map(({ invoke }) => invoke), ...waiting].map(refOf),
+      fromUs: recoveryAt,
+      toUs: recoveryAt + this.recoveryUs,
+    };
+  }
+
+  private lostFinalReads(): Anomaly[] {
+    const lost = [...this.finalReads].flatMap(([key, read]) => (read === 'ok' ? [] : [{ key, read }]));
+    if (lost.length === 0) return [];
+    const finalAt = this.phases.get('final') ?? this.lastUs;
+    const keys = lost.map(({ key }) => key || 'the object').join(', ');
+    return [
+      {
+        kind: 'not-recovered',
+        title: `${count(lost.length, 'final read')} did not succeed although all faults were healed: ${keys}`,
+        story: lost.map(
+          ({ key, read }) =>
+            `from ${showTime(read.timeUs)}: process ${read.process} tried to read ${key || 'the object'}, without success.`,
+        ),
+        operations: lost.map(({ read }) => refOf(read)),
+        fromUs: finalAt,
+        toUs: this.lastUs,
+      },
+    ];
+  }
+
+  private facts(): Record<string, number | string> {
+    const recoveryAt = this.phases.get('recovery');
+    const { ended, ok, outageUs, outageEndUs } = this.load;
+    const facts: Record<string, number | string> = {
+      longestOutageMs: msFromUs(outageUs),
+      finalReads: this.finalReads.size,
+    };
+    if (outageUs > 0) facts.longestOutage = `${showTime(outageEndUs - outageUs)} to ${showTime(outageEndUs)}`;
+    const unhealed = this.hasUnhealedLinks ? 'the network' : this.lasting?.withoutQuorum();
+    if (unhealed !== undefined) facts.unhealed = unhealed;
+    if (ended > 0) facts.okShare = Number((ok / ended).toFixed(4));
+    if (recoveryAt !== undefined && this.servedUs.size > 0) {
+      facts.recoveryMs = msFromUs(this.recoveredAfterUs(recoveryAt));
+    }
+    return facts;
+  }
+}
+
+export function serviceOf({ f, key }: { readonly f: string; readonly key?: string }): Service {
+  // A consumer of logs is served even while nothing can be sent.
+  if (key === undefined && (f === 'poll' || f === 'assign')) return 'read';
+  return f === 'read' ? 'read' : 'update';
+}
+
+function invocation({ process, f, key = 'the object' }: InvokeEvent): string {
+  return `process ${process}: ${f} of ${key}`;
+}
+
+function refOf({ process, timeUs }: InvokeEvent): OperationRef {
+  return { process, invokeUs: timeUs };
+}

@@ -1,0 +1,246 @@
+import type { Anomaly, Checker, CheckResult } from '../../core/contracts/checker.js';
+import type { FaultEvent, RunEvent, StatusEvent } from '../../core/history/events.js';
+import { enumerated } from '../../core/kernel/count.js';
+import { mostTraitors, type NodeId } from '../../core/kernel/ids.js';
+import { formatDuration, type Micros, showTime, usFromMs } from '../../core/kernel/units.js';
+
+/** However short the run, a correct node may need several timeouts before it makes progress. */
+const LEAST_PATIENCE_MS = 30_000;
+
+/** After this long without any status, the harness has stopped asking. */
+const SILENCE_US = 10_000_000;
+
+/** What a node reported last, and since when it has reported that. */
+interface Standing {
+  readonly commitIndex: number;
+  readonly sinceUs: Micros;
+}
+
+/** The commit index that all nodes must reach. */
+interface Goal {
+  readonly commitIndex: number;
+  /** When it was set: at the start of the final reads. */
+  readonly fromUs: Micros;
+}
+
+/**
+ * Checks that no node is left behind: after all faults, each must reach the commit index that half of the nodes have. Clients do
+ * not notice a stuck node while the others are enough, but the cluster then tolerates one fault less than it should.
+ *
+ * Only honest nodes count. As many traitors as the cluster tolerates are no excuse, even if they stay to the end.
+ */
+export class CatchUp implements Checker {
+  readonly name = 'catch-up';
+  readonly reads = 'history';
+  private readonly patienceUs: Micros;
+  private readonly standings = new Map<NodeId, Standing>();
+  private readonly inForce = new Map<number, FaultEvent>();
+  /** Nodes that have been traitors. What they report proves nothing. */
+  private readonly traitors = new Set<NodeId>();
+  /** Removed nodes that the leader did not add again. */
+  private readonly outsiders: Anomaly[] = [];
+  /** When a fault last began or ended. */
+  private disturbedUs: Micros = 0;
+  /** Why the nodes cannot be expected to catch up. */
+  private excuse: string | undefined;
+  /** The latest term in which a node has led, and since when. Each new leader begins its snapshot anew. */
+  private leadership = { term: 0, sinceUs: 0 };
+  private goal: Goal | undefined;
+  private lastUs: Micros = 0;
+  private hadFaults = false;
+  /** Until then, no node's time is up. */
+  private graceUntilUs: Micros = 0;
+
+  /**
+   * @param patienceMs how long a node may stay at one commit index, for example while it receives a snapshot
+   * @param reportsCounter whether the nodes report a counter of each term in place of a commit index
+   */
+  constructor(
+    private readonly nodes: readonly NodeId[],
+    patienceMs: number,
+    private readonly reportsCounter: () => boolean = () => false,
+  ) {
+    this.patienceUs = usFromMs(Math.max(LEAST_PATIENCE_MS, patienceMs));
+  }
+
+  observe(event: RunEvent): void {
+    if (event.kind === 'status') this.observeStatus(event);
+    else if (event.kind === 'fault') this.observeFault(event);
+    else if (event.kind === 'crash') this.excuse ??= `${event.node} crashed`;
+    else if (event.kind === 'phase' && event.phase === 'final') this.setGoal(event.timeUs);
+  }
+
+  /** Whether the run must go on for a verdict: a node is behind, and its time is not up. */
+  isWaiting(nowUs = this.lastUs): boolean {
+    return nowUs - this.lastUs < SILENCE_US && this.laggards().some((laggard) => !this.isOverdue(laggard));
+  }
+
+  /** Gives the nodes that are behind more time. */
+  waitUntil(timeUs: Micros): void {
+    this.graceUntilUs = timeUs;
+  }
+
+  /** The nodes whose time is up. */
+  leftBehind(): NodeId[] {
+    return this.overdue().map(({ node }) => node);
+  }
+
+  /** The removed nodes that made no progress while the leader was asked to add them. */
+  notAdded(): NodeId[] {
+    return this.outsiders.flatMap(({ nodes = [] }) => nodes);
+  }
+
+  conclude(): CheckResult {
+    const { name: checker, goal } = this;
+    if (this.reportsCounter()) {
+      const summary = "Not judged: the adapter's `commitIndex` restarts with each term.";
+      return { checker, verdict: 'valid', caveat: 'not-judged', summary, anomalies: [], facts: {} };
+    }
+    const anomalies = [...this.outsiders, ...this.overdue().map((laggard) => this.anomalyOf(laggard))];
+    const [first] = anomalies;
+    if (first) return { checker, verdict: 'invalid', summary: `${first.title}.`, anomalies, facts: {} };
+    const reason = this.whyNotJudged();
+    if (goal === undefined || reason !== undefined) {
+      const summary = `Not judged: ${reason ?? 'the run ended too early'}.`;
+      return { checker, verdict: 'valid', caveat: 'not-judged', summary, anomalies, facts: {} };
+    }
+    const summary = `After ${this.hadFaults ? 'all faults' : 'the load'}, every ${this.traitors.size > 0 ? 'honest node' : 'node'} reached commit index ${goal.commitIndex}.`;
+    return { checker, verdict: 'valid', summary, anomalies, facts: { commitIndex: goal.commitIndex } };
+  }
+
+  private whyNotJudged(): string | undefined {
+    if (this.excuse !== undefined) return this.excuse;
+    const silent = this.nodes.filter((node) => !this.standings.has(node) && !this.traitors.has(node));
+    if (silent.length > 0) return `${enumerated(silent)} reported no commit index`;
+    if (this.goal?.commitIndex === 0) return 'half of the nodes reported commit index 0 when the final reads began';
+    if (this.laggards().length === 0) return undefined;
+    return this.isWaiting() ? 'the run ended too early' : 'the leader changed too often';
+  }
+
+  private observeStatus({ node, timeUs, status: { commitIndex, role, term = 0 } }: StatusEvent): void {
+    this.lastUs = timeUs;
+    if (this.traitors.has(node)) return;
+    if (role === 'leader' && term > this.leadership.term) this.leadership = { term, sinceUs: timeUs };
+    const before = this.standings.get(node)?.commitIndex ?? -1;
+    // Only progress counts once the goal is set, so that a node whose index goes up and down does not keep the run going.
+    if (commitIndex === undefined || commitIndex === before || (this.goal && commitIndex < before)) return;
+    this.standings.set(node, { commitIndex, sinceUs: timeUs });
+  }
+
+  private observeFault(event: FaultEvent): void {
+    const { id, phase, fault, probe, timeUs } = event;
+    this.hadFaults = true;
+    if (fault.kind === 'byzantine') {
+      this.observeTraitors(fault.nodes);
+      return;
+    }
+    if (phase === 'inject') this.inForce.set(id, event);
+    else this.inForce.delete(id);
+    if (phase === 'heal' && !probe.confirmed) {
+      if (fault.kind === 'remove-member') this.judgeRefusal(fault.nodes, event);
+      this.excuse ??= `a probe did not confirm the end of ${fault.kind}`;
+    }
+    this.disturbedUs = timeUs;
+  }
+
+  private observeTraitors(nodes: readonly NodeId[]): void {
+    for (const node of nodes) {
+      this.traitors.add(node);
+      this.standings.delete(node);
+    }
+    const tolerated = mostTraitors(this.nodes.length);
+    if (this.traitors.size > tolerated) {
+      this.excuse ??= `there were more traitors than the ${tolerated} that ${this.nodes.length} nodes tolerate`;
+    }
+  }
+
+  /** A leader may refuse a node that never gets level with the clients' writes (thesis §4.2.1), but must send it something. */
+  private judgeRefusal(nodes: readonly NodeId[], event: FaultEvent): void {
+    if (this.excuse !== undefined || this.inForce.size > 0 || this.isRestless(event.timeUs)) return;
+    const { timeUs, beganUs = timeUs } = event;
+    const stuck = nodes.flatMap((node) => {
+      const sinceUs = Math.max(this.disturbedUs, beganUs, this.standings.get(node)?.sinceUs ?? timeUs);
+      return timeUs - sinceUs > this.patienceUs ? [notAdded(node, sinceUs, event)] : [];
+    });
+    this.outsiders.push(...stuck);
+  }
+
+  private setGoal(fromUs: Micros): void {
+    const lasting = [...this.inForce.values()].find(({ fault }) => fault.kind !== 'upgrade');
+    if (lasting) this.excuse ??= `${lasting.fault.kind} was never healed`;
+    const indexes = [...this.standings.values()].map(({ commitIndex }) => commitIndex);
+    // Half of the honest nodes are at least f+1, whom a replica of a Byzantine protocol may believe.
+    const commitIndex = indexes.sort((left, right) => left - right)[Math.floor(indexes.length / 2)];
+    if (commitIndex !== undefined) this.goal = { commitIndex, fromUs };
+  }
+
+  /** Whether the latest leader has had too little time to send a snapshot. */
+  private isRestless(nowUs: Micros): boolean {
+    return nowUs - this.leadership.sinceUs < this.patienceUs / 2;
+  }
+
+  private overdue(): Laggard[] {
+    return this.isRestless(this.lastUs) ? [] : this.laggards().filter((laggard) => this.isOverdue(laggard));
+  }
+
+  private isOverdue({ waitedUs }: Laggard): boolean {
+    return waitedUs > this.patienceUs && this.lastUs >= this.graceUntilUs;
+  }
+
+  private laggards(): Laggard[] {
+    const { goal, lastUs } = this;
+    if (goal === undefined || this.excuse !== undefined) return [];
+    return [...this.standings]
+      .filter(([, { commitIndex }]) => commitIndex < goal.commitIndex)
+      .map(([node, standing]) => ({
+        node,
+        standing,
+        goal,
+        waitedUs: lastUs - Math.max(standing.sinceUs, goal.fromUs),
+      }));
+  }
+
+  private anomalyOf({ node, standing, goal, waitedUs }: Laggard): Anomaly {
+    const ahead = [...this.standings].filter(([, { commitIndex }]) => commitIndex >= goal.commitIndex);
+    const others = enumerated(ahead.map(([other]) => other).sort());
+    const traitors = [...this.traitors].sort();
+    const healed = `all ${traitors.length > 0 ? 'other faults' : 'faults'} were healed`;
+    return {
+      kind: 'left-behind',
+      title: `${node} stayed at commit index ${standing.commitIndex} ${traitors.length > 0 ? `with ${enumerated(traitors)} as ${traitors.length > 1 ? 'traitors' : 'a traitor'} and ` : ''}after ${healed}, although ${others} had reached ${goal.commitIndex}`,
+      story: [
+        `${showTime(standing.sinceUs)}: ${node} reported commit index ${standing.commitIndex}.`,
+        `${showTime(goal.fromUs)}: ${healed}, and half of the ${traitors.length > 0 ? 'honest nodes' : 'nodes'} had reached ${goal.commitIndex}.`,
+        `${showTime(this.lastUs)}: ${node} had made no progress for ${formatDuration(waitedUs)}. The limit is ${formatDuration(this.patienceUs)}.`,
+      ],
+      operations: [],
+      nodes: [node],
+      // As late as the violation is certain, so that what broke earlier is told as its cause.
+      fromUs: this.lastUs,
+      toUs: this.lastUs,
+    };
+  }
+}
+
+interface Laggard {
+  readonly node: NodeId;
+  readonly standing: Standing;
+  readonly goal: Goal;
+  /** Time without progress since the goal was set. */
+  readonly waitedUs: Micros;
+}
+
+function notAdded(node: NodeId, sinceUs: Micros, { timeUs, probe }: FaultEvent): Anomaly {
+  return {
+    kind: 'not-added',
+    title: `${node} did not become a member again and made no progress for ${formatDuration(timeUs - sinceUs)}, although no other fault was in force`,
+    story: [
+      `From ${showTime(sinceUs)} on, the leader was asked again and again to add ${node}, whose commit index stayed the same.`,
+      `${showTime(timeUs)}: the harness gave up: ${probe.detail}.`,
+    ],
+    operations: [],
+    nodes: [node],
+    fromUs: timeUs,
+    toUs: timeUs,
+  };
+}

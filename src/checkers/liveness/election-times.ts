@@ -1,0 +1,120 @@
+import type { Anomaly } from '../../core/contracts/checker.js';
+import type { NodeWords } from '../../core/contracts/node-words.js';
+import type { FaultEvent, StatusEvent } from '../../core/history/events.js';
+import { count } from '../../core/kernel/count.js';
+import type { NodeId } from '../../core/kernel/ids.js';
+import { formatDuration, type Micros, showTime, usFromMs } from '../../core/kernel/units.js';
+
+/** Time for the messages and syncs of one election in the simulator, and for the answer to a request for a status. */
+const MESSAGES_US = usFromMs(50);
+
+/** Elections are too slow if a cluster that keeps its promise has so many slow ones less often than this. */
+const LEAST_CHANCE = 1e-9;
+
+/** Number of slow elections that a story lists. */
+const LISTED = 3;
+
+/** An election after a fault has taken the leader from a healthy cluster. */
+interface Election {
+  readonly former: NodeId;
+  readonly fromUs: Micros;
+  /** The nodes that could have won, and have not yet reported after the limit that they do not lead. */
+  readonly undecided: Set<NodeId>;
+  /** When it was known to be over, or to be slow. */
+  knownUs: Micros;
+}
+
+/**
+ * Times elections in virtual time, by the nodes' status. One slow election proves nothing, because votes may split. So it judges the
+ * share of slow ones among all that a run has.
+ */
+export class ElectionTimes {
+  private readonly limitUs: Micros;
+  /** The leaders of later and later terms, each from its first report on. */
+  private readonly leaders: { readonly node: NodeId; readonly term: number; readonly sinceUs: Micros }[] = [];
+  private readonly inForce = new Set<number>();
+  private calmFromUs: Micros = 0;
+  private current: Election | undefined;
+  private ended: Election[] = [];
+
+  /** @param mostSlow the share of elections that may take longer than `electionUs` */
+  constructor(
+    electionUs: Micros,
+    private readonly mostSlow: number,
+  ) {
+    this.limitUs = electionUs + MESSAGES_US;
+  }
+
+  observeStatus({ node, timeUs, status: { up, role, term = 0 } }: StatusEvent): void {
+    const { current, leaders } = this;
+    if (up && role === 'leader' && term > (leaders.at(-1)?.term ?? -1)) {
+      leaders.push({ node, term, sinceUs: timeUs });
+      this.end(timeUs);
+    } else if (up && current && timeUs > current.fromUs + this.limitUs) {
+      current.undecided.delete(node);
+      if (current.undecided.size === 0) this.end(timeUs);
+    }
+  }
+
+  /** @param quorum the nodes that are healthy now, if they are enough and hear no other */
+  observeFault({ id, phase, timeUs, beganUs = 0 }: FaultEvent, quorum: readonly NodeId[] | undefined): void {
+    // The event of a fault comes only after its probe.
+    this.ended = this.ended.filter(({ knownUs }) => knownUs <= beganUs);
+    this.current = undefined;
+    const wasHealthy = this.inForce.size === 0 && this.calmFromUs <= beganUs;
+    if (phase === 'inject') this.inForce.add(id);
+    else this.inForce.delete(id);
+    this.calmFromUs = timeUs;
+    const former = this.leaders.findLast(({ sinceUs }) => sinceUs <= beganUs);
+    if (!wasHealthy || !quorum || !former || quorum.includes(former.node)) return;
+    this.current = { former: former.node, fromUs: beganUs, undecided: new Set(quorum), knownUs: timeUs };
+    if (former !== this.leaders.at(-1)) this.end(timeUs);
+  }
+
+  facts(): Record<string, number> {
+    return this.ended.length === 0 ? {} : { elections: this.ended.length, slowElections: this.slow().length };
+  }
+
+  /** Undefined unless too many elections were slow. */
+  anomaly(words: NodeWords): Anomaly | undefined {
+    const { ended, limitUs, mostSlow } = this;
+    const slow = this.slow();
+    const [first] = slow;
+    if (first === undefined || chanceOfAtLeast(slow.length, ended.length, mostSlow) >= LEAST_CHANCE) return undefined;
+    const limit = formatDuration(limitUs);
+    return {
+      kind: 'slow-elections',
+      title: `${slow.length} of ${count(ended.length, words.change)} took longer than ${limit}, which the timeouts allow for one`,
+      story: [
+        ...slow
+          .slice(0, LISTED)
+          .map(
+            ({ former, fromUs }) =>
+              `${showTime(fromUs)}: a healthy cluster lost its ${words.leader} ${former}. ${limit} later, it had no new one.`,
+          ),
+        `That happened ${slow.length} of ${ended.length} times. Split votes explain it in at most ${Math.round(100 * mostSlow)} % of the cases.`,
+      ],
+      operations: [],
+      nodes: [first.former],
+      // The first one stands for all in a story.
+      fromUs: first.fromUs + limitUs,
+      toUs: first.fromUs + limitUs,
+    };
+  }
+
+  private slow(): Election[] {
+    return this.ended.filter(({ undecided }) => undecided.size === 0);
+  }
+
+  private end(knownUs: Micros): void {
+    if (this.current) this.ended.push({ ...this.current, knownUs });
+    this.current = undefined;
+  }
+}
+
+/** Chernoff's upper bound on the chance of at least `hits` in `tries`, if each has the chance `share`. */
+function chanceOfAtLeast(hits: number, tries: number, share: number): number {
+  const seen = hits / tries;
+  if (seen <= share) return 1;
+  return (share / seen) ** hits * ((1 - share) / (1 - seen)) ** (tries - hits);
+}

@@ -1,0 +1,187 @@
+import type { Anomaly, Checker, CheckResult } from '../../core/contracts/checker.js';
+import type { FaultEvent, RunEvent, StatusEvent } from '../../core/history/events.js';
+import { count, enumerated } from '../../core/kernel/count.js';
+import type { NodeId } from '../../core/kernel/ids.js';
+import { formatDuration, type Micros, showTime, usFromMs } from '../../core/kernel/units.js';
+
+export const MEMBERSHIP = 'membership';
+
+/** However short the timeouts, the limit spans so many requests for the nodes' status that it is known who is catching up. */
+const LEAST_LIMIT_MS = 5000;
+
+/** Factor for the limit if the cluster has no lasting leader: several elections in a row may fail. */
+const WITHOUT_LEADER = 4;
+
+/** A node that receives a snapshot shows no progress until it has all of it. It gets this much time for each entry. */
+const SNAPSHOT_US_PER_ENTRY = 20_000;
+
+interface Leadership {
+  readonly node: NodeId;
+  readonly term: number;
+  readonly sinceUs: Micros;
+}
+
+/** A time in which the cluster has had no excuse for leaving a change undone. */
+interface Standstill {
+  readonly fromUs: Micros;
+  /** When the limit passes. */
+  readonly overUs: Micros;
+  /** Who has led all the time. */
+  readonly leadership?: Leadership;
+}
+
+/**
+ * Checks that a healthy cluster carries out each change of its members. The time of a change counts only while no other fault is
+ * in force and no node is catching up: a leader need not promote a learner that never gets level (thesis §4.2.1).
+ */
+export class MembershipChanges implements Checker {
+  readonly name = MEMBERSHIP;
+  readonly reads = 'history';
+  private readonly limitUs: Micros;
+  private readonly inForce = new Set<number>();
+  /** Each node's last index, and in how many answers in a row it was behind the leader. */
+  private readonly logs = new Map<NodeId, { readonly index: number; readonly behind: number }>();
+  /** The index that a node has unless it is behind, and the leader's latest last index. */
+  private level = { index: 0, lastIndex: 0 };
+  private leadership: Leadership | undefined;
+  /** When a node last reported that it leads. */
+  private ledUs: Micros = 0;
+  /** Since when no fault has changed and nobody has been catching up, and the commit indexes that leaders have reported since. */
+  private calmUs: Micros = 0;
+  private commits: { readonly timeUs: Micros; readonly index: number }[] = [];
+  /** Why the cluster may not be healthy any more. */
+  private excuse: string | undefined;
+  private stuck: { readonly anomaly: Anomaly; readonly overUs: Micros }[] = [];
+  private finished = 0;
+  private unfinished = 0;
+
+  /**
+   * @param limitMs how long the system's timeouts may delay a change under one leader
+   * @param keepsLeader false if a removed node may depose one leader after the other (thesis §4.2.3)
+   */
+  constructor(
+    limitMs: number,
+    private readonly keepsLeader = false,
+  ) {
+    this.limitUs = usFromMs(Math.max(LEAST_LIMIT_MS, limitMs));
+  }
+
+  observe(event: RunEvent): void {
+    if (event.kind === 'status') this.observeStatus(event);
+    else if (event.kind === 'fault') this.observeFault(event);
+    else if (event.kind === 'crash') this.excuse ??= `${event.node} crashed`;
+  }
+
+  /** Whether to wait no longer for a change that has been asked for since `askedUs` without any fault: it is stuck, or an earlier one was. */
+  isHopeless(askedUs: Micros, nowUs: Micros): boolean {
+    return this.stuck.length > 0 || this.overdue(askedUs, nowUs) !== undefined;
+  }
+
+  conclude(): CheckResult {
+    const { name: checker, finished, unfinished } = this;
+    const anomalies = this.stuck.map(({ anomaly }) => anomaly);
+    const base = { checker, anomalies, facts: { changes: finished + unfinished, unfinished } };
+    const [first] = anomalies;
+    if (first) return { ...base, verdict: 'invalid', summary: `${first.title}.` };
+    const done = `The cluster carried out ${count(finished, 'change')} of its members.`;
+    if (finished > 0 && unfinished === 0) return { ...base, verdict: 'valid', summary: done };
+    const why = this.excuse ?? 'the members were never changed';
+    return { ...base, verdict: 'valid', caveat: 'not-judged', summary: `Not judged: ${why}.` };
+  }
+
+  private observeStatus({ node, timeUs, status }: StatusEvent): void {
+    const { role, term = 0, commitIndex = 0, lastIndex: index = commitIndex } = status;
+    const known = this.leadership;
+    const leads = status.up && role === 'leader';
+    if (leads) this.ledUs = timeUs;
+    if (leads && (known === undefined || term > known.term)) this.leadership = { node, term, sinceUs: timeUs };
+    else if (!leads && node === known?.node) this.leadership = undefined;
+    if (node === this.leadership?.node) {
+      this.commits.push({ timeUs, index: commitIndex });
+      this.level = { index: Math.max(commitIndex, this.level.lastIndex), lastIndex: index };
+      this.logs.delete(node);
+    } else if (status.up) {
+      const before = this.logs.get(node) ?? { index, behind: 0 };
+      const behind = index < this.level.index ? before.behind + 1 : 0;
+      this.logs.set(node, { index, behind });
+      // One answer may fall between an entry's commit and its arrival.
+      if (index !== before.index && Math.max(behind, before.behind) > 1) this.beginAnew(timeUs);
+    }
+  }
+
+  private observeFault(event: FaultEvent): void {
+    const { id, phase, fault, probe, timeUs, beganUs = 0 } = event;
+    // The event of a fault comes only after its probe.
+    this.stuck = this.stuck.filter(({ overUs }) => overUs <= beganUs);
+    this.inForce.delete(id);
+    if (fault.kind === 'remove-member') this.judge(fault.nodes, event);
+    else if (phase === 'heal' && !probe.confirmed) this.excuse ??= `a probe did not confirm the end of ${fault.kind}`;
+    if (phase === 'inject') this.inForce.add(id);
+    this.beginAnew(timeUs);
+  }
+
+  private judge(nodes: readonly NodeId[], event: FaultEvent): void {
+    const { probe, timeUs, beganUs = timeUs } = event;
+    if (probe.confirmed) {
+      this.finished++;
+      return;
+    }
+    const standstill = this.inForce.size === 0 ? this.overdue(beganUs, timeUs) : undefined;
+    if (standstill) this.stuck.push({ overUs: standstill.overUs, anomaly: stuckChange(nodes, event, standstill) });
+    this.unfinished++;
+    this.excuse ??= 'a change did not finish, but faults, elections or nodes that were catching up may explain that';
+  }
+
+  /** Undefined unless the limit has passed for a change that has been asked for since `askedUs`. */
+  private overdue(askedUs: Micros, nowUs: Micros): Standstill | undefined {
+    const { leadership, limitUs } = this;
+    if (this.excuse !== undefined) return undefined;
+    const calmUs = Math.max(askedUs, this.calmUs);
+    const fromUs = Math.max(calmUs, leadership?.sinceUs ?? nowUs);
+    const overUs = fromUs + limitUs + this.snapshotUs(fromUs);
+    if (leadership && nowUs > overUs) return { fromUs, overUs, leadership };
+    const withoutUs = this.keepsLeader ? calmUs : Math.max(calmUs, this.ledUs);
+    const laterUs = withoutUs + WITHOUT_LEADER * limitUs + this.snapshotUs(fromUs);
+    return nowUs > laterUs ? { fromUs: withoutUs, overUs: laterUs } : undefined;
+  }
+
+  /** The time for a snapshot that a leader began to send at `fromUs`, if any node may need one. */
+  private snapshotUs(fromUs: Micros): Micros {
+    if (![...this.logs.values()].some(({ behind }) => behind > 1)) return 0;
+    return SNAPSHOT_US_PER_ENTRY * (this.commits.find(({ timeUs }) => timeUs >= fromUs) ?? this.level).index;
+  }
+
+  private beginAnew(timeUs: Micros): void {
+    this.calmUs = timeUs;
+    this.commits = [];
+  }
+}
+
+function stuckChange(nodes: readonly NodeId[], event: FaultEvent, { fromUs, overUs, leadership }: Standstill): Anomaly {
+  const { probe, timeUs, beganUs = timeUs } = event;
+  const change = changeOf(enumerated(nodes), event);
+  const failed = `did not ${change} in the next ${formatDuration(timeUs - fromUs)}`;
+  const led = leadership ? `${leadership.node} led term ${leadership.term}` : 'no node led for long';
+  return {
+    kind: 'change-stuck',
+    title: leadership
+      ? `${leadership.node} ${failed}, although it led a healthy cluster`
+      : `the cluster kept no leader and ${failed}, although it was healthy`,
+    story: [
+      `From ${showTime(beganUs)} on, whoever led was asked again and again to ${change}.`,
+      `From ${showTime(fromUs)} on, ${led}, no other fault was in force, and no node was catching up.`,
+      `${showTime(timeUs)}: the change had not finished (${probe.detail}). The limit is ${formatDuration(overUs - fromUs)}.`,
+    ],
+    operations: [],
+    nodes: [...new Set([...(leadership ? [leadership.node] : []), ...nodes])],
+    // A story ends where the standstill begins: nothing after that explains it.
+    fromUs,
+    toUs: fromUs,
+  };
+}
+
+function changeOf(who: string, { phase, fault }: FaultEvent): string {
+  if (fault.kind === 'remove-member' && fault.staysAt === 'joint')
+    return phase === 'inject' ? `begin to remove ${who}` : `remove ${who} and add it again`;
+  return phase === 'inject' ? `take the vote from ${who}` : `make ${who} a voter again`;
+}

@@ -1,0 +1,446 @@
+import type { Anomaly, Checker, CheckResult } from '../../core/contracts/checker.js';
+import { LEADER_WORDS, type NodeWords } from '../../core/contracts/node-words.js';
+import type { Steadiness } from '../../core/contracts/steadiness.js';
+import type { CompletionEvent, ProcessId, RunEvent, StatusEvent } from '../../core/history/events.js';
+import { count, enumerated } from '../../core/kernel/count.js';
+import type { NodeId } from '../../core/kernel/ids.js';
+import { formatDuration, type Micros, msFromUs, showTime, usFromMs } from '../../core/kernel/units.js';
+import { LeaderChanges } from '../evidence/leader-changes.js';
+import { serviceOf } from './availability.js';
+import { ElectionTimes } from './election-times.js';
+import { HealthyQuorum } from './healthy-quorum.js';
+import { RealMachine } from './real-machine.js';
+import { leavesLinksUnhealed } from './unhealed-faults.js';
+
+export interface SteadyServiceOptions extends Steadiness {
+  readonly nodes: readonly NodeId[];
+  readonly operationTimeoutMs: number;
+  readonly words?: NodeWords | undefined;
+  /** Whether the nodes ran on a real machine, which may delay them by itself. Default: false. */
+  readonly isReal?: boolean;
+}
+
+/**
+ * The limits, in elections. Correct protocols stay far below them: in two hours of undisturbed time, no leader that had served
+ * clients for half an election was replaced, and two leader changes in a row were the most.
+ */
+const ELECTIONS = {
+  /** Time for which a leader must have served clients without a pause before its replacement counts as needless. */
+  served: 2,
+  /** Number of leader changes between two changes of the faults. */
+  inARow: 5,
+  /** Time until clients are served again, besides the time limit of one operation. */
+  outage: 3,
+} as const;
+
+/** Wider limits for a real machine, where one thread of a server may stall without any sign. */
+const REAL = {
+  /** Factor for the longest outage. */
+  outage: 2,
+  /** Number of needless leader changes between two changes of the faults. */
+  needless: 3,
+} as const;
+
+/**
+ * Time after which the harness surely knows of a new leader. It asks each node every 250 ms, which is long compared with the
+ * shortest elections.
+ */
+const KNOWN_AFTER_US = usFromMs(600);
+
+/** Time that a client gives a node that does not answer, before it asks the next one. It may meet all silent nodes twice. */
+const SILENT_NODE_MS = 200;
+
+/** A kind of operation for which clients wait: `read`, or in a sharded system also `read of k3`. */
+type Service = string;
+
+/** How many operations of a kind are in progress, and when the last one ended. */
+interface Attempts {
+  open: number;
+  endedUs: Micros;
+}
+
+/** A time in which no fault began or ended, and a quorum of healthy nodes was connected. */
+interface CalmPeriod {
+  readonly fromUs: Micros;
+  readonly quorum: readonly NodeId[];
+  /** False if other nodes still reach the quorum. One of them may then depose its leader. */
+  readonly keepsLeader: boolean;
+  /** Since when clients have been served without a pause, and when they were served last. */
+  servedFromUs: Micros;
+  servedUs: Micros;
+  /** False as long as earlier faults may still delay the next election. */
+  countsOutages: boolean;
+  readonly changes: { readonly timeUs: Micros; readonly leader: NodeId }[];
+  needlessChanges: number;
+  /** For each kind of operation: the latest invocation that the quorum left unserved. Only on a real machine. */
+  readonly unservedUs: Map<Service, Micros>;
+  /** For each kind of operation: the first invocation since one last succeeded. */
+  readonly waitingUs: Map<Service, Micros>;
+}
+
+/**
+ * Checks what clients get while a minority is down or cut off: the others must serve them and keep their leader. It judges
+ * only while no fault begins or ends, because every such change may cost an election. On a real machine it also
+ * needs evidence that the machine kept up: see {@link RealMachine}.
+ */
+export function steadyService(options: SteadyServiceOptions): Checker {
+  return new SteadyServiceChecker(options);
+}
+
+class SteadyServiceChecker implements Checker {
+  readonly name = 'steady-service';
+  readonly reads = 'history';
+  private readonly healthy: HealthyQuorum;
+  private readonly leaders = new LeaderChanges();
+  private readonly words: NodeWords;
+  private readonly electionUs: Micros;
+  private readonly outageUs: Micros;
+  private readonly backsOff: boolean;
+  private readonly isSharded: boolean;
+  private readonly judgesPartialPartitions: boolean;
+  /** Whether one operation is too short to find the leader of its key, which a client may have to do for each. */
+  private readonly isTooHasty: boolean;
+  private readonly operationTimeoutUs: Micros;
+  /** Undefined in the simulator. */
+  private readonly machine: RealMachine | undefined;
+  private readonly elections: ElectionTimes | undefined;
+  /** When a stall ended a period. */
+  private stallsUs: Micros[] = [];
+  private readonly invokedUs = new Map<ProcessId, Micros>();
+  private readonly attempts = new Map<Service, Attempts>();
+  private period: CalmPeriod | undefined;
+  /** Whether clients work and no node has crashed. */
+  private judging = false;
+  /** Whether the load has ended, and with it all faults. */
+  private hasEnded = false;
+  /** When clients were served last, also while nothing was judged. */
+  private servedUs: Micros = 0;
+  /** Violations, unless it turns out that a fault had begun by then. */
+  private anomalies: Anomaly[] = [];
+  /** The periods that have ended. */
+  private judged: { readonly fromUs: Micros; readonly untilUs: Micros; readonly period: CalmPeriod }[] = [];
+  private longestWaitUs: Micros = 0;
+
+  constructor(options: SteadyServiceOptions) {
+    const { nodes, quorum, electionMs, backsOff = false, operationTimeoutMs, words = LEADER_WORDS } = options;
+    this.healthy = new HealthyQuorum(nodes, quorum);
+    this.words = words;
+    this.electionUs = usFromMs(electionMs);
+    const searchMs = Math.max(operationTimeoutMs, nodes.length * SILENT_NODE_MS);
+    // Clients with a short time limit give up during stalls that the cluster tolerates.
+    const toleratedStallMs = Math.min(options.toleratedStallMs ?? 0, operationTimeoutMs / 2);
+    this.machine = options.isReal ? new RealMachine(toleratedStallMs) : undefined;
+    this.outageUs = (usFromMs(searchMs) + ELECTIONS.outage * this.electionUs) * (this.machine ? REAL.outage : 1);
+    this.operationTimeoutUs = usFromMs(operationTimeoutMs);
+    this.backsOff = backsOff;
+    this.isSharded = options.sharded === true;
+    this.judgesPartialPartitions = options.partialPartitions === true && !options.isReal;
+    const { slowElections } = options;
+    const timesElections = slowElections !== undefined && !options.isReal && !this.isSharded;
+    this.elections = timesElections ? new ElectionTimes(this.electionUs, slowElections) : undefined;
+    this.isTooHasty = this.isSharded && operationTimeoutMs < searchMs;
+  }
+
+  observe(event: RunEvent): void {
+    if (this.machine) this.observeMachine(this.machine, event);
+    switch (event.kind) {
+      case 'phase':
+        this.endPeriod(event.timeUs);
+        this.judging = event.phase === 'load' && !this.isTooHasty;
+        this.hasEnded = event.phase === 'heal' || this.hasEnded;
+        this.servedUs = event.timeUs;
+        this.beginPeriod(event.timeUs);
+        break;
+      case 'crash':
+        this.endPeriod(event.timeUs);
+        this.judging = false;
+        break;
+      case 'fault':
+        // Histories of older versions do not say when the fault began, so what was before it does not count.
+        this.endPeriod(event.beganUs ?? 0);
+        if (leavesLinksUnhealed(event)) this.judging = false;
+        this.forgetSince(event.beganUs ?? 0);
+        this.healthy.observe(event);
+        this.beginPeriod(event.timeUs, event.beganUs);
+        this.elections?.observeFault(event, this.period?.keepsLeader ? this.period.quorum : undefined);
+        break;
+      case 'status':
+        if (!this.isSharded) this.observeStatus(event);
+        this.elections?.observeStatus(event);
+        break;
+      case 'invoke':
+        for (const service of this.servicesOf(event)) this.observeInvocation(service, event.timeUs);
+        break;
+      case 'ok':
+      case 'fail':
+      case 'info': {
+        const isServed = event.kind === 'ok' || this.isRefusal(event);
+        for (const service of this.servicesOf(event)) {
+          this.attemptsOf(service).open--;
+          this.attemptsOf(service).endedUs = event.timeUs;
+          if (isServed) this.observeAnswer(service, event.timeUs);
+          else this.observeUnserved(service, event);
+        }
+        break;
+      }
+      default:
+        break;
+    }
+  }
+
+  conclude(): CheckResult {
+    const anomalies = this.anomalies.concat(this.elections?.anomaly(this.words) ?? []);
+    const [first] = anomalies;
+    const judgedUs = this.judged.reduce((sum, { fromUs, untilUs }) => sum + untilUs - fromUs, 0);
+    const facts = {
+      judgedMs: msFromUs(judgedUs),
+      longestWaitMs: msFromUs(this.longestWaitUs),
+      ...this.elections?.facts(),
+      ...(this.machine && { stalls: this.stallsUs.length }),
+    };
+    const base = { checker: this.name, facts, anomalies };
+    if (first && !this.hasEnded) {
+      // The event of a fault comes late, so a fault may have been the cause.
+      const summary =
+        'The run was interrupted, so it is not known whether a fault had begun when clients were not served well.';
+      return { ...base, verdict: 'unknown', summary, anomalies: [] };
+    }
+    if (first) return { ...base, verdict: 'invalid', summary: `${first.title}.` };
+    const { length } = this.stallsUs;
+    const stalls = length === 0 ? '' : ` The machine or a node stalled ${count(length, 'time')}.`;
+    const unjudged = this.whyNotJudged();
+    if (unjudged !== undefined)
+      return { ...base, verdict: 'valid', caveat: 'not-judged', summary: `${unjudged}${stalls}` };
+    const summary = `For ${formatDuration(judgedUs)} a healthy majority was left alone. ${this.whatHeld()}${stalls}`;
+    return { ...base, verdict: 'valid', summary };
+  }
+
+  private whyNotJudged(): string | undefined {
+    const { machine, judged } = this;
+    if (this.isTooHasty)
+      return 'Not judged: clients give up before they can have asked every node. Raise --operation-timeout.';
+    if (machine && !machine.seesStalls)
+      return 'Not judged: with such short timeouts, a stall of the machine could go unnoticed.';
+    const longestUs = judged.reduce((most, { fromUs, untilUs }) => Math.max(most, untilUs - fromUs), 0);
+    if (longestUs === 0)
+      return `Not judged: a healthy majority was never left alone${machine ? ' on a responsive machine' : ''}.`;
+    if (longestUs <= this.outageUs) {
+      const judgesLeaders = !machine && this.seesLeaders() && longestUs > this.needlessAfterUs();
+      const kept = judgesLeaders ? ` No working ${this.words.leader} was replaced in those times.` : '';
+      return `Outages were not judged: that takes ${formatDuration(this.outageUs)} in which no fault changes${machine ? ' and nothing stalls' : ''}, and the longest such time was ${formatDuration(longestUs)}.${kept}`;
+    }
+    const wasServed = judged.some(({ period }) => period.servedUs > period.fromUs);
+    return wasServed ? undefined : 'Not judged: no operation ended while a healthy majority was left alone.';
+  }
+
+  private whatHeld(): string {
+    const { words, judged } = this;
+    const seesLeaders = this.seesLeaders();
+    if (this.machine) return `Outages ${seesLeaders ? `and ${words.change}s ` : ''}stayed within their limits.`;
+    if (!seesLeaders) return 'It served clients.';
+    const changed = judged.some(({ untilUs, period }) => period.changes.some(({ timeUs }) => timeUs <= untilUs));
+    return `It served clients and ${changed ? `replaced no working ${words.leader}` : `kept its ${words.leader}`}.`;
+  }
+
+  private seesLeaders(): boolean {
+    return this.leaders.known && this.judged.every(({ period }) => period.keepsLeader);
+  }
+
+  private needlessAfterUs(): Micros {
+    return ELECTIONS.served * this.electionUs + KNOWN_AFTER_US;
+  }
+
+  /** A stall counts like a fault: it ends the period, and a new one begins after it. */
+  private observeMachine(machine: RealMachine, event: RunEvent): void {
+    const stalledUs = this.period && machine.stalledSince(this.period.quorum, event.timeUs);
+    if (stalledUs !== undefined) {
+      this.endPeriod(stalledUs);
+      this.forgetSince(stalledUs);
+      this.stallsUs.push(event.timeUs);
+    }
+    if (event.kind === 'invoke') this.invokedUs.set(event.process, event.timeUs);
+    if (event.kind === 'fault') {
+      machine.observeFault(event);
+      // A node that is being killed has not stalled.
+      this.stallsUs = this.stallsUs.filter((timeUs) => timeUs < (event.beganUs ?? 0));
+      if (!event.probe.confirmed) this.judging = false;
+    }
+    if (event.kind === 'status') {
+      machine.observeStatus(event);
+      if (!this.period) this.beginPeriod(event.timeUs);
+    }
+  }
+
+  /**
+   * A node that refuses an operation, such as a cas of another value, serves its client too. The clients of real servers also
+   * name a node when they have waited for it in vain, or when it has no leader. Only a failed read tells that from a refusal.
+   */
+  private isRefusal({ kind, f, node, process, timeUs }: CompletionEvent): boolean {
+    if (this.machine && f === 'read') return false;
+    const tookUs = timeUs - (this.invokedUs.get(process) ?? timeUs);
+    return kind === 'fail' && node !== undefined && tookUs < this.operationTimeoutUs / 2;
+  }
+
+  private observeUnserved(service: Service, { node, process, timeUs }: CompletionEvent): void {
+    const { period } = this;
+    const invokedUs = this.invokedUs.get(process);
+    if (!period || invokedUs === undefined) return;
+    // The harness gives up a client after twice its time limit, such as one that holds a lock and asks nobody.
+    const askedQuorum =
+      node === undefined ? timeUs - invokedUs < 2 * this.operationTimeoutUs : period.quorum.includes(node);
+    if (askedQuorum) period.unservedUs.set(service, Math.max(invokedUs, period.unservedUs.get(service) ?? 0));
+  }
+
+  /** @param disturbedUs when the change began with which the period begins */
+  private beginPeriod(fromUs: Micros, disturbedUs = fromUs): void {
+    const found = this.judging ? this.healthy.find() : undefined;
+    if (!found || !(found.isAlone || this.judgesPartialPartitions)) return;
+    const { nodes: quorum, isAlone } = found;
+    if (this.machine?.vouchesFor(quorum, fromUs) === false) return;
+    const served = { servedFromUs: fromUs, servedUs: fromUs };
+    const countsOutages = !this.backsOff || disturbedUs - this.servedUs <= this.electionUs;
+    this.period = {
+      fromUs,
+      quorum,
+      keepsLeader: isAlone,
+      ...served,
+      countsOutages,
+      changes: [],
+      needlessChanges: 0,
+      unservedUs: new Map(),
+      waitingUs: new Map(),
+    };
+  }
+
+  private endPeriod(untilUs: Micros): void {
+    const { period } = this;
+    this.period = undefined;
+    if (!period || untilUs <= period.fromUs) return;
+    for (const service of period.waitingUs.keys()) {
+      const { open, endedUs } = this.attemptsOf(service);
+      this.endWait(period, service, open > 0 ? untilUs : Math.min(untilUs, endedUs));
+    }
+    this.judged.push({ fromUs: period.fromUs, untilUs, period });
+  }
+
+  /** Takes back what was found after a fault began. Its event comes only once a probe has confirmed the fault, which may take long. */
+  private forgetSince(beganUs: Micros): void {
+    this.anomalies = this.anomalies.filter(({ toUs = 0 }) => toUs <= beganUs);
+    this.judged = this.judged
+      .filter(({ fromUs }) => fromUs < beganUs)
+      .map((each) => ({ ...each, untilUs: Math.min(each.untilUs, beganUs) }));
+  }
+
+  private servicesOf(operation: { readonly f: string; readonly key?: string }): Service[] {
+    const kind = serviceOf(operation);
+    return this.isSharded && operation.key !== undefined ? [kind, `${kind} of ${operation.key}`] : [kind];
+  }
+
+  private attemptsOf(service: Service): Attempts {
+    const attempts = this.attempts.get(service) ?? { open: 0, endedUs: 0 };
+    this.attempts.set(service, attempts);
+    return attempts;
+  }
+
+  private observeInvocation(service: Service, timeUs: Micros): void {
+    const { period } = this;
+    const attempts = this.attemptsOf(service);
+    // Without an attempt, nobody knows whether the cluster would have served it. So the wait begins anew.
+    const hasPaused = attempts.open === 0 && timeUs - attempts.endedUs > this.electionUs;
+    attempts.open++;
+    if (!period?.countsOutages) return;
+    if (hasPaused) this.endWait(period, service, attempts.endedUs);
+    if (!period.waitingUs.has(service)) period.waitingUs.set(service, timeUs);
+  }
+
+  private observeAnswer(service: Service, timeUs: Micros): void {
+    const { period } = this;
+    this.servedUs = timeUs;
+    if (!period) return;
+    period.countsOutages = true;
+    if (timeUs - period.servedUs > this.electionUs / 4) period.servedFromUs = timeUs;
+    period.servedUs = timeUs;
+    this.endWait(period, service, timeUs);
+  }
+
+  private endWait(period: CalmPeriod, service: Service, untilUs: Micros): void {
+    const sinceUs = period.waitingUs.get(service);
+    if (sinceUs === undefined) return;
+    period.waitingUs.delete(service);
+    const waitUs = untilUs - sinceUs;
+    this.longestWaitUs = Math.max(this.longestWaitUs, waitUs);
+    if (waitUs <= this.outageUs) return;
+    // A few clients may spend all that time with nodes that are cut off.
+    if (this.machine && (period.unservedUs.get(service) ?? 0) < sinceUs + this.outageUs / REAL.outage) return;
+    this.anomalies.push({
+      kind: 'outage',
+      title: `no ${service} succeeded from ${showTime(sinceUs)} to ${showTime(untilUs)}, although ${enumerated(period.quorum)} were healthy and connected`,
+      story: [
+        this.calmSince(period),
+        `${showTime(sinceUs)}: a client invoked the first ${service} that was not served.`,
+        `${showTime(untilUs)}: after ${formatDuration(waitUs)}, still no ${service} had succeeded. The limit is ${formatDuration(this.outageUs)}.`,
+      ],
+      operations: [],
+      nodes: period.quorum,
+      fromUs: sinceUs,
+      toUs: Math.min(untilUs, sinceUs + this.outageUs),
+    });
+  }
+
+  private observeStatus(event: StatusEvent): void {
+    const { timeUs, node, status } = event;
+    const before = this.leaders.changes;
+    this.leaders.observe(event, 'load');
+    const { period } = this;
+    if (!period?.keepsLeader || this.leaders.changes === before) return;
+    const leader = status.role === 'leader' ? node : (status.leader ?? node);
+    const lastUs = period.changes.at(-1)?.timeUs ?? period.fromUs;
+    period.changes.push({ timeUs, leader });
+    const servedFromUs = Math.max(lastUs, period.servedFromUs);
+    const isNeedless = period.servedUs - servedFromUs > this.needlessAfterUs();
+    if (isNeedless) period.needlessChanges++;
+    const isOneTooMany = isNeedless && period.needlessChanges >= (this.machine ? REAL.needless : 1);
+    if (isOneTooMany) this.anomalies.push(this.needlessChange(period, leader, servedFromUs, timeUs));
+    else if (period.changes.length === ELECTIONS.inARow) this.anomalies.push(this.tooManyChanges(period, timeUs));
+  }
+
+  private needlessChange(period: CalmPeriod, leader: NodeId, servedFromUs: Micros, timeUs: Micros): Anomaly {
+    const { words } = this;
+    return {
+      kind: 'needless-leader-change',
+      title: `${leader} became ${words.leader} at ${showTime(timeUs)} without need: ${enumerated(period.quorum)} were healthy and connected, and served clients`,
+      story: [
+        this.calmSince(period),
+        `${showTime(servedFromUs)} to ${showTime(period.servedUs)}: clients were served without a pause, so there was a working ${words.leader}.`,
+        `${showTime(timeUs)}: ${leader} is the ${words.leader} of a new ${words.term}.`,
+      ],
+      operations: [],
+      nodes: period.quorum,
+      fromUs: servedFromUs,
+      toUs: timeUs,
+    };
+  }
+
+  private tooManyChanges(period: CalmPeriod, timeUs: Micros): Anomaly {
+    const { words } = this;
+    return {
+      kind: 'leader-churn',
+      title: `${count(period.changes.length, words.change)} from ${showTime(period.fromUs)} to ${showTime(timeUs)}, although ${enumerated(period.quorum)} were healthy and connected`,
+      story: [
+        this.calmSince(period),
+        ...period.changes.map(
+          (each) => `${showTime(each.timeUs)}: ${each.leader} is the ${words.leader} of a new ${words.term}.`,
+        ),
+      ],
+      operations: [],
+      nodes: period.quorum,
+      fromUs: period.fromUs,
+      toUs: timeUs,
+    };
+  }
+
+  private calmSince({ fromUs, quorum }: CalmPeriod): string {
+    const responsive = this.machine ? " They answered in time, and so did the machine's disk." : '';
+    return `From ${showTime(fromUs)} on, ${enumerated(quorum)} were healthy and connected, and no fault began or ended.${responsive}`;
+  }
+}

@@ -1,0 +1,15 @@
+import { isAbsolute } from 'node:path';
+import { pathToFileURL } from 'node:url';
+
+/** Imports a module. It may be TypeScript, so a model needs no build. */
+export async function importModule(module: string): Promise<Readonly<Record<string, unknown>>> {
+  const specifier = isAbsolute(module) ? pathToFileURL(module).href : module;
+  if (!/\.m?ts$/.test(specifier)) return import(specifier);
+  if (import.meta.url.endsWith('.ts')) {
+    // Assay runs from its sources, in a checkout.
+    const { tsImport } = await import('tsx/esm/api');
+    return tsImport(specifier, import.meta.url);
+  }
+  await import('../../core/typescript/index.js');
+  return import(specifier);
+}

@@ -1,0 +1,67 @@
+import type { Worker } from 'node:worker_threads';
+import type { PartitionResult } from '../linearizability-checker/check-result.js';
+import { FIRST_ROUND } from '../linearizability-checker/partition-decider.js';
+import type { Columns } from './columns.js';
+
+/** A partition that is not decided yet. */
+export interface Job {
+  /** Its index in the result. */
+  readonly partition: number;
+  readonly key: string;
+  readonly size: number;
+  /** Returns its operations in the form for a worker. */
+  readonly columns: () => Columns;
+  /** Whether the main thread had begun it before workers were started. */
+  readonly startedOnMainThread: boolean;
+  /** A worker's latest result. Its numbers are indices into the operations of the partition. */
+  result?: PartitionResult;
+  ended: boolean;
+  /** For each thread that has begun it and can continue: the number of rounds so far. Rounds get longer and longer. */
+  readonly rounds: Map<PoolThread, number>;
+  outOfMemory?: boolean;
+}
+
+/** A worker or the main thread, and its current job. */
+export interface PoolThread {
+  /** Absent for the main thread. */
+  readonly worker: Worker | undefined;
+  job: Job | undefined;
+}
+
+/** As in `check`, each round of a partition has this many times the budget of the previous one. */
+const GROWTH = 4;
+/**
+ * If no thread has done more than a first round of a job, the job counts as if this thread had done this many rounds of
+ * it. The second value applies if another thread did the first round. So a thread prefers jobs that it has begun, until
+ * their rounds get long.
+ */
+const NEW_JOB_ROUNDS = 3.5;
+const RESTARTED_JOB_ROUNDS = 3.6;
+export function largestJob(jobs: readonly Job[]): Job | undefined {
+  return jobs.reduce<Job | undefined>(
+    (best, job) => (best === undefined || job.size > best.size ? job : best),
+    undefined,
+  );
+}
+
+/** The job that this thread has tried least. Of several, the largest. */
+export function leastTriedJob(thread: PoolThread, jobs: readonly Job[]): Job | undefined {
+  const tried = (job: Job) =>
+    isClaimed(job) ? roundsOf(thread, job) : roundsOf(thread, job) > 0 ? NEW_JOB_ROUNDS : RESTARTED_JOB_ROUNDS;
+  const least = Math.min(...jobs.map(tried));
+  return largestJob(jobs.filter((job) => tried(job) === least));
+}
+
+/** Whether any thread has done more than a first round. */
+export function isClaimed({ rounds }: Job): boolean {
+  return [...rounds.values()].some((count) => count > 1);
+}
+
+/** Number of configurations for the thread's next round. */
+export function budgetOf(thread: PoolThread, job: Job): number {
+  return FIRST_ROUND * GROWTH ** roundsOf(thread, job);
+}
+
+export function roundsOf(thread: PoolThread, { rounds }: Job): number {
+  return rounds.get(thread) ?? 0;
+}

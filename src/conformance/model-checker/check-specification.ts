@@ -1,0 +1,40 @@
+import { type ExploreProgress, exploreInSlices } from '../../../spec/search/explore.js';
+import type { Findings } from '../../../spec/search/findings.js';
+import { exploreInParallel } from './explore-in-parallel.js';
+import { type Model, specificationOf } from './model.js';
+import { type Ended, type Limits, runWithLimits } from './run-with-limits.js';
+
+export interface CheckSpecificationOptions extends Limits {
+  readonly model: Model;
+  /** Whether states that differ only in the names of nodes count as one. */
+  readonly symmetry: boolean;
+  /** Approximate number of distinct states at which the exploration ends. */
+  readonly maxStates?: number;
+  /** Number of threads. With 1, the calling thread does the work. */
+  readonly workers: number;
+  readonly onProgress: (progress: ExploreProgress) => void;
+}
+
+export interface CheckedSpecification extends Findings {
+  readonly elapsedMs: number;
+  /** The limit that ended the exploration. Absent if it was completed. */
+  readonly endedBy?: 'timeout' | 'max-states' | 'signal';
+}
+
+/**
+ * Explores all reachable states of a bounded model.
+ *
+ * @throws AssayError `bad-argument` for bounds that are too wide
+ */
+export async function checkSpecification(options: CheckSpecificationOptions): Promise<CheckedSpecification> {
+  const { result, elapsedMs, endedBy } = await (options.workers > 1
+    ? exploreInParallel(options)
+    : exploreHere(options));
+  return { ...result, elapsedMs, ...(result.verdict === 'unknown' && { endedBy: endedBy ?? 'max-states' }) };
+}
+
+function exploreHere(options: CheckSpecificationOptions): Promise<Ended<Findings>> {
+  const { model, symmetry, maxStates, onProgress } = options;
+  const exploration = exploreInSlices(specificationOf(model), { symmetry, ...(maxStates && { maxStates }) });
+  return runWithLimits(exploration, options, onProgress);
+}

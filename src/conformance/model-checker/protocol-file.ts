@@ -1,0 +1,74 @@
+import { statSync } from 'node:fs';
+import { resolve } from 'node:path';
+import type { AnyProtocol } from '../../../spec/protocol.js';
+import { SpecificationError, thrownInWords } from '../../../spec/specification-error.js';
+import { didYouMean } from '../../core/kernel/did-you-mean.js';
+import { AssayError, messageOf } from '../../core/kernel/errors.js';
+import { importModule } from '../../core/modules/import-module.js';
+
+const SCRIPT = /\.m?[jt]s$/;
+const CORRECT_IT = 'Correct the file: see spec/writing.md.';
+
+const loaded = new Map<string, AnyProtocol>();
+
+/** Whether the user names a file, and not a built-in protocol. */
+export function namesFile(name: string): boolean {
+  return /[./\\]/.test(name);
+}
+
+/** The way out for a name that is neither a file nor one of these protocols. */
+export function otherProtocols(name: string, known: Iterable<string>): string {
+  const wayOut = didYouMean(name, known);
+  return wayOut.endsWith('?') ? wayOut : `${wayOut} Your own is a file, such as ./paxos.ts.`;
+}
+
+/** Undefined unless this thread has loaded the file. */
+export function loadedProtocol(file: string): AnyProtocol | undefined {
+  return loaded.get(resolve(file));
+}
+
+/**
+ * The default export of a user's file.
+ *
+ * @throws AssayError `not-found`; `plugin` if the file does not load or exports no protocol
+ */
+export async function loadProtocol(file: string): Promise<AnyProtocol> {
+  if (!statSync(file, { throwIfNoEntry: false })?.isFile()) {
+    throw new AssayError('not-found', `there is no file ${file}`, '`assay new spec NAME` writes a specification.');
+  }
+  if (!SCRIPT.test(file)) {
+    const quint = file.endsWith('.qnt') ? ' Quint explores its own files: `quint run`.' : '';
+    throw new AssayError(
+      'bad-argument',
+      `${file} is not TypeScript or JavaScript`,
+      `Name a .ts, .mts, .js or .mjs file.${quint}`,
+    );
+  }
+  const { default: exported } = await importModule(resolve(file), { asModule: true }).catch((error: unknown) => {
+    const what = error instanceof SyntaxError ? messageOf(error) : thrownInWords(error).replace(/^it threw: /, '');
+    throw new AssayError('plugin', `${file} does not load: ${what}`, CORRECT_IT, { cause: error });
+  });
+  const members: Record<string, unknown> = Object(exported);
+  const isProtocol = ['defaults', 'defects', 'features', 'others'].every(
+    (member) => typeof members[member] === 'object',
+  );
+  if (!isProtocol || typeof members.specification !== 'function') {
+    throw new AssayError(
+      'plugin',
+      `${file} has no default export made by defineProtocol`,
+      "Write: import { defineProtocol } from 'assay/spec'; export default defineProtocol({ name, bounds, specification });",
+    );
+  }
+  loaded.set(resolve(file), exported as AnyProtocol);
+  return exported as AnyProtocol;
+}
+
+/** Does work that calls a user's specification. Reports what that throws as an error in the file. */
+export async function blamingFile<Result>(file: string, work: () => Promise<Result>): Promise<Result> {
+  try {
+    return await work();
+  } catch (error) {
+    if (error instanceof AssayError || !SpecificationError.isOfUser(error)) throw error;
+    throw new AssayError('plugin', `${file}: ${thrownInWords(error)}`, CORRECT_IT, { cause: error });
+  }
+}

@@ -1,0 +1,62 @@
+import { setImmediate } from 'node:timers/promises';
+import { AssayError } from '../../core/kernel/errors.js';
+
+/** Limits that end a search early. */
+export interface Limits {
+  readonly timeoutMs?: number;
+  readonly signal: AbortSignal;
+}
+
+export interface Ended<Result> {
+  readonly result: Result;
+  readonly elapsedMs: number;
+  /** The limit that was reached, if any. */
+  readonly endedBy: 'timeout' | 'signal' | undefined;
+}
+
+/** Time for which a search may block this thread, and so delay its signal handlers. */
+const MAX_BLOCKING_MS = 50;
+
+/**
+ * Runs a search to its end or to a limit. The search yields regularly, so that the thread can handle signals.
+ *
+ * @throws AssayError `bad-argument` for bounds that are too wide
+ */
+export async function runWithLimits<Progress, Result>(
+  search: Generator<Progress, Result, boolean>,
+  { timeoutMs = Number.POSITIVE_INFINITY, signal }: Limits,
+  onProgress: (progress: Progress) => void,
+): Promise<Ended<Result>> {
+  const start = performance.now();
+  let pausedAt = start;
+  let endedBy: Ended<Result>['endedBy'];
+  try {
+    let slice = search.next(false);
+    while (!slice.done) {
+      const now = performance.now();
+      if (now - pausedAt >= MAX_BLOCKING_MS) {
+        onProgress(slice.value);
+        // Signal handlers run only here.
+        await setImmediate();
+        pausedAt = now;
+      }
+      if (signal.aborted) endedBy = 'signal';
+      else if (now - start >= timeoutMs) endedBy = 'timeout';
+      slice = search.next(endedBy !== undefined);
+    }
+    return { result: slice.value, elapsedMs: performance.now() - start, endedBy };
+  } catch (error) {
+    if (error instanceof RangeError) throw boundsTooWide(error);
+    throw error;
+  }
+}
+
+/** The error for a model that exceeds the explorer's number ranges or the size of an array. */
+export function boundsTooWide(error: Error): AssayError {
+  return new AssayError(
+    'bad-argument',
+    `the model is too large: ${error.message}`,
+    'Reduce its bounds, for example --nodes, or set --max-states.',
+    { cause: error },
+  );
+}

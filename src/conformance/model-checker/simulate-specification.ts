@@ -1,0 +1,30 @@
+import { type SimulateProgress, type Simulation, simulateInWalks } from '../../../spec/search/simulate.js';
+import { Random } from '../../core/kernel/random.js';
+import { type Model, specificationOf } from './model.js';
+import { type Limits, runWithLimits } from './run-with-limits.js';
+
+export interface SimulateSpecificationOptions extends Limits {
+  readonly model: Model;
+  readonly walks: number;
+  /** Maximum number of steps of a walk. */
+  readonly steps: number;
+  readonly seed: number;
+  readonly onProgress: (progress: SimulateProgress) => void;
+}
+
+export interface SimulatedSpecification extends Simulation {
+  readonly elapsedMs: number;
+}
+
+/**
+ * Takes random walks through the states of a bounded model.
+ *
+ * @throws AssayError `bad-argument` for bounds that are too wide
+ */
+export async function simulateSpecification(options: SimulateSpecificationOptions): Promise<SimulatedSpecification> {
+  const { model, walks, steps, seed, onProgress } = options;
+  const random = new Random(seed).fork('walks');
+  const simulation = simulateInWalks(specificationOf(model), { walks, steps, random: () => random.float() });
+  const { result, elapsedMs } = await runWithLimits(simulation, options, onProgress);
+  return { ...result, elapsedMs };
+}

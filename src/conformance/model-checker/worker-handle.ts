@@ -1,0 +1,61 @@
+import { Worker } from 'node:worker_threads';
+import { SpecificationError } from '../../../spec/specification-error.js';
+import { boundsTooWide } from './run-with-limits.js';
+import type { Answer, Request, WorkerSettings } from './worker-messages.js';
+
+/** A worker thread, which handles one request at a time. */
+export class WorkerHandle {
+  /** The latest answer. */
+  latest: Answer = { open: 0, found: 0, distinct: 0, generated: 0, coverage: [] };
+  private readonly worker: Worker;
+  private resolve: (answer: Answer) => void = () => {};
+  private reject: (error: Error) => void = () => {};
+  private broken: Error | undefined;
+
+  constructor(settings: WorkerSettings) {
+    this.worker = startWorker(settings);
+    this.worker.on('message', (answer: Answer) => this.receive(answer));
+    this.worker.on('error', (error: Error) => this.fail(error));
+    this.worker.on('exit', (code) => this.fail(new Error(`a worker thread exited unexpectedly, with code ${code}`)));
+  }
+
+  /** @throws AssayError `bad-argument` for bounds that are too wide */
+  request(request: Request): Promise<Answer> {
+    return new Promise((resolve, reject) => {
+      this.resolve = resolve;
+      this.reject = reject;
+      if (this.broken) reject(this.broken);
+      else this.worker.postMessage(request);
+    });
+  }
+
+  async terminate(): Promise<void> {
+    this.worker.removeAllListeners('exit');
+    await this.worker.terminate();
+  }
+
+  private receive(answer: Answer): void {
+    const { error } = answer;
+    if (error) {
+      const { name, message } = error;
+      if (name === 'RangeError') this.fail(boundsTooWide(new RangeError(message)));
+      else this.fail(name === 'SpecificationError' ? new SpecificationError(message) : new Error(message));
+      return;
+    }
+    this.latest = answer;
+    this.resolve(answer);
+  }
+
+  private fail(error: Error): void {
+    this.broken ??= error;
+    this.reject(this.broken);
+  }
+}
+
+/** Starts the compiled worker program, or in a checkout its TypeScript source with tsx. */
+function startWorker(settings: WorkerSettings): Worker {
+  const fromSource = import.meta.url.endsWith('.ts');
+  const program = new URL(fromSource ? './worker-from-source.mjs' : './worker.js', import.meta.url);
+  // The worker must not inherit this process's flags, for example a test runner's loader.
+  return new Worker(program, { workerData: settings, execArgv: [] });
+}

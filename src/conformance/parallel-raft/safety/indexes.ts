@@ -1,0 +1,24 @@
+/** A set of log indexes. The implementation has its own: a bug in a shared one would blind the checker to that bug. */
+export class Indexes {
+  /** The members after the first gap, in the order in which they were added. */
+  readonly beyond = new Set<number>();
+
+  /** @param to the set has every index up to this one, and not the next */
+  constructor(public to = 0) {}
+
+  has(index: number): boolean {
+    return index <= this.to || this.beyond.has(index);
+  }
+
+  add(index: number): void {
+    if (!this.has(index)) this.beyond.add(index);
+    while (this.beyond.delete(this.to + 1)) this.to++;
+  }
+
+  addAllTo(last: number): void {
+    if (last <= this.to) return;
+    for (const index of this.beyond) if (index <= last) this.beyond.delete(index);
+    this.to = last - 1;
+    this.add(last);
+  }
+}

@@ -1,0 +1,265 @@
+import type { QuintApp, QuintEx, QuintLet, QuintName } from '@informalsystems/quint/dist/src/ir/quintIr.js';
+import type { QuintType } from '@informalsystems/quint/dist/src/ir/quintTypes.js';
+import type { LookupDefinition } from '@informalsystems/quint/dist/src/names/base.js';
+import type { QuintError } from '@informalsystems/quint/dist/src/quintError.js';
+import type { Builder, EvalFunction } from '@informalsystems/quint/dist/src/runtime/impl/builder.js';
+import type { Context, Register } from '@informalsystems/quint/dist/src/runtime/impl/Context.js';
+import { messageOf } from '../../core/kernel/errors.js';
+import { type Call, Choices, type Failure, type Guide } from './choices.js';
+import { shortcut } from './shortcuts.js';
+import type { QuintSpecification } from './specification.js';
+import type { State } from './states.js';
+import { Syntax } from './syntax.js';
+import type { Value } from './values.js';
+
+type Result = ReturnType<EvalFunction>;
+
+export interface Variable {
+  /** As in ITF: a variable of an instance has the names of modules before its own, `main::ring::token`. */
+  readonly name: string;
+  readonly type: QuintType;
+}
+
+/** Where one combination of choices leads. */
+export type Outcome =
+  /** `after` lacks the variables that were not assigned. */
+  | { readonly kind: 'taken'; readonly after: readonly (Value | undefined)[]; readonly called: ReadonlySet<string> }
+  | { readonly kind: 'failed'; readonly failure: Failure }
+  /** The action does not make the call or the picks that the guide asks for. */
+  | { readonly kind: 'elsewhere' };
+
+const COMPARISONS = ['eq', 'neq', 'ilt', 'ilte', 'igt', 'igte', 'in', 'contains', 'subseteq'];
+
+/**
+ * Quint's evaluator, with the operators replaced that choose at random or hide why they are false: `any`, `nondet`, `all`
+ * and `and`. Quint computes all values.
+ */
+export class Evaluator {
+  readonly variables: readonly Variable[];
+  private readonly registers: readonly { readonly id: bigint; readonly now: Register; readonly next: Register }[];
+  private readonly builder: Builder;
+  private readonly context: Context;
+  private readonly built = new Map<LookupDefinition, EvalFunction>();
+  private readonly syntax: Syntax;
+  private readonly yes: Result;
+  private readonly no: Result;
+  private readonly unassigned: Result;
+  private choices = new Choices({}, 0);
+  /** Body of the action that is being taken. */
+  private action: QuintEx | undefined;
+
+  /** @param init the action whose variables make up a state */
+  constructor(
+    private readonly specification: QuintSpecification,
+    init: LookupDefinition,
+  ) {
+    const { quint, table } = specification;
+    const builder = new quint.Builder(table, false);
+    this.builder = builder;
+    this.syntax = new Syntax(table);
+    this.context = new quint.Context(quint.noExecutionListener as Context['recorder'], () => 0n, builder.varStorage);
+    // The builder has one memo for the main module, and one for each instance.
+    const newMemo = () => new Memo((id) => this.replacement(id));
+    builder.memo = newMemo();
+    builder.memoByInstance = new Memo(newMemo);
+    this.yes = quint.buildExpr(builder, { id: -1n, kind: 'bool', value: true })(this.context);
+    this.no = this.yes.map(() => quint.rv.mkBool(false));
+    this.unassigned = this.yes.map(() => undefined as never);
+    this.build(init);
+    const { vars, nextVars } = builder.varStorage;
+    const sorted = [...vars].sort(([, one], [, other]) => (one.name < other.name ? -1 : 1));
+    // A key is the id of the variable's definition, followed by its instances.
+    const ids = sorted.map(([key]) => BigInt(key.split('#')[0] as string));
+    this.registers = sorted.map(([key, now], place) => ({
+      id: ids[place] as bigint,
+      now,
+      next: nextVars.get(key) as Register,
+    }));
+    this.variables = sorted.map(([, { name }], place) => ({ name, type: specification.typeOf(ids[place] as bigint) }));
+  }
+
+  /** Takes an action once for each combination of its choices, of which a `nondet` may have at most `most`. */
+  *outcomes(state: State, { definition, args }: Call, guide: Guide, most: number): Generator<Outcome> {
+    const action = this.build(definition);
+    const choices = new Choices(guide, most);
+    this.choices = choices;
+    this.action = definition.kind === 'def' ? definition.expr : undefined;
+    this.enter(state);
+    do {
+      for (const { next } of this.registers) next.value = this.unassigned;
+      const failure = this.failureOf(action, definition, args);
+      if (failure !== undefined) yield { kind: 'failed', failure };
+      else if (!choices.followedGuide()) yield { kind: 'elsewhere' };
+      else
+        yield { kind: 'taken', after: this.registers.map(({ next }) => next.value.unwrap()), called: choices.called };
+    } while (choices.advance());
+  }
+
+  /** Why an invariant does not hold in a state. Undefined if it holds. */
+  violation(state: State, invariant: LookupDefinition): Failure | undefined {
+    const holds = this.build(invariant);
+    this.choices = new Choices({}, 0);
+    this.enter(state);
+    return this.failureOf(holds, invariant, []);
+  }
+
+  private build(definition: LookupDefinition): EvalFunction {
+    const built = this.built.get(definition) ?? this.specification.quint.buildDef(this.builder, definition);
+    this.built.set(definition, built);
+    return built;
+  }
+
+  private enter(state: State): void {
+    for (const [place, value] of state.entries()) {
+      (this.registers[place] as { now: Register }).now.value = this.yes.map(() => value);
+    }
+    for (const cached of this.builder.varStorage.cachesToClear) cached.value = undefined;
+  }
+
+  private failureOf(built: EvalFunction, definition: LookupDefinition, args: readonly Value[]): Failure | undefined {
+    const { choices, context } = this;
+    const body = definition.kind === 'def' ? definition.expr : undefined;
+    const failed = (error: QuintError): Failure => ({ kind: 'error', error, isGuided: choices.madeCall });
+    try {
+      let result = built(context);
+      if (body?.kind === 'lambda') result = result.chain((operator) => operator.toArrow()(context, [...args]));
+      if (result.isLeft()) return failed(result.value);
+      if (result.unwrap().toBool()) return undefined;
+    } catch (error) {
+      return failed({ code: 'QNT501', message: messageOf(error) });
+    }
+    if (body !== undefined) choices.blame(body.kind === 'lambda' ? body.expr.id : body.id, this.syntax.passesOn(body));
+    return choices.failure;
+  }
+
+  /** How to evaluate an expression, if not as Quint does. */
+  private replacement(id: bigint): EvalFunction | undefined {
+    const ex = this.specification.expressions.get(id);
+    if (ex?.kind === 'let') return ex.opdef.qualifier === 'nondet' ? this.nondet(ex) : undefined;
+    if (ex?.kind !== 'app' && ex?.kind !== 'name') return undefined;
+    const definition = this.specification.table.get(id);
+    if (definition?.kind === 'def' && definition.qualifier === 'action') return this.call(ex, definition);
+    if (ex.kind === 'name') return undefined;
+    if (ex.opcode === 'actionAll' || ex.opcode === 'and') return this.all(ex);
+    // Without assignments, `any` is a plain disjunction, which may also be negated.
+    if (ex.opcode === 'actionAny' && this.syntax.isAction(ex)) return this.any(ex);
+
+    // It would print to stdout.
+    if (ex.opcode === 'q::debug') return this.expression(ex.args.at(-1) as QuintEx);
+    return shortcut(ex, this.specification.quint, (operand) => this.expression(operand));
+  }
+
+  private expression(ex: QuintEx): EvalFunction {
+    return this.specification.quint.buildExpr(this.builder, ex);
+  }
+
+  private any(ex: QuintApp): EvalFunction {
+    const branches = ex.args.map((branch) => ({ branch, take: this.guard(branch, true) }));
+    const options = () => {
+      const { call } = this.choices.guide;
+      if (call === undefined || this.requiredCalls(ex).length === 0) return branches;
+      return branches.filter(({ branch }) => this.syntax.callsOf(call.definition, branch).length > 0);
+    };
+    return (context) => this.choices.choose(options)?.take(context) ?? this.no;
+  }
+
+  private all({ opcode, args }: QuintApp): EvalFunction {
+    const conjuncts = args.map((conjunct) => this.guard(conjunct, opcode === 'actionAll'));
+    return (context) => {
+      for (const conjunct of conjuncts) {
+        const result = conjunct(context);
+        if (result.isLeft() || !result.unwrap().toBool()) return result;
+      }
+      return this.yes;
+    };
+  }
+
+  /** Evaluates a condition, and blames it if it is false. */
+  private guard(ex: QuintEx, withOperands: boolean): EvalFunction {
+    const holds = this.expression(ex);
+    const passesOn = this.syntax.passesOn(ex);
+    const compared = withOperands && ex.kind === 'app' && COMPARISONS.includes(ex.opcode) ? ex.args : [];
+    const operands = compared
+      .filter(({ kind }) => kind === 'name' || kind === 'app')
+      .map((operand) => ({ id: operand.id, value: this.expression(operand) }));
+    return (context) => {
+      this.choices.failure = undefined;
+      const result = holds(context);
+      if (result.isRight() && !result.value.toBool()) {
+        const values = operands.map(({ id, value }) => ({ id, value: value(context).unwrap() }));
+        this.choices.blame(ex.id, passesOn, values);
+      }
+      return result;
+    };
+  }
+
+  private nondet({ opdef, expr }: QuintLet): EvalFunction | undefined {
+    const choice = opdef.expr as QuintApp;
+    if (choice.opcode !== 'oneOf') return undefined;
+    let picked = this.no;
+    this.builder.memo.set(opdef.id, () => picked);
+    const from = choice.args[0] as QuintEx;
+    const set = this.expression(from);
+    const body = this.guard(expr, true);
+    const assigned = this.syntax.assignedTo(opdef.id, expr);
+    return (context) =>
+      set(context).chain((elements) => {
+        const { call, after } = this.choices.guide;
+        const argument = this.syntax.argumentFor(opdef.id, this.requiredCalls(expr));
+        const implied = [call?.args[argument ?? -1], ...assigned.map((id) => after?.[this.placeOf(id) ?? -1])];
+        const value = this.choices.pick(
+          opdef,
+          from.id,
+          elements,
+          implied.find((each) => each !== undefined),
+        );
+        if (value === undefined) return this.no;
+        picked = this.yes.map(() => value);
+        return body(context);
+      });
+  }
+
+  /** Quint's own call of an action, of which the choices are told. */
+  private call(ex: QuintApp | QuintName, definition: LookupDefinition): EvalFunction {
+    const taken = this.expression(ex);
+    const name = ex.kind === 'app' ? ex.opcode : ex.name;
+    const args = ex.kind === 'app' ? ex.args.map((arg) => this.expression(arg)) : [];
+    return (context) => {
+      this.choices.noteCall(name, definition, () => args.map((arg) => arg(context).unwrap()));
+      return taken(context);
+    };
+  }
+
+  /** The calls of the guide's action within `ex`, if the step has no other, so that it must make one of these. */
+  private requiredCalls(ex: QuintEx): readonly QuintEx[] {
+    const { call } = this.choices.guide;
+    if (call === undefined || this.action === undefined) return [];
+    const calls = this.syntax.callsOf(call.definition, ex);
+    return calls.length === this.syntax.callsOf(call.definition, this.action).length ? calls : [];
+  }
+
+  /** The place of a variable in a state, unless several instances have it. */
+  private placeOf(id: bigint): number | undefined {
+    const place = this.registers.findIndex((register) => register.id === id);
+    return place >= 0 && place === this.registers.findLastIndex((register) => register.id === id) ? place : undefined;
+  }
+}
+
+/** Quint's builder asks its memo before it builds anything. This one first asks `make`. */
+class Memo<Built> extends Map<bigint, Built> {
+  private readonly asked = new Set<bigint>();
+
+  constructor(private readonly make: (id: bigint) => Built | undefined) {
+    super();
+  }
+
+  override has(id: bigint): boolean {
+    // `make` may have Quint build the same id.
+    if (!this.asked.has(id)) {
+      this.asked.add(id);
+      const made = this.make(id);
+      if (made !== undefined) this.set(id, made);
+    }
+    return super.has(id);
+  }
+}

@@ -1,0 +1,156 @@
+import { z } from 'zod';
+import { Ignored } from '../../core/history/ignored.js';
+import { AssayError, messageOf } from '../../core/kernel/errors.js';
+import { cutOffNote } from '../../core/kernel/notes.js';
+import { type Line, readLineBatches } from '../../core/reading/line-reader.js';
+import { checkNesting } from '../../core/reading/nesting-limit.js';
+import { isObject } from './values.js';
+
+const fields = (what: string) => z.custom<Readonly<Record<string, unknown>>>(isObject, `must be ${what}`);
+
+const EVENT = z.object({
+  action: z.string('must be the name of an action'),
+  args: z.union([z.array(z.unknown()), fields('')], 'must be an array, or an object by parameter').nullish(),
+  picks: fields('an object with the values of nondet definitions').nullish(),
+  state: fields('an object with the values of variables').nullish(),
+  node: z.union([z.string(), z.number().transform(String)], 'must be a string or a number').nullish(),
+  order: z
+    .union(
+      [z.number(), z.object({ '#bigint': z.string().regex(/^-?\d+$/) }).transform((big) => BigInt(big['#bigint']))],
+      'must be a number',
+    )
+    .nullish(),
+});
+
+/** One step, as a trace has it. */
+export type QuintEvent = z.output<typeof EVENT> & {
+  /** "n1.ndjson, line 4" */
+  readonly place: string;
+  /** Of a state in ITF: the name of an action that the step called. */
+  readonly label?: string | undefined;
+  /** Whether it is a state in ITF. Quint may record picks there that it has dropped again. */
+  readonly isItf?: true;
+};
+
+/** A line of a file, or an element of the array that the file is. */
+export interface Recorded {
+  readonly json: unknown;
+  readonly line: number;
+  readonly place: string;
+}
+
+const WAY_OUT =
+  'Write one event on each line, such as {"action": "vote", "args": ["n1"]}. See src/conformance/quint/README.md.';
+
+/**
+ * The JSON values of a file: one on each line, the elements of one array, or one object.
+ *
+ * @param notes gets a note if the last line is cut off
+ * @throws AssayError `not-found` or `bad-file`
+ */
+export async function readRecords(file: string, notes: string[]): Promise<Recorded[]> {
+  const lines: Line[] = [];
+  for await (const batch of readLineBatches(file)) for (const line of batch) if (line.text.trim()) lines.push(line);
+  const records: Recorded[] = [];
+  for (const { text, number, open } of lines) {
+    const place = `${file}, line ${number}`;
+    checkNesting(text, file, number);
+    try {
+      records.push({ json: parseJson(text), line: number, place });
+    } catch (error) {
+      const whole = records.length === 0 ? wholeJson(file, lines) : undefined;
+      if (whole !== undefined) records.push({ json: whole, line: number, place });
+      else if (open && records.length > 0) notes.push(cutOffNote(file, number));
+      else throw new AssayError('bad-file', `${place} is not JSON: ${messageOf(error)}`, WAY_OUT);
+      break;
+    }
+  }
+  const [first] = records;
+  if (records.length > 1 || !Array.isArray(first?.json)) return records;
+  return first.json.map((json, index) => ({ json, line: first.line, place: `${file}, event ${index + 1}` }));
+}
+
+/**
+ * @param notes gets a note on the fields that have no meaning
+ * @throws AssayError `bad-file`
+ */
+export function eventsOf(file: string, records: readonly Recorded[], notes: string[]): QuintEvent[] {
+  const ignored = new Ignored();
+  const events = records.map(({ json, line, place }) => {
+    const { data, error } = EVENT.safeParse(json);
+    if (data === undefined) {
+      const { path: [field] = [], message } = error.issues[0] ?? {};
+      const problem = field === undefined ? 'an event must be an object' : `"${String(field)}" ${message}`;
+      throw new AssayError('bad-file', `${place}: ${problem}`, WAY_OUT);
+    }
+    for (const field of Object.keys(json as object))
+      if (!Object.hasOwn(EVENT.shape, field)) ignored.add(field, file, line);
+    return { ...data, place };
+  });
+  requireRisingOrder(events);
+  notes.push(...ignored.notes('ignored fields, because events have only action, args, picks, state, node and order'));
+  return events;
+}
+
+/** The states of a trace in the Informal Trace Format, if the file is one. */
+export function itfStatesOf(records: readonly Recorded[]): readonly unknown[] | undefined {
+  const json = records.length === 1 ? records[0]?.json : undefined;
+  return isObject(json) && !('action' in json) && Array.isArray(json.states) ? json.states : undefined;
+}
+
+/**
+ * The first state of ITF is a result of `init`, and each other a result of `step`.
+ *
+ * @throws AssayError `bad-file`
+ */
+export function eventsOfItf(file: string, states: readonly unknown[], init: string, step: string): QuintEvent[] {
+  return states.map((json, index) => {
+    const place = `${file}, state ${index}`;
+    if (!isObject(json)) throw new AssayError('bad-file', `${place} is not an object`, 'Write the trace again.');
+    const { 'mbt::actionTaken': taken, 'mbt::nondetPicks': options } = json;
+    const picks = Object.entries(isObject(options) ? options : {}).flatMap(([name, option]) =>
+      isObject(option) && option.tag === 'Some' ? [[name, option.value]] : [],
+    );
+    return {
+      place,
+      isItf: true,
+      action: index === 0 ? init : step,
+      label: index > 0 && typeof taken === 'string' && taken !== '' && !taken.startsWith('q::') ? taken : undefined,
+      picks: Object.fromEntries(picks),
+      state: Object.fromEntries(Object.entries(json).filter(([name]) => !/^(#|mbt::)/.test(name))),
+    };
+  });
+}
+
+function requireRisingOrder(events: readonly QuintEvent[]): void {
+  let last: number | bigint = Number.NEGATIVE_INFINITY;
+  for (const { order, place } of events) {
+    if (order === undefined || order === null) continue;
+    if (order < last)
+      throw new AssayError(
+        'bad-file',
+        `${place}: "order" falls from ${last} to ${order}`,
+        'Sort the events of each file.',
+      );
+    last = order;
+  }
+}
+
+function wholeJson(file: string, lines: readonly Line[]): unknown {
+  const text = lines.map((line) => line.text).join('\n');
+  checkNesting(text, file, 1);
+  try {
+    return parseJson(text);
+  } catch {
+    return undefined;
+  }
+}
+
+/** `JSON.parse` would round large integers, so they first get the form that ITF has for them. */
+function parseJson(text: string): unknown {
+  if (!/\d{16}/.test(text)) return JSON.parse(text);
+  const exact = text.replace(/"[^"\\]*(?:\\.[^"\\]*)*"|-?\d[\d.eE+-]*/g, (token) =>
+    /^-?\d{16,}$/.test(token) ? `{"#bigint":"${token}"}` : token,
+  );
+  return JSON.parse(exact);
+}

@@ -1,0 +1,150 @@
+import type { CheckResult, Verdict } from '../core/contracts/checker.js';
+import type { DataFile, LogStep, LogSteps } from '../core/contracts/server-logs.js';
+import { type ServerLog, savedDataFile } from '../core/contracts/server-logs.js';
+import type { System } from '../core/contracts/system.js';
+import { type PartialTraceEvent, parseTraceLine, TRACE_FORMAT } from '../core/history/raft/schema.js';
+import { count } from '../core/kernel/count.js';
+import { AssayError, messageOf } from '../core/kernel/errors.js';
+import type { NodeId } from '../core/kernel/ids.js';
+import { excusedInWords, NEVER_APPLIED } from './raft/partial/findings.js';
+import { raftTraceSpecification } from './raft/trace-specification.js';
+
+/** The name of the check in a run's record. */
+export const SERVER_LOGS = 'server-logs';
+
+/** The fact that names the nodes whose logs lack their beginning. */
+export const CUT_OFF = 'logs without their beginning';
+
+interface LogCheck {
+  readonly system: System;
+  readonly systemOptions: Record<string, unknown>;
+  readonly nodes: readonly NodeId[];
+  readonly logs: ReadonlyMap<NodeId, ServerLog>;
+  readonly files?: ReadonlyMap<NodeId, readonly DataFile[]>;
+}
+
+/**
+ * Checks whether the steps in the servers' logs agree with Raft's specification. If the logs tell too little, the
+ * result is valid but not judged, because the run's other checks do not need logs. Undefined if the
+ * system's adapter does not read logs, or if there are none.
+ *
+ * @throws AssayError `plugin` if the adapter throws or returns malformed steps
+ */
+export function checkServerLogs(check: LogCheck): CheckResult | undefined {
+  const { system, systemOptions, nodes, logs, files = new Map() } = check;
+  if (!system.logSteps || logs.size === 0) return undefined;
+  const texts = new Map([...logs].map(([node, { lines }]) => [node, lines.map(({ text }) => text)]));
+  let groups: { readonly read: LogSteps; readonly steps: readonly LogStep[] }[];
+  try {
+    const read = system.logSteps(texts, { nodes, options: systemOptions, files });
+    groups = ('steps' in read ? [read] : read).map((each) => ({ read: each, steps: [...each.steps] }));
+  } catch (error) {
+    const message = `system ${system.name} threw in logSteps: ${messageOf(error)}`;
+    throw new AssayError('plugin', message, undefined, { cause: error });
+  }
+  const cutOff = [...logs].filter(([, log]) => log.isCutOff).map(([node]) => node);
+  const results = groups.map(({ read, steps }) => {
+    const members = read.nodes ?? nodes;
+    const events = [
+      // If the beginning of a log is missing, an event without fields replaces it. Otherwise the next start in the log
+      // would count as the node's first.
+      ...cutOff
+        .filter((node) => members.includes(node))
+        .map((node): PartialTraceEvent => ({ name: 'State', node, file: logFile(node), line: 0 })),
+      ...steps.map((step) => eventOf(step, logs.get(step.node), system.name)),
+    ];
+    return inGroup(judge(events, read, members), read.group);
+  });
+  const someGroupIs = (verdict: Verdict) => results.some((result) => result.verdict === verdict);
+  const verdict = (['invalid', 'valid'] as const).find(someGroupIs) ?? 'unknown';
+  const decisive = results.filter((result) => result.verdict === verdict);
+  const facts = { ...sumOf(results), ...(cutOff.length > 0 && { [CUT_OFF]: cutOff.join(', ') }) };
+  const missing = cutOff.length > 0 ? ` The beginning of the log is missing on ${cutOff.join(', ')}.` : '';
+  const anomalies = decisive.flatMap((result) => result.anomalies);
+  const common = { checker: SERVER_LOGS, anomalies };
+  if (verdict === 'invalid') {
+    const rules = [...new Set(anomalies.map(({ kind }) => kind))].join(', ');
+    const summary = `The servers' logs show a violation of Raft (${rules}): ${anomalies[0]?.title}.${missing}`;
+    return { ...common, verdict, summary, facts };
+  }
+  if (verdict === 'unknown') {
+    const summary = `The servers' logs tell too little to check them against Raft's specification.${missing}`;
+    const reason = decisive[0]?.summary ?? 'They mention no Raft group.';
+    return { ...common, verdict: 'valid', caveat: 'not-judged', summary, facts: { ...facts, reason } };
+  }
+  const rules = factsNamed('checked ', facts).length;
+  const unchecked = factsNamed('not checked: ', facts);
+  const excused = factsNamed('excused: ', facts);
+  const limits = unchecked.length > 0 ? ` Not checked, or only in part: ${count(unchecked.length, 'rule')}.` : '';
+  const steps = groups.reduce((sum, group) => sum + group.steps.length, 0);
+  const clusters = groups.length > 1 ? [count(groups.length, 'Raft group')] : [];
+  const checked = [...clusters, count(steps, 'step'), count(rules, 'rule')].join(', ');
+  const agree = `The servers' logs agree with Raft's specification (${checked}).`;
+  const summary = `${[agree, ...excusedInWords(excused)].join(' ')}${limits}${missing}`;
+  return { ...common, verdict, summary, ...(excused.length > 0 && { caveat: 'warning' }), facts };
+}
+
+/** The facts whose names begin with `prefix`, by the rest of their names. */
+function factsNamed(prefix: string, facts: CheckResult['facts']): [name: string, value: string][] {
+  const found = Object.entries(facts).filter(([fact]) => fact.startsWith(prefix));
+  return found.map(([fact, value]) => [fact.slice(prefix.length), `${value}`]);
+}
+
+/** Names the Raft group in the titles of its anomalies. */
+function inGroup(result: CheckResult, group: string | undefined): CheckResult {
+  if (group === undefined) return result;
+  const anomalies = result.anomalies.map((each) => ({ ...each, title: `in group ${group}, ${each.title}` }));
+  return { ...result, anomalies };
+}
+
+/** The facts of all groups, with their numbers added up. */
+function sumOf(results: readonly CheckResult[]): Record<string, number | string> {
+  const facts: Record<string, number | string> = {};
+  for (const [fact, value] of results.flatMap((result) => Object.entries(result.facts))) {
+    const before = facts[fact];
+    facts[fact] = typeof before === 'number' && typeof value === 'number' ? before + value : value;
+  }
+  // A rule counts as checked only if no group's logs lack what it needs.
+  for (const [rule, times] of factsNamed('checked ', facts)) {
+    const reasons = results.map((result) => result.facts[`not checked: ${rule}`]);
+    const reason = rule in facts ? undefined : reasons.find((each) => each !== undefined && each !== NEVER_APPLIED);
+    if (reason === undefined) {
+      delete facts[`not checked: ${rule}`];
+      continue;
+    }
+    delete facts[`checked ${rule}`];
+    facts[`in part: ${rule}`] = Number(times) + Number(facts[`in part: ${rule}`] ?? 0);
+    facts[`not checked: ${rule}`] = reason;
+  }
+  return facts;
+}
+
+function judge(events: readonly PartialTraceEvent[], { recorded }: LogSteps, nodes: readonly NodeId[]): CheckResult {
+  const survey = raftTraceSpecification.survey();
+  for (const event of events) survey.note(event);
+  const header = { kind: 'header', format: TRACE_FORMAT, nodes, recorded } as const;
+  survey.finish({ header, hidesMessages: true, doubtful: [], inRunTime: true });
+  const checker = survey.partialChecker(nodes);
+  for (const event of events) checker.observe(event);
+  return checker.conclude(0);
+}
+
+function eventOf(step: LogStep, log: ServerLog | undefined, system: string): PartialTraceEvent {
+  const parsed = parseTraceLine({ kind: 'trace', ...step });
+  if (parsed.is !== 'event') {
+    const problem = parsed.is === 'malformed' ? parsed.what : 'a header';
+    throw new AssayError(
+      'plugin',
+      `logSteps of system ${system} returned a malformed step for line ${step.line} of ${step.node}: ${problem}`,
+      'spec/trace/README.md describes the steps.',
+    );
+  }
+  if (step.file !== undefined) return { ...step, file: savedDataFile(step.node, step.file) };
+  const timeUs = log?.lines[step.line - 1]?.timeUs;
+  return { ...step, file: logFile(step.node), ...(timeUs !== undefined && { timeUs: Math.max(0, timeUs) }) };
+}
+
+/** Where the backend saves a node's log in the run's folder. */
+export function logFile(node: NodeId): string {
+  return `nodes/${node}.log`;
+}

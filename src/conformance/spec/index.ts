@@ -1,0 +1,67 @@
+/**
+ * `assay/spec`: write a specification, explore its states, and check traces against it. The manual is `spec/writing.md`.
+ */
+
+export {
+  defineProtocol,
+  defineSpecification,
+  type MappingDefinition,
+  type ProtocolDefinition,
+  type SpecificationDefinition,
+} from '../../../spec/define.js';
+export {
+  appended,
+  entriesOf,
+  entryAt,
+  firstDifference,
+  firstKnown,
+  forgetBefore,
+  type Log,
+  logFrom,
+  prefix,
+} from '../../../spec/log.js';
+export type { TracedEvent, TracedNode, TraceMapping } from '../../../spec/mapping.js';
+export type { Facts } from '../../../spec/pbft/facts.js';
+export type { PbftMessage } from '../../../spec/pbft/messages.js';
+export { type PbftSpecification, pbft } from '../../../spec/pbft/pbft.js';
+export type { Replica } from '../../../spec/pbft/replica.js';
+export type { PbftBounds } from '../../../spec/pbft/setting.js';
+export type { AnyProtocol, Protocol } from '../../../spec/protocol.js';
+export type { RaftBounds } from '../../../spec/raft/actions.js';
+export {
+  answerOf,
+  type Change,
+  type Extension,
+  extend,
+  type RaftAction,
+  type RaftGuard,
+  type RaftHandler,
+  without,
+} from '../../../spec/raft/extend.js';
+export { FEATURES } from '../../../spec/raft/features.js';
+export { CURRENT_TERM, IS_LEADER } from '../../../spec/raft/guards.js';
+export type { RaftMessage } from '../../../spec/raft/messages.js';
+export { isQuorumOf } from '../../../spec/raft/quorums.js';
+export { type RaftSpecification, raft } from '../../../spec/raft/raft.js';
+export { type Bookkeeping, type Entry, endOf, peersOf, type Server, termAt } from '../../../spec/raft/server.js';
+export { tracedRaft } from '../../../spec/raft/traced.js';
+export {
+  type Action,
+  type Addressed,
+  type Cluster,
+  type Draft,
+  type Guard,
+  type Handler,
+  type Invariant,
+  nodeName,
+  type Renaming,
+  type Rule,
+  type Specification,
+  type Step,
+  type StepInvariant,
+  type Words,
+} from '../../../spec/specification.js';
+export { SpecificationError } from '../../../spec/specification-error.js';
+export { raftMapping } from '../raft/mapping.js';
+export { type CheckedEvents, checkEvents, type WrittenEvent } from './check-events.js';
+export { checkModel, type ModelOptions, type SearchedModel, simulateModel } from './search-model.js';

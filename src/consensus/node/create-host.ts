@@ -1,0 +1,19 @@
+import type { Protocol } from '../../core/contracts/protocol.js';
+import { patchOfProtocol } from '../patches/effects.js';
+import { FORMER_HOOKS, hasFormerHooks } from '../patches/former-hooks.js';
+import { patched } from '../patches/load.js';
+import { Host, type HostPorts } from './host.js';
+
+/** The host for a protocol. If the protocol has a patch, the host has it too: a bug may be in either. */
+export function createHost(protocol: Protocol<unknown>, ports: HostPorts): Host {
+  return new (patched({ Host }, 'src/consensus/node/host.ts', patchFor(protocol)).Host)(protocol, ports);
+}
+
+function patchFor(protocol: Protocol<unknown>): string | undefined {
+  try {
+    return patchOfProtocol(protocol) ?? (hasFormerHooks(protocol) ? FORMER_HOOKS : undefined);
+  } catch {
+    // A user's `create` may return no object. The host reports that as a crash of the node.
+    return undefined;
+  }
+}

@@ -1,0 +1,46 @@
+import { createRequire } from 'node:module';
+import { compileFunction } from 'node:vm';
+import * as errors from '../../core/kernel/errors.js';
+import { type CodeOf, compiledModules, importedFile } from './compiled-modules.js';
+import { tookEffect } from './effects.js';
+
+/** Modules that patched code shares with the rest of Assay, which recognises errors by their class. */
+const SHARED: Readonly<Record<string, object>> = { 'src/core/kernel/errors.ts': errors };
+
+/** For each patch that this thread has used: the function that returns the exports of a module. */
+const loaders = new Map<string, (file: string) => object>();
+
+/**
+ * The exports of a module, after a patch has changed it or the modules that it imports. The correct modules stay as they are,
+ * so nodes with and without the patch can run side by side. A thread loads each module once for each patch.
+ *
+ * @param correct exports of the correct module, which are the result if there is no patch
+ * @param file the module's source, from the root of the package
+ * @example
+ * patched({ createRaft }, 'src/consensus/raft/index.ts', patch).createRaft(context);
+ */
+export function patched<Exports extends object>(correct: Exports, file: string, patch: string | undefined): Exports {
+  if (patch === undefined) return correct;
+  const load = loaders.get(patch) ?? loaderOf(compiledModules(patch));
+  loaders.set(patch, load);
+  return load(file) as Exports;
+}
+
+function loaderOf(codeOf: CodeOf): (file: string) => object {
+  const modules = new Map(Object.entries(SHARED));
+  const load = (file: string): object => {
+    const known = modules.get(file);
+    if (known !== undefined) return known;
+    const module = { exports: {} };
+    const importOf = (specifier: string): unknown =>
+      specifier.startsWith('.') ? load(importedFile(file, specifier)) : createRequire(import.meta.url)(specifier);
+    const filename = `/patched/${file.replace(/\.ts$/, '.js')}`;
+    const run = compileFunction(`'use strict';${codeOf(file)}`, ['module', 'require', 'tookEffect'], { filename });
+    run(module, importOf, tookEffect);
+    // The compiler exports getters, and plain properties are faster. A copy is complete, because imports have no circles.
+    const exported = { ...module.exports };
+    modules.set(file, exported);
+    return exported;
+  };
+  return load;
+}

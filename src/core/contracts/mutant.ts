@@ -1,0 +1,79 @@
+/**
+ * What step conformance (`raft-steps`) finds in a run in which the bug took effect. `rule` is a rule that the run
+ * violates; it may violate others too. `blind` tells why the specification allows every step in spite of the bug;
+ * `safety` is the rule of `raft-safety` that the run violates, if there is one. `onlyIf` is what must
+ * follow the effect before the rule is violated.
+ */
+export type StepVerdict =
+  | { readonly rule: string; readonly onlyIf?: string; readonly safety?: string }
+  | { readonly blind: string; readonly safety?: string };
+
+/** How to run a mutant so that its bug shows. */
+export interface KillHint {
+  /** The faults, as on the command line: `partition,kill`. */
+  readonly nemesis: string;
+  /** Options of the system that the bug needs, besides `mutant`. */
+  readonly options?: Readonly<Record<string, string | number | boolean>>;
+  /** Number of nodes, if the bug does not show with the default. */
+  readonly nodes?: number;
+  /** As on the command line: `register:reads=0.9`. */
+  readonly workload?: string;
+  /** Load, if the bug does not show with the default. */
+  readonly load?: {
+    readonly concurrency?: number;
+    readonly rate?: number;
+    readonly operationTimeoutMs?: number;
+    readonly timeLimitMs?: number;
+    /** Time within which the cluster must serve again after all faults. Default: ten seconds. */
+    readonly recoveryMs?: number;
+  };
+  /** Number of seeds of which at least one shows the bug. Default: 5. */
+  readonly seeds?: number;
+  /**
+   * The check that notices the bug; others may notice it as well. `history`: the clients' operations; `trace`: the safety
+   * properties over the nodes' traces; `steps`: step conformance; `availability`: recovery and availability;
+   * `steady-service`: service while a minority is down; `catch-up`: no node is left behind; `membership`: changes of the
+   * members finish.
+   */
+  readonly noticedBy: 'history' | 'trace' | 'steps' | 'availability' | 'steady-service' | 'catch-up' | 'membership';
+  /** Why random faults do not show the bug. Tests then do not expect that it is noticed. */
+  readonly notYet?: string;
+  readonly steps?: StepVerdict;
+}
+
+/** A hint that says what step conformance finds. */
+export interface JudgedHint extends KillHint {
+  readonly steps: StepVerdict;
+}
+
+/** A known bug that a node can be started with, to test whether Assay notices it. */
+export interface Mutant<Hint extends KillHint = KillHint> {
+  /** Value of the system's option `mutant`. */
+  readonly name: string;
+  /** What the implementation does wrong. */
+  readonly summary: string;
+  /** The product that had the bug, or the text that describes it. */
+  readonly origin: string;
+  /** The bug as a diff of the correct source. The report of a run shows it. */
+  readonly patch?: string;
+  /** A name of the bug that only the system itself uses. */
+  readonly bug?: string;
+  readonly kill: Hint;
+}
+
+/** A known bug of a reference protocol. Its nodes run the source with this patch (src/consensus/patches). */
+export interface PatchedMutant<Hint extends KillHint = KillHint> extends Mutant<Hint> {
+  readonly patch: string;
+}
+
+/** The patch of the named mutant. Undefined without a name. */
+export function patchOf(mutants: readonly PatchedMutant[], name: string | undefined): string | undefined {
+  return name === undefined ? undefined : mutants.find((mutant) => mutant.name === name)?.patch;
+}
+
+/** What the record of a run keeps of the named mutant. Undefined if there is none, or if it has no patch. */
+export function patchedMutant(mutants: readonly Mutant[], name: unknown): Omit<PatchedMutant, 'kill'> | undefined {
+  const mutant = mutants.find((each) => each.name === name);
+  if (mutant?.patch === undefined) return undefined;
+  return { name: mutant.name, summary: mutant.summary, origin: mutant.origin, patch: mutant.patch.trim() };
+}

@@ -1,0 +1,255 @@
+import type { NodeId } from '../kernel/ids.js';
+import type { FaultKind } from '../ports/faults.js';
+import type { ChangeStage, MembershipChange, MembershipReply } from '../ports/membership.js';
+import type { ProbeResult } from '../ports/probe.js';
+import type { AddressOf, Requests } from '../ports/requests.js';
+import type { Consistency } from './consistency.js';
+import type { IsolationLevel } from './isolation.js';
+import type { Mutant } from './mutant.js';
+import type { NodeWords } from './node-words.js';
+import type { Ignores } from './options.js';
+import type { DataFile, LogSteps } from './server-logs.js';
+import type { Steadiness } from './steadiness.js';
+import type { TraceSpecification } from './trace-specification.js';
+import type { Upgrades } from './upgrades.js';
+import type { Workload } from './workload.js';
+
+/** A value, or a function of the options. Typed as a method, so that a system with its own options is a `System`. */
+type ByOptions<Options, Value> = Value | { of(options: Options): Value }['of'];
+
+/** What Assay holds the system to. */
+export interface Promises<Options> {
+  /**
+   * What clients may rely on. The workload's checkers judge by this promise: where reads may be stale, a stale read is no
+   * violation. A function, if it depends on the options.
+   */
+  readonly consistency: ByOptions<Options, Consistency>;
+  /**
+   * The isolation level that the system promises for transactions, if its clients offer `txn`. A function, if it depends on
+   * the options. Default: `strict-serializable` for a system that promises to be linearizable,
+   * `strong-session-serializable` for sequential consistency, and `read-committed` for eventual consistency.
+   */
+  readonly isolation?: ByOptions<Options, IsolationLevel>;
+  /**
+   * What the cluster promises while a minority of its nodes is down or cut off. Checked in the simulator, and in Docker
+   * if it has `toleratedStallMs`. Default: only that the cluster recovers once all faults are healed.
+   */
+  steadiness?(options: Options, nodes: number): Steadiness | undefined;
+  /**
+   * Promises that every node reaches the `commitIndex` of the others once all faults are healed, even while no client asks for
+   * anything. Simulated runs then check that.
+   *
+   * @returns how long the system's timeouts may keep such a node from making progress, in milliseconds
+   */
+  catchUpMs?(options: Options): number;
+  /**
+   * Promises that a healthy cluster carries out every change that `changeMembership` asks for. Simulated runs then check that.
+   *
+   * @returns how long that may take with one leader and no node that is catching up, in milliseconds; undefined for no promise
+   */
+  membershipChangeMs?(options: Options): number | undefined;
+  /**
+   * Promises that a healthy cluster without load answers each request at the first try and keeps its leader, that it carries out
+   * what {@link Administration} asks for, and that all nodes hold the same state. Simulated runs check that after their end.
+   *
+   * @returns the longest time that one election takes, in milliseconds; undefined for no promise
+   */
+  atRestMs?(options: Options): number | undefined;
+}
+
+/** How Assay treats a kind of fault under which correct nodes may fail. */
+export interface Weakness {
+  /**
+   * `left-out`: the fault is injected only if the user names its nemesis; otherwise the result says that it was not tested.
+   * `safety-only`: a run with the fault must be safe, but gets only a warning if the cluster does not recover in time.
+   */
+  readonly treatment: 'left-out' | 'safety-only';
+  /** For the result, with a way out if there is one: "most such nodes store nothing; give --durable if yours does". */
+  readonly reason: string;
+  /** If the fault alone may break safety: the sentences that name it as the likely cause of what clients then see. */
+  readonly blame?: string;
+}
+
+/** What Assay must not ask of the system. */
+export interface Limits<Options> extends Ignores<Options> {
+  /** Smallest number of nodes that form a cluster. Default: 1. */
+  readonly leastNodes?: number;
+  /**
+   * Finds an option with which even a correct cluster would fail this run, such as an election timeout that is longer
+   * than the time for recovery. The run is then refused with the reason. Rules that do not depend on the run belong in
+   * the schema.
+   */
+  unfit?(options: Options, run: RunBounds): Unfit | undefined;
+  /**
+   * Kinds of faults under which even a correct cluster with these options breaks its promises: leases, for example, need
+   * clocks that run at about the same rate. `any` if it breaks them without faults, too. `assay hunt` draws options and faults
+   * at random, and avoids these combinations. Default: none. `assay certify` varies options and the number of nodes only
+   * for a system that has this function.
+   */
+  intolerable?(options: Options): readonly FaultKind[] | 'any';
+  /**
+   * Kinds of faults under which correct nodes with these options may fail, because they were never meant for them. Default: none.
+   */
+  mayFailUnder?(options: Options): Readonly<Partial<Record<FaultKind, Weakness>>>;
+  /**
+   * Operations a second that a healthy cluster with these options surely executes. A hunt then draws no more clients than it can
+   * serve before they give up. Absent: any number.
+   */
+  leastThroughput?(options: Options): number;
+  /** The most clients that a cluster with these options serves at a time. A hunt draws no more. Absent: any number. */
+  mostClients?(options: Options): number;
+  /** Whether a key may be any text of up to 1,024 characters, and a value any JSON. A hunt then draws boundary values. Default: false. */
+  readonly takesAnyJson?: boolean;
+  /**
+   * Workloads that belong to this system, for nodes that each implement only one of them. The first is the default, and
+   * campaigns use no other unless the user names it. They take the place of Assay's own workloads of the same names.
+   */
+  readonly ownWorkloads?: readonly Workload[];
+  /** The number in the name of the first node: 0 for `n0`, `n1`, … Default: 1. */
+  firstNode?(options: Options): 0 | 1;
+  /**
+   * Whether each client asks only one node. A free client is then chosen at random for each operation, so that every node gets
+   * requests at a low rate too. Default: false.
+   */
+  readonly stickyClients?: boolean;
+  /** Defaults of a run that suit this system better than Assay's. */
+  readonly runDefaults?: Partial<
+    Record<'timeLimitMs' | 'recoveryMs' | 'concurrency' | 'rate' | 'operationTimeoutMs' | 'startTimeoutMs', number>
+  >;
+}
+
+/** What an operator can do with the cluster. */
+export interface Administration<Options> {
+  /**
+   * Prepares the cluster: for example, joins the nodes to one cluster or creates a stream. Runs once, when all nodes
+   * answer. They need not have a leader yet. If it throws, the run does not start. Only for nodes in containers.
+   */
+  setUp?(context: SetUpContext<Options>): Promise<void>;
+  /**
+   * Asks the leader, over the server's own interface, to hand its leadership over to `target`, and waits for the outcome.
+   * The nemesis `transfer` needs this. `confirmed` tells whether the leader took the request, also if the transfer failed
+   * because the target was down. Default: the system cannot transfer its leadership.
+   */
+  transferLeadership?(requests: Requests, leader: NodeId, target: NodeId, address: AddressOf): Promise<ProbeResult>;
+  /**
+   * Asks the leader, over the server's own interface, to remove a server from the cluster or to add one, and waits until the
+   * change is committed. Confirm also if there is nothing to change. The nemesis `membership` needs this. Default: the
+   * system cannot change its membership.
+   *
+   * A removed server may end by itself. Until it is added again, this does not count as a crash, and Assay does not start it.
+   * Then Assay asks for `add`, starts the server with the `files` of the answer, waits until it answers, and asks for
+   * `promote`. If the system has no learners, confirm `promote` at once.
+   */
+  changeMembership?(
+    requests: Requests,
+    leader: NodeId,
+    change: MembershipChange,
+    address: AddressOf,
+  ): Promise<MembershipReply>;
+  /**
+   * Whether a removed server can come back only with an empty disk. Assay then always empties it before it starts again.
+   * In a container, this deletes all files in `/assay/data` and writes the first ones again ({@link NodeCommand.files}).
+   * Default: false.
+   */
+  readonly returnsEmpty?: boolean;
+  /**
+   * The stages at which a change of the members can stay while other faults strike. `learner`: an added server has no vote
+   * until `promote`. `joint`: `changeMembership` obeys `staysJoint`. Default: none.
+   */
+  readonly changeStages?: readonly ChangeStage[];
+  /** What the nemesis `upgrade` may change. Default: nothing, because nodes with different options may not agree. */
+  readonly upgrades?: Upgrades<Options>;
+}
+
+/** What Assay sees besides the clients' history. */
+export interface Observation<Options> {
+  /**
+   * Whether the system has no leader that its nodes could report. A run then starts once every node answers, and expects
+   * no leader changes. Default: false.
+   */
+  readonly leaderless?: boolean;
+  /**
+   * Whether the roles in a status are guesses, for example from the nodes' traffic. Faults then aim at the guessed leader,
+   * but no check relies on it, and a run does not wait for one. Default: false.
+   */
+  guessesRoles?(options: Options): boolean;
+  /**
+   * The meaning of `term` in a status. `current`: the node's current term, which it keeps on disk. `applied`: the term
+   * of the last entry that it applied, which is shown but says nothing about elections. Default: `current`.
+   */
+  readonly reportedTerm?: 'current' | 'applied';
+  /** The protocol's terms for roles and terms, for verdicts and reports. Default: {@link LEADER_WORDS}. */
+  readonly words?: NodeWords;
+  /**
+   * Reads steps of Raft from the logs of unmodified servers. They are checked against Raft's specification at the end of a
+   * run in Docker. A log may be missing or begin in the middle, so skip lines that need earlier ones.
+   *
+   * @param logs the lines of each node's log, over all its restarts
+   * @returns the steps of the cluster, or of each Raft group if the servers run several
+   */
+  logSteps?(logs: ReadonlyMap<NodeId, readonly string[]>, context: LogContext<Options>): LogSteps | readonly LogSteps[];
+  /**
+   * Data files that {@link Observation.logSteps} reads besides the logs, by absolute path: `['/assay/data/wal/*.wal']`. A `*` in
+   * a file's name stands for any characters.
+   */
+  readonly dataFiles?: readonly string[];
+  /** Lets `assay spec trace --spec NAME` check traces that other implementations of the protocol recorded. */
+  readonly traceSpecification?: TraceSpecification;
+  /**
+   * Known bugs of which the system's option `mutant` chooses one, to test whether Assay notices them.
+   * Default: none.
+   */
+  readonly mutants?: readonly Mutant[];
+}
+
+/** The end of a command that {@link SetUpContext.execute} ran. */
+export interface Executed {
+  readonly exitCode: number;
+  /** Standard output and standard error, interleaved as they arrived. */
+  readonly output: string;
+}
+
+/** What {@link System.setUp} receives. */
+export interface SetUpContext<Options> {
+  /** The system's options. */
+  readonly options: Options;
+  /** All nodes of the cluster: `n1`, `n2`, … */
+  readonly nodes: readonly NodeId[];
+  /** Sends requests to a node's client port. */
+  readonly requests: Requests;
+  readonly address: AddressOf;
+  /**
+   * Runs a command in a node's container, as the server's user and with its environment. Does not throw if the command
+   * fails: check its exit code.
+   */
+  execute(node: NodeId, command: readonly string[]): Promise<Executed>;
+}
+
+/** What {@link System.logSteps} receives besides the logs. */
+export interface LogContext<Options> {
+  /** All nodes of the cluster: `n1`, `n2`, … */
+  readonly nodes: readonly NodeId[];
+  readonly options: Options;
+  /** The data files of each node that {@link System.dataFiles} names, sorted by path. */
+  readonly files: ReadonlyMap<NodeId, readonly DataFile[]>;
+}
+
+/** The settings of a run that limit which options make sense. */
+export interface RunBounds {
+  /** Duration of the load, in milliseconds. */
+  readonly timeLimitMs: number;
+  /** Time that the cluster has to serve clients again once all faults are healed, in milliseconds. */
+  readonly recoveryMs: number;
+  /** Time limit of one operation, in milliseconds. */
+  readonly operationTimeoutMs: number;
+  /** Whether the network is the simulator's or a real one. */
+  readonly place: 'simulated' | 'real';
+}
+
+/** An option with which even a correct cluster would fail the run. */
+export interface Unfit {
+  /** The option's name in the schema. */
+  readonly option: string;
+  /** Shown to the user: "etcd takes whole milliseconds". */
+  readonly reason: string;
+}

@@ -1,0 +1,290 @@
+import type { z } from 'zod';
+import type { NodeStatus, Operation, Outcome } from '../history/events.js';
+import type { NodeId } from '../kernel/ids.js';
+import type { Random } from '../kernel/random.js';
+import type { Clock } from '../ports/clock.js';
+import type { Ability, FaultKind } from '../ports/faults.js';
+import type { Identities, Keyring } from '../ports/keys.js';
+import type { AddressOf, Requests } from '../ports/requests.js';
+import type { Checker } from './checker.js';
+import type { Consistency } from './consistency.js';
+import { ISOLATION_OF, type IsolationLevel } from './isolation.js';
+import type { OptionsSchema } from './options.js';
+import type { OwnSteps } from './own-steps.js';
+import type { ProgramNode } from './program.js';
+import type { Protocol } from './protocol.js';
+import type { Administration, Limits, Observation, Promises } from './system-groups.js';
+
+/**
+ * What a client receives when it is created. It must take time and randomness only from here, so that the simulator can
+ * replay the run.
+ */
+export interface ClientContext<Options> {
+  /** The system's options. */
+  readonly options: Options;
+  /** All nodes of the cluster: `n1`, `n2`, … */
+  readonly nodes: readonly NodeId[];
+  /** Sends requests to a node's client port. */
+  readonly requests: Requests;
+  readonly address: AddressOf;
+  readonly clock: Clock;
+  readonly random: Random;
+  /** A name that no other client of the run has: `c0`, `c1`, … */
+  readonly id: string;
+  /** Time limit of one operation, in milliseconds. An operation without an answer by then has the outcome `info`. */
+  readonly timeoutMs: number;
+  /**
+   * The node with which this client must stay, also if that node is deposed, cut off or paused. The ready-made clients then ask no
+   * other. A client that needs several nodes for one operation ignores this. Absent: the client chooses its nodes.
+   */
+  readonly home?: NodeId;
+  /** Creates the client's keys. Present if the system's nodes have keys. */
+  readonly identities?: Identities;
+}
+
+/** One client session. The runner invokes one operation at a time. */
+export interface Client {
+  /**
+   * Performs the operation. Return `fail` only if it certainly had no effect, and `info` if nobody can tell, for example
+   * after a timeout. Do not reject because of a network error or a timeout: return the outcome.
+   */
+  invoke(operation: Operation): Promise<Answer>;
+  /** Releases connections. Called once, after the client's last operation. */
+  close?(): void | Promise<void>;
+}
+
+/** An outcome, with the node that answered if the client knows it. */
+export type Answer = Outcome & { readonly node?: NodeId };
+
+/** What a hosted node receives when it is created. */
+export interface NodeContext {
+  readonly id: NodeId;
+  /** All nodes of the cluster, including this one. */
+  readonly nodes: readonly NodeId[];
+  /** The node's only source of randomness. */
+  readonly random: Random;
+  /** The system's options, as its schema parsed them. */
+  readonly options: unknown;
+  /** The node's own keys, derived from the run's seed. Present if {@link HostedNode.keys} is true. */
+  readonly keys?: Keyring;
+}
+
+/**
+ * A node that implements {@link Protocol}. It runs inside the simulator, and in a container as a process of its own
+ * (`src/cli/node/main.ts`).
+ */
+export interface HostedNode {
+  readonly kind: 'hosted';
+  /** Whether nodes and clients get keys to sign their messages. Default: false. */
+  readonly keys?: boolean;
+  /** Whether nodes can become traitors, which needs {@link Protocol.turn}. Default: false. */
+  readonly corruptible?: boolean;
+  /** Must be a pure function of its arguments. */
+  create(context: NodeContext): Protocol<unknown>;
+}
+
+/**
+ * An image that Assay builds on its own tools, so that clock faults affect the server. It is built again when the recipe
+ * changes. It is a Debian with Node 20 or newer. The server runs as user 10001 and may write to `/assay/data`.
+ */
+export interface ImageRecipe {
+  /** Debian packages: `['redis-server']`. Their services do not start. */
+  readonly packages?: readonly string[];
+  /** Texts of files by absolute path. A text that begins with `#!` becomes executable. */
+  readonly files?: Readonly<Record<string, string>>;
+  /**
+   * Files or folders of this machine, such as a binary, by their absolute path in the image. Each is a file URL or a path from
+   * the current folder.
+   */
+  readonly copy?: Readonly<Record<string, string | URL>>;
+  /** Shell commands that run as root once packages and files are there. */
+  readonly run?: readonly string[];
+}
+
+/** An image that Assay builds from a Dockerfile, on its own tools. */
+export interface ImageDockerfile {
+  /**
+   * A file URL, such as `new URL('redis/Dockerfile', import.meta.url)`, or a path from the current folder. The
+   * Dockerfile starts with `ARG ASSAY_TOOLS`, and its last stage with `FROM $ASSAY_TOOLS`. It can copy the files of
+   * its folder that no `.dockerignore` excludes.
+   */
+  readonly dockerfile: string | URL;
+}
+
+/** What one node runs. */
+export interface NodeCommand {
+  readonly command: readonly string[];
+  readonly env?: Readonly<Record<string, string>>;
+  /** One of `files` with further variables, as lines `NAME=value` in a shell's notation. It is read at every start. */
+  readonly envFile?: string;
+  /**
+   * Texts of files by absolute path, such as `/assay/data/redis.conf`. They are written before the node's first start
+   * only, so the server may rewrite them.
+   */
+  readonly files?: Readonly<Record<string, string>>;
+  /**
+   * Further processes of the node by name: `{ sentinel: ['redis-sentinel', '/assay/data/sentinel.conf'] }`. They start,
+   * pause and die with the server, and write to its log, each line after the process's name. If one ends by itself, the
+   * report says so and the server goes on.
+   */
+  readonly beside?: Readonly<Record<string, readonly string[]>>;
+}
+
+/** Any image that the engine has or can pull. It is not changed: what faults need is mounted into its containers. */
+export interface NamedImage {
+  readonly name: string;
+  /**
+   * Whether `command` runs without the image's entry point. If the entry point or the image's own command has a path that ends
+   * in the first word of `command`, that program runs. Default: `command` is handed to the entry point, as by `docker run`.
+   */
+  readonly skipsEntrypoint?: boolean;
+}
+
+/** The container image with a server: one that Assay builds, a `target` of Assay's `docker/Dockerfile`, or a named one. */
+export type ServerImage = ImageRecipe | ImageDockerfile | { readonly target: string } | NamedImage;
+
+/** A node that runs any server in a container. */
+export interface ContainerNode {
+  readonly kind: 'container';
+  /**
+   * The image with the server. A function, if it depends on the options: it gets those of the run and, for the nemesis
+   * `upgrade`, those with which nodes restart. The image must then contain the servers of all these versions.
+   */
+  readonly image: ServerImage | ((versions: readonly unknown[]) => ServerImage);
+  /** The command line and environment variables of one node. Nodes reach each other by their ids as host names. */
+  command(context: { id: NodeId; nodes: readonly NodeId[]; options: unknown }): NodeCommand;
+  /** TCP port inside the container that clients use. */
+  readonly clientPort: number;
+  /** Further TCP ports that clients use, by name: `{ sentinel: 26379 }`. {@link ClientContext.address} finds them. */
+  readonly ports?: Readonly<Record<string, number>>;
+  /** TCP ports that nodes use among themselves. A partition blocks them. */
+  readonly peerPorts: readonly number[];
+  /**
+   * The folder with everything that the server must find again after a restart: `/assay/data`. Power failures and faults of
+   * disks need it: Assay then mounts a disk there that loses what the server has not synced.
+   */
+  readonly dataFolder?: string;
+  /**
+   * Files in `dataFolder` whose content the server checks at every start, such as `/assay/data/wal/*.wal`. The fault
+   * `bit-flip` damages the last of them. Leave it out if the server has no checksums: it would return wrong data.
+   */
+  readonly checksummedFiles?: string;
+  /**
+   * Kinds of faults that have no effect on this server, each with the reason: `{ 'clock-jump': 'a static binary ignores
+   * the library that changes clocks' }`. Runs do not inject them.
+   */
+  readonly immune: Partial<Record<FaultKind, string>>;
+  /** The same server for the simulator: see {@link GuestServer.program}. Default: it runs only in Docker. */
+  readonly program?: GuestServer['program'];
+}
+
+type ProgramFile = string | URL;
+
+/** A server that runs in the simulator, with its own transport, files and HTTP API. */
+export interface GuestServer extends Pick<ContainerNode, 'command' | 'clientPort' | 'checksummedFiles'> {
+  /**
+   * A WebAssembly module or a script: a path from the current folder, or `new URL('server.wasm', import.meta.url)`. A
+   * function, if it depends on the options. It gets the words of `command` as its arguments, the first as its own name.
+   */
+  readonly program: ProgramFile | { of(options: unknown): ProgramFile }['of'];
+}
+
+/** A server that runs only in the simulator. */
+export interface GuestNode extends GuestServer {
+  readonly kind: 'guest';
+}
+
+/** What trace checkers know about a trace before they read it. */
+export interface TraceContext<Options> {
+  readonly nodes: readonly NodeId[];
+  readonly options: Options;
+  /**
+   * Whether the trace has the events of all nodes in the order in which they happened. True only in the simulator.
+   * Otherwise only the events of each single node are in order.
+   */
+  readonly inOrder: boolean;
+  /** Whether the times of events are those of the nodes' own clocks: in the simulator, without `clock-rate`. Default: false. */
+  readonly steadyClocks?: boolean;
+  /** Whether the times of events are virtual and `afterFault` gets every fault, so that timers can be judged. Default: false. */
+  readonly virtualTime?: boolean;
+}
+
+/** What every adapter says: how to start the nodes, how clients talk to them, and how to observe them. */
+interface Essentials<Schema extends OptionsSchema> {
+  /** The name for `assay run NAME`. */
+  readonly name: string;
+  /** One sentence for `assay list`. */
+  readonly description: string;
+  readonly options: Schema;
+  /** Every `f` of an operation that the client supports: `['read', 'write', 'cas']`. */
+  readonly offers: readonly string[];
+  readonly node: HostedNode | ContainerNode | GuestNode | ProgramNode;
+  /** Number of nodes if the user does not set `--nodes`. */
+  readonly defaultNodes: number;
+  /** Creates a client. Called once for each client process. */
+  client(context: ClientContext<z.output<Schema>>): Client;
+  /**
+   * Asks one node for its role, leader and term. Return `{ up: false }` if it does not answer. A server that speaks no HTTP is
+   * reached at `address(node)`, as in {@link ClientContext.address}.
+   */
+  status(requests: Requests, node: NodeId, nodes: readonly NodeId[], address: AddressOf): Promise<NodeStatus>;
+  /** All checkers for the nodes' trace, also those of the specification that the adapter names. */
+  traceCheckers(context: TraceContext<z.output<Schema>>): Checker[];
+}
+
+/** A system under test, as Assay reads it: the fields of all groups stand beside the required ones. */
+export interface System<Schema extends OptionsSchema = OptionsSchema>
+  extends Essentials<Schema>,
+    Omit<Promises<z.output<Schema>>, 'consistency'>,
+    Limits<z.output<Schema>>,
+    Administration<z.output<Schema>>,
+    Observation<z.output<Schema>> {
+  /** {@link Promises.consistency}. Default: `linearizable`. */
+  readonly promises?: Promises<z.output<Schema>>['consistency'];
+  /** Set by `defineSystem`. Gives undefined unless the adapter names a user's specification for these options. */
+  ownSteps?(options: z.output<Schema>): OwnSteps | undefined;
+}
+
+/** A system as its adapter writes it. An optional field stands in its group, or where {@link System} has it. */
+export interface SystemDefinition<Schema extends OptionsSchema = OptionsSchema>
+  extends Omit<System<Schema>, 'promises'> {
+  /** What Assay holds the system to, or only its consistency. Default: `linearizable`. */
+  readonly promises?: Promises<z.output<Schema>> | Promises<z.output<Schema>>['consistency'];
+  /** What Assay must not ask of the system. */
+  readonly limits?: Limits<z.output<Schema>>;
+  /** What an operator can do with the cluster. */
+  readonly administration?: Administration<z.output<Schema>>;
+  /** What Assay sees besides the clients' history. */
+  readonly observation?: Observation<z.output<Schema>>;
+}
+
+/** The image for nodes that run with these options, one after the other. */
+export function imageOf({ image }: Pick<ContainerNode, 'image'>, versions: readonly unknown[]): ServerImage {
+  return typeof image === 'function' ? image(versions) : image;
+}
+
+/** The same, if it is one that Assay does not build. */
+export function namedImageOf(node: Pick<ContainerNode, 'image'>, versions: readonly unknown[]): NamedImage | undefined {
+  const image = imageOf(node, versions);
+  return 'name' in image ? image : undefined;
+}
+
+/** What the system promises with these options. */
+export function promiseOf<Schema extends OptionsSchema>(
+  { promises = 'linearizable' }: System<Schema>,
+  options: z.output<Schema>,
+): Consistency {
+  return typeof promises === 'function' ? promises(options) : promises;
+}
+
+/** The isolation level that the system promises with these options. */
+export function isolationOf<Schema extends OptionsSchema>(
+  system: System<Schema>,
+  options: z.output<Schema>,
+): IsolationLevel {
+  const { isolation = ISOLATION_OF[promiseOf(system, options)] } = system;
+  return typeof isolation === 'function' ? isolation(options) : isolation;
+}
+
+/** For each kind of fault, whether a backend can inject it into one system. */
+export type Abilities = Readonly<Record<FaultKind, Ability>>;

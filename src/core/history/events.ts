@@ -1,0 +1,136 @@
+import type { NodeId } from '../kernel/ids.js';
+import type { Micros } from '../kernel/units.js';
+import type { Fault } from '../ports/faults.js';
+import type { ProbeResult } from '../ports/probe.js';
+import type { Behaviour } from '../ports/traitors.js';
+import type { TraceEvent } from './trace.js';
+
+/**
+ * An event of a run. All events share one time axis: whole microseconds since the run's start, by the harness's monotonic
+ * clock. `history.ndjson` has the events that the harness saw, `trace.ndjson` those that the nodes recorded.
+ */
+export type RunEvent = OperationEvent | FaultEvent | StatusEvent | CrashEvent | PhaseEvent | NoteEvent | TraceEvent;
+
+/** The id of a client process. After an operation with the outcome `info`, a process is never used again, as in Jepsen. */
+export type ProcessId = number;
+
+/** A JSON value: the argument or the answer of an operation. */
+export type Value = null | boolean | number | string | readonly Value[] | { readonly [key: string]: Value };
+
+/** What a client asks for: a function, the key that it applies to, and its argument. */
+export interface Operation {
+  /** `read`, `write`, `cas`, `append`, … A `cas` has the value `[expected, new]`. */
+  readonly f: string;
+  readonly key?: string;
+  readonly value?: Value;
+  /** The node to ask, for a client that can choose: a final read of each replica. Default: the client's choice. */
+  readonly node?: NodeId;
+}
+
+/** `ok`: it happened. `fail`: it did not happen. `info`: nobody knows. */
+export type Outcome =
+  | { readonly type: 'ok'; readonly value?: Value }
+  | { readonly type: 'fail'; readonly error: string }
+  | { readonly type: 'info'; readonly error: string };
+
+export type OperationEvent = InvokeEvent | CompletionEvent;
+
+export interface InvokeEvent extends Operation {
+  readonly kind: 'invoke';
+  readonly timeUs: Micros;
+  readonly process: ProcessId;
+  /** The scheduled time. It is earlier than `timeUs` if all processes were busy. */
+  readonly dueUs?: Micros;
+}
+
+export interface CompletionEvent extends Operation {
+  readonly kind: 'ok' | 'fail' | 'info';
+  readonly timeUs: Micros;
+  readonly process: ProcessId;
+  readonly error?: string;
+  /** The node that answered, if the client knows it. */
+  readonly node?: NodeId;
+}
+
+export interface FaultEvent {
+  readonly kind: 'fault';
+  /** When the fault, or its undo, was complete and probed. */
+  readonly timeUs: Micros;
+  /** When the injection, or the undo, began. Absent in histories of older versions. */
+  readonly beganUs?: Micros;
+  /** The same for an injection and its heal. */
+  readonly id: number;
+  readonly nemesis: string;
+  readonly phase: 'inject' | 'heal';
+  readonly fault: Fault;
+  readonly probe: ProbeResult;
+}
+
+/** A node's answer to a status request. */
+export interface StatusEvent {
+  readonly kind: 'status';
+  readonly timeUs: Micros;
+  readonly node: NodeId;
+  readonly status: NodeStatus;
+  /** How long the nodes' machine took at that time to sync a file. Only in Docker, and only if a checker needs it. */
+  readonly syncUs?: Micros;
+}
+
+export interface NodeStatus {
+  readonly up: boolean;
+  readonly role?: 'leader' | 'candidate' | 'follower';
+  readonly leader?: NodeId;
+  readonly term?: number;
+  readonly commitIndex?: number;
+  readonly lastIndex?: number;
+  /** How often the known bug took effect in this process. Absent if it has none. */
+  readonly bugEffects?: number;
+  /** The behaviour of a traitor, and its number of misdeeds in this process. */
+  readonly behaviour?: Behaviour;
+  readonly misdeeds?: number;
+}
+
+/**
+ * Why a node's process ended or panicked without a fault of the run:
+ *
+ * - `exit`: it exited by itself
+ * - `panic`: it logged a panic and continued, or the run stopped it before it could exit
+ * - `crash`: the simulator ended a guest that trapped, threw, spun or outgrew its memory
+ * - `never-ready`: it ended before it ever answered, without a panic; most likely it was started wrongly
+ * - `killed`: something outside the run killed it
+ * - `no-memory`, `no-space`: the machine had no memory or disk space left
+ */
+export const CRASH_CAUSES = ['exit', 'panic', 'crash', 'never-ready', 'killed', 'no-memory', 'no-space'] as const;
+export type CrashCause = (typeof CRASH_CAUSES)[number];
+
+export interface CrashEvent {
+  readonly kind: 'crash';
+  readonly timeUs: Micros;
+  readonly node: NodeId;
+  readonly cause: CrashCause;
+  /** Absent if the process did not end, or ended without a code. */
+  readonly exitCode?: number;
+  /** The reason in the node's own words, if it logged one: "panic: tocommit(9) is out of range". */
+  readonly reason?: string;
+  /** Lines of the node's log: from the panic on if there was one, otherwise the last lines. */
+  readonly log: readonly string[];
+  /** Where a process that spins was interrupted. That differs from run to run, so the hash of the events leaves it out. */
+  readonly sampledStack?: readonly string[];
+}
+
+/** The phases of a run, in their order: during `load`, faults are injected; `heal` undoes all of them. */
+export const PHASES = ['setup', 'load', 'heal', 'recovery', 'final', 'end'] as const;
+export type Phase = (typeof PHASES)[number];
+
+export interface PhaseEvent {
+  readonly kind: 'phase';
+  readonly timeUs: Micros;
+  readonly phase: Phase;
+}
+
+/** A remark of the harness for the reader of the report: dropped operations, a node without a trace. */
+export interface NoteEvent {
+  readonly kind: 'note';
+  readonly timeUs: Micros;
+  readonly text: string;
+}

@@ -1,0 +1,31 @@
+import type { NodeId } from '../kernel/ids.js';
+import type { NodeStatus } from './events.js';
+import type { BuiltInStep } from './trace.js';
+
+/** What the codec of traces and the report must know about one protocol's trace. */
+export interface ProtocolTrace {
+  /**
+   * A copy of the step, or of its event, for the trace's file: commands, signatures or the bytes of snapshots are left out.
+   * Undefined if the step is another protocol's, even under the same name, or if nothing is left out.
+   */
+  shorten(step: BuiltInStep): object | undefined;
+  /** How steps change the role, term or progress of the node that takes them. Other steps are absent. */
+  readonly nodeChanges: NodeChanges;
+}
+
+export type NodeChanges = {
+  readonly [Name in BuiltInStep['name']]?: (
+    step: Extract<BuiltInStep, { readonly name: Name }>,
+    node: NodeId,
+    nodes: readonly NodeId[],
+  ) => NodeChange;
+};
+
+/** Absent fields stay as they were. */
+export interface NodeChange {
+  readonly role?: NonNullable<NodeStatus['role']>;
+  /** The term, or the protocol's counterpart: PBFT's view. */
+  readonly term?: number;
+  /** The highest committed log index, or the highest executed sequence number. */
+  readonly progress?: number;
+}

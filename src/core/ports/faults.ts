@@ -1,0 +1,166 @@
+import type { NodeId } from '../kernel/ids.js';
+import type { ChangeStage } from './membership.js';
+import type { ProbeResult } from './probe.js';
+import type { TraitorPlan } from './traitors.js';
+
+/** One direction of one connection between two nodes. */
+export interface Link {
+  readonly from: NodeId;
+  readonly to: NodeId;
+}
+
+/**
+ * What a power failure may do besides losing the last unsynced writes. `reorder`: later writes survive earlier ones. `sectors`:
+ * a write survives in some of its sectors, and the file has its full length. `names`: a file that was created, renamed or
+ * removed is as before, unless its folder was synced. `backlog`: messages that the node has missed arrive right after its restart.
+ */
+export const POWER_DAMAGES = ['reorder', 'sectors', 'names', 'backlog'] as const;
+export type PowerDamage = (typeof POWER_DAMAGES)[number];
+
+/** Faults that a nemesis can ask for. Each backend declares which of them it can inject. */
+export type Fault =
+  /** No message passes these links. */
+  | { readonly kind: 'cut'; readonly links: readonly Link[] }
+  /** SIGKILL: memory is lost, written bytes survive. The undo restarts the node. */
+  | { readonly kind: 'kill'; readonly nodes: readonly NodeId[] }
+  /**
+   * SIGSTOP: the process stops. The undo resumes it (SIGCONT) with its memory and files. With `requestsFirst`, a simulated
+   * process then handles clients' requests before the timers and messages that have waited longer, as a real one may.
+   */
+  | { readonly kind: 'pause'; readonly nodes: readonly NodeId[]; readonly requestsFirst?: boolean | undefined }
+  /** Power failure: like `kill`, and unsynced writes are lost; the last write may be torn. */
+  | { readonly kind: 'power'; readonly nodes: readonly NodeId[]; readonly damage?: readonly PowerDamage[] | undefined }
+  /** The disk has no space left: writes fail. The undo frees space, and restarts nodes that have stopped. */
+  | { readonly kind: 'disk-full'; readonly nodes: readonly NodeId[] }
+  /** Each sync takes `byMs` longer. */
+  | { readonly kind: 'disk-slow'; readonly nodes: readonly NodeId[]; readonly byMs: number }
+  /** The node restarts and cannot read its files. The undo makes them readable and restarts the node again. */
+  | { readonly kind: 'disk-unreadable'; readonly nodes: readonly NodeId[] }
+  /** The node restarts with one stored bit flipped. The undo restores the bit and restarts the node again. */
+  | { readonly kind: 'bit-flip'; readonly nodes: readonly NodeId[] }
+  /** The wall clock jumps. */
+  | { readonly kind: 'clock-jump'; readonly nodes: readonly NodeId[]; readonly byMs: number }
+  /** The monotonic clock runs `rate` times as fast. */
+  | { readonly kind: 'clock-rate'; readonly nodes: readonly NodeId[]; readonly rate: number }
+  /** Whoever leads hands its leadership over to the node in `nodes`. There is nothing to undo. */
+  | { readonly kind: 'transfer-leadership'; readonly nodes: readonly [NodeId] }
+  /**
+   * The leader is asked at once to remove each of these nodes from the cluster. The undo adds them again; with `wipe` they
+   * have lost all their data, as new machines that replace broken ones. With `staysAt`, the injection goes only as far as
+   * the joint configuration, or on until the nodes are learners, and the undo does the rest.
+   */
+  | {
+      readonly kind: 'remove-member';
+      readonly nodes: readonly NodeId[];
+      readonly wipe: boolean;
+      readonly staysAt?: ChangeStage | undefined;
+    }
+  /**
+   * These nodes restart with other values of some of the system's options, such as its version. The undo restarts them with
+   * the former ones.
+   */
+  | { readonly kind: 'upgrade'; readonly nodes: readonly NodeId[]; readonly options: Readonly<Record<string, unknown>> }
+  /** These nodes are traitors. They stay traitors when their processes restart. */
+  | ({ readonly kind: 'byzantine'; readonly nodes: readonly NodeId[] } & TraitorPlan)
+  /** Some requests of clients reach these nodes about `byMs` late, perhaps after their client has given up or moved on. */
+  | {
+      readonly kind: 'late-requests';
+      readonly nodes: readonly NodeId[];
+      readonly probability: number;
+      readonly byMs: number;
+    }
+  | { readonly kind: 'delay'; readonly links: readonly Link[]; readonly meanMs: number; readonly jitterMs: number }
+  | { readonly kind: 'loss'; readonly links: readonly Link[]; readonly probability: number }
+  | { readonly kind: 'duplicate'; readonly links: readonly Link[]; readonly probability: number }
+  | { readonly kind: 'reorder'; readonly links: readonly Link[]; readonly probability: number; readonly byMs: number };
+
+export type FaultKind = Fault['kind'];
+
+/** A record, so that a kind without an entry does not compile. */
+const EVERY_KIND: Readonly<Record<FaultKind, true>> = {
+  cut: true,
+  kill: true,
+  pause: true,
+  power: true,
+  'disk-full': true,
+  'disk-slow': true,
+  'disk-unreadable': true,
+  'bit-flip': true,
+  'clock-jump': true,
+  'clock-rate': true,
+  'transfer-leadership': true,
+  'remove-member': true,
+  upgrade: true,
+  byzantine: true,
+  delay: true,
+  loss: true,
+  duplicate: true,
+  reorder: true,
+  'late-requests': true,
+};
+
+export const FAULT_KINDS = Object.keys(EVERY_KIND) as readonly FaultKind[];
+
+/**
+ * Whether a fault of the kind takes its nodes out of the cluster: they have no running process, or are no members. Nemeses
+ * do not inject a second such fault into the same node.
+ */
+export const TAKES_AWAY: Readonly<Record<FaultKind, boolean>> = {
+  cut: false,
+  kill: true,
+  pause: true,
+  power: true,
+  // Its nodes stop at their next write.
+  'disk-full': true,
+  'disk-slow': false,
+  'disk-unreadable': true,
+  'bit-flip': true,
+  'clock-jump': false,
+  'clock-rate': false,
+  'transfer-leadership': false,
+  'remove-member': true,
+  upgrade: false,
+  byzantine: false,
+  delay: false,
+  loss: false,
+  duplicate: false,
+  reorder: false,
+  'late-requests': false,
+};
+
+/** A fault in force. */
+export interface InjectedFault {
+  /** The probe after the injection. */
+  readonly probe: ProbeResult;
+  /** Undoes the fault and probes the result. A second call has no effect. */
+  undo(): Promise<ProbeResult>;
+}
+
+/** Whether a backend can inject one kind of fault; if not, the reason and, where there is one, a way out. */
+export type Ability = { readonly able: true } | { readonly able: false; readonly reason: string };
+
+/** Injects faults into a running cluster. */
+export interface Faults {
+  inject(fault: Fault): Promise<InjectedFault>;
+}
+
+/** The links between two groups, both directions. */
+export function linksBetween(left: readonly NodeId[], right: readonly NodeId[]): Link[] {
+  return left.flatMap((a) =>
+    right.flatMap((b) => [
+      { from: a, to: b },
+      { from: b, to: a },
+    ]),
+  );
+}
+
+/** Every link of the cluster, both directions. */
+export function allLinks(nodes: readonly NodeId[]): Link[] {
+  return nodes.flatMap((from) => nodes.filter((to) => to !== from).map((to) => ({ from, to })));
+}
+
+/** The nodes that a fault affects. */
+export function nodesOf(fault: Fault): NodeId[] {
+  if ('nodes' in fault) return [...fault.nodes];
+  return [...new Set(fault.links.flatMap((link) => [link.from, link.to]))];
+}

@@ -1,0 +1,28 @@
+import type { NodeId } from '../kernel/ids.js';
+import type { ProbeResult } from './probe.js';
+
+/**
+ * A change of the servers that belong to a cluster.
+ * - `remove`: the server leaves the cluster. It may be the leader.
+ * - `add`: the server joins. It may be down, and start later.
+ * - `promote`: an added server, which runs, becomes a full member: a learner gets its vote.
+ */
+export interface MembershipChange {
+  readonly change: 'remove' | 'add' | 'promote';
+  readonly node: NodeId;
+  /** Of `remove`: the change stops at its joint configuration, until the leader is asked for any other change. */
+  readonly staysJoint?: true;
+}
+
+/** States within a change of the members that can be made to last: a server is a learner, or the configuration is joint. */
+export const CHANGE_STAGES = ['learner', 'joint'] as const;
+export type ChangeStage = (typeof CHANGE_STAGES)[number];
+
+/** A leader's answer. Confirmed if the change is committed, or if there was nothing to change. */
+export interface MembershipReply extends ProbeResult {
+  /**
+   * Of `add`: texts of files by absolute path that a server with an empty disk needs to join, such as a list of the
+   * members. They are written before it starts.
+   */
+  readonly files?: Readonly<Record<string, string>>;
+}

@@ -1,0 +1,39 @@
+import { Filler } from './filler.js';
+import { LineSplitter } from './line-splitter.js';
+import { checkMemory } from './memory-limit.js';
+import { decoded, readBytes } from './read-bytes.js';
+
+export interface Line {
+  readonly text: string;
+  /** Starts at 1. */
+  readonly number: number;
+  /** Whether the line has no newline at its end. A killed process leaves such a last line. */
+  readonly open: boolean;
+}
+
+/**
+ * The lines of a text file, one at a time. A compressed file is decompressed on the way.
+ *
+ * @throws AssayError `not-found` or `bad-file`
+ */
+export async function* readLines(file: string): AsyncGenerator<Line> {
+  for await (const lines of readLineBatches(file)) for (const line of lines) yield line;
+}
+
+/** Like {@link readLines}, but many lines at a time. Awaiting each line takes longer than reading it. */
+export async function* readLineBatches(file: string): AsyncGenerator<readonly Line[]> {
+  const lines = new LineSplitter(file);
+  const filler = new Filler(file);
+  let number = 0;
+  for await (const piece of decoded(readBytes(file))) {
+    checkMemory(file);
+    yield lines.push(piece).map((text) => {
+      const { length } = text.trim();
+      filler.keep(length);
+      filler.skipLine(text.length - length);
+      return { text, number: ++number, open: false };
+    });
+  }
+  const rest = lines.rest();
+  if (rest !== '') yield [{ text: rest, number: number + 1, open: true }];
+}

@@ -1,0 +1,27 @@
+import { AssayError } from '../kernel/errors.js';
+
+/** A place in a file, for error messages. Lines and columns count from 1. */
+export interface Place {
+  readonly line: number;
+  readonly column: number;
+  /** Set if the history has several files. */
+  readonly file?: string;
+}
+
+/** The error for a record that cannot be read. It names the place and a way out. */
+export function malformedAt(file: string, place: Place, what: string, wayOut: string): AssayError {
+  return new AssayError(
+    'bad-file',
+    `${place.file ?? file}, line ${place.line}, column ${place.column}: ${what}`,
+    wayOut,
+  );
+}
+
+/** The beginning of a text, for a message. */
+export function excerpt(text: string, length = 40): string {
+  const line = text.trimStart().split('\n', 1)[0] ?? '';
+  return line.length <= length ? line : `${line.slice(0, length)}…`;
+}
+
+/** Most characters of one record or line: far more than any operation has, and far fewer than a string can hold. */
+export const MAX_FORM = 64 * 1024 * 1024;

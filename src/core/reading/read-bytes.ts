@@ -1,0 +1,51 @@
+import { isAscii } from 'node:buffer';
+import { createReadStream } from 'node:fs';
+import { StringDecoder } from 'node:string_decoder';
+import { unpacked } from './decompress.js';
+import { unreadable } from './read-error.js';
+
+const CHUNK = 256 * 1024;
+/** V8 asks the system for new memory for each string of more than 128 KiB, which takes longer than decoding it. */
+const MAX_DECODED = 64 * 1024;
+
+/**
+ * The bytes of a file, in pieces, so that no file is too large. A compressed file is decompressed on the way; its first
+ * bytes decide that, not its name.
+ *
+ * @throws AssayError `not-found` or `bad-file`, naming the file
+ */
+export async function* readBytes(file: string): AsyncGenerator<Uint8Array> {
+  try {
+    yield* unpacked(createReadStream(file, { highWaterMark: CHUNK }), file);
+  } catch (error) {
+    throw unreadable(file, error);
+  }
+}
+
+/** Decodes bytes that come in pieces. Invalid UTF-8 becomes U+FFFD. */
+export async function* decoded(bytes: AsyncIterable<Uint8Array>): AsyncGenerator<string> {
+  // Several times as fast as a TextDecoder that streams, but it keeps a byte order mark.
+  const decoder = new StringDecoder('utf8');
+  let isFirst = true;
+  let mayBeInCharacter = false;
+  for await (const piece of inPieces(bytes)) {
+    const whole = !mayBeInCharacter && isAscii(piece) ? asciiText(piece) : decoder.write(piece);
+    mayBeInCharacter = (piece.at(-1) as number) >= 0x80;
+    const text = isFirst ? whole.replace(/^\uFEFF/, '') : whole;
+    isFirst &&= whole === '';
+    if (text !== '') yield text;
+  }
+  const rest = decoder.end();
+  if (rest !== '') yield rest;
+}
+
+async function* inPieces(bytes: AsyncIterable<Uint8Array>): AsyncGenerator<Uint8Array> {
+  for await (const chunk of bytes) {
+    for (let at = 0; at < chunk.length; at += MAX_DECODED) yield chunk.subarray(at, at + MAX_DECODED);
+  }
+}
+
+/** A plain copy of the bytes, many times as fast as decoding UTF-8. */
+function asciiText({ buffer, byteOffset, length }: Uint8Array): string {
+  return Buffer.from(buffer, byteOffset, length).toString('latin1');
+}

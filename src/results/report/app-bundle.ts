@@ -1,0 +1,48 @@
+import { readFile } from 'node:fs/promises';
+import { fileURLToPath } from 'node:url';
+import { AssayError } from '../../core/kernel/errors.js';
+
+/** The programs that run in the pages: the timeline of a report, and the filter of the results list. */
+export type AppName = 'report' | 'list';
+
+const bundled = new Map<AppName, Promise<string>>();
+
+/**
+ * A page's program as one script. In a built Assay, the script lies next to this file. When Assay runs from its
+ * sources, this function bundles the script, with the same options as `.tooling/bundle.mjs`.
+ *
+ * @throws AssayError `harness` if the build lacks the script
+ */
+export function appScript(name: AppName): Promise<string> {
+  let script = bundled.get(name);
+  if (!script) {
+    script = import.meta.url.endsWith('.ts') ? bundle(name) : load(name);
+    bundled.set(name, script);
+  }
+  return script;
+}
+
+async function load(name: AppName): Promise<string> {
+  const file = fileURLToPath(new URL(`./app/${name}.js`, import.meta.url));
+  try {
+    return await readFile(file, 'utf8');
+  } catch (error) {
+    throw new AssayError('harness', `the report's program is missing: ${file}`, 'Build again with `npm run build`.', {
+      cause: error,
+    });
+  }
+}
+
+async function bundle(name: AppName): Promise<string> {
+  const { build } = await import('esbuild');
+  const result = await build({
+    entryPoints: [fileURLToPath(new URL(`./app/${name}.ts`, import.meta.url))],
+    bundle: true,
+    minify: true,
+    format: 'iife',
+    target: 'es2022',
+    charset: 'utf8',
+    write: false,
+  });
+  return result.outputFiles[0]?.text ?? '';
+}

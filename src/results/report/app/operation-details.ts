@@ -1,0 +1,52 @@
+import { formatDuration } from '../../../core/kernel/units.js';
+import { OUTCOME_MEANINGS } from '../../words/describe-operation.js';
+import { formatTime } from '../axis.js';
+import { outcomeOf, textOf, wordOf } from '../run-view/operation-rows.js';
+import type { OperationColumns } from '../run-view/run-view.js';
+import type { Hit, Scene } from './track.js';
+
+/** The row of the operation whose details are pinned. */
+export function pinnedOperation({ pinned }: Pick<Scene, 'pinned'>): number | undefined {
+  return pinned?.key.startsWith('operation ') ? Number(pinned.key.slice(10)) : undefined;
+}
+
+/** The first operation that was invoked at this time or later. Operations are in the order of their invocations. */
+export function firstFrom({ invokeUs }: OperationColumns, timeUs: number): number {
+  let low = 0;
+  let high = invokeUs.length;
+  while (low < high) {
+    const middle = (low + high) >> 1;
+    if ((invokeUs[middle] ?? 0) < timeUs) low = middle + 1;
+    else high = middle;
+  }
+  return low;
+}
+
+/** The details of one operation, for the tooltip. */
+export function operationHit(operations: OperationColumns, row: number, forcing: boolean): Hit {
+  const outcome = outcomeOf(operations, row);
+  const invokeUs = operations.invokeUs[row] ?? 0;
+  const endUs = operations.endUs[row] ?? invokeUs;
+  const dueUs = operations.dueUs[row] ?? invokeUs;
+  const node = wordOf(operations, 'node', row);
+  return {
+    key: `operation ${row}`,
+    title: textOf(operations, row),
+    rows: [
+      ['process', String(operations.process[row])],
+      ['outcome', `${outcome}: ${OUTCOME_MEANINGS[outcome]}`],
+      ['invoked', formatTime(invokeUs, 1)],
+      [
+        'completed',
+        outcome === 'pending' ? 'never' : `${formatTime(endUs, 1)}, after ${formatDuration(endUs - invokeUs)}`,
+      ],
+      ...(dueUs < invokeUs
+        ? ([['due', `${formatDuration(invokeUs - dueUs)} earlier, when all processes were busy`]] as const)
+        : []),
+      ...(node === '' ? [] : ([['answered by', node]] as const)),
+      ...(forcing ? ([['note', 'one of the operations that prove the anomaly']] as const) : []),
+    ],
+    fromUs: invokeUs,
+    toUs: endUs,
+  };
+}

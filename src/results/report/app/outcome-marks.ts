@@ -1,0 +1,79 @@
+import type { OutcomeName } from '../../words/describe-operation.js';
+import { OUTCOMES } from '../../words/describe-operation.js';
+import type { Palette } from './palette.js';
+
+/** Marks lie on a grid of so many pixels. Of several with the same look in one cell, only one is drawn. */
+const CELL = 2;
+
+/** The marks of a scatter plot of operations. The time to draw them depends on the plot's size, not on their number. */
+export class OutcomeMarks {
+  /** For each cell, row by row, a bit for each look: one for each outcome when dimmed, then one for each when not. */
+  private cells = new Uint8Array(0);
+  private columns = 0;
+  private looks = 0;
+
+  clear(width: number, height: number): void {
+    // The last column stays empty, so that it ends each row of dots.
+    this.columns = Math.ceil(width / CELL) + 1;
+    this.cells = new Uint8Array(this.columns * Math.ceil(height / CELL));
+    this.looks = 0;
+  }
+
+  /** @param outcome an index into {@link OUTCOMES} */
+  add(x: number, y: number, outcome: number, isDimmed: boolean): void {
+    const cell = Math.floor(y / CELL) * this.columns + Math.floor(x / CELL);
+    const look = lookOf(outcome, isDimmed);
+    this.cells[cell] = (this.cells[cell] ?? 0) | look;
+    this.looks |= look;
+  }
+
+  /** Acknowledged operations come first, so that the few others are drawn over them. */
+  draw(context: CanvasRenderingContext2D, palette: Palette): void {
+    for (const isDimmed of [true, false]) {
+      for (const [code, outcome] of OUTCOMES.entries()) {
+        const look = lookOf(code, isDimmed);
+        if ((this.looks & look) === 0) continue;
+        context.fillStyle = context.strokeStyle = palette.color(outcome);
+        context.globalAlpha = isDimmed ? 0.15 : 0.85;
+        this.drawLook(context, look, outcome);
+      }
+    }
+    context.globalAlpha = 1;
+  }
+
+  /** Neighbours in a row become one bar: their shapes could not be told apart. */
+  private drawLook(context: CanvasRenderingContext2D, look: number, outcome: OutcomeName): void {
+    const { cells, columns } = this;
+    for (let cell = 0; cell < cells.length; cell++) {
+      const first = cell;
+      while (((cells[cell] ?? 0) & look) !== 0) cell++;
+      if (cell === first) continue;
+      const x = (first % columns) * CELL;
+      const y = Math.floor(first / columns) * CELL;
+      if (outcome === 'ok' || cell - first > 2) context.fillRect(x, y, (cell - first) * CELL, CELL);
+      else if (outcome === 'fail') cross(context, x + 1, y + 1);
+      else triangle(context, x + 1, y + 1);
+    }
+  }
+}
+
+function lookOf(outcome: number, isDimmed: boolean): number {
+  return 1 << (isDimmed ? outcome : outcome + OUTCOMES.length);
+}
+
+function cross(context: CanvasRenderingContext2D, x: number, y: number): void {
+  context.beginPath();
+  context.moveTo(x - 2.5, y - 2.5);
+  context.lineTo(x + 2.5, y + 2.5);
+  context.moveTo(x + 2.5, y - 2.5);
+  context.lineTo(x - 2.5, y + 2.5);
+  context.stroke();
+}
+
+function triangle(context: CanvasRenderingContext2D, x: number, y: number): void {
+  context.beginPath();
+  context.moveTo(x, y - 3.5);
+  context.lineTo(x + 3.5, y + 3);
+  context.lineTo(x - 3.5, y + 3);
+  context.fill();
+}

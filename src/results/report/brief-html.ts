@@ -1,0 +1,20 @@
+import type { RunRecord } from '../store/run-record.js';
+import { findingsOf } from '../verdict/findings.js';
+import { scenarioOf } from '../words/describe-run.js';
+import { html } from './page/markup.js';
+import { renderPage } from './page/shell.js';
+import { VERDICT_WORDS } from './page/verdict-badge.js';
+import { verdictBanner } from './page/verdict-banner.js';
+
+/** A report without drawings, a tenth of the size, for a run that only repeats what its campaign has found already. */
+export function renderBriefHtml(run: RunRecord): string {
+  const story = findingsOf(run.checks)[0]?.anomaly.story ?? [];
+  return renderPage({
+    title: `${VERDICT_WORDS[run.verdict]}: ${run.options.system}, ${scenarioOf(run)} (seed ${run.options.seed})`,
+    body: html`${verdictBanner({ run }, { hasScript: false })}
+<main class="column"><section><h2>The first anomaly</h2>
+<ol class="story">${story.map((step) => html`<li>${step}</li>`)}</ol>
+<p class="omissions">This report is brief, because an earlier run of the campaign has the same cause. The command above repeats the run and writes a full one.</p>
+</section></main>`,
+  });
+}

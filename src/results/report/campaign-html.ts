@@ -1,0 +1,151 @@
+import { count, grouped } from '../../core/kernel/count.js';
+import { formatDuration } from '../../core/kernel/units.js';
+import type { CampaignRecord, CampaignRun } from '../store/campaign-record.js';
+import { causesOf, describeChanges } from '../verdict/causes.js';
+import { caveatsOf, markOf } from '../verdict/marks.js';
+import { runsIn, tallyOf } from '../verdict/tally.js';
+import { describeReproduced } from '../words/describe-reproduced.js';
+import { campaignBanner, verdictWordOf } from './campaign/banner.js';
+import { failuresSection } from './campaign/failures-section.js';
+import { isCertification, kindOf } from './campaign/kind.js';
+import { reportOf } from './campaign/report-link.js';
+import { tallySection } from './campaign/tally-section.js';
+import { commandWords } from './page/command-words.js';
+import { html, type Markup } from './page/markup.js';
+import { reachTables } from './page/reach-tables.js';
+import { renderPage } from './page/shell.js';
+import { verdictBadge } from './page/verdict-badge.js';
+
+/**
+ * A campaign of any kind as one HTML file without a script: its verdict, its violations, how its runs ended, and links to their
+ * reports. A section is left out if the record has nothing for it.
+ */
+export function renderCampaignHtml(campaign: CampaignRecord): string {
+  const what = isCertification(campaign) ? `${campaign.profile} campaign` : kindOf(campaign).noun;
+  return renderPage({
+    title: `${verdictWordOf(campaign)}: ${campaign.system}, ${what} (seed ${campaign.seed})`,
+    body: html`${campaignBanner(campaign)}
+<main class="column">
+${failuresSection(campaign)}
+${causesSection(campaign)}
+${tallySection(campaign)}
+${caveatsSection(campaign)}
+${matrixSection(campaign)}
+${reachSection(campaign)}
+${runsSection(campaign)}
+${leftOutSection(campaign)}
+</main>
+<footer class="column">Written by Assay. This file loads nothing from the network. Its links open the reports in the folders next to its own.</footer>`,
+  });
+}
+
+/** The violations of the listed runs: each cause once, with the shortest run that shows it. */
+function causesSection({ runs, since }: CampaignRecord): Markup | undefined {
+  const changes = since && describeChanges(since);
+  const causes = causesOf(runs).filter(({ verdict }) => verdict === 'invalid');
+  if (causes.length === 0 && changes === undefined) return undefined;
+  const rows = causes.map(
+    ({ name, verdict, runs: alike, shortest }) => html`<tr><td class="nowrap">${verdictBadge(verdict)}</td>
+<th scope="row"><a href="${reportOf(shortest.runId)}">${name}</a><div class="checkfacts">${headlineOf(shortest)}</div><code class="pick">${commandWords(shortest.replay)}</code></th>
+<td class="number" data-label="runs">${grouped(alike.length)}</td></tr>`,
+  );
+  return html`<section id="causes"><h2>Causes</h2>
+${changes === undefined ? undefined : html`<p>${changes}</p>`}
+${rows.length === 0 ? undefined : html`<table class="stack"><thead><tr><th scope="col">Verdict</th><th scope="col">Cause, and the simplest run that shows it</th><th scope="col" class="number">Runs</th></tr></thead><tbody>${rows}</tbody></table>`}</section>`;
+}
+
+function headlineOf(run: CampaignRun): string {
+  return [run.headline, ...describeReproduced(run, run.headline)].join(' ');
+}
+
+/** Checks that warned or judged nothing: each once, with the first run in which it did. */
+function caveatsSection({ runs, search }: CampaignRecord): Markup | undefined {
+  const ofSearch = (search?.warnings ?? []).map(({ checker, runs: warned, summary, title, runId = '' }) => ({
+    ...{ caveat: 'warning' as const, checker, summary },
+    ...{ share: `in ${count(warned, 'run')}`, first: { title, runId } },
+  }));
+  const rows = [...caveatsOf(runs), ...ofSearch].map(
+    ({ caveat, checker, share, first, summary }) => html`<tr><td class="nowrap">${verdictBadge(caveat)}</td>
+<th scope="row"><a href="${reportOf(first.runId)}">${checker}</a> ${share}<div class="checkfacts">${first.title}: ${summary}</div></th></tr>`,
+  );
+  if (rows.length === 0) return undefined;
+  return html`<section id="caveats"><h2>Warnings, and what was not judged</h2><p class="lede">These do not change a verdict.</p>
+<table class="stack"><thead><tr><th scope="col">Mark</th><th scope="col">Checker, and the first such run</th></tr></thead><tbody>${rows}</tbody></table></section>`;
+}
+
+/** The run's verdict, and beside it whether a check warned. */
+function runBadges({ verdict, checks }: CampaignRun): Markup {
+  const warns = checks.some((check) => markOf(check) === 'warning');
+  return html`${verdictBadge(verdict)}${warns ? html` ${verdictBadge('warning')}` : undefined}`;
+}
+
+/** The checks of a run that judged nothing. */
+function unjudgedOf({ checks }: CampaignRun): Markup | undefined {
+  const names = checks.filter((check) => markOf(check) === 'not-judged').map(({ checker }) => checker);
+  if (names.length === 0) return undefined;
+  return html`<div class="checkfacts">${verdictBadge('not-judged', `Not judged: ${names.join(', ')}`)}</div>`;
+}
+
+/** What cannot be tested, and the runs for which there was no time. */
+function leftOutSection({ leftOut, budget }: CampaignRecord): Markup | undefined {
+  const noTime = budget?.leftOut ?? [];
+  if (leftOut.length + noTime.length === 0) return undefined;
+  return html`<section id="left-out"><h2>Not tested</h2>
+${leftOut.length === 0 ? undefined : html`<ul>${leftOut.map((reason) => html`<li>${reason}</li>`)}</ul>`}
+${noTime.length === 0 ? undefined : html`<details${noTime.length > 20 ? undefined : html` open`}><summary>${count(noTime.length, 'run')} left out by the budget in time</summary><ul>${noTime.map((title) => html`<li>${title}</li>`)}</ul></details>`}</section>`;
+}
+
+/** What all runs together reached. */
+function reachSection(campaign: CampaignRecord): Markup | undefined {
+  const { reach } = campaign;
+  if (reach === undefined) return undefined;
+  const rows = reach.classes.map(({ runs: reachedBy, example, ...reached }) => ({
+    ...reached,
+    where:
+      example === undefined
+        ? html`${grouped(reachedBy)}`
+        : html`<a href="${reportOf(example)}" title="Opens the first of these runs">${grouped(reachedBy)}</a>`,
+  }));
+  const made = runsIn(tallyOf(campaign));
+  const traced =
+    reach.runs === made ? (made === 1 ? 'the only run' : `all ${grouped(made)} runs`) : `${reach.runs} of ${made} runs`;
+  return html`<section id="reach"><h2>What the runs reached</h2>
+<p class="lede">Counted in the nodes’ traces of ${traced}. The campaign did not test what no run reached.</p>
+${reachTables(rows, { open: true, where: 'Runs' })}</section>`;
+}
+
+/** A row for each nemesis, a column for each workload on each backend. */
+function matrixSection({ runs: all, plan }: CampaignRecord): Markup | undefined {
+  // Each varied run would need a row and a column of its own.
+  const varied = new Set(plan?.runs.filter((run) => run.varied).map(({ title }) => title));
+  const runs = all.filter(({ title }) => !varied.has(title));
+  const columns = [...new Set(runs.map(columnOf))];
+  const nemeses = [...new Set(runs.map(({ nemesis }) => nemesis))];
+  if (runs.length === 0) return undefined;
+  const rows = nemeses.map(
+    (nemesis) =>
+      html`<tr><th scope="row">${nemesis.replaceAll(',', ', ')}</th>${columns.map((column) => {
+        const cell = runs.filter((run) => run.nemesis === nemesis && columnOf(run) === column);
+        return html`<td>${cell.length === 0 ? html`<span class="muted">not run</span>` : cell.map((run) => html`<a class="cell" href="${reportOf(run.runId)}" title="${run.title}: ${run.headline}">${runBadges(run)}</a> `)}</td>`;
+      })}</tr>`,
+  );
+  return html`<section id="matrix"><h2>Runs by nemesis and workload</h2><p class="lede">Each verdict is one run. Click it to open the run’s report.</p>
+<div class="scroll"><table><thead><tr><th scope="col">Nemesis</th>${columns.map((column) => html`<th scope="col">${column}</th>`)}</tr></thead><tbody>${rows}</tbody></table></div></section>`;
+}
+
+function runsSection({ runs }: CampaignRecord): Markup | undefined {
+  if (runs.length === 0) return undefined;
+  const rows = runs.map(
+    (run) => html`<tr><td>${runBadges(run)}</td>
+<th scope="row"><a href="${reportOf(run.runId)}">${run.title}</a><div class="checkfacts">${headlineOf(run)}</div>${unjudgedOf(run)}<details><summary class="checkfacts">repeat this run</summary><code class="pick">${run.replay}</code></details></th>
+<td class="number" data-label="seed">${run.seed}</td>
+<td class="number" data-label="acknowledged">${grouped(run.counts.ok)}<div class="checkfacts">${grouped(run.counts.okDuringFaults)} under faults</div></td>
+<td class="number" data-label="duration">${formatDuration(run.durationUs)}<div class="checkfacts">${formatDuration(run.wallMs * 1000)} of real time</div></td></tr>`,
+  );
+  return html`<section id="runs"><h2>Runs with a report</h2>
+<table class="stack"><thead><tr><th scope="col">Verdict</th><th scope="col">Run</th><th scope="col" class="number">Seed</th><th scope="col" class="number">Acknowledged</th><th scope="col" class="number">Duration</th></tr></thead><tbody>${rows}</tbody></table></section>`;
+}
+
+function columnOf({ workload, backend }: CampaignRun): string {
+  return `${workload} (${backend})`;
+}

@@ -1,0 +1,121 @@
+import { LEADER_WORDS } from '../../../core/contracts/node-words.js';
+import { count, grouped, pluralOf } from '../../../core/kernel/count.js';
+import { formatDuration } from '../../../core/kernel/units.js';
+import { describeCalibration } from '../../store/calibration.js';
+import type { CampaignRecord } from '../../store/campaign-record.js';
+import { describePlugins } from '../../store/users-plugins.js';
+import { leavesOpen } from '../../verdict/judge.js';
+import { caveatsOf } from '../../verdict/marks.js';
+import { byVerdict, describeReasons, runsIn, tallyOf } from '../../verdict/tally.js';
+import { describeReproduced } from '../../words/describe-reproduced.js';
+import { withOptions } from '../../words/describe-run.js';
+import { commandWords } from '../page/command-words.js';
+import { html, type Markup } from '../page/markup.js';
+import { VERDICT_WORDS, verdictSign } from '../page/verdict-badge.js';
+import { readableTime } from '../page/verdict-banner.js';
+import { isCertification, kindOf } from './kind.js';
+import { sumCounts } from './sum-counts.js';
+
+/** The verdict in a word. A campaign that was stopped may have one all the same: it may have found a violation. */
+export function verdictWordOf({ finished, verdict }: CampaignRecord): string {
+  return finished || verdict !== 'unknown' ? VERDICT_WORDS[verdict] : 'Unfinished';
+}
+
+/** The head of a campaign's page: the verdict with its reason, the figures, and the command that repeats the campaign. */
+export function campaignBanner(campaign: CampaignRecord): Markup {
+  const { verdict, startedAt, shard, usersPlugins, calibration } = campaign;
+  const { noun } = kindOf(campaign);
+  const setting = [
+    ...(isCertification(campaign) ? [`profile ${campaign.profile}`] : []),
+    `seed ${campaign.seed}`,
+    ...(shard ? [`shard ${shard.index} of ${shard.of}`] : []),
+    `${formatDuration(campaign.wallMs * 1000)} of real time`,
+  ];
+  const system = withOptions(campaign.system, (campaign.plan?.options ?? campaign.search)?.systemOptions ?? {});
+  return html`<header class="verdict ${verdict}"><div class="column">
+<p class="eyebrow"><span><b>Assay</b> ${noun} report</span><time datetime="${startedAt}">${readableTime(startedAt)}</time></p>
+<h1>${verdictSign(verdict)}<span>${verdictWordOf(campaign)}</span></h1>
+<p class="subject"><b>${system}</b> on ${campaign.backends.join(' and ')}: ${setting.join(', ')}</p>
+<p class="lead">${narrative(campaign)}</p>
+${calibration && html`<p class="subject">${describeCalibration(calibration)}</p>\n`}${usersPlugins && html`<p class="subject">Your plugins: ${describePlugins(usersPlugins)}</p>\n`}<dl class="figures">${figuresOf(campaign).map(([label, value]) => html`<div><dt>${label}</dt><dd>${value}</dd></div>`)}</dl>
+<div class="replay"><code tabindex="0" role="group" aria-label="Command that repeats the ${noun}">${commandWords(campaign.command)}</code></div>
+</div></header>`;
+}
+
+type Figure = [label: string, value: string];
+
+function figuresOf(campaign: CampaignRecord): Figure[] {
+  const { search, words = LEADER_WORDS } = campaign;
+  const tally = tallyOf(campaign);
+  const ofRuns = Object.entries({ runs: runsIn(tally), ...byVerdict(tally) }).map(
+    ([label, runs]): Figure => [label, grouped(runs)],
+  );
+  if (search) return [...ofRuns, ['operations', grouped(search.operations)], ['faults', grouped(search.faults)]];
+  const sums = sumCounts(campaign.runs);
+  return [
+    ...ofRuns,
+    ['operations', grouped(sums.operations)],
+    ['acknowledged under faults', grouped(sums.acknowledgedUnderFaults)],
+    ['faults confirmed', `${grouped(sums.confirmed)} of ${grouped(sums.injected)}`],
+    [pluralOf(words.change), grouped(sums.leaderChanges)],
+  ];
+}
+
+/** The campaign's verdict in a few sentences, which name the first run that decided it. */
+function narrative(campaign: CampaignRecord): Markup | string {
+  const { runs, verdict, finished, progress, evidence, failures = [] } = campaign;
+  const tally = tallyOf(campaign);
+  const all = count(runsIn(tally), 'run');
+  const made = progress ? `${grouped(progress.done)} of ${count(progress.of, 'run')}` : all;
+  const stopped = finished ? undefined : `The ${kindOf(campaign).noun} was stopped after ${made}.`;
+  const { invalid, unknown } = byVerdict(tally);
+  if (verdict === 'invalid') {
+    const run = runs.find((each) => each.verdict === 'invalid');
+    const [failure] = failures;
+    const first = run ?? (failure && { ...failure, title: `run ${grouped(failure.firstRun)}` });
+    return html`${first && html`<b>${first.headline}</b> `}${sentences(
+      `${grouped(invalid)} of ${all} found a violation.`,
+      ...(first ? [`The first: ${first.title}.`, ...describeReproduced(first, first.headline)] : []),
+      campaign.proof && evidence?.summary,
+      stopped,
+    )}`;
+  }
+  if (verdict === 'valid') {
+    return sentences(
+      unknown === 0
+        ? `No violation in ${all}, each with enough evidence to find one.`
+        : `No violation in ${all}, of which ${grouped(unknown)} ${unknown === 1 ? 'was' : 'were'} inconclusive.`,
+      ...caveatsOf(runs).map(({ caveat, checker, share }) => `${VERDICT_WORDS[caveat]}: ${checker} ${share}.`),
+      evidence?.summary,
+      stopped,
+    );
+  }
+  const open = tally.filter(leavesOpen);
+  const first = open[0]?.first;
+  if (first) {
+    const leave = runsIn(open) === 1 ? 'leaves' : 'leave';
+    const why = sentences(
+      `No violation was found, but ${grouped(runsIn(open))} of ${all} ${leave} the verdict open: ${describeReasons(open)}.`,
+      `The first: ${first.title}.`,
+      asSentence(first.summary),
+      stopped,
+    );
+    return evidence ? `${why}\n${evidence.summary}` : why;
+  }
+  if (evidence?.verdict !== 'unknown') return sentences('There is no verdict yet.', stopped);
+  return sentences(
+    `No violation in ${all}, but together they are too little evidence.`,
+    evidence.summary,
+    stopped,
+    evidence.wayOut,
+  );
+}
+
+function sentences(...parts: readonly (string | undefined)[]): string {
+  return parts.filter((part) => part !== undefined).join(' ');
+}
+
+/** The message of an error has no full stop, and may begin with the name of a node. */
+function asSentence(summary: string): string {
+  return summary.endsWith('.') ? summary : `Its error: ${summary}.`;
+}

@@ -1,0 +1,33 @@
+import { count, grouped } from '../../../core/kernel/count.js';
+import type { CampaignRecord, Count } from '../../store/campaign-record.js';
+import { leavesOpen } from '../../verdict/judge.js';
+import { describeTally, runsIn, tallyOf } from '../../verdict/tally.js';
+import { commandWords } from '../page/command-words.js';
+import { html, type Markup } from '../page/markup.js';
+import { reportOf } from './report-link.js';
+import { describeUnknownRuns, effectOf, unknownRows } from './unknown-runs.js';
+
+/** The most reports that a row links to. */
+const MAX_LINKS = 10;
+
+/** Every run that was made, and the unknown ones by reason. */
+export function tallySection(campaign: CampaignRecord): Markup {
+  const tally = tallyOf(campaign);
+  const rows = unknownRows(tally).map(rowOf);
+  const listed = campaign.runs.length;
+  const isPartial = listed > 0 && listed < runsIn(tally);
+  return html`<section id="tally"><h2>How the runs ended</h2>
+<p class="lede">${describeTally(tally)}${isPartial ? ` The operations and faults at the top are those of the ${count(listed, 'run')} listed below.` : ''}</p>
+${rows.length === 0 ? undefined : html`<table class="stack"><thead><tr><th scope="col">Unknown runs, and the first of them</th><th scope="col">Effect on the verdict</th></tr></thead><tbody>${rows}</tbody></table>`}</section>`;
+}
+
+function rowOf(row: Count): Markup {
+  const { first, runIds = [] } = row;
+  const links = runIds.slice(0, MAX_LINKS).map((id, index) => html` <a href="${reportOf(id)}">report ${index + 1}</a>`);
+  const more = runIds.length > MAX_LINKS ? ` and ${grouped(runIds.length - MAX_LINKS)} more` : '';
+  return html`<tr><th scope="row">${describeUnknownRuns(row)}
+${first && html`<div class="checkfacts">${first.title}: ${first.summary}</div>`}
+${links.length === 0 ? undefined : html`<div class="checkfacts">Open${links}${more}</div>`}
+${first?.replay && html`<code class="pick">${commandWords(first.replay)}</code>`}</th>
+<td class="nowrap${leavesOpen(row) ? ' odd' : ''}" data-label="effect">${effectOf(row)}</td></tr>`;
+}

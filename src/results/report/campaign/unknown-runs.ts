@@ -1,0 +1,29 @@
+import { count } from '../../../core/kernel/count.js';
+import type { Count } from '../../store/campaign-record.js';
+import { REASON_WORDS } from '../../verdict/doubt.js';
+import { leavesOpen } from '../../verdict/judge.js';
+import type { Tally } from '../../verdict/tally.js';
+
+/** The rows of unknown runs: first those that leave the verdict open, then the most frequent. */
+export function unknownRows(tally: Tally): Count[] {
+  return tally
+    .filter(({ verdict }) => verdict === 'unknown')
+    .sort((left, right) => Number(leavesOpen(right)) - Number(leavesOpen(left)) || right.runs - left.runs);
+}
+
+/** "3 runs undecided (linearizability)" */
+export function describeUnknownRuns(row: Count): string {
+  return `${count(row.runs, 'run')} ${describeReason(row)}`;
+}
+
+/** "undecided (linearizability)" */
+export function describeReason({ reason = 'undecided', checker = 'evidence' }: Count): string {
+  return `${REASON_WORDS[reason]}${checker === 'evidence' ? '' : ` (${checker})`}`;
+}
+
+/** What these unknown runs mean for the verdict of their campaign. */
+export function effectOf(row: Count): string {
+  if (leavesOpen(row)) return 'rules out a valid verdict';
+  if (row.role === 'replaced') return 'repeated';
+  return row.reason === 'excused' ? 'excused' : 'tolerated in a sample';
+}

@@ -1,0 +1,187 @@
+import { count } from '../../core/kernel/count.js';
+import type { CampaignRecord, CampaignRun, Count, FoundFailure } from '../store/campaign-record.js';
+import type { RunRecord } from '../store/run-record.js';
+import { nameOf } from '../verdict/failure.js';
+import { leavesOpen } from '../verdict/judge.js';
+import { type Mark, markOf } from '../verdict/marks.js';
+import { restsOnStatusAlone, STATUS_ALONE } from '../verdict/status-alone.js';
+import { byReason, byVerdict, describeTally, runsIn, tallyOf } from '../verdict/tally.js';
+import { describeReproduced } from '../words/describe-reproduced.js';
+import { describeBehaviour, describePeriod } from '../words/describe-traitors.js';
+import { isCertification, kindOf } from './campaign/kind.js';
+import { describeReason, describeUnknownRuns, effectOf, unknownRows } from './campaign/unknown-runs.js';
+import { type Case, junitXml, type Suite } from './junit-xml.js';
+import { type RareOptions, testNameOf } from './test-name.js';
+
+/**
+ * One run as JUnit XML, with a test case for each checker. An invalid check is a failure. An unknown check is an error,
+ * because a run without enough evidence must not pass in CI. A check that judged nothing is skipped.
+ *
+ * @param usual values of rare options that the names of the test cases leave out
+ */
+export function runJunit(run: RunRecord, usual: Partial<RareOptions> = {}): string {
+  const { options } = run;
+  const className = `assay.${options.system}.${options.backend}`;
+  const test = testNameOf(options, usual);
+  const basis = restsOnStatusAlone(run.checks) ? [STATUS_ALONE] : [];
+  const cases = run.checks.map((check): Case => {
+    const stories = check.anomalies.map((anomaly) => [anomaly.title, ...anomaly.story.map(indented)].join('\n'));
+    return {
+      name: `${test}: ${check.checker}`,
+      className,
+      verdict: markOf(check),
+      message: check.summary,
+      details: [...stories, ...basis, ...describeReproduced(run), `run: ${run.id}`, `replay: ${run.replay}`].join('\n'),
+    };
+  });
+  const explained = cases.some(({ verdict }) => verdict === run.verdict);
+  if (run.verdict !== 'valid' && !explained) {
+    // The harness failed or the run ended early, which no check reports.
+    const message = run.error?.message ?? run.narrative[0] ?? 'the run did not finish';
+    const details = [run.error?.wayOut ?? '', `replay: ${run.replay}`].filter(Boolean).join('\n');
+    cases.push({ name: `${test}: run`, className, verdict: run.verdict, message, details });
+  }
+  const properties = (run.counts.treasons ?? []).map(
+    (period) =>
+      [
+        `traitor ${period.node}`,
+        `${describeBehaviour(period)} ${describePeriod(period)}, ${count(period.misdeeds, 'misdeed')}`,
+      ] as const,
+  );
+  return junitXml([{ name: test, timestamp: run.startedAt, wallMs: run.wallMs, cases, properties }]);
+}
+
+/**
+ * A campaign of any kind as JUnit XML: a suite for each listed run (see {@link runJunit}), and one for the campaign as a whole. It
+ * has a failure or an error exactly if the verdict is not valid. Unknown runs that the campaign tolerates are skipped.
+ */
+export function campaignJunit(campaign: CampaignRecord): string {
+  const { startedAt: timestamp, wallMs, verdict, system, command } = campaign;
+  const tally = tallyOf(campaign);
+  const tolerated = new Set(tally.flatMap((row) => (leavesOpen(row) ? [] : (row.runIds ?? []))));
+  const suites = campaign.runs.map(
+    (run): Suite => ({
+      name: run.title,
+      timestamp,
+      wallMs: run.wallMs,
+      cases: runCases(run, system, tolerated.has(run.runId)),
+    }),
+  );
+  const listed = new Set(campaign.runs.map(({ runId }) => runId));
+  const hasSuites = ({ runs, runIds = [] }: Count) => runIds.filter((id) => listed.has(id)).length === runs;
+  const own = [
+    ...(campaign.failures ?? []).map(failureCase),
+    ...unknownRows(tally)
+      .filter((row) => !hasSuites(row))
+      .map(unknownCase),
+    ...conclusionCases(campaign),
+  ];
+  const cases = [...suites.flatMap((suite) => suite.cases), ...own];
+  if (verdict !== 'valid' && !cases.some((each) => each.verdict === verdict)) {
+    own.push({ name: 'the verdict is valid', verdict, message: describeTally(tally), details: `replay: ${command}` });
+  }
+  const properties = propertiesOf(campaign);
+  if (own.length + properties.length > 0) {
+    const cases = own.map((each) => ({ ...each, className: `assay.${system}` }));
+    suites.push({ name: 'campaign', timestamp, wallMs, cases, properties });
+  }
+  return junitXml(suites);
+}
+
+function runCases(run: CampaignRun, system: string, isTolerated: boolean): Case[] {
+  const className = `assay.${system}.${run.backend}`;
+  const basis = run.headline.includes(STATUS_ALONE) ? [STATUS_ALONE] : [];
+  const caseOf = (name: string, mark: Mark, message: string, story: readonly string[] = []): Case => ({
+    name: `${run.title}: ${name}`,
+    className,
+    verdict: isTolerated && (mark === 'unknown' || mark === 'invalid') ? 'not-judged' : mark,
+    message,
+    details: [
+      ...story.map(indented),
+      ...basis,
+      ...describeReproduced(run),
+      `run: ${run.runId}`,
+      `replay: ${run.replay}`,
+    ].join('\n'),
+  });
+  const cases = run.checks.map((check) => caseOf(check.checker, markOf(check), check.summary, check.story));
+  const isExplained = run.verdict === 'valid' || run.checks.some(({ verdict }) => verdict === run.verdict);
+  return isExplained ? cases : [...cases, caseOf('run', run.verdict, run.headline)];
+}
+
+/** A step of a story, indented. A server's log that the step quotes is indented further. */
+function indented(step: string): string {
+  return `  ${step.replaceAll('\n', '\n    ')}`;
+}
+
+/** A test case of the campaign as a whole. Its name has no figures, so that CI can follow it from night to night. */
+type OwnCase = Omit<Case, 'className'>;
+
+function failureCase(failure: FoundFailure): OwnCase {
+  const { story, smallest } = failure;
+  const shown = story ?? smallest;
+  const details = [
+    ...(story?.events ?? []).map(indented),
+    `Found in ${count(failure.runs, 'run')}, first in run ${failure.firstRun}.`,
+    ...describeReproduced(failure),
+    ...(shown?.runId === undefined ? [] : [`run: ${shown.runId}`]),
+    ...(shown ? [`replay: ${shown.replay}`] : []),
+  ];
+  const name = `${nameOf(failure)}: ${failure.checker}`;
+  return { name, verdict: 'invalid', message: failure.headline, details: details.join('\n') };
+}
+
+function unknownCase(row: Count): OwnCase {
+  const { first } = row;
+  return {
+    name: `runs ${describeReason(row)}: ${effectOf(row)}`,
+    verdict: leavesOpen(row) ? 'unknown' : 'not-judged',
+    message: `${describeUnknownRuns(row)}.${first ? ` The first: ${first.title}: ${first.summary}` : ''}`,
+    details: first?.replay === undefined ? '' : `replay: ${first.replay}`,
+  };
+}
+
+/** Whether the campaign came to its end, and whether its runs together are enough evidence. */
+function conclusionCases(campaign: CampaignRecord): OwnCase[] {
+  const { finished, verdict, progress, evidence, reach, failures = [], command } = campaign;
+  const { noun, aim } = kindOf(campaign);
+  const details = `replay: ${command}`;
+  const cases: OwnCase[] = [];
+  if (!finished) {
+    const made = progress ? `${progress.done} of ${progress.of}` : runsIn(tallyOf(campaign));
+    cases.push({
+      name: `every run of the ${noun} was made`,
+      // With a verdict, the runs that were not made are not missed: `--fail-fast` leaves them out on purpose.
+      verdict: verdict === 'unknown' ? 'unknown' : 'not-judged',
+      message: `the ${noun} ended after ${made} runs`,
+      details,
+    });
+  }
+  if (evidence && failures.length === 0) {
+    // Only traces show what the runs of a certification reached.
+    const isUnseen = evidence.verdict === 'valid' && isCertification(campaign) && reach === undefined;
+    cases.push({
+      name: aim,
+      verdict: isUnseen ? 'not-judged' : evidence.verdict,
+      message: evidence.summary,
+      details: evidence.wayOut === undefined ? details : `${evidence.wayOut}\n${details}`,
+    });
+  }
+  return cases;
+}
+
+/** The runs by verdict and by reason, and what they reached. */
+function propertiesOf({ tally, reach }: CampaignRecord): [name: string, value: string][] {
+  const runs = tally && {
+    runs: runsIn(tally),
+    ...byVerdict(tally),
+    ...Object.fromEntries(byReason(tally).map(({ reason, runs }) => [`unknown: ${reason}`, runs])),
+  };
+  return [
+    ...Object.entries(runs ?? {}).map(([name, value]): [string, string] => [name, String(value)]),
+    ...(reach?.classes ?? []).map(({ kind, name, times, runs }): [string, string] => [
+      `${kind}: ${name}`,
+      `${times} ${times === 1 ? 'time' : 'times'} in ${runs} ${runs === 1 ? 'run' : 'runs'}`,
+    ]),
+  ];
+}

@@ -1,0 +1,20 @@
+import type { Micros } from '../../../core/kernel/units.js';
+import type { Exchange, Traffic } from './messages.js';
+
+/** So many messages are readable in one figure. */
+export const FIGURE_MESSAGES = 40;
+/** The share of the shown messages that were sent before the moment: causes come first. */
+export const SHARE_BEFORE = 0.8;
+
+/** The last messages before a moment and the first after it, for one figure. Undefined if none were read there. */
+export function closeUp({ spans, messages, steps }: Traffic, momentUs: Micros): Exchange | undefined {
+  const covering = spans.filter(({ fromUs, toUs }) => fromUs <= momentUs && momentUs <= toUs);
+  const near = messages.filter(({ sentUs }) => covering.some(({ fromUs, toUs }) => fromUs <= sentUs && sentUs <= toUs));
+  const split = near.findLastIndex(({ sentUs }) => sentUs <= momentUs) + 1;
+  const before = FIGURE_MESSAGES * SHARE_BEFORE;
+  const shown = near.slice(Math.max(0, split - before), split + FIGURE_MESSAGES - before);
+  if (shown.length === 0) return undefined;
+  const times = [momentUs, ...shown.map(({ sentUs }) => sentUs)];
+  const [fromUs, toUs] = [Math.min(...times), Math.max(...times)];
+  return { momentUs, messages: shown, steps: steps.filter(({ timeUs }) => timeUs >= fromUs && timeUs <= toUs) };
+}

@@ -1,0 +1,106 @@
+import type { Micros } from '../../../core/kernel/units.js';
+import { Nearest } from '../run-view/nearest.js';
+import { SHARE_BEFORE } from './close-up.js';
+import type { LocalStep, Message, Traffic } from './messages.js';
+import { pairArrivals } from './pair-arrivals.js';
+import { messageOn, stepOn, type TraceLine, visitTrace } from './trace-lines.js';
+
+/** Messages that are sent further from a moment than this are not shown with it. */
+const NEAR_US = 10_000_000;
+/** A message that needs longer counts as lost. One to a paused node waits until the pause ends. */
+const LONGEST_FLIGHT_US = 30_000_000;
+/** Longer contents are cut: a message may hold a whole log. */
+const MAX_CONTENT = 600;
+
+/** A time, and how many messages around it to read. */
+export interface Focus {
+  readonly momentUs: Micros;
+  readonly messages: number;
+}
+
+/** All sendings and arrivals of one content on one link. */
+interface Copies {
+  readonly message: Omit<Message, 'sentUs' | 'receivedUs'>;
+  readonly sent: Pick<TraceLine, 'number' | 'timeUs'>[];
+  readonly arrivalsUs: Micros[];
+}
+
+/**
+ * Reads the messages and steps around several moments, in bounded memory. It reads the trace twice, because the events of
+ * different nodes may be anywhere in the file: an arrival may stand before its sending.
+ */
+export async function readTraffic(traceFile: string, foci: readonly Focus[]): Promise<Traffic> {
+  const { sendings, spans } = await chooseSendings(traceFile, foci);
+  if (spans.length === 0) return { spans, messages: [], steps: [] };
+  const copies = new Map<string, Copies>();
+  for (const line of sendings.values()) {
+    const message = messageOn(line);
+    if (message) copies.set(keyOf(message), { message, sent: [], arrivalsUs: [] });
+  }
+  const steps: LocalStep[] = [];
+  await visitTrace(traceFile, (line) => {
+    const { name, number, timeUs } = line;
+    const isMessage = name === 'Send' || name === 'Receive';
+    const afterUs = isMessage ? LONGEST_FLIGHT_US : 0;
+    if (!spans.some(({ fromUs, toUs }) => timeUs >= fromUs && timeUs <= toUs + afterUs)) return;
+    if (isMessage) {
+      const message = messageOn(line);
+      const equal = message && copies.get(keyOf(message));
+      if (name === 'Send') equal?.sent.push({ number, timeUs });
+      else equal?.arrivalsUs.push(timeUs);
+    } else {
+      const step = stepOn(line);
+      if (step) steps.push(clipped(step));
+    }
+  });
+  const messages = [...copies.values()].flatMap(({ message, sent, arrivalsUs }) => {
+    const received = pairArrivals(
+      sent.map(({ timeUs }) => timeUs),
+      arrivalsUs,
+    );
+    return sent.flatMap(({ number, timeUs }, index): Message[] =>
+      sendings.has(number) ? [{ ...clipped(message), sentUs: timeUs, receivedUs: received[index] }] : [],
+    );
+  });
+  return {
+    spans,
+    messages: messages.sort((left, right) => left.sentUs - right.sentUs),
+    steps: steps.sort((left, right) => left.timeUs - right.timeUs),
+  };
+}
+
+/** The lines that send the messages to show, by their numbers, and the times that they cover. */
+async function chooseSendings(
+  traceFile: string,
+  foci: readonly Focus[],
+): Promise<{ sendings: Map<number, TraceLine>; spans: Traffic['spans'] }> {
+  const sendings = new Map<number, TraceLine>();
+  if (foci.length === 0) return { sendings, spans: [] };
+  const sides = foci.map(({ momentUs, messages }) => ({
+    momentUs,
+    before: new Nearest<TraceLine>(Math.round(messages * SHARE_BEFORE)),
+    after: new Nearest<TraceLine>(Math.round(messages * (1 - SHARE_BEFORE))),
+  }));
+  await visitTrace(traceFile, (line) => {
+    if (line.name !== 'Send') return;
+    for (const { momentUs, before, after } of sides) {
+      const distanceUs = Math.abs(line.timeUs - momentUs);
+      if (distanceUs <= NEAR_US) (line.timeUs > momentUs ? after : before).add(distanceUs, line);
+    }
+  });
+  const spans = sides.flatMap(({ momentUs, before, after }) => {
+    const lines = [...before.items(), ...after.items()];
+    for (const line of lines) sendings.set(line.number, line);
+    const times = [momentUs, ...lines.map(({ timeUs }) => timeUs)];
+    return lines.length === 0 ? [] : [{ fromUs: Math.min(...times), toUs: Math.max(...times) }];
+  });
+  return { sendings, spans };
+}
+
+function keyOf({ from, to, content }: Copies['message']): string {
+  return `${from} ${to} ${content}`;
+}
+
+function clipped<Item extends { readonly content: string }>(item: Item): Item {
+  return item.content.length > MAX_CONTENT ? { ...item, content: `${item.content.slice(0, MAX_CONTENT)} …` } : item;
+}

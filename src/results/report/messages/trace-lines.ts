@@ -1,0 +1,63 @@
+import type { TraceEvent } from '../../../core/history/trace.js';
+import { AssayError } from '../../../core/kernel/errors.js';
+import type { Micros } from '../../../core/kernel/units.js';
+import { readLineBatches } from '../../../core/reading/line-reader.js';
+import { stepName } from '../run-view/event-lines.js';
+import type { LocalStep, Message } from './messages.js';
+
+/** A line of a trace, with what can be told without decoding it. */
+export interface TraceLine {
+  readonly text: string;
+  readonly number: number;
+  readonly timeUs: Micros;
+  /** The step's name. */
+  readonly name: string;
+}
+
+/** Visits the lines of a trace, as far as it can be read. */
+export async function visitTrace(file: string, visit: (line: TraceLine) => void): Promise<void> {
+  try {
+    for await (const lines of readLineBatches(file)) {
+      for (const { text, number } of lines) {
+        const time = /"timeUs":(\d+)/.exec(text)?.[1];
+        if (time !== undefined) visit({ text, number, timeUs: Number(time), name: stepName(text) });
+      }
+    }
+  } catch (error) {
+    // The report says elsewhere that the trace is missing or damaged.
+    if (!(error instanceof AssayError)) throw error;
+  }
+}
+
+/** The message that a line sends or receives. Undefined for any other line. */
+export function messageOn(line: TraceLine): Omit<Message, 'sentUs' | 'receivedUs'> | undefined {
+  const event = eventOn(line);
+  const step = event?.name === 'GroupStep' ? event.step : event;
+  if (!event || (step?.name !== 'Send' && step?.name !== 'Receive')) return undefined;
+  if (typeof (step.name === 'Send' ? step.to : step.from) !== 'string') return undefined;
+  const { type } = (step.message ?? {}) as { type?: unknown };
+  const content = event.name === 'GroupStep' ? { group: event.group, message: step.message } : step.message;
+  return {
+    from: step.name === 'Send' ? event.node : step.from,
+    to: step.name === 'Send' ? step.to : event.node,
+    type: typeof type === 'string' ? type : 'message',
+    content: JSON.stringify(content ?? null),
+  };
+}
+
+/** Undefined if the line is damaged. */
+export function stepOn(line: TraceLine): LocalStep | undefined {
+  const event = eventOn(line);
+  if (!event) return undefined;
+  const { kind: _, name: __, timeUs, node, ...rest } = event;
+  return { node, timeUs, name: line.name, content: JSON.stringify(rest) };
+}
+
+function eventOn({ text }: TraceLine): TraceEvent | undefined {
+  try {
+    const event = JSON.parse(text) as TraceEvent;
+    return event.kind === 'trace' ? event : undefined;
+  } catch {
+    return undefined;
+  }
+}

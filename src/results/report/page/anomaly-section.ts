@@ -1,0 +1,95 @@
+import { count } from '../../../core/kernel/count.js';
+import { type Finding, findingsOf, shownAtUs } from '../../verdict/findings.js';
+import { clientCalls } from '../messages/client-calls.js';
+import { closeUp } from '../messages/close-up.js';
+import { messageColours } from '../messages/message-colours.js';
+import { anomalySpan } from '../run-view/anomaly-span.js';
+import type { RunView } from '../run-view/run-view.js';
+import { html, type Markup } from './markup.js';
+import { messagesFigure } from './messages-figure.js';
+import { miniTimeline } from './mini-timeline.js';
+
+/** The most findings below the first, and the most further anomalies of one finding, that the page lists. */
+const MAX_MORE = 40;
+/** The timeline shows this much before a further anomaly: a few round trips. */
+const CLOSE_US = 40_000;
+
+type Anomaly = RunView['run']['checks'][number]['anomalies'][number];
+
+/** The cause in full, and what followed folded, in the order of time. Undefined for a run without anomalies. */
+export function anomalySection(view: RunView): Markup | undefined {
+  const { checks } = view.run;
+  const rowsOf = new Map(
+    checks.flatMap((check, c) =>
+      check.anomalies.map((anomaly, a): [Anomaly, readonly number[]] => [
+        anomaly,
+        view.anomalyOperations[c]?.[a] ?? [],
+      ]),
+    ),
+  );
+  const body = ({ anomaly, others, times }: Finding) => html`${anomalyBody(view, anomaly, rowsOf.get(anomaly) ?? [])}
+${messagesAround(view, anomaly, rowsOf.get(anomaly) ?? [])}
+${othersOf(others, times - 1)}`;
+  const [first, ...later] = findingsOf(checks);
+  if (!first) return undefined;
+  const more = later.slice(0, MAX_MORE).map(
+    (finding) => html`<details class="more"><summary>${finding.anomaly.title} ${kindOf(finding)}</summary>
+${body(finding)}</details>`,
+  );
+  const unlisted = later.length - more.length;
+  return html`<section id="anomaly" aria-labelledby="anomaly-heading">
+<h2 id="anomaly-heading">${later.length === 0 ? 'The anomaly' : 'The first anomaly'} ${kindOf(first)}</h2>
+${body(first)}
+${more.length > 0 ? html`<h3>What else was found</h3>${more}` : undefined}
+${unlisted > 0 ? html`<p class="muted">run.json lists ${unlisted} more.</p>` : undefined}
+</section>`;
+}
+
+/** "raft-safety / VoteOnce, 2 times" */
+function kindOf({ checker, anomaly, times }: Finding): Markup {
+  return html`<span class="kind">${checker} / ${anomaly.kind}${times > 1 ? `, ${count(times, 'time')}` : ''}</span>`;
+}
+
+/** Anomalies of a kind whose first one is told in full. */
+function othersOf(others: readonly Anomaly[], times: number): Markup | undefined {
+  if (others.length === 0) return undefined;
+  const listed = others.slice(0, MAX_MORE);
+  return html`<p>The same happened ${count(times, 'more time')}${times > listed.length ? ', first' : ''}:</p>
+<ul>${listed.map((anomaly) => html`<li>${anomaly.title} ${showButton(anomaly)}</li>`)}</ul>`;
+}
+
+function showButton(anomaly: Anomaly): Markup | undefined {
+  const atUs = shownAtUs(anomaly);
+  if (atUs === undefined) return undefined;
+  return html`<button type="button" class="small" data-jump="${atUs - CLOSE_US},${atUs}">Show</button>`;
+}
+
+/** The space-time diagram of an anomaly. Undefined if the trace has no messages at its time. */
+function messagesAround(view: RunView, anomaly: Anomaly, rows: readonly number[]): Markup | undefined {
+  const momentUs = shownAtUs(anomaly);
+  const exchange = momentUs === undefined ? undefined : closeUp(view.traffic, momentUs);
+  if (!exchange) return undefined;
+  const { messages } = exchange;
+  return html`<h3>Messages between the nodes</h3>
+${messagesFigure(exchange, view, { calls: clientCalls(view.operations, rows, exchange), colours: messageColours(view.traffic.messages) })}
+<p class="mini-actions"><button type="button" data-jump="${messages[0]?.sentUs},${messages.at(-1)?.sentUs}">Explore the messages on the timeline</button></p>`;
+}
+
+function anomalyBody(view: RunView, anomaly: Anomaly, rows: readonly number[]): Markup {
+  const span = anomalySpan(view, anomaly, rows);
+  const ordered = [...rows].sort((a, b) => a - b);
+  // A story has one step for each operation. What the checker concludes from them can wait until after the drawing.
+  const { length } = anomaly.operations;
+  const steps = length > 0 && span ? anomaly.story.slice(0, length) : anomaly.story;
+  const remarks = anomaly.story.slice(steps.length);
+  return html`${steps.length > 0 ? html`<ol class="story">${steps.map((step) => html`<li>${storyStep(step)}</li>`)}</ol>` : undefined}
+${span ? miniTimeline(view, anomaly, span, ordered) : undefined}
+${remarks.length > 0 ? html`<ul class="remarks">${remarks.map((remark) => html`<li>${storyStep(remark)}</li>`)}</ul>` : undefined}
+${span ? html`<p class="mini-actions"><button type="button" data-jump="${Math.round(span.fromUs)},${Math.round(span.toUs)}">Show on the timeline</button></p>` : undefined}`;
+}
+
+/** A step of a story. Lines after the first are quotations, such as a server's log. */
+function storyStep(step: string): Markup {
+  const [first, ...quoted] = step.split('\n');
+  return html`${first}${quoted.length > 0 ? html`<pre class="quoted">${quoted.join('\n')}</pre>` : undefined}`;
+}

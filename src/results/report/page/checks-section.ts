@@ -1,0 +1,35 @@
+import { grouped } from '../../../core/kernel/count.js';
+import { formatDuration } from '../../../core/kernel/units.js';
+import { markOf } from '../../verdict/marks.js';
+import type { RunView } from '../run-view/run-view.js';
+import { html, type Markup } from './markup.js';
+import { spaced } from './spaced.js';
+import { verdictBadge } from './verdict-badge.js';
+
+/** Each checker's verdict, with the figures behind it. */
+export function checksSection({ run }: RunView): Markup {
+  const rows = run.checks.map(
+    (check) => html`<tr>
+<th scope="row">${check.checker}</th>
+<td class="nowrap">${verdictBadge(markOf(check))}</td>
+<td>${check.summary}<div class="checkfacts">${Object.entries(check.facts)
+      .map(([name, fact]) => factText(name, fact))
+      .join(' · ')}</div></td>
+</tr>`,
+  );
+  return html`<section id="checks"><h2>Checks</h2>
+<p class="lede">The run is invalid if a checker finds a violation. Otherwise, it is unknown if one cannot decide. A warning, or a check that had nothing to judge, does not change the verdict.</p>
+${
+  rows.length === 0
+    ? html`<p class="muted">No checker gave a verdict, because the run ended too early.</p>`
+    : html`<table class="stack"><thead><tr><th scope="col">Checker</th><th scope="col">Verdict</th><th scope="col">Findings</th></tr></thead>
+<tbody>${rows}</tbody></table>`
+}</section>`;
+}
+
+/** "states visited 48,211", "recovery 12.4 ms" */
+function factText(name: string, fact: number | string): string {
+  if (typeof fact === 'string') return `${spaced(name)} ${fact}`;
+  if (name.endsWith('Ms')) return `${spaced(name.slice(0, -2))} ${formatDuration(fact * 1000)}`;
+  return `${spaced(name)} ${grouped(fact)}`;
+}

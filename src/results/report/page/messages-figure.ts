@@ -1,0 +1,172 @@
+import { formatDuration } from '../../../core/kernel/units.js';
+import { formatTime } from '../axis.js';
+import { faultColour } from '../fault-colours.js';
+import { gaplessScale } from '../messages/gapless-scale.js';
+import { messageColours } from '../messages/message-colours.js';
+import type { ClientCall, Exchange, LocalStep, Message } from '../messages/messages.js';
+import type { RunView } from '../run-view/run-view.js';
+import type { ColourName } from './colours.js';
+import { html, type Markup } from './markup.js';
+
+const WIDTH = 1120;
+const GUTTER = 104;
+const RIGHT = 20;
+const MARGIN = 24;
+/** Least distance of two times above the drawing. */
+const MARK_ROOM = 120;
+const TOP = 44;
+const ROW = 58;
+const CLIENT_ROW = 36;
+/** The most steps that one dot tells. */
+const MAX_STEPS = 8;
+/** A lost message ends here, as a share of its way. */
+const LOST_AT = 0.62;
+
+export interface FigureExtras {
+  /** Operations to draw on lines of their clients, below the nodes. */
+  readonly calls?: readonly ClientCall[];
+  /** Colours by type of message, for a page whose figures should agree. */
+  readonly colours?: ReadonlyMap<string, ColourName>;
+}
+
+/** The messages around an anomaly: nodes and clients are lines, time runs to the right, and each arrow is a message. */
+export function messagesFigure(
+  { momentUs, messages, steps }: Exchange,
+  { nodes, faults }: Pick<RunView, 'nodes' | 'faults'>,
+  { calls = [], colours = messageColours(messages) }: FigureExtras = {},
+): Markup {
+  const times = [
+    momentUs,
+    ...messages.flatMap(({ sentUs, receivedUs = sentUs }) => [sentUs, receivedUs]),
+    ...steps.map(({ timeUs }) => timeUs),
+  ];
+  const [fromUs, toUs] = [Math.min(...times), Math.max(...times)];
+  const isShown = (timeUs: number) => timeUs >= fromUs && timeUs <= toUs;
+  times.push(...calls.flatMap(({ invokeUs, endUs }) => [invokeUs, endUs]).filter(isShown));
+  const place = gaplessScale(times);
+  const x = (timeUs: number) => Math.round(GUTTER + MARGIN + place(timeUs) * (WIDTH - GUTTER - 2 * MARGIN - RIGHT));
+  const rows = new Map(nodes.map(({ id }, index) => [id, TOP + index * ROW]));
+  const lastNodeY = TOP + (nodes.length - 1) * ROW;
+  const clients = [...new Set(calls.map(({ client }) => client))];
+  for (const [index, client] of clients.entries()) rows.set(client, lastNodeY + ROW + index * CLIENT_ROW);
+  const y = (node: string) => rows.get(node) ?? TOP;
+  const height = Math.max(...rows.values()) + 30;
+
+  const types = [...new Set(messages.map(({ type }) => type))];
+  const colourOf = (type: string) => colours.get(type) ?? 'ink';
+  const held = faults.filter(
+    (fault) => faultColour(fault.kind) === 'process' && fault.fromUs < toUs && fault.toUs > fromUs,
+  );
+  const lines = [...rows.keys()].map((id) => {
+    const bars = held
+      .filter((fault) => fault.nodes.includes(id))
+      .map((fault) => {
+        const from = x(Math.max(fault.fromUs, fromUs));
+        const width = x(Math.min(fault.toUs, toUs)) - from;
+        return html`<rect x="${from}" y="${y(id) - 8}" width="${width}" height="16" fill="var(--process)" fill-opacity="0.3"><title>${fault.kind} ${fault.description}</title></rect>`;
+      });
+    return html`<text x="${GUTTER - 12}" y="${y(id) + 4}" text-anchor="end" font-size="12.5" fill="var(--ink)">${id}</text>
+<line x1="${GUTTER}" x2="${WIDTH - RIGHT}" y1="${y(id)}" y2="${y(id)}" stroke="var(--muted)" stroke-width="1.2"/>${bars}`;
+  });
+  const cuts = faults.filter((fault) => fault.kind === 'cut' && fault.fromUs < toUs && fault.toUs > fromUs);
+  const shades = cuts.map(
+    (cut) =>
+      html`<rect x="${x(cut.fromUs)}" y="${TOP - 16}" width="${x(cut.toUs) - x(cut.fromUs)}" height="${lastNodeY - TOP + 32}" fill="var(--cut)" fill-opacity="0.13"><title>cut ${cut.description}</title></rect>`,
+  );
+  const grid = marksOf(times, x).map(
+    (mark) =>
+      html`<line x1="${x(mark)}" x2="${x(mark)}" y1="22" y2="${height - 4}" stroke="var(--line)"/><text x="${x(mark)}" y="15" font-size="11.5" text-anchor="middle" fill="var(--muted)">${formatTime(mark, 1000)}</text>`,
+  );
+  const arrows = messages.map((message) => {
+    const colour = colourOf(message.type);
+    const start = { x: x(message.sentUs), y: y(message.from) };
+    const isLost = message.receivedUs === undefined;
+    const way = y(message.to) - start.y;
+    const end = isLost
+      ? { x: start.x + 14, y: Math.round(start.y + way * LOST_AT) }
+      : { x: x(message.receivedUs ?? message.sentUs), y: y(message.to) };
+    return html`<g stroke="var(--${colour})" fill="var(--${colour})"><title>${titleOf(message)}</title>
+<line x1="${start.x}" y1="${start.y}" x2="${end.x}" y2="${end.y}" stroke-width="1.6"/><line x1="${start.x}" y1="${start.y}" x2="${end.x}" y2="${end.y}" stroke-width="9" stroke-opacity="0"/>${isLost ? cross(end) : head(start, end)}</g>`;
+  });
+  // Steps at the same spot share a dot, because the pointer finds only the topmost.
+  const spots = new Map<string, LocalStep[]>();
+  for (const step of steps) {
+    const spot = `${x(step.timeUs)} ${y(step.node)}`;
+    spots.set(spot, [...(spots.get(spot) ?? []), step]);
+  }
+  const dots = [...spots].map(
+    ([spot, together]) =>
+      html`<circle transform="translate(${spot})" r="3.4" fill="var(--ink)"><title>${stepsTitle(together)}</title></circle>`,
+  );
+  const keys = types.map(
+    (type) => html`<span class="nowrap"><span style="color: var(--${colourOf(type)})">▬</span> ${type}</span> `,
+  );
+  const lost = messages.filter(({ receivedUs }) => receivedUs === undefined).length;
+  return html`<figure class="mini panel"><div class="scroll" tabindex="0" role="group" aria-label="Messages between the nodes"><svg viewBox="0 0 ${WIDTH} ${height}" role="img" aria-label="${messages.length} messages in ${formatDuration(toUs - fromUs)}, of which ${lost} did not arrive">
+${shades}${grid}${lines}${calls.map((call) => clientCall(call, { x, rows, isShown }))}${arrows}${dots}
+<line x1="${x(momentUs)}" x2="${x(momentUs)}" y1="22" y2="${height - 4}" stroke="var(--anomaly)" stroke-width="2" stroke-dasharray="5 3"><title>${formatTime(momentUs, 1)}</title></line></svg></div>
+<figcaption>${keys}${cuts.map(({ description }) => html`<span><span style="color: var(--cut)">▒</span> cut ${description}</span> `)}<br>The last messages before the anomaly, which the dashed line marks, and the first after it. Pauses are shortened. A cross: the message did not arrive. A dot: a step of the node. A shaded line: the node was killed, paused or without power.${calls.some(({ node }) => rows.has(node)) ? ' A dotted arrow: a request or its answer, at the client’s time.' : ''} Point at one to read it.</figcaption></figure>`;
+}
+
+interface Layout {
+  x(timeUs: number): number;
+  readonly rows: ReadonlyMap<string, number>;
+  isShown(timeUs: number): boolean;
+}
+
+/** A bar on the client's line. The arrows are upright, because a history does not say when the node saw the request. */
+function clientCall(
+  { client, node, invokeUs, endUs, isAnswered, text, proves }: ClientCall,
+  { x, rows, isShown }: Layout,
+): Markup {
+  const [y = TOP, nodeY] = [rows.get(client), rows.get(node)];
+  const arrow = (timeUs: number, fromY: number | undefined, toY: number | undefined) => {
+    if (fromY === undefined || toY === undefined || !isShown(timeUs)) return undefined;
+    const at = x(timeUs);
+    return html`<path d="M${at} ${fromY}V${toY}" stroke-width="1.4" stroke-dasharray="2 3"/>${head({ x: at, y: fromY }, { x: at, y: toY })}`;
+  };
+  const colour = proves ? 'anomaly' : 'muted';
+  const isLeft = x(invokeUs) < WIDTH / 2;
+  return html`<g stroke="var(--${colour})" fill="var(--${colour})"><title>${formatTime(invokeUs, 1)} to ${formatTime(endUs, 1)}: ${client} ${text}</title>
+<rect x="${x(invokeUs)}" y="${y - 3}" width="${Math.max(2, x(endUs) - x(invokeUs))}" height="6"/>${arrow(invokeUs, y, nodeY)}${isAnswered ? arrow(endUs, nodeY, y) : undefined}
+<text x="${isLeft ? x(invokeUs) + 4 : x(endUs) - 5}" y="${y + 18}" text-anchor="${isLeft ? 'start' : 'end'}" font-size="12" stroke="none" fill="var(--ink)">${text.length > 32 ? `${text.slice(0, 31)}…` : text}</text></g>`;
+}
+
+/** Times to write above the drawing: those of events, with room for each text. */
+function marksOf(times: readonly number[], x: (timeUs: number) => number): number[] {
+  const marks: number[] = [];
+  for (const timeUs of [...times].sort((left, right) => left - right)) {
+    const last = marks.at(-1);
+    if (last === undefined || x(timeUs) - x(last) >= MARK_ROOM) marks.push(timeUs);
+  }
+  return marks;
+}
+
+interface Point {
+  readonly x: number;
+  readonly y: number;
+}
+
+function titleOf({ from, to, sentUs, receivedUs, content }: Message): string {
+  const arrived = receivedUs === undefined ? 'did not arrive' : `arrived after ${formatDuration(receivedUs - sentUs)}`;
+  return `${formatTime(sentUs, 1)}: ${from} to ${to}, ${arrived}. ${content}`;
+}
+
+function stepsTitle(steps: readonly LocalStep[]): string {
+  const told = steps
+    .slice(0, MAX_STEPS)
+    .map(({ node, timeUs, name, content }) => `${formatTime(timeUs, 1)}: ${node} ${name} ${content}`);
+  return [...told, ...(steps.length > MAX_STEPS ? [`and ${steps.length - MAX_STEPS} more`] : [])].join('\n');
+}
+
+/** The head of an arrow from `start` to `end`. */
+function head(start: Point, end: Point): Markup {
+  const angle = Math.atan2(end.y - start.y, end.x - start.x);
+  const corner = (turn: number) =>
+    `${(end.x - 9 * Math.cos(angle + turn)).toFixed(1)},${(end.y - 9 * Math.sin(angle + turn)).toFixed(1)}`;
+  return html`<polygon points="${end.x},${end.y} ${corner(0.36)} ${corner(-0.36)}" stroke="none"/>`;
+}
+
+function cross({ x, y }: Point): Markup {
+  return html`<path d="M${x - 5} ${y - 5}l10 10M${x + 5} ${y - 5}l-10 10" stroke-width="2.2" fill="none"/>`;
+}

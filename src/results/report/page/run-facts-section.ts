@@ -1,0 +1,45 @@
+import { count, grouped } from '../../../core/kernel/count.js';
+import { formatDuration, usFromMs } from '../../../core/kernel/units.js';
+import { faultSources, withOptions } from '../../words/describe-run.js';
+import type { RunView } from '../run-view/run-view.js';
+import { html, type Markup } from './markup.js';
+import { spaced } from './spaced.js';
+
+/** Options, sizes and versions of the run: what a reader needs in order to trust or to repeat it. */
+export function runFactsSection({ run }: RunView): Markup {
+  const { options, counts } = run;
+  const facts: [name: string, fact: string | undefined][] = [
+    ['Run', run.id],
+    ['Started', run.startedAt],
+    ['System', withOptions(options.system, options.systemOptions)],
+    ['Backend', `${options.backend}, ${count(options.nodes, 'node')}`],
+    ['Workload', withOptions(options.workload, options.workloadOptions)],
+    ['Nemeses', faultSources(options, withOptions).join(', ') || 'none'],
+    [
+      'Load',
+      `${count(options.concurrency, 'client process', 'client processes')}, ${grouped(options.rate)} operations a second for ${durationOf(options.timeLimitMs)}, timeout ${durationOf(options.operationTimeoutMs)}`,
+    ],
+    ['Duration', `${formatDuration(run.durationUs)}; the harness took ${durationOf(run.wallMs)} of real time`],
+    ['Recovery deadline', durationOf(options.recoveryMs)],
+    ['Time limit of each checker', durationOf(options.checkBudgetMs)],
+    ['Seed', String(options.seed)],
+    ['Trace events', grouped(counts.traceEvents)],
+    [
+      'Dropped operations',
+      counts.shed > 0 ? `${grouped(counts.shed)} that were due while every client process was busy` : undefined,
+    ],
+    ['Hash of all events', run.streamHash],
+    ...Object.entries(run.facts).map(([name, fact]): [string, string] => [capitalized(spaced(name)), fact]),
+  ];
+  return html`<section id="facts"><h2>About this run</h2>
+<p class="lede">Options, seed and versions: what it takes to repeat the run.</p>
+<dl class="facts">${facts.map(([name, fact]) => (fact === undefined ? undefined : html`<dt>${name}</dt><dd>${fact}</dd>`))}</dl></section>`;
+}
+
+function durationOf(milliseconds: number): string {
+  return formatDuration(usFromMs(milliseconds));
+}
+
+function capitalized(text: string): string {
+  return text.charAt(0).toUpperCase() + text.slice(1);
+}

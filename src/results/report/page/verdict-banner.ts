@@ -1,0 +1,38 @@
+import { formatDuration } from '../../../core/kernel/units.js';
+import { describeBugEffects } from '../../words/describe-bug-effects.js';
+import { openingOf } from '../../words/describe-reproduced.js';
+import { scenarioOf, withOptions } from '../../words/describe-run.js';
+import { headFigures } from '../head-figures.js';
+import type { RunView } from '../run-view/run-view.js';
+import { commandWords } from './command-words.js';
+import { knownBug } from './known-bug.js';
+import { html, type Markup } from './markup.js';
+import { VERDICT_WORDS, verdictSign } from './verdict-badge.js';
+
+/** The head of a report: the verdict with its cause, the figures behind it, and the command that repeats the run. */
+export function verdictBanner({ run }: Pick<RunView, 'run'>, { hasScript = true } = {}): Markup {
+  const { options } = run;
+  return html`<header class="verdict ${run.verdict}"><div class="column">
+<p class="eyebrow"><span><b>Assay</b> run report</span><time datetime="${run.startedAt}">${readableTime(run.startedAt)}</time></p>
+<h1>${verdictSign(run.verdict)}<span>${run.finished ? VERDICT_WORDS[run.verdict] : 'Unfinished'}</span></h1>
+<p class="subject"><b>${withOptions(options.system, options.systemOptions)}</b> on ${options.backend}, ${options.nodes} ${options.nodes === 1 ? 'node' : 'nodes'}: ${scenarioOf(run)}, ${formatDuration(run.durationUs)}, seed ${options.seed}</p>
+${run.finished ? undefined : html`<p class="error">The harness stopped before the end of the run, so there is no verdict. This page shows what the harness had recorded; <code>assay check</code> judges that.</p>`}
+${run.error ? html`<p class="error"><b>${run.error.code}:</b> ${run.error.message} ${run.error.wayOut}</p>` : undefined}
+${run.finished ? html`<p class="lead">${openingOf(run).map((sentence, index) => (index === 0 ? html`<b>${sentence}</b>` : html` ${sentence}`))}</p>` : undefined}
+<dl class="figures">${headFigures(run).map(({ label, value }) => html`<div><dt>${label}</dt><dd>${value}</dd></div>`)}</dl>
+${run.counts.bugEffects ? html`<p>${describeBugEffects(run.counts.bugEffects)}</p>` : undefined}
+${run.mutant ? knownBug(run.mutant) : undefined}
+${replayCommand(run.replay, { hasScript })}
+</div></header>`;
+}
+
+/** The command that repeats a run, with a button that copies it if the page has a script. */
+export function replayCommand(command: string, { hasScript = true } = {}): Markup {
+  return html`<div class="replay"><code tabindex="0" role="group" aria-label="Command that repeats the run">${commandWords(command)}</code>${hasScript ? html`<button type="button" data-copy="${command}" aria-live="polite">Copy</button>` : undefined}</div>`;
+}
+
+/** "2026-11-23 14:05 UTC" */
+export function readableTime(iso: string): string {
+  const match = /^(\d{4}-\d\d-\d\d)T(\d\d:\d\d)/.exec(iso);
+  return match ? `${match[1]} ${match[2]} UTC` : iso;
+}

@@ -1,0 +1,33 @@
+import type { TraceEvent } from '../../../core/history/trace.js';
+import { stepName } from '../run-view/event-lines.js';
+
+/** A step about the batch of one sequence number. */
+export type BatchStep = Extract<
+  TraceEvent,
+  { readonly name: 'AcceptPrePrepare' | 'Prepared' | 'CommittedLocal' | 'Execute' }
+>;
+
+const BATCH_STEPS: ReadonlySet<string> = new Set(['AcceptPrePrepare', 'Prepared', 'CommittedLocal', 'Execute']);
+const SURVEYED: ReadonlySet<string> = new Set([
+  'AcceptPrePrepare',
+  'CommittedLocal',
+  'Execute',
+  'StartViewChange',
+  'EnterView',
+  'Turn',
+]);
+
+/** Whether a {@link PhaseSurvey} needs steps of that name. */
+export function isSurveyed(name: string): boolean {
+  return SURVEYED.has(name);
+}
+
+/** Whether a raw line is a step about one of these sequence numbers, or the installation of a whole state. */
+export function isAbout(sequences: ReadonlyMap<number, unknown>): (line: string) => boolean {
+  return (line) => {
+    const name = stepName(line);
+    if (name === 'InstallState') return true;
+    if (!BATCH_STEPS.has(name)) return false;
+    return sequences.has(Number.parseInt(line.slice(line.indexOf('"sequence":') + 11), 10));
+  };
+}

@@ -1,0 +1,62 @@
+import { scenarioOf } from '../words/describe-run.js';
+import { appScript } from './app-bundle.js';
+import { anomalySection } from './page/anomaly-section.js';
+import { checksSection } from './page/checks-section.js';
+import { faultsSection } from './page/faults-section.js';
+import { groupsSection } from './page/groups-section.js';
+import { html, type Markup } from './page/markup.js';
+import { missingTraceSection } from './page/missing-trace-section.js';
+import { phasesSection } from './page/phases-section.js';
+import { reachSection } from './page/reach-section.js';
+import { runFactsSection } from './page/run-facts-section.js';
+import { renderPage } from './page/shell.js';
+import { storySection } from './page/story-section.js';
+import { timelineSection } from './page/timeline-section.js';
+import { traitorsSection } from './page/traitors-section.js';
+import { VERDICT_WORDS } from './page/verdict-badge.js';
+import { verdictBanner } from './page/verdict-banner.js';
+import { viewsSection } from './page/views-section.js';
+import { buildRunView, type ViewLimits } from './run-view/build-run-view.js';
+import { storedView } from './run-view/packed-operations.js';
+import type { RunView } from './run-view/run-view.js';
+
+/** The sections of a report, from top to bottom. A section that has nothing to say of a run returns undefined. */
+const SECTIONS: readonly ((view: RunView) => Markup | undefined)[] = [
+  storySection,
+  anomalySection,
+  timelineSection,
+  traitorsSection,
+  missingTraceSection,
+  groupsSection,
+  phasesSection,
+  viewsSection,
+  checksSection,
+  reachSection,
+  faultsSection,
+  runFactsSection,
+];
+
+/**
+ * The report of the run in `folder` as one HTML file that loads nothing. Only the zoomable timeline needs the page's
+ * script; everything else also reads and prints without it.
+ *
+ * @throws AssayError `not-found` or `bad-file` if the folder holds no readable run
+ */
+export async function renderHtml(folder: string, limits: ViewLimits = {}): Promise<string> {
+  return renderView(await buildRunView(folder, limits));
+}
+
+export async function renderView(view: RunView): Promise<string> {
+  const { run } = view;
+  return renderPage({
+    title: `${run.finished ? VERDICT_WORDS[run.verdict] : 'Unfinished'}: ${run.options.system}, ${scenarioOf(run)} (seed ${run.options.seed})`,
+    body: html`<a class="skip" href="#timeline">Skip to the timeline</a>
+${verdictBanner(view)}
+<main class="column">
+${SECTIONS.map((section) => section(view))}
+</main>
+<footer class="column">Written by Assay. This file loads nothing from the network and sends nothing.</footer>`,
+    data: storedView(view),
+    script: await appScript('report'),
+  });
+}

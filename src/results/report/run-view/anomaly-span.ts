@@ -1,0 +1,37 @@
+import { OUTCOMES } from '../../words/describe-operation.js';
+import type { RunView } from './run-view.js';
+
+/** A part of the run's time axis. */
+export interface Span {
+  readonly fromUs: number;
+  readonly toUs: number;
+}
+
+/** The times that an anomaly itself gives. */
+export interface AnomalyTimes {
+  readonly fromUs?: number | undefined;
+  readonly toUs?: number | undefined;
+}
+
+/** The times to mark for an anomaly that has no operations, such as an illegal step in a trace. */
+export function anomalyMoments({ fromUs, toUs }: AnomalyTimes, rows: readonly number[]): number[] {
+  if (rows.length > 0) return [];
+  return [...new Set([fromUs, toUs])].filter((timeUs) => timeUs !== undefined);
+}
+
+/** The time span that explains an anomaly, with a small margin. Undefined if the anomaly gives no time. */
+export function anomalySpan(view: RunView, anomaly: AnomalyTimes, rows: readonly number[]): Span | undefined {
+  const { invokeUs, endUs, outcome } = view.operations;
+  const starts = rows.map((row) => invokeUs[row] ?? 0);
+  // An operation of unknown outcome ends at the client's timeout, which explains nothing.
+  const ends = rows.map((row) => (OUTCOMES[outcome[row] ?? 0] === 'ok' ? (endUs[row] ?? 0) : (invokeUs[row] ?? 0)));
+  if (rows.length === 0) {
+    if (anomaly.fromUs !== undefined) starts.push(anomaly.fromUs);
+    if (anomaly.toUs !== undefined) ends.push(anomaly.toUs);
+    if (starts.length + ends.length === 0) return undefined;
+  }
+  const fromUs = Math.min(...starts, ...ends);
+  const toUs = Math.max(...starts, ...ends);
+  const margin = Math.max((toUs - fromUs) * 0.06, rows.length === 0 ? 500_000 : 500);
+  return { fromUs: Math.max(0, fromUs - margin), toUs: Math.min(view.endUs, toUs + margin) };
+}

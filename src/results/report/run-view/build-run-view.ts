@@ -1,0 +1,128 @@
+import { existsSync } from 'node:fs';
+import { join } from 'node:path';
+import { LEADER_WORDS } from '../../../core/contracts/node-words.js';
+import type { RunEvent } from '../../../core/history/events.js';
+import { isBuiltInStep } from '../../../core/history/trace-vocabulary.js';
+import { count } from '../../../core/kernel/count.js';
+import { runNodes } from '../../../core/kernel/ids.js';
+import { recordedFile } from '../../../core/reading/recorded-file.js';
+import { HISTORY_FILE, RunFolder, TRACE_FILE } from '../../store/results.js';
+import { processesOf } from '../../store/run-record.js';
+import { idleTreasons } from '../fault-effect.js';
+import { readTraffic } from '../messages/read-traffic.js';
+import { PhaseSurvey } from '../phases/phase-survey.js';
+import { momentsOf, readPhases } from '../phases/read-phases.js';
+import { type Damage, stepName, visitEvents } from './event-lines.js';
+import { fociOf } from './foci.js';
+import { GroupSurvey } from './group-survey.js';
+import { HistorySummary } from './history-summary.js';
+import { isOutlined, type RunOutline } from './kept-events.js';
+import { readNodeLogs } from './node-logs.js';
+import { NodeTracks } from './node-tracks.js';
+import { OperationSample } from './operation-sample.js';
+import type { RunView } from './run-view.js';
+
+export interface ViewLimits {
+  /** The page shows every operation of a run that has at most so many. Default 200,000. */
+  readonly maxWhole?: number;
+  /** A time of which the page shows all operations, messages, logs and phases of batches, besides its own choice. */
+  readonly aroundUs?: number;
+}
+
+/**
+ * Builds the view of the run in `folder`. Reads the run's files as streams, the history twice: memory stays bounded
+ * however long the run was. If the run is unfinished or its files are damaged, `omissions` says so.
+ *
+ * @param outline events that the caller kept while it recorded the run; they are then not read from the files
+ * @throws AssayError `not-found` or `bad-file` if run.json cannot be read
+ */
+export async function buildRunView(folder: string, limits: ViewLimits = {}, outline?: RunOutline): Promise<RunView> {
+  const run = await new RunFolder(folder).readRecord();
+  const historyFile = recordedFile(join(folder, HISTORY_FILE));
+  const traceFile = recordedFile(join(folder, TRACE_FILE));
+  const nodes = runNodes(run.options);
+  const words = run.words ?? LEADER_WORDS;
+  const tracks = new NodeTracks(nodes, words);
+
+  const visitHistory = (visit: Visit) => (outline ? visitAll(outline.history, visit) : visitEvents(historyFile, visit));
+  const visitSteps = (visit: Visit) =>
+    outline ? visitAll(outline.steps, visit) : visitEvents(traceFile, visit, (line) => isOutlined(stepName(line)));
+
+  const history = new HistorySummary(tracks);
+  const historyDamage = await visitHistory((event) => history.observe(event));
+  const traitors = history.traitors.list();
+
+  const groups = new GroupSurvey(nodes);
+  const phaseSurvey = new PhaseSurvey(nodes, momentsOf(run, traitors, limits.aroundUs));
+  const traceDamage = await visitSteps((event) => {
+    if (run.ownSpecification !== undefined || !isBuiltInStep(event)) return;
+    tracks.observe(event);
+    groups.observe(event);
+    phaseSurvey.observe(event);
+  });
+
+  const endUs = Math.max(run.durationUs, history.lastUs, 1);
+  const idle = idleTreasons(traitors);
+  const faults = history.faults
+    .list(endUs)
+    .map((fault) => (fault.kind === 'byzantine' && idle.has(fault.fromUs) ? { ...fault, idle: true } : fault));
+  const { invoked: total, slowUs } = history.load;
+  const sample = new OperationSample({ run, faults, total, slowUs, endUs, ...limits });
+  await visitHistory((event) => sample.observe(event));
+  const { columns, forcing } = sample.finish(run.checks, endUs);
+
+  const foci = fociOf(run, limits.aroundUs);
+  const traffic = await readTraffic(traceFile, foci);
+  const logs = await readNodeLogs(folder, nodes, foci.length > 0 ? foci.map(({ momentUs }) => momentUs) : [endUs]);
+  const isTraced = run.counts.traceEvents > 0;
+  const traceMissing = isTraced && !existsSync(traceFile);
+  return {
+    run,
+    endUs,
+    phases: history.phaseSpans(endUs),
+    faults,
+    nodes: tracks.views(endUs),
+    groups: groups.views(),
+    words,
+    traitors,
+    traceMissing,
+    batchPhases: await readPhases(traceFile, nodes, phaseSurvey),
+    traffic,
+    aroundUs: limits.aroundUs,
+    operations: columns,
+    lanes: processesOf(run.options),
+    rate: history.load.rate(),
+    latency: history.load.latency(),
+    anomalyOperations: forcing,
+    notes: history.notes,
+    logs: logs.lines,
+    omissions: [
+      ...sample.omissions(),
+      ...history.omissions(),
+      ...tracks.omissions(),
+      ...logs.omissions,
+      ...(traffic.messages.length > 0
+        ? [
+            `messages far from ${limits.aroundUs === undefined ? 'an anomaly' : 'the chosen time'}. To see those of a certain time, such as 12.5 s: npx assay report ${run.id} --around 12.5s`,
+          ]
+        : []),
+      ...describeDamage(HISTORY_FILE, historyDamage),
+      ...(traceMissing
+        ? [`everything that only ${TRACE_FILE} records, because that file is gone: see “Without the trace”`]
+        : []),
+      ...(isTraced && !traceMissing ? describeDamage(TRACE_FILE, traceDamage) : []),
+    ],
+  };
+}
+
+type Visit = (event: RunEvent) => void;
+
+function visitAll(events: readonly RunEvent[], visit: Visit): Damage {
+  for (const event of events) visit(event);
+  return { lines: 0 };
+}
+
+function describeDamage(name: string, { lines, first }: Damage): string[] {
+  if (lines > 0) return [`${count(lines, 'unreadable line')} of ${name}; the first: ${first}`];
+  return first === undefined ? [] : [`all of ${name}, which cannot be read: ${first}`];
+}

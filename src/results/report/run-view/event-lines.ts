@@ -1,0 +1,73 @@
+import { decodeEvent } from '../../../core/history/codec.js';
+import type { RunEvent } from '../../../core/history/events.js';
+import { messageOf } from '../../../core/kernel/errors.js';
+import { type Line, readLineBatches } from '../../../core/reading/line-reader.js';
+
+/**
+ * The name of the step on a raw line of a trace. Most lines are messages; their name saves decoding them. For a step in a Raft
+ * group, it is the name of Raft's step.
+ */
+export function stepName(line: string): string {
+  const name = nameAfter(line, 0);
+  // In a user's step, an object with a `name` of its own may come first.
+  if (line.lastIndexOf('{', line.indexOf('"name":"')) > 0) return decodedName(line) ?? name;
+  return name === 'GroupStep' && line.includes('"step":{') ? nameAfter(line, line.indexOf('"step":')) : name;
+}
+
+function decodedName(line: string): string | undefined {
+  try {
+    return JSON.parse(line).name;
+  } catch {
+    return undefined;
+  }
+}
+
+function nameAfter(line: string, from: number): string {
+  const start = line.indexOf('"name":"', from) + 8;
+  return line.slice(start, line.indexOf('"', start));
+}
+
+/** Unreadable parts of a file of events. */
+export interface Damage {
+  /** Number of unreadable lines. A killed harness leaves at most one: its last, cut off. */
+  lines: number;
+  /** Why the first of these lines, or the whole file, cannot be read. */
+  first?: string;
+}
+
+/**
+ * Visits the events of an NDJSON file. A damaged file is no error, because a report matters most after something went
+ * wrong: unreadable lines are skipped and counted, and a missing file has no events.
+ *
+ * @param wanted says of a raw line whether to decode it
+ */
+export async function visitEvents(
+  file: string,
+  visit: (event: RunEvent) => void,
+  wanted: (line: string) => boolean = () => true,
+): Promise<Damage> {
+  const damage: Damage = { lines: 0 };
+  for await (const lines of readableLines(file, damage)) {
+    for (const { text, number: line } of lines) {
+      if (text === '' || !wanted(text)) continue;
+      let event: RunEvent;
+      try {
+        event = decodeEvent(text, { file, line });
+      } catch (error) {
+        damage.lines++;
+        damage.first ??= messageOf(error);
+        continue;
+      }
+      visit(event);
+    }
+  }
+  return damage;
+}
+
+async function* readableLines(file: string, damage: Damage): AsyncGenerator<readonly Line[]> {
+  try {
+    yield* readLineBatches(file);
+  } catch (error) {
+    damage.first ??= messageOf(error);
+  }
+}

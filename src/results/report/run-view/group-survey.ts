@@ -1,0 +1,48 @@
+import type { RunEvent } from '../../../core/history/events.js';
+import type { GroupView } from './run-view.js';
+
+interface Group {
+  term: number;
+  leader: string | undefined;
+  /** Number of terms that each node led. */
+  readonly terms: Map<string, number>;
+  /** The highest committed index of each node. */
+  readonly committed: Map<string, number>;
+}
+
+/** Tells the Raft groups apart, if the nodes take part in several: their leaders, terms and progress. */
+export class GroupSurvey {
+  private readonly groups = new Map<string, Group>();
+
+  constructor(private readonly nodes: readonly string[]) {}
+
+  observe(event: RunEvent): void {
+    if (event.kind !== 'trace' || event.name !== 'GroupStep') return;
+    const { group: id, node, step } = event;
+    if (step.name !== 'BecomeLeader' && step.name !== 'AdvanceCommit') return;
+    let group = this.groups.get(id);
+    if (group === undefined) {
+      group = { term: 0, leader: undefined, terms: new Map(), committed: new Map() };
+      this.groups.set(id, group);
+    }
+    if (step.name === 'AdvanceCommit') {
+      group.committed.set(node, Math.max(step.commitIndex, group.committed.get(node) ?? 0));
+      return;
+    }
+    group.terms.set(node, (group.terms.get(node) ?? 0) + 1);
+    if (step.term <= group.term) return;
+    group.term = step.term;
+    group.leader = node;
+  }
+
+  views(): GroupView[] {
+    return [...this.groups]
+      .sort(([a], [b]) => a.localeCompare(b, 'en', { numeric: true }))
+      .map(([id, { term, leader, terms, committed }]) => ({
+        id,
+        term,
+        leader,
+        nodes: this.nodes.map((node) => ({ terms: terms.get(node) ?? 0, committed: committed.get(node) ?? 0 })),
+      }));
+  }
+}

@@ -1,0 +1,143 @@
+import type { NodeWords } from '../../../core/contracts/node-words.js';
+import type { RunEvent } from '../../../core/history/events.js';
+import { nodeChangeOf } from '../../../core/history/protocols.js';
+import { pluralOf } from '../../../core/kernel/count.js';
+import type { NodeId } from '../../../core/kernel/ids.js';
+import { byNumber } from '../../words/describe-fault.js';
+import type { NodeState } from '../../words/describe-node.js';
+import type { NodeSpan, NodeView } from './run-view.js';
+import { ThinnedSteps } from './stream-summaries.js';
+
+const MAX_CHANGES = 4000;
+const MAX_COMMITS = 1200;
+
+interface Change {
+  readonly timeUs: number;
+  readonly state?: NodeState;
+  readonly term?: number;
+}
+
+interface Track {
+  /** Changes in the node's trace: exact, but the trace says nothing while the node is down. */
+  readonly traced: Change[];
+  /** Changes between status requests: a few a second, for every system. */
+  readonly polled: Change[];
+  readonly tracedCommit: ThinnedSteps;
+  readonly polledCommit: ThinnedSteps;
+  dropped: number;
+}
+
+/**
+ * Each node's role, term and progress over time: from its trace if there is one, else from its answers to status
+ * requests.
+ */
+export class NodeTracks {
+  private readonly tracks = new Map<NodeId, Track>();
+
+  constructor(
+    private readonly nodes: readonly NodeId[],
+    private readonly words: NodeWords,
+  ) {
+    for (const node of nodes) this.track(node);
+  }
+
+  observe(event: RunEvent): void {
+    if (event.kind === 'status') {
+      const track = this.track(event.node);
+      const { up, role, term, commitIndex } = event.status;
+      const state: NodeState = up ? (role ?? 'unknown') : 'down';
+      this.change(track, track.polled, { timeUs: event.timeUs, state, ...(term !== undefined && { term }) });
+      if (commitIndex !== undefined) track.polledCommit.add(event.timeUs, commitIndex);
+    } else if (event.kind === 'trace') {
+      const track = this.track(event.node);
+      const change = nodeChangeOf(event, this.nodes);
+      if (change === undefined) return;
+      const { role, term, progress } = change;
+      const { timeUs } = event;
+      if (progress !== undefined) track.tracedCommit.add(timeUs, progress);
+      if (role !== undefined || term !== undefined) {
+        this.change(track, track.traced, {
+          timeUs,
+          ...(role !== undefined && { state: role }),
+          ...(term !== undefined && { term }),
+        });
+      }
+    }
+  }
+
+  views(endUs: number): NodeView[] {
+    return [...this.tracks]
+      .sort(([a], [b]) => byNumber(a, b))
+      .map(([id, track]) => {
+        const commit = track.tracedCommit.timeUs.length > 0 ? track.tracedCommit : track.polledCommit;
+        return { id, spans: spansOf(track, endUs), commit: { timeUs: commit.timeUs, index: commit.value } };
+      });
+  }
+
+  omissions(): string[] {
+    const tracks = [...this.tracks.values()];
+    const dropped = tracks.reduce((sum, track) => sum + track.dropped, 0);
+    const spacingUs = Math.max(0, ...tracks.map(({ tracedCommit }) => tracedCommit.spacingUs));
+    return [
+      ...(dropped > 0
+        ? [`${dropped} changes of roles and ${pluralOf(this.words.term)}, after the first ${MAX_CHANGES} of a node`]
+        : []),
+      ...(spacingUs > 0
+        ? [
+            `steps of the nodes’ progress (${this.words.progress}) that are less than ${Math.ceil(spacingUs / 1000)} ms apart`,
+          ]
+        : []),
+    ];
+  }
+
+  private track(node: NodeId): Track {
+    let track = this.tracks.get(node);
+    if (!track) {
+      const tracedCommit = new ThinnedSteps(MAX_COMMITS);
+      track = { traced: [], polled: [], tracedCommit, polledCommit: new ThinnedSteps(MAX_COMMITS), dropped: 0 };
+      this.tracks.set(node, track);
+    }
+    return track;
+  }
+
+  private change(track: Track, list: Change[], change: Change): void {
+    const last = list.at(-1);
+    if (last && last.state === (change.state ?? last.state) && last.term === (change.term ?? last.term)) return;
+    if (list.length >= MAX_CHANGES) track.dropped++;
+    else list.push({ ...last, ...change });
+  }
+}
+
+/** Status requests decide whether a node is up. Its role and term come from the trace, if there is one. */
+function spansOf(track: Track, endUs: number): NodeSpan[] {
+  const traced = track.traced.length > 0;
+  const changes = [
+    ...track.traced.map((change) => ({ ...change, traced: true })),
+    ...track.polled.map((change) => ({ ...change, traced: false })),
+  ].sort((a, b) => a.timeUs - b.timeUs);
+  const spans: NodeSpan[] = [];
+  let role: NodeState = 'unknown';
+  let term: number | undefined;
+  let down = false;
+  for (const [index, change] of changes.entries()) {
+    if (change.traced) {
+      role = change.state ?? role;
+      term = change.term ?? term;
+      // A node that takes a step is up, even if the last status request failed.
+      down = false;
+    } else {
+      down = change.state === 'down';
+      if (!traced && !down) {
+        role = change.state ?? role;
+        term = change.term ?? term;
+      }
+    }
+    const toUs = changes[index + 1]?.timeUs ?? endUs;
+    const last = spans.at(-1);
+    const state = down ? 'down' : role;
+    if (toUs <= change.timeUs) continue;
+    if (last && last.state === state && last.term === term) spans[spans.length - 1] = { ...last, toUs };
+    else spans.push({ state, ...(term !== undefined && { term }), fromUs: change.timeUs, toUs });
+  }
+  return spans;
+}

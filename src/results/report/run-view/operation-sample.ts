@@ -1,0 +1,156 @@
+import type { CompletionEvent, InvokeEvent, RunEvent } from '../../../core/history/events.js';
+import { grouped } from '../../../core/kernel/count.js';
+import type { RunRecord } from '../../store/run-record.js';
+import { formatTime } from '../axis.js';
+import { type ShownOperation, toColumns } from './operation-columns.js';
+import type { FaultWindow, OperationColumns } from './run-view.js';
+import { Sample } from './stream-summaries.js';
+
+/** The page shows every operation of a run that has at most so many. */
+const MAX_WHOLE = 200_000;
+/**
+ * Of a longer run, the page shows every operation that forces an anomaly, and a sample of each class below. The numbers
+ * are the samples' largest sizes, as shares of {@link MAX_WHOLE}.
+ */
+const SHARES = { near: 0.45, unusual: 0.15, other: 0.15 };
+/** The page shows all operations of a chosen time, up to this long before and after it. */
+const AROUND_US = 5_000_000;
+/** Of a run with a very high rate, the chosen time is shorter, so that it has about so many operations. */
+const MAX_AROUND = 100_000;
+/** An operation is `near` an anomaly, or the beginning or end of a fault, if at most this much time lies between. */
+const NEAR_US = 300_000;
+
+interface SampleLimits {
+  readonly run: RunRecord;
+  readonly faults: readonly FaultWindow[];
+  /** Number of operations of the run. */
+  readonly total: number;
+  /** Latency above which an operation counts as unusual. */
+  readonly slowUs: number;
+  /** Default 200,000. */
+  readonly maxWhole?: number | undefined;
+  /** A time of which the page shows all operations. */
+  readonly aroundUs?: number | undefined;
+  readonly endUs: number;
+}
+
+/** The second reading of a run's history: decides which operations the page shows. */
+export class OperationSample {
+  private readonly forcing: ReadonlySet<string>;
+  private readonly boundaries: readonly number[];
+  private readonly spans: readonly { readonly fromUs: number; readonly toUs: number }[];
+  private readonly slowUs: number;
+  private readonly total: number;
+  private readonly all: ShownOperation[] = [];
+  private readonly near: Sample<ShownOperation>;
+  private readonly unusual: Sample<ShownOperation>;
+  private readonly other: Sample<ShownOperation>;
+  private readonly outstanding = new Map<number, InvokeEvent>();
+  private readonly whole: boolean;
+  private readonly chosen: { readonly fromUs: number; readonly toUs: number } | undefined;
+  private readonly id: string;
+
+  constructor({ run, faults, total, slowUs, maxWhole = MAX_WHOLE, aroundUs, endUs }: SampleLimits) {
+    const anomalies = run.checks.flatMap((check) => check.anomalies);
+    this.forcing = new Set(
+      anomalies.flatMap(({ operations }) => operations.map(({ process, invokeUs }) => nameOf(process, invokeUs))),
+    );
+    this.boundaries = faults.flatMap(({ fromUs, toUs }) => [fromUs, toUs]).sort((a, b) => a - b);
+    this.spans = anomalies.flatMap(({ fromUs, toUs }) =>
+      fromUs === undefined ? [] : [{ fromUs, toUs: toUs ?? fromUs }],
+    );
+    this.slowUs = slowUs;
+    this.total = total;
+    this.whole = total <= maxWhole;
+    this.id = run.id;
+    const half = Math.min(AROUND_US, (MAX_AROUND / 2 / Math.max(1, total)) * endUs);
+    this.chosen = aroundUs === undefined ? undefined : { fromUs: aroundUs - half, toUs: aroundUs + half };
+    this.near = new Sample(maxWhole * SHARES.near);
+    this.unusual = new Sample(maxWhole * SHARES.unusual);
+    this.other = new Sample(maxWhole * SHARES.other);
+  }
+
+  observe(event: RunEvent): void {
+    if (event.kind === 'invoke') {
+      this.outstanding.set(event.process, event);
+    } else if (event.kind === 'ok' || event.kind === 'fail' || event.kind === 'info') {
+      const invoke = this.outstanding.get(event.process);
+      if (!invoke) return;
+      this.outstanding.delete(event.process);
+      this.offer(invoke, event);
+    }
+  }
+
+  /**
+   * The shown operations, and for each anomaly of each check the rows of the operations that force it. Called once,
+   * after the last event.
+   */
+  finish(
+    checks: RunRecord['checks'],
+    endUs: number,
+  ): { readonly columns: OperationColumns; readonly forcing: number[][][] } {
+    for (const invoke of this.outstanding.values()) this.offer(invoke, undefined);
+    const shown = [...this.all, ...this.near.items(), ...this.unusual.items(), ...this.other.items()];
+    shown.sort((a, b) => a.invoke.timeUs - b.invoke.timeUs || a.invoke.process - b.invoke.process);
+    const rows = new Map(shown.map(({ invoke }, row) => [nameOf(invoke.process, invoke.timeUs), row]));
+    const forcing = checks.map(({ anomalies }) =>
+      anomalies.map(({ operations }) =>
+        operations.flatMap(({ process, invokeUs }) => rows.get(nameOf(process, invokeUs)) ?? []),
+      ),
+    );
+    return { columns: toColumns(shown, endUs, this.total), forcing };
+  }
+
+  omissions(): string[] {
+    if (this.whole) return [];
+    const { near, unusual, other, total } = this;
+    const shown = this.all.length + near.items().length + unusual.items().length + other.items().length;
+    const { chosen } = this;
+    const around = chosen
+      ? `all operations from ${formatTime(Math.max(0, chosen.fromUs), 10_000)} to ${formatTime(chosen.toUs, 10_000)}, `
+      : '';
+    return [
+      `${grouped(total - shown)} of ${grouped(total)} operations. To see all operations of a certain time, such as 12.5 s: npx assay report ${this.id} --around 12.5s. The page shows ${around}all operations that prove an anomaly, ${share(near)} of those near an anomaly or near the beginning or end of a fault, ${share(unusual)} of the slow and the unsuccessful ones, and ${share(other)} of the rest. Rates, latency figures and verdicts count every operation`,
+    ];
+  }
+
+  private offer(invoke: InvokeEvent, completion: CompletionEvent | undefined): void {
+    const operation = { invoke, completion };
+    const name = nameOf(invoke.process, invoke.timeUs);
+    const fromUs = invoke.timeUs;
+    const toUs = completion?.timeUs ?? Number.POSITIVE_INFINITY;
+    const isChosen = this.chosen !== undefined && fromUs <= this.chosen.toUs && toUs >= this.chosen.fromUs;
+    if (this.whole || isChosen || this.forcing.has(name)) {
+      this.all.push(operation);
+      return;
+    }
+    const latencyUs = toUs - (invoke.dueUs ?? invoke.timeUs);
+    if (this.isNear(fromUs, Math.min(toUs, fromUs + NEAR_US))) this.near.add(name, operation);
+    else if (completion?.kind !== 'ok' || latencyUs > this.slowUs) this.unusual.add(name, operation);
+    else this.other.add(name, operation);
+  }
+
+  private isNear(fromUs: number, toUs: number): boolean {
+    if (this.spans.some((span) => fromUs <= span.toUs + NEAR_US && toUs >= span.fromUs - NEAR_US)) return true;
+    let low = 0;
+    let high = this.boundaries.length;
+    while (low < high) {
+      const middle = (low + high) >> 1;
+      if ((this.boundaries[middle] as number) < fromUs - NEAR_US) low = middle + 1;
+      else high = middle;
+    }
+    return (this.boundaries[low] ?? Number.POSITIVE_INFINITY) <= toUs + NEAR_US;
+  }
+}
+
+/** The share of the offered operations that a sample kept: "all", "12 %". */
+function share(sample: Sample<ShownOperation>): string {
+  const kept = sample.items().length;
+  if (kept === sample.offered) return 'all';
+  return `${((100 * kept) / sample.offered).toPrecision(2)} %`;
+}
+
+/** A process has one operation at a time, so its number and the time of the invocation name an operation. */
+function nameOf(process: number, invokeUs: number): string {
+  return `${process}@${invokeUs}`;
+}

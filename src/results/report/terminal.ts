@@ -1,0 +1,120 @@
+import pc from 'picocolors';
+import { count } from '../../core/kernel/count.js';
+import type { RunRecord } from '../store/run-record.js';
+import { describeError, findingsOf } from '../verdict/findings.js';
+import { type Mark, markOf } from '../verdict/marks.js';
+import { describeBugEffects } from '../words/describe-bug-effects.js';
+import { openingOf } from '../words/describe-reproduced.js';
+import { describeSetting } from '../words/describe-run.js';
+import { describeTraitors } from '../words/describe-traitors.js';
+import { headFigures } from './head-figures.js';
+
+export interface TerminalStyle {
+  /** Whether to use colours. Default: true if the output is a terminal that shows them. */
+  readonly color?: boolean;
+  /** Width of a line. Default 100. */
+  readonly columns?: number;
+}
+
+/** The sign of a check in the list of checks. */
+const SIGNS: Readonly<Record<Mark, string>> = {
+  valid: '✓',
+  invalid: '✗',
+  unknown: '?',
+  'not-judged': '–',
+  warning: '!',
+};
+
+/**
+ * What the terminal shows at the end of a run: the cause of the verdict and what it led to, the story of the cause, the
+ * figures, and each check. The caller adds the path of the report and the replay command.
+ */
+export function renderVerdict(run: RunRecord, style: TerminalStyle = {}): string {
+  const colors = pc.createColors(style.color ?? pc.isColorSupported);
+  const columns = style.columns ?? 100;
+  const paint = paintsOf(colors);
+  const word = run.finished ? run.verdict.toUpperCase() : 'UNFINISHED';
+  const lead = run.finished ? openingOf(run) : run.narrative;
+  const headline = hanging(`${word}  `, lead.join('\n'), columns);
+  const lines = [headline.replace(word, colors.bold(paint[run.verdict](word)))];
+
+  const [cause] = findingsOf(run.checks);
+  if (cause) {
+    const { brief, story } = cause.anomaly;
+    lines.push('', renderStory(run.story ?? brief ?? story, columns));
+    const others = run.checks.reduce((sum, { anomalies }) => sum + anomalies.length, 0) - 1;
+    if (others > 0) lines.push(colors.dim(`     The report shows ${count(others, 'more anomaly', 'more anomalies')}.`));
+    if (run.error) lines.push('', wrap(describeError(run.error), columns));
+  } else {
+    // A log that the harness quotes when it gives up, such as that of a server that did not start.
+    const [, ...quoted] = run.error?.message.split('\n') ?? [];
+    if (quoted.length > 0) lines.push('', wrap(quoted.join('\n'), columns));
+  }
+
+  const figures = headFigures(run).map(({ label, value }) => `${label} ${value}`);
+  lines.push('', wrap(describeSetting(run), columns), colors.dim(wrap(figures.join(' · '), columns)));
+  if (run.counts.treasons) lines.push(wrap(describeTraitors(run.counts.treasons), columns));
+  if (run.counts.bugEffects) lines.push(wrap(describeBugEffects(run.counts.bugEffects), columns));
+
+  if (run.checks.length > 0) lines.push('');
+  const width = Math.max(...run.checks.map(({ checker }) => checker.length));
+  for (const check of run.checks) {
+    const mark = markOf(check);
+    const head = `${SIGNS[mark]} ${check.checker.padEnd(width)}  `;
+    lines.push(hanging(head, check.summary, columns).replace(SIGNS[mark], paint[mark](SIGNS[mark])));
+  }
+  return lines.join('\n');
+}
+
+/** The colour of each mark on a terminal. */
+export function paintsOf(colors: ReturnType<typeof pc.createColors>): Readonly<Record<Mark, (text: string) => string>> {
+  const { green, red, yellow, dim } = colors;
+  return { valid: green, invalid: red, unknown: yellow, 'not-judged': dim, warning: yellow };
+}
+
+/** The events of a story as a numbered list. */
+export function renderStory(story: readonly string[], columns = 100): string {
+  return story.map((step, index) => hanging(`${`${index + 1}.`.padStart(4)} `, step, columns)).join('\n');
+}
+
+/** Text after a head. Further lines are indented, so that they begin below the text. */
+function hanging(head: string, text: string, columns: number): string {
+  return head + wrap(text, columns - head.length).replaceAll('\n', `\n${' '.repeat(head.length)}`);
+}
+
+/**
+ * Breaks lines at spaces so that none is longer than `columns`, unless a single word is. Existing line breaks and
+ * indentation stay, because the text may quote a server's log.
+ */
+function wrap(text: string, columns: number): string {
+  return text
+    .split(/\r?\n/)
+    .map((line) => wrapLine(visible(line.trimEnd().replaceAll('\t', '    ')), columns))
+    .join('\n');
+}
+
+function wrapLine(text: string, columns: number): string {
+  const indent = /^ */.exec(text)?.[0] ?? '';
+  const lines: string[] = [];
+  let line = '';
+  for (const word of text.slice(indent.length).split(' ')) {
+    if (line !== '' && indent.length + line.length + 1 + word.length > columns) {
+      lines.push(line);
+      line = word;
+    } else {
+      line = line === '' ? word : `${line} ${word}`;
+    }
+  }
+  return [...lines, line].map((each) => indent + each).join('\n');
+}
+
+/**
+ * Escapes characters that control the terminal or turn the direction of the text, because the system under test must not
+ * do either.
+ */
+function visible(text: string): string {
+  return text.replace(/[\p{Cc}\u202a-\u202e\u2066-\u2069]/gu, (c) => {
+    const code = c.charCodeAt(0).toString(16);
+    return code.length > 2 ? `\\u${code}` : `\\x${code.padStart(2, '0')}`;
+  });
+}

@@ -1,0 +1,39 @@
+import type { RunEvent } from '../core/history/events.js';
+import { HISTORY_FILE, TRACE_FILE } from '../core/reading/recorded-file.js';
+import { renderView } from './report/run-html.js';
+import { buildRunView } from './report/run-view/build-run-view.js';
+import { KeptEvents } from './report/run-view/kept-events.js';
+import { compress } from './store/compress.js';
+import { REPORT_FILE, type RunFolder } from './store/results.js';
+import type { RunRecord } from './store/run-record.js';
+import { STORY_FILE } from './store/schedule-file.js';
+import { storyText } from './story/storyteller.js';
+
+/** Turns a run's events and record into the files that people read. A run knows this class, and nothing of the report. */
+export class RunWriter {
+  private kept: KeptEvents | undefined;
+
+  constructor(private readonly folder: RunFolder) {}
+
+  /** Follows the events as they are stored, so that they need not be read again. Call it for all of them, or for none. */
+  observe(event: RunEvent, bytes: number): void {
+    this.kept ??= new KeptEvents();
+    this.kept.observe(event, bytes);
+  }
+
+  /** Adds record, story and report to the folder, which has the run's events, and compresses these. */
+  async complete(record: RunRecord, { dropsTrace = false }: { readonly dropsTrace?: boolean } = {}): Promise<void> {
+    const { folder } = this;
+    folder.writeRecord(record);
+    if (record.story) folder.write(STORY_FILE, storyText(record.story));
+    const kept = dropsTrace ? [HISTORY_FILE] : [HISTORY_FILE, TRACE_FILE];
+    // The report is rendered meanwhile, from the original files.
+    const compressed = Promise.all(kept.map((name) => compress(folder.file(name))));
+    try {
+      folder.write(REPORT_FILE, await renderView(await buildRunView(folder.path, {}, this.kept?.outline)));
+      if (dropsTrace) folder.remove(TRACE_FILE);
+    } finally {
+      for (const replaceOriginal of await compressed) replaceOriginal();
+    }
+  }
+}

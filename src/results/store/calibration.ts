@@ -1,0 +1,55 @@
+import { z } from 'zod';
+import { enumerated, grouped } from '../../core/kernel/count.js';
+import { formatDuration, usFromMs } from '../../core/kernel/units.js';
+
+const natural = z.number().int().nonnegative();
+
+/** How fast a server is. A figure is absent if it could not be measured. */
+export const calibrationSchema = z
+  .object({
+    /** Until all nodes answer and have a leader. */
+    startMs: natural,
+    /** Until a killed node answers again. */
+    restartMs: natural,
+    /** From the loss of the leader to the next update that another node acknowledges. */
+    electionMs: natural,
+    /** Within this time, most operations succeed at the highest rate. */
+    answerMs: natural,
+    /** Operations a second that succeed while clients ask as fast as they can. */
+    rate: natural,
+  })
+  .partial();
+
+export type Calibration = z.infer<typeof calibrationSchema>;
+
+/** The names of the figures in `--calibration`. */
+export const FIGURES: Readonly<Record<string, keyof Calibration>> = {
+  start: 'startMs',
+  restart: 'restartMs',
+  election: 'electionMs',
+  answer: 'answerMs',
+  rate: 'rate',
+};
+
+/** The value of `--calibration`: `start=4200ms,rate=900`. */
+export function calibrationText(calibration: Calibration): string {
+  return Object.entries(FIGURES)
+    .filter(([, figure]) => calibration[figure] !== undefined)
+    .map(([name, figure]) => `${name}=${calibration[figure]}${figure === 'rate' ? '' : 'ms'}`)
+    .join(',');
+}
+
+export function describeCalibration({ startMs, restartMs, electionMs, answerMs, rate }: Calibration): string {
+  const time = (what: string, ms: number | undefined) =>
+    ms === undefined ? [] : [`${what} in ${formatDuration(usFromMs(ms))}`];
+  const figures = [
+    ...time('starts', startMs),
+    ...time('restarts a node', restartMs),
+    ...time('replaces a leader', electionMs),
+    ...time('answers', answerMs),
+    ...(rate === undefined ? [] : [`sustains ${grouped(rate)} operations a second`]),
+  ];
+  if (figures.length === 0)
+    return 'Calibration: nothing could be measured, so the runs have default limits and faults.';
+  return `Calibration: the cluster ${enumerated(figures)}.`;
+}

@@ -1,0 +1,274 @@
+import { z } from 'zod';
+import { DOUBT_REASONS } from '../../core/contracts/checker.js';
+import { FAULT_KINDS } from '../../core/ports/faults.js';
+import { calibrationSchema } from './calibration.js';
+import { checkResultSchema, nodeWordsSchema, reachedSchema, runOptionsSchema, runRecordSchema } from './run-record.js';
+import { failureSchema } from './schedule.js';
+import {
+  chosenWorkloadSchema,
+  explorationStateSchema,
+  huntStateSchema,
+  proofStateSchema,
+  searchSchema,
+} from './strategy-states.js';
+import { usersPluginsSchema } from './users-plugins.js';
+
+/** The files of a campaign's folder. */
+export const CAMPAIGN_FILES = { json: 'campaign.json', html: 'campaign.html', junit: 'junit.xml' } as const;
+
+/** How thorough a campaign is. */
+export const PROFILES = ['quick', 'standard', 'thorough'] as const;
+
+const verdictSchema = z.enum(['valid', 'invalid', 'unknown']);
+
+/** Why a campaign counts a run as unknown. `excused`: its service was slow, under more load than the system may be made for. */
+export const REASONS = [...DOUBT_REASONS, 'excused'] as const;
+
+const doubtSchema = z.object({ reason: z.enum(REASONS), checker: z.string().optional(), summary: z.string() });
+
+/** Runs that ended in the same way. */
+const countSchema = z.object({
+  verdict: verdictSchema,
+  /**
+   * `required`: the campaign is valid only if these runs are. `drawn`: a random sample, of which some may be inconclusive.
+   * `replaced`: another run has taken the place of each.
+   */
+  role: z.enum(['required', 'drawn', 'replaced']),
+  runs: z.number().int().positive(),
+  /** Of unknown runs: why, which checker said so, the first of them, and those that have folders. */
+  reason: doubtSchema.shape.reason.optional(),
+  checker: z.string().optional(),
+  first: z.object({ title: z.string(), summary: z.string(), replay: z.string().optional() }).optional(),
+  runIds: z.array(z.string()).optional(),
+});
+
+/** A failure that a hunt or an exploration found. */
+export const foundFailureSchema = failureSchema.extend({
+  /** What happened, in one or two sentences. */
+  headline: z.string(),
+  /** Number of runs that ended with it. */
+  runs: z.number().int().positive(),
+  /** Number of the first of them, and the time that the search had taken by then. */
+  firstRun: z.number().int().nonnegative(),
+  afterMs: z.number(),
+  /** Whether the first run showed it again with the same seed. Absent if that was not tried. */
+  reproduced: z.boolean().optional(),
+  /** Of a guest that is not deterministic: how two runs with the seed differ, and that nothing was shrunk. */
+  divergence: z.string().optional(),
+  /** Of a run that no seed repeats: how often it was tried again before it was shrunk, and how often the failure came back. */
+  cameBack: z.object({ failed: z.number().int(), runs: z.number().int() }).optional(),
+  /** The smallest run with this failure that was found. */
+  smallest: z.object({ options: runOptionsSchema, runId: z.string().optional(), replay: z.string() }).optional(),
+  /** That run as a schedule, shrunk further, and what happens in it. If no schedule repeats the failure, the run itself. */
+  story: z.object({ runId: z.string(), replay: z.string(), events: z.array(z.string()) }).optional(),
+});
+
+/** What a campaign records of each run. The run's own folder has the rest. */
+const campaignRunSchema = z.object({
+  /** Name of the run's folder, which lies next to the campaign's. */
+  runId: z.string(),
+  /** "register × partition (sim)": the cell of the matrix. */
+  title: z.string(),
+  workload: z.string(),
+  nemesis: z.string(),
+  backend: z.string(),
+  seed: z.number().int().nonnegative(),
+  verdict: verdictSchema,
+  /** The reason for the verdict, in one or two sentences. */
+  headline: z.string(),
+  /** The broken rule or other kind of anomaly that came first; for an unknown verdict, what left it open. */
+  cause: z.string().optional(),
+  /** Of an invalid run, and of an unknown one. Absent in records of older versions. */
+  failure: failureSchema.optional(),
+  doubt: doubtSchema.optional(),
+  reproduced: runRecordSchema.shape.reproduced,
+  checks: z.array(
+    z.object({
+      checker: z.string(),
+      verdict: verdictSchema,
+      caveat: checkResultSchema.shape.caveat,
+      summary: z.string(),
+      /** The story of the worst anomaly. Absent without anomalies. */
+      story: z.array(z.string()).optional(),
+    }),
+  ),
+  replay: z.string(),
+  durationUs: z.number(),
+  wallMs: z.number(),
+  counts: runRecordSchema.shape.counts,
+  /** Whether a node was not back in service after its fault was healed. */
+  nodesNotBack: z.boolean().optional(),
+  /** Whether a probe did not confirm that a fault took effect or was healed. */
+  probeFailed: z.boolean().optional(),
+  /** What ended the run early: the user, or a failure of the harness. `assay certify --resume` repeats such a run, unless it found a violation. */
+  stoppedBy: z.enum(['user', 'harness']).optional(),
+  /** False for a varied run in which slow service is no failure. */
+  judgesService: z.boolean().optional(),
+});
+
+/** A varied run that found nothing. It has no folder. */
+const variedRunSchema = z.object({
+  title: z.string(),
+  verdict: z.enum(['valid', 'unknown']),
+  options: runOptionsSchema,
+  judgesService: campaignRunSchema.shape.judgesService,
+  /** Records of older versions have no reason, and no doubt for thin evidence. */
+  doubt: doubtSchema.partial({ reason: true }).extend({ replay: z.string() }).optional(),
+});
+
+/** Options of the clients that varied runs draw, unless the user chose them. */
+export const LOAD_OPTIONS = ['concurrency', 'rate', 'operationTimeoutMs', 'recoveryMs'] as const;
+
+/** Options of `assay certify`. They and the installed plugins determine every run of a campaign. */
+const certifyOptionsSchema = z.object({
+  system: z.string(),
+  systemOptions: z.record(z.string(), z.unknown()),
+  profile: z.enum(PROFILES),
+  backends: z.array(z.string()),
+  seed: z.number().int().nonnegative(),
+  nodes: z.number().int().optional(),
+  onlyWorkload: chosenWorkloadSchema.optional(),
+  concurrency: z.number(),
+  rate: z.number(),
+  operationTimeoutMs: z.number(),
+  recoveryMs: z.number(),
+  checkBudgetMs: z.number(),
+  /** Absent in records of older versions, in which all plugins joined and no run was varied. */
+  plugins: z.array(z.string()).optional(),
+  variedRuns: z.number().int().optional(),
+  drawnLoad: z.array(z.enum(LOAD_OPTIONS)).optional(),
+  /** What the user gave for runs on servers. */
+  calibration: calibrationSchema.optional(),
+  startTimeoutMs: z.number().optional(),
+  nodeClients: z.number().int().optional(),
+});
+
+/** What a campaign set out to do. `--resume` and `assay merge` continue from it. */
+export const campaignPlanSchema = z.object({
+  options: certifyOptionsSchema,
+  /** All runs of the campaign in their order, also those of other shards. */
+  runs: z.array(
+    campaignRunSchema
+      .pick({ title: true, workload: true, nemesis: true, backend: true, seed: true })
+      // A calibrated run gets its times when the server has been measured. Its `nemesis` names its faults in words.
+      .extend({ varied: z.boolean().optional(), calibrated: z.boolean().optional() }),
+  ),
+  /** Kinds of fault that the runs on each backend inject. */
+  faults: z.array(z.object({ backend: z.string(), kinds: z.array(z.enum(FAULT_KINDS)) })),
+});
+
+/** A part of a campaign: the third of eight is `{ index: 3, of: 8 }`. */
+const shardSchema = z.object({ index: z.number().int().positive(), of: z.number().int().positive() });
+
+/** What all runs together reached. */
+const reachSchema = z.object({
+  /** Number of runs that left a trace. Only these count here. */
+  runs: z.number().int().positive(),
+  classes: z.array(
+    reachedSchema.extend({
+      /** Number of runs that reached the class. */
+      runs: z.number().int().nonnegative(),
+      /** Folder of the first run that reached the class. Absent if none with a folder did. */
+      example: z.string().optional(),
+    }),
+  ),
+});
+
+/** Whether the runs together are enough evidence for a verdict. */
+const evidenceSchema = z.object({ verdict: verdictSchema, summary: z.string(), wayOut: z.string().optional() });
+
+/**
+ * `results/<id>/campaign.json`: a certification, a hunt, an exploration or the proof of a fix. It is written again and
+ * again, with `finished: false` until the last, so that a stopped campaign is recognizable.
+ */
+export const campaignRecordSchema = z.object({
+  format: z.literal(1),
+  id: z.string(),
+  system: z.string(),
+  words: nodeWordsSchema.optional(),
+  backends: z.array(z.string()),
+  /** That of a certification, or `hunt`, `explore` or `prove-fix`. */
+  profile: z.string(),
+  seed: z.number().int().nonnegative(),
+  /** ISO time of the start. */
+  startedAt: z.string(),
+  finished: z.boolean(),
+  /** Number of completed runs, and of all runs. A run that was stopped halfway is in `runs`, but counts as done only if it found a violation. */
+  progress: z.object({ done: z.number().int(), of: z.number().int() }).optional(),
+  wallMs: z.number(),
+  /** The worst verdict among the runs and the evidence. */
+  verdict: verdictSchema,
+  /** Every run that was made. Absent in records of older versions. */
+  tally: z.array(countSchema).optional(),
+  /** The runs with a folder. A hunt and an exploration make too many to list: they have `tally` and `failures` instead. */
+  runs: z.array(campaignRunSchema),
+  failures: z.array(foundFailureSchema).optional(),
+  /** Runs that found nothing, and tested too little or were not finished. A repetition has taken the place of each in `runs`. */
+  replaced: z.array(campaignRunSchema).optional(),
+  /** Varied runs that failed are in `runs` instead. */
+  varied: z.array(variedRunSchema).optional(),
+  /** Absent if no run left a trace, and in records of older versions. */
+  reach: reachSchema.optional(),
+  /** Absent until the campaign is finished. */
+  evidence: evidenceSchema.optional(),
+  /** What changed since the last campaign with the same options: its id, and kinds of violations. */
+  since: z
+    .object({ id: z.string(), new: z.array(z.string()), still: z.array(z.string()), gone: z.array(z.string()) })
+    .optional(),
+  /** The state of the strategy, from which `--resume` and `assay merge` continue. Records of older versions may have none. */
+  plan: campaignPlanSchema.optional(),
+  search: searchSchema.optional(),
+  hunt: huntStateSchema.optional(),
+  exploration: explorationStateSchema.optional(),
+  proof: proofStateSchema.optional(),
+  /** The figures of the server from which the runs in Docker follow. Of merged shards: those of the first. */
+  calibration: calibrationSchema.optional(),
+  /** Only in the record of a shard. */
+  shard: shardSchema.optional(),
+  /** The limit of `--budget`, and the titles of the runs for which there was no time. */
+  budget: z.object({ limitMs: z.number(), leftOut: z.array(z.string()) }).optional(),
+  /** Absent if all plugins are Assay's own, and in records of older versions. */
+  usersPlugins: usersPluginsSchema,
+  /** Combinations that cannot be tested, each as a sentence with the reason. */
+  leftOut: z.array(z.string()),
+  /** The command that repeats the campaign. */
+  command: z.string(),
+});
+
+export type CampaignRecord = z.infer<typeof campaignRecordSchema>;
+export type CampaignReach = NonNullable<CampaignRecord['reach']>;
+export type CampaignEvidence = NonNullable<CampaignRecord['evidence']>;
+export type CampaignRun = CampaignRecord['runs'][number];
+export type CampaignPlan = NonNullable<CampaignRecord['plan']>;
+export type VariedRun = z.infer<typeof variedRunSchema>;
+export type LoadOption = (typeof LOAD_OPTIONS)[number];
+export type Shard = NonNullable<CampaignRecord['shard']>;
+export type Doubt = z.infer<typeof doubtSchema>;
+export type Count = z.infer<typeof countSchema>;
+export type FoundFailure = z.infer<typeof foundFailureSchema>;
+
+type WithFolder = { readonly runId?: string | undefined } | undefined;
+type WithFolders = { readonly runIds?: readonly string[] | undefined };
+
+/** Where a record names runs. In `hunt.json`, `runs` are counts, and `error` has the runs that were not judged. */
+export interface RunOwner {
+  readonly runs?: readonly WithFolder[] | Readonly<Record<string, number>>;
+  readonly replaced?: readonly WithFolder[] | undefined;
+  readonly failures?: readonly { readonly smallest?: WithFolder; readonly story?: WithFolder }[] | undefined;
+  readonly tally?: readonly WithFolders[] | undefined;
+  readonly error?: WithFolders | undefined;
+  readonly search?: { readonly warnings?: readonly WithFolder[] | undefined } | undefined;
+}
+
+/** The ids of all runs of a campaign that have folders, also of an older version's hunt or exploration. */
+export function storedRunsOf({ runs, replaced = [], failures = [], tally = [], error, search }: RunOwner): string[] {
+  const shown = failures.flatMap(({ smallest, story }) => [smallest, story]);
+  const listed: WithFolder[] = [
+    ...(Array.isArray(runs) ? runs : []),
+    ...replaced,
+    ...shown,
+    ...(search?.warnings ?? []),
+  ];
+  const counted = [...tally, error].flatMap((row) => row?.runIds ?? []);
+  return [...new Set([...listed.flatMap((run) => run?.runId ?? []), ...counted])];
+}

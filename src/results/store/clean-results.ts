@@ -1,0 +1,158 @@
+import { readdirSync, readFileSync, rmSync, statSync } from 'node:fs';
+import { join } from 'node:path';
+import { AssayError } from '../../core/kernel/errors.js';
+import { CAMPAIGN_FILES, type RunOwner, storedRunsOf } from './campaign-record.js';
+import {
+  EXPLORATION_FILE,
+  HISTORY_FILE,
+  HUNT_FILE,
+  REPORT_FILE,
+  type ResultsStore,
+  RUN_RECORD_FILE,
+} from './results.js';
+
+/** A run, or a campaign or hunt with its runs, in the results folder. */
+export interface StoredResult {
+  readonly id: string;
+  readonly bytes: number;
+  /** Time of the last change in milliseconds since 1970. */
+  readonly changedMs: number;
+  /** Runs that belong to a campaign or hunt. */
+  readonly runs: readonly string[];
+  readonly finished: boolean;
+}
+
+export interface Keep {
+  /** Number of newest results to keep. A campaign or hunt counts as one, together with its runs. */
+  readonly newest?: number;
+  /** Results that changed after this time are kept. Milliseconds since 1970. */
+  readonly sinceMs?: number;
+}
+
+/** A result that changed this recently and is not finished may still be written. */
+const IN_PROGRESS_MS = 60 * 60 * 1000;
+
+/**
+ * The results to delete, oldest first. Keeps the target of `latest`, and results that may still be written. A campaign or hunt is
+ * kept or deleted together with its runs. Other folders are never deleted.
+ */
+export function resultsToDelete(store: ResultsStore, keep: Keep, nowMs: number): StoredResult[] {
+  const results = store.names().flatMap((id) => resultIn(store, id) ?? []);
+  const partOf = new Set(results.flatMap(({ runs }) => runs));
+  const alone = results.filter(({ id }) => !partOf.has(id));
+  const latest = store.latest();
+  const kept = new Set(
+    [
+      ...(keep.newest === undefined ? [] : alone.slice(Math.max(0, alone.length - keep.newest))),
+      ...results.filter(
+        (result) =>
+          result.id === latest ||
+          (keep.sinceMs !== undefined && result.changedMs >= keep.sinceMs) ||
+          mayBeInProgress(result, nowMs),
+      ),
+    ].map(({ id }) => id),
+  );
+  for (const { id, runs } of results) {
+    const whole = [id, ...runs];
+    if (whole.some((each) => kept.has(each))) for (const each of whole) kept.add(each);
+  }
+  return results.filter(({ id }) => !kept.has(id));
+}
+
+/**
+ * Deletes a run, or a campaign or hunt with the runs that no other one needs. Returns the ids of what it deleted.
+ *
+ * @throws AssayError `not-found` if `id` is no result of Assay; `bad-argument` if it may still be written, or if it is a
+ * part of a campaign or hunt
+ */
+export function deleteWithRuns(store: ResultsStore, id: string, nowMs: number): string[] {
+  const results = store.names().flatMap((each) => resultIn(store, each) ?? []);
+  const chosen = results.find((each) => each.id === id);
+  if (!chosen) {
+    throw new AssayError(
+      'not-found',
+      `${id} is no result that Assay wrote under this name`,
+      'If the folder exists, delete it yourself.',
+    );
+  }
+  const ownerOf = (runId: string) => results.find((each) => each !== chosen && each.runs.includes(runId));
+  const owner = ownerOf(id);
+  if (owner) throw new AssayError('bad-argument', `${id} is a part of ${owner.id}`, 'Delete that, with all its runs.');
+  // The campaign goes last, so that an interrupted deletion can be repeated.
+  const whole = [
+    ...results.filter((each) => each !== chosen && chosen.runs.includes(each.id) && !ownerOf(each.id)),
+    chosen,
+  ];
+  const busy = whole.find((each) => mayBeInProgress(each, nowMs));
+  if (busy) {
+    throw new AssayError(
+      'bad-argument',
+      `${busy.id} may still be running`,
+      'Wait until it ends. If it was stopped, wait an hour or delete its folder yourself.',
+    );
+  }
+  for (const each of whole) deleteResult(store, each.id);
+  return whole.map((each) => each.id);
+}
+
+function mayBeInProgress({ finished, changedMs }: StoredResult, nowMs: number): boolean {
+  return !finished && changedMs > nowMs - IN_PROGRESS_MS;
+}
+
+/** Records that describe a result, and the record of a run. */
+const RECORDS = [CAMPAIGN_FILES.json, HUNT_FILE, EXPLORATION_FILE, RUN_RECORD_FILE];
+
+/** Deletes a result. Its record goes last, so that an interrupted deletion can be repeated. */
+export function deleteResult(store: ResultsStore, id: string): void {
+  const folder = join(store.path, id);
+  for (const name of readdirSync(folder)) {
+    if (!RECORDS.includes(name)) rmSync(join(folder, name), { recursive: true });
+  }
+  rmSync(folder, { recursive: true });
+  if (store.latest() === id) store.relinkLatest();
+}
+
+function resultIn(store: ResultsStore, id: string): StoredResult | undefined {
+  const folder = join(store.path, id);
+  const record = RECORDS.map((name) => recordIn(join(folder, name))).find((found) => found !== undefined);
+  // The id tells a record of Assay from a file of the same name, and a result from a copy in a folder of the user's.
+  if (record?.format !== 1 || record.id !== id) return undefined;
+  return {
+    id,
+    ...measure(folder),
+    runs: storedRunsOf(record),
+    finished: record.finished === true && !isBeingReported(folder),
+  };
+}
+
+/** A run has its verdict before it writes its report and compresses its events, each into a temporary file. */
+function isBeingReported(folder: string): boolean {
+  const names = readdirSync(folder);
+  return names.some((name) => name.endsWith('.tmp')) || (names.includes(HISTORY_FILE) && !names.includes(REPORT_FILE));
+}
+
+interface AnyRecord extends RunOwner {
+  readonly format?: unknown;
+  readonly id?: unknown;
+  readonly finished?: unknown;
+}
+
+function recordIn(file: string): AnyRecord | undefined {
+  try {
+    return JSON.parse(readFileSync(file, 'utf8')) as AnyRecord;
+  } catch {
+    return undefined;
+  }
+}
+
+function measure(folder: string): { bytes: number; changedMs: number } {
+  const files = readdirSync(folder, { recursive: true, withFileTypes: true }).filter((entry) => entry.isFile());
+  // A run in progress renames its files.
+  const stats = files.flatMap(
+    ({ parentPath, name }) => statSync(join(parentPath, name), { throwIfNoEntry: false }) ?? [],
+  );
+  return {
+    bytes: stats.reduce((sum, { size }) => sum + size, 0),
+    changedMs: stats.reduce((latest, { mtimeMs }) => Math.max(latest, mtimeMs), 0),
+  };
+}

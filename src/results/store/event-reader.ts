@@ -1,0 +1,128 @@
+import { operationLine } from '../../checkers/importers/operation-line.js';
+import { EventScanner } from '../../core/history/event-scanner.js';
+import type { RunEvent } from '../../core/history/events.js';
+import { AssayError } from '../../core/kernel/errors.js';
+import { Filler } from '../../core/reading/filler.js';
+import { checkMemory } from '../../core/reading/memory-limit.js';
+import { checkNesting } from '../../core/reading/nesting-limit.js';
+import { readBytes } from '../../core/reading/read-bytes.js';
+
+export interface EventReaderOptions {
+  /** Called if the last line is cut off, as a killed harness leaves it. */
+  readonly onTornTail?: (line: number) => void;
+}
+
+/**
+ * Reads an NDJSON file of events, one at a time. A compressed file is decompressed on the way. If the last line is cut
+ * off, it is skipped and reported to `onTornTail`; any other malformed line is an error.
+ *
+ * @throws AssayError `not-found` or `bad-file`, naming file and line
+ */
+export async function* readEvents(file: string, options: EventReaderOptions = {}): AsyncGenerator<RunEvent> {
+  for await (const events of eventBatches(readBytes(file), file, options)) yield* events;
+}
+
+const NEWLINE = 0x0a;
+const CARRIAGE_RETURN = 0x0d;
+/** Longest line in bytes. */
+const MAX_LINE = 1 << 28;
+
+/**
+ * Like {@link readEvents}, from the bytes of an open file. In batches, because a promise for each event would take
+ * longer than reading it.
+ */
+export async function* eventBatches(
+  bytes: AsyncIterable<Uint8Array>,
+  file: string,
+  options: EventReaderOptions = {},
+): AsyncGenerator<RunEvent[]> {
+  const scanner = new EventScanner();
+  const decoder = new TextDecoder();
+  const filler = new Filler(file);
+  let line = 0;
+  /** The beginning of a line that continues in the next piece. */
+  let begun: Uint8Array[] = [];
+  let begunLength = 0;
+  // Decodes malformed lines and events that are not operations of clients. It is loaded only if needed, because its
+  // schemas take long to load. It is kept, because an import for each line takes twenty times as long as the line.
+  let codec: typeof import('../../core/history/codec.js') | undefined;
+  const decode = async (content: string): Promise<RunEvent> => {
+    const event = operationLine(content);
+    if (event) return event;
+    codec ??= await import('../../core/history/codec.js');
+    checkNesting(content, file, line);
+    return codec.decodeEvent(content, { file, line });
+  };
+  const textOf = (piece: Uint8Array, start: number, end: number) =>
+    decoder.decode(piece.subarray(start, piece[end - 1] === CARRIAGE_RETURN ? end - 1 : end));
+
+  for await (let piece of bytes) {
+    if (begunLength > 0) {
+      const first = piece.indexOf(NEWLINE);
+      if (first < 0) {
+        begun.push(piece);
+        begunLength += piece.length;
+        if (begunLength > MAX_LINE) throw tooLong(file, line + 1);
+        continue;
+      }
+      piece = Buffer.concat([...begun, piece]);
+      begun = [];
+      begunLength = 0;
+    }
+    checkMemory(file);
+    const events: RunEvent[] = [];
+    let start = 0;
+    for (let end = piece.indexOf(NEWLINE); end >= 0; end = piece.indexOf(NEWLINE, start)) {
+      line++;
+      const scanned = scanner.scan(piece, start, end);
+      if (scanned) {
+        filler.keep(end - start);
+        events.push(scanned);
+      } else {
+        const content = start === end ? '' : textOf(piece, start, end);
+        const { length } = content.trim();
+        filler.keep(length);
+        filler.skipLine(content.length - length);
+        if (length > 0) events.push(await decode(content));
+      }
+      start = end + 1;
+    }
+    if (start < piece.length) {
+      begun.push(piece.slice(start));
+      begunLength = piece.length - start;
+    }
+    if (events.length > 0) yield events;
+  }
+  const whole = Buffer.concat(begun);
+  const rest = textOf(whole, 0, whole.length);
+  if (rest.trim() === '') return;
+  line++;
+  let last: RunEvent;
+  try {
+    last = await decode(rest);
+  } catch (error) {
+    // Assay writes every line with its newline. So a last line without one was cut off, unless it is complete JSON or
+    // does not begin like JSON.
+    if (isJson(rest) || !rest.trimStart().startsWith('{')) throw error;
+    options.onTornTail?.(line);
+    return;
+  }
+  yield [last];
+}
+
+function isJson(text: string): boolean {
+  try {
+    JSON.parse(text);
+    return true;
+  } catch {
+    return false;
+  }
+}
+
+function tooLong(file: string, line: number): AssayError {
+  return new AssayError(
+    'bad-file',
+    `${file}, line ${line} does not end within ${MAX_LINE} bytes`,
+    'Is this a history?',
+  );
+}

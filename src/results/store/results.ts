@@ -1,0 +1,277 @@
+import {
+  closeSync,
+  existsSync,
+  mkdirSync,
+  openSync,
+  readdirSync,
+  readlinkSync,
+  renameSync,
+  rmSync,
+  symlinkSync,
+  writeFileSync,
+  writeSync,
+} from 'node:fs';
+import { readFile } from 'node:fs/promises';
+import { basename, dirname, join, resolve } from 'node:path';
+import { ByteBatch } from '../../core/kernel/byte-batch.js';
+import { AssayError, messageOf } from '../../core/kernel/errors.js';
+import { COMPRESSED, RUN_RECORD_FILE } from '../../core/reading/recorded-file.js';
+import { parseRecord } from './parse-record.js';
+import { type RunRecord, runRecordSchema } from './run-record.js';
+
+export { HISTORY_FILE, RUN_RECORD_FILE, TRACE_FILE } from '../../core/reading/recorded-file.js';
+
+export const HUNT_FILE = 'hunt.json';
+export const EXPLORATION_FILE = 'exploration.json';
+export const REPORT_FILE = 'report.html';
+
+/** A folder with a temporary file counts as unfinished. */
+const IN_USE_FILE = 'in-use.tmp';
+
+/** `20261123T140501`: the beginning of every folder's name, so that folders sort by time. */
+export function timeStamp(time: Date): string {
+  return time.toISOString().replace(/[-:]/g, '').slice(0, 15);
+}
+
+/** One run's folder. */
+export class RunFolder {
+  constructor(readonly path: string) {}
+
+  get id(): string {
+    return basename(this.path);
+  }
+
+  file(name: string): string {
+    return join(this.path, name);
+  }
+
+  /**
+   * Writes to a temporary file and renames it, so that a reader never sees half a record.
+   *
+   * @throws AssayError `no-space` when the disk is full
+   */
+  writeRecord(record: RunRecord): void {
+    this.write(RUN_RECORD_FILE, `${JSON.stringify(record, null, 2)}\n`);
+  }
+
+  write(name: string, text: string): void {
+    guardSpace(this.path, () => writeFileAside(this.file(name), text));
+  }
+
+  /** Keeps `assay serve` and `assay clean` from deleting the folder during `work`, even if its record says that it is finished. */
+  async whileInUse<Result>(work: () => Promise<Result>): Promise<Result> {
+    this.write(IN_USE_FILE, '');
+    try {
+      return await work();
+    } finally {
+      this.remove(IN_USE_FILE);
+    }
+  }
+
+  /** Removes a file, whether it is compressed or not. */
+  remove(name: string): void {
+    for (const file of [name, name + COMPRESSED]) rmSync(this.file(file), { force: true });
+  }
+
+  /** @throws AssayError `not-found` or `bad-file` */
+  async readRecord(): Promise<RunRecord> {
+    const file = this.file(RUN_RECORD_FILE);
+    let text: string;
+    try {
+      text = await readFile(file, 'utf8');
+    } catch (error) {
+      throw new AssayError('not-found', `${this.path} holds no run: ${messageOf(error)}`, LIST_RUNS, { cause: error });
+    }
+    try {
+      return runRecordSchema.parse(parseRecord(text));
+    } catch (error) {
+      throw new AssayError('bad-file', `${file} is not a run record: ${messageOf(error)}`, LIST_RUNS, { cause: error });
+    }
+  }
+}
+
+const LIST_RUNS = '`assay serve` lists all runs.';
+
+/** What a folder of the store can hold: a run, a campaign, a hunt. */
+export interface ResultKind {
+  readonly noun: string;
+  /** The file that every such folder has. */
+  readonly file: string;
+  /** The command that makes one. */
+  readonly command: string;
+}
+
+const RUNS: ResultKind = { noun: 'run', file: RUN_RECORD_FILE, command: 'run' };
+
+/** The folder of all results: a sub-folder for each run and campaign, and `latest`, a link to the newest. */
+export class ResultsStore {
+  readonly path: string;
+
+  constructor(path: string) {
+    this.path = resolve(path);
+  }
+
+  /**
+   * Creates the folder of a new run. If the name is taken, it adds a number, so that two harnesses never share a
+   * folder.
+   */
+  create(name: string): RunFolder {
+    return guardSpace(this.path, () => {
+      mkdirSync(this.path, { recursive: true });
+      for (let attempt = 1; ; attempt++) {
+        const path = join(this.path, attempt === 1 ? name : `${name}-${attempt}`);
+        try {
+          mkdirSync(path);
+        } catch (error) {
+          if (isCode(error, 'EEXIST')) continue;
+          throw error;
+        }
+        this.linkLatest(path);
+        return new RunFolder(path);
+      }
+    });
+  }
+
+  /** Names of all folders, oldest first. */
+  names(): string[] {
+    if (!existsSync(this.path)) return [];
+    return readdirSync(this.path, { withFileTypes: true })
+      .filter((entry) => entry.isDirectory())
+      .map((entry) => entry.name)
+      .sort();
+  }
+
+  /**
+   * A run, or a result of another kind, by its id, a unique beginning of its id, its path, or `latest`.
+   *
+   * @throws AssayError `not-found`, with names of existing results
+   */
+  open(name: string, kind: ResultKind = RUNS): RunFolder {
+    const asPath = resolve(name);
+    if (existsSync(join(asPath, kind.file))) return new RunFolder(asPath);
+    if (existsSync(asPath) && existsSync(join(dirname(asPath), kind.file))) return new RunFolder(dirname(asPath));
+    const found = this.named(name, kind);
+    const [only] = found;
+    if (only !== undefined && (found.length === 1 || only === name)) return new RunFolder(join(this.path, only));
+    const choice = (found.length > 1 ? found : this.all(kind)).slice(-5);
+    throw new AssayError(
+      'not-found',
+      found.length > 1
+        ? `"${name}" is the beginning of ${found.length} ${kind.noun}s`
+        : `there is no ${kind.noun} "${name}" in ${this.path}`,
+      choice.length > 0
+        ? `Try one of: ${choice.join(', ')}`
+        : `Start ${/^[aeiou]/.test(kind.noun) ? 'an' : 'a'} ${kind.noun} with \`assay ${kind.command} raft\`.`,
+    );
+  }
+
+  /** The results whose ids begin with `name`, oldest first. For `latest`, only the newest. */
+  named(name: string, kind: ResultKind = RUNS): string[] {
+    const all = this.all(kind);
+    return name === 'latest' ? all.slice(-1) : all.filter((each) => each.startsWith(name));
+  }
+
+  /** Name of the folder that the link `latest` points to. */
+  latest(): string | undefined {
+    try {
+      return basename(readlinkSync(join(this.path, 'latest')));
+    } catch {
+      return undefined;
+    }
+  }
+
+  private all({ file }: ResultKind): string[] {
+    return this.names().filter((each) => existsSync(join(this.path, each, file)));
+  }
+
+  /** Points `latest` to the newest folder, after its target was deleted. */
+  relinkLatest(): void {
+    const newest = this.names().findLast((name) => /^\d{8}T\d{6}-/.test(name));
+    if (newest === undefined) rmSync(join(this.path, 'latest'), { force: true });
+    else this.linkLatest(join(this.path, newest));
+  }
+
+  private linkLatest(path: string): void {
+    const link = join(this.path, 'latest');
+    try {
+      rmSync(link, { force: true });
+      symlinkSync(basename(path), link);
+    } catch {
+      // Some file systems have no links. The link is only a convenience.
+    }
+  }
+}
+
+const NEWLINE = Uint8Array.of(0x0a);
+
+/**
+ * Appends lines to a file so that what was written survives the harness: `immediate` hands each line to the system at
+ * once (a SIGKILL loses nothing), `buffered` gathers 64 KiB (for traces).
+ */
+export class LineWriter {
+  private readonly descriptor: number;
+  private readonly pending = new ByteBatch((bytes) => this.append(bytes));
+
+  constructor(
+    private readonly path: string,
+    private readonly mode: 'immediate' | 'buffered',
+  ) {
+    this.descriptor = guardSpace(path, () => openSync(path, 'a'));
+  }
+
+  /** @throws AssayError `no-space` when the disk is full */
+  write(line: string | Uint8Array): void {
+    this.pending.add(typeof line === 'string' ? Buffer.from(line) : line);
+    this.pending.add(NEWLINE);
+    if (this.mode === 'immediate') this.pending.flush();
+  }
+
+  close(): void {
+    try {
+      this.pending.flush();
+    } finally {
+      closeSync(this.descriptor);
+    }
+  }
+
+  private append(bytes: Uint8Array): void {
+    guardSpace(this.path, () => {
+      for (let offset = 0; offset < bytes.length; ) offset += writeSync(this.descriptor, bytes, offset);
+    });
+  }
+}
+
+function writeFileAside(file: string, text: string): void {
+  const aside = `${file}.tmp`;
+  writeFileSync(aside, text);
+  renameSync(aside, file);
+}
+
+/** Runs `write`; a full or read-only disk becomes one clear message. */
+function guardSpace<T>(path: string, write: () => T): T {
+  try {
+    return write();
+  } catch (error) {
+    if (isCode(error, 'ENOSPC') || isCode(error, 'EDQUOT')) {
+      throw new AssayError(
+        'no-space',
+        `the disk is full: cannot write ${path}`,
+        'Free some space, or name another folder with --results.',
+        { cause: error },
+      );
+    }
+    if (isCode(error, 'EACCES') || isCode(error, 'EROFS') || isCode(error, 'ENOTDIR') || isCode(error, 'EEXIST')) {
+      throw new AssayError(
+        'bad-argument',
+        `cannot write ${path}: ${messageOf(error)}`,
+        'Name a folder that you may write with --results.',
+        { cause: error },
+      );
+    }
+    throw error;
+  }
+}
+
+function isCode(error: unknown, code: string): boolean {
+  return error instanceof Error && 'code' in error && error.code === code;
+}

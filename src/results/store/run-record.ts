@@ -1,0 +1,201 @@
+import { z } from 'zod';
+import { DOUBT_REASONS } from '../../core/contracts/checker.js';
+import { BEHAVIOURS } from '../../core/ports/traitors.js';
+import { scheduleSchema } from './schedule.js';
+import { usersPluginsSchema } from './users-plugins.js';
+
+/**
+ * `results/<id>/run.json`: everything about a run except its events. It is written at the start, with the verdict
+ * `unknown` and `finished: false`, and again at the end, so that a killed harness leaves a readable run.
+ * `results/README.md` describes the folder's other files.
+ */
+const verdictSchema = z.enum(['valid', 'invalid', 'unknown']);
+
+const objectStepSchema = z.object({ atUs: z.number(), process: z.number(), operation: z.string() });
+
+const anomalySchema = z.object({
+  kind: z.string(),
+  place: z.string().optional(),
+  title: z.string(),
+  story: z.array(z.string()).readonly(),
+  brief: z.array(z.string()).readonly().optional(),
+  operations: z.array(z.object({ process: z.number(), invokeUs: z.number() })).readonly(),
+  nodes: z.array(z.string()).readonly().optional(),
+  clients: z.array(z.string()).readonly().optional(),
+  fromUs: z.number().optional(),
+  toUs: z.number().optional(),
+  states: z
+    .object({
+      object: z.string(),
+      before: z.string(),
+      steps: z.array(objectStepSchema.extend({ state: z.string() })).readonly(),
+      refused: objectStepSchema,
+    })
+    .optional(),
+});
+
+const coverageClassSchema = z.object({
+  kind: z.enum(['action', 'outcome', 'state']),
+  name: z.string(),
+  statement: z.string(),
+  source: z.string(),
+  rarity: z.enum(['common', 'uncommon', 'rare']).optional(),
+  by: z.string().optional(),
+  guard: z.boolean().optional(),
+});
+
+/** A class of steps, outcomes or states, and how often the run reached it. */
+export const reachedSchema = coverageClassSchema.extend({ times: z.number().int().nonnegative() });
+
+export const checkResultSchema = z.object({
+  checker: z.string(),
+  verdict: verdictSchema,
+  /** Why a valid check has no tick: it had nothing to judge, or saw something suspicious. */
+  caveat: z.enum(['not-judged', 'warning']).optional(),
+  /** Why the verdict is unknown. Absent: the checker could not decide. */
+  reason: z.enum(DOUBT_REASONS).optional(),
+  summary: z.string(),
+  anomalies: z.array(anomalySchema).readonly(),
+  facts: z.record(z.string(), z.union([z.number(), z.string()])),
+  coverage: z.array(reachedSchema).readonly().optional(),
+});
+
+const traitorPeriodSchema = z.object({
+  node: z.string(),
+  behaviour: z.enum(BEHAVIOURS),
+  against: z.array(z.string()).readonly(),
+  fromUs: z.number(),
+  toUs: z.number().nullable(),
+  confirmed: z.boolean(),
+  misdeeds: z.number(),
+});
+
+/** The system's words for its nodes' roles and terms. */
+export const nodeWordsSchema = z.object({
+  leader: z.string(),
+  candidate: z.string(),
+  candidateMeans: z.string(),
+  follower: z.string(),
+  term: z.string(),
+  change: z.string(),
+  progress: z.string(),
+  areGuesses: z.boolean().optional(),
+});
+
+/** All options of a run, including defaults, so that it can be repeated. */
+export const runOptionsSchema = z.object({
+  system: z.string(),
+  /** Options of the system by name: `{ reads: 'follower' }`. */
+  systemOptions: z.record(z.string(), z.unknown()),
+  backend: z.string(),
+  nodes: z.number().int().min(1).max(99),
+  /** Written by the run, if its nodes are `n0`, `n1`, … Absent: they begin with `n1`. */
+  firstNode: z.literal(0).optional(),
+  workload: z.string(),
+  workloadOptions: z.record(z.string(), z.unknown()),
+  /** `[{ name: 'partition', options: { shape: 'bridge' } }]` */
+  nemeses: z.array(
+    z.object({
+      name: z.string(),
+      options: z.record(z.string(), z.unknown()),
+      /** Whether the nemesis is a default: if it cannot inject any of its faults, the run continues without it. */
+      ifPossible: z.boolean().optional(),
+    }),
+  ),
+  /** Faults and operations at fixed times, instead of nemeses. */
+  schedule: scheduleSchema.optional(),
+  timeLimitMs: z.number().positive(),
+  /** Time within which the cluster must serve again after all faults are healed. */
+  recoveryMs: z.number().positive(),
+  concurrency: z.number().int().min(1),
+  /** Further clients for each node, which stay with it. Absent: none. */
+  nodeClients: z.number().int().min(0).max(100).optional(),
+  /** Time in which the servers must start. Absent: the backend's limit. */
+  startTimeoutMs: z.number().positive().optional(),
+  /**
+   * Whether the check `membership` judges the run, and ends the wait for a change that is stuck. Runs and schedules from before
+   * that check have other events. Default: true, except with a schedule that `shows` a violation.
+   */
+  judgesChanges: z.boolean().optional(),
+  /** Operations a second of all processes together, on an open-loop schedule. */
+  rate: z.number().positive().max(1_000_000),
+  operationTimeoutMs: z.number().positive(),
+  checkBudgetMs: z.number().positive(),
+  seed: z.number().int().nonnegative(),
+  /** Written by the run. Absent if all its plugins are Assay's own. */
+  usersPlugins: usersPluginsSchema,
+});
+
+export type RunOptions = z.infer<typeof runOptionsSchema>;
+
+/** Whether its nemeses play sequences. The load then lasts until they have ended, and the time limit is only its least length. */
+export function hasSequences({ nemeses }: Pick<RunOptions, 'nemeses'>): boolean {
+  return sequencesIn({ nemeses }) > 0;
+}
+
+export function sequencesIn({ nemeses }: Pick<RunOptions, 'nemeses'>): number {
+  return nemeses.filter(({ options }) => options.after === 'calm').length;
+}
+
+/** Number of all client processes at a time. */
+export function processesOf({ concurrency, nodes, nodeClients = 0 }: RunOptions): number {
+  return concurrency + nodes * nodeClients;
+}
+
+export const runRecordSchema = z.object({
+  format: z.literal(1),
+  id: z.string(),
+  options: runOptionsSchema,
+  /** Absent for the default words (`LEADER_WORDS`). */
+  words: nodeWordsSchema.optional(),
+  /** Name of the user's specification whose steps the trace has. None of them is then a built-in protocol's. */
+  ownSpecification: z.string().optional(),
+  /** The known bug with which the nodes started (`--mutant`), if it is a patch. */
+  mutant: z.object({ name: z.string(), summary: z.string(), origin: z.string(), patch: z.string() }).optional(),
+  /** True if the checkers of the trace could take the run's time for that of the nodes' clocks. */
+  steadyClocks: z.boolean().optional(),
+  /** Whether the checkers of its trace could judge timers. Absent in runs from before they did. */
+  virtualTime: z.boolean().optional(),
+  /** The folder from which the paths in the options count. Only if the nodes are programs. */
+  workingFolder: z.string().optional(),
+  /** ISO time of the start. */
+  startedAt: z.string(),
+  finished: z.boolean(),
+  /** Duration of the run in its own time, which is virtual in the simulator. `wallMs` is the real time that it took. */
+  durationUs: z.number(),
+  wallMs: z.number(),
+  verdict: verdictSchema,
+  /** The reasons for the verdict, one sentence an item. */
+  narrative: z.array(z.string()),
+  /** What led to the violation, one event an item. Only of a run whose schedule is to show one. */
+  story: z.array(z.string()).optional(),
+  /** Whether the violation occurred again with the same seed. Only of a run that a campaign tried twice. */
+  reproduced: z.boolean().optional(),
+  checks: z.array(checkResultSchema),
+  /** `shed`: operations that were due while every process was busy, and so were dropped. */
+  counts: z.object({
+    ok: z.number(),
+    fail: z.number(),
+    info: z.number(),
+    shed: z.number(),
+    okDuringFaults: z.number(),
+    leaderChanges: z.number(),
+    /** By kind of fault. `ok`: operations acknowledged while a confirmed fault of that kind was in force. */
+    faults: z.record(z.string(), z.object({ injected: z.number(), confirmed: z.number(), ok: z.number().optional() })),
+    traceEvents: z.number(),
+    /** How often a known bug (`--mutant`) took effect at each node, as far as the nodes reported it. */
+    bugEffects: z.record(z.string(), z.number()).optional(),
+    /** Nodes that were made to lie, in the order in which they were turned; see `core/history/traitors.ts`. */
+    treasons: z.array(traitorPeriodSchema).readonly().optional(),
+  }),
+  /** Versions, kernel, image: what a reader needs in order to trust or to repeat the run. */
+  facts: z.record(z.string(), z.string()),
+  /** The command that repeats the run. */
+  replay: z.string(),
+  /** SHA-256 of all events but `UseConfiguration`. Only in the simulator, where equal seeds give equal hashes. */
+  streamHash: z.string().optional(),
+  /** Failure of the harness. A run with an error is never valid. */
+  error: z.object({ code: z.string(), message: z.string(), wayOut: z.string().optional() }).optional(),
+});
+
+export type RunRecord = z.infer<typeof runRecordSchema>;

@@ -1,0 +1,52 @@
+import { z } from 'zod';
+import { AssayError, messageOf } from '../../core/kernel/errors.js';
+import { decoded, readBytes } from '../../core/reading/read-bytes.js';
+import { parseRecord } from './parse-record.js';
+import { type RunOptions, runOptionsSchema } from './run-record.js';
+import { type Schedule, scheduleSchema } from './schedule.js';
+import { asUtf8 } from './text/encoding.js';
+
+export const SCHEDULE_FILE = 'schedule.json';
+export const STORY_FILE = 'story.txt';
+
+export type ScheduledRun = RunOptions & { readonly schedule: Schedule };
+
+const fileSchema = runOptionsSchema
+  .omit({ nemeses: true })
+  .extend({ format: z.literal(1), schedule: scheduleSchema })
+  .strict();
+
+/** Everything that repeats the run, with one line for each fault and operation. */
+export function scheduleText({ nemeses: _, schedule, ...options }: ScheduledRun): string {
+  const inLines = (value: unknown) =>
+    Array.isArray(value) && value.length > 0
+      ? `[\n${value.map((item) => `      ${JSON.stringify(item)}`).join(',\n')}\n    ]`
+      : JSON.stringify(value);
+  const fields = (object: object, indent: string) =>
+    Object.entries(object)
+      .filter(([, value]) => value !== undefined)
+      .map(([name, value]) => `${indent}"${name}": ${inLines(value)}`)
+      .join(',\n');
+  return `{\n${fields({ format: 1, ...options }, '  ')},\n  "schedule": {\n${fields(schedule, '    ')}\n  }\n}\n`;
+}
+
+/** @throws AssayError `not-found` or `bad-file`, naming the file and the field */
+export async function readScheduleFile(file: string): Promise<ScheduledRun> {
+  let text = '';
+  for await (const piece of decoded(asUtf8(readBytes(file), file))) text += piece;
+  const wayOut = `Correct it, or have \`assay shrink RUN\` write a new ${SCHEDULE_FILE}.`;
+  let json: unknown;
+  try {
+    json = parseRecord(text);
+  } catch (error) {
+    throw new AssayError('bad-file', `${file} is not JSON: ${messageOf(error)}`, wayOut, { cause: error });
+  }
+  const parsed = fileSchema.safeParse(json);
+  if (!parsed.success) {
+    const [issue] = parsed.error.issues;
+    const place = issue?.path.length ? `${issue.path.join('.')}: ` : '';
+    throw new AssayError('bad-file', `${file} is not a schedule: ${place}${issue?.message}`, wayOut);
+  }
+  const { format: _, ...options } = parsed.data;
+  return { ...options, nemeses: [] };
+}

@@ -1,0 +1,76 @@
+import { z } from 'zod';
+import { type Fault, POWER_DAMAGES } from '../../core/ports/faults.js';
+import { CHANGE_STAGES } from '../../core/ports/membership.js';
+import { BEHAVIOURS } from '../../core/ports/traitors.js';
+
+const nodes = z.array(z.string()).min(1).readonly();
+const links = z.array(z.strictObject({ from: z.string(), to: z.string() })).readonly();
+const probability = z.number().min(0).max(1);
+const milliseconds = z.number().nonnegative();
+const timeUs = z.number().int().nonnegative();
+
+const faultSchema: z.ZodType<Fault> = z.discriminatedUnion('kind', [
+  z.object({ kind: z.enum(['kill', 'disk-full', 'disk-unreadable', 'bit-flip']), nodes }),
+  z.object({ kind: z.literal('power'), nodes, damage: z.array(z.enum(POWER_DAMAGES)).readonly().optional() }),
+  z.object({ kind: z.literal('pause'), nodes, requestsFirst: z.boolean().optional() }),
+  z.object({ kind: z.literal('late-requests'), nodes, probability, byMs: milliseconds }),
+  z.object({ kind: z.literal('disk-slow'), nodes, byMs: milliseconds }),
+  z.object({ kind: z.literal('clock-jump'), nodes, byMs: z.number() }),
+  z.object({ kind: z.literal('clock-rate'), nodes, rate: z.number().positive() }),
+  z.object({ kind: z.literal('transfer-leadership'), nodes: z.tuple([z.string()]) }),
+  z.object({ kind: z.literal('remove-member'), nodes, wipe: z.boolean(), staysAt: z.enum(CHANGE_STAGES).optional() }),
+  z.object({ kind: z.literal('upgrade'), nodes, options: z.record(z.string(), z.unknown()) }),
+  z.object({ kind: z.literal('byzantine'), nodes, behaviour: z.enum(BEHAVIOURS), against: z.array(z.string()) }),
+  z.object({ kind: z.literal('cut'), links }),
+  z.object({ kind: z.literal('delay'), links, meanMs: milliseconds, jitterMs: milliseconds }),
+  z.object({ kind: z.enum(['loss', 'duplicate']), links, probability }),
+  z.object({ kind: z.literal('reorder'), links, probability, byMs: milliseconds }),
+]);
+
+const scheduledFaultSchema = z
+  .strictObject({
+    fromUs: timeUs,
+    /** When the fault is healed, at the earliest when its probe has ended. Null: it lasts to the end of the run. */
+    untilUs: timeUs.nullable(),
+    /** The nemesis that chose the fault. Only a label. */
+    nemesis: z.string(),
+    fault: faultSchema,
+    /** Who led when the fault began. If another node leads then, the two swap their parts in this fault and the later ones. */
+    leader: z.string().optional(),
+  })
+  .refine(({ fromUs, untilUs }) => untilUs === null || untilUs >= fromUs, {
+    path: ['untilUs'],
+    message: 'must not be before fromUs',
+  });
+
+/** Which rule a run broke (`CommitQuorum`, `stale-read`), which checker noticed it, and at which kind of step. */
+export const failureSchema = z.object({ rule: z.string(), checker: z.string(), place: z.string().optional() });
+
+/** Faults and operations at fixed times, which count from the start of the load. It takes the place of a run's nemeses. */
+export const scheduleSchema = z.strictObject({
+  /** The violation that the schedule is to show. The run's story ends with it. */
+  shows: failureSchema.strict().optional(),
+  faults: z.array(scheduledFaultSchema),
+  /**
+   * The operations of the load, each by its place among those that the workload draws, from 0. The workload learns that the
+   * others failed. Absent: all, at the run's rate.
+   */
+  operations: z
+    .array(z.strictObject({ atUs: timeUs, number: z.number().int().min(0).max(10_000_000) }))
+    .refine(
+      (all) =>
+        all
+          .slice(1)
+          .every(({ atUs, number }, before) => atUs >= (all[before]?.atUs ?? 0) && number > (all[before]?.number ?? 0)),
+      'must be in the order of time, with rising numbers',
+    )
+    .optional(),
+  /** Another number gives the cluster other timeouts and delays, and leaves the operations as they are. */
+  timing: z.number().int().nonnegative().optional(),
+  /** The hash of the guest's program with which the schedule showed its violation. */
+  programHash: z.string().optional(),
+});
+
+export type Schedule = z.infer<typeof scheduleSchema>;
+export type ScheduledFault = Schedule['faults'][number];
+export type Failure = z.infer<typeof failureSchema>;

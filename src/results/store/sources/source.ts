@@ -1,0 +1,44 @@
+import { createReadStream, statSync } from 'node:fs';
+import { unpacked } from '../../../core/reading/decompress.js';
+import { readBytes } from '../../../core/reading/read-bytes.js';
+
+/** Bytes that can be read more than once: of a file, of an archive's entry, or of standard input. */
+export interface Source {
+  /** Name for messages. */
+  readonly name: string;
+  readonly size: number;
+  /** The key to which all operations in the file belong, if a run has a file for each key. */
+  readonly key?: string;
+  /** Whether Jepsen's folder `independent/` lies beside the file. */
+  readonly hasKeys?: boolean;
+  /** All bytes from the beginning, decompressed. */
+  bytes(): AsyncIterable<Uint8Array>;
+}
+
+/** A file, or a pipe, which a shell makes of `<(…)`. What was read from a pipe is kept in memory. */
+export function fileSource(path: string): Source {
+  const { size, ...stats } = statSync(path);
+  const isPipe = (stats.mode & 0o170000) === 0o010000;
+  return isPipe ? kept(path, createReadStream(path)) : { name: path, size, bytes: () => readBytes(path) };
+}
+
+export function standardInput(): Source {
+  return kept('standard input', process.stdin);
+}
+
+/** A stream that is kept in memory, because it can be read only once but is needed again. */
+function kept(name: string, stream: AsyncIterable<Uint8Array>): Source {
+  const pieces: Uint8Array[] = [];
+  const rest = stream[Symbol.asyncIterator]();
+  async function* raw(): AsyncGenerator<Uint8Array> {
+    for (let index = 0; ; index++) {
+      if (index === pieces.length) {
+        const next = await rest.next();
+        if (next.done) return;
+        pieces.push(next.value);
+      }
+      yield pieces[index] as Uint8Array;
+    }
+  }
+  return { name, size: Number.POSITIVE_INFINITY, bytes: () => unpacked(raw(), name) };
+}

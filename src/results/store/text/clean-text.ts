@@ -1,0 +1,95 @@
+import { Filler, SHORTEST_LINE } from '../../../core/reading/filler.js';
+import { Decoration } from './decoration.js';
+import { asUtf8, escapeInvalidBytes } from './encoding.js';
+import { wholeLines } from './whole-lines.js';
+
+/** Number of bytes that suffice to recognize a text's decoration and its format. */
+const HEAD = 64 * 1024;
+const LONGEST_INDENT = 256;
+const TAB = 0x09;
+const NEWLINE = 0x0a;
+const CARRIAGE_RETURN = 0x0d;
+const SPACE = 0x20;
+const ESCAPE = 0x1b;
+
+/** A text without what copying, saving or printing added to it. */
+export interface CleanText {
+  /** The beginning of the text, from its first line that is not blank. */
+  readonly head: string;
+  /** The whole text as UTF-8. Pieces end at line ends, except within very long lines. Can be read only once. */
+  readonly pieces: AsyncIterable<Uint8Array>;
+  /** What was skipped or replaced, in sentences. Complete once the text is read. */
+  notes(): string[];
+}
+
+/**
+ * Cleans the text of a foreign history: converts its encoding and line ends, and removes byte order marks, terminal
+ * colours, log prefixes and lines above the records. Values stay unchanged, and lines keep their numbers.
+ */
+export async function cleanText(bytes: AsyncIterable<Uint8Array>, file: string): Promise<CleanText> {
+  const lines = wholeLines(asUtf8(bytes, file));
+  const begun: Uint8Array[] = [];
+  let length = 0;
+  const filler = new Filler(file);
+  /** Number of pieces at the beginning that have nothing but blanks. */
+  let blank = 0;
+  while (length < HEAD) {
+    const next = await lines.next();
+    if (next.done) break;
+    begun.push(next.value);
+    length += length > 0 ? next.value.length : withoutLeadingBlanks(next.value).length;
+    if (length > 0) continue;
+    blank++;
+    filler.skip(Math.max(next.value.length, SHORTEST_LINE * newlines(next.value)));
+  }
+  const decoder = new TextDecoder();
+  const headOf = (pieces: readonly Uint8Array[]) =>
+    decoder.decode(withoutLeadingBlanks(Buffer.concat(pieces.slice(blank))).subarray(0, HEAD));
+  const blankLines = begun.slice(0, blank + 1).reduce((sum, piece) => sum + leadingNewlines(piece), 0);
+  const decoration = new Decoration(headOf(begun), blankLines);
+  let foreign = 0;
+  const cleaned = (piece: Uint8Array): Uint8Array => {
+    const utf8 = escapeInvalidBytes(piece);
+    if (utf8 !== piece) foreign++;
+    const clean =
+      decoration.isPresent || utf8.includes(ESCAPE)
+        ? new TextEncoder().encode(decoration.remove(decoder.decode(utf8)))
+        : utf8;
+    if (decoration.isPresent) decoration.countLines(newlines(utf8));
+    filler.keep(clean.length);
+    filler.skip(utf8.length - clean.length);
+    return clean;
+  };
+  const head = begun.map(cleaned);
+  async function* pieces(): AsyncGenerator<Uint8Array> {
+    yield* head.splice(0);
+    for await (const piece of lines) yield cleaned(piece);
+  }
+  const notes = () => [
+    ...decoration.notes(),
+    ...(foreign > 0
+      ? [`${file} contains bytes that are not UTF-8; each is shown as \ufffd with its two hexadecimal digits`]
+      : []),
+  ];
+  return { head: headOf(head), pieces: pieces(), notes };
+}
+
+/** The bytes from the first line on that is not blank. A very long run of blanks in that line is left out too. */
+function withoutLeadingBlanks(bytes: Uint8Array): Uint8Array {
+  let first = 0;
+  while (first < bytes.length && isBlank(bytes[first] as number)) first++;
+  if (first === bytes.length) return bytes.subarray(first);
+  return bytes.subarray(Math.max(bytes.lastIndexOf(NEWLINE, first) + 1, first - LONGEST_INDENT));
+}
+
+const isBlank = (byte: number): boolean => byte === SPACE || (byte >= TAB && byte <= CARRIAGE_RETURN);
+
+function leadingNewlines(bytes: Uint8Array): number {
+  return newlines(bytes.subarray(0, bytes.length - withoutLeadingBlanks(bytes).length));
+}
+
+function newlines(bytes: Uint8Array): number {
+  let lines = 0;
+  for (let at = bytes.indexOf(NEWLINE); at >= 0; at = bytes.indexOf(NEWLINE, at + 1)) lines++;
+  return lines;
+}

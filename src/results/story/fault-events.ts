@@ -1,0 +1,129 @@
+import { describeOptions } from '../../core/contracts/upgrades.js';
+import type { FaultEvent } from '../../core/history/events.js';
+import { formatDuration, usFromMs } from '../../core/kernel/units.js';
+import type { Fault, Link, PowerDamage } from '../../core/ports/faults.js';
+import { describeLinks, sidesOf } from '../words/describe-fault.js';
+import { doing, named, type StoryEvent } from './story-event.js';
+
+/** When faults begin and end. A fault that its probe did not confirm is marked. */
+export function faultEvents(faults: readonly FaultEvent[]): StoryEvent[] {
+  return faults.flatMap(({ fault, phase, probe, timeUs, beganUs = timeUs }) => {
+    const text = wordsFor(fault)[phase === 'inject' ? 0 : 1];
+    return text === undefined ? [] : [{ timeUs: beganUs, text: probe.confirmed ? text : `${text} (not confirmed)` }];
+  });
+}
+
+type Words = readonly [begins: string, ends: string | undefined];
+
+function wordsFor(fault: Fault): Words {
+  if ('links' in fault) return linkWords(fault);
+  const who = named(fault.nodes);
+  const they = (one: string, several: string) => doing(fault.nodes, one, several);
+  const restart = they('restarts', 'restart');
+  switch (fault.kind) {
+    case 'kill':
+      return [`${they('is', 'are')} killed`, restart];
+    case 'power':
+      return [`${they('loses', 'lose')} power${damageWords(fault.damage)}`, restart];
+    case 'pause':
+      return [
+        `${they('is', 'are')} paused`,
+        `${they('resumes', 'resume')}${fault.requestsFirst ? ", with clients' requests first" : ''}`,
+      ];
+    case 'disk-full':
+      return [`${they('runs', 'run')} out of disk space`, `${restart} with free disk space`];
+    case 'disk-slow':
+      return [`each sync of ${who} begins to take ${lasting(fault.byMs)} longer`, `syncs of ${who} are fast again`];
+    case 'disk-unreadable':
+      return [`${restart} with an unreadable disk`, `${restart} with a readable disk`];
+    case 'bit-flip':
+      return [`${restart} with a flipped bit on disk`, `${restart} with the bit restored`];
+    case 'clock-jump':
+      return [
+        `the time of day on ${who} jumps ${lasting(Math.abs(fault.byMs))} ${fault.byMs < 0 ? 'back' : 'ahead'}`,
+        `the time of day on ${who} is corrected`,
+      ];
+    case 'clock-rate':
+      return [`time on ${who} begins to run ${fault.rate} times as fast`, `time on ${who} runs normally again`];
+    case 'transfer-leadership':
+      return [`the leader is asked to hand over to ${who}`, undefined];
+    case 'remove-member':
+      return memberWords(fault);
+    case 'upgrade':
+      return [`${restart} with ${describeOptions(fault.options)}`, `${restart} with the former options`];
+    case 'late-requests':
+      return [
+        `${Math.round(100 * fault.probability)} % of clients' requests to ${who} begin to arrive about ${lasting(fault.byMs)} late`,
+        `new requests to ${who} arrive in time again`,
+      ];
+    case 'byzantine': {
+      const against = fault.against.length > 0 ? ` against ${named(fault.against)}` : '';
+      return [
+        `${they('becomes a traitor', 'become traitors')} (${fault.behaviour}${against})`,
+        `${they('follows', 'follow')} the protocol again`,
+      ];
+    }
+  }
+}
+
+function memberWords({ nodes, wipe, staysAt }: Extract<Fault, { readonly kind: 'remove-member' }>): Words {
+  const who = named(nodes);
+  const asked = 'the leader is asked to';
+  const disk = wipe ? ', with an empty disk' : '';
+  if (staysAt === 'learner')
+    return [`${asked} remove ${who} and add it as a learner${disk}`, `${asked} give ${who} a vote again`];
+  if (staysAt === 'joint')
+    return [
+      `${asked} stay in the joint configuration that removes ${who}`,
+      `${asked} remove ${who} and add it again${disk}`,
+    ];
+  return [`${asked} remove ${who}`, `${asked} add ${who} again${disk}`];
+}
+
+const DAMAGE_WORDS: Readonly<Record<PowerDamage, string>> = {
+  reorder: 'unsynced writes may survive out of order',
+  sectors: 'unsynced writes may survive in some of their sectors',
+  names: 'names in a folder that was not synced may be as before',
+  backlog: 'missed messages arrive right after the restart',
+};
+
+function damageWords(damage: readonly PowerDamage[] = []): string {
+  return damage.length === 0 ? '' : ` (${damage.map((each) => DAMAGE_WORDS[each]).join('; ')})`;
+}
+
+function linkWords(fault: Extract<Fault, { readonly links: readonly Link[] }>): Words {
+  const sides = sidesOf(fault.links);
+  const messages = `messages ${wayOf(fault.links)}`;
+  const some = (probability: number) => `${Math.round(100 * probability)} % of ${messages}`;
+  const normal = `${messages} pass normally again`;
+  switch (fault.kind) {
+    case 'cut':
+      if (sides === undefined) return [`the network begins to lose all ${messages}`, normal];
+      return [
+        `${doing(sides[0], 'is', 'are')} cut off from ${named(sides[1])}`,
+        `${doing(sides[0], 'is', 'are')} connected again`,
+      ];
+    case 'delay':
+      return [`the network begins to delay ${messages} by ${lasting(fault.meanMs)}`, normal];
+    case 'loss':
+      return [`the network begins to lose ${some(fault.probability)}`, normal];
+    case 'duplicate':
+      return [`the network begins to duplicate ${some(fault.probability)}`, normal];
+    case 'reorder':
+      return [`the network begins to hold back ${some(fault.probability)} for about ${lasting(fault.byMs)}`, normal];
+  }
+}
+
+/** "from n1 to n2 and n3", "between n1 and n2" */
+function wayOf(links: readonly Link[]): string {
+  const senders = new Set(links.map(({ from }) => from));
+  const receivers = new Set(links.map(({ to }) => to));
+  if (senders.size * receivers.size === links.length) return `from ${named(senders)} to ${named(receivers)}`;
+  if (senders.size * (senders.size - 1) === links.length) return `between ${named(senders)}`;
+  const sides = sidesOf(links);
+  return sides ? `from ${named(sides[0])} to ${named(sides[1])} and back` : `on the links ${describeLinks(links)}`;
+}
+
+function lasting(ms: number): string {
+  return formatDuration(usFromMs(ms));
+}

@@ -1,0 +1,135 @@
+import { posix } from 'node:path';
+import { stripVTControlCharacters } from 'node:util';
+import type { Anomaly } from '../../core/contracts/checker.js';
+import type { RunEvent } from '../../core/history/events.js';
+import { kindOfLine, kindOfMessage } from '../../core/history/signs.js';
+import type { NodeId } from '../../core/kernel/ids.js';
+import type { Micros } from '../../core/kernel/units.js';
+import type { Link } from '../../core/ports/faults.js';
+import { provenAtUs } from '../verdict/findings.js';
+import { named, type StoryEvent } from './story-event.js';
+
+/** How many of the last messages and log lines a story tells, and how many are kept to choose from. */
+const MOST = { messages: 4, lines: 3, kept: 20_000, characters: 120 } as const;
+
+/** A crash this soon after a step may have cut a sequence of steps short. */
+const SOON_US = 5000;
+
+/** A kind of message or line is routine if it makes up more than this share of many. */
+const ROUTINE = { share: 0.15, times: 12 } as const;
+
+const DONE: Readonly<Record<string, string>> = {
+  write: 'writes to',
+  truncate: 'truncates',
+  create: 'creates',
+  remove: 'removes',
+  rename: 'renames a file to',
+  sync: 'syncs',
+};
+
+interface Sign {
+  readonly timeUs: Micros;
+  readonly node: NodeId;
+  readonly kind: string;
+  readonly content: unknown;
+  readonly to?: NodeId[];
+}
+
+/** What guests did, for a story: the disk step before each crash, and the last messages and log lines that were no routine. */
+export class GuestStory {
+  private readonly messages = new Signs();
+  private readonly lines = new Signs();
+  private readonly latestSteps = new Map<NodeId, StoryEvent>();
+  private readonly crashes: { readonly timeUs: Micros; readonly node: NodeId; readonly step?: StoryEvent }[] = [];
+
+  readonly onSend = (timeUs: Micros, { from, to }: Link, message: unknown): void => {
+    // The bytes of a stream tell a reader nothing.
+    if (ArrayBuffer.isView((message as { bytes?: unknown } | null)?.bytes)) return;
+    this.messages.add({ timeUs, node: from, kind: kindOfMessage(message), content: message, to: [to] });
+  };
+
+  readonly onLogLine = (timeUs: Micros, node: NodeId, line: string): void => {
+    if (line.trim() !== '') this.lines.add({ timeUs, node, kind: kindOfLine(line), content: line });
+  };
+
+  readonly onDiskStep = (timeUs: Micros, node: NodeId, step: string, path: string): void => {
+    this.latestSteps.set(node, { timeUs, text: `${node} ${DONE[step] ?? step} ${posix.basename(path) || path}` });
+  };
+
+  readonly onEvent = (event: RunEvent): void => {
+    if (event.kind !== 'fault' || event.phase !== 'inject') return;
+    const { fault, timeUs: confirmedUs, beganUs: timeUs = confirmedUs } = event;
+    if (fault.kind !== 'kill' && fault.kind !== 'power') return;
+    for (const node of fault.nodes) {
+      const step = this.latestSteps.get(node);
+      this.crashes.push({ timeUs, node, ...(step && timeUs - step.timeUs <= SOON_US && { step }) });
+    }
+  };
+
+  tell(anomaly: Anomaly): StoryEvent[] {
+    const endUs = provenAtUs(anomaly);
+    const { nodes = [] } = anomaly;
+    const isRelevant = ({ timeUs, node }: Pick<Sign, 'timeUs' | 'node'>) =>
+      timeUs <= endUs && (nodes.length === 0 || nodes.includes(node));
+    const sent = broadcasts(this.messages.unusual()).filter(isRelevant);
+    // What a node has promised before a crash is what it may break afterwards.
+    const crash = this.crashes.findLast(isRelevant);
+    const promise = sent.filter(({ timeUs, node }) => node === crash?.node && timeUs <= crash.timeUs).slice(-1);
+    return [
+      ...this.crashes.flatMap(({ step }) => step ?? []),
+      ...[...new Set([...promise, ...sent.slice(-MOST.messages)])].map(({ timeUs, node, to = [], content }) => ({
+        timeUs,
+        text: `${node} sends ${short(JSON.stringify(content))} to ${named(to)}`,
+      })),
+      ...this.lines
+        .unusual()
+        .filter(isRelevant)
+        .slice(-MOST.lines)
+        .map(({ timeUs, node, content }) => ({ timeUs, text: `${node} logs "${short(String(content))}"` })),
+    ];
+  }
+}
+
+class Signs {
+  private readonly latest: Sign[] = [];
+  private readonly times = new Map<string, number>();
+  private total = 0;
+
+  add(sign: Sign): void {
+    this.total++;
+    this.times.set(sign.kind, (this.times.get(sign.kind) ?? 0) + 1);
+    if (this.latest.push(sign) > MOST.kept) this.latest.splice(0, MOST.kept / 2);
+  }
+
+  /** Of routine signs, only those with which a node begins or resumes the routine, such as a new leader's first heartbeat. */
+  unusual(): Sign[] {
+    const most = Math.max(ROUTINE.times, ROUTINE.share * this.total);
+    const before = new Map<string, string>();
+    const isRoutine = (kind = '') => (this.times.get(kind) ?? 0) > most;
+    return this.latest.filter(({ node, to, kind }) => {
+      const earlier = before.get(`${node} ${to}`);
+      before.set(`${node} ${to}`, kind);
+      return kind !== earlier && !(isRoutine(kind) && isRoutine(earlier));
+    });
+  }
+}
+
+/** Joins the messages of one kind that a node sends to several others in one go. */
+function broadcasts(messages: readonly Sign[]): Sign[] {
+  const joined: Sign[] = [];
+  for (const each of messages) {
+    const last = joined.at(-1);
+    const isSame = last?.node === each.node && last.kind === each.kind && each.timeUs - last.timeUs <= 100;
+    if (isSame) last.to?.push(...(each.to ?? []));
+    else joined.push({ ...each, to: [...(each.to ?? [])] });
+  }
+  return joined;
+}
+
+/** Fit for one line of a terminal. */
+function short(text: string): string {
+  const plain = stripVTControlCharacters(text)
+    .replace(/\p{Cc}+/gu, ' ')
+    .trim();
+  return plain.length > MOST.characters ? `${plain.slice(0, MOST.characters)}…` : plain;
+}

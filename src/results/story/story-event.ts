@@ -1,0 +1,41 @@
+import { enumerated } from '../../core/kernel/count.js';
+import type { NodeId } from '../../core/kernel/ids.js';
+import type { Micros } from '../../core/kernel/units.js';
+import { byNumber } from '../words/describe-fault.js';
+
+/** One sentence of a story. */
+export interface StoryEvent {
+  readonly timeUs: Micros;
+  /** In the present tense, without a full stop. */
+  readonly text: string;
+}
+
+/** "n1, n2 and n10" */
+export function named(nodes: Iterable<NodeId>): string {
+  return enumerated([...new Set(nodes)].sort(byNumber));
+}
+
+/** "n1 restarts", "n1 and n2 restart" */
+export function doing(nodes: Iterable<NodeId>, one: string, several: string): string {
+  const all = new Set(nodes);
+  return `${named(all)} ${all.size === 1 ? one : several}`;
+}
+
+/** "entry 3", "entries 3 and 4", "entries 3 to 9" */
+export function numbered(one: string, several: string, from: number, to: number): string {
+  return from === to ? `${one} ${from}` : `${several} ${from} ${to === from + 1 ? 'and' : 'to'} ${to}`;
+}
+
+/** Divides a list where an item does not continue the one before it. */
+export function stretches<Item>(
+  items: Iterable<Item>,
+  continues: (before: Item, item: Item) => boolean,
+): { first: Item; last: Item }[] {
+  const found: { first: Item; last: Item }[] = [];
+  for (const item of items) {
+    const open = found.at(-1);
+    if (open && continues(open.last, item)) open.last = item;
+    else found.push({ first: item, last: item });
+  }
+  return found;
+}

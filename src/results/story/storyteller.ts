@@ -1,0 +1,150 @@
+import { LEADER_WORDS, type NodeWords } from '../../core/contracts/node-words.js';
+import type { StepTeller } from '../../core/contracts/own-steps.js';
+import type { CompletionEvent, FaultEvent, InvokeEvent, RunEvent, StatusEvent } from '../../core/history/events.js';
+import type { TraceEvent } from '../../core/history/trace.js';
+import { isBuiltInStep } from '../../core/history/trace-vocabulary.js';
+import type { NodeId } from '../../core/kernel/ids.js';
+import { showTime } from '../../core/kernel/units.js';
+import type { RunRecord } from '../store/run-record.js';
+import { type Failure, findingOf } from '../verdict/failure.js';
+import { brokenRule, type Finding, findingsOf, provenAtUs } from '../verdict/findings.js';
+import { restsOnStatusAlone } from '../verdict/status-alone.js';
+import { operationText } from '../words/describe-operation.js';
+import { faultEvents } from './fault-events.js';
+import { pbftEvents } from './pbft-events.js';
+import { raftEvents } from './raft-events.js';
+import type { StoryEvent } from './story-event.js';
+
+/** Each picks the steps of its protocol from a trace. */
+const PROTOCOLS = [raftEvents, pbftEvents];
+
+/** A story as a numbered list. */
+export function storyText(story: readonly string[]): string {
+  return story.map((event, index) => `${String(index + 1).padStart(2)}. ${event}\n`).join('');
+}
+
+/**
+ * Tells in sentences what led to a violation: faults, leaders, how far entries came, and the operations that prove it. It keeps
+ * the run's events in memory, except for messages, so it is for short runs.
+ */
+export class Storyteller {
+  private readonly trace: TraceEvent[] = [];
+  private readonly faults: FaultEvent[] = [];
+  private readonly operations: (InvokeEvent | CompletionEvent)[] = [];
+  /** For systems whose trace tells nothing: when a node first reported that it leads. */
+  private readonly reportedLeaders: StoryEvent[] = [];
+  private readonly leading = new Map<NodeId, string>();
+
+  /**
+   * @param ownSteps tells the trace, if its steps are those of a user's specification
+   * @param guessesRoles whether the nodes' status is only a guess
+   */
+  constructor(
+    private readonly shows: Failure,
+    private readonly words: NodeWords = LEADER_WORDS,
+    private readonly ownSteps?: StepTeller,
+    private readonly guessesRoles = false,
+  ) {}
+
+  observe(event: RunEvent): void {
+    if (event.kind === 'trace') {
+      if (this.ownSteps) this.ownSteps.observe(event);
+      else if (event.name !== 'Send' && event.name !== 'Receive' && isBuiltInStep(event)) this.trace.push(event);
+    } else if (event.kind === 'fault') this.faults.push(event);
+    else if (event.kind === 'status') this.observeStatus(event);
+    else if ('process' in event) this.operations.push(event);
+  }
+
+  /**
+   * Undefined if the run did not break the rule.
+   *
+   * @param witness knows more of the run than its events say
+   */
+  tell(
+    checks: RunRecord['checks'],
+    witness?: { tell(anomaly: Finding['anomaly']): StoryEvent[] },
+  ): string[] | undefined {
+    const end = findingOf(checks, this.shows);
+    if (end === undefined) return undefined;
+    const ending = violationEvent(end);
+    const until = <Event extends { timeUs: number }>(events: readonly Event[]) =>
+      events.filter(({ timeUs }) => timeUs <= ending.timeUs).sort((left, right) => left.timeUs - right.timeUs);
+    const trace = until(this.trace);
+    const steps = this.ownSteps?.tell(ending.timeUs) ?? PROTOCOLS.flatMap((eventsOf) => eventsOf(trace));
+    const [cause = end] = findingsOf(checks);
+    const events = until([
+      ...(witness?.tell(end.anomaly) ?? []),
+      ...faultEvents(this.faults),
+      ...(steps.length > 0 ? steps : this.leaders()),
+      ...this.operationEvents(end),
+      ...[violationEvent(cause)].filter(({ timeUs }) => timeUs < ending.timeUs),
+    ]);
+    const basis = restsOnStatusAlone(checks) ? "; this rests on the nodes' status alone" : '';
+    return [...together(events), { ...ending, text: `${ending.text}${basis}` }].map(({ timeUs, text }) =>
+      Number.isFinite(timeUs) ? `${showTime(timeUs)}: ${text}.` : `In the end, ${text}.`,
+    );
+  }
+
+  /** Guesses waver during elections. Only the one at the start of a fault says whom that hit. */
+  private leaders(): StoryEvent[] {
+    if (!this.guessesRoles) return this.reportedLeaders;
+    return this.faults
+      .filter(({ phase }) => phase === 'inject')
+      .flatMap(
+        (fault) => this.reportedLeaders.findLast(({ timeUs }) => timeUs <= (fault.beganUs ?? fault.timeUs)) ?? [],
+      )
+      .filter(({ text }, place, all) => text !== all[place - 1]?.text);
+  }
+
+  private observeStatus({ node, timeUs, status }: StatusEvent): void {
+    if (!status.up) return;
+    const term = status.term === undefined ? '' : ` of ${this.words.term} ${status.term}`;
+    const claim = this.guessesRoles ? 'seems to be' : 'reports that it is';
+    const text = status.role === 'leader' ? `${node} ${claim} the ${this.words.leader}${term}` : '';
+    if (text !== '' && text !== this.leading.get(node)) this.reportedLeaders.push({ timeUs, text });
+    this.leading.set(node, text);
+  }
+
+  private operationEvents({ anomaly }: Finding): StoryEvent[] {
+    return anomaly.operations.flatMap(({ process, invokeUs }) => {
+      const own = this.operations.filter((event) => event.process === process);
+      const place = own.findIndex(({ kind, timeUs }) => kind === 'invoke' && timeUs === invokeUs);
+      const [invoked, ended] = [own[place], own[place + 1]];
+      if (invoked === undefined || ended?.kind === 'invoke') return [];
+      const operation = operationText({
+        f: invoked.f,
+        key: invoked.key ?? '',
+        argument: JSON.stringify(invoked.value) ?? '',
+        result: ended?.kind === 'ok' ? (JSON.stringify(ended.value) ?? '') : '',
+        outcome: 'ok',
+      });
+      return [{ timeUs: invokeUs, text: `process ${process} invokes ${operation}, ${endingOf(ended)}` }];
+    });
+  }
+}
+
+function endingOf(ended: CompletionEvent | undefined): string {
+  if (ended === undefined) return 'which never completes';
+  if (ended.kind === 'ok') return `answered ${ended.node ? `by ${ended.node} ` : ''}at ${showTime(ended.timeUs)}`;
+  const outcome = ended.kind === 'fail' ? 'which fails' : 'whose outcome is unknown';
+  return ended.error ? `${outcome}: ${ended.error}` : outcome;
+}
+
+function violationEvent({ anomaly }: Finding): StoryEvent {
+  // "FollowerCommit (Figure 2): If leaderCommit > commitIndex, …"
+  const quoted = anomaly.story.find((sentence) =>
+    [' (', ': '].some((next) => sentence.startsWith(anomaly.kind + next)),
+  );
+  const rule = quoted === undefined ? brokenRule(anomaly) : `, which breaks ${quoted.replace(/\.$/, '')}`;
+  return { timeUs: provenAtUs(anomaly), text: anomaly.title + rule };
+}
+
+/** Joins what happens in the same microsecond, such as an election and the leader's first entry. */
+function together(events: readonly StoryEvent[]): StoryEvent[] {
+  const joined: StoryEvent[] = [];
+  for (const { timeUs, text } of events) {
+    const before = joined.at(-1)?.timeUs === timeUs ? joined.pop() : undefined;
+    joined.push({ timeUs, text: before ? `${before.text}; ${text}` : text });
+  }
+  return joined;
+}

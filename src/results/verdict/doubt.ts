@@ -1,0 +1,59 @@
+import type { DoubtReason } from '../../core/contracts/checker.js';
+import type { BackendTraits } from '../../core/contracts/traits.js';
+import type { Doubt } from '../store/campaign-record.js';
+import type { RunRecord } from '../store/run-record.js';
+import { NOT_READY } from './slow-service.js';
+
+export type { Doubt };
+
+/** A run with several doubts has the first of these reasons. What may be a bug comes before what is bad luck. */
+const GRAVEST_FIRST: readonly DoubtReason[] = [
+  'harness',
+  'not-deterministic',
+  'node-not-back',
+  'undecided',
+  'overloaded',
+  'probe-failed',
+  'thin-evidence',
+];
+
+/** Why a run is unknown. Undefined if it is not. */
+export function doubtOf({
+  verdict,
+  checks,
+  error,
+}: Pick<RunRecord, 'verdict' | 'checks' | 'error'>): Doubt | undefined {
+  if (verdict !== 'unknown') return undefined;
+  const [gravest] = checks
+    .filter((check) => check.verdict === 'unknown')
+    .map(({ checker, summary, reason = 'undecided' }) => ({ reason, checker, summary }))
+    .sort((left, right) => GRAVEST_FIRST.indexOf(left.reason) - GRAVEST_FIRST.indexOf(right.reason));
+  if (gravest && !error) return gravest;
+  const late = error?.code === NOT_READY ? checks.find(({ reason }) => reason === 'overloaded') : undefined;
+  if (late) return { reason: 'overloaded', checker: late.checker, summary: late.summary };
+  return { reason: 'harness', summary: error?.message ?? 'the run did not finish' };
+}
+
+/**
+ * Whether another run may take the place of one with this doubt. That must not hide what may be a bug. In virtual time, no busy
+ * machine spoils a probe: if one fails there, the system or the fault is wrong.
+ */
+export function mayRepeat(
+  doubt: Pick<Doubt, 'reason'> | undefined,
+  traits: Pick<BackendTraits, 'virtualTime'>,
+): boolean {
+  const reason = doubt?.reason;
+  return reason === 'thin-evidence' || reason === 'overloaded' || (reason === 'probe-failed' && !traits.virtualTime);
+}
+
+/** Each reason as it follows a number of runs: "3 with thin evidence". */
+export const REASON_WORDS: Readonly<Record<Doubt['reason'], string>> = {
+  'thin-evidence': 'with thin evidence',
+  undecided: 'undecided',
+  'node-not-back': 'with a node that did not come back',
+  'probe-failed': 'with a failed probe',
+  harness: 'not finished by the harness',
+  overloaded: 'with slow service on an overloaded machine',
+  'not-deterministic': 'not deterministic',
+  excused: 'with slow service, excused as overload',
+};

@@ -1,0 +1,168 @@
+import { LIKELY_CAUSE } from '../../core/contracts/checker.js';
+import { STREAMS } from '../../core/contracts/program.js';
+import { count } from '../../core/kernel/count.js';
+import { formatDuration, type Micros, showTime } from '../../core/kernel/units.js';
+import type { RunRecord } from '../store/run-record.js';
+import { describeCaveats } from './marks.js';
+import { restsOnStatusAlone, STATUS_ALONE } from './status-alone.js';
+
+type Check = RunRecord['checks'][number];
+type Anomaly = Check['anomalies'][number];
+
+/** All anomalies of one kind that one checker found, told once. */
+export interface Finding {
+  readonly checker: string;
+  /** The earliest of them. */
+  readonly anomaly: Anomaly;
+  /** The others, in the order of time. */
+  readonly others: readonly Anomaly[];
+  /** How often it happened. A checker of traces describes only the first few, and counts all in its facts. */
+  readonly times: number;
+}
+
+/** What a run found, the cause before its effects: a node breaks a rule before clients see the result. */
+export function findingsOf(checks: readonly Check[]): Finding[] {
+  const findings = checks.flatMap(({ checker, anomalies, facts }) => {
+    const kinds = new Map<string, Anomaly[]>();
+    for (const anomaly of anomalies) {
+      const alike = kinds.get(anomaly.kind);
+      if (alike) alike.push(anomaly);
+      else kinds.set(anomaly.kind, [anomaly]);
+    }
+    return [...kinds.values()].map((alike): Finding => {
+      const [anomaly, ...others] = inTime(alike, (each) => each) as [Anomaly, ...Anomaly[]];
+      const counted = isRule(anomaly.kind) ? facts[anomaly.kind] : undefined;
+      return { checker, anomaly, others, times: Math.max(alike.length, typeof counted === 'number' ? counted : 0) };
+    });
+  });
+  return inTime(findings, ({ anomaly }) => anomaly);
+}
+
+/**
+ * The sentences with which a report opens: the cause of the verdict, and then what it led to or what is missing. The
+ * terminal, the page, the JSON and the campaign all use them.
+ */
+export function leadOf(record: Pick<RunRecord, 'verdict' | 'checks' | 'error' | 'reproduced'>): string[] {
+  // An unknown run that ended early opens with its error.
+  const isExplained = record.verdict === 'valid' || (record.verdict === 'unknown' && record.error !== undefined);
+  const causes = isExplained ? [] : record.checks.flatMap(({ facts }) => facts[LIKELY_CAUSE] ?? []).map(String);
+  return [...reasonsOf(record), ...causes, ...(record.reproduced === false ? [NOT_REPRODUCED] : [])];
+}
+
+export const NOT_REPRODUCED =
+  'This happened in only one of two runs with the same seed, so a replay may not show it. Nodes and clients must take time and chance from their context alone.';
+
+/** A fact of a check that had too little evidence, in a run that need not have any. */
+export const THIN_BUT_EXCUSED = 'thinEvidence';
+
+function reasonsOf({ verdict, checks, error }: Pick<RunRecord, 'verdict' | 'checks' | 'error'>): string[] {
+  const decisive = checks.filter((check) => check.verdict === verdict).map(({ summary }) => summary);
+  switch (verdict) {
+    case 'valid': {
+      const opening = checks.some(({ facts }) => THIN_BUT_EXCUSED in facts)
+        ? 'No violation was found, but the run tested little: `assay run` would call it unknown.'
+        : 'No violation was found, and the evidence is sufficient.';
+      return [opening, ...describeCaveats(checks)];
+    }
+    case 'unknown':
+      return error
+        ? ['The run did not finish.', describeError(error)]
+        : ['No violation was found, but there is too little evidence to call the run valid.', ...decisive.slice(0, 1)];
+    case 'invalid': {
+      const [cause, ...later] = findingsOf(checks);
+      if (cause === undefined) return decisive.slice(0, 1);
+      const effect = effectOf(cause, later, checks);
+      const sentences = [`${dated(cause.anomaly)}${brokenRule(cause.anomaly)}.`];
+      if (effect) sentences.push(`${timeBetween(cause.anomaly, effect)}: ${effect.title}.`);
+      if (restsOnStatusAlone(checks)) sentences.push(STATUS_ALONE);
+      // A flood or unread input may be the cause, and only this check names the node.
+      return [
+        ...sentences,
+        ...checks.flatMap((each) => (each.checker === STREAMS && each.verdict === 'unknown' ? [each.summary] : [])),
+      ];
+    }
+  }
+}
+
+/** The cause of a run that ended early. Its checkers are undecided only because of that. */
+export const STOPPED = 'the harness stopped';
+
+/** A short name for the cause of a verdict that is not valid: the kind of the first anomaly, or the undecided checker. */
+export function causeNameOf({
+  verdict,
+  checks,
+  error,
+}: Pick<RunRecord, 'verdict' | 'checks' | 'error'>): string | undefined {
+  if (error && verdict === 'unknown') return STOPPED;
+  const [cause] = verdict === 'invalid' ? findingsOf(checks) : [];
+  return cause?.anomaly.kind ?? checks.find((check) => verdict !== 'valid' && check.verdict === verdict)?.checker;
+}
+
+/** What clients saw of the cause; if they saw nothing, the worst that the same checker found. */
+function effectOf(cause: Finding, later: readonly Finding[], checks: readonly Check[]): Anomaly | undefined {
+  const seen = later.find(({ anomaly }) => anomaly.operations.length > 0);
+  if (seen || cause.anomaly.operations.length > 0) return seen?.anomaly;
+  const worst = checks.find(({ checker }) => checker === cause.checker)?.anomalies[0];
+  return worst?.kind === cause.anomaly.kind ? undefined : worst;
+}
+
+/** Rules of a specification are named like `CommitQuorum`, other kinds of anomalies like `stale-read`. */
+function isRule(kind: string): boolean {
+  return /^[A-Z]/.test(kind);
+}
+
+export function brokenRule({ kind }: Anomaly): string {
+  return isRule(kind) ? `, which breaks ${kind}` : '';
+}
+
+/** The title with its time. Titles of what clients saw contain times already. */
+function dated({ title, operations, fromUs }: Anomaly): string {
+  return operations.length > 0 || fromUs === undefined || / at [\d.]+ s\b/.test(title)
+    ? capital(title)
+    : `At ${showTime(fromUs)}, ${title}`;
+}
+
+function timeBetween(cause: Anomaly, effect: Anomaly): string {
+  const us = orderOf(effect) - orderOf(cause);
+  return us > 0 && Number.isFinite(us) ? `${formatDuration(us)} later` : 'Also';
+}
+
+/** An operation shows a violation when it returns, a node's step when it is taken. */
+export function shownAtUs({ operations, fromUs, toUs }: Anomaly): Micros | undefined {
+  return operations.length > 0 ? (toUs ?? fromUs) : fromUs;
+}
+
+/** When everything has happened that proves the violation. Infinity if that is known only at the end of the run. */
+export function provenAtUs({ fromUs, toUs }: Anomaly): Micros {
+  return toUs ?? fromUs ?? Number.POSITIVE_INFINITY;
+}
+
+/** Anomalies without a time come last. */
+function orderOf(anomaly: Anomaly): number {
+  return shownAtUs(anomaly) ?? Number.POSITIVE_INFINITY;
+}
+
+/** In the order of time. Of simultaneous items, the first stays first. */
+export function inTime<Item>(items: readonly Item[], anomalyOf: (item: Item) => Anomaly): Item[] {
+  const timed = items.map((item) => ({ item, atUs: orderOf(anomalyOf(item)) }));
+  // Infinity minus Infinity is no number.
+  return timed.sort((left, right) => (left.atUs === right.atUs ? 0 : left.atUs - right.atUs)).map(({ item }) => item);
+}
+
+/** One sentence, from the first line of the error's message. */
+export function describeError({ message }: NonNullable<RunRecord['error']>): string {
+  const [firstLine = ''] = message.split('\n', 1);
+  return `The harness stopped: ${firstLine.replace(/[.\s]+$/, '')}.`;
+}
+
+function capital(text: string): string {
+  return /^(process|no|the|every|all|a|an) /.test(text) ? text.charAt(0).toUpperCase() + text.slice(1) : text;
+}
+
+/** How often a failure occurred again in runs that no seed repeats. */
+export function describeComeback({ failed, runs }: { readonly failed: number; readonly runs: number }): string {
+  const often = `The failure came back in ${failed} of ${count(runs, 'repetition')}.`;
+  return failed > 0
+    ? often
+    : `${often} That does not refute it: real time decides, and the first run keeps its history.`;
+}

@@ -1,0 +1,43 @@
+import { type Verdict, worstVerdict } from '../../core/contracts/checker.js';
+import { count, grouped } from '../../core/kernel/count.js';
+import type { CampaignEvidence, Count } from '../store/campaign-record.js';
+import { describeReasons, runsIn, type Tally } from './tally.js';
+
+/** What a campaign demands of its runs, besides that none finds a violation. */
+export interface Standard {
+  /** The runs that an unfinished campaign did not make could have found a violation. */
+  readonly finished: boolean;
+  /** Whether the runs together tested what the campaign set out to test. Absent: nothing is demanded of them together. */
+  readonly evidence?: CampaignEvidence | undefined;
+  /** Share of the runs that must be valid. Default: none. */
+  readonly leastValid?: number;
+}
+
+/**
+ * The verdict of a set of runs, for every kind of campaign. One violation makes it invalid. Otherwise it is unknown if a required run
+ * is, if the harness failed in a run that was not repeated, if a seed gave other events, if too few runs are valid, if the evidence does not suffice, or if it is unfinished.
+ */
+export function judge(
+  tally: Tally,
+  { finished, evidence, leastValid = 0 }: Standard,
+): { readonly verdict: Verdict; readonly evidence: CampaignEvidence | undefined } {
+  if (tally.some(({ verdict }) => verdict === 'invalid')) return { verdict: 'invalid', evidence };
+  const all = runsIn(tally);
+  const valid = runsIn(tally, ({ verdict }) => verdict === 'valid');
+  if (valid < leastValid * all) {
+    const summary = `Inconclusive: only ${grouped(valid)} of ${count(all, 'run')} could show that the system is valid, and ${Math.round(100 * leastValid)} % are needed. The others: ${describeReasons(tally)}.`;
+    const wayOut = 'Replay the first inconclusive run to see what it lacks.';
+    return {
+      verdict: 'unknown',
+      evidence: { verdict: 'unknown', summary: `${summary} ${evidence?.summary ?? ''}`.trim(), wayOut },
+    };
+  }
+  const isOpen = !finished || all === 0 || tally.some(leavesOpen);
+  return { verdict: worstVerdict([isOpen ? 'unknown' : 'valid', evidence?.verdict ?? 'valid']), evidence };
+}
+
+/** Whether these runs keep their campaign from being valid. */
+export function leavesOpen({ verdict, role, reason }: Count): boolean {
+  const isGrave = reason === 'harness' || reason === 'not-deterministic';
+  return verdict === 'unknown' && (role === 'required' || (role === 'drawn' && isGrave));
+}

@@ -1,0 +1,118 @@
+import type { Verdict } from '../../core/contracts/checker.js';
+import { count, grouped } from '../../core/kernel/count.js';
+import {
+  type CampaignRecord,
+  type CampaignRun,
+  type Count,
+  REASONS,
+  type VariedRun,
+} from '../store/campaign-record.js';
+import { type Doubt, REASON_WORDS } from './doubt.js';
+
+/** Every run that a campaign made. Runs that ended in the same way share a row. */
+export type Tally = readonly Count[];
+
+/** What a tally needs to know of a run. */
+export type CountedRun = Pick<CampaignRun, 'title' | 'verdict' | 'doubt'> & {
+  readonly replay?: string | undefined;
+  readonly runId?: string | undefined;
+};
+
+/** The row for one run. */
+export function countOf({ title, verdict, doubt, replay, runId }: CountedRun, role: Count['role']): Count {
+  const row = { verdict, role, runs: 1 };
+  if (verdict !== 'unknown' || doubt === undefined) return row;
+  const { reason, checker, summary } = doubt;
+  return {
+    ...row,
+    reason,
+    ...(checker !== undefined && { checker }),
+    first: { title, summary, ...(replay !== undefined && { replay }) },
+    ...(runId !== undefined && { runIds: [runId] }),
+  };
+}
+
+/** Joins the rows of runs that ended in the same way. */
+export function sumOf(rows: Iterable<Count>): Count[] {
+  const sums = new Map<string, Count>();
+  for (const row of rows) {
+    const key = `${row.verdict} ${row.role} ${row.reason} ${row.checker}`;
+    const sum = sums.get(key);
+    const runIds = [...(sum?.runIds ?? []), ...(row.runIds ?? [])];
+    sums.set(key, sum ? { ...sum, runs: sum.runs + row.runs, ...(runIds.length > 0 && { runIds }) } : row);
+  }
+  return [...sums.values()];
+}
+
+/** The tally of a campaign. Records of older versions have none, but list each run. */
+export function tallyOf(campaign: CampaignRecord): Tally {
+  return campaign.tally ?? tallyOfLists(campaign);
+}
+
+/** The tally of a campaign that lists each run. */
+export function tallyOfLists({ runs, replaced = [], varied = [], profile }: CampaignRecord): Count[] {
+  const stored = (run: CampaignRun, role: Count['role']) => countOf({ ...run, doubt: doubtOfListed(run) }, role);
+  // A proof needs a number of clean runs. Others that had bad luck do not weaken them.
+  const isSpare = (run: CampaignRun) =>
+    profile === 'prove-fix' &&
+    ['thin-evidence', 'probe-failed', 'overloaded'].includes(doubtOfListed(run)?.reason ?? '');
+  return sumOf([
+    ...runs.map((run) => stored(run, isSpare(run) ? 'drawn' : 'required')),
+    ...replaced.map((run) => stored(run, 'replaced')),
+    ...varied.map((run) => countOf({ ...run, doubt: doubtOfVaried(run), replay: run.doubt?.replay }, 'drawn')),
+  ]);
+}
+
+/** Why a run of a campaign is unknown, also in records of older versions. */
+export function doubtOfListed(run: CampaignRun): Doubt | undefined {
+  if (run.verdict !== 'unknown' || run.doubt) return run.doubt;
+  const open = run.checks.filter(({ verdict }) => verdict === 'unknown');
+  const undecided = open.find(({ checker }) => checker !== 'evidence');
+  const { checker, summary } = (run.nodesNotBack ? undefined : undecided) ?? open.at(-1) ?? {};
+  if (run.stoppedBy || summary === undefined) return { reason: 'harness', summary: run.headline };
+  const lesser = run.probeFailed ? 'probe-failed' : 'thin-evidence';
+  return { reason: run.nodesNotBack ? 'node-not-back' : undecided ? 'undecided' : lesser, checker, summary };
+}
+
+/** Records of older versions have no reason, and no doubt at all for thin evidence. */
+function doubtOfVaried({ doubt }: VariedRun): Doubt {
+  if (doubt === undefined) return { reason: 'thin-evidence', checker: 'evidence', summary: 'It tested too little.' };
+  return { ...doubt, reason: doubt.reason ?? (doubt.checker === 'evidence' ? 'node-not-back' : 'undecided') };
+}
+
+/** Number of the runs in the rows that `has` chooses. */
+export function runsIn(tally: Tally, has: (row: Count) => boolean = () => true): number {
+  return tally.reduce((sum, row) => sum + (has(row) ? row.runs : 0), 0);
+}
+
+export function byVerdict(tally: Tally): Record<Verdict, number> {
+  const having = (verdict: Verdict) => runsIn(tally, (row) => row.verdict === verdict);
+  return { valid: having('valid'), invalid: having('invalid'), unknown: having('unknown') };
+}
+
+/** The unknown runs by reason, the most frequent first. */
+export function byReason(tally: Tally): { readonly reason: Doubt['reason']; readonly runs: number }[] {
+  return REASONS.map((reason) => ({ reason, runs: runsIn(tally, (row) => row.reason === reason) }))
+    .filter(({ runs }) => runs > 0)
+    .sort((left, right) => right.runs - left.runs);
+}
+
+/** "3 with thin evidence, 1 with a failed probe" */
+export function describeReasons(tally: Tally): string {
+  return byReason(tally)
+    .map(({ reason, runs }) => `${grouped(runs)} ${REASON_WORDS[reason]}`)
+    .join(', ');
+}
+
+/** "149 runs were made: 120 valid, 0 invalid, 29 unknown (28 with thin evidence, 1 with a failed probe). 1 of the unknown runs was repeated." */
+export function describeTally(tally: Tally): string {
+  const { valid, invalid, unknown } = byVerdict(tally);
+  const all = runsIn(tally);
+  const replaced = runsIn(tally, ({ role }) => role === 'replaced');
+  const was = (runs: number) => (runs === 1 ? 'was' : 'were');
+  return (
+    `${count(all, 'run')} ${was(all)} made: ${grouped(valid)} valid, ${grouped(invalid)} invalid, ${grouped(unknown)} unknown` +
+    `${unknown > 0 ? ` (${describeReasons(tally)})` : ''}.` +
+    `${replaced > 0 ? ` ${grouped(replaced)} of the unknown runs ${was(replaced)} repeated.` : ''}`
+  );
+}

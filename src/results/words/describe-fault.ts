@@ -1,0 +1,91 @@
+import { describeOptions } from '../../core/contracts/upgrades.js';
+import { formatDuration } from '../../core/kernel/units.js';
+import type { Fault, Link } from '../../core/ports/faults.js';
+
+/** What a fault does, without its kind: "n1 n2 | n3 n4 n5" for a cut, "n2 by −12.3 s" for a clock jump. */
+export function describeFault(fault: Fault): string {
+  switch (fault.kind) {
+    case 'kill':
+    case 'pause':
+    case 'disk-full':
+    case 'disk-unreadable':
+    case 'bit-flip':
+      return fault.nodes.join(' ');
+    case 'power':
+      return `${fault.nodes.join(' ')}${fault.damage?.length ? `, with damage: ${fault.damage.join(', ')}` : ''}`;
+    case 'disk-slow':
+      return `${fault.nodes.join(' ')}: ${fault.byMs} ms for each sync`;
+    case 'clock-jump':
+      return `${fault.nodes.join(' ')} by ${signed(fault.byMs)}`;
+    case 'clock-rate':
+      return `${fault.nodes.join(' ')} at ${fault.rate}×`;
+    case 'transfer-leadership':
+      return `to ${fault.nodes[0]}`;
+    case 'remove-member':
+      return `${fault.nodes.join(' ')}${fault.staysAt ? `, held at ${fault.staysAt}` : ''}${fault.wipe ? ', to return without data' : ''}`;
+    case 'upgrade':
+      return `${fault.nodes.join(' ')} to ${describeOptions(fault.options)}`;
+    case 'byzantine': {
+      const against = fault.against.length > 0 ? ` against ${fault.against.join(' ')}` : '';
+      return `${fault.nodes.join(' ')}: ${fault.behaviour}${against}`;
+    }
+    case 'late-requests':
+      return `${fault.nodes.join(' ')}: ${percent(fault.probability)} by ${fault.byMs} ms`;
+    case 'cut':
+      return describeLinks(fault.links);
+    case 'delay':
+      return `${describeLinks(fault.links)}: ${fault.meanMs} ± ${fault.jitterMs} ms`;
+    case 'loss':
+    case 'duplicate':
+      return `${describeLinks(fault.links)}: ${percent(fault.probability)}`;
+    case 'reorder':
+      return `${describeLinks(fault.links)}: ${percent(fault.probability)} by ${fault.byMs} ms`;
+  }
+}
+
+/** "all links", "n1 | n2 n3" for two groups, "n1 → n2 n3" for one direction, else the single links. */
+export function describeLinks(links: readonly Link[]): string {
+  const { has, nodes } = graphOf(links);
+  if (links.length === nodes.length * (nodes.length - 1)) return 'all links';
+  const symmetric = links.every(({ from, to }) => has.has(`${to} ${from}`));
+  if (symmetric) {
+    const groups = sidesOf(links);
+    if (groups) return groups.map((group) => group.join(' ')).join(' | ');
+    const pairs = links.filter(({ from, to }) => byNumber(from, to) < 0);
+    return pairs.map(({ from, to }) => `${from}–${to}`).join(', ');
+  }
+  const senders = [...new Set(links.map(({ from }) => from))].sort(byNumber);
+  const receivers = [...new Set(links.map(({ to }) => to))].sort(byNumber);
+  if (senders.length * receivers.length === links.length) return `${senders.join(' ')} → ${receivers.join(' ')}`;
+  return links.map(({ from, to }) => `${from}→${to}`).join(', ');
+}
+
+/** The two sides of a complete cut between two groups, the smaller first. Undefined for other sets of links. */
+export function sidesOf(links: readonly Link[]): [string[], string[]] | undefined {
+  const { has, nodes } = graphOf(links);
+  const [first] = nodes;
+  if (first === undefined) return undefined;
+  const other = nodes.filter((node) => has.has(`${first} ${node}`));
+  const own = nodes.filter((node) => !other.includes(node));
+  const complete = own.every((a) => other.every((b) => has.has(`${a} ${b}`) && has.has(`${b} ${a}`)));
+  if (!complete || has.size !== own.length * other.length * 2) return undefined;
+  return own.length <= other.length ? [own, other] : [other, own];
+}
+
+function graphOf(links: readonly Link[]): { has: ReadonlySet<string>; nodes: string[] } {
+  const has = new Set(links.map(({ from, to }) => `${from} ${to}`));
+  return { has, nodes: [...new Set(links.flatMap(({ from, to }) => [from, to]))].sort(byNumber) };
+}
+
+/** Orders node names by their numbers: "n10" after "n9". */
+export function byNumber(a: string, b: string): number {
+  return a.localeCompare(b, 'en', { numeric: true });
+}
+
+function signed(milliseconds: number): string {
+  return `${milliseconds < 0 ? '−' : '+'}${formatDuration(Math.abs(milliseconds) * 1000)}`;
+}
+
+function percent(probability: number): string {
+  return `${Number((probability * 100).toFixed(1))} %`;
+}

@@ -1,0 +1,33 @@
+import { count, enumerated } from '../../core/kernel/count.js';
+import { hasSequences, type RunRecord } from '../store/run-record.js';
+
+/** "raft (reads=follower)" */
+export function withOptions(name: string, options: Readonly<Record<string, unknown>>): string {
+  const given = Object.entries(options).map(
+    ([key, value]) => `${key}=${typeof value === 'string' ? value : JSON.stringify(value)}`,
+  );
+  return given.length === 0 ? name : `${name} (${given.join(', ')})`;
+}
+
+/** "register under partition, kill" */
+export function scenarioOf(run: Pick<RunRecord, 'options'>): string {
+  const names = faultSources(run.options);
+  return `${run.options.workload} ${names.length === 0 ? 'without faults' : `under ${names.join(', ')}`}`;
+}
+
+/** Where a run's faults come from: its nemeses, or "a schedule of 3 faults". */
+export function faultSources(
+  { nemeses, schedule }: RunRecord['options'],
+  describe: typeof withOptions = (name) => name,
+): string[] {
+  if (schedule?.faults.length) return [`a schedule of ${count(schedule.faults.length, 'fault')}`];
+  if (hasSequences({ nemeses })) return [`sequences of ${enumerated([...new Set(nemeses.map(({ name }) => name))])}`];
+  return nemeses.map(({ name, options }) => describe(name, options));
+}
+
+/** "raft (reads=follower) in sim, 5 nodes: register under partition, kill for 60 s, seed 3" */
+export function describeSetting({ options }: Pick<RunRecord, 'options'>): string {
+  const { system, systemOptions, backend, nodes, timeLimitMs, seed } = options;
+  const scenario = scenarioOf({ options });
+  return `${withOptions(system, systemOptions)} in ${backend}, ${count(nodes, 'node')}: ${scenario} for ${hasSequences(options) ? 'at least ' : ''}${timeLimitMs / 1000} s, seed ${seed}`;
+}

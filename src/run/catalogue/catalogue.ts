@@ -1,0 +1,255 @@
+import { readFileSync } from 'node:fs';
+import { resolve } from 'node:path';
+import type { Backend } from '../../backends/cluster.js';
+import { dockerBackend } from '../../backends/docker/backend.js';
+import { packageFolder } from '../../backends/package-files.js';
+import { processBackend } from '../../backends/process/backend.js';
+import { unableAtAll } from '../../backends/runs-elsewhere.js';
+import { simBackend } from '../../backends/sim/backend.js';
+import type { Nemesis } from '../../core/contracts/nemesis.js';
+import { areGuests, nodeTraitsOf } from '../../core/contracts/node-traits.js';
+import type { System } from '../../core/contracts/system.js';
+import { type BackendTraits, traitsByName } from '../../core/contracts/traits.js';
+import type { Workload } from '../../core/contracts/workload.js';
+import { didYouMean } from '../../core/kernel/did-you-mean.js';
+import { AssayError } from '../../core/kernel/errors.js';
+import type { RunOptions } from '../../results/store/run-record.js';
+import {
+  builtInFiles,
+  fileOf,
+  isBuiltInFile,
+  isPartOfBuiltIn,
+  isUsers,
+  loadPlugin,
+  PLUGIN_KINDS,
+  type Plugin,
+  type PluginKind,
+  pluginFiles,
+  SINGULAR,
+  stem,
+} from './plugin-files.js';
+
+export { originOf } from './plugin-files.js';
+
+/** Everything that a run can use, by name. */
+export interface Catalogue {
+  readonly systems: ReadonlyMap<string, System>;
+  readonly workloads: ReadonlyMap<string, Workload>;
+  readonly nemeses: ReadonlyMap<string, Nemesis>;
+  readonly backends: ReadonlyMap<string, Backend>;
+  /** Files of the user's folder that gave no plugin. Default: none. */
+  readonly broken?: readonly BrokenFile[];
+}
+
+export interface BrokenFile {
+  readonly kind: PluginKind;
+  /** The names that its plugin may have. The catalogue has none of them, so that no other plugin takes its place. */
+  readonly names: readonly string[];
+  readonly error: AssayError;
+}
+
+/** Paths of plugins, by their kind. */
+export type PluginFiles = Readonly<Record<PluginKind, readonly string[]>>;
+
+/** The broken files of each loaded map of plugins, for {@link find}. */
+const brokenIn = new WeakMap<object, readonly BrokenFile[]>();
+
+/** A map of these plugins in the place of `original`. {@link find} still names the broken files of that. */
+export function inPlaceOf<T>(original: object, plugins: Iterable<readonly [string, T]>): Map<string, T> {
+  const map = new Map(plugins);
+  brokenIn.set(map, brokenIn.get(original) ?? []);
+  return map;
+}
+
+/**
+ * Loads Assay's own plugins and the user's: the default export of each file in `systems/`, `workloads/` and `nemeses/`
+ * of `folder`. Both are loaded in the same way, so a user's plugin can do whatever Assay's own can. It also takes the place
+ * of Assay's own of the same name. A file that gives no plugin is listed as `broken`, and stops only what needs it.
+ *
+ * @param folder undefined for Assay's own plugins alone
+ * @param admits whether a file of the user's may be imported. Default: all may.
+ */
+export async function loadCatalogue(
+  folder: string | undefined,
+  admits: (file: string) => boolean = () => true,
+): Promise<Catalogue> {
+  return catalogueOf((kind) => {
+    const own = builtInFiles(kind);
+    if (folder === undefined) return [...own.values()];
+    // In a checkout of Assay, `folder` holds the sources of the plugins that are loaded from the build.
+    const isSource = (file: string) => resolve(folder) === packageFolder() && own.has(stem(file));
+    return [...own.values(), ...pluginFiles(resolve(folder, kind)).filter((file) => admits(file) && !isSource(file))];
+  });
+}
+
+/**
+ * A catalogue of these plugins alone.
+ *
+ * @throws AssayError `plugin`, naming the file, if it does not load or its default export is no such plugin
+ */
+export async function loadPluginFiles(files: PluginFiles): Promise<Catalogue> {
+  return requireUnbroken(await catalogueOf((kind) => files[kind]));
+}
+
+async function catalogueOf(filesOf: (kind: PluginKind) => readonly string[]): Promise<Catalogue> {
+  const plugins = {
+    systems: await loadKind<System>('systems', filesOf('systems')),
+    workloads: await loadKind<Workload>('workloads', filesOf('workloads')),
+    nemeses: await loadKind<Nemesis>('nemeses', filesOf('nemeses')),
+  };
+  return {
+    ...plugins,
+    backends: new Map(BACKENDS.map((backend) => [backend.name, backend])),
+    broken: Object.values(plugins).flatMap((map) => brokenIn.get(map) ?? []),
+  };
+}
+
+/** A plugin of the user's takes the place of an earlier one of Assay's own. */
+async function loadKind<T extends Plugin>(kind: PluginKind, files: readonly string[]): Promise<Map<string, T>> {
+  const plugins = new Map<string, T>();
+  const broken: BrokenFile[] = [];
+  const failed = new Map<string, AssayError>();
+  const defining = new Map<string, string>();
+  for (const file of files) {
+    try {
+      const plugin = (await loadPlugin(file, kind)) as T;
+      const { name } = plugin;
+      const twin = defining.get(name);
+      if (twin !== undefined) {
+        const message = `${twin} and ${file} both define the ${SINGULAR[kind]} "${name}"`;
+        broken.push({ kind, names: [name], error: new AssayError('plugin', message, 'Rename one of them.') });
+      }
+      if (!isBuiltInFile(file)) defining.set(name, file);
+      plugins.set(name, plugin);
+    } catch (error) {
+      if (!(error instanceof AssayError) || isBuiltInFile(file)) throw error;
+      failed.set(file, error);
+    }
+  }
+  for (const [file, error] of failed) {
+    broken.push({ kind, names: namesIn(file).filter((name) => !defining.has(name)), error });
+  }
+  for (const name of broken.flatMap(({ names }) => names)) plugins.delete(name);
+  brokenIn.set(plugins, broken);
+  return plugins;
+}
+
+/** Guesses the name of a plugin that does not load: that of its file, or one that its text gives. */
+function namesIn(file: string): string[] {
+  try {
+    const named = readFileSync(file, 'utf8').matchAll(/\bname['"]?\s*[:=]\s*['"`]([\w-]+)['"`]/g);
+    return [stem(file), ...[...named].map(([, name]) => name as string)];
+  } catch {
+    return [stem(file)];
+  }
+}
+
+/** @throws AssayError `plugin` if a file of one of these kinds is broken */
+export function requireUnbroken(catalogue: Catalogue, kinds: readonly PluginKind[] = PLUGIN_KINDS): Catalogue {
+  const first = catalogue.broken?.find(({ kind }) => kinds.includes(kind));
+  if (first) throw first.error;
+  return catalogue;
+}
+
+/**
+ * For work that uses every workload and nemesis, and would test less without one.
+ *
+ * @throws AssayError `plugin` if a file with one of them is broken
+ */
+export function requireAllWorkloadsAndNemeses(catalogue: Catalogue): void {
+  requireUnbroken(catalogue, ['workloads', 'nemeses']);
+}
+
+/** The catalogue with only some of its workloads and nemeses. */
+export function withPlugins(catalogue: Catalogue, keeps: (plugin: Workload | Nemesis) => boolean): Catalogue {
+  const kept = <T extends Workload | Nemesis>(all: ReadonlyMap<string, T>) =>
+    inPlaceOf(
+      all,
+      [...all].filter(([, plugin]) => keeps(plugin)),
+    );
+  return { ...catalogue, workloads: kept(catalogue.workloads), nemeses: kept(catalogue.nemeses) };
+}
+
+/** The traits that a backend declares. Those of its name if it declares none, or if only a stored run knows it. */
+export function traitsOf(backend: string, { backends }: Pick<Catalogue, 'backends'>): BackendTraits {
+  return backends.get(backend)?.traits ?? traitsByName(backend);
+}
+
+/** The names of the plugins that a run uses. */
+export function namesOf({
+  system,
+  workload,
+  nemeses,
+}: Pick<RunOptions, 'system' | 'workload' | 'nemeses'>): Record<PluginKind, string[]> {
+  return { systems: [system], workloads: [workload], nemeses: [...new Set(nemeses.map(({ name }) => name))] };
+}
+
+/**
+ * The files from which another thread can load all that a run needs. Undefined if its backend or one of its plugins
+ * exists only in memory.
+ */
+export function pluginFilesOf(options: RunOptions, catalogue: Catalogue): PluginFiles | undefined {
+  if (!BACKENDS.some((backend) => backend === catalogue.backends.get(options.backend))) return undefined;
+  const names = namesOf(options);
+  const system = catalogue.systems.get(options.system);
+  const files: Record<PluginKind, string[]> = { systems: [], workloads: [], nemeses: [] };
+  for (const kind of PLUGIN_KINDS) {
+    for (const name of names[kind]) {
+      // The system brings such a workload with it.
+      if (kind === 'workloads' && system?.ownWorkloads?.includes(findWorkload(system, name, catalogue))) continue;
+      const plugin = catalogue[kind].get(name);
+      const file = plugin && fileOf(plugin);
+      if (file === undefined) return undefined;
+      files[kind].push(file);
+    }
+  }
+  return files;
+}
+
+/** The node program finds its protocol by the system's name, so it would run Assay's own in place of a user's namesake. */
+const containers: Backend = {
+  ...dockerBackend,
+  async abilities(system, wanted, systemOptions) {
+    const { hosted } = nodeTraitsOf(system);
+    if (!hosted || !isUsers(system) || isPartOfBuiltIn(hosted, system.name)) {
+      return dockerBackend.abilities(system, wanted, systemOptions);
+    }
+    const reason = `the node program in containers has only the protocols of Assay's src/systems. Try --backend sim`;
+    return unableAtAll(reason);
+  },
+};
+
+const BACKENDS: readonly Backend[] = [simBackend, containers, processBackend];
+
+/**
+ * Looks up a plugin or backend by its name.
+ *
+ * @throws AssayError `unknown-name`, with a suggestion, or `plugin` if its file is broken
+ */
+export function find<T>(what: string, name: string, from: ReadonlyMap<string, T>): T {
+  const found = from.get(name);
+  if (found !== undefined) return found;
+  throw (
+    brokenIn.get(from)?.find(({ names }) => names.includes(name))?.error ??
+    new AssayError('unknown-name', `there is no ${what} "${name}"`, didYouMean(name, from.keys()))
+  );
+}
+
+/**
+ * Looks up a workload for this system: the user's of that name, or else the system's own, or else Assay's.
+ *
+ * @throws AssayError as {@link find} does
+ */
+export function findWorkload({ ownWorkloads }: System, name: string, { workloads }: Catalogue): Workload {
+  if (!ownWorkloads) return find('workload', name, workloads);
+  const broken = brokenIn.get(workloads)?.flatMap(({ names }) => names) ?? [];
+  const own = ownWorkloads.filter((each) => !broken.includes(each.name)).map((each) => [each.name, each] as const);
+  const others = [...workloads].filter(([other, each]) => isUsers(each) || own.every(([taken]) => taken !== other));
+  return find('workload', name, inPlaceOf(workloads, [...own, ...others]));
+}
+
+/** Whether the nodes of such a run are guests of the simulator. */
+export function hasGuests(run: { readonly system: string; readonly backend: string }, catalogue: Catalogue): boolean {
+  const system = catalogue.systems.get(run.system);
+  return system !== undefined && areGuests(system, traitsOf(run.backend, catalogue));
+}

@@ -1,0 +1,124 @@
+import { CRASHES } from '../../checkers/crashes.js';
+import { AssayError } from '../../core/kernel/errors.js';
+import type { RunOptions, RunRecord } from '../../results/store/run-record.js';
+import type { UsersPlugin } from '../../results/store/users-plugins.js';
+import { type Catalogue, inPlaceOf, namesOf } from './catalogue.js';
+import {
+  builtInFiles,
+  isUsers,
+  loadPlugin,
+  PLUGIN_KINDS,
+  type Plugin,
+  type PluginKind,
+  SINGULAR,
+} from './plugin-files.js';
+
+/**
+ * A name may mean one of Assay's plugins or one of the user's. So results record which of their plugins were the user's, and
+ * whatever reads or continues them gets the same ones.
+ */
+
+type Names = Partial<Record<PluginKind, Iterable<string>>>;
+
+/** Those of the named plugins that are the user's. */
+export function usersPluginsAmong(names: Names, catalogue: Catalogue): UsersPlugin[] {
+  return PLUGIN_KINDS.flatMap((kind) =>
+    [...new Set(names[kind])].flatMap((name) => {
+      const plugin = catalogue[kind].get(name);
+      return plugin && isUsers(plugin) ? [usersPlugin(kind, name)] : [];
+    }),
+  );
+}
+
+/** The field of a search's record that says that its system is the user's. */
+export function usersSystem(name: string, catalogue: Catalogue): { usersPlugins?: UsersPlugin[] } {
+  const usersPlugins = usersPluginsAmong({ systems: [name] }, catalogue);
+  return usersPlugins.length > 0 ? { usersPlugins } : {};
+}
+
+function usersPlugin(kind: PluginKind, name: string): UsersPlugin {
+  return { kind: SINGULAR[kind], name, ...(builtInFiles(kind).has(name) && { replacesBuiltIn: true }) };
+}
+
+/** All of the user's plugins in the catalogue. */
+export function usersPluginsOf(catalogue: Catalogue): UsersPlugin[] {
+  return usersPluginsAmong(Object.fromEntries(PLUGIN_KINDS.map((kind) => [kind, catalogue[kind].keys()])), catalogue);
+}
+
+/** The catalogue with Assay's own plugins back in the places of those namesakes that `stays` does not keep. */
+export async function withBuiltIns(
+  catalogue: Catalogue,
+  stays: (kind: PluginKind, name: string) => boolean,
+): Promise<Catalogue> {
+  let restored = catalogue;
+  for (const kind of PLUGIN_KINDS) {
+    const plugins = new Map<string, Plugin>(catalogue[kind]);
+    const broken = catalogue.broken?.flatMap((file) => (file.kind === kind ? file.names : [])) ?? [];
+    const displaced = [...builtInFiles(kind)].filter(([name]) => {
+      const plugin = plugins.get(name);
+      return (plugin ? isUsers(plugin) : broken.includes(name)) && !stays(kind, name);
+    });
+    if (displaced.length === 0) continue;
+    for (const [name, file] of displaced) plugins.set(name, await loadPlugin(file, kind));
+    // The order of the nemeses is part of a campaign's plan.
+    const order = [...builtInFiles(kind).keys(), ...plugins.keys()];
+    const sorted = [...plugins].sort(([left], [right]) => order.indexOf(left) - order.indexOf(right));
+    restored = { ...restored, [kind]: inPlaceOf(catalogue[kind], sorted) };
+  }
+  return restored;
+}
+
+/**
+ * The catalogue in which each name means what it meant for a stored result.
+ *
+ * @param what the result, for the error: its id or its file
+ * @param used the user's plugins that the result lists
+ * @throws AssayError `not-found` if the catalogue has only Assay's own namesake of one of them
+ */
+export function catalogueFor(
+  what: string,
+  used: readonly UsersPlugin[] | undefined,
+  all: Catalogue,
+): Promise<Catalogue> {
+  const wasUsers = (kind: PluginKind, name: string) =>
+    used?.some((plugin) => plugin.kind === SINGULAR[kind] && plugin.name === name) === true;
+  for (const kind of PLUGIN_KINDS) {
+    for (const [name, plugin] of all[kind]) {
+      if (!wasUsers(kind, name) || isUsers(plugin)) continue;
+      throw new AssayError(
+        'not-found',
+        `${what} was made with a ${SINGULAR[kind]} "${name}" of the user's, not with Assay's own of that name`,
+        `Run the command in the folder that has it in ${kind}/.`,
+      );
+    }
+  }
+  return withBuiltIns(all, wasUsers);
+}
+
+/** {@link catalogueFor} a stored run. */
+export function catalogueForRun(record: RunRecord, all: Catalogue): Promise<Catalogue> {
+  return catalogueFor(record.id, storedOptions(record).usersPlugins, all);
+}
+
+/** Like {@link catalogueForRun}, for judging the run again. That takes none of its nemeses, so they may be missing. */
+export function catalogueForJudging(record: RunRecord, all: Catalogue): Promise<Catalogue> {
+  const used = storedOptions(record).usersPlugins?.filter(({ kind }) => kind !== 'nemesis');
+  return catalogueFor(record.id, used, all);
+}
+
+/** The plugins that Assay had before runs were checked for crashes. */
+const FIRST_PLUGINS: Readonly<Record<PluginKind, readonly string[]>> = {
+  systems: ['etcd', 'pbft', 'raft'],
+  workloads: ['append', 'register', 'transfer'],
+  nemeses: ['byzantine', 'clock', 'kill', 'packet', 'partition', 'pause', 'power'],
+};
+
+/** The options of a stored run. One of the first version lists no plugins, but any that Assay lacked then was the user's. */
+export function storedOptions({ options, finished, checks }: RunRecord): RunOptions {
+  if (options.usersPlugins || !finished || checks.some(({ checker }) => checker === CRASHES)) return options;
+  const names = namesOf(options);
+  const usersPlugins = PLUGIN_KINDS.flatMap((kind) =>
+    names[kind].filter((name) => !FIRST_PLUGINS[kind].includes(name)).map((name) => usersPlugin(kind, name)),
+  );
+  return usersPlugins.length > 0 ? { ...options, usersPlugins } : options;
+}

@@ -1,0 +1,90 @@
+import { z } from 'zod';
+import type { OptionsSchema } from '../../core/contracts/options.js';
+import { didYouMean } from '../../core/kernel/did-you-mean.js';
+import { AssayError } from '../../core/kernel/errors.js';
+
+type Given = Readonly<Record<string, unknown>>;
+
+/** How durations are written, for `--help` and `assay list`. */
+export const DURATION_HELP =
+  'Durations are written 250ms, 5s, 1.5m or 1h. A plain number is seconds, or milliseconds if the option ends in ms.';
+
+/** Matches option names that end in the unit: `electionTimeoutMs`, `timeout_ms`. */
+const ENDS_IN_MS = /(?:^ms|[a-z0-9]Ms|[-_]ms)$/;
+
+const PLAIN_NUMBER = /^\s*\d+(?:\.\d+)?\s*$/;
+
+/**
+ * Parses a plugin's options, given as text by the command line or a stored run, or as values by a program.
+ *
+ * @throws AssayError `bad-option`, naming the option, for an unknown name or a bad value
+ */
+export function parseOptions(owner: string, schema: OptionsSchema, given: Given): Record<string, unknown> {
+  for (const name of Object.keys(given)) {
+    if (!(name in schema.shape)) {
+      throw new AssayError(
+        'bad-option',
+        `${owner} has no option "${name}"`,
+        didYouMean(name, Object.keys(schema.shape)),
+      );
+    }
+  }
+  const parsed = schema.safeParse(withNamedUnits(schema, given));
+  if (parsed.success) return parsed.data;
+  const issue = parsed.error.issues[0];
+  const name = String(issue?.path[0] ?? '');
+  const choices = issue?.code === 'invalid_value' ? issue.values.map(String) : [];
+  // A rule over several options can fail because of the default of an option that was not given.
+  const problem =
+    name in given ? `cannot be ${describeValue(schema, name, given[name])}` : 'cannot stay at its default';
+  throw new AssayError(
+    'bad-option',
+    // If there are choices, the way out names them.
+    `option "${name}" of ${owner} ${problem}${choices.length > 0 ? '' : `: ${issue?.message}`}`,
+    choices.length > 0
+      ? didYouMean(String(given[name]), choices)
+      : 'See `assay list` for the options and their defaults.',
+  );
+}
+
+/** Writes options as the command line takes them: a duration that a program gave as 5000 becomes `5000ms`. */
+export function asWritten({ shape }: OptionsSchema, given: Given): Record<string, unknown> {
+  return mapValues(given, (value, name) =>
+    typeof value === 'number' && isDuration(shape[name]) ? `${value}ms` : value,
+  );
+}
+
+/** Adds `ms` to plain numbers if the option's name ends in that unit. */
+function withNamedUnits({ shape }: OptionsSchema, given: Given): Record<string, unknown> {
+  return mapValues(given, (value, name) =>
+    isPlainNumber(value) && ENDS_IN_MS.test(name) && isDuration(shape[name]) ? `${value.trim()}ms` : value,
+  );
+}
+
+/** The value as given; for a plain number also its unit, which may be the mistake. */
+function describeValue({ shape }: OptionsSchema, name: string, value: unknown): string {
+  const given = JSON.stringify(value);
+  if (!isPlainNumber(value) || !isDuration(shape[name])) return given;
+  return `${given} (${ENDS_IN_MS.test(name) ? 'milliseconds' : `seconds; ${value.trim()}ms would be milliseconds`})`;
+}
+
+function isPlainNumber(value: unknown): value is string {
+  return typeof value === 'string' && PLAIN_NUMBER.test(value);
+}
+
+/** Results of {@link isDuration}: a campaign of short runs would spend a tenth of its time on them. */
+const knownDurations = new WeakMap<z.ZodType, boolean>();
+
+/** Whether the option was defined with `durationMs`. */
+function isDuration(field: z.ZodType | undefined): boolean {
+  if (field === undefined) return false;
+  const known = knownDurations.get(field);
+  if (known !== undefined) return known;
+  const found = z.toJSONSchema(field, { io: 'input', unrepresentable: 'any' }).unit === 'ms';
+  knownDurations.set(field, found);
+  return found;
+}
+
+function mapValues(given: Given, change: (value: unknown, name: string) => unknown): Record<string, unknown> {
+  return Object.fromEntries(Object.entries(given).map(([name, value]) => [name, change(value, name)]));
+}

@@ -1,0 +1,125 @@
+import { existsSync, readdirSync } from 'node:fs';
+import { basename, dirname, extname, join } from 'node:path';
+import { fileURLToPath } from 'node:url';
+import { flatSystem } from '../../core/contracts/flat-system.js';
+import type { SystemDefinition } from '../../core/contracts/system.js';
+import { AssayError, messageOf } from '../../core/kernel/errors.js';
+import { importModule } from '../../core/modules/import-module.js';
+import { withSpecification } from '../../systems/plugin/define-system.js';
+
+/** The kinds of plugins, named as their folders are. */
+export const PLUGIN_KINDS = ['systems', 'workloads', 'nemeses'] as const;
+export type PluginKind = (typeof PLUGIN_KINDS)[number];
+
+export const SINGULAR = { systems: 'system', workloads: 'workload', nemeses: 'nemesis' } as const;
+
+export interface Plugin {
+  readonly name: string;
+}
+
+/** Folders of Assay's own plugins. The paths hold in `src` and in `dist/src`. */
+const OWN_FOLDERS: Readonly<Record<PluginKind, string>> = {
+  systems: fileURLToPath(new URL('../../systems', import.meta.url)),
+  workloads: fileURLToPath(new URL('../../../workloads', import.meta.url)),
+  nemeses: fileURLToPath(new URL('../../../nemeses', import.meta.url)),
+};
+
+const listed: Partial<Record<PluginKind, ReadonlyMap<string, string>>> = {};
+
+/** The files of Assay's own plugins by name. Each is named after its plugin. */
+export function builtInFiles(kind: PluginKind): ReadonlyMap<string, string> {
+  listed[kind] ??= new Map(
+    pluginFiles(OWN_FOLDERS[kind])
+      .map((file) => [stem(file), file] as const)
+      .filter(([name]) => name !== 'index'),
+  );
+  return listed[kind];
+}
+
+export function pluginFiles(folder: string): string[] {
+  if (!existsSync(folder)) return [];
+  return readdirSync(folder)
+    .filter((file) => ['.ts', '.mts', '.js', '.mjs'].includes(extname(file)) && !/\.(d|test)\.m?ts$/.test(file))
+    .sort()
+    .map((file) => join(folder, file));
+}
+
+/** File name without folder and extension. */
+export function stem(file: string): string {
+  return basename(file, extname(file));
+}
+
+/** Each plugin that was loaded, with its file. */
+const sources = new Map<object, string>();
+
+/** Undefined for a plugin that a program made or copied. */
+export function fileOf(plugin: object): string | undefined {
+  return sources.get(plugin);
+}
+
+/** Whether a plugin is Assay's own, was found in the user's folder, or was made by a program. */
+export function originOf(plugin: object): 'assay' | 'folder' | 'memory' {
+  const file = sources.get(plugin);
+  if (file === undefined) return 'memory';
+  return isBuiltInFile(file) ? 'assay' : 'folder';
+}
+
+/** Whether the user wrote the plugin. A program's copy of one of Assay's own, such as `{ ...raft, defaultNodes: 3 }`, is not. */
+export function isUsers(plugin: Plugin): boolean {
+  const origin = originOf(plugin);
+  if (origin !== 'memory') return origin === 'folder';
+  return !Object.values(plugin).some((part) => typeof part === 'function' && isPartOfBuiltIn(part, plugin.name));
+}
+
+/** Whether Assay's own plugin of this name is made of this function or object. */
+export function isPartOfBuiltIn(part: unknown, name: string): boolean {
+  return [...sources].some(
+    ([plugin, file]) => stem(file) === name && isBuiltInFile(file) && Object.values(plugin).includes(part),
+  );
+}
+
+/** @throws AssayError `plugin`, naming the file, if it does not load or its default export is no such plugin */
+export async function loadPlugin(path: string, kind: PluginKind): Promise<Plugin> {
+  for (const [plugin, file] of sources) if (file === path) return plugin as Plugin;
+  let exported: unknown;
+  try {
+    exported = (await importModule(path, { isBuiltIn: isBuiltInFile(path) })).default;
+    // An adapter need not call `defineSystem`.
+    if (kind === 'systems' && Object(exported).node)
+      exported = withSpecification(flatSystem(exported as SystemDefinition));
+  } catch (error) {
+    const wayOut = (error instanceof AssayError && error.wayOut) || 'Fix the file, or move it out of this folder.';
+    throw new AssayError('plugin', `${path} does not load: ${messageOf(error)}`, wayOut, { cause: error });
+  }
+  const plugin = asPlugin(exported, path, kind);
+  // A user's file may export one of Assay's own plugins again.
+  if (!sources.has(plugin)) sources.set(plugin, path);
+  return plugin;
+}
+
+/** What every command reads of every plugin, with the type of each member. */
+const MEMBERS = {
+  systems: { client: 'function', offers: 'object', node: 'object' },
+  workloads: { create: 'function', needs: 'object' },
+  nemeses: { next: 'function', needs: 'function' },
+} as const;
+
+function asPlugin(exported: unknown, path: string, kind: PluginKind): Plugin {
+  const call = { systems: 'defineSystem', workloads: 'defineWorkload', nemeses: 'defineNemesis' }[kind];
+  const members: Record<string, unknown> = Object(exported);
+  const lacking = Object.entries({ name: 'string', ...MEMBERS[kind] }).flatMap(([member, type]) =>
+    typeof members[member] === type ? [] : [member],
+  );
+  if (!('shape' in Object(members.options))) lacking.push('options');
+  if (lacking.length === 0) return exported as Plugin;
+  const detail = lacking.includes('name') ? '' : `: it lacks ${lacking.join(' and ')}`;
+  throw new AssayError(
+    'plugin',
+    `${path} has no default export made by ${call}${detail}`,
+    `Write: import { ${call} } from 'assay/plugin'; export default ${call}({ … });`,
+  );
+}
+
+export function isBuiltInFile(file: string): boolean {
+  return Object.values(OWN_FOLDERS).includes(dirname(file));
+}

@@ -1,0 +1,35 @@
+import type { ClusterOptions } from '../backends/cluster.js';
+import type { CheckResult } from '../core/contracts/checker.js';
+import type { RunEvent } from '../core/history/events.js';
+import type { ResultsStore } from '../results/store/results.js';
+import type { RunRecord } from '../results/store/run-record.js';
+import type { Catalogue } from './catalogue/catalogue.js';
+import type { Progress } from './record/progress.js';
+
+export interface RunEnvironment {
+  readonly catalogue: Catalogue;
+  /** Store that gets the run's folder; if undefined, no files are written and only the record is returned. */
+  readonly store?: ResultsStore;
+  readonly signal: AbortSignal;
+  readonly onProgress: (progress: Progress) => void;
+  /** Receives every event of the history and the trace. */
+  readonly onEvent?: (event: RunEvent) => void;
+  readonly onSend?: ClusterOptions['onSend'];
+  readonly onLogLine?: ClusterOptions['onLogLine'];
+  readonly onDiskStep?: ClusterOptions['onDiskStep'];
+  readonly onStderr?: ClusterOptions['onStderr'];
+  readonly onSave?: ClusterOptions['onSave'];
+  /** Whether to hash the event stream of a simulated run that is not stored; a stored one is always hashed. */
+  readonly hashed?: boolean;
+  /**
+   * Whether to delete the trace, by far the largest file, of a simulated run: a replay restores it. `true` means that of
+   * every valid run; a function decides for each run.
+   */
+  readonly dropReplayableTrace?: boolean | ((record: RunRecord) => boolean);
+  /** Whether to leave out the long wait that tells a stuck cluster from a slow one, if the run is invalid either way. */
+  readonly needsOnlyVerdict?: boolean;
+  /** Changes the checks before the verdict follows from them. */
+  readonly review?: (checks: CheckResult[], error: RunRecord['error']) => CheckResult[];
+  /** Changes the finished record before it is stored. */
+  readonly amend?: (record: RunRecord) => RunRecord;
+}

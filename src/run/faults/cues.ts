@@ -1,0 +1,128 @@
+import { messageType } from '../../core/history/message-type.js';
+import { kindOfStep } from '../../core/history/signs.js';
+import type { NodeId } from '../../core/kernel/ids.js';
+import type { Micros } from '../../core/kernel/units.js';
+import type { Clock } from '../../core/ports/clock.js';
+import type { Link } from '../../core/ports/faults.js';
+import { MessageOrders, orderOption } from './message-orders.js';
+
+/**
+ * Events right after which a round of faults can begin. None needs a trace.
+ *
+ * - `ack`: a node has told a client that its update succeeded.
+ * - `message`: a node has begun to send another type of message on a link, such as a vote or a new leader's first entries.
+ * - `disk`: a guest has changed or synced a file. The fault falls before its next step.
+ * - `rare`: a node has sent two kinds of messages in an order that the run has hardly seen, or in the one that a nemesis names.
+ */
+export const CUES = ['ack', 'message', 'disk', 'rare'] as const;
+export type Cue = (typeof CUES)[number];
+
+/** So many messages of one type in a row are cues. The second and third often end what the first began. */
+const FIRST_MESSAGES = 3;
+
+/** So many times in a run, an order of messages is rare. */
+const RARE_TIMES = 3;
+
+/** Later steps of one burst on a disk count as alike. */
+const LONGEST_BURST = 16;
+
+/** What even the most common disk step counts for, so that a wait ends. */
+const LEAST_WEIGHT = 0.02;
+
+/** What ended a wait. A client need not say which node answered. */
+export interface Cued {
+  readonly node: NodeId | undefined;
+}
+
+interface Waiter {
+  readonly cue: Cue;
+  readonly order: string | undefined;
+  skips: number;
+  readonly wake: (cued: Cued) => void;
+}
+
+/** Lets nemeses wait for the moments of a run at which a node has just promised something. */
+export class Cues {
+  private readonly waiters = new Set<Waiter>();
+  /** By link: the type of the latest message, and how many of that type were sent in a row. */
+  private readonly streaks = new Map<string, { readonly type: string; length: number }>();
+  /** By node: its disk steps since it last sent a message. */
+  private readonly bursts = new Map<NodeId, number>();
+  /** How often each kind of disk step was taken at each place of a burst. */
+  private readonly steps = new Map<string, number>();
+  /** How often each order of messages was sent. */
+  private readonly orderTimes = new Map<string, number>();
+  readonly orders = new MessageOrders((order, from) => this.ordered(order, from));
+
+  acknowledged(node: NodeId | undefined): void {
+    this.give('ack', node);
+  }
+
+  sent({ from, to }: Link, message: unknown): void {
+    this.bursts.delete(from);
+    const link = `${from} ${to}`;
+    const type = messageType(message);
+    const streak = this.streaks.get(link);
+    if (streak?.type !== type) this.streaks.set(link, { type, length: 1 });
+    else if (++streak.length > FIRST_MESSAGES) return;
+    this.give('message', from);
+  }
+
+  /** A step that is ten times as common as the usual one counts a tenth. So a vote is hit as often as an append to the log. */
+  stepped(node: NodeId, step: string, path: string): void {
+    const place = Math.min(LONGEST_BURST, (this.bursts.get(node) ?? 0) + 1);
+    this.bursts.set(node, place);
+    const kind = `${place} ${kindOfStep(step, path)}`;
+    const times = (this.steps.get(kind) ?? 0) + 1;
+    this.steps.set(kind, times);
+    if (this.waiters.size === 0) return;
+    const all = [...this.steps.values()].sort((left, right) => left - right);
+    const usual = all[Math.floor((all.length - 1) / 2)] ?? times;
+    this.give('disk', node, Math.min(1, Math.max(LEAST_WEIGHT, usual / times)));
+  }
+
+  /** Such moments are few. So none is let pass, and all nemeses that wait get the same one: their faults meet. */
+  private ordered(order: string, node: NodeId): void {
+    const times = (this.orderTimes.get(order) ?? 0) + 1;
+    this.orderTimes.set(order, times);
+    for (const waiter of this.waiters) {
+      const isDue = waiter.order === undefined ? times <= RARE_TIMES : waiter.order === orderOption(order);
+      if (waiter.cue !== 'rare' || !isDue) continue;
+      this.waiters.delete(waiter);
+      waiter.wake({ node });
+    }
+  }
+
+  /**
+   * Lets `skips` cues pass and resolves after the next one. Undefined if that has not come by `untilUs`.
+   *
+   * @param order for `rare`: the only order of messages that counts
+   */
+  next(cue: Cue, skips: number, clock: Clock, untilUs: Micros, order?: string): Promise<Cued | undefined> {
+    return new Promise((resolve) => {
+      const timer = clock.setTimer(Math.max(0, untilUs - clock.nowUs()), () => {
+        this.waiters.delete(waiter);
+        resolve(undefined);
+      });
+      const wake = (cued: Cued): void => {
+        clock.clearTimer(timer);
+        // One microsecond later, so that a schedule with this time also injects the fault after the event.
+        clock.setTimer(1, () => resolve(cued));
+      };
+      const waiter: Waiter = { cue, order, skips, wake };
+      this.waiters.add(waiter);
+    });
+  }
+
+  /** Only the nemesis that has waited longest gets a cue, so that two of them hit different moments. */
+  private give(cue: Cue, node: NodeId | undefined, weight = 1): void {
+    for (const waiter of this.waiters) {
+      if (waiter.cue !== cue) continue;
+      waiter.skips -= weight;
+      if (waiter.skips > -1) return;
+      this.waiters.delete(waiter);
+      waiter.wake({ node });
+      return;
+    }
+  }
+}

@@ -1,0 +1,175 @@
+import { leavesOutsiders } from '../../checkers/liveness/unhealed-faults.js';
+import type { FaultEvent } from '../../core/history/events.js';
+import type { NodeId } from '../../core/kernel/ids.js';
+import { type Micros, usFromMs } from '../../core/kernel/units.js';
+import { type Clock, sleep } from '../../core/ports/clock.js';
+import {
+  type Fault,
+  type FaultKind,
+  type Faults,
+  type InjectedFault,
+  nodesOf,
+  TAKES_AWAY,
+} from '../../core/ports/faults.js';
+import { stageOf } from './change-stages.js';
+
+/** Time after which the undo of a held change looks again whether other faults have given its nodes back. */
+const RETRY_US = 10_000;
+
+export interface ActiveFault {
+  readonly id: number;
+  readonly nemesis: string;
+  readonly fault: Fault;
+  readonly injected: InjectedFault;
+}
+
+interface InjectorContext {
+  readonly clock: Clock;
+  readonly faults: Faults;
+  readonly record: (event: FaultEvent) => void;
+  /** Is told of each pause. The nodes resume when `beforeResume` has resolved. */
+  readonly pauses?: {
+    beforePause(nodes: readonly NodeId[]): void;
+    beforeResume(nodes: readonly NodeId[]): Promise<void> | undefined;
+  };
+}
+
+/** Injects and heals a run's faults, records both, and knows which are in force. */
+export class FaultInjector {
+  /** Whether a node did not come back when its fault was healed. */
+  hasLostNode = false;
+  private readonly active = new Map<number, ActiveFault>();
+  /** Ids of faults that stay in force to the end of the run. */
+  private readonly lasting = new Set<number>();
+  /** Nodes that a fault has taken out of the cluster. */
+  private readonly away = new Set<NodeId>();
+  /** Nodes that never come back: a lasting fault has taken them, or the harness has given up adding them again. */
+  private readonly gone = new Set<NodeId>();
+  /** Nodes whose change of the members stays at a stage. Any fault may hit them, except another such change. */
+  private readonly held = new Set<NodeId>();
+  private lastId = 0;
+  private calmUs: Micros = 0;
+  private jumpedUs: Micros = 0;
+  /** Number of faults whose probes are measuring a link or a disk. */
+  private measurements = 0;
+
+  constructor(private readonly context: InjectorContext) {}
+
+  /** Descriptions of the faults in force. */
+  inForce(): string[] {
+    return [...this.active.values()].map(({ nemesis, fault }) => `${nemesis} ${describeTargets(fault)}`);
+  }
+
+  /** When the latest fault ended or, as far as is known now, will end. Lasting faults do not count. */
+  get calmFromUs(): Micros {
+    return Math.max(this.calmUs, this.measurements > 0 ? this.context.clock.nowUs() : 0);
+  }
+
+  /** The latest time that a wall clock has shown, which a jump may have put into the future. */
+  get latestWallUs(): Micros {
+    return this.jumpedUs;
+  }
+
+  /** Waits while the caller's faults stay in force. Other faults that wait for the cluster do not give up meanwhile. */
+  hold(durationUs: Micros): Promise<void> {
+    const { clock } = this.context;
+    this.calmUs = Math.max(this.calmUs, clock.nowUs() + durationUs);
+    return sleep(clock, durationUs);
+  }
+
+  /** @param kinds the faults that the caller may inject */
+  isAway(node: NodeId, kinds: readonly FaultKind[]): boolean {
+    return this.away.has(node) || (this.held.has(node) && kinds.includes('remove-member'));
+  }
+
+  /** Whether the fault would take a node away that another fault has yet to give back. */
+  isBlocked(fault: Fault): boolean {
+    return takenBy(fault).some((node) => this.isAway(node, [fault.kind]) && !this.gone.has(node));
+  }
+
+  /** Injects a fault that stays in force to the end of the run. */
+  async injectLasting(nemesis: string, fault: Fault): Promise<void> {
+    this.lasting.add((await this.inject(nemesis, fault)).id);
+    for (const node of takenBy(fault)) this.gone.add(node);
+  }
+
+  /** Heals the faults that are left if a nemesis failed in the middle of a round. Lasting faults stay in force. */
+  async healEverything(): Promise<void> {
+    await this.healAll([...this.active.values()].filter(({ id }) => !this.lasting.has(id)));
+  }
+
+  /** Heals the latest fault first, but adds members only when all others are healed: that needs a leader. */
+  async healAll(faults: readonly ActiveFault[]): Promise<void> {
+    const isRemoval = ({ fault }: ActiveFault) => fault.kind === 'remove-member';
+    const latestFirst = [...faults].reverse();
+    for (const active of latestFirst.filter((each) => !isRemoval(each))) await this.heal(active);
+    for (const active of latestFirst.filter(isRemoval)) await this.heal(active);
+  }
+
+  async inject(nemesis: string, fault: Fault): Promise<ActiveFault> {
+    const { faults, clock, record } = this.context;
+    const id = ++this.lastId;
+    // Marked before the injection, because another nemesis must not choose the same node while the injection goes on.
+    for (const node of takenBy(fault)) this.away.add(node);
+    if (fault.kind === 'pause') this.context.pauses?.beforePause(fault.nodes);
+    const beganUs = clock.nowUs();
+    const injected = await this.probing(fault, faults.inject(fault));
+    const active = { id, nemesis, fault, injected };
+    this.active.set(id, active);
+    const { probe } = injected;
+    for (const node of stageOf(fault) && probe.confirmed ? takenBy(fault) : []) {
+      this.away.delete(node);
+      this.held.add(node);
+    }
+    record({ kind: 'fault', timeUs: clock.nowUs(), beganUs, id, nemesis, phase: 'inject', fault, probe });
+    return active;
+  }
+
+  async heal({ id, nemesis, fault, injected }: ActiveFault): Promise<void> {
+    const { clock, record, pauses } = this.context;
+    if (!this.active.delete(id)) return;
+    if (pauses && fault.kind === 'pause') await pauses.beforeResume(fault.nodes);
+    if (stageOf(fault) && injected.probe.confirmed) await this.takeBack(takenBy(fault));
+    const beganUs = clock.nowUs();
+    const probe = await this.probing(fault, injected.undo());
+    this.hasLostNode ||= !probe.confirmed && takenBy(fault).length > 0;
+    const event = { kind: 'fault', timeUs: clock.nowUs(), beganUs, id, nemesis, phase: 'heal', fault, probe } as const;
+    this.calmUs = Math.max(this.calmUs, event.timeUs);
+    if (fault.kind === 'clock-jump') this.jumpedUs = Math.max(this.jumpedUs, event.timeUs + usFromMs(fault.byMs));
+    for (const node of takenBy(fault)) {
+      if (leavesOutsiders(event)) this.gone.add(node);
+      else if (!this.gone.has(node)) this.away.delete(node);
+    }
+    record(event);
+  }
+
+  /** The rest of a held change may empty the nodes' disks, so it must have the nodes to itself. */
+  private async takeBack(nodes: readonly NodeId[]): Promise<void> {
+    while (nodes.some((node) => this.away.has(node) && !this.gone.has(node))) await sleep(this.context.clock, RETRY_US);
+    for (const node of nodes) {
+      this.held.delete(node);
+      this.away.add(node);
+    }
+  }
+
+  /** A slow link or disk is in the way long before its probe ends. Other probes do not count: they may themselves wait for calm. */
+  private probing<Result>(fault: Fault, work: Promise<Result>): Promise<Result> {
+    if ('links' in fault || fault.kind === 'disk-slow') {
+      const end = () => this.measurements--;
+      this.measurements++;
+      work.then(end, end);
+    }
+    return work;
+  }
+}
+
+function takenBy(fault: Fault): NodeId[] {
+  return TAKES_AWAY[fault.kind] ? nodesOf(fault) : [];
+}
+
+/** "n1 n3", "n2→n1 n2→n3" or "12 links": short enough for the progress line. */
+function describeTargets(fault: Fault): string {
+  if ('nodes' in fault) return fault.nodes.join(' ');
+  if (fault.links.length > 3) return `${fault.links.length} links`;
+  return fault.links.map(({ from, to }) => `${from}→${to}`).join(' ');
+}

@@ -1,0 +1,236 @@
+import { SECOND_START } from '../../checkers/evidence/evidence.js';
+import type { Episode } from '../../core/contracts/nemesis.js';
+import type { Answer } from '../../core/contracts/system.js';
+import type { Operation } from '../../core/history/events.js';
+import type { NodeId } from '../../core/kernel/ids.js';
+import type { Random } from '../../core/kernel/random.js';
+import { type Micros, usFromMs } from '../../core/kernel/units.js';
+import { type Clock, sleep } from '../../core/ports/clock.js';
+import { onlyReads } from '../plan/only-reads.js';
+import type { PlannedNemesis } from '../plan/plan-nemesis.js';
+import type { FaultInjector } from './fault-injector.js';
+import { drawEpisode, holdMsOf, type NemesisRounds } from './nemesis-rounds.js';
+
+interface SequencesContext {
+  readonly clock: Clock;
+  readonly nodes: readonly NodeId[];
+  readonly random: Random;
+  /** The nodes that report that they lead, the one with the highest term first. */
+  readonly leaders: () => readonly NodeId[];
+  readonly leaderless: boolean;
+  /** The longest wait for a cluster to serve. */
+  readonly recoveryMs: number;
+  readonly startTimeoutMs: number | undefined;
+  /** Lets the load go on with fresh keys. */
+  readonly renewKeys: () => void;
+  readonly note: (text: string) => void;
+  readonly signal: AbortSignal;
+}
+
+const POLL_US = usFromMs(20);
+
+/** How long a sequence waits for a cluster that serves to name one leader, and for a node that another fault has taken. */
+const SETTLE_MS = 10_000;
+
+/** A step of a sequence whose faults have been injected. */
+interface Played {
+  /** Whether its time is over. Healing may take much longer. */
+  isReleased: boolean;
+  /** With `until=end`: set when its turn to be healed has come. */
+  mayEnd: boolean;
+  readonly waitsForEnd: boolean;
+  healed: Promise<void>;
+}
+
+/**
+ * Plays the nemeses that have the option `after`: one round each, in their order. `after=calm` begins a sequence, whose steps aim at
+ * the same node. Steps wait for events, not for the clock, so a slow machine does not change which faults meet.
+ */
+export class FaultSequences {
+  /** By the node that answered: when the latest update that succeeded was invoked. */
+  private readonly updatesUs = new Map<NodeId | undefined, Micros>();
+
+  constructor(
+    private readonly context: SequencesContext,
+    private readonly injector: FaultInjector,
+    private readonly rounds: NemesisRounds,
+  ) {}
+
+  onOutcome(operation: Operation, { type, node }: Answer, invokedUs: Micros): void {
+    if (type !== 'ok' || onlyReads(operation)) return;
+    this.updatesUs.set(node, Math.max(invokedUs, this.updatesUs.get(node) ?? 0));
+  }
+
+  /** Resolves when the last fault is healed, however long that takes. */
+  async run(steps: readonly PlannedNemesis[]): Promise<void> {
+    const { clock, nodes, random, leaders, leaderless, note, signal } = this.context;
+    const turns = random.fork('victims').shuffle(nodes);
+    for (const [number, sequence] of sequencesOf(steps).entries()) {
+      if (this.injector.hasLostNode) {
+        note('a node has not come back, so the remaining sequences of faults are left out');
+        return;
+      }
+      if (!(await this.untilServed(clock.nowUs()))) {
+        if (!signal.aborted) note('the cluster serves no update, so the remaining sequences of faults are left out');
+        return;
+      }
+      await sleep(clock, usFromMs(sequence[0]?.intervalMs ?? 0));
+      if (!leaderless) await this.until(() => leaders().length === 1, SETTLE_MS);
+      const [victim = turns[number % turns.length] as NodeId] = leaders();
+      if (number > 0) this.context.renewKeys();
+      await this.play(sequence, victim, random.fork(`sequence ${number}`));
+    }
+  }
+
+  private async play(sequence: readonly PlannedNemesis[], first: NodeId, random: Random): Promise<void> {
+    const { clock, leaders, note, signal } = this.context;
+    const played: Played[] = [];
+    const mayKill = sequence.some(({ kinds }) => kinds.includes('kill'));
+    let victim = first;
+    try {
+      for (const [place, step] of sequence.entries()) {
+        const previous = played.at(-1);
+        if (previous && step.after === 'heal') await this.untilHealed(played, mayKill ? victim : undefined);
+        if (previous && step.after === 'election') {
+          const successor = () => leaders().find((node) => node !== victim);
+          await this.until(() => successor() !== undefined || previous.isReleased, this.context.recoveryMs);
+          victim = successor() ?? victim;
+        }
+        if (place > 0) await sleep(clock, usFromMs(step.intervalMs));
+        const episode = await this.draw(step, victim, random.fork(String(place)));
+        if (signal.aborted) return;
+        if (episode === undefined) {
+          note(`nemesis ${step.nemesis.name} found no fault for ${victim}, and is left out of its sequence`);
+          continue;
+        }
+        // A transfer of the leadership, for example, chooses another node.
+        if (place === 0) victim = onlyNodeOf(episode) ?? victim;
+        played.push(await this.inject(step, episode, victim, previous, random.fork(`pace ${place}`)));
+      }
+      await this.untilHealed(played, mayKill ? victim : undefined);
+      for (const step of played.toReversed()) {
+        step.mayEnd = true;
+        await step.healed;
+      }
+    } finally {
+      // After an error or an interruption, no step may wait for ever.
+      for (const step of played) step.mayEnd = true;
+    }
+  }
+
+  /**
+   * A correct node may be unable to restart under the faults that wait for the end. So they end early if it takes too long.
+   *
+   * @param victim is then started once more, because a start that has gone wrong may hang for ever
+   */
+  private async untilHealed(played: readonly Played[], victim: NodeId | undefined): Promise<void> {
+    const { recoveryMs, startTimeoutMs = 0, note, signal } = this.context;
+    const lasting = played.filter(({ waitsForEnd, mayEnd }) => waitsForEnd && !mayEnd);
+    let isHealed = false;
+    const watch = async (): Promise<void> => {
+      await this.until(() => isHealed || played.every(({ waitsForEnd, isReleased }) => waitsForEnd || isReleased));
+      if ((await this.until(() => isHealed, recoveryMs + startTimeoutMs / 4)) || signal.aborted) return;
+      note('a node does not come back under the faults with until=end, so these end early');
+      for (const step of lasting) step.mayEnd = true;
+      await Promise.all(lasting.map(({ healed }) => healed));
+      if (victim === undefined || isHealed) return;
+      await this.injector.heal(await this.injector.inject(SECOND_START, { kind: 'kill', nodes: [victim] }));
+    };
+    const healed = Promise.all(healing(played)).finally(() => {
+      isHealed = true;
+    });
+    await Promise.all([healed, lasting.length > 0 && watch()]);
+  }
+
+  private async draw(step: PlannedNemesis, victim: NodeId, random: Random): Promise<Episode | undefined> {
+    const { nodes, leaderless } = this.context;
+    const { options, upgrade, needsOldNode } = step;
+    const available = () => nodes.filter((node) => !this.injector.isAway(node, step.kinds));
+    const aim = { victim, cued: victim, leader: () => victim };
+    const context = {
+      options,
+      random,
+      nodes,
+      available,
+      leaderless,
+      ...aim,
+      ...(upgrade && { upgrade, needsOldNode }),
+    };
+    let episode: Episode | undefined;
+    await this.until(() => {
+      episode = drawEpisode(step, context);
+      return episode !== undefined;
+    }, SETTLE_MS);
+    return episode;
+  }
+
+  /** Resolves when the step's faults are in force. They are healed in their own time. */
+  private inject(
+    step: PlannedNemesis,
+    episode: Episode,
+    victim: NodeId,
+    previous: Played | undefined,
+    pace: Random,
+  ): Promise<Played> {
+    const { clock } = this.context;
+    const holdUs = usFromMs(holdMsOf(step, episode, pace));
+    const played: Played = {
+      ...{ isReleased: false, mayEnd: false, waitsForEnd: step.until === 'end' },
+      healed: Promise.resolve(),
+    };
+    return new Promise((injected, failed) => {
+      const hold = async (): Promise<void> => {
+        injected(played);
+        if (step.until === 'served') await this.untilServed(clock.nowUs(), victim);
+        if (step.until === 'previous' && !previous?.waitsForEnd)
+          await this.until(() => previous?.isReleased !== false || played.mayEnd);
+        if (step.until === 'end') await this.until(() => played.mayEnd);
+        await this.injector.hold(holdUs);
+        played.isReleased = true;
+      };
+      played.healed = this.rounds.playRound(step, episode, holdUs, hold);
+      played.healed.catch(failed);
+    });
+  }
+
+  /**
+   * Waits until an update succeeds that was invoked after `fromUs`, and not at the node `without`. While that node goes on serving,
+   * clients may ask no other. Then it is enough that another leads.
+   */
+  private untilServed(fromUs: Micros, without?: NodeId): Promise<boolean> {
+    const isOther = (node: NodeId | undefined) =>
+      node === undefined || node !== without || this.context.leaders().some((leader) => leader !== without);
+    const isServed = () => [...this.updatesUs].some(([node, invokedUs]) => invokedUs >= fromUs && isOther(node));
+    return this.until(isServed, this.context.recoveryMs);
+  }
+
+  /** False if the time ran out, or the run was interrupted. */
+  private async until(holds: () => boolean, limitMs = Number.POSITIVE_INFINITY): Promise<boolean> {
+    const { clock, signal } = this.context;
+    const fromUs = clock.nowUs();
+    while (!holds()) {
+      if (signal.aborted || clock.nowUs() - fromUs >= 1000 * limitMs) return false;
+      await sleep(clock, POLL_US);
+    }
+    return true;
+  }
+}
+
+function sequencesOf(steps: readonly PlannedNemesis[]): PlannedNemesis[][] {
+  const sequences: PlannedNemesis[][] = [];
+  for (const step of steps) {
+    if (step.after === 'calm' || sequences.length === 0) sequences.push([]);
+    sequences.at(-1)?.push(step);
+  }
+  return sequences;
+}
+
+/** The ends of the steps that do not wait for the end of their sequence. */
+function healing(played: readonly Played[]): Promise<void>[] {
+  return played.filter(({ waitsForEnd }) => !waitsForEnd).map(({ healed }) => healed);
+}
+
+function onlyNodeOf({ faults }: Episode): NodeId | undefined {
+  const fault = faults.at(-1);
+  return fault && 'nodes' in fault && fault.nodes.length === 1 ? fault.nodes[0] : undefined;
+}

@@ -1,0 +1,241 @@
+import type { Episode, NemesisContext } from '../../core/contracts/nemesis.js';
+import { AssayError } from '../../core/kernel/errors.js';
+import type { NodeId } from '../../core/kernel/ids.js';
+import type { Random } from '../../core/kernel/random.js';
+import { type Micros, msFromUs, usFromMs } from '../../core/kernel/units.js';
+import { type Clock, sleep } from '../../core/ports/clock.js';
+import { type Fault, type FaultKind, TAKES_AWAY } from '../../core/ports/faults.js';
+import type { PlannedNemesis } from '../plan/plan-nemesis.js';
+import type { Cued, Cues } from './cues.js';
+import type { ActiveFault, FaultInjector } from './fault-injector.js';
+import { drawDurationMs } from './round-options.js';
+
+interface RoundsContext {
+  readonly clock: Clock;
+  readonly nodes: readonly NodeId[];
+  readonly random: Random;
+  readonly leader: () => NodeId | undefined;
+  readonly cues: Cues;
+  readonly leaderless: boolean;
+  readonly note: (text: string) => void;
+  readonly signal: AbortSignal;
+}
+
+/** Faults that a leader carries out. */
+const NEEDS_LEADER: ReadonlySet<FaultKind> = new Set(['transfer-leadership', 'remove-member']);
+
+/** Shortest pause between two rounds. Without it, rounds with a duration of 0 would stop the simulator's time. */
+const MIN_PAUSE_MS = 1;
+
+/** Time after which a nemesis that found no target tries again. */
+const RETRY_MS = 250;
+
+/** How often a round that moves is asked. */
+const MOVES_MS = 20;
+
+/** How long the other nemeses leave the nodes alone for one that has never found a target. */
+const COURTESY_MS = 30_000;
+
+/** A round lets a random number of cues pass, up to about as many as one election has, so that it may hit any of them. */
+const SKIPPED_CUES_PER_NODE = 4;
+
+/** Number of rounds in a row that the backend cannot inject, after which the nemesis counts as having no target. */
+const MAX_DRAWS = 100;
+
+/**
+ * Runs all nemeses of a run side by side. Each repeats its round: inject faults, hold them for `duration`, heal them,
+ * pause for about `interval`. Each draws from its own fork of the run's seed.
+ */
+export class NemesisRounds {
+  /** Nemeses that have not played a round yet because no node was left, by the time since when. */
+  private readonly starving = new Map<PlannedNemesis, Micros>();
+
+  constructor(
+    private readonly context: RoundsContext,
+    private readonly injector: FaultInjector,
+  ) {}
+
+  /**
+   * Runs the nemeses until `untilUs` and heals their last rounds. Then each nemesis that `lasts` begins one more round,
+   * which stays in force.
+   */
+  async run(nemeses: readonly PlannedNemesis[], untilUs: Micros): Promise<void> {
+    const drawNext = await Promise.all(nemeses.map((planned, index) => this.repeatRounds(planned, index, untilUs)));
+    for (const [index, planned] of nemeses.entries()) {
+      if (planned.nemesis.lasts?.(planned.options)) await this.injectLasting(planned, drawNext[index]?.());
+    }
+  }
+
+  /** @returns a function that draws the nemesis's last round, which is needed if the nemesis `lasts` */
+  private async repeatRounds(
+    planned: PlannedNemesis,
+    index: number,
+    untilUs: Micros,
+  ): Promise<() => Episode | undefined> {
+    const { clock, random, nodes, cues, leader, leaderless, note, signal } = this.context;
+    const { nemesis, options, upgrade, needsOldNode, intervalMs } = planned;
+    const { cue, order, rounds = Number.POSITIVE_INFINITY } = planned;
+    const own = random.fork(`${nemesis.name} ${index}`);
+    const pace = own.fork('pace');
+    const orUntilEnd = (ms: number) => Math.max(0, Math.min(usFromMs(ms), untilUs - clock.nowUs()));
+    let cued: Cued | undefined;
+    const context = (round: number, isLast: boolean): NemesisContext<Record<string, unknown>> => ({
+      options,
+      random: own,
+      nodes,
+      round,
+      available: () => nodes.filter((node) => !this.injector.isAway(node, planned.kinds)),
+      leader,
+      leaderless,
+      isLast,
+      ...(cued?.node !== undefined && { cued: cued.node }),
+      ...(upgrade && { upgrade, needsOldNode }),
+    });
+
+    await sleep(clock, orUntilEnd(intervalMs * (0.25 + 0.5 * pace.float())));
+    let waiting = false;
+    let played = 0;
+    let round = 0;
+    const draw = (isLast: boolean): Episode | undefined => {
+      for (const end = round + MAX_DRAWS; round < end; round++) {
+        const episode = nemesis.next(context(round, isLast));
+        if (!episode || isSupported(planned, episode)) return episode;
+      }
+      return undefined;
+    };
+    const takesNodes = planned.kinds.some((kind) => TAKES_AWAY[kind]);
+    while (played < rounds && clock.nowUs() < untilUs && !signal.aborted) {
+      if (played > 0 && takesNodes && this.isAnyStarving()) {
+        await sleep(clock, orUntilEnd(RETRY_MS));
+        continue;
+      }
+      if (cue !== undefined) {
+        cued = await cues.next(cue, pace.int(0, SKIPPED_CUES_PER_NODE * nodes.length), clock, untilUs, order);
+        if (cued === undefined && played === 0)
+          note(`nemesis ${nemesis.name} waited in vain for ${order ? `order=${order}` : `cue=${cue}`}`);
+        if (cued === undefined || signal.aborted) break;
+      }
+      const episode = draw(false);
+      if (!episode) {
+        if (!waiting) note(`nemesis ${nemesis.name} waits: no node is left to inject a fault into`);
+        waiting = true;
+        if (played === 0 && !this.starving.has(planned)) this.starving.set(planned, clock.nowUs());
+        await sleep(clock, orUntilEnd(RETRY_MS));
+        continue;
+      }
+      waiting = false;
+      this.starving.delete(planned);
+      round++;
+      played++;
+      await this.playRound(planned, episode, orUntilEnd(holdMsOf(planned, episode, pace)));
+      await sleep(clock, orUntilEnd(Math.max(MIN_PAUSE_MS, intervalMs * (0.5 + pace.float()))));
+    }
+    return () => draw(true);
+  }
+
+  /** With many nemeses and few nodes, some would otherwise never inject a fault, and the run would be no evidence. */
+  private isAnyStarving(): boolean {
+    const sinceUs = this.context.clock.nowUs() - usFromMs(COURTESY_MS);
+    return [...this.starving.values()].some((beganUs) => beganUs > sinceUs);
+  }
+
+  private async injectLasting(planned: PlannedNemesis, episode: Episode | undefined): Promise<void> {
+    if (!episode || this.context.signal.aborted) return;
+    for (const fault of episode.faults) {
+      requireDeclared(planned, fault);
+      await this.injector.injectLasting(planned.nemesis.name, fault);
+    }
+  }
+
+  /** Injects the faults, and heals them after `holdUs`, or when `hold` has resolved. */
+  async playRound(
+    planned: PlannedNemesis,
+    episode: Episode,
+    holdUs: Micros,
+    hold?: () => Promise<void>,
+  ): Promise<void> {
+    const injected: ActiveFault[] = [];
+    try {
+      for (const fault of episode.faults) {
+        requireDeclared(planned, fault);
+        const injection = this.injector.inject(planned.nemesis.name, fault);
+        if (NEEDS_LEADER.has(fault.kind)) await this.healWhileWaiting(injection, injected, holdUs);
+        injected.push(await injection);
+      }
+      if (hold) await hold();
+      else if (episode.moves) await this.holdMoving(planned, episode, injected, holdUs);
+      else await this.injector.hold(holdUs);
+    } finally {
+      await this.injector.healAll(injected);
+    }
+  }
+
+  /** Holds the faults of a round that {@link Episode.moves}, and keeps those in force in `injected`. */
+  private async holdMoving(
+    planned: PlannedNemesis,
+    episode: Episode,
+    injected: ActiveFault[],
+    holdUs: Micros,
+  ): Promise<void> {
+    const { clock, signal } = this.context;
+    const beganUs = clock.nowUs();
+    for (let heldUs = 0; heldUs < holdUs && !signal.aborted; heldUs = clock.nowUs() - beganUs) {
+      const faults = episode.moves?.(msFromUs(heldUs)) ?? [];
+      for (const fault of faults) requireDeclared(planned, fault);
+      if (faults.length === 0) await this.injector.hold(Math.min(usFromMs(MOVES_MS), holdUs - heldUs));
+      else {
+        const former = injected.splice(0);
+        await Promise.all([
+          ...faults.map(async (fault) => injected.push(await this.injector.inject(planned.nemesis.name, fault))),
+          this.injector.healAll(former),
+        ]);
+      }
+    }
+  }
+
+  /**
+   * Waits for a fault that needs a leader, for `holdUs` at most. Then it heals the round's other faults: they may be the
+   * reason why the cluster has none.
+   */
+  private async healWhileWaiting(injection: Promise<unknown>, others: ActiveFault[], holdUs: Micros): Promise<void> {
+    if (others.length === 0) return;
+    const isDone = injection.then(() => true);
+    if (await Promise.race([isDone, this.injector.hold(holdUs).then(() => false)])) return;
+    await this.injector.healAll(others.splice(0));
+  }
+}
+
+/** The first round that the backend can inject, for a nemesis that plays only one. */
+export function drawEpisode(
+  planned: PlannedNemesis,
+  context: Omit<NemesisContext<Record<string, unknown>>, 'round'>,
+): Episode | undefined {
+  for (let round = 0; round < MAX_DRAWS; round++) {
+    const episode = planned.nemesis.next({ ...context, round });
+    if (!episode || isSupported(planned, episode)) return episode;
+  }
+  return undefined;
+}
+
+export function holdMsOf({ durationMs }: PlannedNemesis, episode: Episode, pace: Random): number {
+  return finite(episode.holdMs) ?? (durationMs === 'any' ? drawDurationMs(pace) : durationMs);
+}
+
+/** Whether the backend can inject all faults of the round. A round is never injected in part. */
+function isSupported({ leftOut }: PlannedNemesis, { faults }: Episode): boolean {
+  return faults.every((fault) => leftOut.every(({ kind }) => kind !== fault.kind));
+}
+
+/** Rejects a fault that `needs()` does not declare, because nobody checked that the backend can inject it. */
+function requireDeclared({ nemesis, kinds }: PlannedNemesis, fault: Fault): void {
+  if (kinds.includes(fault.kind)) return;
+  throw new AssayError(
+    'plugin',
+    `nemesis ${nemesis.name} asks for the fault ${fault.kind}, which its needs() does not name`,
+    `Add '${fault.kind}' to what needs() returns.`,
+  );
+}
+
+function finite(number: number | undefined): number | undefined {
+  return number !== undefined && Number.isFinite(number) ? Math.max(0, number) : undefined;
+}

@@ -1,0 +1,55 @@
+import { z } from 'zod';
+import { durationMs } from '../../core/contracts/options.js';
+import type { Random } from '../../core/kernel/random.js';
+import { CUES } from './cues.js';
+
+const DURATION_MS = 3000;
+
+/** Options that the runner adds to every nemesis: when a round begins, how long it lasts, and how many follow. */
+export const ROUND_OPTIONS = {
+  interval: durationMs(4000).describe('mean pause between rounds of faults'),
+  duration: z
+    .union([z.literal('any'), durationMs(DURATION_MS)])
+    .default(DURATION_MS)
+    .meta({ unit: 'ms' })
+    .describe('how long the faults of a round stay; any: another time in each round, from 50ms to 15s'),
+  rounds: z.coerce.number().int().min(0).default(0).describe('number of rounds; 0: as many as fit into the run'),
+  cue: z
+    .enum(['none', ...CUES])
+    .default('none')
+    .describe(
+      'begin each round right after a node has acknowledged an update, sent a new type of message, used its disk, or sent messages in a rare order',
+    ),
+  order: z
+    .string()
+    .regex(/^[\w.-]+\/[\w.-]+$/, 'must be two kinds of messages, such as RequestVote/AppendEntries')
+    .optional()
+    .describe(
+      'with cue=rare: wait only for a node that sends these two kinds of messages one after the other, as in A/B',
+    ),
+  after: z
+    .enum(['none', 'calm', 'fault', 'heal', 'election'])
+    .default('none')
+    .describe(
+      'play one round in a sequence: once the cluster serves, after the previous fault has begun or ended, or at the next leader',
+    ),
+  until: z
+    .enum(['none', 'served', 'previous', 'end'])
+    .default('none')
+    .describe(
+      'in a sequence, the duration begins only when the other nodes serve, the previous fault ends, or the sequence ends',
+    ),
+};
+
+export type RoundOptions = z.output<z.ZodObject<typeof ROUND_OPTIONS>>;
+
+const SHORTEST_MS = 50;
+const LONGEST_MS = 15_000;
+
+/**
+ * Draws how long a round lasts: as often less than a second as more. A short fault ends within an election timeout, so that a
+ * node comes back while its peers still rely on what it promised. A long one shows whether the others can do without it.
+ */
+export function drawDurationMs(random: Random): number {
+  return Math.round(SHORTEST_MS * (LONGEST_MS / SHORTEST_MS) ** random.float());
+}

@@ -1,0 +1,39 @@
+import { type Micros, usFromMs } from '../../core/kernel/units.js';
+import { type Clock, sleep } from '../../core/ports/clock.js';
+
+/** Longer than the time between two statuses, so that each measurement is recorded with one of them. */
+const PAUSE_US = usFromMs(300);
+
+/** Measures how long the nodes' machine takes to sync a file. A server whose disk stalls still reports its status in time. */
+export class SyncWatch {
+  private tookUs: Micros | undefined;
+  private beganUs: Micros | undefined;
+  private stopped = false;
+
+  constructor(private readonly clock: Clock) {}
+
+  /** Syncs again and again until {@link stop}. */
+  async watch(sync: () => Promise<void>): Promise<void> {
+    const { clock } = this;
+    while (!this.stopped) {
+      const beganUs = clock.nowUs();
+      this.beganUs = beganUs;
+      this.tookUs = await sync().then(
+        () => clock.nowUs() - beganUs,
+        () => undefined,
+      );
+      this.beganUs = undefined;
+      await sleep(clock, PAUSE_US);
+    }
+  }
+
+  stop(): void {
+    this.stopped = true;
+  }
+
+  /** Duration of the latest sync, or of the one in progress if that is longer. Undefined unless the latest one succeeded. */
+  latestUs(): Micros | undefined {
+    const { tookUs, beganUs, clock } = this;
+    return tookUs === undefined || beganUs === undefined ? tookUs : Math.max(tookUs, clock.nowUs() - beganUs);
+  }
+}

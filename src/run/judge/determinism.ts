@@ -1,0 +1,135 @@
+import type { CheckResult } from '../../core/contracts/checker.js';
+import type { RunOptions, RunRecord } from '../../results/store/run-record.js';
+import type { RunEnvironment } from '../environment.js';
+import { joinListeners, type Listeners } from '../record/listeners.js';
+import { performTrial, type TrialEnvironment } from '../trial.js';
+
+export const DETERMINISM = 'determinism';
+
+/** Later events are not compared. Runs that differ do so early. */
+const MOST_EVENTS = 200_000;
+
+/** Characters shown before and after the first difference. */
+const SHOWN = { before: 60, after: 50 } as const;
+
+interface Happening {
+  readonly timeUs: number;
+  /** "n1 sends to n2" */
+  readonly what: string;
+  readonly content: string;
+}
+
+/**
+ * What happened in a run: its history, its messages and its disk steps. Log lines do not count, because a real time in them
+ * does no harm.
+ */
+export class Happenings {
+  readonly all: Happening[] = [];
+
+  readonly listeners: Listeners = {
+    onEvent: ({ timeUs, ...event }) => {
+      const quotesLog = event.kind === 'crash' || event.kind === 'note';
+      const content = quotesLog ? `a ${event.kind}` : JSON.stringify(event);
+      this.add(timeUs, event.kind === 'invoke' ? INVOKES : 'the history has', content);
+    },
+    onSend: (timeUs, { from, to }, message) => this.add(timeUs, `${from} sends to ${to}`, textOf(message)),
+    onDiskStep: (timeUs, node, step, path) => this.add(timeUs, `${node} does on its disk`, `${step} ${path}`),
+  };
+
+  private add(timeUs: number, what: string, content: string): void {
+    if (this.all.length < MOST_EVENTS) this.all.push({ timeUs, what, content });
+  }
+}
+
+const INVOKES = 'a client invokes';
+
+function textOf(message: unknown): string {
+  const bytes = (message as { bytes?: unknown } | null)?.bytes;
+  return JSON.stringify(bytes instanceof Uint8Array ? Buffer.from(bytes).toString('latin1') : message);
+}
+
+/**
+ * Performs the run once in memory. The run that gets the returned environment is compared with it, and has the check
+ * `determinism`, unless one of the two was ended early.
+ */
+export async function comparing<Environment extends TrialEnvironment>(
+  options: RunOptions,
+  environment: Environment,
+): Promise<Environment> {
+  const { catalogue, signal } = environment;
+  const [first, second] = [new Happenings(), new Happenings()];
+  const record = await performTrial(options, { catalogue, signal, ...first.listeners });
+  const review: RunEnvironment['review'] = (checks) =>
+    record.error || signal.aborted ? checks : [...checks, compare(first.all, second.all, record)];
+  return { ...environment, ...joinListeners(environment, second.listeners), review };
+}
+
+/** Why two runs with these options differ. Undefined if they do not. */
+export async function divergenceOf(
+  options: RunOptions,
+  { catalogue, signal }: Pick<RunEnvironment, 'catalogue' | 'signal'>,
+): Promise<string | undefined> {
+  const { checks } = await performTrial(options, await comparing(options, { catalogue, signal }));
+  return checks.find(({ checker, verdict }) => checker === DETERMINISM && verdict !== 'valid')?.summary;
+}
+
+/** @param earlier the record of the first run */
+export function compare(
+  first: readonly Happening[],
+  second: readonly Happening[],
+  earlier: Pick<RunRecord, 'verdict'>,
+): CheckResult {
+  const facts = { events: first.length };
+  const check = { checker: DETERMINISM, anomalies: [], facts };
+  const differs = (one: Happening, at: number) => {
+    const other = second[at];
+    return one.timeUs !== other?.timeUs || one.what !== other.what || one.content !== other.content;
+  };
+  const at = first.findIndex(differs);
+  // A run that ends early has an error of its own.
+  const [one, other] = [first[at], second[at]];
+  if (!one || !other) return { ...check, verdict: 'valid', summary: 'The seed gave the same events twice.' };
+  const from = one.what === other.what ? Math.max(0, firstDifference(one.content, other.content) - SHOWN.before) : 0;
+  const show = ({ timeUs, what, content }: Happening) => {
+    const to = from + SHOWN.before + SHOWN.after;
+    return `at ${(timeUs / 1e6).toFixed(6)} s ${what} ${from > 0 ? '…' : ''}${content.slice(from, to)}${content.length > to ? '…' : ''}`;
+  };
+  const summary = [
+    `Not deterministic: two runs with this seed first differ in event ${at + 1}.`,
+    `In one, ${show(one)}; in the other, ${show(other)}.`,
+    `Likely cause: ${likelyCause(one, other)}.`,
+    ...(earlier.verdict === 'invalid' ? ['The run that was not kept had a violation.'] : []),
+  ].join(' ');
+  return { ...check, verdict: 'unknown', reason: 'not-deterministic', summary };
+}
+
+function firstDifference(one: string, other: string): number {
+  let at = 0;
+  while (at < one.length && one[at] === other[at]) at++;
+  return at === one.length && at === other.length ? 0 : at;
+}
+
+function likelyCause(one: Happening, other: Happening): string {
+  const [ones, others] = [wordsOf(one), wordsOf(other)];
+  const isReordered = one.content !== other.content && ones.toSorted().join() === others.toSorted().join();
+  if (one.timeUs === other.timeUs && (isReordered || (senderOf(one) === senderOf(other) && one.what !== other.what)))
+    return 'the node goes through a set or a hash table whose order differs in each process, or it has threads';
+  if (one.what !== other.what || one.timeUs !== other.timeUs)
+    return "the node's timeouts come from the real clock or from randomness without the simulator's seed, or it works between its steps";
+  if (one.what === INVOKES) return 'the workload or the client takes time or chance from outside its context';
+  if (ones.some((word) => !others.includes(word) && isRealTime(Number(word)))) return 'the node reads the real clock';
+  return 'the node takes this value from outside the simulator: randomness without its seed, a real clock, a process id or a real file';
+}
+
+function wordsOf({ content }: Happening): string[] {
+  return content.match(/[\w.]+/g) ?? [];
+}
+
+function senderOf({ what }: Happening): string {
+  return what.replace(/ to \S+$/, '');
+}
+
+/** Within an hour of now, in seconds, milliseconds, microseconds or nanoseconds since 1970. */
+function isRealTime(value: number): boolean {
+  return [1e3, 1, 1e-3, 1e-6].some((ms) => Math.abs(value * ms - Date.now()) < 3_600_000);
+}

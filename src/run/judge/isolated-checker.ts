@@ -1,0 +1,102 @@
+import { outOfMemory } from '../../checkers/linearizability/limits.js';
+import { UnreadableOperation } from '../../checkers/models/event-pairs.js';
+import { watchNodeMemory } from '../../checkers/parallel-checker/node-memory.js';
+import type { Checker, CheckResult } from '../../core/contracts/checker.js';
+import type { FaultEvent, RunEvent } from '../../core/history/events.js';
+import { count } from '../../core/kernel/count.js';
+import { AssayError, BrokenInvariant, messageOf } from '../../core/kernel/errors.js';
+import { checkResultSchema } from '../../results/store/run-record.js';
+
+/** Extra time that a checker gets after its budget. Then the run stops waiting for it. */
+const GRACE_MS = 5000;
+/** The heap is looked at after every 4,096 events. */
+const HEAP_LOOK = 0xfff;
+
+/**
+ * Isolates the run from the failures of a checker, which may be a plugin's. An error in `observe` does not disturb the
+ * run and is thrown by `conclude`; a malformed result is rejected; the run does not wait for a checker that hangs. If the
+ * heap is full, the checker gets no further events, and its verdict is `unknown`.
+ */
+export class IsolatedChecker implements Checker {
+  readonly name: string;
+  readonly reads: Checker['reads'];
+  private failure: unknown;
+  private readonly memory = watchNodeMemory();
+  private events = 0;
+  private isStopped = false;
+  /** The checker's bound `observe`: looking it up for each event would cost more than the call. */
+  private readonly forward: (event: RunEvent) => void;
+
+  constructor(private readonly checker: Checker) {
+    this.forward = checker.observe.bind(checker);
+    this.name = checker.name;
+    this.reads = checker.reads;
+  }
+
+  observe(event: RunEvent): void {
+    if (this.failure !== undefined || this.isStopped) return;
+    if ((++this.events & HEAP_LOOK) === 0) this.isStopped = this.memory.isFull();
+    try {
+      this.forward(event);
+    } catch (error) {
+      this.failure = error ?? new Error('it threw undefined');
+    }
+  }
+
+  afterFault(event: FaultEvent): void {
+    if (this.failure !== undefined || this.isStopped) return;
+    try {
+      this.checker.afterFault?.(event);
+    } catch (error) {
+      this.failure = error ?? new Error('it threw undefined');
+    }
+  }
+
+  /** @throws AssayError `plugin` if the checker failed, `harness` if the user interrupted the run */
+  async conclude(budgetMs: number, signal?: AbortSignal): Promise<CheckResult> {
+    if (this.failure !== undefined) throw this.failed('in observe', this.failure);
+    if (this.isStopped) return outOfMemory(this.name, count(this.events, 'event'));
+    const result = await this.withinBudget(budgetMs, signal).catch((error) => {
+      throw this.failed('in conclude', error);
+    });
+    if (result === undefined) {
+      const summary = `The checker ${this.name} exceeded its budget of ${budgetMs / 1000} s.`;
+      return { checker: this.name, verdict: 'unknown', summary, anomalies: [], facts: {} };
+    }
+    const issue = checkResultSchema.safeParse(result).error?.issues[0];
+    if (issue === undefined) return result;
+    const problem = `${issue.path.join('.') || 'result'}: ${issue.message}`;
+    throw new AssayError('plugin', `the checker ${this.name} returned a malformed result (${problem})`, RESULT_FORM);
+  }
+
+  private async withinBudget(budgetMs: number, signal: AbortSignal | undefined): Promise<CheckResult | undefined> {
+    let timer: NodeJS.Timeout | undefined;
+    let abort = (): void => {};
+    const givenUp = new Promise<undefined>((resolve, reject) => {
+      timer = setTimeout(() => resolve(undefined), budgetMs + GRACE_MS);
+      abort = () => reject(new AssayError('harness', 'the check was interrupted'));
+    });
+    // A signal that was aborted earlier does not end the check. An interrupted run is still judged, because a
+    // violation outranks the interruption.
+    signal?.addEventListener('abort', abort);
+    try {
+      return await Promise.race([this.checker.conclude(budgetMs), givenUp]);
+    } finally {
+      clearTimeout(timer);
+      signal?.removeEventListener('abort', abort);
+    }
+  }
+
+  private failed(where: string, error: unknown): unknown {
+    // Not a violation: the adapter of a correct system may have decoded the answer wrongly.
+    if (error instanceof UnreadableOperation) return new AssayError(error.code, error.message, FIND_OPERATION);
+    if (error instanceof AssayError || error instanceof BrokenInvariant) return error;
+    const message = `the checker ${this.name} threw ${where}: ${messageOf(error)}`;
+    return new AssayError('plugin', message, undefined, { cause: error });
+  }
+}
+
+const FIND_OPERATION =
+  "Look up that operation in the report. If the system really gave this answer, it has a bug. Otherwise, correct the adapter's client or the workload.";
+
+const RESULT_FORM = 'A result has checker, verdict (valid, invalid or unknown), summary, anomalies and facts.';

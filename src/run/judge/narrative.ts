@@ -1,0 +1,59 @@
+import { count, grouped } from '../../core/kernel/count.js';
+import { formatDuration, type Micros, usFromMs } from '../../core/kernel/units.js';
+import { hasSequences, type RunOptions, type RunRecord } from '../../results/store/run-record.js';
+import { describePlugins } from '../../results/store/users-plugins.js';
+import { describeError, leadOf } from '../../results/verdict/findings.js';
+import { worstFirst } from '../../results/verdict/run-verdict.js';
+import { describeBugEffects } from '../../results/words/describe-bug-effects.js';
+import { faultSources } from '../../results/words/describe-run.js';
+import { describeTraitors } from '../../results/words/describe-traitors.js';
+import { withOptions } from '../record/replay-command.js';
+
+/**
+ * What a run has to say, one sentence an item: the cause of the verdict and what it led to, what was run, and then what
+ * each checker found.
+ *
+ * @param servedUs time from the start of the load to the end of the run
+ */
+export function narrate(
+  record: Pick<RunRecord, 'options' | 'verdict' | 'checks' | 'counts' | 'error'>,
+  servedUs: Micros,
+): string[] {
+  const { options, checks, counts, error } = record;
+  const lead = leadOf(record);
+  const violated = checks.filter((check) => check.verdict === 'invalid');
+  const others = checks.filter((check) => check.verdict !== 'invalid');
+  const [, ...quoted] = error?.message.split('\n') ?? [];
+  const namesakes = options.usersPlugins?.filter(({ replacesBuiltIn }) => replacesBuiltIn) ?? [];
+  const rest = [
+    ...violated.map((check) => check.summary),
+    ...(error ? [describeError(error)] : []),
+    ...worstFirst(others).map((check) => check.summary),
+    // The rest of the error's message, such as a server's log, comes last: its line breaks would split the paragraph. If
+    // there is a violation, its anomaly quotes the log.
+    ...(quoted.length > 0 && violated.length === 0 ? [`\n${quoted.join('\n')}`] : []),
+  ];
+  return [
+    ...lead,
+    describeRun(options, counts, servedUs),
+    ...(namesakes.length > 0 ? [`The run used your ${describePlugins(namesakes)}.`] : []),
+    ...(counts.treasons ? [describeTraitors(counts.treasons)] : []),
+    ...(counts.bugEffects ? [describeBugEffects(counts.bugEffects)] : []),
+    ...rest.filter((sentence) => !lead.some((said) => said.endsWith(sentence))),
+  ];
+}
+
+function describeRun(options: RunOptions, counts: RunRecord['counts'], servedUs: Micros): string {
+  const wanted = `${hasSequences(options) ? 'at least ' : ''}${options.timeLimitMs / 1000} s`;
+  const length = servedUs < usFromMs(options.timeLimitMs) ? `${formatDuration(servedUs)} instead of ${wanted}` : wanted;
+  const total = counts.ok + counts.fail + counts.info;
+  const nemeses = faultSources(options, withOptions);
+  const under = nemeses.length > 0 ? `under ${nemeses.join(', ')}` : 'without faults';
+  const outcomes = `${grouped(counts.ok)} ok, ${grouped(counts.fail)} failed, ${grouped(counts.info)} unknown`;
+  const more = count(counts.shed, 'more was', 'more were');
+  const dropped = counts.shed > 0 ? `; ${more} dropped because every client was busy` : '';
+  return (
+    `${count(options.nodes, 'node')} of ${options.system} (${options.backend}, seed ${options.seed}) served ${count(total, 'operation')} ` +
+    `of ${withOptions(options.workload, options.workloadOptions)} in ${length} ${under}: ${outcomes}${dropped}.`
+  );
+}

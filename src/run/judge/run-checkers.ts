@@ -1,0 +1,109 @@
+import { crashes } from '../../checkers/crashes.js';
+import { evidence } from '../../checkers/evidence/evidence.js';
+import { CatchUp } from '../../checkers/liveness/catch-up.js';
+import { MembershipChanges } from '../../checkers/liveness/membership-changes.js';
+import { wordsOf } from '../../core/contracts/node-words.js';
+import { isolationOf, promiseOf } from '../../core/contracts/system.js';
+import type { WorkloadRun } from '../../core/contracts/workload.js';
+import { AssayError, messageOf } from '../../core/kernel/errors.js';
+import { runNodes } from '../../core/kernel/ids.js';
+import type { Random } from '../../core/kernel/random.js';
+import { hasSteadyClocks, plannedKinds, type RunPlan, reportsLeader } from '../plan/plan-run.js';
+import { IsolatedChecker } from './isolated-checker.js';
+import { availabilityChecker, membershipChecker, statusCheckers } from './status-checkers.js';
+
+/**
+ * Creates the run's workload and all checkers that judge the run: the workload's own, the system's trace checkers, and
+ * those that every run has (crashes, the nodes' status, availability, evidence).
+ *
+ * @throws AssayError `plugin` if the workload has no checker, or if a plugin throws
+ */
+export function createWorkloadAndCheckers(
+  plan: RunPlan,
+  random: Random,
+): {
+  workload: WorkloadRun;
+  checkers: IsolatedChecker[];
+  catchUp: CatchUp | undefined;
+  membership: MembershipChanges | undefined;
+} {
+  const { options, system, systemOptions, workload, nemeses, leftOut } = plan;
+  const run = createWorkload(plan, random);
+  const ofWorkload = callPlugin(`workload ${workload.name}`, () => run.checkers());
+  if (ofWorkload.length === 0) {
+    throw new AssayError(
+      'plugin',
+      `workload ${workload.name} has no checker, so nothing would judge what its clients see`,
+      "Return at least one from checkers(), such as linearizability({ model: 'cas-register' }).",
+    );
+  }
+  const traceCheckers = callPlugin(`system ${system.name}`, () =>
+    system.traceCheckers({
+      nodes: runNodes(options),
+      options: systemOptions,
+      inOrder: plan.traits.orderedTraces,
+      steadyClocks: hasSteadyClocks(plan),
+      virtualTime: plan.traits.virtualTime,
+    }),
+  );
+  const checkers = [
+    ...ofWorkload,
+    ...traceCheckers,
+    crashes(),
+    ...statusCheckers(system, systemOptions, options, plan.traits),
+    ...(plannedKinds(plan).includes('remove-member')
+      ? membershipChecker(system, systemOptions, options, plan.traits)
+      : []),
+    availabilityChecker(system, systemOptions, options),
+    evidence({
+      nemeses: nemeses.map(({ nemesis, kinds, after }) => ({ name: nemesis.name, kinds, isStep: after !== undefined })),
+      leftOut,
+      expectLeaderChange: reportsLeader(plan) && nemeses.some(({ nemesis }) => nemesis.disturbsLeader),
+      words: wordsOf(system, systemOptions),
+      // A schedule may have very few operations. Its run shows only whether this schedule leads to a violation.
+      ...(options.schedule ? { minOk: 1 } : { ratePerSecond: demandedRate(plan) }),
+    }),
+  ];
+  return {
+    workload: run,
+    checkers: checkers.map((checker) => new IsolatedChecker(checker)),
+    catchUp: checkers.find((checker) => checker instanceof CatchUp),
+    membership: checkers.find((checker) => checker instanceof MembershipChanges),
+  };
+}
+
+/**
+ * Sequences wait for restarts, and some run at a rate that is meant to be more than the cluster can take. Each also waits until the
+ * cluster serves. So they count as no faster than this.
+ */
+const RATE_OF_SEQUENCES = 20;
+
+function demandedRate({ nemeses, options }: RunPlan): number {
+  return nemeses.some(({ after }) => after) ? Math.min(options.rate, RATE_OF_SEQUENCES) : options.rate;
+}
+
+/** @throws AssayError `plugin` if the workload throws */
+export function createWorkload(plan: RunPlan, random: Random): WorkloadRun {
+  const { options, system, systemOptions, workload, workloadOptions } = plan;
+  return callPlugin(`workload ${workload.name}`, () =>
+    workload.create({
+      options: workloadOptions,
+      random,
+      concurrency: options.concurrency,
+      nodes: runNodes(options),
+      offers: system.offers,
+      promise: promiseOf(system, systemOptions),
+      isolation: isolationOf(system, systemOptions),
+    }),
+  );
+}
+
+/** Calls a plugin's code and names the plugin in what it throws. */
+function callPlugin<T>(plugin: string, act: () => T): T {
+  try {
+    return act();
+  } catch (error) {
+    if (error instanceof AssayError) throw error;
+    throw new AssayError('plugin', `${plugin} threw: ${messageOf(error)}`, undefined, { cause: error });
+  }
+}

@@ -1,0 +1,261 @@
+import type { Answer, Client } from '../../core/contracts/system.js';
+import { Arrivals, type FixedArrivals } from '../../core/generator/arrivals.js';
+import type { CompletionEvent, InvokeEvent, Operation, ProcessId } from '../../core/history/events.js';
+import { messageOf } from '../../core/kernel/errors.js';
+import type { Random } from '../../core/kernel/random.js';
+import { type Micros, usFromMs } from '../../core/kernel/units.js';
+import { type Clock, sleep } from '../../core/ports/clock.js';
+import type { Recorder } from '../record/recorder.js';
+
+/** Longest time that a due operation waits for a free process; after it, the operation is dropped and counted. */
+const MAX_WAIT_US = 1_000_000;
+
+/** Pauses before a final read is retried. */
+export const RETRY_PAUSES_US = {
+  /** Virtual time advances only while the run waits, so without a pause it would stand still. */
+  usual: 10_000,
+  /** For clients that stay with one node. A node that refuses at once would get hundreds of requests a second. */
+  sticky: 250_000,
+} as const;
+
+const OVERDUE: Answer = { type: 'info', error: 'the client did not answer within twice the timeout' };
+
+export interface ClientLoadContext {
+  readonly clock: Clock;
+  readonly recorder: Recorder;
+  readonly concurrency: number;
+  /** If the run has further clients: the first process of these, and the number of all. */
+  readonly processes?: { readonly first: ProcessId; readonly all: number };
+  readonly operationTimeoutMs: number;
+  /** For clients that stay with one node: chooses among the free ones. Default: the one that became free last. */
+  readonly choice?: Random | undefined;
+  readonly newClient: (process: ProcessId) => Client;
+  readonly onOutcome: (operation: Operation, answer: Answer, invokedUs: Micros) => void;
+}
+
+/** Runs one process after another, each with at most one operation outstanding. */
+interface Worker {
+  process: ProcessId;
+  client: Client;
+  outstanding: Invocation | undefined;
+}
+
+interface Invocation {
+  readonly operation: Operation;
+  readonly invokedUs: Micros;
+  readonly done: (type: Answer['type']) => void;
+}
+
+/**
+ * Invokes the workload's operations as Jepsen does. Each process has one operation outstanding; after an `info`
+ * outcome the process is retired, and its worker continues under a new process id with a new client.
+ *
+ * Operations are due on an open-loop schedule, however slow the cluster is. If all processes are busy, an operation
+ * waits, and its event records when it was due (`dueUs`).
+ */
+export class ClientLoad {
+  private readonly workers: Worker[];
+  private readonly idle: Worker[];
+  private backlog: Micros[] = [];
+  /** Draws the next operation; undefined unless the schedule is running. */
+  private nextOperation: (() => Operation) | undefined;
+  private onAllIdle: (() => void) | undefined;
+  /** Operations that were due but never invoked, because no process was free for {@link MAX_WAIT_US}. */
+  dropped = 0;
+
+  constructor(private readonly context: ClientLoadContext) {
+    const first = context.processes?.first ?? 0;
+    this.workers = Array.from({ length: context.concurrency }, (_, place) => ({
+      process: first + place,
+      client: context.newClient(first + place),
+      outstanding: undefined,
+    }));
+    this.idle = [...this.workers].reverse();
+  }
+
+  /** Invokes operations on an open-loop schedule until {@link stop}. */
+  start(options: {
+    ratePerSecond: number;
+    random: Random;
+    fixed?: FixedArrivals;
+    nextOperation: () => Operation;
+  }): void {
+    const { clock } = this.context;
+    const arrivals = new Arrivals(options.random, options.ratePerSecond, clock.nowUs(), options.fixed);
+    this.nextOperation = options.nextOperation;
+    const arrive = (due: Micros) => {
+      if (!this.nextOperation) return;
+      let next = due;
+      // Takes every arrival that is due by now: real timers fire up to 1 ms late, so one arrival per timer would limit
+      // the rate to 1000 a second.
+      do {
+        this.backlog.push(next);
+        next = arrivals.next();
+      } while (next <= clock.nowUs());
+      this.startWaiting();
+      clock.setTimer(next - clock.nowUs(), () => arrive(next));
+    };
+    const first = arrivals.next();
+    clock.setTimer(Math.max(0, first - clock.nowUs()), () => arrive(first));
+  }
+
+  /** Number of operations that have not ended. */
+  get outstanding(): number {
+    return this.workers.length - this.idle.length;
+  }
+
+  /** Has the process that has been free for longest invoke the operation, so that all keep their connections. One must be free. */
+  invokeNow(operation: Operation): void {
+    const worker = this.idle.shift() as Worker;
+    this.perform(worker, operation, () => this.release(worker));
+  }
+
+  /** Ends the schedule and waits until no operation is outstanding. */
+  async stop(): Promise<void> {
+    this.nextOperation = undefined;
+    this.backlog = [];
+    await this.allIdle();
+  }
+
+  /** Closes all clients. Nothing may be performed afterwards. */
+  close(): void {
+    for (const { client } of this.workers) void closeClient(client);
+  }
+
+  /** Performs the operations in parallel. Each is retried until its outcome is `ok` or the time is `untilUs`. */
+  async performAll(
+    operations: readonly Operation[],
+    { untilUs, pauseUs }: { readonly untilUs: Micros; readonly pauseUs: Micros },
+  ): Promise<void> {
+    const { clock } = this.context;
+    const queue = [...operations];
+    await Promise.all(
+      this.workers.map(async (worker) => {
+        for (let operation = queue.shift(); operation !== undefined; operation = queue.shift()) {
+          const current = operation;
+          const attempt = () => new Promise<Answer['type']>((done) => this.perform(worker, current, done));
+          while ((await attempt()) !== 'ok' && clock.nowUs() < untilUs) await sleep(clock, pauseUs);
+        }
+      }),
+    );
+  }
+
+  /** Ends overdue operations with the outcome `info`: a client that ignores its timeout must not hang the run. */
+  expireOverdue(): void {
+    const overdueUs = this.context.clock.nowUs() - 2 * usFromMs(this.context.operationTimeoutMs);
+    for (const worker of this.workers) {
+      const { outstanding } = worker;
+      if (outstanding && outstanding.invokedUs < overdueUs) this.complete(worker, outstanding, OVERDUE);
+    }
+  }
+
+  private startWaiting(): void {
+    const { clock, choice } = this.context;
+    while (this.idle.length > 0 && this.nextOperation) {
+      const due = this.backlog.shift();
+      if (due === undefined) return;
+      if (clock.nowUs() - due > MAX_WAIT_US) {
+        this.dropped++;
+        continue;
+      }
+      const worker = (choice ? this.idle.splice(choice.int(0, this.idle.length - 1), 1)[0] : this.idle.pop()) as Worker;
+      this.perform(worker, this.nextOperation(), () => this.release(worker), due);
+    }
+  }
+
+  private release(worker: Worker): void {
+    this.idle.push(worker);
+    if (this.nextOperation) this.startWaiting();
+    else if (this.idle.length === this.workers.length) this.onAllIdle?.();
+  }
+
+  private perform(worker: Worker, operation: Operation, done: Invocation['done'], dueUs?: Micros): void {
+    const { clock, recorder } = this.context;
+    const timeUs = clock.nowUs();
+    const late = dueUs !== undefined && timeUs > dueUs;
+    const invocation = { operation, invokedUs: timeUs, done };
+    worker.outstanding = invocation;
+    recorder.record(invokeEvent(worker.process, operation, timeUs, late ? dueUs : undefined));
+    answerOf(worker.client, operation, (answer) => this.complete(worker, invocation, answer));
+  }
+
+  private complete(worker: Worker, invocation: Invocation, answer: Answer): void {
+    const { clock, recorder, newClient, onOutcome, concurrency, processes } = this.context;
+    // An answer to an earlier operation comes too late.
+    if (worker.outstanding !== invocation) return;
+    const { operation, invokedUs, done } = invocation;
+    worker.outstanding = undefined;
+    recorder.record(completionEvent(worker.process, operation, clock.nowUs(), answer));
+    onOutcome(operation, answer, invokedUs);
+    if (answer.type === 'info') {
+      void closeClient(worker.client);
+      worker.process += processes?.all ?? concurrency;
+      worker.client = newClient(worker.process);
+    }
+    done(answer.type);
+  }
+
+  private allIdle(): Promise<void> {
+    if (this.idle.length === this.workers.length) return Promise.resolve();
+    return new Promise((resolve) => {
+      this.onAllIdle = resolve;
+    });
+  }
+}
+
+/** Invokes an operation. If the client throws, the outcome is unknown (`info`). */
+export function answerOf(client: Client, operation: Operation, done: (answer: Answer) => void): void {
+  const threw = (error: unknown) => done({ type: 'info', error: `the client threw: ${messageOf(error)}` });
+  try {
+    client.invoke(operation).then((answer) => done(asOutcome(answer)), threw);
+  } catch (error) {
+    threw(error);
+  }
+}
+
+/** Closes a client. Ignores errors, because the end of the cluster closes the client's connections in any case. */
+export async function closeClient(client: Client): Promise<void> {
+  try {
+    await client.close?.();
+  } catch {}
+}
+
+/** The answer of a client. If a plugin's client returns no valid outcome, the operation's outcome is unknown (`info`). */
+function asOutcome(answer: Answer | undefined): Answer {
+  const type = answer?.type;
+  if (answer !== undefined && (type === 'ok' || type === 'fail' || type === 'info')) return answer;
+  return { type: 'info', error: `the client's answer is not an outcome: ${JSON.stringify(answer)}` };
+}
+
+type Mutable<T> = { -readonly [Field in keyof T]: T[Field] };
+
+// Events are built field by field, without spreads, which are slow: there are two events for each operation.
+
+function invokeEvent(process: ProcessId, operation: Operation, timeUs: Micros, dueUs: Micros | undefined): InvokeEvent {
+  const { f, key, value } = operation;
+  const event: Mutable<InvokeEvent> = { kind: 'invoke', timeUs, process, f };
+  if (key !== undefined) event.key = key;
+  if (value !== undefined) event.value = value;
+  if (dueUs !== undefined) event.dueUs = dueUs;
+  return event;
+}
+
+function completionEvent(process: ProcessId, operation: Operation, timeUs: Micros, answer: Answer): CompletionEvent {
+  const { f, key } = operation;
+  const value = answer.type === 'ok' && answer.value !== undefined ? answer.value : operation.value;
+  const event: Mutable<CompletionEvent> = { kind: answer.type, timeUs, process, f };
+  if (key !== undefined) event.key = key;
+  if (value !== undefined) event.value = value;
+  if (answer.type !== 'ok') event.error = answer.error;
+  if (answer.node !== undefined) event.node = answer.node;
+  return event;
+}
+
+/** A client that ignores its timeout must not hang the run. */
+export function askInTime(client: Client, operation: Operation, timeoutMs: number, clock: Clock): Promise<Answer> {
+  const overdue = sleep(clock, 2 * usFromMs(timeoutMs));
+  return Promise.race([
+    new Promise<Answer>((done) => answerOf(client, operation, done)),
+    overdue.then((): Answer => ({ type: 'info', error: 'no answer' })),
+  ]);
+}

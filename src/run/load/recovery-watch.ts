@@ -1,0 +1,30 @@
+import { type Service, serviceOf } from '../../checkers/liveness/availability.js';
+import type { Operation } from '../../core/history/events.js';
+import type { Micros } from '../../core/kernel/units.js';
+
+/**
+ * Notices when a healed cluster serves again: when one read and one update have succeeded that clients invoked after
+ * the last fault was healed. A workload that never reads (or never updates) does not wait for a read (or an update).
+ */
+export class RecoveryWatch {
+  private healedUs = Number.POSITIVE_INFINITY;
+  private readonly requested = new Set<Service>();
+  private readonly served = new Set<Service>();
+
+  /** Only operations invoked from `timeUs` on count as recovery. */
+  begin(timeUs: Micros): void {
+    this.healedUs = timeUs;
+  }
+
+  onInvoke(operation: Operation): void {
+    this.requested.add(serviceOf(operation));
+  }
+
+  onSuccess(operation: Operation, invokedUs: Micros): void {
+    if (invokedUs >= this.healedUs) this.served.add(serviceOf(operation));
+  }
+
+  get isDone(): boolean {
+    return this.served.size > 0 && this.served.size === this.requested.size;
+  }
+}

@@ -1,0 +1,33 @@
+import type { Ignores } from '../../core/contracts/options.js';
+import type { RunPlan } from './plan-run.js';
+
+/** The facts of a run's record that say what it leaves out: `notTested` and `notUsed`. */
+export function omissionsOf(plan: RunPlan): Record<string, string> {
+  const lists = Object.entries({ notTested: untested(plan), notUsed: unusedOptions(plan) });
+  return Object.fromEntries(lists.flatMap(([fact, items]) => (items.length > 0 ? [[fact, items.join('; ')]] : [])));
+}
+
+function untested({ leftOut, system, workload }: RunPlan): string[] {
+  const notOffered = workload.uses?.filter((f) => !system.offers.includes(f)) ?? [];
+  return [
+    ...leftOut.map(({ nemesis, kind, reason }) => `${nemesis} without ${kind} (${reason})`),
+    ...notOffered.map((f) => `${workload.name} without ${f} (the client of ${system.name} does not offer it)`),
+  ];
+}
+
+/** The options that were given but have no effect in this run, each with the reason. */
+function unusedOptions(plan: RunPlan): string[] {
+  const { options, system, workload, nemeses } = plan;
+  const run = { backend: plan.backend.name, traits: plan.traits, offers: system.offers };
+  const unused = (owner: string, plugin: Ignores<object>, parsed: object, given: object): string[] =>
+    Object.entries(plugin.ignores?.(parsed, run) ?? {}).flatMap(([name, reason]) =>
+      reason && name in given ? [`option "${name}" of ${owner} (${reason})`] : [],
+    );
+  return [
+    ...unused(`system ${system.name}`, system, plan.systemOptions, options.systemOptions),
+    ...unused(`workload ${workload.name}`, workload, plan.workloadOptions, options.workloadOptions),
+    ...nemeses.flatMap(({ nemesis, options: parsed, spec }) =>
+      unused(`nemesis ${nemesis.name}`, nemesis, parsed, spec.options),
+    ),
+  ];
+}

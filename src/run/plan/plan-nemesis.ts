@@ -1,0 +1,176 @@
+import type { Nemesis } from '../../core/contracts/nemesis.js';
+import { areGuests } from '../../core/contracts/node-traits.js';
+import type { OptionsSchema } from '../../core/contracts/options.js';
+import type { Abilities } from '../../core/contracts/system.js';
+import type { OptionValues } from '../../core/contracts/upgrades.js';
+import { didYouMean } from '../../core/kernel/did-you-mean.js';
+import { AssayError } from '../../core/kernel/errors.js';
+import { FAULT_KINDS, type FaultKind } from '../../core/ports/faults.js';
+import type { RunOptions } from '../../results/store/run-record.js';
+import { asWritten, parseOptions } from '../catalogue/parse-options.js';
+import { requireStage } from '../faults/change-stages.js';
+import type { Cue } from '../faults/cues.js';
+import { cannotDamageFiles } from '../faults/file-damage.js';
+import { ROUND_OPTIONS, type RoundOptions } from '../faults/round-options.js';
+import { planUpgrade, type UpgradedRun } from './plan-upgrade.js';
+import { byDefault, ownCauses, supportedKinds, supportOf, type UnsupportedFault } from './unsupported-faults.js';
+
+export interface PlannedNemesis {
+  readonly nemesis: Nemesis;
+  readonly options: Record<string, unknown>;
+  /** How long the faults of a round stay. `any`: drawn anew for each round. */
+  readonly durationMs: number | 'any';
+  /** Mean pause between rounds. */
+  readonly intervalMs: number;
+  /** Number of rounds, apart from one that lasts to the end. Undefined: as many as fit into the run. */
+  readonly rounds?: number;
+  /** What each round waits for after its pause. */
+  readonly cue?: Cue;
+  /** With the cue `rare`: the only order of messages that counts. */
+  readonly order?: string;
+  /** Of a step in a sequence: what its one round waits for, and what its faults wait for before their duration begins. */
+  readonly after?: Exclude<RoundOptions['after'], 'none'>;
+  readonly until?: RoundOptions['until'];
+  /** Kinds of fault that it may inject. Empty for a default nemesis if the backend can inject none. */
+  readonly kinds: readonly FaultKind[];
+  /** Kinds of fault that it goes without, because the backend cannot inject them. */
+  readonly leftOut: readonly UnsupportedFault[];
+  /** Options of the system that it changes when it restarts nodes. */
+  readonly upgrade?: OptionValues;
+  /** Whether one node must keep its options, so that the others can return to theirs. */
+  readonly needsOldNode: boolean;
+  /** Name and options as the user gave them, for the run's record. */
+  readonly spec: RunOptions['nemeses'][number];
+}
+
+/** A kind of fault that a nemesis goes without. */
+export interface LeftOut extends UnsupportedFault {
+  readonly nemesis: string;
+}
+
+/**
+ * Plans a nemesis with those of its faults that the backend can inject.
+ *
+ * @throws AssayError `unsupported` if the user named the nemesis and the backend can inject none of its faults
+ */
+export function planNemesis(
+  nemesis: Nemesis,
+  { options: given, ifPossible = false }: RunOptions['nemeses'][number],
+  place: UpgradedRun,
+  abilities: Abilities,
+): PlannedNemesis {
+  const { name } = nemesis;
+  const schema = schemaOf(nemesis);
+  const options = parseOptions(`nemesis ${name}`, schema, given);
+  requireKnownKinds(nemesis, nemesis.needs(options));
+  const wanted = ifPossible ? byDefault(abilities, place.system, place.systemOptions) : abilities;
+  const { kinds, leftOut: missing } = supportOf(nemesis, options, wanted);
+  const leftOut = missing.map(
+    (each): UnsupportedFault => (wanted[each.kind] === abilities[each.kind] ? each : { ...each, isSpared: true }),
+  );
+  const isImpossible = kinds.length === 0 && leftOut.length > 0;
+  if (isImpossible && !ifPossible) throw unsupportedNemesis(nemesis, leftOut, place, abilities);
+  if (nemesis.damagesFiles?.(options) && !place.traits.virtualTime) throw cannotDamageFiles(`nemesis ${name}`);
+  if (!isImpossible) requireStage(place.system, nemesis.staysAt?.(options), `nemesis ${name}`);
+  const { interval, duration } = options as RoundOptions;
+  const rounds = hasOwn(nemesis, 'rounds') ? 0 : (options as RoundOptions).rounds;
+  const spec = { name, options: asWritten(schema, given) };
+  const cue = cueOf(nemesis, options as RoundOptions, place);
+  const pace = { durationMs: duration, intervalMs: interval, ...(cue && { cue }), ...(rounds > 0 && { rounds }) };
+  const order = orderOf(nemesis, options as RoundOptions, cue);
+  const upgrade = planUpgrade(nemesis, options, place);
+  const needsOldNode = place.system.upgrades?.keepsMembers !== undefined;
+  const step = stepOf(nemesis, options as RoundOptions);
+  return {
+    nemesis,
+    options,
+    ...(upgrade && { upgrade }),
+    needsOldNode,
+    ...pace,
+    ...order,
+    ...step,
+    kinds,
+    leftOut,
+    spec,
+  };
+}
+
+/** @throws AssayError `bad-option` for options that do not go together */
+function stepOf(nemesis: Nemesis, options: RoundOptions): Pick<PlannedNemesis, 'after' | 'until'> {
+  const given = <Name extends 'after' | 'until' | 'cue' | 'rounds'>(name: Name) =>
+    hasOwn(nemesis, name) || options[name] === 'none' || options[name] === 0 ? undefined : options[name];
+  const [after, until] = [given('after'), given('until')];
+  const owner = `nemesis ${nemesis.name}`;
+  if (after === undefined || after === 'none') {
+    if (until === undefined) return {};
+    throw new AssayError('bad-option', `option "until" of ${owner} needs a sequence`, 'Add after=calm.');
+  }
+  const other = (['cue', 'rounds'] as const).find((name) => given(name) !== undefined);
+  if (other === undefined) return { after, ...(until && { until }) };
+  const message = `${owner} cannot have both "after" and "${other}": a step of a sequence plays one round, in its turn`;
+  throw new AssayError('bad-option', message, `Leave out "${other}".`);
+}
+
+/** Created once for each nemesis, because zod compiles a schema when it first parses with it. */
+const schemas = new WeakMap<Nemesis, OptionsSchema>();
+
+function schemaOf(nemesis: Nemesis): OptionsSchema {
+  const added = Object.entries(ROUND_OPTIONS).filter(([name]) => !hasOwn(nemesis, name));
+  const schema = schemas.get(nemesis) ?? nemesis.options.extend(Object.fromEntries(added));
+  schemas.set(nemesis, schema);
+  return schema;
+}
+
+/** Whether a plugin's own option keeps its meaning. Only the two that every nemesis has had from the start do not. */
+function hasOwn({ options }: Nemesis, option: string): boolean {
+  return option in options.shape && option !== 'interval' && option !== 'duration';
+}
+
+function cueOf(nemesis: Nemesis, { cue }: RoundOptions, { run, traits, system }: UpgradedRun): Cue | undefined {
+  if (cue === 'none' || hasOwn(nemesis, 'cue')) return undefined;
+  if (cue === 'disk' && !areGuests(system, traits)) {
+    const message = `nemesis ${nemesis.name} cannot wait for cue=disk: only guests in the simulator show their disk steps`;
+    throw new AssayError('unsupported', message, 'Try cue=ack.');
+  }
+  if (cue === 'ack' || traits.seesMessages) return cue;
+  throw new AssayError(
+    'unsupported',
+    `nemesis ${nemesis.name} cannot wait for cue=${cue}: backend ${run.backend} does not read the nodes' messages`,
+    'Try cue=ack, or --backend sim.',
+  );
+}
+
+function orderOf(nemesis: Nemesis, { order }: RoundOptions, cue: Cue | undefined): Pick<PlannedNemesis, 'order'> {
+  if (order === undefined || hasOwn(nemesis, 'order')) return {};
+  if (cue === 'rare') return { order };
+  throw new AssayError('bad-option', `option "order" of nemesis ${nemesis.name} needs its cue`, 'Add cue=rare.');
+}
+
+export function leftOutOf({ nemesis, leftOut }: PlannedNemesis): LeftOut[] {
+  return ownCauses(leftOut).map((unsupported) => ({ nemesis: nemesis.name, ...unsupported }));
+}
+
+function requireKnownKinds({ name }: Nemesis, kinds: readonly FaultKind[]): void {
+  const unknown = kinds.find((kind) => !FAULT_KINDS.includes(kind));
+  if (unknown === undefined) return;
+  const message = `nemesis ${name} needs "${unknown}", which is no kind of fault`;
+  throw new AssayError('plugin', message, didYouMean(unknown, FAULT_KINDS));
+}
+
+function unsupportedNemesis(
+  nemesis: Nemesis,
+  unsupported: readonly UnsupportedFault[],
+  { run, system }: UpgradedRun,
+  abilities: Abilities,
+): AssayError {
+  const { name } = nemesis;
+  const reasons = ownCauses(unsupported).map(({ kind, reason }) => `${kind} (${reason})`);
+  const kinds = supportedKinds(nemesis, abilities);
+  return new AssayError(
+    'unsupported',
+    `backend ${run.backend} cannot inject the faults of nemesis ${name} into ${system.name}: ${reasons.join('; ')}`,
+    kinds.length > 0
+      ? `Try --nemesis ${name}:kind=${kinds[0]} (possible here: ${kinds.join(', ')}).`
+      : `Leave ${name} out, or see \`assay list\` for what each backend supports.`,
+  );
+}

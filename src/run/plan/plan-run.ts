@@ -1,0 +1,149 @@
+import type { Backend } from '../../backends/cluster.js';
+import { flatSystem } from '../../core/contracts/flat-system.js';
+import type { Abilities, System } from '../../core/contracts/system.js';
+import type { BackendTraits } from '../../core/contracts/traits.js';
+import type { Workload } from '../../core/contracts/workload.js';
+import { AssayError } from '../../core/kernel/errors.js';
+import type { FaultKind } from '../../core/ports/faults.js';
+import type { RunOptions } from '../../results/store/run-record.js';
+import { type Catalogue, find, findWorkload, namesOf, traitsOf } from '../catalogue/catalogue.js';
+import { usersPluginsAmong } from '../catalogue/namesakes.js';
+import { asWritten, parseOptions } from '../catalogue/parse-options.js';
+import { requireStage, stageOf } from '../faults/change-stages.js';
+import { type LeftOut, leftOutOf, type PlannedNemesis, planNemesis } from './plan-nemesis.js';
+import { requirePlayable, scheduledFaults } from './plan-schedule.js';
+import { whyNotRunnable } from './unsupported-faults.js';
+import { validateRunOptions } from './validate-run-options.js';
+
+/** Everything that a run is made of, looked up by name and checked: the run can start. */
+export interface RunPlan {
+  /** Options as the user gave them, for the record and the replay command; durations have their unit. */
+  readonly options: RunOptions;
+  readonly backend: Backend;
+  readonly traits: BackendTraits;
+  readonly system: System;
+  readonly systemOptions: Record<string, unknown>;
+  readonly workload: Workload;
+  readonly workloadOptions: Record<string, unknown>;
+  readonly nemeses: readonly PlannedNemesis[];
+  /** Faults that the run goes without, because the backend cannot inject them. */
+  readonly leftOut: readonly LeftOut[];
+}
+
+/**
+ * Looks up everything that the options name, and checks that the run is possible.
+ *
+ * @throws AssayError `unknown-name`, `bad-argument`, `bad-option`, `unsupported` or `no-engine`, each with a way out
+ */
+export async function planRun(options: RunOptions, catalogue: Catalogue): Promise<RunPlan> {
+  const system = find('system', options.system, catalogue.systems);
+  requireFlat(system);
+  const backend = find('backend', options.backend, catalogue.backends);
+  const traits = traitsOf(options.backend, catalogue);
+  const workload = findWorkload(system, options.workload, catalogue);
+  const systemOptions = parseOptions(`system ${system.name}`, system.options, options.systemOptions);
+  const workloadOptions = parseOptions(`workload ${workload.name}`, workload.options, options.workloadOptions);
+  requireOfferedFunctions(system, workload, catalogue);
+  requireEnoughNodes(system, options.nodes);
+  validateRunOptions(system, systemOptions, options, traits);
+
+  const abilities = await backend.abilities(system);
+  requireRunnable(system, backend, abilities);
+  const names = system.firstNode?.(systemOptions) === 0 ? ({ firstNode: 0 } as const) : {};
+  const place = { traits, system, systemOptions, run: options };
+  const planWith = (able: Abilities) =>
+    options.nemeses.map((spec) => planNemesis(find('nemesis', spec.name, catalogue.nemeses), spec, place, able));
+  const wanted = planWith(abilities).flatMap(({ kinds }) => kinds);
+  const kinds = [...wanted, ...scheduledFaults(options).map(({ kind }) => kind)];
+  const tried = await backend.abilities(system, kinds, systemOptions);
+  requirePlayable({ ...options, ...names }, tried, traits.virtualTime);
+  for (const fault of scheduledFaults(options)) requireStage(system, stageOf(fault), 'the schedule');
+  const planned = planWith(tried);
+  const nemeses = planned.filter(({ kinds, leftOut }) => kinds.length > 0 || leftOut.length === 0);
+  const unavailable = await backend.unavailable();
+  if (unavailable) throw new AssayError('no-engine', unavailable.reason, unavailable.wayOut);
+  await backend.requireStartable?.(system, systemOptions);
+  const { usersPlugins: _, firstNode: _first, ...given } = options;
+  const specs = nemeses.map(({ spec }) => spec);
+  const usersPlugins = usersPluginsAmong(namesOf({ ...options, nemeses: specs }), catalogue);
+  return {
+    options: {
+      ...given,
+      systemOptions: asWritten(system.options, options.systemOptions),
+      workloadOptions: asWritten(workload.options, options.workloadOptions),
+      nemeses: specs,
+      ...names,
+      ...(usersPlugins.length > 0 && { usersPlugins }),
+    },
+    backend,
+    traits,
+    system,
+    systemOptions,
+    workload,
+    workloadOptions,
+    nemeses,
+    leftOut: planned.flatMap(leftOutOf),
+  };
+}
+
+/** The kinds of fault that the run may inject. */
+export function plannedKinds({ nemeses, options }: RunPlan): FaultKind[] {
+  return [...nemeses.flatMap(({ kinds }) => kinds), ...scheduledFaults(options).map(({ kind }) => kind)];
+}
+
+/** Whether the run's nodes have no leader at which a fault could aim. */
+export function isLeaderless({ system, workload }: Pick<RunPlan, 'system' | 'workload'>): boolean {
+  return workload.leaderless ?? system.leaderless === true;
+}
+
+/** Whether the nodes themselves say who leads, so that a run can wait for a leader and expect another. */
+export function reportsLeader(plan: RunPlan): boolean {
+  return !isLeaderless(plan) && !plan.system.guessesRoles?.(plan.systemOptions);
+}
+
+/** Whether the run's time is that of every node's clock. */
+export function hasSteadyClocks(plan: RunPlan): boolean {
+  return plan.traits.virtualTime && !plannedKinds(plan).includes('clock-rate');
+}
+
+/** A program can put a system into a catalogue without `defineSystem`. Nothing would then read its groups or its specification. */
+function requireFlat(system: System): void {
+  const names = (system as { readonly specification?: unknown }).specification !== undefined;
+  if (flatSystem(system) === system && !names) return;
+  const what = names ? 'names a specification' : 'has groups of fields';
+  throw new AssayError('plugin', `the system ${system.name} ${what}`, 'Pass it through `defineSystem`.');
+}
+
+function requireEnoughNodes({ name, leastNodes = 1, defaultNodes }: System, nodes: number): void {
+  if (nodes >= leastNodes) return;
+  throw new AssayError(
+    'bad-argument',
+    `${name} needs at least ${leastNodes} nodes, not ${nodes}`,
+    `Give --nodes ${leastNodes} or more, or leave it out for ${defaultNodes}.`,
+  );
+}
+
+/** The workloads whose functions the system's client offers. Of a system with workloads of its own, only the default. */
+export function workloadsFor({ offers, ownWorkloads }: System, { workloads }: Catalogue): Workload[] {
+  if (ownWorkloads) return ownWorkloads.slice(0, 1);
+  return [...workloads.values()].filter(({ needs }) => needs.every((f) => offers.includes(f)));
+}
+
+function requireOfferedFunctions(system: System, workload: Workload, catalogue: Catalogue): void {
+  const missing = workload.needs.filter((f) => !system.offers.includes(f));
+  if (missing.length === 0 || system.ownWorkloads?.includes(workload)) return;
+  const possible = system.ownWorkloads ?? workloadsFor(system, catalogue);
+  throw new AssayError(
+    'unsupported',
+    `workload ${workload.name} needs ${missing.join(', ')}, which the client of ${system.name} does not offer`,
+    `Workloads for ${system.name}: ${possible.map(({ name }) => name).join(', ')}.`,
+  );
+}
+
+/** @throws AssayError `unsupported` if the backend cannot run the system at all */
+export function requireRunnable(system: System, backend: Backend, abilities: Abilities): void {
+  const reason = whyNotRunnable(abilities);
+  if (reason !== undefined) {
+    throw new AssayError('unsupported', `backend ${backend.name} cannot run ${system.name}: ${reason}`);
+  }
+}

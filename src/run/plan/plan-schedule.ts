@@ -1,0 +1,34 @@
+import type { Abilities } from '../../core/contracts/system.js';
+import { AssayError } from '../../core/kernel/errors.js';
+import { runNodes } from '../../core/kernel/ids.js';
+import { type Fault, nodesOf } from '../../core/ports/faults.js';
+import type { RunOptions } from '../../results/store/run-record.js';
+import { cannotDamageFiles, damagesFiles } from '../faults/file-damage.js';
+
+export function scheduledFaults({ schedule }: RunOptions): Fault[] {
+  return schedule?.faults.map(({ fault }) => fault) ?? [];
+}
+
+/** @throws AssayError if the run has a schedule that this cluster cannot follow */
+export function requirePlayable(options: RunOptions, abilities: Abilities, isSimulated = false): void {
+  const { schedule, backend, nemeses } = options;
+  if (schedule === undefined) return;
+  if (nemeses.length > 0) {
+    throw new AssayError('bad-argument', 'a run has either nemeses or a schedule', 'Leave out one of them.');
+  }
+  const nodes = runNodes(options);
+  for (const [index, { fault, leader }] of schedule.faults.entries()) {
+    const which = `fault ${index + 1} of the schedule (${fault.kind})`;
+    const ability = abilities[fault.kind];
+    if (!ability.able) {
+      throw new AssayError('unsupported', `backend ${backend} cannot inject ${which}: ${ability.reason}`, 'Remove it.');
+    }
+    if (damagesFiles(fault) && !isSimulated) throw cannotDamageFiles(which);
+    const stranger = [...nodesOf(fault), ...(leader === undefined ? [] : [leader])].find(
+      (node) => !nodes.includes(node),
+    );
+    if (stranger !== undefined) {
+      throw new AssayError('bad-argument', `${which} names the node ${stranger}`, `The nodes are ${nodes.join(', ')}.`);
+    }
+  }
+}

@@ -1,0 +1,79 @@
+import { z } from 'zod';
+import type { Nemesis } from '../../core/contracts/nemesis.js';
+import type { Abilities, System } from '../../core/contracts/system.js';
+import { FAULT_KINDS, type FaultKind } from '../../core/ports/faults.js';
+
+/** A kind of fault that a nemesis needs and the backend cannot inject. */
+export interface UnsupportedFault {
+  readonly kind: FaultKind;
+  readonly reason: string;
+  /** True if the backend could inject it, but the nemesis has no use for it without its essential kind. */
+  readonly isPointless?: true;
+  /** True if the backend could inject it, but it is left out {@link byDefault}. */
+  readonly isSpared?: true;
+}
+
+/** Faults that the nemesis needs with these (parsed) options and the backend cannot inject. */
+export function unsupportedFaults(
+  nemesis: Nemesis,
+  options: Record<string, unknown>,
+  abilities: Abilities,
+): UnsupportedFault[] {
+  const { essential } = nemesis;
+  const isPointless = essential !== undefined && !abilities[essential].able;
+  return nemesis.needs(options).flatMap((kind) => {
+    const ability = abilities[kind];
+    if (!ability.able) return [{ kind, reason: ability.reason }];
+    return isPointless ? [{ kind, reason: `only used together with ${essential}`, isPointless }] : [];
+  });
+}
+
+/** The faults to inject unless the user names others: not those under which correct nodes may fail. */
+export function byDefault(abilities: Abilities, system: System, systemOptions: Record<string, unknown>): Abilities {
+  const spared = Object.entries(system.mayFailUnder?.(systemOptions) ?? {})
+    .filter(([kind, { treatment }]) => treatment === 'left-out' && abilities[kind as FaultKind].able)
+    .map(([kind, { reason }]) => [kind, { able: false, reason }]);
+  return { ...abilities, ...Object.fromEntries(spared) };
+}
+
+/** The faults that {@link byDefault} takes away, each as "kill (the reason)". */
+export function sparedFaults(abilities: Abilities, left: Abilities): string[] {
+  return FAULT_KINDS.flatMap((kind) => {
+    const ability = left[kind];
+    return !ability.able && abilities[kind].able ? [`${kind} (${ability.reason})`] : [];
+  });
+}
+
+/** Divides the faults that the nemesis needs into the kinds that the backend can inject, and the others. */
+export function supportOf(nemesis: Nemesis, options: Record<string, unknown>, abilities: Abilities) {
+  const leftOut = unsupportedFaults(nemesis, options, abilities);
+  return { kinds: nemesis.needs(options).filter((kind) => leftOut.every((fault) => fault.kind !== kind)), leftOut };
+}
+
+/** The faults to name as not tested. Other nemeses may well inject the pointless ones. */
+export function ownCauses(faults: readonly UnsupportedFault[]): UnsupportedFault[] {
+  return faults.filter(({ isPointless }) => !isPointless);
+}
+
+/**
+ * Values of the nemesis's `kind` option with which the backend can inject all its faults. Empty if the nemesis has no
+ * such option.
+ */
+export function supportedKinds(nemesis: Nemesis, abilities: Abilities): string[] {
+  return kindChoices(nemesis).filter(
+    (kind) => unsupportedFaults(nemesis, nemesis.options.parse({ kind }), abilities).length === 0,
+  );
+}
+
+/** Values of the nemesis's `kind` option. Empty if it has none. */
+export function kindChoices(nemesis: Nemesis): string[] {
+  const option = nemesis.options.shape.kind;
+  const choices = option instanceof z.ZodDefault ? option.unwrap() : option;
+  return choices instanceof z.ZodEnum ? choices.options.map(String) : [];
+}
+
+/** Why the backend cannot run the system at all. In that case it gives the same reason for every kind of fault. */
+export function whyNotRunnable(abilities: Abilities): string | undefined {
+  const reasons = FAULT_KINDS.map((kind) => abilities[kind]).map((each) => (each.able ? undefined : each.reason));
+  return new Set(reasons).size === 1 ? reasons[0] : undefined;
+}

@@ -1,0 +1,51 @@
+import type { System } from '../../core/contracts/system.js';
+import { traitsByName } from '../../core/contracts/traits.js';
+import { AssayError } from '../../core/kernel/errors.js';
+import { type RunOptions, runOptionsSchema } from '../../results/store/run-record.js';
+import { asWritten } from '../catalogue/parse-options.js';
+
+/** Shortest operation timeout, by network: a shorter one ends operations that a correct cluster would answer. */
+const MIN_OPERATION_TIMEOUT_MS = { simulated: 100, real: 500 };
+
+/**
+ * Rejects options with which even a correct cluster would fail the run, such as an election timeout longer than the
+ * time to recover.
+ *
+ * @throws AssayError `bad-argument` or `bad-option`, naming the option and the reason
+ */
+export function validateRunOptions(
+  system: System,
+  systemOptions: Record<string, unknown>,
+  options: RunOptions,
+  { virtualTime } = traitsByName(options.backend),
+): void {
+  requireWellFormed(options);
+  const { timeLimitMs, recoveryMs, operationTimeoutMs } = options;
+  const place = virtualTime ? 'simulated' : 'real';
+  const minimumMs = MIN_OPERATION_TIMEOUT_MS[place];
+  if (operationTimeoutMs < minimumMs) {
+    throw new AssayError(
+      'bad-argument',
+      `--operation-timeout cannot be ${operationTimeoutMs}ms: on a ${place} network operations take longer`,
+      `Give ${minimumMs}ms or more.`,
+    );
+  }
+  const unfit = system.unfit?.(systemOptions, { timeLimitMs, recoveryMs, operationTimeoutMs, place });
+  if (unfit === undefined) return;
+  const { option, reason } = unfit;
+  const value = asWritten(system.options, { [option]: systemOptions[option] })[option];
+  throw new AssayError(
+    'bad-option',
+    `option "${option}" of system ${system.name} cannot be ${value}: ${reason}`,
+    'See `assay list` for the options and their defaults.',
+  );
+}
+
+/** Programs can pass any values; the command line has checked its own. */
+function requireWellFormed(options: RunOptions): void {
+  const issue = runOptionsSchema.safeParse(options).error?.issues[0];
+  if (issue === undefined) return;
+  const name = issue.path.join('.');
+  const value = options[issue.path[0] as keyof RunOptions];
+  throw new AssayError('bad-argument', `the run's ${name} cannot be ${JSON.stringify(value)}: ${issue.message}`);
+}

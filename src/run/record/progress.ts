@@ -1,0 +1,82 @@
+import type { RunCounts } from '../../checkers/evidence/run-counts.js';
+import { LEADER_WORDS, wordsOf } from '../../core/contracts/node-words.js';
+import type { Phase } from '../../core/history/events.js';
+import type { NodeId } from '../../core/kernel/ids.js';
+import { type Micros, usFromMs } from '../../core/kernel/units.js';
+import { hasSequences } from '../../results/store/run-record.js';
+import type { RunPlan } from '../plan/plan-run.js';
+import type { RunPhases } from '../run-phases.js';
+
+/** State of a run, reported a few times a second. */
+export interface Progress {
+  readonly phase: Phase | 'starting' | 'checking' | 'reporting';
+  /** Detail of a long step, such as "building the image". */
+  readonly text?: string;
+  /** Time since the load began, on the cluster's clock: virtual in the simulator. 0 before that. */
+  readonly elapsedUs: Micros;
+  /** Planned length of the load phase. */
+  readonly totalUs: Micros;
+  readonly ok: number;
+  readonly fail: number;
+  readonly info: number;
+  /** Descriptions of the faults in force. */
+  readonly faults: readonly string[];
+  /** The nemeses that have faults to inject. The backend or the system may have none for a default one. */
+  readonly nemeses?: readonly string[];
+  /** The current leader, and the system's word for that role: `leader`, `primary`. */
+  readonly leader?: { readonly word: string; readonly node: NodeId };
+}
+
+const INTERVAL_MS = 200;
+
+/** Reports the state of a run whenever it takes a step, and in between. */
+export class ProgressReporter {
+  private step: Pick<Progress, 'phase' | 'text'> = { phase: 'starting' };
+  private phases: RunPhases | undefined;
+
+  constructor(
+    private readonly plan: RunPlan,
+    private readonly counts: RunCounts,
+    private readonly onProgress: (progress: Progress) => void,
+  ) {}
+
+  /** Reports until the timer is cleared. */
+  keepReporting(): NodeJS.Timeout {
+    return setInterval(() => this.report(), INTERVAL_MS);
+  }
+
+  /** Adds time, faults and leader to the reports, once the cluster has started. */
+  follow(phases: RunPhases): void {
+    this.phases = phases;
+  }
+
+  enter(phase: Progress['phase']): void {
+    this.step = { phase };
+    this.report();
+  }
+
+  say(text: string): void {
+    this.step = { ...this.step, text };
+    this.report();
+  }
+
+  private report(): void {
+    const { options, system, systemOptions } = this.plan;
+    const { ok, fail, info } = this.counts;
+    const leader = this.phases?.leader();
+    const elapsedUs = this.phases?.elapsedUs() ?? 0;
+    this.onProgress({
+      ...this.step,
+      elapsedUs,
+      totalUs: Math.max(usFromMs(options.timeLimitMs), hasSequences(options) ? elapsedUs : 0),
+      ok,
+      fail,
+      info,
+      nemeses: this.plan.nemeses.map(({ nemesis }) => nemesis.name),
+      faults: this.phases?.faultsInForce() ?? [],
+      ...(leader !== undefined && {
+        leader: { word: (wordsOf(system, systemOptions) ?? LEADER_WORDS).leader, node: leader },
+      }),
+    });
+  }
+}

@@ -1,0 +1,91 @@
+import { createHash } from 'node:crypto';
+import type { Checker } from '../../core/contracts/checker.js';
+import { eventBytes } from '../../core/history/codec.js';
+import type { RunEvent } from '../../core/history/events.js';
+import type { TraceEvent } from '../../core/history/trace.js';
+import { ByteBatch } from '../../core/kernel/byte-batch.js';
+import { HISTORY_FILE, LineWriter, type RunFolder, TRACE_FILE } from '../../results/store/results.js';
+
+interface RecorderOptions {
+  readonly folder?: RunFolder | undefined;
+  readonly hashed: boolean;
+  /** Whether the history is written in pieces, so that a killed harness may lose its end. */
+  readonly buffered?: boolean;
+  /** Whether the nodes' steps are those of a user's specification. */
+  readonly hasOwnSteps?: boolean;
+  readonly checkers: readonly Checker[];
+  readonly observer: Pick<Checker, 'observe'>;
+  /** Receives every event, also those of the trace. */
+  readonly onEvent?: ((event: RunEvent) => void) | undefined;
+  /** Receives every event that was written to a file, with the length of its line. */
+  readonly onStored?: (event: RunEvent, bytes: number) => void;
+}
+
+/** Passes each event of a run to the checkers, the run's files, and the hash of the event stream. */
+export class Recorder {
+  private readonly history: LineWriter | undefined;
+  private readonly trace: LineWriter | undefined;
+  private readonly hash = createHash('sha256');
+  /** Lines on their way to the hash. Hashing each by itself takes several times as long. */
+  private readonly unhashed: ByteBatch | undefined;
+  private readonly historyCheckers: readonly Checker[];
+  private readonly traceCheckers: readonly Checker[];
+  isClosed = false;
+  traceEvents = 0;
+
+  constructor(private readonly options: RecorderOptions) {
+    if (options.folder) {
+      this.history = new LineWriter(options.folder.file(HISTORY_FILE), options.buffered ? 'buffered' : 'immediate');
+      this.trace = new LineWriter(options.folder.file(TRACE_FILE), 'buffered');
+    }
+    if (options.hashed) this.unhashed = new ByteBatch((bytes) => this.hash.update(bytes));
+    this.historyCheckers = options.checkers.filter((checker) => checker.reads === 'history');
+    this.traceCheckers = options.checkers.filter((checker) => checker.reads === 'trace');
+  }
+
+  /** Drops events after {@link close}: a slow client or probe may still deliver some while the run is being judged. */
+  record(event: Exclude<RunEvent, TraceEvent>): void {
+    if (this.isClosed) return;
+    this.options.observer.observe(event);
+    for (const checker of this.historyCheckers) checker.observe(event);
+    if (event.kind === 'fault') for (const checker of this.traceCheckers) checker.afterFault?.(event);
+    this.write(event, this.history);
+  }
+
+  /** A field, not a method, so that it can be passed as a callback. */
+  readonly recordTrace = (event: TraceEvent): void => {
+    if (this.isClosed) return;
+    this.traceEvents++;
+    for (const checker of this.traceCheckers) checker.observe(event);
+    this.write(event, this.trace);
+  };
+
+  /** SHA-256 of all events in the order of recording; undefined unless `hashed`. May be called once only. */
+  digest(): string | undefined {
+    this.unhashed?.flush();
+    return this.unhashed && this.hash.digest('hex');
+  }
+
+  close(): void {
+    this.isClosed = true;
+    this.history?.close();
+    this.trace?.close();
+  }
+
+  private write(event: RunEvent, file: LineWriter | undefined): void {
+    this.options.onEvent?.(event);
+    if (!file && !this.unhashed) return;
+    const varies = event.kind === 'crash' && event.sampledStack !== undefined;
+    if (varies) this.unhashed?.add(eventBytes({ ...event, sampledStack: [] }));
+    const line = eventBytes(event, this.options.hasOwnSteps);
+    if (!varies && !this.isNewerThanHashes(event)) this.unhashed?.add(line);
+    if (!file) return;
+    file.write(line);
+    this.options.onStored?.(event, line.length);
+  }
+
+  /** Stored hashes of runs from before this step must still match. The events that it follows from are hashed. */
+  private isNewerThanHashes(event: RunEvent): boolean {
+    return event.kind === 'trace' && event.name === 'UseConfiguration' && !this.options.hasOwnSteps;
+  }
+}

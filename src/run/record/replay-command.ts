@@ -1,0 +1,67 @@
+import { relative } from 'node:path';
+import type { System } from '../../core/contracts/system.js';
+import type { RunOptions } from '../../results/store/run-record.js';
+
+/** The command that repeats the run, with every option, so that changed defaults make no difference. */
+export function replayCommand(options: RunOptions): string {
+  return commandLine('run', options, [
+    ['backend', options.backend],
+    ['nodes', String(options.nodes)],
+    ['workload', withOptions(options.workload, options.workloadOptions)],
+    ['nemesis', options.nemeses.map(({ name, options: own }) => withOptions(name, own)).join(',') || 'none'],
+    ['time-limit', `${options.timeLimitMs / 1000}`],
+    ['recovery', `${options.recoveryMs}ms`],
+    ['concurrency', String(options.concurrency)],
+    ...(options.nodeClients ? [['node-clients', String(options.nodeClients)] satisfies Flag] : []),
+    ['rate', String(options.rate)],
+    ['operation-timeout', `${options.operationTimeoutMs}ms`],
+    ...(options.startTimeoutMs ? [['start-timeout', `${options.startTimeoutMs}ms`] satisfies Flag] : []),
+    ['check-budget', `${options.checkBudgetMs}ms`],
+    ['seed', String(options.seed)],
+  ]);
+}
+
+/** The command that repeats a run with a schedule, which does not fit on a command line. */
+export function replayFileCommand(file: string): string {
+  const near = relative('', file);
+  return `npx assay replay ${quote(near.startsWith('..') ? file : near)}`;
+}
+
+export type Flag = [name: string, value?: string];
+
+export function commandLine(
+  command: string,
+  { system, systemOptions }: Pick<RunOptions, 'system' | 'systemOptions'>,
+  flags: readonly Flag[],
+): string {
+  const ofSystem = Object.entries(systemOptions).map(([name, value]): Flag => [flagName(name), String(value)]);
+  const given = [...flags, ...ofSystem].map(([name, value]) =>
+    value === undefined ? `--${name}` : `--${name} ${quote(value)}`,
+  );
+  return `npx assay ${command} ${system} ${given.join(' ')}`;
+}
+
+/** A plugin with its options as the command line takes them: `partition:shape=bridge,interval=5s`. */
+export function withOptions(name: string, options: Readonly<Record<string, unknown>>): string {
+  const entries = Object.entries(options);
+  return entries.length === 0 ? name : `${name}:${entries.map(([key, value]) => `${key}=${value}`).join(',')}`;
+}
+
+/** Name of the flag for a system's option: `preVote` → `pre-vote`. */
+export function flagName(optionName: string): string {
+  return optionName.replace(/[A-Z]/g, (letter) => `-${letter.toLowerCase()}`);
+}
+
+/** With this prefix, a flag is the command's own, whatever options the system has: `--assay-budget`. */
+export const OWN_FLAG_PREFIX = 'assay-';
+
+/** How to write a flag of a command for this system: `budget`, or `assay-budget` if the system has such an option. */
+export function ownFlagName(name: string, system: Pick<System, 'options'> | undefined): string {
+  const isTaken = Object.keys(system?.options.shape ?? {}).some((option) => flagName(option) === name);
+  return isTaken ? OWN_FLAG_PREFIX + name : name;
+}
+
+/** The text as one word of a command line. */
+export function quote(text: string): string {
+  return /^[\w.:=,@%+/-]+$/.test(text) ? text : `'${text.replaceAll("'", `'\\''`)}'`;
+}

@@ -1,0 +1,25 @@
+import { type ResultsStore, type RunFolder, timeStamp } from '../../results/store/results.js';
+import type { RunOptions, RunRecord } from '../../results/store/run-record.js';
+import { SCHEDULE_FILE, scheduleText } from '../../results/store/schedule-file.js';
+import { replayCommand, replayFileCommand } from './replay-command.js';
+
+/** `20261123T140501-raft-sim-register-42`: sorts by start time. */
+function runName(options: RunOptions, startedAt: Date): string {
+  return `${timeStamp(startedAt)}-${options.system}-${options.backend}-${options.workload}-${options.seed}`;
+}
+
+/** Creates the folder of a run, with its schedule if it has one. */
+export function createFolder(store: ResultsStore, options: RunOptions, startedAt: Date): RunFolder {
+  const folder = store.create(runName(options, startedAt));
+  const { schedule } = options;
+  if (schedule) folder.write(SCHEDULE_FILE, scheduleText({ ...options, schedule }));
+  return folder;
+}
+
+/** The fields of a run's record that depend on its folder. */
+export function placeOf(options: RunOptions, startedAt: Date, folder?: RunFolder): Pick<RunRecord, 'id' | 'replay'> {
+  return {
+    id: folder?.id ?? runName(options, startedAt),
+    replay: options.schedule ? replayFileCommand(folder?.file(SCHEDULE_FILE) ?? SCHEDULE_FILE) : replayCommand(options),
+  };
+}

@@ -1,0 +1,156 @@
+import type { ImportOptions } from '../../checkers/importers/importer.js';
+import { type Order, OutOfOrder } from '../../checkers/importers/order.js';
+import { outOfMemory } from '../../checkers/linearizability/limits.js';
+import { UnreadableOperation } from '../../checkers/models/event-pairs.js';
+import { type InferredModel, inferModel } from '../../checkers/models/infer-model.js';
+import { RepeatedRequests } from '../../checkers/models/repeated-requests.js';
+import { watchNodeMemory } from '../../checkers/parallel-checker/node-memory.js';
+import { worstVerdict } from '../../core/contracts/checker.js';
+import type { RunEvent } from '../../core/history/events.js';
+import { count } from '../../core/kernel/count.js';
+import { AssayError } from '../../core/kernel/errors.js';
+import { fileOfRun, HISTORY_FILE, recordedFile } from '../../core/reading/recorded-file.js';
+import { openHistory } from '../../results/store/history-reader.js';
+import { findHistory } from '../../results/store/sources/find.js';
+import type { Source } from '../../results/store/sources/source.js';
+import { type CheckOptions, knownLevel, knownOptions, unusedByModel, unusedByRun } from './check-options.js';
+import { type CheckedHistory, noOperations } from './checked-history.js';
+import { checkerFor, DEPENDS_ON_INITIAL, isTransactional, MODELS, type ModelName } from './history-models.js';
+import { UnjudgedEvents } from './unjudged-events.js';
+
+/**
+ * Judges a recorded history. The target is either
+ * - the folder of an Assay run, or its history: judged by the run's own checkers, together with its trace; or
+ * - a history in any known format (a file, several of one run, an archive, another tool's folder, `-` for standard
+ *   input): judged by the given model, or by the one that its operations suggest.
+ *
+ * @throws AssayError `not-found` or `bad-file`, naming file and line; `bad-argument` if the operations suggest no model
+ */
+export async function checkFile(target: string | readonly string[], given: CheckOptions): Promise<CheckedHistory> {
+  const { options, notes } = knownOptions(given);
+  const targets = (typeof target === 'string' ? [target] : target).map(recordedFile);
+  const recorded = targets.length === 1 ? fileOfRun(targets[0] as string, HISTORY_FILE) : undefined;
+  if (options.model === undefined && recorded !== undefined) {
+    const { checkRecordedRun } = await import('./check-recorded-run.js');
+    const checked = await checkRecordedRun(recorded, options);
+    return { ...checked, notes: [...notes, ...checked.notes, ...unusedByRun(options)] };
+  }
+  const { format } = options;
+  const files = await findHistory(targets, { ...(format && { format }), note: (text) => notes.push(text) });
+  if (files.some(({ name }) => fileOfRun(name, HISTORY_FILE) !== undefined)) {
+    notes.push("the run's own checkers and its trace were not used; for them, name only its folder, without --model");
+  }
+  try {
+    const checked = await checkInOrder(files, options);
+    return { ...checked, notes: [...notes, ...checked.notes] };
+  } catch (error) {
+    if (!(error instanceof UnreadableOperation)) throw error;
+    // The error knows the operation's time, but not its line. Reading the file a second time finds and names the line.
+    const { timeUs, what, wayOut } = error;
+    await checkInOrder(files, { ...options, refused: { timeUs, what, wayOut } });
+    throw error;
+  }
+}
+
+/** Reads the events in the order of the lines; if their times contradict it, again in the order of the times. */
+async function checkInOrder(files: readonly Source[], options: ReadOptions): Promise<CheckedHistory> {
+  try {
+    return await checkOperations(files, options, 'written');
+  } catch (error) {
+    if (!(error instanceof OutOfOrder)) throw error;
+    return checkOperations(files, options, 'times');
+  }
+}
+
+type ReadOptions = CheckOptions & Pick<ImportOptions, 'refused'>;
+
+/** Models of numbers, to which additions are made. */
+const SUMS: readonly ModelName[] = ['counter', 'bounded-counter', 'final-reads', 'monotonic'];
+
+/** Number of events from which the model is guessed. */
+const SAMPLE_SIZE = 10_000;
+
+async function checkOperations(files: readonly Source[], options: ReadOptions, order: Order): Promise<CheckedHistory> {
+  const [{ name } = { name: '' }, ...others] = files;
+  const file = others.length === 0 ? name : `${name} and ${count(others.length, 'other')}`;
+  const history = await openHistory(files, {
+    order,
+    ...(options.format && { format: options.format }),
+    ...(options.refused && { refused: options.refused }),
+    ...options.dialect,
+  });
+  const batches = history.batches[Symbol.asyncIterator]();
+  const sample: RunEvent[][] = [];
+  let sampled = 0;
+  while (sampled < SAMPLE_SIZE) {
+    const next = await batches.next();
+    if (next.done) break;
+    sample.push(next.value);
+    sampled += next.value.length;
+  }
+  const notes: string[] = [];
+  const evidence = inferModel(sample.flat());
+  if (evidence.functions.length === 0) throw noOperations(file, history.format, history.notes());
+  const model = options.model ?? evidence.model;
+  if (model === undefined) throw noEvidentModel(file, evidence);
+  const initial = options.initial === undefined && model === evidence.model ? evidence.initial : options.initial;
+  if (options.initial === undefined && initial !== undefined) {
+    notes.push(
+      `assumed that keys hold ${JSON.stringify(initial)} at first, because reads returned it; --initial sets another value`,
+    );
+  }
+  const checker = await checkerFor(model, {
+    functions: evidence.functions,
+    assumed: options.model === undefined,
+    ...(initial !== undefined && { initial }),
+    ...(options.isolation && isTransactional(model) && { isolation: knownLevel(options.isolation) }),
+  });
+  const requests = new RepeatedRequests(SUMS.includes(model));
+  const unjudged = new UnjudgedEvents(model);
+  let operations = 0;
+  const observe = (events: readonly RunEvent[]) => {
+    for (const event of events) {
+      if (event.kind === 'invoke') operations++;
+      if (event.kind !== 'trace') checker.observe(event);
+      requests.observe(event);
+      unjudged.observe(event);
+    }
+  };
+  for (const events of sample.splice(0)) observe(events);
+  const memory = watchNodeMemory();
+  let next = await batches.next();
+  for (; !next.done && !memory.isFull(); next = await batches.next()) observe(next.value);
+  const concluded = next.done
+    ? requests.qualified(await checker.conclude(options.budgetMs))
+    : outOfMemory(checker.name, count(operations, 'operation'));
+  notes.unshift(...history.notes());
+  if (concluded.verdict === 'invalid' && initial === undefined && DEPENDS_ON_INITIAL.has(model)) {
+    notes.push(`--initial was not given: assumed that ${model} holds ${model === 'counter' ? 0 : 'nothing'} at first`);
+  }
+  if (model === 'bank' && concluded.checker === 'bank-totals') {
+    notes.push('only the totals were judged: the order of the transfers needs the balances from --initial');
+  }
+  const answers = requests.conclude();
+  notes.push(...answers.notes, ...unjudged.notes(), ...unusedByModel(options, model, history.format));
+  const details = checker.details?.();
+  const checks = [concluded, ...(checker.further?.() ?? []), ...(answers.check ? [answers.check] : [])];
+  return {
+    file,
+    verdict: worstVerdict(checks.map(({ verdict }) => verdict)),
+    format: history.format,
+    model: checker.judgedAs ?? model,
+    checks,
+    operations,
+    ...(details && { linearizability: details }),
+    notes,
+  };
+}
+
+function noEvidentModel(file: string, { because, functions }: InferredModel): AssayError {
+  const names = [...MODELS.keys()];
+  return new AssayError(
+    'bad-argument',
+    `cannot tell which model the operations of ${file} (${functions.slice(0, 8).join(', ')}) belong to: ${because}`,
+    `Name the model with --model: ${names.slice(0, -1).join(', ')} or ${names.at(-1)}.`,
+  );
+}

@@ -1,0 +1,92 @@
+import { z } from 'zod';
+import { blamingFile, loadProtocol } from '../../conformance/model-checker/protocol-file.js';
+import { HOW_TO_WRITE, WrittenEvents } from '../../conformance/spec/written-events.js';
+import { Ignored } from '../../core/history/ignored.js';
+import { TRACE_LIMITS } from '../../core/history/trace-limits.js';
+import { count } from '../../core/kernel/count.js';
+import { AssayError, messageOf } from '../../core/kernel/errors.js';
+import { inOrder, type NodeId, nodeIds } from '../../core/kernel/ids.js';
+import { membersOf } from './check-trace-files.js';
+import { type CheckedTrace, checkedTrace, requireFewNodes } from './check-trace-steps.js';
+import { TraceFiles } from './trace-files.js';
+
+/** An event's position is its line, plus so much for each file before its own. */
+const LINES = 2 ** 40;
+
+const HEADER = z.object({
+  nodes: z
+    .array(z.union([z.string().min(1), z.number()]).transform(String))
+    .min(1)
+    .optional(),
+});
+const LIST_ALL = 'A header lists each node of the cluster once: {"kind":"header","nodes":["a","b","c"]}.';
+
+/**
+ * Checks trace files against the specification in a user's file.
+ *
+ * @param size number of nodes. Default: those of the header, or else those that the trace mentions.
+ * @throws AssayError `not-found` or `bad-file`, naming file and line; `plugin` for a mistake in the specification
+ */
+export async function checkOwnTrace(
+  names: readonly string[],
+  spec: string,
+  size: number | undefined,
+): Promise<CheckedTrace> {
+  const protocol = await loadProtocol(spec);
+  const files = new TraceFiles(names);
+  return blamingFile(spec, async () => {
+    const written = new WrittenEvents(protocol, (at) => `${names[Math.floor(at / LINES)]}, line ${at % LINES}`);
+    let events = 0;
+    const listed = await eachEvent(files, (json, position) => {
+      events++;
+      written.survey(json, position);
+      requireFewNodes(files, written.mentioned.size, TRACE_LIMITS.nodesIfComplete);
+    });
+    requireFewNodes(files, listed?.length ?? 0, TRACE_LIMITS.nodesIfComplete);
+    const mentioned =
+      events === 0 && size === undefined ? nodeIds(protocol.defaults.nodes) : [...written.mentioned.keys()];
+    const nodes = listed === undefined ? inOrder(membersOf(mentioned, size)) : membersOf(listed, size);
+    if (listed === undefined && events > 0) {
+      files.notes.add(
+        `checked as a cluster of ${count(nodes.length, 'node')}, in this order: ${nodes.join(', ')}; a header can list others`,
+      );
+    }
+    const checker = written.checker(nodes, names.length === 1);
+    await eachEvent(files, checker.observe);
+    return checkedTrace(files, { nodes, events, checks: [checker.conclude()] });
+  });
+}
+
+/** Reads the files once. Returns the nodes that their headers list. */
+async function eachEvent(files: TraceFiles, take: WrittenEvents['survey']): Promise<NodeId[] | undefined> {
+  const others = new Ignored();
+  const uncompared = new Ignored();
+  let listed: NodeId[] | undefined;
+  await files.eachLine((text, file, line) => {
+    if (text.trim() === '') return false;
+    const malformed = (what: string, wayOut: string) =>
+      new AssayError('bad-file', `${file}, line ${line} ${what}`, wayOut);
+    let json: { readonly kind?: unknown; readonly name?: unknown } | null;
+    try {
+      json = JSON.parse(text);
+    } catch (error) {
+      throw malformed(`is not JSON (${messageOf(error)})`, `Write one event on each line. ${HOW_TO_WRITE}`);
+    }
+    if (json?.kind === 'header') {
+      const { success, data: { nodes = listed } = {} } = HEADER.safeParse(json);
+      if (!success || new Set(nodes).size < (nodes?.length ?? 0)) throw malformed('is not a valid header', LIST_ALL);
+      if (listed && `${nodes}` !== `${listed}`) throw malformed('lists other nodes than an earlier header', LIST_ALL);
+      listed = nodes;
+    } else if (typeof json?.kind === 'string' && json.kind !== 'trace' && json.name === undefined) {
+      others.add(json.kind, file, line);
+    } else {
+      if (json?.name === 'Send' && 'state' in json) uncompared.add('state', file, line);
+      take(json, files.names.indexOf(file) * LINES + line);
+      return true;
+    }
+    return false;
+  });
+  for (const note of others.notes('skipped lines of other kinds than trace')) files.notes.add(note);
+  for (const note of uncompared.notes('ignored fields of Send')) files.notes.add(note);
+  return listed;
+}

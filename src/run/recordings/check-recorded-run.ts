@@ -1,0 +1,138 @@
+import { existsSync } from 'node:fs';
+import { dirname, join } from 'node:path';
+import { checkEvents } from '../../checkers/check-events.js';
+import { causesFirst, crashes } from '../../checkers/crashes.js';
+import { EVIDENCE } from '../../checkers/evidence/evidence.js';
+import { checkServerLogs } from '../../conformance/server-logs.js';
+import { type Checker, type CheckResult, worstVerdict } from '../../core/contracts/checker.js';
+import type { IsolationLevel } from '../../core/contracts/isolation.js';
+import { nodeTraitsOf } from '../../core/contracts/node-traits.js';
+import { isolationOf, promiseOf } from '../../core/contracts/system.js';
+import type { RunEvent } from '../../core/history/events.js';
+import { cutOffNote, notUsed } from '../../core/kernel/notes.js';
+import { Random } from '../../core/kernel/random.js';
+import { recordedFile, TRACE_FILE } from '../../core/reading/recorded-file.js';
+import { readEvents } from '../../results/store/event-reader.js';
+import type { RunRecord } from '../../results/store/run-record.js';
+import { findWorkload } from '../catalogue/catalogue.js';
+import { parseOptions } from '../catalogue/parse-options.js';
+import { AT_REST } from '../judge/at-rest.js';
+import { DETERMINISM } from '../judge/determinism.js';
+import { availabilityChecker, membershipChecker, statusCheckers } from '../judge/status-checkers.js';
+import { type CheckOptions, knownLevel } from './check-options.js';
+import { type CheckedHistory, noOperations } from './checked-history.js';
+import { recordedDataFiles, recordedLogs } from './recorded-logs.js';
+import { openStoredRun, type StoredRun } from './stored-run.js';
+
+/** Judges the history and the trace of a run's folder again, with the checkers that the run had. */
+export async function checkRecordedRun(
+  historyFile: string,
+  { catalogue, budgetMs, isolation }: CheckOptions,
+): Promise<CheckedHistory> {
+  const folder = dirname(historyFile);
+  const notes: string[] = [];
+  const run = await openStoredRun(folder, typeof catalogue === 'function' ? await catalogue() : catalogue);
+  const { record, nodes } = run;
+  const { checkers, usesIsolation } = checkersOfRun(run, isolation);
+  if (isolation && !usesIsolation) notes.push(notUsed('--isolation', "the run's workload has no isolation level"));
+  const traceFile = recordedFile(join(folder, TRACE_FILE));
+  const hasTrace = existsSync(traceFile);
+  const needsTrace = checkers.some((checker) => checker.reads === 'trace');
+  if (needsTrace && !hasTrace) {
+    notes.push(
+      `there is no ${TRACE_FILE} in ${folder}, so only the clients' history is judged again; \`assay replay\` records the trace again`,
+    );
+  }
+  let operations = 0;
+  async function* recorded(): AsyncGenerator<RunEvent> {
+    const onTornTail = (file: string) => (line: number) => notes.push(cutOffNote(file, line));
+    for await (const event of readEvents(historyFile, { onTornTail: onTornTail(historyFile) })) {
+      if (event.kind === 'invoke') operations++;
+      yield event;
+    }
+    if (operations === 0) throw noOperations(historyFile, 'assay');
+    if (needsTrace && hasTrace) yield* readEvents(traceFile, { onTornTail: onTornTail(traceFile) });
+  }
+  const judging = hasTrace ? checkers : checkers.filter((checker) => checker.reads === 'history');
+  const judged = await checkEvents(recorded(), judging, budgetMs);
+  const checks = judged.map((check) => violationAfterHistory(record, check) ?? check);
+  if (!hasTrace) checks.push(...violationsInTrace(record, checkers));
+  const logs = recordedLogs(folder, record, nodes);
+  const fromLogs = checkServerLogs({ ...run, logs, files: recordedDataFiles(folder, nodes) });
+  if (fromLogs) checks.push(fromLogs);
+  notes.push(...notJudgedAgain(record, checks));
+  checks.push(...findingsOutsideHistory(run, checks));
+  const verdict = worstVerdict(checks.map((check) => check.verdict));
+  return { file: historyFile, verdict, format: 'assay', checks: causesFirst(checks), operations, notes };
+}
+
+function notJudgedAgain({ checks }: RunRecord, judged: readonly CheckResult[]): string[] {
+  const others = checks.filter(({ checker }) => !judged.some((check) => check.checker === checker));
+  if (others.length === 0) return [];
+  return [`not judged again: ${others.map(({ checker, verdict }) => `${checker} (${verdict} in the run)`).join(', ')}`];
+}
+
+/** What the run's checker found when the cluster was asked again after the run. No file has these events. */
+function violationAfterHistory({ checks, durationUs }: RunRecord, judged: CheckResult): CheckResult | undefined {
+  if (judged.verdict === 'invalid') return undefined;
+  const { checker } = judged;
+  return (checks as readonly CheckResult[]).find(
+    (check) => check.checker === checker && check.anomalies.some(({ fromUs = -1 }) => fromUs >= durationUs),
+  );
+}
+
+/** The violations that the run's checkers found in its trace. They remain violations after the trace was deleted. */
+function violationsInTrace({ checks }: RunRecord, checkers: readonly Checker[]): readonly CheckResult[] {
+  const ofTrace = checkers.filter((checker) => checker.reads === 'trace').map(({ name }) => name);
+  // The checker of steps hands a trace that lacks some to that of partial traces.
+  const isOfTrace = (checker: string) =>
+    ofTrace.includes(checker) || ofTrace.includes(checker.replace(/-partial$/, '-steps'));
+  return checks.filter(({ checker, verdict }) => verdict === 'invalid' && isOfTrace(checker)) as CheckResult[];
+}
+
+/** What the run found in the output of programs, in a second performance, or at rest. The history does not show it, so the run's verdict stands. */
+function findingsOutsideHistory({ record, system }: StoredRun, judged: readonly CheckResult[]): CheckResult[] {
+  if (!nodeTraitsOf(system).program) {
+    return record.checks.filter(
+      ({ checker, verdict }) => [DETERMINISM, AT_REST].includes(checker) && verdict !== 'valid',
+    ) as CheckResult[];
+  }
+  const isJudged = (name: string) => name === EVIDENCE || judged.some(({ checker }) => checker === name);
+  return record.checks.filter(({ checker, verdict }) => verdict !== 'valid' && !isJudged(checker)) as CheckResult[];
+}
+
+/** @param isolation replaces the level that the run's system promises */
+function checkersOfRun(
+  { record, catalogue, system, systemOptions, nodes, traits, traceCheckers }: StoredRun,
+  isolation: IsolationLevel | undefined,
+): { readonly checkers: readonly Checker[]; readonly usesIsolation: boolean } {
+  const { options, checks, finished, error } = record;
+  const workload = findWorkload(system, options.workload, catalogue);
+  // A workload with an option for the level does not ask what the system promises.
+  const level = isolation && workload.options.shape.isolation?.safeParse(isolation).success ? { isolation } : undefined;
+  let usesIsolation = level !== undefined;
+  const run = workload.create({
+    options: parseOptions(`workload ${workload.name}`, workload.options, { ...options.workloadOptions, ...level }),
+    random: new Random(options.seed),
+    concurrency: options.concurrency,
+    nodes,
+    offers: system.offers,
+    promise: promiseOf(system, systemOptions),
+    get isolation() {
+      usesIsolation = true;
+      return isolation ? knownLevel(isolation) : isolationOf(system, systemOptions);
+    },
+  });
+  // A run of an older release keeps the verdict of the checkers that it had. Old runs did not record crashes, so their
+  // histories cannot show that there were none.
+  const wasUsed = ({ name }: Checker) => checks.some(({ checker }) => checker === name);
+  const checkers = [
+    ...run.checkers(),
+    ...traceCheckers,
+    ...[crashes(), ...statusCheckers(system, systemOptions, options, traits)].filter(wasUsed),
+    ...membershipChecker(system, systemOptions, options, traits).filter(wasUsed),
+    // An interrupted run had no recovery phase in which the cluster could have served again.
+    ...(finished && !error ? [availabilityChecker(system, systemOptions, options)] : []),
+  ];
+  return { checkers, usesIsolation };
+}

@@ -1,0 +1,107 @@
+import { type Checker, type CheckResult, type Verdict, worstVerdict } from '../../core/contracts/checker.js';
+import type { SummaryParts } from '../../core/contracts/trace-specification.js';
+import { beyondLimit, TRACE_LIMITS } from '../../core/history/trace-limits.js';
+import { protocolCheckedBy, UnknownWords } from '../../core/history/trace-vocabulary.js';
+import { count, grouped } from '../../core/kernel/count.js';
+import { AssayError, messageOf } from '../../core/kernel/errors.js';
+import type { NodeId } from '../../core/kernel/ids.js';
+import type { TraceFiles } from './trace-files.js';
+
+export { inOrder } from '../../core/kernel/ids.js';
+
+export interface CheckedTrace {
+  readonly file: string;
+  readonly verdict: Verdict;
+  readonly nodes: readonly NodeId[];
+  /** Number of trace events in the files. */
+  readonly events: number;
+  readonly checks: readonly CheckResult[];
+  readonly notes: readonly string[];
+  /** Of the one check of a partial trace, if some rules were not checked. */
+  readonly parts?: SummaryParts;
+}
+
+export function checkedTrace(
+  files: TraceFiles,
+  found: Pick<CheckedTrace, 'nodes' | 'events' | 'checks'>,
+): CheckedTrace {
+  const verdict = worstVerdict(found.checks.map((check) => check.verdict));
+  return { file: files.names.join(', '), verdict, ...found, notes: [...files.notes] };
+}
+
+interface Options {
+  readonly budgetMs: number;
+  /** Whether Raft's reader has read the files before. It has then read their headers, and named what it does not know. */
+  readonly wasSurveyed?: boolean;
+}
+
+/**
+ * Passes the steps of a complete trace to its checkers. What the protocol does not have is named in the files' notes.
+ *
+ * @throws AssayError `bad-file`, naming file and line, if a step lacks what a checker needs
+ */
+export async function checkTraceSteps(
+  files: TraceFiles,
+  nodes: readonly NodeId[],
+  checkers: readonly Checker[],
+  { budgetMs, wasSurveyed = false }: Options,
+): Promise<CheckedTrace> {
+  const protocol = wasSurveyed ? undefined : protocolCheckedBy(checkers);
+  const unknown = protocol && new UnknownWords(protocol);
+  const ofTrace = checkers.filter(({ reads }) => reads === 'trace');
+  const groups = new Set<unknown>();
+  let events = 0;
+  await files.eachEvent((event, file, line) => {
+    events++;
+    unknown?.note(event, file, line);
+    if (event.name === 'GroupStep' && groups.add(event.group).size > TRACE_LIMITS.groups) {
+      const most = grouped(TRACE_LIMITS.groups);
+      throw beyondLimit(`${file}, line ${line}: the trace has more than ${most} groups`, 'Check fewer at a time.');
+    }
+    for (const checker of ofTrace) {
+      try {
+        checker.observe(event);
+      } catch (error) {
+        throw unchecked(`${file}, line ${line}, a ${event.name} of ${event.node},`, checker, error);
+      }
+    }
+  }, wasSurveyed);
+  for (const note of unknown?.notes() ?? []) files.notes.add(note);
+  const checks: CheckResult[] = [];
+  for (const checker of checkers) {
+    try {
+      checks.push(await checker.conclude(budgetMs));
+    } catch (error) {
+      throw unchecked(files.names.join(', '), checker, error);
+    }
+  }
+  if (!unknown?.events.total) return checkedTrace(files, { nodes, events, checks });
+  const remark = ` Not checked, because ${protocol} has no such events: ${unknown.events.inWords()}.`;
+  return checkedTrace(files, { nodes, events, checks: checks.map((check) => withRemark(check, remark)) });
+}
+
+/** Only a checker of steps claims to have judged every event. */
+function withRemark(check: CheckResult, remark: string): CheckResult {
+  if (!check.checker.endsWith('-steps')) return check;
+  return { ...check, summary: `${check.summary}${remark}`, ...(check.verdict === 'valid' && { caveat: 'warning' }) };
+}
+
+/** The checkers trust the fields of a step, because they also judge running clusters, where that is faster. */
+function unchecked(what: string, { name }: Checker, cause: unknown): AssayError {
+  if (cause instanceof AssayError) return cause;
+  return new AssayError(
+    'bad-file',
+    `${what} could not be checked by ${name}: ${messageOf(cause)}`,
+    'This step or an earlier one lacks a field, or has one of another type. A partial trace of Raft needs --spec raft.',
+    { cause },
+  );
+}
+
+/** @throws AssayError `bad-file` if the trace mentions more than `most` nodes */
+export function requireFewNodes({ names }: TraceFiles, nodes: number, most: number): void {
+  if (nodes <= most) return;
+  throw beyondLimit(
+    `${names.join(', ')} mentions more than ${count(most, 'node')}`,
+    'Check that each node has the same name in all events.',
+  );
+}

@@ -1,0 +1,40 @@
+import { existsSync } from 'node:fs';
+import { join } from 'node:path';
+import type { Checker } from '../../core/contracts/checker.js';
+import type { System } from '../../core/contracts/system.js';
+import type { BackendTraits } from '../../core/contracts/traits.js';
+import { type NodeId, runNodes } from '../../core/kernel/ids.js';
+import { recordedFile } from '../../core/reading/recorded-file.js';
+import { HISTORY_FILE, RunFolder } from '../../results/store/results.js';
+import type { RunRecord } from '../../results/store/run-record.js';
+import { type Catalogue, find, traitsOf } from '../catalogue/catalogue.js';
+import { catalogueForJudging } from '../catalogue/namesakes.js';
+import { parseOptions } from '../catalogue/parse-options.js';
+
+/** A stored run with the plugins that it had, to be judged again. */
+export interface StoredRun {
+  readonly record: RunRecord;
+  readonly catalogue: Catalogue;
+  readonly system: System;
+  readonly systemOptions: Record<string, unknown>;
+  readonly nodes: readonly NodeId[];
+  readonly traits: BackendTraits;
+  readonly traceCheckers: readonly Checker[];
+  /** Whether these rely on getting the faults of the history. */
+  readonly needsFaults: boolean;
+}
+
+export async function openStoredRun(folder: string, all: Catalogue): Promise<StoredRun> {
+  const record = await new RunFolder(folder).readRecord();
+  const { options, steadyClocks = false } = record;
+  const catalogue = await catalogueForJudging(record, all);
+  const system = find('system', options.system, catalogue.systems);
+  const systemOptions = parseOptions(`system ${system.name}`, system.options, options.systemOptions);
+  const nodes = runNodes(options);
+  const traits = traitsOf(options.backend, catalogue);
+  // Only the history says which faults have disturbed the nodes' timers.
+  const virtualTime = record.virtualTime === true && existsSync(recordedFile(join(folder, HISTORY_FILE)));
+  const context = { nodes, options: systemOptions, inOrder: traits.orderedTraces, steadyClocks, virtualTime };
+  const traceCheckers = system.traceCheckers(context);
+  return { record, catalogue, system, systemOptions, nodes, traits, traceCheckers, needsFaults: virtualTime };
+}

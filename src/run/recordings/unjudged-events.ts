@@ -1,0 +1,45 @@
+import type { RunEvent } from '../../core/history/events.js';
+import { count } from '../../core/kernel/count.js';
+import type { ModelName } from './history-models.js';
+
+/** Most functions that a note names. */
+const MAX_NAMED = 8;
+
+/** Models that judge one function and pass over all others, which the other models refuse. */
+const ONLY: Partial<Record<ModelName, { readonly f: string; readonly what: string }>> = {
+  'list-append': { f: 'txn', what: 'transactions' },
+  'rw-register': { f: 'txn', what: 'transactions' },
+  echo: { f: 'echo', what: 'echo' },
+  'unique-ids': { f: 'generate', what: 'generate' },
+};
+
+/** Counts the events of a history that its model passes over. */
+export class UnjudgedEvents {
+  private readonly functions = new Set<string>();
+  private operations = 0;
+  private readonly kinds = new Set<string>();
+  private others = 0;
+
+  constructor(private readonly model: ModelName) {}
+
+  observe(event: RunEvent): void {
+    if (event.kind === 'ok' || event.kind === 'fail' || event.kind === 'info') return;
+    if (event.kind !== 'invoke') {
+      this.others++;
+      this.kinds.add(event.kind);
+    } else if (event.f !== (ONLY[this.model]?.f ?? event.f)) {
+      this.operations++;
+      if (this.functions.size < MAX_NAMED) this.functions.add(event.f);
+    }
+  }
+
+  notes(): string[] {
+    const { operations, functions, others, kinds, model } = this;
+    return [
+      operations > 0 &&
+        `did not judge ${count(operations, 'operation')} (${[...functions].join(', ')}): ${model} has only ${ONLY[model]?.what}`,
+      others > 0 &&
+        `did not judge ${count(others, 'event')} (${[...kinds].join(', ')}): ${model} judges only operations`,
+    ].filter((note) => typeof note === 'string');
+  }
+}

@@ -1,0 +1,142 @@
+import type { Client, ClientContext } from '../../core/contracts/system.js';
+import type { Operation, Outcome } from '../../core/history/events.js';
+import type { NodeId } from '../../core/kernel/ids.js';
+import type { Micros } from '../../core/kernel/units.js';
+import type { Clock } from '../../core/ports/clock.js';
+import { attempt, errorText, isSurelyNot, type SurelyNot } from './attempt.js';
+import { type Deadlines, failoverClient, isRead, type NodeReply } from './failover.js';
+import { NoAnswer, within } from './time-limit.js';
+
+/** How to talk to a server through its own npm library, or over plain TCP. */
+export interface ConnectedClientOptions<Connection> {
+  /**
+   * Connects to one node, whose port is at `context.address(node)`. It must wait for an answer of the server, such as a
+   * ping's: Docker accepts a connection to a node that is down, and resets it later. Switch off whatever the library
+   * repeats by itself: reconnecting, retries, queues for the time without a connection.
+   */
+  connect(node: NodeId): Promise<Connection>;
+  /** Performs one operation. It may throw whatever the library throws. */
+  invoke(connection: Connection, operation: Operation, node: NodeId): Promise<Outcome>;
+  /** Closes a connection at once, without waiting for answers. */
+  close?(connection: Connection): unknown;
+  /**
+   * The errors of `invoke` after which the operation surely had no effect and never will, such as "not the leader". The
+   * next node is then asked. Default: none.
+   */
+  readonly surelyNot?: SurelyNot<[operation: Operation]>;
+}
+
+/**
+ * A client for servers that hold a connection. It stays with one node as long as that answers.
+ *
+ * - If a node cannot be reached, or refuses with an error in `surelyNot`, the operation goes to the next node. It fails once
+ *   all have been tried.
+ * - After any other error, and without an answer by the operation's time limit, the outcome is `info`. A read changes
+ *   nothing, so it goes to the next node instead. It fails if no node answers it.
+ * - For two seconds, clients avoid a node that did not answer, unless there is no other.
+ *
+ * @example
+ * client: (context) =>
+ *   connectedClient(context, {
+ *     async connect(node) {
+ *       const redis = new Redis({ ...context.address(node), lazyConnect: true, retryStrategy: () => null });
+ *       await redis.connect();
+ *       await redis.ping();
+ *       return redis;
+ *     },
+ *     async invoke(redis, { f, key = '', value }) {
+ *       if (f === 'read') return outcomes.ok(JSON.parse((await redis.get(key)) ?? 'null'));
+ *       await redis.set(key, JSON.stringify(value));
+ *       return outcomes.ok();
+ *     },
+ *     close: (redis) => redis.disconnect(),
+ *     surelyNot: ['READONLY', 'LOADING'],
+ *   }),
+ */
+export function connectedClient<Connection>(
+  context: ClientContext<unknown>,
+  options: ConnectedClientOptions<Connection>,
+): Client {
+  const connections = new Connections(context.clock, options);
+  return {
+    ...failoverClient(context, (node, operation, deadlines) => connections.ask(node, operation, deadlines)),
+    close: () => connections.close(),
+  };
+}
+
+/** One client's connection. There is at most one at a time. */
+class Connections<Connection> {
+  private current: { readonly node: NodeId; readonly connection: Connection } | undefined;
+  private isClosed = false;
+
+  constructor(
+    private readonly clock: Clock,
+    private readonly options: ConnectedClientOptions<Connection>,
+  ) {}
+
+  async ask(node: NodeId, operation: Operation, deadlines: Deadlines): Promise<NodeReply> {
+    const { clock, options } = this;
+    let connection: Connection;
+    try {
+      connection = await this.connectionTo(node, deadlines.repeatableUs);
+    } catch (error) {
+      return { kind: 'unreachable', error: `no connection to ${node}: ${errorText(error)}` };
+    }
+    try {
+      const untilUs = isRead(operation) ? deadlines.repeatableUs : deadlines.operationUs;
+      const outcome = await within(clock, untilUs, () => options.invoke(connection, operation, node));
+      return { kind: 'answered', outcome };
+    } catch (error) {
+      this.disconnect();
+      const refused = !(error instanceof NoAnswer) && isSurelyNot(options.surelyNot ?? [], error, operation);
+      return { kind: refused ? 'elsewhere' : 'unknown', error: errorText(error) };
+    }
+  }
+
+  close(): void {
+    this.isClosed = true;
+    this.disconnect();
+  }
+
+  private async connectionTo(node: NodeId, untilUs: Micros): Promise<Connection> {
+    if (this.current?.node === node) return this.current.connection;
+    this.disconnect();
+    const connection = await within(
+      this.clock,
+      untilUs,
+      () => this.options.connect(node),
+      (late) => this.closeOne(late),
+    );
+    if (this.isClosed) {
+      this.closeOne(connection);
+      throw new Error('the client is closed');
+    }
+    ignoreErrorEvents(connection);
+    this.current = { node, connection };
+    return connection;
+  }
+
+  private disconnect(): void {
+    const { current } = this;
+    this.current = undefined;
+    if (current) this.closeOne(current.connection);
+  }
+
+  /** Does not wait until the connection is closed: a library may wait for a server that no longer answers. */
+  private closeOne(connection: Connection): void {
+    // A broken connection may refuse to close.
+    void attempt(async () => {
+      await this.options.close?.(connection);
+      return { type: 'ok' };
+    });
+  }
+}
+
+/**
+ * Listens to the connection's `error` events, if it has any: without a listener, Node ends the whole program when a
+ * server resets a connection on which nobody waits for an answer. `invoke` sees the error anyway.
+ */
+function ignoreErrorEvents(connection: unknown): void {
+  const emitter = connection as { on?: unknown } | null | undefined;
+  if (typeof emitter?.on === 'function') emitter.on('error', () => undefined);
+}

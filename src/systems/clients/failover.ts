@@ -1,0 +1,117 @@
+import type { Answer, Client, ClientContext } from '../../core/contracts/system.js';
+import type { Operation, Outcome } from '../../core/history/events.js';
+import type { NodeId } from '../../core/kernel/ids.js';
+import { type Micros, usFromMs } from '../../core/kernel/units.js';
+import { SilentNodes } from './silent-nodes.js';
+
+/**
+ * What one node did with an operation:
+ *
+ * - `answered`: the operation has this outcome
+ * - `elsewhere`: the node answered that it did not execute the operation
+ * - `unreachable`: the node did not answer, and surely does not execute the operation
+ * - `unknown`: the node may have executed the operation, or may still do so
+ */
+export type NodeReply =
+  | { readonly kind: 'answered'; readonly outcome: Outcome }
+  | { readonly kind: 'elsewhere' | 'unreachable' | 'unknown'; readonly error: string };
+
+/** Points in time, by the context's clock, at which to stop waiting for a node. */
+export interface Deadlines {
+  /** For connecting and reading, which can be repeated at the next node: the node's share of the operation's time. */
+  readonly repeatableUs: Micros;
+  /** For everything else. */
+  readonly operationUs: Micros;
+}
+
+export function isRead({ f }: Operation): boolean {
+  return f === 'read';
+}
+
+/** Performs one operation on one node. */
+export type AskNode = (node: NodeId, operation: Operation, deadlines: Deadlines) => Promise<NodeReply>;
+
+/**
+ * A client for servers whose operations take several requests to the same node, such as a read and then a conditional
+ * write. {@link httpClient} and {@link connectedClient} are simpler, and choose nodes in the same way.
+ *
+ * @param ask sends the requests, and tells what the node did with the whole operation
+ *
+ * @example
+ * client: (context) =>
+ *   failoverClient(context, async (node, { key, value }, { operationUs }) => {
+ *     const timeoutMs = msFromUs(operationUs - context.clock.nowUs());
+ *     const send = (path: string, body?: unknown) =>
+ *       context.requests.request(node, { method: 'POST', path, body, timeoutMs });
+ *     const lock = await send(`/lock/${key}`);
+ *     if (lock.kind !== 'answered') return { kind: 'unreachable', error: lock.error };
+ *     const write = await send(`/write/${key}`, { lock: lock.body, value });
+ *     if (write.kind !== 'answered') return { kind: 'unknown', error: write.error };
+ *     return { kind: 'answered', outcome: outcomes.ok() };
+ *   }),
+ */
+export function failoverClient(context: ClientContext<unknown>, ask: AskNode): Client {
+  const failover = new Failover(context, ask);
+  return { invoke: (operation) => failover.invoke(operation) };
+}
+
+/**
+ * Finds a node for each operation. It stays with one node as long as that answers, and repeats an operation at another
+ * node only if no node can have executed it, or if it is a read.
+ */
+class Failover {
+  private readonly silent: SilentNodes;
+  /** All nodes, the preferred one first. */
+  private order: readonly NodeId[];
+
+  constructor(
+    private readonly context: ClientContext<unknown>,
+    private readonly ask: AskNode,
+  ) {
+    const { home, nodes, random, requests } = context;
+    // An adapter may have narrowed the nodes, for example to the primary.
+    const stays = home !== undefined && nodes.includes(home);
+    // What such a client sees says little about which nodes the others should avoid: it asks a node that is cut off on purpose.
+    this.silent = stays ? new SilentNodes() : SilentNodes.of(requests);
+    this.order = stays ? [home] : random.shuffle(nodes);
+  }
+
+  async invoke(operation: Operation): Promise<Answer> {
+    const { clock, timeoutMs } = this.context;
+    const operationUs = clock.nowUs() + usFromMs(timeoutMs);
+    let untried = this.order;
+    let someAnswered = false;
+    let failure: Answer = { type: 'fail', error: 'the cluster has no nodes' };
+    while (untried.length > 0) {
+      const nowUs = clock.nowUs();
+      if (nowUs >= operationUs) break;
+      // A silent node is worth the wait only if there is no other.
+      const node = this.silent.firstOther(untried, nowUs) ?? (someAnswered ? undefined : untried[0]);
+      if (node === undefined) break;
+      const repeatableUs = nowUs + Math.floor((operationUs - nowUs) / untried.length);
+      const reply = withoutUnknownOutcome(await this.ask(node, operation, { repeatableUs, operationUs }));
+      untried = untried.filter((other) => other !== node);
+      const others = this.order.filter((other) => other !== node);
+      if (reply.kind === 'answered' || reply.kind === 'elsewhere') {
+        this.silent.answered(node);
+        someAnswered = true;
+      } else {
+        this.silent.avoid(node, clock.nowUs());
+      }
+      if (reply.kind === 'answered') {
+        this.order = [node, ...others];
+        return { ...reply.outcome, node };
+      }
+      this.order = [...others, node];
+      if (reply.kind === 'unknown' && !isRead(operation)) return { type: 'info', error: reply.error, node };
+      failure = { type: 'fail', error: reply.error, node };
+    }
+    return failure;
+  }
+}
+
+/** An adapter may return the outcome `info`, which means the same as the reply `unknown`. */
+function withoutUnknownOutcome(reply: NodeReply): NodeReply {
+  if (reply.kind !== 'answered' || reply.outcome.type !== 'info') return reply;
+  return { kind: 'unknown', error: reply.outcome.error };
+}

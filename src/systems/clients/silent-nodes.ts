@@ -1,0 +1,36 @@
+import type { NodeId } from '../../core/kernel/ids.js';
+import { type Micros, usFromMs } from '../../core/kernel/units.js';
+
+/** Time for which all clients avoid a node that did not answer one of them. */
+const AVOID_US = usFromMs(2000);
+
+/**
+ * Nodes that did not answer. All clients of a run share them. Otherwise each new client would first wait for a node that
+ * is cut off, until soon all clients wait.
+ */
+export class SilentNodes {
+  private static readonly ofRuns = new WeakMap<object, SilentNodes>();
+  private readonly avoidUntilUs = new Map<NodeId, Micros>();
+
+  /** @param run any object that all clients of one run have in common */
+  static of(run: object): SilentNodes {
+    const nodes = SilentNodes.ofRuns.get(run) ?? new SilentNodes();
+    SilentNodes.ofRuns.set(run, nodes);
+    return nodes;
+  }
+
+  /** The first node that is not avoided. After the pause, one client tries a silent node again. */
+  firstOther(nodes: readonly NodeId[], nowUs: Micros): NodeId | undefined {
+    const chosen = nodes.find((node) => (this.avoidUntilUs.get(node) ?? nowUs) <= nowUs);
+    if (chosen !== undefined && this.avoidUntilUs.has(chosen)) this.avoid(chosen, nowUs);
+    return chosen;
+  }
+
+  avoid(node: NodeId, nowUs: Micros): void {
+    this.avoidUntilUs.set(node, nowUs + AVOID_US);
+  }
+
+  answered(node: NodeId): void {
+    this.avoidUntilUs.delete(node);
+  }
+}

@@ -1,0 +1,63 @@
+import type { z } from 'zod';
+import type { Checker } from '../../core/contracts/checker.js';
+import { defineSystem as checkedSystem } from '../../core/contracts/define-system.js';
+import type { OptionsSchema } from '../../core/contracts/options.js';
+import type { SystemDefinition as Fields, System, TraceContext } from '../../core/contracts/system.js';
+import { AssayError } from '../../core/kernel/errors.js';
+import { checkersOf, type NamedSpecification, ownStepsOf, requireSpecification } from './named-specification.js';
+
+/** A system as its adapter writes it. An optional field stands in its group, or where {@link System} has it. */
+export interface SystemDefinition<Schema extends OptionsSchema = OptionsSchema>
+  extends Omit<Fields<Schema>, 'traceCheckers'> {
+  /**
+   * The specification that judges the steps which the nodes record: `'raft'`, `{ name: 'raft', preVote: true }`, or your
+   * own. A function, if it depends on the options. Default: none.
+   */
+  readonly specification?: NamedSpecification | { of(options: z.output<Schema>): NamedSpecification }['of'];
+  /** Checkers of your own for the nodes' trace, besides those of the specification. Default: none. */
+  traceCheckers?(context: TraceContext<z.output<Schema>>): Checker[];
+}
+
+/**
+ * Defines a system. A file in `systems/` exports it as its default. `test/scenarios/plugins/careless-primary.ts` is a
+ * complete example of 90 lines.
+ *
+ * @throws AssayError `plugin` if a group has a field that is not its own, or that is also given outside it; if
+ * `specification` is none
+ */
+export function defineSystem<Schema extends OptionsSchema>(definition: SystemDefinition<Schema>): System<Schema> {
+  return withSpecification(checkedSystem(definition as Fields<Schema>));
+}
+
+/**
+ * For each `traceCheckers` that was made here, the one that the adapter gave. If an adapter spreads another system and names a
+ * specification, that one then replaces the other's.
+ */
+const GIVEN = new WeakMap<object, System['traceCheckers'] | undefined>();
+
+/** Turns the field `specification` into what Assay reads of a system: `traceCheckers`, `ownSteps` and `leastNodes`. */
+export function withSpecification<Schema extends OptionsSchema>(flat: System<Schema>): System<Schema> {
+  const { specification, ...system } = flat as System<Schema> & Pick<SystemDefinition<Schema>, 'specification'>;
+  if (Object((flat as Fields<Schema>).observation).specification !== undefined) {
+    const problem = `the system ${flat.name} has \`specification\` in \`observation\``;
+    throw new AssayError('plugin', problem, 'Move it out of the group, beside `name`.');
+  }
+  if (specification === undefined)
+    return flat.traceCheckers === undefined ? { ...system, traceCheckers: () => [] } : flat;
+  const named = (options: z.output<Schema>) =>
+    typeof specification === 'function' ? specification(options) : specification;
+  if (typeof specification !== 'function') requireSpecification(specification, flat.name);
+  const given = GIVEN.has(flat.traceCheckers) ? GIVEN.get(flat.traceCheckers) : flat.traceCheckers;
+  const traceCheckers = (context: TraceContext<z.output<Schema>>): Checker[] => [
+    ...checkersOf(named(context.options), context, flat.name),
+    ...(given?.call(flat, context) ?? []),
+  ];
+  GIVEN.set(traceCheckers, given as System['traceCheckers'] | undefined);
+  const leastNodes = Math.max(flat.leastNodes ?? 1, Object(specification).leastNodes ?? 1);
+  return {
+    ...system,
+    ...(leastNodes > 1 && { leastNodes }),
+    traceCheckers,
+    ownSteps: (options) => ownStepsOf(named(options)),
+  };
+}

@@ -1,0 +1,88 @@
+/** Everything that workloads, nemeses and systems may import, both Assay's own and those of users. */
+
+export { z } from 'zod';
+export { goneAfterMs } from '../../checkers/coordination/lease.js';
+export { leasedLocks } from '../../checkers/coordination/locks.js';
+export { registrations } from '../../checkers/coordination/registrations.js';
+export { watchedEvents } from '../../checkers/coordination/watches.js';
+export { echoes } from '../../checkers/echo.js';
+export { afterFinalReads } from '../../checkers/guarantees/after-final-reads.js';
+export { guarantee } from '../../checkers/guarantees/checker.js';
+export { drainedQueue } from '../../checkers/guarantees/drained-queue.js';
+export { lostElements } from '../../checkers/guarantees/lost-elements.js';
+export { survivingWrites } from '../../checkers/guarantees/surviving-writes.js';
+export { FINAL_READ } from '../../checkers/importers/dialects.js';
+export { kafkaLogs } from '../../checkers/kafka/checker.js';
+export { FINAL_POLL, type Pair } from '../../checkers/kafka/operations.js';
+export { ledgers } from '../../checkers/ledgers/checker.js';
+export { linearizability } from '../../checkers/linearizability/checker.js';
+export { availability } from '../../checkers/liveness/availability.js';
+export { transactions } from '../../checkers/transactions/index.js';
+export { uniqueIds } from '../../checkers/unique-ids.js';
+export { pbftTraceSpecification } from '../../conformance/pbft/trace-specification.js';
+export { raftTraceSpecification } from '../../conformance/raft/trace-specification.js';
+export * from '../../core/contracts/checker.js';
+export type * from '../../core/contracts/consistency.js';
+export type * from '../../core/contracts/coverage.js';
+export * from '../../core/contracts/isolation.js';
+export { patchOf } from '../../core/contracts/mutant.js';
+export * from '../../core/contracts/nemesis.js';
+export * from '../../core/contracts/node-words.js';
+export * from '../../core/contracts/options.js';
+export type * from '../../core/contracts/own-steps.js';
+export type * from '../../core/contracts/program.js';
+export type * from '../../core/contracts/protocol.js';
+export type * from '../../core/contracts/server-logs.js';
+export type * from '../../core/contracts/steadiness.js';
+export * from '../../core/contracts/system.js';
+export type * from '../../core/contracts/system-groups.js';
+export * from '../../core/contracts/targets.js';
+export type { PartialTraceChecker } from '../../core/contracts/trace-specification.js';
+export type { BackendTraits } from '../../core/contracts/traits.js';
+export type * from '../../core/contracts/upgrades.js';
+export * from '../../core/contracts/workload.js';
+export { Arrivals } from '../../core/generator/arrivals.js';
+export { BoundaryValues } from '../../core/generator/boundary-values.js';
+export { mix } from '../../core/generator/mix.js';
+export { RandomTransactions, type TransactionOptions } from '../../core/generator/random-transactions.js';
+export { RotatingKeys } from '../../core/generator/rotating-keys.js';
+export type * from '../../core/history/events.js';
+export {
+  type PartialMessage,
+  type PartialStep,
+  type PartialTraceEvent,
+  parseTraceLine,
+  TRACE_FORMAT,
+  type TraceHeader,
+} from '../../core/history/raft/schema.js';
+export type * from '../../core/history/trace.js';
+export { canonicalJson } from '../../core/kernel/canonical-json.js';
+export { count, enumerated, grouped } from '../../core/kernel/count.js';
+export { AssayError, messageOf } from '../../core/kernel/errors.js';
+export { hash53 } from '../../core/kernel/hash.js';
+export { majority, mostTraitors, type NodeId, nodeIds } from '../../core/kernel/ids.js';
+export { Random } from '../../core/kernel/random.js';
+export { formatDuration, type Micros, msFromUs, showTime, usFromMs } from '../../core/kernel/units.js';
+export { type Clock, sleep } from '../../core/ports/clock.js';
+export {
+  allLinks,
+  FAULT_KINDS,
+  type Fault,
+  type FaultKind,
+  type Link,
+  linksBetween,
+  POWER_DAMAGES,
+  type PowerDamage,
+} from '../../core/ports/faults.js';
+export type { Identities, Keyring, Principal } from '../../core/ports/keys.js';
+export type { MembershipChange, MembershipReply } from '../../core/ports/membership.js';
+export type { ProbeResult } from '../../core/ports/probe.js';
+export type { Address, AddressOf, Reply, Request, Requests } from '../../core/ports/requests.js';
+export { BEHAVIOURS, type Behaviour, type TraitorPlan as Corruption } from '../../core/ports/traitors.js';
+export { attempt, type SurelyNot } from '../clients/attempt.js';
+export { type ConnectedClientOptions, connectedClient } from '../clients/connected-client.js';
+export { type AskNode, type Deadlines, failoverClient, type NodeReply } from '../clients/failover.js';
+export { type HttpClientOptions, httpClient } from '../clients/http-client.js';
+export { outcomes } from '../clients/outcomes.js';
+export { defineSystem, type SystemDefinition } from './define-system.js';
+export type { NamedSpecification } from './named-specification.js';

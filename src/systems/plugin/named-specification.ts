@@ -1,0 +1,173 @@
+import { z } from 'zod';
+import { type AnyProtocol, mappingOf } from '../../../spec/protocol.js';
+import { stepsChecker } from '../../conformance/engine/steps-checker.js';
+import { multiRaftCheckers } from '../../conformance/multiraft/checkers.js';
+import { parallelRaftCheckers } from '../../conformance/parallel-raft/checkers.js';
+import { pbftCheckers } from '../../conformance/pbft/checkers.js';
+import { type RaftCheckSettings, raftCheckers } from '../../conformance/raft/checkers.js';
+import type { Checker } from '../../core/contracts/checker.js';
+import type { OwnSteps } from '../../core/contracts/own-steps.js';
+import type { TraceContext } from '../../core/contracts/system.js';
+import { RECORDED, type Recorded } from '../../core/history/raft/schema.js';
+import { count } from '../../core/kernel/count.js';
+import { AssayError } from '../../core/kernel/errors.js';
+import { usFromMs } from '../../core/kernel/units.js';
+import { surveyedChecker } from './surveyed-checker.js';
+import { parallelRaftSurvey, pbftSurvey, raftSurvey } from './surveys.js';
+import { TakenSteps } from './taken-steps.js';
+
+const flag = z.boolean().optional();
+const time = z.number().positive().optional();
+const size = z.number().positive().optional();
+
+/** `src/systems/README.md` explains the settings. */
+const OF_RAFT = { complete: flag, preVote: flag, stickToLeader: flag, stickToLeaderMs: time };
+const builtInSchema = z.discriminatedUnion('name', [
+  z.strictObject({
+    name: z.literal('raft'),
+    ...OF_RAFT,
+    leases: flag,
+    leaseMs: time,
+    timers: z.strictObject({ electionTimeoutMs: z.number().positive(), heartbeatMs: z.number().positive() }).optional(),
+    recorded: z
+      .array(z.enum(Object.keys(RECORDED) as Recorded[]))
+      .readonly()
+      .optional(),
+  }),
+  z.strictObject({
+    name: z.literal('pbft'),
+    complete: flag,
+    authentication: z.enum(['signatures', 'macs']).optional(),
+    logWindow: size,
+    checkpointInterval: size,
+    statusMs: z.number().nonnegative().optional(),
+    viewChangeTimeoutMs: time,
+  }),
+  z.strictObject({ name: z.literal('parallel-raft'), complete: flag, lookBehind: size }),
+  z.strictObject({ name: z.literal('multiraft'), ...OF_RAFT, complete: z.literal(true) }),
+]);
+type BuiltIn = z.output<typeof builtInSchema>;
+type Settings<Name> = Omit<Extract<BuiltIn, { readonly name: Name }>, 'name'>;
+
+/** A built-in specification by its name, perhaps with settings; or a user's own, as `defineProtocol` of `assay/spec` gives it. */
+export type NamedSpecification = Exclude<BuiltIn['name'], 'multiraft'> | Readonly<BuiltIn> | AnyProtocol;
+
+type Context = Omit<TraceContext<unknown>, 'options'>;
+
+/** @throws AssayError `plugin` as {@link requireSpecification} does */
+export function checkersOf(named: NamedSpecification, context: Context, system: string): Checker[] {
+  return isOwn(named) ? [ownChecker(named, context)] : builtInCheckers(parseBuiltIn(named, system), context);
+}
+
+/** Undefined for a built-in specification. */
+export function ownStepsOf(named: NamedSpecification): OwnSteps | undefined {
+  if (!isOwn(named)) return undefined;
+  return { specification: nameOf(named), teller: (nodes) => new TakenSteps(mappingOf(named, nodes), nodes) };
+}
+
+/**
+ * Adapters are loaded without a check of their types, and a setting that Assay overlooked could change a verdict.
+ *
+ * @throws AssayError `plugin` if `named` is no specification, or has an unknown or wrong setting
+ */
+export function requireSpecification(named: NamedSpecification, system: string): void {
+  if (!isOwn(named)) parseBuiltIn(named, system);
+}
+
+function isOwn(named: NamedSpecification): named is AnyProtocol {
+  return typeof Object(named).specification === 'function';
+}
+
+function parseBuiltIn(named: NamedSpecification, system: string): BuiltIn {
+  const given = typeof named === 'string' ? { name: named } : named;
+  const { data, error } = builtInSchema.safeParse(given);
+  if (data !== undefined) return data;
+  const { name, actions } = Object(given);
+  const known = builtInSchema.options.find(({ shape }) => shape.name.value === name);
+  if (known === undefined || actions !== undefined) {
+    const what =
+      typeof name === 'string' && actions === undefined ? `the unknown specification "${name}"` : 'no specification';
+    throw new AssayError(
+      'plugin',
+      `\`specification\` of the system ${system} names ${what}`,
+      "Write 'raft', 'pbft' or 'parallel-raft', or give what `defineProtocol` of assay/spec returns.",
+    );
+  }
+  const problems = error.issues.map(({ path, message }) => [...path, message].join(': '));
+  throw new AssayError(
+    'plugin',
+    `\`specification\` of the system ${system} has a wrong setting (${problems.join('; ')})`,
+    `The settings of ${name} are ${Object.keys(known.shape).slice(1).join(', ')}.`,
+  );
+}
+
+/** That of Assay's reference. */
+const LOOK_BEHIND = 256;
+
+/** Unless the adapter promises a complete trace, a survey of the trace decides what can be checked. */
+function builtInCheckers(named: BuiltIn, context: Context): Checker[] {
+  switch (named.name) {
+    case 'raft': {
+      const checkers = (preVote = false) => raftCheckers(context, raftSettings(named, preVote));
+      if (named.complete) return checkers();
+      return [surveyedChecker('raft', raftSurvey(context.nodes, named.recorded, checkers))];
+    }
+    case 'multiraft':
+      return multiRaftCheckers(context, raftSettings(named, false));
+    case 'pbft': {
+      const { name: _name, complete, authentication, ...given } = named;
+      const sizes = Object.fromEntries(Object.entries(given).filter(([, value]) => value !== undefined));
+      const checkers = (seen: 'signatures' | 'macs') =>
+        pbftCheckers(context, { ...sizes, authentication: authentication ?? seen });
+      return complete ? checkers('signatures') : [surveyedChecker('pbft', pbftSurvey(checkers))];
+    }
+    case 'parallel-raft': {
+      const checkers = () => parallelRaftCheckers(context, { lookBehind: named.lookBehind ?? LOOK_BEHIND });
+      return named.complete ? checkers() : [surveyedChecker('parallel-raft', parallelRaftSurvey(checkers))];
+    }
+  }
+}
+
+function raftSettings(given: Settings<'raft'>, seenPreVote: boolean): RaftCheckSettings {
+  const {
+    preVote = seenPreVote,
+    stickToLeader = true,
+    stickToLeaderMs,
+    leaseMs,
+    leases = leaseMs !== undefined,
+    timers,
+  } = given;
+  return {
+    ...{ preVote, stickToLeader, leases },
+    stickToLeaderUs: stickToLeaderMs && usFromMs(stickToLeaderMs),
+    leaseUs: leaseMs && Math.ceil(leaseMs * 1000),
+    timeouts: timers && { electionUs: usFromMs(timers.electionTimeoutMs), heartbeatUs: usFromMs(timers.heartbeatMs) },
+  };
+}
+
+function ownChecker(protocol: AnyProtocol, { nodes, inOrder }: Context): Checker {
+  const title = nameOf(protocol);
+  return stepsChecker({
+    ...{ name: `${title}-steps`, title, nodes, inOrder, mapping: mappingOf(protocol, nodes), isOwn: true },
+    doubts(consumed, { unread, sent, nodes: followed }) {
+      if (unread > 0) {
+        const needs = 'A Send needs `to`, a Receive `from`, and both a `message` with a `type`.';
+        return { doubt: `${count(unread, 'message')} of the trace (${consumed}) could not be read. ${needs}` };
+      }
+      // Traces that arrive independently may each lack their end, and a node that restarts may have lost a part of its own.
+      const sender = sent
+        .unsent()
+        .map(({ message }) => followed[message.from])
+        .find((node) => node !== undefined && (node.eventNumber === 0 || (inOrder && node.starts <= 1)));
+      if (sender === undefined) return {};
+      const since = sender.eventNumber === 0 ? '' : ` after its event ${sender.eventNumber}`;
+      return {
+        doubt: `${nodes[sender.self]} sent messages but recorded nothing${since}, so the trace (${consumed}) is incomplete.`,
+      };
+    },
+  });
+}
+
+function nameOf(protocol: AnyProtocol): string {
+  return protocol.specification(protocol.defaults).name;
+}

@@ -1,0 +1,114 @@
+import { type Checker, type CheckResult, worstVerdict } from '../../core/contracts/checker.js';
+import type { FaultEvent } from '../../core/history/events.js';
+import { Ignored } from '../../core/history/ignored.js';
+import type { TraceEvent } from '../../core/history/trace.js';
+import { encodeTraceEvent } from '../../core/history/trace-codec.js';
+import { UnknownWords } from '../../core/history/trace-vocabulary.js';
+import { RecordedWords, type SurveyedProtocol } from './recorded-words.js';
+
+/** Finds out what a trace records, and chooses its judge. */
+export interface Survey {
+  /** @param line the event's line in the run's trace */
+  note(event: TraceEvent, line: number): void;
+  /** Called after the last event. The checkers for a complete trace, or what the trace lacks: "it has no event Execute". */
+  finish(): Checker[] | string;
+  /** Checks a trace that lacks something, as far as it goes. Absent if the protocol has no such check. */
+  checkPartial?(events: Iterable<NumberedEvent>): CheckResult;
+}
+
+export type NumberedEvent = readonly [event: TraceEvent, line: number];
+
+/** The file in which a run stores its trace. */
+export const RUN_TRACE = 'trace.ndjson';
+
+const EMPTY = 'The trace is empty, so no step was checked.';
+
+/**
+ * Checks the trace of a user's implementation of a built-in protocol. The checkers of complete traces would take a step that
+ * is not recorded for one that was not taken. So this one keeps the trace until its end shows what the nodes record. A
+ * refusal counts only if no kind of step, message or field that could explain it is absent from the whole trace.
+ * Steps that the protocol does not have are the user's own: they are left out, and named in the summary.
+ */
+export function surveyedChecker(protocol: SurveyedProtocol, survey: Survey): Checker {
+  const name = `${protocol}-steps`;
+  const unknown = new UnknownWords(protocol);
+  const own = new Ignored();
+  const words = new RecordedWords();
+  /** As text, because a node may change a list after it has recorded it. Undefined for a step of the user's own. */
+  const lines: (string | undefined)[] = [];
+  const faults: FaultEvent[] = [];
+  function* events(): Generator<NumberedEvent> {
+    for (const [place, text] of lines.entries()) if (text !== undefined) yield [JSON.parse(text), place + 1];
+  }
+  function checkPartial(lack: string): CheckResult {
+    const summary = `No step was checked, because ${protocol} needs a complete trace: ${lack}.`;
+    return survey.checkPartial?.(events()) ?? { checker: name, verdict: 'unknown', summary, anomalies: [], facts: {} };
+  }
+  async function judge(budgetMs: number): Promise<CheckResult> {
+    const checkers = survey.finish();
+    if (typeof checkers === 'string') return checkPartial(checkers);
+    for (const fault of faults) for (const each of checkers) each.afterFault?.(fault);
+    const complete = await checkComplete(name, checkers, events(), budgetMs).catch((error) => {
+      if (words.missing(protocol, []).length === 0) throw error;
+      return undefined;
+    });
+    if (complete?.verdict === 'valid') return complete;
+    const missing = words.missing(protocol, complete?.anomalies ?? []);
+    if (complete !== undefined && missing.length === 0) return complete;
+    const lack = `it never has ${missing.join(', ')}`;
+    const partial = checkPartial(lack);
+    const [refused] = complete?.anomalies ?? [];
+    if (refused === undefined || partial.verdict === 'invalid') return partial;
+    const doubt = `Possible violation of ${refused.kind}: ${refused.title}. The trace does not prove it, because ${lack}. If the nodes record everything, set \`complete: true\` in \`specification\`.`;
+    return partial.verdict === 'valid'
+      ? { ...partial, summary: `${doubt} ${partial.summary}`, caveat: 'warning' }
+      : { ...partial, summary: doubt };
+  }
+  return {
+    name,
+    reads: 'trace',
+    observe(event) {
+      if (event.kind !== 'trace') return;
+      const isKnown = unknown.hasStep(event.name);
+      const text = isKnown ? encodeTraceEvent(event) : undefined;
+      const line = lines.push(text);
+      if (text === undefined) return own.add(event.name, RUN_TRACE, line);
+      const stored = JSON.parse(text);
+      if (stored.name !== 'State') unknown.note(stored, RUN_TRACE, line);
+      survey.note(stored, line);
+      words.note(stored);
+    },
+    afterFault: (event) => void faults.push(event),
+    async conclude(budgetMs) {
+      if (lines.length === 0) return { checker: name, verdict: 'unknown', summary: EMPTY, anomalies: [], facts: {} };
+      const result = await judge(budgetMs);
+      const notes = [...own.notes(`did not check steps that ${protocol} does not have`), ...unknown.notes()];
+      if (notes.length === 0) return result;
+      const summary = [result.summary, ...notes.map((note) => `Assay ${note}.`)].join(' ');
+      return { ...result, summary, ...(result.verdict === 'valid' && { caveat: 'warning' }) };
+    },
+  };
+}
+
+/** One result for all checkers. The worst comes first. */
+async function checkComplete(
+  checker: string,
+  checkers: readonly Checker[],
+  events: Iterable<NumberedEvent>,
+  budgetMs: number,
+): Promise<CheckResult> {
+  for (const [event] of events) for (const each of checkers) each.observe(event);
+  const results: CheckResult[] = [];
+  for (const each of checkers) results.push(await each.conclude(budgetMs));
+  const verdict = worstVerdict(results.map((result) => result.verdict));
+  const worst = results.filter((result) => result.verdict === verdict);
+  const { reason, caveat } = Object.assign({}, ...worst) as CheckResult;
+  return {
+    ...{ checker, verdict, ...(reason && { reason }), ...(caveat && { caveat }) },
+    summary: [...new Set(worst.map(({ summary }) => summary))].join(' '),
+    anomalies: worst.flatMap(({ anomalies }) => anomalies),
+    facts: Object.assign({}, ...results.map(({ facts }) => facts)),
+    // A certification must not require snapshots or transfers of an implementation that has none.
+    coverage: results.flatMap(({ coverage = [] }) => coverage.map(({ rarity: _, ...reached }) => reached)),
+  };
+}

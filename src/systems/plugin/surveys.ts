@@ -1,0 +1,136 @@
+import { pbftTraceSpecification } from '../../conformance/pbft/trace-specification.js';
+import { raftTraceSpecification } from '../../conformance/raft/trace-specification.js';
+import type { Checker } from '../../core/contracts/checker.js';
+import type { Reached } from '../../core/contracts/coverage.js';
+import type { TraceSurvey } from '../../core/contracts/trace-specification.js';
+import { Ignored } from '../../core/history/ignored.js';
+import {
+  isWholeEvent,
+  type PartialTraceEvent,
+  parseTraceLine,
+  RAFT_MESSAGE_TYPES,
+  type Recorded,
+  TRACE_FORMAT,
+} from '../../core/history/raft/schema.js';
+import type { TraceEvent } from '../../core/history/trace.js';
+import { lackingField } from '../../core/history/trace-vocabulary.js';
+import type { NodeId } from '../../core/kernel/ids.js';
+import { RUN_TRACE, type Survey } from './surveyed-checker.js';
+
+/**
+ * A trace of Raft that lacks steps or fields is checked as far as it goes.
+ *
+ * @param recorded what the nodes record completely; default: every class of events that occurs
+ */
+export function raftSurvey(
+  nodes: readonly NodeId[],
+  recorded: readonly Recorded[] | undefined,
+  checkers: (preVote: boolean) => Checker[],
+): Survey {
+  const survey = raftTraceSpecification.survey();
+  const steps = new Map<string, number>();
+  const unreadable = new Ignored();
+  const doubtful = new Set<NodeId>();
+  let isWhole = recorded === undefined;
+  let hidesMessages = false;
+  return {
+    note(event, line) {
+      const step = partialStep(event, line);
+      const isForeign = hasForeignMessage(event);
+      hidesMessages ||= isForeign;
+      isWhole &&= typeof step === 'object' && !isForeign && isWholeEvent(event) && isAsInReference(event);
+      if (typeof step === 'string') {
+        unreadable.add(step, RUN_TRACE, line);
+        doubtful.add(event.node);
+      } else if (step !== undefined) {
+        survey.note(step);
+        const name = 'message' in step ? `${step.name} ${step.message.type}` : step.name;
+        steps.set(name, (steps.get(name) ?? 0) + 1);
+      }
+    },
+    finish() {
+      const header = { kind: 'header', format: TRACE_FORMAT, nodes, recorded } as const;
+      // Snapshots that arrive in no recorded message show that the nodes do not record all that they receive.
+      const hidesSnapshots =
+        recorded === undefined &&
+        steps.has('InstallSnapshot') &&
+        steps.has('Receive AppendEntries') &&
+        !steps.has('Receive InstallSnapshot');
+      survey.finish({ header, hidesMessages, doubtful: hidesSnapshots ? nodes : doubtful, inRunTime: true });
+      return isWhole && survey.hasAllSteps ? checkers(steps.has('BecomePreCandidate')) : 'it lacks steps or fields';
+    },
+    checkPartial(events) {
+      const checker = survey.partialChecker(nodes);
+      for (const [event, line] of events) {
+        const step = partialStep(event, line);
+        if (typeof step === 'object') checker.observe(step);
+      }
+      const { parts: _, ...result } = checker.conclude(unreadable.total, unreadable.inWords());
+      const coverage = [...steps].map(([name, times]): Reached => {
+        return { kind: 'action', name, statement: `A node records ${name}.`, source: '', times };
+      });
+      return { ...result, coverage };
+    },
+  };
+}
+
+/**
+ * The checkers of complete traces match each answer to its request by the round that it echoes, and expect a node to pace its
+ * messages as Assay's reference does. Figure 2 of the paper asks for neither, so a correct Raft without rounds could be refused.
+ */
+function isAsInReference(event: TraceEvent): boolean {
+  const { type = '', round } = Object(Object(event).message);
+  return !type.startsWith('AppendEntries') || typeof round === 'number';
+}
+
+function hasForeignMessage(event: TraceEvent): boolean {
+  if (event.name !== 'Send' && event.name !== 'Receive') return false;
+  return !RAFT_MESSAGE_TYPES.includes(Object(event.message).type);
+}
+
+/** The step, or what is wrong with it. Of a message that Raft does not have, only the term counts; undefined if it has none. */
+function partialStep(event: TraceEvent, line: number): PartialTraceEvent | string | undefined {
+  const isForeign = hasForeignMessage(event);
+  const { term } = Object(Object(event).message);
+  if (isForeign && typeof term !== 'number') return undefined;
+  const read = parseTraceLine(isForeign ? { ...event, message: { type: 'Other', term } } : event);
+  if (read.is === 'event') return { ...read.event, file: RUN_TRACE, line };
+  return `${event.name} with ${read.is === 'malformed' ? read.what : 'a header'}`;
+}
+
+/** @param checkers gets the authentication that the trace shows */
+export function pbftSurvey(checkers: (authentication: 'signatures' | 'macs') => Checker[]): Survey {
+  const survey = pbftTraceSpecification.survey() as TraceSurvey;
+  let isSigned = false;
+  return {
+    note(event) {
+      survey.note(event);
+      // Only signed messages can serve as proofs (thesis §3.2.4).
+      const { type, prepared } = Object(Object(event).message);
+      isSigned ||= type === 'ViewChange' && Array.isArray(prepared) && prepared.some((claim) => claim?.proof);
+    },
+    finish: () => survey.missing() ?? checkers(isSigned ? 'signatures' : 'macs'),
+  };
+}
+
+/** Steps that occur in every complete trace of ParallelRaft. */
+const OF_PARALLEL_RAFT = [
+  ...['StartNode', 'BecomeCandidate', 'Vote', 'BecomeLeader', 'MergeLogs'],
+  ...['AcceptEntries', 'CommitEntries', 'ExecuteEntries', 'Send', 'Receive'],
+];
+
+export function parallelRaftSurvey(checkers: () => Checker[]): Survey {
+  const absent = new Set(OF_PARALLEL_RAFT);
+  let lack: string | undefined;
+  return {
+    note(event, line) {
+      absent.delete(event.name);
+      const field = lackingField(event);
+      if (field !== undefined) lack ??= `event ${line}, a ${event.name} of ${event.node}, has no ${field}`;
+    },
+    finish() {
+      if (absent.size > 0) lack ??= `it has no event ${[...absent].join(', ')}`;
+      return lack ?? checkers();
+    },
+  };
+}

@@ -1,0 +1,265 @@
+import { describe, expect, it } from 'vitest';
+import { PATIENCE_MS } from '../../../../../src/backends/patience.js';
+import { simBackend } from '../../../../../src/backends/sim/backend.js';
+import { RunPool } from '../../../../../src/campaign/pool/run-pool.js';
+import type { SearchEnvironment, SearchOptions } from '../../../../../src/campaign/search.js';
+import { RunDrawer } from '../../../../../src/campaign/strategies/hunt/draw-run.js';
+import { hunt } from '../../../../../src/campaign/strategies/hunt/hunt.js';
+import { huntFileOf } from '../../../../../src/campaign/strategies/hunt/hunt-file.js';
+import { SIMULATED } from '../../../../../src/campaign/strategies/hunt/scales.js';
+import type { Checker } from '../../../../../src/core/contracts/checker.js';
+import { kindOfMessage } from '../../../../../src/core/history/signs.js';
+import { ResultsStore } from '../../../../../src/results/store/results.js';
+import type { RunOptions } from '../../../../../src/results/store/run-record.js';
+import { find, loadCatalogue } from '../../../../../src/run/catalogue/catalogue.js';
+import { executeRun } from '../../../../../src/run/execute-run.js';
+import { imaginaryPool, performHunted } from '../../../../support/campaign-runs.js';
+import { nightly, sized } from '../../../../support/nightly.js';
+import { temporaryFolder } from '../../../../support/program.js';
+
+const catalogue = await loadCatalogue('.');
+const { signal } = new AbortController();
+
+/** By default it performs each run on this thread. */
+async function hunted(given: Partial<SearchOptions>, more: Partial<SearchEnvironment>) {
+  const store = new ResultsStore(temporaryFolder());
+  const environment = { catalogue, store, signal, pool: new RunPool(0, catalogue), ...more };
+  const { record } = await hunt({ system: 'raft', systemOptions: {}, seed: 1, ...given }, environment);
+  return { record, file: huntFileOf(record), store };
+}
+
+describe('the runs of a hunt', () => {
+  it('depend on the seed only', async () => {
+    const drawer = () => new RunDrawer({ system: 'raft', systemOptions: {} }, catalogue);
+    const [first, again] = [drawer(), drawer()];
+    await again.draw(7);
+    expect(await again.draw(8)).toEqual(await first.draw(8));
+    expect(await again.draw(9)).not.toEqual({ ...(await first.draw(8)), seed: 9 });
+  });
+
+  it('aim no fault at the leader of a system that has none', async () => {
+    const aimsAtLeader = async (leaderless: boolean) => {
+      const systems = new Map([['raft', { ...find('system', 'raft', catalogue.systems), leaderless }]]);
+      const drawn: unknown[] = [];
+      const pool = imaginaryPool(1, (_, { options }) => {
+        drawn.push(...options.nemeses.map(({ options: { target, shape } }) => target ?? shape));
+        return 'valid';
+      });
+      await hunted({}, { catalogue: { ...catalogue, systems }, pool, runs: 20 });
+      return drawn.join().includes('leader');
+    };
+    expect([await aimsAtLeader(false), await aimsAtLeader(true)]).toEqual([true, false]);
+  });
+
+  it('keep what the user chose and differ in the rest', async () => {
+    const drawer = new RunDrawer({ system: 'raft', systemOptions: { reads: 'lease' }, nodes: 5 }, catalogue);
+    const runs = await Promise.all(Array.from({ length: 30 }, (_, seed) => drawer.draw(seed)));
+    expect(new Set(runs.map(({ nodes, systemOptions }) => `${nodes} ${systemOptions.reads}`))).toEqual(
+      new Set(['5 lease']),
+    );
+    expect(new Set(runs.map(({ workload }) => workload)).size).toBeGreaterThan(3);
+    expect(new Set(runs.flatMap(({ nemeses }) => nemeses.map(({ name }) => name))).size).toBeGreaterThan(5);
+  });
+
+  it('sometimes have a fault that outlasts the time for which the harness waits for a change of the members', async () => {
+    const long: RunOptions[] = [];
+    const pool = imaginaryPool(
+      1,
+      () => 'valid',
+      (hash, { options }) => {
+        if (options.timeLimitMs > SIMULATED.runMs.to) long.push(options);
+        return { situations: [`${hash}`] };
+      },
+    );
+    const { file } = await hunted({}, { pool, runs: 500 });
+    // Each run has reached something new, but variations of the long ones would slow the hunt down.
+    expect(file.leads).toHaveLength(500 - long.length);
+    expect(long.length).toBeLessThan(20);
+    const durationsMs = long
+      .filter(({ nemeses }) => nemeses[0]?.name === 'membership')
+      .map(({ nemeses }) => Number.parseInt(String(nemeses[1]?.options.duration), 10));
+    expect(Math.max(...durationsMs)).toBeGreaterThan(PATIENCE_MS.membership);
+  });
+
+  it('aim a second fault at rare orders of messages, but only without traces', async () => {
+    const cues = async (traces: boolean) => {
+      const drawer = new RunDrawer({ system: 'raft', systemOptions: {}, traces }, catalogue);
+      const runs = await Promise.all(Array.from({ length: 30 }, (_, seed) => drawer.draw(seed)));
+      return runs.flatMap(({ nemeses }) => nemeses.map(({ options }) => options.cue));
+    };
+    expect(await cues(false)).toContain('rare');
+    expect(await cues(true)).not.toContain('rare');
+  });
+
+  it('repeat a run up to an order of messages, and add a fault right there', async () => {
+    const drawer = new RunDrawer({ system: 'raft', systemOptions: {}, traces: false }, catalogue);
+    const kill = { name: 'kill', options: { target: 'leader', interval: '1s', duration: '1s', rounds: '1' } };
+    const earlier = { ...drawer.plain(5), nodes: 3, nemeses: [kill], timeLimitMs: 3000, rate: 20 };
+    const sends = async (options: RunOptions) => {
+      const all: string[] = [];
+      const faults: number[] = [];
+      await executeRun(options, {
+        ...{ catalogue, signal, onProgress: () => {} },
+        onSend: (timeUs, { from }, message) => all.push(`${timeUs} ${from} ${kindOfMessage(message)}`),
+        onEvent: (event) => event.kind === 'fault' && event.nemesis !== 'kill' && faults.push(event.beganUs ?? 0),
+      });
+      return { all, faults };
+    };
+    const aimed = await sends(await drawer.aim(earlier, 'RequestVote/AppendEntries', 1));
+    const [faultUs = 0] = aimed.faults;
+    const before = (all: string[]) => all.filter((each) => Number.parseInt(each, 10) < faultUs);
+    expect(before(aimed.all)).toEqual(before((await sends(earlier)).all));
+    expect(before(aimed.all).slice(-3).join()).toMatch(/RequestVote.*AppendEntries$/);
+  });
+
+  it('often have traitors if the system tolerates them', async () => {
+    const drawer = new RunDrawer({ system: 'pbft', systemOptions: {} }, catalogue);
+    const runs = await Promise.all(Array.from({ length: 150 }, (_, seed) => drawer.draw(seed)));
+    expect(runs.filter(({ nemeses }) => nemeses.some(({ name }) => name === 'byzantine')).length).toBeGreaterThan(50);
+  });
+
+  it('have no more clients than a slow system can serve before they give up', async () => {
+    const systemOptions = { batchRequests: 1, batchIntervalMs: 100 };
+    const drawer = new RunDrawer({ system: 'pbft', systemOptions }, catalogue);
+    const runs = await Promise.all(Array.from({ length: 30 }, (_, seed) => drawer.draw(seed)));
+    const abandonedPerSecond = runs.map((run) => (1000 * run.concurrency) / run.operationTimeoutMs);
+    expect(Math.max(...abandonedPerSecond)).toBe(5);
+  });
+
+  it('never combine what a correct system does not tolerate: leases and clocks of different speeds', async () => {
+    const drawer = new RunDrawer(
+      { system: 'raft', systemOptions: { reads: 'lease', clockDriftBound: 1.1 } },
+      catalogue,
+    );
+    for (let seed = 0; seed < 60; seed++) {
+      const { nemeses } = await drawer.draw(seed);
+      expect(nemeses.filter(({ name, options }) => name === 'clock' && options.kind !== 'jump')).toEqual([]);
+    }
+  });
+});
+
+describe('a hunt', () => {
+  it('finds a known bug and stores one run that shows it', async () => {
+    const systemOptions = { mutant: 'persist-ack-before-fsync' };
+    const { file, store } = await hunted({ nodes: 3, systemOptions }, { runs: 3 });
+    expect(file).toMatchObject({ verdict: 'invalid', runs: { invalid: 3 } });
+    expect(store.named('')).toEqual(file.failures.map(({ smallest }) => smallest?.runId).sort());
+    const stored = await store.open(file.failures[0]?.smallest?.runId ?? 'none').readRecord();
+    expect(stored).toMatchObject({ verdict: 'invalid', options: { systemOptions } });
+    const again = await executeRun(stored.options, { catalogue, signal, onProgress: () => {}, hashed: true });
+    expect(again.streamHash).toBe(stored.streamHash);
+  });
+
+  it('finds nothing in the correct Raft', async () => {
+    const { file } = await hunted({ nodes: 3, seed: 3 }, { runs: sized(6, 100) });
+    expect(file).toMatchObject({ verdict: 'valid', failures: [] });
+    expect(file.faults).toBeGreaterThan(12);
+  });
+
+  it.each([
+    [3, 'unknown'],
+    [29, 'unknown'],
+    [30, 'valid'],
+  ])(
+    'with %i valid runs of 60 is %s, and keeps the cause and a replay command of the others',
+    async (valid, verdict) => {
+      const pool = imaginaryPool(2, (_, { number = 0 }) => (number <= valid ? 'valid' : 'thin-evidence'));
+      const { record } = await hunted({}, { pool, runs: 60 });
+      expect(record.verdict).toBe(verdict);
+      expect(record.evidence?.summary.includes(`${60 - valid} with thin evidence`)).toBe(verdict === 'unknown');
+      expect(record.tally?.[1]?.first).toMatchObject({
+        title: `run ${valid + 1}`,
+        replay: expect.stringContaining('npx assay run raft'),
+      });
+    },
+  );
+
+  it('names a checker that could not decide, but not runs that only tested too little', async () => {
+    const short = { systemOptions: {}, nemeses: [], timeLimitMs: 2000, rate: 1 };
+    const raft = find('system', 'raft', catalogue.systems);
+    const undecided = {
+      checker: 'oracle',
+      verdict: 'unknown',
+      summary: 'Out of time.',
+      anomalies: [],
+      facts: {},
+    } as const;
+    const oracle = { name: 'oracle', reads: 'trace', observe() {}, conclude: () => undecided } as const;
+    const poolWith = (traceCheckers: () => Checker[]): SearchEnvironment['pool'] => ({
+      ...imaginaryPool(1, () => 'valid'),
+      perform: ({ options }) =>
+        performHunted(
+          { ...options, ...short },
+          { ...catalogue, systems: new Map([['raft', { ...raft, traceCheckers }]]) },
+        ),
+    });
+    const { file: brief } = await hunted({ nodes: 3 }, { runs: 3, pool: poolWith(() => []) });
+    expect([brief.runs.unknown, brief.doubts, brief.error]).toEqual([3, undefined, undefined]);
+    const { file } = await hunted({ nodes: 3 }, { runs: 3, pool: poolWith(() => [oracle]) });
+    expect(file.doubts).toEqual([
+      { checker: 'oracle', runs: 3, summary: 'Out of time.', replay: expect.stringContaining('npx assay run raft') },
+    ]);
+  });
+
+  it('has no doubts about a single node, although its trace has no messages', async () => {
+    const { file } = await hunted({ nodes: 1 }, { runs: 2 });
+    expect([file.runs.unknown, file.doubts, file.error]).toEqual([2, undefined, undefined]);
+  });
+
+  const LOST = { rule: 'lost-write', checker: 'linearizability' };
+
+  it('keeps a violation that the last run finds after the time is up', async () => {
+    let nowMs = 0;
+    const pool = imaginaryPool(1, () => {
+      nowMs = 50;
+      return LOST;
+    });
+    const { record } = await hunted({ nodes: 3 }, { pool, budgetMs: 1, nowMs: () => nowMs });
+    expect(record).toMatchObject({ verdict: 'invalid', failures: [{ rule: 'lost-write', runs: 1 }] });
+  });
+
+  it('tells violations of one rule apart by their place, also from those of a record without places', async () => {
+    const pool = imaginaryPool(2, (_, { number }) => ({
+      rule: 'LogMatching',
+      checker: 'raft-safety',
+      place: number === 2 || number === 5 ? 'InstallSnapshot' : 'Append',
+    }));
+    const { record } = await hunted({ nodes: 3 }, { pool, runs: 3 });
+    expect(record.failures).toMatchObject([
+      { place: 'Append', runs: 2 },
+      { place: 'InstallSnapshot', runs: 1 },
+    ]);
+    const earlier = { ...record, failures: record.failures?.slice(0, 1).map(({ place: _, ...failure }) => failure) };
+    expect((await hunted({ nodes: 3 }, { pool, runs: 3, earlier })).record.failures).toMatchObject([{ runs: 5 }]);
+  });
+
+  nightly(it)('tells the story of the run itself if nothing repeats its violation', async () => {
+    const raft = find('system', 'raft', catalogue.systems);
+    const mutant = { mutant: 'persist-nothing' };
+    // Only the first cluster has the bug.
+    let clusters = 0;
+    const start: typeof simBackend.start = (options) =>
+      simBackend.start({ ...options, systemOptions: raft.options.parse(clusters++ === 0 ? mutant : {}) });
+    const once = { ...catalogue, backends: new Map([['sim', { ...simBackend, start }]]) };
+    const { file } = await hunted({ nodes: 3, systemOptions: mutant }, { runs: 1, catalogue: once, shrinks: true });
+    const { story, smallest, rule, reproduced } = file.failures[0] ?? {};
+    expect([file.verdict, reproduced, story?.runId]).toEqual(['invalid', false, smallest?.runId]);
+    expect(story?.events.at(-1)).toContain(rule);
+  });
+
+  it('stores a run with a violation that an earlier hunt was killed before storing', async () => {
+    const options = { nodes: 3, systemOptions: { mutant: 'persist-ack-before-fsync' } };
+    const { record } = await hunted(options, { runs: 1 });
+    const hunt = { lastRun: 0, reached: [], leads: [] };
+    const killed = { ...record, hunt, failures: record.failures?.map(({ smallest: _, ...failure }) => failure) };
+    const { record: resumed } = await hunted(options, { runs: 1, earlier: killed });
+    expect(resumed.failures).toMatchObject([{ runs: 2, smallest: { runId: expect.any(String) } }]);
+  });
+
+  it('varies earlier runs that reached something new', async () => {
+    const seen: string[] = [];
+    const onCounted: SearchEnvironment['onCounted'] = (_, { options }) => seen.push(JSON.stringify(options.nemeses));
+    await hunted({}, { pool: imaginaryPool(2, () => 'valid'), runs: 164, onCounted });
+    expect(seen.filter((nemeses, index) => seen.indexOf(nemeses) < index).length).toBeGreaterThan(20);
+  });
+});

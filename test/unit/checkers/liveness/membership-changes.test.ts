@@ -1,0 +1,74 @@
+import { describe, expect, it } from 'vitest';
+import { MembershipChanges } from '../../../../src/checkers/liveness/membership-changes.js';
+import type { FaultEvent, NodeStatus, RunEvent } from '../../../../src/core/history/events.js';
+import type { Fault } from '../../../../src/core/ports/faults.js';
+
+const REMOVAL: Fault = { kind: 'remove-member', nodes: ['n3'], wipe: false };
+const KILL: Fault = { kind: 'kill', nodes: ['n2'] };
+
+function fault(id: number, what: Fault, phase: FaultEvent['phase'], [from, to]: [number, number], confirmed = true) {
+  const times = { beganUs: from * 1e6, timeUs: to * 1e6 };
+  return {
+    kind: 'fault',
+    ...times,
+    id,
+    nemesis: 'test',
+    phase,
+    fault: what,
+    probe: { confirmed, detail: '' },
+  } as const;
+}
+
+interface Cluster {
+  /** What differs in the status of the leader n1 and of the learner n3, by seconds. Both logs end at 100. */
+  readonly leader?: (seconds: number) => Partial<NodeStatus>;
+  readonly learner?: (seconds: number) => Partial<NodeStatus>;
+  readonly keepsLeader?: boolean;
+  readonly others?: readonly RunEvent[];
+}
+
+/** n3 is removed at 1 s. Its promotion is asked for from 2 s on, and given up at `untilSeconds`. */
+function judged(untilSeconds: number, { leader, learner, keepsLeader, others = [] }: Cluster = {}) {
+  const events: RunEvent[] = [fault(1, REMOVAL, 'inject', [1, 1]), fault(1, REMOVAL, 'heal', [2, untilSeconds], false)];
+  const level = { up: true, term: 1, commitIndex: 100, lastIndex: 100 };
+  for (let seconds = 0; seconds < untilSeconds; seconds += 0.25) {
+    const at = { kind: 'status', timeUs: seconds * 1e6 } as const;
+    events.push({ ...at, node: 'n1', status: { ...level, role: 'leader', ...leader?.(seconds) } });
+    events.push({ ...at, node: 'n3', status: { ...level, role: 'follower', ...learner?.(seconds) } });
+  }
+  const checker = new MembershipChanges(10_000, keepsLeader);
+  for (const event of [...events, ...others].sort((left, right) => left.timeUs - right.timeUs)) checker.observe(event);
+  return checker.conclude();
+}
+
+describe('a change of the members that does not finish', () => {
+  it('is a violation once a healthy cluster has had the whole limit, and its story ends where that time begins', () => {
+    expect(judged(11.9)).toMatchObject({ verdict: 'valid', caveat: 'not-judged' });
+    const { summary, anomalies } = judged(12.1);
+    expect(summary).toBe('n1 did not make n3 a voter again in the next 10.10 s, although it led a healthy cluster.');
+    expect(anomalies).toMatchObject([{ kind: 'change-stuck', toUs: 2e6 }]);
+  });
+
+  it('gets more time while the learner may be receiving a snapshot', () => {
+    const learner = () => ({ lastIndex: 0 });
+    expect([judged(13.9, { learner }).verdict, judged(14.1, { learner }).verdict]).toEqual(['valid', 'invalid']);
+  });
+
+  it('gets four times as long without a leader, or with changing ones if removed nodes cannot depose them', () => {
+    const changing = (seconds: number) => ({ term: 1 + Math.floor(seconds / 8) });
+    const clusters: Cluster[] = [{ leader: () => ({ role: 'candidate' }) }, { leader: changing, keepsLeader: true }];
+    expect(clusters.map((cluster) => judged(41.9, cluster).verdict)).toEqual(['valid', 'valid']);
+    expect(clusters.map((cluster) => judged(42.1, cluster).verdict)).toEqual(['invalid', 'invalid']);
+    expect(judged(60, { leader: changing }).verdict).toBe('valid');
+  });
+
+  it.each<[string, Cluster]>([
+    ['the learner is catching up', { learner: (seconds) => ({ lastIndex: Math.floor(seconds) }) }],
+    ['another fault is in force', { others: [fault(2, KILL, 'inject', [3, 3])] }],
+    ['another fault has just ended', { others: [fault(2, KILL, 'inject', [3, 3]), fault(2, KILL, 'heal', [21, 21])] }],
+    ['the event of another fault comes late', { others: [fault(2, KILL, 'inject', [5, 31])] }],
+    ['a node has crashed', { others: [{ kind: 'crash', timeUs: 3e6, node: 'n2', cause: 'exit', log: [] }] }],
+  ])('is not judged if %s', (_, cluster) => {
+    expect(judged(30, cluster)).toMatchObject({ verdict: 'valid', caveat: 'not-judged' });
+  });
+});

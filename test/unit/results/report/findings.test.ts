@@ -1,0 +1,89 @@
+import { describe, expect, it } from 'vitest';
+import type { Anomaly, CheckResult, Verdict } from '../../../../src/core/contracts/checker.js';
+import { findingsOf, leadOf } from '../../../../src/results/verdict/findings.js';
+
+const check = (checker: string, verdict: Verdict, anomalies: readonly Anomaly[] = []): CheckResult => ({
+  checker,
+  verdict,
+  summary: `${checker} is ${verdict}.`,
+  anomalies,
+  facts: {},
+});
+
+/** What a node did. */
+const step = (kind: string, title: string, fromUs: number): Anomaly => ({
+  kind,
+  title,
+  story: [],
+  operations: [],
+  fromUs,
+  toUs: fromUs,
+});
+
+/** What a client saw, from the first write that proves it to the read. */
+const read = (title: string, fromUs: number, toUs: number): Anomaly => ({
+  kind: 'stale-read',
+  title,
+  story: [],
+  operations: [{ process: 3, invokeUs: toUs - 1 }],
+  fromUs,
+  toUs,
+});
+
+const stale = read('process 3 read k4 = 1, but 2 had been acknowledged', 500_000, 50_000_000);
+const commit = step('CommitQuorum', 'n3 committed index 1 with 2 of the 3 copies that it needs', 1_000_000);
+
+describe('the first sentences of a report', () => {
+  it('name the cause and what clients saw of it, although the proof begins with earlier operations', () => {
+    const checks = [check('linearizability', 'invalid', [stale]), check('raft-safety', 'invalid', [commit])];
+    expect(leadOf({ verdict: 'invalid', checks })).toEqual([
+      'At 1.000 s, n3 committed index 1 with 2 of the 3 copies that it needs, which breaks CommitQuorum.',
+      '49.00 s later: process 3 read k4 = 1, but 2 had been acknowledged.',
+    ]);
+  });
+
+  it('name the worst violation of the same checker if clients saw nothing', () => {
+    const vote = step('VoteOnce', 'n5 voted twice in term 13', 2_000_000);
+    const leaders = step('ElectionSafety', 'n3 and n5 were both leaders of term 13', 2_010_000);
+    expect(leadOf({ verdict: 'invalid', checks: [check('raft-safety', 'invalid', [leaders, vote])] })).toEqual([
+      'At 2.000 s, n5 voted twice in term 13, which breaks VoteOnce.',
+      '10.0 ms later: n3 and n5 were both leaders of term 13.',
+    ]);
+  });
+
+  it('are those of the checker if it names no anomaly', () => {
+    expect(leadOf({ verdict: 'invalid', checks: [check('mine', 'invalid')] })).toEqual(['mine is invalid.']);
+  });
+
+  it('say what is missing if the verdict is unknown', () => {
+    const checks = [check('linearizability', 'valid'), check('evidence', 'unknown')];
+    expect(leadOf({ verdict: 'unknown', checks })[1]).toBe('evidence is unknown.');
+    const error = { code: 'not-ready', message: 'n2 ended.\nThe last lines:' };
+    expect(leadOf({ verdict: 'unknown', checks, error })[1]).toBe('The harness stopped: n2 ended.');
+  });
+});
+
+describe('the findings of a run', () => {
+  it('are in the order of time, and name each kind once', () => {
+    const later = step('CommitQuorum', 'n3 committed index 2 too early', 3_000_000);
+    const undated: Anomaly = { kind: 'odd', title: 'something is odd', story: [], operations: [] };
+    const checks = [
+      check('mine', 'invalid', [undated]),
+      check('linearizability', 'invalid', [stale]),
+      check('raft-safety', 'invalid', [later, commit]),
+    ];
+    expect(findingsOf(checks).map(({ anomaly, others }) => [anomaly, ...others])).toEqual([
+      [commit, later],
+      [stale],
+      [undated],
+    ]);
+  });
+});
+
+it('a violation is followed by the node that strained its streams', () => {
+  const checks = [
+    check('streams', 'unknown'),
+    check('availability', 'invalid', [step('not-recovered', 'nobody served', 0)]),
+  ];
+  expect(leadOf({ verdict: 'invalid', checks })).toEqual(['At 0.000 s, nobody served.', 'streams is unknown.']);
+});

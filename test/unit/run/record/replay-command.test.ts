@@ -1,0 +1,67 @@
+import { describe, expect, it } from 'vitest';
+import { certifyCommand } from '../../../../src/campaign/strategies/certify/certify-command.js';
+import type { RunOptions } from '../../../../src/results/store/run-record.js';
+import { replayCommand, withOptions } from '../../../../src/run/record/replay-command.js';
+
+describe('replayCommand', () => {
+  const options: RunOptions = {
+    system: 'raft',
+    systemOptions: { reads: 'follower', preVote: false },
+    backend: 'sim',
+    nodes: 5,
+    workload: 'register',
+    workloadOptions: { keys: 3 },
+    nemeses: [
+      { name: 'partition', options: { shape: 'bridge', interval: '5s' } },
+      { name: 'kill', options: {} },
+    ],
+    timeLimitMs: 60_000,
+    recoveryMs: 10_000,
+    concurrency: 10,
+    rate: 200,
+    operationTimeoutMs: 2000,
+    checkBudgetMs: 60_000,
+    seed: 42,
+  };
+
+  it('contains every option of the run', () => {
+    const command = replayCommand(options);
+    expect(command).toContain('assay run raft --backend sim --nodes 5 --workload register:keys=3');
+    expect(command).toContain('--nemesis partition:shape=bridge,interval=5s,kill');
+    expect(command).toContain('--seed 42');
+    expect(command).toContain('--reads follower --pre-vote false');
+  });
+
+  it('has --nemesis none for a run without faults', () => {
+    expect(replayCommand({ ...options, nemeses: [] })).toContain('--nemesis none');
+  });
+
+  it('writes a plugin with its options as the command line reads them', () => {
+    expect(withOptions('clock', {})).toBe('clock');
+    expect(withOptions('clock', { kind: 'jump', jump: '5s' })).toBe('clock:kind=jump,jump=5s');
+  });
+});
+
+describe('certifyCommand', () => {
+  it('contains every option of the campaign', () => {
+    const options = {
+      system: 'raft',
+      systemOptions: { reads: 'follower' },
+      profile: 'standard' as const,
+      backends: ['sim', 'docker'],
+      seed: 7,
+      nodes: 3,
+      concurrency: 11,
+      rate: 250,
+      operationTimeoutMs: 2000,
+      recoveryMs: 12_000,
+      checkBudgetMs: 30_000,
+    };
+    expect(certifyCommand(options)).toBe(
+      'npx assay certify raft --profile standard --backend sim,docker --nodes 3 --concurrency 11 --rate 250 ' +
+        '--recovery 12000ms --operation-timeout 2000ms --check-budget 30000ms --seed 7 --reads follower',
+    );
+    const { nodes, ...ofItsOwnSize } = options;
+    expect(certifyCommand(ofItsOwnSize)).not.toContain('--nodes');
+  });
+});

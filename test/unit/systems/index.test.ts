@@ -1,0 +1,15 @@
+import { readdirSync } from 'node:fs';
+import * as exported from 'assay/systems';
+import { describe, expect, it } from 'vitest';
+import { builtInFiles } from '../../../src/run/catalogue/plugin-files.js';
+
+describe('assay/systems', () => {
+  it('exports every built-in system', () => {
+    const systems = Object.values(exported).filter((each) => typeof each === 'object' && 'offers' in each);
+    expect(systems.map(({ name }) => name).sort()).toEqual([...builtInFiles('systems').keys()].sort());
+  });
+
+  it.each(readdirSync('src/systems/shared'))('exports all of shared/%s', async (file) => {
+    expect(exported).toMatchObject(await import(`../../../src/systems/shared/${file.replace('.ts', '')}.ts`));
+  });
+});
