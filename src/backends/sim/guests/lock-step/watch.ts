@@ -1,12 +1,13 @@
 import { readdirSync, readFileSync } from 'node:fs';
 import type { Halt } from '../guest.js';
+import { TURN_LIMITS } from '../limits.js';
 
 /**
  * The limits of one step. A busy machine can delay any process, so only CPU time proves a loop, and only threads that all sleep
  * prove that no answer will come. `waitMs` is for systems that tell neither.
  */
 const MOST = {
-  cpuMs: 5000,
+  cpuMs: TURN_LIMITS.cpuMs,
   sleepMs: 10_000,
   waitMs: 20_000,
   memoryBytes: 2 * 2 ** 30,

@@ -1,10 +1,13 @@
 import { AssayError, messageOf } from '../../../../core/kernel/errors.js';
 import type { GuestProgram } from '../guest.js';
+import { type Limits, TURN_LIMITS } from '../limits.js';
 import type { CodeFile } from './code.js';
-import { LIMITS, type Limits } from './limits.js';
 import { ScriptProcess } from './process.js';
 import { readCode } from './read-code.js';
 import { packagesImportedBy } from './specifiers.js';
+
+/** The memory is for the heap, and again for buffers. */
+const LIMITS: Limits = { ...TURN_LIMITS, memoryMiB: 256 };
 
 /**
  * Prepares a program for Node, in JavaScript or TypeScript, for the simulator.

@@ -1,16 +1,16 @@
 import { SystemError } from '../../../../core/ports/system-error.js';
 import type { Guest, Halt, Machine } from '../guest.js';
+import { type Limits, outgrew, SPINS } from '../limits.js';
 import { Calls } from './calls.js';
 import type { Code } from './code.js';
-import { type Limits, outgrew, SPINS } from './limits.js';
 import { framesIn } from './node/stacks.js';
-import type { Answer, Request, Start } from './threads/messages.js';
-import { Thread } from './threads/thread.js';
+import type { Answer, Request, Start } from './worker/messages.js';
+import { ScriptWorker } from './worker/script-worker.js';
 
 /** A guest in JavaScript, as the simulator's thread sees it. Its code runs on a worker, and blocks in each call. */
 export class ScriptProcess implements Guest {
   private readonly calls: Calls;
-  private thread: Thread | undefined;
+  private worker: ScriptWorker | undefined;
   private waits: Extract<Request, { kind: 'wait' }> | undefined;
 
   constructor(
@@ -22,30 +22,30 @@ export class ScriptProcess implements Guest {
   }
 
   turn(): Halt {
-    const answer = this.thread ? this.wake() : this.start();
-    const thread = this.thread as Thread;
+    const answer = this.worker ? this.wake() : this.start();
+    const { thread } = this.worker as ScriptWorker;
     if (answer === undefined) return { kind: 'waits', untilUs: this.waits?.untilUs };
     const { machine } = this;
     thread.beginTurn(this.limits.cpuMs);
-    thread.answer({ ...answer, wallAheadUs: machine.wallUs() - machine.nowUs(), nowUs: machine.nowUs() });
+    let next: Answer = { ...answer, wallAheadUs: machine.wallUs() - machine.nowUs(), nowUs: machine.nowUs() };
     for (;;) {
-      const { requests, failure, stack } = thread.receive();
+      const { messages, failure, stack } = thread.exchange(next);
       let last: Answer | Halt | undefined;
-      for (const request of requests) last = this.serve(request);
+      for (const request of messages as Request[]) last = this.serve(request);
       if (failure === 'spun') return { kind: 'crashed', reason: SPINS, stack: [], sampledStack: framesIn(stack) };
       if (failure) return { kind: 'crashed', reason: outgrew(this.limits), stack: [] };
       if (last && 'kind' in last) return last;
-      thread.answer({ ...last, nowUs: machine.nowUs() });
+      next = { ...last, nowUs: machine.nowUs() };
     }
   }
 
   dispose(): void {
-    this.thread?.release();
+    this.worker?.release();
   }
 
   private start(): Answer {
     const { name, args, env, folder, random } = this.machine;
-    this.thread = Thread.take(this.code, this.limits);
+    this.worker = ScriptWorker.take(this.code, this.limits);
     const value: Start = { name, args, env, folder, seed: random.uint32(), limits: this.limits };
     return { value };
   }

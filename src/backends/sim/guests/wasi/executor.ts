@@ -19,16 +19,3 @@ export interface Executor {
   proceed(answer: Answer, errno: number | undefined): Ending | undefined;
   release(): void;
 }
-
-/** What one turn of a guest may use. */
-export interface Limits {
-  /** Roughly, jumps and calls of functions. */
-  readonly fuel: number;
-  /** Calls of WASI. Each KiB that they move counts as one more. */
-  readonly calls: number;
-  /** CPU time, for code that fuel does not stop. */
-  readonly cpuMs: number;
-  readonly memoryMiB: number;
-}
-
-export const LIMITS: Limits = { fuel: 500_000_000, calls: 250_000, cpuMs: 10_000, memoryMiB: 512 };

@@ -1,9 +1,10 @@
 import { createHash } from 'node:crypto';
 import { AssayError, messageOf } from '../../../../core/kernel/errors.js';
 import type { GuestProgram } from '../guest.js';
+import { type Limits, TURN_LIMITS } from '../limits.js';
 import { SOCKET_FOLDER } from './calls/sockets.js';
 import { engine } from './engine.js';
-import { type Executor, LIMITS, type Limits } from './executor.js';
+import type { Executor } from './executor.js';
 import { UnknownEncoding } from './module/binary.js';
 import { patchGo } from './module/go.js';
 import { limitMemory, meter } from './module/meter.js';
@@ -19,8 +20,10 @@ export interface WasiOptions {
   readonly limits?: Partial<Limits>;
 }
 
-/** Fuel ends a metered guest long before this many times its CPU time. Then the timeout only guards against the unforeseen. */
-const METERED_PATIENCE = 6;
+const LIMITS: Limits = { ...TURN_LIMITS, memoryMiB: 512 };
+
+/** Times the limit of CPU time. Fuel ends a metered guest long before, so there the timeout only guards against the unforeseen. */
+const PATIENCE = { metered: 12, unmetered: 2 } as const;
 
 const PLAIN_GO = {
   why: "with a plain `go build`, Go's net connects only within its own process",
@@ -78,13 +81,16 @@ async function prepare(
       };
     return {
       way: `WebAssembly, on a worker${go === undefined ? '' : ` (${go.obstacle})`}`,
-      newExecutor: onWorkers(module, { ...limits, cpuMs: METERED_PATIENCE * limits.cpuMs }),
+      newExecutor: onWorkers(module, { ...limits, cpuMs: PATIENCE.metered * limits.cpuMs }),
     };
   } catch (error) {
     if (!(error instanceof UnknownEncoding)) throw error;
     return {
       way: `WebAssembly, on a worker with a timeout (its work cannot be counted: ${error.message})`,
-      newExecutor: onWorkers(await engine.compile(limitMemory(outline, limits)), limits),
+      newExecutor: onWorkers(await engine.compile(limitMemory(outline, limits)), {
+        ...limits,
+        cpuMs: PATIENCE.unmetered * limits.cpuMs,
+      }),
     };
   }
 }

@@ -1,7 +1,7 @@
 import { unreachable } from '../../../../core/kernel/errors.js';
 import type { Halt } from '../guest.js';
+import { type Limits, outgrew, SPINS } from '../limits.js';
 import type { Ending } from './engine.js';
-import type { Limits } from './executor.js';
 
 /** A message of Rust's or C++'s library may come in so many writes. */
 const KEPT_WRITES = 32;
@@ -50,15 +50,14 @@ export class PostMortem {
     const crashed = (reason: string): Halt => ({ kind: 'crashed', reason, stack });
     switch (ending.kind) {
       case 'spun':
-        if (!this.program.isGo || this.yields < MANY_YIELDS)
-          return crashed('spins without waiting for input or a timer, and nothing preempts a guest');
+        if (!this.program.isGo || this.yields < MANY_YIELDS) return crashed(`${SPINS}, and nothing preempts a guest`);
         return {
           kind: 'unsupported',
           what: 'calls signal.Notify or profiles the CPU, for which Go waits in a busy loop under WASI',
           wayOut: 'For signal.Notify, build it without -ldflags=-s. Do not start a profile.',
         };
       case 'outgrew':
-        return crashed(`outgrew its memory of ${this.program.limits.memoryMiB} MiB`);
+        return crashed(outgrew(this.program.limits));
       case 'overflowed':
         return crashed('overflowed its stack');
       case 'trapped': {

@@ -1,6 +1,7 @@
 import type { Micros } from '../../../../core/kernel/units.js';
 import { SystemError } from '../../../../core/ports/system-error.js';
 import type { Guest, Halt, Machine } from '../guest.js';
+import type { Limits } from '../limits.js';
 import { CallError, type CallName, type Calls, ERRNO, WAITS } from './calls/abi.js';
 import { basicCalls } from './calls/basics.js';
 import type { Context } from './calls/context.js';
@@ -10,7 +11,7 @@ import { folderCalls, preopenedFolders } from './calls/folders.js';
 import { pollCalls } from './calls/poll.js';
 import { socketCalls } from './calls/sockets.js';
 import { transferCalls } from './calls/transfers.js';
-import { type Executor, type Limits, STOPS } from './executor.js';
+import { type Executor, STOPS } from './executor.js';
 import { PostMortem } from './post-mortem.js';
 
 /**

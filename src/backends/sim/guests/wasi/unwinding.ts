@@ -1,3 +1,4 @@
+import type { Limits } from '../limits.js';
 import { CALL_NAMES, type CallName, toArguments, WAITS, WASI } from './calls/abi.js';
 import { Memory } from './calls/memory.js';
 import {
@@ -12,7 +13,7 @@ import {
   STACK_FRAMES,
   wasmFramesOf,
 } from './engine.js';
-import { type Answer, type Executor, type Limits, STOPS } from './executor.js';
+import { type Answer, type Executor, STOPS } from './executor.js';
 import { GO, PAUSE } from './module/go.js';
 
 /** Memory cannot shrink, so an instance that has grown beyond this is not kept. */

@@ -1,7 +1,7 @@
 import { setImmediate } from 'node:timers';
 import { inspect } from 'node:util';
-import type { Channel } from '../threads/channel.js';
-import type { Answer } from '../threads/messages.js';
+import type { Channel } from '../../threads/channel.js';
+import type { Answer } from '../worker/messages.js';
 import { Builtins } from './builtins.js';
 import type { Compiled } from './compiled.js';
 import { installGlobals } from './globals.js';

@@ -1,6 +1,6 @@
 import { Duplex } from 'node:stream';
+import { MOST_BYTES } from '../../threads/channel.js';
 import type { Connection, Event } from '../calls.js';
-import { MOST_BYTES } from '../threads/messages.js';
 import { coded } from './errors.js';
 import { unknownHost } from './host.js';
 import type { Loop } from './loop.js';

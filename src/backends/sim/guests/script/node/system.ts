@@ -3,12 +3,13 @@ import { getHeapStatistics } from 'node:v8';
 import { Random } from '../../../../../core/kernel/random.js';
 import type { Micros } from '../../../../../core/kernel/units.js';
 import type { Halt } from '../../guest.js';
+import { outgrew, SPINS } from '../../limits.js';
+import { type Channel, MOST_BYTES, SIDE } from '../../threads/channel.js';
 import type { Calls, Event } from '../calls.js';
-import { outgrew, SPINS } from '../limits.js';
-import { type Channel, SIDE } from '../threads/channel.js';
-import { type Answer, MOST_BYTES, type Start, type Wish } from '../threads/messages.js';
+import type { Answer, Start, Wish } from '../worker/messages.js';
 import { framesOf } from './stacks.js';
 
+/** So many readings of a clock count as one call. */
 const READINGS_PER_CALL = 20;
 
 /** A look at the memory costs as much as a short turn. */

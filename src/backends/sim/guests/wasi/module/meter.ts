@@ -1,5 +1,5 @@
+import type { Limits } from '../../limits.js';
 import { METER, PAGE_BYTES } from '../engine.js';
-import type { Limits } from '../executor.js';
 import { EXTERNAL, Reader, SECTION, type Section, unsigned, writeModule } from './binary.js';
 import { type Code, constant, get, I32, OP, set, skipInstruction, skipLocals, when } from './instructions.js';
 import type { Outline } from './outline.js';

@@ -1,7 +1,7 @@
 import { AssayError } from '../../../../../core/kernel/errors.js';
+import type { Limits } from '../../limits.js';
 import { type CallName, PARAMETERS, WASI } from '../calls/abi.js';
 import { PAGE_BYTES } from '../engine.js';
-import type { Limits } from '../executor.js';
 import { EXTERNAL, HEADER } from './binary.js';
 import type { Outline } from './outline.js';
 

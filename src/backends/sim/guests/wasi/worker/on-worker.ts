@@ -1,59 +1,60 @@
-import { WAITS } from '../calls/abi.js';
+import type { Limits } from '../../limits.js';
+import { Thread } from '../../threads/thread.js';
+import { CALL_NAMES, type CallName, WAITS } from '../calls/abi.js';
 import type { CompiledModule, Ending } from '../engine.js';
-import { type Answer, type Executor, type Limits, STOPS } from '../executor.js';
-import { ORDER } from './channel.js';
-import { Thread } from './thread.js';
+import { type Answer, type Executor, STOPS } from '../executor.js';
+import { ORDER, type Order, type Report, type Setup } from './messages.js';
+import { WorkerMemory } from './worker-memory.js';
 
 /** Each instance reserves gigabytes of addresses, and small ones do not make a worker collect its garbage. */
 const MOST_GUESTS = 200;
 
 /** Gives each process a worker, on which any module can block. The workers of ended processes are used again. */
 export function onWorkers(module: CompiledModule, limits: Limits): () => Executor {
-  const idle: Thread[] = [];
-  return () => new OnWorker(idle.pop() ?? new Thread(module, limits.fuel), limits, idle);
+  const idle: OnWorker[] = [];
+  return () => idle.pop() ?? new OnWorker(module, limits, idle);
 }
 
 class OnWorker implements Executor {
-  private state: 'idle' | 'busy' | 'in-call' = 'idle';
+  readonly memory: WorkerMemory;
+  private readonly thread: Thread;
+  private isInCall = false;
+  /** How many it has run. */
+  private guests = 0;
 
   constructor(
-    readonly memory: Thread,
+    module: CompiledModule,
     private readonly limits: Limits,
-    private readonly idle: Thread[],
-  ) {}
+    private readonly idle: OnWorker[],
+  ) {
+    this.thread = new Thread({
+      program: new URL('./worker.js', import.meta.url).href,
+      data: { module, fuel: limits.fuel } satisfies Setup,
+      resourceLimits: { maxYoungGenerationSizeMb: 3, stackSizeMb: 8 },
+    });
+    this.memory = new WorkerMemory(this.thread);
+  }
 
   proceed(answer: Answer, errno: number | undefined): Ending | undefined {
-    const thread = this.memory;
-    this.state = 'busy';
-    if (errno === undefined) {
-      thread.awaitWorker();
-      thread.order(ORDER.start);
-    } else thread.order(ORDER.answer, errno, 1);
-    for (let leftMs = thread.await(this.limits.cpuMs); leftMs > 0; leftMs = thread.await(leftMs)) {
-      const call = thread.takeCall();
-      if (call === undefined) {
-        this.state = 'idle';
-        return thread.takeEnding();
-      }
-      const result = answer(call.name, call.args);
-      if (result === WAITS) {
-        this.state = 'in-call';
-        return undefined;
-      }
-      thread.order(result === STOPS ? ORDER.stop : ORDER.answer, result);
+    this.thread.beginTurn(this.limits.cpuMs);
+    for (let order: Order = errno === undefined ? [ORDER.start] : [ORDER.answer, errno, true]; ; ) {
+      const { messages, failure } = this.thread.exchange(order);
+      const report: Report = failure ? { kind: failure, message: '', stack: [] } : (messages[0] as Report);
+      this.isInCall = !('kind' in report);
+      if ('kind' in report) return report;
+      this.memory.enter(report);
+      const result = answer(CALL_NAMES[report[0]] as CallName, report[1]);
+      if (result === WAITS) return undefined;
+      order = result === STOPS ? [ORDER.stop] : [ORDER.answer, result, false];
     }
-    thread.terminate();
-    return { kind: 'spun', message: '', stack: [] };
   }
 
   release(): void {
-    const thread = this.memory;
-    if (this.state === 'in-call') {
-      thread.order(ORDER.stop);
-      if (thread.await(this.limits.cpuMs) === 0) this.state = 'busy';
-      else thread.takeEnding();
-    }
-    if (this.state === 'busy' || ++thread.guests >= MOST_GUESTS) thread.terminate();
-    else this.idle.push(thread);
+    const { thread } = this;
+    thread.beginTurn(this.limits.cpuMs);
+    const isFree = !thread.isDead && (!this.isInCall || thread.tryExchange([ORDER.stop] satisfies Order) !== undefined);
+    this.isInCall = false;
+    if (isFree && ++this.guests < MOST_GUESTS) this.idle.push(this);
+    else thread.terminate();
   }
 }

@@ -1,5 +1,6 @@
 // The program of a worker. It runs one guest after another, and passes each of their calls to the simulator's thread.
 import { workerData } from 'node:worker_threads';
+import { joinChannel, SIDE } from '../../threads/channel.js';
 import { CALL_NAMES, toArguments, WASI } from '../calls/abi.js';
 import {
   type Ending,
@@ -11,71 +12,65 @@ import {
   STACK_FRAMES,
   wasmFramesOf,
 } from '../engine.js';
-import { Channel, ORDER, PREVIEW_BYTES, PREVIEWS, REPORT, type Setup, SIMULATOR, WORKER } from './channel.js';
+import { type Call, ORDER, type Order, PREVIEW_BYTES, PREVIEWS, type Setup } from './messages.js';
 
-const { module, fuel, shared, port } = workerData as Setup;
-const channel = new Channel(shared);
+const { module, fuel } = workerData as Setup;
+const channel = joinChannel();
 const imports = { [WASI]: Object.fromEntries(CALL_NAMES.map((name, index) => [name, relay.bind(undefined, index)])) };
 let exports: Exports | undefined;
 /** Set once the guest is to stop. Its code may catch this error, so every further call throws it again. */
 let stop: Error | undefined;
 
 Error.stackTraceLimit = STACK_FRAMES;
-for (;;) {
-  channel.send(SIMULATOR, REPORT.idle);
-  channel.wait(WORKER);
-  port.postMessage(run());
+for (let ending: Ending | undefined; ; ending = run()) {
   exports = undefined;
   stop = undefined;
+  exchange(ending);
 }
 
-function run(): Ending | string {
+function exchange(message: unknown): Order[] {
+  channel.add(message);
+  channel.handTo(SIDE.simulator);
+  channel.waitWhile(SIDE.simulator);
+  return channel.takeAll() as Order[];
+}
+
+/** @throws what the guest did not cause, which ends the worker */
+function run(): Ending {
   try {
     exports = new engine.Instance(module, imports).exports;
     exports._start();
     return { kind: 'returned' };
   } catch (thrown) {
     if (stop !== undefined) return { kind: 'spun', message: '', stack: wasmFramesOf(stop) };
-    return endingOf(thrown, exports) ?? String(thrown);
+    const ending = endingOf(thrown, exports);
+    if (ending === undefined) throw thrown;
+    return ending;
   }
 }
 
-function relay(call: number, ...args: (number | bigint)[]): number {
+function relay(index: number, ...raw: (number | bigint)[]): number {
   if (stop !== undefined) throw stop;
   // A module's start function runs before its memory is exported.
   const memory = exports === undefined ? new Uint8Array() : new Uint8Array(exports.memory.buffer);
-  for (const [index, value] of toArguments(args).entries()) {
-    channel.args[index] = value;
-    if (index < PREVIEWS && value >= 0)
-      channel.previews.set(memory.subarray(value, value + PREVIEW_BYTES), index * PREVIEW_BYTES);
-  }
-  channel.set('memorySize', memory.length);
-  channel.send(SIMULATOR, REPORT.call, call, args.length);
-  for (;;) {
-    channel.wait(WORKER);
-    store(memory);
-    const first = channel.get('first');
-    const second = channel.get('second');
-    switch (channel.get('kind')) {
-      case ORDER.answer:
-        if (second === 1 && exports?.[METER.fuel] !== undefined) (exports[METER.fuel] as Global).value = fuel;
-        return first;
-      case ORDER.load:
-        channel.data.set(memory.subarray(first, first + second));
-        channel.send(SIMULATOR, REPORT.loaded);
-        break;
-      default:
-        stop = new Error('stopped');
-        throw stop;
+  const args = toArguments(raw);
+  const previews = args.slice(0, PREVIEWS).map((at) => memory.subarray(at, at < 0 ? at : at + PREVIEW_BYTES));
+  for (let message: Call | Uint8Array = [index, args, memory.length, previews]; ; ) {
+    for (const order of exchange(message)) {
+      switch (order[0]) {
+        case ORDER.store:
+          memory.set(order[2], order[1]);
+          break;
+        case ORDER.load:
+          message = memory.subarray(order[1], order[1] + order[2]);
+          break;
+        case ORDER.answer:
+          if (order[2] && exports?.[METER.fuel] !== undefined) (exports[METER.fuel] as Global).value = fuel;
+          return order[1];
+        default:
+          stop = new Error('stopped');
+          throw stop;
+      }
     }
-  }
-}
-
-function store(memory: Uint8Array): void {
-  const { data, dataView } = channel;
-  for (let at = 0; at < channel.get('storedBytes'); ) {
-    const end = at + 8 + dataView.getUint32(at + 4);
-    memory.set(data.subarray(at + 8, end), dataView.getUint32(at));
-    at = end;
   }
 }

@@ -1,8 +1,8 @@
 import { constants } from 'node:fs';
 import { getSystemErrorMap } from 'node:util';
 import type { FileStatus } from '../../../../../../core/ports/files.js';
+import { MOST_BYTES } from '../../../threads/channel.js';
 import { STDIN } from '../../calls.js';
-import { MOST_BYTES } from '../../threads/messages.js';
 import { coded } from '../errors.js';
 import type { Loop } from '../loop.js';
 import { errnoOf, Failed, type System } from '../system.js';

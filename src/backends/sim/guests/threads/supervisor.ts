@@ -2,16 +2,16 @@
 // while it waits for one.
 import { parentPort, type Worker } from 'node:worker_threads';
 import { Channel, SIDE } from './channel.js';
-import type { Order, Setup } from './messages.js';
+import type { Launch, Order } from './orders.js';
 import { sampleStack } from './sample-stack.js';
 import { startWorker } from './start-worker.js';
 
 const workers = new Map<number, Worker>();
 
-parentPort?.on('message', ({ id, setup, stackTo }: Order) => {
-  if (setup) start(id, setup);
-  else if (stackTo) void tellStack(id, new Channel(stackTo));
-  else void workers.get(id)?.terminate();
+parentPort?.on('message', (order: Order) => {
+  if (order.kind === 'start') start(order.id, order.shared, order.launch);
+  else if (order.kind === 'sample') void tellStack(order.id, new Channel(order.shared));
+  else void workers.get(order.id)?.terminate();
 });
 
 async function tellStack(id: number, channel: Channel): Promise<void> {
@@ -20,14 +20,9 @@ async function tellStack(id: number, channel: Channel): Promise<void> {
   channel.handTo(SIDE.simulator);
 }
 
-function start(id: number, setup: Setup): void {
-  const channel = new Channel(setup.shared);
-  const worker = startWorker('worker', {
-    workerData: setup,
-    transferList: [setup.port],
-    execArgv: ['--experimental-vm-modules', '--no-warnings'],
-    resourceLimits: { maxOldGenerationSizeMb: setup.memoryMiB, maxYoungGenerationSizeMb: 12 },
-  });
+function start(id: number, shared: SharedArrayBuffer, { program, data, ...options }: Launch): void {
+  const channel = new Channel(shared);
+  const worker = startWorker(program, { ...options, workerData: { ...data, shared } });
   workers.set(id, worker);
   worker.on('exit', () => workers.delete(id));
   worker.on('error', (error: NodeJS.ErrnoException) => {

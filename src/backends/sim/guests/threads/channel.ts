@@ -1,14 +1,19 @@
+import { workerData } from 'node:worker_threads';
+import { ownSystemId } from './cpu-time.js';
 import { Cursor } from './encoding.js';
 
 /** Whose turn it is. The last two say why the worker has died. */
 export const SIDE = { worker: 0, simulator: 1, outgrown: 2, broken: 3 } as const;
 type Side = (typeof SIDE)[keyof typeof SIDE];
 
+/** The most bytes in one message. Hand the channel over before you add to more than so many. */
+export const MOST_BYTES = 2 ** 20;
+
 const SLOT = { side: 0, used: 1, systemId: 2 } as const;
 const HEAD_BYTES = 16;
 const DATA_BYTES = 8 * 2 ** 20;
 /** Most answers come within microseconds, and sleeping for them takes longer. */
-const SPINS = 100;
+const LOOKS = 400;
 
 // A guest shares these with the worker's own code, and may replace them.
 const { load, store, notify, wait } = Atomics;
@@ -64,8 +69,16 @@ export class Channel {
 
   /** @returns whether the turn of that side has ended in time */
   waitWhile(side: Side, timeoutMs?: number): boolean {
-    for (let spin = 0; spin < SPINS; spin++) if (this.side !== side) return true;
+    for (let look = 0; look < LOOKS; look++) if (this.side !== side) return true;
+    // A notification may be a late one for the last message, which was already seen above.
     while (this.side === side) if (wait(this.slots, SLOT.side, side, timeoutMs) === 'timed-out') return false;
     return true;
   }
+}
+
+/** The calling worker's end of its channel. */
+export function joinChannel(): Channel {
+  const channel = new Channel(workerData.shared);
+  channel.systemId = ownSystemId();
+  return channel;
 }

@@ -3,21 +3,19 @@
 import process from 'node:process';
 import { setImmediate } from 'node:timers';
 import { receiveMessageOnPort, workerData } from 'node:worker_threads';
+import { joinChannel, SIDE } from '../../threads/channel.js';
 import type { Code } from '../code.js';
 import { Compiled } from '../node/compiled.js';
 import { Realm } from '../node/realm.js';
 import { Runtime } from '../node/runtime.js';
-import { Channel, SIDE } from './channel.js';
-import { ownSystemId } from './cpu-time.js';
 import type { Answer, Setup } from './messages.js';
 
-const { shared, port } = workerData as Setup;
-const channel = new Channel(shared);
+const { port } = workerData as Setup;
+const channel = joinChannel();
 const realm = new Realm();
 let compiled: Compiled;
 let runtime: Runtime | undefined;
 
-channel.systemId = ownSystemId();
 process.on('uncaughtException', (error) => {
   if (runtime) return runtime.uncaught(error);
   process.removeAllListeners('uncaughtException');

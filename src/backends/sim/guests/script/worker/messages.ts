@@ -2,26 +2,13 @@ import type { MessagePort } from 'node:worker_threads';
 import type { Micros } from '../../../../../core/kernel/units.js';
 import type { Errno } from '../../../../../core/ports/system-error.js';
 import type { Halt, Machine } from '../../guest.js';
+import type { Limits } from '../../limits.js';
 import type { Calls } from '../calls.js';
-import type { Limits } from '../limits.js';
-
-/** The most bytes in one request or answer. */
-export const MOST_BYTES = 2 ** 20;
 
 /** What a worker is started with. */
 export interface Setup {
-  readonly shared: SharedArrayBuffer;
   /** Brings the `Code`, whenever the next process has another than the last. */
   readonly port: MessagePort;
-  readonly memoryMiB: number;
-}
-
-/** To the supervisor. Without `setup` and `stackTo`, it ends the worker. */
-export interface Order {
-  readonly id: number;
-  readonly setup?: Setup;
-  /** A channel for the worker's present stack. */
-  readonly stackTo?: SharedArrayBuffer;
 }
 
 /** The first answer that a process gets. */

@@ -1,0 +1,51 @@
+import { MessageChannel, type MessagePort } from 'node:worker_threads';
+import type { Limits } from '../../limits.js';
+import { Thread } from '../../threads/thread.js';
+import type { Code } from '../code.js';
+import type { Answer, Setup } from './messages.js';
+
+/** CPU time for what a dead guest has left in the queues of promises and ticks. */
+const CLEAN_UP_MS = 500;
+
+const idle: ScriptWorker[] = [];
+
+/** A worker for JavaScript. It runs one process after another, of any program. */
+export class ScriptWorker {
+  readonly thread: Thread;
+  private readonly port: MessagePort;
+  private hash: string | undefined;
+
+  /** A worker that waits for the start of a process. */
+  static take(code: Code, { memoryMiB }: Limits): ScriptWorker {
+    const fitting = idle.filter((worker) => worker.memoryMiB === memoryMiB);
+    const known = fitting.findLast(({ hash }) => hash === code.hash) ?? fitting.at(-1);
+    if (known) idle.splice(idle.indexOf(known), 1);
+    const worker = known ?? new ScriptWorker(memoryMiB);
+    if (worker.hash !== code.hash) worker.port.postMessage(code);
+    worker.hash = code.hash;
+    return worker;
+  }
+
+  private constructor(private readonly memoryMiB: number) {
+    const { port1, port2 } = new MessageChannel();
+    this.port = port1;
+    this.thread = new Thread({
+      program: new URL('./worker.js', import.meta.url).href,
+      data: { port: port2 } satisfies Setup,
+      transferList: [port2],
+      execArgv: ['--experimental-vm-modules', '--no-warnings'],
+      resourceLimits: { maxOldGenerationSizeMb: memoryMiB, maxYoungGenerationSizeMb: 12 },
+    });
+  }
+
+  /** Ends the process. The worker serves another one if it could undo all that this one did to it. */
+  release(): void {
+    const { thread } = this;
+    thread.beginTurn(CLEAN_UP_MS);
+    if (!thread.isDead && thread.tryExchange({ isOver: true } satisfies Answer) === true) idle.push(this);
+    else {
+      this.port.close();
+      thread.terminate();
+    }
+  }
+}

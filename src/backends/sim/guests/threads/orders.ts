@@ -1,0 +1,20 @@
+import type { MessagePort, ResourceLimits } from 'node:worker_threads';
+
+/** How to start a worker. */
+export interface Launch {
+  /** The URL of its module, which calls `joinChannel` and hands the channel over once it is ready. */
+  readonly program: string;
+  /** Its `workerData`, beside the channel. */
+  readonly data: object;
+  /** The ports in `data`. */
+  readonly transferList?: MessagePort[];
+  readonly execArgv?: string[];
+  readonly resourceLimits: ResourceLimits;
+}
+
+/** To the supervisor. `shared` is the worker's channel, or one for its present stack. */
+export type Order = { readonly id: number } & (
+  | { readonly kind: 'start'; readonly shared: SharedArrayBuffer; readonly launch: Launch }
+  | { readonly kind: 'sample'; readonly shared: SharedArrayBuffer }
+  | { readonly kind: 'end' }
+);

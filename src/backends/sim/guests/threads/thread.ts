@@ -1,0 +1,123 @@
+import type { MessagePort, Worker } from 'node:worker_threads';
+import { AssayError } from '../../../../core/kernel/errors.js';
+import { Channel, SIDE } from './channel.js';
+import { cpuMsOf } from './cpu-time.js';
+import type { Launch, Order } from './orders.js';
+import { startWorker } from './start-worker.js';
+
+const SLICE_MS = 50;
+/** For a worker that runs none of a guest's code: it starts, or copies bytes. */
+const SILENCE_MS = 120_000;
+/** A turn has outgrown its memory if this process grows by so many times the limit of the worker's heap in it. */
+const MOST_GROWTH = 4;
+
+/** For the stack of a worker that spins. It takes a few milliseconds. */
+const SAMPLE_MS = 20_000;
+
+type Failure = 'spun' | 'outgrew';
+
+let supervisor: Worker | undefined;
+let started = 0;
+
+/** A worker that runs guests' code, as the simulator's thread sees it. The two take turns, and this one watches the worker's. */
+export class Thread {
+  readonly channel = new Channel();
+  isDead = false;
+  private readonly id = started++;
+  private readonly heapMiB: number;
+  private leftMs = 0;
+  /** The size of this process when the turn became a long one. */
+  private rssBefore: number | undefined;
+
+  /** Returns when the worker is ready. */
+  constructor(launch: Launch) {
+    this.heapMiB = launch.resourceLimits.maxOldGenerationSizeMb ?? Number.POSITIVE_INFINITY;
+    tell({ kind: 'start', id: this.id, shared: this.channel.shared, launch }, launch.transferList);
+    this.awaitWorker();
+  }
+
+  /** Returns the answer to a message that runs none of a guest's code. */
+  ask(message: unknown): unknown {
+    this.channel.add(message);
+    this.channel.handTo(SIDE.worker);
+    return this.awaitWorker();
+  }
+
+  /** Gives all exchanges until the next call so much CPU time together. */
+  beginTurn(cpuMs: number): void {
+    this.leftMs = cpuMs;
+    this.rssBefore = undefined;
+  }
+
+  /**
+   * Sends a message, and waits until the worker needs an answer to the last of its own. A worker that fails is ended.
+   *
+   * @returns with `stack` where it was if it spun, as the `stack` of an error
+   */
+  exchange(message: unknown): { messages: unknown[]; failure: Failure | undefined; stack: string } {
+    const failure = this.send(message);
+    const messages = this.takeMessages();
+    const stack = failure === 'spun' ? this.sampleStack() : '';
+    if (failure) this.terminate();
+    return { messages, failure, stack };
+  }
+
+  /** Returns the answer of a worker whose guest is dead. Undefined if it has failed, and must be ended. */
+  tryExchange(message: unknown): unknown {
+    const hasAnswered = this.send(message) === undefined && this.channel.side === SIDE.simulator;
+    return hasAnswered ? this.channel.takeAll()[0] : undefined;
+  }
+
+  terminate(): void {
+    this.isDead = true;
+    tell({ kind: 'end', id: this.id });
+  }
+
+  /** Time counts only as far as the worker has had a CPU, so that a busy or sleeping machine makes no guest look endless. */
+  private send(message: unknown): Failure | undefined {
+    const { channel } = this;
+    channel.add(message);
+    channel.handTo(SIDE.worker);
+    let usedMs: number | undefined;
+    while (!channel.waitWhile(SIDE.worker, SLICE_MS)) {
+      const beforeMs = usedMs;
+      usedMs = cpuMsOf(channel.systemId);
+      // A guest that sleeps in WebAssembly's `memory.atomic.wait` uses no CPU, and must end too.
+      this.leftMs -= Math.max(SLICE_MS / 50, Math.min(SLICE_MS, usedMs - (beforeMs ?? usedMs)));
+      if (this.leftMs <= 0) return 'spun';
+      // The limit of the heap does not cover buffers.
+      const rss = process.memoryUsage.rss();
+      this.rssBefore ??= rss;
+      const isWorking = usedMs > (beforeMs ?? usedMs);
+      if (isWorking && rss - this.rssBefore > MOST_GROWTH * this.heapMiB * 2 ** 20) return 'outgrew';
+    }
+    return channel.side === SIDE.outgrown ? 'outgrew' : undefined;
+  }
+
+  private awaitWorker(): unknown {
+    if (this.channel.waitWhile(SIDE.worker, SILENCE_MS)) return this.takeMessages()[0];
+    this.terminate();
+    throw new AssayError('harness', `A worker for a guest did not answer within ${SILENCE_MS / 1000} s.`);
+  }
+
+  private takeMessages(): unknown[] {
+    const isBroken = this.channel.side === SIDE.broken;
+    const messages = this.channel.takeAll();
+    if (!isBroken) return messages;
+    this.terminate();
+    const message = `A worker for a guest has failed: ${messages.at(-1)}`;
+    throw new AssayError('harness', message, 'If memory ran out, use fewer --jobs.');
+  }
+
+  private sampleStack(): string {
+    const reply = new Channel();
+    tell({ kind: 'sample', id: this.id, shared: reply.shared });
+    return reply.waitWhile(SIDE.worker, SAMPLE_MS) ? String(reply.takeAll()[0]) : '';
+  }
+}
+
+function tell(order: Order, transferList: MessagePort[] = []): void {
+  supervisor ??= startWorker(new URL('./supervisor.js', import.meta.url).href);
+  supervisor.unref();
+  supervisor.postMessage(order, transferList);
+}

@@ -1,0 +1,31 @@
+// Every call of a guest is such a message, so they are arrays, which take less time to encode than objects.
+import type { CompiledModule, Ending } from '../engine.js';
+
+/** What a worker is started with. */
+export interface Setup {
+  readonly module: CompiledModule;
+  readonly fuel: number;
+}
+
+export const ORDER = { start: 0, answer: 1, load: 2, store: 3, stop: 4 } as const;
+
+/** What the simulator's thread asks of the worker. Any number of stores may come before another order. */
+export type Order =
+  /** Makes a new instance and runs it. */
+  | readonly [kind: typeof ORDER.start]
+  | readonly [kind: typeof ORDER.answer, errno: number, beginsTurn: boolean]
+  /** Its answer is the bytes. */
+  | readonly [kind: typeof ORDER.load, at: number, length: number]
+  | readonly [kind: typeof ORDER.store, at: number, bytes: Uint8Array]
+  /** Ends the guest where it is. */
+  | readonly [kind: typeof ORDER.stop];
+
+/** A call comes with so many bytes from where each of its first two arguments points, which saves most loads. */
+export const PREVIEW_BYTES = 384;
+export const PREVIEWS = 2;
+
+/** `index` is its place in `CALL_NAMES`. */
+export type Call = readonly [index: number, args: number[], memorySize: number, previews: readonly Uint8Array[]];
+
+/** The answer to an order that lets the guest run. */
+export type Report = Call | Ending;
