@@ -3,6 +3,7 @@ import { count } from '../../core/kernel/count.js';
 import { notUsed } from '../../core/kernel/notes.js';
 import { Filler } from '../../core/reading/filler.js';
 import { malformedAt, type Place } from '../../core/reading/malformed.js';
+import { REWIND } from '../kafka/operations.js';
 import {
   CAS_MISMATCH,
   type Dialect,
@@ -429,6 +430,7 @@ function plainKey(key: Value): string {
   return typeof key === 'string' ? key.replace(/^:/, '') : JSON.stringify(key);
 }
 
-function functionOf({ f, final }: HistoryRecord, nameless: () => never): string {
+function functionOf({ f, final, rewinds }: HistoryRecord, nameless: () => never): string {
+  if (rewinds && f === 'assign') return REWIND;
   return final && f === 'read' ? FINAL_READ : (f ?? nameless());
 }

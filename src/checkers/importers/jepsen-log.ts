@@ -32,9 +32,11 @@ const OF_2014 = /\bjepsen\.util -\s*$/;
 /** Whether a text begins like a log of Jepsen, which may have many lines before its first operation, or no operation. */
 export function isJepsenLog(head: string): boolean {
   const lines = head.split('\n');
-  return (
-    lines.some((line) => LOG_OPERATION.test(line)) || (lines.some((line) => LOGGER.test(line)) && !RECORD.test(head))
-  );
+  if (lines.some((line) => LOG_OPERATION.test(line))) return true;
+  const logged = lines.filter((line) => LOGGER.test(line));
+  // A run prints its test over many lines, and the generator in it holds operations that nobody invoked.
+  const mayBeRecords = logged.some((line) => line.includes('Running test')) ? logged : lines;
+  return logged.length > 0 && !mayBeRecords.some((line) => RECORD.test(line));
 }
 
 /** Reads `jepsen.log` and `history.txt`: lines with process, type, function, value and sometimes an error. */

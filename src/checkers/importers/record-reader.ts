@@ -17,6 +17,8 @@ export interface HistoryRecord {
   readonly timeNs?: number;
   /** Marked `:final?`, as Maelstrom marks reads after all updates had time to arrive. */
   readonly final?: boolean;
+  /** Marked `:seek-to-beginning?`, as Jepsen marks an `assign` after which the client polls from the start. */
+  readonly rewinds?: boolean;
   /** The record's number in the order in which all records were made. */
   readonly index?: number;
   /** Whether the line has the form of Jepsen's logs of 2014. */
@@ -28,7 +30,18 @@ export interface HistoryRecord {
 /** Names that other tools give to the process. */
 const CLIENT_FIELD = /^(client|proc|pid$|thread|worker)/i;
 const TIME_FIELDS = ['time', 'timestamp', 'ts'];
-const FIELDS = new Set(['type', 'f', 'process', 'key', 'value', 'error', 'final?', 'index', ...TIME_FIELDS]);
+const FIELDS = new Set([
+  'type',
+  'f',
+  'process',
+  'key',
+  'value',
+  'error',
+  'final?',
+  'seek-to-beginning?',
+  'index',
+  ...TIME_FIELDS,
+]);
 /** Most names of ignored fields that a note lists. */
 const MAX_IGNORED = 10;
 
@@ -69,6 +82,7 @@ export class RecordReader {
       ...(map.key !== undefined && map.key !== null && { key: map.key }),
       ...(map.error !== undefined && map.error !== null && { error: map.error }),
       ...(map['final?'] === true && { final: true }),
+      ...(map['seek-to-beginning?'] === true && { rewinds: true }),
       ...(timeNs !== undefined && { timeNs }),
       ...(typeof map.index === 'number' && { index: map.index }),
       ...(client === undefined && { anonymous: Object.keys(map).join(', ') }),

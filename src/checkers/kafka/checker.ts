@@ -5,6 +5,7 @@ import { count, grouped } from '../../core/kernel/count.js';
 import { showTime } from '../../core/kernel/units.js';
 import { showShort } from '../guarantees/operation.js';
 import { Observations, type Tally } from './observations.js';
+import { UNRECORDED_POLLS } from './operations.js';
 import { anomalyOf } from './story.js';
 import { KINDS, type Violation, violationsIn } from './violations.js';
 
@@ -44,13 +45,14 @@ function judge(observations: Observations): CheckResult {
   }
   const kinds = [...found].filter(([, violations]) => violations.length > 0);
   const anomalies = kinds.flatMap(([, violations]) => violations.slice(0, SHOWN_OF_A_KIND).map(anomalyOf));
-  const { logs, sends, polls, commits } = observations;
+  const { logs, sends, polls, commits, unrecordedPolls } = observations;
   const facts = {
     keys: logs.size,
     'acknowledged sends': sends.succeeded,
     'successful polls': polls.succeeded,
     'polled messages': polled,
     'never polled': unpolled,
+    ...(unrecordedPolls > 0 && { [UNRECORDED_POLLS]: unrecordedPolls }),
     ...(commits.tried > 0 && { commits: commits.succeeded, 'unsuccessful commits': commits.tried - commits.succeeded }),
     ...Object.fromEntries(kinds.map(([kind, violations]) => [kind, violations.length])),
   };
@@ -74,12 +76,15 @@ function judge(observations: Observations): CheckResult {
 const neverSucceeded = ({ tried, succeeded }: Tally) => tried >= ENOUGH_TRIES && succeeded === 0;
 
 function doubtAbout(observations: Observations, polled: number, unpolled: number): string | undefined {
-  const { oddAnswers, sends, assigns, commits, isInFinalPolls } = observations;
+  const { oddAnswers, sends, assigns, commits, isInFinalPolls, unrecordedPolls } = observations;
   const [odd] = oddAnswers;
   if (odd !== undefined) {
     const { process, f, timeUs } = odd.invoke;
     const answer = showShort(odd.completion?.value ?? null);
     return `${count(oddAnswers.length, 'answer')} cannot be read. The first is that to the ${f} of process ${process} at ${showTime(timeUs)}: ${answer}.`;
+  }
+  if (unpolled > 0 && unrecordedPolls > 0) {
+    return `The history lacks the answers of ${count(unrecordedPolls, 'successful poll')}, and no other poll returned ${count(unpolled, 'acknowledged message')}. Maelstrom's history.txt has those answers: name the run's folder.`;
   }
   if (unpolled > 0 && isInFinalPolls) {
     return `No poll returned ${count(unpolled, 'acknowledged message')}, but the final polls did not finish.`;
@@ -92,13 +97,14 @@ function doubtAbout(observations: Observations, polled: number, unpolled: number
 }
 
 function warningsAbout(observations: Observations, unpolled: number): string[] {
-  const { shownCommits, unknownCommitsFromUs, logs, openFinalPolls } = observations;
+  const { shownCommits, unknownCommitsFromUs, logs, openFinalPolls, unrecordedPolls } = observations;
   const unjudged = [...logs.values()]
     .flatMap(({ listings }) => listings)
     .filter(({ operation }) => (operation.completion?.timeUs ?? 0) >= unknownCommitsFromUs).length;
   return [
     unpolled > 0 &&
       `No poll returned ${count(unpolled, 'acknowledged message')} at the ends of the logs; without final polls, that may be lateness.`,
+    unrecordedPolls > 0 && `Not judged: ${count(unrecordedPolls, 'poll')} without a recorded answer.`,
     openFinalPolls.size > 0 && `${count(openFinalPolls.size, 'final poll')} did not succeed.`,
     neverSucceeded(shownCommits) && 'list_committed_offsets never showed an offset that had been committed.',
     unjudged > 0 &&

@@ -3,7 +3,18 @@ import type { PairedOperation } from '../../core/history/pairing.js';
 import { canonicalJson } from '../../core/kernel/canonical-json.js';
 import type { Micros } from '../../core/kernel/units.js';
 import { Log, type Poll, type Send } from './log.js';
-import { FINAL_POLL, fieldOf, isSteps, keysIn, offsetsIn, type Polled, returnedBy, sendsOf } from './operations.js';
+import {
+  FINAL_POLL,
+  fieldOf,
+  isSteps,
+  keysIn,
+  lacksMessages,
+  offsetsIn,
+  type Polled,
+  REWIND,
+  returnedBy,
+  sendsOf,
+} from './operations.js';
 
 interface Client {
   assigned: readonly string[];
@@ -43,6 +54,8 @@ export class Observations {
   readonly shownCommits = new Tally();
   /** Successful operations whose result has no known shape. */
   readonly oddAnswers: PairedOperation[] = [];
+  /** Number of successful polls whose messages the history does not have. */
+  unrecordedPolls = 0;
   /** Assay's final polls that have not succeeded. */
   readonly openFinalPolls = new Set<string>();
   /** From when on a poll may have committed offsets that the history does not show. */
@@ -69,7 +82,7 @@ export class Observations {
     const { f, process } = operation.invoke;
     const client = this.clients.get(process) ?? newClient();
     this.clients.set(process, client);
-    if (f === 'assign' || f === 'subscribe') this.assign(operation, client);
+    if (f === 'assign' || f === REWIND || f === 'subscribe') this.assign(operation, client);
     else if (f === FINAL_POLL) this.finalPoll(operation);
     else if (f === 'send' || f === 'poll' || f === 'txn') this.sendAndPoll(operation, client);
     if (f === 'crash' || operation.completion?.kind === 'info') this.clients.delete(process);
@@ -89,13 +102,14 @@ export class Observations {
     const { invoke, completion } = operation;
     this.assigns.add(completion?.kind === 'ok');
     if (completion?.kind !== 'ok') return;
+    if (client.subscribes || invoke.f === REWIND) client.polls.clear();
     client.assigned = keysIn(invoke.value);
     client.subscribes = invoke.f === 'subscribe';
     if (this.lastCrashUs > this.lastSendUs) this.finalClients.add(client);
-    // Only Assay's histories say for sure where a client goes on.
-    const from = offsetsIn(completion.value, 'from');
-    for (const key of client.polls.keys()) if (!from.get(key)) client.polls.delete(key);
     const assigned = new Set(client.assigned);
+    // Assay's histories say where a client goes on. Jepsen's clients keep their place in a key that stays assigned.
+    const from = fieldOf(completion.value, 'from') === undefined ? undefined : offsetsIn(completion.value, 'from');
+    for (const key of client.polls.keys()) if (!(from ? from.get(key) : assigned.has(key))) client.polls.delete(key);
     for (const key of client.sends.keys()) if (!assigned.has(key)) client.sends.delete(key);
 
     const committed = offsetsIn(completion.value, 'committed');
@@ -168,6 +182,10 @@ export class Observations {
   private returnedBy(operation: PairedOperation) {
     const { invoke, completion } = operation;
     if (completion?.kind !== 'ok') return undefined;
+    if (invoke.f === 'poll' && lacksMessages(completion.value)) {
+      this.unrecordedPolls++;
+      return undefined;
+    }
     const returned = returnedBy(invoke, completion.value);
     if (returned === undefined) this.oddAnswers.push(operation);
     return returned;

@@ -5,11 +5,15 @@ import { unreadable } from '../models/event-pairs.js';
 /** Polls its keys from their beginning until it has caught up or nothing more comes. */
 export const FINAL_POLL = 'final-poll';
 
+/** An `assign` of Jepsen's with `:seek-to-beginning?`: the client forgets its place in every key. */
+export const REWIND = 'assign-from-beginning';
+
 /** Every `f` of a history of logs: Assay's, and those of Jepsen's and Maelstrom's kafka workloads. */
 export const LOG_FUNCTIONS = [
   'send',
   'poll',
   'assign',
+  REWIND,
   FINAL_POLL,
   'subscribe',
   'txn',
@@ -55,6 +59,14 @@ export function sendsOf({ f, key, value, timeUs }: InvokeEvent): { key: string; 
   return value
     .filter(([step]) => nameOf(step) === 'send')
     .map(([, key, message = null]) => ({ key: nameOf(key), message }));
+}
+
+/** A fact of the check: the number of results that {@link lacksMessages}. */
+export const UNRECORDED_POLLS = 'polls without a recorded answer';
+
+/** Whether a result only repeats the request `[[:poll]]`. Maelstrom's `history.edn` records each final poll so. */
+export function lacksMessages(result: Value | undefined): boolean {
+  return isSteps(result) && result.some((step) => step.length === 1 && nameOf(step[0]) === 'poll');
 }
 
 /** Reads the result of a send, a poll or a transaction. Undefined if it has no known shape. */

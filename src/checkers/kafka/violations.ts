@@ -41,8 +41,8 @@ export function* violationsIn(log: Log, observations: Observations): Found {
   yield* wrongMessages(log);
   yield* disorder(log, slots);
   yield* committedTooFar(log, slots, observations.unknownCommitsFromUs);
-  // An answer that cannot be read may hold what seems to be missing.
-  if (observations.oddAnswers.length === 0) yield* missingMessages(log, observations);
+  // An answer that cannot be read, or was not recorded, may hold what seems to be missing.
+  if (observations.oddAnswers.length + observations.unrecordedPolls === 0) yield* missingMessages(log, observations);
 }
 
 function* sharedOffsets({ key }: Log, slots: readonly Slot[]): Found {

@@ -1,5 +1,6 @@
 import type { ImportOptions } from '../../checkers/importers/importer.js';
 import { type Order, OutOfOrder } from '../../checkers/importers/order.js';
+import { UNRECORDED_POLLS } from '../../checkers/kafka/operations.js';
 import { outOfMemory } from '../../checkers/linearizability/limits.js';
 import { UnreadableOperation } from '../../checkers/models/event-pairs.js';
 import { type InferredModel, inferModel } from '../../checkers/models/infer-model.js';
@@ -35,8 +36,45 @@ export async function checkFile(target: string | readonly string[], given: Check
     const checked = await checkRecordedRun(recorded, options);
     return { ...checked, notes: [...notes, ...checked.notes, ...unusedByRun(options)] };
   }
-  const { format } = options;
-  const files = await findHistory(targets, { ...(format && { format }), note: (text) => notes.push(text) });
+  const checked = await checkFound(await find(targets, options.format), options);
+  const whole = (await withAllAnswers(checked, targets, options)) ?? checked;
+  return { ...whole, notes: [...notes, ...whole.notes] };
+}
+
+/** The files of a history, and remarks on those that were passed over. */
+interface Found {
+  readonly files: readonly Source[];
+  readonly notes: string[];
+}
+
+async function find(targets: readonly string[], format: CheckOptions['format']): Promise<Found> {
+  const notes: string[] = [];
+  return { files: await findHistory(targets, { ...(format && { format }), note: (text) => notes.push(text) }), notes };
+}
+
+/** Checks the run's `history.txt` if its `history.edn` lacks answers. Undefined if that is not needed, or does not help. */
+async function withAllAnswers(
+  checked: CheckedHistory,
+  targets: readonly string[],
+  options: CheckOptions,
+): Promise<CheckedHistory | undefined> {
+  const unrecorded = checked.checks[0]?.facts[UNRECORDED_POLLS];
+  if (unrecorded === undefined || checked.verdict === 'invalid' || options.format || targets.includes('-'))
+    return undefined;
+  const found = await find(targets, 'jepsen-log');
+  if (found.files.length > 1 || found.files[0]?.name === checked.file) return undefined;
+  found.notes.unshift(
+    `${checked.file} lacks the answers of ${count(Number(unrecorded), 'poll')}: read ${found.files[0]?.name} instead`,
+  );
+  const other = await checkFound(found, options).catch((error: unknown) => {
+    if (error instanceof AssayError) return undefined;
+    throw error;
+  });
+  // A file that was cut off would hide the end of the run.
+  return other?.operations === checked.operations ? other : undefined;
+}
+
+async function checkFound({ files, notes }: Found, options: CheckOptions): Promise<CheckedHistory> {
   if (files.some(({ name }) => fileOfRun(name, HISTORY_FILE) !== undefined)) {
     notes.push("the run's own checkers and its trace were not used; for them, name only its folder, without --model");
   }
