@@ -21,7 +21,8 @@ export interface ConnectedClientOptions<Connection> {
   close?(connection: Connection): unknown;
   /**
    * The errors of `invoke` after which the operation surely had no effect and never will, such as "not the leader". The
-   * next node is then asked. Default: none.
+   * next node is then asked. Default: none. A request that follows one with an effect belongs in `attempt(…)`: its refusal
+   * does not undo the first.
    */
   readonly surelyNot?: SurelyNot<[operation: Operation]>;
 }

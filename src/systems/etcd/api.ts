@@ -158,6 +158,11 @@ class RequestError extends Error {
   }
 }
 
+/** Whether the member may have executed the request that ended with this error. */
+export function mayHaveArrived(error: unknown): boolean {
+  return !(error instanceof RequestError) || error.kind === 'unknown';
+}
+
 /**
  * Errors after which a request surely never takes effect (api/v3rpc/rpctypes/error.go of 3.4): etcd returns them
  * before it proposes the request, or when Raft dropped the proposal at once. After any other error, such as "request

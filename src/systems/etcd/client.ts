@@ -1,5 +1,5 @@
 import { AssayError, type Client, failoverClient } from 'assay/plugin';
-import { Member } from './api.js';
+import { Member, mayHaveArrived } from './api.js';
 import { counters } from './counters.js';
 import { instances } from './leases.js';
 import { ledgers } from './ledgers.js';
@@ -24,7 +24,9 @@ export function etcdClient(context: EtcdContext): Client {
     ...queues(context),
     ...ledgers(),
   };
-  return failoverClient(context, async (node, operation, deadlines) => {
+  /** Whether a request of the current operation got no clear answer. */
+  let wasLost = false;
+  const client = failoverClient(context, async (node, operation, deadlines) => {
     const { f, key } = operation;
     const perform = operations[f];
     if (perform === undefined) throw new AssayError('plugin', `etcd does not know the operation ${f}`);
@@ -33,7 +35,16 @@ export function etcdClient(context: EtcdContext): Client {
     try {
       return { kind: 'answered', outcome: await perform(member, { ...operation, key: key ?? '' }) };
     } catch (error) {
+      wasLost ||= mayHaveArrived(error);
       return member.replyTo(error);
     }
   });
+  return {
+    async invoke(operation) {
+      wasLost = false;
+      const answer = await client.invoke(operation);
+      // A renewal goes from member to member like a read, but one whose answer was lost may have prolonged the lease.
+      return operation.f === 'renew' && wasLost && answer.type === 'fail' ? { ...answer, type: 'info' } : answer;
+    },
+  };
 }

@@ -1,4 +1,12 @@
-import { type Client, type ClientContext, connectedClient, type NodeId, type Operation, outcomes } from 'assay/plugin';
+import {
+  attempt,
+  type Client,
+  type ClientContext,
+  connectedClient,
+  type NodeId,
+  type Operation,
+  outcomes,
+} from 'assay/plugin';
 import type { Redis } from 'ioredis';
 import { clientLibrary } from '../shared/client-library.js';
 
@@ -54,8 +62,12 @@ async function perform(redis: Redis, { f, key = '', value = null }: Operation, w
   const result = await redis.eval(SCRIPT, 1, key, f, JSON.stringify(next), JSON.stringify(expected));
   if (f === 'read') return outcomes.ok(JSON.parse(String(result)));
   if (result === 'mismatch') return outcomes.casMismatch();
-  const copies = wait === 0 ? 0 : await redis.wait(wait, 1000);
-  return copies < wait ? outcomes.unknown(`only ${copies} replicas have it`) : outcomes.ok();
+  if (wait === 0) return outcomes.ok();
+  // The update has been executed, so no refusal of WAIT means that it failed.
+  return attempt(async () => {
+    const copies = await redis.wait(wait, 1000);
+    return copies < wait ? outcomes.unknown(`only ${copies} replicas have it`) : outcomes.ok();
+  });
 }
 
 /** A connection to one node and, while that is a replica, another to its master. */
