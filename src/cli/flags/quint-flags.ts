@@ -1,4 +1,5 @@
 import { type Command, Option } from 'commander';
+import { refuseTla } from '../../conformance/model-checker/protocol-file.js';
 import type { QuintTraceOptions } from '../../conformance/quint/check-quint-trace.js';
 import { AssayError } from '../../core/kernel/errors.js';
 import { integerFlag } from './typed-flags.js';
@@ -39,6 +40,7 @@ export function addQuintFlags(command: Command): void {
 export function quintOptionsOf(command: Command): QuintTraceOptions | undefined {
   const { spec, invariant: invariants, const: constants, ...others } = command.opts<QuintFlags>();
   if (spec?.endsWith('.qnt')) return { ...others, spec, invariants, constants };
+  if (spec !== undefined) refuseTla(spec);
   const given = command.options.find(
     (flag) => flag.helpGroupHeading === GROUP && command.getOptionValue(flag.attributeName()) !== undefined,
   );

@@ -22,6 +22,16 @@ export function otherProtocols(name: string, known: Iterable<string>): string {
   return wayOut.endsWith('?') ? wayOut : `${wayOut} Your own is a file, such as ./paxos.ts.`;
 }
 
+/** @throws AssayError `bad-argument` if the file is one of TLA+ */
+export function refuseTla(file: string): void {
+  if (!/\.(tla|cfg)$/i.test(file)) return;
+  throw new AssayError(
+    'bad-argument',
+    `${file} is a file of TLA+, which Assay does not read`,
+    'Write the specification in Quint, which has the same logic: `assay spec trace TRACE --spec FILE.qnt` checks a trace against it (src/conformance/quint/README.md). Or write it in TypeScript: `assay new spec NAME`.',
+  );
+}
+
 /** Undefined unless this thread has loaded the file. */
 export function loadedProtocol(file: string): AnyProtocol | undefined {
   return loaded.get(resolve(file));
@@ -33,6 +43,7 @@ export function loadedProtocol(file: string): AnyProtocol | undefined {
  * @throws AssayError `not-found`; `plugin` if the file does not load or exports no protocol
  */
 export async function loadProtocol(file: string): Promise<AnyProtocol> {
+  refuseTla(file);
   if (!statSync(file, { throwIfNoEntry: false })?.isFile()) {
     throw new AssayError('not-found', `there is no file ${file}`, '`assay new spec NAME` writes a specification.');
   }

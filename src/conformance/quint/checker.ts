@@ -94,7 +94,7 @@ export function checkEvents(
         : `The trace leaves ${of} after ${progress}.`;
       return result('invalid', summary, { anomalies });
     }
-    if (doubt !== 'too-many-orders') return result('unknown', `After ${progress}, ${stories.doubt(doubt, maxStates)}`);
+    if (doubt !== 'too-many-orders') return result('unknown', stories.doubt(doubt, maxStates, progress, first));
     const ends = anomalies.map(({ title, story }) => ` ${title}. ${story[0]}`).join('');
     const wayOut = 'Give the events "order", or raise --max-states.';
     return result(

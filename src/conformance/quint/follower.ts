@@ -42,7 +42,13 @@ export type Stop =
   | Violation
   | { readonly kind: 'refused'; readonly step: Step; readonly reasons: readonly Reason[]; readonly from: number }
   /** Without a reason, the step has too many choices or results. */
-  | { readonly kind: 'undecided'; readonly step: Step; readonly reason?: Reason | undefined };
+  | {
+      readonly kind: 'undecided';
+      readonly step: Step;
+      readonly reason?: Reason | undefined;
+      /** Set if the step was taken, and this invariant cannot be evaluated after it. */
+      readonly invariant?: string;
+    };
 
 export interface Rules {
   readonly invariants: ReadonlyMap<string, LookupDefinition>;
@@ -160,8 +166,10 @@ export class Follower {
     const judged: Candidate[] = [];
     for (const candidate of candidates) {
       const violation = candidate.isClean ? this.violationIn(candidate.state, step) : undefined;
-      const reason = violation && ({ kind: 'failed', failure: violation.failure, before: candidate.state } as const);
-      if (reason !== undefined && reason.failure.kind !== 'guard') return { kind: 'undecided', step, reason };
+      if (violation !== undefined && violation.failure.kind !== 'guard') {
+        const { failure, invariant } = violation;
+        return { kind: 'undecided', step, reason: { kind: 'failed', failure, before: candidate.state }, invariant };
+      }
       judged.push(violation ? { ...candidate, isClean: false, violation } : candidate);
     }
     return judged.some(({ isClean }) => isClean) ? judged : (judged[0]?.violation as Violation);

@@ -59,13 +59,23 @@ export class Stories {
     };
   }
 
-  /** Why a step could be neither taken nor refused, and the way out. */
-  doubt(stop: Stop, maxStates: number): string {
+  /**
+   * Why a step could be neither taken nor refused, and the way out.
+   *
+   * @param progress how far the trace was followed: "3 of 9 steps"
+   * @param first the step that gives the first state
+   */
+  doubt(stop: Stop, maxStates: number, progress: string, first: Step): string {
+    if (stop.kind === 'undecided' && stop.invariant !== undefined && stop.reason?.kind === 'failed') {
+      const why = this.failure(stop.reason.failure, 'The condition');
+      const state = stop.step === first ? 'the first state' : `the state after ${this.step(stop.step)}`;
+      return `The invariant ${stop.invariant} cannot be evaluated in ${state}. ${why} Correct the invariant, or leave it out of --invariant.`;
+    }
     const why =
       stop.kind === 'undecided' && stop.reason
         ? this.reason(stop.reason, stop.step).join(' ')
         : `It has too many choices or results for the limit of ${count(maxStates, 'state')}. Give more of "state" or "picks" in the events, or raise --max-states.`;
-    return `${this.step(stop.step)} could not be decided. ${why}`;
+    return `After ${progress}, ${this.step(stop.step)} could not be decided. ${why}`;
   }
 
   private refusal({ step, reasons, from }: Extract<Stop, { kind: 'refused' }>): string[] {

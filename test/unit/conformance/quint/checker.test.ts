@@ -270,3 +270,19 @@ describe('a mistake', () => {
     expect(() => check(commit, COMMITTED, options)).toThrow(message);
   });
 });
+
+describe('an invariant that cannot be evaluated', () => {
+  it.each([
+    ['6 / x > 0', 'the first state'],
+    ['6 / (1 - x) > 0', 'the state after log1, line 1: up'],
+  ])('is named itself, and no step is blamed: %s', (condition, state) => {
+    const counter = specified(`var x: int
+      action Init = x' = 0
+      action up = x' = x + 1
+      val Sound = ${condition}`);
+    const { verdict, summary } = check(counter, [{ action: 'up' }], { init: 'Init', invariants: ['Sound'] });
+    expect(verdict).toBe('unknown');
+    expect(summary).toContain(`The invariant Sound cannot be evaluated in ${state}. Quint cannot evaluate`);
+    expect(summary).not.toContain('Init');
+  });
+});
