@@ -1,7 +1,7 @@
 import { Agent, request as httpRequest, type IncomingMessage } from 'node:http';
 import { messageOf } from '../core/kernel/errors.js';
 import type { NodeId } from '../core/kernel/ids.js';
-import type { Reply, Request, Requests } from '../core/ports/requests.js';
+import { type Reply, type Request, type RequestOptions, type Requests, withDefaults } from '../core/ports/requests.js';
 import { decodeBody, encodeRequest } from './http-bodies.js';
 
 /** Longer answers are abandoned. No known client port sends one. */
@@ -32,7 +32,7 @@ export class HttpRequests implements Requests {
     this.connectTimeoutMs = options.connectTimeoutMs ?? 1000;
   }
 
-  request(node: NodeId, request: Request): Promise<Reply> {
+  request(node: NodeId, request: RequestOptions): Promise<Reply> {
     let address: ReturnType<AddressOf>;
     try {
       address = this.addressOf(node);
@@ -40,7 +40,7 @@ export class HttpRequests implements Requests {
       return Promise.resolve({ kind: 'refused', error: messageOf(error) });
     }
     if (!address) return Promise.resolve({ kind: 'refused', error: `${node} has no address at the moment` });
-    return this.exchange(`${address.host}:${address.port}`, address.host, address.port, request);
+    return this.exchange(`${address.host}:${address.port}`, address.host, address.port, withDefaults(request));
   }
 
   /** Closes all connections. Requests without an answer end as `lost`. */

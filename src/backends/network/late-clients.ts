@@ -1,6 +1,6 @@
 import { formatDuration, msFromUs, usFromMs } from '../../core/kernel/units.js';
 import { type Clock, sleep } from '../../core/ports/clock.js';
-import type { Reply, Requests } from '../../core/ports/requests.js';
+import { type Reply, type Requests, withDefaults } from '../../core/ports/requests.js';
 import type { LateRequests } from './late-requests.js';
 
 /**
@@ -12,7 +12,7 @@ export function lateClients(requests: Requests, late: LateRequests, clock: Clock
     request(node, request): Promise<Reply> {
       const lateUs = late.drawUs(node);
       if (lateUs === 0) return requests.request(node, request);
-      const timeoutUs = usFromMs(request.timeoutMs);
+      const timeoutUs = usFromMs(withDefaults(request).timeoutMs);
       const leftMs = Math.max(1, Math.ceil(msFromUs(timeoutUs - lateUs)));
       const reply = sleep(clock, lateUs).then(() => requests.request(node, { ...request, timeoutMs: leftMs }));
       if (lateUs < timeoutUs) return reply;

@@ -1,7 +1,13 @@
 import type { NodeId } from '../../core/kernel/ids.js';
 import type { Random } from '../../core/kernel/random.js';
 import { formatDuration, type Micros, usFromMs } from '../../core/kernel/units.js';
-import type { Reply, Request, Requests } from '../../core/ports/requests.js';
+import {
+  type Reply,
+  type Request,
+  type RequestOptions,
+  type Requests,
+  withDefaults,
+} from '../../core/ports/requests.js';
 import type { TimedEvent } from '../network/event-queue.js';
 import { LateRequests } from '../network/late-requests.js';
 import type { Connection, SimNode } from './node.js';
@@ -25,11 +31,12 @@ export class SimRequests implements Requests {
     this.late = new LateRequests(random.fork('late'));
   }
 
-  request(id: NodeId, request: Request): Promise<Reply> {
+  request(id: NodeId, request: RequestOptions): Promise<Reply> {
     return this.send(id, request, 0);
   }
 
-  private send(id: NodeId, request: Request, lateUs: Micros): Promise<Reply> {
+  private send(id: NodeId, given: RequestOptions, lateUs: Micros): Promise<Reply> {
+    const request = withDefaults(given);
     const node = this.nodes.get(id);
     if (!node) return Promise.resolve({ kind: 'refused', error: `there is no node ${id}` });
     return new Promise((resolve) => {

@@ -4,6 +4,7 @@ import { didYouMean } from '../../core/kernel/did-you-mean.js';
 import { AssayError } from '../../core/kernel/errors.js';
 import { flagName, OWN_FLAG_PREFIX } from '../../run/record/replay-command.js';
 import { describeOptions, MANY_CHOICES, type OptionDescription } from '../describe-options.js';
+import { showOwnDefaults } from './own-defaults.js';
 
 /**
  * A flag for an option of one or several systems. It is hidden from the general help: {@link addSystemFlags} shows the
@@ -69,8 +70,9 @@ const RESERVED: ReadonlySet<string> = new Set([
 export function addSystemFlags(command: Command, systems: Iterable<System>, words: readonly string[]): string[] {
   const own = [...command.options, ...(command.parent?.options ?? [])];
   const isOwn = (flag: string) => own.some(({ long }) => long === flag);
-  const all = [...systems].map(({ name, options }) => ({ name, options: describeOptions(options) }));
+  const all = [...systems].map((system) => ({ system, name: system.name, options: describeOptions(system.options) }));
   const chosen = chosenSystem(all, own, words);
+  if (chosen) showOwnDefaults(own, chosen.system);
   const isTaken = (flag: string) => isOwn(flag) || chosen?.options.some(({ name }) => flagOf(name) === flag);
   const described = new Map<string, Map<string, OptionDescription>>();
   for (const system of all) {
@@ -104,6 +106,7 @@ export function addSystemFlags(command: Command, systems: Iterable<System>, word
 }
 
 interface DescribedSystem {
+  readonly system: System;
   readonly name: string;
   readonly options: readonly OptionDescription[];
 }

@@ -3,7 +3,8 @@ import { parseDurationMs } from '../kernel/units.js';
 import type { BackendTraits } from './traits.js';
 
 /**
- * Options of a plugin: a flat zod object. Each field must accept a string, because options come from the command line.
+ * Options of a plugin: a flat zod object. Options come from the command line, so each field must accept a string, a
+ * boolean or a number.
  * `.describe('…')` gives the text for `assay list`.
  */
 export type OptionsSchema = z.ZodObject<Readonly<Record<string, z.ZodType>>>;

@@ -1,5 +1,6 @@
 import type { NodeId } from '../kernel/ids.js';
 
+/** A request as a node gets it. */
 export interface Request {
   /** Any method of HTTP: `GET`, `POST`, `PUT`, `DELETE`, … */
   readonly method: string;
@@ -21,6 +22,18 @@ export interface Request {
    * no such answers. Default: the request waits for the end of the answer.
    */
   readonly collectMs?: number;
+}
+
+/** A request as it is written. Default method: `POST` with a body, otherwise `GET`. Default time limit: 5 s. */
+export type RequestOptions = Omit<Request, 'method' | 'timeoutMs'> & Partial<Pick<Request, 'method' | 'timeoutMs'>>;
+
+const DEFAULT_TIMEOUT_MS = 5000;
+
+export function withDefaults(request: RequestOptions): Request {
+  if (request.method !== undefined && request.timeoutMs !== undefined) return request as Request;
+  const hasBody = request.body !== undefined || request.rawBody !== undefined;
+  const { method = hasBody ? 'POST' : 'GET', timeoutMs = DEFAULT_TIMEOUT_MS } = request;
+  return { ...request, method, timeoutMs };
 }
 
 /**
@@ -48,5 +61,5 @@ export type AddressOf = (node: NodeId, port?: string) => Address;
 
 /** Sends requests to the nodes' client ports: over HTTP, or inside the simulator. */
 export interface Requests {
-  request(node: NodeId, request: Request): Promise<Reply>;
+  request(node: NodeId, request: RequestOptions): Promise<Reply>;
 }

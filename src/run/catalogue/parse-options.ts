@@ -29,7 +29,7 @@ export function parseOptions(owner: string, schema: OptionsSchema, given: Given)
       );
     }
   }
-  const parsed = schema.safeParse(withNamedUnits(schema, given));
+  const parsed = schema.safeParse(withTypedValues(schema, withNamedUnits(schema, given)));
   if (parsed.success) return parsed.data;
   const issue = parsed.error.issues[0];
   const name = String(issue?.path[0] ?? '');
@@ -59,6 +59,22 @@ function withNamedUnits({ shape }: OptionsSchema, given: Given): Record<string, 
   return mapValues(given, (value, name) =>
     isPlainNumber(value) && ENDS_IN_MS.test(name) && isDuration(shape[name]) ? `${value.trim()}ms` : value,
   );
+}
+
+/** Turns a text into a boolean or a number if its field wants one, as `z.boolean()` and `z.number()` do. */
+function withTypedValues({ shape }: OptionsSchema, given: Given): Record<string, unknown> {
+  return mapValues(given, (text, name) => {
+    const field = shape[name];
+    if (typeof text !== 'string' || field === undefined) return text;
+    const { success, data } = field.safeParse(text);
+    // `z.coerce.boolean()` takes every text that is not empty for true.
+    if (success && !(data === true && text === 'false')) return text;
+    const json = z.toJSONSchema(field, { io: 'input', unrepresentable: 'any' });
+    const types = [json, ...(json.anyOf ?? [])].flatMap(({ type }) => type ?? []);
+    if (types.includes('boolean') && ['true', 'false', ''].includes(text)) return text !== 'false';
+    const isNumeric = !types.includes('string') && (types.includes('number') || types.includes('integer'));
+    return isNumeric && text.trim() !== '' && Number.isFinite(Number(text)) ? Number(text) : text;
+  });
 }
 
 /** The value as given; for a plain number also its unit, which may be the mistake. */

@@ -2,7 +2,7 @@ import type { Client, ClientContext } from '../../core/contracts/system.js';
 import type { Operation, Outcome } from '../../core/history/events.js';
 import { messageOf } from '../../core/kernel/errors.js';
 import { msFromUs } from '../../core/kernel/units.js';
-import type { Request } from '../../core/ports/requests.js';
+import { type Request, withDefaults } from '../../core/ports/requests.js';
 import { failoverClient, isRead } from './failover.js';
 
 /** How to talk to a server over HTTP. */
@@ -40,10 +40,9 @@ export function httpClient(context: ClientContext<unknown>, options: HttpClientO
   const { requests, clock } = context;
   return failoverClient(context, async (node, operation, { repeatableUs, operationUs }) => {
     const request = options.request(operation);
-    const { method = request.body === undefined && request.rawBody === undefined ? 'GET' : 'POST' } = request;
     const untilUs = isRead(operation) ? repeatableUs : operationUs;
     const timeoutMs = Math.max(1, Math.floor(msFromUs(untilUs - clock.nowUs())));
-    const reply = await requests.request(node, { ...request, method, timeoutMs });
+    const reply = await requests.request(node, withDefaults({ ...request, timeoutMs }));
     if (reply.kind === 'refused') return { kind: 'unreachable', error: reply.error };
     if (reply.kind === 'lost') return { kind: 'unknown', error: reply.error };
     try {

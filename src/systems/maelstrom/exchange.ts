@@ -11,6 +11,7 @@ import {
   type Requests,
   usFromMs,
   type Wires,
+  withRequestDefaults,
   z,
 } from 'assay/plugin';
 import { Clients } from './clients.js';
@@ -46,7 +47,8 @@ const STDOUT_ADVICE =
 /** Speaks Maelstrom's protocol with the nodes of one run, however they are executed. */
 export class MaelstromExchange implements Exchange {
   readonly requests: Requests = {
-    request: async (node, { method, path, body, timeoutMs }) => {
+    request: async (node, request) => {
+      const { method, path, body, timeoutMs } = withRequestDefaults(request);
       const timeoutUs = usFromMs(timeoutMs);
       if (path === ASK)
         return { kind: 'answered', status: 200, body: await this.ask(node, body as Question, timeoutUs) };

@@ -1,4 +1,4 @@
-import type { Answer, Client, ClientContext, Operation, Reply, Request } from 'assay/plugin';
+import type { Answer, Client, ClientContext, Operation, Reply, RequestOptions } from 'assay/plugin';
 import { groupOf, type RangeMap, slotOf } from '../../consensus/multiraft/index.js';
 import { RaftClient, type RaftClientOptions } from '../raft/client.js';
 
@@ -17,7 +17,7 @@ export class MultiRaftClient implements Client {
     let session = this.sessions.get(key);
     if (session === undefined) {
       const { context } = this;
-      const requests = { request: (node: string, request: Request) => this.request(key, node, request) };
+      const requests = { request: (node: string, request: RequestOptions) => this.request(key, node, request) };
       session = new RaftClient({ ...context, id: `${context.id}/${key}`, requests });
       this.sessions.set(key, session);
     }
@@ -25,7 +25,7 @@ export class MultiRaftClient implements Client {
   }
 
   /** Adds the client's route to a request, and takes a newer map from the answer. */
-  private async request(key: string, node: string, request: Request): Promise<Reply> {
+  private async request(key: string, node: string, request: RequestOptions): Promise<Reply> {
     const { map } = this;
     const extra = map && { group: groupOf(map, slotOf(key)), version: map.version };
     const body = extra ? { ...(request.body as object), extra } : request.body;

@@ -77,7 +77,8 @@ export {
 export type { Identities, Keyring, Principal } from '../../core/ports/keys.js';
 export type { MembershipChange, MembershipReply } from '../../core/ports/membership.js';
 export type { ProbeResult } from '../../core/ports/probe.js';
-export type { Address, AddressOf, Reply, Request, Requests } from '../../core/ports/requests.js';
+export type { Address, AddressOf, Reply, Request, RequestOptions, Requests } from '../../core/ports/requests.js';
+export { withDefaults as withRequestDefaults } from '../../core/ports/requests.js';
 export { BEHAVIOURS, type Behaviour, type TraitorPlan as Corruption } from '../../core/ports/traitors.js';
 export { attempt, type SurelyNot } from '../clients/attempt.js';
 export { type ConnectedClientOptions, connectedClient } from '../clients/connected-client.js';

@@ -18,7 +18,7 @@ function connect({ nodes, clock, write, carry }: Wires): Exchange {
           resolve({ kind: 'refused', error: 'no process' });
           return;
         }
-        const timer = clock.setTimer(usFromMs(timeoutMs), () => resolve({ kind: 'lost', error: 'no answer' }));
+        const timer = clock.setTimer(usFromMs(timeoutMs ?? 5000), () => resolve({ kind: 'lost', error: 'no answer' }));
         open.set(asks, (reply) => {
           clock.clearTimer(timer);
           resolve(reply);

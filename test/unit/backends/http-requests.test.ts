@@ -58,6 +58,13 @@ function clientOf(port: number, host = '127.0.0.1') {
 const ANSWER = 'HTTP/1.1 200 OK\r\ncontent-type: application/json\r\ncontent-length: 2\r\n\r\n{}';
 
 describe('a request is answered', () => {
+  test('without a method and a time limit: as POST if it has a body, otherwise as GET', async () => {
+    const { requests } = await httpServer((request, response) => setTimeout(() => response.end(request.method), 20));
+    expect(await requests.request('n1', { path: '/' })).toMatchObject({ body: 'GET' });
+    expect(await requests.request('n1', { path: '/', body: 0 })).toMatchObject({ body: 'POST' });
+    expect(await requests.request('n1', { path: '/', rawBody: '' })).toMatchObject({ body: 'POST' });
+  });
+
   test('with its status and its JSON, whatever the status', async () => {
     const { ask } = await httpServer((_, response) => {
       response.writeHead(421, { 'content-type': 'application/json' }).end('{"type":"redirect","leader":"n2"}');

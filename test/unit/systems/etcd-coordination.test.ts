@@ -1,13 +1,13 @@
 import { describe, expect, it } from 'vitest';
 import type { Operation, Value } from '../../../src/core/history/events.js';
 import { Random } from '../../../src/core/kernel/random.js';
-import type { Request } from '../../../src/core/ports/requests.js';
+import type { RequestOptions } from '../../../src/core/ports/requests.js';
 import etcd from '../../../src/systems/etcd.js';
 import { noAddress } from '../../support/no-address.js';
 
 /** Invokes the operation at a member that answers each path with a body, or with a status and an error. */
 async function invoke(operation: Operation, answers: Readonly<Record<string, unknown>>) {
-  const asked: Request[] = [];
+  const asked: RequestOptions[] = [];
   const client = etcd.client({
     options: etcd.options.parse({}),
     nodes: ['n1'],
@@ -15,6 +15,7 @@ async function invoke(operation: Operation, answers: Readonly<Record<string, unk
       async request(_, request) {
         asked.push(request);
         const body = answers[request.path];
+        if (body === 'lost' || body === 'refused') return { kind: body, error: body };
         const status = typeof body === 'object' && body !== null && 'error' in body ? 404 : 200;
         return { kind: 'answered', status, body };
       },
@@ -104,5 +105,15 @@ describe("etcd's transactions of a topic", () => {
     ];
     const { answer } = await invoke(publish, { '/v3/kv/txn': { header, succeeded: true, responses } });
     expect(answer).toMatchObject({ type: 'ok', value: { revision: 9, changed: ['a', 'c'] } });
+  });
+});
+
+describe("etcd's renewal of a lease", () => {
+  it.each([
+    ['lost', 'info'],
+    ['refused', 'fail'],
+  ])('that is %s ends with %s', async (reply, type) => {
+    const { answer } = await invoke({ f: 'renew', key: 's', value: { lease: '17' } }, { '/v3/lease/keepalive': reply });
+    expect(answer.type).toBe(type);
   });
 });

@@ -2,7 +2,7 @@ import { describe, expect, it } from 'vitest';
 import type { Operation } from '../../../src/core/history/events.js';
 import { Random } from '../../../src/core/kernel/random.js';
 import { usFromMs } from '../../../src/core/kernel/units.js';
-import type { Reply, Request, Requests } from '../../../src/core/ports/requests.js';
+import { type Reply, type Request, type Requests, withDefaults } from '../../../src/core/ports/requests.js';
 import etcd from '../../../src/systems/etcd.js';
 import { noAddress } from '../../support/no-address.js';
 
@@ -16,7 +16,8 @@ function clientWith(...replies: Reply[]) {
   const asked: { node: string; request: Request }[] = [];
   let nowUs = 0;
   const requests: Requests = {
-    async request(node, request) {
+    async request(node, given) {
+      const request = withDefaults(given);
       asked.push({ node, request });
       const reply = replies[Math.min(asked.length, replies.length) - 1] ?? refused;
       if (reply.kind === 'lost') nowUs += usFromMs(request.timeoutMs);

@@ -1,7 +1,7 @@
 import type { NodeId } from '../../../core/kernel/ids.js';
 import { usFromMs } from '../../../core/kernel/units.js';
 import type { Clock } from '../../../core/ports/clock.js';
-import type { Reply, Request, Requests } from '../../../core/ports/requests.js';
+import { type Reply, type Request, type Requests, withDefaults } from '../../../core/ports/requests.js';
 import { decodeBody, encodeRequest } from '../../http-bodies.js';
 import type { World } from '../world.js';
 import { type HttpAnswer, parseAnswer } from './http-answer.js';
@@ -17,7 +17,10 @@ interface Context {
 
 /** Requests over HTTP to servers that are guests. Each has a connection of its own. */
 export function simulatedHttp(context: Context): Requests {
-  return { request: (node, request) => new Promise((resolve) => new Call(context, node, request, resolve).start()) };
+  return {
+    request: (node, request) =>
+      new Promise((resolve) => new Call(context, node, withDefaults(request), resolve).start()),
+  };
 }
 
 class Call {

@@ -2,12 +2,14 @@ import { Command } from 'commander';
 import { describe, expect, it } from 'vitest';
 import { z } from 'zod';
 import { addCertify } from '../../../../src/cli/commands/certify.js';
+import { addRun } from '../../../../src/cli/commands/run.js';
 import { addSystemFlags, givenSystemOptions } from '../../../../src/cli/flags/system-flags.js';
 import { Session } from '../../../../src/cli/session.js';
 import type { OptionsSchema } from '../../../../src/core/contracts/options.js';
 import { flag } from '../../../../src/core/contracts/options.js';
 import type { System } from '../../../../src/core/contracts/system.js';
 import { ownFlagName } from '../../../../src/run/record/replay-command.js';
+import maelstrom from '../../../../src/systems/maelstrom.js';
 
 const left = system('left', z.object({ reads: z.enum(['log', 'follower']).default('log'), preVote: flag(true) }));
 const right = system('right', z.object({ reads: z.string().optional(), maxBatch: z.coerce.number().default(8) }));
@@ -141,5 +143,23 @@ describe('an option with the name of a flag of the command', () => {
     '--resume mine --budget 2s',
   ])('changes nothing unless its system is chosen: %s', (line) => {
     expect(certify(line).opts().budget).toBe(2000);
+  });
+});
+
+describe('the help of a command', () => {
+  function defaults(add: typeof addRun, name: string): Record<string, string | undefined> {
+    const program = new Command();
+    add(program, new Session(false));
+    const command = program.commands[0] as Command;
+    addSystemFlags(command, [left, maelstrom as System], [name, '--help']);
+    const flags = command.helpInformation().replace(/\n {10,}/g, ' ');
+    return Object.fromEntries([...flags.matchAll(/^ +--(\S+) .*\(default: (.*)\)$/gm)].map((line) => line.slice(1)));
+  }
+  const load = { rate: '50', 'operation-timeout': '2s', recovery: '30s', nodes: '3' };
+
+  it('shows the defaults that a run of the chosen system uses', () => {
+    expect(defaults(addRun, 'maelstrom')).toMatchObject({ ...load, workload: '"lin-kv"', 'time-limit': '30s' });
+    expect(defaults(addCertify, 'maelstrom')).toMatchObject(load);
+    expect(defaults(addRun, 'left')).toMatchObject({ rate: '200', workload: '"register"', 'time-limit': '60s' });
   });
 });

@@ -77,3 +77,33 @@ describe('the options in the record of a run', () => {
     expect(planned.systemOptions).toMatchObject({ electionTimeoutMs: 800 });
   });
 });
+
+describe('an option of a plain zod type', () => {
+  const plain = z.object({
+    sync: z.boolean().default(true),
+    fast: z.boolean().optional(),
+    coerced: z.coerce.boolean().default(true),
+    size: z.number().int().min(1).default(3),
+    name: z.string().default(''),
+    interval: durationMs(1),
+  });
+
+  it.each([
+    ['sync', 'false', false],
+    ['fast', 'true', true],
+    ['fast', '', true],
+    ['coerced', 'false', false],
+    ['size', '7', 7],
+    ['name', 'true', 'true'],
+  ])('takes %s=%s from the command line', (name, text, value) => {
+    expect(parseOptions('system x', plain, { [name]: text })[name]).toBe(value);
+  });
+
+  it.each([
+    ['sync', 'maybe', /cannot be "maybe"/],
+    ['size', '0', /cannot be "0": Too small/],
+    ['interval', '-5', /is not a duration/],
+  ])('refuses %s=%s', (name, text, message) => {
+    expect(() => parseOptions('system x', plain, { [name]: text })).toThrow(message);
+  });
+});
