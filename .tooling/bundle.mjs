@@ -1,11 +1,17 @@
-// Bundles what must be one self-contained file: the scripts of the report's pages; the node process, which runs in
-// containers that have nothing but Node; and dockerode, whose dependencies would compile native code on a user's machine.
+// Builds `dist/`, apart from the types: the package's modules, and what must be one self-contained file. That is the scripts of
+// the report's pages; the node process, which runs in containers that have nothing but Node;
+// and dockerode, whose dependencies would compile native code on a user's machine.
 import { chmodSync, cpSync, mkdirSync, readdirSync, readFileSync, writeFileSync } from 'node:fs';
 import { pathToFileURL } from 'node:url';
 import { gzipSync } from 'node:zlib';
 import { build } from 'esbuild';
+import { register } from 'tsx/esm/api';
+import { compileModules } from './modules.mjs';
 
-const precompiled = gzipSync(JSON.stringify(await precompiledPatches()));
+const [modules, patches] = await Promise.all([compileModules(), precompiledPatches()]);
+writeFileSync('dist/src/chunks/LICENSES.txt', licencesOf(modules.inputs));
+const precompiled = gzipSync(JSON.stringify(patches));
+mkdirSync('dist/src/consensus/patches', { recursive: true });
 writeFileSync('dist/src/consensus/patches/precompiled.json.gz', precompiled);
 
 /**
@@ -73,12 +79,13 @@ for (const program of Object.values(JSON.parse(readFileSync('package.json', 'utf
 
 /** The known bugs of the reference protocols, ready to load without the sources (src/consensus/patches/README.md). */
 async function precompiledPatches() {
-  const built = (path) => import(pathToFileURL(`dist/src/${path}`).href);
-  const { precompile } = await built('consensus/patches/compiled-modules.js');
-  const { FORMER_HOOKS } = await built('consensus/patches/former-hooks.js');
-  const lists = readdirSync('dist/src/consensus/mutants').filter((name) => name.endsWith('.js'));
-  const modules = await Promise.all(lists.map((name) => built(`consensus/mutants/${name}`)));
-  const patches = modules.flatMap((module) => Object.values(module).flat()).map(({ patch }) => patch);
+  const loader = register({ namespace: 'build' });
+  const source = (path) => loader.import(`../src/${path}`, import.meta.url);
+  const { precompile } = await source('consensus/patches/compiled-modules.ts');
+  const { FORMER_HOOKS } = await source('consensus/patches/former-hooks.ts');
+  const lists = readdirSync('src/consensus/mutants').filter((name) => name.endsWith('.ts'));
+  const mutants = await Promise.all(lists.map((name) => source(`consensus/mutants/${name}`)));
+  const patches = mutants.flatMap((module) => Object.values(module).flat()).map(({ patch }) => patch);
   return precompile(pathToFileURL('./'), [...patches, FORMER_HOOKS]);
 }
 

@@ -2,38 +2,11 @@ import { Command, CommanderError } from 'commander';
 import { ownerOfError } from '../backends/stray-errors.js';
 import { AssayError } from '../core/kernel/errors.js';
 import { assayVersion } from '../run/record/versions.js';
+import { COMMANDS } from './command-list.js';
 import { type ExitCode, exitCodesHelp } from './exit-codes.js';
 import { noteRepeatedFlags } from './flags/repeated-flags.js';
 import { nodeShortcoming } from './required-node.js';
 import { Session } from './session.js';
-
-type AddCommand = (program: Command, session: Session) => void;
-
-/**
- * The commands, in the order of the help. Each is loaded only when it is needed: `assay check` does not wait for the
- * code that starts containers.
- */
-const COMMANDS: ReadonlyMap<string, () => Promise<AddCommand>> = new Map([
-  ['run', async () => (await import('./commands/run.js')).addRun],
-  ['maelstrom', async () => (await import('./commands/maelstrom.js')).addMaelstrom],
-  ['certify', async () => (await import('./commands/certify.js')).addCertify],
-  ['merge', async () => (await import('./commands/merge.js')).addMerge],
-  ['hunt', async () => (await import('./commands/hunt.js')).addHunt],
-  ['explore', async () => (await import('./commands/explore.js')).addExplore],
-  ['shrink', async () => (await import('./commands/shrink.js')).addShrink],
-  ['verify', async () => (await import('./commands/verify.js')).addVerify],
-  ['check', async () => (await import('./commands/check.js')).addCheck],
-  ['prove-fix', async () => (await import('./commands/prove-fix.js')).addProveFix],
-  ['replay', async () => (await import('./commands/replay.js')).addReplay],
-  ['report', async () => (await import('./commands/report.js')).addReport],
-  ['serve', async () => (await import('./commands/serve.js')).addServe],
-  ['spec', async () => (await import('./commands/spec.js')).addSpec],
-  ['list', async () => (await import('./commands/list.js')).addList],
-  ['new', async () => (await import('./commands/new.js')).addNew],
-  ['build', async () => (await import('./commands/build.js')).addBuild],
-  ['doctor', async () => (await import('./commands/doctor.js')).addDoctor],
-  ['clean', async () => (await import('./commands/clean.js')).addClean],
-]);
 
 /** Commands that take the options of the chosen system as flags. */
 const TAKES_SYSTEM_FLAGS: ReadonlySet<string> = new Set(['run', 'certify', 'hunt', 'explore']);
@@ -54,7 +27,7 @@ export async function runCommandLine(args: readonly string[]): Promise<ExitCode>
     // Checked before a command is loaded: an old Node lacks functions that the commands import. `doctor` reports it itself.
     const shortcoming = nodeShortcoming(process.versions.node);
     if (shortcoming && words[0] !== 'doctor') throw shortcoming;
-    program = await buildProgram(words[0], session);
+    program = await buildProgram(words, session);
     const parsed = await withSystemFlags(program, words, session);
     noteRepeatedFlags(program, session);
     await program.parseAsync(parsed, { from: 'user' });
@@ -65,8 +38,8 @@ export async function runCommandLine(args: readonly string[]): Promise<ExitCode>
   return session.exitCode;
 }
 
-/** Builds the program with the given command only. If there is no such command, the help needs all commands. */
-async function buildProgram(name: string | undefined, session: Session): Promise<Command> {
+/** Builds the program with the command that the words name. Of the others it has only what the help lists. */
+async function buildProgram(words: readonly string[], session: Session): Promise<Command> {
   const program = new Command('assay')
     .description('Certifies consensus implementations: runs a cluster under faults and judges what happened.')
     .version(assayVersion(), '-v, --version', 'print the version')
@@ -75,9 +48,21 @@ async function buildProgram(name: string | undefined, session: Session): Promise
     .addHelpText('after', `\nOptions of a command: assay COMMAND --help\n\n${exitCodesHelp()}`)
     .exitOverride()
     .configureOutput({ outputError: () => {} });
-  const command = COMMANDS.get(name ?? '');
-  for (const load of command ? [command] : COMMANDS.values()) (await load())(program, session);
+  const named = words.find((word) => COMMANDS.some(({ name }) => name === word));
+  for (const { name, usage, description, load } of COMMANDS) {
+    if (name === named) (await load())(program, session);
+    else outline(program.command(name), usage);
+    program.commands.at(-1)?.description(description);
+  }
   return program;
+}
+
+/** Gives a command that is never executed as much as the help needs to print this usage. */
+function outline(command: Command, usage: string): void {
+  for (const word of usage.match(/\S+/g) ?? []) {
+    if (word === '[options]') command.option('--any');
+    else command.argument(word);
+  }
 }
 
 /** Gives the command the flags of systems, if it takes them. Returns the words to parse. */

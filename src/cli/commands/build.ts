@@ -12,7 +12,6 @@ const TAKEN = /^--?(o|overlay|C|n)(=|$)/;
 export function addBuild(program: Command, session: Session): void {
   program
     .command('build')
-    .description('compile a server so that it runs in the simulator')
     .command('go')
     .description("compile a program in Go to WebAssembly, with the simulator's TCP under its package net")
     .argument('<folder>', 'the folder of the main package, such as ./cmd/server')

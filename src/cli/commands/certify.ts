@@ -62,9 +62,6 @@ export function addCertify(program: Command, session: Session): void {
     .command('certify [system]')
     // Only `--resume` needs no system.
     .usage('[options] <system>')
-    .description(
-      'run a system many times with different workloads and faults, and give one verdict; writes JSON, HTML and JUnit',
-    )
     .optionsGroup('Runs:')
     .addOption(choiceFlag('profile', 'how many runs, and what they must reach', PROFILES).default('quick'))
     .option(

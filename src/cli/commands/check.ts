@@ -34,9 +34,6 @@ interface CheckFlags {
 export function addCheck(program: Command, session: Session): void {
   program
     .command('check <history...>')
-    .description(
-      'check a recorded history: that of a run (its id, its folder or latest), or one in files, a folder or an archive of another tool; - reads standard input',
-    )
     .addOption(modelFlag())
     .addOption(
       new Option('--initial <value>', 'initial value of the objects: JSON or a plain word').argParser(initialValue),

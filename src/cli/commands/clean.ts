@@ -25,7 +25,6 @@ const DAY_MS = 24 * 60 * 60 * 1000;
 export function addClean(program: Command, session: Session): void {
   program
     .command('clean')
-    .description('remove Docker containers, networks and volumes that killed runs left behind, or old results')
     .option('--results [folder]', 'delete old results of this folder instead (default: results, or $ASSAY_RESULTS)')
     .addOption(integerFlag('keep', 'with --results: keep this many of the newest', { min: 0, max: 1_000_000 }))
     .addOption(

@@ -17,7 +17,6 @@ const MIN_FREE_BYTES = 200e6;
 export function addDoctor(program: Command, session: Session): void {
   program
     .command('doctor')
-    .description('check this machine: Node, disk space, child processes, Docker engine, kernel features, base image')
     .addOption(resultsFlag())
     .option('--json', 'print the findings as JSON')
     .action(async ({ results }: { results: string }) => {

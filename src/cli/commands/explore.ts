@@ -13,9 +13,7 @@ import type { Session } from '../session.js';
 
 /** `assay explore <system>`: faults at exact steps and messages of a small simulated cluster. */
 export function addExplore(program: Command, session: Session): void {
-  const command = program
-    .command('explore <system>')
-    .description('search for bugs that need exact timing: faults at single steps and messages of a small cluster');
+  const command = program.command('explore <system>');
   addSearchFlags(command, EXPLORATIONS, '3, or as many as the system needs', [
     integerFlag('faults', 'try all schedules with up to this many faults, and no others', { min: 1, max: 9 }),
   ])

@@ -19,9 +19,7 @@ import type { Session } from '../session.js';
 
 /** `assay hunt <system>`: many short and different runs, to find bugs that long and regular runs miss. */
 export function addHunt(program: Command, session: Session): void {
-  const command = program
-    .command('hunt <system>')
-    .description('search for bugs: many short runs, each with other options, clients and faults');
+  const command = program.command('hunt <system>');
   addSearchFlags(command, HUNTS, 'different in each run', [
     choiceFlag(
       'backend',

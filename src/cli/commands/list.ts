@@ -12,7 +12,6 @@ import type { Session } from '../session.js';
 export function addList(program: Command, session: Session): void {
   program
     .command('list')
-    .description('show systems, workloads and nemeses with their options, and what each backend supports')
     .option('--json', 'print the list as JSON')
     .action(async () => {
       const catalogue = await loadPlugins(session);

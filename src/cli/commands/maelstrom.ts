@@ -23,7 +23,7 @@ const INSTEAD: Readonly<Record<string, string>> = {
 
 /** `assay maelstrom test|serve`: Maelstrom's command line, for scripts that were written for it. */
 export function addMaelstrom(program: Command, session: Session): void {
-  const parent = program.command('maelstrom').description("test a node in any language, with Maelstrom's own flags");
+  const parent = program.command('maelstrom');
   const test = new TestCommand(session)
     .copyInheritedSettings(parent)
     .description('run nodes that read and write lines of JSON, and judge what happened');

@@ -12,7 +12,6 @@ import type { Session } from '../session.js';
 export function addMerge(program: Command, session: Session): void {
   program
     .command('merge <folder...>')
-    .description('join the parts of a campaign that ran with --shard, and give one verdict')
     .addOption(signKeyFlag())
     .addOption(resultsFlag())
     .option('--json', "print the whole campaign's record as JSON")

@@ -67,7 +67,6 @@ interface NewFlags {
 export function addNew(program: Command, session: Session): void {
   program
     .command('new')
-    .description('write a plugin, a specification or a node here, ready to run and to change')
     .addArgument(new Argument('<kind>', 'workload, nemesis, system, spec or node').argParser(parseKind))
     .addArgument(new Argument('<name>', 'such as transfers or flaky-leader'))
     .addOption(choiceFlag('kind', "what a system's nodes run, by default a server in a container", SYSTEM_KINDS))

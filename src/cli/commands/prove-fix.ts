@@ -27,9 +27,6 @@ export function addProveFix(program: Command, session: Session): void {
     .command('prove-fix [failed]')
     // Only `--resume` needs no failure.
     .usage('[options] <failed>')
-    .description(
-      'after a fix: repeat a failed run or campaign with new seeds, until the failure is gone with 99 % confidence',
-    )
     .optionsGroup('Runs:')
     .addOption(failureRateFlag())
     .addOption(

@@ -22,7 +22,6 @@ import type { Session } from '../session.js';
 export function addReplay(program: Command, session: Session): void {
   program
     .command('replay <run>')
-    .description('repeat a run (its id, its folder or latest) with the same options and seed, or play a schedule file')
     .addOption(
       integerFlag(
         'times',

@@ -23,7 +23,6 @@ interface ReportFlags {
 export function addReport(program: Command, session: Session): void {
   program
     .command('report <run>')
-    .description('print the verdict of a run (its id, its folder or latest) and write its report again')
     .option('--junit <file>', 'also write JUnit XML to this file')
     .addOption(durationFlag('around', 'also show all operations, messages and logs around this time, such as 12.5s'))
     .addOption(resultsFlag())

@@ -42,7 +42,6 @@ interface RunFlags extends LoadFlags {
 export function addRun(program: Command, session: Session): void {
   const command = program
     .command('run <system>')
-    .description('run a cluster under load and faults, and judge what happened')
     .optionsGroup('Cluster:')
     .addOption(
       choiceFlag('backend', 'where the cluster runs', BACKEND_NAMES).default(

@@ -23,7 +23,6 @@ export function portFlag(): Option {
 export function serveCommand(parent: Command, session: Session, port: Option): Command {
   return parent
     .command('serve')
-    .description('show results in the browser, at 127.0.0.1 only')
     .addOption(port)
     .option('--allow-host <name...>', 'also answer requests for this host name, such as that of a proxy', addHost)
     .addOption(resultsFlag())

@@ -36,9 +36,6 @@ export function addShrink(program: Command, session: Session): void {
   const budgets = `${simulated / 1000}s in the simulator, ${real / 60_000}m in Docker, ${waiting / 60_000}m for processes`;
   program
     .command('shrink <run>')
-    .description(
-      'reduce a failed run (its id, its folder or latest) to a few faults and operations, and tell its story',
-    )
     .option('--rule <name>', 'the violation to keep, such as stale-read (default: the first of the run)')
     .addOption(durationFlag('budget', `time after which no further run begins (default: ${budgets})`))
     .addOption(resultsFlag())

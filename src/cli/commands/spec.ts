@@ -51,10 +51,7 @@ const NO_RENAMING = notUsed('--symmetry', 'the specification has no `renamed`, o
 
 /** `assay spec`: explores the specifications in `spec/`, and checks traces against them. */
 export function addSpec(program: Command, session: Session): void {
-  const spec = program
-    .command('spec')
-    .helpCommand(false)
-    .description('explore a formal specification, or check traces against it');
+  const spec = program.command('spec').helpCommand(false);
   addCheckOfSpecification(spec, session);
   addSimulate(spec, session);
   addTrace(spec, session);

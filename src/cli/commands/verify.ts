@@ -52,7 +52,6 @@ interface VerifyFlags {
 export function addVerify(program: Command, session: Session): void {
   program
     .command('verify <certificate>')
-    .description("check that a campaign's certificate and results were not changed, and judge the histories again")
     .addOption(publicKeyFlag())
     .addOption(
       choiceFlag(
