@@ -34,6 +34,7 @@ const IS_USER_ERROR: Readonly<Record<ErrorCode, boolean>> = {
   'bad-file': true,
   'unknown-name': true,
   unsupported: true,
+  spun: true,
   'not-found': true,
   plugin: true,
   'no-engine': false,
@@ -49,19 +50,20 @@ export function exitCodeOfError(error: unknown): ExitCode {
   return error instanceof AssayError && IS_USER_ERROR[error.code] ? EXIT.badArguments : EXIT.harnessFailure;
 }
 
-/** A violation outranks a failure of the harness; without one, the failure outranks the verdict. */
+/** A violation outranks a failure of the harness; without one, the failure outranks the verdict. A guest that spins is no failure. */
 export function exitCodeOfRun(run: {
   readonly verdict: Verdict;
-  readonly error?: unknown;
+  readonly error?: { readonly code: string } | undefined;
   readonly checks?: readonly { readonly reason?: DoubtReason | undefined }[];
 }): ExitCode {
   if (run.verdict === 'invalid') return EXIT.invalid;
-  const hasFailed = run.error !== undefined || run.checks?.some(({ reason }) => reason === 'harness');
+  const hasFailed =
+    (run.error !== undefined && run.error.code !== 'spun') || run.checks?.some(({ reason }) => reason === 'harness');
   return hasFailed ? EXIT.harnessFailure : EXIT[run.verdict];
 }
 
 /** A hunt goes on after a failure of the harness in one of its runs, and is then unknown. */
 export function exitCodeOfCampaign({ verdict, finished, tally = [], hunt }: CampaignRecord): ExitCode {
   const hasFailed = !hunt && tally.some(({ reason, role }) => reason === 'harness' && role !== 'replaced');
-  return exitCodeOfRun({ verdict, error: finished && !hasFailed ? undefined : 'incomplete' });
+  return exitCodeOfRun({ verdict, error: finished && !hasFailed ? undefined : { code: 'incomplete' } });
 }

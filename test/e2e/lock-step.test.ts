@@ -76,7 +76,16 @@ describe('a node that misbehaves', () => {
   it('and garbles a line of lock-step is told the right ones', () =>
     ends(`echo '{"idle":true,"wake":5}'; read -r line`, 'The lines of lock-step are'));
 
-  nightly(it)('and spins is a crash', () => ends('while :; do :; done', 'computed for 5 s without becoming idle'));
+  it('and logs for ever spins', () => ends('yes >&2', 'spins without waiting'));
+
+  nightly(it)('and spins makes the run unknown, with its stack', async () => {
+    const { record } = await runNode(
+      script('#!/usr/bin/env python3\ndef elect():\n  while 1: pass\nelect()\n'),
+      BRIEFLY,
+    );
+    const message = expect.stringMatching(/line 3 in elect.*in its step for/s);
+    expect(record).toMatchObject({ verdict: 'unknown', error: { code: 'spun', message } });
+  });
 
   nightly(it)('and never says that it is idle is told so', () =>
     ends('read -r line', 'answer each input with the line'),

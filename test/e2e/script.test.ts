@@ -1,6 +1,6 @@
 import { readFileSync } from 'node:fs';
 import { join } from 'node:path';
-import { expect, it } from 'vitest';
+import { describe, expect, it } from 'vitest';
 import { runRecordSchema } from '../../src/results/store/run-record.js';
 import { sized } from '../support/nightly.js';
 import { folderWith } from '../support/plugin-folder.js';
@@ -57,4 +57,36 @@ it("the stored schedule shows liferaft's stale read", async () => {
   const { exitCode, stdout } = await quickAssay(temporaryFolder(), ['replay', schedule]);
   expect(stdout).toMatch(/read k5 = nothing/);
   expect(exitCode).toBe(1);
+});
+
+describe('a node that spins', () => {
+  const FLAGS =
+    '--bin node.cjs --backend sim --workload unique-ids --nodes 1 --nemesis none --availability total --seed 1';
+  const nodeWith = (id: string) =>
+    folderWith({
+      'node.cjs': `let served = 0;
+        require('node:readline').createInterface({ input: process.stdin }).on('line', function serve(line) {
+          const { src, dest, body } = JSON.parse(line);
+          while (served > 12) Date.now();
+          const answer = { type: body.type + '_ok', in_reply_to: body.msg_id, id: ${id} };
+          console.log(JSON.stringify({ src: dest, dest: src, body: answer }));
+          served++;
+        });`,
+    });
+
+  it('makes the run unknown, with its stack and the way out', async () => {
+    const { exitCode, stdout, stderr } = await quickAssay(nodeWith('served'), [
+      'run',
+      'maelstrom',
+      ...FLAGS.split(' '),
+    ]);
+    expect(exitCode).toBe(2);
+    expect(stdout).toMatch(/n0 spins without waiting.*serve \(.*node\.cjs:4/s);
+    expect(stdout + stderr).toContain('--backend process');
+  });
+
+  it('does not hide a violation', async () => {
+    const { exitCode, stdout } = await quickAssay(nodeWith('served % 5'), ['run', 'maelstrom', ...FLAGS.split(' ')]);
+    expect([exitCode, stdout]).toEqual([1, expect.stringContaining('n0 spins')]);
+  });
 });

@@ -58,7 +58,7 @@ it.skipIf(LACKS.go)('an unknown version of Go runs on a worker, with the same ev
 
 it.skipIf(LACKS.c)('files, folders, clocks, pipes, bad pointers and sockets behave as POSIX says', async () => {
   const { read } = await runNode(await compileWasi('c', 'calls.c'), BRIEFLY);
-  expect(read('nodes/n0.log')).toBe('61 checks\n');
+  expect(read('nodes/n0.log')).toBe('76 checks\n');
 });
 
 it.skipIf(LACKS.c)('a node that polls without a timeout does not count as spinning', async () => {
@@ -81,14 +81,23 @@ describe('a node that misbehaves', () => {
     ['go', 'panic', /index out of range.*main\.misbehave/],
   ];
   const slow: Case[] = [
-    ...(['spin', 'clock', 'yield'] as const).map((how): Case => ['c', how, /spins.*misbehave/]),
     ['c', 'grow', /outgrew its memory of 512 MiB.*malloc/],
-    ['go', 'spin', /spins.*main\./],
-    ['go', 'yield', /spins/],
     ['go', 'grow', /outgrew its memory of 512 MiB/],
   ];
   for (const each of quick) check(each);
   for (const each of slow) nightly(check)(each);
+
+  const spins = ([language, how, frame]: Case) =>
+    it.skipIf(LACKS[language])(`in ${language} with "${how}" makes the run unknown, with its stack`, async () => {
+      const { record } = await runNode(await compileWasi(language, NODES[language]), [...BRIEFLY, '--args', how]);
+      expect(record).toMatchObject({
+        verdict: 'unknown',
+        error: { code: 'spun', message: expect.stringMatching(frame) },
+      });
+    });
+  for (const how of ['spin', 'clock', 'yield']) nightly(spins)(['c', how, /misbehave/]);
+  nightly(spins)(['go', 'spin', /main\./]);
+  nightly(spins)(['go', 'yield', /runtime\./]);
 
   it.skipIf(LACKS.rust)('is not blamed for the threads that WASI lacks', async () => {
     const { record, stdout, stderr } = await runNode(await compileWasi('rust', NODES.rust), [

@@ -49,7 +49,9 @@ export async function attempt<Options extends RunOptions>(
   if (record === undefined) return undefined;
   if (environment.store) environment.onStored?.(record);
   const run = failingRun(options, record, failure, recorder);
-  return !record.error && (run.isFirst || findingOf(record.checks, failure)) ? run : undefined;
+  // What was violated before a guest spun is as reproducible as the rest of a simulated run.
+  const isJudged = !record.error || (record.error.code === 'spun' && record.verdict === 'invalid');
+  return isJudged && (run.isFirst || findingOf(record.checks, failure)) ? run : undefined;
 }
 
 /**

@@ -16,6 +16,7 @@ export type Caveat = 'not-judged' | 'warning';
  * Why a check is unknown. `thin-evidence`: the run tested too little. `undecided`: the checker could not decide. `node-not-back`: a node
  * was not in service after its fault was healed. `probe-failed`: nothing confirmed a fault or its end. `harness`: Assay or a plugin failed.
  * `overloaded`: the nodes were slow while the machine was. `not-deterministic`: the seed gave other events a second time.
+ * `spun`: a guest did not wait any more, which the simulator cannot tell from an endless loop.
  */
 export const DOUBT_REASONS = [
   'thin-evidence',
@@ -25,6 +26,7 @@ export const DOUBT_REASONS = [
   'harness',
   'overloaded',
   'not-deterministic',
+  'spun',
 ] as const;
 export type DoubtReason = (typeof DOUBT_REASONS)[number];
 

@@ -95,7 +95,7 @@ export interface NodeStatus {
  *
  * - `exit`: it exited by itself
  * - `panic`: it logged a panic and continued, or the run stopped it before it could exit
- * - `crash`: the simulator ended a guest that trapped, threw, spun or outgrew its memory
+ * - `crash`: the simulator ended a guest that trapped, threw or outgrew its memory
  * - `never-ready`: it ended before it ever answered, without a panic; most likely it was started wrongly
  * - `killed`: something outside the run killed it
  * - `no-memory`, `no-space`: the machine had no memory or disk space left
@@ -114,7 +114,7 @@ export interface CrashEvent {
   readonly reason?: string;
   /** Lines of the node's log: from the panic on if there was one, otherwise the last lines. */
   readonly log: readonly string[];
-  /** Where a process that spins was interrupted. That differs from run to run, so the hash of the events leaves it out. */
+  /** Only in runs of older versions: where a process that spins was interrupted. */
   readonly sampledStack?: readonly string[];
 }
 

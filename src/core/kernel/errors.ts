@@ -5,6 +5,7 @@ export type ErrorCode =
   | 'bad-file'
   | 'unknown-name'
   | 'unsupported'
+  | 'spun'
   | 'no-engine'
   | 'engine-lost'
   | 'image-build'

@@ -27,6 +27,8 @@ export interface Files {
 /** It stays usable after its name is removed. The caller keeps the position. */
 export interface OpenFile {
   stat(): FileStatus;
+  /** The path that it has now, after all renames. Undefined if it was removed. */
+  locate(): string | undefined;
   /** Fewer bytes at the end of the file. */
   read(offset: number, length: number): Uint8Array;
   /**

@@ -33,6 +33,8 @@ export interface Stream {
   readonly error: SystemError | undefined;
   /** Whether {@link read} would return bytes, the end, or throw. */
   readonly isReadable: boolean;
+  /** How many bytes have arrived and are unread. */
+  readonly readableBytes: number;
   /** Whether {@link write} would take a byte, or throw. */
   readonly isWritable: boolean;
   /** Undefined if nothing has arrived. Empty once the other side has ended its half. */

@@ -10,6 +10,7 @@ export type { Doubt };
 const GRAVEST_FIRST: readonly DoubtReason[] = [
   'harness',
   'not-deterministic',
+  'spun',
   'node-not-back',
   'undecided',
   'overloaded',
@@ -31,7 +32,7 @@ export function doubtOf({
   if (gravest && !error) return gravest;
   const late = error?.code === NOT_READY ? checks.find(({ reason }) => reason === 'overloaded') : undefined;
   if (late) return { reason: 'overloaded', checker: late.checker, summary: late.summary };
-  return { reason: 'harness', summary: error?.message ?? 'the run did not finish' };
+  return { reason: error?.code === 'spun' ? 'spun' : 'harness', summary: error?.message ?? 'the run did not finish' };
 }
 
 /**
@@ -55,5 +56,6 @@ export const REASON_WORDS: Readonly<Record<Doubt['reason'], string>> = {
   harness: 'not finished by the harness',
   overloaded: 'with slow service on an overloaded machine',
   'not-deterministic': 'not deterministic',
+  spun: 'with a node that spins',
   excused: 'with slow service, excused as overload',
 };

@@ -15,7 +15,7 @@ export interface Standard {
 
 /**
  * The verdict of a set of runs, for every kind of campaign. One violation makes it invalid. Otherwise it is unknown if a required run
- * is, if the harness failed in a run that was not repeated, if a seed gave other events, if too few runs are valid, if the evidence does not suffice, or if it is unfinished.
+ * is, if the harness failed in a run that was not repeated, if a seed gave other events, if a guest spun, if too few runs are valid, if the evidence does not suffice, or if it is unfinished.
  */
 export function judge(
   tally: Tally,
@@ -38,6 +38,6 @@ export function judge(
 
 /** Whether these runs keep their campaign from being valid. */
 export function leavesOpen({ verdict, role, reason }: Count): boolean {
-  const isGrave = reason === 'harness' || reason === 'not-deterministic';
+  const isGrave = reason === 'harness' || reason === 'not-deterministic' || reason === 'spun';
   return verdict === 'unknown' && (role === 'required' || (role === 'drawn' && isGrave));
 }

@@ -75,10 +75,8 @@ export class Recorder {
   private write(event: RunEvent, file: LineWriter | undefined): void {
     this.options.onEvent?.(event);
     if (!file && !this.unhashed) return;
-    const varies = event.kind === 'crash' && event.sampledStack !== undefined;
-    if (varies) this.unhashed?.add(eventBytes({ ...event, sampledStack: [] }));
     const line = eventBytes(event, this.options.hasOwnSteps);
-    if (!varies && !this.isNewerThanHashes(event)) this.unhashed?.add(line);
+    if (!this.isNewerThanHashes(event)) this.unhashed?.add(line);
     if (!file) return;
     file.write(line);
     this.options.onStored?.(event, line.length);

@@ -6,6 +6,7 @@
 #include <stdio.h>
 #include <stdlib.h>
 #include <string.h>
+#include <sys/ioctl.h>
 #include <sys/socket.h>
 #include <sys/stat.h>
 #include <time.h>
@@ -128,15 +129,41 @@ static void sockets(void) {
   HOLDS(send(client, "ping", 4, 0) == 4 && shutdown(client, SHUT_WR) == 0);
   // An accepted socket blocks.
   HOLDS(recv(server, buffer, 9, 0) == 4 && read(server, buffer, 9) == 0 && write(server, "pong", 4) == 4);
+  int ready = -1;
+  HOLDS(is_ready(client, POLLIN, 1000) && ioctl(client, FIONREAD, &ready) == 0 && ready == 4);
   HOLDS(is_ready(client, POLLIN, 1000) && read(client, buffer, 9) == 4 && !memcmp(buffer, "pong", 4));
   HOLDS(close(listener) == 0 && open("/.assay/listen/7000", O_RDWR) >= 0);
 }
 
+static void names(void) {
+  struct stat status;
+  int ready = -1;
+  HOLDS(mkdir("next", 0755) == 0 && close(open("next/old", O_CREAT | O_WRONLY, 0644)) == 0);
+  // An open folder follows its rename, and is no new folder of its old name.
+  int folder = open("next", O_RDONLY | O_DIRECTORY);
+  HOLDS(rename("next", "done") == 0 && mkdir("next", 0755) == 0 && fstatat(folder, "old", &status, 0) == 0);
+  HOLDS(unlinkat(folder, "old", 0) == 0 && rmdir("done") == 0 && mkdir("done", 0755) == 0);
+  FAILS(openat(folder, "new", O_CREAT | O_WRONLY, 0644), ENOENT);
+  int file = open("plain", O_CREAT | O_RDWR, 0644);
+  HOLDS(write(file, "0123456789", 10) == 10 && lseek(file, 3, SEEK_SET) == 3);
+  HOLDS(ioctl(file, FIONREAD, &ready) == 0 && ready == 7);
+  FAILS(open("missing/../plain", O_RDONLY), ENOENT);
+  FAILS(open("plain/../plain", O_RDONLY), ENOTDIR);
+  FAILS(unlink("plain/"), ENOTDIR);
+  FAILS(rename("plain", "other/"), ENOTDIR);
+  FAILS(rmdir("done/."), EINVAL);
+  HOLDS(rename("next/../plain", "done/plain") == 0 && fstat(file, &status) == 0 && status.st_nlink == 1);
+  HOLDS(unlink("done/plain") == 0 && fstat(file, &status) == 0 && status.st_nlink == 0);
+}
+
 int main(void) {
   // The protocol's first line. No other comes, since it is not answered.
-  HOLDS(read(0, buffer, sizeof buffer) > 0);
+  int ready = -1;
+  HOLDS(is_ready(0, POLLIN, 1000) && ioctl(0, FIONREAD, &ready) == 0);
+  HOLDS(read(0, buffer, sizeof buffer) == ready);
   files(getenv("ASSAY_DATA_DIR"));
   folders();
+  names();
   clocks();
   pipes();
   pointers();

@@ -39,6 +39,15 @@ export class FileSystem {
     return { folder, name: name ?? '', inode: name === undefined ? folder : folder.current.get(name) };
   }
 
+  /** Undefined if it has no name any more. All folders are searched only if it is not at the `likely` path. */
+  pathOf(wanted: Inode, likely: string): string | undefined {
+    const found = partsOf(likely).reduce<Inode | undefined>(
+      (inode, name) => (inode?.kind === 'folder' ? inode.current.get(name) : undefined),
+      this.root,
+    );
+    return found === wanted ? likely : search(this.root, wanted);
+  }
+
   /** All files with their paths, in the order of the paths. */
   files(folder = this.root, above = ''): [path: string, file: File][] {
     return [...folder.current.keys()].sort().flatMap((name) => {
@@ -101,6 +110,14 @@ export class FileSystem {
     this.names.sync(folder, number);
     return inode;
   }
+}
+
+function search(folder: Folder, wanted: Inode): string | undefined {
+  for (const [name, inode] of folder.current) {
+    const below = inode === wanted ? '' : inode.kind === 'folder' ? search(inode, wanted) : undefined;
+    if (below !== undefined) return `/${name}${below}`;
+  }
+  return undefined;
 }
 
 function partsOf(path: string): string[] {

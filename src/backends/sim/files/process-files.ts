@@ -105,6 +105,8 @@ export class ProcessFiles implements Files {
 }
 
 class Opened implements OpenFile {
+  private lastPath: string | undefined;
+
   constructor(
     private readonly context: Context,
     private readonly inode: Inode,
@@ -113,6 +115,11 @@ class Opened implements OpenFile {
 
   stat(): FileStatus {
     return statusOf(this.inode);
+  }
+
+  locate(): string | undefined {
+    this.lastPath = this.context.disk.system.pathOf(this.inode, this.lastPath ?? this.path);
+    return this.lastPath;
   }
 
   read(offset: number, length: number): Uint8Array {

@@ -33,16 +33,17 @@ export type Halt =
   /** @param untilUs by {@link Machine.nowUs}. Undefined: it has no timer. */
   | { readonly kind: 'waits'; readonly untilUs?: Micros | undefined }
   | { readonly kind: 'exited'; readonly code: number }
-  /** It trapped, threw, outgrew its memory, or never waited. `reason` continues "n1 …": "trapped: unreachable". */
-  | {
-      readonly kind: 'crashed';
-      readonly reason: string;
-      readonly stack: readonly string[];
-      /** In place of `stack`, if it was interrupted at a place that depends on the real machine. */
-      readonly sampledStack?: readonly string[];
-    }
+  /** It trapped, threw or outgrew its memory. `reason` continues "n1 …": "trapped: unreachable". */
+  | { readonly kind: 'crashed'; readonly reason: string; readonly stack: readonly string[] }
+  /** It has used up the limits of a turn (`limits.ts`). On a real machine it may be correct, so the run ends as unknown. */
+  | { readonly kind: 'spun'; readonly stack: readonly string[] }
   /** It asked for something that the simulator lacks, which is no bug of its own. The run ends with this message. */
-  | { readonly kind: 'unsupported'; readonly what: string; readonly wayOut: string };
+  | {
+      readonly kind: 'unsupported';
+      readonly what: string;
+      readonly wayOut: string;
+      readonly stack?: readonly string[];
+    };
 
 /** All that a process gets from the simulator. It may use it only during its turns. */
 export interface Machine {
@@ -60,6 +61,8 @@ export interface Machine {
   readonly random: Random;
   /** Whether {@link readInput} has bytes. */
   readonly hasInput: boolean;
+  /** How many. */
+  readonly inputBytes: number;
   /** From stdin, which never ends. Undefined if nothing has arrived. */
   readInput(most: number): Uint8Array | undefined;
   /** Does not keep the bytes. */

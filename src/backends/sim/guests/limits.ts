@@ -10,8 +10,6 @@ export interface Limits {
 
 export const TURN_LIMITS: Omit<Limits, 'memoryMiB'> = { cpuMs: 5000, calls: 250_000, fuel: 500_000_000 };
 
-export const SPINS = 'spins without waiting for input or a timer';
-
 export function outgrew({ memoryMiB }: Limits): string {
   return `outgrew its memory of ${memoryMiB} MiB`;
 }

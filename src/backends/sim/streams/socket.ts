@@ -82,6 +82,10 @@ export class Socket implements Stream {
     return this.unread.length > 0 || this.hasPeerEnded || this.error !== undefined;
   }
 
+  get readableBytes(): number {
+    return this.unread.reduce((sum, { length }) => sum + length, 0);
+  }
+
   get isWritable(): boolean {
     return this.error !== undefined || this.hasEnded || (!this.isConnecting && this.unreadByPeer < WINDOW);
   }

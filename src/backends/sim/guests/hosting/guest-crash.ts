@@ -1,4 +1,5 @@
 import type { CrashEvent } from '../../../../core/history/events.js';
+import { AssayError } from '../../../../core/kernel/errors.js';
 import { findPanics, uncaughtInPython } from '../../../crashes/find-panics.js';
 import type { Ending } from './guest-process.js';
 
@@ -11,7 +12,7 @@ const LINES_SHOWN = 16;
  * @param hasServed whether any process of the node has been of use. If not, it was most likely started wrongly.
  */
 export function crashOf(
-  ending: Exclude<Ending, { kind: 'unsupported' }>,
+  ending: Exclude<Ending, { kind: 'unsupported' | 'spun' }>,
   log: readonly string[],
   hasServed: boolean,
 ): Omit<CrashEvent, 'kind' | 'timeUs' | 'node'> {
@@ -19,11 +20,24 @@ export function crashOf(
   const said = panic?.reason ?? uncaughtInPython(log);
   const lines = panic ? log.slice(panic.line, panic.line + LINES_SHOWN) : log.slice(-LINES_SHOWN);
   if (ending.kind === 'crashed') {
-    const { reason, stack, sampledStack } = ending;
-    const told = { log: [...lines, reason, ...stack], ...(sampledStack && { sampledStack }) };
+    const { reason, stack } = ending;
+    const told = { log: [...lines, reason, ...stack] };
     if (said === undefined) return { cause: 'crash', reason: `it ${reason}`, ...told };
     return { cause: 'panic', reason: said, ...told };
   }
   const cause = hasServed || panic?.isFatalLevel === false ? 'exit' : 'never-ready';
   return { cause, exitCode: ending.code, ...(said !== undefined && { reason: said }), log: lines };
+}
+
+/** The error that ends the run when a guest meets a limit of the simulator. What happened until then is still judged. */
+export function limitMetBy(node: string, ending: Extract<Ending, { kind: 'unsupported' | 'spun' }>): AssayError {
+  const { stack = [] } = ending;
+  const where = stack.length > 0 ? `\nThe stack of ${node}:\n${stack.join('\n')}` : '';
+  if (ending.kind === 'unsupported')
+    return new AssayError('unsupported', `${node} ${ending.what}${where}`, ending.wayOut);
+  return new AssayError(
+    'spun',
+    `${node} spins without waiting for input or a timer, and the simulator cannot preempt it${where}`,
+    'If the loop waits for something, let it sleep or block. Or try --backend process, which also shows whether it ever ends.',
+  );
 }

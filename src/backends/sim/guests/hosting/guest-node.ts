@@ -12,7 +12,7 @@ import { SimNode } from '../../node.js';
 import type { Host, Tcp } from '../../streams/tcp.js';
 import type { World } from '../../world.js';
 import type { GuestProgram } from '../guest.js';
-import { crashOf } from './guest-crash.js';
+import { crashOf, limitMetBy } from './guest-crash.js';
 import { GuestLog } from './guest-log.js';
 import { DATA_FOLDER, type Ending, GuestProcess } from './guest-process.js';
 
@@ -177,7 +177,7 @@ export class GuestNode extends SimNode {
   private ended(ending: Ending): void {
     const { id, disk } = this;
     const { world, options } = this.cluster;
-    if (ending.kind === 'unsupported') throw new AssayError('unsupported', `${id} ${ending.what}`, ending.wayOut);
+    if (ending.kind === 'unsupported' || ending.kind === 'spun') throw limitMetBy(id, ending);
     this.outputs?.stdout.finish();
     this.kill();
     const crash = crashOf(ending, this.log.tail(LAST_WORDS, this.startedUs), this.hasServed);

@@ -21,6 +21,12 @@ const COST_US = { reading: 1, output: 2, turn: 20, restlessTurn: 1000 } as const
 /** What a process may do in one turn, and leave unread. Beyond that, it floods. */
 const MOST = { effects: 500_000, bytes: 64 * 2 ** 20 } as const;
 
+/**
+ * How long the run goes on when a process spins, so that its last lines reach the log. The calls of its loop may add up to
+ * seconds, in which it would look unavailable.
+ */
+const SPIN_US = 10_000;
+
 /** The end of a process that no fault had ended. */
 export type Ending = Exclude<Halt, { kind: 'waits' }>;
 
@@ -47,13 +53,13 @@ export class GuestProcess implements Machine {
   readonly random: Random;
   readonly files: Files;
   readonly streams: ProcessStreams;
+  inputBytes = 0;
   private readonly time: ProcessTime;
   /** Nodes that start at the same moment must not read the same time: some seed their election timeouts with it. */
   private readonly wallAheadUs: Micros;
   private guest: Guest | undefined;
   private hasEnded = false;
   private readonly input: Uint8Array[] = [];
-  private inputBytes = 0;
   private outputBytes = 0;
   private shownUs: Micros = 0;
   private turnUs: Micros = COST_US.turn;
@@ -135,7 +141,9 @@ export class GuestProcess implements Machine {
     if (halt.kind === 'waits') this.sleep(halt.untilUs);
     else {
       this.hasEnded = true;
-      this.time.defer(() => this.context.onEnd(halt));
+      const { world, onEnd } = this.context;
+      if (halt.kind === 'spun') world.at(world.nowUs + SPIN_US, { happen: () => onEnd(halt) });
+      else this.time.defer(() => onEnd(halt));
     }
   }
 

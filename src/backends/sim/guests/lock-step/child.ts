@@ -9,11 +9,14 @@ import { Watch } from './watch.js';
  * Runs its arguments and reports their exit code, which Node would learn only in its event loop. Descriptor 3 closes when the
  * harness ends, however that happens, and the whole group is killed.
  */
-const SHELL = `(read -r _ <&3; kill -9 0) <&- >&- 2>&- & "$@" 3<&-; printf '\\n{"exited":%d}\\n' $?`;
+const SHELL = `ulimit -c 0; (trap '' ABRT; read -r _ <&3; kill -9 0) <&- >&- 2>&- & "$@" 3<&-; printf '\\n{"exited":%d}\\n' $?`;
 
 /** The pause between two looks at the pipes grows from the first to the last. */
 const PAUSE_MS = { first: 0.02, last: 20 } as const;
 const SLEEPER = new Int32Array(new SharedArrayBuffer(4));
+
+/** How long a child that is aborted has to write its stack, and how much of it is shown. */
+const ABORT = { waitMs: 5000, lines: 30 } as const;
 
 /** A line with which a child ends its step. */
 const LAST_LINE = /(?:^|\n)[^\S\n]*\{\s*"(?:idle|wake_us|exited)"\s*:[^\n]*\n\s*$/;
@@ -70,18 +73,42 @@ export class Child {
       if (logged) written.stderr.push(logged);
       written.bytes += (output?.length ?? 0) + (logged?.length ?? 0);
       const halt = watch.overstep(written.bytes);
+      if (halt?.kind === 'spun') return { ...end(), halt: { ...halt, stack: this.abort(line) } };
       if (halt) return end(halt);
       if (output || logged?.length) pauseMs = PAUSE_MS.first;
       else Atomics.wait(SLEEPER, 0, 0, pauseMs);
     }
   }
 
+  /** Python and Go write their stack when they get SIGABRT. For the others, the input says where they are. */
+  private abort(input: string): string[] {
+    const [, stdout, stderr] = this.pipes.ours;
+    const written: Buffer[] = [];
+    this.signal('SIGABRT');
+    for (const endMs = performance.now() + ABORT.waitMs; performance.now() < endMs; ) {
+      readNow(stdout);
+      const logged = readNow(stderr);
+      if (logged?.length === 0) break;
+      if (logged) written.push(logged);
+      else Atomics.wait(SLEEPER, 0, 0, PAUSE_MS.last);
+    }
+    const lines = Buffer.concat(written).toString().split('\n').filter(Boolean);
+    const first = lines.findIndex((line) => /^(Fatal Python error|SIGABRT)/.test(line));
+    const stack = first < 0 ? [] : lines.slice(first + 1, first + 1 + ABORT.lines);
+    return [...stack, `in its step for ${input.slice(0, 300)}`];
+  }
+
   kill(): void {
-    const { pid, stdio } = this.shell;
+    const { stdio } = this.shell;
     for (const descriptor of this.pipes.ours) closeSync(descriptor);
     stdio[3]?.destroy();
+    this.signal('SIGKILL');
+  }
+
+  private signal(name: NodeJS.Signals): void {
+    const { pid } = this.shell;
     try {
-      if (pid !== undefined) process.kill(-pid, 'SIGKILL');
+      if (pid !== undefined) process.kill(-pid, name);
     } catch {
       // All of its processes have ended.
     }

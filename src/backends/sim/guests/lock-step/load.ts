@@ -10,8 +10,8 @@ import { Child } from './child.js';
 import { Records } from './records.js';
 import { isFile, sourcesOf } from './sources.js';
 
-/** Python would otherwise order its sets differently in each process. */
-const ENV = { ASSAY_LOCK_STEP: '1', PYTHONHASHSEED: '0' } as const;
+/** Python would otherwise order its sets differently in each process, and tell no stack when it is aborted. */
+const ENV = { ASSAY_LOCK_STEP: '1', PYTHONHASHSEED: '0', PYTHONFAULTHANDLER: '1' } as const;
 
 /** A line that is meant for the simulator. Its first field says so. */
 const CONTROL = /^\s*\{\s*"(idle|wake_us|store|sync|exited)"\s*:/;

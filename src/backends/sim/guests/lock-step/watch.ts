@@ -3,11 +3,10 @@ import type { Halt } from '../guest.js';
 import { TURN_LIMITS } from '../limits.js';
 
 /**
- * The limits of one step. A busy machine can delay any process, so only CPU time proves a loop, and only threads that all sleep
+ * The limits of one step, beside its CPU time. A busy machine can delay any process, so only CPU time proves a loop, and only threads that all sleep
  * prove that no answer will come. `waitMs` is for systems that tell neither.
  */
 const MOST = {
-  cpuMs: TURN_LIMITS.cpuMs,
   sleepMs: 10_000,
   waitMs: 20_000,
   memoryBytes: 2 * 2 ** 30,
@@ -15,6 +14,9 @@ const MOST = {
 } as const;
 
 const LOOK_MS = 100;
+
+/** Only the process itself can tell its stack. */
+const SPUN: Halt = { kind: 'spun', stack: [] };
 
 /** Holds one step to its limits. It looks at the process only if the step is long. */
 export class Watch {
@@ -26,16 +28,15 @@ export class Watch {
   constructor(private readonly shell: number | undefined) {}
 
   overstep(outputBytes: number): Halt | undefined {
-    const crashed = (reason: string): Halt => ({ kind: 'crashed', reason, stack: [] });
-    if (outputBytes > MOST.outputBytes) return crashed(`wrote ${MOST.outputBytes / 2 ** 20} MiB without becoming idle`);
+    if (outputBytes > MOST.outputBytes) return SPUN;
     const nowMs = performance.now();
     if (nowMs < this.nextLookMs) return undefined;
     this.nextLookMs = nowMs + LOOK_MS;
     const { cpuMs, memoryBytes, threads, asleep } = usageBelow(this.shell);
     this.firstCpuMs ??= cpuMs;
-    if (cpuMs - this.firstCpuMs > MOST.cpuMs)
-      return crashed(`computed for ${MOST.cpuMs / 1000} s without becoming idle`);
-    if (memoryBytes > MOST.memoryBytes) return crashed(`outgrew its ${MOST.memoryBytes / 2 ** 30} GiB of memory`);
+    if (cpuMs - this.firstCpuMs > TURN_LIMITS.cpuMs) return SPUN;
+    if (memoryBytes > MOST.memoryBytes)
+      return { kind: 'crashed', reason: `outgrew its ${MOST.memoryBytes / 2 ** 30} GiB of memory`, stack: [] };
     // Runtimes have threads that wake now and then, so the sleep is summed up.
     if (asleep === threads) this.sleptMs += LOOK_MS;
     const mostMs = threads > 0 ? MOST.sleepMs : MOST.waitMs;

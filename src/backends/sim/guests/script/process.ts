@@ -1,6 +1,6 @@
 import { SystemError } from '../../../../core/ports/system-error.js';
 import type { Guest, Halt, Machine } from '../guest.js';
-import { type Limits, outgrew, SPINS } from '../limits.js';
+import { type Limits, outgrew } from '../limits.js';
 import { Calls } from './calls.js';
 import type { Code } from './code.js';
 import { framesIn } from './node/stacks.js';
@@ -32,7 +32,7 @@ export class ScriptProcess implements Guest {
       const { messages, failure, stack } = thread.exchange(next);
       let last: Answer | Halt | undefined;
       for (const request of messages as Request[]) last = this.serve(request);
-      if (failure === 'spun') return { kind: 'crashed', reason: SPINS, stack: [], sampledStack: framesIn(stack) };
+      if (failure === 'spun') return { kind: 'spun', stack: framesIn(stack) };
       if (failure) return { kind: 'crashed', reason: outgrew(this.limits), stack: [] };
       if (last && 'kind' in last) return last;
       next = { ...last, nowUs: machine.nowUs() };

@@ -57,7 +57,7 @@ export function endingOf(thrown: unknown, exports: Exports | undefined): Ending 
 }
 
 /** The names of the guest's functions on the stack, innermost first. */
-export function wasmFramesOf({ stack }: Error): string[] {
+export function wasmFramesOf({ stack }: { readonly stack?: string | undefined }): string[] {
   const frames = String(stack).matchAll(/^ +at (?:(.+) \()?wasm:.*wasm-function\[(\d+)\]/gm);
   return [...frames].map(([, name, index]) => name ?? `function ${index}`);
 }

@@ -1,6 +1,6 @@
 import { unreachable } from '../../../../core/kernel/errors.js';
 import type { Halt } from '../guest.js';
-import { type Limits, outgrew, SPINS } from '../limits.js';
+import { type Limits, outgrew } from '../limits.js';
 import type { Ending } from './engine.js';
 
 /** A message of Rust's or C++'s library may come in so many writes. */
@@ -50,7 +50,7 @@ export class PostMortem {
     const crashed = (reason: string): Halt => ({ kind: 'crashed', reason, stack });
     switch (ending.kind) {
       case 'spun':
-        if (!this.program.isGo || this.yields < MANY_YIELDS) return crashed(`${SPINS}, and nothing preempts a guest`);
+        if (!this.program.isGo || this.yields < MANY_YIELDS) return { kind: 'spun', stack };
         return {
           kind: 'unsupported',
           what: 'calls signal.Notify or profiles the CPU, for which Go waits in a busy loop under WASI',

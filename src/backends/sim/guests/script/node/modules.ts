@@ -5,6 +5,7 @@ import vm from 'node:vm';
 import type { CodeFile, LinkKind } from '../code.js';
 import type { Compiled } from './compiled.js';
 import { coded } from './errors.js';
+import { NativePackages } from './native-packages.js';
 import { anyRefusal } from './refusals.js';
 import type { System } from './system.js';
 
@@ -27,6 +28,7 @@ export class Modules {
   /** Node cannot link two graphs at once that share a module. */
   private linking: Promise<unknown> = Promise.resolve();
   private main: CommonJs | undefined;
+  private readonly natives: NativePackages;
 
   constructor(
     private readonly system: System,
@@ -34,6 +36,7 @@ export class Modules {
     private readonly builtin: (name: string) => unknown,
   ) {
     this.files = compiled.code.files;
+    this.natives = new NativePackages(system, this.files);
     compiled.importer = (specifier, from) => this.import(this.resolve(specifier, from, 'import'));
   }
 
@@ -94,7 +97,10 @@ export class Modules {
       const found = this.resolve(specifier, from, 'require');
       return typeof found === 'string' ? specifier : this.pathOf(found);
     };
-    const require = (specifier: string) => this.require(this.resolve(specifier, from, 'require'));
+    const require = (specifier: string) => {
+      const file = this.resolve(specifier, from, 'require');
+      return this.natives.load(file, from, specifier, () => this.require(file));
+    };
     return Object.assign(require, { resolve, cache: this.cache, main: this.main, extensions: {} });
   }
 
@@ -152,12 +158,17 @@ export class Modules {
 
   private dependency(specifier: string, { identifier }: vm.Module): vm.Module {
     const from = this.at(fileURLToPath(identifier)) as CodeFile;
-    return this.moduleOf(this.resolve(specifier, from, 'import'), importedNames(from).get(specifier) ?? []);
+    const file = this.resolve(specifier, from, 'import');
+    if (typeof file !== 'string' && file.format === 'module') return this.moduleOf(file);
+    const { names = [], members = [], isExported } = importedNames(from).get(specifier) ?? {};
+    // Nothing says which names a stand-in would need.
+    if (isExported) return this.moduleOf(file);
+    const load = () => this.natives.load(file, from, specifier, () => this.require(file));
+    return this.wrap(load, names.includes('*') && this.natives.isStandIn(load()) ? [...names, ...members] : names);
   }
 
-  /** @param names what is imported from it; '*' for all */
-  private moduleOf(file: CodeFile | string, names: readonly string[] = ['*']): vm.Module {
-    if (typeof file === 'string' || file.format !== 'module') return this.wrap(file, names);
+  private moduleOf(file: CodeFile | string): vm.Module {
+    if (typeof file === 'string' || file.format !== 'module') return this.wrap(() => this.require(file), ['*']);
     const filename = this.pathOf(file);
     const url = pathToFileURL(filename).href;
     const resolve = (specifier: string) => {
@@ -178,12 +189,16 @@ export class Modules {
     return module;
   }
 
-  /** Makes an ES module of another kind. To learn all its names, it must run now, before its place in the order. */
-  private wrap(file: CodeFile | string, names: readonly string[]): vm.Module {
-    const all = names.includes('*') ? Object.keys(Object(this.require(file))) : [];
+  /**
+   * Makes an ES module of another kind. To learn all its names, it must run now, before its place in the order.
+   *
+   * @param names what is imported from it; '*' for all
+   */
+  private wrap(load: () => unknown, names: readonly string[]): vm.Module {
+    const all = names.includes('*') ? Object.keys(Object(load())) : [];
     const exported = [...new Set(['default', ...names, ...all])].filter((name) => name !== '*');
     const module: vm.SyntheticModule = new vm.SyntheticModule(exported, () => {
-      const exports = this.require(file);
+      const exports = load();
       for (const name of exported) module.setExport(name, name === 'default' ? exports : Object(exports)[name]);
     });
     this.wrapped.push(module);
@@ -191,18 +206,32 @@ export class Modules {
   }
 }
 
-const NAMED = /(?:\{([^{}]*)\}|\*\s*(?:as\s+[\w$]+)?)\s*from\s*['"]([^'"]+)['"]/g;
-const namesByFile = new WeakMap<CodeFile, Map<string, string[]>>();
+const NAMED = /(?:\{([^{}]*)\}|\*\s*(?:as\s+([\w$]+))?)\s*from\s*['"]([^'"]+)['"]/g;
 
-/** By specifier, all words in the braces of a module's imports. A word too many does no harm. */
-function importedNames(file: CodeFile): Map<string, string[]> {
-  let names = namesByFile.get(file);
-  if (names) return names;
-  names = new Map();
-  for (const [, list, specifier = ''] of file.text.matchAll(NAMED)) {
-    const words = list === undefined ? ['*'] : (list.match(/[\p{ID_Continue}$]+/gu) ?? []);
-    names.set(specifier, [...(names.get(specifier) ?? []), ...words]);
+interface Imported {
+  /** All words in the braces of the imports, or '*'. A word too many does no harm. */
+  readonly names: string[];
+  /** What the text takes from the name of `* as name`. */
+  readonly members: string[];
+  /** Whether there is an `export * from` it. */
+  isExported?: boolean;
+}
+
+const importedByFile = new WeakMap<CodeFile, Map<string, Imported>>();
+
+/** By specifier. */
+function importedNames(file: CodeFile): Map<string, Imported> {
+  let all = importedByFile.get(file);
+  if (all) return all;
+  all = new Map();
+  for (const [, list, alias, specifier = ''] of file.text.matchAll(NAMED)) {
+    const imported = all.get(specifier) ?? { names: [], members: [] };
+    imported.names.push(...(list === undefined ? ['*'] : (list.match(/[\p{ID_Continue}$]+/gu) ?? [])));
+    if (list === undefined && alias === undefined) imported.isExported = true;
+    const members = alias && file.text.match(new RegExp(`(?<=${alias.replaceAll('$', '\\$')}\\.)[\\w$]+`, 'g'));
+    if (members) imported.members.push(...new Set(members));
+    all.set(specifier, imported);
   }
-  namesByFile.set(file, names);
-  return names;
+  importedByFile.set(file, all);
+  return all;
 }

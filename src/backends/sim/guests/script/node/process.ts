@@ -5,13 +5,13 @@ import { Readable, Writable } from 'node:stream';
 import { STDIN } from '../calls.js';
 import type { Loop } from './loop.js';
 import { refusal } from './refusals.js';
-import type { System } from './system.js';
+import { Refused, type System } from './system.js';
 
 export type GuestProcess = ReturnType<typeof createProcess>;
 
 const PID = 7;
 const EXECUTABLE = '/usr/local/bin/node';
-const REFUSED = ['binding', '_linkedBinding', 'dlopen', 'execve', 'setuid', 'setgid', 'loadEnvFile'];
+const REFUSED = ['dlopen', 'execve', 'setuid', 'setgid', 'loadEnvFile'];
 /** The real figures would differ from run to run. */
 const MEMORY = { rss: 2 ** 26, heapTotal: 2 ** 25, heapUsed: 2 ** 24, external: 2 ** 20, arrayBuffers: 2 ** 16 };
 
@@ -32,6 +32,8 @@ export function createProcess(system: System, loop: Loop, main: string, builtin:
     Object.fromEntries(REFUSED.map((name) => [name, refusal(system, `process.${name}`)])),
     {
       [Symbol.toStringTag]: 'process',
+      binding: internal('binding'),
+      _linkedBinding: internal('_linkedBinding'),
       title: 'node',
       argv: [EXECUTABLE, main, ...argumentsOf(args)],
       argv0: 'node',
@@ -91,6 +93,13 @@ export function createProcess(system: System, loop: Loop, main: string, builtin:
   // `util.parseArgs` asks the real one.
   real.argv = process.argv;
   return process;
+}
+
+/** Libraries such as lodash try Node's internals, and do without them if that throws. */
+function internal(name: string): () => never {
+  return () => {
+    throw new Refused(`uses process.${name}, which the simulator does not offer`);
+  };
 }
 
 /** A server's command may be the one for its container: `node --no-warnings server.js --port 80`. */

@@ -7,15 +7,15 @@ import type { Compiled } from './compiled.js';
 import { installGlobals } from './globals.js';
 import { Loop, type Task } from './loop.js';
 import { Modules } from './modules.js';
+import { NATIVE_LOADER } from './native-packages.js';
 import { createProcess, type GuestProcess } from './process.js';
 import { framesOf } from './stacks.js';
-import { System } from './system.js';
+import { Refused, System } from './system.js';
 
 /** Node's exit code if the main module awaits something that never comes. */
 const UNSETTLED = 13;
 
-/** Packages that search the disk for a native module, and throw because the simulated one has none. */
-const NATIVE_LOADER = /node_modules\/(bindings|node-gyp-build[\w-]*|(@mapbox\/)?node-pre-gyp)\//;
+const NEEDS_NATIVE = 'needs a native module, which the simulator cannot load';
 
 /** What Node is to one process: it runs the main module and the event loop, and ends the process. */
 export class Runtime {
@@ -98,9 +98,9 @@ export class Runtime {
     try {
       const stack = framesOf(error);
       const text = error instanceof Error ? Error.prototype.toString.call(error) : inspect(error);
+      if (error instanceof Refused) system.endWith(error);
       if (NATIVE_LOADER.test(stack[0] ?? '')) {
-        const user = stack.find((frame) => !NATIVE_LOADER.test(frame)) ?? '';
-        system.refuse(`needs a native module, which the simulator cannot load (${user.trim()})`);
+        system.endWith(Object.assign(new Refused(NEEDS_NATIVE), { stack: stack.join('\n') }));
       }
       const how = origin === 'unhandledRejection' ? 'left a rejection unhandled:' : 'threw';
       system.end({ kind: 'crashed', reason: `${how} ${text.slice(0, 2000)}`, stack });

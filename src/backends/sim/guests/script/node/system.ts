@@ -3,7 +3,7 @@ import { getHeapStatistics } from 'node:v8';
 import { Random } from '../../../../../core/kernel/random.js';
 import type { Micros } from '../../../../../core/kernel/units.js';
 import type { Halt } from '../../guest.js';
-import { outgrew, SPINS } from '../../limits.js';
+import { outgrew } from '../../limits.js';
 import { type Channel, MOST_BYTES, SIDE } from '../../threads/channel.js';
 import type { Calls, Event } from '../calls.js';
 import type { Answer, Start, Wish } from '../worker/messages.js';
@@ -23,6 +23,16 @@ export class Failed {
   constructor(readonly code: string) {}
 }
 
+/** A refusal that the guest may catch. If it does not, the run ends with it. */
+export class Refused extends Error {
+  constructor(
+    what: string,
+    readonly wayOut = 'Do without it, or try --backend process.',
+  ) {
+    super(what);
+  }
+}
+
 export function errnoOf(code: string): number {
   return -((constants.errno as Record<string, number>)[code] ?? 3008);
 }
@@ -35,6 +45,8 @@ export class System {
   /** The working directory. */
   folder: string;
   isOver = false;
+  /** While it is true, a refusal is thrown, and does not end the run at once. */
+  throwsRefusals = false;
   private shownUs: Micros = 0;
   private wallAheadUs: Micros = 0;
   private readings = 0;
@@ -95,8 +107,14 @@ export class System {
   }
 
   /** @param what continues "n1 …" */
-  refuse(what: string, wayOut = 'Do without it, or try --backend process.'): never {
-    return this.end({ kind: 'unsupported', what, wayOut });
+  refuse(what: string, wayOut?: string): never {
+    const refused = new Refused(what, wayOut);
+    if (this.throwsRefusals) throw refused;
+    return this.endWith(refused);
+  }
+
+  endWith(refused: Refused): never {
+    return this.end({ kind: 'unsupported', what: refused.message, wayOut: refused.wayOut, stack: framesOf(refused) });
   }
 
   private checkMemory(): void {
@@ -116,8 +134,7 @@ export class System {
   private count(calls: number): void {
     if (this.isOver) throw OVER;
     this.calls += calls;
-    if (this.calls > this.start.limits.calls)
-      this.end({ kind: 'crashed', reason: SPINS, stack: framesOf(new Error()) });
+    if (this.calls > this.start.limits.calls) this.end({ kind: 'spun', stack: framesOf(new Error()) });
   }
 
   private exchange(): unknown {

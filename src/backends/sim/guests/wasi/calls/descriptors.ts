@@ -14,6 +14,11 @@ export abstract class Descriptor {
     return true;
   }
 
+  /** How many bytes it reports as ready. */
+  get readableBytes(): number {
+    return 1;
+  }
+
   get isWritable(): boolean {
     return true;
   }
@@ -46,6 +51,10 @@ export class Input extends Descriptor {
 
   override get isReadable(): boolean {
     return this.machine.hasInput;
+  }
+
+  override get readableBytes(): number {
+    return this.machine.inputBytes;
   }
 
   override read(most: number): Uint8Array | undefined {

@@ -18,6 +18,10 @@ export class RegularFile extends Stored {
     super();
   }
 
+  override get readableBytes(): number {
+    return Math.max(0, this.file.stat().size - this.position);
+  }
+
   override read(most: number): Uint8Array {
     const bytes = this.readAt(this.position, most);
     this.position += bytes.length;
@@ -101,7 +105,8 @@ export function fileCalls({ memory, descriptors, moved }: Context) {
     },
     fd_filestat_get(fd, resultAt) {
       const open = descriptors.get(fd);
-      memory.write(resultAt, encodeStatus(open.type, open instanceof Stored ? open.file.stat() : undefined));
+      const file = open instanceof Stored ? open.file : undefined;
+      memory.write(resultAt, encodeStatus(open.type, file?.stat(), file && file.locate() === undefined ? 0 : 1));
     },
     fd_filestat_set_times(fd) {
       descriptors.get(fd);
@@ -111,10 +116,10 @@ export function fileCalls({ memory, descriptors, moved }: Context) {
 }
 
 /** A `filestat`. Pipes and sockets have only a type. */
-export function encodeStatus(type: number, status: FileStatus | undefined): Uint8Array {
+export function encodeStatus(type: number, status: FileStatus | undefined, links = 1): Uint8Array {
   const bytes = Buffer.alloc(64);
   bytes.writeUInt8(type, 16);
-  bytes.writeUInt8(1, 24);
+  bytes.writeUInt8(links, 24);
   if (status === undefined) return bytes;
   bytes.writeUInt8(1, 0);
   bytes.writeBigUInt64LE(inodeOf(status), 8);

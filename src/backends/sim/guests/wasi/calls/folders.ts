@@ -19,7 +19,6 @@ class Folder extends Stored {
   /** @param preopenedAs its name for the guest, if the process starts with it */
   constructor(
     readonly file: OpenFile,
-    readonly path: string,
     readonly preopenedAs?: string,
   ) {
     super();
@@ -36,7 +35,7 @@ class Folder extends Stored {
  * root are mounted in it.
  */
 export function preopenedFolders({ files, folder }: Machine, readsPwd: boolean): Descriptor[] {
-  const mount = (path: string, name: string) => new Folder(files.open(path), path, name);
+  const mount = (path: string, name: string) => new Folder(files.open(path), name);
   if (readsPwd || folder === '/') return [mount('/', '/')];
   const tops = files.list('/').map((name) => `/${name}`);
   return [mount(folder, '/'), ...tops.filter((top) => files.stat(top).kind === 'folder').map((top) => mount(top, top))];
@@ -65,28 +64,43 @@ export function folderCalls({ machine, memory, descriptors }: Context) {
     return bytes.toString();
   }
 
+  function requireFolder(path: string): void {
+    if (machine.files.stat(path).kind !== 'folder') throw new CallError('ENOTDIR');
+  }
+
+  /** Goes name by name, as a kernel does: what stands before `.` or `..` must be a folder. */
   function resolve(fd: number, text: string): string {
-    return posix.resolve(folderOf(fd).path, `./${text}`);
+    const start = folderOf(fd).file.locate();
+    if (start === undefined) throw new CallError('ENOENT');
+    return text.split('/').reduce((path, name) => {
+      if (name === '.' || name === '..') requireFolder(path);
+      return posix.resolve(path, name);
+    }, start);
   }
 
   const pathAt = (fd: number, at: number, length: number) => resolve(fd, textAt(at, length));
 
-  function statusAt(fd: number, at: number, length: number): FileStatus {
+  /** The path of something that exists. A slash at its end demands a folder. */
+  function existingAt(fd: number, at: number, length: number): string {
     const text = textAt(at, length);
-    const status = machine.files.stat(resolve(fd, text));
-    if (text.endsWith('/') && status.kind !== 'folder') throw new CallError('ENOTDIR');
-    return status;
+    const path = resolve(fd, text);
+    if (text.endsWith('/')) requireFolder(path);
+    return path;
+  }
+
+  function statusAt(fd: number, at: number, length: number): FileStatus {
+    return machine.files.stat(existingAt(fd, at, length));
   }
 
   function open(path: string, how: number, rights: number): Descriptor {
     if (how & OPEN.folder && how & OPEN.create) throw new CallError('EINVAL');
-    if (how & OPEN.folder && machine.files.stat(path).kind !== 'folder') throw new CallError('ENOTDIR');
+    if (how & OPEN.folder) requireFolder(path);
     const create = (how & OPEN.create) !== 0;
     const exclusive = create && (how & OPEN.exclusive) !== 0;
     const file = machine.files.open(path, { create, exclusive, truncate: (how & OPEN.truncate) !== 0 });
     if (file.stat().kind === 'file') return Object.assign(new RegularFile(file), { rights: rights & RIGHT.all });
     if (!(how & OPEN.folder) && rights & RIGHT.write) throw new CallError('EISDIR');
-    return new Folder(file, path);
+    return new Folder(file);
   }
 
   return {
@@ -99,7 +113,7 @@ export function folderCalls({ machine, memory, descriptors }: Context) {
       const folder = folderOf(fd);
       memory.check(at, length);
       if (cookie < 0) return ERRNO.EINVAL;
-      if (cookie === 0 || folder.listing === undefined) folder.listing = list(machine.files, folder.path);
+      if (cookie === 0 || folder.listing === undefined) folder.listing = list(machine.files, folder.file.locate());
       const bytes = Buffer.concat(folder.listing.slice(cookie)).subarray(0, length);
       memory.write(at, bytes);
       return memory.write32(resultAt, bytes.length);
@@ -120,10 +134,17 @@ export function folderCalls({ machine, memory, descriptors }: Context) {
       memory.write(resultAt, encodeStatus(FILE_TYPE[status.kind], status));
     },
     path_create_directory: (fd, at, length) => machine.files.makeFolder(pathAt(fd, at, length)),
-    path_remove_directory: (fd, at, length) => machine.files.removeFolder(pathAt(fd, at, length)),
-    path_unlink_file: (fd, at, length) => machine.files.remove(pathAt(fd, at, length)),
-    path_rename: (fd, at, length, toFd, toAt, toLength) =>
-      machine.files.rename(pathAt(fd, at, length), pathAt(toFd, toAt, toLength)),
+    path_remove_directory(fd, at, length) {
+      const path = pathAt(fd, at, length);
+      return posix.basename(textAt(at, length)) === '.' ? ERRNO.EINVAL : machine.files.removeFolder(path);
+    },
+    path_unlink_file: (fd, at, length) => machine.files.remove(existingAt(fd, at, length)),
+    path_rename(fd, at, length, toFd, toAt, toLength) {
+      const from = existingAt(fd, at, length);
+      const to = textAt(toAt, toLength);
+      if (to.endsWith('/')) requireFolder(from);
+      machine.files.rename(from, resolve(toFd, to));
+    },
     path_readlink(fd, at, length) {
       statusAt(fd, at, length);
       return ERRNO.EINVAL;
@@ -137,8 +158,9 @@ export function folderCalls({ machine, memory, descriptors }: Context) {
   } satisfies Partial<Calls>;
 }
 
-/** A `dirent` with its name for each entry. */
-function list(files: Files, path: string): Uint8Array[] {
+/** A `dirent` with its name for each entry. A removed folder has no path, and no entries. */
+function list(files: Files, path: string | undefined): Uint8Array[] {
+  if (path === undefined) return [];
   return ['.', '..', ...files.list(path)].map((name, index) => {
     const status = files.stat(posix.resolve(path, name));
     const entry = Buffer.concat([Buffer.alloc(24), Buffer.from(name)]);

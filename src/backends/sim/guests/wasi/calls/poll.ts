@@ -31,7 +31,7 @@ export function pollCalls({ machine, memory, descriptors, moved, wakeAt, foundNo
       const sinceUs = waitsSinceUs ?? nowUs;
       waitsSinceUs = undefined;
       let earliestUs = NEVER_US;
-      const ready: { at: number; errno: number }[] = [];
+      const ready: { at: number; errno: number; bytes?: number }[] = [];
       for (let at = 0; at < subscriptions.byteLength; at += SUBSCRIPTION_BYTES) {
         const kind = subscriptions.getUint8(at + 8);
         const subject = subscriptions.getUint32(at + 16, true);
@@ -39,7 +39,9 @@ export function pollCalls({ machine, memory, descriptors, moved, wakeAt, foundNo
         if (kind !== KIND.clock) {
           const descriptor = descriptors.find(subject);
           if (descriptor === undefined) ready.push({ at, errno: ERRNO.EBADF });
-          else if (kind === KIND.read ? descriptor.isReadable : descriptor.isWritable) ready.push({ at, errno: 0 });
+          else if (kind === KIND.read && descriptor.isReadable)
+            ready.push({ at, errno: 0, bytes: descriptor.readableBytes });
+          else if (kind === KIND.write && descriptor.isWritable) ready.push({ at, errno: 0 });
         } else if (subject > LAST_CLOCK) ready.push({ at, errno: ERRNO.EINVAL });
         else {
           const deadlineUs = deadlineOf(subscriptions, at, sinceUs, nowUs);
@@ -54,14 +56,13 @@ export function pollCalls({ machine, memory, descriptors, moved, wakeAt, foundNo
       }
       if (isFirstTry && ready.every(({ at }) => subscriptions.getUint8(at + 8) === KIND.clock)) foundNothing();
       const events = Buffer.allocUnsafe(ready.length * EVENT_BYTES).fill(0);
-      for (const [index, { at, errno }] of ready.entries()) {
+      for (const [index, { at, errno, bytes = 1 }] of ready.entries()) {
         const to = index * EVENT_BYTES;
         events.writeUInt32LE(subscriptions.getUint32(at, true), to);
         events.writeUInt32LE(subscriptions.getUint32(at + 4, true), to + 4);
         events.writeUInt16LE(errno, to + 8);
         events.writeUInt8(subscriptions.getUint8(at + 8), to + 10);
-        // How many bytes are ready: the machine only says that there are some.
-        events.writeUInt8(1, to + 16);
+        events.writeUInt32LE(bytes, to + 16);
       }
       memory.write(eventsAt, events);
       return memory.write32(resultAt, ready.length);

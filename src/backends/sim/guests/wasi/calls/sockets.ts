@@ -53,6 +53,10 @@ class StreamSocket extends Descriptor {
     return this.hasStoppedReading || this.stream.isReadable;
   }
 
+  override get readableBytes(): number {
+    return this.hasStoppedReading ? 0 : this.stream.readableBytes;
+  }
+
   override get isWritable(): boolean {
     return !this.stream.isConnecting && this.stream.isWritable;
   }

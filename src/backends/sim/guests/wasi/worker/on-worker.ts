@@ -1,7 +1,7 @@
 import type { Limits } from '../../limits.js';
 import { Thread } from '../../threads/thread.js';
 import { CALL_NAMES, type CallName, WAITS } from '../calls/abi.js';
-import type { CompiledModule, Ending } from '../engine.js';
+import { type CompiledModule, type Ending, wasmFramesOf } from '../engine.js';
 import { type Answer, type Executor, STOPS } from '../executor.js';
 import { ORDER, type Order, type Report, type Setup } from './messages.js';
 import { WorkerMemory } from './worker-memory.js';
@@ -38,8 +38,10 @@ class OnWorker implements Executor {
   proceed(answer: Answer, errno: number | undefined): Ending | undefined {
     this.thread.beginTurn(this.limits.cpuMs);
     for (let order: Order = errno === undefined ? [ORDER.start] : [ORDER.answer, errno, true]; ; ) {
-      const { messages, failure } = this.thread.exchange(order);
-      const report: Report = failure ? { kind: failure, message: '', stack: [] } : (messages[0] as Report);
+      const { messages, failure, stack } = this.thread.exchange(order);
+      const report: Report = failure
+        ? { kind: failure, message: '', stack: wasmFramesOf({ stack }) }
+        : (messages[0] as Report);
       this.isInCall = !('kind' in report);
       if ('kind' in report) return report;
       this.memory.enter(report);

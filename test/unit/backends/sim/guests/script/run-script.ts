@@ -26,7 +26,7 @@ export async function runScript(program: GuestProgram, { seed = 1, input = [] as
       const turn = (): Halt => {
         halt = guest.turn();
         // The simulator would end the run.
-        return halt.kind === 'unsupported' ? { kind: 'exited', code: 0 } : halt;
+        return halt.kind === 'unsupported' || halt.kind === 'spun' ? { kind: 'exited', code: 0 } : halt;
       };
       return { turn, dispose: () => guest.dispose() };
     },

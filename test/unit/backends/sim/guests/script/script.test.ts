@@ -195,27 +195,33 @@ describe('a process ends', () => {
     ['(async function lost() { throw new Error("no") })()', /^left a rejection unhandled: Error: no/, 'lost ('],
     ['await 1; throw new RangeError("no")', /^threw RangeError: no/, 'file:///assay/data/main.js:1:16'],
     ['(function deep() { deep() })()', /Maximum call stack/, 'deep ('],
-    ['(function busy() { for (;;) try { Date.now(); } catch { return } })()', /^spins/, 'busy ('],
   ])('with a stack after %s', async (main, reason, frame) => {
-    const { halt } = await run(main, { calls: 1000 });
+    const { halt } = await run(main);
     expect(halt).toMatchObject({ kind: 'crashed', reason: expect.stringMatching(reason) });
     const stack = halt?.kind === 'crashed' ? halt.stack : [];
     expect(stack[0]).toContain(frame);
     expect(stack.filter((line) => !line.includes('/assay/data/main.js'))).toEqual([]);
   });
 
+  it('with a stack if it spins on the clock', async () => {
+    const { halt } = await run('(function busy() { for (;;) try { Date.now(); } catch { return } })()', {
+      calls: 1000,
+    });
+    expect(halt).toEqual({
+      kind: 'spun',
+      stack: [expect.stringContaining('busy ('), expect.stringContaining('main.js')],
+    });
+  });
+
   it('with a stack if it spins without a call', async () => {
     const { halt } = await run('setTimeout(function elect() { for (;;); }, 5)', { cpuMs: 300 });
-    expect(halt).toMatchObject({
-      reason: expect.stringMatching(/^spins/),
-      sampledStack: [expect.stringContaining('elect (')],
-    });
+    expect(halt).toEqual({ kind: 'spun', stack: [expect.stringContaining('elect (')] });
   });
 
   const spins = (loop: string) =>
     it(`if it spins in ${loop}, and its log is kept`, async () => {
       const ended = await run(`console.log('before'); ${loop}`, { cpuMs: 300 });
-      expect(ended).toMatchObject({ halt: { reason: expect.stringMatching(/^spins/) }, lines: ['before'] });
+      expect(ended).toMatchObject({ halt: { kind: 'spun' }, lines: ['before'] });
     });
   spins('(async () => { for (;;) await 1 })()');
   nightly(spins)('(function tick() { process.nextTick(tick) })()');
@@ -256,6 +262,57 @@ describe('what the simulator lacks', () => {
   ])('is refused by name, even if %s is caught', async (call, name) => {
     const main = writeProgram({ 'main.js': `try { ${call} } catch {} console.log('on')`, 'addon.node': '' });
     const ended = await runScript(await loadScript(main));
-    expect(ended).toMatchObject({ halt: { kind: 'unsupported', what: expect.stringContaining(name) }, lines: [] });
+    const stack = [expect.stringContaining('main.js:1')];
+    expect(ended).toMatchObject({
+      halt: { kind: 'unsupported', what: expect.stringContaining(name), stack },
+      lines: [],
+    });
+  });
+
+  it('throws if it is process.binding, and ends the run only if nothing catches that', async () => {
+    const ended = await run(`try { process.binding('util') } catch { console.log('on') }\nprocess.binding('fs')`);
+    const stack = [expect.stringContaining('main.js:2')];
+    expect(ended).toMatchObject({ halt: { kind: 'unsupported', stack }, lines: ['on'] });
+  });
+});
+
+describe('a package with a native module', () => {
+  const PACKAGES = {
+    'node_modules/bindings/index.js':
+      'module.exports = () => { throw new Error("Could not locate the bindings file") }',
+    'node_modules/searches/index.js': 'module.exports = require("bindings")("addon")',
+    'node_modules/calls/index.js': 'require("./addon.node").init(); exports.open = () => {}',
+    'node_modules/calls/addon.node': '',
+    'node_modules/computes/index.js': 'module.exports = require(process.arch + "/addon.node")',
+    'node_modules/modern/package.json': '{ "type": "module", "main": "index.js" }',
+    'node_modules/modern/index.js': 'import find from "bindings"; export const { open } = find("addon")',
+    'node_modules/above/index.js': 'const below = require("searches"); exports.open = () => below.open()',
+    'node_modules/optional/index.js':
+      'try { module.exports = require("bindings")("addon") } catch { exports.open = () => console.log("slow") }',
+  };
+  const runWith = async (main: string) => runScript(await loadScript(writeProgram({ 'main.js': main, ...PACKAGES })));
+
+  it.each([
+    'const db = require("searches")',
+    'const db = require("calls")',
+    'const db = require("computes")',
+    'const db = require("above")',
+    'const db = require("bindings")("addon")',
+    'import db from "searches"',
+    'import * as db from "calls"',
+    'import * as db from "modern"',
+  ])('ends the run only when it is used, after %s', async (line) => {
+    const { halt, lines } = await runWith(`${line}\nconsole.log('on')\ndb.open()`);
+    expect(lines).toEqual(['on']);
+    const stack = expect.arrayContaining([expect.stringContaining('main.js:3')]);
+    expect(halt).toMatchObject({ kind: 'unsupported', what: expect.stringContaining('the native module'), stack });
+  });
+
+  it.each([
+    'require("optional").open()',
+    'try { if (1) { require("above").open() } } catch { console.log("slow") }',
+    'import("searches").catch(() => console.log("slow"))',
+  ])('fails to load for code that can do without it: %s', async (main) => {
+    expect(await runWith(main)).toEqual({ halt: EXITED, lines: ['slow'] });
   });
 });

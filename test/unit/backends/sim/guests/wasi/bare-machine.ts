@@ -32,6 +32,10 @@ export class BareMachine implements Machine {
     return this.input.length > 0;
   }
 
+  get inputBytes(): number {
+    return this.input.length;
+  }
+
   readInput(most: number): Uint8Array | undefined {
     const bytes = this.input.subarray(0, most);
     this.input = this.input.subarray(most);

@@ -33,14 +33,13 @@ describe.skipIf(await lacksWasi('go'))('a guest in Go', () => {
   });
 
   it.each([
-    ['spin', /^spins/, /^main\./],
-    ['yield', /^spins/, /^runtime\./],
-    ['grow', /^outgrew its memory of 32 MiB/, /^runtime\.\(\*mheap\)\./],
-  ])('ends with a stack if it does %s, and leaves nothing behind in its instance', (how, reason, frame) => {
+    ['spin', { kind: 'spun' }, /^main\./],
+    ['yield', { kind: 'spun' }, /^runtime\./],
+    ['grow', { kind: 'crashed', reason: 'outgrew its memory of 32 MiB' }, /^runtime\.\(\*mheap\)\./],
+  ])('ends with a stack if it does %s, and leaves nothing behind in its instance', (how, halt, frame) => {
     const before = live('well');
     expect(live(how).halt).toEqual({
-      kind: 'crashed',
-      reason: expect.stringMatching(reason),
+      ...halt,
       stack: expect.arrayContaining([expect.stringMatching(frame)]),
     });
     expect(live('well')).toEqual(before);

@@ -72,19 +72,17 @@ describe('a module that is no command of WASI preview 1', () => {
 
 describe('a guest on a worker', async () => {
   const limits = { fuel: 1_000_000, calls: 50, memoryMiB: 1 };
-  const crashed = (reason: RegExp) => ({
-    kind: 'crashed',
-    reason: expect.stringMatching(reason),
-    stack: expect.arrayContaining([`function ${START}`]),
-  });
+  const stack = expect.arrayContaining([`function ${START}`]);
+  const crashed = (reason: RegExp) => ({ kind: 'crashed', reason: expect.stringMatching(reason), stack });
+  const spun = { kind: 'spun', stack };
   const vector = [0xfd, 12, ...new Array(16).fill(OP.loop), 0xfd, 22, 3];
   const fill = [...constant(8), ...constant(0), ...constant(60_000), 0xfc, 11, 0];
   const cases: [string, Code, object][] = [
     ['returns', [], { kind: 'exited', code: 0 }],
     ['exits', exitWith(...constant(7)), { kind: 'exited', code: 7 }],
-    ['loops', forever(), crashed(/^spins/)],
-    ['loops on a call', forever(OP.call, YIELD, OP.drop), crashed(/^spins/)],
-    ['fills memory 300 times', new Array(300).fill(fill).flat(), crashed(/^spins/)],
+    ['loops', forever(), spun],
+    ['loops on a call', forever(OP.call, YIELD, OP.drop), spun],
+    ['fills memory 300 times', new Array(300).fill(fill).flat(), spun],
     ['traps', [OP.unreachable], crashed(/^trapped: unreachable/)],
     ['grows for ever', forever(...grow(1), OP.drop), crashed(/^outgrew its memory of 1 MiB/)],
     ['grows to the limit', exitWith(...grow(15), OP.memorySize, 0, OP.add), { kind: 'exited', code: 17 }],
@@ -102,9 +100,9 @@ describe('a guest on a worker', async () => {
   it('is ended by a timeout if it has instructions that cannot be counted, and the next one runs', async () => {
     const fence = [0xfe, 3, 0];
     const bytes = assemble({ cases: [forever(...fence), exitWith(...grow(16))] });
-    const uncounted = await loadWasi(bytes, 'node.wasm', { limits: { ...limits, cpuMs: 400 } });
+    const uncounted = await loadWasi(bytes, 'node.wasm', { limits: { ...limits, cpuMs: 200 } });
     expect(uncounted.way).toContain('with a timeout');
-    expect(withArguments(1).run(uncounted)).toMatchObject({ kind: 'crashed', reason: expect.stringMatching(/^spins/) });
+    expect(withArguments(1).run(uncounted)).toEqual(spun);
     expect(withArguments(2).run(uncounted)).toEqual({ kind: 'exited', code: 255 });
   });
 });
