@@ -28,6 +28,8 @@ const ENTRIES = [
 const USES = [
   [/^src\/core\/.*hooks\.ts$/],
   [/^src\/backends\/sim\/guests\/script\/worker\/worker\.ts$/],
+  // The simulator's side of that worker. It must not load the worker's program with the modules that they share.
+  [/^src\/backends\/sim\/guests\/script\/load\.ts$/],
   [/^src\/cli\/program\.ts$/],
   [/^src\/cli\/commands\/check\.ts$/],
   [/^src\/checkers\/linearizability-checker\/index\.ts$/],
