@@ -67,3 +67,15 @@ export function withoutImpliedImports(file, text, outputs) {
     implied.has(posix.join(file, '..', path)) ? '' : line,
   );
 }
+
+/** esbuild declares all that is at the top level with `var`. This restores `const`, with which some loops are twice as fast. */
+export function withConstants(text) {
+  return text.replace(/^\/\/ ((?:src|spec)\/\S+\.ts)\n(?:(?!\/\/ ).*\n)*/gm, (section, file) => {
+    const source = readFileSync(file, 'utf8');
+    const declares = (keywords, name) => new RegExp(`^(export )?(${keywords}) ${name}\\d*\\b`, 'm').test(source);
+    // A name that two modules have gets a number.
+    return section.replace(/^var (?=(\w+?)\d* = )/gm, (unchanged, name) =>
+      declares('const|class', name) && !declares('let|var', name) ? 'const ' : unchanged,
+    );
+  });
+}

@@ -4,7 +4,7 @@
 import { existsSync, mkdirSync, readdirSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { dirname } from 'node:path';
 import { build, transform } from 'esbuild';
-import { joinedChunks, sourcePath, withoutImpliedImports } from './chunks.mjs';
+import { joinedChunks, sourcePath, withConstants, withoutImpliedImports } from './chunks.mjs';
 
 const CHUNKS = 'src/chunks';
 const manifest = JSON.parse(readFileSync('package.json', 'utf8'));
@@ -90,7 +90,10 @@ export async function compileModules() {
   removeEarlierModules();
   for (const { path, text } of outputFiles) {
     mkdirSync(dirname(path), { recursive: true });
-    writeFileSync(path, path.endsWith('.js') ? withoutImpliedImports(sourcePath(path), text, metafile.outputs) : text);
+    writeFileSync(
+      path,
+      path.endsWith('.js') ? withoutImpliedImports(sourcePath(path), withConstants(text), metafile.outputs) : text,
+    );
   }
   return metafile;
 }
