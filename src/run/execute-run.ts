@@ -136,8 +136,8 @@ class Run {
       onStored: (event, bytes) => this.writer?.observe(event, bytes),
       folder: this.folder,
       hashed: plan.traits.replayable && (environment.hashed === true || this.folder !== undefined),
-      // A caller that relies on a replay for the trace can do so for the end of the history.
-      buffered: plan.traits.replayable && environment.dropReplayableTrace === true,
+      // A replay gives the end of the history too, unless a user's plugin makes it hang again.
+      buffered: plan.traits.replayable && (environment.dropReplayableTrace === true || !options.usersPlugins),
       hasOwnSteps: this.ownSteps !== undefined,
       checkers,
       observer: this.runCounts,

@@ -22,8 +22,24 @@ const bytes = new Uint8Array(65_536);
 /** `beginnings[n]` is a view of the first n bytes. Reusing these saves an allocation for each short line. */
 const beginnings = Array.from({ length: 512 }, (_, length) => bytes.subarray(0, length));
 const encoder = new TextEncoder();
-/** With `text.charCodeAt`, V8 looks the method up for each character, because the strings have many internal types. */
-const { charCodeAt } = String.prototype;
+const view = new DataView(bytes.buffer);
+
+/** A field's name after the names before it in an object. Events have few such sequences, so each is encoded only once. */
+interface Field {
+  readonly name: string;
+  /** The bytes of `"name":`, four in each number. */
+  readonly words: readonly number[];
+  readonly length: number;
+  /** The fields that have followed this one. */
+  readonly next: Field[];
+}
+
+/** Limits on the fields that are remembered, for objects whose names are data. */
+const MOST_FIELDS = 4096;
+const MOST_NEXT = 32;
+const LONGEST_NAME = 64;
+const NO_FIELD: Field = { name: '', words: [], length: 0, next: [] };
+let fields = 0;
 
 /**
  * `JSON.stringify(value)` in UTF-8. The next call overwrites the result.
@@ -63,18 +79,47 @@ function writeList(list: readonly unknown[], start: number, depth: number): numb
 
 function writeObject(object: Readonly<Record<string, unknown>>, start: number, depth: number): number {
   let at = start;
+  let field: Field | undefined = NO_FIELD;
   bytes[at++] = OPEN_OBJECT;
-  for (const key in object) {
-    const value = object[key];
+  for (const name in object) {
+    const value = object[name];
     if (value === undefined) continue;
     if (at > start + 1) bytes[at++] = COMMA;
-    at = writeString(key, at);
-    bytes[at++] = COLON;
-    at = writeValue(value, at, depth);
+    field &&= fieldAfter(field, name);
+    if (field !== undefined && at + field.length + 4 < bytes.length) {
+      const { words } = field;
+      for (let word = 0; word < words.length; word++) view.setInt32(at + 4 * word, words[word] as number, true);
+      at += field.length;
+    } else {
+      at = writeString(name, at);
+      bytes[at++] = COLON;
+    }
+    if (typeof value === 'string') at = writeString(value, at);
+    else if (typeof value === 'number') at = writeNumber(value, at);
+    else at = writeValue(value, at, depth);
     if (at === GIVEN_UP) return GIVEN_UP;
   }
   bytes[at++] = CLOSE_OBJECT;
   return at;
+}
+
+/** Undefined if the field is not remembered. */
+function fieldAfter({ next }: Field, name: string): Field | undefined {
+  for (let place = 0; place < next.length; place++) {
+    const field = next[place] as Field;
+    if (field.name === name) return field;
+  }
+  if (fields === MOST_FIELDS || next.length === MOST_NEXT || name.length > LONGEST_NAME) return undefined;
+  fields++;
+  return next[next.push(newField(name)) - 1];
+}
+
+function newField(name: string): Field {
+  const text = `${JSON.stringify(name)}:`;
+  const { length } = encoder.encode(text);
+  const padded = new DataView(encoder.encode(`${text}   `).buffer);
+  const words = Array.from({ length: Math.ceil(length / 4) }, (_, word) => padded.getInt32(4 * word, true));
+  return { name, words, length, next: [] };
 }
 
 function writeString(text: string, start: number): number {
@@ -82,7 +127,8 @@ function writeString(text: string, start: number): number {
   bytes[at++] = QUOTE;
   const { length } = text;
   for (let index = 0; index < length; index++) {
-    const code = charCodeAt.call(text, index);
+    // With `text.charCodeAt`, V8 looks the method up for each character, because the strings have many internal types.
+    const code = String.prototype.charCodeAt.call(text, index);
     if (code < 0x20 || code > 0x7e || code === QUOTE || code === BACKSLASH) return writeEscaped(text, start);
     bytes[at++] = code;
   }

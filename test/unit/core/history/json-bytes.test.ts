@@ -9,6 +9,11 @@ function expectAsStringify(value: unknown): void {
 }
 
 describe('jsonBytes writes the bytes of JSON.stringify', () => {
+  // First, because only so many names are remembered.
+  it('for a field whose name is at the end of the buffer', () => {
+    for (let length = 65_490; length <= 65_536; length++) expectAsStringify({ value: 'a'.repeat(length), é: 1 });
+  });
+
   it('for any JSON', () => {
     fc.assert(fc.property(fc.jsonValue({ stringUnit: 'binary' }), expectAsStringify), { numRuns: 500 });
     fc.assert(fc.property(fc.jsonValue(), expectAsStringify), { numRuns: 500 });
