@@ -89,6 +89,7 @@ export default defineSystem({
   node: {
     kind: 'hosted',
     keys: true,
+    hidesSignatures: true,
     corruptible: true,
     create({ id, nodes, random, keys, options: given }) {
       if (nodes.length < LEAST_NODES) {

@@ -39,7 +39,9 @@ export function hostedNodes({ world, network, options }: Surroundings, node: Hos
     note: options.onNote,
     storms: new StormWatch(world, nodes.length),
   };
-  const keys = node.keys ? new RunKeys(options.random.fork('keys'), nodes) : undefined;
+  // A traitor's malformed message is recorded whole, so its signatures are part of the stored hashes of events.
+  const signing = node.hidesSignatures && options.kinds?.includes('byzantine') === false ? 'simulated' : 'real';
+  const keys = node.keys ? new RunKeys(options.random.fork('keys'), nodes, signing) : undefined;
   const peers = new Map<NodeId, HostedSimNode>();
   const owners = new Map<Owner, NodeId>();
   return {

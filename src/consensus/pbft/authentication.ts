@@ -1,5 +1,6 @@
 import type { Outcome } from '../../core/history/events.js';
 import type { NodeId } from '../../core/kernel/ids.js';
+import { withFields } from '../../core/kernel/with-fields.js';
 import type { Keyring, Principal } from '../../core/ports/keys.js';
 import type { Authentication, Digest, PbftMessage, PrePrepare, Proposal, Request } from './messages.js';
 import type { AuthenticationMode } from './options.js';
@@ -92,13 +93,13 @@ export class Authenticator {
     const statement = unsigned as Unsigned<Statement>;
     const text = statementText(statement);
     const auth = this.needsSignature(statement.type) ? { signature: this.keys.sign(text) } : { macs: this.macs(text) };
-    return { ...unsigned, auth } as unknown as S;
+    return withFields(unsigned, { auth }) as unknown as S;
   }
 
   /** Adds a signature in either mode, for messages that become part of a certificate. */
   sign<S extends Statement>(unsigned: Unsigned<S>): S {
     const signature = this.keys.sign(statementText(unsigned as Unsigned<Statement>));
-    return { ...unsigned, auth: { signature } } as unknown as S;
+    return withFields(unsigned, { auth: { signature } }) as unknown as S;
   }
 
   /** Whether `message.replica` made the message. A signature is accepted where a MAC would do. */
@@ -158,6 +159,8 @@ export function authenticRequest(
   unsigned: Unsigned<Request>,
 ): Request {
   const text = requestText(unsigned);
-  if (mode === 'signatures') return { ...unsigned, auth: { signature: keys.sign(text) } };
-  return { ...unsigned, auth: { macs: Object.fromEntries(nodes.map((node) => [node, keys.mac(node, text)])) } };
+  if (mode === 'signatures') return withFields(unsigned, { auth: { signature: keys.sign(text) } });
+  return withFields(unsigned, {
+    auth: { macs: Object.fromEntries(nodes.map((node) => [node, keys.mac(node, text)])) },
+  });
 }

@@ -1,5 +1,6 @@
 import type { RequestRef } from '../../core/history/pbft/steps.js';
 import { type Micros, usFromMs } from '../../core/kernel/units.js';
+import { withFields } from '../../core/kernel/with-fields.js';
 import type { Commit, Digest, PrePrepare, Prepare, Proposal, Request } from './messages.js';
 import type { Pbft } from './pbft.js';
 import type { Slot } from './slot.js';
@@ -31,7 +32,7 @@ export class NormalCase {
       const digest = node.batches.digestOf(requests);
       const sequence = ++node.lastSequence;
       const header = node.statement<PrePrepare>({ type: 'PrePrepare', view: node.view, sequence, digest });
-      const proposal: Proposal = { ...header, requests };
+      const proposal: Proposal = withFields(header, { requests });
       this.learnBatch(digest, requests, sequence);
       for (const peer of node.peers) node.sendWhenDurable(peer, proposal);
       this.accept(node.slot(sequence), header);

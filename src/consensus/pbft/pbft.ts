@@ -3,6 +3,7 @@ import type { PbftStep } from '../../core/history/pbft/steps.js';
 import { unreachable } from '../../core/kernel/errors.js';
 import type { NodeId } from '../../core/kernel/ids.js';
 import { type Micros, usFromMs } from '../../core/kernel/units.js';
+import { withFields } from '../../core/kernel/with-fields.js';
 import type { Keyring } from '../../core/ports/keys.js';
 import { StateMachine, type StateMachineOptions } from '../kv/state-machine.js';
 import { Persistence } from '../persistence.js';
@@ -313,7 +314,7 @@ export class Pbft implements Protocol<PbftMessage> {
 
   /** Creates an authenticated message of this replica. */
   statement<S extends Statement>(unsigned: StatementFields<S>): S {
-    return this.authenticator.authenticate<S>({ ...unsigned, replica: this.id } as never);
+    return this.authenticator.authenticate<S>(withFields(unsigned, { replica: this.id }) as never);
   }
 
   /** Sends a message at once. It must not depend on records that may not be durable yet. */

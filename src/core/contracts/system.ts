@@ -77,6 +77,11 @@ export interface HostedNode {
   readonly kind: 'hosted';
   /** Whether nodes and clients get keys to sign their messages. Default: false. */
   readonly keys?: boolean;
+  /**
+   * Whether the steps of honest nodes neither show a signature nor depend on its bytes. In a run without traitors, the simulator
+   * then signs in a much faster way of its own. Default: false.
+   */
+  readonly hidesSignatures?: boolean;
   /** Whether nodes can become traitors, which needs {@link Protocol.turn}. Default: false. */
   readonly corruptible?: boolean;
   /** Must be a pure function of its arguments. */

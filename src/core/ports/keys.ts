@@ -4,7 +4,7 @@ export type Principal = string;
 /**
  * The keys of one principal. Only the owner can sign in its name. Texts are compared by their UTF-16 units; signatures,
  * MACs and digests are base64url texts. Everything is deterministic: the same key and text give the same signature
- * (Ed25519), MAC and digest (SHA-256).
+ * (Ed25519, unless the nodes declare `hidesSignatures`), MAC and digest (SHA-256).
  */
 export interface Keyring {
   readonly owner: Principal;

@@ -151,12 +151,12 @@ export class PbftClient implements Client {
     const { auth } = authenticRequest(keys, nodes, options.authentication, unsigned);
     const firstAuth = options.faultyClients && !readOnly ? withWrongMacs(auth, nodes, how.first) : auth;
     const sent: Sent = {
-      ...how,
       body: { operation, session: { client, serial: timestamp } },
       request: { kind: 'request', readOnly, auth },
       firstRequest: { kind: 'request', readOnly, auth: firstAuth },
       timestamp,
       once: readOnly,
+      ...how,
     };
     return new Promise((resolve) => new Exchange(this.context, keys, sent, resolve).begin());
   }
@@ -214,6 +214,7 @@ class Exchange {
   private ask(node: NodeId, extra: ClientExtra): void {
     const { clock, requests, timeoutMs } = this.context;
     const { body, deadlineUs } = this.sent;
+    const { operation, session } = body;
     const isRequest = extra !== AWAIT;
     if (isRequest) this.holders.add(node);
     this.open++;
@@ -221,7 +222,12 @@ class Exchange {
     // Limited, so that a silent replica does not collect abandoned exchanges.
     const exchangeTimeoutMs = Math.max(1, Math.min(leftMs, Math.max(200, timeoutMs / 4)));
     requests
-      .request(node, { method: 'POST', path: '/operation', body: { ...body, extra }, timeoutMs: exchangeTimeoutMs })
+      .request(node, {
+        method: 'POST',
+        path: '/operation',
+        body: { operation, session, extra },
+        timeoutMs: exchangeTimeoutMs,
+      })
       .then((reply) => this.onReply(node, reply, isRequest));
   }
 

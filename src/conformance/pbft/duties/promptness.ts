@@ -13,6 +13,7 @@ import { primaryIn } from '../../../../spec/pbft/setting.js';
 import { isCommitted, isPrepared } from '../../../../spec/pbft/votes.js';
 import { requestName } from '../../../../spec/pbft/words.js';
 import type { PbftStep } from '../../../core/history/pbft/steps.js';
+import { withFields } from '../../../core/kernel/with-fields.js';
 import { NONE } from '../../trace-reader.js';
 import { isKept, isWithin, type Mailbox } from '../network/mailbox.js';
 import type { Duties, Lapse, Node } from './duties.js';
@@ -64,8 +65,9 @@ export class Promptness {
     }
     if (demands.length === 0) return;
     this.demands = [];
-    for (const { name, step, after, isMet, ...rest } of demands) {
-      if (isMet?.(node.state)) continue;
+    for (const demand of demands) {
+      if (demand.isMet?.(node.state)) continue;
+      const { name, step, after, isMet: _, ...rest } = demand;
       const statement = 'A replica takes each step that a message makes necessary before it handles its next message.';
       const did = `did not ${step}${after ? ` after ${after}` : ''}, but handled another message`;
       this.duties.report(node, {
@@ -79,7 +81,7 @@ export class Promptness {
 
   private demand(demand: Demand): void {
     const { eventNumber, current } = this.node;
-    this.demands.push({ ...demand, since: { eventNumber, timeUs: current.timeUs } });
+    this.demands.push(withFields(demand, { since: { eventNumber, timeUs: current.timeUs } }));
   }
 
   /** §4.2: with enough votes a batch prepares or commits, and a decided batch is executed when it is next. */
@@ -256,7 +258,8 @@ export class Promptness {
 
   private demandAccept({ from, view, sequence, digest }: PrePrepare, of: readonly number[], vouchers: string): void {
     this.demand({
-      ...{ name: 'AcceptPrePrepare', of },
+      name: 'AcceptPrePrepare',
+      of,
       step: `accept digest ${requestName(digest)} at sequence number ${sequence}`,
       after: `the pre-prepare of ${this.duties.names([from])}${vouchers}`,
       isMet: (state) => state.view > view || state.low >= sequence || itemAt(state.slots, sequence) !== undefined,

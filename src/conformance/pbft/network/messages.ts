@@ -53,7 +53,10 @@ function viewChangeFor(change: ViewChangeRef, reader: PbftReader): SignedViewCha
   const history = proof[0]?.digest ?? '';
   const certificate = (claim: Proposed & { readonly view: number }) => ({ view: claim.view, ...assignmentFor(claim) });
   const content = {
-    ...{ view, stable, history, replica: reader.placeOf(replica) },
+    view,
+    stable,
+    history,
+    replica: reader.placeOf(replica),
     prepared: prepared.map(certificate),
     prePrepared: prePrepared.map(certificate),
     signers: {

@@ -1,4 +1,3 @@
-import type { KeyObject } from 'node:crypto';
 import type { MacKey } from './mac-key.js';
 import { sha256 } from './sha256.js';
 
@@ -35,8 +34,6 @@ interface Judged {
  * look-up, because the signer shares the cache. Each entry has one slot, and stays until another entry needs it.
  */
 export class KeyCache {
-  /** Public keys by their text. */
-  readonly publicKeys = new BoundedMap<KeyObject>();
   /** MAC keys, by the digest of secret and author. */
   readonly macKeys = new BoundedMap<MacKey>();
   private readonly judged: (Judged | undefined)[];
@@ -72,8 +69,8 @@ export class KeyCache {
   }
 
   /**
-   * Stores whether a signature is valid. The signer stores its new signatures as valid without a check, because Ed25519
-   * accepts everything that it signed.
+   * Stores whether a signature is valid. The signer stores its new signatures as valid without a check, because
+   * whatever was signed is accepted.
    */
   judge(publicKey: string, text: string, signature: string, isGenuine: boolean): void {
     const slot = this.slotOf(signature);

@@ -1,11 +1,11 @@
-import type { KeyObject } from 'node:crypto';
 import { invariant } from '../../../core/kernel/errors.js';
 import type { NodeId } from '../../../core/kernel/ids.js';
 import type { Keyring, Principal } from '../../../core/ports/keys.js';
 import { BoundedMap, KeyCache } from './cache.js';
-import { type KeyPair, keyPairOf, publicKeyOf, signText, verifyText } from './ed25519.js';
+import { type KeyPair, keyPairOf } from './ed25519.js';
 import { MacKey } from './mac-key.js';
 import { sha256 } from './sha256.js';
+import { realSignatures, type Signatures } from './signatures.js';
 
 /** One node's share of a run's keys, as JSON. Each key is 32 bytes in base64url. */
 export interface NodeKeys {
@@ -31,12 +31,17 @@ export function clientName(label: string, publicKey: string): Principal {
   return `${label}.${publicKey}`;
 }
 
-/** The keyring of a node. Keyrings in one process may share a cache. */
-export function nodeKeyring(owner: NodeId, keys: NodeKeys, cache = new KeyCache()): Keyring {
+/** The keyring of a node. Keyrings in one process that sign in the same way may share a cache. */
+export function nodeKeyring(
+  owner: NodeId,
+  keys: NodeKeys,
+  cache = new KeyCache(),
+  signatures = realSignatures(),
+): Keyring {
   const secrets = new Map(Object.entries(keys.peerSecrets));
   const publicKeys = new Map(Object.entries(keys.publicKeys));
   const secretWith = (other: Principal) => secrets.get(other) ?? clientSecretOf(keys.clientSecret, other);
-  return new OwnKeyring({ owner, pair: keyPairOf(keys.signingSeed), publicKeys, secretWith }, cache);
+  return new OwnKeyring({ owner, pair: keyPairOf(keys.signingSeed), publicKeys, secretWith }, cache, signatures);
 }
 
 /** The keyring of a client. `secrets` holds the secret that it shares with each node. */
@@ -45,9 +50,10 @@ export function clientKeyring(
   pair: KeyPair,
   nodes: { readonly publicKeys: ReadonlyMap<NodeId, string>; readonly secrets: ReadonlyMap<NodeId, string> },
   cache: KeyCache,
+  signatures: Signatures,
 ): Keyring {
   const secretWith = (other: Principal) => nodes.secrets.get(other);
-  return new OwnKeyring({ owner, pair, publicKeys: nodes.publicKeys, secretWith }, cache);
+  return new OwnKeyring({ owner, pair, publicKeys: nodes.publicKeys, secretWith }, cache, signatures);
 }
 
 interface OwnKeys {
@@ -64,7 +70,7 @@ interface Channel {
   readonly incoming: MacKey;
 }
 
-/** A keyring with Ed25519 (RFC 8032), SHA-256 and the codes of {@link MacKey}, based on Node's crypto module. */
+/** A keyring with SHA-256 and the codes of {@link MacKey}, based on Node's crypto module. */
 class OwnKeyring implements Keyring {
   readonly owner: Principal;
   private readonly channels = new BoundedMap<Channel>();
@@ -72,14 +78,15 @@ class OwnKeyring implements Keyring {
   constructor(
     private readonly own: OwnKeys,
     private readonly cache: KeyCache,
+    private readonly signatures: Signatures,
   ) {
     this.owner = own.owner;
   }
 
   sign(text: string): string {
-    const { privateKey, publicKey } = this.own.pair;
-    const signature = signText(privateKey, text);
-    this.cache.judge(publicKey, text, signature, true);
+    const { pair } = this.own;
+    const signature = this.signatures.sign(pair, text);
+    this.cache.judge(pair.publicKey, text, signature, true);
     return signature;
   }
 
@@ -89,8 +96,7 @@ class OwnKeyring implements Keyring {
     const publicKey = this.own.publicKeys.get(signer) ?? signer.slice(signer.lastIndexOf('.') + 1);
     const known = this.cache.judgement(publicKey, text, signature);
     if (known !== undefined) return known;
-    const key = this.keyObject(publicKey);
-    const isGenuine = key !== undefined && verifyText(key, text, signature);
+    const isGenuine = this.signatures.verify(publicKey, text, signature);
     this.cache.judge(publicKey, text, signature, isGenuine);
     return isGenuine;
   }
@@ -108,14 +114,6 @@ class OwnKeyring implements Keyring {
 
   digest(text: string): string {
     return this.cache.digest(text);
-  }
-
-  private keyObject(publicKey: string): KeyObject | undefined {
-    const known = this.cache.publicKeys.get(publicKey);
-    if (known !== undefined) return known;
-    const key = publicKeyOf(publicKey);
-    if (key !== undefined) this.cache.publicKeys.set(publicKey, key);
-    return key;
   }
 
   private channelWith(other: Principal): Channel | undefined {

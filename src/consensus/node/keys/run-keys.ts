@@ -5,6 +5,7 @@ import { KeyCache } from './cache.js';
 import { keyPairOf } from './ed25519.js';
 import { clientKeyring, clientName, clientSecretOf, type NodeKeys, nodeKeyring } from './keyring.js';
 import { sha256 } from './sha256.js';
+import { realSignatures, type Signatures, simulatedSignatures } from './signatures.js';
 
 /**
  * All keys of one run, derived from its seed, so that the seed replays the run exactly. Nodes and clients know only
@@ -13,13 +14,17 @@ import { sha256 } from './sha256.js';
 export class RunKeys implements Identities {
   private readonly cache = new KeyCache();
   private readonly root: string;
+  private readonly signatures: Signatures;
   private readonly publicKeys: ReadonlyMap<NodeId, string>;
 
+  /** @param signing `simulated` if all keyrings are made here: no other process can check such signatures */
   constructor(
     random: Random,
     private readonly nodes: readonly NodeId[],
+    signing: 'real' | 'simulated' = 'real',
   ) {
     this.root = Array.from({ length: 8 }, () => random.uint32().toString(16)).join('-');
+    this.signatures = signing === 'real' ? realSignatures() : simulatedSignatures(this.derive('signatures'));
     this.publicKeys = new Map(nodes.map((node) => [node, keyPairOf(this.signingSeed(node)).publicKey]));
   }
 
@@ -38,14 +43,14 @@ export class RunKeys implements Identities {
 
   /** The keyring of a node in this process. All keyrings created here share a cache. */
   keyring(node: NodeId): Keyring {
-    return nodeKeyring(node, this.of(node), this.cache);
+    return nodeKeyring(node, this.of(node), this.cache, this.signatures);
   }
 
   create(label: string): Keyring {
     const pair = keyPairOf(this.derive(`client ${label}`));
     const name = clientName(label, pair.publicKey);
     const secrets = new Map(this.nodes.map((node) => [node, clientSecretOf(this.clientSecret(node), name)]));
-    return clientKeyring(name, pair, { publicKeys: this.publicKeys, secrets }, this.cache);
+    return clientKeyring(name, pair, { publicKeys: this.publicKeys, secrets }, this.cache, this.signatures);
   }
 
   private signingSeed(node: NodeId): string {

@@ -50,11 +50,25 @@ describe('signatures', () => {
   });
 
   /** The same keys with a shared cache, and without one. */
-  const settings: [string, (keys: RunKeys, node: string) => Keyring][] = [
-    ['in one process', (keys, node) => keys.keyring(node)],
-    ['in separate processes', (keys, node) => nodeKeyring(node, keys.of(node))],
+  const settings: [string, 'real' | 'simulated', (keys: RunKeys, node: string) => Keyring][] = [
+    ['in one process', 'real', (keys, node) => keys.keyring(node)],
+    ['in separate processes', 'real', (keys, node) => nodeKeyring(node, keys.of(node))],
+    ['of the simulator', 'simulated', (keys, node) => keys.keyring(node)],
+    [
+      'of the simulator, not cached',
+      'simulated',
+      (_, node) => new RunKeys(new Random(1), NODES, 'simulated').keyring(node),
+    ],
   ];
-  describe.each(settings)('%s', (_, keyringOf) => {
+  describe.each(settings)('%s', (_, signing, keyringOf) => {
+    const runKeys = () => new RunKeys(new Random(1), NODES, signing);
+
+    it('have 86 characters, and are real unless they are simulated', () => {
+      const signature = keyringOf(runKeys(), 'n2').sign('text');
+      expect(signature).toMatch(/^[\w-]{86}$/);
+      expect(nodeKeyring('n1', runKeys().of('n1')).verify('n2', 'text', signature)).toBe(signing === 'real');
+    });
+
     it('of a node can be verified by every node and client', () => {
       const keys = runKeys();
       const signature = keyringOf(keys, 'n2').sign('text');
