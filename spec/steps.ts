@@ -35,6 +35,27 @@ export function takeStep<Node, Message, Input>(
   return step;
 }
 
+type AnyEffect = Transition<never, never, never>['effect'];
+
+const PARTS = new WeakMap<AnyEffect, readonly AnyEffect[]>();
+
+/** An effect that has these effects, one after the other. */
+export function inTurn<Node, Message, Input>(
+  ...effects: Transition<Node, Message, Input>['effect'][]
+): Transition<Node, Message, Input>['effect'] {
+  const parts = effects.flatMap(partsOf);
+  const all: (typeof effects)[number] = (node, input, step) => {
+    for (const part of parts) part(node, input, step);
+  };
+  PARTS.set(all, parts);
+  return all;
+}
+
+/** The effects of which {@link inTurn} has made this one, or else itself. */
+export function partsOf<Effect extends AnyEffect>(effect: Effect): readonly Effect[] {
+  return (PARTS.get(effect) as readonly Effect[] | undefined) ?? [effect];
+}
+
 const NO_PARAMETERS: readonly unknown[] = [{}];
 
 /** All steps that node `self` can take by this action within the model's bounds. */

@@ -1,4 +1,5 @@
 import type { Action, Draft, Guard, Handler, Renaming, Rule, Step } from '../specification.js';
+import { inTurn } from '../steps.js';
 import type { RaftBounds } from './actions.js';
 import type { Defect } from './defects.js';
 import type { RaftMessage } from './messages.js';
@@ -124,16 +125,12 @@ export function answerOf<Answer extends RaftMessage>({ sends }: RaftStep): Draft
 function changed<Kind extends RaftAction & RaftHandler>(rule: Kind, change: Change | undefined): Kind {
   if (change === undefined) return rule;
   const { guards, conditions, effect: then, instead: first = rule.effect, choices, label } = change;
-  const both: Kind['effect'] = (node, input, step) => {
-    first(node, input, step);
-    then?.(node, input, step);
-  };
   const chosen: Kind['choices'] = (node, self, shared) =>
     choices?.(rule.choices?.(node, self, shared) ?? [{}], node, self) ?? [];
   return {
     ...rule,
     guards: merged(rule.guards, guards),
-    effect: then ? both : first,
+    effect: then ? inTurn(first, then) : first,
     ...(conditions && { conditions: merged(rule.conditions ?? [], conditions) }),
     ...(choices && { choices: chosen }),
     ...(label && { label }),

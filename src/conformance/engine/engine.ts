@@ -7,7 +7,6 @@ import { hash32 } from '../../core/kernel/hash.js';
 import type { Micros } from '../../core/kernel/units.js';
 import { NONE, TraceReader } from '../trace-reader.js';
 import { CausalOrder, type ReadEvent } from './causal-order.js';
-import { copierOf } from './copier.js';
 import { CutSchedule } from './cut-schedule.js';
 import type { EngineOptions } from './engine-options.js';
 import { FollowedNode, type Surroundings } from './followed-node.js';
@@ -17,6 +16,7 @@ import { Receipts } from './receipts.js';
 import { Refusals } from './refusals.js';
 import { type CountedRule, Rules } from './rules.js';
 import { SentMessages } from './sent-messages.js';
+import { copierOf } from './straight-code.js';
 
 /**
  * Takes the steps of a trace in a specification. It knows no protocol. A behaviour of the whole cluster is one of the

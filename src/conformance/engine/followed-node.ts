@@ -104,9 +104,8 @@ export class FollowedNode<Node, Message extends Addressed, Shared> implements Tr
   take(name: string, input: unknown = NO_PARAMETERS): void {
     const { state, self } = this;
     const counted = this.engine.rules.named(name);
-    const { rule } = counted;
-    const guard = failedGuard(rule.guards, state, input, self);
-    if (guard !== undefined) this.refuseByGuard(rule, guard, input);
+    const guard = counted.firstFailed(state, input, self);
+    if (guard !== undefined) this.refuseByGuard(counted.rule, guard, input);
     this.step(counted, input);
   }
 
@@ -136,7 +135,7 @@ export class FollowedNode<Node, Message extends Addressed, Shared> implements Tr
   }
 
   allows(name: string, input: unknown = NO_PARAMETERS): boolean {
-    return failedGuard(this.engine.rules.named(name).rule.guards, this.state, input, this.self) === undefined;
+    return this.engine.rules.named(name).firstFailed(this.state, input, this.self) === undefined;
   }
 
   receive(message: Message): void {
@@ -146,7 +145,7 @@ export class FollowedNode<Node, Message extends Addressed, Shared> implements Tr
     for (const counted of this.engine.rules.handlersOf(message.type)) {
       const { rule } = counted;
       this.receivedIn = this.state;
-      const guard = failedGuard(rule.guards, this.state, message, this.self);
+      const guard = counted.firstFailed(this.state, message, this.self);
       const failed = guard ?? this.step(counted, message).unmet;
       if (failed !== undefined) (failed as CountedGuard<Node>).failures++;
       if (guard === undefined && rule.consumes !== false) return;
@@ -154,8 +153,8 @@ export class FollowedNode<Node, Message extends Addressed, Shared> implements Tr
   }
 
   defer(message: Message): void {
-    for (const { rule } of this.engine.rules.handlersOf(message.type)) {
-      const guard = failedGuard(rule.guards, this.state, message, this.self);
+    for (const { firstFailed } of this.engine.rules.handlersOf(message.type)) {
+      const guard = firstFailed(this.state, message, this.self);
       if (guard !== undefined) (guard as CountedGuard<Node>).failures++;
     }
   }

@@ -3,6 +3,7 @@ import type { NodeId } from '../../core/kernel/ids.js';
 import { type Micros, showTime } from '../../core/kernel/units.js';
 import { Violations } from '../violations.js';
 import { type Refusals, ruleInWords } from './refusals.js';
+import { type MayViolate, mayViolateOf } from './straight-code.js';
 
 /**
  * Lets the invariants of a specification judge a trace: those of steps each step, and those of states the cuts that the
@@ -12,6 +13,7 @@ export class Invariants<Node, Message extends Addressed, Shared> {
   readonly violations = new Violations();
   /** Number of cuts that were judged. */
   cuts = 0;
+  private readonly mayViolate: MayViolate<Node, Message>;
 
   constructor(
     private readonly specification: Specification<Node, Message, Shared>,
@@ -19,10 +21,12 @@ export class Invariants<Node, Message extends Addressed, Shared> {
     private readonly refusals: Refusals<Node, Message>,
     /** The place of the current event in its file, if there is one. */
     private readonly place: () => string | undefined,
-  ) {}
+  ) {
+    this.mayViolate = mayViolateOf(specification.stepInvariants);
+  }
 
   judgeStep({ before, after, self, sends }: Step<Node, Message>, timeUs: Micros): void {
-    if (this.refusals.total > 0) return;
+    if (this.refusals.total > 0 || !this.mayViolate(before, after, self, sends)) return;
     for (const invariant of this.specification.stepInvariants) {
       const what = invariant.violation(before, after, self, sends);
       if (what !== undefined) this.report(invariant, what, timeUs, [[self, before]]);

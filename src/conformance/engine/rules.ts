@@ -1,9 +1,12 @@
 import type { Action, Addressed, Guard, Handler, Rule, Specification } from '../../../spec/specification.js';
 import type { Reached } from '../../core/contracts/coverage.js';
+import { type FirstFailed, firstFailedOf, straightEffect } from './straight-code.js';
 
 /** An action or a handler, and how often a trace reached it. */
 export interface CountedRule<Node, Message, Shared> {
   readonly rule: Action<Node, Message, Shared> & Handler<Node, Message>;
+  /** Finds the first of the rule's guards that fails. */
+  readonly firstFailed: FirstFailed<Node>;
   readonly isHandler: boolean;
   /** Whether the invariants judge the cluster after this step. */
   readonly cuts: boolean;
@@ -27,8 +30,9 @@ export class Rules<Node, Message extends Addressed, Shared> {
     const { actions, handlers } = specification;
     [...actions, ...handlers].forEach((given, place) => {
       const rule = inOneShape(given as CountedRule<Node, Message, Shared>['rule']);
+      const firstFailed = firstFailedOf<Node>(rule.name, rule.guards);
       const isHandler = place >= actions.length;
-      this.byName.set(rule.name, { rule, isHandler, cuts: cutsAfter.includes(rule.name), times: 0 });
+      this.byName.set(rule.name, { rule, firstFailed, isHandler, cuts: cutsAfter.includes(rule.name), times: 0 });
     });
   }
 
@@ -92,7 +96,7 @@ function inOneShape<Node, Message, Shared>(
     statement,
     on,
     consumes,
-    effect,
+    effect: straightEffect(name, effect),
     note,
     choices,
     guards: uniform.guards,

@@ -67,7 +67,10 @@ export function raftMapping(
       // A later start with the same disk has the same index.
       if (joinedIndex > (node.state.lostAt ?? 0)) node.take('LoseDisk', { joinedIndex });
       node.take('Restart', {
-        ...{ currentTerm: term, votedFor: translation.vote(votedFor), snapshotIndex, joinedIndex },
+        currentTerm: term,
+        votedFor: translation.vote(votedFor),
+        snapshotIndex,
+        joinedIndex,
         log: translation.log(snapshotIndex, snapshotTerm, configuration, log),
         startedWith: configuration && snapshotIndex === 0 ? translation.configuration(configuration) : undefined,
       });

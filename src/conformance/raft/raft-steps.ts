@@ -56,11 +56,14 @@ export function raftSteps(context: RaftStepsContext, reader = new RaftReader(con
   });
 }
 
-/** The latest one. Runs of a campaign, and the groups of MultiRaft, often need the same again. */
-let latest: { readonly key: string; readonly specification: RaftSpecification } | undefined;
+/** By their settings. Runs of a campaign, and the groups of MultiRaft, often need the same again. */
+const composed = new Map<string, RaftSpecification>();
+const MOST_COMPOSED = 64;
 
 function specificationFor(servers: TracedServers, defect: Defect | undefined): RaftSpecification {
   const key = JSON.stringify([servers, defect]);
-  if (latest?.key !== key) latest = { key, specification: tracedRaft(servers, defect) };
-  return latest.specification;
+  const specification = composed.get(key) ?? tracedRaft(servers, defect);
+  if (composed.size === MOST_COMPOSED) composed.clear();
+  composed.set(key, specification);
+  return specification;
 }

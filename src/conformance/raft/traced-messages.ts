@@ -137,7 +137,14 @@ export class Translation {
       case 'InstallSnapshot': {
         const { term, lastIncludedIndex, lastIncludedTerm, offset, done, round, sentAtUs: sentAt } = message;
         return {
-          ...{ type: 'InstallSnapshotRequest', from, to, term, lastIncludedIndex, lastIncludedTerm, round, sentAt },
+          type: 'InstallSnapshotRequest',
+          from,
+          to,
+          term,
+          lastIncludedIndex,
+          lastIncludedTerm,
+          round,
+          sentAt,
           snapshot: this.log(lastIncludedIndex, lastIncludedTerm, message.configuration),
           piece: { offset, size: sizeOfData(message.data), done },
         };
