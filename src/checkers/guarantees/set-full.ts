@@ -45,13 +45,15 @@ export const checkSetFull: CheckGuarantee = (operations, { key, everyFinalRead }
     }
   }
   const known = [...elements.values()].filter(({ add, seen }) => seen !== undefined || add.end === 'ok');
-  const finalReads = everyFinalRead ? reads.filter(({ final }) => final) : [];
+  const marked = reads.filter(({ final }) => final);
+  // Jepsen's history.txt marks no read as final. Jepsen itself judges only the last one.
+  const finalReads = !everyFinalRead ? [] : marked.length > 0 ? marked : reads.slice(-1);
   const loss = finalReads.length > 0 ? lossInFinalReads(known, finalReads) : lossInLastRead(known, reads.at(-1));
   if (loss) {
     const { read, lost, sighting } = loss;
     const worst = lost[0] as Element;
     const others = lost.length > 1 ? ` and ${count(lost.length - 1, 'more element')}` : '';
-    const title = `${set} lost ${showShort(worst.value)}${others}: the ${finalReads.length > 0 ? 'final' : 'last'} read, by process ${read.process}, does not return it`;
+    const title = `${set} lost ${showShort(worst.value)}${others}: the ${everyFinalRead && read.final ? 'final' : 'last'} read, by process ${read.process}, does not return it`;
     const shown = [worst.add, ...(sighting ? [sighting] : []), read];
     return { verdict: 'invalid', summary: `${title}.`, anomalies: [anomaly('lost-element', title, shown)] };
   }

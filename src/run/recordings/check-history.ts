@@ -137,11 +137,12 @@ async function checkOperations(files: readonly Source[], options: ReadOptions, o
       `assumed that keys hold ${JSON.stringify(initial)} at first, because reads returned it; --initial sets another value`,
     );
   }
+  const isolation = isTransactional(model) ? await isolationFor(files, options, notes) : undefined;
   const checker = await checkerFor(model, {
     functions: evidence.functions,
     assumed: options.model === undefined,
     ...(initial !== undefined && { initial }),
-    ...(options.isolation && isTransactional(model) && { isolation: knownLevel(options.isolation) }),
+    ...(isolation && { isolation }),
   });
   const requests = new RepeatedRequests(SUMS.includes(model));
   const unjudged = new UnjudgedEvents(model);
@@ -182,6 +183,11 @@ async function checkOperations(files: readonly Source[], options: ReadOptions, o
     ...(details && { linearizability: details }),
     notes,
   };
+}
+
+async function isolationFor([first]: readonly Source[], { isolation }: CheckOptions, notes: string[]) {
+  if (isolation) return knownLevel(isolation);
+  return first?.log && (await import('./stated-isolation.js')).statedIsolation(first.log, notes);
 }
 
 function noEvidentModel(file: string, { because, functions }: InferredModel): AssayError {

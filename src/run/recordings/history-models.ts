@@ -81,7 +81,7 @@ async function exactCheckerFor(model: ModelName, use: ModelUse): Promise<ModelCh
   if (model === 'echo') return echoes();
   if (model === 'unique-ids') return uniqueIds();
   if (model === 'kafka') return kafkaLogs();
-  if (isGuarantee(model)) return guarantee(model, { ...start, assumed });
+  if (isGuarantee(model)) return guarantee(model, { ...start, assumed, everyFinalRead: true });
   // Without the initial balances, only the total of all accounts can be judged.
   if (model === 'bank' && initial === undefined && !functions.includes('open')) return guarantee('bank-totals');
   return linearizability({ model, judge: judgeOnAllCores, initialUnsaid: initial === undefined, ...start });

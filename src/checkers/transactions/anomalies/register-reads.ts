@@ -7,6 +7,8 @@ import type { KeyAccesses } from '../log/key-accesses.js';
 import { INITIAL, NOBODY, SEVERAL, type TransactionLog, UNKNOWN } from '../log/transaction-log.js';
 import { found, TransactionNames } from '../stories/transaction-names.js';
 
+const FROM_ZERO = ' (if keys hold 0 at first, give `assay check` --initial 0)';
+
 /** Finds the anomalies of registers that a single read proves, without a dependency cycle. */
 export function findRegisterAnomalies(
   log: TransactionLog,
@@ -39,7 +41,7 @@ export function findRegisterAnomalies(
     if (writer === NOBODY)
       findings.add(
         'garbage-read',
-        describe(() => 'which no transaction wrote'),
+        describe(() => `which no transaction wrote${found(log, operation) === '0' ? FROM_ZERO : ''}`),
       );
     else if (writer === reader) {
       if ((writtenBy[version] as number) > operation)

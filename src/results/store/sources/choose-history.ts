@@ -70,7 +70,11 @@ export async function filesOfOneRun(files: readonly Candidate[], choice: Choice)
     const run = runs.find(({ folder }) => path.startsWith(`${folder}/`));
     return run === undefined || (isNamedLike(HOLDS_RECORDS, path) && folderOf(path) !== run.folder);
   };
-  return noted([...chosen, ...files.filter((file) => !chosen.includes(file) && isFurther(file))], files, choice);
+  return noted(
+    [...chosen, ...files.filter((file) => !chosen.some(({ path }) => path === file.path) && isFurther(file))],
+    files,
+    choice,
+  );
 }
 
 /** The runs among the files. Those with only empty files count if there is no other. */
@@ -93,7 +97,8 @@ async function filesOfRun({ kind, files }: StoredRun, { format, note }: Choice):
   const wanted = files.filter(({ path }) => format !== undefined && FORMS_IN[format]?.includes(nameOf(path)));
   const forms = wanted.length > 0 ? wanted : files;
   // A run that crashed leaves its history.edn empty, but its log has the operations.
-  for (const file of forms) if (!(await isEmpty(file))) return [file];
+  const log = files.find(({ path }) => nameOf(path) === 'jepsen.log');
+  for (const file of forms) if (!(await isEmpty(file))) return [{ ...file, ...(log && { log }) }];
   return forms.slice(0, 1);
 }
 

@@ -11,6 +11,8 @@ export interface Source {
   readonly key?: string;
   /** Whether Jepsen's folder `independent/` lies beside the file. */
   readonly hasKeys?: boolean;
+  /** The `jepsen.log` of the same run, which tells its options. */
+  readonly log?: Source;
   /** All bytes from the beginning, decompressed. */
   bytes(): AsyncIterable<Uint8Array>;
 }

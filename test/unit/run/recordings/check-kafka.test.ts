@@ -58,9 +58,11 @@ describe("assay check, given a stored run of Maelstrom's kafka", () => {
     );
   });
 
-  it('lets a client begin anywhere after an assign', async () => {
-    const again = [poll(1, '[[7000 1] [7001 2] [7005 3]]'), assign(1), poll(1, '[[7001 2]]')];
-    expect(await check([...SENT, assign(1), ...again])).toBe('kafka valid');
+  it('lets a client begin anywhere only in a key that is newly assigned', async () => {
+    const before = [...SENT, assign(1), poll(1, '[[7000 1] [7001 2] [7005 3]]')];
+    const again = [assign(1), poll(1, '[[7001 2]]')];
+    expect(await check([...before, [1, 'assign', '["other"]'], ...again])).toBe('kafka valid');
+    expect(await check([...before, ...again])).toBe('kafka invalid nonmonotonic-poll');
   });
 
   it('calls a message unseen only after the final polls', async () => {
