@@ -14,6 +14,7 @@ import type { ResultsStore } from '../results/store/results.js';
 import { SCHEDULE_FILE } from '../results/store/schedule-file.js';
 import type { SearchWarning } from '../results/store/strategy-states.js';
 import { sameFailure } from '../results/verdict/failure.js';
+import { sumOfReadings } from '../results/verdict/read-messages.js';
 import { sumOf } from '../results/verdict/tally.js';
 import { replayFileCommand } from '../run/record/replay-command.js';
 import { type Campaign, createCampaign, finishCampaign } from './campaign-files.js';
@@ -134,6 +135,7 @@ function joinedRuns(parts: readonly CampaignRecord[]): Partial<CampaignRecord> {
     if (known) known.runs += seen.runs;
     else warnings.push(seen);
   }
+  const messages = sumOfReadings(parts.map((part) => part.search?.messages));
   const total = (figure: 'operations' | 'faults' | 'twice' | 'laterSchedules') =>
     parts.reduce((sum, part) => sum + (part.search?.[figure] ?? 0), 0);
   return {
@@ -146,6 +148,7 @@ function joinedRuns(parts: readonly CampaignRecord[]): Partial<CampaignRecord> {
       ...(total('laterSchedules') > 0 && { laterSchedules: total('laterSchedules') }),
       ...(total('twice') > 0 && { twice: total('twice') }),
       ...(warnings.length > 0 && { warnings }),
+      ...(messages && { messages }),
       continues: undefined,
     },
   };

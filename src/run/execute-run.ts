@@ -26,10 +26,12 @@ import { availabilityIn, isOnlySlow, withRealTimersBlamed, withSecondLook } from
 import { withPluginStack } from './catalogue/plugin-stack.js';
 import type { RunEnvironment } from './environment.js';
 import { Cues } from './faults/cues.js';
+import { Circumstances } from './judge/circumstances.js';
 import type { IsolatedChecker } from './judge/isolated-checker.js';
 import { LikelyCause } from './judge/likely-cause.js';
 import { narrate } from './judge/narrative.js';
 import { createWorkloadAndCheckers } from './judge/run-checkers.js';
+import { UnservingNodes } from './judge/unserving-nodes.js';
 import { omissionsOf } from './plan/omissions.js';
 import { hasSteadyClocks, plannedKinds, planRun, type RunPlan } from './plan/plan-run.js';
 import { scheduledFaults } from './plan/plan-schedule.js';
@@ -38,6 +40,7 @@ import { joinListeners, type Listeners } from './record/listeners.js';
 import { ProgressReporter } from './record/progress.js';
 import { Recorder } from './record/recorder.js';
 import { createFolder, placeOf } from './record/run-folder.js';
+import { ServerVersions } from './record/server-version.js';
 import { harnessFacts } from './record/versions.js';
 import { RunPhases } from './run-phases.js';
 
@@ -80,11 +83,14 @@ class Run {
   private readonly facts: Record<string, string>;
   /** Judges the crashes after the run's last event. */
   private readonly lateCrashes = crashes();
-  /** The nodes' logs, if the system's adapter reads them. */
+  /** The logs of nodes that have one. */
   private readonly logs = new Map<NodeId, ServerLog>();
   /** The nodes' data files, if the system's adapter reads them. */
   private readonly files = new Map<NodeId, readonly DataFile[]>();
   private readonly likelyCause: LikelyCause;
+  private readonly circumstances = new Circumstances();
+  private readonly unserving = new UnservingNodes();
+  private readonly versions = new ServerVersions();
   private readonly progress: ProgressReporter;
   private cluster: Cluster | undefined;
   private phases: RunPhases | undefined;
@@ -131,6 +137,9 @@ class Run {
         // The crash of a traitor is no violation.
         if (event.kind === 'fault') this.lateCrashes.observe(event);
         if (event.kind === 'fault') this.likelyCause.observe(event);
+        this.circumstances.observe(event);
+        this.unserving.observe(event);
+        this.versions.observe(event);
         environment.onEvent?.(event);
       },
       onStored: (event, bytes) => this.writer?.observe(event, bytes),
@@ -181,6 +190,8 @@ class Run {
     }
     // Node reports a rejected promise only between tasks.
     if (this.plan.options.usersPlugins) await setImmediate();
+    checks = this.unserving.addTo(this.circumstances.addTo(checks), this.logs);
+    Object.assign(this.facts, this.versions.facts(this.plan.system.name, this.folder ? this.logs.values() : []));
     const tolerated = this.plugins.conclude();
     return causesFirst(tolerated ? [...checks, tolerated] : checks);
   }
@@ -212,7 +223,7 @@ class Run {
       ...this.nodeListeners(),
       onStderr: environment.onStderr,
       onSave: environment.onSave,
-      ...(plan.system.logSteps && { onLog: (node: NodeId, log: ServerLog) => this.logs.set(node, log) }),
+      onLog: (node, log) => this.logs.set(node, log),
       ...(plan.system.dataFiles && {
         onDataFiles: (node: NodeId, files: readonly DataFile[]) => this.files.set(node, files),
       }),

@@ -394,13 +394,16 @@ describe('assay certify', () => {
   nightly(it)('runs a matrix, gives one verdict, and writes JSON, HTML and JUnit XML', async () => {
     const folder = temporaryFolder();
     const { exitCode, stdout } = await assay(folder, [...CERTIFY, '--rate', '25']);
-    expect(stdout).toMatch(/valid: (\d+) of \1 runs of raft were valid \(sim; profile quick, seed 7\)/);
+    const [, valid, all] =
+      /valid: (\d+) of (\d+) runs of raft were valid \(sim; profile quick, seed 7\)/.exec(stdout) ?? [];
     expect(stdout).toMatch(/^The runs reached \d+ of \d+ actions, outcomes and states/m);
     expect(stdout).toContain('4 short varied runs found nothing');
     const report = /^Report: (.*)$/m.exec(stdout)?.[1] ?? 'no report';
     for (const file of ['campaign.html', 'campaign.json', 'junit.xml']) {
       expect(existsSync(join(folder, dirname(report), file)), file).toBe(true);
     }
+    const { totals } = JSON.parse(readFileSync(join(folder, dirname(report), 'certificate.json'), 'utf8'));
+    expect(totals).toMatchObject({ runs: Number(all), valid: Number(valid), invalid: 0 });
     expect(exitCode).toBe(0);
   });
 
@@ -412,17 +415,19 @@ describe('assay certify', () => {
       await untilFirstRun(join(folder, 'results'));
       sendSignal(running, signal);
       const { exitCode, stdout } = await running;
-      const [, done = '', of = ''] = /^Stopped after (\d+) of (\d+) runs\. Their results are kept/m.exec(stdout) ?? [];
-      expect(Number(done)).toBeGreaterThanOrEqual(1);
-      expect(Number(done)).toBeLessThan(Number(of));
       const report = /^Report: (.*)$/m.exec(stdout)?.[1] ?? 'no report';
       const record = JSON.parse(readFileSync(join(folder, dirname(report), 'campaign.json'), 'utf8'));
-      expect(record).toMatchObject({ finished: false, progress: { done: Number(done), of: Number(of) } });
+      const { done, of } = record.progress;
+      expect(record.finished).toBe(false);
+      expect(done).toBeGreaterThanOrEqual(1);
+      expect(done).toBeLessThan(of);
       const valid = record.runs.filter(({ verdict }: { verdict: string }) => verdict === 'valid');
-      expect(valid.length + record.varied.length).toBe(Number(done));
-      expect(stdout).toContain(
-        `With varied and repeated runs, ${record.runs.length + record.varied.length} runs were made: `,
-      );
+      expect(valid.length + record.varied.length).toBe(done);
+      // The runs that were made are counted once.
+      expect(stdout.match(/\d+ of \d+ runs? of raft|\d+ runs? (were|was) made|after \d+ of/g)).toEqual([
+        expect.stringContaining(` of ${record.runs.length + record.varied.length} run`),
+      ]);
+      expect(stdout).toContain(`Stopped with ${of - done} runs still to make. The results are kept.`);
       expect(exitCode).toBe(255);
     },
   );

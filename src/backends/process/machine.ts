@@ -5,6 +5,7 @@ import { msFromUs } from '../../core/kernel/units.js';
 import type { ProbeResult } from '../../core/ports/probe.js';
 import type { CrashReports } from '../crashes/crash-reports.js';
 import type { Finding } from '../lines/findings.js';
+import { endOfLog } from './log-end.js';
 import { NodeProcess, type ProcessEnd, type ProcessPorts } from './node-process.js';
 import { continueTree, type Signalled, stopTree, type TreeMarks } from './tree/process-tree.js';
 
@@ -148,7 +149,10 @@ export class Machine {
     this.hasWritten ||= process.output.lastLineUs !== undefined;
     // Under faults, a correct node may be blocked for a while when a kill comes.
     const mayBeBlocked = ({ kind }: Finding) => kind === 'unread' && !this.isStopped;
-    this.findings.push(...end.findings.map((found) => (mayBeBlocked(found) ? { ...found, isDoubt: false } : found)));
+    for (const found of end.findings) {
+      const logEnd = found.kind === 'unread' && this.wasReady ? endOfLog(log.lines(process.startedUs)) : '';
+      this.findings.push({ ...found, text: found.text + logEnd, isDoubt: found.isDoubt && !mayBeBlocked(found) });
+    }
     if (end.survivors.length > 0) onNote(`process ${end.survivors.join(', ')} of ${this.id} could not be killed`);
     this.ports.exchange.ended(this.id);
     if (end.exitCode === undefined) return;

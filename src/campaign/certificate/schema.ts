@@ -41,7 +41,9 @@ export const certificateSchema = z
     startedAt: z.string().describe('Time of the start, in ISO 8601.'),
     versions: z
       .record(z.string(), z.array(z.string()))
-      .describe('Versions of Assay, Node and the machine; in Docker also of the engine and the image.'),
+      .describe(
+        'Versions of Assay, Node and the machine; in Docker also of the engine and the image; of the server if its status or its log tells it.',
+      ),
     totals: z.object({
       runs: countSchema.describe(
         'Every run that was made: those in `runs`, those in `replaced`, and short varied runs that left no folder. Without `tally`, only those in `runs`.',

@@ -6,6 +6,7 @@ import { type RunRecord, sequencesIn } from '../../results/store/run-record.js';
 import { scheduleText } from '../../results/store/schedule-file.js';
 import { mayRepeat } from '../../results/verdict/doubt.js';
 import { type Failure, failureOf, nameOf, sameFailure } from '../../results/verdict/failure.js';
+import { readingOf, sumOfReadings } from '../../results/verdict/read-messages.js';
 import { countOf, runsIn, sumOf } from '../../results/verdict/tally.js';
 import { hasGuests, traitsOf } from '../../run/catalogue/catalogue.js';
 import { DETERMINISM } from '../../run/judge/determinism.js';
@@ -78,6 +79,8 @@ export class SearchLedger implements Ledger {
     if (run.checks.some(({ checker, verdict }) => checker === DETERMINISM && verdict === 'valid')) {
       search.twice = (search.twice ?? 0) + 1;
     }
+    const messages = sumOfReadings([search.messages, readingOf(run)]);
+    if (messages) search.messages = messages;
     // An inconclusive run may have left some out.
     const later = run.verdict === 'unknown' ? 0 : sequencesIn(options) - 1;
     if (later > 0) search.laterSchedules = (search.laterSchedules ?? 0) + later;

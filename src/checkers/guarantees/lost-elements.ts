@@ -22,6 +22,7 @@ export function lostElements(): Checker {
   const running = new Map<ProcessId, InvokeEvent>();
   const added: Addition[] = [];
   const finals = new Map<string, ReadonlySet<string>>();
+  const finalReads = new Map<string, InvokeEvent>();
   let isFinal = false;
   return {
     name: 'lost-elements',
@@ -34,6 +35,7 @@ export function lostElements(): Checker {
       const invoke = running.get(process);
       if (f === 'add' && invoke) added.push({ key, value: invoke.value ?? null, invoke, completion: event });
       if (f !== 'read' || !isFinal) return;
+      if (invoke) finalReads.set(key, invoke);
       finals.set(key, new Set((Array.isArray(value) ? value : []).map((element) => canonicalJson(element))));
     },
     conclude() {
@@ -47,7 +49,7 @@ export function lostElements(): Checker {
         unknown: 'No final read of a set with acknowledged elements succeeded.',
       }[verdict];
       const facts = { acknowledged: checked.length, lost: lost.length };
-      const anomalies = lost.length > 0 ? [story(lost)] : [];
+      const anomalies = lost[0] ? [story(lost, finalReads.get(lost[0].key))] : [];
       return {
         checker: 'lost-elements',
         verdict,
@@ -61,7 +63,8 @@ export function lostElements(): Checker {
 }
 
 /** One anomaly for all lost elements, with a sentence for each node that acknowledged some. */
-function story(lost: readonly Addition[]): Anomaly {
+function story(lost: readonly Addition[], finalRead: InvokeEvent | undefined): Anomaly {
+  const shown = [...lost.slice(0, MAX_LISTED).map(({ invoke }) => invoke), ...(finalRead ? [finalRead] : [])];
   const byNode = new Map<string, Addition[]>();
   for (const addition of lost) {
     const { node = 'the cluster' } = addition.completion;
@@ -82,7 +85,7 @@ function story(lost: readonly Addition[]): Anomaly {
       return `From ${first} to ${last}, ${node} acknowledged ${listed.join(', ')}${more}; no final read returns ${what}.`;
     }),
     nodes: nodes.flatMap(([, [first]]) => first?.completion.node ?? []),
-    operations: lost.slice(0, MAX_LISTED).map(({ invoke }) => ({ process: invoke.process, invokeUs: invoke.timeUs })),
+    operations: shown.map(({ process, timeUs }) => ({ process, invokeUs: timeUs })),
     fromUs: Math.min(...times),
     toUs: Math.max(...times),
   };

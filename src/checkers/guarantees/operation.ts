@@ -102,16 +102,16 @@ export function anomaly(
 ): Anomaly {
   const violation = shown.at(-1);
   const inOrder = [...new Set(shown)].sort((left, right) => left.call - right.call);
+  const invoked = inOrder.filter(({ call }) => call !== AT_FIRST);
   return {
     kind,
     title,
+    ...(violation && invoked.slice(0, -1).includes(violation) && { violating: invoked.indexOf(violation) }),
     story: [
       ...inOrder.map((each) => `${sentence(each)}${each === violation ? ' This is the violation.' : ''}`),
       ...because,
     ],
-    operations: inOrder
-      .filter(({ call }) => call !== AT_FIRST)
-      .map(({ process, call }) => ({ process, invokeUs: call })),
+    operations: invoked.map(({ process, call }) => ({ process, invokeUs: call })),
     fromUs: Math.max(0, Math.min(...inOrder.map(({ call }) => call))),
     toUs: Math.max(...inOrder.map((each) => each.return ?? each.call)),
   };

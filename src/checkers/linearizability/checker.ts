@@ -1,4 +1,4 @@
-import type { Anomaly, CheckResult } from '../../core/contracts/checker.js';
+import { type Anomaly, type CheckResult, LIKELY_CAUSE } from '../../core/contracts/checker.js';
 import type { Consistency } from '../../core/contracts/consistency.js';
 import type { OperationEvent, RunEvent, Value } from '../../core/history/events.js';
 import { type PairedOperation, Pairing } from '../../core/history/pairing.js';
@@ -27,8 +27,8 @@ import { judgedByPromise } from './promise.js';
 import { type KeyViolation, type LinearizabilityResult, resultOf } from './result.js';
 import { describeObjectViolation } from './stories/any-object.js';
 import { objectStates } from './stories/object-states.js';
+import type { Recorded as RegisterOperation } from './stories/recorded.js';
 import { describeViolation } from './stories/registers-and-lists.js';
-import type { Recorded as RegisterOperation } from './stories/violation-kinds.js';
 import { describeWeakerModels } from './stories/weaker-models.js';
 import { StreamingCheck } from './streaming-check.js';
 
@@ -174,6 +174,8 @@ class ObjectChecker<State, Input extends { readonly f: string; readonly key?: st
         unknownOutcomes: this.unknownOutcomes,
         keys: result.partitions.length,
         statesVisited: result.effort.states,
+        ...(this.initialValue?.isLikely &&
+          this.options.initialUnsaid === undefined && { [LIKELY_CAUSE]: this.initialValue.inRun }),
         ...Object.fromEntries(
           Object.entries(result.effort.algorithms).map(([algorithm, keys]) => [`keys by ${algorithm}`, keys]),
         ),
@@ -221,13 +223,14 @@ class ObjectChecker<State, Input extends { readonly f: string; readonly key?: st
     const { process } = pair.invoke;
     const end: Ending = pair.completion?.kind ?? 'pending';
     const { input, output, call, return: returned } = this.object.interpret(pair);
+    const node = end === 'ok' ? pair.completion?.node : undefined;
     // Written field by field, because a spread makes objects three times as large.
     const operation =
       returned === undefined
         ? { input, call, process, end }
         : output === undefined
-          ? { input, call, return: returned, process, end }
-          : { input, output, call, return: returned, process, end };
+          ? { input, call, return: returned, process, end, node }
+          : { input, output, call, return: returned, process, end, node };
     if (isAnswer(pair)) this.answered++;
     this.wasObserved ||= isAnswer(pair) && !isBlindUpdate(pair);
     if (end === 'ok') this.acknowledged++;
@@ -307,6 +310,10 @@ class ObjectChecker<State, Input extends { readonly f: string; readonly key?: st
       all: asRegister(all),
       complete: this.streaming === undefined,
       refused: asRegister(this.refused.filter(({ input }) => (input.key ?? '') === key)),
+      // A value that keys hold from the start did not come from another key.
+      ofOtherKeys: this.initialValue?.isLikely
+        ? []
+        : asRegister(this.recorded.filter(({ input }) => (input.key ?? '') !== key)),
     });
   }
 

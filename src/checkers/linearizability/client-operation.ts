@@ -7,4 +7,6 @@ export type Ending = 'ok' | 'fail' | 'info' | 'pending';
 export interface ClientOperation<Input, Output> extends Operation<Input, Output> {
   readonly process: number;
   readonly end: Ending;
+  /** The node that acknowledged it, if the history says so. */
+  readonly node?: string | undefined;
 }

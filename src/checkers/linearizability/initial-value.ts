@@ -14,6 +14,10 @@ export interface InitialValue {
   readonly common: boolean;
   /** A hint for the user, with the option to set. */
   readonly text: string;
+  /** Whether it is a common value, and the only one that clients found in keys that nobody had written yet. */
+  readonly isLikely: boolean;
+  /** The hint for a run, which has no such option. */
+  readonly inRun: string;
 }
 
 /**
@@ -37,13 +41,18 @@ export function explainingInitialValue(
   });
   const shown = showValue(value);
   const common = COMMON.includes(value);
+  const unwritten = foundBeforeUpdates(all);
+  // A single read of a value that clients also write may be a read of the future.
+  const isLikely =
+    common && unwritten.length >= (isWritten(all, value) ? 2 : 1) && unwritten.every((found) => found === value);
+  const inRun = `Keys read as ${shown} before any client wrote them, but a new key must read as nothing. If ${shown} is meant, judge the run with \`assay check RUN --model ${model} --initial ${flagText(value)}\`.`;
   if (explained) {
     const text = `With the initial value ${shown}, the history is linearizable: set it with --initial ${flagText(value)}.`;
-    return { common, text };
+    return { common, text, isLikely, inRun };
   }
-  if (!common || isWritten(all, value)) return undefined;
+  if (!common || (isWritten(all, value) && !isLikely)) return undefined;
   const text = `If the initial value is ${shown}, set it with --initial ${flagText(value)}. The history is then still not linearizable, but for another reason.`;
-  return { common: false, text };
+  return { common: false, text, isLikely, inRun };
 }
 
 const flagText = (value: Value) => (value === '' ? "''" : JSON.stringify(value));
@@ -51,6 +60,23 @@ const flagText = (value: Value) => (value === '' ? "''" : JSON.stringify(value))
 /** Whether any operation wrote the value or tried to. */
 function isWritten(operations: readonly Operation<unknown, unknown>[], value: Value): boolean {
   return operations.some(({ input }) => (input as { readonly value?: unknown }).value === value);
+}
+
+/** The values that reads returned before any update of their keys began that may have taken effect. */
+function foundBeforeUpdates(operations: readonly Operation<unknown, unknown>[]): unknown[] {
+  const inputOf = ({ input }: Operation<unknown, unknown>) => input as { readonly f: string; readonly key?: string };
+  const isRead = (operation: Operation<unknown, unknown>) => ['read', 'get'].includes(inputOf(operation).f);
+  const firstUpdates = new Map<string | undefined, number>();
+  for (const operation of operations) {
+    if (isRead(operation) || operation.output === false) continue;
+    const { key } = inputOf(operation);
+    firstUpdates.set(key, Math.min(operation.call, firstUpdates.get(key) ?? operation.call));
+  }
+  const early = operations.filter(
+    (operation) =>
+      isRead(operation) && (operation.return ?? Infinity) < (firstUpdates.get(inputOf(operation).key) ?? Infinity),
+  );
+  return early.map(({ output }) => output ?? null);
 }
 
 /** The first value that a client found: a read returned it, or a successful compare-and-set replaced it. */

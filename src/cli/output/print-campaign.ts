@@ -7,6 +7,7 @@ import { isInterrupted, isRepeatedByResume } from '../../campaign/run-summary.js
 import { hasRunsLeft } from '../../campaign/strategies/prove-fix/conclude-proof.js';
 import type { System } from '../../core/contracts/system.js';
 import { count, grouped } from '../../core/kernel/count.js';
+import { withoutJson } from '../../core/kernel/log-lines.js';
 import { formatDuration, usFromMs } from '../../core/kernel/units.js';
 import { describeUnknownRuns } from '../../results/report/campaign/unknown-runs.js';
 import { renderStory } from '../../results/report/terminal.js';
@@ -18,7 +19,15 @@ import { causesOf, describeChanges } from '../../results/verdict/causes.js';
 import { nameOf } from '../../results/verdict/failure.js';
 import { describeComeback, NOT_REPRODUCED } from '../../results/verdict/findings.js';
 import { caveatsOf } from '../../results/verdict/marks.js';
-import { byVerdict, describeTally, runsIn, tallyOf } from '../../results/verdict/tally.js';
+import { describeReadings } from '../../results/verdict/read-messages.js';
+import {
+  byVerdict,
+  describeOthers,
+  describeStop,
+  describeTally,
+  runsIn,
+  tallyOf,
+} from '../../results/verdict/tally.js';
 import { ownFlagName, quote } from '../../run/record/replay-command.js';
 import type { Session } from '../session.js';
 import { shortPath, verdictWord } from './print-checks.js';
@@ -32,10 +41,9 @@ const MOST = { causes: 4, failures: 6, leftOut: 3 } as const;
  * @param system its options may have the names of the command's flags
  */
 export function printCampaign({ record, folder }: Campaign, session: Session, system?: System): void {
-  const { shard, progress, evidence, leftOut } = record;
+  const { shard, evidence, leftOut } = record;
   const results = dirname(folder);
   const tally = tallyOf(record);
-  const hasOthers = !record.search && runsIn(tally) > record.runs.length;
   const profile = record.search ? record.profile : `profile ${record.profile}`;
   const part = shard ? `; shard ${shard.index} of ${shard.of}` : '';
   const time = formatDuration(usFromMs(record.wallMs));
@@ -46,11 +54,9 @@ export function printCampaign({ record, folder }: Campaign, session: Session, sy
   const keepsResults = record.search && shard ? ` --results ${pathWord(results)}` : '';
   const lines = [
     `${pc.bold(verdictWord(record.verdict))}: ${headlineOf(record)} (${record.backends.join(', ')}; ${profile}, seed ${record.seed}${part}), in ${time}.`,
-    hasOthers
-      ? `With varied and repeated runs, ${describeTally(tally)}`
-      : byVerdict(tally).unknown > 0 && describeTally(tally),
-    !record.finished &&
-      `Stopped after ${progress ? `${progress.done} of ${count(progress.of, 'run')}` : count(runsIn(tally), 'run')}. Their results are kept.`,
+    record.search ? byVerdict(tally).unknown > 0 && describeTally(tally) : describeOthers(tally),
+    !record.finished && `Stopped ${describeStop(record)}. The results are kept.`,
+    describeReadings(record),
     record.calibration && describeCalibration(record.calibration),
     evidence?.summary,
     evidence?.wayOut,
@@ -97,10 +103,8 @@ function runWord(results: string, runId: string): string {
 function headlineOf(record: CampaignRecord): string {
   const { system, search, failures = [] } = record;
   if (!search) {
-    // An interrupted run says nothing about the system.
-    const listed = record.runs.filter((run) => !isInterrupted(run));
-    const valid = listed.filter(({ verdict }) => verdict === 'valid').length;
-    return `${valid} of ${count(listed.length, 'run')} of ${system} ${listed.length === 1 ? 'was' : 'were'} valid`;
+    const all = runsIn(tallyOf(record));
+    return `${grouped(byVerdict(tallyOf(record)).valid)} of ${count(all, 'run')} of ${system} ${all === 1 ? 'was' : 'were'} valid`;
   }
   const { invalid } = byVerdict(tallyOf(record));
   const runs = `${count(runsIn(tallyOf(record)), 'run')} of ${system}`;
@@ -162,7 +166,7 @@ function doubtLines(record: CampaignRecord, results: string): (string | undefine
       return [];
     return [
       `\n${describeUnknownRuns(row)}, first in ${first.title}`,
-      `  ${first.summary}`,
+      `  ${withoutJson(first.summary)}`,
       ...runIds.slice(0, MOST.failures).map((runId) => reportLine(results, runId)),
       first.replay && `  Replay: ${first.replay}`,
     ];

@@ -63,6 +63,10 @@ export interface Anomaly {
   readonly brief?: readonly string[];
   /** Operations that prove the violation. The report marks them in its timeline. */
   readonly operations: readonly OperationRef[];
+  /** Index in {@link operations} of the one whose answer is wrong. Default: the last. */
+  readonly violating?: number;
+  /** Added by the run, as sentences: which nodes answered its operations, and which faults were in force. */
+  readonly circumstances?: { readonly answers?: string | undefined; readonly faults?: string | undefined };
   /** Nodes that are involved. */
   readonly nodes?: readonly NodeId[];
   /** Clients that are involved, by their full names in the trace. The story may shorten a name that has a public key. */

@@ -94,3 +94,6 @@ export interface Exchange {
 
 /** The name of a backend's check of how much the nodes wrote and read. */
 export const STREAMS = 'streams';
+
+/** The name of the check that holds the messages of a program's nodes against Raft's specification. */
+export const RAFT_MESSAGES = 'raft-messages';

@@ -83,6 +83,8 @@ export interface NodeStatus {
   readonly term?: number;
   readonly commitIndex?: number;
   readonly lastIndex?: number;
+  /** The server's version. Reports and certificates name it. */
+  readonly version?: string;
   /** How often the known bug took effect in this process. Absent if it has none. */
   readonly bugEffects?: number;
   /** The behaviour of a traitor, and its number of misdeeds in this process. */

@@ -45,6 +45,8 @@ export const searchSchema = z.object({
   twice: natural.optional(),
   /** Only of runs that no seed repeats, and of guests. */
   warnings: z.array(warningSchema).optional(),
+  /** Runs in which the nodes' messages were read as Raft's, the others, and what the check of messages lacked in those. */
+  messages: z.object({ read: natural, unread: natural, lacked: z.string().optional() }).optional(),
   /** Id of the search that this one has resumed. */
   continues: z.string().optional(),
 });

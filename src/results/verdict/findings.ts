@@ -1,6 +1,7 @@
 import { LIKELY_CAUSE } from '../../core/contracts/checker.js';
 import { STREAMS } from '../../core/contracts/program.js';
 import { count } from '../../core/kernel/count.js';
+import { withoutJson } from '../../core/kernel/log-lines.js';
 import { formatDuration, type Micros, showTime } from '../../core/kernel/units.js';
 import type { RunRecord } from '../store/run-record.js';
 import { describeCaveats } from './marks.js';
@@ -46,7 +47,7 @@ export function leadOf(record: Pick<RunRecord, 'verdict' | 'checks' | 'error' | 
   // An unknown run that ended early opens with its error.
   const isExplained = record.verdict === 'valid' || (record.verdict === 'unknown' && record.error !== undefined);
   const causes = isExplained ? [] : record.checks.flatMap(({ facts }) => facts[LIKELY_CAUSE] ?? []).map(String);
-  return [...reasonsOf(record), ...causes, ...(record.reproduced === false ? [NOT_REPRODUCED] : [])];
+  return [...reasonsOf(record), ...causes, ...(record.reproduced === false ? [NOT_REPRODUCED] : [])].map(withoutJson);
 }
 
 export const NOT_REPRODUCED =
@@ -75,6 +76,8 @@ function reasonsOf({ verdict, checks, error }: Pick<RunRecord, 'verdict' | 'chec
       const sentences = [`${dated(cause.anomaly)}${brokenRule(cause.anomaly)}.`];
       if (effect) sentences.push(`${timeBetween(cause.anomaly, effect)}: ${effect.title}.`);
       if (restsOnStatusAlone(checks)) sentences.push(STATUS_ALONE);
+      const { answers = effect?.circumstances?.answers, faults } = cause.anomaly.circumstances ?? {};
+      sentences.push(...[answers, faults].filter((sentence) => sentence !== undefined));
       // A flood or unread input may be the cause, and only this check names the node.
       return [
         ...sentences,

@@ -108,11 +108,31 @@ export function describeReasons(tally: Tally): string {
 export function describeTally(tally: Tally): string {
   const { valid, invalid, unknown } = byVerdict(tally);
   const all = runsIn(tally);
-  const replaced = runsIn(tally, ({ role }) => role === 'replaced');
-  const was = (runs: number) => (runs === 1 ? 'was' : 'were');
   return (
-    `${count(all, 'run')} ${was(all)} made: ${grouped(valid)} valid, ${grouped(invalid)} invalid, ${grouped(unknown)} unknown` +
+    `${count(all, 'run')} ${all === 1 ? 'was' : 'were'} made: ${grouped(valid)} valid, ${grouped(invalid)} invalid, ${grouped(unknown)} unknown` +
     `${unknown > 0 ? ` (${describeReasons(tally)})` : ''}.` +
-    `${replaced > 0 ? ` ${grouped(replaced)} of the unknown runs ${was(replaced)} repeated.` : ''}`
+    describeRepeated(tally)
   );
+}
+
+/** What a headline with the number of valid runs leaves out: "The others: 1 invalid, 2 unknown (2 with thin evidence)." */
+export function describeOthers(tally: Tally): string | undefined {
+  const { invalid, unknown } = byVerdict(tally);
+  if (unknown === 0) return undefined;
+  const others = `${invalid > 0 ? `${grouped(invalid)} invalid, ` : ''}${grouped(unknown)} unknown (${describeReasons(tally)})`;
+  return `The ${invalid + unknown === 1 ? 'other' : 'others'}: ${others}.${describeRepeated(tally)}`;
+}
+
+function describeRepeated(tally: Tally): string {
+  const replaced = runsIn(tally, ({ role }) => role === 'replaced');
+  return replaced > 0 ? ` ${grouped(replaced)} of the unknown runs ${replaced === 1 ? 'was' : 'were'} repeated.` : '';
+}
+
+/** When an unfinished campaign was stopped. It gives no second count of the runs that were made: "with 3 runs still to make". */
+export function describeStop(campaign: CampaignRecord): string {
+  const { progress } = campaign;
+  if (progress === undefined) return `after ${count(runsIn(tallyOf(campaign)), 'run')}`;
+  return progress.of > progress.done
+    ? `with ${count(progress.of - progress.done, 'run')} still to make`
+    : 'before its end';
 }

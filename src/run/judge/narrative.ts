@@ -1,4 +1,5 @@
 import { count, grouped } from '../../core/kernel/count.js';
+import { withoutJson } from '../../core/kernel/log-lines.js';
 import { formatDuration, type Micros, usFromMs } from '../../core/kernel/units.js';
 import { hasSequences, type RunOptions, type RunRecord } from '../../results/store/run-record.js';
 import { describePlugins } from '../../results/store/users-plugins.js';
@@ -39,7 +40,7 @@ export function narrate(
     ...(namesakes.length > 0 ? [`The run used your ${describePlugins(namesakes)}.`] : []),
     ...(counts.treasons ? [describeTraitors(counts.treasons)] : []),
     ...(counts.bugEffects ? [describeBugEffects(counts.bugEffects)] : []),
-    ...rest.filter((sentence) => !lead.some((said) => said.endsWith(sentence))),
+    ...rest.filter((sentence) => !lead.some((said) => said.endsWith(withoutJson(sentence)))),
   ];
 }
 

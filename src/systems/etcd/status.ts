@@ -6,6 +6,7 @@ const STATUS_TIMEOUT_MS = 1000;
 const statusSchema = z.object({
   header: z.object({ member_id: z.string() }),
   leader: z.string().default('0'),
+  version: z.string().optional(),
   raftTerm: z.coerce.number().optional(),
   /** "The current raft committed index of the responding member" (rpc.proto). */
   raftIndex: z.coerce.number().optional(),
@@ -28,7 +29,7 @@ export async function readStatus(requests: Requests, node: NodeId, nodes: readon
   if (reply.kind !== 'answered' || reply.status !== 200) return { up: false };
   const parsed = statusSchema.safeParse(reply.body);
   if (!parsed.success) return { up: false };
-  const { header, leader, raftTerm, raftIndex } = parsed.data;
+  const { header, leader, raftTerm, raftIndex, version } = parsed.data;
   const names = memberNames.get(requests) ?? new Map<string, NodeId>();
   memberNames.set(requests, names);
   for (const { ID, name } of members) if (nodes.includes(name)) names.set(ID, name);
@@ -39,5 +40,6 @@ export async function readStatus(requests: Requests, node: NodeId, nodes: readon
     ...(leaderNode !== undefined && { leader: leaderNode }),
     ...(raftTerm !== undefined && { term: raftTerm }),
     ...(raftIndex !== undefined && { commitIndex: raftIndex }),
+    ...(version !== undefined && { version }),
   };
 }

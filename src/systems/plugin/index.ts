@@ -31,6 +31,7 @@ export * from '../../core/contracts/node-words.js';
 export * from '../../core/contracts/options.js';
 export type * from '../../core/contracts/own-steps.js';
 export type * from '../../core/contracts/program.js';
+export { RAFT_MESSAGES } from '../../core/contracts/program.js';
 export type * from '../../core/contracts/protocol.js';
 export type * from '../../core/contracts/server-logs.js';
 export type * from '../../core/contracts/steadiness.js';

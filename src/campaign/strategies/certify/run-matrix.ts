@@ -66,12 +66,12 @@ export function matrixOf(
       })),
     ),
   );
+  // Named by kind: a nemesis that lacks one kind of fault may still inject others.
+  const untested = nemeses.flatMap(({ leftOut }) => ownCauses(leftOut));
   return {
     runs,
     kinds: [...new Set(possible.flatMap(({ kinds }) => kinds))],
-    leftOut: nemeses.flatMap(({ name, leftOut }) =>
-      ownCauses(leftOut).map(({ kind, reason }) => `${name} on ${backend}: no ${kind} (${reason})`),
-    ),
+    leftOut: [...new Set(untested.map(({ kind, reason }) => `${kind} on ${backend} (${reason})`))],
   };
 }
 

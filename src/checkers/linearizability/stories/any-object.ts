@@ -37,6 +37,7 @@ export function describeObjectViolation({ key, minimal, operations }: ObjectViol
       conclusion(minimal),
     ],
     operations: operations.map(({ process, call }) => ({ process, invokeUs: call })),
+    ...(operations.at(-1) !== violating && { violating: operations.indexOf(violating) }),
     fromUs: Math.min(...operations.map(({ call }) => call)),
     toUs: Math.max(...operations.map((operation) => operation.return ?? operation.call)),
   };

@@ -2,8 +2,9 @@ import type { Anomaly } from '../../../core/contracts/checker.js';
 import { showTime } from '../../../core/kernel/units.js';
 import { showList, showValue } from '../../formatting.js';
 import type { ListOutput, Scalar } from '../../linearizability-checker/index.js';
+import { type Recorded, writtenValue } from './recorded.js';
 import { conclusion, interval } from './shared-sentences.js';
-import { classify, clientOf, type Recorded, type ViolationContext, writtenValue } from './violation-kinds.js';
+import { classify, clientOf, type ViolationContext } from './violation-kinds.js';
 
 /** Maximum number of updates that are added to a story to show where a value came from. */
 const MAX_ORIGINS = 8;
@@ -23,6 +24,7 @@ export function describeViolation(context: ViolationContext): Anomaly {
       conclusion(context.minimal),
     ],
     operations: shown.map(({ process, call }) => ({ process, invokeUs: call })),
+    ...(shown.at(-1) !== violating && { violating: shown.indexOf(violating) }),
     fromUs: Math.min(...shown.map((operation) => operation.call)),
     toUs: Math.max(...shown.map((operation) => operation.return ?? operation.call)),
   };

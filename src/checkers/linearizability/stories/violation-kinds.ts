@@ -1,13 +1,8 @@
 import { showTime } from '../../../core/kernel/units.js';
 import { showList, showValue } from '../../formatting.js';
 import type { ListOutput, RegisterInput, Scalar } from '../../linearizability-checker/index.js';
-import type { ClientOperation } from '../client-operation.js';
-
-/** An operation of a register or a list. */
-export type Recorded = ClientOperation<
-  RegisterInput | { readonly f: 'append'; readonly key?: string; readonly value: Scalar },
-  Scalar | ListOutput
->;
+import { isGone, lostWrite } from './lost-writes.js';
+import { type Recorded, valueAfter, writtenValue } from './recorded.js';
 
 /** What is known about a key that is not linearizable. */
 export interface ViolationContext {
@@ -24,6 +19,8 @@ export interface ViolationContext {
   readonly complete: boolean;
   /** Updates that failed. */
   readonly refused: readonly Recorded[];
+  /** The operations of the other keys, as far as they were kept. */
+  readonly ofOtherKeys?: readonly Recorded[];
 }
 
 /** The anomaly's kind, and the sentence that says what is wrong with an operation. */
@@ -50,6 +47,8 @@ export function classify(context: ViolationContext, violating: Recorded): Classi
 
 const UNEXPLAINED = ', which no order of the operations explains';
 
+const endOf = (operation: Recorded) => operation.return ?? operation.call;
+
 export function clientOf({ process }: Recorded): string {
   return `process ${process}`;
 }
@@ -62,15 +61,13 @@ function registerRead(context: ViolationContext, read: Recorded, value: Scalar):
   if (!newer) return { kind: 'not-linearizable', observed, because: UNEXPLAINED };
   const held = showValue(valueAfter(newer));
   const since = showTime(newer.return ?? newer.call);
+  const lost = lostWrite(context.all, context.initial, newer, read);
+  if (lost) {
+    const because = `, but ${held} had been written and acknowledged at ${showTime(lost.return ?? lost.call)}: that write is lost`;
+    return { kind: 'lost-write', observed, because };
+  }
   if (newer.input.f === 'read') {
     return { kind: 'stale-read', observed, because: `, but ${clientOf(newer)} had already read ${held} at ${since}` };
-  }
-  if (isLost(context, newer)) {
-    return {
-      kind: 'lost-write',
-      observed,
-      because: `, but ${held} had been written and acknowledged at ${since}: that write is lost`,
-    };
   }
   const because = isOnlyUpdateUntil(context, newer, read)
     ? `, but ${context.key} had held ${held} since ${since}`
@@ -104,32 +101,29 @@ function whyNeverHeld(
   const writers = context.all.filter((other) => writes(other) && other.output !== false);
   const shown = showValue(value);
   const isList = Array.isArray(operation.output);
+  const did = isList ? 'appended' : 'wrote';
+  const others = context.ofOtherKeys?.filter((other) => writes(other) && other.output !== false) ?? [];
+  const elsewhere = others.findLast(({ call }) => call <= endOf(operation));
+  const toKey = others.length > 0 || !context.complete ? ` to ${context.key}` : '';
+  const instead = elsewhere
+    ? `; ${clientOf(elsewhere)} ${did} it to another key, ${elsewhere.input.key}, at ${showTime(elsewhere.call)}`
+    : '';
   if (writers.length === 0) {
     const failed = [...context.refused, ...context.all].find(writes);
-    return failed
+    // With few different values, some update with this one has usually failed.
+    return failed && !(elsewhere && elsewhere.call > failed.call) && !(elsewhere && failed.call > endOf(operation))
       ? { kind: 'aborted-read', because: `, but the ${failed.input.f} of ${shown} by ${clientOf(failed)} had failed` }
-      : { kind: 'impossible-read', because: `, but no client ${isList ? 'appended' : 'wrote'} ${shown}` };
+      : { kind: 'impossible-read', because: `, but no client ${did} ${shown}${toKey}${instead}` };
   }
   if (writers.every((writer) => writer.call > (operation.return ?? operation.call))) {
     const first = Math.min(...writers.map((writer) => writer.call));
     const verb = isList ? 'append' : 'write';
-    return { kind: 'future-read', because: `, but no client began to ${verb} ${shown} before ${showTime(first)}` };
+    return {
+      kind: 'future-read',
+      because: `, but no client began to ${verb} ${shown}${toKey} before ${showTime(first)}${instead}`,
+    };
   }
   return undefined;
-}
-
-/** Whether no read ever returned the written value, and the key's last read returned an older one. */
-function isLost(context: ViolationContext, write: Recorded): boolean {
-  const value = valueAfter(write);
-  const reads = context.all.filter((operation) => operation.input.f === 'read' && operation.return !== undefined);
-  if (reads.some((read) => read.output === value)) return false;
-  if (context.all.some(({ input, output }) => input.f === 'cas' && output === true && input.expected === value)) {
-    return false;
-  }
-  const last = reads.reduce((latest, read) => (read.call > latest.call ? read : latest), reads[0] as Recorded);
-  if (last.output === context.initial) return true;
-  const writer = context.all.find((operation) => writtenValue(operation) === last.output && operation.output !== false);
-  return writer !== undefined && writer.return !== undefined && writer.return < write.call;
 }
 
 function successfulCas(context: ViolationContext, cas: Recorded): Classified {
@@ -182,7 +176,12 @@ function listRead(context: ViolationContext, read: Recorded, found: ListOutput):
   if (longer) {
     const before = longer.output as ListOutput;
     const because = `, but ${clientOf(longer)} had read ${showList(before)}`;
-    if (isPrefix(found, before)) return { kind: 'stale-read', observed, because };
+    if (isPrefix(found, before)) {
+      const gone = before[found.length] as Scalar;
+      return isGone(context.all, gone, read)
+        ? { kind: 'lost-write', observed, because: `${because}, and no later read returns ${showValue(gone)}` }
+        : { kind: 'stale-read', observed, because };
+    }
     const kind = before.every((value) => present.has(value)) ? 'reordered-appends' : 'lost-write';
     return { kind, observed, because };
   }
@@ -192,7 +191,11 @@ function listRead(context: ViolationContext, read: Recorded, found: ListOutput):
     const seen = context.all.some(({ output }) => Array.isArray(output) && output.includes(value as Scalar));
     const when = showTime(missing.return ?? missing.call);
     const because = `, without ${showValue(value)}, which had been appended and acknowledged at ${when}`;
-    return { kind: seen ? 'stale-read' : 'lost-write', observed, because };
+    return {
+      kind: seen && !isGone(context.all, value as Scalar, read) ? 'stale-read' : 'lost-write',
+      observed,
+      because,
+    };
   }
   return { kind: 'reordered-appends', observed, because: ', which is not the order of the appends' };
 }
@@ -214,13 +217,4 @@ function latestBefore(
     if (latest === undefined || other.return > (latest.return ?? 0)) latest = other;
   }
   return latest;
-}
-
-export function writtenValue({ input }: Recorded): Scalar | undefined {
-  return input.f === 'read' ? undefined : input.value;
-}
-
-/** The register's value right after the operation took effect. */
-function valueAfter({ input, output }: Recorded): Scalar {
-  return input.f === 'read' ? ((output ?? null) as Scalar) : input.value;
 }

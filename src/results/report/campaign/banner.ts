@@ -1,12 +1,14 @@
 import { LEADER_WORDS } from '../../../core/contracts/node-words.js';
 import { count, grouped, pluralOf } from '../../../core/kernel/count.js';
+import { withoutJson } from '../../../core/kernel/log-lines.js';
 import { formatDuration } from '../../../core/kernel/units.js';
 import { describeCalibration } from '../../store/calibration.js';
 import type { CampaignRecord } from '../../store/campaign-record.js';
 import { describePlugins } from '../../store/users-plugins.js';
 import { leavesOpen } from '../../verdict/judge.js';
 import { caveatsOf } from '../../verdict/marks.js';
-import { byVerdict, describeReasons, runsIn, tallyOf } from '../../verdict/tally.js';
+import { describeReadings } from '../../verdict/read-messages.js';
+import { byVerdict, describeReasons, describeStop, runsIn, tallyOf } from '../../verdict/tally.js';
 import { describeReproduced } from '../../words/describe-reproduced.js';
 import { withOptions } from '../../words/describe-run.js';
 import { commandWords } from '../page/command-words.js';
@@ -25,6 +27,7 @@ export function verdictWordOf({ finished, verdict }: CampaignRecord): string {
 export function campaignBanner(campaign: CampaignRecord): Markup {
   const { verdict, startedAt, shard, usersPlugins, calibration } = campaign;
   const { noun } = kindOf(campaign);
+  const readings = describeReadings(campaign);
   const setting = [
     ...(isCertification(campaign) ? [`profile ${campaign.profile}`] : []),
     `seed ${campaign.seed}`,
@@ -37,7 +40,7 @@ export function campaignBanner(campaign: CampaignRecord): Markup {
 <h1>${verdictSign(verdict)}<span>${verdictWordOf(campaign)}</span></h1>
 <p class="subject"><b>${system}</b> on ${campaign.backends.join(' and ')}: ${setting.join(', ')}</p>
 <p class="lead">${narrative(campaign)}</p>
-${calibration && html`<p class="subject">${describeCalibration(calibration)}</p>\n`}${usersPlugins && html`<p class="subject">Your plugins: ${describePlugins(usersPlugins)}</p>\n`}<dl class="figures">${figuresOf(campaign).map(([label, value]) => html`<div><dt>${label}</dt><dd>${value}</dd></div>`)}</dl>
+${readings && html`<p class="subject">${readings}</p>\n`}${calibration && html`<p class="subject">${describeCalibration(calibration)}</p>\n`}${usersPlugins && html`<p class="subject">Your plugins: ${describePlugins(usersPlugins)}</p>\n`}<dl class="figures">${figuresOf(campaign).map(([label, value]) => html`<div><dt>${label}</dt><dd>${value}</dd></div>`)}</dl>
 <div class="replay"><code tabindex="0" role="group" aria-label="Command that repeats the ${noun}">${commandWords(campaign.command)}</code></div>
 </div></header>`;
 }
@@ -63,11 +66,10 @@ function figuresOf(campaign: CampaignRecord): Figure[] {
 
 /** The campaign's verdict in a few sentences, which name the first run that decided it. */
 function narrative(campaign: CampaignRecord): Markup | string {
-  const { runs, verdict, finished, progress, evidence, failures = [] } = campaign;
+  const { runs, verdict, finished, evidence, failures = [] } = campaign;
   const tally = tallyOf(campaign);
   const all = count(runsIn(tally), 'run');
-  const made = progress ? `${grouped(progress.done)} of ${count(progress.of, 'run')}` : all;
-  const stopped = finished ? undefined : `The ${kindOf(campaign).noun} was stopped after ${made}.`;
+  const stopped = finished ? undefined : `The ${kindOf(campaign).noun} was stopped ${describeStop(campaign)}.`;
   const { invalid, unknown } = byVerdict(tally);
   if (verdict === 'invalid') {
     const run = runs.find((each) => each.verdict === 'invalid');
@@ -97,7 +99,7 @@ function narrative(campaign: CampaignRecord): Markup | string {
     const why = sentences(
       `No violation was found, but ${grouped(runsIn(open))} of ${all} ${leave} the verdict open: ${describeReasons(open)}.`,
       `The first: ${first.title}.`,
-      asSentence(first.summary),
+      asSentence(withoutJson(first.summary)),
       stopped,
     );
     return evidence ? `${why}\n${evidence.summary}` : why;

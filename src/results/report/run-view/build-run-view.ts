@@ -62,10 +62,7 @@ export async function buildRunView(folder: string, limits: ViewLimits = {}, outl
   });
 
   const endUs = Math.max(run.durationUs, history.lastUs, 1);
-  const idle = idleTreasons(traitors);
-  const faults = history.faults
-    .list(endUs)
-    .map((fault) => (fault.kind === 'byzantine' && idle.has(fault.fromUs) ? { ...fault, idle: true } : fault));
+  const faults = history.faults.list(endUs, idleTreasons(traitors));
   const { invoked: total, slowUs } = history.load;
   const sample = new OperationSample({ run, faults, total, slowUs, endUs, ...limits });
   await visitHistory((event) => sample.observe(event));

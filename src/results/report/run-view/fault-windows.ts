@@ -1,22 +1,30 @@
 import type { FaultEvent } from '../../../core/history/events.js';
+import { firstAt } from '../../../core/kernel/binary-search.js';
 import { nodesOf } from '../../../core/ports/faults.js';
 import { describeFault } from '../../words/describe-fault.js';
 import type { FaultWindow } from './run-view.js';
 
 /** Faults beyond this number are only counted. */
 const MAX_FAULTS = 3000;
+/** The times of at least so many acknowledgements are kept, to count those during a fault's probe. */
+const RECENT = 100_000;
 
 interface OpenWindow {
   readonly window: Omit<FaultWindow, 'toUs' | 'healed' | 'acknowledged' | 'heal'>;
+  /** When its probe had ended. */
+  readonly probedUs: number;
   acknowledged: number;
   toUs?: number;
   heal?: FaultWindow['inject'];
 }
 
-/** Collects the faults of a run: when each was in force, and how many operations were acknowledged meanwhile. */
+/**
+ * Collects the faults of a run: from the start of each injection to the end of its heal, and how many operations were acknowledged meanwhile.
+ */
 export class FaultWindows {
   private readonly windows = new Map<number, OpenWindow>();
   private readonly inForce = new Set<OpenWindow>();
+  private readonly recentUs: number[] = [];
   private dropped = 0;
 
   /** Whether a fault is in force now. */
@@ -24,7 +32,7 @@ export class FaultWindows {
     return this.inForce.size > 0;
   }
 
-  observe({ id, nemesis, fault, probe, timeUs, phase }: FaultEvent): void {
+  observe({ id, nemesis, fault, probe, timeUs, beganUs = timeUs, phase }: FaultEvent): void {
     if (phase === 'heal') {
       const open = this.windows.get(id);
       if (!open) return;
@@ -43,23 +51,31 @@ export class FaultWindows {
       kind: fault.kind,
       description: describeFault(fault),
       nodes: nodesOf(fault),
-      fromUs: timeUs,
+      fromUs: beganUs,
       inject: probe,
     };
-    const open: OpenWindow = { window, acknowledged: 0 };
+    const acknowledged = this.recentUs.length - firstAt(this.recentUs, (atUs) => atUs > beganUs);
+    const open: OpenWindow = { window, probedUs: timeUs, acknowledged };
     this.windows.set(id, open);
     this.inForce.add(open);
   }
 
   /** Counts an acknowledged operation for every fault in force. */
-  acknowledge(): void {
+  acknowledge(timeUs: number): void {
+    if (this.recentUs.push(timeUs) > 2 * RECENT) this.recentUs.splice(0, RECENT);
     for (const open of this.inForce) open.acknowledged++;
   }
 
-  /** All faults, in the order of their injection. One that was never healed lasts until `endUs`. */
-  list(endUs: number): FaultWindow[] {
-    return [...this.windows.values()].map(({ window, acknowledged, toUs, heal }) => ({
+  /**
+   * All faults, in the order in which they began. One that was never healed lasts until `endUs`.
+   *
+   * @param idleUs the times at which treasons were recorded that had no effect
+   */
+  list(endUs: number, idleUs: ReadonlySet<number>): FaultWindow[] {
+    const all = [...this.windows.values()].sort((left, right) => left.window.fromUs - right.window.fromUs);
+    return all.map(({ window, probedUs, acknowledged, toUs, heal }) => ({
       ...window,
+      ...(window.kind === 'byzantine' && idleUs.has(probedUs) && { idle: true }),
       acknowledged,
       toUs: toUs ?? endUs,
       healed: toUs !== undefined,

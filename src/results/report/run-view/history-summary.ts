@@ -33,7 +33,7 @@ export class HistorySummary {
       case 'fail':
       case 'info':
         this.load.complete(event, this.faults.isUnderFault);
-        if (event.kind === 'ok') this.faults.acknowledge();
+        if (event.kind === 'ok') this.faults.acknowledge(event.timeUs);
         return;
       case 'fault':
         this.faults.observe(event);

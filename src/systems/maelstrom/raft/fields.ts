@@ -28,10 +28,20 @@ export function fieldsOf(value: unknown): Fields {
 /** Fields in which nodes wrap their arguments. */
 const WRAPPERS = ['payload', 'args', 'data', 'params'];
 
+/** Plain names of fields that an envelope may have around the wrapper. */
+const OF_ENVELOPES = /^(type|term|msgid|inreplyto|src|dest|from|to|id|(candidate|leader|node|sender)(id)?)$|time/;
+
+function isEnvelope(fields: Fields): boolean {
+  // Some nodes give each message all fields that any has, and leave the others empty.
+  return [...fields].every(([name, value]) => !value || WRAPPERS.includes(name) || OF_ENVELOPES.test(name));
+}
+
 /** The fields of a message's body, with those in a wrapper. */
 export function unwrapped(body: unknown): Fields {
   const fields = fieldsOf(body);
-  const wrapper = fields.has('term') ? undefined : WRAPPERS.find((name) => isObject(fields.get(name)));
+  // Beside Raft's own fields, such an object holds something else, for example a command.
+  const wraps = (inner: unknown) => isObject(inner) && (!fields.has('term') || isEnvelope(fields));
+  const wrapper = WRAPPERS.find((name) => wraps(fields.get(name)));
   return wrapper === undefined ? fields : new Map([...fieldsOf(fields.get(wrapper)), ...fields]);
 }
 

@@ -1,12 +1,9 @@
 import type { Anomaly, CheckResult, NodeId } from 'assay/plugin';
-import { count, enumerated, grouped } from 'assay/plugin';
+import { count, enumerated, grouped, RAFT_MESSAGES } from 'assay/plugin';
 import { KINDS, type Kind, type Mapping } from './mapping.js';
 import type { Tally } from './tally.js';
 import type { TraceFile } from './trace-file.js';
 import type { Translator } from './translator.js';
-
-/** The name of the check in a run's record. */
-const RAFT_MESSAGES = 'raft-messages';
 
 /** No variant of Raft may break these. */
 const SAFETY: ReadonlySet<string> = new Set(['ElectionSafety', 'VoteOnce', 'LeaderCompleteness', 'LogMatching']);

@@ -119,7 +119,7 @@ describe('a certification', () => {
 
   it('is invalid, not unfinished, if it ended at its first violation', () => {
     const campaign = sampleCampaign([samples.invalid], { finished: false, progress: { done: 1, of: 144 } });
-    expect(wordsOf(renderCampaignHtml(campaign))).toMatch(/ Invalid raft .* was stopped after 1 of 144 runs\./);
+    expect(wordsOf(renderCampaignHtml(campaign))).toMatch(/ Invalid raft .* was stopped with 143 runs still to make\./);
     expect(campaignJunit(campaign)).toMatch(/<testsuites [^>]* failures="1" errors="0"/);
   });
 });

@@ -144,6 +144,6 @@ describe('a plugin of the working folder', () => {
 it('a fault that other nemeses inject is not listed as untested for a nemesis that cannot run at all', async () => {
   const { leftOut, faults } = await plan({ system: 'pbft', nodes: 4 });
   expect(faults[0]?.kinds).toContain('kill');
-  expect(leftOut.join('\n')).toContain('no remove-member');
-  expect(leftOut.filter((text) => faults[0]?.kinds.some((kind) => text.includes(`no ${kind} `)))).toEqual([]);
+  expect(leftOut.join('\n')).toContain('remove-member on sim');
+  expect(leftOut.filter((text) => faults[0]?.kinds.some((kind) => text.startsWith(`${kind} `)))).toEqual([]);
 });

@@ -76,7 +76,7 @@ describe('the runs of a certification on servers', () => {
   it('have no fault of links in a cluster of one node, and say so', async () => {
     const { faults, leftOut } = await plan({ nodes: 1 });
     expect(faults[0]?.kinds).not.toContain('cut');
-    expect(leftOut).toContain('partition on real: no cut (it needs 2 nodes)');
+    expect(leftOut).toContain('cut on real (it needs 2 nodes)');
   });
 
   it('leave the other workloads and most restarts to the simulator, if it takes part', async () => {

@@ -1,0 +1,67 @@
+import type { Scalar } from '../../linearizability-checker/index.js';
+import { type Recorded, valueAfter, writtenValue } from './recorded.js';
+
+/** A failover or a restart takes longer. The first stale read of a replica that lags comes sooner after the write. */
+const FAILOVER_US = 100_000;
+
+/**
+ * Tells a lost write from a stale read. Both return an older value. After a stale read the newer one is still there. A write
+ * is lost if no later operation finds it, and the cluster goes on from the older value.
+ *
+ * @param all the operations of the key
+ * @param newer shows that the key held a newer value before `read` began: its write, or a read of it
+ * @returns the acknowledged write of that value, if it is lost
+ */
+export function lostWrite(
+  all: readonly Recorded[],
+  initial: Scalar,
+  newer: Recorded,
+  read: Recorded,
+): Recorded | undefined {
+  const updates = all.filter((each) => each.input.f !== 'read' && each.output !== false);
+  const writerOf = (value: Scalar, beforeUs: number) =>
+    updates.findLast((each) => writtenValue(each) === value && each.call <= beforeUs);
+  const write = newer.input.f === 'read' ? writerOf(valueAfter(newer), newer.return ?? newer.call) : newer;
+  if (write?.return === undefined || write.return >= read.call) return undefined;
+  const older = valueAfter(read);
+  const olderUs = writerOf(older, read.call)?.return ?? Number.NEGATIVE_INFINITY;
+  const missed = updates.filter(
+    (each) => each === write || (each.call > olderUs && (each.return ?? Infinity) < read.call),
+  );
+  const later = all.filter((each) => each !== read && each.return !== undefined && each.call > read.call);
+  const newest = new Set(missed.map(writtenValue));
+  // Values may be written again. One that is found after that does not show that the first write is still there.
+  const foundAgain = later.filter((each) => newest.has(foundBy(each)));
+  if (foundAgain.some((each) => (writerOf(foundBy(each) as Scalar, each.return as number)?.call ?? 0) < read.call)) {
+    return undefined;
+  }
+
+  const nextUpdate = later.find((each) => each.input.f !== 'read' && each.output !== false);
+  const isBuiltOn = nextUpdate !== undefined && foundBy(nextUpdate) === older;
+  const firstMissedUs = missed.reduce((first, each) => Math.min(first, each.return as number), Infinity);
+  const isTakenOver =
+    read.node !== undefined && nextUpdate?.node === read.node && read.call - firstMissedUs >= FAILOVER_US;
+
+  const last = all.reduce((latest, each) => (isAnsweredRead(each) && each.call > latest.call ? each : latest), read);
+  const lastWriter = writerOf(valueAfter(last), last.return ?? last.call);
+  const endsOlder = lastWriter ? (lastWriter.return ?? Infinity) < write.call : valueAfter(last) === initial;
+  // If the write was seen, a single read at the end may as well be stale.
+  const wasSeen =
+    all.some((each) => each.call > write.call && foundBy(each) === writtenValue(write)) || newer !== write;
+  return isBuiltOn || isTakenOver || (endsOlder && (last !== read || !wasSeen)) ? write : undefined;
+}
+
+/** Whether the list was read after this read, and always without the element. */
+export function isGone(all: readonly Recorded[], element: Scalar, read: Recorded): boolean {
+  const later = all.filter((each) => isAnsweredRead(each) && each.call > read.call);
+  return later.length > 0 && later.every(({ output }) => !(Array.isArray(output) && output.includes(element)));
+}
+
+const isAnsweredRead = (operation: Recorded) => operation.input.f === 'read' && operation.return !== undefined;
+
+/** The value that a read returned, or that a successful compare-and-set replaced. */
+function foundBy(operation: Recorded): Scalar | undefined {
+  const { input, output } = operation;
+  if (input.f === 'cas') return output === true ? input.expected : undefined;
+  return isAnsweredRead(operation) ? valueAfter(operation) : undefined;
+}

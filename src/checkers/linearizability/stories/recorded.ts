@@ -1,0 +1,17 @@
+import type { ListOutput, RegisterInput, Scalar } from '../../linearizability-checker/index.js';
+import type { ClientOperation } from '../client-operation.js';
+
+/** An operation of a register or a list. */
+export type Recorded = ClientOperation<
+  RegisterInput | { readonly f: 'append'; readonly key?: string; readonly value: Scalar },
+  Scalar | ListOutput
+>;
+
+export function writtenValue({ input }: Recorded): Scalar | undefined {
+  return input.f === 'read' ? undefined : input.value;
+}
+
+/** The register's value right after the operation took effect. */
+export function valueAfter({ input, output }: Recorded): Scalar {
+  return input.f === 'read' ? ((output ?? null) as Scalar) : input.value;
+}

@@ -1,0 +1,35 @@
+import { RAFT_MESSAGES } from '../../core/contracts/program.js';
+import { count, grouped } from '../../core/kernel/count.js';
+import type { CampaignRecord, CampaignRun } from '../store/campaign-record.js';
+import { markOf } from './marks.js';
+
+/** In how many runs of a search the nodes' messages could be read as Raft's. */
+type Readings = NonNullable<NonNullable<CampaignRecord['search']>['messages']>;
+
+/** Undefined if the run has no check of messages. */
+export function readingOf({ checks }: Pick<CampaignRun, 'checks'>): Readings | undefined {
+  const check = checks.find(({ checker }) => checker === RAFT_MESSAGES);
+  if (check === undefined) return undefined;
+  const mark = markOf(check);
+  return mark === 'not-judged' || mark === 'unknown'
+    ? { read: 0, unread: 1, lacked: check.summary }
+    : { read: 1, unread: 0 };
+}
+
+export function sumOfReadings(readings: readonly (Readings | undefined)[]): Readings | undefined {
+  const all = readings.filter((each) => each !== undefined);
+  if (all.length === 0) return undefined;
+  // The longest reason names the types and fields that did not match; a run without messages has a short one.
+  const [lacked] = all.flatMap((each) => each.lacked ?? []).sort((left, right) => right.length - left.length);
+  const sum = (figure: 'read' | 'unread') => all.reduce((total, each) => total + each[figure], 0);
+  return { read: sum('read'), unread: sum('unread'), ...(lacked !== undefined && { lacked }) };
+}
+
+export function describeReadings({ search }: Pick<CampaignRecord, 'search'>): string | undefined {
+  if (search?.messages === undefined) return undefined;
+  const { read, unread, lacked } = search.messages;
+  if (read === 0)
+    return `In no run could the nodes' messages be read as Raft's, so Raft's rules were not checked. ${lacked}`;
+  const checked = `The nodes' messages were read as Raft's, and checked, in ${grouped(read)} of ${count(read + unread, 'run')}.`;
+  return unread === 0 ? checked : `${checked} In ${unread === 1 ? 'the other' : 'one of the others'}: ${lacked}`;
+}

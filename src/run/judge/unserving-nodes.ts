@@ -1,0 +1,86 @@
+import { CAS_MISMATCH } from '../../checkers/importers/dialects.js';
+import { type CheckResult, LIKELY_CAUSE } from '../../core/contracts/checker.js';
+import { STREAMS } from '../../core/contracts/program.js';
+import type { ServerLog } from '../../core/contracts/server-logs.js';
+import type { RunEvent } from '../../core/history/events.js';
+import { grouped } from '../../core/kernel/count.js';
+import type { NodeId } from '../../core/kernel/ids.js';
+import { quoteLogLine } from '../../core/kernel/log-lines.js';
+import { type Micros, showTime } from '../../core/kernel/units.js';
+
+/** A node serves nobody if so many of its last operations in a row did not succeed. */
+const LEAST_FAILURES = 3;
+/** A line is repeated if it occurs so often. */
+const LEAST_TIMES = 3;
+/** Most lines at the end of a log that are compared. */
+const MOST_LINES = 20_000;
+const SOUNDS_WRONG = /error|exception|fail|fatal|panic|refus|denied|cannot|unable|warn/i;
+
+interface Service {
+  lastUs: Micros | undefined;
+  failures: number;
+}
+
+interface Repeated {
+  readonly text: string;
+  readonly times: number;
+}
+
+/** Quotes the log of a node that serves nobody at the end of a run that is not valid. */
+export class UnservingNodes {
+  private readonly nodes = new Map<NodeId, Service>();
+  private hasServed = false;
+
+  observe(event: RunEvent): void {
+    if (event.kind !== 'ok' && event.kind !== 'fail' && event.kind !== 'info') return;
+    const isServed = event.kind === 'ok' || event.error === CAS_MISMATCH;
+    this.hasServed ||= isServed;
+    if (event.node === undefined) return;
+    let service = this.nodes.get(event.node);
+    if (service === undefined) {
+      service = { lastUs: undefined, failures: 0 };
+      this.nodes.set(event.node, service);
+    }
+    service.failures = isServed ? 0 : service.failures + 1;
+    if (isServed) service.lastUs = event.timeUs;
+  }
+
+  addTo(checks: CheckResult[], logs: ReadonlyMap<NodeId, ServerLog>): CheckResult[] {
+    const open = checks.filter(({ verdict }) => verdict !== 'valid');
+    const blamed = open.find(({ facts }) => !(LIKELY_CAUSE in facts));
+    // That check has a better cause, and quotes the log itself.
+    if (blamed === undefined || open.some(({ checker }) => checker === STREAMS)) return checks;
+    const isUnserving = (node: NodeId) => !this.hasServed || (this.nodes.get(node)?.failures ?? 0) >= LEAST_FAILURES;
+    const isOutage = !this.hasServed || [...this.nodes.keys()].every(isUnserving);
+    // Followers may refuse every client, so a single node counts only if a check names it.
+    const isNamed = (node: NodeId) => open.some(({ summary }) => summary.split(/[^\w-]+/).includes(node));
+    const suspects = [...logs].filter(([node]) => isUnserving(node) && (isOutage || isNamed(node)));
+    const [worst] = suspects
+      .map(([node, log]) => ({ node, lines: repeatedLines(log, this.nodes.get(node)?.lastUs ?? 0) }))
+      .sort((left, right) => (right.lines[0]?.times ?? 0) - (left.lines[0]?.times ?? 0));
+    const [most] = worst?.lines ?? [];
+    if (worst === undefined || most === undefined) return checks;
+    const lastUs = this.nodes.get(worst.node)?.lastUs;
+    const quote = ({ text, times }: Repeated) => `${quoteLogLine(text)} (${grouped(times)} times)`;
+    // A node that logs each message repeats those lines most.
+    const wrong = worst.lines.find(({ text }) => SOUNDS_WRONG.test(text));
+    const cause = `${worst.node} served nobody${lastUs === undefined ? '' : ` after ${showTime(lastUs)}`}. The line that its log repeats most is ${quote(most)}${wrong && wrong !== most ? `; of its errors, ${quote(wrong)}` : ''}.`;
+    return checks.map((check) =>
+      check === blamed ? { ...check, facts: { ...check.facts, [LIKELY_CAUSE]: cause } } : check,
+    );
+  }
+}
+
+/** The lines from this time on that are repeated, the most frequent first. Lines that differ only in numbers are the same. */
+function repeatedLines({ lines }: ServerLog, fromUs: Micros): Repeated[] {
+  const counts = new Map<string, Repeated>();
+  for (const { text, timeUs = fromUs } of lines.slice(-MOST_LINES)) {
+    // Indented lines are the frames of a stack.
+    if (timeUs < fromUs || !/^\S.*\p{L}/u.test(text)) continue;
+    const form = text.replace(/\b[\da-f]{6,}\b|\d+/gi, '0');
+    counts.set(form, { text, times: (counts.get(form)?.times ?? 0) + 1 });
+  }
+  const wrongness = ({ text }: Repeated) => Number(SOUNDS_WRONG.test(text));
+  const repeated = [...counts.values()].filter(({ times }) => times >= LEAST_TIMES);
+  return repeated.sort((left, right) => right.times - left.times || wrongness(right) - wrongness(left));
+}

@@ -1,0 +1,101 @@
+import { describe, expect, it } from 'vitest';
+import { linearizability } from '../../../../src/checkers/linearizability/checker.js';
+import { type CheckResult, LIKELY_CAUSE } from '../../../../src/core/contracts/checker.js';
+import type { Value } from '../../../../src/core/history/events.js';
+
+/** When it began in milliseconds, the node that answered, the function, and the value that was written or read. */
+type Done = readonly [atMs: number, node: string, f: string, value: Value, key?: string];
+
+function check(history: readonly Done[], model: 'cas-register' | 'append-list' = 'cas-register'): CheckResult {
+  const checker = linearizability({ model });
+  for (const [process, [atMs, node, f, value, key = 'k1']] of history.entries()) {
+    const isRead = f === 'read';
+    checker.observe({ kind: 'invoke', timeUs: atMs * 1000, process, f, key, ...(!isRead && { value }) });
+    checker.observe({ kind: 'ok', timeUs: atMs * 1000 + 500, process, f, key, node, ...(isRead && { value }) });
+  }
+  return checker.conclude(5000) as CheckResult;
+}
+
+const kindOf = (...history: Done[]) => check(history).anomalies[0]?.kind;
+
+describe('a read of an older value', () => {
+  const before: Done[] = [
+    [0, 'n1', 'write', 1],
+    [10, 'n1', 'write', 2],
+    [20, 'n1', 'read', 2],
+  ];
+
+  it('shows a lost write if another node takes over from the older value, although the write had been read', () => {
+    const [anomaly] = check([
+      ...before,
+      [5000, 'n2', 'read', 1],
+      [5010, 'n2', 'write', 3],
+      [5020, 'n2', 'read', 3],
+    ]).anomalies;
+    expect(anomaly).toMatchObject({
+      kind: 'lost-write',
+      title: expect.stringMatching(/2 had been .* 0\.01\d s: that write is lost/),
+    });
+  });
+
+  it('shows a lost write if a compare-and-set builds on it, or if it stays to the end', () => {
+    expect(kindOf(...before, [30, 'n2', 'read', 1], [40, 'n2', 'cas', [1, 3]], [50, 'n2', 'read', 3])).toBe(
+      'lost-write',
+    );
+    expect(kindOf(...before, [30, 'n2', 'read', 1], [9000, 'n1', 'read', 1])).toBe('lost-write');
+  });
+
+  it('is stale if the newer value is found again', () => {
+    expect(kindOf(...before, [5000, 'n2', 'read', 1], [5005, 'n1', 'read', 2], [5010, 'n2', 'write', 3])).toBe(
+      'stale-read',
+    );
+  });
+
+  it('is stale if the node that took the write goes on, or if a replica only lags', () => {
+    expect(kindOf(...before, [5000, 'n2', 'read', 1], [5010, 'n1', 'write', 3], [5020, 'n1', 'read', 3])).toBe(
+      'stale-read',
+    );
+    expect(kindOf(...before, [30, 'n2', 'read', 1], [40, 'n2', 'write', 3], [50, 'n2', 'read', 3])).toBe('stale-read');
+    expect(kindOf(...before, [5000, 'n2', 'read', 1])).toBe('stale-read');
+  });
+
+  it.each([
+    ['lost-write', [3]],
+    ['stale-read', [1, 3]],
+  ])('of a list is a %s if the next read returns %j', (kind, last) => {
+    const history: Done[] = [
+      [0, 'n1', 'append', 1],
+      [10, 'n1', 'read', [1]],
+      [20, 'n2', 'read', []],
+      [30, 'n2', 'append', 3],
+      [40, 'n2', 'read', last],
+    ];
+    expect(check(history, 'append-list').anomalies[0]?.kind).toBe(kind);
+  });
+});
+
+describe('a value that nobody wrote to its key', () => {
+  it('is traced to the other key', () => {
+    const { anomalies, facts } = check([
+      [0, 'n1', 'write', 2, 'k3'],
+      [10, 'n1', 'read', 2],
+    ]);
+    expect(anomalies[0]?.title).toMatch(
+      /but no client wrote 2 to k1; process 0 wrote it to another key, k3, at 0\.000 s$/,
+    );
+    expect(facts).not.toHaveProperty(LIKELY_CAUSE);
+  });
+
+  it('is taken for the initial value if all new keys read as 0, also if clients write 0 and more is wrong', () => {
+    const { anomalies, summary, facts } = check([
+      [0, 'n1', 'read', 0, 'k3'],
+      [5, 'n1', 'write', 0, 'k3'],
+      [10, 'n1', 'read', 0],
+      [20, 'n1', 'write', 1],
+      [30, 'n1', 'read', 0],
+    ]);
+    expect(summary).toContain('--initial 0');
+    expect(facts[LIKELY_CAUSE]).toContain('`assay check RUN --model cas-register --initial 0`');
+    expect(anomalies.map(({ title }) => title).join()).not.toContain('another key');
+  });
+});

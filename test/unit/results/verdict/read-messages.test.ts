@@ -1,0 +1,25 @@
+import { describe, expect, it } from 'vitest';
+import type { CampaignRun } from '../../../../src/results/store/campaign-record.js';
+import { describeReadings, readingOf, sumOfReadings } from '../../../../src/results/verdict/read-messages.js';
+
+type Check = CampaignRun['checks'][number];
+
+const read: Check = { checker: 'raft-messages', verdict: 'valid', summary: '9 messages agree with Raft.' };
+const unread = (summary: string): Check => ({ ...read, caveat: 'not-judged', summary });
+
+function told(...checks: Check[]): string | undefined {
+  const messages = sumOfReadings(checks.map((check) => readingOf({ checks: [check] })));
+  return describeReadings({ search: { systemOptions: {}, operations: 0, faults: 0, messages } });
+}
+
+describe("what a hunt says of the nodes' messages", () => {
+  it('is in how many runs it read them, and what it lacked', () => {
+    expect(told(read, read)).toBe("The nodes' messages were read as Raft's, and checked, in 2 of 2 runs.");
+    expect(told(read, unread('No vote.'))).toMatch(/in 1 of 2 runs\. In the other: No vote\.$/);
+    expect(told(unread('None.'), unread('Other types: gossip.'))).toMatch(/^In no run .* Other types: gossip\.$/);
+  });
+
+  it('is nothing if no check reads messages', () => {
+    expect(told({ ...read, checker: 'linearizability' })).toBeUndefined();
+  });
+});
