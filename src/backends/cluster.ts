@@ -75,6 +75,8 @@ export interface Cluster extends AsyncDisposable {
   status(node: NodeId): Promise<NodeStatus>;
   /** Syncs a small file on the nodes' machine, if that is a real one. */
   syncDisk?(): Promise<void>;
+  /** In real time: how late the backend is with the nodes' messages, or the most that a node has waited for a core since the last call. */
+  lagUs?(): Micros;
   readonly faults: Faults;
   /** Creates keys for clients, if the system uses keys. */
   readonly identities?: Identities;

@@ -7,7 +7,7 @@ import { type Catalogue, traitsOf } from '../run/catalogue/catalogue.js';
 import type { RunEnvironment } from '../run/environment.js';
 import { executeRun } from '../run/execute-run.js';
 import { comparing } from '../run/judge/determinism.js';
-import { performTrial, type TrialEnvironment } from '../run/trial.js';
+import { performTrial } from '../run/trial.js';
 import { tryRun } from '../run/try-run.js';
 import { momentsObserver } from './observers/moments.js';
 import type { Observer } from './observers/observer.js';
@@ -23,10 +23,9 @@ const OBSERVERS = {
   calibration: calibrationObserver,
 };
 
-export type RequestEnvironment = Pick<RunEnvironment, 'catalogue' | 'signal' | 'onProgress'> &
-  Pick<TrialEnvironment, 'isAmongServers'> & {
-    readonly store: ResultsStore;
-  };
+export type RequestEnvironment = Pick<RunEnvironment, 'catalogue' | 'signal' | 'onProgress' | 'isAmongServers'> & {
+  readonly store: ResultsStore;
+};
 
 /**
  * Performs a run of a campaign on the calling thread. A valid run loses its trace if a replay restores it.

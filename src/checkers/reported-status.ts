@@ -6,8 +6,8 @@ import { count, enumerated, pluralOf } from '../core/kernel/count.js';
 import type { NodeId } from '../core/kernel/ids.js';
 import { formatDuration, type Micros, showTime } from '../core/kernel/units.js';
 import type { FaultKind } from '../core/ports/faults.js';
-import { SlowWrites } from './liveness/slow-writes.js';
 import { type Drop, RestartingCounter } from './restarting-counter.js';
+import { SlowWrites } from './slow-writes.js';
 
 /**
  * A node may report a term that is not on its disk yet, and lose it in a crash. A term that it reported for this long,

@@ -1,13 +1,20 @@
 import type { RunEvent } from '../core/history/events.js';
+import type { LivenessEvent } from '../core/history/liveness-events.js';
 import { HISTORY_FILE, TRACE_FILE } from '../core/reading/recorded-file.js';
 import { renderView } from './report/run-html.js';
 import { buildRunView } from './report/run-view/build-run-view.js';
 import { KeptEvents } from './report/run-view/kept-events.js';
 import { compress } from './store/compress.js';
+import { LIVENESS_FILE, livenessText } from './store/liveness-file.js';
 import { REPORT_FILE, type RunFolder } from './store/results.js';
 import type { RunRecord } from './store/run-record.js';
 import { STORY_FILE } from './store/schedule-file.js';
 import { storyText } from './story/storyteller.js';
+
+interface Completion {
+  readonly dropsTrace?: boolean;
+  readonly livenessEvents: readonly LivenessEvent[];
+}
 
 /** Turns a run's events and record into the files that people read. A run knows this class, and nothing of the report. */
 export class RunWriter {
@@ -22,8 +29,9 @@ export class RunWriter {
   }
 
   /** Adds record, story and report to the folder, which has the run's events, and compresses these. */
-  async complete(record: RunRecord, { dropsTrace = false }: { readonly dropsTrace?: boolean } = {}): Promise<void> {
+  async complete(record: RunRecord, { dropsTrace = false, livenessEvents }: Completion): Promise<void> {
     const { folder } = this;
+    folder.write(LIVENESS_FILE, livenessText(livenessEvents));
     folder.writeRecord(record);
     if (record.story) folder.write(STORY_FILE, storyText(record.story));
     const kept = dropsTrace ? [HISTORY_FILE] : [HISTORY_FILE, TRACE_FILE];

@@ -1,6 +1,7 @@
 import type { ClusterOptions } from '../backends/cluster.js';
 import type { CheckResult } from '../core/contracts/checker.js';
 import type { RunEvent } from '../core/history/events.js';
+import type { LivenessEvent } from '../core/history/liveness-events.js';
 import type { ResultsStore } from '../results/store/results.js';
 import type { RunRecord } from '../results/store/run-record.js';
 import type { Catalogue } from './catalogue/catalogue.js';
@@ -14,6 +15,10 @@ export interface RunEnvironment {
   readonly onProgress: (progress: Progress) => void;
   /** Receives every event of the history and the trace. */
   readonly onEvent?: (event: RunEvent) => void;
+  /** Receives the machine's lag and the events of the last phase. */
+  readonly onLivenessEvent?: (event: LivenessEvent) => void;
+  /** Whether the servers of other runs may use the machine meanwhile. */
+  readonly isAmongServers?: boolean | undefined;
   readonly onSend?: ClusterOptions['onSend'];
   readonly onLogLine?: ClusterOptions['onLogLine'];
   readonly onDiskStep?: ClusterOptions['onDiskStep'];

@@ -2,8 +2,6 @@ import { setImmediate } from 'node:timers/promises';
 import type { Cluster, ClusterOptions } from '../backends/cluster.js';
 import { CRASHES, causesFirst, crashes } from '../checkers/crashes.js';
 import { RunCounts } from '../checkers/evidence/run-counts.js';
-import type { CatchUp } from '../checkers/liveness/catch-up.js';
-import type { MembershipChanges } from '../checkers/liveness/membership-changes.js';
 import { checkServerLogs } from '../conformance/server-logs.js';
 import type { CheckResult } from '../core/contracts/checker.js';
 import { patchedMutant } from '../core/contracts/mutant.js';
@@ -12,6 +10,7 @@ import { wordsOf } from '../core/contracts/node-words.js';
 import type { OwnSteps } from '../core/contracts/own-steps.js';
 import type { DataFile, ServerLog } from '../core/contracts/server-logs.js';
 import type { WorkloadRun } from '../core/contracts/workload.js';
+import type { CrashEvent } from '../core/history/events.js';
 import { AssayError, messageOf } from '../core/kernel/errors.js';
 import { type NodeId, runNodes } from '../core/kernel/ids.js';
 import { Random } from '../core/kernel/random.js';
@@ -22,7 +21,7 @@ import type { RunOptions, RunRecord } from '../results/store/run-record.js';
 import { GuestStory } from '../results/story/guest-story.js';
 import { Storyteller } from '../results/story/storyteller.js';
 import { verdictOf } from '../results/verdict/run-verdict.js';
-import { availabilityIn, isOnlySlow, withRealTimersBlamed, withSecondLook } from '../results/verdict/slow-service.js';
+import { isOnlySlow } from '../results/verdict/slow-service.js';
 import { withPluginStack } from './catalogue/plugin-stack.js';
 import type { RunEnvironment } from './environment.js';
 import { Cues } from './faults/cues.js';
@@ -42,6 +41,7 @@ import { Recorder } from './record/recorder.js';
 import { createFolder, placeOf } from './record/run-folder.js';
 import { ServerVersions } from './record/server-version.js';
 import { harnessFacts } from './record/versions.js';
+import { LivenessLog } from './rest/liveness-log.js';
 import { RunPhases } from './run-phases.js';
 
 /**
@@ -70,8 +70,7 @@ class Run {
   private readonly random: Random;
   private readonly workload: WorkloadRun;
   private readonly checkers: readonly IsolatedChecker[];
-  private readonly catchUp: CatchUp | undefined;
-  private readonly membership: MembershipChanges | undefined;
+  private readonly livenessLog: LivenessLog;
   private readonly folder: RunFolder | undefined;
   private readonly recorder: Recorder;
   private readonly ownSteps: OwnSteps | undefined;
@@ -111,12 +110,15 @@ class Run {
     this.progress = new ProgressReporter(plan, this.runCounts, environment.onProgress);
     this.likelyCause = new LikelyCause(plan);
     this.random = new Random(options.seed);
-    const { workload, checkers, catchUp, membership } = createWorkloadAndCheckers(plan, this.random.fork('workload'));
+    const { workload, checkers, liveness } = createWorkloadAndCheckers(
+      plan,
+      this.random.fork('workload'),
+      () => this.phases?.droppedOperations ?? 0,
+    );
     this.workload = workload;
     this.ownSteps = system.ownSteps?.(plan.systemOptions);
     this.checkers = checkers;
-    this.catchUp = catchUp;
-    this.membership = membership;
+    this.livenessLog = new LivenessLog(liveness, environment);
     this.guestStory = options.schedule?.shows && areGuests(system, plan.traits) ? new GuestStory() : undefined;
     // Created last, so that a plugin that throws leaves no empty folder.
     this.folder = environment.store && createFolder(environment.store, options, startedAt);
@@ -149,7 +151,7 @@ class Run {
       buffered: plan.traits.replayable && (environment.dropReplayableTrace === true || !options.usersPlugins),
       hasOwnSteps: this.ownSteps !== undefined,
       checkers,
-      observer: this.runCounts,
+      observers: [this.runCounts, liveness],
     });
   }
 
@@ -174,20 +176,23 @@ class Run {
   private async runAndCheck(): Promise<CheckResult[]> {
     const { virtualTime } = this.plan.traits;
     const removeCluster = () => this.keepingError(() => this.cluster?.[Symbol.asyncDispose]());
+    if (!virtualTime) this.livenessLog.measure();
     await this.keepingError(() => this.runCluster());
-    // Real nodes hand over their logs when they are removed. Simulated ones stand still, and can be asked again.
-    if (!virtualTime) await removeCluster();
-    await this.keepingError(() => this.recorder.close());
-    this.progress.enter('checking');
-    let checks = this.likelyCause.addTo(await this.check());
-    if (virtualTime) {
-      await this.keepingError(async () => {
-        checks = await this.tellStuckFromSlow(checks);
-        checks = await this.withCheckAtRest(checks);
-      });
-      checks = withRealTimersBlamed(checks);
+    // Real nodes hand over their logs when they are removed. Simulated ones stand still, and rest only if the history is safe.
+    if (!virtualTime) {
+      await this.rest([]);
+      this.livenessLog.stopMeasuring();
       await removeCluster();
     }
+    await this.keepingError(() => this.recorder.close());
+    this.progress.enter('checking');
+    let checks = await this.check();
+    if (virtualTime) {
+      await this.rest(checks);
+      checks = await this.withLateCrashes(checks);
+      await removeCluster();
+    }
+    checks = this.likelyCause.addTo(this.livenessLog.conclude(checks, this.error));
     // Node reports a rejected promise only between tasks.
     if (this.plan.options.usersPlugins) await setImmediate();
     checks = this.unserving.addTo(this.circumstances.addTo(checks), this.logs);
@@ -227,12 +232,13 @@ class Run {
       ...(plan.system.dataFiles && {
         onDataFiles: (node: NodeId, files: readonly DataFile[]) => this.files.set(node, files),
       }),
-      onCrash: (event) => (recorder.isClosed ? this.lateCrashes.observe(event) : recorder.record(event)),
+      onCrash: (event) => (recorder.isClosed ? this.recordLateCrash(event) : recorder.record(event)),
       onNote: (text) => this.note(text),
       onProgress: (text) => this.progress.say(text),
       signal,
     });
     this.cluster = cluster;
+    this.livenessLog.follow(cluster);
     Object.assign(this.facts, cluster.facts);
     const phases = new RunPhases({
       plan,
@@ -240,8 +246,8 @@ class Run {
       workload,
       recorder,
       cues: this.cues,
-      catchUp: this.catchUp,
-      membership: this.membership,
+      liveness: this.livenessLog.liveness,
+      recordLater: this.livenessLog.record,
       random,
       signal,
       enter: (phase) => {
@@ -302,34 +308,46 @@ class Run {
     return checks;
   }
 
-  /** Unless the run broke a rule of safety, adds to its checks whether the cluster serves once it is left alone. */
-  private async tellStuckFromSlow(checks: CheckResult[]): Promise<CheckResult[]> {
-    const { phases, environment } = this;
-    const verdict = verdictOf(checks, undefined);
-    const wasSlow = isOnlySlow({ verdict, checks });
-    if (!phases || this.error || (verdict === 'invalid' && (!wasSlow || environment.needsOnlyVerdict))) return checks;
-    // A user's workload may ask for what a correct cluster never does, such as a write to a key that is read-only.
-    const isUsers = this.plan.options.usersPlugins?.some(({ kind }) => kind === 'workload');
-    const mayRefuse = isUsers && availabilityIn(checks)?.verdict === 'valid';
-    if (!wasSlow && (mayRefuse || phases.unserved.unconditional().length === 0)) return checks;
-    // A cluster whose faults were never healed need not serve.
-    if (checks.some(({ facts }) => 'unhealed' in facts)) return checks;
-    this.progress.say('whether the cluster is stuck');
-    const look = await untilAborted(phases.lookAgain(wasSlow), environment.signal);
-    return this.withLateCrashes(withSecondLook(checks, look, this.durationUs));
+  /**
+   * Takes the cluster through the last phase, unless that can tell nothing.
+   *
+   * @param checks those that are known by now
+   */
+  private async rest(checks: readonly CheckResult[]): Promise<void> {
+    const { cluster, phases, livenessLog } = this;
+    let skipped = this.whyNoRest(checks);
+    if (skipped === undefined && cluster && phases) {
+      this.progress.say('whether the cluster converges');
+      const { throws } = this.plugins;
+      // The run gets a warning for that.
+      const hasThrown = () => this.plugins.throws > throws;
+      try {
+        await untilAborted(
+          cluster.run(() => phases.rest()),
+          this.environment.signal,
+        );
+      } catch (error) {
+        if (!hasThrown()) this.keepError(error);
+      }
+      skipped = hasThrown() ? 'a plugin threw' : this.whyNoRest([]);
+    }
+    if (skipped !== undefined) livenessLog.skip(skipped, this.durationUs);
   }
 
-  /** Unless the run is invalid, adds what its cluster does wrong at rest. */
-  private async withCheckAtRest(checks: CheckResult[]): Promise<CheckResult[]> {
-    const { phases, environment } = this;
-    const isSound =
-      !this.error && checks.every(({ verdict, facts }) => verdict !== 'invalid' && !('unhealed' in facts));
-    // An adapter that throws cannot show what the cluster does. The run gets a warning for that.
-    const hasThrown = () => this.plugins.conclude() !== undefined;
-    if (!phases || !isSound || hasThrown()) return checks;
-    const examined = phases.checkAtRest().catch((error: unknown) => (hasThrown() ? undefined : Promise.reject(error)));
-    const found = await untilAborted(examined, environment.signal);
-    return this.withLateCrashes(found ? [...checks, found] : checks);
+  private whyNoRest(checks: readonly CheckResult[]): string | undefined {
+    const { liveness } = this.livenessLog;
+    const verdict = verdictOf(checks, undefined);
+    if (this.error) return 'the run did not finish';
+    if (this.plugins.hasThrownIn('status')) return 'the adapter threw in `status`';
+    if (verdict === 'invalid' && (this.environment.needsOnlyVerdict || !isOnlySlow({ verdict, checks: [...checks] })))
+      return 'the run was invalid already';
+    const unhealed = liveness.unhealed();
+    return unhealed && `the harness never healed ${unhealed}`;
+  }
+
+  private recordLateCrash(event: CrashEvent): void {
+    this.lateCrashes.observe(event);
+    this.livenessLog.record(event);
   }
 
   private async withLateCrashes(checks: readonly CheckResult[]): Promise<CheckResult[]> {
@@ -339,6 +357,7 @@ class Run {
 
   private async writeFiles(record: RunRecord): Promise<void> {
     await this.writer?.complete(record, {
+      livenessEvents: this.livenessLog.events,
       dropsTrace: this.plan.traits.replayable && dropsTrace(this.environment, record),
     });
   }

@@ -35,6 +35,18 @@ export class PluginWatch {
   /** @param onStray receives errors that nobody could catch, such as a rejected promise that nobody awaits */
   constructor(private readonly onStray: (error: AssayError) => void) {}
 
+  /** How often a plugin has thrown by mistake. */
+  get throws(): number {
+    return [...this.thrown.values()].reduce(
+      (sum, { first, times }) => (first instanceof AssayError ? sum : sum + times),
+      0,
+    );
+  }
+
+  hasThrownIn(member: string): boolean {
+    return [...this.thrown.keys()].some((what) => what.endsWith(` threw in ${member}`));
+  }
+
   /** The plan with watched plugins in place of the user's. */
   watching(plan: RunPlan): RunPlan {
     const watch = <T extends { readonly name: string }>(kind: string, plugin: T): T =>

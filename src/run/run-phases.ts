@@ -1,18 +1,16 @@
 import type { Cluster } from '../backends/cluster.js';
 import { serviceOf } from '../checkers/liveness/availability.js';
-import type { CatchUp } from '../checkers/liveness/catch-up.js';
-import type { MembershipChanges } from '../checkers/liveness/membership-changes.js';
-import type { CheckResult } from '../core/contracts/checker.js';
+import type { Liveness } from '../checkers/liveness/liveness.js';
 import { type Answer, type Client, type ClientContext, isolationOf, promiseOf } from '../core/contracts/system.js';
 import type { WorkloadRun } from '../core/contracts/workload.js';
 import type { Operation, Outcome, Phase, ProcessId } from '../core/history/events.js';
-import { AssayError, messageOf } from '../core/kernel/errors.js';
+import type { LivenessEvent, RestStep } from '../core/history/liveness-events.js';
+import { AssayError, invariant, messageOf } from '../core/kernel/errors.js';
 import type { NodeId } from '../core/kernel/ids.js';
 import type { Random } from '../core/kernel/random.js';
 import { formatDuration, type Micros, usFromMs } from '../core/kernel/units.js';
 import { sleep } from '../core/ports/clock.js';
 import { processesOf } from '../results/store/run-record.js';
-import type { SecondLook } from '../results/verdict/slow-service.js';
 import type { Cues } from './faults/cues.js';
 import { FaultInjector } from './faults/fault-injector.js';
 import { FaultSequences } from './faults/fault-sequences.js';
@@ -20,16 +18,16 @@ import { refusingDamage } from './faults/file-damage.js';
 import { NemesisRounds } from './faults/nemesis-rounds.js';
 import { listedOperations, playFaults } from './faults/play-schedule.js';
 import { SyncWatch } from './faults/sync-watch.js';
-import { checkAtRest } from './judge/at-rest.js';
 import { createWorkload } from './judge/run-checkers.js';
-import { steadinessOf } from './judge/status-checkers.js';
-import { stuckOrSlow, Unserved } from './judge/stuck-or-slow.js';
 import { ClientLoad, RETRY_PAUSES_US } from './load/client-load.js';
 import { NodeClients } from './load/node-clients.js';
 import { RecoveryWatch } from './load/recovery-watch.js';
 import { StatusPoller } from './load/status-poller.js';
 import { isLeaderless, type RunPlan, reportsLeader } from './plan/plan-run.js';
 import type { Recorder } from './record/recorder.js';
+import { converge } from './rest/converge.js';
+import { examine } from './rest/examine.js';
+import { ObservedCluster } from './rest/observed-cluster.js';
 
 /** Longest wait for a first leader; after it, load and faults start without one. */
 const LEADER_TIMEOUT_MS = 10_000;
@@ -40,6 +38,9 @@ const EXPIRY_INTERVAL_US = 1_000_000;
 /** Higher than the id of any process of the load. */
 const FIRST_LATE_PROCESS = 1_000_000_000;
 
+/** On a machine that loses time, a quiet period grows to so many times its length, or by so much if that is more. */
+const MOST_QUIET = { times: 5, moreUs: usFromMs(30_000) } as const;
+
 /** So many operations are repeated at rest. With most workloads, an update is among them. */
 const LONE_OPERATIONS = 4;
 
@@ -49,8 +50,9 @@ interface PhasesContext {
   readonly workload: WorkloadRun;
   readonly recorder: Recorder;
   readonly cues: Cues;
-  readonly catchUp: CatchUp | undefined;
-  readonly membership: MembershipChanges | undefined;
+  readonly liveness: Liveness;
+  /** Passes the event to `liveness` too. */
+  readonly recordLater: (event: LivenessEvent) => void;
   readonly random: Random;
   readonly signal: AbortSignal;
   readonly enter: (phase: Phase) => void;
@@ -62,6 +64,7 @@ interface PhasesContext {
 /**
  * Takes a started cluster through the phases of a run: `setup` (wait for a leader), `load` (operations and faults),
  * `heal`, `recovery` (wait until the cluster serves again), `final` (the workload's last reads, and nodes catch up), `end`.
+ * Then comes the last phase, {@link rest}, which is not part of the history.
  */
 export class RunPhases {
   private readonly injector: FaultInjector;
@@ -76,7 +79,6 @@ export class RunPhases {
   private finalReads: Operation[] = [];
   private lateProcess = FIRST_LATE_PROCESS;
   private isOver = false;
-  readonly unserved: Unserved;
   /** Start of the `load` phase; undefined before it. */
   loadStartUs: Micros | undefined;
 
@@ -85,7 +87,6 @@ export class RunPhases {
     const { clock, nodes } = cluster;
     const faults = plan.traits.virtualTime ? cluster.faults : refusingDamage(cluster.faults);
     this.clientRandom = random.fork('clients');
-    this.unserved = new Unserved(plan.options.operationTimeoutMs);
     this.syncs = new SyncWatch(clock);
     this.poller = new StatusPoller({
       nodes,
@@ -151,12 +152,12 @@ export class RunPhases {
     return this.injector.calmFromUs;
   }
 
-  /** See {@link MembershipChanges.isHopeless}. */
+  /** Whether to wait no longer for a change of the members that has been asked for since then. */
   isChangeHopeless(askedUs: Micros): boolean {
-    const { cluster, membership } = this.context;
+    const { cluster, liveness } = this.context;
     const nowUs = cluster.clock.nowUs();
     const calmUs = this.faultsInForce().length > 0 ? nowUs : this.calmFromUs();
-    return membership?.isHopeless(Math.max(askedUs, calmUs), nowUs) ?? false;
+    return liveness.membership?.isHopeless(Math.max(askedUs, calmUs), nowUs) ?? false;
   }
 
   /** Operations that were due but never invoked, because every client was busy. */
@@ -165,13 +166,13 @@ export class RunPhases {
   }
 
   async run(): Promise<void> {
-    const { plan, cluster, workload, catchUp, enter, note, signal } = this.context;
+    const { plan, cluster, workload, liveness, recorder, enter, note, signal } = this.context;
     const { clock } = cluster;
     const { timeLimitMs, recoveryMs, schedule } = plan.options;
 
     enter('setup');
     void this.poller.watch().catch((error) => note(`the nodes' status is no longer polled: ${messageOf(error)}`));
-    if (cluster.syncDisk && steadinessOf(plan.system, plan.systemOptions, plan.options.nodes, plan.traits)) {
+    if (cluster.syncDisk && liveness.needsSyncs) {
       void this.syncs.watch(cluster.syncDisk.bind(cluster));
     }
     await this.waitForLeader();
@@ -208,49 +209,59 @@ export class RunPhases {
     const mayBeStale =
       promiseOf(plan.system, plan.systemOptions) !== 'linearizable' ||
       isolationOf(plan.system, plan.systemOptions) !== 'strict-serializable';
-    if (mayBeStale) await sleep(clock, usFromMs(recoveryMs));
+    if (mayBeStale) await this.leaveAlone(usFromMs(recoveryMs));
 
     const quietMs = workload.quietMs?.();
-    if (quietMs !== undefined) await sleep(clock, this.untilClocksCatchUp() + usFromMs(quietMs));
+    if (quietMs !== undefined) await this.leaveAlone(this.untilClocksCatchUp() + usFromMs(quietMs));
 
     enter('final');
     this.finalReads = workload.finalReads();
-    await load.performAll(this.finalReads, {
+    const isSticky = plan.system.stickyClients === true;
+    const retries = {
       untilUs: clock.nowUs() + usFromMs(recoveryMs),
-      pauseUs: plan.system.stickyClients ? RETRY_PAUSES_US.sticky : RETRY_PAUSES_US.usual,
-    });
-    while ((hasRecovered || recovery.isDone) && catchUp?.isWaiting(clock.nowUs())) await sleep(clock, usFromMs(50));
+      pauseUs: isSticky ? RETRY_PAUSES_US.sticky : RETRY_PAUSES_US.usual,
+      isSticky,
+      // Waiting in virtual time costs nothing, and keeps the events of a seed.
+      leavesNodeAtOnce: !plan.traits.virtualTime,
+    };
+    const refused = await load.performAll(this.finalReads, retries);
+    while ((hasRecovered || recovery.isDone) && liveness.catchUp?.isWaiting(clock.nowUs()))
+      await sleep(clock, usFromMs(50));
+    if (refused.length > 0) {
+      recorder.endHash(clock.nowUs());
+      await load.performAnywhere(refused, cluster.nodes, retries);
+    }
     this.stop();
     enter('end');
   }
 
-  /** See {@link stuckOrSlow}. Only after {@link run}, and in virtual time, where patience is cheap. */
-  lookAgain(wasSlow: boolean): Promise<SecondLook> {
-    const { plan, cluster, catchUp, random } = this.context;
-    return stuckOrSlow({
-      system: plan.system,
-      cluster,
-      catchUp,
-      unserved: this.unserved,
-      wasSlow,
-      workload: createWorkload(plan, random.fork('second look')),
-      operationTimeoutMs: plan.options.operationTimeoutMs,
-      newClient: (timeoutMs) => this.newClient(this.lateProcess++, { timeoutMs }),
+  /**
+   * The last phase, after {@link run}: without load, one client asks for what is still pending until the cluster has converged. In
+   * virtual time, a cluster that promises to serve lone requests is then examined.
+   */
+  async rest(): Promise<void> {
+    const { plan, cluster, liveness, random, recordLater } = this.context;
+    const { system, options, traits } = plan;
+    const record = (step: RestStep) => recordLater({ ...step, timeUs: cluster.clock.nowUs() });
+    record({ kind: 'rest' });
+    const { lastPhase, limits, asksEachNode } = liveness;
+    invariant(lastPhase, () => 'the last phase has not begun');
+    const { convergence, statuses, settled, loneRequests } = lastPhase;
+    const common = {
+      system,
+      observed: new ObservedCluster(cluster, statuses, record),
+      newClient: (context: Parameters<RunPhases['newClient']>[1]) => this.newClient(this.lateProcess++, context),
+    };
+    await converge(convergence, {
+      ...{ ...common, asksEachNode, virtualTime: traits.virtualTime, operationTimeoutMs: options.operationTimeoutMs },
+      newWorkload: () => createWorkload(plan, random.fork('second look')),
     });
-  }
-
-  /** See {@link checkAtRest}. Only after {@link run}, and in virtual time. */
-  async checkAtRest(): Promise<CheckResult | undefined> {
-    const { plan, cluster } = this.context;
-    const electionMs = plan.system.atRestMs?.(plan.systemOptions);
     // A run from before changes were judged keeps its verdict when it is repeated.
-    const isOlder = plan.options.judgesChanges === false;
-    if (electionMs === undefined || isOlder || this.faultsInForce().length > 0) return undefined;
-    return checkAtRest({
-      ...{ system: plan.system, cluster, electionMs, reads: this.finalReads },
-      operations: this.firstOperations,
-      newClient: (context) => this.newClient(this.lateProcess++, context),
-    });
+    const electionMs = traits.virtualTime && options.judgesChanges !== false ? limits.atRestMs : undefined;
+    if (electionMs !== undefined && settled && !convergence.failure) {
+      await examine(loneRequests, { ...common, electionMs, reads: this.finalReads, operations: this.firstOperations });
+    }
+    record({ kind: 'rested' });
   }
 
   /** Stops polling and timers and closes the clients, also after {@link run} was interrupted. */
@@ -261,6 +272,21 @@ export class RunPhases {
     this.nodeClients?.close();
     this.poller.stop();
     this.syncs.stop();
+  }
+
+  /** Waits without any request. On a real machine, time in which the harness or a node waited for it does not count. */
+  private leaveAlone(durationUs: Micros): Promise<void> {
+    const { plan, cluster, liveness } = this.context;
+    const { clock } = cluster;
+    if (plan.traits.virtualTime) return sleep(clock, durationUs);
+    const fromUs = clock.nowUs();
+    const latestUs = fromUs + Math.max(MOST_QUIET.times * durationUs, durationUs + MOST_QUIET.moreUs);
+    const wait = async (): Promise<void> => {
+      const nowUs = clock.nowUs();
+      const leftUs = Math.min(durationUs - liveness.health.usableUs(fromUs, nowUs), latestUs - nowUs);
+      if (leftUs > 0) await sleep(clock, Math.max(leftUs, usFromMs(50))).then(wait);
+    };
+    return wait();
   }
 
   /** Nodes that take their timers from the wall clock stand still until it shows again what it showed before a jump was undone. */
@@ -300,11 +326,13 @@ export class RunPhases {
       processes: { first: 0, all: processesOf(options) },
       operationTimeoutMs: options.operationTimeoutMs,
       choice: plan.system.stickyClients ? random.fork('free clients') : undefined,
-      newClient: (process) => this.newClient(process, { timeoutMs: options.operationTimeoutMs }),
-      onOutcome: (operation, answer, invokedUs) => {
-        if (plan.traits.virtualTime) this.unserved.observe(operation, answer, invokedUs, clock.nowUs());
-        onOutcome(operation, answer, invokedUs);
-      },
+      newClient: (process) =>
+        this.newClient(process, {
+          timeoutMs: options.operationTimeoutMs,
+          // In the simulator it would change the events of a seed.
+          ...(!plan.traits.replayable && { place: process % processesOf(options) }),
+        }),
+      onOutcome,
     });
     this.load = load;
     const expire = () => {

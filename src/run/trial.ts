@@ -1,18 +1,12 @@
-import { mostlyWaits } from '../core/contracts/traits.js';
 import type { RunOptions, RunRecord } from '../results/store/run-record.js';
 import { traitsOf } from './catalogue/catalogue.js';
 import type { RunEnvironment } from './environment.js';
 import { executeRun } from './execute-run.js';
-import { excusingOverload } from './judge/overload.js';
 
 /** Real time after which a simulated run is given up: faulty nodes may exchange messages without end. */
 const LONGEST_SIMULATION_MS = 300_000;
 
-export type TrialEnvironment = Omit<RunEnvironment, 'onProgress'> &
-  Partial<Pick<RunEnvironment, 'onProgress'>> & {
-    /** Whether the servers of other runs may use the machine meanwhile. */
-    readonly isAmongServers?: boolean | undefined;
-  };
+export type TrialEnvironment = Omit<RunEnvironment, 'onProgress'> & Partial<Pick<RunEnvironment, 'onProgress'>>;
 
 /** Whether the user or {@link LONGEST_SIMULATION_MS} ended the run. */
 export function isCutShort({ error, wallMs }: RunRecord, signal: AbortSignal): boolean {
@@ -30,11 +24,7 @@ export async function performTrial(options: RunOptions, environment: TrialEnviro
   environment.signal.addEventListener('abort', stop);
   try {
     const whole = { onProgress: () => {}, ...environment, signal: own.signal };
-    const perform = (given: RunEnvironment) => executeRun(options, given);
-    const { isAmongServers } = environment;
-    return await (mostlyWaits(traits) || isAmongServers
-      ? excusingOverload(whole, perform, isAmongServers)
-      : perform(whole));
+    return await executeRun(options, whole);
   } finally {
     clearTimeout(timer);
     environment.signal.removeEventListener('abort', stop);

@@ -1,4 +1,5 @@
 import { isDeepStrictEqual } from 'node:util';
+import type { LivenessEvent } from '../core/history/liveness-events.js';
 import { RunWriter } from '../results/run-writer.js';
 import type { ResultsStore } from '../results/store/results.js';
 import type { RunOptions, RunRecord } from '../results/store/run-record.js';
@@ -31,9 +32,11 @@ export async function tryRun(
 ): Promise<TriedRun> {
   const { catalogue, onEvent, review, needsOnlyVerdict = false } = environment;
   const held = new HeldEvents(undefined, ownStepsOf(options, catalogue) !== undefined);
+  const livenessEvents: LivenessEvent[] = [];
   try {
     const first = await performTrial(options, {
       ...environment,
+      onLivenessEvent: (event) => livenessEvents.push(event),
       onEvent: (event) => {
         held.add(event);
         onEvent?.(event);
@@ -59,7 +62,7 @@ export async function tryRun(
     const record = { ...(again ? comparedWith(first, again) : first), ...placeOf(first.options, startedAt, folder) };
     folder.remove(STORY_FILE);
     held.moveTo(folder);
-    await new RunWriter(folder).complete(record);
+    await new RunWriter(folder).complete(record, { livenessEvents });
     return { record, isStored: true };
   } finally {
     held[Symbol.dispose]();

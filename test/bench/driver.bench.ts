@@ -124,7 +124,7 @@ async function drive(
 ): Promise<number> {
   const folder = mkdtempSync(join(tmpdir(), 'assay-bench-'));
   const counts = new RunCounts();
-  const recorder = new Recorder({ folder: new RunFolder(folder), hashed: false, checkers: [], observer: counts });
+  const recorder = new Recorder({ folder: new RunFolder(folder), hashed: false, checkers: [], observers: [counts] });
   const random = new Random(7);
   let value = 0;
   const load = new ClientLoad({

@@ -4,6 +4,7 @@ import type { Exchange, LineProtocol } from '../../core/contracts/program.js';
 import type { NodeStatus } from '../../core/history/events.js';
 import { AssayError, messageOf } from '../../core/kernel/errors.js';
 import type { NodeId } from '../../core/kernel/ids.js';
+import type { Micros } from '../../core/kernel/units.js';
 import type { Faults } from '../../core/ports/faults.js';
 import type { AddressOf, Requests } from '../../core/ports/requests.js';
 import type { Cluster, ClusterOptions } from '../cluster.js';
@@ -19,6 +20,7 @@ import { STATUS_TIMEOUT_MS, statusWithin } from '../status-within.js';
 import { abilitiesFor } from './abilities.js';
 import { Carrier } from './carrier.js';
 import type { Command } from './command.js';
+import { CoreWaits } from './core-waits.js';
 import type { ClockLibrary } from './faults/clock-library.js';
 import { ProcessFaults } from './faults/faults.js';
 import { WallClock } from './faults/wall-clock.js';
@@ -51,6 +53,7 @@ export class ProcessCluster implements Cluster {
   private readonly wallClocks = new Map<NodeId, WallClock>();
   private readonly scheduler: RealScheduler;
   private readonly carrier: Carrier;
+  private readonly coreWaits = new CoreWaits();
   private readonly saved: SavedFiles;
   private readonly exchange: Exchange;
   /** Rejects if the harness fails outside the run's own code. */
@@ -120,6 +123,11 @@ export class ProcessCluster implements Cluster {
     if (!this.machines.get(node)?.isRunning) return { up: false };
     const status = this.options.system.status(this.exchange.requests, node, this.nodes, this.address);
     return await statusWithin(STATUS_TIMEOUT_MS, status);
+  }
+
+  lagUs(): Micros {
+    const pids = [...this.machines.values()].flatMap(({ pid }) => pid ?? []);
+    return Math.max(this.scheduler.behindUs(), this.coreWaits.longestUs(pids));
   }
 
   run<T>(main: () => Promise<T>): Promise<T> {

@@ -40,6 +40,10 @@ export class Machine {
     this.id = ports.node;
   }
 
+  get pid(): number | undefined {
+    return this.process?.pid;
+  }
+
   get isRunning(): boolean {
     return this.tree !== undefined && this.faults.paused === 0;
   }

@@ -53,6 +53,11 @@ export class RealScheduler implements Scheduler {
     if (timeUs < this.dueUs) this.planTurn(timeUs);
   }
 
+  /** How long the next event has been due. */
+  behindUs(): Micros {
+    return this.queue.size === 0 ? 0 : Math.max(0, this.real.nowUs() - this.queue.nextTimeUs());
+  }
+
   /** No event happens from now on. */
   stop(): void {
     this.isStopped = true;

@@ -1,10 +1,10 @@
 import type { CompletionEvent, ProcessId, RunEvent } from '../../core/history/events.js';
+import { onlyReads } from '../../core/history/only-reads.js';
 import type { NodeId } from '../../core/kernel/ids.js';
 import { type Micros, msFromUs } from '../../core/kernel/units.js';
 import type { Fault } from '../../core/ports/faults.js';
 import type { Calibration } from '../../results/store/calibration.js';
 import type { Timing } from '../../results/store/strategy-states.js';
-import { onlyReads } from '../../run/plan/only-reads.js';
 import type { Observer } from './observer.js';
 
 /** Time after the first success in which connections are made and code is compiled. */

@@ -5,6 +5,7 @@ import { count, enumerated, grouped } from '../../core/kernel/count.js';
 import { showTime } from '../../core/kernel/units.js';
 import type { FaultKind } from '../../core/ports/faults.js';
 import { RunCounts } from './run-counts.js';
+import { UnderFaults } from './under-faults.js';
 
 export const EVIDENCE = 'evidence';
 
@@ -31,6 +32,8 @@ export interface EvidenceOptions {
   readonly words?: NodeWords | undefined;
   /** Operations per second that the clients should invoke. A twentieth of them must be acknowledged. */
   readonly ratePerSecond?: number;
+  /** Operations that were due but never invoked, because every client was busy. Default: none. */
+  readonly dropped?: () => number;
   /** Number of operations that must be acknowledged during the run. Default: 10. */
   readonly minOk?: number;
   /** Number of operations that must be acknowledged while a fault is in force. Default: 10. */
@@ -39,6 +42,9 @@ export interface EvidenceOptions {
 
 /** The share of the intended operations that must be acknowledged. With fewer, the cluster was hardly tested. */
 const LEAST_SHARE = 0.05;
+
+/** A run gets a warning if so many operations were dropped, and so many times as many as were acknowledged. */
+const MANY_DROPPED = { least: 100, times: 20 } as const;
 
 /** Faults of nodes whose probes measure time. If such a probe fails, the machine was busy; it says nothing about the node. */
 const MEASURED_IN_TIME: readonly FaultKind[] = ['clock-jump', 'clock-rate', 'disk-slow'];
@@ -55,6 +61,7 @@ class EvidenceChecker implements Checker {
   readonly name = EVIDENCE;
   readonly reads = 'history';
   private readonly counts = new RunCounts();
+  private readonly underFaults = new UnderFaults();
   /** For each nemesis that injected any fault: how many of its faults were confirmed by a probe. */
   private readonly confirmedBy = new Map<string, number>();
   private readonly injectedBy = new Map<string, number>();
@@ -72,6 +79,7 @@ class EvidenceChecker implements Checker {
     if (this.counts.phase === 'load') this.load.toUs = event.timeUs;
     else if (event.kind === 'phase' && event.phase === 'load') this.load = { fromUs: event.timeUs, toUs: event.timeUs };
     this.counts.observe(event);
+    this.underFaults.observe(event);
     if (event.kind !== 'fault') return;
     const { phase, probe, nemesis } = event;
     if (!probe.confirmed) this.unconfirmed.push(event);
@@ -96,7 +104,7 @@ class EvidenceChecker implements Checker {
       ...(leaders.changes > 0 ? [count(leaders.changes, this.words.change)] : []),
     ].join(', ');
     const found = doubts.length > 0 ? `Inconclusive: ${doubts.join('; ')}.` : `Evidence: ${enough}.`;
-    const untested = [...this.untested(), ...this.secondStarts];
+    const untested = [...(doubts.length > 0 ? [] : this.hardlyServed()), ...this.untested(), ...this.secondStarts];
     return {
       checker: this.name,
       verdict: doubts.length > 0 ? 'unknown' : 'valid',
@@ -161,6 +169,19 @@ class EvidenceChecker implements Checker {
       );
     }
     return doubts;
+  }
+
+  /** Enough succeeded for a verdict, but the cluster did far less than the run asked of it. */
+  private hardlyServed(): string[] {
+    const { ok } = this.counts;
+    const dropped = this.options.dropped?.() ?? 0;
+    const isSwamped = dropped >= MANY_DROPPED.least && dropped > MANY_DROPPED.times * ok;
+    return [
+      ...(this.underFaults.servedNobody ? ['Nothing succeeded from the start of a fault until its heal began.'] : []),
+      ...(isSwamped
+        ? [`${count(dropped, 'operation was', 'operations were')} dropped because every client was busy.`]
+        : []),
+    ];
   }
 
   /** One sentence for each nemesis that could not inject all of its kinds of faults. */

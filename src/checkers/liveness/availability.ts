@@ -2,8 +2,9 @@ import type { Anomaly, Checker, CheckResult, OperationRef } from '../../core/con
 import type { CompletionEvent, InvokeEvent, Phase, ProcessId, RunEvent } from '../../core/history/events.js';
 import { count } from '../../core/kernel/count.js';
 import { formatDuration, type Micros, msFromUs, showTime, usFromMs } from '../../core/kernel/units.js';
-import { LastingFaults, type QuorumRule } from './lasting-faults.js';
-import { leavesLinksUnhealed } from './unhealed-faults.js';
+import { Health } from './health.js';
+import type { ProgressRule } from './progress-rule.js';
+import { faultsWithoutQuorum, type QuorumRule } from './quorum.js';
 
 export interface AvailabilityOptions {
   /** Time within which the cluster must serve clients again after all faults are healed, in milliseconds. */
@@ -23,22 +24,27 @@ export type Service = 'read' | 'update';
  * because a cluster without a majority must not serve clients.
  */
 export function availability(options: AvailabilityOptions): Checker {
-  return new AvailabilityChecker(
-    usFromMs(options.recoveryMs),
-    options.cluster && new LastingFaults(options.cluster),
-    options.excuses,
-  );
+  const health = new Health();
+  const rule = new Availability(health, options);
+  return {
+    ...{ name: rule.name, reads: rule.reads, conclude: () => rule.conclude() },
+    observe(event) {
+      health.observe(event);
+      rule.observe(event);
+    },
+  };
 }
 
-class AvailabilityChecker implements Checker {
-  readonly name = 'availability';
+export const AVAILABILITY = 'availability';
+
+/** See {@link availability}. */
+export class Availability implements ProgressRule {
+  readonly name = AVAILABILITY;
   readonly reads = 'history';
   private readonly outstanding = new Map<ProcessId, InvokeEvent>();
   /** Time at which each phase began. */
   private readonly phases = new Map<Phase, Micros>();
-  private hasUnhealedLinks = false;
-  private hadFaults = false;
-  private excuse: string | undefined;
+  private readonly recoveryUs: Micros;
   /** Whether an operation had to wait for a free client after the recovery began. */
   private wasBusy = false;
   private lastUs: Micros = 0;
@@ -57,10 +63,22 @@ class AvailabilityChecker implements Checker {
   private readonly finalReads = new Map<string, InvokeEvent | 'ok'>();
 
   constructor(
-    private readonly recoveryUs: Micros,
-    private readonly lasting: LastingFaults | undefined,
-    private readonly excuses: AvailabilityOptions['excuses'],
-  ) {}
+    private readonly health: Health,
+    private readonly options: AvailabilityOptions,
+  ) {
+    this.recoveryUs = usFromMs(options.recoveryMs);
+  }
+
+  /** Why correct nodes may recover late after the faults of this run. */
+  get excuse(): string | undefined {
+    return [...this.health.kinds].map((kind) => this.options.excuses?.get(kind)).find((reason) => reason !== undefined);
+  }
+
+  /** The faults that keep the cluster from serving because the harness never healed them. */
+  unhealed(): string | undefined {
+    const { health, options } = this;
+    return health.hasUnhealedLinks ? 'the network' : options.cluster && faultsWithoutQuorum(health, options.cluster);
+  }
 
   observe(event: RunEvent): void {
     switch (event.kind) {
@@ -85,12 +103,6 @@ class AvailabilityChecker implements Checker {
       case 'info':
         this.complete(event);
         break;
-      case 'fault':
-        this.hadFaults = true;
-        this.excuse ??= this.excuses?.get(event.fault.kind);
-        this.hasUnhealedLinks ||= leavesLinksUnhealed(event);
-        this.lasting?.observe(event);
-        return;
       default:
         return;
     }
@@ -138,11 +150,11 @@ class AvailabilityChecker implements Checker {
       ...(missing.length > 0 ? [this.notRecovered(missing, recoveryAt)] : []),
       ...(this.phases.has('end') ? this.lostFinalReads() : []),
     ];
-    if (anomalies.length > 0 && this.hasUnhealedLinks) {
+    if (anomalies.length > 0 && this.health.hasUnhealedLinks) {
       const summary = 'The cluster did not recover, but no probe confirmed that its network was healed.';
       return { ...base, verdict: 'unknown', reason: 'probe-failed', summary, anomalies: [] };
     }
-    const unhealed = anomalies.length > 0 ? this.lasting?.withoutQuorum() : undefined;
+    const unhealed = anomalies.length > 0 ? this.unhealed() : undefined;
     if (unhealed !== undefined) {
       const summary = `The cluster did not recover, but it had no quorum: the harness never healed ${unhealed}.`;
       return { ...base, verdict: 'unknown', summary, anomalies: [] };
@@ -158,9 +170,10 @@ class AvailabilityChecker implements Checker {
       const summary = 'No client invoked any operation.';
       return { ...base, verdict: 'unknown', reason: 'thin-evidence', summary, anomalies };
     }
-    const summary = this.hadFaults
-      ? `The cluster served clients again ${formatDuration(this.recoveredAfterUs(recoveryAt))} after all faults were healed.`
-      : 'The cluster still served clients after the load. There was no fault to recover from.';
+    const summary =
+      this.health.kinds.size > 0
+        ? `The cluster served clients again ${formatDuration(this.recoveredAfterUs(recoveryAt))} after all faults were healed.`
+        : 'The cluster still served clients after the load. There was no fault to recover from.';
     return { ...base, verdict: 'valid', summary, anomalies };
   }
 
@@ -268,7 +281,7 @@ class AvailabilityChecker implements Checker {
       finalReads: this.finalReads.size,
     };
     if (outageUs > 0) facts.longestOutage = `${showTime(outageEndUs - outageUs)} to ${showTime(outageEndUs)}`;
-    const unhealed = this.hasUnhealedLinks ? 'the network' : this.lasting?.withoutQuorum();
+    const unhealed = this.unhealed();
     if (unhealed !== undefined) facts.unhealed = unhealed;
     if (ended > 0) facts.okShare = Number((ok / ended).toFixed(4));
     if (recoveryAt !== undefined && this.servedUs.size > 0) {

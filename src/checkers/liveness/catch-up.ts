@@ -1,8 +1,10 @@
-import type { Anomaly, Checker, CheckResult } from '../../core/contracts/checker.js';
+import type { Anomaly, CheckResult } from '../../core/contracts/checker.js';
 import type { FaultEvent, RunEvent, StatusEvent } from '../../core/history/events.js';
 import { enumerated } from '../../core/kernel/count.js';
 import { mostTraitors, type NodeId } from '../../core/kernel/ids.js';
 import { formatDuration, type Micros, showTime, usFromMs } from '../../core/kernel/units.js';
+import { type Health, leavesOutsiders } from './health.js';
+import type { ProgressRule } from './progress-rule.js';
 
 /** However short the run, a correct node may need several timeouts before it makes progress. */
 const LEAST_PATIENCE_MS = 30_000;
@@ -29,25 +31,19 @@ interface Goal {
  *
  * Only honest nodes count. As many traitors as the cluster tolerates are no excuse, even if they stay to the end.
  */
-export class CatchUp implements Checker {
+export class CatchUp implements ProgressRule {
   readonly name = 'catch-up';
   readonly reads = 'history';
   private readonly patienceUs: Micros;
   private readonly standings = new Map<NodeId, Standing>();
-  private readonly inForce = new Map<number, FaultEvent>();
-  /** Nodes that have been traitors. What they report proves nothing. */
-  private readonly traitors = new Set<NodeId>();
   /** Removed nodes that the leader did not add again. */
   private readonly outsiders: Anomaly[] = [];
-  /** When a fault last began or ended. */
-  private disturbedUs: Micros = 0;
   /** Why the nodes cannot be expected to catch up. */
   private excuse: string | undefined;
   /** The latest term in which a node has led, and since when. Each new leader begins its snapshot anew. */
   private leadership = { term: 0, sinceUs: 0 };
   private goal: Goal | undefined;
   private lastUs: Micros = 0;
-  private hadFaults = false;
   /** Until then, no node's time is up. */
   private graceUntilUs: Micros = 0;
 
@@ -56,6 +52,7 @@ export class CatchUp implements Checker {
    * @param reportsCounter whether the nodes report a counter of each term in place of a commit index
    */
   constructor(
+    private readonly health: Health,
     private readonly nodes: readonly NodeId[],
     patienceMs: number,
     private readonly reportsCounter: () => boolean = () => false,
@@ -66,13 +63,18 @@ export class CatchUp implements Checker {
   observe(event: RunEvent): void {
     if (event.kind === 'status') this.observeStatus(event);
     else if (event.kind === 'fault') this.observeFault(event);
-    else if (event.kind === 'crash') this.excuse ??= `${event.node} crashed`;
+    else if (event.kind === 'crash') this.excuse ??= this.health.doubt;
     else if (event.kind === 'phase' && event.phase === 'final') this.setGoal(event.timeUs);
   }
 
   /** Whether the run must go on for a verdict: a node is behind, and its time is not up. */
   isWaiting(nowUs = this.lastUs): boolean {
     return nowUs - this.lastUs < SILENCE_US && this.laggards().some((laggard) => !this.isOverdue(laggard));
+  }
+
+  /** Whether any node has reported a commit index. */
+  get applies(): boolean {
+    return this.standings.size > 0;
   }
 
   /** Gives the nodes that are behind more time. */
@@ -104,13 +106,13 @@ export class CatchUp implements Checker {
       const summary = `Not judged: ${reason ?? 'the run ended too early'}.`;
       return { checker, verdict: 'valid', caveat: 'not-judged', summary, anomalies, facts: {} };
     }
-    const summary = `After ${this.hadFaults ? 'all faults' : 'the load'}, every ${this.traitors.size > 0 ? 'honest node' : 'node'} reached commit index ${goal.commitIndex}.`;
+    const summary = `After ${this.health.kinds.size > 0 ? 'all faults' : 'the load'}, every ${this.health.traitors.size > 0 ? 'honest node' : 'node'} reached commit index ${goal.commitIndex}.`;
     return { checker, verdict: 'valid', summary, anomalies, facts: { commitIndex: goal.commitIndex } };
   }
 
   private whyNotJudged(): string | undefined {
     if (this.excuse !== undefined) return this.excuse;
-    const silent = this.nodes.filter((node) => !this.standings.has(node) && !this.traitors.has(node));
+    const silent = this.nodes.filter((node) => !this.standings.has(node) && !this.health.traitors.has(node));
     if (silent.length > 0) return `${enumerated(silent)} reported no commit index`;
     if (this.goal?.commitIndex === 0) return 'half of the nodes reported commit index 0 when the final reads began';
     if (this.laggards().length === 0) return undefined;
@@ -119,7 +121,7 @@ export class CatchUp implements Checker {
 
   private observeStatus({ node, timeUs, status: { commitIndex, role, term = 0 } }: StatusEvent): void {
     this.lastUs = timeUs;
-    if (this.traitors.has(node)) return;
+    if (this.health.traitors.has(node)) return;
     if (role === 'leader' && term > this.leadership.term) this.leadership = { term, sinceUs: timeUs };
     const before = this.standings.get(node)?.commitIndex ?? -1;
     // Only progress counts once the goal is set, so that a node whose index goes up and down does not keep the run going.
@@ -128,45 +130,33 @@ export class CatchUp implements Checker {
   }
 
   private observeFault(event: FaultEvent): void {
-    const { id, phase, fault, probe, timeUs } = event;
-    this.hadFaults = true;
-    if (fault.kind === 'byzantine') {
-      this.observeTraitors(fault.nodes);
-      return;
-    }
-    if (phase === 'inject') this.inForce.set(id, event);
-    else this.inForce.delete(id);
-    if (phase === 'heal' && !probe.confirmed) {
-      if (fault.kind === 'remove-member') this.judgeRefusal(fault.nodes, event);
-      this.excuse ??= `a probe did not confirm the end of ${fault.kind}`;
-    }
-    this.disturbedUs = timeUs;
+    const { fault } = event;
+    if (fault.kind === 'byzantine') this.observeTraitors(fault.nodes);
+    else if (fault.kind === 'remove-member' && leavesOutsiders(event)) this.judgeRefusal(fault.nodes, event);
+    this.excuse ??= this.health.doubt;
   }
 
   private observeTraitors(nodes: readonly NodeId[]): void {
-    for (const node of nodes) {
-      this.traitors.add(node);
-      this.standings.delete(node);
-    }
+    for (const node of nodes) this.standings.delete(node);
     const tolerated = mostTraitors(this.nodes.length);
-    if (this.traitors.size > tolerated) {
+    if (this.health.traitors.size > tolerated) {
       this.excuse ??= `there were more traitors than the ${tolerated} that ${this.nodes.length} nodes tolerate`;
     }
   }
 
   /** A leader may refuse a node that never gets level with the clients' writes (thesis §4.2.1), but must send it something. */
   private judgeRefusal(nodes: readonly NodeId[], event: FaultEvent): void {
-    if (this.excuse !== undefined || this.inForce.size > 0 || this.isRestless(event.timeUs)) return;
+    if (this.excuse !== undefined || this.health.inForce().length > 0 || this.isRestless(event.timeUs)) return;
     const { timeUs, beganUs = timeUs } = event;
     const stuck = nodes.flatMap((node) => {
-      const sinceUs = Math.max(this.disturbedUs, beganUs, this.standings.get(node)?.sinceUs ?? timeUs);
+      const sinceUs = Math.max(this.health.before.changedUs, beganUs, this.standings.get(node)?.sinceUs ?? timeUs);
       return timeUs - sinceUs > this.patienceUs ? [notAdded(node, sinceUs, event)] : [];
     });
     this.outsiders.push(...stuck);
   }
 
   private setGoal(fromUs: Micros): void {
-    const lasting = [...this.inForce.values()].find(({ fault }) => fault.kind !== 'upgrade');
+    const lasting = this.health.inForce().find(({ fault }) => !['upgrade', 'byzantine'].includes(fault.kind));
     if (lasting) this.excuse ??= `${lasting.fault.kind} was never healed`;
     const indexes = [...this.standings.values()].map(({ commitIndex }) => commitIndex);
     // Half of the honest nodes are at least f+1, whom a replica of a Byzantine protocol may believe.
@@ -196,14 +186,14 @@ export class CatchUp implements Checker {
         node,
         standing,
         goal,
-        waitedUs: lastUs - Math.max(standing.sinceUs, goal.fromUs),
+        waitedUs: this.health.usableUs(Math.max(standing.sinceUs, goal.fromUs), lastUs),
       }));
   }
 
   private anomalyOf({ node, standing, goal, waitedUs }: Laggard): Anomaly {
     const ahead = [...this.standings].filter(([, { commitIndex }]) => commitIndex >= goal.commitIndex);
     const others = enumerated(ahead.map(([other]) => other).sort());
-    const traitors = [...this.traitors].sort();
+    const traitors = [...this.health.traitors].sort();
     const healed = `all ${traitors.length > 0 ? 'other faults' : 'faults'} were healed`;
     return {
       kind: 'left-behind',

@@ -4,6 +4,7 @@ import type { FaultEvent, StatusEvent } from '../../core/history/events.js';
 import { count } from '../../core/kernel/count.js';
 import type { NodeId } from '../../core/kernel/ids.js';
 import { formatDuration, type Micros, showTime, usFromMs } from '../../core/kernel/units.js';
+import type { Health } from './health.js';
 
 /** Time for the messages and syncs of one election in the simulator, and for the answer to a request for a status. */
 const MESSAGES_US = usFromMs(50);
@@ -32,13 +33,12 @@ export class ElectionTimes {
   private readonly limitUs: Micros;
   /** The leaders of later and later terms, each from its first report on. */
   private readonly leaders: { readonly node: NodeId; readonly term: number; readonly sinceUs: Micros }[] = [];
-  private readonly inForce = new Set<number>();
-  private calmFromUs: Micros = 0;
   private current: Election | undefined;
   private ended: Election[] = [];
 
   /** @param mostSlow the share of elections that may take longer than `electionUs` */
   constructor(
+    private readonly health: Health,
     electionUs: Micros,
     private readonly mostSlow: number,
   ) {
@@ -57,14 +57,12 @@ export class ElectionTimes {
   }
 
   /** @param quorum the nodes that are healthy now, if they are enough and hear no other */
-  observeFault({ id, phase, timeUs, beganUs = 0 }: FaultEvent, quorum: readonly NodeId[] | undefined): void {
+  observeFault({ timeUs, beganUs = 0 }: FaultEvent, quorum: readonly NodeId[] | undefined): void {
     // The event of a fault comes only after its probe.
     this.ended = this.ended.filter(({ knownUs }) => knownUs <= beganUs);
     this.current = undefined;
-    const wasHealthy = this.inForce.size === 0 && this.calmFromUs <= beganUs;
-    if (phase === 'inject') this.inForce.add(id);
-    else this.inForce.delete(id);
-    this.calmFromUs = timeUs;
+    const { wasCalm, changedUs } = this.health.before;
+    const wasHealthy = wasCalm && changedUs <= beganUs;
     const former = this.leaders.findLast(({ sinceUs }) => sinceUs <= beganUs);
     if (!wasHealthy || !quorum || !former || quorum.includes(former.node)) return;
     this.current = { former: former.node, fromUs: beganUs, undecided: new Set(quorum), knownUs: timeUs };

@@ -1,8 +1,10 @@
-import type { Anomaly, Checker, CheckResult } from '../../core/contracts/checker.js';
+import type { Anomaly, CheckResult } from '../../core/contracts/checker.js';
 import type { FaultEvent, RunEvent, StatusEvent } from '../../core/history/events.js';
 import { count, enumerated } from '../../core/kernel/count.js';
 import type { NodeId } from '../../core/kernel/ids.js';
 import { formatDuration, type Micros, showTime, usFromMs } from '../../core/kernel/units.js';
+import type { Health } from './health.js';
+import type { ProgressRule } from './progress-rule.js';
 
 export const MEMBERSHIP = 'membership';
 
@@ -34,11 +36,10 @@ interface Standstill {
  * Checks that a healthy cluster carries out each change of its members. The time of a change counts only while no other fault is
  * in force and no node is catching up: a leader need not promote a learner that never gets level (thesis §4.2.1).
  */
-export class MembershipChanges implements Checker {
+export class MembershipChanges implements ProgressRule {
   readonly name = MEMBERSHIP;
   readonly reads = 'history';
   private readonly limitUs: Micros;
-  private readonly inForce = new Set<number>();
   /** Each node's last index, and in how many answers in a row it was behind the leader. */
   private readonly logs = new Map<NodeId, { readonly index: number; readonly behind: number }>();
   /** The index that a node has unless it is behind, and the leader's latest last index. */
@@ -60,6 +61,7 @@ export class MembershipChanges implements Checker {
    * @param keepsLeader false if a removed node may depose one leader after the other (thesis §4.2.3)
    */
   constructor(
+    private readonly health: Health,
     limitMs: number,
     private readonly keepsLeader = false,
   ) {
@@ -69,7 +71,7 @@ export class MembershipChanges implements Checker {
   observe(event: RunEvent): void {
     if (event.kind === 'status') this.observeStatus(event);
     else if (event.kind === 'fault') this.observeFault(event);
-    else if (event.kind === 'crash') this.excuse ??= `${event.node} crashed`;
+    else if (event.kind === 'crash') this.excuse ??= this.health.doubt;
   }
 
   /** Whether to wait no longer for a change that has been asked for since `askedUs` without any fault: it is stuck, or an earlier one was. */
@@ -110,13 +112,11 @@ export class MembershipChanges implements Checker {
   }
 
   private observeFault(event: FaultEvent): void {
-    const { id, phase, fault, probe, timeUs, beganUs = 0 } = event;
+    const { fault, timeUs, beganUs = 0 } = event;
     // The event of a fault comes only after its probe.
     this.stuck = this.stuck.filter(({ overUs }) => overUs <= beganUs);
-    this.inForce.delete(id);
     if (fault.kind === 'remove-member') this.judge(fault.nodes, event);
-    else if (phase === 'heal' && !probe.confirmed) this.excuse ??= `a probe did not confirm the end of ${fault.kind}`;
-    if (phase === 'inject') this.inForce.add(id);
+    this.excuse ??= this.health.doubt;
     this.beginAnew(timeUs);
   }
 
@@ -126,7 +126,8 @@ export class MembershipChanges implements Checker {
       this.finished++;
       return;
     }
-    const standstill = this.inForce.size === 0 ? this.overdue(beganUs, timeUs) : undefined;
+    const isAlone = this.health.inForce().every(({ id }) => id === event.id);
+    const standstill = isAlone ? this.overdue(beganUs, timeUs) : undefined;
     if (standstill) this.stuck.push({ overUs: standstill.overUs, anomaly: stuckChange(nodes, event, standstill) });
     this.unfinished++;
     this.excuse ??= 'a change did not finish, but faults, elections or nodes that were catching up may explain that';

@@ -1,15 +1,13 @@
-import type { FaultEvent, StatusEvent } from '../../core/history/events.js';
+import type { StatusEvent } from '../../core/history/events.js';
 import type { NodeId } from '../../core/kernel/ids.js';
 import { type Micros, usFromMs } from '../../core/kernel/units.js';
+import type { Health } from './health.js';
 
 /** Time between two requests for a node's status. */
 const POLL_US = usFromMs(250);
 
 /** An election takes several messages and syncs in a row, so each may use only this share of the tolerated stall. */
 const SHARE = 1 / 3;
-
-/** Linux waits at most this long before it sends a TCP segment again (`TCP_RTO_MAX`). */
-const LONGEST_AFTERMATH_US = usFromMs(120_000);
 
 /**
  * Tells when a cluster on a real machine is itself to blame for bad service. That takes evidence: its nodes answered the
@@ -18,13 +16,13 @@ const LONGEST_AFTERMATH_US = usFromMs(120_000);
 export class RealMachine {
   /** When each node answered last, and whether its latest status showed that it and the disk worked. */
   private readonly answers = new Map<NodeId, { readonly timeUs: Micros; readonly works: boolean }>();
-  /** For each fault: since when the cluster has been disturbed without time to settle. */
-  private readonly disturbedUs = new Map<number, Micros>();
-  private unsettled = { fromUs: 0, untilUs: 0 };
   private readonly lateUs: Micros;
   private readonly silenceUs: Micros;
 
-  constructor(toleratedStallMs: number) {
+  constructor(
+    private readonly health: Health,
+    toleratedStallMs: number,
+  ) {
     this.lateUs = usFromMs(SHARE * toleratedStallMs);
     this.silenceUs = Math.min(usFromMs(toleratedStallMs), POLL_US + this.lateUs);
   }
@@ -39,18 +37,9 @@ export class RealMachine {
     this.answers.set(node, { works, timeUs: works ? timeUs : (this.answers.get(node)?.timeUs ?? 0) });
   }
 
-  /** A fault may go on for as long again after its heal: TCP has doubled its pauses meanwhile, and nodes must catch up. */
-  observeFault({ id, phase, timeUs, beganUs = 0 }: FaultEvent): void {
-    const { fromUs, untilUs } = this.unsettled;
-    const sinceUs = Math.min(this.disturbedUs.get(id) ?? beganUs, beganUs < untilUs ? fromUs : beganUs);
-    this.disturbedUs.set(id, sinceUs);
-    if (phase === 'inject') return;
-    this.unsettled = { fromUs: sinceUs, untilUs: timeUs + Math.min(timeUs - sinceUs, LONGEST_AFTERMATH_US) };
-  }
-
   /** Whether these nodes have no excuse now. */
   vouchesFor(nodes: readonly NodeId[], nowUs: Micros): boolean {
-    return this.seesStalls && nowUs >= this.unsettled.untilUs && this.stalledSince(nodes, nowUs) === undefined;
+    return this.seesStalls && nowUs >= this.health.settledUs && this.stalledSince(nodes, nowUs) === undefined;
   }
 
   /** Since when one of these nodes, the disk or the harness may have stood still. Undefined if all of them work. */

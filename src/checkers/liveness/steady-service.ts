@@ -1,4 +1,4 @@
-import type { Anomaly, Checker, CheckResult } from '../../core/contracts/checker.js';
+import type { Anomaly, CheckResult } from '../../core/contracts/checker.js';
 import { LEADER_WORDS, type NodeWords } from '../../core/contracts/node-words.js';
 import type { Steadiness } from '../../core/contracts/steadiness.js';
 import type { CompletionEvent, ProcessId, RunEvent, StatusEvent } from '../../core/history/events.js';
@@ -8,9 +8,10 @@ import { formatDuration, type Micros, msFromUs, showTime, usFromMs } from '../..
 import { LeaderChanges } from '../evidence/leader-changes.js';
 import { serviceOf } from './availability.js';
 import { ElectionTimes } from './election-times.js';
-import { HealthyQuorum } from './healthy-quorum.js';
+import type { Health } from './health.js';
+import type { ProgressRule } from './progress-rule.js';
+import { healthyQuorum, type QuorumRule } from './quorum.js';
 import { RealMachine } from './real-machine.js';
-import { leavesLinksUnhealed } from './unhealed-faults.js';
 
 export interface SteadyServiceOptions extends Steadiness {
   readonly nodes: readonly NodeId[];
@@ -83,14 +84,15 @@ interface CalmPeriod {
  * only while no fault begins or ends, because every such change may cost an election. On a real machine it also
  * needs evidence that the machine kept up: see {@link RealMachine}.
  */
-export function steadyService(options: SteadyServiceOptions): Checker {
-  return new SteadyServiceChecker(options);
+export function steadyService(health: Health, options: SteadyServiceOptions): ProgressRule {
+  return new SteadyServiceChecker(health, options);
 }
 
-class SteadyServiceChecker implements Checker {
+class SteadyServiceChecker implements ProgressRule {
   readonly name = 'steady-service';
   readonly reads = 'history';
-  private readonly healthy: HealthyQuorum;
+  private readonly rule: QuorumRule;
+  private readonly toleratedStallUs: Micros;
   private readonly leaders = new LeaderChanges();
   private readonly words: NodeWords;
   private readonly electionUs: Micros;
@@ -121,15 +123,19 @@ class SteadyServiceChecker implements Checker {
   private judged: { readonly fromUs: Micros; readonly untilUs: Micros; readonly period: CalmPeriod }[] = [];
   private longestWaitUs: Micros = 0;
 
-  constructor(options: SteadyServiceOptions) {
+  constructor(
+    private readonly health: Health,
+    options: SteadyServiceOptions,
+  ) {
     const { nodes, quorum, electionMs, backsOff = false, operationTimeoutMs, words = LEADER_WORDS } = options;
-    this.healthy = new HealthyQuorum(nodes, quorum);
+    this.rule = { nodes, quorum };
     this.words = words;
     this.electionUs = usFromMs(electionMs);
     const searchMs = Math.max(operationTimeoutMs, nodes.length * SILENT_NODE_MS);
     // Clients with a short time limit give up during stalls that the cluster tolerates.
     const toleratedStallMs = Math.min(options.toleratedStallMs ?? 0, operationTimeoutMs / 2);
-    this.machine = options.isReal ? new RealMachine(toleratedStallMs) : undefined;
+    this.toleratedStallUs = usFromMs(toleratedStallMs);
+    this.machine = options.isReal ? new RealMachine(health, toleratedStallMs) : undefined;
     this.outageUs = (usFromMs(searchMs) + ELECTIONS.outage * this.electionUs) * (this.machine ? REAL.outage : 1);
     this.operationTimeoutUs = usFromMs(operationTimeoutMs);
     this.backsOff = backsOff;
@@ -137,7 +143,7 @@ class SteadyServiceChecker implements Checker {
     this.judgesPartialPartitions = options.partialPartitions === true && !options.isReal;
     const { slowElections } = options;
     const timesElections = slowElections !== undefined && !options.isReal && !this.isSharded;
-    this.elections = timesElections ? new ElectionTimes(this.electionUs, slowElections) : undefined;
+    this.elections = timesElections ? new ElectionTimes(health, this.electionUs, slowElections) : undefined;
     this.isTooHasty = this.isSharded && operationTimeoutMs < searchMs;
   }
 
@@ -158,9 +164,8 @@ class SteadyServiceChecker implements Checker {
       case 'fault':
         // Histories of older versions do not say when the fault began, so what was before it does not count.
         this.endPeriod(event.beganUs ?? 0);
-        if (leavesLinksUnhealed(event)) this.judging = false;
+        if (this.health.hasUnhealedLinks) this.judging = false;
         this.forgetSince(event.beganUs ?? 0);
-        this.healthy.observe(event);
         this.beginPeriod(event.timeUs, event.beganUs);
         this.elections?.observeFault(event, this.period?.keepsLeader ? this.period.quorum : undefined);
         break;
@@ -260,7 +265,6 @@ class SteadyServiceChecker implements Checker {
     }
     if (event.kind === 'invoke') this.invokedUs.set(event.process, event.timeUs);
     if (event.kind === 'fault') {
-      machine.observeFault(event);
       // A node that is being killed has not stalled.
       this.stallsUs = this.stallsUs.filter((timeUs) => timeUs < (event.beganUs ?? 0));
       if (!event.probe.confirmed) this.judging = false;
@@ -293,7 +297,7 @@ class SteadyServiceChecker implements Checker {
 
   /** @param disturbedUs when the change began with which the period begins */
   private beginPeriod(fromUs: Micros, disturbedUs = fromUs): void {
-    const found = this.judging ? this.healthy.find() : undefined;
+    const found = this.judging ? healthyQuorum(this.health, this.rule) : undefined;
     if (!found || !(found.isAlone || this.judgesPartialPartitions)) return;
     const { nodes: quorum, isAlone } = found;
     if (this.machine?.vouchesFor(quorum, fromUs) === false) return;
@@ -384,6 +388,7 @@ class SteadyServiceChecker implements Checker {
       nodes: period.quorum,
       fromUs: sinceUs,
       toUs: Math.min(untilUs, sinceUs + this.outageUs),
+      ...(this.machine && { late: { fromUs: sinceUs, toUs: untilUs, byUs: waitUs - this.outageUs } }),
     });
   }
 
@@ -418,6 +423,7 @@ class SteadyServiceChecker implements Checker {
       nodes: period.quorum,
       fromUs: servedFromUs,
       toUs: timeUs,
+      ...this.stallsFor(period, timeUs),
     };
   }
 
@@ -436,7 +442,13 @@ class SteadyServiceChecker implements Checker {
       nodes: period.quorum,
       fromUs: period.fromUs,
       toUs: timeUs,
+      ...this.stallsFor(period, timeUs),
     };
+  }
+
+  /** On a real machine, one stall for each leader change would explain them. */
+  private stallsFor({ fromUs, changes }: CalmPeriod, toUs: Micros): Pick<Anomaly, 'late'> {
+    return this.machine ? { late: { fromUs, toUs, byUs: changes.length * this.toleratedStallUs } } : {};
   }
 
   private calmSince({ fromUs, quorum }: CalmPeriod): string {

@@ -75,6 +75,11 @@ export interface Anomaly {
   readonly fromUs?: Micros;
   /** Time at which the violation ends, in microseconds since the run's start. */
   readonly toUs?: Micros;
+  /**
+   * Present if the violation is only that something took too long. In real time, it is excused if the machine lost `byUs` between
+   * `fromUs` and `toUs`. The check is then unknown.
+   */
+  readonly late?: { readonly fromUs: Micros; readonly toUs: Micros; readonly byUs: Micros };
   /** The object's states up to the violation. The report draws them. */
   readonly states?: ObjectStates;
 }

@@ -11,6 +11,7 @@ const GROUP_OF: ReadonlyMap<string, string> = new Map(
   Object.entries({
     consistency: 'promises',
     isolation: 'promises',
+    electionMs: 'promises',
     steadiness: 'promises',
     catchUpMs: 'promises',
     membershipChangeMs: 'promises',

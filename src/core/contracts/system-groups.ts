@@ -31,6 +31,11 @@ export interface Promises<Options> {
    */
   readonly isolation?: ByOptions<Options, IsolationLevel>;
   /**
+   * The longest time from a leader's last sign of life to the end of one election, in milliseconds. The limits of the four promises
+   * below follow from it, unless you give them. Default: Assay measures an election in each run, and asks less of the system.
+   */
+  electionMs?(options: Options): number | undefined;
+  /**
    * What the cluster promises while a minority of its nodes is down or cut off. Checked in the simulator, and in Docker
    * if it has `toleratedStallMs`. Default: only that the cluster recovers once all faults are healed.
    */

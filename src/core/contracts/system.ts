@@ -38,6 +38,11 @@ export interface ClientContext<Options> {
    * other. A client that needs several nodes for one operation ignores this. Absent: the client chooses its nodes.
    */
   readonly home?: NodeId;
+  /**
+   * The client's place among those of the run, from 0. A client that replaces one after a timeout inherits it, as a thread's
+   * processes do in Jepsen. Choose a node by it, so that every node keeps its clients. Absent in the simulator.
+   */
+  readonly place?: number;
   /** Creates the client's keys. Present if the system's nodes have keys. */
   readonly identities?: Identities;
 }

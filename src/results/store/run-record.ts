@@ -26,6 +26,7 @@ const anomalySchema = z.object({
   clients: z.array(z.string()).readonly().optional(),
   fromUs: z.number().optional(),
   toUs: z.number().optional(),
+  late: z.object({ fromUs: z.number(), toUs: z.number(), byUs: z.number() }).optional(),
   states: z
     .object({
       object: z.string(),

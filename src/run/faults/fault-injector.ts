@@ -1,4 +1,4 @@
-import { leavesOutsiders } from '../../checkers/liveness/unhealed-faults.js';
+import { leavesOutsiders } from '../../checkers/liveness/health.js';
 import type { FaultEvent } from '../../core/history/events.js';
 import type { NodeId } from '../../core/kernel/ids.js';
 import { type Micros, usFromMs } from '../../core/kernel/units.js';

@@ -1,7 +1,6 @@
 import { crashes } from '../../checkers/crashes.js';
 import { evidence } from '../../checkers/evidence/evidence.js';
-import { CatchUp } from '../../checkers/liveness/catch-up.js';
-import { MembershipChanges } from '../../checkers/liveness/membership-changes.js';
+import type { Liveness } from '../../checkers/liveness/liveness.js';
 import { wordsOf } from '../../core/contracts/node-words.js';
 import { isolationOf, promiseOf } from '../../core/contracts/system.js';
 import type { WorkloadRun } from '../../core/contracts/workload.js';
@@ -10,7 +9,7 @@ import { runNodes } from '../../core/kernel/ids.js';
 import type { Random } from '../../core/kernel/random.js';
 import { hasSteadyClocks, plannedKinds, type RunPlan, reportsLeader } from '../plan/plan-run.js';
 import { IsolatedChecker } from './isolated-checker.js';
-import { availabilityChecker, membershipChecker, statusCheckers } from './status-checkers.js';
+import { livenessOf } from './liveness-of.js';
 
 /**
  * Creates the run's workload and all checkers that judge the run: the workload's own, the system's trace checkers, and
@@ -21,11 +20,11 @@ import { availabilityChecker, membershipChecker, statusCheckers } from './status
 export function createWorkloadAndCheckers(
   plan: RunPlan,
   random: Random,
+  dropped: () => number = () => 0,
 ): {
   workload: WorkloadRun;
   checkers: IsolatedChecker[];
-  catchUp: CatchUp | undefined;
-  membership: MembershipChanges | undefined;
+  liveness: Liveness;
 } {
   const { options, system, systemOptions, workload, nemeses, leftOut } = plan;
   const run = createWorkload(plan, random);
@@ -46,18 +45,16 @@ export function createWorkloadAndCheckers(
       virtualTime: plan.traits.virtualTime,
     }),
   );
+  const { liveness, checkers: ofNodes } = livenessOf(plan, plannedKinds(plan).includes('remove-member'));
   const checkers = [
     ...ofWorkload,
     ...traceCheckers,
     crashes(),
-    ...statusCheckers(system, systemOptions, options, plan.traits),
-    ...(plannedKinds(plan).includes('remove-member')
-      ? membershipChecker(system, systemOptions, options, plan.traits)
-      : []),
-    availabilityChecker(system, systemOptions, options),
+    ...ofNodes,
     evidence({
       nemeses: nemeses.map(({ nemesis, kinds, after }) => ({ name: nemesis.name, kinds, isStep: after !== undefined })),
       leftOut,
+      dropped,
       expectLeaderChange: reportsLeader(plan) && nemeses.some(({ nemesis }) => nemesis.disturbsLeader),
       words: wordsOf(system, systemOptions),
       // A schedule may have very few operations. Its run shows only whether this schedule leads to a violation.
@@ -67,8 +64,7 @@ export function createWorkloadAndCheckers(
   return {
     workload: run,
     checkers: checkers.map((checker) => new IsolatedChecker(checker)),
-    catchUp: checkers.find((checker) => checker instanceof CatchUp),
-    membership: checkers.find((checker) => checker instanceof MembershipChanges),
+    liveness,
   };
 }
 

@@ -1,7 +1,9 @@
 import type { Answer, Client } from '../../core/contracts/system.js';
 import { Arrivals, type FixedArrivals } from '../../core/generator/arrivals.js';
 import type { CompletionEvent, InvokeEvent, Operation, ProcessId } from '../../core/history/events.js';
+import { onlyReads } from '../../core/history/only-reads.js';
 import { messageOf } from '../../core/kernel/errors.js';
+import type { NodeId } from '../../core/kernel/ids.js';
 import type { Random } from '../../core/kernel/random.js';
 import { type Micros, usFromMs } from '../../core/kernel/units.js';
 import { type Clock, sleep } from '../../core/ports/clock.js';
@@ -33,6 +35,16 @@ export interface ClientLoadContext {
   readonly onOutcome: (operation: Operation, answer: Answer, invokedUs: Micros) => void;
 }
 
+/** How final reads are retried. */
+export interface Retries {
+  readonly untilUs: Micros;
+  readonly pauseUs: Micros;
+  /** Whether each client asks only one node. Default: a client does if that node refuses it at once, again and again. */
+  readonly isSticky?: boolean;
+  /** Whether such a client gives a read up at the first failure. Default: it tries until `untilUs`. */
+  readonly leavesNodeAtOnce?: boolean;
+}
+
 /** Runs one process after another, each with at most one operation outstanding. */
 interface Worker {
   process: ProcessId;
@@ -43,7 +55,7 @@ interface Worker {
 interface Invocation {
   readonly operation: Operation;
   readonly invokedUs: Micros;
-  readonly done: (type: Answer['type']) => void;
+  readonly done: (answer: Answer) => void;
 }
 
 /**
@@ -122,22 +134,55 @@ export class ClientLoad {
     for (const { client } of this.workers) void closeClient(client);
   }
 
-  /** Performs the operations in parallel. Each is retried until its outcome is `ok` or the time is `untilUs`. */
-  async performAll(
-    operations: readonly Operation[],
-    { untilUs, pauseUs }: { readonly untilUs: Micros; readonly pauseUs: Micros },
-  ): Promise<void> {
-    const { clock } = this.context;
+  /**
+   * Performs the operations in parallel. Each is retried until its outcome is `ok` or the time is `untilUs`.
+   *
+   * @returns those that only one node has failed, and that any other may answer
+   */
+  async performAll(operations: readonly Operation[], retries: Retries): Promise<Operation[]> {
+    const { clock, operationTimeoutMs } = this.context;
+    const { untilUs, pauseUs, isSticky, leavesNodeAtOnce } = retries;
     const queue = [...operations];
+    const refused: Operation[] = [];
     await Promise.all(
       this.workers.map(async (worker) => {
         for (let operation = queue.shift(); operation !== undefined; operation = queue.shift()) {
-          const current = operation;
-          const attempt = () => new Promise<Answer['type']>((done) => this.perform(worker, current, done));
-          while ((await attempt()) !== 'ok' && clock.nowUs() < untilUs) await sleep(clock, pauseUs);
+          let isAtOneNode = operation.node === undefined && onlyReads(operation);
+          for (let node: NodeId | undefined; ; await sleep(clock, pauseUs)) {
+            const invokedUs = clock.nowUs();
+            const answer = await this.attempt(worker, operation);
+            if (answer.type === 'ok') break;
+            node ??= answer.node;
+            const isPrompt = answer.type === 'fail' && clock.nowUs() - invokedUs < usFromMs(operationTimeoutMs) / 2;
+            isAtOneNode &&= isSticky || (isPrompt && node !== undefined && node === answer.node);
+            if (clock.nowUs() < untilUs && !(isAtOneNode && leavesNodeAtOnce)) continue;
+            if (isAtOneNode) refused.push(operation);
+            break;
+          }
         }
       }),
     );
+    return refused;
+  }
+
+  /** Takes each operation from one client and node to the next until it succeeds. After `untilUs`, each of them still gets one try. */
+  async performAnywhere(
+    operations: readonly Operation[],
+    nodes: readonly NodeId[],
+    { untilUs, pauseUs }: Retries,
+  ): Promise<void> {
+    const { workers, context } = this;
+    let place = 0;
+    for (const operation of operations) {
+      for (let failed = 1; ; failed++, place++) {
+        const node = nodes[place % nodes.length] as NodeId;
+        const answer = await this.attempt(workers[place % workers.length] as Worker, { ...operation, node });
+        if (answer.type === 'ok') break;
+        if (failed % nodes.length !== 0) continue;
+        if (context.clock.nowUs() >= untilUs) return;
+        await sleep(context.clock, pauseUs);
+      }
+    }
   }
 
   /** Ends overdue operations with the outcome `info`: a client that ignores its timeout must not hang the run. */
@@ -147,6 +192,10 @@ export class ClientLoad {
       const { outstanding } = worker;
       if (outstanding && outstanding.invokedUs < overdueUs) this.complete(worker, outstanding, OVERDUE);
     }
+  }
+
+  private attempt(worker: Worker, operation: Operation): Promise<Answer> {
+    return new Promise((done) => this.perform(worker, operation, done));
   }
 
   private startWaiting(): void {
@@ -192,7 +241,7 @@ export class ClientLoad {
       worker.process += processes?.all ?? concurrency;
       worker.client = newClient(worker.process);
     }
-    done(answer.type);
+    done(answer);
   }
 
   private allIdle(): Promise<void> {

@@ -1,10 +1,10 @@
 import type { Client } from '../../core/contracts/system.js';
 import type { Operation, ProcessId } from '../../core/history/events.js';
+import { onlyReads } from '../../core/history/only-reads.js';
 import type { NodeId } from '../../core/kernel/ids.js';
 import { type Micros, usFromMs } from '../../core/kernel/units.js';
 import { sleep } from '../../core/ports/clock.js';
 import { processesOf, type RunOptions } from '../../results/store/run-record.js';
-import { onlyReads } from '../plan/only-reads.js';
 import { ClientLoad, type ClientLoadContext } from './client-load.js';
 
 /** The clients of all nodes together add this share to the run's rate, but each team asks once to ten times a second. */

@@ -10,8 +10,6 @@ export class CoreMeter {
   /** The latest, oldest first. */
   private readonly readings = [read()];
   private readonly timer = setInterval(() => this.tick(), TICK_MS).unref();
-  /** The highest {@link share} of a whole window so far. */
-  worst = 0;
 
   /** @param windowMs over how much time the share is averaged */
   constructor(private readonly windowMs: number) {}
@@ -27,9 +25,7 @@ export class CoreMeter {
   }
 
   private tick(): void {
-    if (this.readings.push(read()) <= 1 + this.windowMs / TICK_MS) return;
-    this.readings.shift();
-    this.worst = Math.max(this.worst, this.share());
+    if (this.readings.push(read()) > 1 + this.windowMs / TICK_MS) this.readings.shift();
   }
 }
 

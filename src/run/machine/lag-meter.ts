@@ -8,8 +8,6 @@ export class LagMeter {
   /** The latest, oldest first. */
   private readonly lagsMs: number[] = [];
   private timer: NodeJS.Timeout;
-  /** The highest {@link meanMs} so far. */
-  worstMs = 0;
 
   /** @param windowMs over how much time the lag is averaged */
   constructor(private readonly windowMs: number) {
@@ -34,7 +32,6 @@ export class LagMeter {
     const dueMs = performance.now() + TICK_MS;
     return setTimeout(() => {
       if (this.lagsMs.push(Math.max(0, performance.now() - dueMs)) > this.windowMs / TICK_MS) this.lagsMs.shift();
-      this.worstMs = Math.max(this.worstMs, this.meanMs());
       this.timer = this.tick();
     }, TICK_MS).unref();
   }

@@ -97,7 +97,7 @@ export function isLeaderless({ system, workload }: Pick<RunPlan, 'system' | 'wor
 }
 
 /** Whether the nodes themselves say who leads, so that a run can wait for a leader and expect another. */
-export function reportsLeader(plan: RunPlan): boolean {
+export function reportsLeader(plan: Pick<RunPlan, 'system' | 'systemOptions' | 'workload'>): boolean {
   return !isLeaderless(plan) && !plan.system.guessesRoles?.(plan.systemOptions);
 }
 

@@ -4,6 +4,7 @@ import { eventBytes } from '../../core/history/codec.js';
 import type { RunEvent } from '../../core/history/events.js';
 import type { TraceEvent } from '../../core/history/trace.js';
 import { ByteBatch } from '../../core/kernel/byte-batch.js';
+import type { Micros } from '../../core/kernel/units.js';
 import { HISTORY_FILE, LineWriter, type RunFolder, TRACE_FILE } from '../../results/store/results.js';
 
 interface RecorderOptions {
@@ -14,7 +15,8 @@ interface RecorderOptions {
   /** Whether the nodes' steps are those of a user's specification. */
   readonly hasOwnSteps?: boolean;
   readonly checkers: readonly Checker[];
-  readonly observer: Pick<Checker, 'observe'>;
+  /** They receive each event of the history before the checkers do. */
+  readonly observers: readonly Pick<Checker, 'observe'>[];
   /** Receives every event, also those of the trace. */
   readonly onEvent?: ((event: RunEvent) => void) | undefined;
   /** Receives every event that was written to a file, with the length of its line. */
@@ -30,6 +32,7 @@ export class Recorder {
   private readonly unhashed: ByteBatch | undefined;
   private readonly historyCheckers: readonly Checker[];
   private readonly traceCheckers: readonly Checker[];
+  private isHashEnded = false;
   isClosed = false;
   traceEvents = 0;
 
@@ -46,7 +49,7 @@ export class Recorder {
   /** Drops events after {@link close}: a slow client or probe may still deliver some while the run is being judged. */
   record(event: Exclude<RunEvent, TraceEvent>): void {
     if (this.isClosed) return;
-    this.options.observer.observe(event);
+    for (const observer of this.options.observers) observer.observe(event);
     for (const checker of this.historyCheckers) checker.observe(event);
     if (event.kind === 'fault') for (const checker of this.traceCheckers) checker.afterFault?.(event);
     this.write(event, this.history);
@@ -59,6 +62,12 @@ export class Recorder {
     for (const checker of this.traceCheckers) checker.observe(event);
     this.write(event, this.trace);
   };
+
+  /** Ends the hash as if the run ended now. Stored hashes of runs that gave up their final reads here must still match. */
+  endHash(timeUs: Micros): void {
+    this.unhashed?.add(eventBytes({ kind: 'phase', timeUs, phase: 'end' }));
+    this.isHashEnded = true;
+  }
 
   /** SHA-256 of all events in the order of recording; undefined unless `hashed`. May be called once only. */
   digest(): string | undefined {
@@ -84,6 +93,7 @@ export class Recorder {
 
   /** Stored hashes of runs from before this step must still match. The events that it follows from are hashed. */
   private isNewerThanHashes(event: RunEvent): boolean {
+    if (this.isHashEnded) return true;
     return event.kind === 'trace' && event.name === 'UseConfiguration' && !this.options.hasOwnSteps;
   }
 }

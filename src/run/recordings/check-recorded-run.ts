@@ -3,6 +3,9 @@ import { dirname, join } from 'node:path';
 import { checkEvents } from '../../checkers/check-events.js';
 import { causesFirst, crashes } from '../../checkers/crashes.js';
 import { EVIDENCE } from '../../checkers/evidence/evidence.js';
+import { AVAILABILITY } from '../../checkers/liveness/availability.js';
+import type { Liveness } from '../../checkers/liveness/liveness.js';
+import { AT_REST, RESTED_MS } from '../../checkers/liveness/rest/results.js';
 import { checkServerLogs } from '../../conformance/server-logs.js';
 import { type Checker, type CheckResult, worstVerdict } from '../../core/contracts/checker.js';
 import type { IsolationLevel } from '../../core/contracts/isolation.js';
@@ -13,12 +16,12 @@ import { cutOffNote, notUsed } from '../../core/kernel/notes.js';
 import { Random } from '../../core/kernel/random.js';
 import { recordedFile, TRACE_FILE } from '../../core/reading/recorded-file.js';
 import { readEvents } from '../../results/store/event-reader.js';
+import { readLivenessEvents } from '../../results/store/liveness-file.js';
 import type { RunRecord } from '../../results/store/run-record.js';
 import { findWorkload } from '../catalogue/catalogue.js';
 import { parseOptions } from '../catalogue/parse-options.js';
-import { AT_REST } from '../judge/at-rest.js';
 import { DETERMINISM } from '../judge/determinism.js';
-import { availabilityChecker, membershipChecker, statusCheckers } from '../judge/status-checkers.js';
+import { livenessOf } from '../judge/liveness-of.js';
 import { type CheckOptions, knownLevel } from './check-options.js';
 import { type CheckedHistory, noOperations } from './checked-history.js';
 import { recordedDataFiles, recordedLogs } from './recorded-logs.js';
@@ -33,7 +36,8 @@ export async function checkRecordedRun(
   const notes: string[] = [];
   const run = await openStoredRun(folder, typeof catalogue === 'function' ? await catalogue() : catalogue);
   const { record, nodes } = run;
-  const { checkers, usesIsolation } = checkersOfRun(run, isolation);
+  const { checkers, liveness, usesIsolation } = checkersOfRun(run, isolation);
+  const later = await readLivenessEvents(folder);
   if (isolation && !usesIsolation) notes.push(notUsed('--isolation', "the run's workload has no isolation level"));
   const traceFile = recordedFile(join(folder, TRACE_FILE));
   const hasTrace = existsSync(traceFile);
@@ -48,14 +52,20 @@ export async function checkRecordedRun(
     const onTornTail = (file: string) => (line: number) => notes.push(cutOffNote(file, line));
     for await (const event of readEvents(historyFile, { onTornTail: onTornTail(historyFile) })) {
       if (event.kind === 'invoke') operations++;
+      liveness.observe(event);
       yield event;
     }
     if (operations === 0) throw noOperations(historyFile, 'assay');
+    yield* later.filter((event) => event.kind === 'crash');
     if (needsTrace && hasTrace) yield* readEvents(traceFile, { onTornTail: onTornTail(traceFile) });
   }
   const judging = hasTrace ? checkers : checkers.filter((checker) => checker.reads === 'history');
   const judged = await checkEvents(recorded(), judging, budgetMs);
-  const checks = judged.map((check) => violationAfterHistory(record, check) ?? check);
+  for (const event of later) liveness.observeLater(event);
+  const hasLastPhase = later.length > 0 || record.checks.some(({ facts }) => RESTED_MS in facts);
+  const checks = hasLastPhase
+    ? liveness.conclude(judged)
+    : judged.map((check) => violationAfterHistory(record, check) ?? check);
   if (!hasTrace) checks.push(...violationsInTrace(record, checkers));
   const logs = recordedLogs(folder, record, nodes);
   const fromLogs = checkServerLogs({ ...run, logs, files: recordedDataFiles(folder, nodes) });
@@ -72,7 +82,7 @@ function notJudgedAgain({ checks }: RunRecord, judged: readonly CheckResult[]): 
   return [`not judged again: ${others.map(({ checker, verdict }) => `${checker} (${verdict} in the run)`).join(', ')}`];
 }
 
-/** What the run's checker found when the cluster was asked again after the run. No file has these events. */
+/** What the checker of an older release found when it asked the cluster again after the run. No file has these events. */
 function violationAfterHistory({ checks, durationUs }: RunRecord, judged: CheckResult): CheckResult | undefined {
   if (judged.verdict === 'invalid') return undefined;
   const { checker } = judged;
@@ -90,14 +100,14 @@ function violationsInTrace({ checks }: RunRecord, checkers: readonly Checker[]):
   return checks.filter(({ checker, verdict }) => verdict === 'invalid' && isOfTrace(checker)) as CheckResult[];
 }
 
-/** What the run found in the output of programs, in a second performance, or at rest. The history does not show it, so the run's verdict stands. */
+/** What the run found in the output of programs, in a second performance, or, in an older release, at rest. The history does not show it, so the run's verdict stands. */
 function findingsOutsideHistory({ record, system }: StoredRun, judged: readonly CheckResult[]): CheckResult[] {
+  const isJudged = (name: string) => name === EVIDENCE || judged.some(({ checker }) => checker === name);
   if (!nodeTraitsOf(system).program) {
     return record.checks.filter(
-      ({ checker, verdict }) => [DETERMINISM, AT_REST].includes(checker) && verdict !== 'valid',
+      ({ checker, verdict }) => [DETERMINISM, AT_REST].includes(checker) && verdict !== 'valid' && !isJudged(checker),
     ) as CheckResult[];
   }
-  const isJudged = (name: string) => name === EVIDENCE || judged.some(({ checker }) => checker === name);
   return record.checks.filter(({ checker, verdict }) => verdict !== 'valid' && !isJudged(checker)) as CheckResult[];
 }
 
@@ -105,7 +115,7 @@ function findingsOutsideHistory({ record, system }: StoredRun, judged: readonly 
 function checkersOfRun(
   { record, catalogue, system, systemOptions, nodes, traits, traceCheckers }: StoredRun,
   isolation: IsolationLevel | undefined,
-): { readonly checkers: readonly Checker[]; readonly usesIsolation: boolean } {
+): { readonly checkers: readonly Checker[]; readonly liveness: Liveness; readonly usesIsolation: boolean } {
   const { options, checks, finished, error } = record;
   const workload = findWorkload(system, options.workload, catalogue);
   // A workload with an option for the level does not ask what the system promises.
@@ -126,13 +136,9 @@ function checkersOfRun(
   // A run of an older release keeps the verdict of the checkers that it had. Old runs did not record crashes, so their
   // histories cannot show that there were none.
   const wasUsed = ({ name }: Checker) => checks.some(({ checker }) => checker === name);
-  const checkers = [
-    ...run.checkers(),
-    ...traceCheckers,
-    ...[crashes(), ...statusCheckers(system, systemOptions, options, traits)].filter(wasUsed),
-    ...membershipChecker(system, systemOptions, options, traits).filter(wasUsed),
-    // An interrupted run had no recovery phase in which the cluster could have served again.
-    ...(finished && !error ? [availabilityChecker(system, systemOptions, options)] : []),
-  ];
-  return { checkers, usesIsolation };
+  const { liveness, checkers: ofNodes } = livenessOf({ system, systemOptions, workload, options, traits }, true);
+  // An interrupted run had no recovery phase in which the cluster could have served again.
+  const applies = (checker: Checker) => (checker.name === AVAILABILITY ? finished && !error : wasUsed(checker));
+  const checkers = [...run.checkers(), ...traceCheckers, ...[crashes(), ...ofNodes].filter(applies)];
+  return { checkers, liveness, usesIsolation };
 }

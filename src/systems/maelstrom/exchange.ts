@@ -155,8 +155,9 @@ export class MaelstromExchange implements Exchange {
   }
 
   private async perform(node: NodeId, { client, operation }: Order, timeoutUs: Micros): Promise<Answer> {
+    const fromUs = this.wires.clock.nowUs();
     const answer = await this.clients.perform(client, node, operation, timeoutUs);
-    this.figures.completed(answer);
+    this.figures.completed(answer, fromUs, this.wires.clock.nowUs());
     return answer;
   }
 

@@ -19,6 +19,8 @@ export class Figures implements Observer {
   private readonly clients = { sent: 0, delivered: 0 };
   private readonly servers = { sent: 0, delivered: 0 };
   private readonly outcomes = { ok: 0, fail: 0, info: 0 };
+  /** A machine that lost half of its time may explain it. */
+  private lastTimeout: Anomaly['late'];
 
   constructor(private readonly context: Context) {}
 
@@ -30,7 +32,8 @@ export class Figures implements Observer {
     this.countsOf(message).delivered++;
   }
 
-  completed({ type }: Outcome): void {
+  completed({ type }: Outcome, fromUs: Micros, toUs: Micros): void {
+    if (type === 'info') this.lastTimeout = { fromUs, toUs, byUs: Math.ceil((toUs - fromUs) / 2) };
     this.outcomes[type]++;
   }
 
@@ -69,7 +72,8 @@ export class Figures implements Observer {
     if (ok / operations < availability) {
       const story = [`${grouped(fail)} failed, and ${grouped(info)} had no known outcome.`];
       const title = `${served}, but --availability demands ${percent(availability)}`;
-      anomalies.push({ kind: 'too-unavailable', title, story, operations: [] });
+      const late = (ok + info) / operations >= availability ? this.lastTimeout : undefined;
+      anomalies.push({ kind: 'too-unavailable', title, story, operations: [], ...(late && { late }) });
     }
     const summary = anomalies[0]
       ? `Over a limit: ${anomalies.map(({ title }) => title).join('; ')}.`

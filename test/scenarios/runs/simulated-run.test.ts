@@ -103,7 +103,7 @@ describe('a run in the simulator', () => {
   it('takes little room: its history and trace are compressed', async () => {
     const { id } = await run({ rate: runOptions({ system: 'raft' }).rate });
     const names = readdirSync(join(folder, id)).sort();
-    expect(names).toEqual(['history.ndjson.gz', 'report.html', 'run.json', 'trace.ndjson.gz']);
+    expect(names).toEqual(['history.ndjson.gz', 'liveness.ndjson', 'report.html', 'run.json', 'trace.ndjson.gz']);
     const bytes = names.map((name) => statSync(join(folder, id, name)).size).reduce((sum, size) => sum + size, 0);
     // A default run is three times as long, and may take 5 MB.
     expect(bytes).toBeLessThan(5e6 / 3);

@@ -11,10 +11,11 @@ import { planCampaign } from '../../../src/campaign/strategies/certify/plan-camp
 import { explore } from '../../../src/campaign/strategies/explore/explore.js';
 import { RunDrawer } from '../../../src/campaign/strategies/hunt/draw-run.js';
 import { hunt } from '../../../src/campaign/strategies/hunt/hunt.js';
+import { traitsByName } from '../../../src/core/contracts/traits.js';
 import type { RunEvent } from '../../../src/core/history/events.js';
 import type { RunOptions } from '../../../src/results/store/run-record.js';
 import { find, loadCatalogue, pluginFilesOf } from '../../../src/run/catalogue/catalogue.js';
-import { availabilityChecker } from '../../../src/run/judge/status-checkers.js';
+import { livenessOf } from '../../../src/run/judge/liveness-of.js';
 import { runOptions } from '../../../src/run/plan/defaults.js';
 import { planRun } from '../../../src/run/plan/plan-run.js';
 import { imaginaryPool } from '../../support/campaign-runs.js';
@@ -48,7 +49,15 @@ describe('faults that a correct node need not survive', () => {
     ],
     [{ kind: 'cut', links: [] }, { verdict: 'invalid' }],
   ] as const)('no recovery after %j is %j', async (fault, result) => {
-    const checker = availabilityChecker(find('system', 'maelstrom', all.systems), {}, { nodes: 3, recoveryMs: 1 });
+    const judged = {
+      system: find('system', 'maelstrom', all.systems),
+      workload: find('workload', 'register', all.workloads),
+    };
+    const options = runOptions({ system: 'maelstrom', nodes: 3, recoveryMs: 1 });
+    const {
+      liveness,
+      checkers: [checker],
+    } = livenessOf({ ...judged, systemOptions: {}, options, traits: traitsByName('process') }, false);
     const common = {
       kind: 'fault',
       timeUs: 0,
@@ -63,8 +72,8 @@ describe('faults that a correct node need not survive', () => {
       { kind: 'invoke', timeUs: 1, process: 0, f: 'read' },
       { kind: 'phase', timeUs: 5000, phase: 'final' },
     ];
-    for (const event of events) checker.observe(event);
-    expect(await checker.conclude(1000)).toMatchObject(result);
+    for (const event of events) for (const each of [liveness, checker]) each?.observe(event);
+    expect(await checker?.conclude(1000)).toMatchObject(result);
   });
 });
 

@@ -5,9 +5,11 @@ import {
   type CheckResult,
   durationMs,
   FINAL_READ,
+  type Micros,
   type NodeId,
   type OperationRef,
   type RunEvent,
+  usFromMs,
   type WorkloadRun,
 } from 'assay/plugin';
 
@@ -15,6 +17,12 @@ import {
 export const REST = durationMs(10_000)
   .meta({ unit: 'ms', drawn: false })
   .describe('time without requests before the final reads');
+
+/** What final reads show of nodes that have not converged. */
+const UNCONVERGED: readonly string[] = ['lost-element', 'impossible-sum'];
+
+/** With this share of their rest, nodes have no excuse. */
+const LEAST_REST = 0.8;
 
 /**
  * How a workload ends whose nodes only have to converge: with rest, and then a read on every node.
@@ -29,7 +37,7 @@ export function converging(
   return {
     quietMs: () => restMs,
     finalReads: () => nodes.map((node) => ({ f: 'read', node })),
-    checkers: () => [afterFinalReads(new OnEveryNode(newChecker(), nodes))],
+    checkers: () => [afterFinalReads(new OnEveryNode(newChecker(), nodes, usFromMs(restMs)))],
   };
 }
 
@@ -38,17 +46,21 @@ class OnEveryNode implements Checker {
   readonly name: string;
   readonly reads = 'history';
   private isFinal = false;
+  /** From the last request of the load to the final reads. */
+  private readonly rest = { fromUs: 0, toUs: 0 };
   private readonly invokedUs = new Map<number, number>();
   private readonly answered = new Map<NodeId, OperationRef>();
 
   constructor(
     private readonly checker: Checker,
     private readonly nodes: readonly NodeId[],
+    private readonly restUs: Micros,
   ) {
     this.name = checker.name;
   }
 
   observe(event: RunEvent): void {
+    if (!this.isFinal) this.rest['f' in event ? 'fromUs' : 'toUs'] = event.timeUs;
     if (event.kind === 'phase') this.isFinal ||= event.phase === 'final';
     if (!this.isFinal || !('f' in event) || event.f !== 'read') {
       this.checker.observe(event);
@@ -70,12 +82,20 @@ class OnEveryNode implements Checker {
       const summary = `The final state of ${unread.join(', ')} is unknown: no final read succeeded there. ${result.summary}`;
       return { ...rest, verdict: 'unknown', ...(this.isFinal && { reason: 'node-not-back' }), summary };
     }
-    const [first, ...others] = result.anomalies;
+    const anomalies = result.anomalies.map((anomaly) => this.withLateness(anomaly));
+    const [first, ...others] = anomalies;
     const node = first && this.nodeOf(first);
-    if (!first || node === undefined) return result;
+    if (!first || node === undefined) return { ...result, anomalies };
     const wrong = `final read on ${node} is wrong`;
     const named = { ...first, title: `the ${wrong}: ${first.title}`, nodes: [node] };
     return { ...result, summary: `The ${wrong}: ${result.summary}`, anomalies: [named, ...others] };
+  }
+
+  /** An update may still be on its way if the machine lost so much time that the nodes got less rest than they are due. */
+  private withLateness(anomaly: Anomaly): Anomaly {
+    const { fromUs, toUs } = this.rest;
+    if (!UNCONVERGED.includes(anomaly.kind) || !this.isFinal) return anomaly;
+    return { ...anomaly, late: { fromUs, toUs, byUs: toUs - fromUs - Math.round(LEAST_REST * this.restUs) } };
   }
 
   /** The node whose final read shows the anomaly. */

@@ -85,6 +85,7 @@ function tooSlow(which: string, stable: Stable | undefined, limitMs: number | un
       operations: [],
       fromUs: knownUs,
       toUs,
+      late: { fromUs: knownUs, toUs, byUs: 1000 * (latencyMs - limitMs) },
     },
   ];
 }

@@ -1,5 +1,6 @@
 import { describe, expect, it } from 'vitest';
 import { CatchUp } from '../../../../src/checkers/liveness/catch-up.js';
+import { Health } from '../../../../src/checkers/liveness/health.js';
 import type { NodeStatus, RunEvent } from '../../../../src/core/history/events.js';
 import type { Fault } from '../../../../src/core/ports/faults.js';
 import { leads, phase } from '../events.js';
@@ -16,8 +17,10 @@ function fault(fromS: number, toS: number, act: 'inject' | 'heal', what: Fault, 
 
 /** A node may stand still for 40 s. */
 function watch(...events: RunEvent[]): CatchUp {
-  const checker = new CatchUp(['n1', 'n2', 'n3'], 40_000);
-  for (const event of events.toSorted((left, right) => left.timeUs - right.timeUs)) checker.observe(event);
+  const health = new Health();
+  const checker = new CatchUp(health, ['n1', 'n2', 'n3'], 40_000);
+  for (const event of events.toSorted((left, right) => left.timeUs - right.timeUs))
+    for (const each of [health, checker]) each.observe(event);
   return checker;
 }
 
@@ -102,9 +105,11 @@ describe('with traitors', () => {
   /** The nodes n1, n2, … report these indexes to the end. */
   function judged(indexes: readonly number[], ...faults: RunEvent[]) {
     const nodes = indexes.map((_, place) => `n${place + 1}`);
-    const checker = new CatchUp(nodes, 40_000);
+    const health = new Health();
+    const checker = new CatchUp(health, nodes, 40_000);
     const all = (atS: number) => indexes.map((index, place) => reports(atS, `n${place + 1}`, index));
-    for (const event of [...all(0), ...faults, ...all(1), phase(2000, 'final'), ...all(43)]) checker.observe(event);
+    for (const event of [...all(0), ...faults, ...all(1), phase(2000, 'final'), ...all(43)])
+      for (const each of [health, checker]) each.observe(event);
     return checker.conclude();
   }
   const stays = (...nodes: string[]) => fault(0, 0, 'inject', treason(...nodes));

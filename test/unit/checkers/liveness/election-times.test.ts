@@ -1,12 +1,14 @@
 import { describe, expect, it } from 'vitest';
 import { ElectionTimes } from '../../../../src/checkers/liveness/election-times.js';
+import { Health } from '../../../../src/checkers/liveness/health.js';
 import { LEADER_WORDS } from '../../../../src/core/contracts/node-words.js';
 
 const NODES = ['n1', 'n2', 'n3'];
 
 /** Kills one leader every 10 s for `downMs`. The next leads after the given time. The limit is 1,050 ms. */
 function timed(electionsMs: readonly number[], downMs = 5000): ElectionTimes {
-  const times = new ElectionTimes(1e6, 0.15);
+  const health = new Health();
+  const times = new ElectionTimes(health, 1e6, 0.15);
   const poll = (ms: number, nodes: readonly string[], term: number, leader?: string) => {
     for (const node of nodes) {
       const status = { up: true, term, role: node === leader ? 'leader' : 'follower' } as const;
@@ -21,10 +23,9 @@ function timed(electionsMs: readonly number[], downMs = 5000): ElectionTimes {
     const fault = (phase: 'inject' | 'heal', ms: number) => {
       const when = { timeUs: 1000 * ms, beganUs: 1000 * ms, probe: { confirmed: true, detail: '' } };
       const kill = { kind: 'kill', nodes: [former] } as const;
-      times.observeFault(
-        { kind: 'fault', ...when, id, nemesis: 'kill', phase, fault: kill },
-        phase === 'inject' ? left : NODES,
-      );
+      const event = { kind: 'fault', ...when, id, nemesis: 'kill', phase, fault: kill } as const;
+      health.observe(event);
+      times.observeFault(event, phase === 'inject' ? left : NODES);
     };
     fault('inject', fromMs);
     for (let ms = 250; ms <= 5000; ms += 250) {

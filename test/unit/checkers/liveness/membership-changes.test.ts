@@ -1,4 +1,5 @@
 import { describe, expect, it } from 'vitest';
+import { Health } from '../../../../src/checkers/liveness/health.js';
 import { MembershipChanges } from '../../../../src/checkers/liveness/membership-changes.js';
 import type { FaultEvent, NodeStatus, RunEvent } from '../../../../src/core/history/events.js';
 import type { Fault } from '../../../../src/core/ports/faults.js';
@@ -36,8 +37,10 @@ function judged(untilSeconds: number, { leader, learner, keepsLeader, others = [
     events.push({ ...at, node: 'n1', status: { ...level, role: 'leader', ...leader?.(seconds) } });
     events.push({ ...at, node: 'n3', status: { ...level, role: 'follower', ...learner?.(seconds) } });
   }
-  const checker = new MembershipChanges(10_000, keepsLeader);
-  for (const event of [...events, ...others].sort((left, right) => left.timeUs - right.timeUs)) checker.observe(event);
+  const health = new Health();
+  const checker = new MembershipChanges(health, 10_000, keepsLeader);
+  for (const event of [...events, ...others].sort((left, right) => left.timeUs - right.timeUs))
+    for (const each of [health, checker]) each.observe(event);
   return checker.conclude();
 }
 

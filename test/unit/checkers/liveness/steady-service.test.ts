@@ -1,5 +1,5 @@
 import { describe, expect, it } from 'vitest';
-import { checkEvents } from '../../../../src/checkers/check-events.js';
+import { Health } from '../../../../src/checkers/liveness/health.js';
 import { type SteadyServiceOptions, steadyService } from '../../../../src/checkers/liveness/steady-service.js';
 import type { CheckResult } from '../../../../src/core/contracts/checker.js';
 import type { RunEvent, StatusEvent } from '../../../../src/core/history/events.js';
@@ -14,11 +14,17 @@ function judge(...events: RunEvent[]): Promise<CheckResult> {
 }
 
 async function judgeWith(options: Partial<SteadyServiceOptions>, ...events: RunEvent[]): Promise<CheckResult> {
-  const checker = steadyService({ nodes: NODES, quorum: 2, electionMs: 1000, operationTimeoutMs: 1000, ...options });
+  const health = new Health();
+  const checker = steadyService(health, {
+    nodes: NODES,
+    quorum: 2,
+    electionMs: 1000,
+    operationTimeoutMs: 1000,
+    ...options,
+  });
   const inOrder = [...events].sort((a, b) => a.timeUs - b.timeUs);
-  const [result] = await checkEvents(inOrder, [checker], 1000);
-  if (!result) throw new Error('no result');
-  return result;
+  for (const event of inOrder) for (const each of [health, checker]) each.observe(event);
+  return checker.conclude();
 }
 
 /** Times in milliseconds. */

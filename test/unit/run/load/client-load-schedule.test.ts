@@ -43,7 +43,7 @@ test('timers that fire a millisecond late do not lower the rate', async () => {
   const recorder = new Recorder({
     hashed: false,
     checkers: [],
-    observer: { observe: (event) => (invoked += event.kind === 'invoke' ? 1 : 0) },
+    observers: [{ observe: (event) => (invoked += event.kind === 'invoke' ? 1 : 0) }],
   });
   const load = new ClientLoad({
     clock,

@@ -34,7 +34,7 @@ async function historyOf(options: {
   };
   const load = new ClientLoad({
     clock,
-    recorder: new Recorder({ hashed: false, checkers: [], observer: { observe } }),
+    recorder: new Recorder({ hashed: false, checkers: [], observers: [{ observe }] }),
     concurrency: options.concurrency,
     operationTimeoutMs: 1000,
     newClient,

@@ -19,7 +19,7 @@ it('writes events until it is closed, and drops those that a slow client deliver
       folder: new RunFolder(folder),
       hashed: true,
       checkers: [],
-      observer: { observe: (event) => void seen.push(event) },
+      observers: [{ observe: (event) => void seen.push(event) }],
     });
     recorder.record({ kind: 'note', timeUs: 1, text: 'in time' });
     recorder.recordTrace({ kind: 'trace', timeUs: 1, node: 'n1', name: 'UpdateTerm', term: 1 });
@@ -37,7 +37,7 @@ it('writes events until it is closed, and drops those that a slow client deliver
 });
 
 it('hashes the lines of history and trace without their newlines, as every stored hash was made', () => {
-  const recorder = new Recorder({ hashed: true, checkers: [], observer: { observe: () => {} } });
+  const recorder = new Recorder({ hashed: true, checkers: [], observers: [{ observe: () => {} }] });
   const entries = [{ term: 1, digest: 7607480990398562, command: 'left out' }];
   const expected = createHash('sha256');
   for (let timeUs = 0; timeUs < 2000; timeUs++) {
@@ -56,7 +56,7 @@ it('tells the checkers of a trace of each fault, so that a cut follows it, also 
   const trace = eventsOf(LEGAL, 1000);
   const events = [...trace.slice(0, 20), fault, ...trace.slice(20)];
   const live = checkers();
-  const recorder = new Recorder({ hashed: false, checkers: live, observer: { observe: () => {} } });
+  const recorder = new Recorder({ hashed: false, checkers: live, observers: [{ observe: () => {} }] });
   for (const event of events) {
     if (event.kind === 'trace') recorder.recordTrace(event);
     else recorder.record(event);

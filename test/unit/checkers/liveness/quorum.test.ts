@@ -1,6 +1,6 @@
 import { expect, it } from 'vitest';
-import { HealthyQuorum } from '../../../../src/checkers/liveness/healthy-quorum.js';
-import { LastingFaults } from '../../../../src/checkers/liveness/lasting-faults.js';
+import { Health } from '../../../../src/checkers/liveness/health.js';
+import { faultsWithoutQuorum, healthyQuorum } from '../../../../src/checkers/liveness/quorum.js';
 import type { FaultEvent } from '../../../../src/core/history/events.js';
 import type { Fault } from '../../../../src/core/ports/faults.js';
 
@@ -23,9 +23,13 @@ function withHeal(fault: Fault, confirmed: boolean): FaultEvent[] {
 }
 
 function excuse(events: readonly FaultEvent[], outsidersStayDown = false): string | undefined {
-  const lasting = new LastingFaults({ nodes, quorum: 2, outsidersStayDown });
-  for (const event of events) lasting.observe(event);
-  return lasting.withoutQuorum();
+  return faultsWithoutQuorum(after(events), { nodes, quorum: 2, outsidersStayDown });
+}
+
+function after(events: readonly FaultEvent[]): Health {
+  const health = new Health();
+  for (const event of events) health.observe(event);
+  return health;
 }
 
 const REMOVE_TWO: Fault = { kind: 'remove-member', nodes: ['n1', 'n2'], wipe: true };
@@ -47,7 +51,5 @@ it('nodes that were not added again are an excuse only if the harness keeps them
 });
 
 it.each([true, false])('a cluster is whole again only if the addition was confirmed: %s', (confirmed) => {
-  const healthy = new HealthyQuorum(nodes, 2);
-  for (const event of withHeal(REMOVE_TWO, confirmed)) healthy.observe(event);
-  expect(healthy.find() !== undefined).toBe(confirmed);
+  expect(healthyQuorum(after(withHeal(REMOVE_TWO, confirmed)), { nodes, quorum: 2 }) !== undefined).toBe(confirmed);
 });

@@ -85,6 +85,7 @@ describe('a cluster that does not recover in time', () => {
       return checks.find(({ checker }) => checker === 'availability')?.verdict;
     };
     expect(await judged()).toBe('invalid');
+    folder.remove('liveness.ndjson');
     folder.writeRecord({ ...record, checks: [] });
     expect(await judged()).toBe(shown);
   });

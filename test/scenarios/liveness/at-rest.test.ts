@@ -24,7 +24,7 @@ function runWith(change: ChangedLine, more: Partial<System> = {}, store?: Result
 const BUGS: readonly (readonly [rule: string, said: RegExp, change: ChangedLine])[] = [
   [
     'unanswered-request',
-    /n\d did not answer POST \/operation {"operation":{"f":"read"/,
+    /n\d did not answer a client's read of k\d/,
     ['reads', '    if (ready === 0) return;', '    if (ready <= 1) return;'],
   ],
   [

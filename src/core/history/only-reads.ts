@@ -1,4 +1,4 @@
-import type { Operation } from '../../core/history/events.js';
+import type { Operation } from './events.js';
 
 /** Whether the operation is a read, or a transaction of reads. A node may answer it without the others. */
 export function onlyReads({ f, value }: Pick<Operation, 'f' | 'value'>): boolean {

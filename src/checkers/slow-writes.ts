@@ -1,6 +1,6 @@
-import type { FaultEvent } from '../../core/history/events.js';
-import type { NodeId } from '../../core/kernel/ids.js';
-import { type Micros, usFromMs } from '../../core/kernel/units.js';
+import type { FaultEvent } from '../core/history/events.js';
+import type { NodeId } from '../core/kernel/ids.js';
+import { type Micros, usFromMs } from '../core/kernel/units.js';
 
 interface Delay {
   readonly nodes: readonly NodeId[];

@@ -1,0 +1,23 @@
+import { readFileSync } from 'node:fs';
+import type { Micros } from '../../core/kernel/units.js';
+
+/** Measures how long processes that could run wait for a core. Only Linux tells that; elsewhere it is 0. */
+export class CoreWaits {
+  private waitedUs = new Map<number, Micros>();
+
+  /** The most that one of these processes has waited since the last call. */
+  longestUs(pids: readonly number[]): Micros {
+    const before = this.waitedUs;
+    this.waitedUs = new Map(pids.map((pid) => [pid, totalWaitUs(pid)]));
+    return Math.max(0, ...[...this.waitedUs].map(([pid, totalUs]) => totalUs - (before.get(pid) ?? totalUs)));
+  }
+}
+
+function totalWaitUs(pid: number): Micros {
+  try {
+    const [, waitedNs] = readFileSync(`/proc/${pid}/schedstat`, 'utf8').split(' ');
+    return Math.round(Number(waitedNs) / 1000) || 0;
+  } catch {
+    return 0;
+  }
+}

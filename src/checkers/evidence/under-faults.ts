@@ -1,0 +1,34 @@
+import type { RunEvent } from '../../core/history/events.js';
+import type { Micros } from '../../core/kernel/units.js';
+
+/** Faults that last less in all may fall between two operations. */
+const LEAST_US = 1_000_000;
+
+/**
+ * Tells whether any operation succeeded while a fault was wholly in force. The event of a heal comes only after its probe, and by
+ * then a cluster that served nobody may have served many.
+ */
+export class UnderFaults {
+  /** For each confirmed fault in force: since when, and when an operation first succeeded under it. */
+  private readonly inForce = new Map<number, { readonly sinceUs: Micros; okUs?: Micros }>();
+  private lastedUs: Micros = 0;
+  private hasServed = false;
+
+  observe(event: RunEvent): void {
+    if (this.hasServed) return;
+    if (event.kind === 'ok') for (const fault of this.inForce.values()) fault.okUs ??= event.timeUs;
+    if (event.kind !== 'fault') return;
+    const { id, phase, probe, timeUs, beganUs = timeUs } = event;
+    const fault = this.inForce.get(id);
+    if (phase === 'inject' && probe.confirmed) this.inForce.set(id, { sinceUs: timeUs });
+    if (phase === 'inject' || !fault) return;
+    this.inForce.delete(id);
+    this.lastedUs += Math.max(0, beganUs - fault.sinceUs);
+    this.hasServed = fault.okUs !== undefined && fault.okUs <= beganUs;
+  }
+
+  get servedNobody(): boolean {
+    const hasServed = this.hasServed || [...this.inForce.values()].some(({ okUs }) => okUs !== undefined);
+    return !hasServed && this.lastedUs >= LEAST_US;
+  }
+}

@@ -1,0 +1,41 @@
+import type { Steadiness } from '../../core/contracts/steadiness.js';
+import type { System } from '../../core/contracts/system.js';
+import { majority } from '../../core/kernel/ids.js';
+
+/** What a system promises about its progress, with these options. Undefined: no promise. */
+export interface ProgressLimits {
+  readonly steadiness: Steadiness | undefined;
+  readonly catchUpMs: number | undefined;
+  readonly membershipChangeMs: number | undefined;
+  readonly atRestMs: number | undefined;
+  /** The declared time of one election. Undefined: it is measured. */
+  readonly electionMs: number | undefined;
+  /** False if the adapter withdraws its promises for these options, such as for heartbeats that are too rare. */
+  readonly keepsLeader: boolean;
+}
+
+/** The limits that follow from `electionMs`, in elections. */
+const ELECTIONS = { toleratedStall: 0.25, catchUp: 10, membershipChange: 5 } as const;
+
+/** A promise that the adapter spells out outranks the one that follows from its `electionMs`. */
+export function progressLimitsOf(system: System, options: Record<string, unknown>, nodes: number): ProgressLimits {
+  const declaredMs = system.electionMs?.(options);
+  const times = (elections: number) => declaredMs && elections * declaredMs;
+  const steadiness = system.steadiness
+    ? system.steadiness(options, nodes)
+    : declaredMs === undefined
+      ? undefined
+      : { quorum: majority(nodes), electionMs: declaredMs, toleratedStallMs: ELECTIONS.toleratedStall * declaredMs };
+  const atRestMs = system.atRestMs ? system.atRestMs(options) : declaredMs;
+  const electionMs = atRestMs ?? steadiness?.electionMs ?? declaredMs;
+  return {
+    ...{ steadiness, atRestMs, electionMs },
+    catchUpMs: system.catchUpMs ? system.catchUpMs(options) : times(ELECTIONS.catchUp),
+    membershipChangeMs: system.membershipChangeMs
+      ? system.membershipChangeMs(options)
+      : times(ELECTIONS.membershipChange),
+    keepsLeader: system.atRestMs
+      ? atRestMs !== undefined
+      : electionMs !== undefined || !(system.steadiness || system.electionMs),
+  };
+}

@@ -1,0 +1,215 @@
+import type { CheckResult } from '../../core/contracts/checker.js';
+import { LEADER_WORDS } from '../../core/contracts/node-words.js';
+import type { System } from '../../core/contracts/system.js';
+import type { RunEvent } from '../../core/history/events.js';
+import type { LivenessEvent } from '../../core/history/liveness-events.js';
+import { enumerated } from '../../core/kernel/count.js';
+import { majority, type NodeId } from '../../core/kernel/ids.js';
+import { type Micros, usFromMs } from '../../core/kernel/units.js';
+import { AVAILABILITY, Availability } from './availability.js';
+import { CatchUp } from './catch-up.js';
+import { excusedByLag } from './excuses.js';
+import { Health } from './health.js';
+import { Leaderships } from './leaderships.js';
+import { type ProgressLimits, progressLimitsOf } from './limits.js';
+import { measuredSteadiness } from './measured-steadiness.js';
+import { MembershipChanges } from './membership-changes.js';
+import type { ProgressRule } from './progress-rule.js';
+import { LastPhase } from './rest/last-phase.js';
+import { Members } from './rest/members.js';
+import { SERVICE_CHECKS, withLastPhase, withoutLastPhase } from './rest/results.js';
+import { Unserved } from './rest/unserved.js';
+import { steadyService } from './steady-service.js';
+
+export interface LivenessOptions {
+  readonly system: System;
+  readonly systemOptions: Record<string, unknown>;
+  readonly nodes: readonly NodeId[];
+  readonly virtualTime: boolean;
+  readonly timeLimitMs: number;
+  readonly recoveryMs: number;
+  readonly operationTimeoutMs: number;
+  /** Whether the nodes themselves say who leads. */
+  readonly reportsLeader: boolean;
+  readonly judgesChanges: boolean;
+  readonly hasUsersWorkload: boolean;
+  /** Whether the nodes report a counter of each term in place of a commit index. */
+  readonly reportsCounter: () => boolean;
+}
+
+/** A node may stay at one commit index for so many elections, unless its system says how long. */
+const CATCH_UP_ELECTIONS = 10;
+
+/**
+ * All that judges whether a cluster makes progress, for a run and for its stored files alike. It gets each event of the history
+ * before its {@link rules} do, and then the events of the last phase.
+ */
+export class Liveness {
+  readonly health = new Health();
+  readonly limits: ProgressLimits;
+  /** They judge the history. */
+  readonly rules: readonly ProgressRule[];
+  /** The one of {@link rules} for which the run waits after its final reads. */
+  readonly catchUp: CatchUp | undefined;
+  readonly membership: MembershipChanges | undefined;
+  /** Whether the run must measure the machine's disk for `steady-service`. */
+  readonly needsSyncs: boolean;
+  /** Undefined until it has begun. */
+  lastPhase: LastPhase | undefined;
+  /** Why the run has no last phase. */
+  private skipped: string | undefined;
+  private readonly availability: Availability;
+  /** For a run that does not wait for its nodes before the last phase. */
+  private readonly lateCatchUp: CatchUp | undefined;
+  private readonly leaderships = new Leaderships(this.health);
+  private readonly members = new Members();
+  private readonly unserved: Unserved;
+
+  constructor(private readonly options: LivenessOptions) {
+    const { system, systemOptions, nodes, virtualTime, recoveryMs, timeLimitMs, operationTimeoutMs } = options;
+    const { health } = this;
+    this.limits = progressLimitsOf(system, systemOptions, nodes.length);
+    const { steadiness, catchUpMs, membershipChangeMs, electionMs = 0 } = this.limits;
+    this.unserved = new Unserved(operationTimeoutMs);
+
+    const excuses = Object.entries(system.mayFailUnder?.(systemOptions) ?? {})
+      .filter(([, { treatment }]) => treatment === 'safety-only')
+      .map(([kind, { reason }]) => [kind, reason] as const);
+    const cluster = { nodes, quorum: this.quorum, outsidersStayDown: system.returnsEmpty === true };
+    this.availability = new Availability(health, { recoveryMs, cluster, excuses: new Map(excuses) });
+
+    const trustsStatus = !system.guessesRoles?.(systemOptions);
+    // A longer run makes a larger snapshot, and TCP backs off for longer.
+    const patienceMs = Math.max(catchUpMs ?? CATCH_UP_ELECTIONS * electionMs, recoveryMs + timeLimitMs);
+    const catchUp = new CatchUp(health, nodes, patienceMs, options.reportsCounter);
+    const isPromised = trustsStatus && catchUpMs !== undefined;
+    this.catchUp = isPromised && virtualTime ? catchUp : undefined;
+    this.lateCatchUp = (virtualTime ? !isPromised && options.reportsLeader : isPromised) ? catchUp : undefined;
+
+    const limitMs = virtualTime && options.judgesChanges ? membershipChangeMs : undefined;
+    this.membership =
+      limitMs === undefined ? undefined : new MembershipChanges(health, limitMs, steadiness?.partialPartitions);
+
+    const steady = trustsStatus ? this.steadyRule() : undefined;
+    this.needsSyncs = steady !== undefined && !virtualTime;
+    this.rules = [steady, this.catchUp, this.membership, this.availability].filter((rule) => rule !== undefined);
+  }
+
+  observe(event: RunEvent): void {
+    this.health.observe(event);
+    this.leaderships.observe(event);
+    this.members.observe(event);
+    this.unserved.observe(event);
+    this.lateCatchUp?.observe(event);
+  }
+
+  observeLater(event: LivenessEvent): void {
+    if (event.kind === 'lag') this.health.observe(event);
+    else if (event.kind === 'rest') this.lastPhase = this.beginLastPhase(event.timeUs);
+    else if (event.kind === 'rested' && event.skipped !== undefined) this.skipped = event.skipped;
+    else if (event.kind !== 'crash') this.lastPhase?.observe(event);
+  }
+
+  /** The faults that keep the cluster from serving because the harness never healed them. */
+  unhealed(): string | undefined {
+    return this.availability.unhealed();
+  }
+
+  /** Whether the history violates a rule about service. */
+  wasSlow(): boolean {
+    return this.rules.some((rule) => SERVICE_CHECKS.includes(rule.name) && rule.conclude().verdict === 'invalid');
+  }
+
+  /** Whether a request that one node refuses must go to the next, because the system's clients do not do that themselves. */
+  get asksEachNode(): boolean {
+    return this.options.system.stickyClients === true || this.unserved.areRefusedAtHome;
+  }
+
+  /** Completes the checks of a run with what the last phase showed, and excuses what the machine's lag explains. */
+  conclude(checks: readonly CheckResult[]): CheckResult[] {
+    const { lastPhase, health, skipped } = this;
+    const judged = [...checks, ...this.lateCatchUpResult()];
+    const all = skipped === undefined ? withLastPhase(judged, lastPhase) : withoutLastPhase(judged, skipped);
+    // The new checks stand beside the other rules about progress.
+    all.splice(
+      checks.findIndex(({ checker }) => checker === AVAILABILITY) + 1 || checks.length,
+      0,
+      ...all.splice(checks.length),
+    );
+    return all.map((check) => excusedByLag(this.servedElsewhere(check) ?? check, health));
+  }
+
+  private get quorum(): number {
+    return this.limits.steadiness?.quorum ?? majority(this.options.nodes.length);
+  }
+
+  /** On a real machine a system promises nothing unless it says which stalls it tolerates. */
+  private steadyRule(): ProgressRule | undefined {
+    const { system, nodes, virtualTime, operationTimeoutMs, reportsLeader } = this.options;
+    const { steadiness } = this.limits;
+    const common = { nodes, operationTimeoutMs, words: system.words, isReal: !virtualTime };
+    if (steadiness && (virtualTime || steadiness.toleratedStallMs !== undefined))
+      return steadyService(this.health, { ...steadiness, ...common });
+    const isUndeclared = !system.steadiness && !system.electionMs;
+    return isUndeclared && virtualTime && reportsLeader
+      ? measuredSteadiness(this.health, this.leaderships, common)
+      : undefined;
+  }
+
+  private beginLastPhase(startUs: Micros): LastPhase {
+    const { options, health, limits, leaderships, availability } = this;
+    const { system, nodes, reportsLeader, virtualTime } = options;
+    const [lasting] = health.inForce();
+    const rule = this.catchUp ?? this.lateCatchUp;
+    const mayChange = !limits.keepsLeader || limits.steadiness?.sharded || system.reportedTerm === 'applied';
+    const isPromised = limits.electionMs !== undefined && virtualTime;
+    return new LastPhase(
+      {
+        ...{ ...options, health, unserved: this.unserved, members: this.members },
+        words: system.words ?? LEADER_WORDS,
+        leader:
+          !reportsLeader || !leaderships.hasSeenLeader
+            ? 'none'
+            : mayChange
+              ? 'any'
+              : isPromised
+                ? 'promised'
+                : 'lasting',
+        electionUs: limits.electionMs === undefined ? leaderships.electionUs : usFromMs(limits.electionMs),
+        longestLeadUs: leaderships.longestUs,
+        spareNodes: nodes.length - this.quorum,
+        wasSlow: this.wasSlow(),
+        knowsOperations: !options.hasUsersWorkload,
+        hasRecovered: availability.conclude().verdict === 'valid' && availability.excuse === undefined,
+        excuse: health.doubt ?? (lasting && `${lasting.fault.kind} was never healed`) ?? availability.excuse,
+        catchUp: rule && (rule === this.catchUp || rule.applies) ? { rule, waited: rule === this.catchUp } : undefined,
+      },
+      startUs,
+    );
+  }
+
+  /** Listed only for a system whose nodes report a commit index. */
+  private lateCatchUpResult(): CheckResult[] {
+    const { lateCatchUp: rule, lastPhase } = this;
+    if (!rule?.applies) return [];
+    const result = rule.conclude();
+    const isProven = lastPhase?.convergence.failure?.rule === 'left-behind';
+    if (isProven || (result.verdict === 'valid' && lastPhase?.settled)) return [result];
+    const summary = 'Not judged: the run did not get to wait for its nodes while updates succeeded.';
+    return [{ ...result, verdict: 'valid', caveat: 'not-judged', summary, anomalies: [] }];
+  }
+
+  /** Progress is the cluster's. It has recovered if a node serves at which no client of the load had stayed. */
+  private servedElsewhere(check: CheckResult): CheckResult | undefined {
+    const { lastPhase, unserved } = this;
+    if (check.checker !== AVAILABILITY || check.verdict !== 'invalid' || !this.asksEachNode) return undefined;
+    if (!lastPhase?.end || lastPhase.convergence.pending() || lastPhase.convergence.failure) return undefined;
+    // A client that can change its node has left this one for a reason.
+    if (lastPhase.hadTimeouts && !this.options.system.stickyClients) return undefined;
+    const { nodes: failed } = unserved.failures;
+    const unasked = [...lastPhase.serving].filter((node) => !failed.has(node));
+    if (unasked.length === 0 || failed.size === 0 || failed.has(undefined)) return undefined;
+    const summary = `After the faults, the load's clients reached only nodes that do not serve. ${enumerated(unasked)} served a new client.`;
+    return { ...check, verdict: 'valid', caveat: 'warning', summary, anomalies: [] };
+  }
+}

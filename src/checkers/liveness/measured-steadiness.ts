@@ -1,0 +1,43 @@
+import type { CheckResult } from '../../core/contracts/checker.js';
+import type { RunEvent } from '../../core/history/events.js';
+import { majority } from '../../core/kernel/ids.js';
+import { formatDuration, msFromUs } from '../../core/kernel/units.js';
+import type { Health } from './health.js';
+import type { Leaderships } from './leaderships.js';
+import type { ProgressRule } from './progress-rule.js';
+import { type SteadyServiceOptions, steadyService } from './steady-service.js';
+
+/**
+ * `steady-service` for a system that declares nothing. Its limits follow from the run's first election. What it finds is a warning,
+ * because the system has not promised to serve while a minority is down.
+ */
+export function measuredSteadiness(
+  health: Health,
+  leaderships: Leaderships,
+  options: Omit<SteadyServiceOptions, 'quorum' | 'electionMs'>,
+): ProgressRule {
+  const create = () => {
+    const { electionUs } = leaderships;
+    const limits = { quorum: majority(options.nodes.length), electionMs: msFromUs(electionUs), backsOff: true };
+    return { electionUs, rule: steadyService(health, { ...options, ...limits }) };
+  };
+  let judging = create();
+  return {
+    name: judging.rule.name,
+    reads: 'history',
+    observe(event: RunEvent) {
+      if (event.kind === 'phase' && event.phase === 'load') judging = create();
+      judging.rule.observe(event);
+    },
+    conclude(): CheckResult {
+      const result = judging.rule.conclude();
+      if (result.verdict === 'valid') return result;
+      const found = result.anomalies[0]?.title;
+      const measured = `The limits follow from a measured election of ${formatDuration(judging.electionUs)}`;
+      const summary = `Suspicious: ${found}. ${measured}. Declare \`electionMs\` in the adapter to make this a violation.`;
+      const said =
+        found === undefined ? ({ caveat: 'not-judged' } as const) : ({ caveat: 'warning', summary } as const);
+      return { ...result, verdict: 'valid', anomalies: [], ...said };
+    },
+  };
+}

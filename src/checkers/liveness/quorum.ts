@@ -1,0 +1,81 @@
+import { enumerated } from '../../core/kernel/count.js';
+import { majority, type NodeId } from '../../core/kernel/ids.js';
+import { type Fault, type FaultKind, TAKES_AWAY } from '../../core/ports/faults.js';
+import type { Health } from './health.js';
+
+/** Faults that stop a node without any effect on the others. */
+const STOPS: ReadonlySet<FaultKind> = new Set(['kill', 'pause', 'power']);
+
+/** Enough nodes to serve clients. They run, and all links among them work. */
+interface Quorum {
+  readonly nodes: readonly NodeId[];
+  /** Whether no message passes between them and the other nodes. False during a change of the members: a node may not know of it. */
+  readonly isAlone: boolean;
+}
+
+/** What a cluster needs in order to serve clients. */
+export interface QuorumRule {
+  readonly nodes: readonly NodeId[];
+  readonly quorum: number;
+  /** Whether a removed node that could not be added again stays down. Otherwise it runs with its data. Default: false. */
+  readonly outsidersStayDown?: boolean;
+}
+
+/** Undefined if there is none, or if a fault is in force that neither stops nodes, nor cuts links, nor keeps a node at a stage of a change. */
+export function healthyQuorum(health: Health, rule: QuorumRule): Quorum | undefined {
+  // Without a confirmation, nobody knows at which stage a change of the members is.
+  const faults = health
+    .unhealed()
+    .map(({ fault, probe }) =>
+      fault.kind === 'remove-member' && !probe.confirmed ? { ...fault, staysAt: undefined } : fault,
+    );
+  return quorumUnder(faults, rule);
+}
+
+/** "the cut fault of schedule": the faults that the harness has not healed, if they leave no quorum that could recover. */
+export function faultsWithoutQuorum(health: Health, rule: QuorumRule): string | undefined {
+  const events = (rule.outsidersStayDown ? health.unhealed() : health.inForce()).filter(
+    ({ fault }) => fault.kind === 'cut' || TAKES_AWAY[fault.kind],
+  );
+  const faults = events.map(({ fault }): Fault => ('nodes' in fault ? { kind: 'kill', nodes: fault.nodes } : fault));
+  if (events.length === 0 || quorumUnder(faults, rule) !== undefined) return undefined;
+  return enumerated([...new Set(events.map(({ fault, nemesis }) => `the ${fault.kind} fault of ${nemesis}`))]);
+}
+
+function quorumUnder(faults: readonly Fault[], { nodes, quorum }: QuorumRule): Quorum | undefined {
+  const stopped = new Set<NodeId>();
+  const cut = new Set<string>();
+  const learners: NodeId[] = [];
+  const leaving: NodeId[] = [];
+  for (const fault of faults) {
+    if (fault.kind === 'cut') for (const { from, to } of fault.links) cut.add(`${from} ${to}`);
+    else if (STOPS.has(fault.kind) && 'nodes' in fault) for (const node of fault.nodes) stopped.add(node);
+    else if (fault.kind === 'remove-member' && fault.staysAt)
+      (fault.staysAt === 'learner' ? learners : leaving).push(...fault.nodes);
+    else return undefined;
+  }
+  // Each further change ends a joint configuration, so of several leaving nodes any may be gone.
+  if (leaving.length > 1) return undefined;
+  const isChanging = learners.length + leaving.length > 0;
+  const voters = nodes.filter((node) => !learners.includes(node));
+  const electorates = [voters, voters.filter((node) => !leaving.includes(node))];
+  const decides = (group: readonly NodeId[]): boolean =>
+    isChanging
+      ? electorates.every((all) => all.filter((node) => group.includes(node)).length >= majority(all.length))
+      : group.length >= quorum;
+  const running = nodes.filter((node) => !stopped.has(node));
+  const works = (from: NodeId, to: NodeId): boolean => !cut.has(`${from} ${to}`);
+  for (const first of running) {
+    // Greedy, so it may miss a quorum in a tangled partition. That time is then not judged.
+    const group = [first];
+    for (const node of running)
+      if (node !== first && group.every((inside) => works(inside, node) && works(node, inside))) group.push(node);
+    const others = running.filter((node) => !group.includes(node));
+    // A learner never campaigns, so one that is cut off may send clients to a dead leader for ever.
+    if (!decides(group) || others.some((node) => learners.includes(node))) continue;
+    const isAlone =
+      !isChanging && group.every((inside) => others.every((out) => !works(inside, out) && !works(out, inside)));
+    return { nodes: running.filter((node) => group.includes(node)), isAlone };
+  }
+  return undefined;
+}

@@ -1,0 +1,35 @@
+import type { RestEvent } from '../../../core/history/liveness-events.js';
+import type { Goal, Lack, Pending } from './pending.js';
+
+/** Goes through the goals of the last phase, one at a time, and says what is still pending. */
+export class Convergence {
+  private place = 0;
+  /** The goals whose time was up. The first that is more than a warning ends the phase. */
+  readonly lacks: Lack[] = [];
+
+  constructor(private readonly goals: readonly Goal[]) {
+    this.advance();
+  }
+
+  observe(event: RestEvent): void {
+    this.goals[this.place]?.observe(event);
+    this.advance();
+  }
+
+  /** Undefined once the cluster has converged, or has failed to. */
+  pending(): Pending | undefined {
+    return this.goals[this.place]?.pending();
+  }
+
+  get failure(): Lack | undefined {
+    return this.lacks.find(({ weight }) => weight !== 'warning');
+  }
+
+  private advance(): void {
+    for (let goal = this.goals[this.place]; goal && !goal.pending(); goal = this.goals[this.place]) {
+      const lack = goal.lack();
+      if (lack) this.lacks.push(lack);
+      this.place = this.failure ? this.goals.length : this.place + 1;
+    }
+  }
+}

@@ -1,0 +1,130 @@
+import type { NodeWords } from '../../../core/contracts/node-words.js';
+import type { RestEvent } from '../../../core/history/liveness-events.js';
+import type { NodeId } from '../../../core/kernel/ids.js';
+import { type Micros, usFromMs } from '../../../core/kernel/units.js';
+import { serviceOf } from '../availability.js';
+import type { CatchUp } from '../catch-up.js';
+import type { Health } from '../health.js';
+import { Convergence } from './convergence.js';
+import { LoneRequests } from './lone-requests.js';
+import type { Members } from './members.js';
+import { added, caughtUp, caughtUpLate } from './node-goals.js';
+import type { Goal } from './pending.js';
+import { anyUpdate, everyKind, type Patience, repeated } from './service-goals.js';
+import { Settled, type SettledOptions } from './settled.js';
+import { Statuses } from './statuses.js';
+import { UNCONDITIONAL, type Unserved } from './unserved.js';
+
+/** How long a correct cluster may need in virtual time to serve again, once it is left alone and has worked off its backlog. */
+const VIRTUAL = {
+  leastUs: usFromMs(300_000),
+  /** A timeout that doubles may have grown as long as the run, and may expire several times. */
+  runs: 4,
+  mostBacklogUs: usFromMs(6 * 3_600_000),
+} as const;
+
+/** In real time, the longest wait for a machine that keeps losing time. */
+const MOST_REAL_US = usFromMs(60_000);
+
+/** What the run has shown when its last phase begins. */
+export interface RunSoFar extends Pick<SettledOptions, 'leader' | 'electionUs' | 'longestLeadUs'> {
+  readonly nodes: readonly NodeId[];
+  readonly words: NodeWords;
+  readonly virtualTime: boolean;
+  readonly recoveryMs: number;
+  readonly operationTimeoutMs: number;
+  readonly health: Health;
+  readonly unserved: Unserved;
+  readonly members: Members;
+  readonly spareNodes: number;
+  /** Whether a rule about progress is violated already. The phase then only tells stuck from slow. */
+  readonly wasSlow: boolean;
+  /** False for a user's workload, which may ask for what a correct cluster never does, such as a write to a key that is read-only. */
+  readonly knowsOperations: boolean;
+  /** Whether the history shows that the cluster recovered. */
+  readonly hasRecovered: boolean;
+  /** Why the nodes cannot be expected to agree. */
+  readonly excuse: string | undefined;
+  /** `waited`: the run has waited for the nodes already. */
+  readonly catchUp: { readonly rule: CatchUp; readonly waited: boolean } | undefined;
+}
+
+/** Judges the last phase of a run: the faults are healed, the load has ended, and the cluster must converge. */
+export class LastPhase {
+  readonly statuses: Statuses;
+  readonly convergence: Convergence;
+  readonly loneRequests: LoneRequests;
+  /** Undefined if the nodes need not agree. */
+  readonly settled: Settled | undefined;
+  /** The nodes that served an update. */
+  readonly serving = new Set<NodeId>();
+  /** When the last operation was invoked that got no success. */
+  unservedUs: Micros = 0;
+  /** Whether an operation had an unknown outcome, as on a node that is overloaded. */
+  hadTimeouts = false;
+  end: Extract<RestEvent, { kind: 'rested' }> | undefined;
+
+  constructor(
+    readonly run: RunSoFar,
+    readonly startUs: Micros,
+  ) {
+    this.statuses = new Statuses(run.nodes);
+    this.loneRequests = new LoneRequests(this.statuses, run.spareNodes);
+    const mustAgree = !run.wasSlow && run.excuse === undefined;
+    this.settled = mustAgree ? new Settled(run.health, run.members, this.statuses, run) : undefined;
+    this.convergence = new Convergence(run.wasSlow ? this.goalsIfSlow() : this.goals());
+  }
+
+  observe(event: RestEvent): void {
+    if (event.kind === 'statuses') this.statuses.update(event.changed);
+    else if (event.kind === 'rested') this.end = event;
+    else if (event.kind === 'asked') {
+      const { answer, operation, sinceUs } = event;
+      this.hadTimeouts ||= answer.type === 'info';
+      if (answer.type !== 'ok') this.unservedUs = sinceUs;
+      else if (answer.node !== undefined && serviceOf(operation) === 'update') this.serving.add(answer.node);
+    }
+    this.convergence.observe(event);
+    this.loneRequests.observe(event);
+  }
+
+  private goals(): Goal[] {
+    const { unserved, virtualTime, knowsOperations, hasRecovered, catchUp, electionUs } = this.run;
+    const { settled, statuses, patience } = this;
+    // A real server may refuse the copy of an operation, such as a row with a key that it has.
+    const repeats = virtualTime && (knowsOperations || !hasRecovered);
+    const operations = repeats ? unserved.operations().filter(({ f }) => UNCONDITIONAL.has(f)) : [];
+    return [
+      ...operations.map((operation) => repeated(operation, patience)),
+      ...(hasRecovered ? everyKind(unserved.kinds, { patience, electionUs, knowsOperations }) : []),
+      ...(settled && catchUp && !catchUp.waited ? [caughtUp(catchUp.rule, statuses)] : []),
+      ...(settled ? [settled] : []),
+    ];
+  }
+
+  private goalsIfSlow(): Goal[] {
+    const { unserved, catchUp } = this.run;
+    const { statuses, patience } = this;
+    const rule = catchUp?.waited ? catchUp.rule : undefined;
+    return [
+      // New updates would hide that a node stays behind as long as there are none.
+      ...(rule?.leftBehind().length ? [caughtUpLate(rule, statuses, patience)] : []),
+      ...unserved.operations().map((operation) => repeated(operation, patience)),
+      ...(unserved.hadUpdates ? [anyUpdate(patience)] : []),
+      ...(rule ? [caughtUpLate(rule, statuses, patience)] : []),
+      ...(rule?.notAdded() ?? []).map((node) => added(node, statuses, patience)),
+    ];
+  }
+
+  /** Virtual time is cheap. In real time, the cluster gets as much more as the machine has lost. */
+  private readonly patience: Patience = (sinceUs, nowUs) => {
+    const { virtualTime, unserved, health, recoveryMs, operationTimeoutMs, wasSlow } = this.run;
+    if (virtualTime) {
+      const drainedUs = this.startUs + Math.min(VIRTUAL.mostBacklogUs, unserved.backlogUs);
+      return nowUs >= Math.max(sinceUs, drainedUs) + Math.max(VIRTUAL.leastUs, VIRTUAL.runs * this.startUs);
+    }
+    const isPastLimit = !wasSlow || health.usableUs(unserved.recoveryUs, this.unservedUs) > 1.1 * usFromMs(recoveryMs);
+    const hasAsked = health.usableUs(sinceUs, nowUs) >= 2 * usFromMs(operationTimeoutMs);
+    return (isPastLimit && hasAsked) || nowUs - sinceUs >= MOST_REAL_US + 2 * usFromMs(operationTimeoutMs);
+  };
+}

@@ -1,0 +1,140 @@
+import type { Asked, Exam, RestEvent } from '../../../core/history/liveness-events.js';
+import { count, enumerated } from '../../../core/kernel/count.js';
+import type { NodeId } from '../../../core/kernel/ids.js';
+import { excerpt } from '../../../core/reading/malformed.js';
+import type { Statuses } from './statuses.js';
+import { nameOf } from './unserved.js';
+
+/** A late request of the load, or a timer from before, may spoil one try. */
+export const TRIES = 3;
+
+export interface Problem {
+  readonly rule:
+    | 'unanswered-request'
+    | 'wrong-leader-named'
+    | 'failed-transfer'
+    | 'different-states'
+    | 'needless-election'
+    | 'failed-change';
+  readonly said: string;
+}
+
+/** One try of an exam. It begins when all nodes agree. */
+interface Try {
+  readonly exam: Exam;
+  readonly leader: NodeId | undefined;
+  readonly term: number | undefined;
+  /** The first answer to each read. */
+  readonly reads: Map<string, Asked>;
+  /** A transfer whose target has not been seen to lead. */
+  transfer?: Extract<RestEvent, { kind: 'transfer' }> | undefined;
+  /** The nodes that left a request unanswered which other nodes got too. */
+  readonly silent: Set<NodeId>;
+  unanswered?: Problem;
+  found?: Problem | undefined;
+}
+
+/**
+ * Judges what a healthy cluster does when it is asked for one thing at a time. Under load, the next request or a retry hides that a
+ * request was forgotten, and faults excuse an operator's request that fails.
+ */
+export class LoneRequests {
+  private current: Try | undefined;
+  /** Those of the latest tries, if they failed in a row. */
+  problems: Problem[] = [];
+  readonly passed = new Set<Exam>();
+  /** Nodes that did not answer, while enough others served the client. */
+  private readonly silent = new Set<NodeId>();
+
+  /** @param spareNodes how many nodes the cluster can do without */
+  constructor(
+    private readonly statuses: Statuses,
+    private readonly spareNodes: number,
+  ) {}
+
+  observe(event: RestEvent): void {
+    const { current, statuses } = this;
+    if (event.kind === 'try') {
+      const [leader] = statuses.withRole('leader');
+      const term = leader === undefined ? undefined : statuses.of(leader).term;
+      this.current = { exam: event.exam, leader, term, reads: new Map(), silent: new Set() };
+    } else if (event.kind === 'lost') this.observeLost(event);
+    else if (current) this.observeInTry(current, event);
+  }
+
+  /** Whether the try in progress has failed. */
+  get isFailing(): boolean {
+    return (this.current?.unanswered ?? this.current?.found) !== undefined;
+  }
+
+  get isViolated(): boolean {
+    return this.problems.length >= TRIES;
+  }
+
+  get warning(): string | undefined {
+    if (this.silent.size === 0) return undefined;
+    return `${enumerated([...this.silent])} did not answer a lone client, which the other nodes served`;
+  }
+
+  private observeLost({ node, request, isToMany }: Extract<RestEvent, { kind: 'lost' }>): void {
+    const { current } = this;
+    if (isToMany) this.silent.add(node);
+    if (!current || (isToMany && current.silent.add(node).size <= this.spareNodes)) return;
+    current.unanswered ??= { rule: 'unanswered-request', said: `${node} did not answer ${request}` };
+  }
+
+  private observeInTry(current: Try, event: RestEvent): void {
+    if (event.kind === 'asked') current.found ??= wrongAnswer(current, event);
+    else if (event.kind === 'transfer' && current.exam !== 'changes') current.transfer = event;
+    else if (event.kind === 'change' && !event.reply.confirmed)
+      current.found ??= { rule: 'failed-change', said: event.reply.detail };
+    else if (event.kind === 'statuses' && current.transfer) {
+      if (this.statuses.of(current.transfer.target).role === 'leader') current.transfer = undefined;
+    } else if (event.kind === 'tried') {
+      const problem = current.unanswered ?? current.found ?? this.problemAtEnd(current);
+      this.problems = problem ? [...this.problems, problem] : [];
+      if (!problem) this.passed.add(current.exam);
+      this.current = undefined;
+    }
+  }
+
+  private problemAtEnd({ exam, leader, term, transfer }: Try): Problem | undefined {
+    const { statuses } = this;
+    if (transfer) {
+      const said = `${transfer.node} did not hand its leadership over to ${transfer.target} (${transfer.detail})`;
+      return { rule: 'failed-transfer', said };
+    }
+    if (exam === 'operations' && leader !== undefined && statuses.of(leader).term !== term) {
+      return {
+        rule: 'needless-election',
+        said: `${leader} was deposed while one client asked for one thing after the other`,
+      };
+    }
+    const wrong = exam === 'leader' ? statuses.nodes.find((node) => statuses.of(node).leader !== leader) : undefined;
+    if (wrong === undefined) return undefined;
+    const said = `${leader} led, but the status of ${wrong} named ${statuses.of(wrong).leader ?? 'nobody'}`;
+    return { rule: 'wrong-leader-named', said };
+  }
+
+  /** What held: "It passed 5 exams …". */
+  get held(): string {
+    return `It answered lone requests at the first try (${count(this.passed.size, 'test')}: ${[...this.passed].join(', ')}).`;
+  }
+}
+
+function wrongAnswer({ exam, reads }: Try, asked: Asked): Problem | undefined {
+  const { operation, answer, home } = asked;
+  const what = `${operation.f} ${operation.key ?? shown(operation.value)}`;
+  if (answer.type === 'info') return { rule: 'unanswered-request', said: `no node answered ${what} (${answer.error})` };
+  if (exam !== 'states' || answer.type !== 'ok') return undefined;
+  const first = reads.get(nameOf(operation)) ?? asked;
+  reads.set(nameOf(operation), first);
+  const expected = first.answer.type === 'ok' ? first.answer.value : undefined;
+  if (JSON.stringify(answer.value) === JSON.stringify(expected)) return undefined;
+  const said = `${first.home} answered ${what} with ${shown(expected)}, and ${home} with ${shown(answer.value)}`;
+  return { rule: 'different-states', said };
+}
+
+function shown(value: unknown): string {
+  return excerpt(JSON.stringify(value ?? null), 100);
+}

@@ -1,0 +1,84 @@
+import type { RestEvent } from '../../../core/history/liveness-events.js';
+import type { NodeId } from '../../../core/kernel/ids.js';
+import { formatDuration, type Micros, usFromMs } from '../../../core/kernel/units.js';
+import type { CatchUp } from '../catch-up.js';
+import type { Goal } from './pending.js';
+import { type Patience, STUCK } from './service-goals.js';
+import type { Statuses } from './statuses.js';
+
+const POLL_US = usFromMs(1000);
+
+/** Nodes that the run left behind get more time, without load. */
+export function caughtUpLate(catchUp: CatchUp, statuses: Statuses, patience: Patience): Goal {
+  let waited: { readonly sinceUs: Micros; readonly untilUs: Micros } | undefined;
+  const lack: Goal['lack'] = () => {
+    const [node] = catchUp.leftBehind();
+    if (!node || !waited || !patience(waited.sinceUs, waited.untilUs)) return undefined;
+    const said = `${node} did not catch up in another ${formatDuration(waited.untilUs - waited.sinceUs)}`;
+    return { rule: STUCK, weight: 'invalid', said };
+  };
+  return {
+    lack,
+    observe({ kind, timeUs }) {
+      if (kind !== 'statuses') return;
+      statuses.tell(catchUp, timeUs);
+      waited = { sinceUs: waited?.sinceUs ?? timeUs, untilUs: timeUs };
+    },
+    pending() {
+      const isBehind = !waited || catchUp.isWaiting() || catchUp.leftBehind().length > 0;
+      return isBehind && !lack() ? { kind: 'statuses', pauseUs: POLL_US } : undefined;
+    },
+  };
+}
+
+/**
+ * For a run that did not wait for its nodes: each must catch up now. A system need not tell idle followers of a commit, so a node is
+ * stuck only if it stands still while new updates succeed.
+ */
+export function caughtUp(catchUp: CatchUp, statuses: Statuses): Goal {
+  let polls = 0;
+  let updates = 0;
+  return {
+    observe(event) {
+      if (event.kind === 'asked' && event.answer.type === 'ok' && event.operation.f !== 'read') updates++;
+      if (event.kind !== 'statuses') return;
+      polls++;
+      statuses.tell(catchUp, event.timeUs);
+    },
+    pending() {
+      if (polls === 0) return { kind: 'statuses', pauseUs: 0 };
+      return catchUp.isWaiting() ? { kind: 'statuses', pauseUs: POLL_US / 4, nudges: polls % 4 === 0 } : undefined;
+    },
+    lack() {
+      const said = catchUp.conclude().anomalies[0]?.title;
+      return said === undefined
+        ? undefined
+        : { rule: 'left-behind', said, weight: updates > 0 ? 'invalid' : 'warning' };
+    },
+  };
+}
+
+/** The leader is asked again and again to add a node, until that is a member or has made progress. */
+export function added(node: NodeId, statuses: Statuses, patience: Patience): Goal {
+  let first: { readonly timeUs: Micros; readonly commitIndex: number | undefined } | undefined;
+  let lastUs: Micros = 0;
+  let isMet = false;
+  const lack: Goal['lack'] = () => {
+    if (isMet || !first || !patience(first.timeUs, lastUs)) return undefined;
+    const said = `${node} was not added and made no progress in another ${formatDuration(lastUs - first.timeUs)}`;
+    return { rule: STUCK, weight: 'invalid', said };
+  };
+  return {
+    lack,
+    observe(event: RestEvent) {
+      if (event.kind === 'change') isMet ||= event.change.node === node && event.reply.confirmed;
+      if (event.kind !== 'statuses') return;
+      const { up, commitIndex } = statuses.of(node);
+      first ??= { timeUs: event.timeUs, commitIndex };
+      lastUs = event.timeUs;
+      // A node that the harness has left down cannot show anything.
+      isMet ||= !up || commitIndex !== first.commitIndex;
+    },
+    pending: () => (isMet || lack() ? undefined : { kind: 'member', node }),
+  };
+}

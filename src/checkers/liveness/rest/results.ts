@@ -1,0 +1,142 @@
+import type { Anomaly, CheckResult } from '../../../core/contracts/checker.js';
+import { formatDuration, type Micros, msFromUs, showTime, usFromMs } from '../../../core/kernel/units.js';
+import { AVAILABILITY } from '../availability.js';
+import type { LastPhase } from './last-phase.js';
+import { TRIES } from './lone-requests.js';
+import { NEVER_SUCCEEDED, STUCK } from './service-goals.js';
+
+export const AT_REST = 'at-rest';
+
+/** A fact of {@link AT_REST}: how long the last phase took. Runs that did not record that phase lack it. */
+export const RESTED_MS = 'restedMs';
+
+/** The checks whose violations say that the cluster was slow, unless the last phase finds that it is stuck. */
+export const SERVICE_CHECKS: readonly string[] = [AVAILABILITY, 'steady-service', 'catch-up'];
+
+/** The checks of a run that had no last phase, with the reason. */
+export function withoutLastPhase(checks: readonly CheckResult[], reason: string): CheckResult[] {
+  return [...checks, notJudged(reason, 0)];
+}
+
+/** The checks of a run, revised by what its last phase showed, and the check `at-rest`. */
+export function withLastPhase(checks: readonly CheckResult[], phase: LastPhase | undefined): CheckResult[] {
+  if (!phase?.end || phase.convergence.pending()) {
+    const summary =
+      "The record of the run's last phase is incomplete, so it does not show whether the cluster converged.";
+    return [...checks, { checker: AT_REST, verdict: 'unknown', summary, anomalies: [], facts: { [RESTED_MS]: 0 } }];
+  }
+  const tookUs = phase.end.timeUs - phase.startUs;
+  const { failure } = phase.convergence;
+  if (phase.run.wasSlow) {
+    const told = checks.find(({ checker, verdict }) => verdict === 'invalid' && SERVICE_CHECKS.includes(checker));
+    const revised = checks.map((check) => (check === told ? stuckOrSlow(check, phase, tookUs) : check));
+    return [...revised, notJudged('the cluster was asked only for what it had not served', tookUs)];
+  }
+  const owner = failure?.weight === 'invalid' ? OWNERS[failure.rule] : undefined;
+  if (!failure || owner === undefined) return [...checks, atRest(phase, tookUs)];
+  const summary = `After all faults were healed and the load had ended, ${failure.said}.`;
+  const title =
+    failure.rule === STUCK ? `the cluster was stuck, not slow: without load, ${failure.said}` : failure.said;
+  const anomalies = [anomalyOf(failure.rule, title, [`${showTime(phase.end.timeUs)}: ${failure.said}.`], phase)];
+  const revised = checks.map((check): CheckResult => {
+    const { checker, facts } = check;
+    if (checker !== owner) return check;
+    // The checker of the nodes tells its own story.
+    return check.verdict === 'invalid' ? check : { checker, verdict: 'invalid', summary, anomalies, facts };
+  });
+  return [...revised, notJudged(`${owner} failed first`, tookUs)];
+}
+
+/** The checks that report these rules. `at-rest` reports the others. */
+const OWNERS: Readonly<Record<string, string>> = {
+  [STUCK]: AVAILABILITY,
+  [NEVER_SUCCEEDED]: AVAILABILITY,
+  'left-behind': 'catch-up',
+};
+
+function stuckOrSlow(check: CheckResult, phase: LastPhase, tookUs: Micros): CheckResult {
+  const { convergence, run, startUs } = phase;
+  const { failure } = convergence;
+  const { summary } = check;
+  const anomalies = check.anomalies.map((each) => (check.checker === AVAILABILITY ? withLateness(each, phase) : each));
+  const adding = (sentence: string): CheckResult => ({
+    ...check,
+    summary: `${summary} ${sentence}`,
+    anomalies: anomalies.map((anomaly) => ({ ...anomaly, story: [...anomaly.story, sentence] })),
+  });
+  if (!failure) {
+    return adding(
+      `The cluster was slow, not stuck: without load, it had done what was missing ${formatDuration(tookUs)} after the run.`,
+    );
+  }
+  // Real time is too dear for a wait that would prove more.
+  if (!run.virtualTime) return adding(`Without load, ${failure.said}.`);
+  const story = [`${showTime(startUs + tookUs)}: ${failure.said}.`];
+  const stuck = {
+    ...anomalyOf(STUCK, `the cluster was stuck, not slow: without load, ${failure.said}`, story, phase),
+    operations: anomalies[0]?.operations ?? [],
+  };
+  return { ...check, summary: `${summary} The cluster was stuck, not slow.`, anomalies: [stuck, ...anomalies] };
+}
+
+/** By how much the recovery missed its limit, as far as the operations that went unserved show. */
+function withLateness(anomaly: Anomaly, { run, unservedUs }: LastPhase): Anomaly {
+  if (run.virtualTime) return anomaly;
+  const { recoveryUs: fromUs, failures } = run.unserved;
+  const limitUs = usFromMs(run.recoveryMs);
+  const toUs = Math.max(fromUs + limitUs, failures.lastUs, unservedUs);
+  return { ...anomaly, late: { fromUs, toUs, byUs: Math.max(toUs - fromUs - limitUs, limitUs / 10) } };
+}
+
+function atRest(phase: LastPhase, tookUs: Micros): CheckResult {
+  const { convergence, loneRequests, settled, run } = phase;
+  const base = { checker: AT_REST, anomalies: [], facts: { [RESTED_MS]: msFromUs(tookUs) } };
+  const violated = (rule: string, said: string, story: readonly string[], more = ''): CheckResult => {
+    const title = `in a healthy cluster without load, ${said}`;
+    const anomalies = [anomalyOf(rule, title, story, phase)];
+    return { ...base, verdict: 'invalid', summary: `After the run, ${title}.${more}`, anomalies };
+  };
+  const { failure } = convergence;
+  if (failure?.weight === 'unknown') {
+    const reason = failure.rule === 'silent' ? 'node-not-back' : 'undecided';
+    return { ...base, verdict: 'unknown', reason, summary: `The cluster did not converge: ${failure.said}.` };
+  }
+  if (failure) return violated(failure.rule, failure.said, [`${showTime(phase.startUs + tookUs)}: ${failure.said}.`]);
+  const [problem] = loneRequests.problems;
+  if (problem && loneRequests.isViolated) {
+    const story = loneRequests.problems.map(({ said }, index) => `Try ${index + 1}: ${said}.`);
+    return violated(problem.rule, problem.said, story, ` ${TRIES} tries failed.`);
+  }
+  if (problem) {
+    const summary = `Without load, ${problem.said}. It is not known whether that would happen again: there was no further try.`;
+    return { ...base, verdict: 'valid', caveat: 'warning', summary };
+  }
+  const warnings = [
+    ...convergence.lacks.map(({ said }) => said),
+    ...(loneRequests.warning ? [loneRequests.warning] : []),
+  ];
+  if (warnings.length > 0) {
+    return { ...base, verdict: 'valid', caveat: 'warning', summary: `Without load, ${warnings.join('; ')}.` };
+  }
+  if (!settled) return notJudged(run.excuse ?? 'the nodes were not asked', tookUs);
+  const lone = loneRequests.passed.size > 0 ? ` ${loneRequests.held}` : '';
+  return { ...base, verdict: 'valid', summary: `Without load, ${settled.held}.${lone}` };
+}
+
+function notJudged(reason: string, tookUs: Micros): CheckResult {
+  const facts = { [RESTED_MS]: msFromUs(tookUs) };
+  return {
+    checker: AT_REST,
+    verdict: 'valid',
+    caveat: 'not-judged',
+    summary: `Not judged: ${reason}.`,
+    anomalies: [],
+    facts,
+  };
+}
+
+/** It stands at the end of the history, so that what broke earlier is told as its cause. */
+function anomalyOf(kind: string, title: string, story: readonly string[], { startUs }: LastPhase): Anomaly {
+  const ended = `${showTime(startUs)}: all faults were healed, and the load had ended. liveness.ndjson has what followed.`;
+  return { kind, title, story: [ended, ...story], operations: [], fromUs: startUs, toUs: startUs };
+}

@@ -1,0 +1,144 @@
+import type { Operation } from '../../../core/history/events.js';
+import type { Asked, RestEvent } from '../../../core/history/liveness-events.js';
+import { count } from '../../../core/kernel/count.js';
+import { formatDuration, type Micros } from '../../../core/kernel/units.js';
+import { serviceOf } from '../availability.js';
+import type { Goal, Lack, Pending } from './pending.js';
+import { type Kind, nameOf, UNCONDITIONAL } from './unserved.js';
+
+/** The rule that a cluster breaks if it does not serve even without load. */
+export const STUCK = 'stuck';
+export const NEVER_SUCCEEDED = 'never-succeeded';
+
+/** Whether a cluster that has been asked for something since `sinceUs` has had enough time at `nowUs`. */
+export type Patience = (sinceUs: Micros, nowUs: Micros) => boolean;
+
+/** A correct cluster refuses an operation that must succeed only while it elects a leader, or at its followers. */
+const REFUSED = { times: 60, elections: 3 } as const;
+
+/** A kind of operation that failed less often may have been unlucky. */
+const NOTABLE_TRIES = 20;
+
+interface KindLimits {
+  readonly patience: Patience;
+  readonly electionUs: Micros;
+  /** False for a user's workload, which may ask for what a correct cluster never does. */
+  readonly knowsOperations: boolean;
+}
+
+interface Demand {
+  readonly pending: Pending;
+  readonly concerns: (operation: Operation) => boolean;
+  readonly isServed: (asked: Asked) => boolean;
+  /** Undefined while the cluster still has time. */
+  readonly lack: (attempts: Attempts) => Lack | undefined;
+}
+
+interface Attempts {
+  readonly sinceUs: Micros;
+  readonly untilUs: Micros;
+  readonly refusals: number;
+  readonly error: string | undefined;
+}
+
+/** A lone client asks for something until it is served. */
+class ServiceGoal implements Goal {
+  private attempts: Attempts | undefined;
+  private isMet = false;
+
+  constructor(private readonly demand: Demand) {}
+
+  observe(event: RestEvent): void {
+    if (event.kind !== 'asked' || !this.pending() || !this.demand.concerns(event.operation)) return;
+    this.isMet = this.demand.isServed(event);
+    const { sinceUs = event.sinceUs, refusals = 0, error } = this.attempts ?? {};
+    const { answer, timeUs } = event;
+    this.attempts = {
+      sinceUs,
+      untilUs: timeUs,
+      refusals: refusals + Number(answer.type === 'fail'),
+      error: answer.type === 'ok' ? error : answer.error,
+    };
+  }
+
+  pending(): Pending | undefined {
+    return this.isMet || this.lack() ? undefined : this.demand.pending;
+  }
+
+  lack(): Lack | undefined {
+    return this.isMet || !this.attempts ? undefined : this.demand.lack(this.attempts);
+  }
+}
+
+/** The cluster must now serve an operation that it left unserved. If it may rightly refuse that, a refusal will do. */
+export function repeated(operation: Operation, patience: Patience): Goal {
+  const { f, key } = operation;
+  const name = nameOf(operation);
+  return new ServiceGoal({
+    pending: { kind: 'operations', operations: [operation] },
+    concerns: (asked) => asked.f === f && nameOf(asked) === name,
+    isServed: ({ answer: { type } }) => type === 'ok' || (type === 'fail' && !UNCONDITIONAL.has(f)),
+    lack: stuckAfter(patience, key === undefined ? f : `${f} of ${key}`),
+  });
+}
+
+/** A refusal looks like any other failure, so some update must succeed. */
+export function anyUpdate(patience: Patience): Goal {
+  return new ServiceGoal({
+    pending: { kind: 'update' },
+    concerns: () => true,
+    isServed: ({ operation, answer }) => answer.type === 'ok' && serviceOf(operation) === 'update',
+    lack: stuckAfter(patience, 'update'),
+  });
+}
+
+function stuckAfter(patience: Patience, what: string): Demand['lack'] {
+  return ({ sinceUs, untilUs, error }) => {
+    if (!patience(sinceUs, untilUs)) return undefined;
+    const tried = `although a single client tried for ${formatDuration(untilUs - sinceUs)}`;
+    return { rule: STUCK, weight: 'invalid', said: `no ${what} succeeded ${tried}${error ? ` (${error})` : ''}` };
+  };
+}
+
+/**
+ * Each kind of operation must succeed once, as in Maelstrom: a node that refuses every `cas` is linearizable, and useless. The cluster
+ * is asked for one that must succeed. If there is no such operation, the lack is only a warning.
+ */
+export function everyKind(
+  kinds: ReadonlyMap<string, Kind>,
+  { patience, electionUs, knowsOperations }: KindLimits,
+): Goal[] {
+  return [...kinds].flatMap(([f, { tries, failed, served }]): Goal[] => {
+    if (served || !failed) return [];
+    const never = `no ${f} ever succeeded: ${count(tries, 'try', 'tries')} failed`;
+    const operations = knowsOperations ? sureToSucceed(failed.operation, kinds) : undefined;
+    if (!operations) {
+      const lack = { rule: NEVER_SUCCEEDED, weight: 'warning', said: `${never} (${failed.error})` } as const;
+      return tries < NOTABLE_TRIES ? [] : [{ observe() {}, pending: () => undefined, lack: () => lack }];
+    }
+    const ofValue = f === 'cas' ? ' of the value that it had just written' : '';
+    const goal = new ServiceGoal({
+      pending: { kind: 'operations', operations },
+      concerns: () => true,
+      isServed: ({ operation, answer }) => operation.f === f && answer.type === 'ok',
+      lack({ sinceUs, untilUs, refusals, error }) {
+        const isRefused = refusals >= REFUSED.times && untilUs - sinceUs >= REFUSED.elections * electionUs;
+        if (!isRefused && !patience(sinceUs, untilUs)) return undefined;
+        const alone = `and for ${formatDuration(untilUs - sinceUs)} so did a lone client's ${f}${ofValue}`;
+        return { rule: NEVER_SUCCEEDED, weight: 'invalid', said: `${never} under load, ${alone} (${error})` };
+      },
+    });
+    return [goal];
+  });
+}
+
+function sureToSucceed(failed: Operation, kinds: ReadonlyMap<string, Kind>): Operation[] | undefined {
+  if (UNCONDITIONAL.has(failed.f)) return [failed];
+  const { key, value } = kinds.get('write')?.served ?? {};
+  const wanted: unknown = failed.value;
+  if (failed.f !== 'cas' || key === undefined || value == null || !Array.isArray(wanted)) return undefined;
+  return [
+    { f: 'write', key, value },
+    { f: 'cas', key, value: [value, wanted[1]] },
+  ];
+}

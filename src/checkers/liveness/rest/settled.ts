@@ -1,0 +1,152 @@
+import type { NodeWords } from '../../../core/contracts/node-words.js';
+import type { NodeStatus } from '../../../core/history/events.js';
+import type { RestEvent } from '../../../core/history/liveness-events.js';
+import { count, enumerated } from '../../../core/kernel/count.js';
+import type { NodeId } from '../../../core/kernel/ids.js';
+import { formatDuration, type Micros } from '../../../core/kernel/units.js';
+import type { Health } from '../health.js';
+import type { Members } from './members.js';
+import type { Goal, Lack, Pending } from './pending.js';
+import type { Statuses } from './statuses.js';
+
+/** In elections. */
+const LIMITS = {
+  /** A needless election begins within one election of the last request. */
+  quiet: 1.25,
+  /** Time until the nodes must agree. */
+  patience: 10,
+  poll: 0.25,
+} as const;
+
+/** So many leaders in a row, each followed by the other nodes, must be replaced before that is a violation. */
+const NEEDLESS = 5;
+
+const NO_FOLLOWERS: Lack = { rule: 'not-following', weight: 'warning', said: 'the nodes had not settled' };
+
+export interface SettledOptions {
+  readonly nodes: readonly NodeId[];
+  readonly words: NodeWords;
+  readonly electionUs: Micros;
+  /** `none`: the nodes report no leader. `any`: leaders may come and go. `lasting`: one must stay. `promised`: the adapter says so. */
+  readonly leader: 'none' | 'any' | 'lasting' | 'promised';
+  /** The longest time for which one node led under load. */
+  readonly longestLeadUs: Micros;
+}
+
+/** Without load and faults, every node must answer and belong to the cluster, and one leader must stay. */
+export class Settled implements Goal {
+  /** The latest answer of each node. On a busy machine, a node may miss a poll. */
+  private readonly answers = new Map<NodeId, NodeStatus>();
+  private polls: { readonly firstUs: Micros; readonly lastUs: Micros } | undefined;
+  /** The latest leader that the other nodes followed, and since when. */
+  private lead: { readonly node: NodeId; readonly term: number | undefined; readonly sinceUs: Micros } | undefined;
+  private firstTerm: number | undefined;
+  private replaced = 0;
+  private isMet = false;
+
+  constructor(
+    private readonly health: Health,
+    private readonly members: Members,
+    private readonly statuses: Statuses,
+    private readonly options: SettledOptions,
+  ) {}
+
+  observe(event: RestEvent): void {
+    if (event.kind !== 'statuses') return;
+    const { timeUs } = event;
+    for (const node of this.options.nodes) {
+      const status = this.statuses.of(node);
+      if (status.up) this.answers.set(node, status);
+      this.members.observeStatus(node, status);
+    }
+    const { leader, electionUs } = this.options;
+    this.polls = { firstUs: this.polls?.firstUs ?? timeUs, lastUs: timeUs };
+    const [node] = this.leaders();
+    const isFollowed = node !== undefined && this.dissenters(node).length < this.options.nodes.length / 2;
+    const term = node === undefined ? undefined : this.answers.get(node)?.term;
+    if (isFollowed && (node !== this.lead?.node || term !== this.lead.term)) {
+      if (this.lead) this.replaced++;
+      else this.firstTerm = term;
+      this.lead = { node, term, sinceUs: timeUs };
+    }
+    const mustLast = leader === 'lasting' || leader === 'promised';
+    const hasLasted = !mustLast || timeUs - (this.lead?.sinceUs ?? timeUs) >= LIMITS.quiet * electionUs;
+    this.isMet = hasLasted && this.missing() === undefined;
+  }
+
+  pending(): Pending | undefined {
+    return this.isMet || this.lack()
+      ? undefined
+      : { kind: 'statuses', pauseUs: Math.ceil(LIMITS.poll * this.options.electionUs) };
+  }
+
+  lack(): Lack | undefined {
+    const { polls, health, options } = this;
+    if (this.isMet || !polls) return undefined;
+    if (this.replaced >= NEEDLESS && options.leader !== 'any') return this.restless(polls.lastUs - polls.firstUs);
+    // Each new leader gets the whole time.
+    const fromUs = Math.max(polls.firstUs, this.replaced < NEEDLESS ? (this.lead?.sinceUs ?? 0) : 0);
+    const limitUs = LIMITS.patience * options.electionUs;
+    const isOver = health.usableUs(fromUs, polls.lastUs) >= limitUs || polls.lastUs - fromUs >= 5 * limitUs;
+    const missing = isOver ? (this.missing() ?? NO_FOLLOWERS) : undefined;
+    return missing && { ...missing, said: `after ${formatDuration(polls.lastUs - polls.firstUs)}, ${missing.said}` };
+  }
+
+  /** What held, once the goal is met: "all 3 nodes followed n1". */
+  get held(): string {
+    const { nodes, leader, words } = this.options;
+    const all = nodes.length === 1 ? 'the node' : `all ${nodes.length} nodes`;
+    if (leader === 'none' || !this.lead) return `${all} answered`;
+    return `${all} answered, and ${this.lead.node} ${leader === 'any' ? 'was' : 'stayed'} the ${words.leader}`;
+  }
+
+  private missing(): Lack | undefined {
+    const { nodes, leader: rule, words } = this.options;
+    const silent = nodes.filter((node) => !this.answers.has(node));
+    if (silent.length > 0) return { rule: 'silent', weight: 'unknown', said: `${enumerated(silent)} did not answer` };
+    if (rule === 'none') return undefined;
+    const [leader] = this.leaders();
+    if (leader === undefined) {
+      const weight = rule === 'promised' ? 'invalid' : 'warning';
+      return { rule: 'no-leader', weight, said: `no node was the ${words.leader}` };
+    }
+    const outside = nodes.filter((node) => !this.members.hasJoined(node, leader));
+    if (outside.length > 0) {
+      const signs = `named another node as ${words.leader} or reported the cluster's progress`;
+      const said = `${enumerated(outside)} had shown no sign of having joined the cluster of ${leader}: no status ever ${signs}`;
+      return { rule: 'not-joined', weight: 'unknown', said };
+    }
+    const dissenters = rule === 'any' ? [] : this.dissenters(leader);
+    const said = `${enumerated(dissenters)} did not follow the ${words.leader} ${leader}`;
+    return dissenters.length > 0 ? { rule: 'not-following', weight: 'warning', said } : undefined;
+  }
+
+  /** Some protocols pass the leadership on by design. They do so under load too. */
+  private restless(tookUs: Micros): Lack {
+    const { leader, words, longestLeadUs } = this.options;
+    const terms =
+      this.firstTerm === undefined ? '' : `, and the ${words.term} rose from ${this.firstTerm} to ${this.lead?.term}`;
+    const said = `the ${words.leader} was replaced ${count(this.replaced, 'time')} in ${formatDuration(tookUs)}${terms}`;
+    const isNeedless =
+      leader === 'promised' || (leader === 'lasting' && longestLeadUs > (1.5 * tookUs) / this.replaced);
+    const { firstUs = 0, lastUs = 0 } = this.polls ?? {};
+    const isMachineCalm = this.health.lostUs(firstUs, lastUs) < tookUs / 10;
+    return { rule: 'needless-election', said, weight: isNeedless && isMachineCalm ? 'invalid' : 'warning' };
+  }
+
+  /** The nodes that report that they lead, the highest term first. */
+  private leaders(): NodeId[] {
+    return [...this.answers]
+      .filter(([, { role }]) => role === 'leader')
+      .sort(([, left], [, right]) => (right.term ?? 0) - (left.term ?? 0))
+      .map(([node]) => node);
+  }
+
+  /** The nodes whose status contradicts that this node leads. */
+  private dissenters(leader: NodeId): NodeId[] {
+    return this.options.nodes.filter((node) => {
+      const { role = 'follower', leader: named = leader } = this.answers.get(node) ?? {};
+      return node !== leader && (role !== 'follower' || named !== leader);
+    });
+  }
+}

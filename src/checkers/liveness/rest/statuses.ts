@@ -1,0 +1,47 @@
+import type { Checker } from '../../../core/contracts/checker.js';
+import type { NodeStatus } from '../../../core/history/events.js';
+import type { NodeId } from '../../../core/kernel/ids.js';
+import type { Micros } from '../../../core/kernel/units.js';
+
+/** One leader, whom all other nodes follow with its term and its commit index. */
+export interface Agreement {
+  readonly leader: NodeId;
+  readonly followers: readonly NodeId[];
+  /** Changes with the term and the commit index. */
+  readonly state: string;
+}
+
+/** The latest status of each node in the last phase. */
+export class Statuses {
+  private readonly latest = new Map<NodeId, NodeStatus>();
+
+  constructor(readonly nodes: readonly NodeId[]) {}
+
+  update(changed: Readonly<Record<NodeId, NodeStatus>>): void {
+    for (const [node, status] of Object.entries(changed)) this.latest.set(node, status);
+  }
+
+  of(node: NodeId): NodeStatus {
+    return this.latest.get(node) ?? { up: false };
+  }
+
+  withRole(role: NodeStatus['role']): NodeId[] {
+    return this.nodes.filter((node) => this.of(node).role === role);
+  }
+
+  agreement(): Agreement | undefined {
+    const [leader] = this.withRole('leader');
+    const followers = this.withRole('follower');
+    const [state = '', ...others] = new Set(
+      this.nodes.map((node) => `${this.of(node).term} ${this.of(node).commitIndex}`),
+    );
+    return leader && followers.length === this.nodes.length - 1 && others.length === 0
+      ? { leader, followers, state }
+      : undefined;
+  }
+
+  /** Hands them to a checker as the events of a poll. */
+  tell(checker: Pick<Checker, 'observe'>, timeUs: Micros): void {
+    for (const node of this.nodes) checker.observe({ kind: 'status', timeUs, node, status: this.of(node) });
+  }
+}

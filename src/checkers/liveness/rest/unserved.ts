@@ -1,0 +1,106 @@
+import type { CompletionEvent, InvokeEvent, Operation, ProcessId, RunEvent } from '../../../core/history/events.js';
+import type { NodeId } from '../../../core/kernel/ids.js';
+import { type Micros, usFromMs } from '../../../core/kernel/units.js';
+import { serviceOf } from '../availability.js';
+
+/** Operations that a working cluster completes in any state. It may rightly refuse others, such as a `cas`, an `enqueue` or a transaction across shards. */
+export const UNCONDITIONAL: ReadonlySet<string> = new Set(['read', 'write', 'append', 'add', 'increment', 'generate']);
+
+/** The time in which a correct cluster works off what one operation left behind. */
+const BACKLOG_US = {
+  /** The client gave up, but the cluster may still work on it. */
+  givenUp: usFromMs(2000),
+  /** A node that is behind must receive its effect, perhaps in a snapshot of tiny pieces. */
+  answered: usFromMs(500),
+} as const;
+
+const MOST_REPEATED = 200;
+
+/** The operations with one `f`. */
+export interface Kind {
+  tries: number;
+  /** The latest that failed, with its error. */
+  failed?: { readonly operation: Operation; readonly error: string | undefined };
+  /** The latest that succeeded, with its result. */
+  served?: CompletionEvent;
+}
+
+/** What the cluster did not do for the clients of a run. */
+export class Unserved {
+  private readonly invoked = new Map<ProcessId, InvokeEvent>();
+  /** The latest of each kind on each key, unless a later one succeeded. A transaction has no key. */
+  private readonly latest = new Map<string, { readonly operation: Operation; readonly endUs: Micros }>();
+  readonly kinds = new Map<string, Kind>();
+  /** Time in which a correct cluster works off what these operations left behind. */
+  backlogUs: Micros = 0;
+  /** When the faults were healed. */
+  recoveryUs: Micros = Number.POSITIVE_INFINITY;
+  /** From then on: the nodes that failed a client, whether each failure was a prompt refusal, and the latest invocation that failed. */
+  readonly failures = { nodes: new Set<NodeId | undefined>(), areRefusals: true, lastUs: 0 };
+
+  /** The node of each process, until one has been answered by two. */
+  private nodeOf: Map<ProcessId, NodeId | undefined> | undefined = new Map();
+
+  constructor(private readonly operationTimeoutMs: number) {}
+
+  observe(event: RunEvent): void {
+    if (event.kind === 'invoke') this.invoked.set(event.process, event);
+    else if (event.kind === 'ok' || event.kind === 'fail' || event.kind === 'info') this.complete(event);
+    else if (event.kind === 'phase' && event.phase === 'recovery') this.recoveryUs = event.timeUs;
+  }
+
+  operations(): Operation[] {
+    return [...this.latest.values()].slice(-MOST_REPEATED).map(({ operation }) => operation);
+  }
+
+  /** Whether each client has stayed with one node, and after the faults only refusals have failed it. */
+  get areRefusedAtHome(): boolean {
+    return this.nodeOf !== undefined && this.failures.nodes.size > 0 && this.failures.areRefusals;
+  }
+
+  get hadUpdates(): boolean {
+    return [...this.kinds.values()].some(({ failed, served }) => {
+      const example = served ?? failed?.operation;
+      return example !== undefined && serviceOf(example) === 'update';
+    });
+  }
+
+  private complete(event: CompletionEvent): void {
+    const invoke = this.invoked.get(event.process);
+    if (!invoke) return;
+    this.invoked.delete(event.process);
+    const { kind: type, timeUs: endUs, f } = event;
+    const isGivenUp =
+      type === 'info' || (type === 'fail' && endUs - invoke.timeUs >= usFromMs(this.operationTimeoutMs) / 2);
+    this.backlogUs += isGivenUp ? BACKLOG_US.givenUp : BACKLOG_US.answered;
+    if (type === 'info') this.nodeOf?.delete(event.process);
+    else if ((this.nodeOf?.get(event.process) ?? event.node) === event.node)
+      this.nodeOf?.set(event.process, event.node);
+    else this.nodeOf = undefined;
+    const kind = this.kinds.get(f) ?? { tries: 0 };
+    if (kind.tries++ === 0) this.kinds.set(f, kind);
+    if (type === 'ok') {
+      kind.served = event;
+      if (this.latest.size === 0) return;
+      const name = nameOf(invoke);
+      if (invoke.timeUs >= (this.latest.get(name)?.endUs ?? 0)) this.latest.delete(name);
+      return;
+    }
+    const { key, value } = invoke;
+    const operation = { f, ...(key !== undefined && { key }), ...(value !== undefined && { value }) };
+    kind.failed = { operation, error: event.error };
+    if (invoke.timeUs >= this.recoveryUs) {
+      this.failures.nodes.add(event.node);
+      this.failures.areRefusals &&= !isGivenUp && event.node !== undefined;
+      if (isGivenUp || UNCONDITIONAL.has(f)) this.failures.lastUs = invoke.timeUs;
+    }
+    if (!isGivenUp && !UNCONDITIONAL.has(f)) return;
+    this.latest.delete(nameOf(operation));
+    this.latest.set(nameOf(operation), { operation, endUs });
+  }
+}
+
+/** The same for operations that ask for the same. */
+export function nameOf({ f, key, value }: Operation): string {
+  return `${f} ${key ?? JSON.stringify(value)}`;
+}

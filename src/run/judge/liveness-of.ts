@@ -1,0 +1,34 @@
+import { Liveness } from '../../checkers/liveness/liveness.js';
+import { reportedStatus } from '../../checkers/reported-status.js';
+import type { Checker } from '../../core/contracts/checker.js';
+import { runNodes } from '../../core/kernel/ids.js';
+import { type RunPlan, reportsLeader } from '../plan/plan-run.js';
+
+type Judged = Pick<RunPlan, 'system' | 'systemOptions' | 'workload' | 'options' | 'traits'>;
+
+/**
+ * The judge of a run's progress, and the checkers of what its nodes report: their terms, their progress and their leaders.
+ *
+ * @param changesMembers whether the run changes the cluster's members
+ */
+export function livenessOf(run: Judged, changesMembers: boolean): { liveness: Liveness; checkers: Checker[] } {
+  const { system, systemOptions, options, traits } = run;
+  const {
+    timeLimitMs,
+    recoveryMs,
+    operationTimeoutMs,
+    schedule,
+    judgesChanges = schedule?.shows === undefined,
+  } = options;
+  const status = reportedStatus(system.words, system.reportedTerm);
+  const liveness = new Liveness({
+    ...{ system, systemOptions, timeLimitMs, recoveryMs, operationTimeoutMs },
+    nodes: runNodes(options),
+    virtualTime: traits.virtualTime,
+    reportsLeader: reportsLeader(run),
+    judgesChanges: changesMembers && judgesChanges,
+    hasUsersWorkload: options.usersPlugins?.some(({ kind }) => kind === 'workload') === true,
+    reportsCounter: () => status.reportsCounter(),
+  });
+  return { liveness, checkers: [...(system.guessesRoles?.(systemOptions) ? [] : [status]), ...liveness.rules] };
+}

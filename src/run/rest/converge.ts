@@ -1,0 +1,127 @@
+import { serviceOf } from '../../checkers/liveness/availability.js';
+import type { Convergence } from '../../checkers/liveness/rest/convergence.js';
+import type { Pending } from '../../checkers/liveness/rest/pending.js';
+import type { Answer, Client, ClientContext, System } from '../../core/contracts/system.js';
+import type { WorkloadRun } from '../../core/contracts/workload.js';
+import type { Operation } from '../../core/history/events.js';
+import { unreachable } from '../../core/kernel/errors.js';
+import type { NodeId } from '../../core/kernel/ids.js';
+import { usFromMs } from '../../core/kernel/units.js';
+import { closeClient } from '../load/client-load.js';
+import type { ObservedCluster } from './observed-cluster.js';
+
+/** In virtual time, each new client waits twice as long for an answer as the one before, within these bounds. */
+const TIMEOUT_MS = { first: 5000, last: 80_000 } as const;
+
+/** A client may learn from a failure which node to ask, so it gets several tries. */
+const TRIES_OF_A_CLIENT = 20;
+
+const PAUSE_US = { afterSuccess: usFromMs(10), betweenChanges: usFromMs(1000) } as const;
+
+export interface ConvergeContext {
+  readonly system: System;
+  readonly observed: ObservedCluster;
+  readonly virtualTime: boolean;
+  readonly operationTimeoutMs: number;
+  /** Whether a request that failed goes to the next node. */
+  readonly asksEachNode: boolean;
+  /** A new one: that of the run has ended. */
+  readonly newWorkload: () => WorkloadRun;
+  readonly newClient: (context: Pick<ClientContext<unknown>, 'timeoutMs' | 'home'>) => Client;
+}
+
+/** Does what is still pending, with one client and no other load, until the cluster has converged or its time is up. */
+export async function converge(convergence: Convergence, context: ConvergeContext): Promise<void> {
+  const asker = new Asker(context);
+  try {
+    for (let pending = convergence.pending(); pending; pending = convergence.pending()) await asker.serve(pending);
+  } finally {
+    asker.closeClient();
+  }
+}
+
+class Asker {
+  private client: { readonly asks: Client; failures: number } | undefined;
+  private workload: WorkloadRun | undefined;
+  private wishedMs: number = TIMEOUT_MS.first;
+  private place = 0;
+  private hasPolled = false;
+
+  constructor(private readonly context: ConvergeContext) {}
+
+  async serve(pending: Pending): Promise<void> {
+    const { observed } = this.context;
+    switch (pending.kind) {
+      case 'operations':
+        for (const operation of pending.operations) if ((await this.ask(operation)).type !== 'ok') return;
+        return;
+      case 'update':
+        await this.askAnything();
+        return;
+      case 'member':
+        await this.add(pending.node);
+        return observed.sleep(PAUSE_US.betweenChanges);
+      case 'statuses':
+        if (pending.nudges) await this.nudge();
+        if (this.hasPolled) await observed.sleep(pending.pauseUs);
+        this.hasPolled = true;
+        return observed.poll();
+      default:
+        unreachable(pending);
+    }
+  }
+
+  closeClient(): void {
+    if (this.client) void closeClient(this.client.asks);
+    this.client = undefined;
+  }
+
+  private async nudge(): Promise<void> {
+    for (let tries = 0; tries < TRIES_OF_A_CLIENT; tries++)
+      if (serviceOf(await this.askAnything()) === 'update') return;
+  }
+
+  private async askAnything(): Promise<Operation> {
+    this.workload ??= this.context.newWorkload();
+    const operation = this.workload.next();
+    const answer = await this.ask(operation);
+    this.workload.learn?.(operation, answer);
+    return operation;
+  }
+
+  private async ask(operation: Operation): Promise<Answer> {
+    const { observed, virtualTime, operationTimeoutMs, asksEachNode, newClient } = this.context;
+    const { clock, nodes } = observed.cluster;
+    const timeoutMs = Math.max(operationTimeoutMs, virtualTime ? this.wishedMs : 0);
+    const place = this.place % nodes.length;
+    const home = asksEachNode ? nodes[place] : undefined;
+    this.client ??= { asks: newClient({ timeoutMs, ...(home && { home }) }), failures: 0 };
+    const { client } = this;
+    const invokedUs = clock.nowUs();
+    const answer = await observed.ask(client.asks, home ? { node: home, ...operation } : operation, { timeoutMs });
+    if (answer.type === 'ok') {
+      await observed.sleep(PAUSE_US.afterSuccess);
+      return answer;
+    }
+    const isGivenUp = answer.type === 'info' || clock.nowUs() - invokedUs >= usFromMs(timeoutMs) / 2;
+    const isTired = isGivenUp || ++client.failures >= TRIES_OF_A_CLIENT;
+    if (isTired) this.wishedMs = Math.min(2 * this.wishedMs, TIMEOUT_MS.last);
+    if (isTired || asksEachNode) this.closeClient();
+    this.place++;
+    await observed.sleep(usFromMs(timeoutMs) / Math.max(TRIES_OF_A_CLIENT, 2 * nodes.length));
+    return answer;
+  }
+
+  private async add(node: NodeId): Promise<void> {
+    const { system, observed } = this.context;
+    const { requests, address } = observed.cluster;
+    await observed.poll();
+    for (const leader of observed.statuses.withRole('leader')) {
+      await system.changeMembership?.(requests, leader, { change: 'add', node }, address);
+      const change = { change: 'promote', node } as const;
+      const reply = await system.changeMembership?.(requests, leader, change, address);
+      if (reply)
+        observed.record({ kind: 'change', change, reply: { confirmed: reply.confirmed, detail: reply.detail } });
+    }
+  }
+}

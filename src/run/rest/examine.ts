@@ -1,0 +1,184 @@
+import type { LoneRequests } from '../../checkers/liveness/rest/lone-requests.js';
+import type { Agreement } from '../../checkers/liveness/rest/statuses.js';
+import type { Client, ClientContext, System } from '../../core/contracts/system.js';
+import type { Operation } from '../../core/history/events.js';
+import type { Exam } from '../../core/history/liveness-events.js';
+import { onlyReads } from '../../core/history/only-reads.js';
+import type { NodeId } from '../../core/kernel/ids.js';
+import { type Micros, usFromMs } from '../../core/kernel/units.js';
+import type { MembershipChange } from '../../core/ports/membership.js';
+import type { Requests } from '../../core/ports/requests.js';
+import { closeClient } from '../load/client-load.js';
+import type { ObservedCluster } from './observed-cluster.js';
+
+/** While waiting for the nodes to agree: polls of the status during one election's time, and polls before giving up. */
+const POLLS = { inElection: 8, most: 80 } as const;
+
+const TIMEOUT_MS = 5000;
+const MOST_KEYS = 6;
+
+export interface ExamineContext {
+  readonly system: System;
+  readonly observed: ObservedCluster;
+  readonly electionMs: number;
+  /** The run's final reads. */
+  readonly reads: readonly Operation[];
+  /** Some operations of the run. */
+  readonly operations: readonly Operation[];
+  readonly newClient: (context: Pick<ClientContext<unknown>, 'requests' | 'timeoutMs' | 'home'>) => Client;
+}
+
+/** Asks a cluster that has converged for one thing at a time, and tries again what the judge finds wrong. */
+export function examine(judge: LoneRequests, context: ExamineContext): Promise<void> {
+  return new Examination(judge, context).run();
+}
+
+class Examination {
+  private tries = 0;
+
+  constructor(
+    private readonly judge: LoneRequests,
+    private readonly context: ExamineContext,
+  ) {}
+
+  async run(): Promise<void> {
+    const { system, observed } = this.context;
+    const hasMany = observed.cluster.nodes.length > 1;
+    const transfers = hasMany && system.transferLeadership !== undefined;
+    // The reads come before any update, which could overwrite a difference.
+    const exams: [Exam, boolean, (rest: Agreement) => Promise<void>][] = [
+      ['leader', true, async () => {}],
+      ['states', transfers, (rest) => this.readEverywhere(rest)],
+      ['transfers', transfers, (rest) => this.transfers(rest)],
+      ['operations', true, (rest) => this.loneOperations(rest)],
+      ['changes', hasMany && system.changeMembership !== undefined, (rest) => this.changes(rest)],
+    ];
+    for (const [exam, applies, ask] of exams) {
+      while (applies && !this.judge.passed.has(exam)) {
+        const rest = this.judge.isViolated ? undefined : await this.untilAgreed();
+        if (!rest) return;
+        this.tries++;
+        observed.record({ kind: 'try', exam });
+        await ask(rest);
+        observed.record({ kind: 'tried' });
+      }
+    }
+  }
+
+  private async untilAgreed(): Promise<Agreement | undefined> {
+    const { observed, electionMs } = this.context;
+    let before: string | undefined;
+    for (let polls = 0; polls < POLLS.most; polls++) {
+      await observed.poll();
+      const agreement = observed.statuses.agreement();
+      if (agreement && agreement.state === before) return agreement;
+      before = agreement?.state;
+      await observed.sleep(usFromMs(electionMs) / POLLS.inElection);
+    }
+    return undefined;
+  }
+
+  /** Requests whose loss is recorded, if it belongs to this try. */
+  private requestsFor(what: () => string): Requests {
+    const { observed } = this.context;
+    const { clock, requests } = observed.cluster;
+    let batch = { timeUs: -1 as Micros, nodes: new Set<NodeId>() };
+    return {
+      request: async (node, request) => {
+        if (batch.timeUs !== clock.nowUs()) batch = { timeUs: clock.nowUs(), nodes: new Set() };
+        const { tries } = this;
+        const [asked, named] = [batch.nodes.add(node), what()];
+        const reply = await requests.request(node, request);
+        if (reply.kind === 'lost' && tries === this.tries)
+          observed.record({ kind: 'lost', node, request: named, isToMany: asked.size > 1 });
+        return reply;
+      },
+    };
+  }
+
+  private async loneOperations({ leader }: Agreement): Promise<void> {
+    const { observed, operations, reads } = this.context;
+    await this.perform([...operations, ...reads.slice(-2)]);
+    await observed.poll([leader]);
+  }
+
+  /** A request that the node must refuse needs an answer too. */
+  private async transfers({ leader, followers: [follower = leader] }: Agreement): Promise<void> {
+    const { observed } = this.context;
+    await this.askToTransfer(follower, leader);
+    await this.askToTransfer(leader, leader);
+    await Promise.all([
+      this.transfer(leader, follower),
+      // Sent a little later, so that it meets the transfer.
+      observed.sleep(usFromMs(1)).then(() => this.askToChange(leader, { change: 'add', node: follower })),
+    ]);
+  }
+
+  /** Whether the target came to lead within an election's time. */
+  private async transfer(leader: NodeId, target: NodeId): Promise<boolean> {
+    const { observed, electionMs } = this.context;
+    const { clock } = observed.cluster;
+    const reply = await this.askToTransfer(leader, target);
+    observed.record({ kind: 'transfer', node: leader, target, detail: reply?.detail ?? '' });
+    for (const untilUs = clock.nowUs() + usFromMs(electionMs); clock.nowUs() < untilUs; ) {
+      await observed.poll([target]);
+      if (observed.statuses.of(target).role === 'leader') return true;
+      await observed.sleep(usFromMs(electionMs) / POLLS.most);
+    }
+    return false;
+  }
+
+  /** Clients see only the leader's state. So each node leads in turn. */
+  private async readEverywhere({ leader, followers }: Agreement): Promise<void> {
+    const reads = this.context.reads.filter(onlyReads).slice(-MOST_KEYS);
+    if (reads.length === 0) return;
+    await this.perform(reads, leader);
+    for (const [place, node] of followers.entries()) {
+      if (this.judge.isFailing || !(await this.transfer(followers[place - 1] ?? leader, node))) return;
+      await this.perform(reads, node);
+    }
+  }
+
+  /** A new leader, which no client has asked for anything, removes a node and adds it again. */
+  private async changes({ leader: node, followers: [follower = node] }: Agreement): Promise<void> {
+    const { system, observed } = this.context;
+    await this.askToChange(follower, { change: 'add', node });
+    const hasMoved = system.transferLeadership && (await this.transfer(node, follower));
+    const [leader, member] = hasMoved ? [follower, node] : [node, follower];
+    // Only the backend can empty a disk.
+    const away: MembershipChange[] = system.returnsEmpty ? [] : [{ change: 'remove', node: member }];
+    if (system.changeStages?.includes('joint'))
+      away.unshift(...away.map((each) => ({ ...each, staysJoint: true }) as const));
+    const back = (['add', 'promote'] as const).map((change) => ({ change, node: member }));
+    // All are asked for, so that the next try finds the node in the cluster.
+    for (const change of [...away, ...back]) {
+      const reply = await this.askToChange(leader, change);
+      if (reply)
+        observed.record({ kind: 'change', change, reply: { confirmed: reply.confirmed, detail: reply.detail } });
+    }
+  }
+
+  private async askToTransfer(node: NodeId, target: NodeId) {
+    const { system, observed } = this.context;
+    const requests = this.requestsFor(() => `a request to hand the leadership over to ${target}`);
+    return system.transferLeadership?.(requests, node, target, observed.cluster.address);
+  }
+
+  private async askToChange(node: NodeId, change: MembershipChange) {
+    const { system, observed } = this.context;
+    const requests = this.requestsFor(() => `a request to ${change.change} ${change.node}`);
+    return system.changeMembership?.(requests, node, change, observed.cluster.address);
+  }
+
+  private async perform(operations: readonly Operation[], home?: NodeId): Promise<void> {
+    const { observed, newClient } = this.context;
+    let what = 'a new client';
+    const client = newClient({ requests: this.requestsFor(() => what), timeoutMs: TIMEOUT_MS, ...(home && { home }) });
+    for (const operation of operations) {
+      what = `a client's ${operation.f}${operation.key === undefined ? '' : ` of ${operation.key}`}`;
+      await observed.ask(client, operation, { timeoutMs: TIMEOUT_MS, home, keepsValue: home !== undefined });
+      if (this.judge.isFailing) break;
+    }
+    void closeClient(client);
+  }
+}

@@ -1,0 +1,52 @@
+import type { Cluster } from '../../backends/cluster.js';
+import type { Liveness } from '../../checkers/liveness/liveness.js';
+import type { CheckResult } from '../../core/contracts/checker.js';
+import type { LivenessEvent } from '../../core/history/liveness-events.js';
+import type { Micros } from '../../core/kernel/units.js';
+import type { RunRecord } from '../../results/store/run-record.js';
+import { withLateStartsExcused, withRealTimersBlamed } from '../../results/verdict/slow-service.js';
+import type { RunEnvironment } from '../environment.js';
+import { LostTime } from '../machine/lost-time.js';
+
+/** Records what only the rules about progress read: the machine's lag and the run's last phase. */
+export class LivenessLog {
+  readonly events: LivenessEvent[] = [];
+  private lostTime: LostTime | undefined;
+
+  constructor(
+    readonly liveness: Liveness,
+    private readonly environment: Pick<RunEnvironment, 'isAmongServers' | 'onLivenessEvent'>,
+  ) {}
+
+  readonly record = (event: LivenessEvent): void => {
+    this.events.push(event);
+    this.liveness.observeLater(event);
+    this.environment.onLivenessEvent?.(event);
+  };
+
+  /** Begins to measure lost time. A run in real time calls this before its cluster starts. */
+  measure(): void {
+    this.lostTime = new LostTime(this.record, this.environment.isAmongServers);
+  }
+
+  follow(cluster: Cluster): void {
+    this.lostTime?.follow(cluster);
+  }
+
+  /** Call it before the checkers keep this thread busy. */
+  stopMeasuring(): void {
+    this.lostTime?.stop();
+  }
+
+  /** Records that the run has no last phase, or that it was cut short. */
+  skip(reason: string, timeUs: Micros): void {
+    this.record({ kind: 'rested', timeUs, skipped: reason });
+  }
+
+  /** The run's checks, with what the last phase showed and with the excuses that the machine gave. */
+  conclude(judged: readonly CheckResult[], error: RunRecord['error']): CheckResult[] {
+    const checks = withRealTimersBlamed(this.liveness.conclude(judged));
+    const overload = this.lostTime?.overload;
+    return overload === undefined ? checks : withLateStartsExcused({ checks, error }, overload);
+  }
+}

@@ -1,0 +1,45 @@
+import { isDeepStrictEqual } from 'node:util';
+import type { Cluster } from '../../backends/cluster.js';
+import type { Statuses } from '../../checkers/liveness/rest/statuses.js';
+import type { Answer, Client } from '../../core/contracts/system.js';
+import type { Operation } from '../../core/history/events.js';
+import type { RestStep } from '../../core/history/liveness-events.js';
+import type { NodeId } from '../../core/kernel/ids.js';
+import type { Micros } from '../../core/kernel/units.js';
+import { sleep } from '../../core/ports/clock.js';
+import { askInTime } from '../load/client-load.js';
+
+interface Asking {
+  readonly timeoutMs: number;
+  readonly home?: NodeId | undefined;
+  /** Whether the result of a successful operation is recorded. It may be large. */
+  readonly keepsValue?: boolean;
+}
+
+/** The cluster in its last phase. All that it answers is recorded. */
+export class ObservedCluster {
+  constructor(
+    readonly cluster: Cluster,
+    readonly statuses: Statuses,
+    readonly record: (step: RestStep) => void,
+  ) {}
+
+  async poll(nodes: readonly NodeId[] = this.cluster.nodes): Promise<void> {
+    const all = await Promise.all(nodes.map(async (node) => [node, await this.cluster.status(node)] as const));
+    const changed = all.filter(([node, status]) => !isDeepStrictEqual(status, this.statuses.of(node)));
+    this.record({ kind: 'statuses', changed: Object.fromEntries(changed) });
+  }
+
+  async ask(client: Client, operation: Operation, { timeoutMs, home, keepsValue }: Asking): Promise<Answer> {
+    const { clock } = this.cluster;
+    const sinceUs = clock.nowUs();
+    const answer = await askInTime(client, operation, timeoutMs, clock);
+    const { value: _, ...brief } = { value: undefined, ...answer };
+    this.record({ kind: 'asked', sinceUs, operation, answer: keepsValue ? answer : brief, ...(home && { home }) });
+    return answer;
+  }
+
+  sleep(durationUs: Micros): Promise<void> {
+    return sleep(this.cluster.clock, Math.ceil(durationUs));
+  }
+}

@@ -1,0 +1,246 @@
+import { readFileSync, writeFileSync } from 'node:fs';
+import { fileURLToPath } from 'node:url';
+import { defineSystem, httpClient, outcomes, z } from 'assay/plugin';
+import { pbft, raft } from 'assay/systems';
+import { describe, expect, it } from 'vitest';
+import { withoutTraceCheckers } from '../../../src/campaign/perform-request.js';
+import type { Effect, Protocol } from '../../../src/core/contracts/protocol.js';
+import type { HostedNode, System } from '../../../src/core/contracts/system.js';
+import type { NodeStatus } from '../../../src/core/history/events.js';
+import { run } from '../../../src/library.js';
+import { ResultsStore } from '../../../src/results/store/results.js';
+import type { RunOptions, RunRecord } from '../../../src/results/store/run-record.js';
+import { firstFailureOf } from '../../../src/results/verdict/failure.js';
+import { loadCatalogue } from '../../../src/run/catalogue/catalogue.js';
+import { checkFile } from '../../../src/run/recordings/check-history.js';
+import { withChange } from '../../support/changed-raft.js';
+import { temporaryFolder } from '../../support/program.js';
+
+const all = await loadCatalogue(process.cwd());
+const beside = (name: string) => fileURLToPath(new URL(name, import.meta.url));
+const only = (system: System) => withoutTraceCheckers({ ...all, systems: new Map([[system.name, system]]) });
+const checkOf = ({ checks }: Pick<RunRecord, 'checks'>, name: string) => checks.find(({ checker }) => checker === name);
+
+function runOf(system: System, options: Partial<RunOptions> = {}, store?: ResultsStore): Promise<RunRecord> {
+  const given = { system: system.name, nodes: 3, nemeses: [], timeLimitMs: 2000, seed: 1, ...options };
+  return run(given, { catalogue: only(system), ...(store && { store }) });
+}
+
+/** As a user's adapter would be: it declares no time at all. */
+function undeclared(system: System): System {
+  const { steadiness: _a, catchUpMs: _b, membershipChangeMs: _c, atRestMs: _d, ...plain } = system;
+  return plain;
+}
+
+/** The system, whose nodes leave out the effects for which `drops` is true, once they have run for so long. */
+function dropping(system: System, afterUs: number, drops: (id: string, effect: Effect<unknown>) => boolean): System {
+  const create: HostedNode['create'] = (context) => {
+    const real = (system.node as HostedNode).create(context);
+    const kept = (effects: readonly Effect<unknown>[]): Effect<unknown>[] =>
+      effects
+        .filter((effect) => !drops(context.id, effect))
+        .map((effect) => (effect.kind === 'persist' ? { ...effect, then: kept(effect.then) } : effect));
+    let startUs: number | undefined;
+    const protocol: Protocol<unknown> = {
+      start(recovered, nowUs) {
+        startUs = nowUs;
+        return real.start(recovered, nowUs);
+      },
+      step: (input, nowUs) =>
+        nowUs - (startUs ?? 0) < afterUs ? real.step(input, nowUs) : kept(real.step(input, nowUs)),
+      status: () => real.status(),
+    };
+    return protocol;
+  };
+  return { ...system, node: { ...(system.node as HostedNode), create } };
+}
+
+describe('a Raft without idle heartbeats', () => {
+  const line = '        else if (input.timer === HEARTBEAT_TIMER) this.replication.heartbeatTimerFired();';
+  const system = withChange(['raft', line, '        else if (input.timer === HEARTBEAT_TIMER) break;']).systems.get(
+    'raft',
+  ) as System;
+
+  it.for([
+    ['declares its times', system],
+    ['declares nothing', undeclared(system)],
+    ['declares one time', { ...undeclared(system), electionMs: () => 1000 }],
+  ] as const)('is invalid if it %s', async ([, each]) => {
+    const record = await runOf(each, { timeLimitMs: 4000 });
+    expect(firstFailureOf(record)).toEqual({ checker: 'at-rest', rule: 'needless-election' });
+    expect(record.narrative[0]).toMatch(/the leader was replaced 5 times in .*, and the term rose from \d+ to \d+/);
+  });
+});
+
+describe('a system that declares nothing', () => {
+  it('is judged by every rule, and is valid if it is correct', async () => {
+    const nemeses = [{ name: 'kill', options: { duration: '10s', interval: '1s', target: 'leader' } }];
+    const { verdict, checks } = await runOf(undeclared(raft), { nemeses, timeLimitMs: 12_000, rate: 20 });
+    const judged = checks.filter(({ caveat }) => caveat === undefined).map(({ checker }) => checker);
+    expect([verdict, judged]).toEqual(['valid', expect.arrayContaining(['steady-service', 'catch-up', 'at-rest'])]);
+  });
+
+  it('gets only a warning if it passes the leadership on by design', async () => {
+    let polls = 0;
+    const status: System['status'] = async (_, node) => {
+      const term = Math.floor(polls++ / 6);
+      const leader = `n${1 + (term % 3)}`;
+      return { up: true, term, leader, role: node === leader ? 'leader' : 'follower' };
+    };
+    const record = await runOf({ ...undeclared(raft), status });
+    expect([record.verdict, checkOf(record, 'at-rest')?.caveat]).toEqual(['valid', 'warning']);
+  });
+
+  it('is invalid if a follower stays behind while updates succeed', async () => {
+    const status: System['status'] = async (...asked) => {
+      const real = await raft.status(...asked);
+      return real.role === 'follower' && asked[1] === 'n3'
+        ? { ...real, commitIndex: Math.min(9, real.commitIndex ?? 0) }
+        : real;
+    };
+    const record = await runOf({ ...undeclared(raft), status }, { seed: 2 });
+    expect(firstFailureOf(record)).toEqual({ checker: 'catch-up', rule: 'left-behind' });
+    expect(record.narrative[0]).toContain('n3 stayed at commit index 9');
+  });
+});
+
+describe('servers that never joined the cluster', () => {
+  const unjoined = (outsider: NodeStatus) =>
+    defineSystem({
+      name: 'unjoined',
+      description: 'Three servers, of which two never join the first.',
+      options: z.object({}),
+      offers: ['read', 'write'],
+      defaultNodes: 3,
+      node: {
+        kind: 'guest',
+        program: beside('unjoined.mjs'),
+        command: ({ id }) => ({ command: ['unjoined', id] }),
+        clientPort: 8080,
+      },
+      client: (context) =>
+        httpClient(context, {
+          request: ({ f, key, value }) => ({ path: `/${f}/${key}/${value}` }),
+          outcome: (status, body, { f }) =>
+            status === 503 ? 'elsewhere' : f === 'read' ? outcomes.ok(z.json().parse(body)) : outcomes.ok(),
+        }),
+      async status(requests, node) {
+        const reply = await requests.request(node, { path: '/status', method: 'GET', timeoutMs: 1000 });
+        if (reply.kind !== 'answered') return { up: false };
+        return node === 'n1' ? { up: true, leader: 'n1', role: 'leader' } : outsider;
+      },
+    });
+
+  it.for<NodeStatus>([{ up: true }, { up: true, role: 'follower' }, { up: true, role: 'candidate' }])(
+    'are named if they report %j',
+    async (status) => {
+      const record = await runOf(unjoined(status), { rate: 20 });
+      expect(record.verdict).toBe('unknown');
+      expect(record.narrative.join(' ')).toContain('n2 and n3 had shown no sign of having joined the cluster of n1');
+    },
+  );
+
+  it('are not suspected if they name the leader', async () => {
+    expect((await runOf(unjoined({ up: true, leader: 'n1' }), { rate: 20 })).verdict).toBe('valid');
+  });
+});
+
+describe('replicas of PBFT that answer no client', () => {
+  const mute = (...nodes: string[]) => dropping(pbft, 1e6, (id, { kind }) => nodes.includes(id) && kind === 'reply');
+
+  it('are named in a warning if the cluster can spare them', async () => {
+    const record = await runOf(mute('n1'), { nodes: 4, rate: 20 });
+    expect([record.verdict, checkOf(record, 'at-rest')]).toMatchObject([
+      'valid',
+      { caveat: 'warning', summary: expect.stringContaining('n1 did not answer a lone client') },
+    ]);
+  });
+
+  it('are a violation if it cannot', async () => {
+    const record = await runOf(mute('n1', 'n2'), { nodes: 4, rate: 20 });
+    expect(firstFailureOf(record)).toEqual({ checker: 'at-rest', rule: 'unanswered-request' });
+  });
+});
+
+describe('a kind of operation that never succeeds', () => {
+  const refusing = (isRefused: () => boolean): System => ({
+    ...raft,
+    client(context) {
+      const real = (raft as System).client(context);
+      return {
+        invoke: async (each) =>
+          each.f === 'cas' && isRefused() ? { type: 'fail', error: 'not supported' } : real.invoke(each),
+      };
+    },
+  });
+
+  it('makes a run invalid', async () => {
+    const record = await runOf(refusing(() => true));
+    expect(firstFailureOf(record)).toEqual({ checker: 'availability', rule: 'never-succeeded' });
+    expect(record.narrative[0]).toMatch(/no cas ever succeeded: \d+ tries failed under load, .* \(not supported\)/);
+  });
+
+  it('does not if it was only unlucky', async () => {
+    let isResting = false;
+    const onLivenessEvent = () => {
+      isResting = true;
+    };
+    const catalogue = only(refusing(() => !isResting));
+    const options = { system: 'raft', nodes: 3, nemeses: [], timeLimitMs: 1000, seed: 1 };
+    const { verdict } = await run(options, { catalogue, onLivenessEvent });
+    expect(verdict).toBe('valid');
+  });
+});
+
+describe('nodes whose followers refuse and do not forward', () => {
+  const refusing = (options: Partial<RunOptions>) => {
+    const systemOptions = { bin: beside('followers-refuse.cjs') };
+    return run({
+      system: 'maelstrom',
+      systemOptions,
+      nemeses: [],
+      timeLimitMs: 2000,
+      recoveryMs: 3000,
+      seed: 1,
+      ...options,
+    });
+  };
+
+  it.for(['sim', 'process'])('are valid in %s', async (backend) => {
+    const record = await refusing({ backend, concurrency: 6, recoveryMs: 30_000 });
+    expect([record.verdict, checkOf(record, 'availability')?.caveat]).toEqual(['valid', undefined]);
+  });
+
+  it('are not blamed if timeouts leave no client at the leader', async () => {
+    const faults: NonNullable<RunOptions['schedule']>['faults'] = [
+      { fromUs: 1e6, untilUs: 4e6, nemesis: 'pause', fault: { kind: 'pause', nodes: ['n0'] } },
+    ];
+    const record = await refusing({ backend: 'sim', concurrency: 4, timeLimitMs: 5000, schedule: { faults } });
+    expect(checkOf(record, 'availability')).toMatchObject({
+      verdict: 'valid',
+      summary: expect.stringContaining('n0 served a new client'),
+    });
+  });
+});
+
+describe('the stored last phase', () => {
+  it.for<readonly [string, (text: string) => string, string]>([
+    ['is as it was', (text) => text, 'valid'],
+    ['is missing', () => '', 'unknown'],
+    ['lacks its end', (text) => text.replace(/.*"rested".*\n/, ''), 'unknown'],
+    ['shows a node that is down', (text) => text.replaceAll('"n2":{"up":true', '"n2":{"up":false'), 'unknown'],
+    [
+      'shows three tries with refused changes',
+      (text) =>
+        text.replace(/.*"exam":"changes"[\s\S]*"tried".*\n/, (each) =>
+          each.replaceAll('"confirmed":true', '"confirmed":false').repeat(3),
+        ),
+      'invalid',
+    ],
+  ])('is judged again if it %s', async ([, change, verdict]) => {
+    const store = new ResultsStore(temporaryFolder());
+    const folder = store.open((await runOf(raft, { timeLimitMs: 1100 }, store)).id);
+    writeFileSync(folder.file('liveness.ndjson'), change(readFileSync(folder.file('liveness.ndjson'), 'utf8')));
+    expect((await checkFile(folder.path, { catalogue: only(raft), budgetMs: 60_000 })).verdict).toBe(verdict);
+  });
+});

@@ -1,0 +1,45 @@
+import { loadCatalogue, run } from 'assay';
+import { expect, it } from 'vitest';
+import type { System } from '../../../../src/core/contracts/system.js';
+import { traitsByName } from '../../../../src/core/contracts/traits.js';
+import { find } from '../../../../src/run/catalogue/catalogue.js';
+import { livenessOf } from '../../../../src/run/judge/liveness-of.js';
+import { runOptions } from '../../../../src/run/plan/defaults.js';
+
+const all = await loadCatalogue('.');
+const raft = find('system', 'raft', all.systems);
+const workload = find('workload', 'register', all.workloads);
+
+function rulesOf(system: System, backend: string): string[] {
+  const options = runOptions({ system: system.name, backend, nodes: 3 });
+  const { liveness } = livenessOf(
+    { system, systemOptions: {}, workload, options, traits: traitsByName(backend) },
+    true,
+  );
+  return liveness.rules.map(({ name }) => name);
+}
+
+it.each([
+  ['sim', {}, true],
+  ['docker', {}, false],
+  ['docker', { toleratedStallMs: 400 }, true],
+])('steady service in %s with %o is checked: %s', (backend, more, isChecked) => {
+  const system = { ...raft, steadiness: () => ({ quorum: 2, electionMs: 1000, ...more }) };
+  expect(rulesOf(system, backend).includes('steady-service')).toBe(isChecked);
+});
+
+it('one declared time of an election gives a system every rule', () => {
+  const { steadiness: _a, catchUpMs: _b, membershipChangeMs: _c, atRestMs: _d, ...plain } = raft;
+  expect(rulesOf(plain, 'docker')).toEqual(['availability']);
+  const declaring = { ...plain, electionMs: () => 2000 };
+  expect(rulesOf(declaring, 'sim')).toEqual(['steady-service', 'catch-up', 'membership', 'availability']);
+  expect(rulesOf(declaring, 'docker')).toEqual(['steady-service', 'availability']);
+});
+
+it('a replica of PBFT that sends its status only once a minute is not left behind', async () => {
+  const { checks } = await run({
+    ...{ system: 'pbft', systemOptions: { statusMs: '60s' }, timeLimitMs: 8000, rate: 10, seed: 1 },
+    nemeses: [{ name: 'partition', options: { shape: 'isolate-one', duration: '6s', interval: '2s' } }],
+  });
+  expect(checks.find(({ checker }) => checker === 'catch-up')?.summary).toContain('every node reached');
+});
