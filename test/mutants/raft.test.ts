@@ -9,8 +9,10 @@ const SEEDS = 5;
 /** Smallest number of runs in which step conformance is tested. */
 const SEEDS_AT_LEAST = sized(1, 3);
 
+const SNAPSHOT_LOOP = 'snap-compacts-during-transfer';
+
 /** Mutants whose entry explains why they are not noticed. They are repeated here, so that nobody adds one by mistake. */
-const EXCUSED = ['repl-reply-from-old-leadership-counted', 'lease-stickiness-to-later-terms-only'];
+const EXCUSED = ['repl-reply-from-old-leadership-counted', SNAPSHOT_LOOP, 'lease-stickiness-to-later-terms-only'];
 
 /** An invariant of the specification may notice a bug whose steps are all allowed. */
 const INVARIANTS = tracedRaft({ servers: 1, preVote: true }).invariants.map(({ name }) => name);
@@ -56,13 +58,30 @@ describe('known bugs of Raft in the simulator', () => {
     },
   );
 
-  it.for(excused)('$name violates no step in runs in which it has no effect', async (mutant) => {
-    expectSteps(mutant, await runHint(catalogue, 'raft', mutant, 1));
-  });
+  it.for(excused.filter(({ name }) => name !== SNAPSHOT_LOOP))(
+    '$name violates no step in runs in which it has no effect',
+    async (mutant) => {
+      expectSteps(mutant, await runHint(catalogue, 'raft', mutant, 1));
+    },
+  );
 
   it('only the listed ones are not noticed under random faults, and their entries give the reason', () => {
     expect(excused.map(({ name }) => name)).toEqual(EXCUSED);
     for (const { kill } of excused) expect(kill.notYet).toMatch(/\w+ \w+ \w+/);
+  });
+});
+
+describe('a replaced node whose snapshot takes longer than the leader needs for its next one', () => {
+  const mutant = RAFT_MUTANTS.find(({ name }) => name === SNAPSHOT_LOOP) as RaftMutant;
+
+  it('comes back', async () => {
+    expect((await runHint(catalogue, 'raft', mutant, 1, 'correct')).verdict).toBe('valid');
+  });
+
+  it('does not come back if the leader drops the entries that follow the snapshot', async () => {
+    const record = await runHint(catalogue, 'raft', mutant, 1);
+    expect(record.checks.map(({ reason }) => reason)).toContain('node-not-back');
+    expectSteps(mutant, record);
   });
 });
 

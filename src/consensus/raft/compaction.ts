@@ -22,11 +22,30 @@ export class Compaction {
     node.log.snapshotTaken(index, configuration);
     node.counters.snapshotsTaken++;
     node.trace({ name: 'TakeSnapshot', index, term, stateHash: hash });
-    const compactTo = Math.max(node.log.snapshotIndex, index - node.options.trailingEntries);
+    const compactTo = Math.max(node.log.snapshotIndex, this.spareFollowers(index - node.options.trailingEntries));
     node.persistence.snapshotChanged(node.log.lastIndex);
     if (compactTo === node.log.snapshotIndex) return;
     node.log.compact(compactTo);
     node.trace({ name: 'Compact', index: compactTo, term: node.log.snapshotTerm });
+  }
+
+  /**
+   * How far a leader compacts its log, if it would like to compact up to `wanted`. If it dropped the entries that it appends
+   * while it sends a snapshot, the follower would need one snapshot after the other as long as clients write, and a learner
+   * would never be promoted. So from a follower's second snapshot in a row on, the leader keeps the entries that it will need.
+   * It gives them up if they take more round trips than a new snapshot, which also bounds the log if the follower has died.
+   */
+  private spareFollowers(wanted: number): number {
+    const { log, options, progress: followers, snapshot } = this.node;
+    const chunks = Math.ceil(snapshot.data.length / options.snapshotChunkCharacters);
+    const least = Math.max(log.snapshotIndex, wanted - chunks * options.maxEntriesPerMessage * options.maxInflight);
+    let compactTo = wanted;
+    for (const progress of followers.values()) {
+      const covered = progress.transfer?.snapshot.index ?? progress.matchIndex;
+      if (progress.matchIndex >= wanted) progress.snapshotsInARow = 0;
+      else if (progress.snapshotsInARow > 1 && covered >= least) compactTo = Math.min(compactTo, covered);
+    }
+    return compactTo;
   }
 
   startSnapshot(progress: Progress): void {

@@ -25,6 +25,8 @@ export class Progress {
   /** Last index of each unanswered AppendEntries with entries, oldest first. */
   readonly inflight: number[] = [];
   transfer: SnapshotTransfer | undefined;
+  /** Snapshots that the leader has begun to send since the follower last kept up with its compaction. */
+  snapshotsInARow = 0;
   /** Whether a message was sent since the last heartbeat timeout, so that the next heartbeat is unnecessary. */
   sentSinceHeartbeat = false;
   /** Time at which the latest response arrived. */
@@ -61,6 +63,7 @@ export class Progress {
 
   startTransfer(snapshot: Snapshot): SnapshotTransfer {
     this.state = 'snapshot';
+    this.snapshotsInARow++;
     this.inflight.length = 0;
     this.transfer = { snapshot, offset: 0, sentAtUs: 0 };
     return this.transfer;

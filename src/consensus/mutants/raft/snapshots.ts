@@ -239,4 +239,30 @@ export const SNAPSHOTS: readonly PatchedMutant<JudgedHint>[] = [
       steps: { blind: 'messages may be lost, so sending none is no wrong step' },
     },
   },
+  {
+    name: 'snap-compacts-during-transfer',
+    summary:
+      'a leader drops the entries that follow a snapshot while it sends it: a learner needs one after the other, and is never promoted',
+    origin: "Assay's own reference Raft",
+    patch: `
+--- src/consensus/raft/compaction.ts
+@@ spareFollowers
+       if (progress.matchIndex >= wanted) progress.snapshotsInARow = 0;
+-      else if (progress.snapshotsInARow > 1 && covered >= least) compactTo = Math.min(compactTo, covered);
++      else if (progress.snapshotsInARow > 1 && covered >= least && covered < wanted) tookEffect();
+     }
+`,
+    kill: {
+      ...BRIEF,
+      nemesis:
+        'membership:change=replace,duration=1500ms,interval=500ms,rounds=1,packet:kind=delay,delay=25ms,links=all,duration=100s,interval=1ms',
+      options: { ...FAST, snapshotEntries: 3, trailingEntries: 0, snapshotChunkCharacters: 128 },
+      workload: 'list-append',
+      load: { timeLimitMs: 2500, rate: 60, recoveryMs: 3000 },
+      noticedBy: 'membership',
+      notYet:
+        'the run is only unknown, with a node that did not come back: a learner that makes progress excuses its leader',
+      steps: { blind: 'the specification lets a node compact its log at any time' },
+    },
+  },
 ];

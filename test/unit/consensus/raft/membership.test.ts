@@ -153,6 +153,47 @@ describe('a change of membership', () => {
   });
 });
 
+describe('a follower whose snapshots are slower than the writes', () => {
+  /** Messages to and from n3 take as long as a write. */
+  function lagging(options: Partial<RaftOptions>) {
+    const small = { snapshotEntries: 2, trailingEntries: 0, snapshotChunkCharacters: 10 };
+    const cluster = new Membership(3, { ...small, ...options });
+    const seen = { installed: 0, compacted: 0 };
+    cluster.onTrace = (node, step) => {
+      if (step.name === 'InstallSnapshot') seen.installed++;
+      if (step.name === 'Compact' && node.id === 'n1') seen.compacted = step.index;
+    };
+    const writeWith = (isHeard: boolean) => {
+      cluster.request('n1', write(1));
+      const slow = cluster.messages.filter(({ from, to }) => isHeard && (from === 'n3' || to === 'n3'));
+      cluster.among(['n1', 'n2']);
+      cluster.messages = slow;
+      for (const _ of slow) cluster.deliver();
+      while (cluster.sync('n3'));
+    };
+    for (let count = 0; count < 10; count++) writeWith(false);
+    return { seen, writeWith };
+  }
+
+  it('catches up after the second one', () => {
+    const { seen, writeWith } = lagging({ maxInflight: 1000 });
+    for (let count = 0; count < 100; count++) writeWith(true);
+    expect(seen.installed).toBe(2);
+    expect(seen.compacted).toBeGreaterThan(100);
+  });
+
+  it('does not keep the log from being compacted if it dies', () => {
+    const { seen, writeWith } = lagging({ maxInflight: 20, maxEntriesPerMessage: 1 });
+    for (let count = 0; count < 100 && seen.installed === 0; count++) writeWith(true);
+    for (let count = 0; count < 2; count++) writeWith(true);
+    const before = seen.compacted;
+    for (let count = 0; count < 20; count++) writeWith(false);
+    expect([seen.installed, seen.compacted]).toEqual([1, expect.toSatisfy((index) => index <= before + 2)]);
+    for (let count = 0; count < 200; count++) writeWith(false);
+    expect(seen.compacted).toBeGreaterThan(200);
+  });
+});
+
 describe('a node that lost its disk while it was no member', () => {
   it('neither votes nor campaigns before it has the entry that added it again', () => {
     const cluster = new Membership(3);
