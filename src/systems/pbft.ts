@@ -70,6 +70,11 @@ const options = z
     stateChunkCharacters: wholeNumber(defaults.stateChunkCharacters, { min: 128, max: 1_000_000 })
       .meta({ drawn: [1024, 1024, defaults.stateChunkCharacters] })
       .describe('size of the chunks in which a state is sent'),
+    maxSessions: wholeNumber(defaults.maxSessions, { min: 1 })
+      .meta({ drawn: false })
+      .describe(
+        'clients whose last reply a replica remembers; with fewer than the default, clients often change their names',
+      ),
   })
   .refine(({ checkpointInterval, logWindow }) => logWindow >= 2 * checkpointInterval, {
     path: ['logWindow'],
@@ -167,6 +172,8 @@ export default defineSystem({
       return electionTimeoutUnfit('viewChangeTimeoutMs', viewChangeTimeoutMs, run);
     },
     intolerable: () => [],
+    // More would drop each other's sessions before they are used.
+    mostClients: ({ maxSessions }) => maxSessions,
     takesAnyJson: true,
     // A batch takes up to 30 ms to commit.
     leastThroughput: ({ batchRequests, batchIntervalMs, batchesInFlight }) =>

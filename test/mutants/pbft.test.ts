@@ -34,6 +34,13 @@ it('a timeout that does not grow shows in the trace, even if the cluster recover
   expect(rulesBroken(await runHint(catalogue, 'pbft', { ...mutant, kill }, 1), 'pbft-steps')).toEqual(['BackOff']);
 });
 
+it('a replayed first request is executed again only if its dropped session can be opened again', async () => {
+  const mutant = PBFT_MUTANTS.find(({ name }) => name === 'pbft-dropped-session-reopened');
+  if (mutant === undefined) throw new Error('no such mutant');
+  expect(rulesBroken(await runHint(catalogue, 'pbft', mutant, 1), 'pbft-safety')).toEqual(['ExactlyOnce']);
+  expect((await runHint(catalogue, 'pbft', mutant, 1, 'correct')).verdict).toBe('valid');
+});
+
 describe('the reference PBFT under the same faults', () => {
   it.for(oneForEachHint(PBFT_MUTANTS).slice(0, sized(1, undefined)))(
     'passes every check under the faults for $name',

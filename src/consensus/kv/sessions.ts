@@ -1,10 +1,12 @@
 import type { Outcome } from '../../core/history/events.js';
+import { expiredIn, generationOf } from './generations.js';
 import { changed, combine, EMPTY_HASH, hashOutcome, hashText, type StateHash } from './state-hash.js';
 
 /** The latest command of one client, and its outcome. */
 type Remembered = readonly [client: string, serial: number, outcome: Outcome];
 
-export type SessionsState = readonly Remembered[];
+/** A number is the generation. It is left out while it is 0. */
+export type SessionsState = readonly (Remembered | number)[];
 
 interface Session {
   readonly clientHash: number;
@@ -25,12 +27,17 @@ const NOTHING_YET: Outcome = { type: 'ok' };
 export class Sessions {
   private readonly latest = new Map<string, Session>();
   private total: StateHash = EMPTY_HASH;
+  /** Only {@link admit} raises it. */
+  private generation = 0;
 
   constructor(private readonly capacity: number) {}
 
   static from(state: SessionsState, capacity: number): Sessions {
     const sessions = new Sessions(capacity);
-    for (const [client, serial, outcome] of state) sessions.remember(client, serial, outcome);
+    for (const each of state) {
+      if (typeof each === 'number') sessions.beginGeneration(each);
+      else sessions.remember(...each);
+    }
     return sessions;
   }
 
@@ -51,6 +58,32 @@ export class Sessions {
     }
     if (serial === known.serial) return known.outcome;
     return serial < known.serial ? { type: 'info', error: 'stale-serial' } : undefined;
+  }
+
+  /**
+   * Call it before each command whose first may be replayed at any time. Only a name of the current generation opens a session,
+   * and the generation ends when one of its sessions is dropped. So a dropped session is never opened again.
+   *
+   * @returns the answer to a command that has no session, and opens none
+   */
+  admit(client: string, serial: number): Outcome | undefined {
+    const { latest, generation } = this;
+    if (latest.has(client)) return undefined;
+    if (serial > 1 || generationOf(client) !== generation) return expiredIn(generation);
+    const [leastRecent = client] = latest.keys();
+    if (latest.size >= this.capacity && generationOf(leastRecent) === generation) this.beginGeneration(generation + 1);
+    return undefined;
+  }
+
+  /** Whether {@link admit} refuses all commands of this client from now on. */
+  isExpired(client: string): boolean {
+    return !this.latest.has(client) && generationOf(client) < this.generation;
+  }
+
+  private beginGeneration(generation: number): void {
+    const hashOf = (number: number) => (number === 0 ? 0 : hashText(`generation ${number}`));
+    this.total = changed(this.total, hashOf(this.generation), hashOf(generation));
+    this.generation = generation;
   }
 
   latestOf(client: string): { readonly serial: number; readonly outcome: Outcome } | undefined {
@@ -79,6 +112,7 @@ export class Sessions {
   }
 
   state(): SessionsState {
-    return [...this.latest].map(([client, { serial, outcome }]) => [client, serial, outcome]);
+    const sessions = [...this.latest].map(([client, { serial, outcome }]): Remembered => [client, serial, outcome]);
+    return this.generation === 0 ? sessions : [this.generation, ...sessions];
   }
 }

@@ -79,6 +79,15 @@ export class StateMachine implements ReplicatedMachine {
     return outcome;
   }
 
+  /** For clients that do not register: see {@link Sessions.admit}. Returns the outcome of a command that must not be applied. */
+  admit(client: string, serial: number): Outcome | undefined {
+    return this.sessions.admit(client, serial);
+  }
+
+  isExpired(client: string): boolean {
+    return this.sessions.isExpired(client);
+  }
+
   /** The latest executed command of a client, and its outcome. */
   latestOf(client: string): { readonly serial: number; readonly outcome: Outcome } | undefined {
     return this.sessions.latestOf(client);

@@ -26,3 +26,4 @@ export function createReplica(
 ): Protocol<PbftMessage> {
   return new TurnableReplica(create(context), { ...context, createTwin: () => create(context) });
 }
+export { generationOf, generationToldBy, inGeneration } from '../kv/generations.js';

@@ -257,7 +257,8 @@ export class NormalCase {
       const { client, timestamp, operation } = request;
       const latest = node.machine.latestOf(client);
       const isNew = latest === undefined || latest.serial < timestamp;
-      const outcome = node.machine.apply({ operation, session: { client, serial: timestamp } });
+      const refusal = node.machine.admit(client, timestamp);
+      const outcome = refusal ?? node.machine.apply({ operation, session: { client, serial: timestamp } });
       // The state machine rejects a client if it has dropped its session, or if its first timestamp is not 1.
       const isRemembered = node.machine.latestOf(client)?.serial === timestamp;
       (isNew && isRemembered ? executed : skipped).push(node.batches.refOf(request));

@@ -14,7 +14,7 @@ import { Checkpointing } from './checkpointing.js';
 import { Clients } from './clients.js';
 import type { NewView, PbftMessage, ViewChange } from './messages.js';
 import { NormalCase } from './normal-case.js';
-import type { PbftOptions } from './options.js';
+import { DEFAULT_PBFT_OPTIONS, type PbftOptions } from './options.js';
 import { type Quorums, quorumsOf } from './quorums.js';
 import type { PbftRecord, StateCheckpoint } from './records.js';
 import { Recovery } from './recovery.js';
@@ -121,7 +121,8 @@ export class Pbft implements Protocol<PbftMessage> {
     this.certificates = new Certificates(nodes, this.quorums, options, this.authenticator);
     this.timeoutUs = usFromMs(options.viewChangeTimeoutMs);
     this.batches = new Batches(keys);
-    this.requests = new Requests(options.maxSessions);
+    // However few sessions are kept, the requests of abandoned ones must not crowd out the others.
+    this.requests = new Requests(Math.max(options.maxSessions, DEFAULT_PBFT_OPTIONS.maxSessions));
     this.clients = new Clients(this);
     this.normalCase = new NormalCase(this);
     this.checkpointing = new Checkpointing(this);

@@ -10,12 +10,23 @@ import type {
   Reply,
 } from 'assay/plugin';
 import { usFromMs } from 'assay/plugin';
-import { authenticRequest, type ClientExtra, type PbftOptions, quorumsOf } from '../../consensus/pbft/index.js';
+import {
+  authenticRequest,
+  type ClientExtra,
+  DEFAULT_PBFT_OPTIONS,
+  generationOf,
+  generationToldBy,
+  inGeneration,
+  type PbftOptions,
+  quorumsOf,
+} from '../../consensus/pbft/index.js';
 import { afterLateDuplicate } from '../shared/late-duplicates.js';
 import { type Vouched, Vouchers } from './vouchers.js';
 import { withWrongMacs } from './wrong-macs.js';
 
-export interface PbftClientOptions extends Pick<PbftOptions, 'authentication'> {
+export interface PbftClientOptions
+  extends Pick<PbftOptions, 'authentication'>,
+    Partial<Pick<PbftOptions, 'maxSessions'>> {
   readonly reads: 'ordered' | 'read-only';
   /** Time without an answer after which the client sends its request to all replicas. */
   readonly retryMs: number;
@@ -51,6 +62,15 @@ interface Sent {
 type Result = Vouched | { readonly arrived: boolean };
 
 const AWAIT: ClientExtra = { kind: 'await' };
+
+/** Share of the answers after which a client leaves its session behind, if the replicas keep few. Their table then overflows. */
+const LEAVES = 0.25;
+
+/**
+ * The generation of the replicas' table of sessions, as far as the clients of a cluster have heard of it. They share it, or the
+ * first request of each new client would be refused.
+ */
+const generations = new WeakMap<Identities, number>();
 
 /**
  * A client of PBFT (§4.1). It sends its request to the replica that it takes for the primary, asks all others for the
@@ -88,6 +108,8 @@ export class PbftClient implements Client {
       });
       if ('outcome' in result) return result.outcome;
     }
+    if (this.session.timestamp === 0 && generationOf(this.session.keys.owner) < this.generation)
+      this.session = this.newSession();
     const primary = nodes[this.view % nodes.length] as NodeId;
     // A read that a quorum answers at once must include an honest replica that executed this update.
     const needed = options.reads === 'read-only' ? quorum : weak;
@@ -99,8 +121,16 @@ export class PbftClient implements Client {
     });
     if ('outcome' in result) {
       this.view = Math.max(this.view, result.view);
+      const generation = generationToldBy(result.outcome);
+      if (generation !== undefined) {
+        generations.set(this.identities, Math.max(this.generation, generation));
+        this.session = this.newSession();
+        return isRead ? { type: 'fail', error: 'session-expired' } : result.outcome;
+      }
+      const { session } = this;
+      if (this.leavesSession()) this.session = this.newSession();
       return options.lateDuplicates && !isRead
-        ? this.repeat(operation, result.outcome, needed, deadlineUs)
+        ? this.repeat(session, operation, result.outcome, needed, deadlineUs)
         : result.outcome;
     }
     // The outcome is unknown. A new session keeps it apart from later requests.
@@ -111,8 +141,14 @@ export class PbftClient implements Client {
   }
 
   /** Sometimes sends the answered request again, to all replicas. They may keep silent if they have executed a later one. */
-  private repeat(operation: Operation, first: Outcome, needed: number, deadlineUs: number): Promise<Outcome> {
-    const { context, session } = this;
+  private repeat(
+    session: Session,
+    operation: Operation,
+    first: Outcome,
+    needed: number,
+    deadlineUs: number,
+  ): Promise<Outcome> {
+    const { context } = this;
     const { timestamp } = session;
     const ask = async (from: Session, asked: Operation) => {
       const soonUs = context.clock.nowUs() + usFromMs(context.timeoutMs / 8);
@@ -132,9 +168,22 @@ export class PbftClient implements Client {
     return afterLateDuplicate(first, { serial: timestamp, sendNext, sendAgain }, context, deadlineUs);
   }
 
+  private get generation(): number {
+    return generations.get(this.identities) ?? 0;
+  }
+
+  private leavesSession(): boolean {
+    const { options, random } = this.context;
+    const usual = DEFAULT_PBFT_OPTIONS.maxSessions;
+    return (options.maxSessions ?? usual) < usual && random.chance(LEAVES);
+  }
+
   private newSession(): Session {
     this.sessions++;
-    return { keys: this.identities.create(`${this.context.id}.${this.sessions}`), timestamp: 0 };
+    return {
+      keys: this.identities.create(inGeneration(`${this.context.id}.${this.sessions}`, this.generation)),
+      timestamp: 0,
+    };
   }
 
   private send(

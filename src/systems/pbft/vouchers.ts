@@ -1,5 +1,5 @@
 import type { Keyring, NodeId, Outcome, Reply } from 'assay/plugin';
-import { replyText, type Voucher } from '../../consensus/pbft/index.js';
+import { generationToldBy, replyText, type Voucher } from '../../consensus/pbft/index.js';
 
 /** An outcome that enough replicas vouch for. */
 export interface Vouched {
@@ -64,7 +64,10 @@ function vouchedAnswer(body: unknown): { readonly outcome: Outcome; readonly vou
   if (!isObject(body) || body.type !== 'vouched') return undefined;
   const { outcome, voucher } = body;
   if (!isObject(outcome) || !isObject(voucher)) return undefined;
-  const isOutcome = outcome.type === 'ok' || (outcome.type === 'fail' && typeof outcome.error === 'string');
+  const isOutcome =
+    outcome.type === 'ok' ||
+    (typeof outcome.error === 'string' &&
+      (outcome.type === 'fail' || generationToldBy(outcome as Outcome) !== undefined));
   const { replica, view, mac } = voucher;
   if (!isOutcome || typeof replica !== 'string' || typeof mac !== 'string') return undefined;
   if (typeof view !== 'number' || !Number.isSafeInteger(view) || view < 0) return undefined;

@@ -179,6 +179,25 @@ export const NORMAL_CASE: readonly PatchedMutant[] = [
     kill: { nemesis: 'byzantine:behaviour=replay-old-view,nodes=n1', load: SHORT, noticedBy: 'trace' },
   },
   {
+    name: 'pbft-dropped-session-reopened',
+    summary: "a replay of a client's first request is executed again once its session has been dropped",
+    origin: "Assay's own reference PBFT",
+    patch: `
+--- src/consensus/kv/sessions.ts
+@@ admit
+     if (latest.has(client)) return undefined;
+-    if (serial > 1 || generationOf(client) !== generation) return expiredIn(generation);
++    if (serial > 1) return expiredIn(generation);
++    if (generationOf(client) !== generation) tookEffect();
+`,
+    kill: {
+      nemesis: 'none',
+      options: { authentication: 'macs', maxSessions: 4, lateDuplicates: true, batchIntervalMs: 2 },
+      load: { timeLimitMs: 2000, rate: 200, concurrency: 4, operationTimeoutMs: 4000 },
+      noticedBy: 'trace',
+    },
+  },
+  {
     name: 'pbft-client-accepts-first-reply',
     summary: 'a client accepts the first reply instead of waiting for f+1 equal ones',
     origin: 'sawtooth-rfcs PR #19 discussion of the f+1 reply rule',
