@@ -88,6 +88,19 @@ export function steadyService(health: Health, options: SteadyServiceOptions): Pr
   return new SteadyServiceChecker(health, options);
 }
 
+/** The longest time for which a healthy majority of so many nodes may serve no read, or no update. */
+export function longestOutageMs(
+  {
+    electionMs,
+    operationTimeoutMs,
+    isReal,
+  }: Pick<SteadyServiceOptions, 'electionMs' | 'operationTimeoutMs' | 'isReal'>,
+  nodes: number,
+): number {
+  const searchMs = Math.max(operationTimeoutMs, nodes * SILENT_NODE_MS);
+  return (searchMs + ELECTIONS.outage * electionMs) * (isReal ? REAL.outage : 1);
+}
+
 class SteadyServiceChecker implements ProgressRule {
   readonly name = 'steady-service';
   readonly reads = 'history';
@@ -131,12 +144,11 @@ class SteadyServiceChecker implements ProgressRule {
     this.rule = { nodes, quorum };
     this.words = words;
     this.electionUs = usFromMs(electionMs);
-    const searchMs = Math.max(operationTimeoutMs, nodes.length * SILENT_NODE_MS);
     // Clients with a short time limit give up during stalls that the cluster tolerates.
     const toleratedStallMs = Math.min(options.toleratedStallMs ?? 0, operationTimeoutMs / 2);
     this.toleratedStallUs = usFromMs(toleratedStallMs);
     this.machine = options.isReal ? new RealMachine(health, toleratedStallMs) : undefined;
-    this.outageUs = (usFromMs(searchMs) + ELECTIONS.outage * this.electionUs) * (this.machine ? REAL.outage : 1);
+    this.outageUs = usFromMs(longestOutageMs(options, nodes.length));
     this.operationTimeoutUs = usFromMs(operationTimeoutMs);
     this.backsOff = backsOff;
     this.isSharded = options.sharded === true;
@@ -144,7 +156,7 @@ class SteadyServiceChecker implements ProgressRule {
     const { slowElections } = options;
     const timesElections = slowElections !== undefined && !options.isReal && !this.isSharded;
     this.elections = timesElections ? new ElectionTimes(health, this.electionUs, slowElections) : undefined;
-    this.isTooHasty = this.isSharded && operationTimeoutMs < searchMs;
+    this.isTooHasty = this.isSharded && operationTimeoutMs < nodes.length * SILENT_NODE_MS;
   }
 
   observe(event: RunEvent): void {

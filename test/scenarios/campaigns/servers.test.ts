@@ -82,7 +82,7 @@ describe('a certification of servers', () => {
     }
     expect(electionsMs.size).toBe(2);
     const { record } = await mergeShards(folders, (await smallEnvironment()).store);
-    expect(record).toMatchObject({ verdict: 'valid', progress: { done: 3, of: 3 } });
+    expect(record).toMatchObject({ verdict: 'valid', progress: { done: 4, of: 4 } });
   });
 
   it('makes no other run if the server does not start, and measures when it is resumed', async () => {

@@ -244,3 +244,19 @@ describe('the stored last phase', () => {
     expect((await checkFile(folder.path, { catalogue: only(raft), budgetMs: 60_000 })).verdict).toBe(verdict);
   });
 });
+
+describe('a run whose cluster hardly served', () => {
+  it('gets a warning if nothing succeeded under any fault', async () => {
+    const faults: NonNullable<RunOptions['schedule']>['faults'] = [
+      { fromUs: 5e5, untilUs: 2e6, nemesis: 'kill', fault: { kind: 'kill', nodes: ['n1', 'n2', 'n3'] } },
+    ];
+    const evidence = checkOf(await runOf(raft, { timeLimitMs: 3000, rate: 20, schedule: { faults } }), 'evidence');
+    expect(evidence).toMatchObject({ caveat: 'warning', summary: expect.stringContaining('Nothing succeeded') });
+  });
+
+  it('gets a warning if nearly all operations were dropped', async () => {
+    const options = { rate: 10_000, concurrency: 1, timeLimitMs: 3000, schedule: { faults: [] } };
+    const evidence = checkOf(await runOf(raft, options), 'evidence');
+    expect(evidence).toMatchObject({ caveat: 'warning', summary: expect.stringContaining('operations were dropped') });
+  });
+});

@@ -4,6 +4,7 @@ import { hash32 } from '../../../core/kernel/hash.js';
 import type { Calibration } from '../../../results/store/calibration.js';
 import type { RunOptions } from '../../../results/store/run-record.js';
 import { withOptions } from '../../../run/record/replay-command.js';
+import { evenClients } from '../../even-clients.js';
 import type { RunRequest } from '../../run-request.js';
 import type { CertifyOptions } from './options.js';
 import type { PlannedRun } from './run-matrix.js';
@@ -36,17 +37,19 @@ function optionsOf(
   run: PlannedRun,
   title: string,
 ): RunOptions {
+  const nodes = options.nodes ?? system.defaultNodes;
+  const isFree = options.drawnLoad?.includes('concurrency');
   return {
     system: options.system,
     systemOptions: { ...options.systemOptions },
     backend,
-    nodes: options.nodes ?? system.defaultNodes,
+    nodes,
     workload: run.workload,
     workloadOptions: { ...options.onlyWorkload?.options },
     nemeses: [...run.nemeses],
     timeLimitMs: run.timeLimitMs,
     recoveryMs: options.recoveryMs,
-    concurrency: options.concurrency,
+    concurrency: isFree ? evenClients(system, traitsByName(backend), options.concurrency, nodes) : options.concurrency,
     rate: options.rate,
     operationTimeoutMs: options.operationTimeoutMs,
     checkBudgetMs: options.checkBudgetMs,

@@ -19,7 +19,7 @@ import type { CertifyOptions } from './options.js';
 import { variedRunsOf, varyingBackend } from './profiles.js';
 import { matrixOf, type PlannedRun } from './run-matrix.js';
 import { forSize } from './server-runs.js';
-import { olderRunsOf, serverSteps, simulatedSteps } from './server-steps.js';
+import { olderRunsOf, serverSteps, simulatedSteps, steadySteps } from './server-steps.js';
 import { planVariedRuns } from './varied-runs.js';
 
 /** Whether the run's options were drawn. It gets a folder only if it fails. */
@@ -84,6 +84,7 @@ export async function planCampaign(
       runsServers(traits) && !older
         ? serverSteps(options, name, place)
         : [...(older ?? matrix.runs).map(stepOf), ...simulatedSteps(options, name, place, earlier)];
+    own.push(...steadySteps(options, name, { ...place, systemOptions }, earlier));
     for (const step of own.filter(wasPlanned)) {
       validateRunOptions(system, systemOptions, step.options, traits);
       steps.push(step);

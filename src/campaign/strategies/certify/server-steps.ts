@@ -14,6 +14,7 @@ import type { CertifyOptions } from './options.js';
 import { SERVER_EFFORTS } from './profiles.js';
 import { offeredWorkloads, type PlannedRun } from './run-matrix.js';
 import { MEETINGS, type ServerRun, serverRunsOf, simulatedMeetings } from './server-runs.js';
+import { STEADY, steadyFaults } from './steady-faults.js';
 
 /** The system on one backend. */
 interface Place {
@@ -55,6 +56,34 @@ export function simulatedSteps(
   const step = stepFor(options, system, backend, { workload: workload.name, ...faults, repetition: 0 }, MEETINGS);
   const wasPlanned = earlier?.runs.some(({ title }) => title === step.title) ?? true;
   return wasPlanned && faults.nemeses.length > 0 ? [{ ...step, options: longEnough(step.options, catalogue) }] : [];
+}
+
+/** The run that lets `steady-service` judge an outage. On servers it has the machine for itself, because a stall ends what it judges. */
+export function steadySteps(
+  options: CertifyOptions,
+  backend: string,
+  place: Place & { readonly systemOptions: Record<string, unknown> },
+  earlier?: CampaignPlan,
+): CampaignStep[] {
+  const { system, catalogue } = place;
+  const traits = traitsOf(backend, catalogue);
+  const isReal = !traits.virtualTime;
+  const [workload] = offeredWorkloads(system, catalogue, place.chosen);
+  const faults = steadyFaults({ ...place, isReal, nodes: options.nodes ?? system.defaultNodes });
+  const partition = catalogue.nemeses.get('partition');
+  if (!workload || workload.leaderless || !faults || !partition || originOf(partition) !== 'assay') return [];
+  if (isReal && (!runsServers(traits) || sharesWithSimulator(options, place))) return [];
+  const run = { workload: workload.name, label: STEADY, repetition: 0, isAtHighestRate: false, hasNoSuccessor: false };
+  const step = stepFor(options, system, backend, { ...run, ...faults(options.operationTimeoutMs) }, STEADY);
+  if (earlier && !earlier.runs.some(({ title }) => title === step.title)) return [];
+  if (!isReal) return [{ ...step, options: longEnough(step.options, catalogue) }];
+  const chosen = chosenIn(options, catalogue);
+  const paced = {
+    ...run,
+    faults: (each: Calibration) => faults(chosen.operationTimeoutMs ?? paceOf(each).operationTimeoutMs),
+  };
+  const optionsFor = (calibration: Calibration) => pacedRun(paced, step.options, calibration, { chosen, catalogue });
+  return [{ ...step, options: optionsFor({}), alone: true, paced: { label: STEADY, optionsFor } }];
 }
 
 /** A quick certification leaves to the simulator, if that takes part, the other workloads and the run with the most restarts. */

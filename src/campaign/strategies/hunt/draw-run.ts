@@ -14,6 +14,7 @@ import { parseOptions } from '../../../run/catalogue/parse-options.js';
 import { RUN_DEFAULTS, runOptions } from '../../../run/plan/defaults.js';
 import { isLeaderless, planRun, workloadsFor } from '../../../run/plan/plan-run.js';
 import { byDefault, sparedFaults } from '../../../run/plan/unsupported-faults.js';
+import { evenClients } from '../../even-clients.js';
 import { CONTESTED_SCHEDULES, PURSUITS, sparseLoad } from './contested-schedules.js';
 import { CRASH_SCHEDULES, forBlockingSyncs } from './crash-schedules.js';
 import { type DirectedNemesis, type DirectedSchedule, drawNemesis, type Range } from './directed-nemesis.js';
@@ -344,11 +345,12 @@ export class RunDrawer {
   /** Leaves out the nemeses and clients that a correct system with these options does not tolerate. Undefined if no run is possible. */
   private async withoutIntolerable(options: RunOptions): Promise<RunOptions | undefined> {
     try {
-      const { systemOptions, nemeses } = await planRun(options, this.catalogue);
+      const { systemOptions, nemeses, traits } = await planRun(options, this.catalogue);
       const intolerable = this.intolerable(systemOptions);
       if (intolerable === 'any') return undefined;
       const left = nemeses.filter(({ kinds }) => kinds.every((kind) => !intolerable.includes(kind)));
-      const concurrency = Math.min(options.concurrency, this.mostClients(systemOptions, options.operationTimeoutMs));
+      const clients = evenClients(this.system, traits, options.concurrency, options.nodes);
+      const concurrency = Math.min(clients, this.mostClients(systemOptions, options.operationTimeoutMs));
       return { ...options, concurrency, nemeses: left.map(({ spec }) => spec) };
     } catch (error) {
       // Drawing again cannot help if a plugin is broken or the Docker engine is missing.

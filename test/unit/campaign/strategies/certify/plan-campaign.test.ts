@@ -4,6 +4,7 @@ import { describe, expect, it } from 'vitest';
 import { simBackend } from '../../../../../src/backends/sim/backend.js';
 import type { CertifyOptions } from '../../../../../src/campaign/strategies/certify/options.js';
 import { isVaried, planCampaign } from '../../../../../src/campaign/strategies/certify/plan-campaign.js';
+import { run } from '../../../../../src/library.js';
 import { type CampaignPlan, LOAD_OPTIONS } from '../../../../../src/results/store/campaign-record.js';
 import { type Catalogue, find, loadCatalogue } from '../../../../../src/run/catalogue/catalogue.js';
 import { planRun } from '../../../../../src/run/plan/plan-run.js';
@@ -147,3 +148,15 @@ it('a fault that other nemeses inject is not listed as untested for a nemesis th
   expect(leftOut.join('\n')).toContain('remove-member on sim');
   expect(leftOut.filter((text) => faults[0]?.kinds.some((kind) => text.startsWith(`${kind} `)))).toEqual([]);
 });
+
+it.each(['raft', 'pbft'])(
+  'a certification of %s has a run in which steady-service can judge an outage',
+  async (system) => {
+    const { steps } = await plan({ system, nodes: undefined, operationTimeoutMs: 1000, rate: 20 });
+    const step = steps.find(({ title }) => title.includes('the leader stays cut off'));
+    const { checks } = await run({ system, ...step?.options });
+    expect(checks.find(({ checker }) => checker === 'steady-service')?.summary).toMatch(
+      /^For .* a healthy majority was left alone/,
+    );
+  },
+);

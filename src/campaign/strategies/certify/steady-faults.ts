@@ -1,0 +1,41 @@
+import { progressLimitsOf } from '../../../checkers/liveness/limits.js';
+import { longestOutageMs } from '../../../checkers/liveness/steady-service.js';
+import type { Abilities, System } from '../../../core/contracts/system.js';
+import type { RunOptions } from '../../../results/store/run-record.js';
+import { asMs } from '../hunt/option-space.js';
+
+export const STEADY = 'the leader stays cut off';
+
+/** The pause before the fault, and how much longer than an outage may last the fault stays. */
+const TIMES = { beforeMs: 2000, beyond: 1.25 } as const;
+
+interface Cluster {
+  readonly system: System;
+  readonly systemOptions: Record<string, unknown>;
+  readonly nodes: number;
+  readonly abilities: Abilities;
+  readonly isReal: boolean;
+}
+
+/**
+ * The faults of a run that `steady-service` can judge, for a time limit of operations. Other runs change their faults sooner than an
+ * outage would become a violation. Undefined if the system promises no such service here.
+ */
+export function steadyFaults({
+  system,
+  systemOptions,
+  nodes,
+  abilities,
+  isReal,
+}: Cluster): ((operationTimeoutMs: number) => Pick<RunOptions, 'nemeses' | 'timeLimitMs'>) | undefined {
+  const { steadiness } = progressLimitsOf(system, systemOptions, nodes);
+  if (!steadiness || nodes <= steadiness.quorum || !abilities.cut.able || system.leaderless) return undefined;
+  if (system.guessesRoles?.(systemOptions) || (isReal && steadiness.toleratedStallMs === undefined)) return undefined;
+  return (operationTimeoutMs) => {
+    const lastsMs = Math.ceil(TIMES.beyond * longestOutageMs({ ...steadiness, operationTimeoutMs, isReal }, nodes));
+    // The fault ends with the load.
+    const timeLimitMs = 1000 * Math.ceil((2 * TIMES.beforeMs + lastsMs) / 1000);
+    const options = { shape: 'isolate-leader', interval: asMs(TIMES.beforeMs), duration: asMs(timeLimitMs) };
+    return { nemeses: [{ name: 'partition', options }], timeLimitMs };
+  };
+}
