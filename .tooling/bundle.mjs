@@ -71,7 +71,9 @@ cpSync('src/systems/libraries', 'dist/src/systems/libraries', {
   recursive: true,
   filter: (path) => !/(\.ts|\.md|finds)$/.test(path),
 });
-cpSync('src/backends/sim/guests/go/overlay', 'dist/src/backends/sim/guests/go/overlay', { recursive: true });
+for (const sources of ['src/backends/sim/guests/go/overlay', 'src/backends/sim/guests/native/supervisor']) {
+  cpSync(sources, `dist/${sources}`, { recursive: true });
+}
 // Users' scripts and stored replay commands name `assay-raft-node` by this path.
 mkdirSync('dist/src/node/maelstrom', { recursive: true });
 writeFileSync('dist/src/node/maelstrom/main.js', "#!/usr/bin/env node\nimport '../../cli/raft-node/main.js';\n");

@@ -189,6 +189,10 @@ jobs:
       - name: A server for the tests of an engine behind SSH
         if: matrix.project == 'docker'
         run: sudo apt-get update -q && sudo apt-get install -q -y --no-install-recommends openssh-server
+      - name: Linux programs in the simulator
+        run: |
+          sudo sysctl kernel.apparmor_restrict_unprivileged_userns=0
+          sudo apt-get update -q && sudo RUNLEVEL=1 apt-get install -q -y --no-install-recommends etcd-server
       - run: npm run test:nightly -- --project ${{ matrix.project }}
         env:
-          ASSAY_REQUIRE: docker,chromium,go
+          ASSAY_REQUIRE: docker,chromium,go,supervisor,etcd

@@ -45,6 +45,8 @@ export interface ClusterOptions {
   readonly onLogLine?: ((timeUs: Micros, node: NodeId, text: string) => void) | undefined;
   /** Called when a guest of the simulator has changed or synced a file. */
   readonly onDiskStep?: ((timeUs: Micros, node: NodeId, step: string, path: string) => void) | undefined;
+  /** Called for each system call of a Linux program in the simulator that is trapped. It costs time. */
+  readonly onCall?: ((timeUs: Micros, node: NodeId, text: string) => void) | undefined;
   /** Receives the log of each server in a container, while the cluster stops. */
   readonly onLog?: (node: NodeId, log: ServerLog) => void;
   /** Receives what a program writes to its stderr, in pieces, during the run. */
@@ -87,6 +89,8 @@ export interface Cluster extends AsyncDisposable {
    * Missing on a backend that cannot read the counts of a killed process.
    */
   bugEffects?(): Readonly<Record<NodeId, number>>;
+  /** The number and the hash of the trapped system calls so far, if the nodes are Linux programs in the simulator. */
+  systemCalls?(): string | undefined;
   /** Verdicts on what only the backend saw, such as the nodes' messages. Called once, after the cluster has stopped. */
   checks?(): CheckResult[];
   /**

@@ -22,6 +22,7 @@ export interface RunEnvironment {
   readonly onSend?: ClusterOptions['onSend'];
   readonly onLogLine?: ClusterOptions['onLogLine'];
   readonly onDiskStep?: ClusterOptions['onDiskStep'];
+  readonly onCall?: ClusterOptions['onCall'];
   readonly onStderr?: ClusterOptions['onStderr'];
   readonly onSave?: ClusterOptions['onSave'];
   /** Whether to hash the event stream of a simulated run that is not stored; a stored one is always hashed. */

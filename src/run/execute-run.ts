@@ -268,11 +268,13 @@ class Run {
       phases.stop();
       this.durationUs = cluster.clock.nowUs();
       this.bugEffects = cluster.bugEffects?.();
+      const systemCalls = cluster.systemCalls?.();
+      if (systemCalls !== undefined) this.facts.systemCalls = systemCalls;
     }
   }
 
   /** Those who follow what the nodes do, until the run is being judged. */
-  private nodeListeners(): Pick<ClusterOptions, 'onSend' | 'onLogLine' | 'onDiskStep'> {
+  private nodeListeners(): Pick<ClusterOptions, 'onSend' | 'onLogLine' | 'onDiskStep' | 'onCall'> {
     const { cues, recorder } = this;
     const awaited = new Set(this.plan.nemeses.map(({ cue }) => cue));
     const ofCues: Listeners = {
@@ -282,10 +284,20 @@ class Run {
     const ofOrders: Listeners = awaited.has('rare')
       ? { onSend: (_, { from }, sent) => cues.orders.sent(from, sent) }
       : {};
-    const { onSend, onLogLine, onDiskStep } = joinListeners(this.environment, this.guestStory, ofCues, ofOrders);
+    const { onSend, onLogLine, onDiskStep, onCall } = joinListeners(
+      this.environment,
+      this.guestStory,
+      ofCues,
+      ofOrders,
+    );
     const whileOpen = <Args extends unknown[]>(listener: ((...args: Args) => void) | undefined) =>
       listener && ((...args: Args) => void (recorder.isClosed || listener(...args)));
-    return { onSend: whileOpen(onSend), onLogLine: whileOpen(onLogLine), onDiskStep: whileOpen(onDiskStep) };
+    return {
+      onSend: whileOpen(onSend),
+      onLogLine: whileOpen(onLogLine),
+      onDiskStep: whileOpen(onDiskStep),
+      onCall: whileOpen(onCall),
+    };
   }
 
   private async check(): Promise<CheckResult[]> {
@@ -390,7 +402,7 @@ class Run {
     const counts = this.counts();
     const story = this.storyteller?.tell(checks, this.guestStory);
     const mutant = patchedMutant(system.mutants ?? [], options.systemOptions.mutant);
-    const streamHash = finished ? this.recorder.digest() : undefined;
+    const streamHash = finished ? this.recorder.digest(this.facts.systemCalls) : undefined;
     return {
       format: 1,
       id,

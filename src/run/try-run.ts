@@ -70,8 +70,8 @@ export async function tryRun(
 }
 
 function isSameRun(left: RunRecord, right: RunRecord): boolean {
-  const outcomeOf = ({ counts, durationUs, checks, error }: RunRecord) => [
-    ...[counts, durationUs, error && describeError(error)],
+  const outcomeOf = ({ counts, durationUs, checks, error, facts }: RunRecord) => [
+    ...[counts, durationUs, facts.systemCalls, error && describeError(error)],
     ...checks.map(({ verdict, anomalies }) => [verdict, anomalies]),
   ];
   return isDeepStrictEqual(outcomeOf(left), outcomeOf(right));

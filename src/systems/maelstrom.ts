@@ -50,8 +50,8 @@ export default defineSystem({
   observation: { guessesRoles: ({ status }) => !status },
 });
 
-function programOf({ bin, args = '', lockStep }: Options): Program {
-  if (bin) return { file: bin, args: wordsOf(args), lockStep };
+function programOf({ bin, args = '', lockStep, native }: Options): Program {
+  if (bin) return { file: bin, args: wordsOf(args), lockStep, native };
   throw new AssayError(
     'bad-option',
     'maelstrom needs the program of a node',

@@ -8,7 +8,7 @@ import { whyElsewhere } from '../runs-elsewhere.js';
 import { upgradeAbility } from '../upgrades.js';
 
 /** The faults that the simulator can inject into a system: all of them, if it can run the system at all. */
-export function abilitiesFor(system: System): Abilities {
+export function abilitiesFor(system: System, hasThreads = false): Abilities {
   const { hosted, program, guest } = nodeTraitsOf(system);
   const unnoticed: Ability = {
     able: false,
@@ -18,7 +18,7 @@ export function abilitiesFor(system: System): Abilities {
   return {
     cut: ability,
     kill: ability,
-    pause: ability,
+    pause: ability.able && hasThreads ? { able: true, ofThreads: true } : ability,
     power: ability,
     'disk-full': ability,
     'disk-slow': ability,

@@ -40,8 +40,11 @@ export const simBackend: Backend = {
   name: 'sim',
   traits: SIMULATED_TRAITS,
 
-  async abilities(system: System): Promise<Abilities> {
-    return abilitiesFor(system);
+  async abilities(system: System, _wanted?: unknown, systemOptions?: unknown): Promise<Abilities> {
+    const { program, guest } = nodeTraitsOf(system);
+    if (!program && !guest) return abilitiesFor(system);
+    const { mayHaveThreads } = await import('./guests/hosting/programs.js');
+    return abilitiesFor(system, mayHaveThreads(system, systemOptions));
   },
 
   async unavailable() {
@@ -150,6 +153,10 @@ class SimCluster implements Cluster {
         return main();
       }, options.signal)
       .finally(() => population.handOverLogs?.());
+  }
+
+  systemCalls(): string | undefined {
+    return this.population.systemCalls?.();
   }
 
   checks(): CheckResult[] {

@@ -62,6 +62,8 @@ export interface TimerOwner {
  * also after it changes. The clock survives restarts of the machine's process.
  */
 export class NodeClock implements Clock {
+  /** Called after the wall clock has jumped. */
+  onJump: (() => void) | undefined;
   private rate = 1;
   /** Virtual and local time when the rate last changed. */
   private sinceUs: Micros = 0;
@@ -106,6 +108,7 @@ export class NodeClock implements Clock {
 
   jumpWall(byMs: number): void {
     this.wallOffsetMs += byMs;
+    this.onJump?.();
   }
 
   /** Drops all timers, because their process died. */

@@ -16,6 +16,9 @@ export interface Connection {
   reset(): void;
 }
 
+/** Which thread to hold back: one that soon makes a call, any at once, or none any more. */
+export type Stall = 'busy' | 'any' | 'none';
+
 /** Something that a process handles: a message, a timer, a request. */
 interface Delivery {
   readonly isRequest?: boolean;
@@ -131,6 +134,13 @@ export abstract class SimNode {
   pause(): void {
     this.paused = true;
   }
+
+  /** The id of the thread that is held back. Only Linux programs have threads. */
+  get heldThread(): number | undefined {
+    return undefined;
+  }
+
+  stall(_which: Stall): void {}
 
   /** Reorders what waits for the end of a pause. */
   putRequestsFirst(): void {

@@ -29,6 +29,7 @@ export interface Population {
   requests(direct: SimRequests): { readonly ofClients: Requests; readonly ofHarness: Requests };
   /** Waits until the nodes can be used. */
   start?(): Promise<void>;
+  systemCalls?(): string | undefined;
   checks?(): CheckResult[];
   /** Called when the run has ended. */
   handOverLogs?(): void;

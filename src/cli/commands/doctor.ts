@@ -23,11 +23,13 @@ export function addDoctor(program: Command, session: Session): void {
       const here = [examineNode(), await examineSpace(results)];
       const { examineProcesses } = await import('../../backends/process/doctor.js');
       const { needed, optional } = await examineProcesses();
+      const { examineSupervisor } = await import('../../backends/sim/guests/native/doctor.js');
+      const supervisor = await examineSupervisor();
       const docker = await examineDocker();
       const simulator = here.every(({ ok }) => ok);
       const containers = simulator && docker.every(({ ok }) => ok);
       const processes = simulator && needed.every(({ ok }) => ok);
-      const findings = [...here, ...needed, ...optional, ...docker];
+      const findings = [...here, supervisor, ...needed, ...optional, ...docker];
       for (const finding of findings) session.print(renderFinding(finding));
       session.print();
       session.print(readiness('the simulator', simulator));

@@ -116,7 +116,9 @@ function changeOfProgram(before: string | undefined, { facts: { programHash: now
 function whatChanged(earlier: RunRecord, again: RunRecord): string {
   const ofProgram = changeOfProgram(earlier.facts.programHash, again);
   if (ofProgram) return ofProgram;
-  const changed = ['assay', 'node'].filter((fact) => earlier.facts[fact] !== again.facts[fact]);
+  const changed = ['assay', 'node', 'librariesHash', 'processor'].filter(
+    (fact) => earlier.facts[fact] !== again.facts[fact],
+  );
   if (changed.length === 0)
     return 'the code of Assay or of a plugin has changed since, or a node or client takes time or chance from outside its context';
   return changed.map((fact) => `${fact} was ${earlier.facts[fact]} and is now ${again.facts[fact]}`).join(', ');

@@ -74,6 +74,11 @@ export interface Nemesis<Schema extends OptionsSchema = OptionsSchema> extends I
    * begin. Absent: false.
    */
   damagesFiles?(options: z.output<Schema>): boolean;
+  /**
+   * Whether its `pause` faults have `oneThread`. Only Linux programs in the simulator can get that, so other runs refuse it or,
+   * if nobody has named it, go without. Default: false.
+   */
+  readonly needsThreads?: boolean;
   /** The `staysAt` of its `remove-member` faults. Runs of a system that lacks this stage are refused before they begin. */
   staysAt?(options: z.output<Schema>): ChangeStage | undefined;
   /** Whether a run of some length should see at least one leader change. If it sees none, its verdict is `unknown`. */

@@ -61,8 +61,8 @@ type Given = Readonly<Record<string, unknown>>;
 export function usualBackendsOf(system: WithOptions, given: Given = {}): NodeTraits['backends'] {
   const { backends, program } = nodeTraitsOf(system);
   try {
-    const { file = '', lockStep, simulated } = program?.program(system.options.parse(given)) ?? {};
-    return (simulated ?? (lockStep || file.endsWith('.wasm'))) ? ['sim'] : backends;
+    const { file = '', lockStep, native, simulated } = program?.program(system.options.parse(given)) ?? {};
+    return (simulated ?? (lockStep || native || file.endsWith('.wasm'))) ? ['sim'] : backends;
   } catch {
     // Whoever plans the run names the mistake in the options.
     return backends;

@@ -29,7 +29,9 @@ export interface Program {
   readonly args: readonly string[];
   /** Whether the program takes its time and its seed from the simulator, in lock-step. Default: false. */
   readonly lockStep?: boolean;
-  /** Whether it runs in the simulator unless the user names a backend. Default: if it is in lock-step, or a `.wasm` file. */
+  /** Whether the simulator runs a script under the real `node`, as any program for Linux. Default: in its sandbox. */
+  readonly native?: boolean | undefined;
+  /** Whether it runs in the simulator unless the user names a backend. Default: if it is in lock-step, `native`, or a `.wasm` file. */
   readonly simulated?: boolean;
 }
 

@@ -193,10 +193,12 @@ type ProgramFile = string | URL;
 /** A server that runs in the simulator, with its own transport, files and HTTP API. */
 export interface GuestServer extends Pick<ContainerNode, 'command' | 'clientPort' | 'checksummedFiles'> {
   /**
-   * A WebAssembly module or a script: a path from the current folder, or `new URL('server.wasm', import.meta.url)`. A
-   * function, if it depends on the options. It gets the words of `command` as its arguments, the first as its own name.
+   * An executable for Linux, a WebAssembly module or a script: a path from the current folder, a command in `PATH`, or
+   * `new URL('server.wasm', import.meta.url)`. A function, if it depends on the options. It gets the words of `command` as its arguments, the first as its own name.
    */
   readonly program: ProgramFile | { of(options: unknown): ProgramFile }['of'];
+  /** Whether a script runs under the real `node`, as any program for Linux. Default: in the simulator's sandbox. */
+  readonly native?: boolean;
 }
 
 /** A server that runs only in the simulator. */

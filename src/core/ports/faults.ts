@@ -26,8 +26,14 @@ export type Fault =
   /**
    * SIGSTOP: the process stops. The undo resumes it (SIGCONT) with its memory and files. With `requestsFirst`, a simulated
    * process then handles clients' requests before the timers and messages that have waited longer, as a real one may.
+   * With `oneThread` it is a stall: only one thread stops, and the others go on. That needs {@link Ability} `ofThreads`.
    */
-  | { readonly kind: 'pause'; readonly nodes: readonly NodeId[]; readonly requestsFirst?: boolean | undefined }
+  | {
+      readonly kind: 'pause';
+      readonly nodes: readonly NodeId[];
+      readonly requestsFirst?: boolean | undefined;
+      readonly oneThread?: boolean | undefined;
+    }
   /** Power failure: like `kill`, and unsynced writes are lost; the last write may be torn. */
   | { readonly kind: 'power'; readonly nodes: readonly NodeId[]; readonly damage?: readonly PowerDamage[] | undefined }
   /** The disk has no space left: writes fail. The undo frees space, and restarts nodes that have stopped. */
@@ -137,7 +143,13 @@ export interface InjectedFault {
 }
 
 /** Whether a backend can inject one kind of fault; if not, the reason and, where there is one, a way out. */
-export type Ability = { readonly able: true } | { readonly able: false; readonly reason: string };
+export type Ability =
+  | {
+      readonly able: true;
+      /** Of `pause`: whether it can stop a single thread. */
+      readonly ofThreads?: boolean;
+    }
+  | { readonly able: false; readonly reason: string };
 
 /** Injects faults into a running cluster. */
 export interface Faults {

@@ -12,7 +12,12 @@ const timeUs = z.number().int().nonnegative();
 const faultSchema: z.ZodType<Fault> = z.discriminatedUnion('kind', [
   z.object({ kind: z.enum(['kill', 'disk-full', 'disk-unreadable', 'bit-flip']), nodes }),
   z.object({ kind: z.literal('power'), nodes, damage: z.array(z.enum(POWER_DAMAGES)).readonly().optional() }),
-  z.object({ kind: z.literal('pause'), nodes, requestsFirst: z.boolean().optional() }),
+  z.object({
+    kind: z.literal('pause'),
+    nodes,
+    requestsFirst: z.boolean().optional(),
+    oneThread: z.boolean().optional(),
+  }),
   z.object({ kind: z.literal('late-requests'), nodes, probability, byMs: milliseconds }),
   z.object({ kind: z.literal('disk-slow'), nodes, byMs: milliseconds }),
   z.object({ kind: z.literal('clock-jump'), nodes, byMs: z.number() }),

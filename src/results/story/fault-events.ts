@@ -26,6 +26,8 @@ function wordsFor(fault: Fault): Words {
     case 'power':
       return [`${they('loses', 'lose')} power${damageWords(fault.damage)}`, restart];
     case 'pause':
+      if (fault.oneThread)
+        return [`${they('has', 'have')} one thread stalled`, `${they('lets', 'let')} that thread go on`];
       return [
         `${they('is', 'are')} paused`,
         `${they('resumes', 'resume')}${fault.requestsFirst ? ", with clients' requests first" : ''}`,

@@ -5,8 +5,9 @@ import type { Fault, Link } from '../../core/ports/faults.js';
 /** What a fault does, without its kind: "n1 n2 | n3 n4 n5" for a cut, "n2 by −12.3 s" for a clock jump. */
 export function describeFault(fault: Fault): string {
   switch (fault.kind) {
-    case 'kill':
     case 'pause':
+      return `${fault.oneThread ? 'one thread of ' : ''}${fault.nodes.join(' ')}`;
+    case 'kill':
     case 'disk-full':
     case 'disk-unreadable':
     case 'bit-flip':

@@ -20,8 +20,8 @@ interface Happening {
 }
 
 /**
- * What happened in a run: its history, its messages and its disk steps. Log lines do not count, because a real time in them
- * does no harm.
+ * What happened in a run: its history, its messages, its disk steps and the system calls of Linux programs. Log lines do not
+ * count, because a real time in them does no harm.
  */
 export class Happenings {
   readonly all: Happening[] = [];
@@ -34,6 +34,7 @@ export class Happenings {
     },
     onSend: (timeUs, { from, to }, message) => this.add(timeUs, `${from} sends to ${to}`, textOf(message)),
     onDiskStep: (timeUs, node, step, path) => this.add(timeUs, `${node} does on its disk`, `${step} ${path}`),
+    onCall: (timeUs, node, text) => this.add(timeUs, `${node} ${CALLS}`, text),
   };
 
   private add(timeUs: number, what: string, content: string): void {
@@ -41,6 +42,7 @@ export class Happenings {
   }
 }
 
+const CALLS = 'calls';
 const INVOKES = 'a client invokes';
 
 function textOf(message: unknown): string {
@@ -110,6 +112,8 @@ function firstDifference(one: string, other: string): number {
 }
 
 function likelyCause(one: Happening, other: Happening): string {
+  if ([one, other].some(({ what }) => what.endsWith(CALLS)))
+    return 'the program reads a file of this machine that has changed, or takes chance from the processor (rdrand)';
   const [ones, others] = [wordsOf(one), wordsOf(other)];
   const isReordered = one.content !== other.content && ones.toSorted().join() === others.toSorted().join();
   if (one.timeUs === other.timeUs && (isReordered || (senderOf(one) === senderOf(other) && one.what !== other.what)))

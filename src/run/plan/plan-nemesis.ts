@@ -164,7 +164,8 @@ function unsupportedNemesis(
   abilities: Abilities,
 ): AssayError {
   const { name } = nemesis;
-  const reasons = ownCauses(unsupported).map(({ kind, reason }) => `${kind} (${reason})`);
+  const causes = nemesis.needsThreads ? unsupported : ownCauses(unsupported);
+  const reasons = causes.map(({ kind, reason }) => `${kind} (${reason})`);
   const kinds = supportedKinds(nemesis, abilities);
   return new AssayError(
     'unsupported',

@@ -4,6 +4,7 @@ import { runNodes } from '../../core/kernel/ids.js';
 import { type Fault, nodesOf } from '../../core/ports/faults.js';
 import type { RunOptions } from '../../results/store/run-record.js';
 import { cannotDamageFiles, damagesFiles } from '../faults/file-damage.js';
+import { hasThreads, NO_THREADS } from './unsupported-faults.js';
 
 export function scheduledFaults({ schedule }: RunOptions): Fault[] {
   return schedule?.faults.map(({ fault }) => fault) ?? [];
@@ -22,6 +23,9 @@ export function requirePlayable(options: RunOptions, abilities: Abilities, isSim
     const ability = abilities[fault.kind];
     if (!ability.able) {
       throw new AssayError('unsupported', `backend ${backend} cannot inject ${which}: ${ability.reason}`, 'Remove it.');
+    }
+    if (fault.kind === 'pause' && fault.oneThread && !hasThreads(abilities)) {
+      throw new AssayError('unsupported', `backend ${backend} cannot inject ${which}: ${NO_THREADS}`, 'Remove it.');
     }
     if (damagesFiles(fault) && !isSimulated) throw cannotDamageFiles(which);
     const stranger = [...nodesOf(fault), ...(leader === undefined ? [] : [leader])].find(

@@ -13,6 +13,12 @@ export interface UnsupportedFault {
   readonly isSpared?: true;
 }
 
+export const NO_THREADS = 'only Linux programs in the simulator have threads that can be held back';
+
+export function hasThreads({ pause }: Abilities): boolean {
+  return pause.able && pause.ofThreads === true;
+}
+
 /** Faults that the nemesis needs with these (parsed) options and the backend cannot inject. */
 export function unsupportedFaults(
   nemesis: Nemesis,
@@ -20,6 +26,8 @@ export function unsupportedFaults(
   abilities: Abilities,
 ): UnsupportedFault[] {
   const { essential } = nemesis;
+  // Nodes without threads lack nothing if it is left out.
+  if (nemesis.needsThreads && !hasThreads(abilities)) return [{ kind: 'pause', reason: NO_THREADS, isPointless: true }];
   const isPointless = essential !== undefined && !abilities[essential].able;
   return nemesis.needs(options).flatMap((kind) => {
     const ability = abilities[kind];

@@ -69,10 +69,10 @@ export class Recorder {
     this.isHashEnded = true;
   }
 
-  /** SHA-256 of all events in the order of recording; undefined unless `hashed`. May be called once only. */
-  digest(): string | undefined {
+  /** SHA-256 of all events in the order of recording, and of `more`; undefined unless `hashed`. May be called once only. */
+  digest(more = ''): string | undefined {
     this.unhashed?.flush();
-    return this.unhashed && this.hash.digest('hex');
+    return this.unhashed && this.hash.update(more).digest('hex');
   }
 
   close(): void {

@@ -5,6 +5,7 @@ export const optionsSchema = z.object({
   bin: z.string().optional().describe('the program of a node: a path, or a command in PATH'),
   args: z.string().optional().describe('its arguments, as in a shell: "--id 7 \'two words\'"'),
   lockStep: flag(false).describe('the program takes its time and its seed from the simulator'),
+  native: flag(false).describe('the simulator runs a script under the real `node`, not in its sandbox'),
   durable: flag(false).describe('nodes keep their state in their folder, so they must survive a kill'),
   status: flag(false).describe('nodes answer the message `status`; otherwise their traffic shows who leads'),
   firstNode: wholeNumber(0, { min: 0, max: 1 }).describe('0: nodes are n0, n1, …; 1: they are n1, n2, …'),

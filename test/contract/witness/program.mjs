@@ -21,7 +21,7 @@ records.forEach((line, index) => {
 });
 const starts = records.filter((line) => line.endsWith('start')).length + 1;
 let synced = records.length;
-const record = (what) => appendFileSync('log', `${++synced} ${what}\n`);
+const record = (what) => appendFileSync('log', `${++synced} ${what}\n`, { flush: process.argv.includes('--sync') });
 record('start');
 
 function tick(dueMs) {

@@ -52,8 +52,14 @@ export const witnessServer = witness('witness-server', {
   immune: {},
 });
 
-export const witnessProgram = witness('witness-program', {
-  kind: 'program',
-  program: () => ({ file: process.execPath, args: [fileURLToPath(new URL('./program.mjs', import.meta.url))] }),
-  protocol: () => witnessLines,
-});
+const PROGRAM = fileURLToPath(new URL('./program.mjs', import.meta.url));
+
+function ofLines(name: string, ...args: string[]): System {
+  const program = () => ({ file: process.execPath, args: [PROGRAM, ...args] });
+  return witness(name, { kind: 'program', program, protocol: () => witnessLines });
+}
+
+export const witnessProgram = ofLines('witness-program');
+
+/** For a backend whose disks lose what is not synced. */
+export const syncingWitness = ofLines('syncing-witness', '--sync');

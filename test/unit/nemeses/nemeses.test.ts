@@ -7,6 +7,7 @@ import packet from '../../../nemeses/packet.js';
 import partition from '../../../nemeses/partition.js';
 import pause from '../../../nemeses/pause.js';
 import power from '../../../nemeses/power.js';
+import stall from '../../../nemeses/stall.js';
 import transfer from '../../../nemeses/transfer.js';
 import upgrade from '../../../nemeses/upgrade.js';
 import type { Nemesis } from '../../../src/core/contracts/nemesis.js';
@@ -15,7 +16,7 @@ import { Random } from '../../../src/core/kernel/random.js';
 import type { Fault, Link } from '../../../src/core/ports/faults.js';
 import { nodesOf } from '../../../src/core/ports/faults.js';
 
-const ALL: readonly Nemesis[] = [clock, disk, kill, packet, partition, pause, power, transfer, upgrade];
+const ALL: readonly Nemesis[] = [clock, disk, kill, packet, partition, pause, power, stall, transfer, upgrade];
 
 function context(
   nemesis: Nemesis,

@@ -1,9 +1,9 @@
 import { createHash, randomUUID } from 'node:crypto';
-import { existsSync, mkdirSync, readFileSync, renameSync, rmSync, statSync, writeFileSync } from 'node:fs';
-import { tmpdir } from 'node:os';
+import { existsSync, readFileSync, renameSync, rmSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { execa } from 'execa';
 import { messageOf } from '../../../core/kernel/errors.js';
+import { cacheFolder } from '../../cache-folder.js';
 import { packageFolder } from '../../package-files.js';
 import { type Command, findInPath } from '../command.js';
 import { whyDeafToPreload } from './binary-kind.js';
@@ -66,14 +66,4 @@ async function tryOut(path: string): Promise<void> {
   const { stdout, stderr } = await execa('date', ['+%s'], { env, reject: false, cleanup: false });
   if (Number(stdout) - Date.now() / 1000 > TRIAL_SECONDS / 2) return;
   throw new Error(stderr.split('\n')[0] || 'it does not move the clock of `date`');
-}
-
-/** A folder that only this user can write to, since the nodes execute what lies in it. */
-function cacheFolder(): string {
-  const user = process.getuid?.();
-  const folder = join(tmpdir(), `assay-cache-${user}`);
-  mkdirSync(folder, { recursive: true, mode: 0o700 });
-  const { uid, mode } = statSync(folder);
-  if (uid !== user || (mode & 0o022) !== 0) throw new Error(`other users can write to ${folder}`);
-  return folder;
 }

@@ -18,6 +18,7 @@ import { fillDisks, flipBits, hideFiles, slowDisks } from './disk-faults.js';
 import { Machines } from './machines.js';
 import { removeMembers } from './member.js';
 import { killNodes, losePower, pauseNodes } from './process-faults.js';
+import { stallThreads } from './stall.js';
 import { upgradeNodes } from './upgrade-faults.js';
 
 /**
@@ -64,6 +65,7 @@ export class SimFaults implements Faults {
       case 'bit-flip':
         return flipBits(machines, fault.nodes);
       case 'pause':
+        if (fault.oneThread) return stallThreads(machines, fault.nodes);
         return pauseNodes(machines, fault.nodes, fault.requestsFirst === true);
       case 'clock-jump':
         return jumpClocks(machines, fault.nodes, fault.byMs);

@@ -3,7 +3,9 @@ import { bytesOf, type Write } from '../../../core/ports/disk.js';
 /** The content of a file. */
 export class Bytes {
   private length = 0;
-  /** Zero from {@link length} on. */
+  /** The bytes from here on are zero, and the buffer need not have them: a log may begin as 64 MiB of nothing. */
+  private filled = 0;
+  /** Zero from {@link filled} on. */
   private buffer = new Uint8Array(0);
   /** They follow the buffer, and are encoded only when someone needs bytes. */
   private appended: Write[] = [];
@@ -13,15 +15,26 @@ export class Bytes {
     return this.length;
   }
 
+  /** The content without the zeros that only a larger size has added at its end. It is no copy. */
+  get written(): Uint8Array {
+    this.encode();
+    return this.buffer.subarray(0, this.filled);
+  }
+
   /** The content, in which appended writes are still the objects that they were. */
   get writes(): readonly Write[] {
+    this.reserve(this.length);
     return this.length === 0 ? this.appended : [this.buffer.subarray(0, this.length), ...this.appended];
   }
 
   /** A copy, which is shorter at the end of the file. */
   read(offset: number, length: number): Uint8Array {
     const { size } = this;
-    return this.buffer.slice(Math.min(offset, size), Math.min(offset + length, size));
+    const [from, to] = [Math.min(offset, size), Math.min(offset + length, size)];
+    if (to <= this.buffer.length) return this.buffer.slice(from, to);
+    const bytes = new Uint8Array(to - from);
+    bytes.set(this.buffer.subarray(from, this.filled));
+    return bytes;
   }
 
   append(write: Write): void {
@@ -30,25 +43,33 @@ export class Bytes {
 
   write(offset: number, bytes: Uint8Array): void {
     if (bytes.length === 0) return;
-    if (offset + bytes.length > this.size) this.resize(offset + bytes.length);
+    const end = offset + bytes.length;
+    this.length = Math.max(this.size, end);
+    this.reserve(end);
     this.buffer.set(bytes, offset);
+    this.filled = Math.max(this.filled, end);
   }
 
   resize(size: number): void {
     this.encode();
-    if (size > this.buffer.length) {
-      const larger = new Uint8Array(Math.max(size, 2 * this.buffer.length));
-      larger.set(this.buffer);
-      this.buffer = larger;
-    } else this.buffer.fill(0, size, this.length);
+    this.buffer.fill(0, size, this.filled);
+    this.filled = Math.min(this.filled, size);
     this.length = size;
   }
 
   copy(): Bytes {
     const copy = new Bytes();
-    copy.write(0, this.buffer.subarray(0, this.length));
+    copy.write(0, this.buffer.subarray(0, this.filled));
+    copy.length = this.length;
     copy.appended = [...this.appended];
     return copy;
+  }
+
+  private reserve(size: number): void {
+    if (size <= this.buffer.length) return;
+    const larger = new Uint8Array(Math.max(size, 2 * this.buffer.length));
+    larger.set(this.buffer.subarray(0, this.filled));
+    this.buffer = larger;
   }
 
   private encode(): void {

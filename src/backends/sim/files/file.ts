@@ -34,6 +34,8 @@ export class File {
   readonly kind = 'file';
   current = new Bytes();
   readonly durable = new Bytes();
+  /** Its type and permissions, if a Linux program has made it. A symbolic link is a file that holds its target. */
+  mode: number | undefined;
   private unsynced: (FileChange | Append)[] = [];
 
   constructor(
@@ -45,7 +47,9 @@ export class File {
   change(change: FileChange): () => void {
     const { current } = this;
     const { size } = current;
-    const overwritten = current.read(change.offset, change.bytes?.length ?? size);
+    const overwritten = change.bytes
+      ? current.read(change.offset, change.bytes.length)
+      : current.written.slice(change.offset);
     apply(current, change);
     this.unsynced.push(change);
     return () => {
@@ -73,8 +77,10 @@ export class File {
 
   /** Flips one of the durable bits. Undefined if there is none. */
   flipBit(path: string, random: Random): FlippedBit | undefined {
-    if (this.durable.size === 0) return undefined;
-    const [at, bit] = [random.int(0, this.durable.size - 1), random.int(0, 7)];
+    // Linux programs preallocate their logs, and would never read a bit out there.
+    const size = this.mode === undefined ? this.durable.size : this.durable.written.length;
+    if (size === 0) return undefined;
+    const [at, bit] = [random.int(0, size - 1), random.int(0, 7)];
     const good = this.durable.read(at, 1)[0] ?? 0;
     const replace = (from: number, to: number) => {
       for (const content of [this.current, this.durable]) {

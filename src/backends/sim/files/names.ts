@@ -8,6 +8,8 @@ export class Folder {
   readonly kind = 'folder';
   current = new Map<string, Inode>();
   readonly durable = new Map<string, Inode>();
+  /** Its permissions, if a Linux program has made it. */
+  mode: number | undefined;
 
   constructor(
     readonly inode: number,

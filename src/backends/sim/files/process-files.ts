@@ -34,7 +34,12 @@ interface Context {
 export class ProcessFiles implements Files {
   constructor(private readonly context: Context) {}
 
-  open(path: string, { create, exclusive, truncate }: Parameters<Files['open']>[1] = {}): OpenFile {
+  get faults(): { readonly isFull: boolean; readonly isUnreadable: boolean } {
+    const { full, unreadable } = this.context.disk.faults;
+    return { isFull: full > 0, isUnreadable: unreadable > 0 };
+  }
+
+  open(path: string, { create, exclusive, truncate }: Parameters<Files['open']>[1] = {}): Opened {
     const { disk, wallUs } = this.context;
     const { inode, ...place } = disk.system.locate(path);
     if (inode && create && exclusive) throw new SystemError('EEXIST');
@@ -59,6 +64,19 @@ export class ProcessFiles implements Files {
     const { inode, ...place } = disk.system.locate(path);
     if (inode) throw new SystemError('EEXIST');
     this.name('create', path, [{ ...place, inode: new Folder(disk.system.nextNumber(), wallUs()) }]);
+  }
+
+  /** Gives a file one more name. */
+  link({ inode }: Opened, path: string): void {
+    this.name('create', path, [{ ...this.context.disk.system.locate(path), inode }]);
+  }
+
+  /** Creates a file whose content is as durable as its name, as the target of a symbolic link is. */
+  createWith(path: string, content: Uint8Array): Opened {
+    const { disk, wallUs } = this.context;
+    const file = new Opened(this.context, disk.system.newFile(content, wallUs()), path);
+    this.link(file, path);
+    return file;
   }
 
   removeFolder(path: string): void {
@@ -104,12 +122,12 @@ export class ProcessFiles implements Files {
   }
 }
 
-class Opened implements OpenFile {
+export class Opened implements OpenFile {
   private lastPath: string | undefined;
 
   constructor(
     private readonly context: Context,
-    private readonly inode: Inode,
+    readonly inode: Inode,
     private readonly path: string,
   ) {}
 
@@ -135,6 +153,15 @@ class Opened implements OpenFile {
     if (length <= 0) throw this.noRoom();
     this.change('write', { offset, bytes: Uint8Array.prototype.slice.call(bytes, 0, length) });
     return length;
+  }
+
+  /** Takes what the process has stored through a mapping. That has happened, and stays even if it is killed at once. */
+  absorb(offset: number, bytes: Uint8Array): void {
+    const { disk, time, onStep } = this.context;
+    const file = this.file(offset);
+    const inside = Uint8Array.prototype.slice.call(bytes, 0, Math.max(0, file.current.size - offset));
+    file.change({ number: disk.system.nextNumber(), offset, bytes: inside });
+    time.defer(() => onStep('write', this.path));
   }
 
   truncate(size: number): void {

@@ -2,6 +2,8 @@ import type { Random } from '../../../core/kernel/random.js';
 import type { Micros } from '../../../core/kernel/units.js';
 import type { Files } from '../../../core/ports/files.js';
 import type { Streams } from '../../../core/ports/streams.js';
+import type { ProcessFiles } from '../files/process-files.js';
+import type { ProcessStreams } from '../streams/process-streams.js';
 
 /** A user's program, ready to run in the simulator. One serves all nodes and runs of a thread. */
 export interface GuestProgram {
@@ -11,6 +13,8 @@ export interface GuestProgram {
   readonly way: string;
   /** The paths of the user's own files, if there are several. A change to one makes Assay load the program again. */
   readonly sources?: readonly string[];
+  /** What else a replay depends on, for the run's facts. */
+  readonly facts?: Readonly<Record<string, string>>;
   /** Present if it surely cannot reach {@link Machine.streams}, and so cannot be a server. */
   readonly lacksStreams?: { readonly why: string; readonly wayOut: string };
   /** A new process. None of its code runs before its first turn. */
@@ -24,14 +28,26 @@ export interface Guest {
    * sync has changed. A turn may find nothing to do. Whatever the process does, this returns within seconds and does not throw.
    */
   turn(): Halt;
-  /** Releases its memory and its thread. Called once, between turns, also after it has ended. */
+  /**
+   * Present if it has threads. Holds back the one that passes so many points of preemption from now; 0: any, at once.
+   * Undefined lets it go on. Takes effect in the next turn.
+   */
+  stall?(points: number | undefined): void;
+  /** The id of the thread that is held back. */
+  readonly heldThread?: number | undefined;
+  /** Releases its memory and its thread. Called once, between turns, also after it has ended. It may still change files. */
   dispose(): void;
 }
 
 /** Why a turn ended. */
 export type Halt =
-  /** @param untilUs by {@link Machine.nowUs}. Undefined: it has no timer. */
-  | { readonly kind: 'waits'; readonly untilUs?: Micros | undefined }
+  | {
+      readonly kind: 'waits';
+      /** By {@link Machine.nowUs}. Undefined: it has no timer. */
+      readonly untilUs?: Micros | undefined;
+      /** Whether it also needs a turn when the wall clock jumps. */
+      readonly followsWall?: boolean;
+    }
   | { readonly kind: 'exited'; readonly code: number }
   /** It trapped, threw or outgrew its memory. `reason` continues "n1 …": "trapped: unreachable". */
   | { readonly kind: 'crashed'; readonly reason: string; readonly stack: readonly string[] }
@@ -69,4 +85,20 @@ export interface Machine {
   writeOutput(to: 'stdout' | 'stderr', bytes: Uint8Array): void;
   readonly files: Files;
   readonly streams: Streams;
+  /** Only on the simulator's own thread. */
+  readonly kernel?: Kernel;
+}
+
+/** What a Linux program needs besides. */
+export interface Kernel {
+  /** With links, permissions and mappings. */
+  readonly files: ProcessFiles;
+  /** With UDP. */
+  readonly streams: ProcessStreams;
+  /** The process has counted time itself, and has reached this one by {@link Machine.nowUs}. */
+  passUntil(timeUs: Micros): void;
+  /** Tells the number and the hash of its system calls so far. */
+  countCalls(count: number, hash: number): void;
+  /** Tells one call. Absent if nobody compares them. */
+  readonly showCall: ((text: string) => void) | undefined;
 }

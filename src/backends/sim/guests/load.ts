@@ -10,7 +10,7 @@ interface Way {
   load(program: Program): Promise<GuestProgram>;
 }
 
-/** The first that takes a program executes it. */
+/** The first that takes a program executes it. What none takes is a program for Linux. */
 const WAYS: readonly Way[] = [
   {
     takes: ({ lockStep }) => lockStep === true,
@@ -21,7 +21,8 @@ const WAYS: readonly Way[] = [
     load: async ({ file }) => (await import('./wasi/load.js')).loadWasi(readFileSync(file), file),
   },
   {
-    takes: ({ file }) => /\.[cm]?[jt]s$/.test(file) || /^#!.*\b(node|nodejs|tsx)\b/.test(firstLineOf(file)),
+    takes: ({ file, native }) =>
+      !native && isThere(file) && (/\.[cm]?[jt]s$/.test(file) || /^#!.*\b(node|nodejs|tsx)\b/.test(firstLineOf(file))),
     load: async ({ file }) => (await import('./script/load.js')).loadScript(file),
   },
   {
@@ -39,9 +40,8 @@ const loaded = new Map<string, Promise<{ readonly stamp: string; readonly guest:
 /** @throws AssayError `bad-file` or `unsupported` if the simulator cannot run the program */
 export async function loadGuest(program: Program): Promise<GuestProgram> {
   const { file, args, lockStep } = program;
-  const stat = statSync(file, { throwIfNoEntry: false });
-  // A program in lock-step may be a command in PATH.
-  if (!stat && !lockStep) {
+  // A plain word may be a command in PATH.
+  if (!isThere(file) && !lockStep && /\/|\.(wasm|[cm]?[jt]s)$/.test(file)) {
     throw new AssayError(
       'bad-file',
       `there is no file ${resolve(file)}`,
@@ -49,21 +49,26 @@ export async function loadGuest(program: Program): Promise<GuestProgram> {
     );
   }
   const way = WAYS.find((each) => each.takes(program));
-  if (!way) {
-    throw new AssayError(
-      'unsupported',
-      `the simulator cannot run ${file}, which is neither WebAssembly nor JavaScript`,
-      'Compile it for WASI, let it opt into --lock-step, or try --backend process.',
-    );
-  }
-  const key = JSON.stringify([resolve(file), lockStep ? args : []]);
+  const key = JSON.stringify([resolve(file), lockStep || !way ? args : [], way === undefined]);
   const stampOf = ({ sources = [] }: GuestProgram) => [file, ...sources].map(versionOf).join();
   const known = loaded.has(key) ? await loaded.get(key) : undefined;
   if (known && known.stamp === stampOf(known.guest)) return known.guest;
-  const loading = way.load(program).then((guest) => ({ guest, stamp: stampOf(guest) }));
+  const loading = (way?.load ?? loadNative)(program).then((guest) => ({ guest, stamp: stampOf(guest) }));
   loaded.set(key, loading);
   loading.catch(() => loaded.delete(key));
   return (await loading).guest;
+}
+
+export function isForLinux(program: Program): boolean {
+  return !WAYS.some((way) => way.takes(program));
+}
+
+async function loadNative(program: Program): Promise<GuestProgram> {
+  return (await import('./native/load.js')).loadNative(program);
+}
+
+function isThere(path: string): boolean {
+  return statSync(path, { throwIfNoEntry: false }) !== undefined;
 }
 
 function versionOf(path: string): string {

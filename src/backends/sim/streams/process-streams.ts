@@ -1,3 +1,4 @@
+import type { Address } from '../../../core/ports/requests.js';
 import type { Listener, Stream, Streams } from '../../../core/ports/streams.js';
 import { SystemError } from '../../../core/ports/system-error.js';
 import type { ProcessTime } from '../guests/hosting/process-time.js';
@@ -46,9 +47,42 @@ export class ProcessStreams implements Streams {
     return this.tcp.addressOf(this.host, host);
   }
 
+  /** The addresses of the cluster's hosts, by name. */
+  get addresses(): ReadonlyMap<string, string> {
+    return this.tcp.addresses;
+  }
+
+  freePort(): number {
+    return this.host.freePort();
+  }
+
+  /**
+   * Receives the datagrams for a port. The process gets a turn after each.
+   *
+   * @returns what ends that
+   */
+  receiveDatagrams(port: number, take: (from: Address, bytes: Uint8Array) => void): () => void {
+    const { mailboxes } = this.host;
+    if (mailboxes.has(port)) throw new SystemError('EADDRINUSE');
+    mailboxes.set(port, (from, bytes) => {
+      take(from, bytes);
+      this.time.wake();
+    });
+    return () => mailboxes.delete(port);
+  }
+
+  /** Copies the bytes. */
+  sendDatagram(port: number, to: Address, bytes: Uint8Array): void {
+    const host = this.addressOf(to.host);
+    if (host === undefined) throw new SystemError('EHOSTUNREACH');
+    const copy = Uint8Array.from(bytes);
+    this.time.defer(() => this.tcp.sendDatagram(this.host, port, { host, port: to.port }, copy));
+  }
+
   /** The process has died. */
   abandon(): void {
     this.host.listeners.clear();
+    this.host.mailboxes.clear();
     for (const socket of this.sockets) socket.abandon();
   }
 

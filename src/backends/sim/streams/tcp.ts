@@ -11,7 +11,7 @@ import { Socket } from './socket.js';
 /** The host of the run's clients. No fault of links comes between it and a node. */
 export const CLIENTS = 'clients';
 
-const LOOPBACK = '127.0.0.1';
+export const LOOPBACK = '127.0.0.1';
 const OWN_NAMES = /^(localhost|127\.\d+\.\d+\.\d+|0\.0\.0\.0|::1?|)$/;
 const FIRST_FREE_PORT = 32_768;
 
@@ -28,6 +28,8 @@ const PATIENCES_US: readonly Micros[] = [2e6, 5e6, 15e6, 900e6, 900e6];
 export class Host {
   /** By port: takes a connection. */
   readonly listeners = new Map<number, (socket: Socket) => void>();
+  /** By port: takes a datagram of UDP. */
+  readonly mailboxes = new Map<number, (from: Address, bytes: Uint8Array) => void>();
   hasPower = true;
   /** The number of its power failures. */
   outages = 0;
@@ -65,6 +67,11 @@ export class Tcp {
     return this.hosts.get(name);
   }
 
+  /** The addresses of the nodes and of their clients, by name. */
+  get addresses(): ReadonlyMap<string, string> {
+    return new Map([...this.hosts.values()].map(({ name, address }) => [name, address]));
+  }
+
   /** The address at which `from` reaches the host with this name. */
   addressOf(from: Host, name: string): string | undefined {
     return OWN_NAMES.test(name) ? LOOPBACK : (this.hosts.get(name) ?? (name === from.name ? from : undefined))?.address;
@@ -89,6 +96,20 @@ export class Tcp {
     return socket;
   }
 
+  /** Sends a datagram of UDP. It may arrive never, often or late. */
+  sendDatagram(from: Host, port: number, target: Address, bytes: Uint8Array): void {
+    const to = this.hosts.get(target.host) ?? from;
+    const sender = { host: target.host === LOOPBACK ? LOOPBACK : from.address, port };
+    const arrive = () => to.mailboxes.get(target.port)?.(sender, bytes);
+    this.carry(this.network.link(from.name, to.name), DELAY_US.loopback[0], arrive, bytes);
+  }
+
+  private carry(link: NetworkLink | undefined, delayUs: Micros, arrive: () => void, bytes?: Uint8Array): void {
+    if (link && bytes) this.onSend(link.link, bytes);
+    if (link) link.transmit(new TcpPacket(link, arrive));
+    else this.world.at(this.world.nowUs + delayUs, { happen: arrive });
+  }
+
   private socket(host: Host, other: Host, local: Address, remote: Address, delayUs: Micros): Socket {
     const { world } = this;
     const { outages } = host;
@@ -98,11 +119,7 @@ export class Tcp {
       local,
       remote,
       patienceUs: this.random.pick(PATIENCES_US),
-      transmit: (arrive, bytes) => {
-        if (link && bytes) this.onSend(link.link, bytes);
-        if (link) link.transmit(new TcpPacket(link, arrive));
-        else world.at(world.nowUs + delayUs, { happen: arrive });
-      },
+      transmit: (arrive, bytes) => this.carry(link, delayUs, arrive, bytes),
       power: () => (host.hasPower ? (host.outages === outages ? 'on' : 'forgot') : 'off'),
     });
   }

@@ -8,7 +8,7 @@ import type { PowerDamage } from '../../../../core/ports/faults.js';
 import type { ClusterOptions } from '../../../cluster.js';
 import { LineSplitter } from '../../../lines/line-splitter.js';
 import type { FlippedBit } from '../../files/file.js';
-import { SimNode } from '../../node.js';
+import { SimNode, type Stall } from '../../node.js';
 import type { Host, Tcp } from '../../streams/tcp.js';
 import type { World } from '../../world.js';
 import type { GuestProgram } from '../guest.js';
@@ -23,6 +23,9 @@ const MOST_LINE_BYTES = 32 * 2 ** 20;
 
 /** A panic with the stacks of all goroutines fits into so many lines. */
 const LAST_WORDS = 2000;
+
+/** A stall hits one of so many next points of preemption. A request passes some dozens. */
+const STALL_POINTS = 100;
 
 /** What a node's next process is started with. */
 export interface Launch {
@@ -57,6 +60,8 @@ export interface GuestWorld {
 export class GuestNode extends SimNode {
   readonly log = new GuestLog();
   readonly host: Host;
+  /** The number and the hash of the system calls of each process that counts them. */
+  readonly calls = new Map<number, readonly [count: number, hash: number]>();
   override readonly servesWithinUs = START_US;
   private isDiskNew = true;
   private process: GuestProcess | undefined;
@@ -114,6 +119,8 @@ export class GuestNode extends SimNode {
         }
       },
       onDiskStep: (step, path) => options.onDiskStep?.(world.nowUs, id, step, path),
+      onCalls: (...calls) => this.calls.set(this.incarnation, calls),
+      onCall: options.onCall && ((timeUs, text) => options.onCall?.(timeUs, id, text)),
       onEnd: (ending) => this.ended(ending),
     });
     role.started?.(id);
@@ -142,6 +149,15 @@ export class GuestNode extends SimNode {
     this.kill();
     if (damage.includes('backlog')) this.role.keepBacklog?.(this.id);
     return this.disk.losePower(damage, this.random.fork(`power ${this.host.outages}`));
+  }
+
+  override get heldThread(): number | undefined {
+    return this.process?.heldThread;
+  }
+
+  override stall(which: Stall): void {
+    const points = () => this.random.fork(`stall at ${this.cluster.world.nowUs}`).int(1, STALL_POINTS);
+    this.process?.stall(which === 'busy' ? points() : which === 'any' ? 0 : undefined);
   }
 
   override leave(): void {

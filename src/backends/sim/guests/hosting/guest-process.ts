@@ -1,12 +1,11 @@
 import type { Random } from '../../../../core/kernel/random.js';
 import type { Micros } from '../../../../core/kernel/units.js';
-import type { Files } from '../../../../core/ports/files.js';
 import { type DiskStep, ProcessFiles } from '../../files/process-files.js';
 import type { SimNode } from '../../node.js';
 import { ProcessStreams } from '../../streams/process-streams.js';
 import type { Host, Tcp } from '../../streams/tcp.js';
 import type { World } from '../../world.js';
-import type { Guest, GuestProgram, Halt, Machine } from '../guest.js';
+import type { Guest, GuestProgram, Halt, Kernel, Machine } from '../guest.js';
 import { ProcessTime } from './process-time.js';
 
 /** The working directory. It has the same path in containers. */
@@ -41,6 +40,8 @@ export interface ProcessContext {
   readonly random: Random;
   readonly onOutput: (to: 'stdout' | 'stderr', bytes: Buffer) => void;
   readonly onDiskStep: (step: DiskStep, path: string) => void;
+  readonly onCalls: Kernel['countCalls'];
+  readonly onCall: ((timeUs: Micros, text: string) => void) | undefined;
   readonly onEnd: (ending: Ending) => void;
 }
 
@@ -51,9 +52,10 @@ export class GuestProcess implements Machine {
   readonly env: Readonly<Record<string, string>>;
   readonly folder = DATA_FOLDER;
   readonly random: Random;
-  readonly files: Files;
+  readonly files: ProcessFiles;
   readonly streams: ProcessStreams;
   inputBytes = 0;
+  readonly kernel: Kernel;
   private readonly time: ProcessTime;
   /** Nodes that start at the same moment must not read the same time: some seed their election timeouts with it. */
   private readonly wallAheadUs: Micros;
@@ -66,7 +68,7 @@ export class GuestProcess implements Machine {
   private alarm: { readonly untilUs: Micros; readonly timer: unknown } | undefined;
 
   constructor(private readonly context: ProcessContext) {
-    const { world, node, tcp, host, onDiskStep } = context;
+    const { world, node, tcp, host, onDiskStep, onCalls, onCall } = context;
     const time = new ProcessTime(world, node, () => this.turn());
     this.name = node.id;
     this.args = context.args;
@@ -76,15 +78,20 @@ export class GuestProcess implements Machine {
     this.time = time;
     this.files = new ProcessFiles({ disk: node.disk, time, wallUs: () => this.wallUs(), onStep: onDiskStep });
     this.streams = new ProcessStreams(tcp, host, time);
+    this.kernel = {
+      files: this.files,
+      streams: this.streams,
+      passUntil: (timeUs) => this.passUntil(timeUs),
+      countCalls: onCalls,
+      showCall: onCall && ((text) => onCall(time.reachedUs, text)),
+    };
     time.wake();
   }
 
   nowUs(): Micros {
-    const { time, context } = this;
-    time.spend(COST_US.reading);
+    this.time.spend(COST_US.reading);
     // A slow clock may show less at the next turn than the process, which ran ahead, has seen.
-    const localUs = UPTIME_US + context.node.clock.nowUs() + time.reachedUs - context.world.nowUs;
-    this.shownUs = Math.max(this.shownUs + COST_US.reading, localUs);
+    this.shownUs = Math.max(this.shownUs + COST_US.reading, this.localUs());
     return this.shownUs;
   }
 
@@ -121,11 +128,30 @@ export class GuestProcess implements Machine {
     this.time.wake();
   }
 
+  get heldThread(): number | undefined {
+    return this.guest?.heldThread;
+  }
+
+  /** See {@link Guest.stall}. */
+  stall(points: number | undefined): void {
+    this.guest?.stall?.(points);
+    this.time.wake();
+  }
+
   kill(): void {
     this.time.end();
     this.streams.abandon();
     this.guest?.dispose();
     this.guest = undefined;
+  }
+
+  private localUs(): Micros {
+    return UPTIME_US + this.context.node.clock.nowUs() + this.time.aheadUs;
+  }
+
+  private passUntil(timeUs: Micros): void {
+    this.time.spend(Math.max(0, timeUs - Math.max(this.shownUs, this.localUs())));
+    this.shownUs = Math.max(this.shownUs, timeUs);
   }
 
   private floods(): boolean {
@@ -138,6 +164,7 @@ export class GuestProcess implements Machine {
     this.time.spend(this.turnUs);
     this.guest ??= this.context.program.start(this);
     const halt = this.withinLimits(this.guest.turn());
+    this.context.node.clock.onJump = halt.kind === 'waits' && halt.followsWall ? () => this.time.wake() : undefined;
     if (halt.kind === 'waits') this.sleep(halt.untilUs);
     else {
       this.hasEnded = true;

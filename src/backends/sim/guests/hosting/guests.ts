@@ -1,3 +1,4 @@
+import { createHash } from 'node:crypto';
 import type { CheckResult } from '../../../../core/contracts/checker.js';
 import { nodeTraitsOf } from '../../../../core/contracts/node-traits.js';
 import type { GuestServer } from '../../../../core/contracts/system.js';
@@ -53,6 +54,13 @@ export class Guests implements Population {
 
   async start(): Promise<void> {
     while (!(await this.role.haveStarted())) await sleep(this.surroundings.clock, LOOK_AGAIN_US);
+  }
+
+  systemCalls(): string | undefined {
+    const calls = [...this.nodes.values()].flatMap((node) => [...node.calls.values()]);
+    if (calls.length === 0) return undefined;
+    const count = calls.reduce((sum, [each]) => sum + each, 0);
+    return `${count}, with the hash ${createHash('sha256').update(calls.join()).digest('hex').slice(0, 16)}`;
   }
 
   checks(): CheckResult[] {

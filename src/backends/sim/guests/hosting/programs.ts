@@ -5,7 +5,7 @@ import type { Program } from '../../../../core/contracts/program.js';
 import type { GuestServer, System } from '../../../../core/contracts/system.js';
 import { AssayError, invariant } from '../../../../core/kernel/errors.js';
 import type { GuestProgram } from '../guest.js';
-import { loadGuest } from '../load.js';
+import { isForLinux, loadGuest } from '../load.js';
 
 interface Loaded {
   readonly program: GuestProgram;
@@ -44,20 +44,32 @@ export class Programs {
 
   /** For the report, and to tell a replay whether the program has changed. */
   facts(): Record<string, string> {
-    const all = [...this.loaded.values()];
+    const all = [...new Map([...this.loaded.values()].map((each) => [each.program, each])).values()];
     return {
       program: all.map(({ name, program }) => `${name} (${program.way})`).join(', '),
       programHash: all.map(({ program }) => program.hash).join(', '),
+      ...all[0]?.program.facts,
     };
   }
 }
 
-export function programOfServer({ program }: GuestServer, options: unknown): Program {
-  const file = typeof program === 'function' ? program(options) : program;
-  return { file: file instanceof URL ? fileURLToPath(file) : file, args: [] };
+/** Whether the nodes are Linux programs, or the options do not tell. */
+export function mayHaveThreads(system: System, options: unknown): boolean {
+  const { program, guest } = nodeTraitsOf(system);
+  try {
+    return isForLinux(program?.program(options) ?? programOfServer(guest as GuestServer, options));
+  } catch {
+    // Whoever starts the nodes names the mistake in the options.
+    return true;
+  }
 }
 
-/** A program in lock-step may be an interpreter, whose arguments name the code. */
-function keyOf({ file, args, lockStep }: Program): string {
-  return JSON.stringify(lockStep ? [file, args] : file);
+export function programOfServer({ program, native }: GuestServer, options: unknown): Program {
+  const file = typeof program === 'function' ? program(options) : program;
+  return { file: file instanceof URL ? fileURLToPath(file) : file, args: [], native };
+}
+
+/** A program may be an interpreter, whose arguments name the code. */
+function keyOf({ file, args }: Program): string {
+  return JSON.stringify([file, args]);
 }

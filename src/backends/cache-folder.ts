@@ -1,0 +1,13 @@
+import { mkdirSync, statSync } from 'node:fs';
+import { tmpdir } from 'node:os';
+import { join } from 'node:path';
+
+/** A folder that only this user can write to, since what lies in it is executed. */
+export function cacheFolder(): string {
+  const user = process.getuid?.();
+  const folder = join(tmpdir(), `assay-cache-${user}`);
+  mkdirSync(folder, { recursive: true, mode: 0o700 });
+  const { uid, mode } = statSync(folder);
+  if (uid !== user || (mode & 0o022) !== 0) throw new Error(`other users can write to ${folder}`);
+  return folder;
+}

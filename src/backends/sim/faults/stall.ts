@@ -1,0 +1,33 @@
+import type { NodeId } from '../../../core/kernel/ids.js';
+import { sleep } from '../../../core/ports/clock.js';
+import type { ProbeResult } from '../../../core/ports/probe.js';
+import type { ActiveFault } from '../../active-fault.js';
+import type { Machine, Machines } from './machines.js';
+
+const LOOK_AGAIN_US = 1000;
+
+/** If no thread is busy for so many looks, one that waits is held back. */
+const LOOKS = 500;
+
+/** Holds back one thread of each node, in the middle of its work if it has any. */
+export function stallThreads(machines: Machines, ids: readonly NodeId[]): ActiveFault {
+  const hold = async ({ node }: Machine): Promise<ProbeResult> => {
+    for (const which of ['busy', 'any'] as const) {
+      node.stall(which);
+      for (let looks = 0; looks < LOOKS; looks++) {
+        if (!node.alive) return { confirmed: true, detail: 'its process has ended' };
+        if (node.heldThread !== undefined) return { confirmed: true, detail: `thread ${node.heldThread} is held back` };
+        await sleep(machines.clock, LOOK_AGAIN_US);
+      }
+    }
+    return { confirmed: false, detail: 'no thread is held back' };
+  };
+  return {
+    confirm: () => machines.probe(ids, hold),
+    undo: () =>
+      machines.probe(ids, async ({ node }) => {
+        node.stall('none');
+        return { confirmed: node.heldThread === undefined, detail: 'all threads may run' };
+      }),
+  };
+}

@@ -1,0 +1,75 @@
+import { createHash, randomUUID } from 'node:crypto';
+import { existsSync, mkdirSync, readdirSync, readFileSync, renameSync, rmSync } from 'node:fs';
+import { join } from 'node:path';
+import { fileURLToPath } from 'node:url';
+import { execa } from 'execa';
+import { AssayError } from '../../../../core/kernel/errors.js';
+import { cacheFolder } from '../../../cache-folder.js';
+import { findInPath } from '../../../process/command.js';
+
+/** The paths of the compiled supervisor and its vDSO. */
+export interface Build {
+  readonly supervisor: string;
+  readonly vdso: string;
+}
+
+const SOURCES = fileURLToPath(new URL('supervisor', import.meta.url));
+
+const VDSO_FLAGS = [
+  ...['-O2', '-fPIC', '-shared', '-nostdlib', '-s', '-fno-stack-protector', '-fcf-protection=none'],
+  '-Wl,--hash-style=both,-soname,linux-vdso.so.1,--build-id=none,-T,vdso/vdso.lds',
+];
+
+/**
+ * Compiles the supervisor when it is first wanted, and keeps it for later runs. `ASSAY_SUPERVISOR_FLAGS` adds flags of the
+ * compiler, such as those of a sanitizer.
+ *
+ * @throws AssayError `unsupported` without a compiler that can
+ */
+export async function buildSupervisor(): Promise<Build> {
+  const flags = ['-std=gnu11', '-O1', ...(process.env.ASSAY_SUPERVISOR_FLAGS?.split(' ').filter(Boolean) ?? [])];
+  const files = readdirSync(SOURCES, { recursive: true, encoding: 'utf8' }).filter((name) => /\.(c|h|lds)$/.test(name));
+  const hash = createHash('sha256').update(`${flags} ${VDSO_FLAGS}`);
+  for (const file of files.sort()) hash.update(readFileSync(join(SOURCES, file)));
+  const folder = join(cacheFolder(), `supervisor-${hash.digest('hex').slice(0, 16)}`);
+  const build = buildIn(folder);
+  if (isComplete(build)) return build;
+
+  // Built aside and moved, because other runs may do the same at this moment.
+  const drafts = `${folder}.${randomUUID()}`;
+  const draft = buildIn(drafts);
+  try {
+    for (const each of [drafts, folder]) mkdirSync(each, { recursive: true });
+    await compile([...VDSO_FLAGS, '-o', draft.vdso, 'vdso/vdso.c']);
+    await compile([...flags, '-o', draft.supervisor, ...files.filter((name) => /^(?!vdso).*\.c$/.test(name))]);
+    renameSync(draft.vdso, build.vdso);
+    renameSync(draft.supervisor, build.supervisor);
+    return build;
+  } finally {
+    rmSync(drafts, { recursive: true, force: true });
+  }
+}
+
+function buildIn(folder: string): Build {
+  return { supervisor: join(folder, 'assay-supervisor'), vdso: join(folder, 'vdso.so') };
+}
+
+function isComplete({ supervisor, vdso }: Build): boolean {
+  return existsSync(supervisor) && existsSync(vdso);
+}
+
+async function compile(args: readonly string[]): Promise<void> {
+  const compiler = findInPath('cc');
+  const wayOut = 'Install gcc or clang with the headers of glibc and of Linux 5.12 or newer (Debian: build-essential).';
+  if (compiler === undefined) {
+    throw new AssayError(
+      'unsupported',
+      'there is no C compiler `cc` to build the supervisor of Linux programs',
+      wayOut,
+    );
+  }
+  const { failed, stderr, shortMessage } = await execa(compiler, args, { cwd: SOURCES, reject: false, cleanup: false });
+  if (!failed) return;
+  const why = stderr.split('\n').find((line) => /error|undefined|cannot/.test(line)) ?? shortMessage;
+  throw new AssayError('unsupported', `the supervisor of Linux programs cannot be built: ${why}`, wayOut);
+}

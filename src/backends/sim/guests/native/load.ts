@@ -1,0 +1,79 @@
+import { createHash } from 'node:crypto';
+import { closeSync, openSync, readFileSync, readSync } from 'node:fs';
+import { execa } from 'execa';
+import type { Program } from '../../../../core/contracts/program.js';
+import { AssayError } from '../../../../core/kernel/errors.js';
+import { type Command, commandOf } from '../../../process/command.js';
+import type { GuestProgram } from '../guest.js';
+import { sourcesOf } from '../lock-step/sources.js';
+import { filesNamedBy, launchOf } from './launch.js';
+import { NativeProcess } from './process.js';
+import { workingSupervisor } from './supervisor.js';
+
+/** By `e_machine` of ELF. */
+const PROCESSORS: Readonly<Record<number, string>> = { 3: 'x86 with 32 bits', 40: 'Arm', 183: 'Arm', 243: 'RISC-V' };
+const X64 = 62;
+
+/** @throws AssayError `bad-file` if the program cannot start, `unsupported` if this machine cannot supervise it */
+export async function loadNative(program: Program): Promise<GuestProgram> {
+  const isJavaScript = program.native && /\.[cm]?js$/.test(program.file);
+  const script = isJavaScript ? [program.file] : [];
+  const command = commandOf({
+    file: isJavaScript ? process.execPath : program.file,
+    args: [...script, ...program.args],
+  });
+  requireX64(command);
+  const build = await workingSupervisor();
+  const sources = sourcesOf([command.file, ...command.args, ...filesNamedBy(command)]);
+  const libraries = [command.binary, ...(await librariesOf(command.binary))];
+  return {
+    hash: hashOf(sources),
+    way: 'a Linux program under the supervisor',
+    sources,
+    facts: { librariesHash: hashOf(libraries), processor: describeProcessor() },
+    start(machine) {
+      // A server's arguments are known only now.
+      const args = [...command.args, ...machine.args.slice(1 + program.args.length)];
+      return new NativeProcess(build, launchOf({ ...command, args }, machine), machine);
+    },
+  };
+}
+
+function requireX64({ name, binary }: Command): void {
+  const head = Buffer.alloc(20);
+  const file = openSync(binary, 'r');
+  readSync(file, head);
+  closeSync(file);
+  const isElf = head.toString('latin1', 0, 4) === '\x7fELF';
+  if (head.toString('latin1', 0, 2) === '#!' || (isElf && head.readUInt16LE(18) === X64)) return;
+  const what = isElf
+    ? `is built for ${PROCESSORS[head.readUInt16LE(18)] ?? 'another processor'}`
+    : 'is no program for Linux';
+  throw new AssayError(
+    'unsupported',
+    `the simulator cannot run ${name}, which ${what}`,
+    'Build it for Linux on x64, or for WASI.',
+  );
+}
+
+/** Those that it is linked to. A static program or a script has none. */
+async function librariesOf(binary: string): Promise<string[]> {
+  const { stdout = '' } = await execa('ldd', [binary], { reject: false, cleanup: false });
+  return [...stdout.matchAll(/(\/.+) \(0x/g)].map(([, path]) => path as string);
+}
+
+function hashOf(paths: readonly string[]): string {
+  const hash = createHash('sha256');
+  for (const path of paths) hash.update(readFileSync(path));
+  return hash.digest('hex');
+}
+
+/** Programs choose their code by the processor's features. */
+function describeProcessor(): string {
+  const text = readFileSync('/proc/cpuinfo', 'utf8');
+  const [model, flags] = ['model name', 'flags'].map(
+    (field) => new RegExp(`^${field}\\s*: (.*)$`, 'm').exec(text)?.[1] ?? '',
+  );
+  const features = createHash('sha256').update(`${flags}`).digest('hex').slice(0, 12);
+  return `${model}, features ${features}${flags?.includes('cpuid_fault') ? '' : ', cannot hide rdrand'}`;
+}

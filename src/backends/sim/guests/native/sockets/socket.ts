@@ -1,0 +1,64 @@
+import type { Address } from '../../../../../core/ports/requests.js';
+
+export const ANY = '0.0.0.0';
+
+/** The levels and names of options on Linux. */
+export const LEVEL = { socket: 1, tcp: 6 } as const;
+export const OPTION = {
+  type: 3,
+  error: 4,
+  sendBuffer: 7,
+  receiveBuffer: 8,
+  keepAlive: 9,
+  linger: 13,
+  reusePort: 15,
+  listens: 30,
+  protocol: 38,
+  domain: 39,
+} as const;
+
+const AF_INET = 2;
+const BUFFER_BYTES = 212_992;
+
+/** A number is a call's result, or the negative number of its error. */
+export type Reply =
+  | number
+  | { readonly result: number; readonly address?: Address | undefined; readonly bytes?: Uint8Array };
+
+/** A socket of a Linux program. No call waits: the supervisor does that. Each may throw a `SystemError`. */
+export abstract class LinuxSocket {
+  /** Whether something has arrived since the supervisor was told. That is an edge for epoll. */
+  hasNews = false;
+  /** The readiness that the supervisor knows. */
+  told = 0;
+  local: Address | undefined;
+  private readonly options = new Map<string, number>();
+
+  /** A sum of `READINESS`. */
+  abstract readiness(): number;
+  abstract get remote(): Address | undefined;
+  /** The bytes that the next reading could get. */
+  abstract get unread(): number;
+  abstract bind(address: Address): number;
+  /** @param waits whether the call waits for its outcome */
+  abstract connect(address: Address, waits: boolean): number;
+  /** @param to its port is 0 if the call names none */
+  abstract send(bytes: Uint8Array, to: Address): number;
+  abstract receive(most: number, peeks: boolean): Reply;
+  abstract shutdown(how: number): number;
+  abstract close(): void;
+
+  /** Most options have no effect, and are only remembered. */
+  setOption(level: number, name: number, value: number): void {
+    this.options.set(`${level} ${name}`, value);
+  }
+
+  option(level: number, name: number): number {
+    const value = this.options.get(`${level} ${name}`);
+    if (level !== LEVEL.socket) return value ?? 0;
+    if (name === OPTION.domain) return AF_INET;
+    if (name === OPTION.sendBuffer || name === OPTION.receiveBuffer)
+      return value ? Math.min(2 * value, 2 ** 30) : BUFFER_BYTES;
+    return value ?? 0;
+  }
+}

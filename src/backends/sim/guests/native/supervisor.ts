@@ -1,0 +1,80 @@
+import { spawn } from 'node:child_process';
+import { closeSync, openSync } from 'node:fs';
+import { AssayError } from '../../../../core/kernel/errors.js';
+import { readNow, takePipes } from '../lock-step/pipes.js';
+import { type Build, buildSupervisor } from './build.js';
+import { joined, type Message, Wire } from './wire.js';
+
+const OTHER_WAYS = 'Or compile the program for WASI, or try --backend process.';
+
+/** The process that supervises one process of a node, with all its threads and children. */
+export class Supervisor {
+  readonly wire: Wire;
+  private readonly stderr: number;
+
+  constructor({ supervisor, vdso }: Build) {
+    const { ours, childs } = takePipes();
+    // Opened anew, a pipe waits.
+    this.wire = new Wire(openSync(`/proc/self/fd/${ours[0]}`, 'w'), openSync(`/proc/self/fd/${ours[1]}`, 'r'));
+    this.stderr = ours[2];
+    // It ends with its stdin, however Assay ends. Without a process, the first message finds the pipes closed.
+    spawn(supervisor, [vdso], { stdio: [...childs], env: {}, detached: true }).on('error', () => {});
+    for (const descriptor of [...childs, ours[0], ours[1]]) closeSync(descriptor);
+  }
+
+  /** The next message. If the supervisor has died, that is `FAILED` with its last words. */
+  receive(): Message {
+    const message = this.wire.receive();
+    if (message) return message;
+    const said = readNow(this.stderr)?.toString().trim();
+    return { kind: 'FAILED', timeUs: 0, a: 0, b: 0, c: 0, d: 0, bytes: Buffer.from(said || 'it has died') };
+  }
+
+  end(): void {
+    this.wire.close();
+    closeSync(this.stderr);
+  }
+}
+
+/**
+ * Builds the supervisor, and lets it run `true`.
+ *
+ * @throws AssayError `unsupported` that names what this machine lacks
+ */
+export async function workingSupervisor(): Promise<Build> {
+  const { platform, arch } = process;
+  if (platform !== 'linux' || arch !== 'x64') {
+    const here = arch.startsWith('arm') ? `Arm (${arch})` : `${platform} on ${arch}`;
+    const wayOut = `Run Assay on such a machine${arch === 'x64' ? ', in WSL 2 or in a virtual machine' : ''}. ${OTHER_WAYS}`;
+    throw new AssayError('unsupported', `the simulator runs executables only on Linux for x64, not on ${here}`, wayOut);
+  }
+  const build = await buildSupervisor();
+  const failure = tryOut(build);
+  if (failure === undefined) return build;
+  const wayOut = failure.startsWith('user namespaces')
+    ? 'Allow user namespaces. On Ubuntu 24.04 and GitHub’s runners: sudo sysctl kernel.apparmor_restrict_unprivileged_userns=0. ' +
+      `In Docker: start the container with --privileged. ${OTHER_WAYS}`
+    : OTHER_WAYS;
+  throw new AssayError('unsupported', `the supervisor of Linux programs does not work here (${failure})`, wayOut);
+}
+
+/** Why it fails, if it does. */
+function tryOut(build: Build): string | undefined {
+  const supervisor = new Supervisor(build);
+  const { wire } = supervisor;
+  try {
+    wire.send('PUT_FOLDER', { a: 0o755, bytes: joined('/assay/data', '') });
+    for (const word of ['sh', '-c', ':']) wire.send('ARGUMENT', { bytes: joined(word) });
+    wire.send('START', { b: 0x0a000001, bytes: joined('trial', '/bin/sh') });
+    wire.send('TURN');
+    for (;;) {
+      const { kind, a, bytes } = supervisor.receive();
+      if (kind === 'WAITS') wire.send('TURN', { timeUs: a });
+      else if (kind === 'EXITED') return a === 0 ? undefined : `/bin/sh exits with ${a}`;
+      else if (['FAILED', 'UNSUPPORTED', 'KILLED'].includes(kind))
+        return bytes.toString().split('\0')[0] || '/bin/sh dies';
+    }
+  } finally {
+    supervisor.end();
+  }
+}

@@ -1,0 +1,87 @@
+// What every file of the supervisor needs: errors, memory, chance and the node's clocks.
+#pragma once
+#define _GNU_SOURCE
+#include <errno.h>
+#include <fcntl.h>
+#include <limits.h>
+#include <signal.h>
+#include <stdbool.h>
+#include <stdint.h>
+#include <stdio.h>
+#include <stdlib.h>
+#include <string.h>
+#include <sys/stat.h>
+#include <sys/syscall.h>
+#include <time.h>
+#include <unistd.h>
+
+#include "vdso/clock-page.h"
+
+#define COUNT(array) (sizeof(array) / sizeof *(array))
+#define PAGE_BYTES 4096
+
+// The kernel's /proc. The program's /proc is a folder of fixed texts.
+#define REAL_PROC "/assay/proc"
+
+// An address in a traced process.
+typedef uint64_t Address;
+
+static inline int64_t least(int64_t one, int64_t other) {
+  return one < other ? one : other;
+}
+
+// base.c
+
+// Ends the supervisor, because it is broken or the machine lacks something. Adds the text of errno.
+_Noreturn void fail(const char *format, ...) __attribute__((format(printf, 1, 2)));
+// Ends the run, because the program needs what the simulator lacks. `format` continues "n1 ...".
+_Noreturn void unsupported(const char *way_out, const char *format, ...) __attribute__((format(printf, 2, 3)));
+// Kills all traced processes and exits.
+_Noreturn void leave(void);
+long must(long result, const char *what);
+#define MUST(call) must((long)(call), #call)
+// Zeroed memory.
+void *allocate(size_t bytes);
+// Grows an array to at least `wanted` items. New ones are zero.
+void *grow(void *items, size_t *capacity, size_t wanted, size_t item_bytes);
+// Opens a file of the kernel about a thread, such as "maps".
+FILE *open_about(pid_t thread, const char *name);
+
+// chance.c
+
+// Each use has a sequence of its own, so that one more draw does not change the others.
+typedef enum { FOR_SCHEDULE, FOR_PROGRAM } Use;
+void seed_chance(uint64_t seed);
+uint64_t draw(Use use);
+void draw_bytes(void *to, size_t length);
+uint64_t mix(uint64_t hash, uint64_t value);
+
+// clock.c
+
+typedef int64_t Nanos;
+#define MICROSECOND 1000L
+#define MILLISECOND 1000000L
+#define SECOND 1000000000L
+#define NEVER INT64_MAX
+
+// A moment on one of the two clocks. One on the wall clock follows its jumps.
+typedef struct {
+  Nanos at;
+  bool is_wall;
+} Deadline;
+#define NO_DEADLINE ((Deadline){NEVER, false})
+
+#define VDSO_FILE "/assay/vdso"
+
+// Shared with all processes of the node.
+extern volatile ClockPage *clock_page;
+void create_clock(int vdso_image);
+// By the monotonic clock.
+Nanos now(void);
+Nanos wall_now(void);
+void advance_to(Nanos time);
+// The sum, or NEVER.
+Nanos later(Nanos time, Nanos by);
+Deadline after(Nanos duration);
+// When it is reached by the monotonic clock, unless the wall clock jumps.
+Nanos due(Deadline deadline);

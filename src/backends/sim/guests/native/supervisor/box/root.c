@@ -1,0 +1,135 @@
+#include "box.h"
+
+#include <dirent.h>
+#include <sys/mount.h>
+
+// The machine's root, until finish_root.
+#define MACHINE "/assay/machine"
+
+// From linux/mount.h, which clashes with sys/mount.h.
+#define CALL_MOUNT_SETATTR 442
+#define EVERY_MOUNT_BELOW 0x8000
+#define READ_ONLY_WITHOUT_DEVICES 0x7
+
+// The node has folders of its own with these names.
+static const char *const OWN_FOLDERS[] = {"/assay", "/dev", "/proc", "/run", "/sys", "/tmp"};
+static const char *const DEVICES[] = {"/dev/null", "/dev/zero", "/dev/full", "/dev/random", "/dev/urandom"};
+static const char *const LINKS[][2] = {
+    {"/proc/self", REAL_PROC "/self"}, {"/proc/thread-self", REAL_PROC "/thread-self"},
+    {"/dev/fd", REAL_PROC "/self/fd"}, {"/dev/stdin", "fd/0"},
+    {"/dev/stdout", "fd/1"},           {"/dev/stderr", "fd/2"},
+};
+
+void begin_root(void) {
+  umask(0);
+  if (mount(NULL, "/", NULL, MS_REC | MS_PRIVATE, NULL) < 0) fail("user namespaces: mount");
+  MUST(mount("disk", "/tmp", "tmpfs", MS_NOSUID, "size=2g,mode=755"));
+  MUST(mkdir("/tmp/assay", 0755));
+  MUST(mkdir("/tmp" MACHINE, 0755));
+  MUST(mkdir("/tmp" REAL_PROC, 0755));
+  if (mount("proc", "/tmp" REAL_PROC, "proc", MS_NOSUID | MS_NODEV | MS_NOEXEC, "subset=pid") < 0) {
+    fail("user namespaces: mounting /proc");
+  }
+  MUST(syscall(SYS_pivot_root, "/tmp", "/tmp" MACHINE));
+  MUST(chdir("/"));
+}
+
+// The program cannot write to them: the disk would not know.
+static void make_folders_above(const char *path) {
+  char above[PATH_MAX];
+  for (const char *slash = strchr(path + 1, '/'); slash; slash = strchr(slash + 1, '/')) {
+    snprintf(above, sizeof above, "%.*s", (int)(slash - path), path);
+    mkdir(above, 0555);
+  }
+}
+
+void put_text(const char *path, const char *text) {
+  make_folders_above(path);
+  int file = open(path, O_WRONLY | O_CREAT | O_EXCL | O_CLOEXEC, 0444);
+  if (file < 0) return;
+  MUST(write(file, text, strlen(text)));
+  close(file);
+}
+
+static void on_machine(const char *path, char source[PATH_MAX]) {
+  snprintf(source, PATH_MAX, MACHINE "%.4000s", path);
+}
+
+static bool is_own_folder(const char *path) {
+  for (size_t at = 0; at < COUNT(OWN_FOLDERS); at++) {
+    if (strcmp(path, OWN_FOLDERS[at]) == 0) return true;
+  }
+  return false;
+}
+
+static void mount_read_only(const char *source, const char *path) {
+  uint64_t attributes[4] = {READ_ONLY_WITHOUT_DEVICES};
+  // What this user cannot reach stays empty.
+  if (mount(source, path, NULL, MS_BIND | MS_REC, NULL) < 0) return;
+  if (syscall(CALL_MOUNT_SETATTR, AT_FDCWD, path, EVERY_MOUNT_BELOW, attributes, sizeof attributes) < 0) {
+    fail("Linux 5.12 or newer: making %s read-only", path);
+  }
+}
+
+static void share(const char *path);
+
+static void share_entries(const char *folder) {
+  char path[PATH_MAX];
+  struct dirent **entries = NULL;
+  on_machine(folder, path);
+  int count = scandir(path, &entries, NULL, alphasort);
+  for (int at = 0; at < count; at++) {
+    const char *name = entries[at]->d_name;
+    snprintf(path, sizeof path, "%.3800s/%s", folder, name);
+    if (strcmp(name, ".") != 0 && strcmp(name, "..") != 0 && !is_own_folder(path)) share(path);
+    free(entries[at]);
+  }
+  free(entries);
+}
+
+// What the node has already hides what the machine has. Their folders are merged.
+static void share(const char *path) {
+  char source[PATH_MAX];
+  char target[PATH_MAX] = "";
+  struct stat theirs;
+  struct stat ours;
+  struct stat root;
+  on_machine(path, source);
+  if (lstat(source, &theirs) < 0) return;
+  if (lstat(path, &ours) == 0) {
+    MUST(stat("/", &root));
+    if (S_ISDIR(theirs.st_mode) && S_ISDIR(ours.st_mode) && ours.st_dev == root.st_dev) share_entries(path);
+  } else if (S_ISLNK(theirs.st_mode)) {
+    if (readlink(source, target, sizeof target - 1) > 0) MUST(symlink(target, path));
+  } else if (S_ISDIR(theirs.st_mode) || S_ISREG(theirs.st_mode)) {
+    MUST(S_ISDIR(theirs.st_mode) ? mkdir(path, 0555) : mknod(path, S_IFREG | 0444, 0));
+    mount_read_only(source, path);
+  }
+}
+
+void share_path(const char *path) {
+  make_folders_above(path);
+  share(path);
+}
+
+static void add_devices(void) {
+  char source[PATH_MAX];
+  for (size_t at = 0; at < COUNT(DEVICES); at++) {
+    put_text(DEVICES[at], "");
+    on_machine(DEVICES[at], source);
+    MUST(mount(source, DEVICES[at], NULL, MS_BIND, NULL));
+  }
+  for (size_t at = 0; at < COUNT(LINKS); at++) {
+    make_folders_above(LINKS[at][0]);
+    MUST(symlink(LINKS[at][1], LINKS[at][0]));
+  }
+  MUST(mkdir("/dev/shm", 0755));
+  MUST(mount("memory", "/dev/shm", "tmpfs", MS_NOSUID, "size=512m"));
+}
+
+void finish_root(void) {
+  add_devices();
+  share_entries("");
+  MUST(umount2(MACHINE, MNT_DETACH));
+  MUST(rmdir(MACHINE));
+}

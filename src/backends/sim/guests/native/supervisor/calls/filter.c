@@ -1,0 +1,52 @@
+// The seccomp filter.
+#include "calls.h"
+
+#include <linux/audit.h>
+#include <linux/filter.h>
+#include <linux/seccomp.h>
+#include <stddef.h>
+#include <sys/mman.h>
+#include <sys/prctl.h>
+
+static struct sock_filter program[2 * CALL_NUMBERS];
+static unsigned short length;
+
+static void load(size_t offset) {
+  program[length++] = (struct sock_filter)BPF_STMT(BPF_LD | BPF_W | BPF_ABS, offset);
+}
+
+static void decide(unsigned action) {
+  program[length++] = (struct sock_filter)BPF_STMT(BPF_RET | BPF_K, action);
+}
+
+// Skips so many instructions if the test holds, and so many if not.
+static void branch(unsigned test, unsigned value, unsigned char if_so, unsigned char if_not) {
+  program[length++] = (struct sock_filter)BPF_JUMP(BPF_JMP | test | BPF_K, value, if_so, if_not);
+}
+
+static void decide_by_flag(unsigned call, int argument, unsigned flag, unsigned if_set, unsigned if_clear) {
+  branch(BPF_JEQ, call, 0, 4);
+  load(offsetof(struct seccomp_data, args) + argument * sizeof(uint64_t));
+  branch(BPF_JSET, flag, 0, 1);
+  decide(if_set);
+  decide(if_clear);
+}
+
+void install_filter(void) {
+  load(offsetof(struct seccomp_data, arch));
+  branch(BPF_JEQ, AUDIT_ARCH_X86_64, 1, 0);
+  decide(SECCOMP_RET_TRACE);
+  load(offsetof(struct seccomp_data, nr));
+  decide_by_flag(SYS_mmap, 3, MAP_ANONYMOUS, SECCOMP_RET_ALLOW, SECCOMP_RET_TRACE);
+  decide_by_flag(SYS_mprotect, 2, PROT_WRITE, SECCOMP_RET_TRACE, SECCOMP_RET_ALLOW);
+  for (unsigned number = 0; number < CALL_NUMBERS; number++) {
+    if (!RULES[number].name || RULES[number].treatment != REAL) continue;
+    branch(BPF_JEQ, number, 0, 1);
+    decide(SECCOMP_RET_ALLOW);
+  }
+  decide(SECCOMP_RET_TRACE);
+  MUST(prctl(PR_SET_NO_NEW_PRIVS, 1, 0, 0, 0));
+  // Older kernels would otherwise slow the process down, to guard it against others.
+  unsigned flags = SECCOMP_FILTER_FLAG_SPEC_ALLOW;
+  MUST(syscall(SYS_seccomp, SECCOMP_SET_MODE_FILTER, flags, &(struct sock_fprog){length, program}));
+}

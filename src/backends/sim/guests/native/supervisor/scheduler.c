@@ -1,0 +1,166 @@
+#include "scheduler.h"
+
+#include <sys/ptrace.h>
+#include <sys/wait.h>
+
+#include "disk/disk.h"
+#include "wire.h"
+
+// How far a turn runs ahead of the world. News wait so long at most, and short sleeps need no turn of their own.
+#define TURN_NANOS (500 * MICROSECOND)
+#define CALL_NANOS MICROSECOND
+// A thread that has made so many calls without waiting pays more for each, so that time passes if it polls.
+#define RESTLESS_CALLS 20000
+#define RESTLESS_CALL_NANOS (100 * MICROSECOND)
+#define READINGS_BETWEEN_CALLS 2000
+
+static bool reports_calls;
+static uint64_t call_count, call_hash;
+// A thread is preempted at one of so many points. Each process draws its own.
+static uint64_t preemption_odds;
+static Nanos turn_end;
+static uint64_t effects_before_turn;
+static int64_t points_until_stall;
+static pid_t held;
+
+void start_scheduler(bool reports_each_call) {
+  reports_calls = reports_each_call;
+  preemption_odds = 4U << draw(FOR_SCHEDULE) % 5;
+}
+
+void stall(int64_t points) {
+  points_until_stall = points;
+  if (points < 0) held = 0;
+  if (points == 0 && !held && thread_count > 0) held = threads[draw(FOR_SCHEDULE) % thread_count]->id;
+}
+
+// The simulator undoes the effects that a killed process had run ahead with, but cannot undo stores into a mapping. So
+// with mappings, nothing may run after an effect.
+static bool is_turn_over(void) {
+  return now() >= turn_end || (has_mappings() && effect_count != effects_before_turn);
+}
+
+// A point of preemption. There is one before and one after each call.
+static bool goes_on(const Thread *thread) {
+  if (points_until_stall > 0 && --points_until_stall == 0) held = thread->id;
+  return held != thread->id && draw(FOR_SCHEDULE) % preemption_odds != 0 && !is_turn_over();
+}
+
+static void count_call(Thread *thread) {
+  advance_to(now() + (++thread->calls_awake > RESTLESS_CALLS ? RESTLESS_CALL_NANOS : CALL_NANOS));
+  call_count++;
+  call_hash = mix(mix(call_hash, now()), (uint64_t)thread->id << 16 | (uint64_t)thread->call.number);
+  if (reports_calls) tell_texts((Message){.kind = CALL, .a = thread->id}, name_of_call(thread->call.number), "");
+}
+
+static void take_signal(Thread *thread, int signal) {
+  if (signal == SIGSEGV && emulate_instruction(thread)) return;
+  if (signal == SIGSTOP) unsupported("Let the nemesis `pause` stop it.", "stopped one of its processes with SIGSTOP");
+  note_signal(thread, signal);
+  thread->signal = signal;
+}
+
+// Lets the thread execute until it stops at its next call. False if it cannot get there now.
+static bool run_to_call(Thread *thread) {
+  clock_page->readings_left = READINGS_BETWEEN_CALLS;
+  while (thread->state == RUNNABLE) {
+    int status = resume(thread);
+    if (event_of(status) == PTRACE_EVENT_STOP) status = park_if_spinning(thread);
+    if (status == NO_STOP) continue;
+    switch (event_of(status)) {
+      case PTRACE_EVENT_SECCOMP:
+        begin_call(thread);
+        count_call(thread);
+        return true;
+      case PTRACE_EVENT_EXEC:
+        adopt_image(thread);
+        break;
+      case PTRACE_EVENT_CLONE:
+      case PTRACE_EVENT_FORK:
+      case PTRACE_EVENT_VFORK:
+        adopt_child(thread, event_of(status) == PTRACE_EVENT_VFORK);
+        break;
+      default:
+        take_signal(thread, WSTOPSIG(status));
+    }
+  }
+  return false;
+}
+
+// Until the thread waits, ends or is preempted.
+static void run(Thread *thread) {
+  do {
+    if (thread->call.stage != TRAPPED) continue;
+    handle_call(thread);
+    if (thread->state != RUNNABLE) return;
+    if (thread->call.stage == ANSWERED && !goes_on(thread)) return;
+  } while (run_to_call(thread) && goes_on(thread));
+}
+
+static bool can_run(const Thread *thread) {
+  return thread->state == RUNNABLE && thread->id != held;
+}
+
+static Thread *choose_thread(void) {
+  size_t count = 0;
+  for (size_t at = 0; at < thread_count; at++) {
+    // It must take its signal before another thread does.
+    if (threads[at]->id != held && interrupt_if_signalled(threads[at])) return threads[at];
+    count += can_run(threads[at]);
+  }
+  if (count == 0) return NULL;
+  size_t chosen = draw(FOR_SCHEDULE) % count;
+  for (size_t at = 0;; at++) {
+    if (can_run(threads[at]) && chosen-- == 0) return threads[at];
+  }
+}
+
+static void catch_up(void) {
+  forget_gone_threads();
+  fire_timers();
+  if (has_changed) {
+    pump_input();
+    close_abandoned_doorbells();
+  }
+  wake_due_threads();
+}
+
+static Nanos next_deadline(bool *any_on_wall) {
+  Nanos next = next_timer(any_on_wall);
+  for (size_t at = 0; at < thread_count; at++) {
+    const Thread *thread = threads[at];
+    if (can_run(thread)) next = now();
+    if (thread->state == RUNNABLE) continue;
+    next = least(next, due(thread->call.deadline));
+    *any_on_wall |= thread->call.deadline.is_wall;
+  }
+  return next;
+}
+
+static Message waiting(Nanos until, bool any_on_wall) {
+  int64_t until_micros = until == NEVER ? -1 : (until - 1) / MICROSECOND + 1;
+  return (Message){.kind = WAITS, .a = until_micros, .b = (int64_t)unread_input(), .c = any_on_wall, .d = held};
+}
+
+void take_turn(void) {
+  turn_end = now() + TURN_NANOS;
+  effects_before_turn = effect_count;
+  settle_on_processor();
+  Nanos next = NEVER;
+  bool any_on_wall = false;
+  while (!ending.has_come) {
+    catch_up();
+    Thread *thread = is_turn_over() ? NULL : choose_thread();
+    if (thread) {
+      run(thread);
+      continue;
+    }
+    next = is_turn_over() && has_unseen_signals() ? now() : next_deadline(&any_on_wall);
+    if (is_turn_over() || next >= turn_end) break;
+    advance_to(next);
+  }
+  tell((Message){.kind = CALLS, .a = (int64_t)call_count, .b = (int64_t)(call_hash >> 16)}, NULL);
+  if (!ending.has_come) tell(waiting(next, any_on_wall), NULL);
+  else if (WIFEXITED(ending.status)) tell((Message){.kind = EXITED, .a = WEXITSTATUS(ending.status)}, NULL);
+  else tell_texts((Message){.kind = KILLED, .a = WTERMSIG(ending.status)}, ending.place, "");
+}

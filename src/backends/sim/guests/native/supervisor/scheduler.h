@@ -1,0 +1,9 @@
+// Chooses the one thread that runs, and moves the node's time.
+#pragma once
+#include "calls/calls.h"
+
+void start_scheduler(bool reports_each_call);
+// Runs threads until all wait or the turn's time is up, and tells the simulator how it ended.
+void take_turn(void);
+// See STALL in wire.h.
+void stall(int64_t points);

@@ -1,0 +1,94 @@
+// Takes from a new program what would differ between runs: the kernel's vDSO, its random bytes and the real cpuid.
+#include "tracing.h"
+
+#include <asm/prctl.h>
+#include <elf.h>
+#include <sys/mman.h>
+#include <sys/ptrace.h>
+#include <sys/wait.h>
+
+#include "../calls/calls.h"
+
+// syscall; int3
+#define CALL_AND_STOP 0xcc050fL
+#define UNUSED_STACK_BYTES 256
+
+// Makes a call in the process, whose next instructions are CALL_AND_STOP.
+static long inject(Thread *thread, long number, const uint64_t args[6]) {
+  struct user_regs_struct at = thread->registers;
+  at.rax = number;
+  at.rdi = args[0];
+  at.rsi = args[1];
+  at.rdx = args[2];
+  at.r10 = args[3];
+  at.r8 = args[4];
+  at.r9 = args[5];
+  set_registers(thread, &at);
+  for (;;) {
+    int status = proceed(thread, PTRACE_CONT, 0);
+    if (status == NO_STOP) fail("a process died while it was prepared");
+    if (event_of(status) != 0) continue;
+    if (WSTOPSIG(status) == SIGTRAP) break;
+    thread->signal = WSTOPSIG(status);
+  }
+  get_registers(thread, &at);
+  return (long)at.rax;
+}
+
+static void map_vdso(Thread *thread) {
+  Address path = thread->registers.rsp - UNUSED_STACK_BYTES;
+  poke(thread, path, VDSO_FILE, sizeof VDSO_FILE);
+  long file = inject(thread, SYS_open, (uint64_t[6]){path, O_RDWR});
+  uint64_t rights = PROT_READ | PROT_WRITE | PROT_EXEC;
+  long at = inject(thread, SYS_mmap, (uint64_t[6]){VDSO_ADDRESS, VDSO_BYTES, rights, MAP_SHARED | MAP_FIXED, file});
+  errno = (int)-least(file, at);
+  if (at != VDSO_ADDRESS) fail("mapping the vDSO");
+  inject(thread, SYS_close, (uint64_t[6]){file});
+}
+
+static uint64_t word_at(const Thread *thread, Address at) {
+  uint64_t word = 0;
+  if (!peek(thread, at, &word, sizeof word)) fail("reading the stack of a new program");
+  return word;
+}
+
+// The stack holds argc, the arguments, 0, the environment, 0 and the auxiliary vector.
+static void edit_auxiliary_vector(const Thread *thread) {
+  const size_t word = sizeof(uint64_t);
+  Address at = thread->registers.rsp + (word_at(thread, thread->registers.rsp) + 2) * word;
+  while (word_at(thread, at) != 0) at += word;
+  for (at += word;; at += 2 * word) {
+    uint64_t type = word_at(thread, at);
+    if (type == AT_NULL) return;
+    if (type == AT_SYSINFO_EHDR) poke(thread, at + word, &(uint64_t){VDSO_ADDRESS}, word);
+    if (type != AT_RANDOM) continue;
+    char bytes[16];
+    draw_bytes(bytes, sizeof bytes);
+    poke(thread, word_at(thread, at + word), bytes, sizeof bytes);
+  }
+}
+
+void release_vfork(Process *process) {
+  Thread *parent = thread_with(process->vforked_by);
+  if (parent) answer(parent, 0);
+  process->vforked_by = 0;
+}
+
+void adopt_image(Thread *thread) {
+  if (proceed(thread, PTRACE_SYSCALL, 0) == NO_STOP) return;
+  begin_call(thread);
+  thread->call.stage = FREE;
+  Address entry = thread->registers.rip;
+  long code = ptrace(PTRACE_PEEKTEXT, thread->id, entry, 0);
+  MUST(ptrace(PTRACE_POKETEXT, thread->id, entry, CALL_AND_STOP));
+  // Some processors cannot trap cpuid. Their programs see rdrand, and the check of determinism tells if that matters.
+  inject(thread, SYS_arch_prctl, (uint64_t[6]){ARCH_SET_CPUID, 0});
+  map_vdso(thread);
+  MUST(ptrace(PTRACE_POKETEXT, thread->id, entry, code));
+  set_registers(thread, &thread->registers);
+  edit_auxiliary_vector(thread);
+  thread->cleared_at_exit = 0;
+  drop_timers(thread->process->id, false);
+  release_vfork(thread->process);
+  has_changed = true;
+}

@@ -1,0 +1,110 @@
+// The births and deaths of threads and processes.
+#include "tracing.h"
+
+#include <sched.h>
+#include <sys/ptrace.h>
+#include <sys/wait.h>
+
+#include "../calls/calls.h"
+
+// The first process of the namespace after the supervisor.
+#define FIRST_PROCESS 2
+
+Ending ending;
+
+// A new thread may report its first stop before its parent reports it.
+static pid_t stopped_early;
+
+static void end_process(Process *process, int status) {
+  if (process->id == FIRST_PROCESS) {
+    ending.has_come = true;
+    ending.status = status;
+  }
+  close(process->pidfd);
+  release_vfork(process);
+  drop_timers(process->id, true);
+  const Thread *parent = thread_with(process->parent);
+  if (parent) announce_signal(parent->process);
+  has_changed = true;
+}
+
+static void bury(pid_t id, int status) {
+  Thread *thread = thread_with(id);
+  // An orphan that had ended before its parent.
+  if (!thread) return;
+  thread->state = GONE;
+  thread->call.deadline = NO_DEADLINE;
+  // The kernel reports the first thread last.
+  if (id != thread->process->id) return;
+  thread->owns_process = true;
+  end_process(thread->process, status);
+}
+
+// A thread that executes a program gets the id of the first, which vanishes without a report.
+static void replace_first_thread(Thread *thread) {
+  Thread *first = thread_with(thread->process->id);
+  if (first) first->state = GONE;
+  thread->id = thread->process->id;
+}
+
+static int await_report(Thread *thread) {
+  while (thread->state != GONE) {
+    int status = 0;
+    pid_t id = waitpid(-1, &status, __WALL);
+    if (id < 0 && errno != EINTR) fail("waiting for thread %d", thread->id);
+    watch(id < 0 ? thread : NULL);
+    if (id < 0) continue;
+    if (!WIFSTOPPED(status)) {
+      bury(id, status);
+      continue;
+    }
+    if (event_of(status) == PTRACE_EVENT_EXEC && id != thread->id) replace_first_thread(thread);
+    if (id == thread->id) return status;
+    stopped_early = id;
+  }
+  return NO_STOP;
+}
+
+int await_stop(Thread *thread) {
+  bool ends_alone = thread->call.number == SYS_exit && thread->id != thread->process->id;
+  int status = await_report(thread);
+  if (status == NO_STOP && !ends_alone) bury_the_dying();
+  if (event_of(status) != PTRACE_EVENT_STOP) stop_count++;
+  return status;
+}
+
+void bury_the_dying(void) {
+  for (size_t at = 0; at < thread_count; at++) {
+    unsigned long ignored = 0;
+    Thread *thread = threads[at];
+    // SIGKILL takes a thread out of its stop at once.
+    if (thread->state == GONE || ptrace(PTRACE_GETEVENTMSG, thread->id, 0, &ignored) == 0) continue;
+    await_report(thread);
+    // Its death may have killed others, through PR_SET_PDEATHSIG.
+    at = (size_t)-1;
+  }
+}
+
+void adopt_child(Thread *parent, bool is_vfork) {
+  unsigned long message = 0;
+  MUST(ptrace(PTRACE_GETEVENTMSG, parent->id, 0, &message));
+  pid_t id = (pid_t)message;
+  uint64_t flags = parent->call.number == SYS_clone ? parent->call.args[0] : 0;
+  Process *process = flags & CLONE_THREAD ? parent->process : add_process(id, parent->process->id);
+  Thread *child = add_thread(id, process);
+  child->processor = parent->processor;
+  if (flags & CLONE_CHILD_CLEARTID) child->cleared_at_exit = parent->call.args[3];
+  if (stopped_early != id) await_report(child);
+  stopped_early = 0;
+  parent->call.is_made = true;
+  if (!is_vfork) return;
+  process->vforked_by = parent->id;
+  park(parent, NO_DEADLINE, 0);
+}
+
+void note_signal(const Thread *thread, int signal) {
+  bool is_fault = signal == SIGSEGV || signal == SIGBUS || signal == SIGILL || signal == SIGFPE;
+  if (thread->process->id != FIRST_PROCESS) return;
+  ending.place[0] = 0;
+  if (is_fault && !catches(thread, signal)) describe_place(thread, ending.place, sizeof ending.place);
+}

@@ -1,0 +1,90 @@
+// The table of threads, and how they wait.
+#include "tracing.h"
+
+#define MOST_THREADS 4096
+#define FIRST_YIELD_NANOS (5 * MICROSECOND)
+#define LONGEST_YIELD_NANOS MILLISECOND
+
+Thread **threads;
+size_t thread_count;
+bool has_changed;
+
+static size_t capacity;
+
+Process *add_process(pid_t id, pid_t parent) {
+  Process *process = allocate(sizeof *process);
+  *process = (Process){.id = id, .parent = parent, .pidfd = (int)MUST(syscall(SYS_pidfd_open, id, 0))};
+  return process;
+}
+
+Thread *add_thread(pid_t id, Process *process) {
+  if (thread_count == MOST_THREADS) unsupported("Start fewer, or send less.", "has more than %d threads", MOST_THREADS);
+  Thread *thread = allocate(sizeof *thread);
+  *thread = (Thread){.id = id, .process = process, .processor = -1};
+  threads = grow(threads, &capacity, thread_count + 1, sizeof(Thread *));
+  threads[thread_count++] = thread;
+  return thread;
+}
+
+Thread *thread_with(pid_t id) {
+  for (size_t at = 0; at < thread_count; at++) {
+    if (threads[at]->id == id && threads[at]->state != GONE) return threads[at];
+  }
+  return NULL;
+}
+
+void forget_gone_threads(void) {
+  size_t kept = 0;
+  for (size_t at = 0; at < thread_count; at++) {
+    Thread *thread = threads[at];
+    if (thread->owns_process) free(thread->process);
+    if (thread->state != GONE) threads[kept++] = thread;
+    else free(thread);
+  }
+  thread_count = kept;
+}
+
+long wait_in(Thread *thread, State state, Deadline deadline, long at_deadline, long if_interrupted) {
+  Call *call = &thread->call;
+  if (!call->is_repeat) call->deadline = deadline;
+  if (due(call->deadline) <= now()) return at_deadline;
+  call->is_repeat = true;
+  call->result = at_deadline;
+  call->if_interrupted = if_interrupted;
+  thread->state = state;
+  thread->calls_awake = thread->yields_awake = 0;
+  return WAIT;
+}
+
+long await_change(Thread *thread) {
+  return wait_in(thread, AWAITS_CHANGE, NO_DEADLINE, 0, -ERESTARTSYS);
+}
+
+long park(Thread *thread, Deadline deadline, long result) {
+  thread->call.deadline = deadline;
+  thread->call.result = result;
+  thread->state = PARKED;
+  return WAIT;
+}
+
+long yield(Thread *thread, long result) {
+  Nanos duration = FIRST_YIELD_NANOS * (Nanos)++thread->yields_awake;
+  return park(thread, after(least(duration, LONGEST_YIELD_NANOS)), result);
+}
+
+void answer(Thread *thread, long result) {
+  thread->state = RUNNABLE;
+  thread->call.result = result;
+  if (thread->call.stage == TRAPPED) thread->call.stage = ANSWERED;
+}
+
+void wake_due_threads(void) {
+  for (size_t at = 0; at < thread_count; at++) {
+    Thread *thread = threads[at];
+    if (thread->state == RUNNABLE) continue;
+    bool is_due = due(thread->call.deadline) <= now();
+    if (thread->state == AWAITS_CHANGE && (is_due || has_changed)) thread->state = RUNNABLE;
+    else if (is_due) answer(thread, thread->call.result);
+  }
+  has_changed = false;
+}

@@ -1,0 +1,147 @@
+// Does what its first argument names.
+#define _GNU_SOURCE
+#include <arpa/inet.h>
+#include <errno.h>
+#include <fcntl.h>
+#include <pthread.h>
+#include <signal.h>
+#include <stdio.h>
+#include <stdlib.h>
+#include <string.h>
+#include <sys/mman.h>
+#include <sys/signalfd.h>
+#include <sys/stat.h>
+#include <sys/un.h>
+#include <time.h>
+#include <unistd.h>
+
+static volatile long flag;
+
+static void tell(const char *what, long result) {
+  printf("%s: %s\n", what, result < 0 ? strerror(errno) : "done");
+}
+
+static void *raise_flag(void *ignored) {
+  usleep(10000);
+  flag = 1;
+  return ignored;
+}
+
+static void *tick(void *name) {
+  for (; !flag; usleep(10000)) puts(name);
+  return NULL;
+}
+
+static long seconds(clockid_t clock) {
+  struct timespec time;
+  clock_gettime(clock, &time);
+  return time.tv_sec;
+}
+
+// Prints what an earlier process has left, and stores the next number in four ways. Only two of them are synced.
+static void store(void) {
+  const char *names[] = {"mapped", "msynced", "written", "fsynced"};
+  for (int at = 0; at < 4; at++) {
+    char count = 0;
+    int file = open(names[at], O_RDWR | O_CREAT, 0600);
+    if (pread(file, &count, 1, 0) == 0 && ftruncate(file, 4096) == 0) fsync(file);
+    printf("%s %d\n", names[at], count++);
+    if (at < 2) {
+      char *mapped = mmap(NULL, 4096, PROT_READ | PROT_WRITE, MAP_SHARED, file, 0);
+      *mapped = count;
+      if (at == 1) msync(mapped, 4096, MS_SYNC);
+    } else if (pwrite(file, &count, 1, 0) == 1 && at == 3) fsync(file);
+  }
+}
+
+// Tells each number after it has stored it in a mapping, and before it stores the next.
+static void count_in_mapping(void) {
+  int file = open("count", O_RDWR | O_CREAT, 0600);
+  if (ftruncate(file, 4096) < 0) return;
+  volatile long *count = mmap(NULL, 4096, PROT_READ | PROT_WRITE, MAP_SHARED, file, 0);
+  for (printf("found %ld\n", *count);; printf("%ld\n", *count)) ++*count;
+}
+
+static void name_files(void) {
+  struct stat status;
+  if (stat("soft", &status) == 0) {
+    printf("%ld bytes, %ld names, mode %o\n", status.st_size, status.st_nlink, status.st_mode & 0777);
+    return;
+  }
+  mkdir("/tmp/folder", 0700);
+  int file = open("/tmp/folder/first", O_WRONLY | O_CREAT, 0600);
+  tell("naming", write(file, "abc", 3) + fchmod(file, 0640) + link("/tmp/folder/first", "/tmp/folder/second") +
+                     rename("/tmp/folder", "moved") + symlink("moved/second", "soft"));
+}
+
+static void use_disk(void) {
+  char block[8192] = {0};
+  int file = open("old", O_RDWR | O_CREAT, 0600);
+  tell("read", read(file, block, 1));
+  tell("grow", pwrite(file, block, sizeof block, lseek(file, 0, SEEK_END)));
+  tell("create", mkstemp((char[]){"newXXXXXX"}));
+  long before = seconds(CLOCK_MONOTONIC);
+  fsync(file);
+  printf("sync: %ld s\n", seconds(CLOCK_MONOTONIC) - before);
+}
+
+// The test owns the folder, the socket in it and the port.
+static void reach_out(const char *folder, int port) {
+  struct sockaddr_un named = {.sun_family = AF_UNIX};
+  struct sockaddr_in address = {AF_INET, htons(port), {htonl(INADDR_LOOPBACK)}, {0}};
+  tell("enter", chdir(folder));
+  tell("write", open("trace", O_WRONLY | O_CREAT, 0600));
+  strcpy(named.sun_path, "socket");
+  tell("unix", connect(socket(AF_UNIX, SOCK_STREAM, 0), (void *)&named, sizeof named));
+  tell("tcp", connect(socket(AF_INET, SOCK_STREAM, 0), (void *)&address, sizeof address));
+}
+
+// n1 sends a datagram to n2 every 10 ms.
+static void gossip(void) {
+  char text[8] = "";
+  int own = socket(AF_INET, SOCK_DGRAM, 0);
+  struct sockaddr_in address = {AF_INET, htons(7946), {0}, {0}};
+  if (bind(own, (void *)&address, sizeof address) < 0 || gethostname(text, sizeof text) < 0) return;
+  inet_pton(AF_INET, "10.0.0.2", &address.sin_addr);
+  for (; strcmp(text, "n1") == 0; usleep(10000)) sendto(own, "news", 5, 0, (void *)&address, sizeof address);
+  while (recv(own, text, sizeof text, 0) > 0) puts(text);
+}
+
+int main(int count, char **words) {
+  const char *act = count > 1 ? words[1] : "";
+  pthread_t thread;
+  setvbuf(stdout, NULL, _IOLBF, 0);
+  if (!strcmp(act, "spin")) {
+    pthread_create(&thread, NULL, raise_flag, NULL);
+    while (!flag) continue;
+    puts("raised");
+  } else if (!strcmp(act, "count")) {
+    for (;;) __atomic_add_fetch(&flag, 1, __ATOMIC_RELAXED);
+  } else if (!strcmp(act, "crash")) {
+    puts("last words");
+    *(volatile int *)flag = 1;
+  } else if (!strcmp(act, "signalfd")) {
+    signalfd(-1, &(sigset_t){0}, 0);
+  } else if (!strcmp(act, "fifo")) {
+    tell("open", mkfifo("fifo", 0600) + open("fifo", O_RDONLY));
+  } else if (!strcmp(act, "hog")) {
+    for (;; usleep(1000))
+      flag = (long)mmap(NULL, 256 << 20, PROT_WRITE, MAP_PRIVATE | MAP_ANONYMOUS | MAP_POPULATE, -1, 0);
+  } else if (!strcmp(act, "threads")) {
+    pthread_create(&thread, NULL, tick, "one");
+    tick("two");
+  } else if (!strcmp(act, "family")) {
+    if (fork() == 0) setsid();
+    puts("born");
+  } else if (!strcmp(act, "wall")) {
+    struct timespec until = {seconds(CLOCK_REALTIME) + 3600, 0};
+    clock_nanosleep(CLOCK_REALTIME, TIMER_ABSTIME, &until, NULL);
+    puts("an hour later");
+  } else if (!strcmp(act, "store")) store();
+  else if (!strcmp(act, "count-in-mapping")) count_in_mapping();
+  else if (!strcmp(act, "names")) name_files();
+  else if (!strcmp(act, "disk")) use_disk();
+  else if (!strcmp(act, "gossip")) gossip();
+  else if (!strcmp(act, "reach")) reach_out(words[2], atoi(words[3]));
+  pause();
+}

@@ -1,0 +1,77 @@
+import { writeFileSync } from 'node:fs';
+import { join } from 'node:path';
+import { runOptions } from 'assay';
+import { describe, expect, it } from 'vitest';
+import { findInPath } from '../../../src/backends/process/command.js';
+import { loadCatalogue } from '../../../src/run/catalogue/catalogue.js';
+import { comparing } from '../../../src/run/judge/determinism.js';
+import { planRun } from '../../../src/run/plan/plan-run.js';
+import { performTrial } from '../../../src/run/trial.js';
+import { DURABLE_RAFT } from '../../support/durable-raft.js';
+import { buildFolder, lacksSupervisor } from '../../support/native.js';
+import { ETCD_NEMESES, etcdRun, NATIVE_GUESTS } from '../../support/native-systems.js';
+import { sized } from '../../support/nightly.js';
+import { lack } from '../../support/requirements.js';
+
+const catalogue = await loadCatalogue(NATIVE_GUESTS);
+const environment = { catalogue, signal: new AbortController().signal };
+
+it('a stall is refused for nodes without threads, and left out in silence if nobody has named it', async () => {
+  const plan = (system: string, systemOptions: Record<string, string>, ifPossible = false) =>
+    planRun(
+      runOptions({
+        system,
+        systemOptions,
+        backend: 'sim',
+        nemeses: [{ name: 'stall', options: {}, ifPossible }],
+        ...(system === 'maelstrom' && { workload: 'lin-kv' }),
+      }),
+      catalogue,
+    );
+  await expect(plan('raft', {})).rejects.toThrow(/only Linux programs in the simulator have threads/);
+  await expect(plan('maelstrom', { bin: DURABLE_RAFT })).rejects.toThrow(/only Linux programs/);
+  expect(await plan('raft', {}, true)).toMatchObject({ nemeses: [], leftOut: [] });
+});
+
+describe.skipIf(await lacksSupervisor())('Linux programs in a run', () => {
+  const folder = buildFolder();
+
+  it.skipIf(lack('etcd', findInPath('etcd') ? undefined : 'there is no command `etcd`'))(
+    'etcd makes the same calls twice under faults, and no alarm is false',
+    async () => {
+      for (let seed = 1; seed <= sized(1, 50); seed++) {
+        const options = etcdRun(seed, sized(6, 20), ETCD_NEMESES);
+        const { checks, error, counts, facts } = await performTrial(options, await comparing(options, environment));
+        expect(error).toBeUndefined();
+        expect(checks.filter(({ verdict }) => verdict === 'invalid')).toEqual([]);
+        expect(checks.find(({ checker }) => checker === 'determinism')?.verdict).toBe('valid');
+        expect(counts.ok).toBeGreaterThan(0);
+        expect(facts.systemCalls).toMatch(/^\d{5,}, with the hash/);
+      }
+    },
+  );
+
+  it('two runs that differ only in their calls are told apart, by the first of them', async () => {
+    const [bin, switchFile] = [join(folder, 'node.sh'), join(folder, 'switch')];
+    const echo = join(process.cwd(), 'test/nodes/python/echo.py');
+    writeFileSync(bin, `#!/bin/sh\nif [ -s ${switchFile} ]; then exec 3</dev/null; fi\nexec ${echo}\n`, {
+      mode: 0o755,
+    });
+    const options = runOptions({
+      system: 'maelstrom',
+      systemOptions: { bin },
+      backend: 'sim',
+      nodes: 1,
+      workload: 'echo',
+      nemeses: [],
+      timeLimitMs: 200,
+      seed: 1,
+    });
+    const compared = await comparing(options, environment);
+    writeFileSync(switchFile, 'yes');
+    const { checks } = await performTrial(options, compared);
+    expect(checks.find(({ checker }) => checker === 'determinism')?.summary).toMatch(
+      /n0 calls \w+ in thread 2; in the other, at \S+ s n0 calls openat in thread 2\. Likely cause: the program reads a file/,
+    );
+  });
+});

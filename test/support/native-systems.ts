@@ -1,0 +1,26 @@
+import { resolve } from 'node:path';
+import { runOptions } from 'assay';
+import type { RunOptions } from '../../src/results/store/run-record.js';
+
+/** The folder with the adapter `etcd-guest`, and the programs of the tests. */
+export const NATIVE_GUESTS = 'test/guests/native';
+
+/** A Raft in Python with threads and mapped files, and the values of its argument `--bug`. */
+export const THREADED_RAFT = resolve('test/nodes/python/threaded_raft.py');
+export const THREADED_RAFT_BUGS = ['no-msync', 'two-writes', 'race'] as const;
+
+export const ETCD_NEMESES = ['partition', 'kill', 'pause', 'stall', 'clock', 'power'];
+
+/** Three servers of etcd at 30 operations a second. */
+export function etcdRun(seed: number, seconds: number, nemeses: readonly string[]): RunOptions {
+  const specs = nemeses.map((name) => ({ name, options: {} }));
+  return runOptions({
+    system: 'etcd-guest',
+    backend: 'sim',
+    nodes: 3,
+    nemeses: specs,
+    rate: 30,
+    timeLimitMs: 1000 * seconds,
+    seed,
+  });
+}
