@@ -1,8 +1,9 @@
 import { existsSync } from 'node:fs';
+import { join } from 'node:path';
 import { fileURLToPath } from 'node:url';
 import { execa } from 'execa';
 
-const PROGRAM = fileURLToPath(new URL('../../dist/src/cli/main.js', import.meta.url));
+export const WORKING_TREE = fileURLToPath(new URL('../..', import.meta.url));
 
 /** Makes a process print its use of resources as the last line of its standard error. */
 const PRINT_USAGE =
@@ -17,10 +18,15 @@ export interface MeasuredProgram {
   readonly megabytes: number;
 }
 
-/** Runs the built `assay` with these arguments, and measures the whole process. */
-export async function measureProgram(args: readonly string[], cwd = process.cwd()): Promise<MeasuredProgram> {
-  if (!existsSync(PROGRAM)) throw new Error(`${PROGRAM} is not there: npm run build`);
-  const command = ['--import', PRINT_USAGE, PROGRAM, ...args];
+/** Runs the `assay` that is built in `root` with these arguments, and measures the whole process. */
+export async function measureProgram(
+  args: readonly string[],
+  cwd = process.cwd(),
+  root = WORKING_TREE,
+): Promise<MeasuredProgram> {
+  const program = join(root, 'dist/src/cli/main.js');
+  if (!existsSync(program)) throw new Error(`${program} is not there: npm run build`);
+  const command = ['--import', PRINT_USAGE, program, ...args];
   const { exitCode, stdout, stderr, durationMs } = await execa(process.execPath, command, { cwd, reject: false });
   const usage = stderr.lastIndexOf('{"userCPUTime"');
   if (usage < 0) throw new Error(`assay ${args.join(' ')} crashed: ${stderr}`);

@@ -1,0 +1,75 @@
+import { writeFileSync } from 'node:fs';
+import { join } from 'node:path';
+import { execa } from 'execa';
+import { measureProgram } from '../measure-program.js';
+
+export interface Cost {
+  readonly processorS: number;
+  /** The hash of a run's events. */
+  readonly events?: string;
+}
+
+/** Measures the checkout in `root`. It may write into `folder`, which is empty. */
+type Task = (root: string, folder: string) => Promise<Cost>;
+
+/** Bugs of Raft in ten parts of the protocol, which a hunt finds within seconds. */
+const KNOWN_BUGS = [
+  'elect-double-vote',
+  'commit-quorum-peers-half',
+  'repl-truncate-on-match',
+  'persist-ack-before-fsync',
+  'read-leader-local',
+  'lease-no-drift-bound',
+  'session-no-dedup',
+  'client-ack-by-index-only',
+  'member-learner-decides',
+  'transfer-to-node-behind',
+];
+
+const START_ROUNDS = 9;
+
+export const TASKS: Readonly<Record<string, Task>> = {
+  help: (root, folder) => start(root, folder, '--help'),
+  check(root, folder) {
+    const lines = Array.from({ length: 200 }, (_, time) => {
+      const type = time % 2 === 0 ? 'invoke' : 'ok';
+      return `{:type :${type}, :time ${time}, :process 0, :f :write, :value ${time >> 1}}\n`;
+    });
+    writeFileSync(join(folder, 'history.edn'), lines.join(''));
+    return start(root, folder, 'check history.edn');
+  },
+  /** For a virtual minute. */
+  async sim(root) {
+    const { all } = await execa('npm', ['run', 'bench', '--', 'sim'], { cwd: root, reject: false, all: true });
+    const [, speed] = /^simulator: (\d+) virtual seconds/m.exec(all) ?? [];
+    if (speed === undefined) throw new Error(`npm run bench -- sim failed in ${root}: ${all}`);
+    return { processorS: 60 / Number(speed) };
+  },
+  'run-raft': (root, folder) => command(root, folder, 'run raft --seed 1 --json'),
+  'run-pbft': (root, folder) => command(root, folder, 'run pbft --nodes 7 --seed 1 --json'),
+  'hunt-raft': (root, folder) => command(root, folder, 'hunt raft --runs 300 --jobs 1 --seed 3 --budget 30m'),
+  'hunt-pbft': (root, folder) => command(root, folder, 'hunt pbft --runs 40 --jobs 1 --seed 3 --budget 30m'),
+  async bugs(root, folder) {
+    let processorS = 0;
+    for (const bug of KNOWN_BUGS) {
+      const line = `hunt raft --mutant ${bug} --fail-fast --jobs 1 --seed 1`;
+      processorS += (await command(root, folder, line, 1)).processorS;
+    }
+    return { processorS };
+  },
+};
+
+/** @throws Error for another exit code: the time of a command that failed says nothing */
+async function command(root: string, folder: string, line: string, expected = 0): Promise<Cost> {
+  const { exitCode, output, processorS } = await measureProgram(line.split(' '), folder, root);
+  if (exitCode !== expected) throw new Error(`assay ${line} exits with ${exitCode} in ${root}: ${output}`);
+  const [, events] = /"streamHash": ?"(\w+)"/.exec(output) ?? [];
+  return { processorS, ...(events && { events }) };
+}
+
+/** The median for a command that is too short to measure once. */
+async function start(root: string, folder: string, line: string): Promise<Cost> {
+  const times: number[] = [];
+  while (times.length < START_ROUNDS) times.push((await command(root, folder, line)).processorS);
+  return { processorS: times.sort((left, right) => left - right)[START_ROUNDS >> 1] as number };
+}
