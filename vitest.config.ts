@@ -1,6 +1,7 @@
 import { availableParallelism } from 'node:os';
 import { fileURLToPath } from 'node:url';
 import { defineConfig } from 'vitest/config';
+import { COMPILER_FLAGS } from './test/support/compiler-flags.js';
 import { IS_NIGHTLY } from './test/support/nightly.js';
 
 const source = (path: string) => fileURLToPath(new URL(path, import.meta.url));
@@ -23,6 +24,7 @@ const LEFT_OUT = IS_NIGHTLY ? [] : ['test/**/*.nightly.test.ts'];
 const patience = { testTimeout: 300_000, hookTimeout: 300_000 };
 /** Test files share the modules of their worker. Loading and compiling them for each file would take a third of the time. */
 const sharedModules = { isolate: false, unstubEnvs: true };
+const execArgv = [...COMPILER_FLAGS];
 const setupFiles = ['test/support/seed-properties.ts'];
 const globalSetup = ['test/support/build.ts'];
 
@@ -39,6 +41,7 @@ export default defineConfig({
           ...patience,
           ...sharedModules,
           name: 'unit',
+          execArgv,
           setupFiles,
           include: ['test/unit/**/*.test.ts'],
           exclude: LEFT_OUT,
@@ -50,6 +53,7 @@ export default defineConfig({
           ...patience,
           ...sharedModules,
           name: 'simulated',
+          execArgv,
           setupFiles,
           include: ['test/**/*.test.ts'],
           exclude: ['test/unit/**', 'test/e2e/**', ...DOCKER, ...LEFT_OUT],
@@ -60,6 +64,7 @@ export default defineConfig({
         test: {
           ...patience,
           name: 'program',
+          execArgv,
           include: ['test/e2e/**/*.test.ts'],
           exclude: [...DOCKER, ...LEFT_OUT],
           globalSetup,

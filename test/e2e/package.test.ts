@@ -3,6 +3,7 @@ import { join } from 'node:path';
 import { execa } from 'execa';
 import { describe, expect, it } from 'vitest';
 import { IS_NIGHTLY, nightly, sized } from '../support/nightly.js';
+import { packInto } from '../support/packed-assay.js';
 import { PACKAGE_ROOT, temporaryFolder } from '../support/program.js';
 import { linkInstalled, shell } from '../support/tutorial.js';
 
@@ -102,7 +103,7 @@ describe('the CI templates and workflows', () => {
 /** Packing takes seconds, so except at night the package's folders are copied. */
 async function install(folder: string): Promise<void> {
   if (IS_NIGHTLY) {
-    await execa('npm', ['pack', '--ignore-scripts', '--pack-destination', folder], { cwd: PACKAGE_ROOT });
+    await packInto(folder);
     await shell(folder, 'npm init -y && npm install ./assay-*.tgz');
     return;
   }

@@ -1,6 +1,15 @@
-import { existsSync, readdirSync, statSync } from 'node:fs';
+import { existsSync, mkdtempSync, readdirSync, rmSync, statSync } from 'node:fs';
+import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { execa } from 'execa';
+import type { TestProject } from 'vitest/node';
+
+declare module 'vitest' {
+  interface ProvidedContext {
+    /** A folder for what tests share. It is empty at first, and removed after the last test. */
+    sharedFolder: string;
+  }
+}
 
 const BUILT = 'dist/src/cli/main.js';
 const SOURCES = [
@@ -15,9 +24,12 @@ const SOURCES = [
 ];
 
 /** Builds `dist/` before the tests that use the program, unless it is newer than all sources. */
-export default async function setup(): Promise<void> {
-  if (existsSync(BUILT) && SOURCES.every((source) => newestMs(source) < statSync(BUILT).mtimeMs)) return;
-  await execa('npm', ['run', 'build'], { stdio: ['ignore', 'ignore', 'inherit'] });
+export default async function setup(project: TestProject): Promise<() => void> {
+  const isCurrent = existsSync(BUILT) && SOURCES.every((source) => newestMs(source) < statSync(BUILT).mtimeMs);
+  if (!isCurrent) await execa('npm', ['run', 'build'], { stdio: ['ignore', 'ignore', 'inherit'] });
+  const shared = mkdtempSync(join(tmpdir(), 'assay-shared-'));
+  project.provide('sharedFolder', shared);
+  return () => rmSync(shared, { recursive: true, force: true });
 }
 
 function newestMs(path: string): number {

@@ -4,13 +4,14 @@ import { join } from 'node:path';
 import { fileURLToPath } from 'node:url';
 import { execa } from 'execa';
 import { onTestFinished } from 'vitest';
+import { COMPILER_FLAGS } from './compiler-flags.js';
 
 export const PACKAGE_ROOT = fileURLToPath(new URL('../..', import.meta.url));
 const MAIN = join(PACKAGE_ROOT, 'dist', 'src', 'cli', 'main.js');
 
 /** Runs the built program without colours. The promise resolves whatever the exit code is. */
 export function assay(folder: string, args: readonly string[], environment: Readonly<Record<string, string>> = {}) {
-  const running = execa(process.execPath, [MAIN, ...args], {
+  const running = execa(process.execPath, [...COMPILER_FLAGS, MAIN, ...args], {
     cwd: folder,
     reject: false,
     all: true,

@@ -3,6 +3,7 @@ import { dirname, join } from 'node:path';
 import { execa } from 'execa';
 import { expect, onTestFinished } from 'vitest';
 import { IS_NIGHTLY } from './nightly.js';
+import { packInto } from './packed-assay.js';
 import { PACKAGE_ROOT, temporaryFolder } from './program.js';
 
 /** What a tutorial tells its reader to do, and what it announces. */
@@ -17,8 +18,7 @@ export async function followTutorial(page: string): Promise<{ folder: string; ve
   const parent = temporaryFolder();
   const folder = join(parent, 'mine');
   for (const name of ['assay', 'mine']) mkdirSync(join(parent, name));
-  // The global set-up has built the program already.
-  await execa('npm', ['pack', '--ignore-scripts', '--pack-destination', join(parent, 'assay')], { cwd: PACKAGE_ROOT });
+  await packInto(join(parent, 'assay'));
 
   let file = '';
   let output = '';
