@@ -21,7 +21,7 @@ const ENTRIES = [
   /\/(worker|run-worker|supervisor|reaper)\.ts$/,
   /^src\/core\/.*hooks\.ts$/,
   // For tests of the built program.
-  /^src\/(cli\/program|backends\/docker\/backend|core\/kernel\/random)\.ts$/,
+  /^src\/(cli\/program|backends\/docker\/backend|core\/kernel\/random|systems\/redis\/client)\.ts$/,
 ];
 
 /** What is loaded together: the modules that each common use starts from. Others are loaded in smaller pieces. */
