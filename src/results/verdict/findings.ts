@@ -74,10 +74,13 @@ function reasonsOf({ verdict, checks, error }: Pick<RunRecord, 'verdict' | 'chec
       if (cause === undefined) return decisive.slice(0, 1);
       const effect = effectOf(cause, later, checks);
       const sentences = [`${dated(cause.anomaly)}${brokenRule(cause.anomaly)}.`];
+      const { answers, faults } = cause.anomaly.circumstances ?? {};
+      // "The answer" is that of the sentence before.
+      if (answers) sentences.push(answers);
       if (effect) sentences.push(`${timeBetween(cause.anomaly, effect)}: ${effect.title}.`);
+      if (!answers && effect?.circumstances?.answers) sentences.push(effect.circumstances.answers);
       if (restsOnStatusAlone(checks)) sentences.push(STATUS_ALONE);
-      const { answers = effect?.circumstances?.answers, faults } = cause.anomaly.circumstances ?? {};
-      sentences.push(...[answers, faults].filter((sentence) => sentence !== undefined));
+      if (faults) sentences.splice(answers ? 2 : sentences.length, 0, faults);
       // A flood or unread input may be the cause, and only this check names the node.
       return [
         ...sentences,

@@ -45,10 +45,11 @@ export function lostWrite(
   const last = all.reduce((latest, each) => (isAnsweredRead(each) && each.call > latest.call ? each : latest), read);
   const lastWriter = writerOf(valueAfter(last), last.return ?? last.call);
   const endsOlder = lastWriter ? (lastWriter.return ?? Infinity) < write.call : valueAfter(last) === initial;
-  // If the write was seen, a single read at the end may as well be stale.
+  // A single read at the end may as well be stale if the write was seen, or if it came at once from another node.
   const wasSeen =
     all.some((each) => each.call > write.call && foundBy(each) === writtenValue(write)) || newer !== write;
-  return isBuiltOn || isTakenOver || (endsOlder && (last !== read || !wasSeen)) ? write : undefined;
+  const mayLag = read.node !== write.node && read.call - firstMissedUs < FAILOVER_US;
+  return isBuiltOn || isTakenOver || (endsOlder && (last !== read || !(wasSeen || mayLag))) ? write : undefined;
 }
 
 /** Whether the list was read after this read, and always without the element. */

@@ -57,6 +57,7 @@ describe('a read of an older value', () => {
     );
     expect(kindOf(...before, [30, 'n2', 'read', 1], [40, 'n2', 'write', 3], [50, 'n2', 'read', 3])).toBe('stale-read');
     expect(kindOf(...before, [5000, 'n2', 'read', 1])).toBe('stale-read');
+    expect(kindOf(...before.slice(0, 2), [30, 'n2', 'read', 1])).toBe('stale-read');
   });
 
   it.each([
