@@ -63,6 +63,8 @@ export interface ClusterOptions {
   readonly onNote: (text: string) => void;
   /** Called with progress during the start: "building the image". */
   readonly onProgress: (text: string) => void;
+  /** Called every few events of a simulation, which leaves real timers no turn for long. It may abort the signal. */
+  readonly onBusy?: (() => void) | undefined;
   readonly signal: AbortSignal;
 }
 

@@ -14,9 +14,9 @@ import { ListingLedger } from './ledgers/listing-ledger.js';
 import { SearchLedger } from './ledgers/search-ledger.js';
 import { type Pool, RunPool } from './pool/run-pool.js';
 import type { RunRequest } from './run-request.js';
-import { isInterrupted, type RunSummary } from './run-summary.js';
+import { isInterrupted, type RunSummary, type Violation } from './run-summary.js';
 import type { Strategy, Turn } from './strategy.js';
-import { TimeBudget } from './time-budget.js';
+import { type TimeBudget, withBudget } from './time-budget.js';
 
 /** @throws AssayError `bad-argument` unless `jobs` is a number of runs */
 export function requireJobs({ jobs = 1 }: CampaignEnvironment): void {
@@ -48,8 +48,10 @@ export function runCampaign(
 /** Time between two writes of the record while no run is stored. Writing takes longer than a short run. */
 const WRITE_MS = 5000;
 
-/** Time in which the simulated runs of a search can still end after the search has. They may have found something. */
+/** Time in which the simulated runs of a search can still end after the user has stopped it. They may have found something. */
 const GRACE_MS = 10_000;
+
+const OUTLOOK_MS = 500;
 
 /** The runs of guests that are made twice: the first few, and then each so many. */
 const TWICE = { first: 3, every: 25 } as const;
@@ -66,17 +68,19 @@ interface Begun {
 class Loop {
   private readonly pool: Pool;
   private readonly ledger: Ledger;
-  private readonly budget: TimeBudget | undefined;
+  private readonly budget: TimeBudget;
   private readonly elapsedMs: () => number;
   /** Oldest first. */
   private readonly begun: Begun[] = [];
   private readonly running = new Set<Promise<void>>();
   private readonly errors: unknown[] = [];
-  /** Aborted when the grace of a search is over. */
+  /** Aborted when the runs under way are given up. */
   private readonly late = new AbortController();
   private runsLeft: number;
   private hasViolation = false;
   private dueMs = 0;
+  private outlookDueMs = 0;
+  private runsMade = 0;
   private guestRuns = 0;
 
   constructor(
@@ -85,19 +89,18 @@ class Loop {
     private readonly strategy: Strategy,
     private readonly environment: CampaignEnvironment,
   ) {
-    const { catalogue, jobs = 1, waitingJobs = jobs, budgetMs, nowMs = () => performance.now() } = environment;
+    const { catalogue, jobs = 1, waitingJobs = jobs, budget } = withBudget(environment);
     // Each run that is under way listens.
     setMaxListeners(0, environment.signal, this.late.signal);
-    const startMs = nowMs() - record.wallMs;
-    this.elapsedMs = () => Math.round(nowMs() - startMs);
+    const earlierMs = record.wallMs;
+    this.elapsedMs = () => Math.round(earlierMs + budget.spentMs());
     const headroom = new Headroom(waitingJobs);
     // A search may meet nodes that compute without end. Only a thread can be ended then.
     this.pool = environment.pool ?? new RunPool(jobs > 1 || record.search ? jobs : 0, catalogue, headroom);
-    this.budget = budgetMs === undefined ? undefined : new TimeBudget(budgetMs, nowMs);
+    this.budget = budget;
     this.runsLeft = environment.runs ?? Number.POSITIVE_INFINITY;
-    const clock = { elapsedMs: this.elapsedMs, hasTime: () => this.budget?.hasTime() ?? true };
     this.ledger = record.search
-      ? new SearchLedger(folder, record, { ...environment, ...clock, headroom })
+      ? new SearchLedger(folder, record, { ...environment, elapsedMs: this.elapsedMs, budget, headroom })
       : new ListingLedger(record, environment);
   }
 
@@ -105,10 +108,10 @@ class Loop {
     const { folder, record, strategy, environment } = this;
     record.finished = false;
     this.write();
-    const stopWatch = record.search && this.watchForEnd();
+    const stopWatch = this.watchForEnd();
     await this.takeTurns().catch((error: unknown) => this.errors.push(error));
     await this.until(() => this.begun.length === 0);
-    stopWatch?.();
+    stopWatch();
     if (this.pool !== environment.pool) await this.pool.close();
     await this.ledger.settled();
     record.finished = !environment.signal.aborted && this.errors.length === 0;
@@ -118,14 +121,15 @@ class Loop {
     return campaign;
   }
 
-  /** Ends the grace some time after the budget or an interruption. Returns what stops the watch. */
+  /** Gives the runs up some time after the budget, or after a search was interrupted. Returns what stops the watch. */
   private watchForEnd(): () => void {
     const { signal } = this.environment;
     let endedMs: number | undefined;
     const watch = setInterval(() => {
-      if (signal.aborted || this.budget?.hasTime() === false) endedMs ??= this.elapsedMs();
-      if (endedMs !== undefined && this.elapsedMs() - endedMs >= GRACE_MS) this.late.abort();
-    }, 250);
+      if (signal.aborted && this.record.search) endedMs ??= this.elapsedMs();
+      const isGraceOver = endedMs !== undefined && this.elapsedMs() - endedMs >= GRACE_MS;
+      if (isGraceOver || this.budget.isOverdue()) this.late.abort();
+    }, 100);
     return () => clearInterval(watch);
   }
 
@@ -145,7 +149,8 @@ class Loop {
     const { signal, failFast = false } = this.environment;
     return (
       signal.aborted ||
-      this.late.signal.aborted ||
+      // A certification goes on, to name each run that it leaves out.
+      (this.record.search !== undefined && !this.budget.hasTime()) ||
       this.errors.length > 0 ||
       this.runsLeft <= 0 ||
       (failFast && this.hasViolation)
@@ -173,8 +178,9 @@ class Loop {
     // Shrinking an earlier failure needs the machine for itself.
     if (runsServers(traits)) await this.ledger.settled();
     if (this.isEnding()) return false;
-    if (budget && !(turn.leaveOut ? budget.hasTimeFor(request.options, virtualTime) : budget.hasTime())) {
+    if (!(turn.leaveOut ? budget.hasTimeFor(request.options, traits) : budget.admits(request.options, traits))) {
       turn.leaveOut?.();
+      this.strategy.forecast?.end(request, undefined);
       return turn.leaveOut !== undefined;
     }
     const begun: Begun = { turn, runs: [], isOver: false, isUnordered: runsServers(traits) };
@@ -198,12 +204,16 @@ class Loop {
     for (let request: RunRequest | undefined = first; request; ) {
       const { title } = request;
       const onProgress = (progress: Progress): void => {
+        this.tellOutlook();
         const number = ledger.made() + 1;
         const of = record.progress ? Math.max(number, record.progress.of) : 0;
         if (this.begun[0] === begun) environment.onProgress?.(progress, { number, of, title });
       };
+      this.strategy.forecast?.began(request, this.budget.spentMs());
       const run = await this.onPool(this.withSpotCheck(ledger.prepare(request)), onProgress);
+      this.strategy.forecast?.end(request, run.stoppedBy ? undefined : run.wallMs);
       begun.runs.push(run);
+      if (run.verdict === 'invalid') this.tell(run, request);
       request = begun.runs.length < most && !isInterrupted(run) ? await begun.turn.propose(run) : undefined;
     }
   }
@@ -218,7 +228,15 @@ class Loop {
   private onPool(request: RunRequest, onProgress: (progress: Progress) => void): Promise<RunSummary> {
     const { catalogue, store, signal } = this.environment;
     const hasGrace = this.record.search && traitsOf(request.options.backend, catalogue).virtualTime;
-    return this.pool.perform(request, { catalogue, store, signal: hasGrace ? this.late.signal : signal, onProgress });
+    return this.pool.perform(request, {
+      ...{ catalogue, store, onProgress, leftMs: this.budget.leftMs, overdue: this.late.signal },
+      signal: hasGrace ? this.late.signal : signal,
+      onViolation: (violation) => this.tell(violation, request),
+    });
+  }
+
+  private tell({ failures, headline }: Violation, request: RunRequest): void {
+    if (this.record.search) this.environment.onFound?.({ failures, headline }, request);
   }
 
   /** Counts the turns that are over, in their order if the strategy needs that. */
@@ -230,19 +248,35 @@ class Loop {
       const [{ turn, runs }] = begun.splice(place, 1) as [Begun];
       try {
         for (const run of runs) {
-          this.budget?.took(run.backend, run.wallMs);
+          if (run.stoppedBy === 'budget') turn.leaveOut?.();
+          else this.budget.took(run.options, run.wallMs, traitsOf(run.backend, environment.catalogue));
           this.hasViolation ||= run.verdict === 'invalid';
           ledger.count(run);
         }
         this.runsLeft -= runs.length;
+        this.runsMade += runs.length;
         turn.learn(runs);
         record.wallMs = this.elapsedMs();
         if (runs.some(({ runId }) => runId !== undefined) || Date.now() >= this.dueMs) this.write();
+        this.tellOutlook();
         for (const run of runs) environment.onCounted?.(record, run);
       } catch (error) {
         this.errors.push(error);
       }
     }
+  }
+
+  private tellOutlook(): void {
+    const { budget, record, strategy, environment, runsMade } = this;
+    if (!environment.onOutlook || Date.now() < this.outlookDueMs) return;
+    this.outlookDueMs = Date.now() + OUTLOOK_MS;
+    const spentMs = budget.spentMs();
+    const runsLeft = record.progress ? record.progress.of - record.progress.done : this.runsLeft;
+    const byRuns = runsMade > 0 ? (spentMs * runsLeft) / runsMade : undefined;
+    const neededMs = (strategy.forecast ? strategy.forecast.leftMs(spentMs) : byRuns) ?? Number.POSITIVE_INFINITY;
+    const leftMs = Math.max(0, Math.min(neededMs, budget.limitMs - spentMs));
+    if (!Number.isFinite(leftMs)) return;
+    environment.onOutlook({ spentMs, leftMs, isSettled: strategy.forecast?.isSettled() ?? false });
   }
 
   /** Asks again whenever a turn ends, and after `pollMs`. */

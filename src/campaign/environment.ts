@@ -5,16 +5,25 @@ import type { RunRecord } from '../results/store/run-record.js';
 import type { Catalogue } from '../run/catalogue/catalogue.js';
 import type { Progress } from '../run/record/progress.js';
 import type { Pool } from './pool/run-pool.js';
-import type { RunSummary } from './run-summary.js';
+import type { RunRequest } from './run-request.js';
+import type { RunSummary, Violation } from './run-summary.js';
+import type { BudgetOptions, TimeBudget } from './time-budget.js';
 
-export interface CampaignEnvironment {
+export interface Outlook {
+  readonly spentMs: number;
+  readonly leftMs: number;
+  /** Whether it rests on a measurement of every backend of a certification. */
+  readonly isSettled: boolean;
+}
+
+export interface CampaignEnvironment extends BudgetOptions {
   readonly catalogue: Catalogue;
   readonly store: ResultsStore;
   readonly signal: AbortSignal;
   /** Performs only this part of the campaign. `mergeShards` joins the parts. */
   readonly shard?: Shard | undefined;
-  /** Real time after which no further run begins. */
-  readonly budgetMs?: number | undefined;
+  /** Set by the campaign, from `budgetMs`. */
+  readonly budget?: TimeBudget;
   /** Number of runs after which a search ends, those of other shards included. */
   readonly runs?: number | undefined;
   /** Whether no further run begins after the first violation. */
@@ -32,16 +41,18 @@ export interface CampaignEnvironment {
   readonly shrinks?: boolean | undefined;
   /** Ed25519 private key that signs the certificate. */
   readonly signKey?: KeyObject | undefined;
-  /** Default: the machine's clock. */
-  readonly nowMs?: () => number;
   /** Reports the progress of the oldest run that is under way. `of` is 0 in a search. */
   readonly onProgress?: (
     progress: Progress,
     position: { readonly number: number; readonly of: number; readonly title: string },
   ) => void;
+  /** Reports, about twice a second, how long the campaign will still take, as soon as there is an estimate. */
+  readonly onOutlook?: (outlook: Outlook) => void;
   /** Called for each run that a certification or a proof stores. A varied run is stored only if it failed. */
   readonly onRun?: (record: RunRecord, title: string) => void;
-  /** Called as soon as a search has found a new failure. */
+  /** Called as soon as a run of a search has a violation: before the run is repeated, and before its turn to be counted. */
+  readonly onFound?: (violation: Violation, request: RunRequest) => void;
+  /** Called when a search counts a new failure. */
   readonly onFailure?: (failure: FoundFailure) => void;
   /** Called after each run. */
   readonly onCounted?: (record: CampaignRecord, run: RunSummary) => void;

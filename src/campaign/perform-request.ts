@@ -2,6 +2,7 @@ import { deleteResult } from '../results/store/clean-results.js';
 import type { ResultsStore } from '../results/store/results.js';
 import type { RunRecord } from '../results/store/run-record.js';
 import { causeAndHarm, type Failure, firstFailureOf, sameFailure } from '../results/verdict/failure.js';
+import { leadOf } from '../results/verdict/findings.js';
 import { isOnlySlow } from '../results/verdict/slow-service.js';
 import { type Catalogue, traitsOf } from '../run/catalogue/catalogue.js';
 import type { RunEnvironment } from '../run/environment.js';
@@ -14,7 +15,7 @@ import type { Observer } from './observers/observer.js';
 import { situationsObserver } from './observers/situations.js';
 import { calibrationObserver, timingObserver } from './observers/timing.js';
 import type { RunRequest } from './run-request.js';
-import { type RunSummary, summaryOfRun } from './run-summary.js';
+import { type RunSummary, summaryOfRun, type Violation } from './run-summary.js';
 
 const OBSERVERS = {
   situations: situationsObserver,
@@ -23,8 +24,15 @@ const OBSERVERS = {
   calibration: calibrationObserver,
 };
 
+/** A drawn run of Raft has about 5,000 events, and a long one ten times as many. */
+const MOST_EVENTS = 250_000;
+
 export type RequestEnvironment = Pick<RunEnvironment, 'catalogue' | 'signal' | 'onProgress' | 'isAmongServers'> & {
   readonly store: ResultsStore;
+  /** Time until the budget cuts the run off. */
+  readonly leftMs?: (() => number) | undefined;
+  /** Called before a run with a violation is repeated and stored. */
+  readonly onViolation?: ((violation: Violation) => void) | undefined;
 };
 
 /**
@@ -32,15 +40,21 @@ export type RequestEnvironment = Pick<RunEnvironment, 'catalogue' | 'signal' | '
  *
  * @throws AssayError as `executeRun` does
  */
-export async function performRequest(request: RunRequest, given: RequestEnvironment): Promise<RunSummary> {
+export function performRequest(request: RunRequest, given: RequestEnvironment): Promise<RunSummary> {
+  return perform(request, given, request.endsEarly === true);
+}
+
+async function perform(request: RunRequest, given: RequestEnvironment, endsAtViolation: boolean): Promise<RunSummary> {
   const { title, options, keeps, judgesService = true, observes } = request;
-  const { signal } = given;
+  const { signal, leftMs } = given;
+  const { replayable } = traitsOf(options.backend, given.catalogue);
+  const limits = { leftMs, endsAtViolation, mostEvents: request.endsEarly && replayable ? MOST_EVENTS : undefined };
   const catalogue = request.traces === false ? withoutTraceCheckers(given.catalogue) : given.catalogue;
   const observer: Observer | undefined = observes && OBSERVERS[observes](request, catalogue);
   const { conclude = (record: RunRecord) => ({ record }), ...listeners } = observer ?? {};
   // The shrunk run of a search tells whether its cluster was stuck.
   const needsOnlyVerdict = judgesService && keeps !== 'always' && observes !== undefined;
-  const once = { ...given, ...listeners, catalogue, needsOnlyVerdict, dropReplayableTrace: true };
+  const once = { ...given, ...listeners, catalogue, limits, needsOnlyVerdict, dropReplayableTrace: true };
   const environment = request.twice ? await comparing(options, once) : once;
   // Faults at exact moments aim at the harm that a broken rule can do.
   const failuresOf = (record: RunRecord): Failure[] =>
@@ -52,7 +66,12 @@ export async function performRequest(request: RunRequest, given: RequestEnvironm
     if (keeps === 'failed') return record.verdict === 'invalid' || (record.error !== undefined && !signal.aborted);
     return failuresOf(record).some((seen) => !keeps.unless.some((each) => sameFailure(each, seen)));
   };
-  const { replayable } = traitsOf(options.backend, catalogue);
+  const tellsAndKeeps = (record: RunRecord): boolean => {
+    if (!isKept(record)) return false;
+    if (record.verdict === 'invalid')
+      given.onViolation?.({ failures: failuresOf(record), headline: leadOf(record).join(' ') });
+    return true;
+  };
   const isTried = replayable && (keeps !== 'always' || !judgesService);
   const performOnce = async () => {
     const record = await (replayable ? executeRun : performTrial)(options, environment);
@@ -60,11 +79,18 @@ export async function performRequest(request: RunRequest, given: RequestEnvironm
     if (!isStored) deleteResult(given.store, record.id);
     return { record, isStored };
   };
-  const { record, isStored } = isTried ? await tryRun(options, { ...environment, keeps: isKept }) : await performOnce();
+  const { record, isStored } = isTried
+    ? await tryRun(options, { ...environment, keeps: tellsAndKeeps })
+    : await performOnce();
+  const { cutOff, verdict } = record;
+  // The rest of the run may show what its beginning only seemed to.
+  if (cutOff?.reason === 'violation' && verdict !== 'invalid' && !isStored) return perform(request, given, false);
+  const isLate = cutOff?.reason === 'time' && verdict !== 'invalid' && (leftMs?.() ?? 1) <= 0;
   const { runId, ...run } = summaryOfRun(record, title, signal.aborted);
   const summary = {
     ...run,
     options,
+    ...(isLate && !run.stoppedBy && { stoppedBy: 'budget' as const }),
     ...(request.number && { number: request.number }),
     ...(!judgesService && { judgesService }),
     failures: failuresOf(record),

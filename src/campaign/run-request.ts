@@ -15,6 +15,8 @@ export interface RunRequest {
   readonly keeps: 'always' | 'failed' | 'never' | { readonly unless: readonly Failure[] };
   /** False: its load and limits may be too hard for a correct system, so slow service is excused. Default: true. */
   readonly judgesService?: boolean | undefined;
+  /** True for a run that was drawn at random: it ends at its first violation, and at a limit on its events. Default: false. */
+  readonly endsEarly?: boolean | undefined;
   /** False: no checker reads the nodes' traces. Default: true. */
   readonly traces?: boolean | undefined;
   /** True: the run is made twice, and has the check `determinism`. Default: false. */

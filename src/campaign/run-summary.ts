@@ -27,6 +27,9 @@ export interface RunSummary extends Omit<CampaignRun, 'runId'> {
   readonly calibration?: Calibration;
 }
 
+/** What is known of a violation at once. */
+export type Violation = Pick<RunSummary, 'failures' | 'headline'>;
+
 /** Their warnings are about how a run was set up, or how much its nodes wrote. */
 const ABOUT_THE_RUN: readonly string[] = ['evidence', 'availability', STREAMS];
 
@@ -78,14 +81,20 @@ export function notPerformed({ title, options }: RunRequest, message: string, st
   };
 }
 
+/** The summary of a run that did not end although its time was over. */
+export function givenUp(request: RunRequest): RunSummary {
+  const summary = 'The run still went on when its campaign ended, so it was not judged.';
+  return { ...notPerformed(request, summary, true), stoppedBy: 'budget', doubt: { reason: 'cut-off', summary } };
+}
+
 /** Whether `--resume` repeats the run: it ended early, and had found no violation by then. */
 export function isRepeatedByResume({ stoppedBy, verdict }: Pick<CampaignRun, 'stoppedBy' | 'verdict'>): boolean {
   return stoppedBy !== undefined && verdict !== 'invalid';
 }
 
-/** Whether the user stopped the run before it found anything. It says nothing about the system. */
+/** Whether the user or the budget stopped the run before it found anything. It says nothing about the system. */
 export function isInterrupted(run: Pick<CampaignRun, 'stoppedBy' | 'verdict'>): boolean {
-  return run.stoppedBy === 'user' && isRepeatedByResume(run);
+  return run.stoppedBy !== 'harness' && isRepeatedByResume(run);
 }
 
 /** The options of all steps of its sequences would fill a page. */

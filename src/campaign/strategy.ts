@@ -14,6 +14,18 @@ export interface Strategy {
   readonly isUnordered?: boolean;
   /** The most runs of one turn. Default: 1. */
   readonly runsPerTurn?: number;
+  /** Default: the runs that are left take as long as those so far. */
+  readonly forecast?: Forecast;
+}
+
+/** Estimates how long a campaign will still take. Times count from its start. */
+export interface Forecast {
+  began(request: RunRequest, nowMs: number): void;
+  /** @param wallMs undefined if the run was not made in full */
+  end(request: RunRequest, wallMs: number | undefined): void;
+  /** Undefined until something is known. */
+  leftMs(nowMs: number): number | undefined;
+  isSettled(): boolean;
 }
 
 /** Performs a run ahead of its turn, to see what happens in it. It counts only in its turn. */

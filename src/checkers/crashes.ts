@@ -52,6 +52,7 @@ export function causesFirst(checks: readonly CheckResult[]): CheckResult[] {
 class CrashChecker implements Checker {
   readonly name = CRASHES;
   readonly reads = 'history';
+  readonly isSafety = true;
   /** Crashes that are bugs of the nodes. */
   private readonly own: CrashEvent[] = [];
   /** Nodes ended by something else, such as a lack of memory. */
@@ -70,6 +71,10 @@ class CrashChecker implements Checker {
     if (this.traitors.has(event.node)) this.ofTraitors++;
     else if (IS_BUG[event.cause]) this.own.push(event);
     else this.foreign.push(event);
+  }
+
+  hasViolation(): boolean {
+    return this.own.length > 0;
   }
 
   conclude(): CheckResult {

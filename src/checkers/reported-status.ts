@@ -108,6 +108,7 @@ export function reportedStatus(
 class StatusChecker implements Checker {
   readonly name = 'reported-status';
   readonly reads = 'history';
+  readonly isSafety = true;
   private readonly nodes = new Map<NodeId, Reports>();
   /** Traitors report what they like. */
   private readonly traitors = new Set<NodeId>();

@@ -9,7 +9,7 @@ import { formatDuration, usFromMs } from '../core/kernel/units.js';
 import type { CampaignRecord } from '../results/store/campaign-record.js';
 import { ResultsStore } from '../results/store/results.js';
 import { causeOf, haveSameCause } from '../results/verdict/causes.js';
-import { nameOf } from '../results/verdict/failure.js';
+import { type Failure, nameOf, sameFailure } from '../results/verdict/failure.js';
 import { runsIn } from '../results/verdict/tally.js';
 import type { Catalogue } from '../run/catalogue/catalogue.js';
 import { mostWaitingRuns } from '../run/machine/headroom.js';
@@ -17,8 +17,11 @@ import { exitCodeOfCampaign } from './exit-codes.js';
 import type { CampaignFlags } from './flags/campaign-flags.js';
 import { printCampaign, reportLine } from './output/print-campaign.js';
 import { verdictWord } from './output/print-checks.js';
+import { describeLeft } from './output/progress.js';
 import { withProgress } from './output/with-progress.js';
 import type { Session } from './session.js';
+
+const WORTH_A_FORECAST_MS = 5000;
 
 /** Performs a campaign with its progress, names each cause when it is found, prints the result and sets the exit code. */
 export async function performCampaign(
@@ -35,19 +38,39 @@ export async function performCampaign(
       view.clear();
       session.note(lines.join('\n'));
     };
+    const told: Failure[] = [];
+    const tellOnce = (failure: Failure, where: string, headline: string): void => {
+      if (told.some((each) => sameFailure(each, failure))) return;
+      told.push(failure);
+      tell(`${verdictWord('invalid')}: ${nameOf(failure)} ${where}`, `  ${headline}`);
+    };
+    let hasForecast = false;
+    let search: CampaignRecord | undefined;
     return perform({
       ...{ catalogue, store: new ResultsStore(results), signal, shard, budgetMs: budget, failFast },
+      // The user has waited since the process began.
+      startedMs: 0,
       jobs: jobs ?? defaultJobs(),
       waitingJobs: jobs ?? mostWaitingRuns(),
       onProgress: (progress, { number, of, title }) =>
-        view.update(progress, `${of > 0 ? `${number} of ${of} ` : ''}${title} · `),
-      onFailure: (failure) =>
-        tell(
-          `${verdictWord('invalid')}: ${nameOf(failure)} in run ${grouped(failure.firstRun)}`,
-          `  ${failure.headline}`,
+        view.update(
+          progress,
+          `${search ? `${describeSearch(search)} · ` : of > 0 ? `${number} of ${of} ` : ''}${title} · `,
         ),
+      onOutlook(outlook) {
+        view.expect(outlook);
+        if (hasForecast || !outlook.isSettled || outlook.leftMs < WORTH_A_FORECAST_MS) return;
+        hasForecast = true;
+        tell(`The remaining runs will take about ${describeLeft(outlook.leftMs)}.`);
+      },
+      onFound({ failures, headline }, { number, title }) {
+        for (const failure of failures)
+          tellOnce(failure, number ? `in run ${grouped(number)}` : `with ${title}`, headline);
+      },
+      onFailure: (failure) => tellOnce(failure, `in run ${grouped(failure.firstRun)}`, failure.headline),
       onCounted(record, run) {
-        if (record.search) return view.show(describeSearch(record));
+        search = record.search && record;
+        if (search) return view.show(describeSearch(search));
         const { runId, verdict, failure, title, headline } = run;
         // Only the first run with a cause: the summary counts the others.
         if (

@@ -14,6 +14,8 @@ export class Session {
   readonly folder = process.cwd();
   private readonly abort = new AbortController();
   private readonly noted = new Set<string>();
+  /** Whether anything has been printed to stderr. */
+  hasNoted = false;
   private wroteJson = false;
   private clearProgress: (() => void) | undefined;
 
@@ -41,6 +43,7 @@ export class Session {
 
   /** Prints a remark to stderr. */
   note(text: string): void {
+    this.hasNoted = true;
     process.stderr.write(`${text}\n`);
   }
 

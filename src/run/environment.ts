@@ -5,6 +5,7 @@ import type { LivenessEvent } from '../core/history/liveness-events.js';
 import type { ResultsStore } from '../results/store/results.js';
 import type { RunRecord } from '../results/store/run-record.js';
 import type { Catalogue } from './catalogue/catalogue.js';
+import type { RunLimits } from './cut-off.js';
 import type { Progress } from './record/progress.js';
 
 export interface RunEnvironment {
@@ -13,6 +14,8 @@ export interface RunEnvironment {
   readonly store?: ResultsStore;
   readonly signal: AbortSignal;
   readonly onProgress: (progress: Progress) => void;
+  /** Default: the run goes on to its end. */
+  readonly limits?: RunLimits | undefined;
   /** Receives every event of the history and the trace. */
   readonly onEvent?: (event: RunEvent) => void;
   /** Receives the machine's lag and the events of the last phase. */

@@ -1,6 +1,7 @@
 import { setImmediate } from 'node:timers/promises';
 import type { Cluster, ClusterOptions } from '../backends/cluster.js';
 import { CRASHES, causesFirst, crashes } from '../checkers/crashes.js';
+import { hasMetFaults } from '../checkers/evidence/evidence.js';
 import { RunCounts } from '../checkers/evidence/run-counts.js';
 import { checkServerLogs } from '../conformance/server-logs.js';
 import type { CheckResult } from '../core/contracts/checker.js';
@@ -23,14 +24,16 @@ import { Storyteller } from '../results/story/storyteller.js';
 import { verdictOf } from '../results/verdict/run-verdict.js';
 import { isOnlySlow } from '../results/verdict/slow-service.js';
 import { withPluginStack } from './catalogue/plugin-stack.js';
+import { CutOff } from './cut-off.js';
 import type { RunEnvironment } from './environment.js';
 import { Cues } from './faults/cues.js';
 import { Circumstances } from './judge/circumstances.js';
 import type { IsolatedChecker } from './judge/isolated-checker.js';
 import { LikelyCause } from './judge/likely-cause.js';
 import { narrate } from './judge/narrative.js';
-import { createWorkloadAndCheckers } from './judge/run-checkers.js';
+import { createWorkloadAndCheckers, expectsLeaderChange } from './judge/run-checkers.js';
 import { UnservingNodes } from './judge/unserving-nodes.js';
+import { ViolationWatch } from './judge/violation-watch.js';
 import { omissionsOf } from './plan/omissions.js';
 import { hasSteadyClocks, plannedKinds, planRun, type RunPlan } from './plan/plan-run.js';
 import { scheduledFaults } from './plan/plan-schedule.js';
@@ -91,6 +94,7 @@ class Run {
   private readonly unserving = new UnservingNodes();
   private readonly versions = new ServerVersions();
   private readonly progress: ProgressReporter;
+  private readonly cutOff: CutOff;
   private cluster: Cluster | undefined;
   private phases: RunPhases | undefined;
   private durationUs: Micros = 0;
@@ -132,6 +136,12 @@ class Run {
         this.ownSteps?.teller(runNodes(options)),
         system.guessesRoles?.(plan.systemOptions),
       );
+    const { limits = {} } = environment;
+    // Real nodes hand over their traces only when they are removed.
+    this.cutOff = new CutOff(limits, environment.signal, () => {
+      if (plan.traits.virtualTime) this.recorder.isClosed = true;
+    });
+    const watch = limits.endsAtViolation && new ViolationWatch(plan, checkers, () => this.endAtViolation());
     this.recorder = new Recorder({
       onEvent: (event) => {
         this.storyteller?.observe(event);
@@ -143,6 +153,8 @@ class Run {
         this.unserving.observe(event);
         this.versions.observe(event);
         environment.onEvent?.(event);
+        this.cutOff.observe(event.timeUs);
+        if (watch) watch.observe(event);
       },
       onStored: (event, bytes) => this.writer?.observe(event, bytes),
       folder: this.folder,
@@ -177,7 +189,7 @@ class Run {
     const { virtualTime } = this.plan.traits;
     const removeCluster = () => this.keepingError(() => this.cluster?.[Symbol.asyncDispose]());
     if (!virtualTime) this.livenessLog.measure();
-    await this.keepingError(() => this.runCluster());
+    await this.keepingError(() => this.cutOff.during(() => this.runCluster()));
     // Real nodes hand over their logs when they are removed. Simulated ones stand still, and rest only if the history is safe.
     if (!virtualTime) {
       await this.rest([]);
@@ -192,7 +204,8 @@ class Run {
       checks = await this.withLateCrashes(checks);
       await removeCluster();
     }
-    checks = this.likelyCause.addTo(this.livenessLog.conclude(checks, this.error));
+    checks = this.cutOff.judged(checks, this.checkers) ?? this.livenessLog.conclude(checks, this.error);
+    checks = this.likelyCause.addTo(checks);
     // Node reports a rejected promise only between tasks.
     if (this.plan.options.usersPlugins) await setImmediate();
     checks = this.unserving.addTo(this.circumstances.addTo(checks), this.logs);
@@ -201,10 +214,16 @@ class Run {
     return causesFirst(tolerated ? [...checks, tolerated] : checks);
   }
 
+  private endAtViolation(): void {
+    // A cluster that does not come up has an error of its own.
+    const { phase = 'end' } = this.runCounts;
+    if (phase !== 'end') this.cutOff.end('violation');
+  }
+
   /** Starts the cluster and takes it through the run's phases. */
   private async runCluster(): Promise<void> {
     const { plan, environment, random, folder, recorder, workload } = this;
-    const { signal } = environment;
+    const { signal } = this.cutOff;
     this.progress.enter('starting');
     const scheduled = scheduledFaults(plan.options);
     const timing = plan.options.schedule?.timing;
@@ -235,6 +254,10 @@ class Run {
       onCrash: (event) => (recorder.isClosed ? this.recordLateCrash(event) : recorder.record(event)),
       onNote: (text) => this.note(text),
       onProgress: (text) => this.progress.say(text),
+      onBusy: () => {
+        this.cutOff.look();
+        this.progress.reportIfDue();
+      },
       signal,
     });
     this.cluster = cluster;
@@ -242,7 +265,7 @@ class Run {
     Object.assign(this.facts, cluster.facts);
     const phases = new RunPhases({
       plan,
-      cluster,
+      cluster: plan.traits.virtualTime ? cluster : this.cutOff.withStoppingClock(cluster),
       workload,
       recorder,
       cues: this.cues,
@@ -255,6 +278,7 @@ class Run {
         this.progress.enter(phase);
       },
       note: (text) => this.note(text),
+      hasEvidence: () => hasMetFaults(this.runCounts, expectsLeaderChange(plan)),
       onWorkloadError: (error) => this.keepError(error),
     });
     this.phases = phases;
@@ -266,7 +290,7 @@ class Run {
       );
     } finally {
       phases.stop();
-      this.durationUs = cluster.clock.nowUs();
+      this.durationUs = this.cutOff.cut?.atUs ?? cluster.clock.nowUs();
       this.bugEffects = cluster.bugEffects?.();
       const systemCalls = cluster.systemCalls?.();
       if (systemCalls !== undefined) this.facts.systemCalls = systemCalls;
@@ -305,7 +329,8 @@ class Run {
     for (const checker of this.checkers) {
       this.progress.say(checker.name);
       await this.keepingError(async () => {
-        checks.push(await checker.conclude(this.plan.options.checkBudgetMs, this.environment.signal));
+        const budgetMs = this.cutOff.checkBudgetMs(this.plan.options.checkBudgetMs);
+        checks.push(await checker.conclude(budgetMs, this.environment.signal));
       });
     }
     await this.keepingError(() => {
@@ -334,9 +359,11 @@ class Run {
       // The run gets a warning for that.
       const hasThrown = () => this.plugins.throws > throws;
       try {
-        await untilAborted(
-          cluster.run(() => phases.rest()),
-          this.environment.signal,
+        await this.cutOff.during(() =>
+          untilAborted(
+            cluster.run(() => phases.rest()),
+            this.cutOff.signal,
+          ),
         );
       } catch (error) {
         if (!hasThrown()) this.keepError(error);
@@ -349,7 +376,7 @@ class Run {
   private whyNoRest(checks: readonly CheckResult[]): string | undefined {
     const { liveness } = this.livenessLog;
     const verdict = verdictOf(checks, undefined);
-    if (this.error) return 'the run did not finish';
+    if (this.error || this.cutOff.cut) return 'the run did not finish';
     if (this.plugins.hasThrownIn('status')) return 'the adapter threw in `status`';
     if (verdict === 'invalid' && (this.environment.needsOnlyVerdict || !isOnlySlow({ verdict, checks: [...checks] })))
       return 'the run was invalid already';
@@ -427,6 +454,7 @@ class Run {
       facts: this.facts,
       replay,
       ...(streamHash !== undefined && { streamHash }),
+      ...(this.cutOff.cut && { cutOff: this.cutOff.cut }),
       ...(this.error && { error: this.error }),
     };
   }

@@ -57,6 +57,7 @@ interface PhasesContext {
   readonly signal: AbortSignal;
   readonly enter: (phase: Phase) => void;
   readonly note: (text: string) => void;
+  readonly hasEvidence: () => boolean;
   /** Receives errors of the workload's `learn`, which is called during the load, where no caller could catch them. */
   readonly onWorkloadError: (error: AssayError) => void;
 }
@@ -69,7 +70,7 @@ interface PhasesContext {
 export class RunPhases {
   private readonly injector: FaultInjector;
   private readonly nemeses: NemesisRounds;
-  private readonly sequences: FaultSequences;
+  readonly sequences: FaultSequences;
   private readonly poller: StatusPoller;
   private readonly syncs: SyncWatch;
   private readonly clientRandom: Random;
@@ -125,6 +126,7 @@ export class RunPhases {
         startTimeoutMs: plan.options.startTimeoutMs,
         renewKeys: () => context.workload.renewKeys?.(),
         leaders: () => this.poller.leaders(),
+        hasEvidence: context.hasEvidence,
         leaderless: isLeaderless(plan),
       },
       this.injector,
@@ -190,7 +192,7 @@ export class RunPhases {
           loadEndUs,
         );
     const steps = schedule ? [] : plan.nemeses.filter(({ after }) => after !== undefined);
-    await Promise.all([faults, this.sequences.run(steps), sleep(clock, loadEndUs - clock.nowUs())]);
+    await Promise.all([faults, this.sequences.run(steps, faults), sleep(clock, loadEndUs - clock.nowUs())]);
 
     enter('heal');
     // Their load must not delay the recovery.

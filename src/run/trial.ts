@@ -1,32 +1,24 @@
+import { runsServers } from '../core/contracts/traits.js';
 import type { RunOptions, RunRecord } from '../results/store/run-record.js';
 import { traitsOf } from './catalogue/catalogue.js';
 import type { RunEnvironment } from './environment.js';
 import { executeRun } from './execute-run.js';
 
-/** Real time after which a simulated run is given up: faulty nodes may exchange messages without end. */
+/** Real time after which a simulated run is cut off, whatever its other limits are: faulty nodes may exchange messages without end. */
 const LONGEST_SIMULATION_MS = 300_000;
 
 export type TrialEnvironment = Omit<RunEnvironment, 'onProgress'> & Partial<Pick<RunEnvironment, 'onProgress'>>;
 
-/** Whether the user or {@link LONGEST_SIMULATION_MS} ended the run. */
-export function isCutShort({ error, wallMs }: RunRecord, signal: AbortSignal): boolean {
-  // A timer may fire a little early.
-  return error !== undefined && (signal.aborted || wallMs > 0.99 * LONGEST_SIMULATION_MS);
+/** Whether the user or a lack of real time ended the run. */
+export function isCutShort({ error, cutOff }: RunRecord, signal: AbortSignal): boolean {
+  return cutOff?.reason === 'time' || (error !== undefined && signal.aborted);
 }
 
-/** Performs one of many runs on this thread. A simulated one that does not end is interrupted. */
+/** Performs one of many runs on this thread. A run of servers has cost too much to be cut off for lack of time. */
 export async function performTrial(options: RunOptions, environment: TrialEnvironment): Promise<RunRecord> {
-  const own = new AbortController();
-  const stop = () => own.abort();
   const traits = traitsOf(options.backend, environment.catalogue);
-  const timer = traits.virtualTime ? setTimeout(stop, LONGEST_SIMULATION_MS) : undefined;
-  if (environment.signal.aborted) stop();
-  environment.signal.addEventListener('abort', stop);
-  try {
-    const whole = { onProgress: () => {}, ...environment, signal: own.signal };
-    return await executeRun(options, whole);
-  } finally {
-    clearTimeout(timer);
-    environment.signal.removeEventListener('abort', stop);
-  }
+  const given = runsServers(traits) ? undefined : environment.limits?.leftMs;
+  const untilMs = performance.now() + LONGEST_SIMULATION_MS;
+  const leftMs = traits.virtualTime ? () => Math.min(given?.() ?? Infinity, untilMs - performance.now()) : given;
+  return await executeRun(options, { onProgress: () => {}, ...environment, limits: { ...environment.limits, leftMs } });
 }

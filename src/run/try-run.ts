@@ -20,7 +20,7 @@ export interface TriedRun {
 /**
  * Performs a replayable run in memory, and gives it a folder only if `keeps` says so: a report costs more than a short run.
  *
- * A run that is kept is performed again, unless it was cut short. For a violation or a failure of the harness, `reproduced` says
+ * A run that is kept is performed again, unless it was cut short, and ends where it did. For a violation or a failure of the harness, `reproduced` says
  * whether it occurred again. The folder shows what was seen first, and is also written after the signal was aborted. The listeners
  * see only the first performance.
  *
@@ -30,7 +30,7 @@ export async function tryRun(
   options: RunOptions,
   { store, keeps, ...environment }: TrialEnvironment & { store: ResultsStore; keeps(record: RunRecord): boolean },
 ): Promise<TriedRun> {
-  const { catalogue, onEvent, review, needsOnlyVerdict = false } = environment;
+  const { catalogue, onEvent, review, limits, needsOnlyVerdict = false } = environment;
   const held = new HeldEvents(undefined, ownStepsOf(options, catalogue) !== undefined);
   const livenessEvents: LivenessEvent[] = [];
   try {
@@ -52,6 +52,7 @@ export async function tryRun(
       : await performTrial(options, {
           ...{ catalogue, store, needsOnlyVerdict, signal: new AbortController().signal },
           ...(review && { review }),
+          limits: { ...limits, endsAtViolation: false, repeats: first.cutOff },
           amend: (second) => (stands(second) ? comparedWith(second, first) : second),
           dropReplayableTrace: (second) => isSameRun(first, second) && dropsTrace(environment, second),
         }).catch(() => undefined);
@@ -59,7 +60,11 @@ export async function tryRun(
 
     const startedAt = new Date(first.startedAt);
     const folder = again ? store.open(again.id) : createFolder(store, first.options, startedAt);
-    const record = { ...(again ? comparedWith(first, again) : first), ...placeOf(first.options, startedAt, folder) };
+    const isCompared = again && again.cutOff?.reason !== 'time';
+    const record = {
+      ...(isCompared ? comparedWith(first, again) : first),
+      ...placeOf(first.options, startedAt, folder),
+    };
     folder.remove(STORY_FILE);
     held.moveTo(folder);
     await new RunWriter(folder).complete(record, { livenessEvents });

@@ -92,7 +92,7 @@ class SimCluster implements Cluster {
   private readonly ownRequests: Requests;
   private readonly population: Population;
   private hasStarted = false;
-  private readonly world = new World();
+  private readonly world: World;
   private readonly simNodes = new Map<NodeId, SimNode>();
   private disposed = false;
 
@@ -101,6 +101,7 @@ class SimCluster implements Cluster {
     populate: (surroundings: Surroundings) => Population,
   ) {
     const { nodes, random } = options;
+    this.world = new World(options.onBusy);
     const { world, simNodes, address } = this;
     const network = new LinkNetwork(world, nodes, random.fork('network'), MEAN_DELAY_US);
     const clock = new HarnessClock(world);

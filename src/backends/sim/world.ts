@@ -15,6 +15,9 @@ const LINGERING_TURNS = 30;
 /** Events between two pauses for the outside world: signals, progress, an abort. */
 const EVENTS_PER_PAUSE = 20_000;
 
+/** Events between two calls of `onBusy`. A pause would change the order of events, so it cannot depend on real time. */
+const EVENTS_PER_CALL = 16;
+
 /** Real time for which the harness's code may run without waiting for the simulation. */
 const STALLED_MS = 10_000;
 
@@ -35,6 +38,8 @@ export class World implements Scheduler {
   private isPauseDue = false;
   private readonly outsideWork = new Set<() => boolean>();
   private patienceMs = PATIENCE_MS;
+
+  constructor(private readonly onBusy: () => void = () => {}) {}
 
   at(timeUs: Micros, event: TimedEvent): void {
     this.queue.push(timeUs, event);
@@ -81,7 +86,7 @@ export class World implements Scheduler {
       result.catch(() => {});
       const isEnded = () => ended;
       while (!isEnded()) {
-        await this.turnEvents(isEnded);
+        await this.turnEvents(isEnded, signal);
         await macrotask();
         if (this.outsideWork.size > 0) await this.waitForOutsideWork();
         signal.throwIfAborted();
@@ -97,7 +102,7 @@ export class World implements Scheduler {
    * Processes events for a while, and lets the harness's code run in between. This is the hottest loop, so it uses
    * callbacks: a thousand awaits would cost more than the events.
    */
-  private turnEvents(isEnded: () => boolean): Promise<void> {
+  private turnEvents(isEnded: () => boolean, signal: AbortSignal): Promise<void> {
     return new Promise((resolve, reject) => {
       let events = 0;
       let turns = 0;
@@ -117,6 +122,9 @@ export class World implements Scheduler {
               return;
             }
             this.next();
+            if (events % EVENTS_PER_CALL !== 0) continue;
+            this.onBusy();
+            if (signal.aborted) return resolve();
           }
           SETTLED.then(turn);
         } catch (error) {

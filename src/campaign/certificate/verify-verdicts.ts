@@ -147,7 +147,8 @@ async function hasSameEvents(
   { unchecked }: Remarks,
 ): Promise<boolean> {
   const catalogue = await catalogueForRun(record, all);
-  const again = await executeRun(optionsToRepeat(record), { catalogue, signal, hashed: true, onProgress: () => {} });
+  const environment = { catalogue, signal, limits: { repeats: record.cutOff }, hashed: true, onProgress: () => {} };
+  const again = await executeRun(optionsToRepeat(record), environment);
   if (again.streamHash === events && again.verdict === verdict) return true;
   unchecked.push(
     `${id} gave other events when it was repeated. Either it was changed, this is another version of Assay, Node or a plugin, or a plugin does not take time and chance from its context.`,

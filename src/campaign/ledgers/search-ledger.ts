@@ -17,17 +17,18 @@ import { withoutTraceCheckers } from '../perform-request.js';
 import type { RunRequest } from '../run-request.js';
 import { isInterrupted, type RunSummary, suspicionsOf } from '../run-summary.js';
 import { shrinkFailure } from '../shrink/shrink-failure.js';
+import type { TimeBudget } from '../time-budget.js';
 import type { Ledger } from './ledger.js';
 
 /** A hunt's later failures are mostly consequences of the first ones. So only this many are shrunk, and get a story. */
 const MOST = { shrunk: 8, stories: 3 } as const;
 
-const UNENDED = { reason: 'undecided', summary: 'The run still went on when the search ended.' } as const;
+const UNENDED = { reason: 'cut-off', summary: 'The run still went on when the search ended.' } as const;
 
 interface SearchEnvironment extends CampaignEnvironment {
   readonly headroom: Headroom;
   elapsedMs(): number;
-  hasTime(): boolean;
+  readonly budget: TimeBudget;
 }
 
 /** Counts the runs of a hunt or an exploration, which are too many to list. It keeps and shrinks one run for each failure. */
@@ -46,7 +47,7 @@ export class SearchLedger implements Ledger {
 
   count(run: RunSummary): void {
     // The user stops a run in real time at once, so it says nothing. A simulated one was given time to end.
-    if (!isInterrupted(run)) this.addToTally(run);
+    if (!isInterrupted(run) || run.stoppedBy === 'budget') this.addToTally(run);
     else if (traitsOf(run.backend, this.environment.catalogue).virtualTime) this.addToTally({ ...run, doubt: UNENDED });
     for (const seen of run.failures) this.addFailure(seen, run);
     if (run.verdict !== 'invalid') this.addWarnings(run);
@@ -67,7 +68,7 @@ export class SearchLedger implements Ledger {
     const { doubt, options, counts } = run;
     const traits = traitsOf(run.backend, this.environment.catalogue);
     // No seed repeats such a run, and it may show a bug. So its folder stays, and somebody must look at it.
-    const isOpen = doubt !== undefined && !traits.replayable && !mayRepeat(doubt, traits);
+    const isOpen = doubt !== undefined && !traits.replayable && !mayRepeat(doubt, traits) && !isInterrupted(run);
     const row = countOf({ ...run, runId: isOpen ? run.runId : undefined }, isOpen ? 'required' : 'drawn');
     record.tally = sumOf([...tally, row]);
     if (row.first && options.schedule && record.tally.length > tally.length) {
@@ -129,15 +130,18 @@ export class SearchLedger implements Ledger {
 
   private async shrink(failure: FoundFailure, found: RunRecord): Promise<void> {
     const { record } = this;
-    const { catalogue, store, signal, hasTime, headroom, onProgress } = this.environment;
+    const { catalogue, store, signal, budget, headroom, onProgress } = this.environment;
     // An exploration looks for the consequences, too.
     const rank = record.hunt ? (record.failures?.indexOf(failure) ?? 0) : 0;
     if (rank >= MOST.shrunk) return;
+    // The smallest run is made once more, to be stored.
+    const hasTime = () => budget.hasTime(budget.slackMs);
     const position = { number: failure.firstRun, of: 0, title: `shrinking ${nameOf(failure)}` };
     try {
       const shrunk = await shrinkFailure(found, failureOf(failure), {
         catalogue: record.hunt?.traces === false ? withoutTraceCheckers(catalogue) : catalogue,
         ...{ store, signal, hasTime, headroom, onProgress: (progress) => onProgress?.(progress, position) },
+        limits: { leftMs: budget.leftMs },
         keptOptions: Object.keys(record.search?.systemOptions ?? {}),
         leastNodes: record.search?.nodes,
         tellsStory: rank < MOST.stories,

@@ -6,26 +6,30 @@ import { AssayError, messageOf } from '../../core/kernel/errors.js';
 import { pluginFilesOf, traitsOf } from '../../run/catalogue/catalogue.js';
 import { asPluginError, withPluginStack } from '../../run/catalogue/plugin-stack.js';
 import { Headroom, OF_SERVERS } from '../../run/machine/headroom.js';
-import type { Progress } from '../../run/record/progress.js';
 import { replayCommand } from '../../run/record/replay-command.js';
 import { performRequest, type RequestEnvironment } from '../perform-request.js';
 import type { RunRequest } from '../run-request.js';
-import { notPerformed, type RunSummary } from '../run-summary.js';
-import type { Job } from './run-worker.js';
+import { givenUp, notPerformed, type RunSummary } from '../run-summary.js';
+import type { Job, News } from './run-worker.js';
+
+export interface PoolEnvironment extends RequestEnvironment {
+  /** Ends the thread of a simulated run, unless that has found a violation. */
+  readonly overdue?: AbortSignal;
+}
 
 /** Where the runs of a campaign are performed. */
 export interface Pool {
   /** Number of runs that may be under way together with this one, itself included. For runs that mostly wait, it changes with time. */
   width(request: RunRequest): number;
   /** @throws AssayError if the run cannot start, or if its thread dies. A run of a search gets a summary that says so instead. */
-  perform(request: RunRequest, environment: RequestEnvironment): Promise<RunSummary>;
+  perform(request: RunRequest, environment: PoolEnvironment): Promise<RunSummary>;
   close(): Promise<void>;
 }
 
 /** Real time after which the thread of a search's run is ended, because faulty nodes may compute without end. */
 const LONGEST_RUN_MS = 600_000;
 
-/** A run that has taken this long when its search ends was not merely cut off. It must not pass as one of many inconclusive runs. */
+/** A run that has taken this long when its search ends, and does not heed that, was not merely cut off. It must not pass as one of many inconclusive runs. */
 const SUSPECT_RUN_MS = 60_000;
 
 /** Starting a thread costs as much as a run that mostly waits, so an idle one stays for the next. */
@@ -60,7 +64,7 @@ export class RunPool implements Pool {
     return this.threads * (request.observes ? 2 : 1);
   }
 
-  async perform(request: RunRequest, environment: RequestEnvironment): Promise<RunSummary> {
+  async perform(request: RunRequest, environment: PoolEnvironment): Promise<RunSummary> {
     await this.share(request.options.backend);
     const headroom = this.headroomOf(request);
     if (!headroom) return await this.performNow(request, environment);
@@ -87,22 +91,28 @@ export class RunPool implements Pool {
     });
   }
 
-  private async performNow(request: RunRequest, environment: RequestEnvironment): Promise<RunSummary> {
+  private async performNow(request: RunRequest, environment: PoolEnvironment): Promise<RunSummary> {
     const plugins = this.filesOf(request);
     const isAmongServers = plugins !== undefined && this.shared.has(request.options.backend);
     const startMs = performance.now();
+    const untilMs = Date.now() + (environment.leftMs?.() ?? Number.POSITIVE_INFINITY);
     try {
       // A plugin may load on the main thread only. Any other reason why the run could not start is thrown here again.
       const summary =
         plugins &&
-        (await this.onThread({ request, plugins, results: environment.store.path, isAmongServers }, environment));
+        (await this.onThread(
+          { request, plugins, results: environment.store.path, isAmongServers, untilMs },
+          environment,
+        ));
       return summary ?? (await performRequest(request, { ...environment, isAmongServers }));
     } catch (error) {
+      const { signal, overdue } = environment;
+      const wasEnded = overdue?.aborted === true && plugins !== undefined && !this.waits(request);
+      if (wasEnded && performance.now() - startMs > SUSPECT_RUN_MS && request.observes)
+        return notPerformed(request, `the run did not end within ${SUSPECT_RUN_MS / 1000} s`, false);
+      if (wasEnded) return givenUp(request);
       if (!request.observes) throw error;
-      const { aborted } = environment.signal;
-      return aborted && plugins && !this.waits(request) && performance.now() - startMs > SUSPECT_RUN_MS
-        ? notPerformed(request, `the run did not end within ${SUSPECT_RUN_MS / 1000} s`, false)
-        : notPerformed(request, messageOf(error), aborted);
+      return notPerformed(request, messageOf(error), signal.aborted);
     }
   }
 
@@ -138,23 +148,35 @@ export class RunPool implements Pool {
     return this.computing;
   }
 
-  private async onThread(job: Job, { signal, onProgress }: RequestEnvironment): Promise<RunSummary | undefined> {
+  private async onThread(job: Job, environment: PoolEnvironment): Promise<RunSummary | undefined> {
+    const { signal, overdue, onProgress, onViolation } = environment;
     const threads = this.threadsFor(job.request);
-    // A search has no use for the progress of its runs, or for half a run. But real nodes must be stopped in order.
-    const channel = job.request.observes && !this.waits(job.request) ? undefined : new MessageChannel();
+    // Real nodes must be stopped in order, so their thread is never ended.
+    const computes = !this.waits(job.request);
+    const { port1: news, port2: port } = new MessageChannel();
     const kill = new AbortController();
-    const timer = channel
-      ? undefined
-      : setTimeout(() => kill.abort(`the run did not end within ${LONGEST_RUN_MS / 1000} s`), LONGEST_RUN_MS);
-    const stop = () => (channel ? channel.port1.postMessage('stop') : kill.abort('the run was interrupted'));
-    if (!job.request.observes) channel?.port1.on('message', onProgress);
+    const timer =
+      computes && job.request.observes
+        ? setTimeout(() => kill.abort(`the run did not end within ${LONGEST_RUN_MS / 1000} s`), LONGEST_RUN_MS)
+        : undefined;
+    let hasViolation = false;
+    const stop = () => news.postMessage('stop');
+    const giveUp = () => computes && !hasViolation && kill.abort('the run was interrupted');
     const started = job.isAmongServers ? this.headroomOf(job.request)?.noteStarting() : undefined;
-    if (started) channel?.port1.on('message', ({ phase }: Progress) => phase !== 'starting' && started());
+    news.on('message', (message: News) => {
+      if ('phase' in message) {
+        if (message.phase !== 'starting') started?.();
+        return onProgress(message);
+      }
+      hasViolation = true;
+      onViolation?.(message);
+    });
     if (signal.aborted) stop();
+    if (overdue?.aborted) giveUp();
     signal.addEventListener('abort', stop);
+    overdue?.addEventListener('abort', giveUp);
     try {
-      const port = channel?.port2;
-      return await threads.run({ ...job, port }, { transferList: port ? [port] : [], signal: kill.signal });
+      return await threads.run({ ...job, port }, { transferList: [port], signal: kill.signal });
     } catch (error) {
       const ofPlugin = asPluginError(error);
       throw new AssayError(
@@ -166,7 +188,8 @@ export class RunPool implements Pool {
       started?.();
       clearTimeout(timer);
       signal.removeEventListener('abort', stop);
-      channel?.port1.close();
+      overdue?.removeEventListener('abort', giveUp);
+      news.close();
     }
   }
 }

@@ -2,9 +2,10 @@ import type { MessagePort } from 'node:worker_threads';
 import { AssayError } from '../../core/kernel/errors.js';
 import { ResultsStore } from '../../results/store/results.js';
 import { type Catalogue, loadPluginFiles, type PluginFiles } from '../../run/catalogue/catalogue.js';
+import type { Progress } from '../../run/record/progress.js';
 import { performRequest } from '../perform-request.js';
 import type { RunRequest } from '../run-request.js';
-import type { RunSummary } from '../run-summary.js';
+import type { RunSummary, Violation } from '../run-summary.js';
 
 export interface Job {
   readonly request: RunRequest;
@@ -12,9 +13,15 @@ export interface Job {
   /** The folder of all results. */
   readonly results: string;
   readonly isAmongServers: boolean;
-  /** Gets the run's progress. Any message from it interrupts the run. */
+  /** When the run is cut off, in milliseconds since 1970. */
+  readonly untilMs: number;
+  /** Gets the run's news. Any message from it interrupts the run. */
   readonly port?: MessagePort | undefined;
 }
+
+export type News = Progress | Violation;
+
+const QUIET_MS = 500;
 
 const catalogues = new Map<string, Catalogue>();
 
@@ -24,10 +31,13 @@ export default async function perform({
   plugins,
   results,
   isAmongServers,
+  untilMs,
   port,
 }: Job): Promise<RunSummary | undefined> {
   const stop = new AbortController();
   port?.on('message', () => stop.abort());
+  // Most runs of a search are over before anybody could read of them.
+  const quietUntilMs = request.observes && !isAmongServers ? Date.now() + QUIET_MS : 0;
   try {
     const key = JSON.stringify(plugins);
     const catalogue = catalogues.get(key) ?? (await loadPluginFiles(plugins));
@@ -37,7 +47,9 @@ export default async function perform({
       isAmongServers,
       store: new ResultsStore(results),
       signal: stop.signal,
-      onProgress: (progress) => port?.postMessage(progress),
+      leftMs: () => untilMs - Date.now(),
+      onProgress: (progress) => Date.now() >= quietUntilMs && port?.postMessage(progress satisfies News),
+      onViolation: (violation) => port?.postMessage(violation satisfies News),
     });
     // As in run.json. The result of a plugin's checker may hold what cannot pass between threads, such as a function.
     return summary.record ? JSON.parse(JSON.stringify(summary)) : summary;

@@ -19,7 +19,7 @@ import type { ShrinkEnvironment } from './shrinker.js';
 export interface ShrinkSettings
   extends Pick<
     ShrinkEnvironment,
-    'catalogue' | 'signal' | 'keptOptions' | 'leastNodes' | 'hasTime' | 'headroom' | 'onProgress'
+    'catalogue' | 'signal' | 'keptOptions' | 'leastNodes' | 'hasTime' | 'limits' | 'headroom' | 'onProgress'
   > {
   readonly store: ResultsStore;
   /** Whether the failure also gets a schedule and its story. */
@@ -50,12 +50,13 @@ export async function shrinkFailure(
 ): Promise<ShrunkFailure> {
   const { store } = settings;
   const untilMs = performance.now() + STORY_MS;
+  const { virtualTime } = traitsOf(found.options.backend, settings.catalogue);
   const trials: RunRecord[] = [];
   const repeated = { failed: 0, runs: 0 };
   const environment: ShrinkEnvironment = {
     ...settings,
     mostRuns: STORY_RUNS,
-    hasTime: () => settings.hasTime?.() !== false && performance.now() < untilMs,
+    hasTime: () => settings.hasTime?.() !== false && (virtualTime || performance.now() < untilMs),
     onStored: (record) => trials.push(record),
     onRepeated({ failed, runs }) {
       repeated.failed += failed;

@@ -75,8 +75,9 @@ const WAITING_OPTIONS: Stage<RunOptions> = {
 
 /** Shrinking relies on a seed to repeat a run. If it does not for these guests, says how two runs differ. */
 export async function whyNotShrinkable(found: FailingRun, environment: ShrinkEnvironment): Promise<string | undefined> {
+  const limits = { ...environment.limits, repeats: found.record.cutOff };
   const divergence =
-    hasGuests(found.options, environment.catalogue) && (await divergenceOf(found.options, environment));
+    hasGuests(found.options, environment.catalogue) && (await divergenceOf(found.options, { ...environment, limits }));
   return divergence ? `${divergence} So the run was not shrunk, and a replay may not show its violation.` : undefined;
 }
 
@@ -86,7 +87,14 @@ export async function shrinkOptions(
   environment: ShrinkEnvironment,
 ): Promise<FailingRun | undefined> {
   if (found.options.schedule || !isReplayable(found, environment)) return undefined;
-  const simplest = await shrink([found.options], found.failure, OPTIONS, environment);
+  // A run that was cut off may cost many times as much as a whole.
+  const [shorter] = found.record.cutOff ? options.earlierEnd.candidates(found, { keptOptions: [], leastNodes: 1 }) : [];
+  const simplest = await shrink(
+    shorter ? [shorter, found.options] : [found.options],
+    found.failure,
+    OPTIONS,
+    environment,
+  );
   return simplest?.options === found.options ? undefined : simplest;
 }
 

@@ -60,7 +60,7 @@ export async function shrink<Options extends RunOptions>(
 ): Promise<FailingRun<Options> | undefined> {
   const { catalogue, signal, keptOptions, hasTime, onStep } = environment;
   const [{ backend, system }] = given;
-  const { replayable, virtualTime } = traitsOf(backend, catalogue);
+  const { replayable } = traitsOf(backend, catalogue);
   const { leastNodes: needed = 1 } = find('system', system, catalogue.systems);
   const limits = { keptOptions, leastNodes: Math.max(needed, environment.leastNodes ?? stage.leastNodes ?? 1) };
   const untilMs = performance.now() + (environment.budgetMs ?? stage.budgetMs);
@@ -73,7 +73,7 @@ export async function shrink<Options extends RunOptions>(
   let runsAtSuccess = 0;
 
   const hasBudget = () => runs < mostRuns && (runs === 0 || performance.now() < untilMs);
-  const mayContinue = () => !signal.aborted && hasBudget() && (virtualTime || hasTime?.() !== false);
+  const mayContinue = () => !signal.aborted && hasBudget() && hasTime?.() !== false;
 
   /** Tries the candidates as they are, unless that was done before, and then varied. Of runs side by side, the smallest counts. */
   async function firstFailing(candidates: readonly Options[], tries: number, wereTried: boolean) {

@@ -8,7 +8,7 @@ import { type AttemptEnvironment, attempt, type FailingRun } from './attempt.js'
 export interface SideBySideEnvironment extends AttemptEnvironment {
   /** Admits the runs that mostly wait. Default: they go one at a time. */
   readonly headroom?: Headroom | undefined;
-  /** Asked before each run in real time. Unlike the signal, it interrupts none. */
+  /** Asked before each run. Unlike the signal, it interrupts none. */
   readonly hasTime?: () => boolean;
 }
 
@@ -34,13 +34,13 @@ export async function attemptAll<Options extends RunOptions>(
   failure: Failure,
   environment: SideBySideEnvironment,
 ): Promise<Attempts<Options>> {
-  const { catalogue, signal, headroom, hasTime } = environment;
+  const { catalogue, signal, limits, headroom, hasTime, onProgress = () => {} } = environment;
   const failing: FailingRun<Options>[] = [];
   let runs = 0;
   const perform = async (options: Options): Promise<void> => {
-    const { replayable, virtualTime } = traitsOf(options.backend, catalogue);
-    if (signal.aborted || (!virtualTime && hasTime?.() === false)) return;
-    const run = await attempt(options, failure, replayable ? { catalogue, signal } : environment);
+    const { replayable } = traitsOf(options.backend, catalogue);
+    if (signal.aborted || hasTime?.() === false) return;
+    const run = await attempt(options, failure, replayable ? { catalogue, signal, limits, onProgress } : environment);
     if (run) failing.push(run);
     if (run || replayable || !signal.aborted) runs++;
   };

@@ -46,6 +46,13 @@ const LEAST_SHARE = 0.05;
 /** A run gets a warning if so many operations were dropped, and so many times as many as were acknowledged. */
 const MANY_DROPPED = { least: 100, times: 20 } as const;
 
+const LEAST_DURING_FAULTS = 10;
+
+/** Whether a run so far has had the operations under faults and the leader change that its evidence needs. */
+export function hasMetFaults({ okDuringFaults, leaders }: RunCounts, expectLeaderChange: boolean): boolean {
+  return okDuringFaults >= LEAST_DURING_FAULTS && (leaders.changes > 0 || !expectLeaderChange);
+}
+
 /** Faults of nodes whose probes measure time. If such a probe fails, the machine was busy; it says nothing about the node. */
 const MEASURED_IN_TIME: readonly FaultKind[] = ['clock-jump', 'clock-rate', 'disk-slow'];
 
@@ -129,7 +136,7 @@ class EvidenceChecker implements Checker {
   }
 
   private doubts(): string[] {
-    const { nemeses, expectLeaderChange, ratePerSecond = 0, minOkDuringFaults = 10 } = this.options;
+    const { nemeses, expectLeaderChange, ratePerSecond = 0, minOkDuringFaults = LEAST_DURING_FAULTS } = this.options;
     const wanted = (ratePerSecond * (this.load.toUs - this.load.fromUs)) / 1e6;
     const minOk = Math.max(this.options.minOk ?? 10, Math.floor(LEAST_SHARE * wanted));
     const { ok, okDuringFaults, leaders } = this.counts;

@@ -18,6 +18,8 @@ export interface GuaranteeKind {
   readonly sums?: boolean;
   /** If the object is a collection, the operation that adds an element. It can start with elements. */
   readonly adds?: string;
+  /** Whether only the end of a history shows what was lost. */
+  readonly needsEnd?: boolean;
   readonly check: CheckGuarantee;
 }
 
@@ -29,6 +31,7 @@ export const GUARANTEES = {
     what: 'queues that lose nothing: once drained, each value came out at least once, in any order',
     operations: ['enqueue', 'dequeue', 'drain'],
     adds: 'enqueue',
+    needsEnd: true,
     check: checkTotalQueue,
   },
   'set-full': {
@@ -36,6 +39,7 @@ export const GUARANTEES = {
     aliases: ['g-set', 'broadcast'],
     operations: ['add', 'append', 'broadcast', 'read'],
     adds: 'add',
+    needsEnd: true,
     check: checkSetFull,
   },
   'bounded-counter': {
@@ -50,6 +54,7 @@ export const GUARANTEES = {
     operations: [...ADDITIONS, 'broadcast', 'read'],
     sums: true,
     adds: 'add',
+    needsEnd: true,
     check: checkFinalReads,
   },
   'bank-totals': {

@@ -45,6 +45,7 @@ export function guarantee(name: GuaranteeName, options: GuaranteeOptions = {}): 
 
 class GuaranteeChecker implements Checker {
   readonly reads = 'history';
+  readonly isSafety: boolean;
   private readonly pairing = new Pairing();
   private readonly answers = new AnsweredSteps();
   private readonly byKey = new Map<string, Operation[]>();
@@ -57,7 +58,9 @@ class GuaranteeChecker implements Checker {
     readonly name: string,
     private readonly kind: GuaranteeKind,
     private readonly options: GuaranteeOptions,
-  ) {}
+  ) {
+    this.isSafety = !kind.needsEnd;
+  }
 
   observe(event: RunEvent): void {
     if (!isOperation(event)) return;

@@ -27,6 +27,7 @@ interface Running {
 class LedgersChecker implements Checker {
   readonly name = 'ledgers';
   readonly reads = 'history';
+  readonly isSafety = true;
   private readonly ledgers = new Map<string, BalanceBounds>();
   private readonly running = new Map<ProcessId, Running>();
   private readonly wrong = new Map<string, Anomaly>();

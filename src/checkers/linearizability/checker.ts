@@ -104,6 +104,7 @@ class ObjectChecker<State, Input extends { readonly f: string; readonly key?: st
 {
   readonly name = 'linearizability';
   readonly reads = 'history';
+  readonly isSafety = true;
   private readonly pairing = new Pairing();
   private recorded: ClientOperation<Input, Output>[] = [];
   /** Set once there are too many operations to keep. */

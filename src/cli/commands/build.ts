@@ -3,6 +3,7 @@ import { basename, dirname, relative, resolve } from 'node:path';
 import type { Command } from 'commander';
 import { compileGo } from '../../backends/sim/guests/go/compile.js';
 import { AssayError } from '../../core/kernel/errors.js';
+import { showingProgress } from '../output/with-progress.js';
 import type { Session } from '../session.js';
 
 /** Flags of `go build` that Assay sets itself, or with which it writes no module. */
@@ -24,7 +25,9 @@ export function addBuild(program: Command, session: Session): void {
       requireSources(path, folder);
       requireFlags(flags);
       requireModuleName(out);
-      await compileGo(folder, { flags, out, signal: session.signal });
+      await showingProgress(session, `building ${path}`, () =>
+        compileGo(folder, { flags, out, signal: session.signal }),
+      );
       const written = relative(session.folder, out);
       session.print(
         `Wrote ${written} (${(statSync(out).size / 1e6).toFixed(1)} MB). Name it as your adapter's \`program\`.`,

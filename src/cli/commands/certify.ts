@@ -88,7 +88,7 @@ export function addCertify(program: Command, session: Session): void {
     .addOption(calibrationFlag())
     .addOption(startTimeoutFlag('from the calibration'))
     .addOption(nodeClientsFlag('6 in Docker'));
-  addCampaignFlags(command, 'campaign', 'start no run that would end later than this; the report names those left out')
+  addCampaignFlags(command, 'campaign', '; the report names the runs left out')
     .addOption(signKeyFlag())
     .addHelpText('after', `\n${DURATION_HELP}\n\n${EXAMPLES}`)
     .action(async (systemName: string | undefined, flags: CertifyFlags) => {

@@ -35,7 +35,7 @@ export function addProveFix(program: Command, session: Session): void {
         max: 100_000,
       }),
     );
-  addCampaignFlags(command, 'proof', 'time after which no further run begins')
+  addCampaignFlags(command, 'proof')
     .addHelpText(
       'after',
       `

@@ -11,11 +11,13 @@ import { type Failure, firstFailureOf } from '../../results/verdict/failure.js';
 import { type Catalogue, traitsOf } from '../../run/catalogue/catalogue.js';
 import { catalogueFor, catalogueForRun } from '../../run/catalogue/namesakes.js';
 import { optionsToRepeat, relocated } from '../../run/record/relocated.js';
+import { performTrial } from '../../run/trial.js';
 import { resultsFlag } from '../flags/results-flag.js';
 import { integerFlag } from '../flags/typed-flags.js';
 import { loadPlugins } from '../load-plugins.js';
+import { withProgress } from '../output/with-progress.js';
 import { performReplays } from '../perform-replays.js';
-import { performRun } from '../perform-run.js';
+import { performRun, showRun } from '../perform-run.js';
 import type { Session } from '../session.js';
 
 /** `assay replay <run>`: repeats a run. In the simulator, the events are the same to the byte. */
@@ -61,8 +63,16 @@ export function addReplay(program: Command, session: Session): void {
       session.note(`Replaying ${earlier.id}: ${earlier.replay}`);
       const options = relocated(optionsToRepeat(earlier), earlier);
       if (await replayedOften(options, earlier.options.schedule?.shows ?? firstFailureOf(earlier), catalogue)) return;
-      const again = await performRun(options, catalogue, store, session);
+      const limits = { repeats: await cutToRepeat(earlier, options, catalogue, session) };
+      const again = await showRun(options, { catalogue, store, limits }, session);
+      session.printJson(again);
       noteMissingViolation(again, session);
+      if (earlier.cutOff && !again.cutOff) {
+        session.print(
+          pc.dim(`${earlier.id} was cut off. This run went on to its end, so the events are not compared.`),
+        );
+        return;
+      }
       if (earlier.streamHash === undefined && again.streamHash !== undefined) {
         session.print(pc.yellow(whyNotCompared(earlier)));
         const other = changeOfProgram(earlier.facts.programHash, again);
@@ -80,6 +90,20 @@ export function addReplay(program: Command, session: Session): void {
           : pc.yellow(`The events differ from ${earlier.id}: ${whatChanged(earlier, again)}.`),
       );
     });
+}
+
+/** A run that was cut off is replayed up to there if it has a violation by then. After a fix, only the whole run can be valid. */
+async function cutToRepeat(
+  { cutOff }: RunRecord,
+  options: RunOptions,
+  catalogue: Catalogue,
+  session: Session,
+): Promise<RunRecord['cutOff']> {
+  if (cutOff === undefined || !traitsOf(options.backend, catalogue).replayable) return undefined;
+  const { verdict } = await withProgress(session, (signal) =>
+    performTrial(options, { catalogue, signal, limits: { repeats: cutOff } }),
+  );
+  return verdict === 'invalid' ? cutOff : undefined;
 }
 
 /** The record of the run in whose folder a schedule lies. The schedule can do without it. */

@@ -3,6 +3,7 @@ import { readFailingRun } from '../../campaign/shrink/attempt.js';
 import { SHRINK_BUDGET_MS, shrinkSchedule, stored, whyNotShrinkable } from '../../campaign/shrink/shrink-run.js';
 import type { ShrinkEnvironment } from '../../campaign/shrink/shrinker.js';
 import { attemptAll, MOST_AT_ONCE } from '../../campaign/shrink/side-by-side.js';
+import { TimeBudget } from '../../campaign/time-budget.js';
 import { mostlyWaits } from '../../core/contracts/traits.js';
 import { count } from '../../core/kernel/count.js';
 import { AssayError } from '../../core/kernel/errors.js';
@@ -37,7 +38,12 @@ export function addShrink(program: Command, session: Session): void {
   program
     .command('shrink <run>')
     .option('--rule <name>', 'the violation to keep, such as stale-read (default: the first of the run)')
-    .addOption(durationFlag('budget', `time after which no further run begins (default: ${budgets})`))
+    .addOption(
+      durationFlag(
+        'budget',
+        `time in which the command ends, once the failure has been repeated (default: ${budgets})`,
+      ),
+    )
     .addOption(resultsFlag())
     .option('--json', "print the smallest run's record and the steps to it as JSON")
     .action(async (name: string, flags: ShrinkFlags) => {
@@ -56,10 +62,14 @@ export function addShrink(program: Command, session: Session): void {
       if (waits) await planRun(found.scheduled, catalogue);
       const trials: RunRecord[] = [];
       const cameBack = { failed: 0, runs: 0 };
+      const budget = new TimeBudget({ budgetMs: flags.budget, startedMs: 0 });
       let divergence: string | undefined;
       const smallest = await withProgress(session, async (signal, view) => {
         const environment: ShrinkEnvironment = {
           ...{ catalogue, store, signal, budgetMs: flags.budget },
+          hasTime: () => steps.length + cameBack.runs === 0 || budget.hasTime(budget.slackMs),
+          limits: { leftMs: () => (steps.length === 0 ? Number.POSITIVE_INFINITY : budget.leftMs()) },
+          onProgress: (progress) => view.update(progress, `${steps.at(-1)?.left ?? 'repeating the failure'} · `),
           headroom: new Headroom(mostWaitingRuns()),
           onStored(trial) {
             if (waits) view.show(`${count(trials.push(trial), 'run')} tried`);
@@ -84,7 +94,7 @@ export function addShrink(program: Command, session: Session): void {
         divergence = await whyNotShrinkable(found, environment);
         if (divergence) return undefined;
         // The user chose the options of this run, so they stay.
-        const told = await stored(await shrinkSchedule(found, environment), environment);
+        const told = await stored(await shrinkSchedule(found, environment), { ...environment, limits: {} });
         if (told && waits && steps.length > 1) {
           // It was chosen because it failed, so only further runs show how often it does.
           const { failing, runs } = await attemptAll(

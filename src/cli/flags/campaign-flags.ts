@@ -20,12 +20,14 @@ export interface CampaignFlags {
  * Adds the flags that every campaign has.
  *
  * @param noun what the command makes: `hunt`
- * @param budget what `--budget` does
+ * @param ofBudget what else there is to say of `--budget`
  */
-export function addCampaignFlags(command: Command, noun: string, budget: string): Command {
+export function addCampaignFlags(command: Command, noun: string, ofBudget = ''): Command {
   return command
     .optionsGroup('Time and machines:')
-    .addOption(durationFlag('budget', budget))
+    .addOption(
+      durationFlag('budget', `time in which the command ends, except for a run in Docker that has begun${ofBudget}`),
+    )
     .option('--fail-fast', 'start no further run after the first violation')
     .addOption(
       integerFlag(

@@ -44,7 +44,7 @@ export function addSearchFlags(
     .addOption(integerFlag('runs', `number of runs after which the ${noun} ends`, { min: 1, max: 1_000_000_000 }))
     .addOption(integerFlag('nodes', `number of nodes (default: ${defaultNodes})`, { min: 1, max: 99 }));
   for (const flag of own) command.addOption(flag);
-  return addCampaignFlags(command, noun, `time after which the ${noun} ends (default: ${DEFAULT_BUDGET_MS / 60_000}m)`);
+  return addCampaignFlags(command, noun, ` (default: ${DEFAULT_BUDGET_MS / 60_000}m)`);
 }
 
 /** The search that the command line asks for: a new one, or an earlier one with its own options. */

@@ -8,8 +8,15 @@ export interface ProgressView {
   update(progress: Progress, label?: string): void;
   /** Shows any text in the same way. */
   show(text: string): void;
+  /** From now on, each line begins with the time left, and on a terminal with a bar. */
+  expect(outlook: TimeLeft): void;
   /** Removes the line. The next update draws it again. */
   clear(): void;
+}
+
+interface TimeLeft {
+  readonly spentMs: number;
+  readonly leftMs: number;
 }
 
 /** The stream that a view writes to: `process.stderr`, except in tests. */
@@ -24,48 +31,69 @@ export interface ProgressTime {
 }
 
 const REDRAW_MS = 100;
-const PLAIN_LINE_MS = 5000;
+const PLAIN_LINE_MS = 4000;
 
-/** One redrawn line on a terminal; a plain line every five seconds elsewhere. */
+export const ERASE_LINE = '\r\u001b[2K';
+
+const BAR_COLUMNS = 16;
+
+/** One redrawn line on a terminal; a plain line every four seconds elsewhere. */
 export function progressView(stream: ProgressStream, time: ProgressTime): ProgressView {
-  const live = stream.isTTY === true && process.env.CI === undefined;
-  return live ? liveLine(stream, time) : plainLines(stream, time);
+  return isLive(stream) ? liveLine(stream, time) : plainLines(stream, time);
+}
+
+export function isLive({ isTTY }: ProgressStream): boolean {
+  return isTTY === true && process.env.CI === undefined;
 }
 
 function liveLine(stream: ProgressStream, time: ProgressTime): ProgressView {
   let drawnMs = Number.NEGATIVE_INFINITY;
-  let drawn = false;
-  const clear = () => {
-    if (drawn) stream.write('\r\u001b[2K');
-    drawn = false;
-  };
+  let start = '';
   const draw = (text: () => string, colour: (text: string) => string) => {
     if (time.nowMs() - drawnMs < REDRAW_MS) return;
     drawnMs = time.nowMs();
     // One column stays free: writing in the last one makes some terminals wrap.
-    stream.write(`\r\u001b[2K${colour(cut(text(), (stream.columns ?? 80) - 1))}`);
-    drawn = true;
+    stream.write(`${ERASE_LINE}${colour(cut(start + text(), (stream.columns ?? 80) - 1))}`);
   };
   return {
     update: (progress, label = '') =>
       draw(() => `${label}${describe(progress)}`, progress.faults.length > 0 ? pc.yellow : pc.dim),
     show: (text) => draw(() => text, pc.dim),
-    clear,
+    expect(outlook) {
+      start = `${bar(outlook)} ${describeLeft(outlook.leftMs)} left · `;
+    },
+    clear: () => void stream.write(ERASE_LINE),
   };
 }
 
 function plainLines(stream: ProgressStream, time: ProgressTime): ProgressView {
   let writtenMs = Number.NEGATIVE_INFINITY;
+  let start = '';
   const write = (text: () => string) => {
     if (time.nowMs() - writtenMs < PLAIN_LINE_MS) return;
     writtenMs = time.nowMs();
-    stream.write(`${text()}\n`);
+    stream.write(`${start}${text()}\n`);
   };
   return {
     update: (progress, label = '') => write(() => `${label}${describe(progress)}`),
     show: (text) => write(() => text),
+    expect({ leftMs }) {
+      start = `${describeLeft(leftMs)} left · `;
+    },
     clear() {},
   };
+}
+
+function bar({ spentMs, leftMs }: TimeLeft): string {
+  const full = Math.floor((BAR_COLUMNS * spentMs) / Math.max(1, spentMs + leftMs));
+  return `${'█'.repeat(full)}${'░'.repeat(BAR_COLUMNS - full)}`;
+}
+
+/** No more exact than an estimate is: "40 s", "7 min", "2 h 10 min". */
+export function describeLeft(ms: number): string {
+  if (ms < 100_000) return `${ms < 20_000 ? Math.ceil(ms / 1000) : 5 * Math.ceil(ms / 5000)} s`;
+  const minutes = Math.round(ms / 60_000);
+  return minutes < 100 ? `${minutes} min` : `${Math.floor(minutes / 60)} h ${minutes % 60} min`;
 }
 
 /** "load 12 s of 60 s · 2401 ok, 12 failed, 3 unknown · partition, kill · leader n3" */
@@ -81,9 +109,10 @@ export function describe(progress: Progress): string {
 }
 
 /** Only the load has a planned length. It may outlast it, while a fault or an operation does not end. */
-function describeTime({ phase, elapsedUs, totalUs }: Progress): string {
+function describeTime({ phase, elapsedUs, totalUs, steps }: Progress): string {
   if (totalUs === 0 || elapsedUs === 0) return phase;
   if (phase !== 'load') return `${phase} at ${seconds(elapsedUs)}`;
+  if (steps) return `load ${seconds(elapsedUs)}, step ${steps.begun} of ${steps.of}`;
   const total = totalUs < 1_000_000 ? formatDuration(totalUs) : seconds(totalUs);
   if (elapsedUs <= totalUs) return `load ${seconds(elapsedUs)} of ${total}`;
   return `load is ending, ${formatDuration(elapsedUs - totalUs)} after its time limit`;

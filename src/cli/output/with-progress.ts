@@ -1,16 +1,54 @@
 import type { Session } from '../session.js';
-import { type ProgressView, progressView } from './progress.js';
+import { Heartbeat } from './heartbeat.js';
+import { ERASE_LINE, isLive, type ProgressView, progressView } from './progress.js';
 
-/** Runs `work` with a progress view on stderr, and clears the view at the end. */
-export async function withProgress<T>(
+/** The longest silence: before the first word of a command, in a log, and on a terminal. */
+const QUIET_MS = { first: 1000, plain: 4500, live: 1000 } as const;
+
+/** Room for what the heartbeat adds to a line. */
+const ADDED_COLUMNS = ' (for 100 s)'.length;
+
+/**
+ * Runs `work` with a progress view on stderr, and clears the view at the end. Ctrl-C aborts the signal.
+ *
+ * @param doing is shown until `work` shows something else
+ */
+export function withProgress<T>(
   session: Session,
   work: (signal: AbortSignal, view: ProgressView) => Promise<T>,
+  doing = 'starting',
 ): Promise<T> {
-  const view = progressView(process.stderr, { nowMs: () => performance.now() });
+  return showingProgress(session, doing, (view) => session.interruptible((signal) => work(signal, view)));
+}
+
+/** Like {@link withProgress}, for work that Ctrl-C may end at once. */
+export async function showingProgress<T>(
+  session: Session,
+  doing: string,
+  work: (view: ProgressView) => Promise<T>,
+): Promise<T> {
+  const { stderr } = process;
+  const live = isLive(stderr);
+  const quietMs = live ? QUIET_MS.live : QUIET_MS.plain;
+  const start = live ? ERASE_LINE : '';
+  const firstMs = session.hasNoted ? quietMs : QUIET_MS.first;
+  const heartbeat = new Heartbeat({ file: stderr.fd, end: live ? '' : '\n' }, start + doing, firstMs);
+  const stream = {
+    isTTY: stderr.isTTY,
+    get columns() {
+      return (stderr.columns || 80) - ADDED_COLUMNS;
+    },
+    write(text: string) {
+      if (text !== ERASE_LINE) heartbeat.beat(text.trimEnd(), quietMs);
+      stderr.write(text);
+    },
+  };
+  const view = progressView(stream, { nowMs: () => performance.now() });
   session.beforeInterruptNote(view.clear);
   try {
-    return await session.interruptible((signal) => work(signal, view));
+    return await work(view);
   } finally {
+    heartbeat.stop();
     view.clear();
     session.beforeInterruptNote(undefined);
   }

@@ -35,6 +35,8 @@ export function stepsChecker<Node, Message extends Addressed, Shared>(
   return {
     name: options.name,
     reads: 'trace',
+    isSafety: true,
+    hasViolation: () => engine.refusals.total > 0 || engine.invariants.violations.total > 0,
     observe: (event) => engine.observe(event),
     afterFault: ({ timeUs }) => engine.schedule.afterFault(timeUs),
     conclude(budgetMs) {
@@ -57,9 +59,13 @@ export function withSecondOpinion(
     result ??= safety.conclude(budgetMs);
     return result;
   };
-  const { name, reads } = safety;
+  const { name, reads, isSafety } = safety;
+  const hasViolation = safety.hasViolation?.bind(safety);
   const afterFault: Checker['afterFault'] = (event) => safety.afterFault?.(event);
-  return [{ name, reads, observe: safety.observe.bind(safety), afterFault, conclude }, steps(conclude)];
+  return [
+    { name, reads, isSafety, hasViolation, observe: safety.observe.bind(safety), afterFault, conclude },
+    steps(conclude),
+  ];
 }
 
 function verdictOf<Node, Message extends Addressed, Shared>(

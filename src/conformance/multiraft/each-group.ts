@@ -22,6 +22,8 @@ export function eachGroup(kinds: readonly OfGroups[], create: () => readonly Che
   return kinds.map(({ name, ifValid }, place) => ({
     name,
     reads: 'trace',
+    isSafety: true,
+    hasViolation: () => [...groups.values()].some((checkers) => checkers[place]?.hasViolation?.()),
     observe(event) {
       if (event.kind !== 'trace' || event.name !== 'GroupStep') return;
       const { kind, timeUs, node, group, step } = event;

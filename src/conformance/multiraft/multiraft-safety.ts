@@ -46,6 +46,8 @@ export function multiRaftSafety(inOrder: boolean): Checker {
 class MultiRaftSafety implements Checker {
   readonly name = 'multiraft-safety';
   readonly reads = 'trace';
+  readonly isSafety = true;
+  readonly hasViolation = () => this.violations.total > 0;
   private readonly replicas = new Map<string, Replica>();
   private readonly released = new Set<number>();
   private readonly taken = new Set<number>();

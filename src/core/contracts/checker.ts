@@ -17,6 +17,7 @@ export type Caveat = 'not-judged' | 'warning';
  * was not in service after its fault was healed. `probe-failed`: nothing confirmed a fault or its end. `harness`: Assay or a plugin failed.
  * `overloaded`: the nodes were slow while the machine was. `not-deterministic`: the seed gave other events a second time.
  * `spun`: a guest did not wait any more, which the simulator cannot tell from an endless loop.
+ * `cut-off`: the run was ended at a limit on its cost.
  */
 export const DOUBT_REASONS = [
   'thin-evidence',
@@ -27,6 +28,7 @@ export const DOUBT_REASONS = [
   'overloaded',
   'not-deterministic',
   'spun',
+  'cut-off',
 ] as const;
 export type DoubtReason = (typeof DOUBT_REASONS)[number];
 
@@ -137,7 +139,14 @@ export interface Checker {
   readonly name: string;
   /** `history`: operations, faults, phases and the nodes' status. `trace`: the protocol steps that the nodes recorded. */
   readonly reads: 'history' | 'trace';
+  /**
+   * True if a violation that it finds in the beginning of a run stands, whatever would have followed. Only such a checker can make a
+   * run invalid that was cut off. A hunt may create further ones, to judge a run so far.
+   */
+  readonly isSafety?: boolean | undefined;
   observe(event: RunEvent): void;
+  /** With `isSafety`: whether it has found a violation by now. It is asked often, and lets a hunt end the run at once. */
+  readonly hasViolation?: (() => boolean) | undefined;
   /** For a checker that reads the trace: a fault was injected or healed. The trace may be read earlier or later. */
   afterFault?(event: FaultEvent): void;
   /**

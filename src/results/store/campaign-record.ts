@@ -100,8 +100,8 @@ const campaignRunSchema = z.object({
   nodesNotBack: z.boolean().optional(),
   /** Whether a probe did not confirm that a fault took effect or was healed. */
   probeFailed: z.boolean().optional(),
-  /** What ended the run early: the user, or a failure of the harness. `assay certify --resume` repeats such a run, unless it found a violation. */
-  stoppedBy: z.enum(['user', 'harness']).optional(),
+  /** What ended the run early: the user, the budget, or a failure of the harness. `assay certify --resume` repeats such a run, unless it found a violation. */
+  stoppedBy: z.enum(['user', 'budget', 'harness']).optional(),
   /** False for a varied run in which slow service is no failure. */
   judgesService: z.boolean().optional(),
 });

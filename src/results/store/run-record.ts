@@ -145,6 +145,15 @@ export function processesOf({ concurrency, nodes, nodeClients = 0 }: RunOptions)
   return concurrency + nodes * nodeClients;
 }
 
+/** Why a run was cut off, after how many events of history and trace, and the time of the latest. */
+const cutSchema = z.object({
+  reason: z.enum(['violation', 'events', 'time']),
+  events: z.number().int().nonnegative(),
+  atUs: z.number(),
+});
+
+export type Cut = z.infer<typeof cutSchema>;
+
 export const runRecordSchema = z.object({
   format: z.literal(1),
   id: z.string(),
@@ -197,6 +206,8 @@ export const runRecordSchema = z.object({
   replay: z.string(),
   /** SHA-256 of all events but `UseConfiguration`. Only in the simulator, where equal seeds give equal hashes. */
   streamHash: z.string().optional(),
+  /** Absent if the run went on to its end. */
+  cutOff: cutSchema.optional(),
   /** Failure of the harness. A run with an error is never valid. */
   error: z.object({ code: z.string(), message: z.string(), wayOut: z.string().optional() }).optional(),
 });

@@ -11,6 +11,7 @@ const GRAVEST_FIRST: readonly DoubtReason[] = [
   'harness',
   'not-deterministic',
   'spun',
+  'cut-off',
   'node-not-back',
   'undecided',
   'overloaded',
@@ -57,5 +58,6 @@ export const REASON_WORDS: Readonly<Record<Doubt['reason'], string>> = {
   overloaded: 'with slow service on an overloaded machine',
   'not-deterministic': 'not deterministic',
   spun: 'with a node that spins',
+  'cut-off': 'cut off',
   excused: 'with slow service, excused as overload',
 };

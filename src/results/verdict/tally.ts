@@ -54,8 +54,10 @@ export function tallyOfLists({ runs, replaced = [], varied = [], profile }: Camp
   const stored = (run: CampaignRun, role: Count['role']) => countOf({ ...run, doubt: doubtOfListed(run) }, role);
   // A proof needs a number of clean runs. Others that had bad luck do not weaken them.
   const isSpare = (run: CampaignRun) =>
-    profile === 'prove-fix' &&
-    ['thin-evidence', 'probe-failed', 'overloaded'].includes(doubtOfListed(run)?.reason ?? '');
+    (profile === 'prove-fix' &&
+      ['thin-evidence', 'probe-failed', 'overloaded'].includes(doubtOfListed(run)?.reason ?? '')) ||
+    // It is among the runs for which there was no time.
+    run.stoppedBy === 'budget';
   return sumOf([
     ...runs.map((run) => stored(run, isSpare(run) ? 'drawn' : 'required')),
     ...replaced.map((run) => stored(run, 'replaced')),

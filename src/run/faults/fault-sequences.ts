@@ -23,6 +23,8 @@ interface SequencesContext {
   readonly startTimeoutMs: number | undefined;
   /** Lets the load go on with fresh keys. */
   readonly renewKeys: () => void;
+  /** Whether the run has had the leader change and the operations under faults that it needs. */
+  readonly hasEvidence: () => boolean;
   readonly note: (text: string) => void;
   readonly signal: AbortSignal;
 }
@@ -31,6 +33,9 @@ const POLL_US = usFromMs(20);
 
 /** How long a sequence waits for a cluster that serves to name one leader, and for a node that another fault has taken. */
 const SETTLE_MS = 10_000;
+
+/** The longest time for which a fault waits for the run's evidence. */
+const EVIDENCE_MS = 15_000;
 
 /** A step of a sequence whose faults have been injected. */
 interface Played {
@@ -43,12 +48,14 @@ interface Played {
 }
 
 /**
- * Plays the nemeses that have the option `after`: one round each, in their order. `after=calm` begins a sequence, whose steps aim at
- * the same node. Steps wait for events, not for the clock, so a slow machine does not change which faults meet.
+ * Plays the nemeses that have the option `after`: one round each, in their order. `after=calm` and `after=rounds` begin a sequence, whose
+ * steps aim at the same node. Steps wait for events, not for the clock, so a slow machine does not change which faults meet.
  */
 export class FaultSequences {
   /** By the node that answered: when the latest update that succeeded was invoked. */
   private readonly updatesUs = new Map<NodeId | undefined, Micros>();
+
+  readonly progress = { begun: 0, of: 0 };
 
   constructor(
     private readonly context: SequencesContext,
@@ -61,11 +68,20 @@ export class FaultSequences {
     this.updatesUs.set(node, Math.max(invokedUs, this.updatesUs.get(node) ?? 0));
   }
 
-  /** Resolves when the last fault is healed, however long that takes. */
-  async run(steps: readonly PlannedNemesis[]): Promise<void> {
+  /**
+   * Resolves when the last fault is healed, however long that takes.
+   *
+   * @param rounds resolves when the other nemeses have ended
+   */
+  async run(steps: readonly PlannedNemesis[], rounds: Promise<unknown>): Promise<void> {
+    this.progress.of = steps.length;
     const { clock, nodes, random, leaders, leaderless, note, signal } = this.context;
     const turns = random.fork('victims').shuffle(nodes);
     for (const [number, sequence] of sequencesOf(steps).entries()) {
+      if (sequence[0]?.after === 'rounds') await rounds;
+      // With a fault that lasts, a further one may leave no quorum.
+      const isSpare = () => this.context.hasEvidence() || this.injector.inForce().length > 0;
+      if (sequence[0]?.until === 'evidence' && isSpare()) continue;
       if (this.injector.hasLostNode) {
         note('a node has not come back, so the remaining sequences of faults are left out');
         return;
@@ -96,6 +112,7 @@ export class FaultSequences {
           await this.until(() => successor() !== undefined || previous.isReleased, this.context.recoveryMs);
           victim = successor() ?? victim;
         }
+        this.progress.begun++;
         if (place > 0) await sleep(clock, usFromMs(step.intervalMs));
         const episode = await this.draw(step, victim, random.fork(String(place)));
         if (signal.aborted) return;
@@ -185,6 +202,7 @@ export class FaultSequences {
         if (step.until === 'previous' && !previous?.waitsForEnd)
           await this.until(() => previous?.isReleased !== false || played.mayEnd);
         if (step.until === 'end') await this.until(() => played.mayEnd);
+        if (step.until === 'evidence') await this.until(this.context.hasEvidence, EVIDENCE_MS);
         await this.injector.hold(holdUs);
         played.isReleased = true;
       };
@@ -219,7 +237,7 @@ export class FaultSequences {
 function sequencesOf(steps: readonly PlannedNemesis[]): PlannedNemesis[][] {
   const sequences: PlannedNemesis[][] = [];
   for (const step of steps) {
-    if (step.after === 'calm' || sequences.length === 0) sequences.push([]);
+    if (step.after === 'calm' || step.after === 'rounds' || sequences.length === 0) sequences.push([]);
     sequences.at(-1)?.push(step);
   }
   return sequences;

@@ -28,16 +28,16 @@ export const ROUND_OPTIONS = {
       'with cue=rare: wait only for a node that sends these two kinds of messages one after the other, as in A/B',
     ),
   after: z
-    .enum(['none', 'calm', 'fault', 'heal', 'election'])
+    .enum(['none', 'calm', 'fault', 'heal', 'election', 'rounds'])
     .default('none')
     .describe(
-      'play one round in a sequence: once the cluster serves, after the previous fault has begun or ended, or at the next leader',
+      'play one round in a sequence: once the cluster serves, after the previous fault has begun or ended, at the next leader, or after all rounds',
     ),
   until: z
-    .enum(['none', 'served', 'previous', 'end'])
+    .enum(['none', 'served', 'previous', 'end', 'evidence'])
     .default('none')
     .describe(
-      'in a sequence, the duration begins only when the other nodes serve, the previous fault ends, or the sequence ends',
+      'in a sequence, the duration begins only when the other nodes serve, the previous fault ends, the sequence ends, or the run has its evidence',
     ),
 };
 

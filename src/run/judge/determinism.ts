@@ -58,20 +58,25 @@ export async function comparing<Environment extends TrialEnvironment>(
   options: RunOptions,
   environment: Environment,
 ): Promise<Environment> {
-  const { catalogue, signal } = environment;
+  const { catalogue, signal, onProgress = () => {}, limits: { leftMs, ...limits } = {} } = environment;
   const [first, second] = [new Happenings(), new Happenings()];
-  const record = await performTrial(options, { catalogue, signal, ...first.listeners });
+  // The run that counts needs as much time as this one.
+  const sparedMs = Math.min(Number.MAX_VALUE, leftMs?.() ?? 0) / 2;
+  const half = { ...limits, leftMs: leftMs && (() => leftMs() - sparedMs) };
+  const record = await performTrial(options, { catalogue, signal, onProgress, limits: half, ...first.listeners });
   const review: RunEnvironment['review'] = (checks) =>
-    record.error || signal.aborted ? checks : [...checks, compare(first.all, second.all, record)];
+    record.error || signal.aborted || record.cutOff?.reason === 'time'
+      ? checks
+      : [...checks, compare(first.all, second.all, record)];
   return { ...environment, ...joinListeners(environment, second.listeners), review };
 }
 
 /** Why two runs with these options differ. Undefined if they do not. */
 export async function divergenceOf(
   options: RunOptions,
-  { catalogue, signal }: Pick<RunEnvironment, 'catalogue' | 'signal'>,
+  { catalogue, signal, limits }: Pick<RunEnvironment, 'catalogue' | 'signal' | 'limits'>,
 ): Promise<string | undefined> {
-  const { checks } = await performTrial(options, await comparing(options, { catalogue, signal }));
+  const { checks } = await performTrial(options, await comparing(options, { catalogue, signal, limits }));
   return checks.find(({ checker, verdict }) => checker === DETERMINISM && verdict !== 'valid')?.summary;
 }
 

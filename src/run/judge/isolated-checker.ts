@@ -20,6 +20,8 @@ const HEAP_LOOK = 0xfff;
 export class IsolatedChecker implements Checker {
   readonly name: string;
   readonly reads: Checker['reads'];
+  readonly isSafety: Checker['isSafety'];
+  readonly hasViolation: Checker['hasViolation'];
   private failure: unknown;
   private readonly memory = watchNodeMemory();
   private events = 0;
@@ -31,6 +33,8 @@ export class IsolatedChecker implements Checker {
     this.forward = checker.observe.bind(checker);
     this.name = checker.name;
     this.reads = checker.reads;
+    this.isSafety = checker.isSafety;
+    this.hasViolation = checker.hasViolation?.bind(checker);
   }
 
   observe(event: RunEvent): void {

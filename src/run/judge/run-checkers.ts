@@ -26,7 +26,7 @@ export function createWorkloadAndCheckers(
   checkers: IsolatedChecker[];
   liveness: Liveness;
 } {
-  const { options, system, systemOptions, workload, nemeses, leftOut } = plan;
+  const { options, system, systemOptions, workload, leftOut } = plan;
   const run = createWorkload(plan, random);
   const ofWorkload = callPlugin(`workload ${workload.name}`, () => run.checkers());
   if (ofWorkload.length === 0) {
@@ -52,10 +52,14 @@ export function createWorkloadAndCheckers(
     crashes(),
     ...ofNodes,
     evidence({
-      nemeses: nemeses.map(({ nemesis, kinds, after }) => ({ name: nemesis.name, kinds, isStep: after !== undefined })),
+      nemeses: dueNemeses(plan).map(({ nemesis, kinds, after }) => ({
+        name: nemesis.name,
+        kinds,
+        isStep: after !== undefined,
+      })),
       leftOut,
       dropped,
-      expectLeaderChange: reportsLeader(plan) && nemeses.some(({ nemesis }) => nemesis.disturbsLeader),
+      expectLeaderChange: expectsLeaderChange(plan),
       words: wordsOf(system, systemOptions),
       // A schedule may have very few operations. Its run shows only whether this schedule leads to a violation.
       ...(options.schedule ? { minOk: 1 } : { ratePerSecond: demandedRate(plan) }),
@@ -68,14 +72,24 @@ export function createWorkloadAndCheckers(
   };
 }
 
+/** A step that waits for evidence is left out if the run has enough. */
+function dueNemeses({ nemeses }: RunPlan): RunPlan['nemeses'] {
+  return nemeses.filter(({ until }) => until !== 'evidence');
+}
+
+export function expectsLeaderChange(plan: RunPlan): boolean {
+  return reportsLeader(plan) && dueNemeses(plan).some(({ nemesis }) => nemesis.disturbsLeader);
+}
+
 /**
  * Sequences wait for restarts, and some run at a rate that is meant to be more than the cluster can take. Each also waits until the
  * cluster serves. So they count as no faster than this.
  */
 const RATE_OF_SEQUENCES = 20;
 
-function demandedRate({ nemeses, options }: RunPlan): number {
-  return nemeses.some(({ after }) => after) ? Math.min(options.rate, RATE_OF_SEQUENCES) : options.rate;
+function demandedRate(plan: RunPlan): number {
+  const { rate } = plan.options;
+  return dueNemeses(plan).some(({ after }) => after) ? Math.min(rate, RATE_OF_SEQUENCES) : rate;
 }
 
 /** @throws AssayError `plugin` if the workload throws */

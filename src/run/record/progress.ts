@@ -16,6 +16,8 @@ export interface Progress {
   readonly elapsedUs: Micros;
   /** Planned length of the load phase. */
   readonly totalUs: Micros;
+  /** Of a run with sequences, whose load lasts as long as their steps do. */
+  readonly steps?: { readonly begun: number; readonly of: number };
   readonly ok: number;
   readonly fail: number;
   readonly info: number;
@@ -33,6 +35,7 @@ const INTERVAL_MS = 200;
 export class ProgressReporter {
   private step: Pick<Progress, 'phase' | 'text'> = { phase: 'starting' };
   private phases: RunPhases | undefined;
+  private reportedMs = 0;
 
   constructor(
     private readonly plan: RunPlan,
@@ -43,6 +46,11 @@ export class ProgressReporter {
   /** Reports until the timer is cleared. */
   keepReporting(): NodeJS.Timeout {
     return setInterval(() => this.report(), INTERVAL_MS);
+  }
+
+  /** Reports if that is due. For a simulation, in which the timer gets no turn. */
+  reportIfDue(): void {
+    if (performance.now() - this.reportedMs >= INTERVAL_MS) this.report();
   }
 
   /** Adds time, faults and leader to the reports, once the cluster has started. */
@@ -61,6 +69,7 @@ export class ProgressReporter {
   }
 
   private report(): void {
+    this.reportedMs = performance.now();
     const { options, system, systemOptions } = this.plan;
     const { ok, fail, info } = this.counts;
     const leader = this.phases?.leader();
@@ -69,6 +78,7 @@ export class ProgressReporter {
       ...this.step,
       elapsedUs,
       totalUs: Math.max(usFromMs(options.timeLimitMs), hasSequences(options) ? elapsedUs : 0),
+      ...(hasSequences(options) && this.phases && { steps: this.phases.sequences.progress }),
       ok,
       fail,
       info,

@@ -20,6 +20,7 @@ import { readLivenessEvents } from '../../results/store/liveness-file.js';
 import type { RunRecord } from '../../results/store/run-record.js';
 import { findWorkload } from '../catalogue/catalogue.js';
 import { parseOptions } from '../catalogue/parse-options.js';
+import { judgedForSafety } from '../cut-off.js';
 import { DETERMINISM } from '../judge/determinism.js';
 import { livenessOf } from '../judge/liveness-of.js';
 import { type CheckOptions, knownLevel } from './check-options.js';
@@ -63,9 +64,9 @@ export async function checkRecordedRun(
   const judged = await checkEvents(recorded(), judging, budgetMs);
   for (const event of later) liveness.observeLater(event);
   const hasLastPhase = later.length > 0 || record.checks.some(({ facts }) => RESTED_MS in facts);
-  const checks = hasLastPhase
-    ? liveness.conclude(judged)
-    : judged.map((check) => violationAfterHistory(record, check) ?? check);
+  const ofWhole = () =>
+    hasLastPhase ? liveness.conclude(judged) : judged.map((check) => violationAfterHistory(record, check) ?? check);
+  const checks = record.cutOff ? judgedForSafety(judged, checkers, record.cutOff) : ofWhole();
   if (!hasTrace) checks.push(...violationsInTrace(record, checkers));
   const logs = recordedLogs(folder, record, nodes);
   const fromLogs = checkServerLogs({ ...run, logs, files: recordedDataFiles(folder, nodes) });

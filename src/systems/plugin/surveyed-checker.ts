@@ -67,6 +67,7 @@ export function surveyedChecker(protocol: SurveyedProtocol, survey: Survey): Che
   return {
     name,
     reads: 'trace',
+    isSafety: true,
     observe(event) {
       if (event.kind !== 'trace') return;
       const isKnown = unknown.hasStep(event.name);

@@ -65,15 +65,8 @@ describe('a campaign in parts', () => {
   });
 
   it('is unknown if the budget leaves out a combination, and says which', async () => {
-    // Each reading of this clock is a minute later.
-    let nowMs = 0;
-    const environment = await smallEnvironment({
-      budgetMs: 150_000,
-      nowMs: () => {
-        nowMs += 60_000;
-        return nowMs;
-      },
-    });
+    let runs = 0;
+    const environment = await smallEnvironment({ budgetMs: 60_000, nowMs: () => 60_000 * runs, onRun: () => runs++ });
     const { record } = await certify(SMALL, environment);
     expect(record.runs).toHaveLength(1);
     expect(record).toMatchObject({ finished: true, verdict: 'unknown' });

@@ -7,6 +7,7 @@ import { certify, resumeCampaign } from '../../../src/campaign/strategies/certif
 import type { CertifyOptions } from '../../../src/campaign/strategies/certify/options.js';
 import { planCampaign } from '../../../src/campaign/strategies/certify/plan-campaign.js';
 import type { RunEvent } from '../../../src/core/history/events.js';
+import { TAKES_AWAY } from '../../../src/core/ports/faults.js';
 import { calibrationText } from '../../../src/results/store/calibration.js';
 import type { RunOptions } from '../../../src/results/store/run-record.js';
 import { loadCatalogue } from '../../../src/run/catalogue/catalogue.js';
@@ -115,7 +116,9 @@ describe('a certification of servers', () => {
     });
     const spans = spansOf(events);
     const meet = (one: FaultSpan, other: FaultSpan) =>
-      one.beganUs < other.untilUs + 50_000 && other.beganUs < one.untilUs + 50_000;
+      one.beganUs < other.untilUs + 50_000 &&
+      other.beganUs < one.untilUs + 50_000 &&
+      new Set([...one.nodes, ...other.nodes]).size <= 1;
     const met = new Set(
       spans.flatMap((one) => spans.filter((other) => meet(one, other)).map(({ kind }) => `${one.kind} ${kind}`)),
     );
@@ -126,7 +129,15 @@ describe('a certification of servers', () => {
     expect(others.flatMap((one) => others.map((other) => `${one} ${other}`)).filter((pair) => !met.has(pair))).toEqual(
       [],
     );
-    expect(new Set(spans.flatMap(({ nodes }) => nodes)).size).toBe(1);
+    const hitsLeader = spans
+      .filter(({ kind }) => TAKES_AWAY[kind])
+      .map(({ nodes: [node], beganUs }) => {
+        const latest = events.findLast(
+          (each) => each.kind === 'status' && each.node === node && each.timeUs <= beganUs,
+        );
+        return latest?.kind === 'status' && latest.status.role === 'leader' ? 'L' : '-';
+      });
+    expect(hitsLeader.join('')).toMatch(/^(L-{0,3})+$/);
     expect(verdict).toBe('valid');
 
     const classic = steps[1]?.options.nemeses
@@ -143,6 +154,6 @@ describe('a certification of servers', () => {
     ]) {
       expect(classic).toContain(`${first === 'pause:leader' ? '' : 'disk:slow '}${first} partition:`);
     }
-    expect(classic).toContain('partition: partition: partition: kill:leader kill:majority power:all');
+    expect(classic).toContain('partition: partition: partition: kill:one kill:majority power:all');
   });
 });

@@ -130,7 +130,7 @@ describe('runs side by side', () => {
     const environment = await smallEnvironment({ catalogue, pool, budgetMs: 1, nowMs: faster });
     const { record } = await hunt({ system: 'raft', systemOptions: {}, nodes: 3, seed: 1 }, environment);
     await pool.close();
-    expect(record).toMatchObject({ verdict: 'unknown', finished: true, tally: [{ reason: 'undecided', runs: 1 }] });
+    expect(record).toMatchObject({ verdict: 'unknown', finished: true, tally: [{ reason: 'cut-off', runs: 1 }] });
   });
 
   it.each([0, 1.5, Number.NaN])('cannot be %s', async (jobs) => {

@@ -219,13 +219,14 @@ it('a hunt that is resumed in another results folder takes its failed runs with 
   expect(existsSync(join(other.store.path, 'failed', RUN_RECORD_FILE))).toBe(true);
 });
 
-it('a run that a search cuts off after more than a minute is a failure of the harness', async () => {
+it('a run that a search gives up after more than a minute is a failure of the harness', async () => {
   const { catalogue, store } = await smallEnvironment();
   const pool = new RunPool(1, catalogue);
   onTestFinished(() => pool.close());
+  const signal = AbortSignal.abort();
   const cutOff = () =>
-    pool.perform(huntedRequest(FAILED), { catalogue, store, signal: AbortSignal.abort(), onProgress() {} });
-  expect(await cutOff()).toMatchObject({ stoppedBy: 'user' });
+    pool.perform(huntedRequest(FAILED), { catalogue, store, signal, overdue: signal, onProgress() {} });
+  expect(await cutOff()).toMatchObject({ stoppedBy: 'budget', doubt: { reason: 'cut-off' } });
   const clock = vi.spyOn(performance, 'now').mockReturnValueOnce(performance.now() - 61_000);
   onTestFinished(() => clock.mockRestore());
   expect(await cutOff()).toMatchObject({ stoppedBy: 'harness', doubt: { summary: 'the run did not end within 60 s' } });

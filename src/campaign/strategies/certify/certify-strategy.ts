@@ -14,6 +14,7 @@ import { oneRun, type Strategy, type Turn } from '../../strategy.js';
 import { reachOf, sumOfReaches } from './campaign-coverage.js';
 import type { CampaignStep } from './campaign-step.js';
 import { CERTIFICATION } from './conclude-campaign.js';
+import { CertificationForecast } from './forecast.js';
 import { nextForEvidence } from './more-evidence.js';
 import { isVaried, type PlannedCampaign } from './plan-campaign.js';
 import { VARIED_RUNS } from './profiles.js';
@@ -27,17 +28,27 @@ export class CertifyStrategy implements Strategy {
   private readonly steps: readonly CampaignStep[];
   private readonly calibrator: Calibrator;
   private hasMeasured = false;
+  readonly forecast: CertificationForecast;
 
   constructor(
     private readonly record: CampaignRecord,
     private readonly planned: PlannedCampaign,
-    private readonly environment: Pick<CampaignEnvironment, 'store' | 'budgetMs'>,
+    private readonly environment: Pick<CampaignEnvironment, 'store' | 'budgetMs' | 'jobs'>,
   ) {
     const { budgetMs } = environment;
     this.steps = planned.steps.filter((_, index) => isOfShard(index, record.shard));
     this.calibrator = new Calibrator(record, chosenIn(planned.options, planned.catalogue), planned.catalogue);
     for (const step of this.steps.filter(({ paced }) => paced?.label === MEETINGS)) this.notePairsLeftOut(step);
     record.budget = budgetMs === undefined ? undefined : { limitMs: budgetMs, leftOut: [] };
+    const made = titlesMade(record);
+    const open = this.steps.filter(({ title }) => !made.has(title));
+    let paced: { readonly by: unknown; readonly steps: CampaignStep[] } | undefined;
+    const pacedSteps = () => {
+      if (!paced || paced.by !== record.calibration)
+        paced = { by: record.calibration, steps: open.map((step) => this.paced(step)) };
+      return paced.steps;
+    };
+    this.forecast = new CertificationForecast(pacedSteps, record, environment.jobs ?? 1);
   }
 
   isComplete(): boolean {

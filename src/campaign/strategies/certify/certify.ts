@@ -9,6 +9,7 @@ import { requireJobs, runCampaign } from '../../campaign.js';
 import { type Campaign, createCampaign } from '../../campaign-files.js';
 import type { CampaignEnvironment } from '../../environment.js';
 import { cellOf } from '../../run-summary.js';
+import { withBudget } from '../../time-budget.js';
 import { CertifyStrategy } from './certify-strategy.js';
 import { usersPluginsIn } from './chosen-plugins.js';
 import type { CertifyOptions } from './options.js';
@@ -22,10 +23,11 @@ export type CertifyEnvironment = Omit<CampaignEnvironment, 'runs' | 'shrinks' | 
  *
  * @throws AssayError for unknown names, bad options or an unusable backend, before the first run
  */
-export async function certify(given: CertifyOptions, environment: CertifyEnvironment): Promise<Campaign> {
+export async function certify(given: CertifyOptions, unstarted: CertifyEnvironment): Promise<Campaign> {
+  const environment = withBudget(unstarted);
   const { store, shard } = environment;
   requireJobs(environment);
-  const planned = await planCampaign(given, environment.catalogue);
+  const planned = await planCampaign(given, environment.catalogue, undefined, environment);
   const { options, steps, command, words, usersPlugins, catalogue } = planned;
   if (shard && shard.of > steps.length) {
     throw new AssayError(
@@ -59,7 +61,8 @@ export async function certify(given: CertifyOptions, environment: CertifyEnviron
  * @param name the campaign's id, the beginning of an id, its folder, or `latest`
  * @throws AssayError if there is no such campaign, if nothing is left to do, or if the plugins have changed since
  */
-export async function resumeCampaign(name: string, given: CertifyEnvironment): Promise<Campaign> {
+export async function resumeCampaign(name: string, unstarted: CertifyEnvironment): Promise<Campaign> {
+  const given = withBudget(unstarted);
   requireJobs(given);
   const { folder, record } = await openCampaign(given.store, name, 'certify');
   const { plan, command } = record;
@@ -68,7 +71,7 @@ export async function resumeCampaign(name: string, given: CertifyEnvironment): P
     const all = await catalogueFor(folder.id, record.usersPlugins, given.catalogue);
     // Records of older versions have neither option.
     const { plugins = usersPluginsIn(plan, all), variedRuns = 0 } = plan.options;
-    const planned = await planCampaign({ ...plan.options, plugins, variedRuns }, all, plan);
+    const planned = await planCampaign({ ...plan.options, plugins, variedRuns }, all, plan, given);
     const now = planOf(planned);
     if (fixedPartOf(now) !== fixedPartOf(plan)) {
       throw new AssayError(

@@ -28,7 +28,12 @@ export const CERTIFICATION: Rules = {
     const finished = own.every(({ title }) => made.has(title) || noTime.has(title));
     const progress = { done: own.filter(({ title }) => made.has(title)).length, of: own.length };
     if (!finished || shard || !plan?.runs.length) return { finished, progress };
-    const evidence = judgeTogether(plan, runs, reach, budget);
+    const evidence = judgeTogether(
+      plan,
+      runs.filter((run) => !isInterrupted(run)),
+      reach,
+      budget,
+    );
     const drawn = varied.filter(({ title, options }) => title !== calibrationTitle(options.backend));
     if (drawn.length > 0) evidence.summary += ` ${describeVariedRuns(drawn)}`;
     if (replaced.length > 0) evidence.summary += ` ${describeReplaced(replaced)}`;

@@ -12,6 +12,7 @@ import { planRun, requireRunnable } from '../../../run/plan/plan-run.js';
 import { byDefault, sparedFaults } from '../../../run/plan/unsupported-faults.js';
 import { validateRunOptions } from '../../../run/plan/validate-run-options.js';
 import type { RunRequest } from '../../run-request.js';
+import type { MeasuringEnvironment } from '../hunt/measure-guests.js';
 import { type CampaignStep, stepFor, workloadNameOf } from './campaign-step.js';
 import { certifyCommand } from './certify-command.js';
 import { choosePlugins } from './chosen-plugins.js';
@@ -52,6 +53,7 @@ export async function planCampaign(
   given: CertifyOptions,
   all: Catalogue,
   earlier?: CampaignPlan,
+  measuring?: MeasuringEnvironment,
 ): Promise<PlannedCampaign> {
   const system = find('system', given.system, all.systems);
   const { variedRuns = variedRunsOf(given) } = given;
@@ -94,7 +96,7 @@ export async function planCampaign(
     // If not even this run is possible, the reason is thrown now, not after all drawings have failed.
     if (first && (varies || chosen)) await planRun(first.options, catalogue);
     if (varies) {
-      const varied = await planVariedRuns(options, name, system, catalogue);
+      const varied = await planVariedRuns(options, name, system, catalogue, measuring);
       const titles = earlier && new Set(earlier.runs.map(({ title }) => title));
       steps.push(...varied.steps.filter(({ title }) => titles?.has(title) ?? true));
       leftOut.push(...varied.leftOut);

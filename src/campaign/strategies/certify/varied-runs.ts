@@ -10,7 +10,7 @@ import { type Catalogue, originOf, traitsOf, withPlugins } from '../../../run/ca
 import { RUN_DEFAULTS } from '../../../run/plan/defaults.js';
 import { planRun, workloadsFor } from '../../../run/plan/plan-run.js';
 import { RunDrawer } from '../hunt/draw-run.js';
-import { measureGuests } from '../hunt/measure-guests.js';
+import { type MeasuringEnvironment, measureGuests } from '../hunt/measure-guests.js';
 import type { CampaignStep } from './campaign-step.js';
 import type { CertifyOptions } from './options.js';
 
@@ -29,6 +29,7 @@ export async function planVariedRuns(
   backend: string,
   system: System,
   all: Catalogue,
+  measuring?: MeasuringEnvironment,
 ): Promise<{ readonly steps: CampaignStep[]; readonly leftOut: string[] }> {
   if (options.variedRuns === 0) return { steps: [], leftOut: [] };
   // Nothing says which options of other plugins a correct system survives.
@@ -59,7 +60,7 @@ export async function planVariedRuns(
         const drawn = await drawer.draw(hash32(`${title} #${attempt}`, options.seed % 0x1_0000_0000), rare);
         const { options: run } = await planRun({ ...drawn, ...chosen }, catalogue);
         const judgesService = (isVariable || adapts) && !isHarder(run, drawn);
-        return { title, options: run, repetition: 1, keeps: 'failed', judgesService };
+        return { title, options: run, repetition: 1, keeps: 'failed', judgesService, endsEarly: true };
       } catch (error) {
         if (!(error instanceof AssayError) || error.code === 'plugin') throw error;
       }
@@ -67,8 +68,15 @@ export async function planVariedRuns(
     return undefined;
   };
   const steps: CampaignStep[] = [];
-  const { failing } = drawer.hasGuests ? await measureGuests(drawer, options.seed, { catalogue }) : {};
-  if (failing) steps.push({ title: `varied run 1 (${backend})`, options: failing, repetition: 1, keeps: 'failed' });
+  const { failing } = drawer.hasGuests ? await measureGuests(drawer, options.seed, { ...measuring, catalogue }) : {};
+  if (failing)
+    steps.push({
+      title: `varied run 1 (${backend})`,
+      options: failing,
+      repetition: 1,
+      keeps: 'failed',
+      endsEarly: true,
+    });
   for (let number = steps.length + 1; number <= options.variedRuns; number++) {
     const step = await draw(
       `varied run ${number} (${backend})`,

@@ -17,6 +17,7 @@ import { RunPool } from '../../pool/run-pool.js';
 import type { RunRequest } from '../../run-request.js';
 import { type SearchEnvironment, type SearchOptions, searchFrame } from '../../search.js';
 import { oneRun, type Peek, type Rules, type Strategy, type Turn } from '../../strategy.js';
+import { withBudget } from '../../time-budget.js';
 import { DEPTH, dive } from './dive.js';
 import { explorationFileOf } from './exploration-file.js';
 import { type Starts, startsOf } from './starts.js';
@@ -41,7 +42,8 @@ const BEGINNING: ExplorationState['position'] = {
  * @throws AssayError for unknown names, bad options, a system that does not run in the simulator, or one that has changed
  * since the earlier exploration
  */
-export async function explore(options: ExploreOptions, environment: SearchEnvironment): Promise<Campaign> {
+export async function explore(options: ExploreOptions, given: SearchEnvironment): Promise<Campaign> {
+  const environment = withBudget(given);
   const { catalogue, store, earlier } = environment;
   const { seed, faults } = options;
   requireJobs(environment);
@@ -54,7 +56,7 @@ export async function explore(options: ExploreOptions, environment: SearchEnviro
   }
   const nodes = options.nodes ?? Math.max(3, system.leastNodes ?? 1);
   const systemOptions = asWritten(system.options, options.systemOptions);
-  const starts = await startsOf(system, { systemOptions, nodes, seed }, catalogue);
+  const starts = await startsOf(system, { systemOptions, nodes, seed }, catalogue, environment);
   const position = { ...BEGINNING, ...earlier?.exploration?.position };
   position.fingerprint = await fingerprintOf(starts.plain.run, position.fingerprint, environment);
   const { backend } = starts.plain.run;
@@ -75,14 +77,24 @@ async function fingerprintOf(
   earlier: number | undefined,
   environment: SearchEnvironment,
 ): Promise<number | undefined> {
-  const { catalogue, store, signal, pool = new RunPool(1, catalogue) } = environment;
+  const { catalogue, store, signal, budget, pool = new RunPool(1, catalogue) } = environment;
+  const lastMs = (budget?.leftMs() ?? 0) + (budget?.slackMs ?? 0);
+  const overdue =
+    lastMs > 0 && lastMs < 2 ** 31 ? AbortSignal.any([signal, AbortSignal.timeout(Math.ceil(lastMs))]) : signal;
   const {
     moments = [],
     stoppedBy,
     doubt,
-  } = await pool.perform(requestOf(run), { catalogue, store, signal, onProgress() {} });
+  } = await pool.perform(requestOf(run), {
+    catalogue,
+    store,
+    signal,
+    overdue,
+    leftMs: budget?.leftMs,
+    onProgress() {},
+  });
   if (pool !== environment.pool) await pool.close();
-  if (signal.aborted) return earlier;
+  if (signal.aborted || budget?.hasTime() === false) return earlier;
   const fingerprint = hash32(JSON.stringify(moments), 0);
   if (fingerprint !== (earlier ?? fingerprint)) throw cannotContinue(stoppedBy && doubt?.summary);
   return fingerprint;

@@ -8,7 +8,7 @@ import { parseOptions } from '../../../run/catalogue/parse-options.js';
 import { RUN_DEFAULTS, runOptions } from '../../../run/plan/defaults.js';
 import { planRun, workloadsFor } from '../../../run/plan/plan-run.js';
 import { RunDrawer } from '../hunt/draw-run.js';
-import { type Measurement, measureGuests } from '../hunt/measure-guests.js';
+import { type Measurement, type MeasuringEnvironment, measureGuests } from '../hunt/measure-guests.js';
 import { GUEST_MOVES, MOVES, type Move } from './moves.js';
 
 /** Where a search begins. */
@@ -39,13 +39,14 @@ export async function startsOf(
   system: System,
   { systemOptions, nodes, seed }: Pick<RunOptions, 'systemOptions' | 'nodes' | 'seed'>,
   catalogue: Catalogue,
+  measuring?: MeasuringEnvironment,
 ): Promise<Starts> {
   const quarry = { system: system.name, systemOptions, nodes, backend: RUN_DEFAULTS.backend };
   const drawer = new RunDrawer(quarry, withOwnWorkloads(catalogue, system));
   const { name, needs } = find('workload', RUN_DEFAULTS.workload, catalogue.workloads);
   const isOffered = !system.ownWorkloads && needs.every((f) => system.offers.includes(f));
   const workload = isOffered ? name : (await drawer.draw(seed)).workload;
-  const guests = drawer.hasGuests ? await measureGuests(drawer, seed, { catalogue }) : undefined;
+  const guests = drawer.hasGuests ? await measureGuests(drawer, seed, { ...measuring, catalogue }) : undefined;
   const { options: named } = guests ? await planRun(runOptions({ ...quarry, workload }), catalogue) : {};
   // Moves name nodes, which may begin with n0.
   const names = named?.firstNode === 0 ? ({ firstNode: 0 } as const) : {};

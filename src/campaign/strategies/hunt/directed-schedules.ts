@@ -207,7 +207,7 @@ export const CLASSIC_SEQUENCES: readonly DirectedSchedule[] = [
   // A leader is alone with its clients for several elections, and crashes while it catches up.
   [
     partition({ shape: 'isolate-leader', after: 'calm', until: 'served' }, { lastsMs: [1400, 1800], pausesMs: SOON }),
-    kill({ target: 'leader', after: 'heal' }, { lastsMs: [50, 100], pausesMs: [10, 100] }),
+    kill({ target: 'one', after: 'heal' }, { lastsMs: [50, 100], pausesMs: [10, 100] }),
   ],
   // A majority returns within an election timeout.
   [kill({ target: 'majority', after: 'calm' }, { lastsMs: [100, 300], pausesMs: SOON })],

@@ -21,12 +21,14 @@ import { type DirectedNemesis, type DirectedSchedule, drawNemesis, type Range } 
 import { BACKGROUNDS, DIRECTED_SCHEDULES, OUTAGE_SCHEDULES } from './directed-schedules.js';
 import { drawSequences, takesHighestRate } from './draw-sequences.js';
 import { Exposure } from './exposure.js';
+import { isBuiltIn } from './fault-meetings.js';
 import { drawLongFault } from './long-faults.js';
 import { acceptedBy, asMs, between, drawOptions, type Spread } from './option-space.js';
 import { manyElections, RARE_SCHEDULES } from './rare-schedules.js';
 import { guestScale, REAL, type Scale, SIMULATED, serverScale, UNMEASURED, waitingScale } from './scales.js';
 import { EXPOSING_SCHEDULES, EXPOSING_TREASON } from './second-faults.js';
 import { withStandIns } from './stand-ins.js';
+import { withLastResort, withRoomForFaults } from './telling-runs.js';
 import { TRAITOR_SCHEDULES } from './traitor-schedules.js';
 import { withoutLeader } from './without-leader.js';
 
@@ -213,7 +215,7 @@ export class RunDrawer {
    * @param rare which of the rare runs to make, from 0, if the system can have it. Default: a drawn one, or mostly none
    */
   draw(seed: number, rare?: number): Promise<RunOptions> {
-    return this.firstPossible(seed, (random, isLast) => {
+    return this.firstTelling(seed, (random, isLast) => {
       const aimed = isLast ? undefined : this.drawRare(random, rare);
       if (aimed) return aimed;
       const fresh = this.drawFresh(random, isLast);
@@ -236,7 +238,7 @@ export class RunDrawer {
 
   /** Changes one or two things in the options of an earlier run, and its seed. */
   vary(earlier: RunOptions, seed: number): Promise<RunOptions> {
-    return this.firstPossible(seed, (random, isLast) => {
+    return this.firstTelling(seed, (random, isLast) => {
       if (isLast) return { ...earlier, seed };
       const fresh = this.drawFresh(random.fork('fresh'), false);
       const changed = { ...earlier };
@@ -270,7 +272,7 @@ export class RunDrawer {
   aim(earlier: RunOptions, order: string, seed: number): Promise<RunOptions> {
     const drawing = (random: Random, isLast: boolean) =>
       isLast ? earlier : (this.exposure?.withSecondFault(earlier, random, order) ?? earlier);
-    return this.firstPossible(seed, drawing).then((options) => ({ ...options, seed: earlier.seed }));
+    return this.firstTelling(seed, drawing).then((options) => ({ ...options, seed: earlier.seed }));
   }
 
   /** Options that belong together and so change together. */
@@ -285,6 +287,18 @@ export class RunDrawer {
       { timeLimitMs, rate },
       { concurrency },
     ]);
+  }
+
+  /** Like {@link firstPossible}. A simulated run also gets what it needs to be evidence. */
+  private async firstTelling(
+    seed: number,
+    drawing: (random: Random, isLast: boolean) => RunOptions,
+  ): Promise<RunOptions> {
+    if (!traitsOf(this.backend, this.catalogue).virtualTime) return this.firstPossible(seed, drawing);
+    const run = await this.firstPossible(seed, (random, isLast) => withRoomForFaults(drawing(random, isLast)));
+    if (!this.supports('partition') || !isBuiltIn('partition', this.catalogue)) return run;
+    const isLeaderless = this.timing?.leaderless === true || this.hasNoLeader(run);
+    return (await this.withoutIntolerable(withLastResort(run, isLeaderless))) ?? run;
   }
 
   /** Draws until the run is possible: options may exclude each other, and a system may refuse some of them. */

@@ -86,24 +86,57 @@ function beginning(steps: DirectedSchedule): DirectedSchedule {
 /** Long enough for some operations under the fault. */
 const SERVED = { lastsMs: [200, 300], pausesMs: [50, 100] } as const;
 
+/** So many faults take one node away in a row. It is deposed by then, so the next ones go to the new leader. */
+const IN_A_ROW = 3;
+
 /**
- * One sequence on the leader, in which the pairs meet that {@link onLostLeader} lacks. Faults that leave the node in the cluster pile up and stay.
- * Under them it is paused and cut off. Two faults cannot both take it away, so each of those then comes right before or after each other.
+ * Sequences in which the pairs meet that {@link onLostLeader} lacks. Faults that leave the node in the cluster pile up on the leader and
+ * stay. Under them it is paused and cut off. Two faults cannot both take it away, so each of those then comes right before or after
+ * each other. Each sequence begins at the node that leads by then.
  *
- * @param isShort whether each of those comes only once. That saves most restarts, and leaves out most of their pairs.
+ * @param isShort whether each of those comes only once, and only a kill under the pile. That saves most restarts.
  */
 export function allMeeting(kinds: readonly FaultKind[], isShort = false): DirectedSchedule {
   const lasting = (kind: FaultKind) => step(kind, { after: 'fault', until: 'end' }, { ...BRIEF, lastsMs: [1, 2] });
+  const onLeader = (kind: FaultKind) => step(kind, { after: 'fault' }, BRIEF);
+  const onSameNode = (kind: FaultKind) =>
+    step(kind, { after: 'heal', ...(AIMS.get(kind)?.options.target && { target: 'one' }) }, BRIEF);
   const taking = kinds.filter((kind) => TAKES_AWAY[kind]);
   const deposing = [taking.slice(0, 1), kinds.includes('cut') ? ('cut' as const) : []].flat();
-  return beginning([
-    ...kinds.filter((kind) => !TAKES_AWAY[kind] && !['cut', 'upgrade', 'disk-slow'].includes(kind)).map(lasting),
+  const pile = kinds
+    .filter((kind) => !TAKES_AWAY[kind] && !['cut', 'upgrade', 'disk-slow'].includes(kind))
+    .map(lasting);
+  // It restarts the node, which would end its leadership too early.
+  const upgrade = kinds.includes('upgrade') ? [withOptions(lasting('upgrade'), { after: 'heal' })] : [];
+  const [firstRow = [], ...rows] = isShort
+    ? [
+        taking.filter((kind) => kind === 'kill'),
+        ...taking.slice(1).flatMap((kind) => (kind === 'kill' ? [] : [[kind]])),
+      ]
+    : rowsOf(tourOf(taking));
+  const piled = new Set(isShort ? taking : firstRow);
+  const later = rows.flatMap((row) => {
+    const [first, ...rest] = row as [FaultKind, ...FaultKind[]];
+    if (row.every((kind) => piled.has(kind))) return beginning([onLeader(first), ...rest.map(onSameNode)]);
+    for (const kind of row) piled.add(kind);
+    return beginning([...pile, onLeader(first), ...upgrade, ...(upgrade.length > 0 ? row : rest).map(onSameNode)]);
+  });
+  const first = beginning([
+    ...pile,
     ...slowDisk(kinds),
     ...deposing.map((kind, place) => (place === 0 ? step(kind, { after: 'fault', until: 'served' }, PAUSED) : CUT_OFF)),
-    // It restarts the node, which would end its leadership too early.
-    ...(kinds.includes('upgrade') ? [withOptions(lasting('upgrade'), { after: 'heal' }), ...slowDisk(kinds)] : []),
-    ...(isShort ? taking : tourOf(taking)).map((kind) => step(kind, { after: 'heal' }, BRIEF)),
+    ...(upgrade.length > 0 ? [...upgrade, ...slowDisk(kinds)] : []),
+    ...firstRow.map(onSameNode),
   ]);
+  return [...first, ...later];
+}
+
+/** Pieces of the tour. Each begins with the end of the one before, so that no pair is lost. */
+function rowsOf(tour: readonly FaultKind[]): FaultKind[][] {
+  const rows = [tour.slice(0, IN_A_ROW)];
+  for (let from = IN_A_ROW - 1; from < tour.length - 1; from += IN_A_ROW - 1)
+    rows.push(tour.slice(from, from + IN_A_ROW));
+  return rows;
 }
 
 /** A list in which each kind stands next to each other one. */

@@ -12,6 +12,7 @@ import type { HuntState, Timing } from '../../../results/store/strategy-states.j
 import { runsIn } from '../../../results/verdict/tally.js';
 import { find, traitsOf } from '../../../run/catalogue/catalogue.js';
 import { asWritten } from '../../../run/catalogue/parse-options.js';
+import { CUT_OFF } from '../../../run/cut-off.js';
 import { orderOption } from '../../../run/faults/message-orders.js';
 import { type Flag, withOptions } from '../../../run/record/replay-command.js';
 import { Calibrator, withCalibration } from '../../calibration/calibrate.js';
@@ -21,9 +22,11 @@ import type { RunRequest } from '../../run-request.js';
 import type { RunSummary } from '../../run-summary.js';
 import { type SearchEnvironment, type SearchOptions, searchFrame } from '../../search.js';
 import { oneRun, type Rules, type Strategy, type Turn } from '../../strategy.js';
+import { type TimeBudget, withBudget } from '../../time-budget.js';
 import { RunDrawer } from './draw-run.js';
 import { huntFileOf } from './hunt-file.js';
 import { measureGuests } from './measure-guests.js';
+import { costOf, RunSizes, shortened } from './run-sizes.js';
 import { suspectsAfter } from './suspects.js';
 
 /**
@@ -31,7 +34,8 @@ import { suspectsAfter } from './suspects.js';
  *
  * @throws AssayError for unknown names, bad options or an unusable backend, before the first run
  */
-export async function hunt(options: SearchOptions, environment: SearchEnvironment): Promise<Campaign> {
+export async function hunt(options: SearchOptions, given: SearchEnvironment): Promise<Campaign> {
+  const environment = withBudget(given);
   const { catalogue, store, runs, budgetMs } = environment;
   requireJobs(environment);
   if (runs === undefined && budgetMs === undefined) {
@@ -51,7 +55,7 @@ export async function hunt(options: SearchOptions, environment: SearchEnvironmen
   const frame = searchFrame('hunt', { ...options, backend }, flags, environment);
   const state = frame.hunt ?? { traces: options.traces, lastRun: 0, reached: [], leads: [] };
   const leftOut = [...new Set([...(frame.leftOut ?? []), ...(await drawer.spared())])];
-  const first = drawer.hasGuests ? await prepareForGuests(state, drawer, options.seed, environment) : undefined;
+  const guests = drawer.hasGuests ? await prepareForGuests(state, drawer, options.seed, environment) : undefined;
   const { folder, record } = createCampaign(store, { ...frame, hunt: state, leftOut });
   const pace = traitsOf(backend, catalogue).replayable
     ? { ...REPLAYABLE, lanes: Math.max(REPLAYABLE.lanes, record.shard?.of ?? state.ends?.length ?? 1) }
@@ -63,23 +67,37 @@ export async function hunt(options: SearchOptions, environment: SearchEnvironmen
   return runCampaign(
     folder,
     record,
-    new RandomStrategy(state, options.seed, drawer, pace, first, servers),
+    new RandomStrategy(state, options.seed, drawer, pace, environment.budget, guests, servers),
     environment,
   );
 }
 
-/** Notes the guests' timing and their program in the state. Returns a run that has failed on the way. */
+/** The most of the budget that goes into measuring guests. */
+const MEASURING_SHARE = 0.2;
+
+interface Guests {
+  /** A measuring run that has failed. It takes the place of the next run. */
+  first: RunOptions | undefined;
+  readonly sizes: RunSizes;
+}
+
+/** Notes the guests' timing and their program in the state. */
 async function prepareForGuests(
   state: HuntState,
   drawer: RunDrawer,
   seed: number,
-  { catalogue, signal }: SearchEnvironment,
-): Promise<RunOptions | undefined> {
-  const { timing, programHash, failing } = await measureGuests(drawer, seed, { catalogue, signal });
+  environment: SearchEnvironment & { readonly budget: TimeBudget },
+): Promise<Guests | undefined> {
+  const { signal, budget } = environment;
+  const untilMs = budget.spentMs() + MEASURING_SHARE * budget.leftMs();
+  const leftMs = () => untilMs - budget.spentMs();
+  const { timing, programHash, cost, failing } = await measureGuests(drawer, seed, environment, leftMs);
   if (signal.aborted) return undefined;
   if (state.programHash && programHash && programHash !== state.programHash) state.changedAfter = state.lastRun;
   Object.assign(state, { timing, programHash: programHash ?? state.programHash });
-  return failing;
+  const sizes = new RunSizes(budget);
+  sizes.learn(cost);
+  return { first: failing, sizes };
 }
 
 export const RANDOM: Rules = {
@@ -160,6 +178,9 @@ const PURSUED = 0.6;
 /** Without traces: share of the varied runs that aim a second fault at an order of messages which was new in the earlier run. */
 const AIMED = 0.4;
 
+/** The time limit below which a run of processes is not shortened. */
+const SHORTEST_REAL_MS = 4000;
+
 /** What a hunt of servers needs to measure them first. */
 interface Servers {
   readonly record: Pick<CampaignRecord, 'calibration'>;
@@ -184,8 +205,8 @@ class RandomStrategy implements Strategy {
     private readonly seed: number,
     private readonly drawer: RunDrawer,
     private readonly pace: Pace,
-    /** Takes the place of the next run. */
-    private first?: RunOptions | undefined,
+    private readonly budget: TimeBudget,
+    private readonly guests?: Guests | undefined,
     private readonly servers?: Servers | undefined,
   ) {
     this.ahead = pace.ahead;
@@ -217,9 +238,9 @@ class RandomStrategy implements Strategy {
   private async request(number: number): Promise<RunRequest> {
     const { state, drawer } = this;
     const seed = hash32(`run ${number}`, this.seed);
-    const request = { title: `run ${number}`, number, keeps: 'failed', traces: state.traces } as const;
-    const { first } = this;
-    this.first = undefined;
+    const request = { title: `run ${number}`, number, keeps: 'failed', traces: state.traces, endsEarly: true } as const;
+    const first = this.guests?.first;
+    if (this.guests) this.guests.first = undefined;
     if (first) return { ...request, observes: 'situations', options: first };
     if (this.servers)
       return { ...request, observes: 'situations', ...(await this.onServers(this.servers, number, seed)) };
@@ -229,8 +250,15 @@ class RandomStrategy implements Strategy {
       (state.measured?.length ?? 0) < MEASURING.times &&
       this.proposed++ % MEASURING.every === 0;
     return measures
-      ? { ...request, observes: 'timing', options: await drawer.drawMeasuring(seed) }
-      : { ...request, observes: 'situations', options: await this.draw(number, seed) };
+      ? { ...request, observes: 'timing', options: this.fitted(await drawer.drawMeasuring(seed)) }
+      : { ...request, observes: 'situations', options: this.fitted(await this.draw(number, seed)) };
+  }
+
+  /** A run that would cost too much of the budget becomes shorter. */
+  private fitted(run: RunOptions): RunOptions {
+    const { guests, drawer, budget, state } = this;
+    if (guests) return guests.sizes.fitted(run, state.timing);
+    return drawer.adapts ? shortened(run, Math.max(SHORTEST_REAL_MS, budget.longestLoadMs(run.backend))) : run;
   }
 
   private async onServers(
@@ -268,10 +296,11 @@ class RandomStrategy implements Strategy {
   private learn(number: number, run: RunSummary): void {
     const { state, drawer } = this;
     const { options, verdict, stoppedBy, timing, situations = [] } = run;
-    this.errorsInARow = stoppedBy ? this.errorsInARow + 1 : 0;
+    this.errorsInARow = stoppedBy === 'harness' ? this.errorsInARow + 1 : 0;
     if (this.servers && run.doubt?.reason === 'overloaded') this.excused.push(options);
+    if (!stoppedBy && verdict !== 'invalid') this.guests?.sizes.learn(costOf(options, run.wallMs));
     if (run.calibration) this.servers?.calibrator.learn(run);
-    if (timing && !stoppedBy) {
+    if (timing && !stoppedBy && !run.checks.some(({ checker }) => checker === CUT_OFF)) {
       const measured = [
         ...(state.measured ?? []),
         { ...timing, ...(drawer.hasNoLeader(options) && { leaderless: true }) },

@@ -1,45 +1,75 @@
+import { msFromUs } from '../../../core/kernel/units.js';
 import type { RunOptions } from '../../../results/store/run-record.js';
 import type { Timing } from '../../../results/store/strategy-states.js';
 import { isOnlySlow } from '../../../results/verdict/slow-service.js';
-import type { TrialEnvironment } from '../../../run/trial.js';
+import type { Progress } from '../../../run/record/progress.js';
 import { performTrial } from '../../../run/trial.js';
+import { longEnough } from '../../calibration/calibrate.js';
+import type { CampaignEnvironment } from '../../environment.js';
 import { TimingMeter } from '../../observers/timing.js';
 import type { RunDrawer } from './draw-run.js';
+import type { Cost } from './run-sizes.js';
 
 /** The first run is so much faster than the usual one, and measures only elections that are short. Others take a second run. */
 const FAST = { belowMs: 1000, haste: 4 } as const;
+
+/** Without a leader there is no election to wait for. */
+const LEADERLESS_MS = 3000;
+
+export type MeasuringEnvironment = Pick<CampaignEnvironment, 'catalogue' | 'budget' | 'onProgress'> &
+  Partial<Pick<CampaignEnvironment, 'signal'>>;
 
 export interface Measurement {
   /** Undefined if the nodes never served a client. */
   readonly timing: Timing | undefined;
   readonly programHash: string | undefined;
+  readonly cost: Cost;
   /** A measuring run that was invalid, or that the harness could not finish. The campaign must make it again, and count it. */
   readonly failing: RunOptions | undefined;
 }
 
 /**
  * Measures how fast guests are, and scales the drawer to that. It takes one or two runs in memory, which follow from the seed.
- * So each shard, and each continuation of a campaign, measures the same.
+ * So each shard, and each continuation of a campaign, measures the same, if it has the time.
+ *
+ * @param leftMs time after which the figures are those that were seen so far. Default: that of the budget
  */
 export async function measureGuests(
   drawer: RunDrawer,
   seed: number,
-  { catalogue, signal = new AbortController().signal }: Pick<TrialEnvironment, 'catalogue'> & Partial<TrialEnvironment>,
+  { catalogue, signal = new AbortController().signal, budget, onProgress }: MeasuringEnvironment,
+  leftMs = budget?.leftMs,
 ): Promise<Measurement> {
+  const environment = {
+    ...{ catalogue, signal, limits: { leftMs, endsAtViolation: true } },
+    onProgress: (progress: Progress) => onProgress?.(progress, { number: 0, of: 0, title: 'measuring the nodes' }),
+  };
   const measure = async (options: RunOptions) => {
     const meter = new TimingMeter();
-    const record = await performTrial(options, { catalogue, signal, onEvent: meter.onEvent });
+    const fromMs = budget?.spentMs() ?? 0;
+    const record = await performTrial(options, { ...environment, onEvent: meter.onEvent });
     const seen = meter.timing();
     const timing = seen && { ...seen, ...(drawer.hasNoLeader(options) && { leaderless: true }) };
     const failing = record.verdict === 'invalid' || record.error ? options : undefined;
-    return { timing, programHash: record.facts.programHash, failing, isOnlySlow: isOnlySlow(record) };
+    const { ok, fail, info } = record.counts;
+    const cost = {
+      nodes: options.nodes,
+      operations: ok + fail + info,
+      forMs: msFromUs(record.durationUs),
+      wallMs: (budget?.spentMs() ?? 0) - fromMs,
+    };
+    return { timing, cost, programHash: record.facts.programHash, failing, isOnlySlow: isOnlySlow(record) };
   };
   const hasty = await drawer.drawMeasuring(seed, FAST.haste);
   const fast = drawer.hasNoLeader(hasty) ? undefined : await measure(hasty);
   const isFast = fast?.timing && !fast.timing.leaderless && fast.timing.electionMs < FAST.belowMs;
   // A hasty run may ask too much of correct nodes.
-  const stands = fast && (fast.failing ? !fast.isOnlySlow : isFast);
-  const { timing, programHash, failing } = stands ? fast : await measure(await drawer.drawMeasuring(seed));
+  const stands = fast && (fast.failing ? !fast.isOnlySlow : isFast || (leftMs?.() ?? 1) <= 0);
+  const usual = async () => {
+    const options = await drawer.drawMeasuring(seed);
+    return measure(fast ? options : longEnough({ ...options, timeLimitMs: LEADERLESS_MS }, catalogue));
+  };
+  const { timing, programHash, cost, failing } = stands ? fast : await usual();
   if (timing) drawer.adapt(timing);
-  return { timing, programHash, failing };
+  return { timing, programHash, cost, failing };
 }

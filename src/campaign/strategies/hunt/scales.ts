@@ -67,8 +67,8 @@ export interface Scale {
 
 /** Runs are cheap here, and many short ones find more than a few long ones. */
 export const SIMULATED: Scale = {
-  // Three nodes are the cheapest in which a majority can disagree.
-  sizes: [3, 3, 3, 3, 5, 5, 5, 4, 4, 2, 6, 7, 1],
+  // Three nodes are the cheapest in which a majority can disagree. A single node sends no message, so its run is never evidence.
+  sizes: [3, 3, 3, 3, 5, 5, 5, 4, 4, 2, 6, 7, 3],
   moreNodes: [0, 0, 0, 0, 0, 1, 2, 3],
   systemDurations: { shorter: 2, longer: 1 },
   workloadShare: 0.3,

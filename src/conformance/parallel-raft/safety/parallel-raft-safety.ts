@@ -42,6 +42,8 @@ export function parallelRaftSafety(nodes: readonly NodeId[], reader = new Parall
 class ParallelRaftSafety implements Checker {
   readonly name = 'parallel-raft-safety';
   readonly reads = 'trace';
+  readonly isSafety = true;
+  readonly hasViolation = () => this.violations.total > 0;
   private readonly nodes: readonly SafetyNode[];
   private readonly violations = new Violations<SafetyRule>(Object.keys(SAFETY_RULES) as SafetyRule[]);
   private readonly states = new StateHashes();

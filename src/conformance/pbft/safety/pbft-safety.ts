@@ -41,6 +41,8 @@ export function pbftSafety(context: PbftSafetyContext, reader = new PbftReader(c
 class PbftSafety implements Checker {
   readonly name = 'pbft-safety';
   readonly reads = 'trace';
+  readonly isSafety = true;
+  readonly hasViolation = () => this.cluster.findings.violations.total > 0;
   private readonly cluster: PbftCluster;
   private events = 0;
   private messages = 0;

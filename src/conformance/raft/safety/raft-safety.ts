@@ -62,6 +62,8 @@ export function raftSafety(context: RaftSafetyContext, reader = new RaftReader(c
 class RaftSafety implements Checker {
   readonly name = 'raft-safety';
   readonly reads = 'trace';
+  readonly isSafety = true;
+  readonly hasViolation = () => this.cluster.violations.total > 0;
   private readonly cluster: Cluster;
   private readonly servedReads: Reads;
   private readonly sticksOverRestarts: boolean;

@@ -49,11 +49,25 @@ describe('progress', () => {
     expect(written.at(-1)).toBe('\r\u001b[2K');
   });
 
-  it('is a plain line every five seconds elsewhere', () => {
+  it('is a plain line every four seconds elsewhere', () => {
     const { written, time, view } = screen({ isTTY: false });
     for (time.ms = 0; time.ms < 12_000; time.ms += 200) view.update(PROGRESS);
     expect(written).toHaveLength(3);
     for (const text of written) expect(text).toMatch(/^[\x20-\x7e·]+\n$/u);
+  });
+
+  it('counts the steps of sequences, whose length no time limit tells', () => {
+    expect(describeProgress({ ...PROGRESS, steps: { begun: 7, of: 30 } })).toMatch(/^load 12 s, step 7 of 30 ·/);
+  });
+
+  it('of a campaign has the time left, and on a terminal a bar', () => {
+    const [terminal, log] = [screen({ isTTY: true }), screen({ isTTY: false })];
+    for (const { view } of [terminal, log]) {
+      view.expect({ spentMs: 60_000, leftMs: 180_000 });
+      view.show('run 3');
+    }
+    expect(terminal.written.map(visible)).toEqual(['████░░░░░░░░░░░░ 3 min left · run 3']);
+    expect(log.written).toEqual(['3 min left · run 3\n']);
   });
 
   it('is plain in CI even on a terminal', () => {

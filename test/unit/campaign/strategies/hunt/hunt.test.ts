@@ -13,6 +13,7 @@ import { ResultsStore } from '../../../../../src/results/store/results.js';
 import type { RunOptions } from '../../../../../src/results/store/run-record.js';
 import { find, loadCatalogue } from '../../../../../src/run/catalogue/catalogue.js';
 import { executeRun } from '../../../../../src/run/execute-run.js';
+import { runOptions } from '../../../../../src/run/plan/defaults.js';
 import { imaginaryPool, performHunted } from '../../../../support/campaign-runs.js';
 import { nightly, sized } from '../../../../support/nightly.js';
 import { temporaryFolder } from '../../../../support/program.js';
@@ -146,7 +147,13 @@ describe('a hunt', () => {
     expect(store.named('')).toEqual(file.failures.map(({ smallest }) => smallest?.runId).sort());
     const stored = await store.open(file.failures[0]?.smallest?.runId ?? 'none').readRecord();
     expect(stored).toMatchObject({ verdict: 'invalid', options: { systemOptions } });
-    const again = await executeRun(stored.options, { catalogue, signal, onProgress: () => {}, hashed: true });
+    const again = await executeRun(stored.options, {
+      limits: { repeats: stored.cutOff },
+      catalogue,
+      signal,
+      onProgress: () => {},
+      hashed: true,
+    });
     expect(again.streamHash).toBe(stored.streamHash);
   });
 
@@ -199,6 +206,23 @@ describe('a hunt', () => {
     expect(file.doubts).toEqual([
       { checker: 'oracle', runs: 3, summary: 'Out of time.', replay: expect.stringContaining('npx assay run raft') },
     ]);
+  });
+
+  it('draws no single node, and makes evidence of a run whose faults let no client through', async () => {
+    const drawer = new RunDrawer({ system: 'raft', systemOptions: {} }, catalogue);
+    const runs = [];
+    for (let seed = 0; seed < 60; seed++) runs.push(await drawer.draw(seed));
+    expect(runs.map(({ nodes }) => nodes)).not.toContain(1);
+    const lastResort = runs.find(({ nodes }) => nodes > 2)?.nemeses.slice(-1) ?? [];
+    const perform = (target: string, more: typeof lastResort) => {
+      const nemeses = [{ name: 'pause', options: { target, interval: '300ms', duration: '2s' } }, ...more];
+      const environment = { catalogue, signal: new AbortController().signal, onProgress() {} };
+      return executeRun(runOptions({ system: 'raft', nodes: 3, timeLimitMs: 2000, rate: 50, nemeses }), environment);
+    };
+    expect((await perform('all', [])).verdict).toBe('unknown');
+    expect((await perform('all', lastResort)).verdict).toBe('valid');
+    const sufficient = await perform('leader', lastResort);
+    expect([sufficient.verdict, Object.keys(sufficient.counts.faults)]).toEqual(['valid', ['pause']]);
   });
 
   it('has no doubts about a single node, although its trace has no messages', async () => {

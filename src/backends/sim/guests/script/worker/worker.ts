@@ -12,6 +12,8 @@ import type { Answer, Setup } from './messages.js';
 
 const { port } = workerData as Setup;
 const channel = joinChannel();
+// Node loads this when it is first used, and reads the clock then. In a guest's turn, that would move its time on a new worker only.
+void globalThis.Response;
 const realm = new Realm();
 let compiled: Compiled;
 let runtime: Runtime | undefined;

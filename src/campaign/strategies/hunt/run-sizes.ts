@@ -1,0 +1,81 @@
+import type { RunOptions } from '../../../results/store/run-record.js';
+import type { Timing } from '../../../results/store/strategy-states.js';
+import type { TimeBudget } from '../../time-budget.js';
+import { asMs, within } from './option-space.js';
+
+/** The share of the budget that a run of guests may take: at first, and at most. In between, this share of the time so far. */
+const SHARES = { first: 1 / 40, most: 1 / 10, ofSpent: 1 / 10 } as const;
+
+/** A second in which a node is only asked for its status costs as much as so many operations. */
+const IDLE_OPERATIONS = 3;
+
+/** A shorter run would test nothing. */
+const LEAST = { ms: 2000, elections: 4, operations: 25, faultElections: 1.5 } as const;
+
+/** The weight of the latest run in the estimate. */
+const LATEST = 0.3;
+
+/** What a run has cost. */
+export interface Cost {
+  readonly nodes: number;
+  readonly operations: number;
+  readonly forMs: number;
+  readonly wallMs: number;
+}
+
+export function costOf({ nodes, rate, timeLimitMs }: RunOptions, wallMs: number): Cost {
+  return { nodes, operations: (rate * timeLimitMs) / 1000, forMs: timeLimitMs, wallMs };
+}
+
+/**
+ * Shortens the runs of guests that would each use up much of the budget. The first runs are the shortest. Guests that are cheap for
+ * their budget get the runs that were drawn, so that these follow from the seed alone.
+ */
+export class RunSizes {
+  private msPerWork: number | undefined;
+
+  constructor(private readonly budget: TimeBudget) {}
+
+  learn(cost: Cost): void {
+    const seen = cost.wallMs / Math.max(1, workOf(cost));
+    const { msPerWork = seen } = this;
+    this.msPerWork = msPerWork + LATEST * (seen - msPerWork);
+  }
+
+  fitted(run: RunOptions, timing: Timing | undefined): RunOptions {
+    const { budget, msPerWork = 0 } = this;
+    const bounds = { from: SHARES.first * budget.limitMs, to: SHARES.most * budget.limitMs };
+    const allowedMs = Math.min(within(bounds, SHARES.ofSpent * budget.spentMs()), budget.leftMs() / 2);
+    const expectedMs = msPerWork * workOf(costOf(run, 0));
+    if (expectedMs <= allowedMs) return run;
+    const electionMs = timing && !timing.leaderless ? timing.electionMs : 0;
+    const leastMs = Math.max(LEAST.ms, LEAST.elections * electionMs);
+    const shorter = shortened(run, Math.max(leastMs, (run.timeLimitMs * allowedMs) / expectedMs), electionMs);
+    // What the shortest run still costs too much, it saves in operations.
+    const share = Math.min(1, allowedMs / (msPerWork * workOf(costOf(shorter, 0))));
+    return { ...shorter, rate: Math.ceil(Math.max(share * run.rate, (1000 * LEAST.operations) / shorter.timeLimitMs)) };
+  }
+}
+
+/** The run with this time limit at most. Its faults come as often as before, but those that outlasted an election still do. */
+export function shortened(run: RunOptions, limitMs: number, electionMs = Number.POSITIVE_INFINITY): RunOptions {
+  const share = limitMs / run.timeLimitMs;
+  if (share >= 1) return run;
+  const scaled = (name: string, text: unknown, leastMs: number) => {
+    const ms = /^\d+ms$/.test(String(text)) ? Number.parseInt(String(text), 10) : undefined;
+    return ms !== undefined && { [name]: asMs(Math.max(share * ms, Math.min(ms, leastMs))) };
+  };
+  const nemeses = run.nemeses.map(({ options, ...nemesis }) => ({
+    ...nemesis,
+    options: {
+      ...options,
+      ...scaled('duration', options.duration, Math.max(1, LEAST.faultElections * electionMs)),
+      ...scaled('interval', options.interval, 1),
+    },
+  }));
+  return { ...run, nemeses, timeLimitMs: Math.round(limitMs) };
+}
+
+function workOf({ nodes, operations, forMs }: Cost): number {
+  return nodes * (operations + (IDLE_OPERATIONS * forMs) / 1000);
+}

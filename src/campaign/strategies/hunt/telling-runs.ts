@@ -1,0 +1,37 @@
+import type { RunOptions } from '../../../results/store/run-record.js';
+
+type Spec = RunOptions['nemeses'][number];
+
+/** With fewer nodes, none can leave, and no other takes over from one that is cut off. */
+const LEAST_NODES = 3;
+
+/** A nemesis begins its first round within three quarters of its interval. */
+const FIRST_ROUND = 0.8;
+
+/** The run without nemeses that would inject nothing, for lack of nodes or of time. Variations mix the parts of several runs. */
+export function withRoomForFaults(run: RunOptions): RunOptions {
+  const { nodes, timeLimitMs } = run;
+  const nemeses = run.nemeses
+    .filter((each) => !isLastResort(each) && (nodes >= LEAST_NODES || each.name !== 'membership'))
+    .map((each) =>
+      FIRST_ROUND * Number.parseInt(String(each.options.interval), 10) > timeLimitMs
+        ? { ...each, options: { ...each.options, interval: `${Math.round(timeLimitMs / 2)}ms` } }
+        : each,
+    );
+  return { ...run, nemeses };
+}
+
+/**
+ * Many faults let no client through, or leave the leader alone. If its faults have all been such, the run ends by cutting off one node
+ * until the others have served. That also shows what the earlier faults have done to them.
+ */
+export function withLastResort(run: RunOptions, isLeaderless: boolean): RunOptions {
+  if (run.nodes < LEAST_NODES || run.nemeses.length === 0) return run;
+  const shape = isLeaderless ? 'isolate-one' : 'isolate-leader';
+  const options = { shape, after: 'rounds', until: 'evidence', duration: '1ms', interval: '1ms' };
+  return { ...run, nemeses: [...run.nemeses, { name: 'partition', options, ifPossible: true }] };
+}
+
+function isLastResort({ options }: Spec): boolean {
+  return options.until === 'evidence';
+}

@@ -1,0 +1,139 @@
+import type { Cluster } from '../backends/cluster.js';
+import type { Checker, CheckResult } from '../core/contracts/checker.js';
+import { count } from '../core/kernel/count.js';
+import { type Micros, showTime } from '../core/kernel/units.js';
+import type { Clock } from '../core/ports/clock.js';
+import type { Cut } from '../results/store/run-record.js';
+
+export const CUT_OFF = 'cut-off';
+
+/** What ends a run before its time. */
+export interface RunLimits {
+  /** The most events of history and trace together. Unlike a time, it ends a simulated run at the same place on every machine. */
+  readonly mostEvents?: number | undefined;
+  /** Whether the run ends soon after it has broken a rule of safety. */
+  readonly endsAtViolation?: boolean | undefined;
+  /** Real time that the run has left. */
+  readonly leftMs?: (() => number) | undefined;
+  /** The run ends where an earlier one with the same events did. */
+  readonly repeats?: Cut | undefined;
+}
+
+/** Time that each checker gets although the run has none left. */
+const LAST_CHECK_MS = 500;
+
+/** Time between two looks at the clock while a run waits. */
+const LOOK_MS = 100;
+
+const BECAUSE: Readonly<Record<Cut['reason'], string>> = {
+  violation: 'it had broken a rule',
+  events: 'it had reached its limit on events',
+  time: 'it had no real time left',
+};
+
+/** Ends a run at one of its limits. Such a run is judged for safety alone, and is never valid. */
+export class CutOff {
+  /** Undefined unless the run was cut off. */
+  cut: Cut | undefined;
+  /** Aborted by the cut, and by the user. */
+  readonly signal: AbortSignal;
+  private readonly stop = new AbortController();
+  private events = 0;
+  private latestUs: Micros = 0;
+
+  /** @param onCut called before anything else happens in the run */
+  constructor(
+    private readonly limits: RunLimits,
+    private readonly usersSignal: AbortSignal,
+    private readonly onCut: () => void,
+  ) {
+    this.signal = this.stop.signal;
+  }
+
+  /** Counts an event that has been recorded. */
+  observe(timeUs: Micros): void {
+    const { mostEvents, repeats } = this.limits;
+    this.events++;
+    if (timeUs > this.latestUs) this.latestUs = timeUs;
+    if (this.events === repeats?.events) this.end(repeats.reason);
+    else if (this.events === mostEvents) this.end('events');
+  }
+
+  /** Looks at the clock. A simulation leaves timers no turn for long, so it calls this. */
+  look(): void {
+    if (this.isLate()) this.end('time');
+  }
+
+  end(reason: Cut['reason']): void {
+    if (this.signal.aborted) return;
+    this.cut = { reason, events: this.events, atUs: this.latestUs };
+    this.onCut();
+    this.stop.abort();
+  }
+
+  /** Performs a part of the run that a limit may end. The errors that follow from the cut are none. */
+  async during(part: () => Promise<void>): Promise<void> {
+    const { usersSignal, limits } = this;
+    const interrupt = () => this.stop.abort(usersSignal.reason);
+    if (usersSignal.aborted) interrupt();
+    if (limits.repeats?.events === 0) this.end(limits.repeats.reason);
+    this.look();
+    if (this.cut) return;
+    usersSignal.addEventListener('abort', interrupt);
+    const watch = limits.leftMs && setInterval(() => this.look(), LOOK_MS);
+    try {
+      await part();
+    } catch (error) {
+      if (!this.cut) throw error;
+    } finally {
+      clearInterval(watch);
+      usersSignal.removeEventListener('abort', interrupt);
+    }
+  }
+
+  /** The cluster with a clock that stops at the cut. In real time, clients and nemeses would go on after the run. */
+  withStoppingClock(cluster: Cluster): Cluster {
+    const real = cluster.clock;
+    const clock: Clock = {
+      nowUs: () => real.nowUs(),
+      wallMs: () => real.wallMs(),
+      setTimer: (afterUs, fire) => real.setTimer(afterUs, () => this.cut || fire()),
+      clearTimer: (handle) => real.clearTimer(handle),
+    };
+    return Object.create(cluster, { clock: { value: clock } });
+  }
+
+  /** The time for a checker that would have `wantedMs`. */
+  checkBudgetMs(wantedMs: number): number {
+    return Math.min(wantedMs, Math.max(LAST_CHECK_MS, this.limits.leftMs?.() ?? wantedMs));
+  }
+
+  /** The checks that hold if the run was cut off. One that the lack of time has left undecided cuts it off. */
+  judged(checks: CheckResult[], checkers: readonly Checker[]): CheckResult[] | undefined {
+    const isUndecided = ({ verdict, reason = 'undecided' }: CheckResult) =>
+      verdict === 'unknown' && reason === 'undecided';
+    if (checks.some(isUndecided) && !checks.some(({ verdict }) => verdict === 'invalid')) this.look();
+    return this.cut && judgedForSafety(checks, checkers, this.cut);
+  }
+
+  private isLate(): boolean {
+    return (this.limits.leftMs?.() ?? 1) <= 0;
+  }
+}
+
+/** The checks of a run that was cut off: those of safety, and one that says what is missing. */
+export function judgedForSafety(
+  checks: readonly CheckResult[],
+  checkers: readonly Checker[],
+  { reason, events, atUs }: Cut,
+): CheckResult[] {
+  const needsEnd = ({ checker }: CheckResult) => checkers.some(({ name, isSafety }) => name === checker && !isSafety);
+  const suspicions = checks
+    .filter((check) => needsEnd(check) && check.verdict === 'invalid')
+    .map(({ summary }) => ` Only the whole run can confirm this: ${summary}`);
+  const summary = `The run was cut off at ${showTime(atUs)}, after ${count(events, 'event')}, because ${BECAUSE[reason]}. It was judged for safety alone.${suspicions.join('')}`;
+  return [
+    { checker: CUT_OFF, verdict: 'unknown', reason: 'cut-off', summary, anomalies: [], facts: { events } },
+    ...checks.filter((check) => !needsEnd(check)),
+  ];
+}

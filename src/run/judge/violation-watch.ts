@@ -1,0 +1,73 @@
+import type { Checker } from '../../core/contracts/checker.js';
+import { areGuests } from '../../core/contracts/node-traits.js';
+import type { RunEvent } from '../../core/history/events.js';
+import { Random } from '../../core/kernel/random.js';
+import type { RunPlan } from '../plan/plan-run.js';
+import { createWorkloadAndCheckers } from './run-checkers.js';
+
+/**
+ * Number of events at which the run so far is first judged, and the factor to the next time. Where nodes cost no more than
+ * checkers, only a long run gains by it.
+ */
+const LOOKS = { ofCostlyNodes: 128, ofCheapNodes: 50_000, growth: 2 } as const;
+
+/** Time for each checker in one look. In real time, clients wait meanwhile. */
+const LOOK_MS = 50;
+
+/** Beyond so many events, the run is no longer held in memory for that. */
+const MOST_HELD = 200_000;
+
+/**
+ * Notices during a run that it has broken a rule of safety. Some checkers know that at once. For the others, fresh ones judge the
+ * run so far, whenever it has doubled. The verdict is still that of the run's own checkers.
+ */
+export class ViolationWatch {
+  private readonly prompt: readonly Checker[];
+  private readonly holdsTrace: boolean;
+  private held: RunEvent[] | undefined = [];
+  private events = 0;
+  private dueEvents: number;
+
+  constructor(
+    private readonly plan: RunPlan,
+    checkers: readonly Checker[],
+    private readonly onViolation: () => void,
+  ) {
+    this.prompt = checkers.filter(({ isSafety, hasViolation }) => isSafety && hasViolation);
+    this.holdsTrace = checkers.some((checker) => checker.reads === 'trace' && needsLook(checker));
+    const areCheap = plan.traits.virtualTime && !areGuests(plan.system, plan.traits);
+    this.dueEvents = areCheap ? LOOKS.ofCheapNodes : LOOKS.ofCostlyNodes;
+  }
+
+  /** Call it after the run's checkers have seen the event. */
+  observe(event: RunEvent): void {
+    this.events++;
+    if (event.kind !== 'trace' || this.holdsTrace) this.held?.push(event);
+    // A node's step has several events, and all checkers of the trace shall see all of them.
+    if (event.kind === 'trace') return;
+    for (const checker of this.prompt) if (checker.hasViolation?.()) this.onViolation();
+    const { held } = this;
+    if (this.events < this.dueEvents || held === undefined) return;
+    this.dueEvents = LOOKS.growth * this.events;
+    if (held.length > MOST_HELD) this.held = undefined;
+    // The run's own checkers report a plugin that throws.
+    else this.look(held).catch(() => {});
+  }
+
+  private async look(events: readonly RunEvent[]): Promise<void> {
+    const { plan } = this;
+    const fresh = createWorkloadAndCheckers(plan, new Random(plan.options.seed)).checkers.filter(needsLook);
+    for (const checker of fresh) {
+      for (const event of events) {
+        if ((event.kind === 'trace') === (checker.reads === 'trace')) checker.observe(event);
+        else if (event.kind === 'fault') checker.afterFault(event);
+      }
+    }
+    const checks = await Promise.all(fresh.map((checker) => checker.conclude(LOOK_MS)));
+    if (checks.some(({ verdict }) => verdict === 'invalid')) this.onViolation();
+  }
+}
+
+function needsLook({ isSafety, hasViolation }: Checker): boolean {
+  return isSafety === true && hasViolation === undefined;
+}
