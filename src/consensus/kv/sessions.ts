@@ -75,9 +75,11 @@ export class Sessions {
     return undefined;
   }
 
-  /** Whether {@link admit} refuses all commands of this client from now on. */
-  isExpired(client: string): boolean {
-    return !this.latest.has(client) && generationOf(client) < this.generation;
+  /** The answer to a client whose commands {@link admit} refuses from now on. Undefined for all others. */
+  refusalOf(client: string): Outcome | undefined {
+    const { generation } = this;
+    const isExpired = generation > 0 && !this.latest.has(client) && generationOf(client) < generation;
+    return isExpired ? expiredIn(generation) : undefined;
   }
 
   private beginGeneration(generation: number): void {

@@ -84,8 +84,8 @@ export class StateMachine implements ReplicatedMachine {
     return this.sessions.admit(client, serial);
   }
 
-  isExpired(client: string): boolean {
-    return this.sessions.isExpired(client);
+  refusalOf(client: string): Outcome | undefined {
+    return this.sessions.refusalOf(client);
   }
 
   /** The latest executed command of a client, and its outcome. */

@@ -46,6 +46,11 @@ export class Clients {
 
   private awaitReply(client: Principal, timestamp: number, id: number): void {
     const { node } = this;
+    const refusal = node.machine.refusalOf(client);
+    if (refusal) {
+      this.reply(id, { client, timestamp }, refusal);
+      return;
+    }
     const latest = node.machine.latestOf(client);
     if (latest?.serial === timestamp) {
       this.reply(id, { client, timestamp }, latest.outcome);
@@ -59,6 +64,7 @@ export class Clients {
   /** A request from its client or relayed. The primary orders it; a backup relays it and starts its timer (§4.4). */
   handleRequest(request: Request): void {
     const { node } = this;
+    if (node.machine.refusalOf(request.client)) return;
     const latest = node.machine.latestOf(request.client);
     if (latest !== undefined && latest.serial >= request.timestamp) return;
     if (!node.requests.add(request)) return;
@@ -66,6 +72,20 @@ export class Clients {
     if (node.primary === node.id) node.normalCase.propose();
     else node.send(node.primary, request);
     node.viewChanging.updateViewChangeTimer();
+  }
+
+  /**
+   * Call it when the state has changed. No replica waits for the request of an expired name: none could tell whether it has been
+   * ordered already, and a timer for it would depose a correct primary.
+   */
+  refuseExpired(): void {
+    const { machine, requests } = this.node;
+    for (const request of requests.all()) {
+      const refusal = machine.refusalOf(request.client);
+      if (refusal === undefined) continue;
+      requests.markExecuted(request.client, request.timestamp);
+      this.replyToWaiting(request, refusal);
+    }
   }
 
   replyToWaiting({ client, timestamp }: Request, outcome: Outcome): void {

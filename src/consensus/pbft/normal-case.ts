@@ -88,6 +88,7 @@ export class NormalCase {
     this.learnBatch(header.digest, requests, slot.sequence);
     this.accept(slot, header);
     for (const request of requests) {
+      if (node.machine.refusalOf(request.client)) continue;
       const latest = node.machine.latestOf(request.client);
       if (latest === undefined || latest.serial < request.timestamp) node.requests.add(request);
     }
@@ -231,6 +232,7 @@ export class NormalCase {
       if (decision === slot.accepted) node.viewChangesWithoutProgress = 0;
       else this.persistExecuted();
       this.execute(slot, decision, requests);
+      node.clients.refuseExpired();
       if (node.executed % node.options.checkpointInterval === 0) node.checkpointing.takeCheckpoint();
     }
     this.propose();

@@ -64,9 +64,8 @@ export class StateFetching {
     node.executed = sequence;
     node.counters.statesInstalled++;
     node.trace({ name: 'InstallState', sequence, digest, stateHash: node.machine.hash });
-    for (const { client, timestamp } of [...node.requests.all()]) {
-      // The others may have refused it already, and would not order it again for this replica's timer.
-      if (node.machine.isExpired(client)) node.requests.markExecuted(client, timestamp);
+    node.clients.refuseExpired();
+    for (const { client } of [...node.requests.all()]) {
       const latest = node.machine.latestOf(client);
       if (latest === undefined) continue;
       node.requests.markExecuted(client, latest.serial);

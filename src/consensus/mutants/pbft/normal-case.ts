@@ -189,6 +189,9 @@ export const NORMAL_CASE: readonly PatchedMutant[] = [
 -    if (serial > 1 || generationOf(client) !== generation) return expiredIn(generation);
 +    if (serial > 1) return expiredIn(generation);
 +    if (generationOf(client) !== generation) tookEffect();
+@@ refusalOf
+-    return isExpired ? expiredIn(generation) : undefined;
++    return undefined;
 `,
     kill: {
       nemesis: 'none',

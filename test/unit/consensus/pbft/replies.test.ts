@@ -33,6 +33,25 @@ describe.each(AUTHENTICATIONS)('replies of PBFT with %s', (authentication) => {
     expect(early).toEqual([]);
   });
 
+  it('refuse the replayed request of a dropped client, and no replica waits for it in a later view', () => {
+    const world = new PbftWorld({ options: { authentication, maxSessions: 1 } });
+    const append = { f: 'append', key: 'k', value: 1 };
+    const [first, second] = [world.keys.create('c1'), world.keys.create('c2')];
+    for (const client of [first, second]) {
+      const { answers } = world.ask(client, 1, append, ['n1']);
+      expect(world.run(500, () => answers.size === 4)).toBe(true);
+    }
+    world.crash('n1');
+    const others = world.ids.slice(1);
+    const later = world.ask(second, 2, { f: 'read', key: 'k' }, others);
+    expect(world.run(2000, () => later.answers.size === 3)).toBe(true);
+    const replayed = world.ask(first, 1, append, others);
+    world.run(2000);
+    const refusal = { type: 'info', error: 'session-expired in generation 1' };
+    expect([...replayed.answers.values()]).toEqual([refusal, refusal, refusal]);
+    expect(others.map((id) => world.core(id).status().term)).toEqual([1, 1, 1]);
+  });
+
   it('to unordered reads wait until a restarted replica has caught up with its earlier state', () => {
     const world = new PbftWorld({ options: { authentication } });
     const client = world.keys.create('c1');
