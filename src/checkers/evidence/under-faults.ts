@@ -1,8 +1,8 @@
 import type { RunEvent } from '../../core/history/events.js';
 import type { Micros } from '../../core/kernel/units.js';
 
-/** Faults that last less in all may fall between two operations. */
-const LEAST_US = 1_000_000;
+/** Faults that last less in all tell nothing: a cluster may need that long for one election. */
+const LEAST_US = 3_000_000;
 
 /**
  * Tells whether any operation succeeded while a fault was wholly in force. The event of a heal comes only after its probe, and by
@@ -12,6 +12,8 @@ export class UnderFaults {
   /** For each confirmed fault in force: since when, and when an operation first succeeded under it. */
   private readonly inForce = new Map<number, { readonly sinceUs: Micros; okUs?: Micros }>();
   private lastedUs: Micros = 0;
+  /** Overlapping faults count once. */
+  private countedUntilUs: Micros = 0;
   private hasServed = false;
 
   observe(event: RunEvent): void {
@@ -23,7 +25,8 @@ export class UnderFaults {
     if (phase === 'inject' && probe.confirmed) this.inForce.set(id, { sinceUs: timeUs });
     if (phase === 'inject' || !fault) return;
     this.inForce.delete(id);
-    this.lastedUs += Math.max(0, beganUs - fault.sinceUs);
+    this.lastedUs += Math.max(0, beganUs - Math.max(fault.sinceUs, this.countedUntilUs));
+    this.countedUntilUs = Math.max(this.countedUntilUs, beganUs);
     this.hasServed = fault.okUs !== undefined && fault.okUs <= beganUs;
   }
 

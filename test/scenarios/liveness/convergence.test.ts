@@ -248,9 +248,9 @@ describe('the stored last phase', () => {
 describe('a run whose cluster hardly served', () => {
   it('gets a warning if nothing succeeded under any fault', async () => {
     const faults: NonNullable<RunOptions['schedule']>['faults'] = [
-      { fromUs: 5e5, untilUs: 2e6, nemesis: 'kill', fault: { kind: 'kill', nodes: ['n1', 'n2', 'n3'] } },
+      { fromUs: 5e5, untilUs: 4e6, nemesis: 'kill', fault: { kind: 'kill', nodes: ['n1', 'n2', 'n3'] } },
     ];
-    const evidence = checkOf(await runOf(raft, { timeLimitMs: 3000, rate: 20, schedule: { faults } }), 'evidence');
+    const evidence = checkOf(await runOf(raft, { timeLimitMs: 5000, rate: 20, schedule: { faults } }), 'evidence');
     expect(evidence).toMatchObject({ caveat: 'warning', summary: expect.stringContaining('Nothing succeeded') });
   });
 
