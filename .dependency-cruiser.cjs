@@ -8,7 +8,7 @@ const MAY_IMPORT = {
   backends: ['core', 'consensus'],
   results: ['core', 'checkers'],
   run: ['core', 'checkers', 'conformance', 'systems', 'backends', 'results'],
-  campaign: ['core', 'backends', 'results', 'run'],
+  campaign: ['core', 'checkers', 'backends', 'results', 'run'],
   cli: ['core', 'consensus', 'checkers', 'conformance', 'systems', 'backends', 'results', 'run', 'campaign'],
 };
 
