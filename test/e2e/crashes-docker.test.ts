@@ -65,6 +65,7 @@ describe.skipIf(await lacksDocker())('a server in a container that ends by itsel
       ['linearizability', 'valid'],
       ['reported-status', 'valid'],
       ['availability', 'valid'],
+      ['at-rest', 'valid'],
       ['evidence', 'valid'],
     ]);
     const said = 'RangeError: commit index 7 is beyond 5';

@@ -3,13 +3,15 @@ import { join } from 'node:path';
 import { runOptions } from 'assay';
 import { describe, expect, it } from 'vitest';
 import { findInPath } from '../../../src/backends/process/command.js';
+import { ScheduleRecorder } from '../../../src/campaign/shrink/schedule-recorder.js';
+import { scheduleSchema } from '../../../src/results/store/schedule.js';
 import { loadCatalogue } from '../../../src/run/catalogue/catalogue.js';
 import { comparing } from '../../../src/run/judge/determinism.js';
 import { planRun } from '../../../src/run/plan/plan-run.js';
 import { performTrial } from '../../../src/run/trial.js';
 import { DURABLE_RAFT } from '../../support/durable-raft.js';
 import { buildFolder, lacksSupervisor } from '../../support/native.js';
-import { ETCD_NEMESES, etcdRun, NATIVE_GUESTS } from '../../support/native-systems.js';
+import { ETCD_NEMESES, etcdRun, NATIVE_GUESTS, THREADED_RAFT } from '../../support/native-systems.js';
 import { sized } from '../../support/nightly.js';
 import { lack } from '../../support/requirements.js';
 
@@ -50,6 +52,26 @@ describe.skipIf(await lacksSupervisor())('Linux programs in a run', () => {
       }
     },
   );
+
+  it('the stored schedule of a run with stalls repeats its calls', async () => {
+    const options = runOptions({
+      system: 'maelstrom',
+      systemOptions: { bin: THREADED_RAFT },
+      backend: 'sim',
+      nodes: 3,
+      workload: 'lin-kv',
+      nemeses: [{ name: 'stall', options: { duration: '300ms', interval: '300ms' } }],
+      timeLimitMs: 3000,
+      seed: 1,
+    });
+    const recorder = new ScheduleRecorder();
+    const original = await performTrial(options, { ...environment, onEvent: recorder.observe });
+    const scheduled = recorder.scheduled(options, { rule: 'none', checker: 'none' });
+    const schedule = scheduleSchema.parse(JSON.parse(JSON.stringify(scheduled.schedule)));
+    const repeated = await performTrial({ ...scheduled, schedule }, environment);
+    expect(schedule.faults.length).toBeGreaterThan(1);
+    expect(repeated.facts.systemCalls).toBe(original.facts.systemCalls);
+  });
 
   it('two runs that differ only in their calls are told apart, by the first of them', async () => {
     const [bin, switchFile] = [join(folder, 'node.sh'), join(folder, 'switch')];

@@ -53,7 +53,7 @@ describe('an adapter whose commit index restarts with each term', () => {
   });
 
   it.each<[string, (node: NodeId) => boolean, RegExp]>([
-    ['the warning', () => true, /Warning of reported-status in 1 of 2 runs.*Not judged, or only in part: catch-up/s],
+    ['the warning', () => true, /Warning of reported-status in 2 of 3 runs.*Not judged, or only in part: catch-up/s],
     ['that the violation rests on the status', (node) => node === 'n2', /Violations in 1 run: This rests on the nodes/],
   ])('has a certificate that says %s', async (_, countsByTerm, caveat) => {
     const small = withPlugins(catalogue, ({ name }) => ['register', 'partition'].includes(name));

@@ -22,7 +22,9 @@ const LATE_REQUESTS = { name: 'packet', options: { kind: 'late-requests', durati
 describe('the schedule of a simulated run', () => {
   it('repeats its faults and the steps of its nodes, and can be stored, for every kind of fault', async () => {
     const kinds = new Set<string>();
-    for (const nemesis of [...briefly(...catalogue.nemeses.keys()), LATE_REQUESTS]) {
+    // A stall needs threads: guests/native.test.ts repeats its schedule.
+    const names = [...catalogue.nemeses.keys()].filter((name) => name !== 'stall');
+    for (const nemesis of [...briefly(...names), LATE_REQUESTS]) {
       const { name } = nemesis;
       const cluster = name === 'byzantine' ? { system: 'pbft', nodes: 4 } : { system: 'raft', nodes: 3 };
       const options = runOptions({ ...cluster, nemeses: [nemesis], timeLimitMs: 12_000, rate: 5, concurrency: 40 });
