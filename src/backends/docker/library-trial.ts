@@ -23,8 +23,8 @@ export async function whyNoLibraries(
   options: unknown,
   name: string,
 ): Promise<string | undefined> {
-  await imagesOf(engine, system, () => undefined, [options]);
-  const key = JSON.stringify([engine.name, system.name, await imageId(engine, name)]);
+  const { server } = await imagesOf(engine, system, () => undefined, [options]);
+  const key = JSON.stringify([engine.name, system.name, await imageId(engine, server.tag)]);
   const answer = answers.get(key) ?? tryLibraries(engine, system, options);
   answers.set(key, answer);
   const reason = await answer;

@@ -1,6 +1,6 @@
 import { CONFIG_VARIABLE, type NodeConfigInput } from '../../consensus/node/config.js';
 import type { RunKeys } from '../../consensus/node/keys/run-keys.js';
-import { namedImageOf } from '../../core/contracts/system.js';
+import { forNode, namedImageOf } from '../../core/contracts/system.js';
 import { AssayError } from '../../core/kernel/errors.js';
 import type { NodeId } from '../../core/kernel/ids.js';
 import { FAULT_KINDS } from '../../core/ports/faults.js';
@@ -44,19 +44,21 @@ export function nodeSpec(
     labels,
     changeable: upgrades.length > 0,
   };
-  const ownDisk = kinds.some((kind) => needsOwnDisk(system, kind)) ? serverOf(system).dataFolder : undefined;
+  const ownDisk = kinds.some((kind) => needsOwnDisk(system, kind)) ? serverOf(system, id).dataFolder : undefined;
   switch (system.node.kind) {
     case 'guest':
     case 'program':
       throw new AssayError('unsupported', `${system.name} does not run in containers`, 'Try --backend process.');
     case 'container': {
       const { env = {}, ...what } = system.node.command({ id, nodes, options: systemOptions });
-      const { clientPort, ports: namedPorts = {}, dataFolder } = system.node;
-      const spec = { ...common, ...what, clientPort, namedPorts, ownDisk };
-      const named = namedImageOf(system.node, versionsOf(options));
+      const node = forNode(system.node, id);
+      const { clientPort, ports: namedPorts = {}, dataFolder, hostNames = [] } = node;
+      const spec = { ...common, ...what, clientPort, namedPorts, ownDisk, hostNames };
+      const named = namedImageOf(node, versionsOf(options));
       if (!named) return { ...spec, env: { ...env, ...LIBRARIES } };
       const preloads = OF_LIBRARIES.some((kind) => kinds.includes(kind) && abilitiesFor(system)[kind].able);
-      return { ...spec, env, foreign: { preloads, dataFolder, skipsEntrypoint: named.skipsEntrypoint === true } };
+      const { skipsEntrypoint = false, user, workingFolder } = named;
+      return { ...spec, env, foreign: { preloads, dataFolder, skipsEntrypoint, user, workingFolder } };
     }
     case 'hosted': {
       const config: NodeConfigInput = {

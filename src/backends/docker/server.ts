@@ -1,6 +1,7 @@
 import { WAL_FILE } from '../../consensus/node/wal.js';
-import type { ContainerNode, System } from '../../core/contracts/system.js';
+import { type ContainerNode, forNode, type System } from '../../core/contracts/system.js';
 import { AssayError } from '../../core/kernel/errors.js';
+import type { NodeId } from '../../core/kernel/ids.js';
 import { DATA_DIR } from './containers/first-files.js';
 
 export const HOSTED_PEER_PORT = 7081;
@@ -17,13 +18,13 @@ const NODE_PROGRAM: Server = {
   immune: {},
 };
 
-/** The program that runs a node of this system in a container. */
-export function serverOf({ node }: Pick<System, 'node'>): Server {
+/** The program that runs a node of this system in a container; with `id`, that very node. */
+export function serverOf({ node }: Pick<System, 'node'>, id?: NodeId): Server {
   switch (node.kind) {
     case 'hosted':
       return NODE_PROGRAM;
     case 'container':
-      return node;
+      return id === undefined ? node : forNode(node, id);
     case 'guest':
       throw new AssayError('unsupported', "Docker runs no node of the kind 'guest'", 'Try --backend sim.');
     case 'program':

@@ -15,11 +15,17 @@ import { publishedPortsOf } from './containers/published-ports.js';
 import { removeAtExit } from './containers/remove-at-exit.js';
 import type { Engine } from './engine/engine.js';
 import { nodeSpec } from './node-spec.js';
+import { serverOf } from './server.js';
 
 /** Starts a cluster. If that fails, everything that was started is removed. */
 export async function startCluster(engine: Engine, options: ClusterOptions): Promise<DockerCluster> {
   const { system, signal, onProgress } = options;
-  const images = await imagesOf(engine, system, onProgress, versionsOf(options));
+  const imagesFor = (id?: NodeId) => imagesOf(engine, system, onProgress, versionsOf(options), id);
+  const images = await imagesFor();
+  const ownImages = new Map<NodeId, SystemImages>();
+  for (const id of options.nodes) {
+    if (serverOf(system, id).image !== serverOf(system).image) ownImages.set(id, await imagesFor(id));
+  }
   const keys = nodeTraitsOf(system).hosted?.keys ? new RunKeys(options.random.fork('keys'), options.nodes) : undefined;
   signal.throwIfAborted();
   const run = `assay-${crypto.randomUUID().slice(0, 8)}`;
@@ -34,7 +40,7 @@ export async function startCluster(engine: Engine, options: ClusterOptions): Pro
     await createNetwork(engine, run, labels);
     const onUnexpectedExit = async (node: NodeContainer, end: UnexpectedExit) => await cluster?.reportCrash(node, end);
     const specOf = (id: NodeId, systemOptions = options.systemOptions) =>
-      nodeSpec({ ...options, systemOptions }, { id, run, images, labels, keys });
+      nodeSpec({ ...options, systemOptions }, { id, run, images: ownImages.get(id) ?? images, labels, keys });
     const containers = new Map(
       options.nodes.map((id) => {
         const spec = { ...specOf(id), publishedPorts };

@@ -17,6 +17,7 @@ const GROUP_OF: ReadonlyMap<string, string> = new Map(
     membershipChangeMs: 'promises',
     atRestMs: 'promises',
     leastNodes: 'limits',
+    mostNodes: 'limits',
     unfit: 'limits',
     intolerable: 'limits',
     mayFailUnder: 'limits',

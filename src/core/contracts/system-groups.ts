@@ -79,6 +79,8 @@ export interface Weakness {
 export interface Limits<Options> extends Ignores<Options> {
   /** Smallest number of nodes that form a cluster. Default: 1. */
   readonly leastNodes?: number;
+  /** Largest number of nodes that the adapter can start. Default: any. */
+  readonly mostNodes?: number;
   /**
    * Finds an option with which even a correct cluster would fail this run, such as an election timeout that is longer
    * than the time for recovery. The run is then refused with the reason. Rules that do not depend on the run belong in
@@ -257,4 +259,12 @@ export interface Unfit {
   readonly option: string;
   /** Shown to the user: "etcd takes whole milliseconds". */
   readonly reason: string;
+}
+
+/** Three nodes, or the nearest number that the system can have. */
+export function smallCluster({
+  leastNodes = 1,
+  mostNodes = 3,
+}: Pick<Limits<never>, 'leastNodes' | 'mostNodes'>): number {
+  return Math.max(leastNodes, Math.min(3, mostNodes));
 }

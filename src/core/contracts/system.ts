@@ -148,6 +148,22 @@ export interface NamedImage {
    * in the first word of `command`, that program runs. Default: `command` is handed to the entry point, as by `docker run`.
    */
   readonly skipsEntrypoint?: boolean;
+  /** Builds the image from any Dockerfile, whenever its sources have changed. `name` then only labels it. Default: it is pulled. */
+  readonly build?: OwnBuild;
+  /** Who runs the server, as for `docker run --user`. Default: the image's user. */
+  readonly user?: string;
+  /** Where the server starts. Default: where the image says. */
+  readonly workingFolder?: string;
+}
+
+/** The arguments of `docker build`. */
+export interface OwnBuild {
+  /** The folder whose files the Dockerfile may copy: a file URL, or a path from the current folder. */
+  readonly context: string | URL;
+  /** A path from `context`. Default: `Dockerfile`. */
+  readonly dockerfile?: string;
+  readonly target?: string;
+  readonly args?: Readonly<Record<string, string>>;
 }
 
 /** The container image with a server: one that Assay builds, a `target` of Assay's `docker/Dockerfile`, or a named one. */
@@ -186,12 +202,20 @@ export interface ContainerNode {
   readonly immune: Partial<Record<FaultKind, string>>;
   /** The same server for the simulator: see {@link GuestServer.program}. Default: it runs only in Docker. */
   readonly program?: GuestServer['program'];
+  /** What is special about single nodes: `{ n1: { hostNames: ['etcd-a'], clientPort: 8001 } }`. */
+  readonly perNode?: Readonly<Record<NodeId, OwnOfNode>>;
+}
+
+/** What one node has in place of the fields of {@link ContainerNode}, and besides them. */
+export interface OwnOfNode extends Partial<Pick<ContainerNode, 'image' | 'clientPort' | 'ports' | 'dataFolder'>> {
+  /** Names by which the nodes reach this one, besides its id. It takes the first for its own host name. */
+  readonly hostNames?: readonly string[];
 }
 
 type ProgramFile = string | URL;
 
 /** A server that runs in the simulator, with its own transport, files and HTTP API. */
-export interface GuestServer extends Pick<ContainerNode, 'command' | 'clientPort' | 'checksummedFiles'> {
+export interface GuestServer extends Pick<ContainerNode, 'command' | 'clientPort' | 'checksummedFiles' | 'perNode'> {
   /**
    * An executable for Linux, a WebAssembly module or a script: a path from the current folder, a command in `PATH`, or
    * `new URL('server.wasm', import.meta.url)`. A function, if it depends on the options. It gets the words of `command` as its arguments, the first as its own name.
@@ -268,6 +292,11 @@ export interface SystemDefinition<Schema extends OptionsSchema = OptionsSchema>
   readonly administration?: Administration<z.output<Schema>>;
   /** What Assay sees besides the clients' history. */
   readonly observation?: Observation<z.output<Schema>>;
+}
+
+/** The adapter's `node` as it holds for one node. */
+export function forNode<Node extends Pick<ContainerNode, 'perNode'>>(node: Node, id: NodeId): Node & OwnOfNode {
+  return { ...node, ...node.perNode?.[id] };
 }
 
 /** The image for nodes that run with these options, one after the other. */

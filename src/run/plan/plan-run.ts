@@ -3,6 +3,7 @@ import { flatSystem } from '../../core/contracts/flat-system.js';
 import type { Abilities, System } from '../../core/contracts/system.js';
 import type { BackendTraits } from '../../core/contracts/traits.js';
 import type { Workload } from '../../core/contracts/workload.js';
+import { count } from '../../core/kernel/count.js';
 import { AssayError } from '../../core/kernel/errors.js';
 import type { FaultKind } from '../../core/ports/faults.js';
 import type { RunOptions } from '../../results/store/run-record.js';
@@ -44,7 +45,7 @@ export async function planRun(options: RunOptions, catalogue: Catalogue): Promis
   const systemOptions = parseOptions(`system ${system.name}`, system.options, options.systemOptions);
   const workloadOptions = parseOptions(`workload ${workload.name}`, workload.options, options.workloadOptions);
   requireOfferedFunctions(system, workload, catalogue);
-  requireEnoughNodes(system, options.nodes);
+  requireSize(system, options.nodes);
   validateRunOptions(system, systemOptions, options, traits);
 
   const abilities = await backend.abilities(system);
@@ -114,7 +115,14 @@ function requireFlat(system: System): void {
   throw new AssayError('plugin', `the system ${system.name} ${what}`, 'Pass it through `defineSystem`.');
 }
 
-function requireEnoughNodes({ name, leastNodes = 1, defaultNodes }: System, nodes: number): void {
+function requireSize({ name, leastNodes = 1, mostNodes = Infinity, defaultNodes }: System, nodes: number): void {
+  if (nodes > mostNodes) {
+    throw new AssayError(
+      'bad-argument',
+      `${name} has at most ${count(mostNodes, 'node')}, not ${nodes}`,
+      `Give --nodes ${mostNodes} or fewer, or leave it out for ${defaultNodes}.`,
+    );
+  }
   if (nodes >= leastNodes) return;
   throw new AssayError(
     'bad-argument',

@@ -1,5 +1,6 @@
 import { existsSync } from 'node:fs';
-import type { ImageDockerfile, ImageRecipe } from '../../../core/contracts/system.js';
+import { resolve } from 'node:path';
+import type { ImageDockerfile, ImageRecipe, OwnBuild } from '../../../core/contracts/system.js';
 import { AssayError } from '../../../core/kernel/errors.js';
 import type { Engine } from '../engine/engine.js';
 import { EXCLUDED_DOCKERFILE, ensureDockerfileBuilt } from './dockerfile-build.js';
@@ -17,7 +18,7 @@ export async function ensureAdapterImage(
   { system, image, tools }: { system: string; image: ImageRecipe | ImageDockerfile; tools: string },
   onProgress: (text: string) => void,
 ): Promise<string> {
-  const name = system.toLowerCase().replace(/[^a-z0-9]+/g, '-');
+  const name = repositoryOf(system);
   const on = (base: string) => ({ name, basis: [base], arguments: { [TOOLS_ARGUMENT]: base } });
   const explained = (source: string, steps?: readonly string[]) => (error: unknown) => {
     if (!(error instanceof BuildFailure)) throw error;
@@ -41,6 +42,36 @@ export async function ensureAdapterImage(
   const run = isExcluded ? [`find / -xdev -name ${EXCLUDED_DOCKERFILE} -delete`] : [];
   const last = { ...on(tag), files: [{ name: 'Dockerfile', content: lastSteps(run) }] };
   return await ensureBuilt(engine, last, onProgress).catch(explained(path));
+}
+
+/**
+ * The image of a Dockerfile that knows nothing of Assay, built unless the engine has it.
+ *
+ * @returns its name and tag
+ * @throws AssayError `image-build`
+ */
+export async function ensureOwnBuild(
+  engine: Engine,
+  { system, name, build }: { system: string; name: string; build: OwnBuild },
+  onProgress: (text: string) => void,
+): Promise<string> {
+  const { dockerfile = 'Dockerfile', target, args = {} } = build;
+  const context = localPath(build.context);
+  const path = dockerfileOf(system, { dockerfile: resolve(context, dockerfile) });
+  const settings = { name: repositoryOf(name), basis: [JSON.stringify([target, args])], arguments: args };
+  try {
+    return (await ensureDockerfileBuilt(engine, path, { ...settings, context, ...(target && { target }) }, onProgress))
+      .tag;
+  } catch (error) {
+    if (!(error instanceof BuildFailure)) throw error;
+    const where = error.step ? ` at the step "${error.step.instruction}"` : '';
+    const what = `The image of ${system} could not be built: it failed${where}: ${error.message}`;
+    throw new AssayError('image-build', [what, ...error.lines].join('\n'), `Correct ${path}.`, { cause: error });
+  }
+}
+
+function repositoryOf(name: string): string {
+  return name.toLowerCase().replace(/[^a-z0-9]+/g, '-');
 }
 
 function dockerfileOf(system: string, { dockerfile }: ImageDockerfile): string {

@@ -7,9 +7,8 @@ import type { TarFile } from './tar.js';
 /** Largest build context. A larger folder is probably not meant to go into an image. */
 const CONTEXT_BYTES = 1_000_000_000;
 
-/** The files that a Dockerfile may copy: those of its folder, without what its own `.dockerignore` or the folder's excludes. */
-export function contextOf(dockerfile: string): TarFile[] {
-  const folder = dirname(dockerfile);
+/** The files that a Dockerfile may copy: those of a folder, without what its own `.dockerignore` or the folder's excludes. */
+export function contextOf(dockerfile: string, folder = dirname(dockerfile)): TarFile[] {
   const file = [`${dockerfile}.dockerignore`, join(folder, '.dockerignore')].find((path) => existsSync(path));
   return filesBelow(folder, file === undefined ? undefined : new Dockerignore(file, readFileSync(file, 'utf8')));
 }

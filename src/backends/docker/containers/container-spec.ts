@@ -4,6 +4,8 @@ import type { PublishedPorts } from './published-ports.js';
 
 export interface NodeSpec extends Omit<NodeCommand, 'env'> {
   readonly id: NodeId;
+  /** Besides the id. The first is the node's own host name. */
+  readonly hostNames?: readonly string[];
   /** Prefix of the container names, unique to the run. */
   readonly prefix: string;
   readonly network: string;
@@ -16,6 +18,8 @@ export interface NodeSpec extends Omit<NodeCommand, 'env'> {
     readonly preloads: boolean;
     readonly skipsEntrypoint: boolean;
     readonly dataFolder: string | undefined;
+    readonly user?: string | undefined;
+    readonly workingFolder?: string | undefined;
   };
   /** The data folder, if the server gets a disk of its own for it. */
   readonly ownDisk?: string | undefined;

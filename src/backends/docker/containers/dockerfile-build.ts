@@ -1,5 +1,5 @@
 import { readFileSync } from 'node:fs';
-import { basename, dirname } from 'node:path';
+import { dirname, relative, sep } from 'node:path';
 import { execa } from 'execa';
 import type { Engine } from '../engine/engine.js';
 import { contextOf } from './build-context.js';
@@ -12,7 +12,10 @@ export const EXCLUDED_DOCKERFILE = '.assay-excluded-dockerfile';
 /** The line that asks for Docker's own parser from Docker Hub. The engine has one built in, which may be older. */
 const USUAL_SYNTAX = /^\uFEFF?#\s*syntax\s*=\s*(docker\.io\/)?docker\/dockerfile\b(?!-).*\r?\n/i;
 
-type Build = Pick<ImageBuild, 'name' | 'basis' | 'arguments'>;
+interface Build extends Pick<ImageBuild, 'name' | 'basis' | 'arguments' | 'target'> {
+  /** Default: the Dockerfile's folder. */
+  readonly context?: string;
+}
 
 /**
  * Builds a user's Dockerfile with BuildKit, unless the engine has the image.
@@ -26,9 +29,11 @@ export async function ensureDockerfileBuilt(
   build: Build,
   onProgress: (text: string) => void,
 ): Promise<{ tag: string; isExcluded: boolean }> {
-  const context = contextOf(path);
-  const isExcluded = !context.some(({ name, link }) => name === basename(path) && link === undefined);
-  const dockerfile = isExcluded ? EXCLUDED_DOCKERFILE : basename(path);
+  const folder = build.context ?? dirname(path);
+  const context = contextOf(path, folder);
+  const place = relative(folder, path).replaceAll(sep, '/');
+  const isExcluded = !context.some(({ name, link }) => name === place && link === undefined);
+  const dockerfile = isExcluded ? EXCLUDED_DOCKERFILE : place;
   const withText = (content: string): ImageBuild => ({
     ...build,
     basis: [...build.basis, dockerfile],
@@ -64,10 +69,15 @@ export async function ensureDockerfileBuilt(
 async function buildByCommand(path: string, build: Build, { tag, step }: BuildFailure): Promise<void> {
   const flags = [
     ...['--tag', tag, '--file', path, '--label', `${IMAGE_LABEL}=${build.name}`],
+    ...(build.target === undefined ? [] : ['--target', build.target]),
     ...Object.entries(build.arguments).flatMap(([name, value]) => ['--build-arg', `${name}=${value}`]),
   ];
   const env = { DOCKER_BUILDKIT: '1', BUILDKIT_PROGRESS: 'plain' };
-  const result = await execa('docker', ['build', ...flags, dirname(path)], { env, all: true, reject: false });
+  const result = await execa('docker', ['build', ...flags, build.context ?? dirname(path)], {
+    env,
+    all: true,
+    reject: false,
+  });
   if (!result.failed) return;
   const problem = result.code === 'ENOENT' ? 'is not on the PATH' : 'failed';
   const reason = `it needs the command \`docker build\` with BuildKit, which ${problem}`;

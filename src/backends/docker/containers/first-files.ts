@@ -26,7 +26,8 @@ export function firstFiles(files: Readonly<Record<string, string>>, isForeign: b
     const isNew = (folder: string) =>
       folder.startsWith(`${DATA_DIR}/`) || (isForeign && `${folder}/`.startsWith('/assay/'));
     for (let folder = posix.dirname(path); isNew(folder); folder = posix.dirname(folder)) folders.add(folder);
-    return { name: path.slice(1), content, owner: SERVER_UID, mode: isForeign ? 0o666 : 0o644 };
+    const mode = (isForeign ? 0o666 : 0o644) | (content.startsWith('#!') ? 0o111 : 0);
+    return { name: path.slice(1), content, owner: SERVER_UID, mode };
   });
   const mode = isForeign ? 0o777 : 0o755;
   // In this order, each folder comes before the folders that it contains.

@@ -2,10 +2,11 @@ import { readFile } from 'node:fs/promises';
 import { join } from 'node:path';
 import { imageOf, type System } from '../../../core/contracts/system.js';
 import { AssayError, messageOf } from '../../../core/kernel/errors.js';
+import type { NodeId } from '../../../core/kernel/ids.js';
 import { dockerScript, packageFolder, runsFromSource } from '../../package-files.js';
 import type { Engine } from '../engine/engine.js';
 import { serverOf } from '../server.js';
-import { ensureAdapterImage } from './adapter-image.js';
+import { ensureAdapterImage, ensureOwnBuild } from './adapter-image.js';
 import { BuildFailure, ensureBuilt } from './image-build.js';
 import { ensurePulled, imageId } from './image-pull.js';
 import type { TarFile } from './tar.js';
@@ -91,23 +92,26 @@ export interface SystemImages {
  * The images of one system. Missing ones are built or pulled.
  *
  * @param versions the system's options at the start, and those with which nodes may restart
+ * @param id a node that may have an image of its own
  */
 export async function imagesOf(
   engine: Engine,
   { name: system, node }: Pick<System, 'name' | 'node'>,
   onProgress: (text: string) => void,
   versions: readonly unknown[] = [],
+  id?: NodeId,
 ): Promise<SystemImages> {
-  const image = imageOf(serverOf({ node }), versions);
+  const image = imageOf(serverOf({ node }, id), versions);
   if ('target' in image) {
     const both = await ensureImage(engine, image.target, onProgress);
     return { server: both, sidecar: both };
   }
   if ('name' in image) {
-    const { name } = image;
+    const { name, build } = image;
     const wayOut = `Otherwise build it (docker build -t ${name} …), load it (docker load), or correct its name.`;
-    await ensurePulled(engine, { name, wayOut }, onProgress);
-    return { server: { tag: name, base: name }, sidecar: await ensureImage(engine, 'tools', onProgress) };
+    if (!build) await ensurePulled(engine, { name, wayOut }, onProgress);
+    const tag = build ? await ensureOwnBuild(engine, { system, name, build }, onProgress) : name;
+    return { server: { tag, base: name }, sidecar: await ensureImage(engine, 'tools', onProgress) };
   }
   const tools = await ensureImage(engine, 'tools', onProgress);
   const tag = await ensureAdapterImage(engine, { system, image, tools: tools.tag }, onProgress);

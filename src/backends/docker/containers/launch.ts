@@ -36,7 +36,7 @@ export class Launch {
   ) {}
 
   get serverUser(): string {
-    return this.spec.foreign ? (this.image.User ?? '') : SERVER_USER;
+    return this.spec.foreign ? (this.spec.foreign.user ?? this.image.User ?? '') : SERVER_USER;
   }
 
   get settings(): Docker.ContainerCreateOptions {
@@ -47,6 +47,7 @@ export class Launch {
     const { CapDrop, ...mayMount } = OWN_DISK_SETTINGS.HostConfig;
     return {
       ...(first !== undefined && { Entrypoint: [first], Cmd: rest }),
+      ...(foreign?.workingFolder !== undefined && { WorkingDir: foreign.workingFolder }),
       User: ownDisk === undefined ? this.serverUser : OWN_DISK_SETTINGS.User,
       Env: Object.entries(variables).map(([name, value]) => `${name}=${value}`),
       HostConfig: {

@@ -168,11 +168,11 @@ export class NodeContainer {
       publishedPorts: spec.publishedPorts,
       ports: [spec.clientPort, ...Object.values(spec.namedPorts ?? {})],
       more: {
-        Hostname: spec.id,
+        Hostname: spec.hostNames?.[0] ?? spec.id,
         Labels: { ...spec.labels },
         ...(borrowsTools(spec) && { Volumes: { [BORROWED]: {} } }),
         HostConfig: { NetworkMode: spec.network },
-        NetworkingConfig: { EndpointsConfig: { [spec.network]: { Aliases: [spec.id] } } },
+        NetworkingConfig: { EndpointsConfig: { [spec.network]: { Aliases: [spec.id, ...(spec.hostNames ?? [])] } } },
       },
     });
     const address = settings.Networks[spec.network]?.IPAddress;
@@ -209,8 +209,24 @@ export class NodeContainer {
     };
     await this.engine.ask(`create ${this.server}`, (docker) => docker.createContainer(options));
     if (spec.foreign) await this.extract(foreignFolders(spec.foreign));
+    await this.makeDataFolder();
     await this.writeFiles(spec.files ?? {});
     await this.process.start();
+  }
+
+  /** An image need not have the folder at which its users mount a volume. */
+  private async makeDataFolder(): Promise<void> {
+    const folder = this.spec.foreign?.dataFolder;
+    if (folder === undefined) return;
+    const stat = this.engine.ask(`look for ${folder} in ${this.server}`, (docker) =>
+      docker.getContainer(this.server).infoArchive({ path: folder }),
+    );
+    try {
+      ((await stat) as Readable).resume();
+    } catch (error) {
+      if (!hasStatus(error, 404)) throw error;
+      await this.extract([{ name: posix.join(folder, '/').slice(1), content: '', mode: 0o777 }]);
+    }
   }
 
   /** Sets the server's command line and environment from its next start on. */

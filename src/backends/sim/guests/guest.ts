@@ -63,7 +63,7 @@ export type Halt =
 
 /** All that a process gets from the simulator. It may use it only during its turns. */
 export interface Machine {
-  /** The node's name, which is also its host name. */
+  /** The node's host name: its id, unless the adapter gives another. */
   readonly name: string;
   /** With the program's name first. */
   readonly args: readonly string[];

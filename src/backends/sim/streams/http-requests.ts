@@ -12,7 +12,7 @@ interface Context {
   readonly world: World;
   readonly clock: Clock;
   readonly tcp: Tcp;
-  readonly port: number;
+  readonly portOf: (node: NodeId) => number;
 }
 
 /** Requests over HTTP to servers that are guests. Each has a connection of its own. */
@@ -38,13 +38,13 @@ class Call {
     private readonly resolve: (reply: Reply) => void,
   ) {
     const { method, headers, payload = Buffer.alloc(0) } = encodeRequest(request);
-    const fields = Object.entries({ host: `${node}:${context.port}`, connection: 'close', ...headers });
+    const fields = Object.entries({ host: `${node}:${context.portOf(node)}`, connection: 'close', ...headers });
     const head = [`${method} ${request.path} HTTP/1.1`, ...fields.map(([name, value]) => `${name}: ${value}`)];
     this.unsent = Buffer.concat([Buffer.from(`${head.join('\r\n')}\r\n\r\n`), payload]);
   }
 
   start(): void {
-    const { clock, tcp, port, world } = this.context;
+    const { clock, tcp, portOf, world } = this.context;
     const { timeoutMs } = this.request;
     if (!tcp.host(this.node)) {
       this.resolve({ kind: 'refused', error: `there is no node ${this.node}` });
@@ -55,7 +55,7 @@ class Call {
       defer: (happen: () => void) => happen(),
       wake: () => world.at(world.nowUs, { happen: () => this.proceed() }),
     };
-    this.socket = tcp.connect(tcp.host(CLIENTS) as Host, { host: this.node, port }, owner);
+    this.socket = tcp.connect(tcp.host(CLIENTS) as Host, { host: this.node, port: portOf(this.node) }, owner);
   }
 
   private proceed(): void {

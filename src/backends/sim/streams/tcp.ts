@@ -62,6 +62,11 @@ export class Tcp {
     }
   }
 
+  /** Gives a node further names. Of several nodes with one name, the first is found. */
+  alias(node: NodeId, names: readonly string[]): void {
+    for (const name of names) if (!this.hosts.has(name)) this.hosts.set(name, this.hosts.get(node) as Host);
+  }
+
   /** @param name a host's name or address */
   host(name: string): Host | undefined {
     return this.hosts.get(name);
@@ -69,7 +74,7 @@ export class Tcp {
 
   /** The addresses of the nodes and of their clients, by name. */
   get addresses(): ReadonlyMap<string, string> {
-    return new Map([...this.hosts.values()].map(({ name, address }) => [name, address]));
+    return new Map([...this.hosts].flatMap(([name, { address }]) => (name === address ? [] : [[name, address]])));
   }
 
   /** The address at which `from` reaches the host with this name. */

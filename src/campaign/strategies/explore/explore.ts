@@ -1,4 +1,5 @@
 import { defaultBackendOf, nodeTraitsOf, replayableBackendOf } from '../../../core/contracts/node-traits.js';
+import { smallCluster } from '../../../core/contracts/system-groups.js';
 import { count } from '../../../core/kernel/count.js';
 import { AssayError } from '../../../core/kernel/errors.js';
 import { hash32 } from '../../../core/kernel/hash.js';
@@ -54,7 +55,7 @@ export async function explore(options: ExploreOptions, given: SearchEnvironment)
     const wayOut = `Try \`assay hunt ${system.name}\` or \`assay certify ${system.name} --backend ${defaultBackendOf(system)}\`.`;
     throw new AssayError('unsupported', `${system.name} does not run in the simulator`, wayOut);
   }
-  const nodes = options.nodes ?? Math.max(3, system.leastNodes ?? 1);
+  const nodes = options.nodes ?? smallCluster(system);
   const systemOptions = asWritten(system.options, options.systemOptions);
   const starts = await startsOf(system, { systemOptions, nodes, seed }, catalogue, environment);
   const position = { ...BEGINNING, ...earlier?.exploration?.position };

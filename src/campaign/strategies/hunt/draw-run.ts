@@ -1,5 +1,6 @@
 import { areGuests, defaultBackendOf, nodeTraitsOf } from '../../../core/contracts/node-traits.js';
 import type { System } from '../../../core/contracts/system.js';
+import { smallCluster } from '../../../core/contracts/system-groups.js';
 import { mostlyWaits } from '../../../core/contracts/traits.js';
 import type { Workload } from '../../../core/contracts/workload.js';
 import { AssayError } from '../../../core/kernel/errors.js';
@@ -483,7 +484,7 @@ export class RunDrawer {
     const number = chosen ?? own.int(0, RARE_SCHEDULES.length);
     if (number === RARE_SCHEDULES.length) {
       // The fewer nodes there are, the longer it takes until the first of them campaigns.
-      const nodes = quarry.nodes ?? Math.max(3, system.leastNodes ?? 1);
+      const nodes = quarry.nodes ?? smallCluster(system);
       const elections = nodes >= 3 && manyElections(system.steadiness?.(this.chosenOptions(), nodes));
       return elections ? { ...this.drawFresh(random, true), ...elections, nodes } : undefined;
     }
@@ -545,9 +546,10 @@ export class RunDrawer {
   }
 
   private sizes(): readonly number[] {
-    const { leastNodes = 1, defaultNodes } = this.system;
+    const { leastNodes = 1, mostNodes = Infinity, defaultNodes } = this.system;
     if (!this.isVariable && !this.adapts) return [defaultNodes];
-    return leastNodes === 1 ? this.scale.sizes : this.scale.moreNodes.map((more) => leastNodes + more);
+    const sizes = leastNodes === 1 ? this.scale.sizes : this.scale.moreNodes.map((more) => leastNodes + more);
+    return sizes.map((size) => Math.min(size, mostNodes));
   }
 
   private directed(random: Random, tempo: number, usualMs: number): Schedule {

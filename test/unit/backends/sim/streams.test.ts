@@ -148,7 +148,7 @@ describe('HTTP', () => {
         if (closes) stream.close();
       });
       const request = { method: 'POST', path: '/k?x=1', body: ['é'], timeoutMs: 1000, ...more } as const;
-      const reply = await simulatedHttp({ ...cluster, port: 80 }).request('n1', request);
+      const reply = await simulatedHttp({ ...cluster, portOf: () => 80 }).request('n1', request);
       expect(asked).toMatch(expected);
       return reply;
     });
@@ -179,7 +179,7 @@ describe('HTTP', () => {
     expect(await ask([], false)).toMatchObject({ kind: 'lost' });
     const cluster = new ScriptedGuests();
     const request = { method: 'GET', path: '/', timeoutMs: 1000 } as const;
-    const reply = await cluster.play(() => simulatedHttp({ ...cluster, port: 80 }).request('n1', request));
+    const reply = await cluster.play(() => simulatedHttp({ ...cluster, portOf: () => 80 }).request('n1', request));
     expect(reply).toEqual({ kind: 'refused', error: 'n1: ECONNREFUSED' });
   });
 });

@@ -32,6 +32,8 @@ export interface Launch {
   readonly program: GuestProgram;
   readonly args: readonly string[];
   readonly env: Readonly<Record<string, string>>;
+  /** Default: the node's id. */
+  readonly hostName?: string | undefined;
   /** Texts by absolute path, for an empty disk. */
   readonly files: Readonly<Record<string, string>>;
 }

@@ -37,6 +37,7 @@ export interface ProcessContext {
   readonly program: GuestProgram;
   readonly args: readonly string[];
   readonly env: Readonly<Record<string, string>>;
+  readonly hostName?: string | undefined;
   readonly random: Random;
   readonly onOutput: (to: 'stdout' | 'stderr', bytes: Buffer) => void;
   readonly onDiskStep: (step: DiskStep, path: string) => void;
@@ -70,9 +71,15 @@ export class GuestProcess implements Machine {
   constructor(private readonly context: ProcessContext) {
     const { world, node, tcp, host, onDiskStep, onCalls, onCall } = context;
     const time = new ProcessTime(world, node, () => this.turn());
-    this.name = node.id;
+    this.name = context.hostName ?? node.id;
     this.args = context.args;
-    this.env = { PWD: DATA_FOLDER, HOME: DATA_FOLDER, ASSAY_DATA_DIR: DATA_FOLDER, HOSTNAME: node.id, ...context.env };
+    this.env = {
+      PWD: DATA_FOLDER,
+      HOME: DATA_FOLDER,
+      ASSAY_DATA_DIR: DATA_FOLDER,
+      HOSTNAME: this.name,
+      ...context.env,
+    };
     this.random = context.random;
     this.wallAheadUs = context.random.fork('wall clock').int(0, 999);
     this.time = time;

@@ -1,4 +1,4 @@
-import type { GuestServer } from '../../../../core/contracts/system.js';
+import { forNode, type GuestServer } from '../../../../core/contracts/system.js';
 import type { OptionValues } from '../../../../core/contracts/upgrades.js';
 import { AssayError } from '../../../../core/kernel/errors.js';
 import type { NodeId } from '../../../../core/kernel/ids.js';
@@ -28,7 +28,8 @@ export class ServerGuests implements GuestRole {
     private readonly server: GuestServer,
   ) {
     this.checksummedFiles = server.checksummedFiles;
-    this.requests = simulatedHttp({ ...context, port: server.clientPort });
+    this.requests = simulatedHttp({ ...context, portOf: (id) => forNode(server, id).clientPort });
+    for (const id of context.options.nodes) context.tcp.alias(id, forNode(server, id).hostNames ?? []);
   }
 
   launch(id: NodeId, options: OptionValues): Launch {
@@ -50,11 +51,17 @@ export class ServerGuests implements GuestRole {
         'Try --backend docker.',
       );
     }
-    return { program: context.programs.of(programOfServer(server, options)).program, args: command, env, files };
+    return {
+      program: context.programs.of(programOfServer(server, options)).program,
+      args: command,
+      env,
+      files,
+      hostName: forNode(server, id).hostNames?.[0],
+    };
   }
 
   isReady(node: GuestNode): boolean {
-    const listens = node.host.listeners.has(this.server.clientPort);
+    const listens = node.host.listeners.has(forNode(this.server, node.id).clientPort);
     if (listens) node.served();
     return listens;
   }
@@ -85,7 +92,7 @@ export class ServerGuests implements GuestRole {
   }
 
   private notReady({ id, alive, log }: GuestNode): AssayError {
-    const port = `port ${this.server.clientPort}`;
+    const port = `port ${forNode(this.server, id).clientPort}`;
     const what = alive ? `did not listen on ${port} within ${START_US / 1e6} s` : `ended before it listened on ${port}`;
     const lines = log.tail(LINES_SHOWN);
     const told = lines.length > 0 ? [`The last lines of ${id}'s log:`, ...lines] : [`${id} logged nothing.`];
