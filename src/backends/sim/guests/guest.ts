@@ -33,10 +33,22 @@ export interface Guest {
    * Undefined lets it go on. Takes effect in the next turn.
    */
   stall?(points: number | undefined): void;
+  /** Present if it is a Linux program. Starts a further one in its next turn, with its files, variables and network. */
+  spawn?(spawned: Spawned): void;
   /** The id of the thread that is held back. */
   readonly heldThread?: number | undefined;
   /** Releases its memory and its thread. Called once, between turns, also after it has ended. It may still change files. */
   dispose(): void;
+}
+
+/** A program beside a process. It pauses and dies with that. */
+export interface Spawned {
+  /** The first names the program. */
+  readonly args: readonly string[];
+  /** Gets stdout and stderr, and does not keep the bytes. */
+  onOutput(bytes: Uint8Array): void;
+  /** As in a shell: 127 if the program does not exist, and 128 more than a signal that killed it. */
+  onEnd(exitCode: number): void;
 }
 
 /** Why a turn ended. */

@@ -11,7 +11,7 @@ import type { FlippedBit } from '../../files/file.js';
 import { SimNode, type Stall } from '../../node.js';
 import type { Host, Tcp } from '../../streams/tcp.js';
 import type { World } from '../../world.js';
-import type { GuestProgram } from '../guest.js';
+import type { GuestProgram, Spawned } from '../guest.js';
 import { crashOf, limitMetBy } from './guest-crash.js';
 import { GuestLog } from './guest-log.js';
 import { DATA_FOLDER, type Ending, GuestProcess } from './guest-process.js';
@@ -88,7 +88,7 @@ export class GuestNode extends SimNode {
 
   boot(): void {
     if (this.process) return;
-    const { id, role, host, log } = this;
+    const { id, role, host } = this;
     const { world, tcp, options } = this.cluster;
     const { files, ...launch } = role.launch(id, this.options);
     if (this.isDiskNew) for (const [path, text] of Object.entries(files)) this.putFile(path, text);
@@ -97,10 +97,7 @@ export class GuestNode extends SimNode {
     this.incarnation++;
     this.startedUs = world.nowUs;
     host.hasPower = true;
-    const toLog = (line: string) => {
-      log.add(world.nowUs, line);
-      options.onLogLine?.(world.nowUs, id, line);
-    };
+    const toLog = (line: string) => this.addToLog(line);
     const outputs = {
       stdout: new LineSplitter(MOST_LINE_BYTES, role.read ? (line) => role.read?.(id, line) : toLog),
       stderr: new LineSplitter(MOST_LINE_BYTES, toLog),
@@ -126,6 +123,17 @@ export class GuestNode extends SimNode {
       onEnd: (ending) => this.ended(ending),
     });
     role.started?.(id);
+  }
+
+  addToLog(line: string): void {
+    const { world, options } = this.cluster;
+    this.log.add(world.nowUs, line);
+    options.onLogLine?.(world.nowUs, this.id, line);
+  }
+
+  /** Starts a program beside the running process. */
+  spawn(spawned: Spawned): void {
+    this.process?.spawn(spawned);
   }
 
   /** Adds to the stdin of the process with this number, if that still runs. */

@@ -5,7 +5,7 @@ import type { SimNode } from '../../node.js';
 import { ProcessStreams } from '../../streams/process-streams.js';
 import type { Host, Tcp } from '../../streams/tcp.js';
 import type { World } from '../../world.js';
-import type { Guest, GuestProgram, Halt, Kernel, Machine } from '../guest.js';
+import type { Guest, GuestProgram, Halt, Kernel, Machine, Spawned } from '../guest.js';
 import { ProcessTime } from './process-time.js';
 
 /** The working directory. It has the same path in containers. */
@@ -63,6 +63,7 @@ export class GuestProcess implements Machine {
   private guest: Guest | undefined;
   private hasEnded = false;
   private readonly input: Uint8Array[] = [];
+  private readonly unspawned: Spawned[] = [];
   private outputBytes = 0;
   private shownUs: Micros = 0;
   private turnUs: Micros = COST_US.turn;
@@ -121,11 +122,17 @@ export class GuestProcess implements Machine {
   }
 
   writeOutput(to: 'stdout' | 'stderr', bytes: Uint8Array): void {
-    this.outputBytes += bytes.length;
-    if (this.floods()) return;
-    const copy = Buffer.from(bytes);
-    this.time.spend(COST_US.output);
-    this.time.defer(() => this.context.onOutput(to, copy));
+    this.output(bytes, (copy) => this.context.onOutput(to, copy));
+  }
+
+  /** See {@link Guest.spawn}. */
+  spawn({ args, onOutput, onEnd }: Spawned): void {
+    this.unspawned.push({
+      args,
+      onOutput: (bytes) => this.output(bytes, onOutput),
+      onEnd: (exitCode) => this.time.defer(() => onEnd(exitCode)),
+    });
+    this.time.wake();
   }
 
   /** Adds to its stdin. */
@@ -152,6 +159,14 @@ export class GuestProcess implements Machine {
     this.guest = undefined;
   }
 
+  private output(bytes: Uint8Array, take: (copy: Buffer) => void): void {
+    this.outputBytes += bytes.length;
+    if (this.floods()) return;
+    const copy = Buffer.from(bytes);
+    this.time.spend(COST_US.output);
+    this.time.defer(() => take(copy));
+  }
+
   private localUs(): Micros {
     return UPTIME_US + this.context.node.clock.nowUs() + this.time.aheadUs;
   }
@@ -170,6 +185,7 @@ export class GuestProcess implements Machine {
     this.outputBytes = 0;
     this.time.spend(this.turnUs);
     this.guest ??= this.context.program.start(this);
+    for (const spawned of this.unspawned.splice(0)) this.guest.spawn?.(spawned);
     const halt = this.withinLimits(this.guest.turn());
     this.context.node.clock.onJump = halt.kind === 'waits' && halt.followsWall ? () => this.time.wake() : undefined;
     if (halt.kind === 'waits') this.sleep(halt.untilUs);

@@ -12,6 +12,12 @@ export interface Launch {
   readonly env: Readonly<Record<string, string>>;
   /** Files and folders of the machine that it may read, although they lie where the node has folders of its own. */
   readonly shared: readonly string[];
+  /** Further ones, each by the path at which it finds them. */
+  readonly mounted?: Readonly<Record<string, string>>;
+  /** The folder with an image, whose files it has in place of the machine's. */
+  readonly image?: string | undefined;
+  /** Where it starts. Default: the machine's `folder`. */
+  readonly folder?: string;
 }
 
 const USUAL_PATH = ['/usr/local/bin', '/usr/bin', '/bin'];

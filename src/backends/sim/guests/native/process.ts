@@ -1,6 +1,6 @@
 import { constants } from 'node:os';
 import { invariant } from '../../../../core/kernel/errors.js';
-import type { Guest, Halt, Kernel, Machine } from '../guest.js';
+import type { Guest, Halt, Kernel, Machine, Spawned } from '../guest.js';
 import type { Build } from './build.js';
 import type { Launch } from './launch.js';
 import { Mirror } from './mirror.js';
@@ -11,6 +11,9 @@ import { joined, type Message, textsOf } from './wire.js';
 
 /** So much of stdin goes to the supervisor at once. */
 const INPUT_BYTES = 2 ** 20;
+
+/** The outputs of further programs have the numbers after stderr's. */
+const FIRST_SPAWNED = 3;
 
 const OUTGROWN: Halt = {
   kind: 'unsupported',
@@ -25,6 +28,7 @@ export class NativeProcess implements Guest {
   private readonly supervisor: Supervisor;
   private readonly mirror: Mirror;
   private readonly sockets: Sockets;
+  private readonly spawned: Spawned[] = [];
   private hasUnreadInput = false;
   private isSupervised = true;
 
@@ -44,7 +48,9 @@ export class NativeProcess implements Guest {
     this.mirror.restore();
     for (const file of Object.entries(systemFiles(name, kernel.streams.addresses)))
       wire.send('PUT_TEXT', { bytes: joined(...file) });
-    for (const path of launch.shared) wire.send('SHARE', { bytes: joined(path) });
+    for (const path of launch.shared) wire.send('SHARE', { bytes: joined(path, path) });
+    for (const paths of Object.entries(launch.mounted ?? {})) wire.send('SHARE', { bytes: joined(...paths) });
+    wire.send('ROOT', { bytes: joined(launch.image ?? '', launch.folder ?? machine.folder) });
     for (const word of launch.args) wire.send('ARGUMENT', { bytes: joined(word) });
     for (const pair of Object.entries(launch.env)) wire.send('VARIABLE', { bytes: joined(pair.join('=')) });
     wire.send('START', {
@@ -69,6 +75,13 @@ export class NativeProcess implements Guest {
     wire.send('TURN', { timeUs, a: wallUs - timeUs, b: Number(isFull), c: Number(isUnreadable) });
     const halt = this.serve();
     return this.mirror.hasOutgrown ? OUTGROWN : halt;
+  }
+
+  spawn(spawned: Spawned): void {
+    const { wire } = this.supervisor;
+    for (const word of spawned.args) wire.send('ARGUMENT', { bytes: joined(word) });
+    wire.send('SPAWN', { a: FIRST_SPAWNED + this.spawned.length });
+    this.spawned.push(spawned);
   }
 
   stall(points: number | undefined): void {
@@ -117,7 +130,11 @@ export class NativeProcess implements Guest {
         this.kernel.showCall?.(`${textsOf(message)[0]} in thread ${a}`);
         break;
       case 'OUTPUT':
-        this.machine.writeOutput(a === 1 ? 'stdout' : 'stderr', message.bytes);
+        if (a >= FIRST_SPAWNED) this.spawned[a - FIRST_SPAWNED]?.onOutput(message.bytes);
+        else this.machine.writeOutput(a === 1 ? 'stdout' : 'stderr', message.bytes);
+        break;
+      case 'SPAWN_ENDED':
+        this.spawned[a - FIRST_SPAWNED]?.onEnd(b);
         break;
       default:
         (kind.startsWith('SOCKET') ? this.sockets : this.mirror).handle(message);

@@ -9,8 +9,20 @@ static void add_text(Texts *texts, const char *text) {
   texts->items[texts->count++] = strdup(text);
 }
 
+static void clear_texts(Texts *texts) {
+  while (texts->count > 0) {
+    free(texts->items[--texts->count]);
+    texts->items[texts->count] = NULL;
+  }
+}
+
 static const char *second_text(void) {
   return received + strlen(received) + 1;
+}
+
+static void choose_root(Launch *launch) {
+  if (received[0]) use_image(received);
+  launch->folder = strdup(second_text());
 }
 
 // Builds the node's files as the simulator says, until its message START.
@@ -20,18 +32,26 @@ static Message prepare(Launch *launch) {
     if (message.kind == START) return message;
     if (message.kind == ARGUMENT) add_text(&launch->arguments, received);
     else if (message.kind == VARIABLE) add_text(&launch->variables, received);
-    else if (message.kind == SHARE) share_path(received);
+    else if (message.kind == SHARE) share_path(received, second_text());
+    else if (message.kind == ROOT) choose_root(launch);
     else if (message.kind == PUT_TEXT) put_text(received, second_text());
     else restore(message, received, second_text());
   }
 }
 
-static _Noreturn void serve(void) {
+static _Noreturn void serve(Launch *launch) {
   for (;;) {
     Message message = receive();
     switch (message.kind) {
       case INPUT:
         add_input(received, message.length);
+        break;
+      case ARGUMENT:
+        add_text(&launch->arguments, received);
+        break;
+      case SPAWN:
+        spawn_program(launch, (int)message.a);
+        clear_texts(&launch->arguments);
         break;
       case SOCKET_STATE:
         set_readiness(doorbell_numbered(message.a), (unsigned)message.b);
@@ -60,7 +80,7 @@ static _Noreturn void serve(void) {
 }
 
 int main(int count, char **arguments) {
-  static Launch launch;
+  static Launch launch = {.folder = "/assay/data"};
   if (count != 2) return 2;
   signal(SIGPIPE, SIG_IGN);
   int vdso = MUST(open(arguments[1], O_RDONLY | O_CLOEXEC));
@@ -76,6 +96,7 @@ int main(int count, char **arguments) {
   start_scheduler(start.c);
   launch.program = strdup(second_text());
   launch_program(&launch);
+  clear_texts(&launch.arguments);
   start_watchdog();
-  serve();
+  serve(&launch);
 }

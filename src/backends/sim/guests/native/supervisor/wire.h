@@ -10,13 +10,15 @@ typedef enum {
   PUT_FILE, // mode, modified, size; path, content. A symbolic link's content is its target.
   PUT_LINK, // ; path, an earlier path of the file
   PUT_TEXT, // ; path, content. It is no part of the disk.
-  SHARE, // ; a path of the machine that the program may read
+  SHARE, // ; a path that the program may read, its path on the machine
+  ROOT, // ; the machine's folder with an image, or nothing for the machine's own root; the working folder
   ARGUMENT, // ; text
   VARIABLE, // ; NAME=value
   START, // seed, IPv4 address, whether to report each call; host name, program
 
   // From the simulator, between turns.
   INPUT, // ; bytes for stdin
+  SPAWN, // a number from 3 for its output. Starts a further program, with the ARGUMENTs since the last start.
   SOCKET_STATE, // socket, Readiness. Also before an answer.
   SYNCED, // thread
   STALL, // hold the thread that passes the a-th point of preemption from now; 0: any, at once; -1: let it go on
@@ -53,6 +55,7 @@ typedef enum {
   SOCKET_SEND, // ? socket, address, port; bytes
   SOCKET_SHUTDOWN, // ? socket, how
   SOCKET_CLOSE, // socket
+  SPAWN_ENDED, // its number, its exit code as a shell gives it
   FILE_CREATE, // inode, mode; path, the target of a symbolic link
   FILE_LINK, // inode; path
   FILE_REMOVE, // ; path

@@ -8,7 +8,7 @@
 
 #include "../calls/calls.h"
 
-#define DATA_FOLDER "/assay/data"
+#define NOT_FOUND 127
 #define MOST_DESCRIPTORS 4096
 #define STACK_BYTES (8 << 20)
 #define TRACE_OPTIONS                                                                                                  \
@@ -33,45 +33,64 @@ static void forget_origin(void) {
   limit(RLIMIT_CORE, 0);
   umask(022);
   MUST(setsid());
-  MUST(chdir(DATA_FOLDER));
   if (personality(ADDR_NO_RANDOMIZE) < 0) fail("user namespaces: personality");
   MUST(prctl(PR_SET_TSC, PR_TSC_SIGSEGV));
 }
 
-static _Noreturn void become_program(const Launch *launch, const int standard[3], int gate) {
+static _Noreturn void become_program(const Launch *launch, const int standard[3], int gate, int number) {
   char ignored = 0;
   MUST(read(gate, &ignored, 1));
   forget_origin();
+  MUST(chdir(launch->folder));
   install_filter();
-  for (int number = 0; number < 3; number++) dup2(standard[number], number);
+  for (int at = 0; at < 3; at++) dup2(standard[at], at);
   syscall(SYS_close_range, 3, ~0U, 0);
-  execve(launch->program, launch->arguments.items, launch->variables.items);
-  _exit(errno);
+  // A plain word is looked up in the program's own PATH.
+  environ = launch->variables.items;
+  execvp(number ? launch->arguments.items[0] : launch->program, launch->arguments.items);
+  _exit(number ? NOT_FOUND : errno);
 }
 
-void launch_program(const Launch *launch) {
-  int standard[3];
+static Thread *fork_traced(const Launch *launch, const int standard[3], int number) {
   int gate[2];
-  open_standard_streams(standard);
   MUST(pipe2(gate, O_CLOEXEC));
   pid_t id = (pid_t)MUST(fork());
-  if (id == 0) become_program(launch, standard, gate[0]);
+  if (id == 0) become_program(launch, standard, gate[0], number);
   if (ptrace(PTRACE_SEIZE, id, 0, TRACE_OPTIONS) < 0) fail("user namespaces: ptrace");
   MUST(write(gate[1], "", 1));
-  for (int number = 0; number < 3; number++) close(standard[number]);
+  for (int at = 0; at < 3; at++) close(standard[at]);
   close(gate[0]);
   close(gate[1]);
-  limit(RLIMIT_NOFILE, RLIM_INFINITY);
-  trap_own_instructions();
-
   Thread *thread = add_thread(id, add_process(id, 0));
+  thread->process->spawn_number = number;
+  return thread;
+}
+
+// False if the thread has ended instead.
+static bool await_exec(Thread *thread) {
   int status = await_stop(thread);
   while (status != NO_STOP && event_of(status) != PTRACE_EVENT_EXEC) {
     status = proceed(thread, PTRACE_CONT, event_of(status) == 0 ? WSTOPSIG(status) : 0);
   }
-  if (status == NO_STOP) {
+  return status != NO_STOP;
+}
+
+void launch_program(const Launch *launch) {
+  int standard[3];
+  open_standard_streams(standard);
+  Thread *thread = fork_traced(launch, standard, 0);
+  limit(RLIMIT_NOFILE, RLIM_INFINITY);
+  trap_own_instructions();
+  if (!await_exec(thread)) {
     unsupported("Check that it runs on this machine, and that it needs no file in /tmp or /run beyond its own folder.",
                 "cannot execute %s: %s", launch->program, strerror(WEXITSTATUS(ending.status)));
   }
   adopt_image(thread);
+}
+
+void spawn_program(const Launch *launch, int number) {
+  int standard[3];
+  open_further_streams(standard, number);
+  Thread *thread = fork_traced(launch, standard, number);
+  if (await_exec(thread)) adopt_image(thread);
 }

@@ -11,14 +11,18 @@
 #define EVERY_MOUNT_BELOW 0x8000
 #define READ_ONLY_WITHOUT_DEVICES 0x7
 
-// The node has folders of its own with these names.
-static const char *const OWN_FOLDERS[] = {"/assay", "/dev", "/proc", "/run", "/sys", "/tmp"};
+// The node has folders of its own with these names. An image adds its files to the last three.
+static const char *const OWN_FOLDERS[] = {"/dev", "/proc", "/sys", "/assay", "/run", "/tmp"};
+#define OWN_FOLDERS_IN_IMAGE 3
 static const char *const DEVICES[] = {"/dev/null", "/dev/zero", "/dev/full", "/dev/random", "/dev/urandom"};
 static const char *const LINKS[][2] = {
     {"/proc/self", REAL_PROC "/self"}, {"/proc/thread-self", REAL_PROC "/thread-self"},
     {"/dev/fd", REAL_PROC "/self/fd"}, {"/dev/stdin", "fd/0"},
     {"/dev/stdout", "fd/1"},           {"/dev/stderr", "fd/2"},
 };
+
+// Empty if the node has the machine's own files.
+static char image[PATH_MAX];
 
 void begin_root(void) {
   umask(0);
@@ -51,12 +55,16 @@ void put_text(const char *path, const char *text) {
   close(file);
 }
 
+void use_image(const char *folder) {
+  snprintf(image, sizeof image, "%s", folder);
+}
+
 static void on_machine(const char *path, char source[PATH_MAX]) {
   snprintf(source, PATH_MAX, MACHINE "%.4000s", path);
 }
 
 static bool is_own_folder(const char *path) {
-  for (size_t at = 0; at < COUNT(OWN_FOLDERS); at++) {
+  for (size_t at = 0; at < (image[0] ? OWN_FOLDERS_IN_IMAGE : COUNT(OWN_FOLDERS)); at++) {
     if (strcmp(path, OWN_FOLDERS[at]) == 0) return true;
   }
   return false;
@@ -71,34 +79,33 @@ static void mount_read_only(const char *source, const char *path) {
   }
 }
 
-static void share(const char *path);
+static void share(const char *path, const char *source);
 
-static void share_entries(const char *folder) {
+static void share_entries(const char *folder, const char *source_folder) {
   char path[PATH_MAX];
+  char source[PATH_MAX];
   struct dirent **entries = NULL;
-  on_machine(folder, path);
-  int count = scandir(path, &entries, NULL, alphasort);
+  int count = scandir(source_folder, &entries, NULL, alphasort);
   for (int at = 0; at < count; at++) {
     const char *name = entries[at]->d_name;
     snprintf(path, sizeof path, "%.3800s/%s", folder, name);
-    if (strcmp(name, ".") != 0 && strcmp(name, "..") != 0 && !is_own_folder(path)) share(path);
+    snprintf(source, sizeof source, "%.3800s/%s", source_folder, name);
+    if (strcmp(name, ".") != 0 && strcmp(name, "..") != 0 && !is_own_folder(path)) share(path, source);
     free(entries[at]);
   }
   free(entries);
 }
 
 // What the node has already hides what the machine has. Their folders are merged.
-static void share(const char *path) {
-  char source[PATH_MAX];
+static void share(const char *path, const char *source) {
   char target[PATH_MAX] = "";
   struct stat theirs;
   struct stat ours;
   struct stat root;
-  on_machine(path, source);
   if (lstat(source, &theirs) < 0) return;
   if (lstat(path, &ours) == 0) {
     MUST(stat("/", &root));
-    if (S_ISDIR(theirs.st_mode) && S_ISDIR(ours.st_mode) && ours.st_dev == root.st_dev) share_entries(path);
+    if (S_ISDIR(theirs.st_mode) && S_ISDIR(ours.st_mode) && ours.st_dev == root.st_dev) share_entries(path, source);
   } else if (S_ISLNK(theirs.st_mode)) {
     if (readlink(source, target, sizeof target - 1) > 0) MUST(symlink(target, path));
   } else if (S_ISDIR(theirs.st_mode) || S_ISREG(theirs.st_mode)) {
@@ -107,9 +114,11 @@ static void share(const char *path) {
   }
 }
 
-void share_path(const char *path) {
+void share_path(const char *path, const char *path_on_machine) {
+  char source[PATH_MAX];
+  on_machine(path_on_machine, source);
   make_folders_above(path);
-  share(path);
+  share(path, source);
 }
 
 static void add_devices(void) {
@@ -128,8 +137,10 @@ static void add_devices(void) {
 }
 
 void finish_root(void) {
+  char source[PATH_MAX];
+  on_machine(image, source);
   add_devices();
-  share_entries("");
+  share_entries("", source);
   MUST(umount2(MACHINE, MNT_DETACH));
   MUST(rmdir(MACHINE));
 }

@@ -104,6 +104,8 @@ Handler on_change, on_ioctl, on_fcntl, on_flock;
 
 // Returns the program's ends.
 void open_standard_streams(int ends[3]);
+// For a further program: no input, and one output with this number.
+void open_further_streams(int ends[3], int stream);
 // 1 or 2 for the pipes of stdout and stderr, else 0.
 int stream_of(const struct stat *status);
 void add_input(const char *bytes, size_t length);

@@ -6,6 +6,7 @@
 #include <sys/wait.h>
 
 #include "../calls/calls.h"
+#include "../wire.h"
 
 // The first process of the namespace after the supervisor.
 #define FIRST_PROCESS 2
@@ -19,6 +20,10 @@ static void end_process(Process *process, int status) {
   if (process->id == FIRST_PROCESS) {
     ending.has_come = true;
     ending.status = status;
+  }
+  if (process->spawn_number) {
+    int code = WIFEXITED(status) ? WEXITSTATUS(status) : 128 + WTERMSIG(status);
+    tell((Message){.kind = SPAWN_ENDED, .a = process->spawn_number, .b = code}, NULL);
   }
   close(process->pidfd);
   release_vfork(process);

@@ -12,6 +12,8 @@ typedef struct {
   pid_t parent;
   // The thread that waits in vfork until this process executes a program or ends.
   pid_t vforked_by;
+  // Set if the message SPAWN has started it.
+  int spawn_number;
 } Process;
 
 typedef enum {
