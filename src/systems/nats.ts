@@ -90,11 +90,16 @@ export default defineSystem({
       // A 503 that is not an API error means that no server subscribes to the key, so no leader received the operation.
       surelyNot: (error) => (error as NatsError).code === '503' && !(error as NatsError).api_error,
     }),
-  async status(requests, node) {
+  async status(requests, node, nodes) {
     const reply = await requests.request(node, { method: 'GET', path: '/jsz?streams=true', timeoutMs: 1000 });
     if (reply.kind !== 'answered' || reply.status !== 200) return { up: false };
     const leader = statusSchema.parse(reply.body).account_details[0]?.stream_detail[0]?.cluster.leader;
-    return { up: true, ...(leader && { leader, role: leader === node ? 'leader' : 'follower' }) };
+    if (!leader) return { up: true };
+    if (nodes.includes(leader)) return { up: true, leader, role: leader === node ? 'leader' : 'follower' };
+    // A user's adapter may give the servers other names than the nodes' ids.
+    const own = await requests.request(node, { method: 'GET', path: '/varz', timeoutMs: 1000 });
+    if (own.kind !== 'answered') return { up: false };
+    return { up: true, role: Object(own.body).server_name === leader ? 'leader' : 'follower' };
   },
   promises: (options) => (options.reads === 'confirmed' ? 'linearizable' : 'eventual'),
   limits: {

@@ -190,6 +190,7 @@ export class DockerCluster implements Cluster {
       nodes: this.nodes,
       requests: this.direct,
       address: this.address,
+      clock: this.clock,
       execute: async (node, command) => await this.container(node).executeBesideServer(command, 'server'),
       signal,
       startTimeoutMs: this.options.startTimeoutMs,

@@ -30,6 +30,7 @@ export async function setUpCluster(parts: SetUpParts): Promise<void> {
     options: parts.options as never,
     nodes,
     address,
+    clock: parts.clock,
     requests: {
       request(node, request) {
         last = node;

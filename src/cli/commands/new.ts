@@ -6,6 +6,7 @@ import { AssayError } from '../../core/kernel/errors.js';
 import { builtInFiles, PLUGIN_KINDS } from '../../run/catalogue/plugin-files.js';
 import { choiceFlag } from '../flags/typed-flags.js';
 import type { Session } from '../session.js';
+import type { AdapterFlags } from '../templates/new-adapter.js';
 import { firstNode, LANGUAGES, type Language } from '../templates/node-templates.js';
 import {
   nemesisSource,
@@ -19,6 +20,14 @@ import {
 import { protocolSource, protocolTestSource } from '../templates/protocol-templates.js';
 import { specificationSource, specificationTestSource } from '../templates/specification-templates.js';
 import { type NewFile, writeNewFiles } from '../write-new-files.js';
+
+interface Template {
+  readonly folder: (typeof PLUGIN_KINDS)[number] | 'specs';
+  source(name: string): string;
+  test(name: string, surroundings: Surroundings): string;
+  /** The arguments of `assay` that run it. */
+  tryIt(name: string, extension: string): string;
+}
 
 const KINDS = {
   workload: {
@@ -58,7 +67,7 @@ const PROTOCOL = {
   tryIt: (name: string) => `run ${name}`,
 } as const;
 
-interface NewFlags {
+interface NewFlags extends AdapterFlags {
   readonly kind?: string;
   readonly language?: Language;
 }
@@ -71,22 +80,69 @@ export function addNew(program: Command, session: Session): void {
     .addArgument(new Argument('<name>', 'such as transfers or flaky-leader'))
     .addOption(choiceFlag('kind', "what a system's nodes run, by default a server in a container", SYSTEM_KINDS))
     .addOption(choiceFlag('language', 'the language of a node, by default Python', LANGUAGES))
+    .option('--compose <files>', "write a system's adapter from a compose file; several with commas, or their folder")
+    .option('--services <names>', 'the services of --compose that are the nodes, with commas')
+    .option('--bin <program>', "write the adapter of a system's server for the simulator")
     .option('--json', 'print the written files as JSON')
-    .action((kind: Kind | 'node', name: string, flags: NewFlags) => {
+    .action(async (kind: Kind | 'node', name: string, flags: NewFlags) => {
       requireName(kind === 'node' ? kind : 'plugin', name);
-      if (flags.kind !== undefined && kind !== 'system') {
-        throw new AssayError('bad-argument', `a ${kind} has no --kind`, 'Only `assay new system NAME` takes it.');
-      }
+      requireSystemFlags(kind, flags);
       if (flags.language !== undefined && kind !== 'node') {
         throw new AssayError('bad-argument', `a ${kind} has no --language`, 'Only `assay new node NAME` takes it.');
       }
       if (kind === 'node') newNode(name, flags.language ?? 'python', session);
-      else newPlugin(kind, name, flags, session);
+      else if ((flags.compose ?? flags.bin) !== undefined) await newServer(name, flags, session);
+      else newPlugin(flags.kind === 'protocol' ? PROTOCOL : KINDS[kind], kind, name, session);
     });
 }
 
-function newPlugin(kind: Kind, name: string, flags: NewFlags, session: Session): void {
-  const { folder, source, test, tryIt: command } = flags.kind === 'protocol' ? PROTOCOL : KINDS[kind];
+function requireSystemFlags(kind: string, flags: NewFlags): void {
+  const [flag, second] = (['kind', 'compose', 'bin'] as const).filter((each) => flags[each] !== undefined);
+  if (flag !== undefined && kind !== 'system') {
+    throw new AssayError('bad-argument', `a ${kind} has no --${flag}`, 'Only `assay new system NAME` takes it.');
+  }
+  if (second !== undefined) {
+    throw new AssayError('bad-argument', `--${flag} and --${second} cannot be given together`, 'Choose one.');
+  }
+  if (flags.services !== undefined && flags.compose === undefined) {
+    throw new AssayError('bad-argument', '--services names the services of a compose file', 'Add --compose FILE.');
+  }
+}
+
+async function newServer(name: string, flags: NewFlags, session: Session): Promise<void> {
+  const { newAdapter } = await import('../templates/new-adapter.js');
+  const { source, backend, ...told } = newAdapter(name, flags, session.folder);
+  const { nodes = {}, leftOut, ofShell, todos } = told;
+  const list = (title: string, lines: readonly string[]) =>
+    lines.length > 0 ? [title, ...lines.map((line) => `  ${line}`)] : [];
+  const services = Object.entries(nodes).map(([node, service]) => `${node} is ${service}`);
+  const remarks = [
+    ...(services.length > 0 ? [`Nodes: ${services.join(', ')}.`] : []),
+    ...list('Not carried over:', leftOut),
+    ...(ofShell.length > 0 ? [`The adapter may hold your shell's values of ${ofShell.join(', ')}.`] : []),
+    ...list(
+      'Left for you in the adapter:',
+      todos.map(({ line, text }) => `line ${line}: ${text}`),
+    ),
+  ];
+  const template: Template = {
+    folder: 'systems',
+    source: () => source,
+    test: (_, surroundings) => systemTestSource(name, surroundings, backend),
+    tryIt: () => `run ${name} --backend ${backend} --nemesis partition:shape=isolate-one`,
+  };
+  newPlugin(template, 'system', name, session, { remarks, told });
+}
+
+/** @param more lines to print after the files, and the same for `--json` */
+function newPlugin(
+  template: Template,
+  kind: Kind,
+  name: string,
+  session: Session,
+  more?: { remarks: readonly string[]; told: object },
+): void {
+  const { folder, source, test, tryIt: command } = template;
   const surroundings = surroundingsOf(session.folder);
   const { runner, extension } = surroundings;
   // A system and its specification often have one name.
@@ -101,8 +157,9 @@ function newPlugin(kind: Kind, name: string, flags: NewFlags, session: Session):
   if (folder !== 'specs' && builtInFiles(folder).has(name)) {
     session.note(`In this folder, your ${kind} "${name}" takes the place of the built-in one of that name.`);
   }
+  for (const remark of more?.remarks ?? []) session.print(remark);
   session.print(`Try it:  ${tryIt}\nTest it: ${testIt}`);
-  session.printJson({ written, tryIt, testIt });
+  session.printJson({ written, tryIt, testIt, ...more?.told });
 }
 
 function newNode(name: string, language: Language, session: Session): void {

@@ -217,7 +217,7 @@ export default defineSystem({
 `;
 }
 
-export function systemTestSource(name: string, surroundings: Surroundings): string {
+export function systemTestSource(name: string, surroundings: Surroundings, backend = 'docker'): string {
   return `/// <reference types="node" />
 import assert from 'node:assert/strict';
 ${importTest(surroundings)}
@@ -227,7 +227,7 @@ test('${name} is linearizable while the network cuts off single nodes', ${surrou
   const record = await executeRun(
     runOptions({
       system: '${name}',
-      backend: 'docker',
+      backend: '${backend}',
       nemeses: [{ name: 'partition', options: { shape: 'isolate-one' } }],
       timeLimitMs: 15_000,
     }),

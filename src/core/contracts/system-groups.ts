@@ -1,4 +1,5 @@
 import type { NodeId } from '../kernel/ids.js';
+import type { Clock } from '../ports/clock.js';
 import type { FaultKind } from '../ports/faults.js';
 import type { ChangeStage, MembershipChange, MembershipReply } from '../ports/membership.js';
 import type { ProbeResult } from '../ports/probe.js';
@@ -225,6 +226,7 @@ export interface SetUpContext<Options> {
   /** Sends requests to a node's client port. */
   readonly requests: Requests;
   readonly address: AddressOf;
+  readonly clock: Clock;
   /**
    * Runs a command in a node's container, as the server's user and with its environment. Does not throw if the command
    * fails: check its exit code.

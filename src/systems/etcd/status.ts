@@ -19,7 +19,8 @@ export async function readStatus(requests: Requests, node: NodeId, nodes: readon
   const members = await askForMembers(requests, node);
   if (members === undefined) return { up: false };
   // A removed member runs on for a second. If it is asked for its status then, it panics (etcd-io/etcd 21966).
-  if (members.length > 0 && !members.some(({ name }) => name === node)) return { up: true };
+  const names = members.map(({ name }) => name);
+  if (names.some((name) => nodes.includes(name)) && !names.includes(node)) return { up: true };
   const reply = await requests.request(node, {
     method: 'POST',
     path: '/v3/maintenance/status',
@@ -30,10 +31,12 @@ export async function readStatus(requests: Requests, node: NodeId, nodes: readon
   const parsed = statusSchema.safeParse(reply.body);
   if (!parsed.success) return { up: false };
   const { header, leader, raftTerm, raftIndex, version } = parsed.data;
-  const names = memberNames.get(requests) ?? new Map<string, NodeId>();
-  memberNames.set(requests, names);
-  for (const { ID, name } of members) if (nodes.includes(name)) names.set(ID, name);
-  const leaderNode = names.get(leader);
+  const known = memberNames.get(requests) ?? new Map<string, NodeId>();
+  memberNames.set(requests, known);
+  // A user's adapter may give the members other names than the nodes' ids.
+  known.set(header.member_id, node);
+  for (const { ID, name } of members) if (nodes.includes(name)) known.set(ID, name);
+  const leaderNode = known.get(leader);
   return {
     up: true,
     ...(leader !== '0' && { role: leader === header.member_id ? 'leader' : 'follower' }),

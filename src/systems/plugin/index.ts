@@ -86,5 +86,6 @@ export { type ConnectedClientOptions, connectedClient } from '../clients/connect
 export { type AskNode, type Deadlines, failoverClient, type NodeReply } from '../clients/failover.js';
 export { type HttpClientOptions, httpClient } from '../clients/http-client.js';
 export { outcomes } from '../clients/outcomes.js';
+export { untilHealthy } from '../clients/until-healthy.js';
 export { defineSystem, type SystemDefinition } from './define-system.js';
 export type { NamedSpecification } from './named-specification.js';

@@ -22,3 +22,7 @@ it('a member reports its role and its leader', async () => {
 it('a removed member is not asked for its status, which would make it panic', async () => {
   expect(await statusAmong(['n2'])).toEqual({ status: { up: true }, paths: ['/v3/cluster/member/list'] });
 });
+
+it('a member that has another name than its node reports its role too', async () => {
+  expect((await statusAmong(['e1', 'e2'])).status).toEqual({ up: true, role: 'leader', leader: 'n1' });
+});

@@ -86,6 +86,7 @@ export class ServerGuests implements GuestRole {
       nodes: options.nodes,
       requests,
       address,
+      clock: this.context.clock,
       execute,
     });
     return true;

@@ -1,0 +1,46 @@
+import { readText } from '../../backends/read-text.js';
+import { AssayError } from '../../core/kernel/errors.js';
+import { interpolate, type Variables } from './interpolation.js';
+
+const KEY = /[ \t]*(?:export[ \t]+)?([\p{L}\p{N}_.[\]-]+)[ \t]*(?:([=:])[ \t]*|(?=\n|$))/uy;
+const QUOTED = /(["'])((?:\\.|(?!\1)[^\\])*)\1/sy;
+const ESCAPES: Readonly<Record<string, string>> = { n: '\n', r: '\r', t: '\t', $: '$$', '"': '"', '\\': '\\' };
+
+/**
+ * Reads `.env`, or a service's `env_file` (Compose specification, "Env_file format"). A value may use the variables above it.
+ *
+ * @param isRaw whether values count as they are written, with quotes and dollar signs
+ * @throws AssayError `bad-file`
+ */
+export function readEnvFile(path: string, outer: Variables, isRaw = false): Record<string, string> {
+  const text = readText(path).replace(/\r\n?/g, '\n');
+  const values = new Map<string, string>();
+  const variables = { ...outer, get: (name: string) => outer.get(name) ?? values.get(name) };
+  const endOfLine = (from: number) => (text.includes('\n', from) ? text.indexOf('\n', from) : text.length);
+  const match = (pattern: RegExp, from: number) => Object.assign(pattern, { lastIndex: from }).exec(text) ?? [];
+  for (let at = 0; at < text.length; at = endOfLine(at) + 1) {
+    if (/^\s*(#|$)/.test(text.slice(at, endOfLine(at)))) continue;
+    const place = `${path}, line ${text.slice(0, at).split('\n').length}`;
+    const [key, name, separator] = match(KEY, at);
+    if (key === undefined || name === undefined) {
+      throw new AssayError('bad-file', `${place} sets no variable`, 'Write NAME=value, or begin a comment with #.');
+    }
+    at += key.length;
+    const rest = text.slice(at, endOfLine(at));
+    if (separator === undefined) {
+      const inherited = outer.get(name);
+      if (inherited !== undefined) values.set(name, inherited);
+    } else if (isRaw) {
+      values.set(name, rest);
+    } else if (/^["']/.test(rest)) {
+      const [whole, quote, inner = ''] = match(QUOTED, at);
+      if (whole === undefined) throw new AssayError('bad-file', `${place}: the quote never ends`, 'Close it.');
+      const unescaped = inner.replace(/\\(.)/gs, (both, sign: string) => ESCAPES[sign] ?? both);
+      values.set(name, quote === "'" ? inner.replaceAll("\\'", "'") : interpolate(unescaped, variables, place));
+      at += whole.length;
+    } else {
+      values.set(name, interpolate(rest.replace(/ #.*/, '').trimEnd(), variables, place));
+    }
+  }
+  return Object.fromEntries(values);
+}

@@ -1,0 +1,146 @@
+import type { NamedImage } from '../../core/contracts/system.js';
+import { type Mounts, mountsOf } from './mounts.js';
+import type { Project } from './project.js';
+import { isRemote, type Service } from './service.js';
+
+/** One container of a service, in the words of an adapter. */
+export interface Member extends Mounts {
+  readonly service: string;
+  readonly hostNames: readonly string[];
+  /** The `context` of its `build` is an absolute path. Undefined if the service has no image that Assay can get. */
+  readonly image: NamedImage | undefined;
+  readonly command: readonly string[];
+  readonly env: Readonly<Record<string, string>>;
+  readonly healthCheck: readonly string[] | undefined;
+  readonly published: readonly number[];
+  readonly exposed: readonly number[];
+  /** Its command, environment and files: where it may name ports and other hosts. */
+  readonly settings: string;
+}
+
+/** Attributes that a {@link Member} has, or that mean nothing to a test. */
+const COVERED = new Set([
+  ...['image', 'build', 'entrypoint', 'command', 'environment', 'ports', 'expose', 'volumes', 'configs', 'secrets'],
+  ...[
+    'healthcheck',
+    'hostname',
+    'domainname',
+    'container_name',
+    'user',
+    'working_dir',
+    'networks',
+    'links',
+    'scale',
+    'deploy',
+  ],
+  ...['profiles', 'labels', 'annotations', 'logging', 'pull_policy', 'init', 'develop', 'attach'],
+]);
+
+const CONSEQUENCES: Readonly<Record<string, string>> = {
+  depends_on: 'all nodes start at once',
+  restart: 'a server that ends by itself has crashed',
+  network_mode: 'each node has an address of its own',
+};
+
+/** Names the data folder of a service without a volume. */
+const DATA_OPTION = /(?:data|store)[-_.]?dir\s*[=: ]\s*"?((?:\/[\w.-]+)+)/i;
+
+/** The containers of a service: one, unless it has replicas. */
+export function membersOf(name: string, project: Project): Member[] {
+  const service = project.services.get(name) ?? {};
+  const { entrypoint, command, healthcheck, ports = [], expose = [] } = service;
+  const mounts = mountsOf(service, project);
+  const words = [...(entrypoint?.words ?? []), ...(command?.words ?? [])];
+  const env = (service.environment ?? {}) as Record<string, string>;
+  const [form, ...test] = healthcheck?.disable ? [] : (healthcheck?.test?.words ?? []);
+  const texts = Object.values(mounts.files).map(({ text }) => text.replace(/^\s*#.*$/gm, ''));
+  const settings = [words.join(' '), ...Object.entries(env).map((pair) => pair.join('=')), ...texts].join('\n');
+  const member = {
+    ...mounts,
+    ...{ service: name, image: imageOf(name, project), command: words, env, published: ports, exposed: expose },
+    healthCheck: form === 'CMD' ? test : form === 'CMD-SHELL' ? ['/bin/sh', '-c', test.join(' ')] : undefined,
+    settings,
+    dataFolder: mounts.dataFolder ?? DATA_OPTION.exec(settings)?.[1],
+    leftOut: [
+      ...mounts.leftOut,
+      ...leftOutOf(service),
+      ...(project.missingFiles.get(name) ?? []).map((path) => `env_file ${path}: it does not exist`),
+    ],
+  };
+  const replicas = service.deploy?.replicas ?? service.scale ?? 1;
+  const names = hostNamesOf(name, project);
+  return Array.from({ length: replicas }, (_, index) => {
+    // The name that Compose gives a container counts only where somebody may use it.
+    const given = `${project.name}-${name}-${index + 1}`;
+    const isUsed = JSON.stringify([...project.services.values()], (_key, value) =>
+      typeof value === 'bigint' ? 0 : value,
+    ).includes(given);
+    return { ...member, hostNames: replicas > 1 ? [given, ...names] : isUsed ? [...names, given] : names };
+  });
+}
+
+function hostNamesOf(name: string, { services }: Project): string[] {
+  const { hostname, domainname, container_name, networks = {} } = services.get(name) ?? {};
+  const links = [...services.values()].flatMap(({ links = [] }) => links.map((link) => link.split(':')));
+  const names = [
+    ...[hostname, name, container_name, hostname && domainname && `${hostname}.${domainname}`],
+    ...Object.values(networks).flatMap((network) => network?.aliases ?? []),
+    ...links.flatMap(([service, alias]) => (service === name ? [alias] : [])),
+  ];
+  return [...new Set(names.filter((each): each is string => Boolean(each)))];
+}
+
+function imageOf(name: string, { services, folder, name: project }: Project): NamedImage | undefined {
+  const { image, entrypoint, user, working_dir, build: own } = services.get(name) ?? {};
+  // One service often builds the image that the others name.
+  const build = own ?? [...services.values()].find((other) => other.build && image && other.image === image)?.build;
+  const start = {
+    ...(entrypoint && { skipsEntrypoint: true }),
+    ...(user && { user }),
+    ...(working_dir && { workingFolder: working_dir }),
+  };
+  if (!build || !canBuild(build)) return image ? { name: image, ...start } : undefined;
+  const { context = folder, dockerfile, target, args = {} } = build;
+  const given = Object.keys(args).length > 0 && { args: args as Record<string, string> };
+  return {
+    name: image ?? (project || 'server'),
+    build: { context, ...(dockerfile && { dockerfile }), ...(target && { target }), ...given },
+    ...start,
+  };
+}
+
+function canBuild({ context = '', dockerfile_inline }: NonNullable<Service['build']>): boolean {
+  return !isRemote(context) && dockerfile_inline === undefined;
+}
+
+function leftOutOf(service: Service): string[] {
+  const { build, deploy = {}, networks = {}, entrypoint, command } = service;
+  const others = (part: object, covered: readonly string[], prefix: string) =>
+    Object.keys(part).flatMap((key) => (covered.includes(key) || key.startsWith('x-') ? [] : [prefix + key]));
+  const attributes = [
+    ...others(service, [...COVERED, ...(service.restart === 'no' ? ['restart'] : [])], ''),
+    ...others(deploy, ['replicas', 'labels'], 'deploy.'),
+    ...others(build ?? {}, ['context', 'dockerfile', 'target', 'args', 'labels', 'tags'], 'build.'),
+  ];
+  const hasAddress = Object.values(networks).some((network) => network?.ipv4_address ?? network?.ipv6_address);
+  const dropped = entrypoint?.dropped ?? command?.dropped;
+  return [
+    ...attributes.map((key) => (key in CONSEQUENCES ? `${key}: ${CONSEQUENCES[key]}` : key)),
+    ...(isRemote(build?.context ?? '') ? [`the build from ${build?.context}: clone it, and name the folder`] : []),
+    ...(hasAddress ? ['fixed addresses: write host names in their place'] : []),
+    ...(Object.keys(networks).length > 1 ? ['separate networks: all nodes share one'] : []),
+    ...(dropped === undefined
+      ? []
+      : [`"${dropped.replace(/\s+/g, ' ')}" of the command: Compose drops it too, because no shell runs`]),
+  ];
+}
+
+/** Whether a member's settings name the other one. */
+export function mentions({ settings }: Member, other: Member): boolean {
+  return other.hostNames.some((name) => new RegExp(`${hostPattern(name)}(?![\\w/-])`).test(settings));
+}
+
+/** Matches a host name where a word begins, but not in a path. */
+export function hostPattern(name: string): string {
+  return `(?<![\\w.-]|[^/]/|^/)${name.replace(/[^\w-]/g, '\\$&')}`;
+}

@@ -1,0 +1,116 @@
+import { isUtf8 } from 'node:buffer';
+import { readdirSync, readFileSync, statSync } from 'node:fs';
+import { join, posix, relative } from 'node:path';
+import type { Project } from './project.js';
+import type { Mount, Service } from './service.js';
+
+/** A file that a node finds at its start. One with a `path` is read whenever the adapter is loaded. */
+export interface NodeFile {
+  readonly text: string;
+  readonly path?: string;
+}
+
+/** What becomes of a service's volumes, configs and secrets. */
+export interface Mounts {
+  /** By path in the container. */
+  readonly files: Readonly<Record<string, NodeFile>>;
+  readonly dataFolder: string | undefined;
+  readonly leftOut: readonly string[];
+}
+
+const MOST = { files: 50, bytes: 1_000_000 } as const;
+const FOR_DATA = /data|db|stor(e|age)|state|raft|wal|\/var\/lib\//i;
+const NOT_FOR_DATA = /(^|[/_.-])(logs?|conf(ig)?s?|etc|certs?|ssl|tls|secrets?|scripts?|src)($|[/_.-])|\.d$/i;
+
+export function mountsOf(service: Service, project: Project): Mounts {
+  const files: Record<string, NodeFile> = {};
+  const leftOut: string[] = [];
+  const writable: string[] = [];
+  const shown = (path: string) => (path.startsWith(project.folder) ? `./${relative(project.folder, path)}` : path);
+  const copy = (source: string, target: string) => {
+    const texts = textsAt(source, target);
+    if (typeof texts === 'string') leftOut.push(`${shown(source)} at ${target}: ${texts}`);
+    else Object.assign(files, texts);
+  };
+  for (const mount of Object.values(service.volumes ?? {})) {
+    const { type, source = '', target } = mount;
+    if (type !== 'bind' && type !== 'volume') leftOut.push(`the ${type} at ${target}`);
+    else if (!isForData(mount))
+      type === 'bind' ? copy(source, target) : leftOut.push(`the content of the volume ${source}`);
+    else {
+      writable.push(target);
+      if (type === 'bind' && entriesOf(source).length > 0)
+        leftOut.push(`the content of ${shown(source)}: ${target} starts empty`);
+    }
+  }
+  for (const [kind, folder] of [
+    ['configs', '/'],
+    ['secrets', '/run/secrets'],
+  ] as const) {
+    for (const { source, target = source } of service[kind] ?? []) {
+      const { file, content } = project[kind][source] ?? {};
+      const place = posix.resolve(folder, target);
+      if (file !== undefined) copy(file, place);
+      else if (content !== undefined) files[place] = { text: content };
+      else leftOut.push(`${kind}.${source}: it has neither a file nor a content`);
+    }
+  }
+  const rank = (folder: string) => Number(FOR_DATA.test(folder)) - 2 * Number(NOT_FOR_DATA.test(folder));
+  const [dataFolder] = writable.filter((folder) => rank(folder) >= 0).sort((a, b) => rank(b) - rank(a));
+  for (const folder of writable.filter((each) => each !== dataFolder)) {
+    leftOut.push(`the volume at ${folder}: faults of disks reach only one folder, and the server must create this one`);
+  }
+  return { files, dataFolder, leftOut };
+}
+
+/** Whether the server writes there, rather than finds files. */
+function isForData({ type, source = '', target, read_only }: Mount): boolean {
+  if (read_only) return false;
+  if (type === 'volume') return true;
+  const status = statSync(source, { throwIfNoEntry: false });
+  if (status === undefined)
+    return FOR_DATA.test(posix.basename(target).replace(/\.[^.]*$/, '')) ? !isConfig(target) : !/\.\w+$/.test(target);
+  return (
+    status.isDirectory() && (entriesOf(source).length === 0 || (FOR_DATA.test(target) && !NOT_FOR_DATA.test(target)))
+  );
+}
+
+function isConfig(path: string): boolean {
+  return /\.(conf|cfg|cnf|ini|ya?ml|json|toml|xml|properties|sh|sql|js|env)$/.test(path);
+}
+
+function entriesOf(folder: string): string[] {
+  try {
+    return readdirSync(folder).filter((name) => !/^\.(git)?(keep|ignore)$/.test(name));
+  } catch {
+    return [];
+  }
+}
+
+/** The texts of a file or a folder, or why they cannot be given to a node. */
+function textsAt(source: string, target: string): Record<string, NodeFile> | string {
+  const texts: Record<string, NodeFile> = {};
+  const open = [[source, target] as const];
+  for (const [path, place] of open) {
+    const status = statSync(path, { throwIfNoEntry: false });
+    if (status === undefined) return 'it does not exist';
+    if (status.isDirectory())
+      for (const name of entriesOf(path).sort()) open.push([join(path, name), posix.join(place, name)]);
+    if (open.length > MOST.files) return `it has more than ${MOST.files} files; put them into the image`;
+    if (status.isDirectory()) continue;
+    if (!status.isFile()) return 'it is a socket or a device';
+    const bytes = status.size > MOST.bytes ? undefined : readOrNot(path);
+    if (!bytes || !isUtf8(bytes) || bytes.includes(0))
+      return 'only readable texts below 1 MB are copied; put it into the image';
+    texts[place] = { text: bytes.toString(), path };
+  }
+  return texts;
+}
+
+function readOrNot(path: string): Buffer | undefined {
+  try {
+    return readFileSync(path);
+  } catch {
+    return undefined;
+  }
+}

@@ -1,0 +1,222 @@
+import { existsSync, statSync } from 'node:fs';
+import { basename, dirname, join, resolve } from 'node:path';
+import { z } from 'zod';
+import { didYouMean } from '../../core/kernel/did-you-mean.js';
+import { AssayError } from '../../core/kernel/errors.js';
+import { readEnvFile } from './env-file.js';
+import type { Variables } from './interpolation.js';
+import { merged, pathSchema, type Service, serviceSchema } from './service.js';
+import { readYaml } from './yaml-file.js';
+
+/** What compose files say together. */
+export interface Project {
+  readonly name: string;
+  readonly folder: string;
+  /** Their `environment` has the values of `env_file` too, and none that is null. */
+  readonly services: ReadonlyMap<string, Service>;
+  readonly configs: Readonly<Record<string, Text>>;
+  readonly secrets: Readonly<Record<string, Text>>;
+  /** Variables without a value, and those whose value came from the shell. */
+  readonly variables: { readonly unset: ReadonlySet<string>; readonly ofShell: ReadonlySet<string> };
+  /** By service: required files of `env_file` that do not exist. */
+  readonly missingFiles: ReadonlyMap<string, readonly string[]>;
+}
+
+/** A config or a secret. It has neither field if it lies elsewhere. */
+type Text = { readonly file?: string | undefined; readonly content?: string | undefined } | null;
+
+type Shell = Readonly<Record<string, string | undefined>>;
+
+/** The names that Compose looks for in a folder, in its order. */
+const USUAL_NAMES = ['compose.yaml', 'compose.yml', 'docker-compose.yml', 'docker-compose.yaml'];
+
+function fileSchema(folder: string) {
+  const path = pathSchema(folder);
+  const paths = z.preprocess((value) => [value ?? []].flat(), z.array(path));
+  const texts = z.record(z.string(), z.object({ file: path, content: z.string() }).partial().nullable()).nullish();
+  const included = z.object({ path: paths, env_file: paths.optional(), project_directory: path.optional() });
+  return z.object(
+    {
+      name: z.string().optional(),
+      include: z
+        .array(z.preprocess((each) => (typeof each === 'string' ? { path: each } : each), included))
+        .default([]),
+      services: z.record(z.string(), z.record(z.string(), z.unknown(), 'must have attributes').nullable()).nullish(),
+      configs: texts,
+      secrets: texts,
+    },
+    'must be a mapping with `services`',
+  );
+}
+
+/**
+ * Reads compose files as `docker compose -f A -f B` does. A folder stands for its usual file, and the override file beside that.
+ *
+ * @throws AssayError `bad-file`, naming file and line
+ */
+export function readProject(places: readonly string[], shell: Shell): Project {
+  const files = places.flatMap(filesAt);
+  const folder = dirname(files[0] as string);
+  const reader = new Reader(shell);
+  reader.readGroup(files, { folder });
+  if (reader.services.size === 0) {
+    throw new AssayError(
+      'bad-file',
+      `${files.join(' and ')} has no services`,
+      'Name a compose file with the key `services`.',
+    );
+  }
+  const {
+    name = basename(folder)
+      .toLowerCase()
+      .replace(/[^a-z0-9_-]/g, ''),
+    ...read
+  } = reader;
+  return { ...read, name, folder };
+}
+
+function filesAt(place: string): string[] {
+  if (!statSync(place, { throwIfNoEntry: false })?.isDirectory()) return [resolve(place)];
+  const file = USUAL_NAMES.map((name) => resolve(place, name)).find(existsSync);
+  if (file === undefined) {
+    throw new AssayError(
+      'bad-file',
+      `the folder ${place} has none of ${USUAL_NAMES.join(', ')}`,
+      'Name the file itself.',
+    );
+  }
+  return [
+    file,
+    ...['yml', 'yaml']
+      .map((end) => file.replace(/ya?ml$/, `override.${end}`))
+      .filter(existsSync)
+      .slice(0, 1),
+  ];
+}
+
+interface Group {
+  /** Where relative paths begin. */
+  readonly folder: string;
+  readonly envFiles?: readonly string[] | undefined;
+  /** Of the file that includes these. They win over `envFiles`. */
+  readonly outer?: Variables;
+  /** The files that include these. */
+  readonly above?: readonly string[];
+}
+
+class Reader {
+  name: string | undefined;
+  readonly services = new Map<string, Service>();
+  readonly configs: Record<string, Text> = {};
+  readonly secrets: Record<string, Text> = {};
+  readonly variables = { unset: new Set<string>(), ofShell: new Set<string>() };
+  readonly missingFiles = new Map<string, string[]>();
+  readonly #shell: Shell;
+
+  constructor(shell: Shell) {
+    this.#shell = shell;
+  }
+
+  /** Files of which each overrides those before it. */
+  readGroup(files: readonly string[], group: Group): void {
+    const { folder, above = [] } = group;
+    const variables = this.variablesOf(group);
+    const services = new Map<string, Service>();
+    for (const path of files) {
+      if (above.includes(path)) throw new AssayError('bad-file', `${path} includes itself`, 'Correct its `include`.');
+      const file = readFile(path, folder, variables);
+      if (above.length === 0) this.name = file.name ?? this.name;
+      Object.assign(this.configs, file.configs);
+      Object.assign(this.secrets, file.secrets);
+      for (const { path: paths, env_file: envFiles, project_directory } of file.include) {
+        const inner = project_directory ?? dirname(paths[0] ?? path);
+        this.readGroup(paths, { folder: inner, envFiles, outer: variables, above: [...above, path] });
+      }
+      for (const name of Object.keys(file.services ?? {})) {
+        const earlier = services.get(name) ?? this.services.get(name) ?? {};
+        services.set(name, merged(file.without(name, earlier), extended(file, name, variables)));
+      }
+    }
+    for (const [name, service] of services) this.services.set(name, this.resolved(name, service, variables));
+  }
+
+  private variablesOf({ folder, envFiles = [join(folder, '.env')].filter(isFile), outer }: Group): Variables {
+    const { unset, ofShell } = this.variables;
+    const ofOuter: Variables = outer ?? {
+      get: (name) => {
+        const value = name === 'PWD' ? folder : this.#shell[name];
+        if (value !== undefined && name !== 'PWD') ofShell.add(name);
+        return value;
+      },
+      onUnset: (name) => void unset.add(name),
+    };
+    const own = new Map(envFiles.flatMap((path) => Object.entries(readEnvFile(path, ofOuter))));
+    return { ...ofOuter, get: (name) => ofOuter.get(name) ?? own.get(name) };
+  }
+
+  private resolved(name: string, { env_file: files = [], ...service }: Service, variables: Variables): Service {
+    const missing = files.filter(({ path, required }) => required && !isFile(path)).map(({ path }) => path);
+    if (missing.length > 0) this.missingFiles.set(name, missing);
+    let ofFiles: Record<string, string> = {};
+    for (const { path, format } of files.filter((file) => isFile(file.path))) {
+      const known = { ...variables, get: (key: string) => variables.get(key) ?? ofFiles[key] };
+      ofFiles = { ...ofFiles, ...readEnvFile(path, known, format === 'raw') };
+    }
+    const filled = (values: Record<string, string | null> = {}) =>
+      Object.fromEntries(
+        Object.entries(values).flatMap(([key, given]) => {
+          const value = given ?? variables.get(key);
+          return value === undefined ? [] : [[key, value]];
+        }),
+      );
+    const { build, environment } = service;
+    return {
+      ...service,
+      environment: filled({ ...ofFiles, ...environment }),
+      ...(build && { build: { ...build, args: filled(build.args) } }),
+    };
+  }
+}
+
+type ComposeFile = ReturnType<typeof readFile>;
+
+function readFile(path: string, folder: string, variables: Variables) {
+  const { content, cleared, parse } = readYaml(path, variables);
+  const top = parse(fileSchema(folder), content);
+  return {
+    ...top,
+    path,
+    service(name: string): Service {
+      const given = Object.entries(top.services?.[name] ?? {}).filter(([, value]) => value !== null);
+      return parse(serviceSchema(folder), Object.fromEntries(given), ['services', name]);
+    },
+    /** An earlier definition of the service, without what this file resets. */
+    without(name: string, earlier: Service): Service {
+      const left = structuredClone(earlier);
+      for (const [, , ...keys] of cleared.filter(([part, service]) => part === 'services' && service === name)) {
+        const last = keys.pop();
+        if (last === undefined) return {};
+        delete keys.reduce((value, key) => Object(value[key]), Object(left))[last];
+      }
+      return left;
+    },
+  };
+}
+
+function extended(file: ComposeFile, name: string, variables: Variables, chain: readonly string[] = []): Service {
+  const { extends: base, ...service } = file.service(name);
+  if (base === undefined) return service;
+  const link = `${file.path}: the service ${name}`;
+  if (chain.includes(link)) throw new AssayError('bad-file', `${link} extends itself`, 'Correct its `extends`.');
+  const other = base.file === undefined ? file : readFile(base.file, dirname(base.file), variables);
+  const names = Object.keys(other.services ?? {});
+  if (!names.includes(base.service)) {
+    const what = `${link} extends ${base.service}, which ${other.path} does not have`;
+    throw new AssayError('bad-file', what, didYouMean(base.service, names));
+  }
+  return merged(file.without(name, extended(other, base.service, variables, [...chain, link])), service);
+}
+
+function isFile(path: string): boolean {
+  return statSync(path, { throwIfNoEntry: false })?.isFile() === true;
+}

@@ -1,0 +1,165 @@
+import { homedir } from 'node:os';
+import { resolve } from 'node:path';
+import { z } from 'zod';
+import { shellWords, type Words } from './shell-words.js';
+
+const text = z.union([z.string(), z.number(), z.bigint(), z.boolean()], 'must be a text').transform(String);
+const flag = text.transform((value) => /^(true|yes|on|y)$/i.test(value));
+const whole = text.transform(Number).pipe(z.int('must be a whole number').min(0).max(1000));
+
+/** A value that has a short and a long form. Unlike a union, it reports the mistake in the form that was used. */
+function forms<Short extends z.ZodType, Long extends z.ZodType>(
+  isShort: (value: unknown) => boolean,
+  short: Short,
+  long: Long,
+) {
+  return z.unknown().transform((value, context): z.output<Short> | z.output<Long> => {
+    const { data, error } = (isShort(value) ? short : long).safeParse(value);
+    for (const { message, path } of error?.issues ?? []) context.addIssue({ code: 'custom', message, path });
+    return data as z.output<Short>;
+  });
+}
+const isScalar = (value: unknown) => typeof value !== 'object';
+const oneOrList = <Item extends z.ZodType>(item: Item) =>
+  z.preprocess((value) => (Array.isArray(value) ? value : [value]), z.array(item));
+
+/** `[A=1, B]` or `{ A: 1, B: }`. Null stands for the value that the variable has outside. */
+const mapping = forms(
+  Array.isArray,
+  z.array(text).transform((pairs) => {
+    const split = pairs.map((pair) => /^([^=]*)(?:=(.*))?$/s.exec(pair) ?? []);
+    return Object.fromEntries(split.map(([, name = '', value = null]) => [name, value]));
+  }),
+  z.record(z.string(), text.nullable()),
+);
+
+const words = forms(
+  Array.isArray,
+  z.array(text).transform((list): Words => ({ words: list })),
+  text.transform(shellWords).pipe(z.custom<Words>((value) => value !== undefined, 'has a quote that never ends')),
+);
+
+/** The ports inside the container, of `[[IP:]HOST:]PORT[-LAST][/PROTOCOL]` or the long form. Those of UDP are left out. */
+const ports = z
+  .array(
+    forms(
+      isScalar,
+      text,
+      z.object({ target: text, protocol: text.default('tcp') }).transform((port) => `${port.target}/${port.protocol}`),
+    ).transform((port, context) => {
+      const [, first = 0, last = first, protocol = 'tcp'] = /(?:^|:)(\d+)(?:-(\d+))?(?:\/(\w+))?$/.exec(port) ?? [];
+      if (+first < 1 || +last < +first || +last > 65_535) context.addIssue(`has "${port}", which is no port`);
+      else if (protocol.toLowerCase() === 'tcp')
+        return Array.from({ length: +last - +first + 1 }, (_, at) => +first + at);
+      return [];
+    }),
+  )
+  .transform((lists) => lists.flat());
+
+export interface Mount {
+  /** `bind`, `volume`, `tmpfs`, … */
+  readonly type: string;
+  /** An absolute path for `bind`, otherwise a name. Absent: a volume without a name. */
+  readonly source?: string | undefined;
+  readonly target: string;
+  readonly read_only?: boolean | undefined;
+}
+
+function shortMount(short: string): Mount {
+  const [first = '', target, mode = ''] = short.split(/(?<!^[A-Za-z](?=:[\\/].*:)):/);
+  if (target === undefined) return { type: 'volume', target: first };
+  const type = /^([./~\\]|[A-Za-z]:)/.test(first) ? 'bind' : 'volume';
+  return { type, source: first, target, read_only: mode.split(',').includes('ro') };
+}
+
+/** Names as a list, or with settings. */
+const named = <Settings extends z.ZodType>(settings: Settings) =>
+  z.preprocess(
+    (value) => (Array.isArray(value) ? Object.fromEntries(value.map((name) => [name, null])) : value),
+    z.record(z.string(), settings.nullable()),
+  );
+
+const granted = z.array(
+  z.preprocess(
+    (value) => (isScalar(value) ? { source: value } : value),
+    z.object({ source: text, target: text.optional() }),
+  ),
+);
+
+/** A path in a compose file of this folder. */
+export function pathSchema(folder: string) {
+  return text.transform((path) => resolve(folder, path.replace(/^~(?=$|[\\/])/, homedir())));
+}
+
+/**
+ * A service, in the long form of each attribute and with absolute paths. So two definitions merge as plain data. Attributes
+ * that Assay does not read stay as they are.
+ */
+export function serviceSchema(folder: string) {
+  const path = pathSchema(folder);
+  const longMount = z.object({ type: text, source: text.optional(), target: text, read_only: flag.optional() });
+  const mount = forms(isScalar, text.transform(shortMount), longMount).transform(
+    (each): Mount => ({
+      ...each,
+      source: each.type === 'bind' ? path.parse(each.source ?? '.') : each.source,
+      target: each.target.replace(/(?<=.)\/+$/, ''),
+    }),
+  );
+  const context = text.transform((place) => (isRemote(place) ? place : path.parse(place)));
+  const build = z.looseObject({ context, dockerfile: text, target: text, args: mapping }).partial();
+  const envFile = z.object({ path, required: flag.default(true), format: text.optional() });
+  const long = <Long extends z.ZodType>(key: string, schema: Long) =>
+    z.preprocess((value) => (isScalar(value) ? { [key]: value } : value), schema);
+  const test = forms(
+    Array.isArray,
+    z.array(text),
+    text.transform((line) => ['CMD-SHELL', line]),
+  );
+  return z
+    .looseObject({
+      extends: long('service', z.object({ service: text, file: path.optional() })),
+      image: text,
+      build: long('context', build),
+      entrypoint: words,
+      command: words,
+      environment: mapping,
+      env_file: oneOrList(long('path', envFile)),
+      ports,
+      expose: ports,
+      volumes: z.array(mount).transform((all) => Object.fromEntries(all.map((each) => [each.target, each]))),
+      configs: granted,
+      secrets: granted,
+      healthcheck: z.object({ test: test.transform((list) => ({ words: list })), disable: flag }).partial(),
+      hostname: text,
+      domainname: text,
+      container_name: text,
+      user: text,
+      working_dir: text,
+      networks: named(z.object({ aliases: z.array(text), ipv4_address: text, ipv6_address: text }).partial()),
+      links: z.array(text),
+      depends_on: named(z.object({ condition: text.optional() })),
+      profiles: z.array(text),
+      scale: whole,
+      deploy: z.looseObject({ replicas: whole.optional() }),
+    })
+    .partial();
+}
+
+export type Service = z.output<ReturnType<typeof serviceSchema>>;
+
+/** Whether a build's context is a repository or an archive elsewhere. */
+export function isRemote(context: string): boolean {
+  return /^([a-z+]+:\/\/|git@)/.test(context);
+}
+
+/** Mappings merge and lists add up; commands and mounts are replaced (Compose specification, "Merge and override"). */
+export function merged<Value>(base: Value, over: Value): Value {
+  if (Array.isArray(base) && Array.isArray(over)) return [...new Set([...base, ...over])] as Value;
+  if (!isMapping(base) || !isMapping(over) || 'words' in over || ('type' in over && 'target' in over)) return over;
+  const both = Object.entries(over).map(([key, value]) => [key, merged(base[key], value)]);
+  return { ...base, ...Object.fromEntries(both) };
+}
+
+function isMapping(value: unknown): value is Record<string, unknown> {
+  return typeof value === 'object' && value !== null && !Array.isArray(value);
+}

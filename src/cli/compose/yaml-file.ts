@@ -1,0 +1,78 @@
+import { isNode, isPair, isScalar, LineCounter, parseDocument, visit, type YAMLError } from 'yaml';
+import type { z } from 'zod';
+import { readText } from '../../backends/read-text.js';
+import { AssayError, messageOf } from '../../core/kernel/errors.js';
+import { interpolate, type Variables } from './interpolation.js';
+
+/** One compose file, with its anchors resolved and its variables replaced. */
+export interface YamlFile {
+  readonly content: unknown;
+  /** The keys that are tagged `!reset` or `!override`: what earlier definitions have there does not count. */
+  readonly cleared: readonly (readonly string[])[];
+  /** @throws AssayError `bad-file` with the line, if the part at these keys does not fit */
+  parse<Schema extends z.ZodType>(schema: Schema, value: unknown, keys?: readonly string[]): z.output<Schema>;
+}
+
+/** Enough for every real file, and too few for one that grows without end through aliases of aliases. */
+const MOST_ALIASES = 10_000;
+
+/** @throws AssayError `bad-file` */
+export function readYaml(path: string, variables: Variables): YamlFile {
+  const lineCounter = new LineCounter();
+  const text = readText(path).replace(/\r\n?/g, '\n');
+  const document = parseDocument(text, {
+    merge: true,
+    intAsBigInt: true,
+    prettyErrors: false,
+    logLevel: 'error',
+    lineCounter,
+  });
+  const placeOf = (offset = 0) => `${path}, line ${lineCounter.linePos(offset).line}`;
+  const [error] = document.errors;
+  if (error) throw new AssayError('bad-file', `${placeOf(error.pos[0])}: ${error.message}`, wayOutOf(error, text));
+  const cleared: string[][] = [];
+  visit(document, {
+    Pair(_, { key, value }, above) {
+      if (!isNode(value) || (value.tag !== '!reset' && value.tag !== '!override')) return undefined;
+      cleared.push([...above.flatMap((pair) => (isPair(pair) ? [String(pair.key)] : [])), String(key)]);
+      return value.tag === '!reset' ? visit.REMOVE : undefined;
+    },
+    Scalar(role, scalar) {
+      // Compose reads YAML 1.1's octal numbers.
+      if (typeof scalar.value === 'bigint' && /^0[0-7]+$/.test(scalar.source ?? ''))
+        scalar.value = BigInt(`0o${scalar.source}`);
+      if (role === 'key' || typeof scalar.value !== 'string') return;
+      scalar.value = interpolate(scalar.value, variables, placeOf(scalar.range?.[0]));
+    },
+  });
+  function placeAt(keys: readonly PropertyKey[]): string {
+    const node = document.getIn(keys, true);
+    if (!isNode(node)) return keys.length === 0 ? path : placeAt(keys.slice(0, -1));
+    return isScalar(node) || keys.length > 0 ? placeOf(node.range?.[0]) : path;
+  }
+  let content: unknown;
+  try {
+    content = document.toJS({ maxAliasCount: MOST_ALIASES });
+  } catch (cause) {
+    throw new AssayError('bad-file', `${path}: ${messageOf(cause)}`, 'Correct its anchors and aliases.', { cause });
+  }
+  return {
+    content,
+    cleared,
+    parse(schema, value, keys = []) {
+      const result = schema.safeParse(value);
+      if (result.success) return result.data;
+      const { path: below = [], message } = result.error.issues[0] ?? {};
+      const at = [...keys, ...below];
+      const what = `${placeAt(at)}: ${at.join('.') || 'the file'}: ${message}`;
+      throw new AssayError('bad-file', what, 'Correct it. `docker compose config` checks the whole file.');
+    },
+  };
+}
+
+function wayOutOf({ code, pos }: YAMLError, text: string): string {
+  if (code === 'MULTIPLE_DOCS') return 'Put each document into a file of its own: --compose a.yml,b.yml';
+  const line = text.slice(text.lastIndexOf('\n', pos[0] - 1) + 1);
+  const hasTab = code === 'TAB_AS_INDENT' || /^ *\t/.test(line);
+  return hasTab ? 'Indent with spaces: YAML allows no tabs there.' : 'Correct the YAML.';
+}

@@ -1,0 +1,210 @@
+import { basename } from 'node:path';
+import type { NamedImage } from '../../core/contracts/system.js';
+import type { ComposedCluster } from '../compose/cluster.js';
+import type { Member } from '../compose/members.js';
+import { clientPortOf, healthRequestOf, portsNamedBy } from '../compose/ports.js';
+import { type KnownServer, knownServer, portIn } from './known-servers.js';
+import { Code, literal, quoted, urlFrom } from './literals.js';
+
+/** Begins the comment above each line that only the user can write. */
+export const TODO = '// TODO: ';
+
+const GUESSED_PORT = 8080;
+
+/** Where the adapter is written: its name, and the absolute path of its folder. */
+interface Place {
+  readonly name: string;
+  readonly folder: string;
+}
+
+/** The adapter of a server that runs in the simulator. */
+export function guestSource({ name, folder }: Place, program: string, isPath: boolean): string {
+  const known = knownServer([program]);
+  // Other client libraries open real sockets.
+  const lender = known?.ports ? undefined : known;
+  return `${importsOf(lender, [])}
+
+/** How to start the server in the simulator, call it and observe it: \`npx assay run ${name}\`. */
+export default defineSystem({
+${headOf(name, `${basename(program)} in the simulator.`, lender, 3)}
+  node: {
+    kind: 'guest',
+    program: ${literal(isPath ? urlFrom(folder, program) : program, '')},
+    // Nodes reach each other by their ids as host names: n1, n2, … They keep their data in /assay/data.
+    command: ({ id, nodes }) => ({
+      ${TODO}write the server's own arguments. The first word is only its name for itself.
+      command: [${quoted(basename(program))}, '--id', id, '--data', '/assay/data', '--peers', nodes.join(',')],
+    }),
+    ${TODO}name the port on which the server answers HTTP.
+    clientPort: ${lender?.clientPort.usual ?? GUESSED_PORT},
+  },
+${lender ? lentClient(lender, []) : httpClientSource('/')}
+  ${observationOf(lender)}
+});
+`;
+}
+
+/** The adapter of a compose file's services. */
+export function composedSource({ name, folder }: Place, { members, leftOut }: ComposedCluster, origin: string): string {
+  const [first] = members as [Member];
+  const servers = members.map(({ image, command }) =>
+    knownServer([command[0], image?.build ? undefined : image?.name]),
+  );
+  const known = servers.every((server) => server === servers[0]) ? servers[0] : undefined;
+  const named = members.flatMap((member) =>
+    portsNamedBy(
+      member,
+      members.filter((other) => other !== member),
+    ),
+  );
+  const fields = members.map((member) => fieldsOf(member, known, named, folder));
+  const [common] = fields as [ReturnType<typeof fieldsOf>];
+  const dataFolder = fields.find((each) => each.dataFolder)?.dataFolder;
+  const byNode = <Value>(valueFor: (member: Member, place: number) => Value) =>
+    Object.fromEntries(members.map((member, place) => [`n${place + 1}`, valueFor(member, place)]));
+  const perNode = byNode(({ hostNames }, place) => {
+    const differs = ([key, value]: [string, unknown]) =>
+      literal(value, '') !== literal(Object({ ...common, dataFolder })[key], '');
+    return { hostNames, ...Object.fromEntries(Object.entries(fields[place] ?? {}).filter(differs)) };
+  });
+  const clientPorts = fields.map(({ clientPort }) => clientPort);
+  const unnamed =
+    known?.peerPorts ??
+    members
+      .flatMap(({ exposed, published }) => [...exposed, ...published])
+      .filter((port) => !clientPorts.includes(port));
+  // A node that joins another one names only its own port for peers.
+  const advertised = known
+    ? []
+    : members.flatMap((member) => portsNamedBy(member, [member])).filter((port) => !clientPorts.includes(port));
+  const peerPorts = [...new Set([...(named.length > 0 ? named : unnamed), ...advertised])].sort((a, b) => a - b);
+  const readsFiles = members.some(({ files }) => Object.values(files).some(({ path }) => path !== undefined));
+  const checks = members.some(({ healthCheck }) => healthCheck) && byNode(({ healthCheck }) => healthCheck);
+  const health = healthRequestOf(first);
+  const todo = (isNeeded: boolean, text: string) => (isNeeded ? `${TODO}${text}\n    ` : '');
+  const inGo = 'a Go program bypasses the library that injects it';
+  const setUp = [
+    ...(checks ? ['await untilHealthy(context, HEALTH_CHECKS);'] : []),
+    ...(known?.setsUp
+      ? [`await ${known.name}.setUp?.({ ...context, options: ${known.name}.options.parse({}) });`]
+      : []),
+  ];
+  const parts = [
+    `${readsFiles ? '/// <reference types="node" />\nimport { readFileSync } from \'node:fs\';\n' : ''}${importsOf(known, ['type NodeCommand', ...(checks ? ['untilHealthy'] : [])])}`,
+    [
+      `// Written from ${origin}.${leftOut.length > 0 ? ' Not carried over:' : ''}`,
+      ...leftOut.map((line) => `// - ${line}`),
+    ]
+      .map((line) => line.replace(/\s+/g, ' '))
+      .join('\n'),
+    `/** What each node runs. An empty command stands for that of the image. */
+const COMMANDS: Record<string, NodeCommand> = ${literal(
+      byNode((member) => commandOf(member, folder)),
+      '',
+      120,
+    )};`,
+    ...(checks
+      ? [`/** They must pass before a run begins. */\nconst HEALTH_CHECKS = ${literal(checks, '', 120)};`]
+      : []),
+    `/** How to start the cluster, call it and observe it: \`npx assay run ${name} --backend docker\`. */
+export default defineSystem({
+${headOf(name, `${[...new Set(members.map(({ service }) => service))].join(', ')} of ${origin}.`, known, members.length)}
+  node: {
+    kind: 'container',
+    image: ${literal(common.image, '    ')},
+    command: ({ id }) => COMMANDS[id] as NodeCommand,
+    ${todo(common.clientPort === undefined, 'name the port for clients. The compose file has none.')}clientPort: ${common.clientPort ?? GUESSED_PORT},${common.ports ? `\n    ports: ${literal(common.ports, '    ')},` : ''}
+    ${todo(named.length === 0 && !known, 'check the ports between the nodes. Delays apply only to them.')}peerPorts: ${literal(peerPorts, '    ')},
+    ${dataFolder === undefined ? `${TODO}name the folder with the server's data, for power failures and bad disks.\n    // dataFolder: '/data',` : `dataFolder: ${quoted(dataFolder)},`}
+    perNode: ${literal(perNode, '    ', 120)},
+    immune: ${literal(known?.isInGo ? { 'clock-jump': inGo, 'disk-slow': inGo } : {}, '    ')},
+  },
+${known ? lentClient(known, known.todos(first.settings)) : httpClientSource(health?.port === common.clientPort ? (health?.path ?? '/') : '/')}
+  limits: { leastNodes: ${members.length}, mostNodes: ${members.length} },${
+    setUp.length === 0
+      ? ''
+      : `
+  administration: {
+    async setUp(context) {
+      ${setUp.join('\n      ')}
+    },
+  },`
+  }
+  ${observationOf(known)}
+});`,
+  ];
+  return `${parts.join('\n\n').replace(/\n +\n/g, '\n')}\n`;
+}
+
+/** The fields of `node` that may differ between the nodes. */
+function fieldsOf(member: Member, known: KnownServer | undefined, peerPorts: readonly number[], folder: string) {
+  const { settings, dataFolder } = member;
+  const image = member.image as NamedImage;
+  const ports = known?.ports && Object.entries(known.ports).map(([name, port]) => [name, portIn(settings, port)]);
+  return {
+    image: {
+      ...image,
+      build: image.build && { ...image.build, context: urlFrom(folder, String(image.build.context)) },
+    },
+    clientPort: known ? portIn(settings, known.clientPort) : clientPortOf(member, peerPorts),
+    ports: ports && Object.fromEntries(ports),
+    dataFolder,
+  };
+}
+
+function commandOf({ command, env, files }: Member, folder: string) {
+  const texts = Object.entries(files).map(([place, { text, path }]) => [
+    place,
+    path === undefined ? text : new Code(`readFileSync(${urlFrom(folder, path).text}, 'utf8')`),
+  ]);
+  return {
+    command,
+    ...(Object.keys(env).length > 0 && { env }),
+    ...(texts.length > 0 && { files: Object.fromEntries(texts) }),
+  };
+}
+
+function importsOf(known: KnownServer | undefined, more: readonly string[]): string {
+  const names = ['defineSystem', ...(known ? [] : ['httpClient', 'outcomes']), ...more, 'z'];
+  return `import { ${names.join(', ')} } from 'assay/plugin';${known ? `\nimport { ${known.name} } from 'assay/systems';` : ''}`;
+}
+
+function headOf(name: string, description: string, known: KnownServer | undefined, nodes: number): string {
+  return `  name: '${name}',
+  description: ${quoted(description)},
+  // Each field becomes an option of the command line.
+  options: z.object({}),
+  offers: ${literal(known?.offers ?? ['read', 'write'], '  ')},
+  defaultNodes: ${nodes},`;
+}
+
+function lentClient({ name }: KnownServer, todos: readonly string[]): string {
+  return `${todos.map((todo) => `  ${TODO}${todo}\n`).join('')}  client: (context) => ${name}.client({ ...context, options: ${name}.options.parse({}) }),
+  status: ${name}.status,`;
+}
+
+function httpClientSource(statusPath: string): string {
+  return `  // For a server that speaks no HTTP, use \`connectedClient\` with its library, and let \`status\` connect to \`address(node)\`.
+  client: (context) =>
+    httpClient(context, {
+      request: ({ f, key, value }) =>
+        ${TODO}write the requests that read and write a key.
+        f === 'read' ? { path: \`/kv/\${key}\` } : { method: 'PUT', path: \`/kv/\${key}\`, body: value },
+      outcome(status, body, { f }) {
+        ${TODO}read the answers. Return 'elsewhere' only for errors after which the operation surely did not happen.
+        if (f === 'read' && status === 404) return outcomes.ok(null);
+        if (status < 200 || status > 299) return outcomes.unknown(\`status \${status}\`);
+        return f === 'read' ? outcomes.ok(z.json().parse(typeof body === 'string' ? JSON.parse(body) : body)) : outcomes.ok();
+      },
+    }),
+  async status(requests, node) {
+    const reply = await requests.request(node, { method: 'GET', path: ${quoted(statusPath)}, timeoutMs: 1000 });
+    return { up: reply.kind === 'answered' };
+  },`;
+}
+
+function observationOf(known: KnownServer | undefined): string {
+  if (known) return known.observation ? `observation: { ${known.observation} },` : '';
+  return `// Remove this if your nodes elect a leader, and let \`status\` report \`role\`, \`leader\` and \`term\`.
+  observation: { leaderless: true },`;
+}

@@ -1,0 +1,75 @@
+import { statSync } from 'node:fs';
+import { delimiter, join, relative, resolve } from 'node:path';
+import { AssayError } from '../../core/kernel/errors.js';
+import { clusterOf } from '../compose/cluster.js';
+import { readProject } from '../compose/project.js';
+import { composedSource, guestSource, TODO } from './adapter-templates.js';
+
+/** What the user has: compose files, or a program. */
+export interface AdapterFlags {
+  readonly compose?: string;
+  readonly services?: string;
+  readonly bin?: string;
+}
+
+/** The adapter of a user's own server. */
+export interface NewAdapter {
+  readonly source: string;
+  readonly backend: 'docker' | 'sim';
+  /** The service that each node runs. */
+  readonly nodes?: Readonly<Record<string, string>>;
+  readonly leftOut: readonly string[];
+  /** The variables of the shell whose values may stand in the source. */
+  readonly ofShell: readonly string[];
+  /** The lines that only the user can write. */
+  readonly todos: readonly { readonly line: number; readonly text: string }[];
+}
+
+/**
+ * `assay new system NAME` with `--compose` or `--bin`.
+ *
+ * @param folder the working folder
+ * @throws AssayError `bad-file` or `bad-argument`
+ */
+export function newAdapter(name: string, flags: AdapterFlags, folder: string): NewAdapter {
+  const adapter = flags.bin === undefined ? ofCompose(name, flags, folder) : ofProgram(name, flags.bin, folder);
+  const todos = adapter.source.split('\n').flatMap((line, place) => {
+    const text = line.trimStart();
+    return text.startsWith(TODO) ? [{ line: place + 1, text: text.slice(TODO.length) }] : [];
+  });
+  return { ...adapter, todos };
+}
+
+function ofCompose(name: string, { compose = '', services }: AdapterFlags, folder: string): Omit<NewAdapter, 'todos'> {
+  const paths = (exists(resolve(folder, compose)) ? [compose] : listed(compose)).map((path) => resolve(folder, path));
+  const project = readProject(paths.length > 0 ? paths : [folder], process.env);
+  const cluster = clusterOf(project, services === undefined ? undefined : listed(services));
+  const origin = paths.map((path) => relative(folder, path) || 'the compose file').join(' and ');
+  return {
+    source: composedSource({ name, folder: join(folder, 'systems') }, cluster, origin),
+    backend: 'docker',
+    nodes: Object.fromEntries(cluster.members.map(({ service }, place) => [`n${place + 1}`, service])),
+    leftOut: cluster.leftOut,
+    ofShell: [...project.variables.ofShell],
+  };
+}
+
+function ofProgram(name: string, bin: string, folder: string): Omit<NewAdapter, 'todos'> {
+  const path = resolve(folder, bin);
+  const isPath = bin !== '' && exists(path);
+  const places = /^[^\\/]+$/.test(bin) ? (process.env.PATH ?? '').split(delimiter) : [];
+  if (!isPath && !places.some((place) => exists(join(place, bin)))) {
+    const wayOut = 'Name an executable for Linux, a command in PATH, a .wasm module, a script or a folder of Go.';
+    throw new AssayError('bad-file', `--bin: there is no file ${path}`, wayOut);
+  }
+  const source = guestSource({ name, folder: join(folder, 'systems') }, isPath ? path : bin, isPath);
+  return { source, backend: 'sim', leftOut: [], ofShell: [] };
+}
+
+function listed(text: string): string[] {
+  return text.split(',').flatMap((word) => word.trim() || []);
+}
+
+function exists(path: string): boolean {
+  return statSync(path, { throwIfNoEntry: false }) !== undefined;
+}

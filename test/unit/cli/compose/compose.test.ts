@@ -1,0 +1,222 @@
+// biome-ignore-all lint/suspicious/noTemplateCurlyInString: these are the variables of Compose
+import { mkdirSync, writeFileSync } from 'node:fs';
+import { dirname, join } from 'node:path';
+import { describe, expect, it } from 'vitest';
+import { clusterOf } from '../../../../src/cli/compose/cluster.js';
+import { readProject } from '../../../../src/cli/compose/project.js';
+import { newAdapter } from '../../../../src/cli/templates/new-adapter.js';
+import { temporaryFolder } from '../../../support/program.js';
+
+type Files = Readonly<Record<string, string | Buffer>>;
+
+function folderWith(files: Files): string {
+  const folder = temporaryFolder();
+  for (const [name, text] of Object.entries(files)) {
+    mkdirSync(dirname(join(folder, name)), { recursive: true });
+    writeFileSync(join(folder, name), text);
+  }
+  return folder;
+}
+
+function cluster(compose: string | Buffer, files: Files = {}, shell = {}, services?: string[]) {
+  return clusterOf(readProject([folderWith({ 'compose.yml': compose, ...files })], shell), services);
+}
+
+/** The one service `a`, with these attributes. */
+function only(attributes: string, files?: Files, shell?: object) {
+  const { members, leftOut } = cluster(
+    `services:\n  a:\n    image: i\n    ${attributes.replaceAll('\n', '\n    ')}`,
+    files,
+    shell,
+  );
+  return { ...members[0], leftOut };
+}
+
+function chosen(services: Readonly<Record<string, object>>): string[] {
+  return cluster(JSON.stringify({ services })).members.map(({ service }) => service);
+}
+
+describe('variables', () => {
+  it.each([
+    ['$A ${A}x $$A a$ b', '1 1x $A a$ b'],
+    ['${EMPTY:-d}|${EMPTY-d}|${NO-d}', 'd||d'],
+    ['${A:+p}|${EMPTY:+p}|${EMPTY+p}|${NO+p}', 'p||p|'],
+    ['${NO:-${NONE:-${A}}}', '1'],
+    ['$SHADOWED', 'shell'],
+  ])('%s is "%s"', (written, value) => {
+    const files = { '.env': 'A=1\nEMPTY=\nSHADOWED=file' };
+    expect(only(`environment: { V: '${written}' }`, files, { SHADOWED: 'shell' }).env).toEqual({ V: value });
+  });
+
+  it('one without a value is named', () => {
+    expect(only('command: a $NO').leftOut).toEqual(['variables without a value, now empty: NO']);
+  });
+
+  it('env_file has quotes, comments and variables, and yields to environment', () => {
+    const lines = [
+      '# c',
+      'A=1 # c',
+      'export B="x\\t$A \\$A"',
+      "C='$A \\' y'",
+      'D=a#b',
+      'E="l1',
+      'l2"',
+      'F=file',
+      'G',
+      'H',
+    ];
+    const files = { 'a.env': `\uFEFF${lines.join('\r\n')}` };
+    const { env } = only('env_file: [a.env, { path: no.env, required: false }]\nenvironment: [F=own, I]', files, {
+      G: 'shell',
+    });
+    expect(env).toEqual({ A: '1', B: 'x\t1 $A', C: "$A ' y", D: 'a#b', E: 'l1\nl2', F: 'own', G: 'shell' });
+  });
+});
+
+describe('a service', () => {
+  it('has its command split as Compose does, behind its entry point', () => {
+    const { command, image, leftOut } = only(`entrypoint: [sh]\ncommand: -c 'a "b"; c' d\\ e "" 2>&1 && f`);
+    expect(command).toEqual(['sh', '-c', 'a "b"; c', 'd e', '']);
+    expect(image).toEqual({ name: 'i', skipsEntrypoint: true });
+    expect(leftOut).toEqual(['"2>&1 && f" of the command: Compose drops it too, because no shell runs']);
+  });
+
+  it('has the TCP ports of all forms', () => {
+    const { published } = only("ports: [80, 22:22, '127.0.0.1::83', '[::1]:84:85/udp', '90-91:92-93', { target: 99 }]");
+    expect(published).toEqual([80, 22, 83, 92, 93, 99]);
+  });
+
+  it('gets mounted texts as files, and a volume as its data folder', () => {
+    const mounts =
+      './a.conf:/etc/a.conf, ./conf:/conf:ro, ./logs:/logs, ./bin:/bin/a, { type: volume, source: d, target: /data/ }';
+    const { files, dataFolder, leftOut } = only(`volumes: [${mounts}, ./no.conf:/no.conf]`, {
+      'a.conf': 'a',
+      'conf/x/b': 'b',
+      bin: '\0',
+    });
+    expect(files).toMatchObject({ '/etc/a.conf': { text: 'a' }, '/conf/x/b': { text: 'b' } });
+    expect(dataFolder).toBe('/data');
+    expect(leftOut.map((line) => line.split(':')[0])).toEqual([
+      './bin at /bin/a',
+      './no.conf at /no.conf',
+      'the volume at /logs',
+    ]);
+  });
+
+  it('is reached by all its names', () => {
+    const { hostNames } = only('hostname: h\ncontainer_name: c\nnetworks: { n: { aliases: [x] } }');
+    expect(hostNames).toEqual(['h', 'a', 'c', 'x']);
+  });
+
+  it('has every attribute named that the adapter lacks', () => {
+    const { leftOut } = only(
+      'cap_add: [A]\nx-mine: 1\ndeploy: { resources: {} }\nnetworks: { n: { ipv4_address: 10.0.0.2 } }',
+    );
+    expect(leftOut).toEqual(['cap_add', 'deploy.resources', 'fixed addresses: write host names in their place']);
+  });
+
+  it('merges with what it extends, includes and overrides', () => {
+    const files = {
+      'sub/base.yml':
+        'services: { b: { image: i, command: [x], environment: [A=1, B=1], ports: [1], expose: [1], volumes: [./f:/f] } }',
+      'sub/f': 'text',
+      'more.yml': 'services: { c: { image: i } }',
+      'compose.override.yml':
+        'services:\n  a:\n    command: y\n    expose: !override [3]\n    environment: { A: !reset null }',
+    };
+    const own = 'extends: { file: sub/base.yml, service: b }, environment: { B: 2 }, ports: [2]';
+    expect(cluster(`include: [more.yml]\nservices: { a: { ${own} } }`, files).members).toEqual([
+      expect.objectContaining({ service: 'c' }),
+      expect.objectContaining({
+        ...{ command: ['y'], env: { B: '2' }, published: [1, 2], exposed: [3] },
+        files: { '/f': expect.objectContaining({ text: 'text' }) },
+      }),
+    ]);
+  });
+});
+
+describe('the nodes', () => {
+  const image = 'i';
+
+  it('are the services with like names, and those of their image that they name', () => {
+    const replica = { image, command: 'follow master:1' };
+    const services = { cli: { image }, master: { image }, r1: replica, r2: replica, r3: replica };
+    expect(chosen(services)).toEqual(['master', 'r1', 'r2', 'r3']);
+  });
+
+  it('are otherwise the most services of one image, without jobs and profiles', () => {
+    const depends_on = { init: { condition: 'service_completed_successfully' } };
+    const services = {
+      ui: { image: 'u' },
+      init: { image },
+      tool: { image, profiles: ['p'] },
+      ann: { image: 'i:1', depends_on },
+      bob: { image: 'i:2' },
+    };
+    expect(chosen(services)).toEqual(['ann', 'bob']);
+  });
+
+  it('may be replicas', () => {
+    expect(chosen({ a: { image, deploy: { replicas: 3 } } })).toEqual(['a', 'a', 'a']);
+  });
+
+  it('never have the id of another node as their host name', () => {
+    expect(chosen({ n0: { image }, n1: { image }, n2: { image } })).toEqual(['n1', 'n2', 'n0']);
+  });
+
+  it('may be chosen, and a service that they need is then named', () => {
+    const compose = 'services: { db: { image: d }, a: { image: i, environment: [URL=pg://db:5432] } }';
+    expect(cluster(compose, {}, {}, ['a']).leftOut).toEqual([
+      'services that the nodes may need: db; --services makes them nodes too',
+    ]);
+    expect(() => cluster(compose, {}, {}, ['b'])).toThrow('there is no service "b"');
+  });
+});
+
+describe('a file', () => {
+  const compose = 'x-a: &a\n  image: i\nservices:\n  a:\n    <<: *a\n    command: >\n      run\n      fast\n';
+
+  it.each([
+    ['a byte order mark and CRLF', `\uFEFF${compose.replaceAll('\n', '\r\n')}`],
+    ['UTF-16', Buffer.from(`\uFEFF${compose}`, 'utf16le')],
+  ])('may have %s', (_, text) => {
+    expect(cluster(text).members).toMatchObject([{ image: { name: 'i' }, command: ['run', 'fast'] }]);
+  });
+
+  it.each([
+    ['services:\n\ta:\n\t\timage: i', 'line 2: Tabs are not allowed'],
+    ['services:\n  a:\n    ports: [http]', 'line 3: services.a.ports.0: has "http", which is no port'],
+    ['services:\n  a:\n    command: a "b', 'line 3: services.a.command: has a quote that never ends'],
+    ['services:\n  a:\n    image: ${TAG:?choose one}', 'line 3 needs the variable TAG: choose one'],
+    ['services:\n  a:\n    image: ${A/b}', 'line 3: ${A/b} is no variable'],
+    ['services: { a: { extends: a } }', 'the service a extends itself'],
+    ['include: [compose.yml]', 'includes itself'],
+    ['services: { a: *none }', 'none'],
+    ['services: { a: { command: x } }', 'the service a has no image'],
+    ['kind: Pod', 'has no services'],
+    ['', 'must be a mapping with `services`'],
+  ])('%j is refused', (text, message) => {
+    expect(() => cluster(text)).toThrow(
+      expect.objectContaining({ code: 'bad-file', message: expect.stringContaining(message) }),
+    );
+  });
+});
+
+describe('the adapter', () => {
+  it('borrows the client of a server that Assay knows, and leaves nothing to write', () => {
+    const command = 'etcd --listen-client-urls http://0.0.0.0:12379 --data-dir=/d';
+    const folder = folderWith({ 'c.yml': JSON.stringify({ services: { a: { image: 'x/etcd:3', command } } }) });
+    const { source, todos } = newAdapter('mine', { compose: 'c.yml' }, folder);
+    for (const line of ['status: etcd.status', 'clientPort: 12379', "dataFolder: '/d'"]) expect(source).toContain(line);
+    expect(todos).toEqual([]);
+  });
+
+  it('of a program marks the lines that only the user can write', () => {
+    const folder = folderWith({ server: '' });
+    const { source, todos } = newAdapter('mine', { bin: './server' }, folder);
+    expect(source).toContain("program: new URL('../server', import.meta.url)");
+    const marked = todos.map(({ line }) => source.split('\n')[line]?.trim().split(/\W/)[0]);
+    expect(marked).toEqual(['command', 'clientPort', 'f', 'if']);
+    expect(() => newAdapter('mine', { bin: './other' }, folder)).toThrow('--bin: there is no file');
+  });
+});
