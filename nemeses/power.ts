@@ -5,10 +5,16 @@ import {
   type PowerDamage,
   type Random,
   targetOption,
+  USUAL_DAMAGES,
   z,
 } from 'assay/plugin';
 
-const DAMAGES = ['none', 'any', 'all', ...POWER_DAMAGES] as const;
+const DAMAGES = ['none', 'usual', 'all-usual', 'any', 'all', ...POWER_DAMAGES] as const;
+
+/** All that POSIX allows. `names` includes `recent-names`. */
+const POSIX_DAMAGES = POWER_DAMAGES.filter((each) => each !== 'recent-names');
+
+const KIND = `(${POWER_DAMAGES.join('|')})`;
 
 export default defineNemesis({
   name: 'power',
@@ -20,7 +26,13 @@ export default defineNemesis({
       .enum(DAMAGES)
       .default('none')
       .meta({ drawn: false })
-      .describe('what else happens, in the simulator; any: another choice in each round'),
+      .describe('what else happens, in the simulator; usual, any: another choice in each round'),
+    without: z
+      .string()
+      .regex(new RegExp(`^${KIND}(\\+${KIND})*$`), 'must be kinds of damage, such as sectors+backlog')
+      .optional()
+      .meta({ drawn: false })
+      .describe('kinds of damage that never happen: sectors+backlog'),
   }),
   needs: () => ['power'],
   damagesFiles: ({ damage }) => damage !== 'none',
@@ -28,13 +40,25 @@ export default defineNemesis({
   next(context) {
     const nodes = chooseTargets(context, context.options.target);
     if (!nodes) return undefined;
-    const damage = drawDamage(context.options.damage, context.random.fork(`damage ${context.round}`));
+    const spared = context.options.without?.split('+') ?? [];
+    const drawn = drawDamage(context.options.damage, context.random.fork(`damage ${context.round}`));
+    const damage = drawn.filter((each) => !spared.includes(each));
     return { faults: [{ kind: 'power', nodes, ...(damage.length > 0 && { damage }) }] };
   },
 });
 
-function drawDamage(choice: (typeof DAMAGES)[number], random: Random): PowerDamage[] {
-  return POWER_DAMAGES.filter(
-    (each) => choice === 'all' || choice === each || (choice === 'any' && random.chance(0.6)),
-  );
+function drawDamage(choice: (typeof DAMAGES)[number], random: Random): readonly PowerDamage[] {
+  switch (choice) {
+    case 'none':
+      return [];
+    case 'all':
+      return POSIX_DAMAGES;
+    case 'all-usual':
+      return USUAL_DAMAGES;
+    case 'any':
+    case 'usual':
+      return (choice === 'any' ? POSIX_DAMAGES : USUAL_DAMAGES).filter(() => random.chance(0.6));
+    default:
+      return [choice];
+  }
 }

@@ -9,6 +9,7 @@ import type { NodeId } from '../core/kernel/ids.js';
 import type { Random } from '../core/kernel/random.js';
 import type { Micros } from '../core/kernel/units.js';
 import type { Clock } from '../core/ports/clock.js';
+import type { DiskLoss } from '../core/ports/disk-loss.js';
 import type { FaultKind, Faults, Link } from '../core/ports/faults.js';
 import type { Identities } from '../core/ports/keys.js';
 import type { AddressOf, Requests } from '../core/ports/requests.js';
@@ -45,6 +46,8 @@ export interface ClusterOptions {
   readonly onLogLine?: ((timeUs: Micros, node: NodeId, text: string) => void) | undefined;
   /** Called when a guest of the simulator has changed or synced a file. */
   readonly onDiskStep?: ((timeUs: Micros, node: NodeId, step: string, path: string) => void) | undefined;
+  /** Called when a guest of the simulator has lost power. */
+  readonly onDiskLoss?: ((timeUs: Micros, node: NodeId, losses: readonly DiskLoss[]) => void) | undefined;
   /** Called for each system call of a Linux program in the simulator that is trapped. It costs time. */
   readonly onCall?: ((timeUs: Micros, node: NodeId, text: string) => void) | undefined;
   /** Receives the log of each server in a container, while the cluster stops. */

@@ -191,6 +191,8 @@ function refuseStranger(first: ShardOnDisk, other: ShardOnDisk): void {
       search?.systemOptions,
       search?.nodes,
       search?.workload,
+      search?.without,
+      search?.posixDisk,
       hunt?.traces,
       exploration?.faults,
       exploration?.position.fingerprint,

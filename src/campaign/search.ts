@@ -39,6 +39,10 @@ export interface SearchOptions {
   readonly workload?: ChosenWorkload | undefined;
   /** Of a hunt. False: runs are judged as if the system recorded no traces. */
   readonly traces?: boolean | undefined;
+  /** Of a hunt: nemeses, kinds of fault and kinds of damage that no run gets. */
+  readonly without?: readonly string[] | undefined;
+  /** Of a hunt. True: power failures do all to files that POSIX allows. */
+  readonly posixDisk?: boolean | undefined;
   /** Of a hunt of servers: figures that take the place of measured ones, and the limit on a start. */
   readonly calibration?: Calibration | undefined;
   readonly startTimeoutMs?: number | undefined;
@@ -63,6 +67,8 @@ export function searchFrame(
     seed,
     backend,
     workload,
+    without,
+    posixDisk,
     calibration,
     startTimeoutMs,
   }: SearchOptions & { readonly backend: string },
@@ -100,6 +106,8 @@ export function searchFrame(
       systemOptions,
       nodes,
       ...(workload && { workload }),
+      ...(without && { without: [...without] }),
+      ...(posixDisk && { posixDisk }),
       ...(calibration && { calibration }),
       ...(startTimeoutMs && { startTimeoutMs }),
       continues: earlier?.id,
@@ -201,6 +209,8 @@ export function earlierSearch(
     ]),
     ['--nodes', given.nodes, record.search?.nodes],
     ['--workload', JSON.stringify(given.workload), JSON.stringify(record.search?.workload)],
+    ['--without', given.without?.join(), record.search?.without?.join()],
+    ['--posix-disk', given.posixDisk, record.search?.posixDisk],
     ['--backend', given.backend, record.backends[0]],
     [
       '--calibration',

@@ -25,6 +25,7 @@ export interface RunEnvironment {
   readonly onSend?: ClusterOptions['onSend'];
   readonly onLogLine?: ClusterOptions['onLogLine'];
   readonly onDiskStep?: ClusterOptions['onDiskStep'];
+  readonly onDiskLoss?: ClusterOptions['onDiskLoss'];
   readonly onCall?: ClusterOptions['onCall'];
   readonly onStderr?: ClusterOptions['onStderr'];
   readonly onSave?: ClusterOptions['onSave'];

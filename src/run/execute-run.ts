@@ -298,7 +298,7 @@ class Run {
   }
 
   /** Those who follow what the nodes do, until the run is being judged. */
-  private nodeListeners(): Pick<ClusterOptions, 'onSend' | 'onLogLine' | 'onDiskStep' | 'onCall'> {
+  private nodeListeners(): Pick<ClusterOptions, 'onSend' | 'onLogLine' | 'onDiskStep' | 'onDiskLoss' | 'onCall'> {
     const { cues, recorder } = this;
     const awaited = new Set(this.plan.nemeses.map(({ cue }) => cue));
     const ofCues: Listeners = {
@@ -308,7 +308,7 @@ class Run {
     const ofOrders: Listeners = awaited.has('rare')
       ? { onSend: (_, { from }, sent) => cues.orders.sent(from, sent) }
       : {};
-    const { onSend, onLogLine, onDiskStep, onCall } = joinListeners(
+    const { onSend, onLogLine, onDiskStep, onDiskLoss, onCall } = joinListeners(
       this.environment,
       this.guestStory,
       ofCues,
@@ -320,6 +320,7 @@ class Run {
       onSend: whileOpen(onSend),
       onLogLine: whileOpen(onLogLine),
       onDiskStep: whileOpen(onDiskStep),
+      onDiskLoss: whileOpen(onDiskLoss),
       onCall: whileOpen(onCall),
     };
   }

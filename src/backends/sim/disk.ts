@@ -4,7 +4,7 @@ import type { PowerDamage } from '../../core/ports/faults.js';
 import type { TimedEvent } from '../network/event-queue.js';
 import { DiskFull } from './files/disk-full.js';
 import type { FlippedBit } from './files/file.js';
-import { FileSystem } from './files/file-system.js';
+import { FileSystem, type Losses } from './files/file-system.js';
 import type { World } from './world.js';
 
 /** Range of the time that a sync takes, as on a datacentre SSD without a capacitor. */
@@ -26,6 +26,10 @@ export class SimDisk {
     private readonly world: World,
     readonly random: Random,
   ) {}
+
+  get nowUs(): Micros {
+    return this.world.nowUs;
+  }
 
   /** Whether a fault makes a file unreadable or wrong. */
   get isDamaged(): boolean {
@@ -72,9 +76,9 @@ export class SimDisk {
     this.system = new FileSystem();
   }
 
-  /** Call it when the process has died. @returns the number of unsynced bytes that were lost */
-  losePower(damage: readonly PowerDamage[], random = this.random): number {
+  /** Call it when the process has died. */
+  losePower(damage: readonly PowerDamage[], random = this.random): Losses {
     this.dropQueue();
-    return this.system.losePower(damage, random);
+    return this.system.losePower(damage, random, this.nowUs);
   }
 }

@@ -107,7 +107,7 @@ export abstract class SimNode {
    */
   losePower(damage: readonly PowerDamage[] = []): number {
     this.kill();
-    return this.disk.losePower(damage);
+    return this.disk.losePower(damage).bytes;
   }
 
   /** The node is being removed from its cluster. A hosted protocol runs on; a guest may then end by itself. */

@@ -29,6 +29,14 @@ export function addHunt(program: Command, session: Session): void {
     workloadFlag(),
     calibrationFlag(),
     startTimeoutFlag('from the calibration'),
+    new Option(
+      '--without <names>',
+      'nemeses, kinds of fault or of damage that no run gets: clock,bit-flip,sectors',
+    ).argParser((text) => text.split(',').map((name) => name.trim())),
+    new Option(
+      '--posix-disk',
+      "let power failures undo all that POSIX allows, not only what Linux's usual file systems do",
+    ),
     new Option('--without-traces', 'judge runs as if the nodes recorded no traces'),
   ])
     .addHelpText(

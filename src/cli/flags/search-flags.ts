@@ -20,6 +20,8 @@ export interface SearchFlags extends CampaignFlags {
   /** Of a hunt. */
   readonly backend?: string;
   readonly workload?: ChosenWorkload;
+  readonly without?: readonly string[];
+  readonly posixDisk?: boolean;
   readonly withoutTraces?: boolean;
   readonly calibration?: Calibration;
   readonly startTimeout?: number;
@@ -69,6 +71,8 @@ export function chosenSearch(
     backend,
     workload,
     traces,
+    without: flags.without,
+    posixDisk: flags.posixDisk,
     calibration: flags.calibration,
     startTimeoutMs: flags.startTimeout,
   };

@@ -13,9 +13,13 @@ export interface Link {
  * What a power failure may do besides losing the last unsynced writes. `reorder`: later writes survive earlier ones. `sectors`:
  * a write survives in some of its sectors, and the file has its full length. `names`: a file that was created, renamed or
  * removed is as before, unless its folder was synced. `backlog`: messages that the node has missed arrive right after its restart.
+ * `recent-names`: like `names`, but only for what a journal has not stored: the changes of the last 30 s that no sync has followed.
  */
-export const POWER_DAMAGES = ['reorder', 'sectors', 'names', 'backlog'] as const;
+export const POWER_DAMAGES = ['reorder', 'sectors', 'names', 'backlog', 'recent-names'] as const;
 export type PowerDamage = (typeof POWER_DAMAGES)[number];
+
+/** What can happen on Linux's usual file systems. Campaigns draw only these, unless they are asked for more. */
+export const USUAL_DAMAGES: readonly PowerDamage[] = ['reorder', 'sectors', 'recent-names', 'backlog'];
 
 /** Faults that a nemesis can ask for. Each backend declares which of them it can inject. */
 export type Fault =

@@ -33,6 +33,9 @@ export const searchSchema = z.object({
   systemOptions: z.record(z.string(), z.unknown()),
   nodes: z.number().int().optional(),
   workload: chosenWorkloadSchema.optional(),
+  /** Of a hunt: `--without` and `--posix-disk`. */
+  without: z.array(z.string()).optional(),
+  posixDisk: z.boolean().optional(),
   /** What the user gave for runs on servers. */
   calibration: calibrationSchema.optional(),
   startTimeoutMs: z.number().optional(),

@@ -3,14 +3,17 @@ import { stripVTControlCharacters } from 'node:util';
 import type { Anomaly } from '../../core/contracts/checker.js';
 import type { RunEvent } from '../../core/history/events.js';
 import { kindOfLine, kindOfMessage } from '../../core/history/signs.js';
+import { count, enumerated } from '../../core/kernel/count.js';
 import type { NodeId } from '../../core/kernel/ids.js';
 import type { Micros } from '../../core/kernel/units.js';
+import type { DiskLoss } from '../../core/ports/disk-loss.js';
 import type { Link } from '../../core/ports/faults.js';
 import { provenAtUs } from '../verdict/findings.js';
+import { describeDiskLoss } from '../words/describe-disk-loss.js';
 import { named, type StoryEvent } from './story-event.js';
 
 /** How many of the last messages and log lines a story tells, and how many are kept to choose from. */
-const MOST = { messages: 4, lines: 3, kept: 20_000, characters: 120 } as const;
+const MOST = { messages: 4, lines: 3, losses: 3, kept: 20_000, characters: 120 } as const;
 
 /** A crash this soon after a step may have cut a sequence of steps short. */
 const SOON_US = 5000;
@@ -35,11 +38,12 @@ interface Sign {
   readonly to?: NodeId[];
 }
 
-/** What guests did, for a story: the disk step before each crash, and the last messages and log lines that were no routine. */
+/** What guests did, for a story: the disk step before each crash, what the disk lost, and the last messages and log lines that were no routine. */
 export class GuestStory {
   private readonly messages = new Signs();
   private readonly lines = new Signs();
   private readonly latestSteps = new Map<NodeId, StoryEvent>();
+  private readonly losses: StoryEvent[] = [];
   private readonly crashes: { readonly timeUs: Micros; readonly node: NodeId; readonly step?: StoryEvent }[] = [];
 
   readonly onSend = (timeUs: Micros, { from, to }: Link, message: unknown): void => {
@@ -54,6 +58,13 @@ export class GuestStory {
 
   readonly onDiskStep = (timeUs: Micros, node: NodeId, step: string, path: string): void => {
     this.latestSteps.set(node, { timeUs, text: `${node} ${DONE[step] ?? step} ${posix.basename(path) || path}` });
+  };
+
+  readonly onDiskLoss = (timeUs: Micros, node: NodeId, losses: readonly DiskLoss[]): void => {
+    const told = losses.slice(0, MOST.losses).map(describeDiskLoss);
+    if (losses.length > told.length) told.push(count(losses.length - told.length, 'more change'));
+    if (told.length > 0)
+      this.losses.push({ timeUs, isEffect: true, text: `the disk of ${node} loses ${enumerated(told)}` });
   };
 
   readonly onEvent = (event: RunEvent): void => {
@@ -77,6 +88,7 @@ export class GuestStory {
     const promise = sent.filter(({ timeUs, node }) => node === crash?.node && timeUs <= crash.timeUs).slice(-1);
     return [
       ...this.crashes.flatMap(({ step }) => step ?? []),
+      ...this.losses,
       ...[...new Set([...promise, ...sent.slice(-MOST.messages)])].map(({ timeUs, node, to = [], content }) => ({
         timeUs,
         text: `${node} sends ${short(JSON.stringify(content))} to ${named(to)}`,

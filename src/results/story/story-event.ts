@@ -8,6 +8,8 @@ export interface StoryEvent {
   readonly timeUs: Micros;
   /** In the present tense, without a full stop. */
   readonly text: string;
+  /** True if it follows from a fault of the same microsecond. */
+  readonly isEffect?: boolean;
 }
 
 /** "n1, n2 and n10" */

@@ -72,9 +72,11 @@ export class Storyteller {
     const trace = until(this.trace);
     const steps = this.ownSteps?.tell(ending.timeUs) ?? PROTOCOLS.flatMap((eventsOf) => eventsOf(trace));
     const [cause = end] = findingsOf(checks);
+    const witnessed = witness?.tell(end.anomaly) ?? [];
     const events = until([
-      ...(witness?.tell(end.anomaly) ?? []),
+      ...witnessed.filter(({ isEffect }) => !isEffect),
       ...faultEvents(this.faults),
+      ...witnessed.filter(({ isEffect }) => isEffect),
       ...(steps.length > 0 ? steps : this.leaders()),
       ...this.operationEvents(end),
       ...[violationEvent(cause)].filter(({ timeUs }) => timeUs < ending.timeUs),

@@ -1,6 +1,6 @@
 import type { RunEnvironment } from '../environment.js';
 
-const NAMES = ['onEvent', 'onSend', 'onLogLine', 'onDiskStep', 'onCall'] as const;
+const NAMES = ['onEvent', 'onSend', 'onLogLine', 'onDiskStep', 'onDiskLoss', 'onCall'] as const;
 
 /** What follows a run while it goes on. */
 export type Listeners = Pick<RunEnvironment, (typeof NAMES)[number]>;

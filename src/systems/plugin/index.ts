@@ -74,6 +74,7 @@ export {
   linksBetween,
   POWER_DAMAGES,
   type PowerDamage,
+  USUAL_DAMAGES,
 } from '../../core/ports/faults.js';
 export type { Identities, Keyring, Principal } from '../../core/ports/keys.js';
 export type { MembershipChange, MembershipReply } from '../../core/ports/membership.js';

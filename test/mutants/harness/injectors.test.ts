@@ -118,7 +118,7 @@ describe('the contract of backends notices', () => {
   const losesAll: Mutation = () =>
     vi.spyOn(SimDisk.prototype, 'losePower').mockImplementation(function (this: SimDisk) {
       this.empty();
-      return 0;
+      return { bytes: 0, each: [] };
     });
 
   async function contract(kind: FaultKind): Promise<void> {

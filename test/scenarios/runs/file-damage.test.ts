@@ -21,7 +21,7 @@ async function runWith(damage: string) {
     signal: new AbortController().signal,
     onEvent: (event) => events.push(JSON.stringify(event)),
   });
-  return { checks, losses: events.join().match(/[1-9]\d* unsynced bytes lost/g) ?? [] };
+  return { checks, events, losses: events.join().match(/[1-9]\d* unsynced bytes lost/g) ?? [] };
 }
 
 it('the reference Raft recovers from reordered writes and torn sectors', async () => {
@@ -29,6 +29,11 @@ it('the reference Raft recovers from reordered writes and torn sectors', async (
   expect(damaged.losses.length).toBeGreaterThan(0);
   expect(damaged.losses).not.toEqual(plain.losses);
   expect(damaged.checks.filter(({ verdict }) => verdict === 'invalid')).toEqual([]);
+});
+
+it('the usual damage has nothing that only POSIX allows, and nothing that is left out', async () => {
+  const { events } = await runWith('all-usual,without=sectors+backlog');
+  expect([...new Set(events.join().match(/"damage":\[[^\]]*\]/g))]).toEqual(['"damage":["reorder","recent-names"]']);
 });
 
 it.each<[Partial<RunOptions>, string]>([

@@ -1,5 +1,6 @@
 import { describe, expect, it } from 'vitest';
-import { RunDrawer } from '../../../src/campaign/strategies/hunt/draw-run.js';
+import { type Quarry, RunDrawer } from '../../../src/campaign/strategies/hunt/draw-run.js';
+import { requireFaultNames } from '../../../src/campaign/strategies/hunt/left-out.js';
 import { kindOfLine } from '../../../src/core/history/signs.js';
 import type { RunOptions } from '../../../src/results/store/run-record.js';
 import { loadCatalogue } from '../../../src/run/catalogue/catalogue.js';
@@ -12,9 +13,9 @@ import { ScriptedGuests } from '../../support/scripted-guests.js';
 
 const catalogue = await loadCatalogue('.');
 
-async function drawn(given: object, electionMs = 700): Promise<RunOptions[]> {
+async function drawn(given: object, electionMs = 700, chosen: Partial<Quarry> = {}): Promise<RunOptions[]> {
   const systemOptions = { bin: DURABLE_RAFT, ...given };
-  const drawer = new RunDrawer({ system: 'maelstrom', backend: 'sim', systemOptions }, catalogue);
+  const drawer = new RunDrawer({ system: 'maelstrom', backend: 'sim', systemOptions, ...chosen }, catalogue);
   drawer.adapt({ electionMs, answerMs: 20 });
   const runs: RunOptions[] = [];
   for (let seed = 0; seed < 30; seed++) runs.push(await drawer.draw(seed));
@@ -33,9 +34,31 @@ describe('a hunt of guests', () => {
   it('aims damaging power failures at the disk steps of a durable node, in runs that suit its elections', async () => {
     const [fast, slow] = [await drawn({ durable: true }, 150), await drawn({ durable: true }, 4000)];
     const failures = fast.flatMap(({ nemeses }) => nemeses.filter(({ name }) => name === 'power'));
-    expect(failures.some(({ options }) => options.cue === 'disk' && options.damage === 'any')).toBe(true);
+    expect(failures.some(({ options }) => options.cue === 'disk' && options.damage === 'usual')).toBe(true);
     const lengths = (runs: RunOptions[]) => runs.map(({ timeLimitMs }) => timeLimitMs);
     expect(Math.min(...lengths(slow))).toBeGreaterThan(Math.max(...lengths(fast)));
+  });
+
+  it('draws no nemesis, fault or damage that is left out, and all that POSIX allows only on request', async () => {
+    const asked = async (chosen: Partial<Quarry>) => {
+      const plans = await Promise.all(
+        (await drawn({ durable: true }, 150, chosen)).map((run) => planRun(run, catalogue)),
+      );
+      return plans.flatMap(({ nemeses }) =>
+        nemeses.flatMap(({ spec: { name, options }, kinds }) => [
+          name,
+          ...kinds,
+          `${options.damage}-${options.without}`,
+        ]),
+      );
+    };
+    const usual = await asked({});
+    expect(usual).toEqual(expect.arrayContaining(['partition', 'loss', 'all-usual-undefined']));
+    expect(usual).not.toContain('all-undefined');
+    const less = await asked({ without: ['partition', 'loss', 'sectors'], posixDisk: true });
+    expect(less.filter((name) => ['partition', 'loss', 'all-undefined'].includes(name))).toEqual([]);
+    expect(less).toEqual(expect.arrayContaining(['packet', 'all-sectors']));
+    expect(() => requireFaultNames(['sector'], catalogue)).toThrow('--without cannot be "sector"');
   });
 });
 

@@ -2,10 +2,18 @@ import { posix } from 'node:path';
 import type { Random } from '../../../core/kernel/random.js';
 import type { Micros } from '../../../core/kernel/units.js';
 import type { Write } from '../../../core/ports/disk.js';
+import type { DiskLoss } from '../../../core/ports/disk-loss.js';
 import type { PowerDamage } from '../../../core/ports/faults.js';
 import { SystemError } from '../../../core/ports/system-error.js';
 import { File, type FlippedBit } from './file.js';
 import { Folder, type Inode, UnsyncedNames } from './names.js';
+
+/** What a power failure has taken. */
+export interface Losses {
+  /** Number of all unsynced bytes, with those of files that have lost their names. */
+  readonly bytes: number;
+  readonly each: readonly DiskLoss[];
+}
 
 /** One machine's files and folders, in memory. They outlive its processes. */
 export class FileSystem {
@@ -82,14 +90,21 @@ export class FileSystem {
     return this.link(path, this.newFile(content, nowUs));
   }
 
-  /** Call it when the process has died. @returns the number of unsynced bytes that were lost */
-  losePower(damage: readonly PowerDamage[], random: Random): number {
+  /** Call it when the process has died. */
+  losePower(damage: readonly PowerDamage[], random: Random, nowUs: Micros): Losses {
     const { names } = this;
     const before = this.files();
-    names.keep(damage.includes('names') ? random.pick([0, random.int(0, names.length)]) : names.length);
-    const kept = new Set(this.files().map(([, file]) => file));
-    const nameless = before.reduce((sum, [, file]) => sum + (kept.has(file) ? 0 : file.current.size), 0);
-    return [...kept].reduce((sum, file) => sum + file.losePower(damage, random), nameless);
+    const someAfter = (least: number) => random.pick([least, random.int(least, names.length)]);
+    const least = damage.includes('names') ? 0 : damage.includes('recent-names') ? names.committed(nowUs) : undefined;
+    const each = names.keep(least === undefined ? names.length : someAfter(least), nowUs);
+    const kept = new Map(this.files().map(([path, file]) => [file, path]));
+    let bytes = before.reduce((sum, [, file]) => sum + (kept.has(file) ? 0 : file.current.size), 0);
+    for (const [file, path] of kept) {
+      const lost = file.losePower(damage, random);
+      bytes += lost.bytes;
+      if (lost.bytes > 0) each.push({ kind: 'bytes', path, ...lost });
+    }
+    return { bytes, each };
   }
 
   /**

@@ -1,6 +1,7 @@
 import type { Random } from '../../../core/kernel/random.js';
 import type { Micros } from '../../../core/kernel/units.js';
 import { bytesOf, type Write } from '../../../core/ports/disk.js';
+import type { LostBytes } from '../../../core/ports/disk-loss.js';
 import type { PowerDamage } from '../../../core/ports/faults.js';
 import { Bytes } from './bytes.js';
 
@@ -36,6 +37,8 @@ export class File {
   readonly durable = new Bytes();
   /** Its type and permissions, if a Linux program has made it. A symbolic link is a file that holds its target. */
   mode: number | undefined;
+  /** The number of the last rename by which it has replaced another file. */
+  replacedAt = 0;
   private unsynced: (FileChange | Append)[] = [];
 
   constructor(
@@ -97,26 +100,34 @@ export class File {
   /**
    * Keeps the first few of the unsynced changes, and the beginning of the next. With `reorder`, it keeps any of them. With
    * `sectors`, a write that it does not keep still gives the file its length, and any of its sectors.
-   *
-   * @returns the number of bytes lost
    */
-  losePower(damage: readonly PowerDamage[], random: Random): number {
+  losePower(damage: readonly PowerDamage[], random: Random): LostBytes {
     const { durable, unsynced } = this;
     const kept = random.int(0, unsynced.length);
     const reorders = damage.includes('reorder');
     const safe = reorders ? 0 : kept;
     for (const change of unsynced.slice(0, safe)) apply(durable, change);
-    let lost = 0;
+    const lost = { bytes: 0, from: Number.POSITIVE_INFINITY, to: 0, hasGap: false, hasReplaced: false };
     for (const [at, change] of withOffsets(unsynced.slice(safe), durable).entries()) {
-      const { offset, bytes } = change;
+      const { number, offset, bytes } = change;
+      const lose = (from: number, to: number) => {
+        lost.bytes += to - from;
+        lost.from = Math.min(lost.from, from);
+        lost.to = Math.max(lost.to, to);
+        lost.hasReplaced ||= number < this.replacedAt;
+      };
       const isNext = safe + at === kept;
-      if (reorders && random.chance(0.5)) apply(durable, change);
-      else if (bytes && (reorders || isNext) && damage.includes('sectors')) lost += this.tear(offset, bytes, random);
-      else if (bytes) {
+      if (reorders && random.chance(0.5)) {
+        apply(durable, change);
+        lost.hasGap ||= lost.bytes > 0;
+      } else if (bytes && (reorders || isNext) && damage.includes('sectors')) {
+        this.tear(offset, bytes, random, lose);
+        lost.hasGap ||= lost.bytes > 0;
+      } else if (bytes) {
         // Only a write at the end can be cut anywhere, because the length of the file is stored apart.
         const length = isNext && offset >= durable.size ? random.int(0, Math.max(0, bytes.length - 1)) : 0;
         durable.write(offset, bytes.subarray(0, length));
-        lost += bytes.length - length;
+        lose(offset + length, offset + bytes.length);
       }
     }
     this.unsynced = [];
@@ -124,16 +135,14 @@ export class File {
     return lost;
   }
 
-  private tear(offset: number, bytes: Uint8Array, random: Random): number {
+  private tear(offset: number, bytes: Uint8Array, random: Random, lose: (from: number, to: number) => void): void {
     const end = offset + bytes.length;
-    let lost = 0;
     this.durable.resize(Math.max(this.durable.size, end));
     for (let from = offset, to = 0; from < end; from = to) {
       to = Math.min(end, from - (from % SECTOR) + SECTOR);
       if (random.chance(0.5)) this.durable.write(from, bytes.subarray(from - offset, to - offset));
-      else lost += to - from;
+      else lose(from, to);
     }
-    return lost;
   }
 }
 

@@ -1,4 +1,5 @@
 import type { Micros } from '../../../core/kernel/units.js';
+import { COMMIT_US, type DiskLoss, type NameStep } from '../../../core/ports/disk-loss.js';
 import type { File } from './file.js';
 
 export type Inode = File | Folder;
@@ -28,11 +29,15 @@ export interface Naming {
 interface NameChange {
   readonly number: number;
   readonly namings: readonly Naming[];
+  /** The process's call. Absent for what the simulator itself puts on the disk. */
+  readonly call?: { readonly step: NameStep; readonly path: string; readonly timeUs: Micros };
 }
 
 /** The changes of names that are not durable yet, in their order. */
 export class UnsyncedNames {
   private changes: NameChange[] = [];
+  /** The last change that a sync of any file or folder has followed. */
+  private journaled = 0;
 
   get length(): number {
     return this.changes.length;
@@ -49,6 +54,18 @@ export class UnsyncedNames {
     };
   }
 
+  /** A journal stores its changes in their order, so a sync takes all earlier ones along. POSIX does not promise that. */
+  commit(upTo: number): void {
+    this.journaled = Math.max(this.journaled, upTo);
+  }
+
+  /** How many of the first changes a file system with a journal has stored by now. */
+  committed(nowUs: Micros): number {
+    const isStored = ({ number, call }: NameChange) =>
+      number <= this.journaled || (call !== undefined && nowUs - call.timeUs > COMMIT_US.others);
+    return this.changes.findLastIndex(isStored) + 1;
+  }
+
   /** Makes a folder's changes up to this number durable. A rename between folders takes the other's earlier changes along. */
   sync(folder: Folder, upTo: number): void {
     const folders = new Set([folder]);
@@ -63,12 +80,18 @@ export class UnsyncedNames {
   }
 
   /** Makes the first so many changes durable, and takes the others back. */
-  keep(count: number): void {
+  keep(count: number, nowUs: Micros): DiskLoss[] {
+    const committed = this.committed(nowUs);
     const changes = this.changes.splice(0);
     for (const { namings } of changes.slice(0, count)) apply(namings, 'durable');
     for (const { folder } of changes.slice(count).flatMap(({ namings }) => namings)) {
       folder.current = new Map(folder.durable);
     }
+    return changes.flatMap(({ call }, at): DiskLoss[] => {
+      if (at < count || call === undefined) return [];
+      const { step, path, timeUs } = call;
+      return [{ kind: 'name', step, path, ageUs: nowUs - timeUs, isCommitted: at < committed }];
+    });
   }
 }
 

@@ -1,5 +1,6 @@
 import { posix } from 'node:path';
 import type { Micros } from '../../../core/kernel/units.js';
+import type { NameStep } from '../../../core/ports/disk-loss.js';
 import type { FileStatus, Files, OpenFile } from '../../../core/ports/files.js';
 import { SystemError } from '../../../core/ports/system-error.js';
 import type { SimDisk } from '../disk.js';
@@ -20,7 +21,7 @@ const CHANGE_US = 10;
 const MAX_FILE_BYTES = 256 * 2 ** 20;
 
 /** What a process did to its disk. */
-export type DiskStep = 'write' | 'truncate' | 'create' | 'remove' | 'rename' | 'sync';
+export type DiskStep = NameStep | 'write' | 'truncate' | 'sync';
 
 interface Context {
   readonly disk: SimDisk;
@@ -101,10 +102,11 @@ export class ProcessFiles implements Files {
       throw new SystemError(inode.kind === 'file' ? 'EISDIR' : 'ENOTDIR');
     }
     if (target.inode?.kind === 'folder' && target.inode.current.size > 0) throw new SystemError('ENOTEMPTY');
-    this.name('rename', to, [
+    const number = this.name('rename', to, [
       { ...source, inode: undefined },
       { ...target, inode },
     ]);
+    if (target.inode && inode.kind === 'file') inode.replacedAt = number;
   }
 
   private existing(path: string): Naming & { readonly inode: Inode } {
@@ -114,11 +116,15 @@ export class ProcessFiles implements Files {
     return { folder, name, inode };
   }
 
-  private name(step: DiskStep, path: string, namings: readonly Naming[]): void {
+  /** @returns the number of the change */
+  private name(step: NameStep, path: string, namings: readonly Naming[]): number {
     const { disk, time, onStep } = this.context;
     if (step === 'create' && disk.faults.full > 0) throw new SystemError('ENOSPC');
     time.spend(CHANGE_US);
-    time.defer(() => onStep(step, path), disk.system.names.add({ number: disk.system.nextNumber(), namings }));
+    const number = disk.system.nextNumber();
+    const call = { step, path, timeUs: disk.nowUs };
+    time.defer(() => onStep(step, path), disk.system.names.add({ number, namings, call }));
+    return number;
   }
 }
 
@@ -188,6 +194,7 @@ export class Opened implements OpenFile {
     const { context, inode, path } = this;
     const upTo = context.disk.system.nextNumber();
     return () => {
+      context.disk.system.names.commit(upTo);
       if (inode.kind === 'file') inode.sync(upTo);
       else context.disk.system.names.sync(inode, upTo);
       context.onStep('sync', path);

@@ -94,7 +94,7 @@ function forSlowNodes({ name }: Nemesis): NemesisSpec['options'] {
 }
 
 function forGuests({ damagesFiles, options }: Nemesis): NemesisSpec['options'] {
-  return damagesFiles ? acceptedBy(options, { damage: 'any' }) : {};
+  return damagesFiles ? acceptedBy(options, { damage: 'usual' }) : {};
 }
 
 /**

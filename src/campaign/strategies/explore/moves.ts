@@ -1,6 +1,6 @@
 import { majority, type NodeId, runNodes } from '../../../core/kernel/ids.js';
 import { msFromUs, usFromMs } from '../../../core/kernel/units.js';
-import { type Fault, type FaultKind, linksBetween, POWER_DAMAGES } from '../../../core/ports/faults.js';
+import { type Fault, type FaultKind, linksBetween, USUAL_DAMAGES } from '../../../core/ports/faults.js';
 import type { ScheduledFault } from '../../../results/store/schedule.js';
 import type { ScheduledRun } from '../../../results/store/schedule-file.js';
 import type { Moment } from '../../observers/moment.js';
@@ -45,10 +45,10 @@ export const MOVES: readonly Move[] = [
   },
 ];
 
-/** For guests, a power failure also does all damage to their files. The shrinker drops what a violation does not need. */
+/** For guests, a power failure also does all usual damage to their files. The shrinker drops what a violation does not need. */
 export const GUEST_MOVES: readonly Move[] = MOVES.map((move) =>
   move.kind === 'power'
-    ? { ...move, fault: ({ node }) => ({ kind: 'power', nodes: [node], damage: POWER_DAMAGES }) }
+    ? { ...move, fault: ({ node }) => ({ kind: 'power', nodes: [node], damage: USUAL_DAMAGES }) }
     : move,
 );
 

@@ -23,6 +23,7 @@ import { BACKGROUNDS, DIRECTED_SCHEDULES, OUTAGE_SCHEDULES } from './directed-sc
 import { drawSequences, takesHighestRate } from './draw-sequences.js';
 import { Exposure } from './exposure.js';
 import { isBuiltIn } from './fault-meetings.js';
+import { damageChoices } from './left-out.js';
 import { drawLongFault } from './long-faults.js';
 import { acceptedBy, asMs, between, drawOptions, type Spread } from './option-space.js';
 import { manyElections, RARE_SCHEDULES } from './rare-schedules.js';
@@ -48,6 +49,10 @@ export interface Quarry {
   readonly longFaults?: boolean;
   /** False: no checker reads the nodes' traces. Default: true. */
   readonly traces?: boolean | undefined;
+  /** Nemeses, kinds of fault and kinds of damage that no run gets. */
+  readonly without?: readonly string[] | undefined;
+  /** Whether power failures do all to files that POSIX allows. Default: only what Linux's usual file systems do. */
+  readonly posixDisk?: boolean | undefined;
 }
 
 /** The nemeses of a run, and the time that they need. */
@@ -119,9 +124,6 @@ function measuring(haste: number): Partial<RunOptions> {
     operationTimeoutMs: RUN_DEFAULTS.operationTimeoutMs / haste,
   };
 }
-
-/** What else power failures do to guests, each as often as it is drawn. */
-const DAMAGES = ['none', 'any', 'any', 'all', 'all', 'all'] as const;
 
 /** Number of drawings after which the system's options stay at their defaults, because none of the drawn ones was possible. */
 const MAX_DRAWINGS = 20;
@@ -204,10 +206,8 @@ export class RunDrawer {
 
   /** A run that shows the timing of the nodes. With `haste`, all in it is so many times as fast. */
   drawMeasuring(seed: number, haste = 1): Promise<RunOptions> {
-    return this.firstPossible(seed, (random) => ({
-      ...this.drawFresh(random, true),
-      ...measuring(haste),
-    }));
+    // Only a partition shows how long an election takes, so this run has one whatever the user leaves out.
+    return this.firstPossible(seed, (random) => ({ ...this.drawFresh(random, true), ...measuring(haste) }), []);
   }
 
   /**
@@ -306,12 +306,14 @@ export class RunDrawer {
   private async firstPossible(
     seed: number,
     drawing: (random: Random, isLast: boolean) => RunOptions,
+    without = this.quarry.without,
   ): Promise<RunOptions> {
     this.unsupported ??= await this.findUnsupported();
     for (let attempt = 1; ; attempt++) {
       const options = { ...drawing(new Random(seed).fork(`drawing ${attempt}`), attempt === MAX_DRAWINGS), seed };
       const tolerable = await this.withoutIntolerable(
         this.timing?.leaderless || this.hasNoLeader(options) ? withoutLeader(options, this.catalogue) : options,
+        without,
       );
       if (tolerable && (tolerable.nemeses.length > 0 || attempt > MAX_DRAWINGS / 2)) return tolerable;
       if (attempt === MAX_DRAWINGS) {
@@ -329,7 +331,7 @@ export class RunDrawer {
   }
 
   private async findUnsupported(): Promise<ReadonlySet<string>> {
-    const { system, systemOptions, nodes = this.system.defaultNodes } = this.quarry;
+    const { system, systemOptions, nodes = this.system.defaultNodes, without = [] } = this.quarry;
     const workload = this.workloads[0]?.name ?? RUN_DEFAULTS.workload;
     const workloadOptions = this.quarry.workload?.options ?? {};
     const unsupported = new Set<string>();
@@ -347,8 +349,9 @@ export class RunDrawer {
       });
       // A run that is impossible for another reason says nothing about the nemesis; the drawing reports that reason.
       const plan = await planRun(options, this.catalogue).catch(() => undefined);
-      if (plan?.nemeses.length === 0) unsupported.add(name);
-      this.kinds.push(...(plan?.nemeses[0]?.kinds ?? []));
+      const kinds = (plan?.nemeses[0]?.kinds ?? []).filter((kind) => !without.includes(kind));
+      if (plan?.nemeses.length === 0 || without.includes(name)) unsupported.add(name);
+      else this.kinds.push(...kinds);
     }
     return unsupported;
   }
@@ -358,12 +361,18 @@ export class RunDrawer {
   }
 
   /** Leaves out the nemeses and clients that a correct system with these options does not tolerate. Undefined if no run is possible. */
-  private async withoutIntolerable(options: RunOptions): Promise<RunOptions | undefined> {
+  private async withoutIntolerable(
+    options: RunOptions,
+    without = this.quarry.without ?? [],
+  ): Promise<RunOptions | undefined> {
     try {
       const { systemOptions, nemeses, traits } = await planRun(options, this.catalogue);
       const intolerable = this.intolerable(systemOptions);
       if (intolerable === 'any') return undefined;
-      const left = nemeses.filter(({ kinds }) => kinds.every((kind) => !intolerable.includes(kind)));
+      const spared = new Set<string>([...intolerable, ...without]);
+      const left = nemeses.filter(
+        ({ spec, kinds }) => !without.includes(spec.name) && !kinds.some((kind) => spared.has(kind)),
+      );
       const clients = evenClients(this.system, traits, options.concurrency, options.nodes);
       const concurrency = Math.min(clients, this.mostClients(systemOptions, options.operationTimeoutMs));
       return { ...options, concurrency, nemeses: left.map(({ spec }) => spec) };
@@ -460,7 +469,8 @@ export class RunDrawer {
   private withDamage(nemesis: RunOptions['nemeses'][number], random: Random): RunOptions['nemeses'][number] {
     const plugin = this.catalogue.nemeses.get(nemesis.name);
     if (!this.hasGuests || !plugin?.damagesFiles) return nemesis;
-    const damage = acceptedBy(plugin.options, { damage: random.pick(DAMAGES) });
+    const { without = [], posixDisk = false } = this.quarry;
+    const damage = acceptedBy(plugin.options, random.pick(damageChoices(without, posixDisk)));
     return { ...nemesis, options: { ...nemesis.options, ...damage } };
   }
 

@@ -25,6 +25,7 @@ import { oneRun, type Rules, type Strategy, type Turn } from '../../strategy.js'
 import { type TimeBudget, withBudget } from '../../time-budget.js';
 import { RunDrawer } from './draw-run.js';
 import { huntFileOf } from './hunt-file.js';
+import { requireFaultNames } from './left-out.js';
 import { measureGuests } from './measure-guests.js';
 import { costOf, RunSizes, shortened } from './run-sizes.js';
 import { suspectsAfter } from './suspects.js';
@@ -43,18 +44,23 @@ export async function hunt(options: SearchOptions, given: SearchEnvironment): Pr
   }
   const system = find('system', options.system, catalogue.systems);
   const systemOptions = asWritten(system.options, options.systemOptions);
+  const { without = [] } = options;
+  requireFaultNames(without, catalogue);
   const drawer = new RunDrawer({ ...options, systemOptions, longFaults: true }, catalogue);
   await drawer.draw(options.seed);
   const { backend } = drawer;
   const flags: Flag[] = [['backend', backend]];
   if (options.workload) flags.push(['workload', withOptions(options.workload.name, options.workload.options)]);
   if (options.traces === false) flags.push(['without-traces']);
+  if (without.length > 0) flags.push(['without', without.join(',')]);
+  if (options.posixDisk) flags.push(['posix-disk']);
   const { calibration, startTimeoutMs } = options;
   if (startTimeoutMs) flags.push(['start-timeout', `${startTimeoutMs}ms`]);
   if (calibration) flags.push(['calibration', calibrationText(calibration)]);
   const frame = searchFrame('hunt', { ...options, backend }, flags, environment);
   const state = frame.hunt ?? { traces: options.traces, lastRun: 0, reached: [], leads: [] };
-  const leftOut = [...new Set([...(frame.leftOut ?? []), ...(await drawer.spared())])];
+  const unwanted = without.map((name) => `${name} (left out by --without)`);
+  const leftOut = [...new Set([...(frame.leftOut ?? []), ...unwanted, ...(await drawer.spared())])];
   const guests = drawer.hasGuests ? await prepareForGuests(state, drawer, options.seed, environment) : undefined;
   const { folder, record } = createCampaign(store, { ...frame, hunt: state, leftOut });
   const pace = traitsOf(backend, catalogue).replayable

@@ -27,7 +27,7 @@ class Machine {
 
   losePower(damage: readonly PowerDamage[] = []): number {
     this.kill();
-    return this.device.losePower(damage);
+    return this.device.losePower(damage).bytes;
   }
 
   deliver(event: { handle(): void }): void {

@@ -150,6 +150,23 @@ describe('a power failure', () => {
     expect(await outcomes(ALL, carefully)).toEqual(['a=new']);
   });
 
+  it('with `recent-names` undoes only the changes that no sync has followed', async () => {
+    const create = (files: Files) => write(files, 'a', 'old').sync();
+    expect(await outcomes(['names'], create)).toEqual(['', 'a=old']);
+    expect(await outcomes(['recent-names'], create)).toEqual(['a=old']);
+    const replace = (files: Files) => {
+      create(files);
+      write(files, 'new', 'new').sync();
+      files.rename(at('new'), at('a'));
+    };
+    expect(await outcomes(['recent-names'], replace)).toEqual(['a=new', 'a=old new=new']);
+    const goOn = (files: Files) => {
+      replace(files);
+      write(files, 'log', 'x').sync();
+    };
+    expect(await outcomes(['recent-names'], goOn)).toEqual(['a=new log=x']);
+  });
+
   it('spares what a sync in the background covered, and nothing later', async () => {
     const found = await outcomes([], (files) => {
       write(files, 'a', 'x').syncInBackground(() => {});

@@ -158,7 +158,9 @@ export class GuestNode extends SimNode {
     this.host.outages++;
     this.kill();
     if (damage.includes('backlog')) this.role.keepBacklog?.(this.id);
-    return this.disk.losePower(damage, this.random.fork(`power ${this.host.outages}`));
+    const { bytes, each } = this.disk.losePower(damage, this.random.fork(`power ${this.host.outages}`));
+    this.cluster.options.onDiskLoss?.(this.disk.nowUs, this.id, each);
+    return bytes;
   }
 
   override get heldThread(): number | undefined {

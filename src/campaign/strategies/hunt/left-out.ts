@@ -1,0 +1,33 @@
+import { didYouMean } from '../../../core/kernel/did-you-mean.js';
+import { AssayError } from '../../../core/kernel/errors.js';
+import { FAULT_KINDS, USUAL_DAMAGES } from '../../../core/ports/faults.js';
+import type { Catalogue } from '../../../run/catalogue/catalogue.js';
+
+/** @throws AssayError `bad-argument` unless each is a nemesis, a kind of fault or a kind of damage that hunts draw */
+export function requireFaultNames(without: readonly string[], { nemeses }: Catalogue): void {
+  const names = new Set<string>([...nemeses.keys(), ...FAULT_KINDS, ...USUAL_DAMAGES]);
+  const wrong = without.find((name) => !names.has(name));
+  if (wrong === undefined) return;
+  const wayOut =
+    wrong === 'names' ? 'A hunt draws that only with --posix-disk. Did you mean "recent-names"?' : undefined;
+  throw new AssayError(
+    'bad-argument',
+    `--without cannot be "${wrong}": it takes nemeses, kinds of fault and kinds of damage`,
+    wayOut ?? didYouMean(wrong, names),
+  );
+}
+
+/** What else power failures do to guests, each as often as it is drawn. */
+const DAMAGES = {
+  usual: ['none', 'usual', 'usual', 'all-usual', 'all-usual', 'all-usual'],
+  posix: ['none', 'any', 'any', 'all', 'all', 'all'],
+} as const;
+
+/** The options of a nemesis that damages files, of which each run draws one set. */
+export function damageChoices(without: readonly string[], posixDisk: boolean): Record<string, string>[] {
+  const spared = USUAL_DAMAGES.filter((each) => without.includes(each)).join('+');
+  return DAMAGES[posixDisk ? 'posix' : 'usual'].map((damage) => ({
+    damage,
+    ...(spared !== '' && damage !== 'none' && { without: spared }),
+  }));
+}

@@ -1,0 +1,49 @@
+import { expect, it } from 'vitest';
+import { FileSystem } from '../../../../src/backends/sim/files/file-system.js';
+import { Random } from '../../../../src/core/kernel/random.js';
+import type { PowerDamage } from '../../../../src/core/ports/faults.js';
+import { describeDiskLoss } from '../../../../src/results/words/describe-disk-loss.js';
+
+/** All that stories say of a power failure after `act`, over many seeds. */
+function told(damage: PowerDamage[], seconds: number, act: (system: FileSystem) => void): string[] {
+  const sentences = Array.from({ length: 40 }, (_, seed) => {
+    const system = new FileSystem();
+    act(system);
+    return system.losePower(damage, new Random(seed), seconds * 1e6).each.map(describeDiskLoss);
+  });
+  return [...new Set(sentences.flat())].sort();
+}
+
+function create(system: FileSystem): void {
+  const namings = [{ ...system.locate('/db'), inode: system.newFile(new Uint8Array(), 0) }];
+  system.names.add({ number: system.nextNumber(), namings, call: { step: 'create', path: '/db', timeUs: 0 } });
+}
+
+it('a name is undone only by the file systems that have not committed it', () => {
+  expect(told(['recent-names'], 2, create)).toEqual([
+    'the creation of db 2.00 s before (ext4, XFS and btrfs could undo it)',
+  ]);
+  expect(told(['recent-names'], 14, create)).toEqual([
+    'the creation of db 14.00 s before (XFS and btrfs could undo it)',
+  ]);
+  expect(told(['recent-names'], 31, create)).toEqual([]);
+  expect(told(['names'], 31, create)).toEqual([expect.stringContaining('POSIX allows that, but ext4 and XFS would')]);
+});
+
+it('lost bytes are told by their file and their place', () => {
+  const overwrite = (system: FileSystem) => {
+    const file = system.putFile('/wal', new Uint8Array(2048), 0);
+    file.change({ number: system.nextNumber(), offset: 512, bytes: new Uint8Array(1024).fill(1) });
+    return file;
+  };
+  expect(told([], 1, overwrite)).toEqual([
+    'the unsynced bytes 512 to 1,535 of wal (ext4, XFS and btrfs could lose them)',
+  ]);
+  expect(told(['sectors'], 1, overwrite)).toContain(
+    'the unsynced bytes 512 to 1,023 of wal, but not all later ones (ext4 and XFS could lose them)',
+  );
+  const replace = (system: FileSystem) => {
+    overwrite(system).replacedAt = system.nextNumber();
+  };
+  expect(told([], 1, replace)).toEqual([expect.stringContaining('(XFS could lose them)')]);
+});
