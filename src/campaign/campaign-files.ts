@@ -2,9 +2,11 @@ import type { KeyObject } from 'node:crypto';
 import { renderCampaignHtml } from '../results/report/campaign-html.js';
 import { campaignJunit } from '../results/report/junit.js';
 import { CAMPAIGN_FILES, type CampaignRecord } from '../results/store/campaign-record.js';
+import { KNOWN_FILE, knownFailuresText } from '../results/store/known-failures.js';
 import { type ResultsStore, type RunFolder, timeStamp } from '../results/store/results.js';
 import { changesSince } from '../results/verdict/causes.js';
 import { judge } from '../results/verdict/judge.js';
+import { offeredEntries, verdictWithout } from '../results/verdict/known.js';
 import { tallyOfLists } from '../results/verdict/tally.js';
 import { issueCertificate } from './certificate/issue-certificate.js';
 import { earlierCampaign } from './earlier-campaign.js';
@@ -56,6 +58,7 @@ export function writeCampaign(
   const earlier = finished && draft.plan && !draft.shard ? earlierCampaign(store, draft.id, draft.command) : undefined;
   const record = {
     ...{ ...counted, finished, verdict, tally },
+    ...(counted.known && { known: { ...counted.known, verdict: verdictWithout(counted.known, tally, standard) } }),
     ...(progress && { progress }),
     ...(evidence && { evidence }),
     ...(earlier && { since: changesSince(earlier, counted.runs) }),
@@ -76,6 +79,8 @@ export async function finishCampaign(
   { store, signKey }: { readonly store: ResultsStore; readonly signKey?: KeyObject | undefined },
 ): Promise<Campaign> {
   const record = writeCampaign(folder, draft, rules, store);
+  const offered = record.proof ? [] : offeredEntries(record);
+  if (offered.length > 0) folder.write(KNOWN_FILE, knownFailuresText(offered));
   if (record.plan) await issueCertificate(folder, record, store.path, signKey);
   return { record, folder: folder.path };
 }

@@ -9,6 +9,7 @@ import { HEADROOM_POLL_MS, Headroom } from '../run/machine/headroom.js';
 import type { Progress } from '../run/record/progress.js';
 import { type Campaign, finishCampaign, writeCampaign } from './campaign-files.js';
 import type { CampaignEnvironment } from './environment.js';
+import { countKnown, enterKnown } from './ledgers/known-ledger.js';
 import type { Ledger } from './ledgers/ledger.js';
 import { ListingLedger } from './ledgers/listing-ledger.js';
 import { SearchLedger } from './ledgers/search-ledger.js';
@@ -107,6 +108,7 @@ class Loop {
   async run(): Promise<Campaign> {
     const { folder, record, strategy, environment } = this;
     record.finished = false;
+    enterKnown(record, environment.known, environment.catalogue);
     this.write();
     const stopWatch = this.watchForEnd();
     await this.takeTurns().catch((error: unknown) => this.errors.push(error));
@@ -228,7 +230,8 @@ class Loop {
   private onPool(request: RunRequest, onProgress: (progress: Progress) => void): Promise<RunSummary> {
     const { catalogue, store, signal } = this.environment;
     const hasGrace = this.record.search && traitsOf(request.options.backend, catalogue).virtualTime;
-    return this.pool.perform(request, {
+    const known = this.record.known?.failures;
+    return this.pool.perform(known ? { ...request, known } : request, {
       ...{ catalogue, store, onProgress, leftMs: this.budget.leftMs, overdue: this.late.signal },
       signal: hasGrace ? this.late.signal : signal,
       onViolation: (violation) => this.tell(violation, request),
@@ -250,7 +253,8 @@ class Loop {
         for (const run of runs) {
           if (run.stoppedBy === 'budget') turn.leaveOut?.();
           else this.budget.took(run.options, run.wallMs, traitsOf(run.backend, environment.catalogue));
-          this.hasViolation ||= run.verdict === 'invalid';
+          this.hasViolation ||= run.verdict === 'invalid' && !run.isKnown;
+          countKnown(record, run);
           ledger.count(run);
         }
         this.runsLeft -= runs.length;

@@ -1,5 +1,6 @@
 import type { KeyObject } from 'node:crypto';
 import type { CampaignRecord, FoundFailure, Shard } from '../results/store/campaign-record.js';
+import type { KnownFailures } from '../results/store/known-failures.js';
 import type { ResultsStore } from '../results/store/results.js';
 import type { RunRecord } from '../results/store/run-record.js';
 import type { Catalogue } from '../run/catalogue/catalogue.js';
@@ -26,6 +27,8 @@ export interface CampaignEnvironment extends BudgetOptions {
   readonly budget?: TimeBudget;
   /** Number of runs after which a search ends, those of other shards included. */
   readonly runs?: number | undefined;
+  /** Failures that are counted, but neither end nor fail the campaign. */
+  readonly known?: KnownFailures | undefined;
   /** Whether no further run begins after the first violation. */
   readonly failFast?: boolean | undefined;
   /**

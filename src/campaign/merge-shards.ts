@@ -9,6 +9,7 @@ import {
   storedRunsOf,
 } from '../results/store/campaign-record.js';
 import { copyRun } from '../results/store/copy-run.js';
+import { knownFailuresText } from '../results/store/known-failures.js';
 import { readCampaign } from '../results/store/open-campaign.js';
 import type { ResultsStore } from '../results/store/results.js';
 import { SCHEDULE_FILE } from '../results/store/schedule-file.js';
@@ -18,6 +19,7 @@ import { sumOfReadings } from '../results/verdict/read-messages.js';
 import { sumOf } from '../results/verdict/tally.js';
 import { replayFileCommand } from '../run/record/replay-command.js';
 import { type Campaign, createCampaign, finishCampaign } from './campaign-files.js';
+import { sumOfKnown } from './ledgers/known-ledger.js';
 import { CERTIFICATION } from './strategies/certify/conclude-campaign.js';
 import { EXACT } from './strategies/explore/explore.js';
 import { RANDOM } from './strategies/hunt/hunt.js';
@@ -84,6 +86,7 @@ export async function mergeShards(
   const whole = {
     ...first.campaign,
     ...joinedRuns(parts),
+    ...(first.campaign.known && { known: sumOfKnown(parts) }),
     ...rules.merge?.(parts, missing.length === 0),
     ...{ shard: undefined, wallMs: endMs - startMs, leftOut: [...new Set(parts.flatMap(({ leftOut }) => leftOut))] },
     finished: missing.length === 0 && parts.every(({ finished }) => finished),
@@ -126,6 +129,7 @@ function joinedRuns(parts: readonly CampaignRecord[]): Partial<CampaignRecord> {
     .flatMap((part) => part.failures ?? [])
     .sort((left, right) => left.firstRun - right.firstRun)) {
     const known = failures.find((each) => sameFailure(each, seen));
+    if (known && known.after !== seen.after) delete known.after;
     if (known) known.runs += seen.runs;
     else failures.push(seen);
   }
@@ -186,6 +190,7 @@ function refuseStranger(first: ShardOnDisk, other: ShardOnDisk): void {
       shard,
       usersPlugins = [],
     } = campaign;
+    const known = campaign.known && knownFailuresText(campaign.known.failures);
     const namesakes = usersPlugins.filter(({ replacesBuiltIn }) => replacesBuiltIn);
     const ofSearch = [
       search?.systemOptions,
@@ -197,7 +202,7 @@ function refuseStranger(first: ShardOnDisk, other: ShardOnDisk): void {
       exploration?.faults,
       exploration?.position.fingerprint,
     ];
-    return JSON.stringify([system, backends, profile, seed, plan, proof, ofSearch, shard?.of, namesakes]);
+    return JSON.stringify([system, backends, profile, seed, plan, proof, ofSearch, shard?.of, namesakes, known]);
   };
   if (identity(first) === identity(other)) return;
   const describe = ({ path, campaign }: ShardOnDisk) => `${path}: ${campaign.command} --shard x/${campaign.shard?.of}`;

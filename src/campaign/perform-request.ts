@@ -1,8 +1,10 @@
 import { deleteResult } from '../results/store/clean-results.js';
+import type { KnownFailure } from '../results/store/known-failures.js';
 import type { ResultsStore } from '../results/store/results.js';
 import type { RunRecord } from '../results/store/run-record.js';
 import { causeAndHarm, type Failure, firstFailureOf, sameFailure } from '../results/verdict/failure.js';
 import { leadOf } from '../results/verdict/findings.js';
+import { setAside } from '../results/verdict/known.js';
 import { isOnlySlow } from '../results/verdict/slow-service.js';
 import { type Catalogue, traitsOf } from '../run/catalogue/catalogue.js';
 import type { RunEnvironment } from '../run/environment.js';
@@ -41,11 +43,12 @@ export type RequestEnvironment = Pick<RunEnvironment, 'catalogue' | 'signal' | '
  * @throws AssayError as `executeRun` does
  */
 export function performRequest(request: RunRequest, given: RequestEnvironment): Promise<RunSummary> {
-  return perform(request, given, request.endsEarly === true);
+  // A run cannot tell a known failure from a new one before it is judged.
+  return perform(request, given, request.endsEarly === true && !request.known?.length);
 }
 
 async function perform(request: RunRequest, given: RequestEnvironment, endsAtViolation: boolean): Promise<RunSummary> {
-  const { title, options, keeps, judgesService = true, observes } = request;
+  const { title, options, keeps, judgesService = true, observes, known = [] } = request;
   const { signal, leftMs } = given;
   const { replayable } = traitsOf(options.backend, given.catalogue);
   const limits = { leftMs, endsAtViolation, mostEvents: request.endsEarly && replayable ? MOST_EVENTS : undefined };
@@ -56,9 +59,11 @@ async function perform(request: RunRequest, given: RequestEnvironment, endsAtVio
   const needsOnlyVerdict = judgesService && keeps !== 'always' && observes !== undefined;
   const once = { ...given, ...listeners, catalogue, limits, needsOnlyVerdict, dropReplayableTrace: true };
   const environment = request.twice ? await comparing(options, once) : once;
+  const newIn = (record: RunRecord): RunRecord =>
+    known.length === 0 ? record : { ...record, checks: setAside(record.checks, known).checks };
   // Faults at exact moments aim at the harm that a broken rule can do.
   const failuresOf = (record: RunRecord): Failure[] =>
-    observes === 'moments' ? causeAndHarm(record) : [firstFailureOf(record) ?? []].flat();
+    observes === 'moments' ? causeAndHarm(newIn(record)) : [firstFailureOf(newIn(record)) ?? []].flat();
   const isExcused = (record: RunRecord): boolean => !judgesService && isOnlySlow(record);
   const isKept = (record: RunRecord): boolean => {
     if (keeps === 'never' || isExcused(record)) return false;
@@ -69,7 +74,7 @@ async function perform(request: RunRequest, given: RequestEnvironment, endsAtVio
   const tellsAndKeeps = (record: RunRecord): boolean => {
     if (!isKept(record)) return false;
     if (record.verdict === 'invalid')
-      given.onViolation?.({ failures: failuresOf(record), headline: leadOf(record).join(' ') });
+      given.onViolation?.({ failures: failuresOf(record), headline: leadOf(newIn(record)).join(' ') });
     return true;
   };
   const isTried = replayable && (keeps !== 'always' || !judgesService);
@@ -94,6 +99,7 @@ async function perform(request: RunRequest, given: RequestEnvironment, endsAtVio
     ...(request.number && { number: request.number }),
     ...(!judgesService && { judgesService }),
     failures: failuresOf(record),
+    ...(known.length > 0 && !isExcused(record) && apartFromKnown(record, known, title)),
     ...conclude(record),
   };
   if (isStored) return { ...summary, runId, record };
@@ -105,6 +111,14 @@ async function perform(request: RunRequest, given: RequestEnvironment, endsAtVio
     summary: run.headline,
   } as const;
   return { ...summary, verdict: 'unknown', failure: undefined, failures: [], doubt };
+}
+
+/** What a summary says otherwise of a run that had known failures. */
+function apartFromKnown(record: RunRecord, list: readonly KnownFailure[], title: string) {
+  const { known, checks, after } = setAside(record.checks, list);
+  if (known.length === 0) return {};
+  const { failure, cause, headline } = summaryOfRun({ ...record, checks }, title, false);
+  return failure ? { known, failure, cause, headline, ...(after && { after }) } : { known, isKnown: true };
 }
 
 export function withoutTraceCheckers(catalogue: Catalogue): Catalogue {

@@ -1,3 +1,4 @@
+import type { KnownFailure } from '../results/store/known-failures.js';
 import type { RunOptions } from '../results/store/run-record.js';
 import type { Failure } from '../results/verdict/failure.js';
 
@@ -13,6 +14,8 @@ export interface RunRequest {
    * `unless`: if it finds another failure than these. A run that no seed repeats has one while it goes on, and in a search until it is counted.
    */
   readonly keeps: 'always' | 'failed' | 'never' | { readonly unless: readonly Failure[] };
+  /** The run goes on after these, and counts for its other failures. */
+  readonly known?: readonly KnownFailure[] | undefined;
   /** False: its load and limits may be too hard for a correct system, so slow service is excused. Default: true. */
   readonly judgesService?: boolean | undefined;
   /** True for a run that was drawn at random: it ends at its first violation, and at a limit on its events. Default: false. */

@@ -19,6 +19,8 @@ export interface RunSummary extends Omit<CampaignRun, 'runId'> {
   readonly options: RunOptions;
   /** The failures for which the run counts. */
   readonly failures: readonly Failure[];
+  /** The known failures that it had, by their places in the request's list. */
+  readonly known?: readonly number[];
   /** Only if the run has a folder, or if the request names nothing else to observe. */
   readonly record?: RunRecord;
   readonly situations?: readonly string[];

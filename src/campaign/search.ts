@@ -25,6 +25,7 @@ import { RUN_DEFAULTS } from '../run/plan/defaults.js';
 import { commandLine, type Flag, ownFlagName } from '../run/record/replay-command.js';
 import type { CampaignFrame } from './campaign-files.js';
 import type { CampaignEnvironment } from './environment.js';
+import { requireSameKnown } from './ledgers/known-ledger.js';
 
 /** What the user chooses for a hunt or an exploration. */
 export interface SearchOptions {
@@ -73,8 +74,9 @@ export function searchFrame(
     startTimeoutMs,
   }: SearchOptions & { readonly backend: string },
   flags: readonly Flag[],
-  { catalogue, earlier, runs, budgetMs, shard = earlier?.shard }: SearchEnvironment,
+  { catalogue, earlier, runs, budgetMs, known, shard = earlier?.shard }: SearchEnvironment,
 ): CampaignFrame {
+  if (earlier) requireSameKnown(earlier, known);
   const system = find('system', name, catalogue.systems);
   const systemOptions = asWritten(system.options, given);
   const words = wordsOf(system, parseOptions(`system ${name}`, system.options, given));
@@ -135,9 +137,15 @@ type SearchFile = z.infer<typeof searchFileSchema>;
 
 export function searchFileOf(
   record: CampaignRecord,
-): SearchFile & Pick<CampaignRecord, 'tally' | 'evidence' | 'shard'> {
-  const { tally = [], evidence, shard, search } = record;
-  return { ...searchFileSchema.parse({ ...record, ...search, runs: byVerdict(tally) }), tally, evidence, shard };
+): SearchFile & Pick<CampaignRecord, 'tally' | 'evidence' | 'shard' | 'known'> {
+  const { tally = [], evidence, shard, search, known } = record;
+  return {
+    ...searchFileSchema.parse({ ...record, ...search, runs: byVerdict(tally) }),
+    tally,
+    evidence,
+    shard,
+    ...(known && { known }),
+  };
 }
 
 /**

@@ -5,6 +5,7 @@ import type { CrashCause, CrashEvent, FaultEvent, RunEvent } from '../core/histo
 import { count } from '../core/kernel/count.js';
 import type { NodeId } from '../core/kernel/ids.js';
 import { type Micros, showTime } from '../core/kernel/units.js';
+import { placeOfCrash } from './crash-place.js';
 
 export const CRASHES = 'crashes';
 
@@ -116,7 +117,9 @@ class CrashChecker implements Checker {
     const faults = [...this.faults.values()].filter(
       (fault) => fault.timeUs <= timeUs + NEAR_US && fault.toUs >= timeUs - NEAR_US,
     );
+    const place = placeOfCrash(crash);
     return {
+      ...(place !== undefined && { place }),
       kind: cause === 'panic' || cause === 'crash' ? 'panic' : 'unexpected-exit',
       title: titleOf(crash),
       story: [

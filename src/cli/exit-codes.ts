@@ -1,6 +1,7 @@
 import type { DoubtReason, Verdict } from '../core/contracts/checker.js';
 import { AssayError, type ErrorCode } from '../core/kernel/errors.js';
 import type { CampaignRecord } from '../results/store/campaign-record.js';
+import { decisiveVerdict } from '../results/verdict/known.js';
 
 /** Exit codes of `assay`: one for each verdict, and two for commands that end without one. */
 export const EXIT = {
@@ -63,7 +64,9 @@ export function exitCodeOfRun(run: {
 }
 
 /** A hunt goes on after a failure of the harness in one of its runs, and is then unknown. */
-export function exitCodeOfCampaign({ verdict, finished, tally = [], hunt }: CampaignRecord): ExitCode {
+export function exitCodeOfCampaign(campaign: CampaignRecord): ExitCode {
+  const { finished, tally = [], hunt } = campaign;
+  const verdict = decisiveVerdict(campaign);
   const hasFailed = !hunt && tally.some(({ reason, role }) => reason === 'harness' && role !== 'replaced');
   return exitCodeOfRun({ verdict, error: finished && !hasFailed ? undefined : { code: 'incomplete' } });
 }

@@ -32,7 +32,7 @@ export async function performCampaign(
   }: { readonly session: Session; readonly command: Command; readonly catalogue: Catalogue },
   perform: (environment: CampaignEnvironment) => Promise<Campaign>,
 ): Promise<Campaign> {
-  const { results, shard, budget, failFast, jobs } = command.opts<CampaignFlags>();
+  const { results, shard, budget, failFast, jobs, known } = command.opts<CampaignFlags>();
   const campaign = await withProgress(session, (signal, view) => {
     const tell = (...lines: string[]): void => {
       view.clear();
@@ -47,7 +47,7 @@ export async function performCampaign(
     let hasForecast = false;
     let search: CampaignRecord | undefined;
     return perform({
-      ...{ catalogue, store: new ResultsStore(results), signal, shard, budgetMs: budget, failFast },
+      ...{ catalogue, store: new ResultsStore(results), signal, shard, budgetMs: budget, failFast, known },
       // The user has waited since the process began.
       startedMs: 0,
       jobs: jobs ?? defaultJobs(),
@@ -76,6 +76,7 @@ export async function performCampaign(
         if (
           runId === undefined ||
           verdict === 'valid' ||
+          run.isKnown ||
           record.runs.find((each) => haveSameCause(each, run))?.runId !== runId
         )
           return;
@@ -93,8 +94,9 @@ export async function performCampaign(
   return campaign;
 }
 
-function describeSearch({ failures = [], tally = [], wallMs, hunt }: CampaignRecord): string {
-  const found = failures.length > 0 ? `${count(failures.length, 'violation')} found` : 'no violation';
+function describeSearch({ failures = [], tally = [], wallMs, hunt, known }: CampaignRecord): string {
+  const found =
+    failures.length > 0 ? `${count(failures.length, 'violation')} found` : `no ${known?.runs ? 'new ' : ''}violation`;
   const time = formatDuration(usFromMs(Math.ceil(wallMs / 1000) * 1000));
   return `${count(runsIn(tally), 'run')} in ${time} · ${found}${hunt ? ` · ${count(hunt.reached.length, 'situation')} reached` : ''}`;
 }

@@ -103,23 +103,25 @@ export class SearchLedger implements Ledger {
     }
   }
 
-  private known(seen: Failure): FoundFailure | undefined {
+  private found(seen: Failure): FoundFailure | undefined {
     return this.record.failures?.find((each) => sameFailure(each, seen));
   }
 
   private addFailure(
     seen: Failure,
-    { number, headline, reproduced, options, runId, replay, record: found }: RunSummary,
+    { number, headline, after, reproduced, options, runId, replay, record: found }: RunSummary,
   ): void {
     const { record, environment } = this;
     const first = { firstRun: number ?? this.made(), afterMs: environment.elapsedMs() };
-    const failure = this.known(seen) ?? {
+    const failure = this.found(seen) ?? {
       ...seen,
       headline,
+      ...(after && { after }),
       runs: 0,
       ...first,
       ...(reproduced !== undefined && { reproduced }),
     };
+    if (failure.after !== after) delete failure.after;
     if (failure.runs++ === 0) record.failures = [...(record.failures ?? []), failure];
     // An earlier search may have been killed before it stored a run with a known failure.
     if (isStored(failure)) return;

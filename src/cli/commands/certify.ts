@@ -20,6 +20,7 @@ import { calibrationFlag, noteUnusedServerFlags } from '../flags/calibration-fla
 import {
   addCampaignFlags,
   type CampaignFlags,
+  knownFlag,
   refuseOtherFlags,
   requireSameShards,
   workloadFlag,
@@ -89,6 +90,7 @@ export function addCertify(program: Command, session: Session): void {
     .addOption(startTimeoutFlag('from the calibration'))
     .addOption(nodeClientsFlag('6 in Docker'));
   addCampaignFlags(command, 'campaign', '; the report names the runs left out')
+    .addOption(knownFlag())
     .addOption(signKeyFlag())
     .addHelpText('after', `\n${DURATION_HELP}\n\n${EXAMPLES}`)
     .action(async (systemName: string | undefined, flags: CertifyFlags) => {

@@ -1,6 +1,7 @@
 import { type Command, Option } from 'commander';
 import { AssayError } from '../../core/kernel/errors.js';
 import type { Shard } from '../../results/store/campaign-record.js';
+import { type KnownFailures, readKnownFailures } from '../../results/store/known-failures.js';
 import { seedFlag } from './load-flags.js';
 import { parsePluginSpec } from './parse-plugins.js';
 import { resultsFlag } from './results-flag.js';
@@ -13,6 +14,7 @@ export interface CampaignFlags {
   readonly shard?: Shard;
   readonly resume?: string;
   readonly seed?: number;
+  readonly known?: KnownFailures;
   readonly results: string;
 }
 
@@ -51,6 +53,13 @@ export function workloadFlag(): Option {
     '--workload <name>',
     'the workload of all runs, with options: register:keys=3 (default: all that the system can run; lin-kv for a Maelstrom node)',
   ).argParser((text) => parsePluginSpec('workload', text));
+}
+
+/** `--known` of a certification or a search. */
+export function knownFlag(): Option {
+  return new Option('--known <file>', 'failures that are counted, but do not change the exit code').argParser(
+    readKnownFailures,
+  );
 }
 
 function shardFlag(): Option {

@@ -6,7 +6,7 @@ import type { Calibration } from '../../results/store/calibration.js';
 import { ResultsStore } from '../../results/store/results.js';
 import type { ChosenWorkload } from '../../results/store/strategy-states.js';
 import type { Catalogue } from '../../run/catalogue/catalogue.js';
-import { addCampaignFlags, type CampaignFlags, requireSameShards } from './campaign-flags.js';
+import { addCampaignFlags, type CampaignFlags, knownFlag, requireSameShards } from './campaign-flags.js';
 import { randomSeed } from './load-flags.js';
 import { givenSystemOptions } from './system-flags.js';
 import { integerFlag } from './typed-flags.js';
@@ -46,7 +46,7 @@ export function addSearchFlags(
     .addOption(integerFlag('runs', `number of runs after which the ${noun} ends`, { min: 1, max: 1_000_000_000 }))
     .addOption(integerFlag('nodes', `number of nodes (default: ${defaultNodes})`, { min: 1, max: 99 }));
   for (const flag of own) command.addOption(flag);
-  return addCampaignFlags(command, noun, ` (default: ${DEFAULT_BUDGET_MS / 60_000}m)`);
+  return addCampaignFlags(command, noun, ` (default: ${DEFAULT_BUDGET_MS / 60_000}m)`).addOption(knownFlag());
 }
 
 /** The search that the command line asks for: a new one, or an earlier one with its own options. */

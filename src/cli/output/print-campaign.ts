@@ -13,11 +13,13 @@ import { describeUnknownRuns } from '../../results/report/campaign/unknown-runs.
 import { renderStory } from '../../results/report/terminal.js';
 import { describeCalibration } from '../../results/store/calibration.js';
 import { CAMPAIGN_FILES, type CampaignRecord, type FoundFailure } from '../../results/store/campaign-record.js';
+import { KNOWN_FILE } from '../../results/store/known-failures.js';
 import { HUNT_FILE, REPORT_FILE } from '../../results/store/results.js';
 import { describePlugins } from '../../results/store/users-plugins.js';
 import { causesOf, describeChanges } from '../../results/verdict/causes.js';
 import { nameOf } from '../../results/verdict/failure.js';
 import { describeComeback, NOT_REPRODUCED } from '../../results/verdict/findings.js';
+import { decisiveVerdict, describeKnown, describeKnownRuns } from '../../results/verdict/known.js';
 import { caveatsOf } from '../../results/verdict/marks.js';
 import { describeReadings } from '../../results/verdict/read-messages.js';
 import {
@@ -44,6 +46,8 @@ export function printCampaign({ record, folder }: Campaign, session: Session, sy
   const { shard, evidence, leftOut } = record;
   const results = dirname(folder);
   const tally = tallyOf(record);
+  const verdict = decisiveVerdict(record);
+  const offer = `${folder}/${KNOWN_FILE}`;
   const profile = record.search ? record.profile : `profile ${record.profile}`;
   const part = shard ? `; shard ${shard.index} of ${shard.of}` : '';
   const time = formatDuration(usFromMs(record.wallMs));
@@ -53,9 +57,10 @@ export function printCampaign({ record, folder }: Campaign, session: Session, sy
   // A search continues in a new folder. `assay merge` must find that of a shard where the earlier one is.
   const keepsResults = record.search && shard ? ` --results ${pathWord(results)}` : '';
   const lines = [
-    `${pc.bold(verdictWord(record.verdict))}: ${headlineOf(record)} (${record.backends.join(', ')}; ${profile}, seed ${record.seed}${part}), in ${time}.`,
+    `${pc.bold(verdict === record.verdict ? verdictWord(verdict) : `${verdictWord(verdict)} but for known failures`)}: ${headlineOf(record)} (${record.backends.join(', ')}; ${profile}, seed ${record.seed}${part}), in ${time}.`,
     record.search ? byVerdict(tally).unknown > 0 && describeTally(tally) : describeOthers(tally),
     !record.finished && `Stopped ${describeStop(record)}. The results are kept.`,
+    describeKnownRuns(record),
     describeReadings(record),
     record.calibration && describeCalibration(record.calibration),
     evidence?.summary,
@@ -65,6 +70,9 @@ export function printCampaign({ record, folder }: Campaign, session: Session, sy
     ...doubtLines(record, results),
     changes && `\n${changes}`,
     record.verdict !== 'valid' && '',
+    ...(record.known?.failures ?? []).map(
+      (entry) => `known: ${describeKnown(entry, record)}${entry.runs > 0 ? `: ${entry.reason}` : ''}`,
+    ),
     record.usersPlugins && `Your plugins: ${describePlugins(record.usersPlugins)}`,
     ...caveatsOf(record.runs.filter((run) => !isInterrupted(run))).map(
       ({ caveat, checker, share, summary }) =>
@@ -79,6 +87,10 @@ export function printCampaign({ record, folder }: Campaign, session: Session, sy
       pc.dim(`Not tested: ${leftOut.length - MOST.leftOut} more, which the report lists`),
     `Report: ${shortPath(`${folder}/${CAMPAIGN_FILES.html}`)}`,
     existsSync(certificate) && `Certificate: ${shortPath(certificate)}`,
+    existsSync(offer) &&
+      pc.dim(
+        `To look past these: write reasons into a copy of ${shortPath(offer)}, and give it to --${ownFlagName('known', system)}`,
+      ),
     record.hunt && pc.dim(`Record: ${shortPath(`${folder}/${HUNT_FILE}`)}`),
     // The folder, not the id: the command must also find a campaign that `--results` put elsewhere.
     resume && `Continue: ${resume} ${pathWord(folder)}${keepsResults}`,
@@ -106,11 +118,12 @@ function headlineOf(record: CampaignRecord): string {
     const all = runsIn(tallyOf(record));
     return `${grouped(byVerdict(tallyOf(record)).valid)} of ${count(all, 'run')} of ${system} ${all === 1 ? 'was' : 'were'} valid`;
   }
-  const { invalid } = byVerdict(tallyOf(record));
+  const knownRuns = record.known?.runs ?? 0;
+  const invalid = byVerdict(tallyOf(record)).invalid - knownRuns;
   const runs = `${count(runsIn(tallyOf(record)), 'run')} of ${system}`;
   return invalid > 0
     ? `${count(failures.length, 'violation', 'different violations')} in ${grouped(invalid)} of ${runs}`
-    : `no violation in ${runs}`;
+    : `no ${knownRuns > 0 ? 'new ' : ''}violation in ${runs}`;
 }
 
 /** The failures of a search, the most frequent first. */
@@ -122,7 +135,7 @@ function failureLines({ failures = [] }: CampaignRecord, results: string): (stri
     const shown = story ?? smallest;
     const origin = smallest?.runId;
     return [
-      `\n${pc.bold(nameOf(failure))} (${checker}) in ${count(runs, 'run')}, first in run ${grouped(firstRun)}`,
+      `\n${pc.bold(nameOf(failure))} (${checker}) in ${count(runs, 'run')}, first in run ${grouped(firstRun)}${failure.after ? `, each time after the known ${failure.after}` : ''}`,
       story ? renderStory(story.events) : `  ${headline}`,
       story && reproduced === false && `  ${NOT_REPRODUCED}`,
       divergence && `  ${divergence}`,
@@ -143,7 +156,7 @@ function failureLines({ failures = [] }: CampaignRecord, results: string): (stri
 
 /** Why the listed runs were not valid. */
 function causeLines({ runs }: CampaignRecord, results: string): (string | false)[] {
-  const causes = causesOf(runs.filter((run) => !isInterrupted(run)));
+  const causes = causesOf(runs.filter((run) => !isInterrupted(run) && !run.isKnown));
   return [
     ...causes.slice(0, MOST.causes).flatMap(({ name, verdict, runs: alike, shortest }, index) => [
       `\n${verdictWord(verdict)}: ${name} in ${count(alike.length, 'run')}, first in ${alike[0]?.title}`,
@@ -158,7 +171,7 @@ function causeLines({ runs }: CampaignRecord, results: string): (string | false)
 
 /** The inconclusive runs that are not listed. Bad luck is worth a replay only if it decides the verdict of a search. */
 function doubtLines(record: CampaignRecord, results: string): (string | undefined)[] {
-  const showsAll = record.search !== undefined && record.verdict === 'unknown';
+  const showsAll = record.search !== undefined && decisiveVerdict(record) === 'unknown';
   return tallyOf(record).flatMap((row) => {
     const { reason, first, runIds = [] } = row;
     const isListed = !record.search && runIds.length > 0;

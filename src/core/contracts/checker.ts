@@ -55,7 +55,7 @@ export interface CheckResult {
 export interface Anomaly {
   /** A short name that stays the same between versions: `stale-read`, `ElectionSafety`, `not-recovered`. */
   readonly kind: string;
-  /** The kind of step at which it showed: `Append`, `Send RequestVote`. It tells apart bugs that break the same rule. */
+  /** The kind of step at which it showed: `Append`, `Send RequestVote`; or the function that crashed. It tells apart bugs that break the same rule. */
   readonly place?: string;
   /** What is wrong, without a full stop: "process 3 read k2 = 41, but k2 had held 42 since 1.004 s". */
   readonly title: string;

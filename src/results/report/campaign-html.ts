@@ -8,6 +8,7 @@ import { describeReproduced } from '../words/describe-reproduced.js';
 import { campaignBanner, verdictWordOf } from './campaign/banner.js';
 import { failuresSection } from './campaign/failures-section.js';
 import { isCertification, kindOf } from './campaign/kind.js';
+import { knownSection } from './campaign/known-section.js';
 import { reportOf } from './campaign/report-link.js';
 import { tallySection } from './campaign/tally-section.js';
 import { commandWords } from './page/command-words.js';
@@ -28,6 +29,7 @@ export function renderCampaignHtml(campaign: CampaignRecord): string {
 <main class="column">
 ${failuresSection(campaign)}
 ${causesSection(campaign)}
+${knownSection(campaign)}
 ${tallySection(campaign)}
 ${caveatsSection(campaign)}
 ${matrixSection(campaign)}
@@ -42,7 +44,7 @@ ${leftOutSection(campaign)}
 /** The violations of the listed runs: each cause once, with the shortest run that shows it. */
 function causesSection({ runs, since }: CampaignRecord): Markup | undefined {
   const changes = since && describeChanges(since);
-  const causes = causesOf(runs).filter(({ verdict }) => verdict === 'invalid');
+  const causes = causesOf(runs.filter(({ isKnown }) => !isKnown)).filter(({ verdict }) => verdict === 'invalid');
   if (causes.length === 0 && changes === undefined) return undefined;
   const rows = causes.map(
     ({ name, verdict, runs: alike, shortest }) => html`<tr><td class="nowrap">${verdictBadge(verdict)}</td>

@@ -3,6 +3,7 @@ import type { CampaignRecord, CampaignRun, Count, FoundFailure } from '../store/
 import type { RunRecord } from '../store/run-record.js';
 import { nameOf } from '../verdict/failure.js';
 import { leavesOpen } from '../verdict/judge.js';
+import { decisiveVerdict, describeKnown } from '../verdict/known.js';
 import { type Mark, markOf } from '../verdict/marks.js';
 import { restsOnStatusAlone, STATUS_ALONE } from '../verdict/status-alone.js';
 import { byReason, byVerdict, describeTally, runsIn, tallyOf } from '../verdict/tally.js';
@@ -56,7 +57,8 @@ export function runJunit(run: RunRecord, usual: Partial<RareOptions> = {}): stri
  * has a failure or an error exactly if the verdict is not valid. Unknown runs that the campaign tolerates are skipped.
  */
 export function campaignJunit(campaign: CampaignRecord): string {
-  const { startedAt: timestamp, wallMs, verdict, system, command } = campaign;
+  const { startedAt: timestamp, wallMs, system, command } = campaign;
+  const verdict = decisiveVerdict(campaign);
   const tally = tallyOf(campaign);
   const tolerated = new Set(tally.flatMap((row) => (leavesOpen(row) ? [] : (row.runIds ?? []))));
   const suites = campaign.runs.map(
@@ -64,13 +66,21 @@ export function campaignJunit(campaign: CampaignRecord): string {
       name: run.title,
       timestamp,
       wallMs: run.wallMs,
-      cases: runCases(run, system, tolerated.has(run.runId)),
+      cases: runCases(run, system, tolerated.has(run.runId) || run.isKnown === true),
     }),
   );
   const listed = new Set(campaign.runs.map(({ runId }) => runId));
   const hasSuites = ({ runs, runIds = [] }: Count) => runIds.filter((id) => listed.has(id)).length === runs;
   const own = [
     ...(campaign.failures ?? []).map(failureCase),
+    ...(campaign.known?.failures ?? []).map(
+      (entry): OwnCase => ({
+        name: `${nameOf(entry)}: ${entry.checker} (known)`,
+        verdict: 'not-judged',
+        message: `${describeKnown(entry, campaign)}: ${entry.reason}`,
+        details: `replay: ${entry.replay ?? command}`,
+      }),
+    ),
     ...unknownRows(tally)
       .filter((row) => !hasSuites(row))
       .map(unknownCase),

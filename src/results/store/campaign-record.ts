@@ -2,6 +2,7 @@ import { z } from 'zod';
 import { DOUBT_REASONS } from '../../core/contracts/checker.js';
 import { FAULT_KINDS } from '../../core/ports/faults.js';
 import { calibrationSchema } from './calibration.js';
+import { knownStateSchema } from './known-failures.js';
 import { checkResultSchema, nodeWordsSchema, reachedSchema, runOptionsSchema, runRecordSchema } from './run-record.js';
 import { failureSchema } from './schedule.js';
 import {
@@ -46,6 +47,8 @@ const countSchema = z.object({
 export const foundFailureSchema = failureSchema.extend({
   /** What happened, in one or two sentences. */
   headline: z.string(),
+  /** The name of a known failure, if that came before it in each of its runs. */
+  after: z.string().optional(),
   /** Number of runs that ended with it. */
   runs: z.number().int().positive(),
   /** Number of the first of them, and the time that the search had taken by then. */
@@ -80,6 +83,9 @@ const campaignRunSchema = z.object({
   cause: z.string().optional(),
   /** Of an invalid run, and of an unknown one. Absent in records of older versions. */
   failure: failureSchema.optional(),
+  /** Of an invalid run: whether it had only known failures, or else the name of one that came before `failure`. */
+  isKnown: z.boolean().optional(),
+  after: z.string().optional(),
   doubt: doubtSchema.optional(),
   reproduced: runRecordSchema.shape.reproduced,
   checks: z.array(
@@ -202,7 +208,9 @@ export const campaignRecordSchema = z.object({
   tally: z.array(countSchema).optional(),
   /** The runs with a folder. A hunt and an exploration make too many to list: they have `tally` and `failures` instead. */
   runs: z.array(campaignRunSchema),
+  /** Without the known ones. */
   failures: z.array(foundFailureSchema).optional(),
+  known: knownStateSchema.optional(),
   /** Runs that found nothing, and tested too little or were not finished. A repetition has taken the place of each in `runs`. */
   replaced: z.array(campaignRunSchema).optional(),
   /** Varied runs that failed are in `runs` instead. */

@@ -14,6 +14,8 @@ export interface Finding {
   readonly allowed: string;
   /** What the node did: a clause without its subject, the node. */
   readonly did: string;
+  /** Tells this defect from others that break the same rule. */
+  readonly place?: string;
   /** The earlier events that prove it, one sentence each. They take the place of the node's possible states. */
   readonly evidence?: readonly string[];
   /** The event, its number and the node's states before it, if it is not the node's current event. */
@@ -65,7 +67,11 @@ export class Findings {
     this.checks.set(rule, (this.checks.get(rule) ?? 0) + 1);
   }
 
-  add(node: PartialNode, event: PartialTraceEvent, { rule, allowed, did, evidence, at }: Finding): void {
+  add(
+    node: PartialNode,
+    event: PartialTraceEvent,
+    { rule, allowed, did, evidence, at, place: kindOfStep }: Finding,
+  ): void {
     const number = at?.number ?? node.eventNumber;
     const { file, line, timeUs } = at?.event ?? event;
     const clock = this.observations.inRunTime ? '' : ' by its clock';
@@ -74,6 +80,7 @@ export class Findings {
     const before = at?.states ?? node.before;
     this.violations.add(rule.name, () => ({
       kind: rule.name,
+      ...(kindOfStep !== undefined && { place: kindOfStep }),
       title: `${node.id} ${did} (${evidence ? `${file}, line ${line}` : `its event ${number}`})`,
       story: [
         ...(evidence ?? [`Before event ${number} of ${node.id} (${place}), ${describeAll(before)}.`]),

@@ -6,6 +6,7 @@ import { describeCalibration } from '../../store/calibration.js';
 import type { CampaignRecord } from '../../store/campaign-record.js';
 import { describePlugins } from '../../store/users-plugins.js';
 import { leavesOpen } from '../../verdict/judge.js';
+import { describeKnownRuns } from '../../verdict/known.js';
 import { caveatsOf } from '../../verdict/marks.js';
 import { describeReadings } from '../../verdict/read-messages.js';
 import { byVerdict, describeReasons, describeStop, runsIn, tallyOf } from '../../verdict/tally.js';
@@ -72,12 +73,13 @@ function narrative(campaign: CampaignRecord): Markup | string {
   const stopped = finished ? undefined : `The ${kindOf(campaign).noun} was stopped ${describeStop(campaign)}.`;
   const { invalid, unknown } = byVerdict(tally);
   if (verdict === 'invalid') {
-    const run = runs.find((each) => each.verdict === 'invalid');
+    const run = runs.find((each) => each.verdict === 'invalid' && !each.isKnown);
     const [failure] = failures;
     const first = run ?? (failure && { ...failure, title: `run ${grouped(failure.firstRun)}` });
     return html`${first && html`<b>${first.headline}</b> `}${sentences(
       `${grouped(invalid)} of ${all} found a violation.`,
       ...(first ? [`The first: ${first.title}.`, ...describeReproduced(first, first.headline)] : []),
+      describeKnownRuns(campaign),
       campaign.proof && evidence?.summary,
       stopped,
     )}`;

@@ -1,4 +1,5 @@
 import { enumerated } from '../../../../core/kernel/count.js';
+import type { Finding } from '../findings.js';
 import { impossible } from '../impossible.js';
 import type { Point } from '../known-log.js';
 import { ANY, includes, inWords as rangeInWords } from '../range.js';
@@ -21,8 +22,10 @@ export function sendsEntries(sighting: Sighting, message: AppendEntries): void {
   if (leader === undefined) return;
   const listed = message.entries ?? message.lastEntries ?? [];
   const first = (endOf(message) ?? Number.NaN) - listed.length + 1;
-  if (!sameCommands(sighting, leader, first, listed) || leader.isVoid) return;
   const contradiction = impossible(context.observations, event);
+  // Such a message says nothing about the entries of the leader that they come from.
+  if (contradiction && reportsEcho(sighting, leader, contradiction, () => true)) return;
+  if (!sameCommands(sighting, leader, first, listed) || leader.isVoid) return;
   if (contradiction !== undefined) {
     leader.isVoid = true;
     report(sighting, contradiction);
@@ -47,6 +50,32 @@ export function sendsEntries(sighting: Sighting, message: AppendEntries): void {
   const last = leader.knownUpTo(Number.POSITIVE_INFINITY);
   if (last !== undefined) node.holds({ term, entry: last, line: event.line, by: 'sent as leader' });
   commits(sighting, leader, message.leaderCommit ?? 0);
+}
+
+/**
+ * Reports a step that is wrong because a deposed leader sends, under its old term, what it has got from a later one. Whichever rule
+ * that breaks first, it is one defect, and the leader's log says nothing from then on. Returns whether the step is such a one.
+ *
+ * @param explains whether the leader of this later term may have sent it what it now sends
+ */
+function reportsEcho(
+  sighting: Sighting,
+  leader: LeaderLog,
+  finding: Finding,
+  explains: (term: number) => boolean,
+): boolean {
+  const { node } = sighting;
+  const later = [...node.offered.keys()].find((term) => term > leader.term && explains(term));
+  if (later === undefined) return false;
+  leader.isVoid = true;
+  report(sighting, {
+    rule: PARTIAL_RULES.appendEntries,
+    place: "a deposed leader's request",
+    evidence: [`Before that, the leader of term ${later} had reached ${node.id}.`, ...(finding.evidence ?? [])],
+    allowed: `as leader of term ${leader.term}, to send only its log and its commit index of that term`,
+    did: `${finding.did}, after the leader of term ${later} had reached it`,
+  });
+  return true;
 }
 
 /** ElectionSafety. Returns the term's log, unless another node leads it. */
@@ -94,12 +123,17 @@ function showsEntries(sighting: Sighting, leader: LeaderLog, points: readonly Po
       leader.isVoid = true;
       const shown = `By its earlier messages of term ${leader.term}, its entry at index ${point.index} is of term ${rangeInWords(own)}.`;
       const isReplaced = log !== undefined || own.from === own.to;
-      report(sighting, {
+      const finding = {
         rule: isReplaced ? LEADER_APPEND_ONLY : PARTIAL_RULES.appendEntries,
         evidence: [log !== undefined && asked ? asked : shown],
         allowed: isReplaced ? 'to keep the entries of its log' : 'a log along which terms do not decrease',
         did,
-      });
+      };
+      const hasIt = (term: number) => {
+        const later = context.logs.sound(term);
+        return later !== undefined && includes(context.logs.termAt(later, point.index), point.term);
+      };
+      if (!reportsEcho(sighting, leader, finding, hasIt)) report(sighting, finding);
       return false;
     }
     leader.log = log;
@@ -146,7 +180,7 @@ function commits(sighting: Sighting, leader: LeaderLog, index: number): void {
       const holders = [...leader.acknowledged].filter(([, last]) => last >= index).map(([follower]) => follower);
       const isOld = onMajority(context, leader) >= index;
       const did = `committed index ${index} in term ${leader.term}`;
-      report(sighting, {
+      const finding = {
         rule: PARTIAL_RULES.advanceCommitIndex,
         evidence: [
           `No earlier leader can have committed index ${index}.`,
@@ -160,7 +194,9 @@ function commits(sighting: Sighting, leader: LeaderLog, index: number): void {
         did: isOld
           ? `${did} by counting copies of an earlier term's entry`
           : `${did}, which at most ${holders.length + 1} of ${context.nodes.size} nodes had acknowledged`,
-      });
+      };
+      if (reportsEcho(sighting, leader, finding, (term) => index <= (node.offered.get(term)?.commit ?? 0))) return;
+      report(sighting, finding);
     }
   }
   const entry = leader.knownUpTo(leader.commitIndex);

@@ -1,6 +1,6 @@
 import { describe, expect, it } from 'vitest';
 import type { RaftContext } from '../../../../../src/systems/maelstrom/raft/observer.js';
-import { brokenRules, FIVE, Wire } from './wire.js';
+import { brokenRules, EMPTY, FIVE, Wire } from './wire.js';
 
 interface Pair {
   readonly what: string;
@@ -275,6 +275,21 @@ describe('a trace of messages', () => {
       name: 'Send',
       message: { type: 'AppendEntries' },
     });
+  });
+
+  it.each<[string, (wire: Wire) => void]>([
+    ['an entry', (wire) => wire.append('n0', 'n1', 1, [3, 1], [2])],
+    ['the commit index', (wire) => wire.append('n0', 'n1', 1, [3, 1], [], 4)],
+  ])('blames a deposed leader alone, in one way, for %s of its successor', (_, echo) => {
+    const wire = new Wire({ mapping: {} }).replicated();
+    wire.agree(wire.ask('n1', 'n2', 2, [3, 1]));
+    wire.agree(wire.append('n1', 'n2', 2, EMPTY, [1, 1, 2]));
+    wire.append('n1', 'n0', 2, [3, 1], [2], 4);
+    echo(wire);
+    wire.append('n1', 'n2', 2, [3, 1], [2], 4);
+    expect(wire.conclude()?.anomalies).toMatchObject([
+      { kind: 'AppendEntries', place: "a deposed leader's request", nodes: ['n0'] },
+    ]);
   });
 
   it('shows a commit of an entry that a later leader already lacks', () => {

@@ -8,7 +8,7 @@ export const FIVE = [...THREE, 'n3', 'n4'];
 
 /** An index and its term. The tutorial's log begins with a dummy entry. */
 type Point = readonly [index: number, term: number];
-const EMPTY: Point = [1, 0];
+export const EMPTY: Point = [1, 0];
 
 /** Writes a transcript in the messages of Maelstrom's tutorial, and shows it to an observer. */
 export class Wire {

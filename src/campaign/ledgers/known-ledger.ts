@@ -1,0 +1,52 @@
+import { AssayError } from '../../core/kernel/errors.js';
+import type { CampaignRecord } from '../../results/store/campaign-record.js';
+import { type KnownFailures, type KnownState, knownFailuresText } from '../../results/store/known-failures.js';
+import type { Catalogue } from '../../run/catalogue/catalogue.js';
+import { ownFlagName, quote } from '../../run/record/replay-command.js';
+import type { RunSummary } from '../run-summary.js';
+
+/** Gives a new campaign its known failures. A resumed one keeps its own. */
+export function enterKnown(record: CampaignRecord, given: KnownFailures | undefined, { systems }: Catalogue): void {
+  if (given)
+    record.known ??= {
+      ...{ file: given.file, runs: 0, verdict: 'unknown' },
+      failures: given.failures.map((entry) => ({ ...entry, runs: 0 })),
+    };
+  if (record.known === undefined) return;
+  record.command += ` --${ownFlagName('known', systems.get(record.system))} ${quote(record.known.file)}`;
+}
+
+/** @throws AssayError `bad-argument` if a resumed campaign would count its runs by another list */
+export function requireSameKnown({ id, known }: CampaignRecord, given: KnownFailures | undefined): void {
+  if (given === undefined || knownFailuresText(given.failures) === (known && knownFailuresText(known.failures))) return;
+  throw new AssayError(
+    'bad-argument',
+    `${id} had other known failures than ${given.file} lists`,
+    'Leave out --known to continue it, or leave out --resume to begin again.',
+  );
+}
+
+export function countKnown({ known }: CampaignRecord, run: RunSummary): void {
+  if (known === undefined) return;
+  if (run.isKnown) known.runs++;
+  for (const entry of known.failures.filter((_, at) => run.known?.includes(at))) {
+    entry.runs++;
+    // The command of a schedule needs a file, which this run has not.
+    if (!run.options.schedule) entry.replay ??= run.replay;
+  }
+}
+
+/** Of shards, which all have the same list. */
+export function sumOfKnown(parts: readonly CampaignRecord[]): KnownState | undefined {
+  const [first, ...others] = parts.flatMap(({ known }) => known ?? []);
+  if (first === undefined) return undefined;
+  const failures = first.failures.map((own, at) => {
+    const all = [own, ...others.flatMap((other) => other.failures[at] ?? [])];
+    return {
+      ...own,
+      runs: all.reduce((sum, { runs }) => sum + runs, 0),
+      replay: all.find((each) => each.replay)?.replay,
+    };
+  });
+  return { ...first, failures, runs: others.reduce((sum, { runs }) => sum + runs, first.runs) };
+}

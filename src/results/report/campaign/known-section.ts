@@ -1,0 +1,15 @@
+import type { CampaignRecord } from '../../store/campaign-record.js';
+import { describeKnown, describeKnownRuns } from '../../verdict/known.js';
+import { commandWords } from '../page/command-words.js';
+import { html, type Markup } from '../page/markup.js';
+
+/** The failures that `--known` listed, with their reasons, and how often each occurred. */
+export function knownSection(campaign: CampaignRecord): Markup | undefined {
+  const rows = (campaign.known?.failures ?? []).map(
+    (entry) => html`<tr><th scope="row">${describeKnown(entry, campaign)}<div class="checkfacts">${entry.reason}</div>
+${entry.replay && html`<code class="pick">${commandWords(entry.replay)}</code>`}</th></tr>`,
+  );
+  if (rows.length === 0) return undefined;
+  return html`<section id="known"><h2>Known failures</h2><p class="lede">${describeKnownRuns(campaign)}</p>
+<table class="stack"><thead><tr><th scope="col">Failure, its reason, and the first run with it</th></tr></thead><tbody>${rows}</tbody></table></section>`;
+}

@@ -1,0 +1,66 @@
+import { readFileSync } from 'node:fs';
+import { z } from 'zod';
+import { AssayError, messageOf } from '../../core/kernel/errors.js';
+import { parseRecord } from './parse-record.js';
+import { failureSchema } from './schedule.js';
+
+/** The file that a campaign with a violation offers. */
+export const KNOWN_FILE = 'known-failures.json';
+
+const entrySchema = failureSchema.extend({
+  /** If given, the failure is known only in a run that had the known failure of this name before. */
+  after: z.string().optional(),
+  reason: z.string().trim().min(1, 'must say why this failure is accepted'),
+  /** Only for the reader. */
+  example: z.string().optional(),
+});
+
+/** What `--known` gave a campaign, and what became of it. */
+export const knownStateSchema = z.object({
+  file: z.string(),
+  failures: z.array(
+    entrySchema.extend({
+      runs: z.number().int().nonnegative(),
+      /** The command that replays the first of these runs. */
+      replay: z.string().optional(),
+    }),
+  ),
+  /** The invalid runs that had no other failure. */
+  runs: z.number().int().nonnegative(),
+  /** The verdict of the campaign without these runs. It decides the exit code. */
+  verdict: z.enum(['valid', 'invalid', 'unknown']),
+});
+
+export type KnownFailure = z.infer<typeof entrySchema>;
+export type KnownState = z.infer<typeof knownStateSchema>;
+
+export interface KnownFailures {
+  /** As the user named it. */
+  readonly file: string;
+  readonly failures: readonly KnownFailure[];
+}
+
+const WAY_OUT = `A campaign with a violation writes ${KNOWN_FILE}. Copy it, and give each entry a reason.`;
+
+/** @throws AssayError `bad-file` */
+export function readKnownFailures(file: string): KnownFailures {
+  let content: unknown;
+  try {
+    content = parseRecord(readFileSync(file, 'utf8'));
+  } catch (error) {
+    throw new AssayError('bad-file', `${file} cannot be read as JSON: ${messageOf(error)}`, WAY_OUT, { cause: error });
+  }
+  const parsed = z.strictObject({ failures: z.array(entrySchema.strict()) }).safeParse(content);
+  if (parsed.success) return { file, failures: parsed.data.failures };
+  const [{ path, message }] = parsed.error.issues as [z.core.$ZodIssue];
+  const [, entry, field] = path;
+  const where = typeof entry === 'number' ? `, entry ${entry + 1}${field ? `, "${String(field)}"` : ''}` : '';
+  throw new AssayError('bad-file', `${file}${where}: ${message}`, WAY_OUT);
+}
+
+export function knownFailuresText(failures: readonly KnownFailure[]): string {
+  const entries = failures.map(({ rule, checker, place, after, reason, example }) => {
+    return { rule, checker, place, after, reason, example };
+  });
+  return `${JSON.stringify({ failures: entries }, null, 2)}\n`;
+}

@@ -1,0 +1,116 @@
+import { CRASHES } from '../../checkers/crashes.js';
+import { SERVICE_CHECKS } from '../../checkers/liveness/rest/results.js';
+import type { Verdict } from '../../core/contracts/checker.js';
+import { count, grouped } from '../../core/kernel/count.js';
+import type { CampaignRecord } from '../store/campaign-record.js';
+import type { KnownFailure, KnownState } from '../store/known-failures.js';
+import type { RunRecord } from '../store/run-record.js';
+import { type Failure, failureOf, nameOf, sameFailure } from './failure.js';
+import { inTime } from './findings.js';
+import { judge, type Standard } from './judge.js';
+import { byVerdict, runsIn, type Tally, tallyOf } from './tally.js';
+
+type Checks = RunRecord['checks'];
+type Anomaly = Checks[number]['anomalies'][number];
+
+export interface SetAside {
+  /** Places in the list of the known failures that the run had. */
+  readonly known: readonly number[];
+  /** The run's checks without these failures and their consequences. */
+  readonly checks: Checks;
+  /** The name of a known failure that came before the first new one. */
+  readonly after: string | undefined;
+}
+
+/**
+ * Takes the known failures out of a run's checks. After one, its checker no longer knows the nodes' state, and service may suffer:
+ * what these checkers find later counts as its consequence. Every other violation stays, and so does every other crash.
+ */
+export function setAside(checks: Checks, list: readonly KnownFailure[]): SetAside {
+  const all = checks.flatMap(({ checker, verdict, anomalies }) =>
+    verdict === 'invalid' ? anomalies.map((anomaly) => ({ checker, anomaly })) : [],
+  );
+  const known = new Set<number>();
+  const had = () => list.filter((_, at) => known.has(at));
+  const isListed = (seen: Failure): boolean => {
+    const at = list.findIndex(
+      // An entry without a place must not hide the failures that have one.
+      (entry) =>
+        sameFailure(entry, seen) &&
+        entry.place === seen.place &&
+        (!entry.after || had().some((each) => nameOf(each) === entry.after)),
+    );
+    if (at >= 0) known.add(at);
+    return at >= 0;
+  };
+  // Two checkers of a trace may each refuse the same step, under names of their own.
+  const stepOf = ({ place, fromUs, nodes }: Anomaly) =>
+    place && fromUs !== undefined && `${place} ${fromUs} ${nodes?.[0]}`;
+  const refused = new Set<unknown>();
+  const misled = new Set<string>();
+  const left = new Set<Anomaly>();
+  let after: string | undefined;
+  for (const { checker, anomaly } of inTime(all, (each) => each.anomaly)) {
+    const step = stepOf(anomaly);
+    if (isListed({ rule: anomaly.kind, checker, place: anomaly.place }) || (step && refused.has(step))) {
+      refused.add(step);
+      for (const each of [checker, ...SERVICE_CHECKS]) misled.add(each);
+      continue;
+    }
+    if (misled.has(checker) && checker !== CRASHES) continue;
+    if (left.size === 0) after = had().map(nameOf)[0];
+    left.add(anomaly);
+  }
+  const rest = checks.flatMap((check) => {
+    const { checker, verdict, anomalies } = check;
+    if (verdict !== 'invalid') return [check];
+    // A user's checker may name no anomaly.
+    if (anomalies.length === 0) return isListed({ rule: checker, checker }) ? [] : [check];
+    const kept = anomalies.filter((anomaly) => left.has(anomaly));
+    return kept.length === 0 ? [] : [{ ...check, anomalies: kept }];
+  });
+  return { known: [...known], checks: rest, after };
+}
+
+/** The verdict of the runs that did not end with known failures alone. Without any such run, it is unknown. */
+export function verdictWithout(known: Pick<KnownState, 'runs'>, tally: Tally, standard: Standard): Verdict {
+  if (byVerdict(tally).invalid > known.runs) return 'invalid';
+  const others = tally.filter(({ verdict }) => verdict !== 'invalid');
+  return judge(others, standard).verdict;
+}
+
+/** The verdict by which CI goes. */
+export function decisiveVerdict({ verdict, known }: Pick<CampaignRecord, 'verdict' | 'known'>): Verdict {
+  return known?.verdict ?? verdict;
+}
+
+/** "12 of 61 runs had only known failures. Without them, the verdict is valid." Undefined if none had. */
+export function describeKnownRuns(campaign: CampaignRecord): string | undefined {
+  const { known, plan } = campaign;
+  if (!known?.runs) return undefined;
+  const all = runsIn(tallyOf(campaign));
+  const rest =
+    known.runs < all ? `Without them, the verdict is ${known.verdict}.` : 'No run is left to look for others.';
+  return `${grouped(known.runs)} of ${count(all, 'run')} had only known failures. ${rest}${plan ? ' The certificate is invalid.' : ''}`;
+}
+
+/** "panic at raft.NewRaft (crashes) in 3 runs", or that it did not occur. */
+export function describeKnown(entry: KnownState['failures'][number], campaign: CampaignRecord): string {
+  const name = `${nameOf(entry)} (${entry.checker})${entry.after ? ` after ${entry.after}` : ''}`;
+  if (entry.runs > 0) return `${name} in ${count(entry.runs, 'run')}`;
+  return `${name} did not occur in ${count(runsIn(tallyOf(campaign)), 'run')}; if it is mended, remove it from the file`;
+}
+
+/** The known failures, and an entry without a reason for each new one. Empty if there is no new one. */
+export function offeredEntries({ known, failures = [], runs }: CampaignRecord): KnownFailure[] {
+  const listed = runs.flatMap(({ failure, after, headline, isKnown }) =>
+    failure && !isKnown ? [{ ...failure, after, headline }] : [],
+  );
+  const offered = new Map<string, KnownFailure>();
+  for (const { after, headline, ...found } of [...failures, ...listed]) {
+    const entry = { ...failureOf(found), ...(after && { after }) };
+    const key = JSON.stringify(entry);
+    if (!offered.has(key)) offered.set(key, { ...entry, reason: '', example: headline });
+  }
+  return offered.size === 0 ? [] : [...(known?.failures ?? []), ...offered.values()];
+}

@@ -1,0 +1,119 @@
+import { readFileSync, writeFileSync } from 'node:fs';
+import { join } from 'node:path';
+import { describe, expect, it } from 'vitest';
+import type { Campaign } from '../../../src/campaign/campaign-files.js';
+import { mergeShards } from '../../../src/campaign/merge-shards.js';
+import { certify } from '../../../src/campaign/strategies/certify/certify.js';
+import { hunt } from '../../../src/campaign/strategies/hunt/hunt.js';
+import { exitCodeOfCampaign } from '../../../src/cli/exit-codes.js';
+import { printCampaign } from '../../../src/cli/output/print-campaign.js';
+import type { Session } from '../../../src/cli/session.js';
+import { KNOWN_FILE, type KnownFailures, readKnownFailures } from '../../../src/results/store/known-failures.js';
+import type { RunRecord } from '../../../src/results/store/run-record.js';
+import { setAside } from '../../../src/results/verdict/known.js';
+import { type Ending, imaginaryPool } from '../../support/campaign-runs.js';
+import { SMALL, smallEnvironment } from '../../support/small-campaign.js';
+
+const FORGETFUL = { system: 'raft', systemOptions: { mutant: 'persist-nothing' }, nodes: 3, seed: 1 };
+
+function printed(campaign: Campaign): string {
+  const lines: string[] = [];
+  printCampaign(campaign, { print: (line: string) => lines.push(line) } as unknown as Session);
+  return lines.join('\n');
+}
+
+/** Does what a user does with the file that a campaign offers. */
+function accepted({ folder }: Campaign): KnownFailures {
+  const file = join(folder, KNOWN_FILE);
+  expect(() => readKnownFailures(file)).toThrow(/entry \d, "reason": must say why/);
+  writeFileSync(file, readFileSync(file, 'utf8').replaceAll('"reason": ""', '"reason": "no disk yet"'));
+  return readKnownFailures(file);
+}
+
+const OLD = { rule: 'panic', checker: 'crashes' };
+const KNOWN_OLD = { file: 'known.json', failures: [{ ...OLD, reason: 'no time yet' }] };
+
+/** Every third run has the known failure. */
+function poolWith(otherwise: (hash: number) => Ending) {
+  return imaginaryPool(
+    2,
+    (hash) => (hash % 3 === 0 ? OLD : otherwise(hash)),
+    (hash) => (hash % 3 === 0 ? { known: [0], isKnown: true, failures: [] } : {}),
+  );
+}
+
+describe('known failures', () => {
+  it('are counted by a hunt and its shards, which fail only for another bug', async () => {
+    const environment = await smallEnvironment({
+      runs: 20,
+      known: KNOWN_OLD,
+      failFast: true,
+      pool: poolWith(() => 'valid'),
+    });
+    const campaign = await hunt(FORGETFUL, environment);
+    const { record, folder } = campaign;
+    expect([record.verdict, record.failures, exitCodeOfCampaign(record)]).toEqual(['invalid', undefined, 0]);
+    expect(printed(campaign)).toMatch(
+      /valid but for known failures.*no new violation in 20 runs.*known: .* runs: no time yet/s,
+    );
+    expect(record.command).toMatch(/ --known known.json$/);
+    expect(readFileSync(join(folder, 'junit.xml'), 'utf8')).not.toContain('<failure');
+    expect(readFileSync(join(folder, 'campaign.html'), 'utf8')).toContain('no time yet');
+
+    const part = async (index: number) => (await hunt(FORGETFUL, { ...environment, shard: { index, of: 2 } })).folder;
+    const merged = await mergeShards([await part(1), await part(2)], environment.store);
+    expect(merged.record.known).toMatchObject({ runs: record.known?.runs, verdict: 'valid' });
+    const resumed = hunt(FORGETFUL, { ...environment, earlier: record, known: { ...KNOWN_OLD, failures: [] } });
+    await expect(resumed).rejects.toThrow('had other known failures');
+
+    const other = await hunt(FORGETFUL, { ...environment, pool: poolWith(() => ({ ...OLD, rule: 'new' })) });
+    expect(exitCodeOfCampaign(other.record)).toBe(1);
+    const mended = await hunt(FORGETFUL, { ...environment, pool: imaginaryPool(2, () => 'valid') });
+    expect(printed(mended)).toContain('did not occur in 20 runs');
+  });
+
+  it('come from the file that a campaign offers, and leave a certificate invalid', async () => {
+    const environment = await smallEnvironment();
+    const options = { ...SMALL, systemOptions: FORGETFUL.systemOptions };
+    const known = accepted(await certify(options, { ...environment, failFast: true }));
+    const campaign = await certify(options, { ...environment, known });
+    expect(campaign.record.runs[0]).toMatchObject({ verdict: 'invalid', isKnown: true });
+    const certificate = JSON.parse(readFileSync(join(campaign.folder, 'certificate.json'), 'utf8'));
+    expect(certificate).toMatchObject({ verdict: 'invalid' });
+    expect(printed(campaign)).toContain('The certificate is invalid.');
+  });
+});
+
+describe('a run with a known failure', () => {
+  const KNOWN = { rule: 'panic', checker: 'crashes', place: 'apply', reason: 'old' };
+  type Seen = [checker: string, kind: string, place?: string];
+
+  /** The anomalies happen in this order. */
+  function newIn(seen: Seen[], list = [KNOWN as KnownFailures['failures'][number]]) {
+    const checks = seen.map(([checker, kind, place], fromUs): RunRecord['checks'][number] => ({
+      ...{ checker, verdict: 'invalid', summary: '', facts: {} },
+      anomalies: [{ kind, ...(place && { place }), title: '', story: [], operations: [], fromUs }],
+    }));
+    const { checks: left, after } = setAside(checks, list);
+    return [left.flatMap(({ anomalies }) => anomalies.map(({ kind, place }) => place ?? kind)), after];
+  }
+  const PANIC: Seen = ['crashes', 'panic', 'apply'];
+  const STALE: Seen = ['linearizability', 'stale-read'];
+  const OUTAGE: Seen = ['catch-up', 'lagging'];
+
+  it('still shows other crashes and what clients saw, but not the outage that followed', () => {
+    const seen: Seen[] = [PANIC, OUTAGE, ['crashes', 'panic', 'vote'], STALE];
+    expect(newIn(seen)).toEqual([['vote', 'stale-read'], 'panic at apply']);
+    expect(newIn([OUTAGE, PANIC])).toEqual([['lagging'], undefined]);
+  });
+
+  it('has a harm that is known only after its cause', () => {
+    const list = [KNOWN, { rule: 'stale-read', checker: 'linearizability', after: 'panic at apply', reason: 'harm' }];
+    expect(newIn([PANIC, STALE], list)[0]).toEqual([]);
+    expect(newIn([STALE, PANIC], list)[0]).toEqual(['stale-read']);
+  });
+
+  it('is not covered by an entry without its place', () => {
+    expect(newIn([PANIC], [{ rule: 'panic', checker: 'crashes', reason: 'any' }])[0]).toEqual(['apply']);
+  });
+});
