@@ -19,6 +19,7 @@ const ENTRIES = [
   PROTOCOLS,
   // Programs of threads and child processes, and hooks of Node's loader.
   /\/(worker|run-worker|supervisor|reaper)\.ts$/,
+  /^src\/backends\/sim\/guests\/clients\/main\.ts$/,
   /^src\/core\/.*hooks\.ts$/,
   // For tests of the built program.
   /^src\/(cli\/program|backends\/docker\/backend|core\/kernel\/random|systems\/redis\/client)\.ts$/,
@@ -30,6 +31,7 @@ const USES = [
   [/^src\/backends\/sim\/guests\/script\/worker\/worker\.ts$/],
   // The simulator's side of that worker. It must not load the worker's program with the modules that they share.
   [/^src\/backends\/sim\/guests\/script\/load\.ts$/],
+  [/^src\/backends\/sim\/guests\/clients\/main\.ts$/],
   [/^src\/cli\/program\.ts$/],
   [/^src\/cli\/commands\/check\.ts$/],
   [/^src\/checkers\/linearizability-checker\/index\.ts$/],

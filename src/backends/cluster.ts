@@ -107,6 +107,12 @@ export interface Cluster extends AsyncDisposable {
   [Symbol.asyncDispose](): Promise<void>;
 }
 
+/** The file of an adapter, from which another process can load it. */
+export interface AdapterFile {
+  readonly path: string;
+  readonly isBuiltIn: boolean;
+}
+
 export interface Backend {
   readonly name: string;
   /** Read them with `traitsOf`. Default: those of Assay's own backend of this name, or else none of them. */
@@ -127,6 +133,12 @@ export interface Backend {
    * @throws AssayError if these options name a program or a file that the backend cannot use
    */
   requireStartable?(system: System, systemOptions: unknown): void | Promise<void>;
+  /**
+   * The system that a run shall use in the place of this one, if the adapter's code must run elsewhere.
+   *
+   * @param file undefined for a system that a program has made
+   */
+  standIn?(system: System, systemOptions: unknown, file: AdapterFile | undefined): Promise<System>;
   /** Prepares for clusters on several threads, which compete for the machine. Absent: `sideBySide` of its traits decides. */
   share?(): Promise<Sharing>;
   start(options: ClusterOptions): Promise<Cluster>;

@@ -18,6 +18,7 @@ import type { CampaignFlags } from './flags/campaign-flags.js';
 import { printCampaign, reportLine } from './output/print-campaign.js';
 import { verdictWord } from './output/print-checks.js';
 import { describeLeft } from './output/progress.js';
+import { suggestSimulator } from './output/suggest-simulator.js';
 import { withProgress } from './output/with-progress.js';
 import type { Session } from './session.js';
 
@@ -87,6 +88,7 @@ export async function performCampaign(
   });
   const { record, folder } = campaign;
   printCampaign(campaign, session, catalogue.systems.get(record.system));
+  suggestSimulator(catalogue.systems.get(record.system), record.backends, session);
   if (command.getOptionValueSource('results') === 'cli' && dirname(folder) !== resolve(results)) {
     session.noteUnused('--results', 'the runs of a resumed campaign are stored next to it');
   }

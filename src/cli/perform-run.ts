@@ -6,6 +6,7 @@ import type { RunEnvironment } from '../run/environment.js';
 import { executeRun } from '../run/execute-run.js';
 import { exitCodeOfRun } from './exit-codes.js';
 import { printRun } from './output/print-run.js';
+import { suggestSimulator } from './output/suggest-simulator.js';
 import { withProgress } from './output/with-progress.js';
 import type { Session } from './session.js';
 
@@ -41,6 +42,7 @@ export async function showRun(
     }),
   );
   printRun(record, environment.store.open(record.id), session);
+  if (!record.error) suggestSimulator(environment.catalogue.systems.get(options.system), [options.backend], session);
   session.exitCode = exitCodeOfRun(record);
   return record;
 }

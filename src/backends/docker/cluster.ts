@@ -1,10 +1,7 @@
-import { mkdirSync, writeFileSync } from 'node:fs';
-import { dirname, join } from 'node:path';
 import { setTimeout as wait } from 'node:timers/promises';
 import { z } from 'zod';
 import type { RunKeys } from '../../consensus/node/keys/run-keys.js';
 import { nodeTraitsOf } from '../../core/contracts/node-traits.js';
-import { savedDataFile } from '../../core/contracts/server-logs.js';
 import type { OptionValues } from '../../core/contracts/upgrades.js';
 import type { NodeStatus } from '../../core/history/events.js';
 import { AssayError, messageOf } from '../../core/kernel/errors.js';
@@ -18,7 +15,7 @@ import { CrashReports } from '../crashes/crash-reports.js';
 import { type LogLine, plainText } from '../crashes/log-line.js';
 import { httpRequests } from '../http-requests.js';
 import { RunClock } from '../run-clock.js';
-import { saveLog } from '../saved-log.js';
+import { saveDataFiles, saveLog } from '../saved-log.js';
 import { STATUS_TIMEOUT_MS, statusWithin } from '../status-within.js';
 import { abilitiesFor } from './abilities.js';
 import { DATA_DIR } from './containers/first-files.js';
@@ -281,11 +278,7 @@ export class DockerCluster implements Cluster {
     const files = [];
     for (const pattern of system.dataFiles ?? []) files.push(...(await node.dataFiles(pattern)));
     onDataFiles(node.id, files);
-    for (const { path, bytes } of folder === undefined ? [] : files) {
-      const saved = join(folder ?? '', savedDataFile(node.id, path));
-      mkdirSync(dirname(saved), { recursive: true });
-      writeFileSync(saved, bytes);
-    }
+    if (folder !== undefined) saveDataFiles(folder, node.id, files);
   }
 
   private async fetchTrace(node: NodeContainer): Promise<void> {

@@ -13,9 +13,7 @@ import type { AddressOf, Requests } from '../../core/ports/requests.js';
 import type { Backend, Cluster, ClusterOptions } from '../cluster.js';
 import { LinkNetwork } from '../network/network.js';
 import { readText } from '../read-text.js';
-import { runsElsewhere } from '../runs-elsewhere.js';
-import { versionsOf } from '../upgrades.js';
-import { abilitiesFor, cannotRun } from './abilities.js';
+import { abilitiesFor } from './abilities.js';
 import { HarnessClock } from './clocks.js';
 import { SimFaults } from './faults/faults.js';
 import { hostedNodes } from './hosted-nodes.js';
@@ -40,11 +38,16 @@ export const simBackend: Backend = {
   name: 'sim',
   traits: SIMULATED_TRAITS,
 
-  async abilities(system: System, _wanted?: unknown, systemOptions?: unknown): Promise<Abilities> {
-    const { program, guest } = nodeTraitsOf(system);
-    if (!program && !guest) return abilitiesFor(system);
+  async abilities(system, wanted, systemOptions): Promise<Abilities> {
+    const { hosted, image } = nodeTraitsOf(system);
+    if (hosted) return abilitiesFor(system);
+    if (image) {
+      const { opensConnections } = await import('./guests/clients/opens-connections.js');
+      const opens = await opensConnections(system, image, systemOptions ?? system.options.safeParse({}).data);
+      return abilitiesFor(system, { hasThreads: true, opensConnections: opens, wanted });
+    }
     const { mayHaveThreads } = await import('./guests/hosting/programs.js');
-    return abilitiesFor(system, mayHaveThreads(system, systemOptions));
+    return abilitiesFor(system, { hasThreads: mayHaveThreads(system, systemOptions) });
   },
 
   async unavailable() {
@@ -52,24 +55,25 @@ export const simBackend: Backend = {
   },
 
   async requireStartable(system: System, systemOptions: unknown): Promise<void> {
-    const { hosted, program } = nodeTraitsOf(system);
+    const { hosted, program, image } = nodeTraitsOf(system);
     if (hosted) return;
+    if (image) return (await import('./guests/image/roots.js')).requireRoot(system, image, systemOptions);
     const { Programs } = await import('./guests/hosting/programs.js');
     await Programs.load(system, [systemOptions]);
     program?.protocol(systemOptions, readText);
   },
 
+  async standIn(system, systemOptions, file): Promise<System> {
+    const { image } = nodeTraitsOf(system);
+    if (!image) return system;
+    return (await import('./guests/clients/stand-in.js')).standInFor(system, image, systemOptions, file);
+  },
+
   async start(options: ClusterOptions): Promise<Cluster> {
-    const { system } = options;
-    const { hosted, program, guest } = nodeTraitsOf(system);
+    const { hosted } = nodeTraitsOf(options.system);
     if (hosted) return new SimCluster(options, (surroundings) => hostedNodes(surroundings, hosted));
-    if (!program && !guest) throw new AssayError('unsupported', cannotRun(system), runsElsewhere(system).wayOut);
-    const [{ Programs }, { Guests }] = await Promise.all([
-      import('./guests/hosting/programs.js'),
-      import('./guests/hosting/guests.js'),
-    ]);
-    const programs = await Programs.load(system, versionsOf(options));
-    return new SimCluster(options, (surroundings) => new Guests(surroundings, programs));
+    const { loadGuests } = await import('./guests/hosting/populate.js');
+    return new SimCluster(options, await loadGuests(options));
   },
 };
 // A program's copy under another name may start any cluster, so it has only the traits that it declares itself.
@@ -80,6 +84,10 @@ class SimCluster implements Cluster {
   readonly clock: Clock;
   readonly requests: Requests;
   readonly address: AddressOf = () => {
+    if (nodeTraitsOf(this.options.system).image) {
+      const wayOut = "Name the port in `ports` of the adapter's node: its clients then run in a process of their own.";
+      throw new AssayError('unsupported', 'the simulator did not expect this adapter to open connections', wayOut);
+    }
     throw new AssayError(
       'plugin',
       'nodes in the simulator have no addresses',
@@ -141,7 +149,9 @@ class SimCluster implements Cluster {
     const machine = this.simNodes.get(node);
     // A protocol of lines may answer for its node.
     if (nodeTraitsOf(this.options.system).program && machine?.isPaused) return Promise.resolve({ up: false });
-    return this.options.system.status(this.ownRequests, node, this.nodes, this.address);
+    return (
+      this.population.status?.(node) ?? this.options.system.status(this.ownRequests, node, this.nodes, this.address)
+    );
   }
 
   run<T>(main: () => Promise<T>): Promise<T> {
@@ -173,5 +183,6 @@ class SimCluster implements Cluster {
     if (this.disposed) return;
     this.disposed = true;
     for (const node of this.simNodes.values()) node.stop();
+    this.population.stop?.();
   }
 }

@@ -1,4 +1,5 @@
 import type { CheckResult } from '../../core/contracts/checker.js';
+import type { NodeStatus } from '../../core/history/events.js';
 import type { NodeId } from '../../core/kernel/ids.js';
 import type { Random } from '../../core/kernel/random.js';
 import type { Clock } from '../../core/ports/clock.js';
@@ -29,8 +30,12 @@ export interface Population {
   requests(direct: SimRequests): { readonly ofClients: Requests; readonly ofHarness: Requests };
   /** Waits until the nodes can be used. */
   start?(): Promise<void>;
+  /** Undefined: the adapter is asked. */
+  status?(node: NodeId): Promise<NodeStatus> | undefined;
   systemCalls?(): string | undefined;
   checks?(): CheckResult[];
   /** Called when the run has ended. */
   handOverLogs?(): void;
+  /** Ends what it has started besides the nodes. */
+  stop?(): void;
 }

@@ -141,7 +141,8 @@ function isReplayable(run: FailingRun, { catalogue }: ShrinkEnvironment): boolea
 async function simulatorFor(run: RunOptions, catalogue: Catalogue): Promise<string | undefined> {
   const system = find('system', run.system, catalogue.systems);
   // A program may behave differently in the simulator, or not run there.
-  const others = nodeTraitsOf(system).program ? [] : catalogue.backends.keys();
+  const { program, image } = nodeTraitsOf(system);
+  const others = (program ?? image) ? [] : catalogue.backends.keys();
   for (const name of [run.backend, ...others]) {
     if (!traitsOf(name, catalogue).replayable) continue;
     if (whyNotRunnable(await find('backend', name, catalogue.backends).abilities(system)) === undefined) return name;

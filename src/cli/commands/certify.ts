@@ -12,7 +12,7 @@ import { type CampaignRecord, LOAD_OPTIONS, type LoadOption } from '../../result
 import { openCampaign } from '../../results/store/open-campaign.js';
 import { ResultsStore } from '../../results/store/results.js';
 import type { ChosenWorkload } from '../../results/store/strategy-states.js';
-import { type Catalogue, find, originOf } from '../../run/catalogue/catalogue.js';
+import { type Catalogue, find, originOf, traitsOf } from '../../run/catalogue/catalogue.js';
 import { catalogueFor } from '../../run/catalogue/namesakes.js';
 import { DURATION_HELP } from '../../run/catalogue/parse-options.js';
 import { whyNotRunnable } from '../../run/plan/unsupported-faults.js';
@@ -211,7 +211,9 @@ async function usableBackends(
   const names: string[] = [];
   let lastWayOut: string | undefined;
   for (const backend of catalogue.backends.values()) {
-    if (nodeTraitsOf(system).program && !usual.includes(backend.name)) continue;
+    const { program, image } = nodeTraitsOf(system);
+    const isOnRequest = program !== undefined || (image !== undefined && traitsOf(backend.name, catalogue).virtualTime);
+    if (isOnRequest && !usual.includes(backend.name)) continue;
     if (whyNotRunnable(await backend.abilities(system)) !== undefined) continue;
     const unavailable = await backend.unavailable();
     if (unavailable === undefined) names.push(backend.name);

@@ -1,6 +1,7 @@
 import { type Command, Option } from 'commander';
 import { LABEL } from '../../backends/docker/containers/labels.js';
 import { cleanUpLeftovers, type Leftovers } from '../../backends/docker/containers/leftovers.js';
+import { listImages } from '../../backends/sim/guests/image/cache.js';
 import { count } from '../../core/kernel/count.js';
 import { AssayError } from '../../core/kernel/errors.js';
 import { deleteResult, resultsToDelete } from '../../results/store/clean-results.js';
@@ -13,14 +14,15 @@ interface CleanFlags {
   readonly results?: string | true;
   readonly keep?: number;
   readonly olderThan?: number;
+  readonly images?: boolean;
   readonly dryRun?: boolean;
 }
 
 const DAY_MS = 24 * 60 * 60 * 1000;
 
 /**
- * `assay clean`: removes what killed runs left in the Docker engine, or with `--results` old results. Runs in progress are
- * not touched.
+ * `assay clean`: removes what killed runs left in the Docker engine, with `--images` the simulator's copies of images, or with
+ * `--results` old results. Runs in progress are not touched.
  */
 export function addClean(program: Command, session: Session): void {
   program
@@ -31,30 +33,56 @@ export function addClean(program: Command, session: Session): void {
       new Option('--older-than <days>', 'with --results: delete only what is older, such as 30d').argParser(parseDays),
     )
     .option('--dry-run', 'with --results: only show what would be deleted')
+    .option('--images', 'remove the images that were unpacked for the simulator instead')
     .option('--json', 'print what was removed as JSON')
     .action(async (flags: CleanFlags) => {
+      if (flags.images) cleanImages(session);
       if (cleansResults(flags)) return cleanResults(flags, session);
-      let leftovers: Leftovers;
-      try {
-        leftovers = await cleanUpLeftovers();
-      } catch (error) {
-        if (!(error instanceof AssayError) || error.code !== 'no-engine') throw error;
-        session.note(`Nothing was removed: ${error.message}.`);
-        session.printJson({ removed: [] });
-        return;
-      }
-      const { removed, foreign } = leftovers;
-      for (const [run, { host, pid }] of foreign) {
-        session.note(
-          `Not removed: ${run}. It was started on ${host}, where process ${pid} may still be using it. If not, remove it: ` +
-            `docker rm -f $(docker ps -aq --filter label=${LABEL.run}=${run}) && docker network rm ${run}`,
-        );
-      }
-      session.print(
-        removed.length === 0 ? 'There is nothing to remove.' : `Removed ${removed.length}:\n  ${removed.join('\n  ')}`,
-      );
-      session.printJson({ removed });
+      if (flags.images) return;
+      await cleanEngine(session);
+      const images = listImages().length;
+      if (images > 0)
+        session.note(`The simulator keeps ${count(images, 'unpacked image')}. To remove all: assay clean --images`);
     });
+}
+
+async function cleanEngine(session: Session): Promise<void> {
+  let leftovers: Leftovers;
+  try {
+    leftovers = await cleanUpLeftovers();
+  } catch (error) {
+    if (!(error instanceof AssayError) || error.code !== 'no-engine') throw error;
+    session.note(`Nothing was removed: ${error.message}.`);
+    session.printJson({ removed: [] });
+    return;
+  }
+  const { removed, foreign } = leftovers;
+  for (const [run, { host, pid }] of foreign) {
+    session.note(
+      `Not removed: ${run}. It was started on ${host}, where process ${pid} may still be using it. If not, remove it: ` +
+        `docker rm -f $(docker ps -aq --filter label=${LABEL.run}=${run}) && docker network rm ${run}`,
+    );
+  }
+  printRemoved(removed, session);
+}
+
+function cleanImages(session: Session): void {
+  const removed: string[] = [];
+  for (const { name, user, remove } of listImages()) {
+    if (user !== undefined) session.note(`Not removed: ${name}, which process ${user} is using.`);
+    else {
+      remove();
+      removed.push(name);
+    }
+  }
+  printRemoved(removed, session);
+}
+
+function printRemoved(removed: readonly string[], session: Session): void {
+  session.print(
+    removed.length === 0 ? 'There is nothing to remove.' : `Removed ${removed.length}:\n  ${removed.join('\n  ')}`,
+  );
+  session.printJson({ removed });
 }
 
 /** @throws AssayError `bad-argument` if the flags leave open what to delete */

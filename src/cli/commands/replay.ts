@@ -2,13 +2,15 @@ import { existsSync, statSync } from 'node:fs';
 import { basename, dirname, join } from 'node:path';
 import type { Command } from 'commander';
 import pc from 'picocolors';
+import { scheduleFor } from '../../campaign/shrink/elsewhere.js';
 import { MOST_AT_ONCE } from '../../campaign/shrink/side-by-side.js';
 import { mostlyWaits } from '../../core/contracts/traits.js';
+import { AssayError } from '../../core/kernel/errors.js';
 import { ResultsStore, RUN_RECORD_FILE, RunFolder } from '../../results/store/results.js';
 import type { RunOptions, RunRecord } from '../../results/store/run-record.js';
 import { readScheduleFile, SCHEDULE_FILE } from '../../results/store/schedule-file.js';
 import { type Failure, firstFailureOf } from '../../results/verdict/failure.js';
-import { type Catalogue, traitsOf } from '../../run/catalogue/catalogue.js';
+import { type Catalogue, find, traitsOf } from '../../run/catalogue/catalogue.js';
 import { catalogueFor, catalogueForRun } from '../../run/catalogue/namesakes.js';
 import { optionsToRepeat, relocated } from '../../run/record/relocated.js';
 import { performTrial } from '../../run/trial.js';
@@ -20,6 +22,8 @@ import { performReplays } from '../perform-replays.js';
 import { performRun, showRun } from '../perform-run.js';
 import type { Session } from '../session.js';
 
+const TIMES_ELSEWHERE = 5;
+
 /** `assay replay <run>`: repeats a run. In the simulator, the events are the same to the byte. */
 export function addReplay(program: Command, session: Session): void {
   program
@@ -27,16 +31,30 @@ export function addReplay(program: Command, session: Session): void {
     .addOption(
       integerFlag(
         'times',
-        `number of replays of a failure in real time (default: ${MOST_AT_ONCE} of processes, 1 in Docker)`,
+        `number of replays of a failure in real time (default: ${MOST_AT_ONCE} of processes, 1 in Docker, ${TIMES_ELSEWHERE} with --backend)`,
         { min: 1, max: 10_000 },
       ),
     )
+    .option(
+      '--backend <name>',
+      "play a simulated failure's faults in this backend, such as docker, and count how often it comes back",
+    )
     .addOption(resultsFlag())
     .option('--json', "print the new run's record as JSON")
-    .action(async (run: string, flags: { results: string; times?: number }) => {
+    .action(async (run: string, flags: { results: string; times?: number; backend?: string }) => {
       const store = new ResultsStore(flags.results);
       /** False unless several replays are the thing to do. */
       const replayedOften = async (options: RunOptions, failure: Failure | undefined, catalogue: Catalogue) => {
+        if (flags.backend !== undefined && flags.backend !== options.backend) {
+          const { backend, times = TIMES_ELSEWHERE } = flags;
+          const simulated = { options, failure: failureToMove(options, failure, backend, catalogue) };
+          const { scheduled, changes } = await withProgress(session, (signal) =>
+            scheduleFor(backend, simulated, { catalogue, signal }),
+          );
+          for (const change of changes) session.note(change);
+          await performReplays(scheduled, { failure: simulated.failure, times }, { catalogue, store, session });
+          return true;
+        }
         const traits = traitsOf(options.backend, catalogue);
         const { times = mostlyWaits(traits) ? MOST_AT_ONCE : 1 } = flags;
         if (times === 1) return false;
@@ -90,6 +108,29 @@ export function addReplay(program: Command, session: Session): void {
           : pc.yellow(`The events differ from ${earlier.id}: ${whatChanged(earlier, again)}.`),
       );
     });
+}
+
+/** @throws AssayError `bad-argument` unless a simulated failure is to be played in real time */
+function failureToMove(
+  options: RunOptions,
+  failure: Failure | undefined,
+  backend: string,
+  catalogue: Catalogue,
+): Failure {
+  find('backend', backend, catalogue.backends);
+  if (!traitsOf(options.backend, catalogue).replayable) {
+    throw new AssayError(
+      'bad-argument',
+      `--backend takes a failure out of the simulator, but this run was in ${options.backend}`,
+      `To look for it in the simulator: assay hunt ${options.system} --backend sim.`,
+    );
+  }
+  if (failure) return failure;
+  throw new AssayError(
+    'bad-argument',
+    '--backend plays a failure again, but this run had none',
+    'Leave it out, or give it to `assay run`.',
+  );
 }
 
 /** A run that was cut off is replayed up to there if it has a violation by then. After a fix, only the whole run can be valid. */

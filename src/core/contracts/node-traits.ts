@@ -1,13 +1,13 @@
 import { AssayError } from '../kernel/errors.js';
 import type { ProgramNode } from './program.js';
-import type { GuestServer, HostedNode, System } from './system.js';
+import type { ContainerNode, GuestServer, HostedNode, System } from './system.js';
 import { type BackendTraits, traitsByName } from './traits.js';
 
 type WithNode = Pick<System, 'name' | 'node'>;
 
 /** What shared code needs to know about a system's nodes. It asks for one of these, never for their `kind`. */
 export interface NodeTraits {
-  /** The backends that can run all such nodes. See also {@link usualBackendsOf}. */
+  /** The backends that run all such nodes without being named. See also {@link usualBackendsOf}. */
   readonly backends: readonly [string, ...string[]];
   /**
    * Present if Assay's own host runs the node. The host records its trace, reports its options, sets the rate of its clock
@@ -18,6 +18,8 @@ export interface NodeTraits {
   readonly program?: ProgramNode;
   /** Present if the node is a server that the simulator can run. */
   readonly guest?: GuestServer;
+  /** Present if the simulator runs the node from its image. It does so only if the user names it. */
+  readonly image?: ContainerNode;
   readonly runsInContainer: boolean;
   /** Whether commands can run beside the node, as those of `setUp` do. */
   readonly runsCommands: boolean;
@@ -29,7 +31,8 @@ export function nodeTraitsOf({ name, node }: WithNode): NodeTraits {
     case 'hosted':
       return { backends: ['sim', 'docker'], hosted: node, runsInContainer: true, runsCommands: false };
     case 'container':
-      if (node.program === undefined) return { backends: ['docker'], runsInContainer: true, runsCommands: true };
+      if (node.program === undefined)
+        return { backends: ['docker'], image: node, runsInContainer: true, runsCommands: true };
       return { backends: ['sim', 'docker'], guest: node as GuestServer, runsInContainer: true, runsCommands: true };
     case 'guest':
       return { backends: ['sim'], guest: node, runsInContainer: false, runsCommands: false };
@@ -46,8 +49,8 @@ export function nodeTraitsOf({ name, node }: WithNode): NodeTraits {
 
 /** Whether the nodes are guests: programs that the simulator runs, with its file system and without a trace. */
 export function areGuests(system: WithNode, { virtualTime }: Pick<BackendTraits, 'virtualTime'>): boolean {
-  const { program, guest } = nodeTraitsOf(system);
-  return virtualTime && (program ?? guest) !== undefined;
+  const { program, guest, image } = nodeTraitsOf(system);
+  return virtualTime && (program ?? guest ?? image) !== undefined;
 }
 
 type WithOptions = WithNode & Pick<System, 'options'>;

@@ -55,7 +55,7 @@ export interface Address {
  * this name in `ports` of the system's node. The address stays the same when the node restarts. A connection to a node
  * that is down may be accepted first and then reset.
  *
- * @throws AssayError `plugin` in the simulator, whose nodes have no addresses, and for an unknown name
+ * @throws AssayError `plugin` for an unknown name, and in the simulator unless the nodes are of the kind `container`
  */
 export type AddressOf = (node: NodeId, port?: string) => Address;
 

@@ -10,6 +10,7 @@ import type { RunOptions } from '../../results/store/run-record.js';
 import { type Catalogue, find, findWorkload, namesOf, traitsOf } from '../catalogue/catalogue.js';
 import { usersPluginsAmong } from '../catalogue/namesakes.js';
 import { asWritten, parseOptions } from '../catalogue/parse-options.js';
+import { fileOf, isBuiltInFile } from '../catalogue/plugin-files.js';
 import { requireStage, stageOf } from '../faults/change-stages.js';
 import { type LeftOut, leftOutOf, type PlannedNemesis, planNemesis } from './plan-nemesis.js';
 import { requirePlayable, scheduledFaults } from './plan-schedule.js';
@@ -64,6 +65,9 @@ export async function planRun(options: RunOptions, catalogue: Catalogue): Promis
   const unavailable = await backend.unavailable();
   if (unavailable) throw new AssayError('no-engine', unavailable.reason, unavailable.wayOut);
   await backend.requireStartable?.(system, systemOptions);
+  const path = fileOf(system);
+  const file = path === undefined ? undefined : { path, isBuiltIn: isBuiltInFile(path) };
+  const standIn = await backend.standIn?.(system, systemOptions, file);
   const { usersPlugins: _, firstNode: _first, ...given } = options;
   const specs = nemeses.map(({ spec }) => spec);
   const usersPlugins = usersPluginsAmong(namesOf({ ...options, nemeses: specs }), catalogue);
@@ -78,7 +82,7 @@ export async function planRun(options: RunOptions, catalogue: Catalogue): Promis
     },
     backend,
     traits,
-    system,
+    system: standIn ?? system,
     systemOptions,
     workload,
     workloadOptions,

@@ -1,6 +1,6 @@
 import { readFile } from 'node:fs/promises';
 import { join } from 'node:path';
-import { imageOf, type System } from '../../../core/contracts/system.js';
+import { imageOf, type ServerImage, type System } from '../../../core/contracts/system.js';
 import { AssayError, messageOf } from '../../../core/kernel/errors.js';
 import type { NodeId } from '../../../core/kernel/ids.js';
 import { dockerScript, packageFolder, runsFromSource } from '../../package-files.js';
@@ -102,20 +102,26 @@ export async function imagesOf(
   id?: NodeId,
 ): Promise<SystemImages> {
   const image = imageOf(serverOf({ node }, id), versions);
-  if ('target' in image) {
-    const both = await ensureImage(engine, image.target, onProgress);
-    return { server: both, sidecar: both };
-  }
+  const server = await serverImageOf(engine, system, image, onProgress);
+  return { server, sidecar: 'target' in image ? server : await ensureImage(engine, 'tools', onProgress) };
+}
+
+/** The image that an adapter describes. It is built or pulled if it is missing. */
+export async function serverImageOf(
+  engine: Engine,
+  system: string,
+  image: ServerImage,
+  onProgress: (text: string) => void,
+): Promise<Image> {
+  if ('target' in image) return await ensureImage(engine, image.target, onProgress);
   if ('name' in image) {
     const { name, build } = image;
     const wayOut = `Otherwise build it (docker build -t ${name} …), load it (docker load), or correct its name.`;
     if (!build) await ensurePulled(engine, { name, wayOut }, onProgress);
-    const tag = build ? await ensureOwnBuild(engine, { system, name, build }, onProgress) : name;
-    return { server: { tag, base: name }, sidecar: await ensureImage(engine, 'tools', onProgress) };
+    return { tag: build ? await ensureOwnBuild(engine, { system, name, build }, onProgress) : name, base: name };
   }
   const tools = await ensureImage(engine, 'tools', onProgress);
-  const tag = await ensureAdapterImage(engine, { system, image, tools: tools.tag }, onProgress);
-  return { server: { tag, base: tools.base }, sidecar: tools };
+  return { tag: await ensureAdapterImage(engine, { system, image, tools: tools.tag }, onProgress), base: tools.base };
 }
 
 async function contextFor(target: string): Promise<TarFile[]> {

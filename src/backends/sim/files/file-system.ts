@@ -90,6 +90,12 @@ export class FileSystem {
     return this.link(path, this.newFile(content, nowUs));
   }
 
+  /** Makes all changes durable. */
+  syncAll(nowUs: Micros): void {
+    this.names.keep(this.names.length, nowUs);
+    for (const [, file] of this.files()) file.sync(this.lastNumber);
+  }
+
   /** Call it when the process has died. */
   losePower(damage: readonly PowerDamage[], random: Random, nowUs: Micros): Losses {
     const { names } = this;

@@ -162,8 +162,9 @@ export class RunDrawer {
     this.hasGuests = areGuests(this.system, traits);
     this.adapts = this.hasGuests || mostlyWaits(traits);
     this.scale = this.adapts ? this.scaleFor(UNMEASURED) : virtualTime ? SIMULATED : REAL;
-    // The options of a program of lines say what it is and what it claims.
-    this.isVariable = (virtualTime && !nodeTraitsOf(this.system).program) || this.system.intolerable !== undefined;
+    // The options of a program of lines say what it is and what it claims, and a server's are safe only as they were given.
+    const { program, image } = nodeTraitsOf(this.system);
+    this.isVariable = (virtualTime && !program && !image) || this.system.intolerable !== undefined;
     const isBlind = traits.seesMessages && !this.adapts && (quarry.traces === false || !this.hasTraceCheckers());
     this.exposure = isBlind
       ? new Exposure(this.system, quarry.systemOptions, (name) => this.supports(name))

@@ -1,4 +1,5 @@
 import { createHash } from 'node:crypto';
+import { outcomes } from 'assay/plugin';
 import { describe, expect, it } from 'vitest';
 import { simBackend } from '../../../../src/backends/sim/backend.js';
 import { defineSystem } from '../../../../src/core/contracts/define-system.js';
@@ -192,12 +193,10 @@ describe('the simulator', () => {
     });
   });
 
-  it('refuses systems that run in containers, with the reason and a way out', async () => {
+  it('can inject the faults of guests into containers, but holds no request of a client with its own connection', async () => {
     const abilities = await simBackend.abilities(server);
-    expect(abilities.kill).toEqual({ able: false, reason: expect.stringContaining('Try --backend docker.') });
-    await expect(startCluster(1, { system: server })).rejects.toMatchObject({
-      code: 'unsupported',
-      wayOut: 'Try --backend docker.',
-    });
+    expect(abilities).toMatchObject({ pause: { able: true, ofThreads: true }, 'late-requests': { able: true } });
+    const client: typeof server.client = ({ address }) => ({ invoke: async () => outcomes.ok(address('n1').port) });
+    expect(await simBackend.abilities({ ...server, client })).toMatchObject({ 'late-requests': { able: false } });
   });
 });

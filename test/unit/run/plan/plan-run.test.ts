@@ -7,9 +7,9 @@ it.each([
   ['no nemesis', []],
   ['the default nemeses', [{ name: 'kill', options: {}, ifPossible: true }]],
 ])('a system that the backend cannot run is an error before the run, with %s', async (_, nemeses) => {
-  const options = runOptions({ system: 'etcd', backend: 'sim', nemeses });
+  const options = runOptions({ system: 'etcd', backend: 'process', nemeses });
   await expect(planRun(options, await loadCatalogue('.'))).rejects.toMatchObject({
     code: 'unsupported',
-    message: expect.stringMatching(/^backend sim cannot run etcd: .*--backend docker/),
+    message: expect.stringMatching(/^backend process cannot run etcd: .*--backend docker/),
   });
 });

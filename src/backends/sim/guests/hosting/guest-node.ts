@@ -49,6 +49,8 @@ export interface Role {
   read?(node: NodeId, line: string): void;
   /** Whether the running process is ready for clients. */
   isReady(node: GuestNode): boolean;
+  /** The limit of the simulator that has ended a process, if its last lines tell of one. */
+  limitIn?(lastWords: readonly string[]): { readonly what: string; readonly wayOut: string } | undefined;
   readonly checksummedFiles?: string | undefined;
 }
 
@@ -208,7 +210,10 @@ export class GuestNode extends SimNode {
     if (ending.kind === 'unsupported' || ending.kind === 'spun') throw limitMetBy(id, ending);
     this.outputs?.stdout.finish();
     this.kill();
-    const crash = crashOf(ending, this.log.tail(LAST_WORDS, this.startedUs), this.hasServed);
+    const lastWords = this.log.tail(LAST_WORDS, this.startedUs);
+    const limit = this.role.limitIn?.(lastWords);
+    if (limit) throw limitMetBy(id, { kind: 'unsupported', ...limit });
+    const crash = crashOf(ending, lastWords, this.hasServed);
     // A node is right to stop if its disk fails, or once it is no member.
     const excuse = disk.faults.full > 0 || disk.isDamaged ? 'on a bad disk' : this.mayLeave ? 'after its removal' : '';
     if (excuse) options.onNote(`${id} stopped ${excuse}${crash.reason === undefined ? '' : `: ${crash.reason}`}`);

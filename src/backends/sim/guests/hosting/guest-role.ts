@@ -1,10 +1,24 @@
 import type { CheckResult } from '../../../../core/contracts/checker.js';
+import type { DataFile } from '../../../../core/contracts/server-logs.js';
+import type { NodeStatus } from '../../../../core/history/events.js';
+import type { NodeId } from '../../../../core/kernel/ids.js';
 import type { Requests } from '../../../../core/ports/requests.js';
-import type { Role } from './guest-node.js';
+import type { Surroundings } from '../../population.js';
+import type { GuestNode, GuestWorld, Role } from './guest-node.js';
+
+export interface RoleContext extends Surroundings, GuestWorld {
+  readonly nodes: ReadonlyMap<NodeId, GuestNode>;
+}
 
 export interface GuestRole extends Role {
   readonly requests: Requests;
   /** Whether the first processes of all nodes are ready. Asked until they are. */
   haveStarted(): Promise<boolean>;
+  /** Absent: the adapter is asked, without a time limit. */
+  status?(node: NodeId): Promise<NodeStatus>;
   checks?(): CheckResult[];
+  /** Those that the adapter reads. */
+  dataFiles?(node: NodeId): DataFile[];
+  /** Called when the cluster stops. */
+  stop?(): void;
 }

@@ -1,44 +1,38 @@
 import { createHash } from 'node:crypto';
 import type { CheckResult } from '../../../../core/contracts/checker.js';
-import { nodeTraitsOf } from '../../../../core/contracts/node-traits.js';
-import type { GuestServer } from '../../../../core/contracts/system.js';
+import type { NodeStatus } from '../../../../core/history/events.js';
 import type { NodeId } from '../../../../core/kernel/ids.js';
 import type { Random } from '../../../../core/kernel/random.js';
 import { sleep } from '../../../../core/ports/clock.js';
 import { lateClients } from '../../../network/late-clients.js';
-import { saveLog } from '../../../saved-log.js';
+import { saveDataFiles, saveLog } from '../../../saved-log.js';
 import type { Population, Surroundings } from '../../population.js';
 import type { SimRequests } from '../../requests.js';
 import { Tcp } from '../../streams/tcp.js';
 import { GuestNode, type GuestWorld } from './guest-node.js';
-import type { GuestRole } from './guest-role.js';
-import { LineGuests } from './line-guests.js';
-import type { Programs } from './programs.js';
-import { ServerGuests } from './server-guests.js';
+import type { GuestRole, RoleContext } from './guest-role.js';
 
 const LOOK_AGAIN_US = 5000;
 
 /** The nodes of a cluster whose processes are a user's program. */
 export class Guests implements Population {
-  readonly facts: Readonly<Record<string, string>>;
   private readonly nodes = new Map<NodeId, GuestNode>();
   private readonly cluster: GuestWorld;
   private readonly role: GuestRole;
 
   constructor(
     private readonly surroundings: Surroundings,
-    programs: Programs,
+    readonly facts: Readonly<Record<string, string>>,
+    roleIn: (context: RoleContext) => GuestRole,
   ) {
     const { world, network, options } = surroundings;
-    const { program, guest } = nodeTraitsOf(options.system);
     // Most protocols begin a message with its type.
     const tcp = new Tcp(world, network, options.nodes, options.random.fork('tcp'), (link, bytes) =>
       options.onSend?.(world.nowUs, link, { type: `bytes from ${bytes[0]}`, bytes }),
     );
-    const context = { ...surroundings, tcp, programs, nodes: this.nodes };
+    const context = { ...surroundings, tcp, nodes: this.nodes };
     this.cluster = context;
-    this.role = program ? new LineGuests(context, program) : new ServerGuests(context, guest as GuestServer);
-    this.facts = programs.facts();
+    this.role = roleIn(context);
   }
 
   createNode(id: NodeId, random: Random): GuestNode {
@@ -56,6 +50,14 @@ export class Guests implements Population {
     while (!(await this.role.haveStarted())) await sleep(this.surroundings.clock, LOOK_AGAIN_US);
   }
 
+  status(node: NodeId): Promise<NodeStatus> | undefined {
+    return this.role.status?.(node);
+  }
+
+  stop(): void {
+    this.role.stop?.();
+  }
+
   systemCalls(): string | undefined {
     const calls = [...this.nodes.values()].flatMap((node) => [...node.calls.values()]);
     if (calls.length === 0) return undefined;
@@ -68,10 +70,13 @@ export class Guests implements Population {
   }
 
   handOverLogs(): void {
-    const { folder, onLog } = this.surroundings.options;
+    const { folder, onLog, onDataFiles } = this.surroundings.options;
     for (const [id, { log }] of this.nodes) {
       onLog?.(id, log);
       if (folder !== undefined) saveLog(folder, id, log.lines);
+      const files = onDataFiles && this.role.dataFiles?.(id);
+      if (files) onDataFiles?.(id, files);
+      if (files && folder !== undefined) saveDataFiles(folder, id, files);
     }
   }
 }

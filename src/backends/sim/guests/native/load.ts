@@ -69,7 +69,7 @@ function hashOf(paths: readonly string[]): string {
 }
 
 /** Programs choose their code by the processor's features. */
-function describeProcessor(): string {
+export function describeProcessor(): string {
   const text = readFileSync('/proc/cpuinfo', 'utf8');
   const [model, flags] = ['model name', 'flags'].map(
     (field) => new RegExp(`^${field}\\s*: (.*)$`, 'm').exec(text)?.[1] ?? '',

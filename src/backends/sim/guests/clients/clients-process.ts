@@ -1,0 +1,187 @@
+import { existsSync, realpathSync } from 'node:fs';
+import { createRequire } from 'node:module';
+import { dirname } from 'node:path';
+import { fileURLToPath } from 'node:url';
+import type { Client, ClientContext, ContainerNode } from '../../../../core/contracts/system.js';
+import type { SetUpContext } from '../../../../core/contracts/system-groups.js';
+import { AssayError, invariant, messageOf } from '../../../../core/kernel/errors.js';
+import type { NodeId } from '../../../../core/kernel/ids.js';
+import type { AddressOf, Requests } from '../../../../core/ports/requests.js';
+import type { AdapterFile } from '../../../cluster.js';
+import { LineSplitter } from '../../../lines/line-splitter.js';
+import { packageFolder, runsFromSource } from '../../../package-files.js';
+import type { Halt } from '../guest.js';
+import { limitMetBy } from '../hosting/guest-crash.js';
+import { GuestLog } from '../hosting/guest-log.js';
+import type { RoleContext } from '../hosting/guest-role.js';
+import type { Build } from '../native/build.js';
+import { launchOf } from '../native/launch.js';
+import { NativeProcess } from '../native/process.js';
+import { Calls } from './calls.js';
+import { ClientsMachine } from './clients-machine.js';
+import type { ClientSettings, OfClients, OfSimulator } from './functions.js';
+
+const MAIN = runsFromSource()
+  ? 'src/backends/sim/guests/clients/main.ts'
+  : 'dist/src/backends/sim/guests/clients/main.js';
+const MOST_LINE_BYTES = 2 ** 28;
+const LINES_SHOWN = 16;
+const WHO = 'the process of the clients';
+
+/** What starts the process. */
+export interface Adapter {
+  readonly file: AdapterFile;
+  readonly supervisor: Build;
+}
+
+/** By the `address` of each cluster. Every function of an adapter that may open a connection gets that. */
+const processes = new WeakMap<AddressOf, ClientsProcess>();
+
+/** Node under the supervisor, in which an adapter's functions run with their libraries. It starts at the first call. */
+export class ClientsProcess {
+  private readonly log = new GuestLog();
+  private readonly vias: Requests[] = [];
+  private readonly calls: Calls<OfClients>;
+  private machine: ClientsMachine | undefined;
+  private loaded: Promise<void> | undefined;
+  private hasAnswered = false;
+  private execute: SetUpContext<unknown>['execute'] | undefined;
+  private lastClient = 0;
+
+  constructor(
+    private readonly context: RoleContext,
+    private readonly portsOf: (node: NodeId) => Pick<ContainerNode, 'clientPort' | 'ports'>,
+  ) {
+    const functions: OfSimulator = {
+      request: (via, node, request) => (this.vias[via] as Requests).request(node, request),
+      execute: (node, command) => (this.execute as OfSimulator['execute'])(node, command),
+      stray: (text) =>
+        this.fail(new AssayError('plugin', `system ${context.options.system.name} left an error unhandled: ${text}`)),
+    };
+    const send = (line: string) => this.machine?.feed(Buffer.from(line));
+    this.calls = new Calls({ functions, nowUs: () => context.world.nowUs, send });
+    processes.set(context.address, this);
+  }
+
+  static of(address: AddressOf, adapter: Adapter): ClientsProcess {
+    const found = processes.get(address);
+    invariant(found, () => 'the address is not that of a cluster of images');
+    found.loaded ??= found.start(adapter);
+    return found;
+  }
+
+  /** The number by which the process names these requests. */
+  via(requests: Requests): number {
+    if (!this.vias.includes(requests)) this.vias.push(requests);
+    return this.vias.indexOf(requests);
+  }
+
+  async call<Name extends keyof OfClients>(
+    name: Name,
+    ...args: Parameters<OfClients[Name]>
+  ): Promise<Awaited<ReturnType<OfClients[Name]>>> {
+    const { world } = this.context;
+    world.await();
+    try {
+      await this.loaded;
+      return await this.calls.call(name, ...args);
+    } finally {
+      world.wake();
+    }
+  }
+
+  client({ id, nodes, timeoutMs, home, place, random, requests }: ClientContext<unknown>): Client {
+    const number = ++this.lastClient;
+    const via = this.via(requests);
+    const own = { ...(home !== undefined && { home }), ...(place !== undefined && { place }) };
+    let unsent: ClientSettings | undefined = { id, nodes, timeoutMs, seed: random.uint32(), ...own };
+    return {
+      invoke: (operation) => {
+        const settings = unsent;
+        unsent = undefined;
+        return this.call('invoke', via, number, settings, operation);
+      },
+      // The run may be over, and then no answer comes.
+      close: () => void this.call('close', number).catch(() => {}),
+    };
+  }
+
+  setUp({ requests, execute }: SetUpContext<unknown>): Promise<void> {
+    this.execute = execute;
+    return this.call('setUp', this.via(requests));
+  }
+
+  stop(): void {
+    this.machine?.stop();
+  }
+
+  private start({ file, supervisor }: Adapter): Promise<void> {
+    const { world, clock, tcp, options } = this.context;
+    const receive = (line: string) => {
+      this.hasAnswered = true;
+      world.linger();
+      this.calls.receive(line);
+    };
+    const outputs = {
+      stdout: new LineSplitter(MOST_LINE_BYTES, receive),
+      stderr: new LineSplitter(MOST_LINE_BYTES, (line) => this.log.add(world.nowUs, line)),
+    };
+    const { NODE_OPTIONS: _, ...env } = process.env as Record<string, string>;
+    const loader = runsFromSource() ? ['--import', fileURLToPath(import.meta.resolve('tsx'))] : [];
+    // The last argument only shows the adapter's folder to the process.
+    const args = ['--single-threaded', ...loader, `${packageFolder()}/${MAIN}`, file.path];
+    const command = { name: 'node', file: process.execPath, binary: process.execPath, args };
+    this.machine = new ClientsMachine({
+      ...{ world, clock, tcp, random: options.random.fork('clients process') },
+      env: { ...env, TMPDIR: '/tmp', UV_THREADPOOL_SIZE: '1' },
+      start(machine) {
+        const launch = launchOf(command, machine);
+        const shared = [...launch.shared, ...hiddenFolders(file)];
+        return new NativeProcess(supervisor, { ...launch, shared, folder: process.cwd() }, machine);
+      },
+      onOutput: (to, bytes) => outputs[to].push(bytes, Number.POSITIVE_INFINITY),
+      hasStarted: () => this.hasAnswered,
+      onEnd: (halt) => {
+        throw this.errorOf(halt);
+      },
+    });
+    const ports = options.nodes.map((id) => {
+      const { clientPort, ports = {} } = this.portsOf(id);
+      return [id, { host: tcp.host(id)?.address as string, clientPort, ports }] as const;
+    });
+    return this.calls.call('load', file, options.systemOptions, new Map(ports)).catch((error: unknown) => {
+      const what = `${file.path} does not load in ${WHO}: ${messageOf(error)}`;
+      this.fail(new AssayError('unsupported', what, 'Try --backend docker.'));
+      return new Promise(() => {});
+    });
+  }
+
+  /** Ends the run. */
+  private fail(error: AssayError): void {
+    const { world } = this.context;
+    world.at(world.nowUs, {
+      happen() {
+        throw error;
+      },
+    });
+  }
+
+  private errorOf(halt: Exclude<Halt, { kind: 'waits' }>): AssayError {
+    if (halt.kind === 'unsupported' || halt.kind === 'spun') return limitMetBy(WHO, halt);
+    const how = halt.kind === 'exited' ? `exited with the code ${halt.code}` : halt.reason;
+    return new AssayError(
+      'unsupported',
+      [`${WHO} ${how}`, ...this.log.tail(LINES_SHOWN)].join('\n'),
+      'Try --backend docker.',
+    );
+  }
+}
+
+/** What the process needs of /tmp and /run, where it has folders of its own: the current folder, and packages behind links. */
+function hiddenFolders({ path }: AdapterFile): string[] {
+  const folders = [dirname(path), packageFolder()].flatMap(
+    (folder) => createRequire(`${folder}/`).resolve.paths('any') ?? [],
+  );
+  const packages = folders.filter((folder) => existsSync(folder)).flatMap((folder) => [folder, realpathSync(folder)]);
+  return [process.cwd(), ...packages].filter((each) => /^\/(tmp|run)\/./.test(each));
+}

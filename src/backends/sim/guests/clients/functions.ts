@@ -1,0 +1,38 @@
+import type { Answer, ClientContext } from '../../../../core/contracts/system.js';
+import type { Executed } from '../../../../core/contracts/system-groups.js';
+import type { NodeStatus, Operation } from '../../../../core/history/events.js';
+import type { NodeId } from '../../../../core/kernel/ids.js';
+import type { MembershipChange, MembershipReply } from '../../../../core/ports/membership.js';
+import type { ProbeResult } from '../../../../core/ports/probe.js';
+import type { Reply, RequestOptions } from '../../../../core/ports/requests.js';
+import type { AdapterFile } from '../../../cluster.js';
+
+export interface NodePorts {
+  readonly host: string;
+  readonly clientPort: number;
+  readonly ports: Readonly<Record<string, number>>;
+}
+
+export type ClientSettings = Pick<ClientContext<unknown>, 'id' | 'nodes' | 'timeoutMs' | 'home' | 'place'> & {
+  readonly seed: number;
+};
+
+/** What the simulator asks of the clients' process. `via` is the number of the `Requests` that the call may use. */
+export type OfClients = {
+  load(file: AdapterFile, options: unknown, nodes: ReadonlyMap<NodeId, NodePorts>): Promise<void>;
+  /** Creates the client at its first operation. */
+  invoke(via: number, number: number, settings: ClientSettings | undefined, operation: Operation): Promise<Answer>;
+  close(number: number): Promise<void>;
+  status(via: number, node: NodeId, nodes: readonly NodeId[]): Promise<NodeStatus>;
+  setUp(via: number): Promise<void>;
+  transferLeadership(via: number, leader: NodeId, target: NodeId): Promise<ProbeResult>;
+  changeMembership(via: number, leader: NodeId, change: MembershipChange): Promise<MembershipReply>;
+};
+
+/** What that process asks of the simulator. */
+export type OfSimulator = {
+  request(via: number, node: NodeId, request: RequestOptions): Promise<Reply>;
+  execute(node: NodeId, command: readonly string[]): Promise<Executed>;
+  /** The adapter has left an error unhandled. */
+  stray(text: string): void;
+};

@@ -1,0 +1,42 @@
+import type { ContainerNode, System } from '../../../../core/contracts/system.js';
+import { Random } from '../../../../core/kernel/random.js';
+import type { Clock } from '../../../../core/ports/clock.js';
+import type { AddressOf, Requests } from '../../../../core/ports/requests.js';
+
+/** Real time in which a client must have loaded its library, and asked for an address or sent a request. */
+const PATIENCE_MS = 10_000;
+
+const STANDING: Clock = { nowUs: () => 0, wallMs: () => 0, setTimer: () => undefined, clearTimer: () => {} };
+
+/** By `client`, which a copy of a system shares with it. */
+const known = new WeakMap<object, Promise<boolean>>();
+
+/** Whether the adapter's code opens connections of its own. If it only sends `requests`, it needs no process. */
+export function opensConnections(system: System, container: ContainerNode, options: unknown): Promise<boolean> {
+  const { status, transferLeadership, changeMembership, client } = system;
+  const takesAddress = [status, transferLeadership, changeMembership].some((each) => (each?.length ?? 0) > 3);
+  if (takesAddress || container.ports !== undefined) return Promise.resolve(true);
+  if (options === undefined) return Promise.resolve(false);
+  if (!known.has(client)) known.set(client, asksForAddress(system, options));
+  return known.get(client) as Promise<boolean>;
+}
+
+/** Begins an operation in a cluster that does not exist, and sees what the client reaches for first. */
+function asksForAddress(system: System, options: unknown): Promise<boolean> {
+  let timer: NodeJS.Timeout;
+  return new Promise<boolean>((resolve) => {
+    timer = setTimeout(resolve, PATIENCE_MS, true);
+    const requests: Requests = { request: () => new Promise(() => resolve(false)) };
+    const address: AddressOf = () => {
+      resolve(true);
+      throw new Error('there is no cluster');
+    };
+    const context = { options: options as never, nodes: ['n1'], id: 'c0', timeoutMs: 1000 };
+    // A client that refuses the operation has shown nothing, and any client works in the process.
+    const undecided = () => resolve(true);
+    Promise.resolve()
+      .then(() => system.client({ ...context, requests, address, clock: STANDING, random: new Random(0) }))
+      .then((client) => client.invoke({ f: system.offers[0] ?? 'read', key: 'k' }))
+      .then(undecided, undecided);
+  }).finally(() => clearTimeout(timer));
+}

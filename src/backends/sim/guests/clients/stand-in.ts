@@ -1,0 +1,51 @@
+import type { ContainerNode, System } from '../../../../core/contracts/system.js';
+import { AssayError } from '../../../../core/kernel/errors.js';
+import type { AddressOf } from '../../../../core/ports/requests.js';
+import type { AdapterFile } from '../../../cluster.js';
+import { buildSupervisor } from '../native/build.js';
+import { type Adapter, ClientsProcess } from './clients-process.js';
+import { opensConnections } from './opens-connections.js';
+
+/**
+ * The system itself if its code can run on the simulator's thread. `setUp` may sleep in real time, so it cannot.
+ *
+ * @throws AssayError `unsupported` if it opens connections, but has no file
+ */
+export async function standInFor(
+  system: System,
+  container: ContainerNode,
+  options: unknown,
+  file: AdapterFile | undefined,
+): Promise<System> {
+  const opens = await opensConnections(system, container, options);
+  if (file && (opens || system.setUp)) return remote(system, { file, supervisor: await buildSupervisor() });
+  if (!opens) return system;
+  throw new AssayError(
+    'unsupported',
+    `the clients of ${system.name} open connections, so the simulator runs them in a process of their own, which loads the adapter from its file. This system has none`,
+    'Put it into a file in systems/, or try --backend docker.',
+  );
+}
+
+/** The system, with functions that hand each call to the clients' process of its cluster. */
+function remote(system: System, adapter: Adapter): System {
+  const processOf = (address: AddressOf) => ClientsProcess.of(address, adapter);
+  const functions: Required<Pick<System, 'client' | 'status' | 'setUp' | 'transferLeadership' | 'changeMembership'>> = {
+    client: (context) => processOf(context.address).client(context),
+    status(requests, node, nodes, address) {
+      const clients = processOf(address);
+      return clients.call('status', clients.via(requests), node, nodes);
+    },
+    setUp: (context) => processOf(context.address).setUp(context),
+    transferLeadership(requests, leader, target, address) {
+      const clients = processOf(address);
+      return clients.call('transferLeadership', clients.via(requests), leader, target);
+    },
+    changeMembership(requests, leader, change, address) {
+      const clients = processOf(address);
+      return clients.call('changeMembership', clients.via(requests), leader, change);
+    },
+  };
+  const own = Object.entries(functions).filter(([name]) => system[name as keyof System] !== undefined);
+  return { ...system, ...Object.fromEntries(own) };
+}

@@ -1,0 +1,104 @@
+import { randomUUID } from 'node:crypto';
+import { existsSync, mkdirSync, readdirSync, readFileSync, renameSync, rmSync, writeFileSync } from 'node:fs';
+import { join } from 'node:path';
+import { cacheFolder } from '../../../cache-folder.js';
+
+/** What an image says about its program and its folders. */
+export interface ImageSettings {
+  /** Name and tag, for the report. */
+  readonly name: string;
+  /** The engine's id of the image, in hexadecimal digits. */
+  readonly digest: string;
+  readonly entrypoint: readonly string[];
+  readonly command: readonly string[];
+  readonly env: Readonly<Record<string, string>>;
+  readonly user: string;
+  readonly workingFolder: string;
+  readonly volumes: readonly string[];
+  /** The folders in which an ordinary user may write. */
+  readonly openFolders: readonly string[];
+}
+
+export interface CachedImage extends ImageSettings {
+  /** The folder with its files. */
+  readonly root: string;
+}
+
+const SETTINGS = 'settings.json';
+
+/** An empty file in an image's folder, for each process that has used it. */
+const USER = /^used-by-(\d+)$/;
+
+/** Has a folder for each image, named by its digest, and a file with the digest for each description of an image. */
+function imagesFolder(): string {
+  return join(cacheFolder(), 'images');
+}
+
+export function cachedImage(digest: string): CachedImage | undefined {
+  const folder = join(imagesFolder(), digest);
+  if (!existsSync(join(folder, SETTINGS))) return undefined;
+  const settings = JSON.parse(readFileSync(join(folder, SETTINGS), 'utf8')) as ImageSettings;
+  return { ...settings, root: join(folder, 'root') };
+}
+
+/** Keeps `assay clean` from removing the image. False if it has done so. */
+export function markUsed({ digest }: CachedImage): boolean {
+  const folder = join(imagesFolder(), digest);
+  if (!existsSync(folder)) return false;
+  writeFileSync(join(folder, `used-by-${process.pid}`), '');
+  return true;
+}
+
+/** @param fill writes the image's files into a new folder */
+export async function cacheImage(digest: string, fill: (root: string) => Promise<ImageSettings>): Promise<CachedImage> {
+  // Filled aside and moved, because other runs may do the same at this moment.
+  const draft = join(imagesFolder(), `${digest}.${randomUUID()}`);
+  mkdirSync(draft, { recursive: true });
+  writeFileSync(join(draft, `used-by-${process.pid}`), '');
+  try {
+    writeFileSync(join(draft, SETTINGS), JSON.stringify(await fill(join(draft, 'root'))));
+    renameSync(draft, join(imagesFolder(), digest));
+  } catch (error) {
+    if (cachedImage(digest) === undefined) throw error;
+  } finally {
+    rmSync(draft, { recursive: true, force: true });
+  }
+  return cachedImage(digest) as CachedImage;
+}
+
+/** Notes which image the engine has made of a description, for runs without an engine. */
+export function remember(description: string, { digest }: CachedImage): void {
+  const draft = join(imagesFolder(), randomUUID());
+  writeFileSync(draft, digest);
+  renameSync(draft, join(imagesFolder(), `${description}.digest`));
+}
+
+export function rememberedImage(description: string): CachedImage | undefined {
+  const file = join(imagesFolder(), `${description}.digest`);
+  return existsSync(file) ? cachedImage(readFileSync(file, 'utf8')) : undefined;
+}
+
+/** The unpacked images, and what killed runs have left of others. `user` is a living process that has used it. */
+export function listImages(): { readonly name: string; readonly user: number | undefined; remove(): void }[] {
+  // Only Linux has such images.
+  if (process.platform !== 'linux') return [];
+  const folder = imagesFolder();
+  const entries = existsSync(folder) ? readdirSync(folder, { withFileTypes: true }) : [];
+  return entries
+    .filter((entry) => entry.isDirectory())
+    .map(({ name }) => ({
+      name: cachedImage(name)?.name ?? name,
+      user: userOf(join(folder, name)),
+      remove() {
+        // No run must find half of it.
+        const aside = join(folder, randomUUID());
+        renameSync(join(folder, name), aside);
+        rmSync(aside, { recursive: true, force: true });
+      },
+    }));
+}
+
+function userOf(folder: string): number | undefined {
+  const ids = readdirSync(folder).flatMap((name) => USER.exec(name)?.[1] ?? []);
+  return ids.map(Number).find((id) => existsSync(`/proc/${id}`));
+}

@@ -1,0 +1,20 @@
+const WORD = /(?:[^\s'"]|'[^']*'|"[^"]*")+/g;
+const ASSIGNMENT = /^([A-Za-z_]\w*)=(.*)$/s;
+
+/** The variables that a file sets in a shell's notation. Undefined if only a shell can tell. */
+export function plainVariables(text: string): Record<string, string> | undefined {
+  const lines = text.replace(/^\s*(#.*|export\s)/gm, '');
+  if (/[$`\\;&|<>()~]/.test(lines.replace(/'[^']*'/g, ''))) return undefined;
+  const variables: Record<string, string> = {};
+  for (const word of lines.match(WORD) ?? []) {
+    const [, name, value] = ASSIGNMENT.exec(word) ?? [];
+    if (name === undefined || value === undefined) return undefined;
+    variables[name] = value.replace(/'([^']*)'|"([^"]*)"/g, '$1$2');
+  }
+  return variables;
+}
+
+/** A command line that lets the image's shell read the file first. */
+export function afterShellHasRead(file: string, command: readonly string[]): string[] {
+  return ['/bin/sh', '-c', 'set -a; . "$0" || exit; set +a; exec "$@"', file, ...command];
+}

@@ -1,0 +1,134 @@
+import type { ServerImage } from '../../../../core/contracts/system.js';
+import { AssayError } from '../../../../core/kernel/errors.js';
+import { exportImage } from '../../../docker/containers/image-export.js';
+import { serverImageOf } from '../../../docker/containers/images.js';
+import { Engine, findEngine } from '../../../docker/engine/engine.js';
+import type { Build } from '../native/build.js';
+import { describeProcessor } from '../native/load.js';
+import { NativeProcess } from '../native/process.js';
+import { workingSupervisor } from '../native/supervisor.js';
+import { type CachedImage, cachedImage, cacheImage, markUsed, remember, rememberedImage } from './cache.js';
+import { descriptionOf, stampOf } from './description.js';
+import { machineRoot } from './machine-root.js';
+import type { Root } from './root.js';
+import { unpack } from './unpack.js';
+
+interface Wanted {
+  readonly system: string;
+  readonly image: ServerImage;
+  /** The first word of the server's command line. */
+  readonly program: string;
+  readonly onProgress: (text: string) => void;
+}
+
+interface Found {
+  readonly root: Root;
+  readonly image?: CachedImage;
+}
+
+/** A campaign looks for each once on each thread. */
+const found = new Map<string, Promise<Found>>();
+
+/**
+ * The files for a node: the image that the engine has or makes; without an engine, the one that was unpacked last for this
+ * description; without that, this machine's own.
+ *
+ * @throws AssayError `no-engine` if none of them is there, `unsupported` if the supervisor cannot run it, and what building an image throws
+ */
+export async function findRoot(wanted: Wanted): Promise<Root> {
+  const key = keyOf(wanted);
+  const known = await found.get(key);
+  if (known && (known.image === undefined || markUsed(known.image))) return known.root;
+  const search = lookFor(wanted);
+  found.set(key, search);
+  search.catch(() => found.delete(key));
+  const { root, image } = await search;
+  if (image) markUsed(image);
+  return root;
+}
+
+/** @throws AssayError as {@link findRoot} does, but leaves it to a run to build the image */
+export async function requireFindable(wanted: Wanted): Promise<void> {
+  if (found.has(keyOf(wanted))) return;
+  await workingSupervisor();
+  if (!((await findEngine()) instanceof Engine)) await findRoot(wanted);
+}
+
+function keyOf({ image, program }: Wanted): string {
+  return `${stampOf(image)} ${program}`;
+}
+
+async function lookFor(wanted: Wanted): Promise<Found> {
+  const { system, image, program } = wanted;
+  const build = await workingSupervisor();
+  const description = descriptionOf(system, image);
+  const engine = await findEngine();
+  if (engine instanceof Engine) {
+    const unpacked = await fromEngine(engine, wanted);
+    remember(description, unpacked);
+    return { root: rootOf(build, unpacked), image: unpacked };
+  }
+  const earlier = rememberedImage(description);
+  if (earlier) return { root: rootOf(build, earlier), image: earlier };
+  const root = await machineRoot(build, image, program, description);
+  if (typeof root !== 'string') return { root };
+  throw new AssayError(
+    'no-engine',
+    `the image of ${system} needs a Docker engine once, because ${root}. But ${engine.reason}`,
+    engine.wayOut,
+  );
+}
+
+async function fromEngine(engine: Engine, { system, image, onProgress }: Wanted): Promise<CachedImage> {
+  const { tag } = await serverImageOf(engine, system, image, onProgress);
+  const { Id, Config, Os, Architecture } = await engine.ask('describe an image', (docker) =>
+    docker.getImage(tag).inspect(),
+  );
+  if (Os !== 'linux' || Architecture !== 'amd64') {
+    throw new AssayError(
+      'unsupported',
+      `the simulator cannot run the image ${tag}, which is for ${Os} on ${Architecture}`,
+      'Use an image for linux/amd64, or try --backend docker.',
+    );
+  }
+  const digest = Id.replace(/^.*:/, '');
+  return (
+    cachedImage(digest) ??
+    (await cacheImage(digest, async (root) => {
+      onProgress(`unpacking the image ${tag}`);
+      let openFolders: string[] = [];
+      await exportImage(engine, Id, async (archive) => {
+        openFolders = await unpack(archive, root);
+      });
+      return {
+        name: tag,
+        digest,
+        entrypoint: [Config.Entrypoint ?? []].flat(),
+        command: Config.Cmd ?? [],
+        env: Object.fromEntries((Config.Env ?? []).map((pair) => pair.split(/=(.*)/s, 2))),
+        user: Config.User ?? '',
+        workingFolder: Config.WorkingDir || '/',
+        volumes: Object.keys(Config.Volumes ?? {}).sort(),
+        openFolders,
+      };
+    }))
+  );
+}
+
+function rootOf(build: Build, { root: folder, digest, ...settings }: CachedImage): Root {
+  return {
+    ...settings,
+    folder,
+    files: {},
+    program: {
+      hash: digest,
+      way: 'an image under the supervisor',
+      facts: { processor: describeProcessor() },
+      start(machine) {
+        const { args, env } = machine;
+        const launch = { file: args[0] ?? '', args, env, shared: [], image: folder, folder: env.PWD as string };
+        return new NativeProcess(build, launch, machine);
+      },
+    },
+  };
+}

@@ -1,0 +1,97 @@
+import { lstatSync, readdirSync, readFileSync, readlinkSync } from 'node:fs';
+import { join, posix } from 'node:path';
+import type { ServerImage } from '../../../../core/contracts/system.js';
+import type { Micros } from '../../../../core/kernel/units.js';
+import type { FileSystem } from '../../files/file-system.js';
+import type { GuestProgram } from '../guest.js';
+import type { ImageSettings } from './cache.js';
+
+/** The files of a container in the simulator: those of its image or, without one, those of this machine. */
+export interface Root extends Omit<ImageSettings, 'name' | 'digest'> {
+  /** It takes all of its arguments for its command line. */
+  readonly program: GuestProgram;
+  /** For the report. */
+  readonly name: string;
+  /** Undefined for the machine's own. */
+  readonly folder: string | undefined;
+  /** Texts that it lacks, by path. They go onto the disk. */
+  readonly files: Readonly<Record<string, string>>;
+}
+
+const FILE = 0o100000;
+const LINK = 0o120777;
+const MOST_LINKS = 40;
+
+/** Where an image's own users keep what changes. Elsewhere, they own programs. */
+const VARIABLE = /^\/(var|run|home|tmp|data|assay)(\/|$)/;
+/** Where entry points write that run as root. */
+const OF_ROOT = ['/etc', '/root', '/run', '/var/lib', '/var/log'];
+
+/** The command line with the image's entry point and, if it is empty, the image's own command. */
+export function commandLineOf(root: Root, image: ServerImage, command: readonly string[]): string[] {
+  const { entrypoint, command: own } = root;
+  const [program, ...words] = command;
+  if (program === undefined) return [...entrypoint, ...own];
+  if (!('name' in image && image.skipsEntrypoint)) return [...entrypoint, ...command];
+  return [[...entrypoint, ...own.slice(0, 1)].find((word) => posix.basename(word) === program) ?? program, ...words];
+}
+
+interface Furniture {
+  readonly dataFolder: string | undefined;
+  readonly workingFolder: string;
+  readonly files: Readonly<Record<string, string>>;
+}
+
+/**
+ * Fills an empty disk with the folders in which the server may write, and with its first files. The image's files in the data
+ * folder and in volumes are copied. All others stay in the image, read-only.
+ */
+export function furnish(disk: FileSystem, root: Root, furniture: Furniture, nowUs: Micros): void {
+  const { dataFolder, workingFolder, files } = furniture;
+  const isRoot = root.folder !== undefined && /^(root|0|)(:|$)/.test(root.user);
+  const open = root.openFolders.filter((path) => VARIABLE.test(path) || isEmpty(root, path));
+  // A member that returns has got some of its files already.
+  const there = new Set(disk.files().map(([path]) => path));
+  const put = (path: string, content: Uint8Array, mode: number) => {
+    if (!there.has(path)) disk.putFile(path, content, nowUs).mode = mode;
+  };
+  const copy = (path: string): void => {
+    const source = root.folder === undefined ? undefined : join(root.folder, path);
+    const status = source === undefined ? undefined : lstatSync(source, { throwIfNoEntry: false });
+    if (source === undefined || status === undefined) disk.putFolder(path, nowUs);
+    else if (status.isSymbolicLink()) put(path, Buffer.from(readlinkSync(source)), LINK);
+    else if (status.isFile()) put(path, readFileSync(source), status.mode);
+    else {
+      disk.putFolder(path, nowUs).mode = status.mode;
+      for (const name of readdirSync(source).sort()) copy(posix.join(path, name));
+    }
+  };
+  for (const path of [...open, workingFolder, ...(isRoot ? OF_ROOT : [])]) disk.putFolder(realPath(root, path), nowUs);
+  for (const path of [...root.volumes, ...(dataFolder === undefined ? [] : [dataFolder])]) copy(realPath(root, path));
+  for (const [path, text] of Object.entries({ ...root.files, ...files })) {
+    put(realPath(root, path), Buffer.from(text), FILE | (text.startsWith('#!') ? 0o755 : 0o644));
+  }
+}
+
+/** A path without the links that the root has in it, such as /var/run. A folder of the disk would hide such a link. */
+export function realPath({ folder = '/' }: Pick<Root, 'folder'>, path: string): string {
+  let real = '/';
+  const left = path.split('/');
+  for (let links = 0; left.length > 0; ) {
+    const next = posix.join(real, left.shift() as string);
+    const isLink = links < MOST_LINKS && lstatSync(join(folder, next), { throwIfNoEntry: false })?.isSymbolicLink();
+    if (!isLink) {
+      real = next;
+      continue;
+    }
+    const target = readlinkSync(join(folder, next));
+    if (target.startsWith('/')) real = '/';
+    left.unshift(...target.split('/'));
+    links++;
+  }
+  return real;
+}
+
+function isEmpty({ folder = '/' }: Root, path: string): boolean {
+  return readdirSync(join(folder, path)).length === 0;
+}

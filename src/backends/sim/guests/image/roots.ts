@@ -1,0 +1,55 @@
+import {
+  type ContainerNode,
+  forNode,
+  imageOf,
+  type ServerImage,
+  type System,
+} from '../../../../core/contracts/system.js';
+import type { NodeId } from '../../../../core/kernel/ids.js';
+import { nodeIds } from '../../../../core/kernel/ids.js';
+import type { ClusterOptions } from '../../../cluster.js';
+import { requireCopies } from '../../../docker/containers/image-recipe.js';
+import { versionsOf } from '../../../upgrades.js';
+import { findRoot, requireFindable } from './find-root.js';
+import type { Root } from './root.js';
+
+/** The image of each node of a cluster, with its files. */
+export type Roots = ReadonlyMap<NodeId, { readonly image: ServerImage; readonly root: Root }>;
+
+/** @throws AssayError as {@link findRoot} does */
+export async function rootsOf(options: ClusterOptions, container: ContainerNode): Promise<Roots> {
+  const { system, nodes, onProgress } = options;
+  const versions = versionsOf(options);
+  const roots = new Map<NodeId, { image: ServerImage; root: Root }>();
+  for (const id of nodes) {
+    const image = imageOf(forNode(container, id), versions);
+    const find = (version: unknown) => {
+      const [program = ''] = container.command({ id, nodes, options: version }).command;
+      return findRoot({ system: system.name, image, program, onProgress });
+    };
+    roots.set(id, { image, root: await find(options.systemOptions) });
+    // Without an image, the machine may lack the program of another version.
+    for (const version of versions) await find(version);
+  }
+  return roots;
+}
+
+/** Says at once what {@link rootsOf} would lack, without building anything. */
+export async function requireRoot(system: System, container: ContainerNode, options: unknown): Promise<void> {
+  const nodes = nodeIds(system.defaultNodes);
+  const id = nodes[0] as NodeId;
+  const image = imageOf(forNode(container, id), [options]);
+  if ('copy' in image) requireCopies(system.name, image);
+  const [program = ''] = container.command({ id, nodes, options }).command;
+  await requireFindable({ system: system.name, image, program, onProgress: () => {} });
+}
+
+/** For the report, and to tell a replay whether an image has changed. */
+export function factsOf(roots: Roots): Record<string, string> {
+  const all = [...new Map([...roots.values()].map(({ root }) => [root.program.hash, root])).values()];
+  return {
+    program: all.map(({ name, program }) => `${name} (${program.way})`).join(', '),
+    programHash: all.map(({ program }) => program.hash).join(', '),
+    ...all[0]?.program.facts,
+  };
+}

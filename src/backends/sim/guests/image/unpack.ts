@@ -1,0 +1,56 @@
+import { closeSync, futimesSync, linkSync, mkdirSync, openSync, symlinkSync, writeFileSync } from 'node:fs';
+import { join, posix } from 'node:path';
+import type { Readable } from 'node:stream';
+import { pipeline } from 'node:stream/promises';
+import { extract, type Headers } from 'tar-stream';
+
+/** The engine adds these to every container. */
+const NOT_OF_THE_IMAGE = /^\/(\.dockerenv$|(dev|proc|sys)\/)/;
+
+/**
+ * Writes the files of an image into a new folder. All belong to the user who runs Assay, and none keeps a right to change
+ * its user. Nothing is written through a link, so nothing lands outside the folder.
+ *
+ * @returns the folders in which the image lets an ordinary user write
+ */
+export async function unpack(archive: Readable, root: string): Promise<string[]> {
+  const folders = new Set(['/']);
+  const files = new Set<string>();
+  const open: string[] = [];
+  mkdirSync(root);
+
+  const write = async ({ name, type, mode = 0o755, uid, mtime = new Date(0), linkname }: Headers, entry: Readable) => {
+    const path = posix.resolve('/', name);
+    if (NOT_OF_THE_IMAGE.test(path) || folders.has(path) || !folders.has(posix.dirname(path))) return;
+    const target = join(root, path);
+    if (type === 'directory') {
+      mkdirSync(target, (mode & 0o777) | 0o700);
+      folders.add(path);
+      if (uid !== 0 || mode & 0o002) open.push(path);
+    } else if (type === 'symlink') symlinkSync(linkname ?? '', target);
+    else if (type === 'link') {
+      const earlier = posix.resolve('/', linkname ?? '');
+      if (files.has(earlier)) linkSync(join(root, earlier), target);
+    } else if (type === 'file') {
+      const file = openSync(target, 'wx', (mode & 0o777) | 0o600);
+      try {
+        for await (const piece of entry) writeFileSync(file, piece);
+        // Python compares it with the time in a compiled file.
+        futimesSync(file, mtime, mtime);
+      } finally {
+        closeSync(file);
+      }
+      files.add(path);
+    }
+  };
+
+  const entries = extract();
+  entries.on('entry', (header, entry, next) => {
+    write(header, entry).then(() => {
+      entry.resume();
+      next();
+    }, next);
+  });
+  await pipeline(archive, entries);
+  return open.sort();
+}

@@ -1,0 +1,55 @@
+import type { Abilities } from '../../core/contracts/system.js';
+import type { Fault } from '../../core/ports/faults.js';
+import type { RunOptions } from '../../results/store/run-record.js';
+import type { ScheduledRun } from '../../results/store/schedule-file.js';
+import type { Failure } from '../../results/verdict/failure.js';
+import { find, traitsOf } from '../../run/catalogue/catalogue.js';
+import { parseOptions } from '../../run/catalogue/parse-options.js';
+import { damagesFiles } from '../../run/faults/file-damage.js';
+import { hasThreads, NO_THREADS } from '../../run/plan/unsupported-faults.js';
+import { performTrial, type TrialEnvironment } from '../../run/trial.js';
+import { ScheduleRecorder } from './schedule-recorder.js';
+
+/**
+ * The faults of a run that a seed repeats, for a backend in real time. Another node may lead there, so the run is made once
+ * more to learn who led at each fault. All operations are kept, because no single one can be timed there.
+ *
+ * @returns also a sentence for each fault that the backend cannot inject as it was
+ */
+export async function scheduleFor(
+  backendName: string,
+  { options, failure }: { readonly options: RunOptions; readonly failure: Failure },
+  environment: TrialEnvironment,
+): Promise<{ scheduled: ScheduledRun; changes: string[] }> {
+  const { catalogue } = environment;
+  const backend = find('backend', backendName, catalogue.backends);
+  const recorder = new ScheduleRecorder();
+  await performTrial(options, { ...environment, needsOnlyVerdict: true, onEvent: recorder.observe });
+  const { schedule: _, ...rest } = options;
+  const { schedule, ...run } = recorder.scheduled({ ...rest, backend: backendName }, failure);
+  const system = find('system', options.system, catalogue.systems);
+  const systemOptions = parseOptions(`system ${system.name}`, system.options, options.systemOptions);
+  const kinds = schedule.faults.map(({ fault }) => fault.kind);
+  const abilities = await backend.abilities(system, kinds, systemOptions);
+  const changes = new Set<string>();
+  const faults = schedule.faults.flatMap((scheduled) => {
+    const { fault } = scheduled;
+    const reason = whyNot(fault, abilities);
+    if (reason !== undefined) changes.add(`The fault ${fault.kind} is left out: ${reason}.`);
+    if (reason !== undefined) return [];
+    if (!damagesFiles(fault) || traitsOf(backendName, catalogue).virtualTime) return [scheduled];
+    changes.add(
+      'A power failure loses unsynced writes as the real file system does, without the damage that the simulator chose.',
+    );
+    return [
+      { ...scheduled, fault: { kind: 'power', nodes: (fault as Extract<Fault, { kind: 'power' }>).nodes } as const },
+    ];
+  });
+  return { scheduled: { ...run, schedule: { shows: failure, faults } }, changes: [...changes] };
+}
+
+function whyNot(fault: Fault, abilities: Abilities): string | undefined {
+  const ability = abilities[fault.kind];
+  if (!ability.able) return ability.reason.replace(/\.? Try --backend sim$/, '');
+  return fault.kind === 'pause' && fault.oneThread && !hasThreads(abilities) ? NO_THREADS : undefined;
+}
