@@ -9,7 +9,7 @@
 #include <stdlib.h>
 #include <string.h>
 #include <sys/mman.h>
-#include <sys/signalfd.h>
+#include <sys/sem.h>
 #include <sys/stat.h>
 #include <sys/un.h>
 #include <time.h>
@@ -120,8 +120,8 @@ int main(int count, char **words) {
   } else if (!strcmp(act, "crash")) {
     puts("last words");
     *(volatile int *)flag = 1;
-  } else if (!strcmp(act, "signalfd")) {
-    signalfd(-1, &(sigset_t){0}, 0);
+  } else if (!strcmp(act, "semget")) {
+    semget(IPC_PRIVATE, 1, 0600);
   } else if (!strcmp(act, "fifo")) {
     tell("open", mkfifo("fifo", 0600) + open("fifo", O_RDONLY));
   } else if (!strcmp(act, "hog")) {

@@ -3,6 +3,7 @@
 #include <arpa/inet.h>
 #include <errno.h>
 #include <fcntl.h>
+#include <linux/aio_abi.h>
 #include <linux/futex.h>
 #include <netinet/tcp.h>
 #include <poll.h>
@@ -20,6 +21,7 @@
 #include <sys/mman.h>
 #include <sys/random.h>
 #include <sys/sendfile.h>
+#include <sys/signalfd.h>
 #include <sys/stat.h>
 #include <sys/syscall.h>
 #include <sys/time.h>
@@ -379,6 +381,51 @@ static void files(void) {
   SHOW(flock(file, LOCK_UN) + status_of(child));
 }
 
+static void submissions(void) {
+  aio_context_t context = 0;
+  struct io_event event = {0};
+  uint64_t rings = 0;
+  int bell = eventfd(0, 0);
+  struct iocb request = {.aio_data = 7, .aio_lio_opcode = IOCB_CMD_PWRITE, .aio_buf = (uint64_t)"abc", .aio_nbytes = 3};
+  request.aio_fildes = open("submitted", O_RDWR | O_CREAT | O_DSYNC, 0600);
+  request.aio_offset = 2;
+  request.aio_flags = IOCB_FLAG_RESFD;
+  request.aio_resfd = bell;
+  SHOW(syscall(SYS_io_setup, 4, &context));
+  SHOW(syscall(SYS_io_getevents, context, 1, 1, &event, &(struct timespec){0, MS}));
+  SHOW(syscall(SYS_io_submit, context, 1, &(struct iocb *){&request}));
+  SHOW(read(bell, &rings, sizeof rings) + rings);
+  SHOW(syscall(SYS_io_getevents, context, 1, 1, &event, NULL));
+  SHOW(100 * event.data + 10 * event.res + size_of("submitted"));
+  request.aio_lio_opcode = IOCB_CMD_PREAD;
+  request.aio_buf = (uint64_t)bytes;
+  request.aio_nbytes = 9;
+  SHOW(syscall(SYS_io_submit, context, 1, &(struct iocb *){&request}));
+  SHOW(syscall(SYS_io_getevents, context, 1, 1, &event, NULL) + 10 * event.res + memcmp(bytes, "abc", 3));
+  request.aio_fildes = 999;
+  SHOW(syscall(SYS_io_submit, context, 1, &(struct iocb *){&request}));
+  SHOW(syscall(SYS_io_destroy, context));
+}
+
+static void signal_descriptors(void) {
+  sigset_t set;
+  struct signalfd_siginfo told = {0};
+  sigemptyset(&set);
+  sigaddset(&set, SIGURG);
+  sigprocmask(SIG_BLOCK, &set, NULL);
+  int inbox = signalfd(-1, &set, SFD_NONBLOCK);
+  SHOW(read(inbox, &told, sizeof told));
+  SHOW(events(inbox, POLLIN | POLLOUT, 1));
+  pid_t child = fork();
+  if (child == 0) _exit(usleep(5000) + kill(getppid(), SIGURG));
+  SHOW(events(inbox, POLLIN, LONG_MS));
+  SHOW(read(inbox, &told, 1));
+  SHOW(read(inbox, &told, sizeof told));
+  SHOW(told.ssi_signo == SIGURG && told.ssi_pid == (unsigned)child);
+  SHOW(events(inbox, POLLIN, 0) + status_of(child));
+  SHOW(close(inbox));
+}
+
 int main(void) {
   setvbuf(stdout, NULL, _IOLBF, 0);
   clocks();
@@ -390,5 +437,7 @@ int main(void) {
   connections();
   datagrams();
   files();
+  submissions();
+  signal_descriptors();
   return 0;
 }

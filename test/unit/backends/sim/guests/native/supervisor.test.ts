@@ -146,7 +146,7 @@ describe.skipIf(await lacksSupervisor())('a Linux program under the supervisor',
     });
 
     it('ends the run as unsupported at a call that the supervisor lacks', async () => {
-      await expect(outcomeOf(await act('signalfd'), 1)).rejects.toThrow(/^n1 called signalfd4, which/);
+      await expect(outcomeOf(await act('semget'), 1)).rejects.toThrow(/^n1 called semget, which/);
     });
 
     nightly(

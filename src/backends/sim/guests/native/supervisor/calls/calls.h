@@ -41,7 +41,7 @@ typedef enum {
 
 typedef struct Timer Timer;
 
-// The real descriptor behind an emulated socket or timerfd. It carries no data, only readiness.
+// The real descriptor behind an emulated socket, timerfd or signalfd. It carries no data, only readiness.
 typedef struct Doorbell {
   int64_t number;
   ino_t inode;
@@ -50,7 +50,9 @@ typedef struct Doorbell {
   unsigned readiness;
   bool is_rung, is_plugged;
   Timer *timer;
-  bool is_datagram;
+  bool is_datagram, is_for_signals;
+  // The mask of a signalfd.
+  uint64_t signals;
   Nanos receive_timeout, send_timeout;
   struct Doorbell *next_with_hash;
 } Doorbell;
@@ -78,6 +80,7 @@ typedef enum {
   LOG,
   SOCKET,
   TIMER,
+  SIGNALS,
   // A pipe, a socket of AF_UNIX, an eventfd: the kernel has it, and it may wait.
   CHANNEL,
 } DescriptorKind;
@@ -133,6 +136,11 @@ typedef struct {
   bool has_control, must_sync;
 } Transfer;
 
+// There is one, because it is large.
+Transfer *blank_transfer(Descriptor descriptor, int flags);
+// These give it its memory, and return 0 or an error.
+long take_buffer(Transfer *transfer, Address at, size_t length);
+long take_pieces(const Thread *thread, Transfer *transfer, Address at, size_t count);
 // Copies so many of the bytes, from the call's progress on. Valid until the next call. NULL if they are not there.
 char *gather(const Thread *thread, const Transfer *transfer, size_t length);
 // Fills the pieces, from the call's progress on.
@@ -164,10 +172,19 @@ void announce_signal(Process *process);
 bool has_unseen_signals(void);
 // Ends the thread's wait if a signal would.
 bool interrupt_if_signalled(Thread *thread);
+uint64_t pending_signals(const Thread *thread);
 bool catches(const Thread *thread, int signal);
 // Lets the call wait with this mask of signals, if it is not 0.
 void wait_with_mask(Thread *thread, Address mask);
 Handler on_kill, on_pause, on_sigtimedwait;
+
+// signalfd.c
+
+// Call it before the thread polls descriptors. It returns all that are borrowed.
+void ring_signalfds(Thread *thread);
+void drop_signalfd(const Doorbell *bell);
+long read_signal(Thread *thread, const Transfer *transfer);
+Handler on_signalfd;
 
 // processes.c
 

@@ -33,6 +33,7 @@ static DescriptorKind kind_of(Descriptor *descriptor) {
     case S_IFSOCK:
       descriptor->bell = doorbell_with_inode(status->st_ino);
       if (!descriptor->bell) return CHANNEL;
+      if (descriptor->bell->is_for_signals) return SIGNALS;
       return descriptor->bell->timer ? TIMER : SOCKET;
     default:
       descriptor->stream = stream_of(status);

@@ -102,6 +102,7 @@ void lower_readiness(Doorbell *bell, int programs_end) {
 
 static void forget(Doorbell *bell) {
   if (bell->timer) drop_timer(bell->timer);
+  else if (bell->is_for_signals) drop_signalfd(bell);
   else tell((Message){.kind = SOCKET_CLOSE, .a = bell->number}, NULL);
   Doorbell **link = &by_inode[bell->inode % COUNT(by_inode)];
   while (*link != bell) link = &(*link)->next_with_hash;

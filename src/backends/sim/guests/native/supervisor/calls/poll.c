@@ -22,6 +22,7 @@ static long await_events(Thread *thread, Nanos timeout, Address mask) {
 long on_epoll_wait(Thread *thread, const uint64_t *args) {
   struct epoll_event events[256];
   if ((int)args[2] <= 0) return -EINVAL;
+  ring_signalfds(thread);
   int copy = copy_descriptor(thread, (int)args[0]);
   if (copy < 0) return -EBADF;
   int count = epoll_wait(copy, events, (int)least((int)args[2], COUNT(events)), 0);
@@ -54,6 +55,7 @@ long on_poll(Thread *thread, const uint64_t *args) {
   if (timeout < 0) return timeout;
   if (count > COUNT(wanted)) return -EINVAL;
   if (!peek(thread, args[0], wanted, count * sizeof *wanted)) return -EFAULT;
+  ring_signalfds(thread);
   long ready = 0;
   for (size_t at = 0; at < count; at++) {
     wanted[at].revents = 0;
@@ -100,6 +102,7 @@ long on_select(Thread *thread, const uint64_t *args) {
   for (int set = 0; set < 3; set++) {
     if (args[1 + set] && !peek(thread, args[1 + set], sets[set], bytes)) return -EFAULT;
   }
+  ring_signalfds(thread);
   long ready = keep_ready(thread, sets, count);
   if (ready == 0) ready = await_events(thread, timeout, mask);
   if (thread->state == AWAITS_CHANGE || (ready < 0 && ready != WAIT)) return ready;

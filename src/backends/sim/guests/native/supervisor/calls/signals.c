@@ -25,6 +25,10 @@ static Signals signals_of(const Thread *thread) {
   return signals;
 }
 
+uint64_t pending_signals(const Thread *thread) {
+  return signals_of(thread).pending;
+}
+
 bool catches(const Thread *thread, int signal) {
   return signals_of(thread).caught & BIT_OF(signal);
 }

@@ -40,6 +40,7 @@ const Rule RULES[CALL_NUMBERS] = {
   HANDLE(set_tid_address, on_set_tid_address), HANDLE(wait4, on_wait), HANDLE(waitid, on_wait), HANDLE(kill, on_kill),
   HANDLE(tkill, on_kill), HANDLE(tgkill, on_kill), HANDLE(rt_sigqueueinfo, on_kill), HANDLE(rt_tgsigqueueinfo, on_kill),
   HANDLE(pause, on_pause), HANDLE(rt_sigsuspend, on_pause), HANDLE(rt_sigtimedwait, on_sigtimedwait),
+  HANDLE(signalfd, on_signalfd), HANDLE(signalfd4, on_signalfd),
 
   // Descriptors.
   HANDLE(read, on_read), HANDLE(readv, on_read), HANDLE(pread64, on_read), HANDLE(preadv, on_read),
@@ -68,7 +69,8 @@ const Rule RULES[CALL_NUMBERS] = {
   HANDLE(fsync, on_sync), HANDLE(fdatasync, on_sync), HANDLE(sync, on_sync), HANDLE(syncfs, on_sync),
   HANDLE(mmap, on_mmap), HANDLE(mprotect, on_mprotect), HANDLE(msync, on_msync), HANDLE(stat, on_stat),
   HANDLE(lstat, on_stat), HANDLE(fstat, on_stat), HANDLE(newfstatat, on_stat), HANDLE(statx, on_statx),
-  HANDLE(statfs, on_statfs), HANDLE(fstatfs, on_statfs),
+  HANDLE(statfs, on_statfs), HANDLE(fstatfs, on_statfs), HANDLE(io_setup, on_io_setup),
+  HANDLE(io_submit, on_io_submit), HANDLE(io_getevents, on_io_getevents), HANDLE(io_destroy, on_io_destroy),
 
   // The machine.
   HANDLE(getrandom, on_getrandom), HANDLE(getcpu, on_getcpu), HANDLE(sched_getaffinity, on_getaffinity),
@@ -84,7 +86,7 @@ const Rule RULES[CALL_NUMBERS] = {
 
   // As a kernel that is too old for them, or built without them. Programs fall back. So do all calls that are not listed.
   RETURN(clone3, -ENOSYS), RETURN(rseq, -ENOSYS), RETURN(membarrier, -ENOSYS), RETURN(mincore, -ENOSYS),
-  RETURN(openat2, -ENOSYS), RETURN(epoll_pwait2, -ENOSYS), RETURN(io_uring_setup, -ENOSYS), RETURN(io_setup, -ENOSYS),
+  RETURN(openat2, -ENOSYS), RETURN(epoll_pwait2, -ENOSYS), RETURN(io_uring_setup, -ENOSYS),
   RETURN(pidfd_open, -ENOSYS), RETURN(copy_file_range, -ENOSYS), RETURN(userfaultfd, -ENOSYS),
   RETURN(perf_event_open, -ENOSYS), RETURN(bpf, -ENOSYS), RETURN(seccomp, -ENOSYS), RETURN(get_mempolicy, -ENOSYS),
   RETURN(set_mempolicy, -ENOSYS), RETURN(mbind, -ENOSYS), RETURN(sched_getattr, -ENOSYS), RETURN(pkey_alloc, -ENOSYS),
@@ -108,7 +110,7 @@ const Rule RULES[CALL_NUMBERS] = {
   RETURN(syslog, -EPERM), RETURN(reboot, -EPERM),
 
   // Programs that need them have no fallback, and would be blamed for their crash.
-  LACKED(signalfd), LACKED(signalfd4), LACKED(semget), LACKED(semop), LACKED(semtimedop), LACKED(semctl),
+  LACKED(semget), LACKED(semop), LACKED(semtimedop), LACKED(semctl),
   LACKED(msgget), LACKED(msgsnd), LACKED(msgrcv), LACKED(msgctl), LACKED(mq_open), LACKED(process_vm_readv),
   LACKED(process_vm_writev),
 };

@@ -52,7 +52,7 @@ bool may_wait(const Transfer *transfer) {
   return !(transfer->descriptor.flags & O_NONBLOCK) && !(transfer->flags & MSG_DONTWAIT);
 }
 
-static long take_pieces(const Thread *thread, Transfer *transfer, Address at, size_t count) {
+long take_pieces(const Thread *thread, Transfer *transfer, Address at, size_t count) {
   if (count > MOST_PIECES) return -EINVAL;
   if (!peek(thread, at, transfer->pieces, count * sizeof(struct iovec))) return -EFAULT;
   transfer->piece_count = count;
@@ -74,7 +74,7 @@ static long take_header(const Thread *thread, Transfer *transfer, Address at) {
   return take_pieces(thread, transfer, (Address)header.msg_iov, header.msg_iovlen);
 }
 
-static long take_buffer(Transfer *transfer, Address at, size_t length) {
+long take_buffer(Transfer *transfer, Address at, size_t length) {
   if ((ssize_t)length < 0) return -EINVAL;
   transfer->length = least(length, MOST_BYTES);
   transfer->pieces[0] = (struct iovec){(void *)at, transfer->length};
@@ -82,8 +82,7 @@ static long take_buffer(Transfer *transfer, Address at, size_t length) {
   return 0;
 }
 
-// There is one, because it is large.
-static Transfer *blank_transfer(Descriptor descriptor, int flags) {
+Transfer *blank_transfer(Descriptor descriptor, int flags) {
   static Transfer transfer;
   transfer.descriptor = descriptor;
   transfer.piece_count = transfer.length = transfer.name_length = 0;
@@ -176,6 +175,8 @@ long on_read(Thread *thread, const uint64_t *args) {
       return receive_from_socket(thread, transfer);
     case TIMER:
       return read_timer(thread, transfer);
+    case SIGNALS:
+      return read_signal(thread, transfer);
     default:
       return read_channel(thread, transfer);
   }
@@ -232,6 +233,7 @@ long on_write(Thread *thread, const uint64_t *args) {
     case SOCKET:
       return send_to_socket(thread, transfer);
     case TIMER:
+    case SIGNALS:
       return -EINVAL;
     default:
       return write_channel(thread, transfer);

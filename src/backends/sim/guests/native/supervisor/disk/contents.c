@@ -17,7 +17,9 @@ long await_sync(Thread *thread, const Inode *inode, long result) {
 
 void end_sync(pid_t id) {
   Thread *thread = thread_with(id);
-  if (thread) answer(thread, thread->call.result);
+  if (!thread) return;
+  complete_submission(thread);
+  answer(thread, thread->call.result);
 }
 
 long write_file(Thread *thread, const Transfer *transfer) {

@@ -61,6 +61,12 @@ void end_sync(pid_t id);
 void note_size(Inode *inode, off_t size);
 Handler on_truncate, on_fallocate, on_sync;
 
+// submissions.c
+
+// The thread's sync has ended. If it is in io_submit, that request is done.
+void complete_submission(Thread *thread);
+Handler on_io_setup, on_io_submit, on_io_getevents, on_io_destroy;
+
 // mappings.c
 
 // Whether the program may store into a file through a mapping.

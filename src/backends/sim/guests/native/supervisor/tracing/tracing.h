@@ -57,7 +57,7 @@ typedef struct {
   Address remainder;
   // The signal mask that is in force while it waits.
   Address mask;
-  // The signals that sigtimedwait takes.
+  // The signals that sigtimedwait or a signalfd takes.
   uint64_t awaited_signals;
   struct {
     Address address;

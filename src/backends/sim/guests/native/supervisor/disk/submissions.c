@@ -1,0 +1,132 @@
+// Linux's own asynchronous I/O, as on a file system that cannot do it without waiting: io_submit makes one request, and
+// returns when that is done.
+#include "disk.h"
+
+#include <linux/aio_abi.h>
+
+#define MOST_EVENTS 4096
+
+typedef struct {
+  aio_context_t context;
+  struct io_event event;
+  // The thread that waits for the request's sync, or 0.
+  pid_t syncing;
+  // A copy of the eventfd that tells of its end, or -1.
+  int bell;
+} Completion;
+
+static Completion completions[MOST_EVENTS];
+static size_t count;
+
+// libaio looks for a ring of events at the address that names a context, and finds none in the clock's page.
+long on_io_setup(Thread *thread, const uint64_t *args) {
+  static aio_context_t last = VDSO_ADDRESS + CLOCK_PAGE_OFFSET + PAGE_BYTES / 4;
+  if ((unsigned)args[0] == 0) return -EINVAL;
+  last = last + 1 < VDSO_ADDRESS + CLOCK_PAGE_OFFSET + PAGE_BYTES * 3 / 4 ? last + 1 : last + 1 - PAGE_BYTES / 2;
+  return give(thread, args[1], &last, sizeof last);
+}
+
+static void announce(Completion *completion) {
+  completion->syncing = 0;
+  has_changed = true;
+  if (completion->bell < 0) return;
+  MUST(write(completion->bell, &(uint64_t){1}, sizeof(uint64_t)));
+  close(completion->bell);
+}
+
+void complete_submission(Thread *thread) {
+  for (size_t at = 0; at < count; at++) {
+    if (completions[at].syncing != thread->id) continue;
+    completions[at].event.res = thread->call.result;
+    thread->call.result = 1;
+    announce(&completions[at]);
+  }
+}
+
+static long read_file(Thread *thread, const Transfer *transfer) {
+  if (disk.is_unreadable) return -EIO;
+  char *bytes = allocate(transfer->length + 1);
+  long length = pread(transfer->descriptor.copy, bytes, transfer->length, transfer->offset);
+  if (length < 0) length = -errno;
+  else if (!scatter(thread, transfer, bytes, length)) length = -EFAULT;
+  free(bytes);
+  return length;
+}
+
+static long perform(Thread *thread, int command, const Transfer *transfer) {
+  if (command == IOCB_CMD_PREAD || command == IOCB_CMD_PREADV) return read_file(thread, transfer);
+  if (command == IOCB_CMD_PWRITE || command == IOCB_CMD_PWRITEV) return write_file(thread, transfer);
+  return await_sync(thread, inode_of(&transfer->descriptor.status), 0);
+}
+
+static long parse_request(const Thread *thread, const struct iocb *request, Transfer *transfer) {
+  int command = request->aio_lio_opcode;
+  bool writes = command == IOCB_CMD_PWRITE || command == IOCB_CMD_PWRITEV;
+  const Descriptor *file = &transfer->descriptor;
+  if (file->kind == INVALID || (writes && (file->flags & O_ACCMODE) == O_RDONLY)) return -EBADF;
+  if (file->kind != ON_DISK || request->aio_offset < 0) return -EINVAL;
+  if (request->aio_rw_flags & ~(RWF_SYNC | RWF_DSYNC | RWF_HIPRI)) return -EOPNOTSUPP;
+  transfer->offset = request->aio_offset;
+  transfer->must_sync = request->aio_rw_flags & (RWF_SYNC | RWF_DSYNC);
+  if (command == IOCB_CMD_PREAD || command == IOCB_CMD_PWRITE)
+    return take_buffer(transfer, request->aio_buf, request->aio_nbytes);
+  if (command == IOCB_CMD_PREADV || command == IOCB_CMD_PWRITEV)
+    return take_pieces(thread, transfer, request->aio_buf, request->aio_nbytes);
+  return command == IOCB_CMD_FSYNC || command == IOCB_CMD_FDSYNC ? 0 : -EINVAL;
+}
+
+long on_io_submit(Thread *thread, const uint64_t *args) {
+  Address at = 0;
+  struct iocb request;
+  if ((long)args[1] <= 0) return args[1] == 0 ? 0 : -EINVAL;
+  if (!peek(thread, args[2], &at, sizeof at) || !peek(thread, at, &request, sizeof request)) return -EFAULT;
+  if (count == MOST_EVENTS) return -EAGAIN;
+  Transfer *transfer = blank_transfer(borrow(thread, request.aio_fildes), 0);
+  long error = parse_request(thread, &request, transfer);
+  if (error) return error;
+  long result = perform(thread, request.aio_lio_opcode, transfer);
+  Completion *completion = &completions[count++];
+  *completion = (Completion){
+      .context = args[0],
+      .event = {.data = request.aio_data, .obj = at, .res = result},
+      .syncing = thread->id,
+      .bell = request.aio_flags & IOCB_FLAG_RESFD ? copy_descriptor(thread, (int)request.aio_resfd) : -1,
+  };
+  if (result == WAIT) return WAIT;
+  announce(completion);
+  return 1;
+}
+
+static bool is_done(const Completion *completion, aio_context_t context) {
+  return completion->context == context && completion->syncing == 0;
+}
+
+// Takes up to so many of a context's events away, and copies them unless `to` is 0.
+static long take_events(const Thread *thread, aio_context_t context, long most, Address to) {
+  long taken = 0;
+  size_t kept = 0;
+  for (size_t at = 0; at < count; at++) {
+    const struct io_event *event = &completions[at].event;
+    if (taken == most || !is_done(&completions[at], context)) completions[kept++] = completions[at];
+    else if (to) poke(thread, to + taken++ * sizeof *event, event, sizeof *event);
+  }
+  count = kept;
+  return taken;
+}
+
+long on_io_getevents(Thread *thread, const uint64_t *args) {
+  long fewest = (long)args[1];
+  Nanos timeout = peek_duration(thread, args[4], 1);
+  if (timeout < 0) return timeout;
+  if (fewest < 0 || fewest > (long)args[2]) return -EINVAL;
+  long done = 0;
+  for (size_t at = 0; at < count; at++) done += is_done(&completions[at], args[0]);
+  if (done < fewest && timeout > 0 &&
+      wait_in(thread, AWAITS_CHANGE, wake_time(timeout, false, false), 0, -EINTR) == WAIT)
+    return WAIT;
+  return take_events(thread, args[0], (long)args[2], args[3]);
+}
+
+long on_io_destroy(Thread *thread, const uint64_t *args) {
+  return take_events(thread, args[0], -1, 0);
+}
