@@ -5,6 +5,7 @@ const ASSIGNMENT = /^([A-Za-z_]\w*)=(.*)$/s;
 export function plainVariables(text: string): Record<string, string> | undefined {
   const lines = text.replace(/^\s*(#.*|export\s)/gm, '');
   if (/[$`\\;&|<>()~]/.test(lines.replace(/'[^']*'/g, ''))) return undefined;
+  if (/['"]/.test(lines.replace(WORD, ''))) return undefined;
   const variables: Record<string, string> = {};
   for (const word of lines.match(WORD) ?? []) {
     const [, name, value] = ASSIGNMENT.exec(word) ?? [];

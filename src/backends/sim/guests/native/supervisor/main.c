@@ -67,6 +67,7 @@ static _Noreturn void serve(Launch *launch) {
         clock_page->wall_offset = message.a * MICROSECOND;
         disk.is_full = message.b;
         disk.is_unreadable = message.c;
+        report_restored();
         take_turn();
         break;
       case LAST_LOOK:

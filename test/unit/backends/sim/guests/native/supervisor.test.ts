@@ -119,6 +119,13 @@ describe.skipIf(await lacksSupervisor())('a Linux program under the supervisor',
         expect(takeLog(guests.n1)).toEqual(['naming: done', '3 bytes, 2 names, mode 640']);
       }));
 
+    it('starts with more files than the pipes to its supervisor hold', () =>
+      withGuests(1, async (guests) => {
+        for (let number = 0; number < 4000; number++) guests.n1.putFile(`/assay/data/${number}`, 'x'.repeat(100));
+        await guests.start(guests.n1, await act('names'));
+        expect(takeLog(guests.n1)).toEqual(['naming: done']);
+      }));
+
     it('meets a full, an unreadable and a slow disk', () =>
       withGuests(1, async (guests) => {
         const under = async (faults: Partial<typeof guests.n1.disk.faults>) => {

@@ -21,6 +21,8 @@ extern Disk disk;
 void open_disk(void);
 // For the messages PUT_FOLDER, PUT_FILE and PUT_LINK.
 void restore(Message message, const char *path, const char *content);
+// Call it in a turn. Before that the simulator does not read, and both pipes could fill up.
+void report_restored(void);
 Inode *add_inode(ino_t number, Nanos modified);
 // NULL if the simulator does not have it.
 Inode *inode_of(const struct stat *status);

@@ -7,6 +7,14 @@ Disk disk;
 static Inode **inodes;
 static size_t capacity;
 
+typedef struct {
+  ino_t number;
+  char *path;
+} Restored;
+
+static Restored *restored;
+static size_t restored_count, restored_capacity;
+
 void open_disk(void) {
   struct stat root;
   MUST(stat("/", &root));
@@ -53,5 +61,14 @@ void restore(Message message, const char *path, const char *content) {
   }
   MUST(lstat(path, &status));
   add_inode(status.st_ino, message.b * MICROSECOND);
-  tell_texts((Message){.kind = RESTORED, .a = (int64_t)status.st_ino}, path, "");
+  restored = grow(restored, &restored_capacity, restored_count + 1, sizeof *restored);
+  restored[restored_count++] = (Restored){status.st_ino, strdup(path)};
+}
+
+void report_restored(void) {
+  for (size_t at = 0; at < restored_count; at++) {
+    tell_texts((Message){.kind = RESTORED, .a = (int64_t)restored[at].number}, restored[at].path, "");
+    free(restored[at].path);
+  }
+  restored_count = 0;
 }
