@@ -14,7 +14,7 @@ const PROTOCOLS = /^spec\/[^/]+\/protocol\.ts$/;
 
 /** Sources that something loads by their path, beside the package's `exports`. */
 const ENTRIES = [
-  /^src\/cli\/(node\/|raft-node\/)?main\.ts$/,
+  /^src\/cli\/(node\/|raft-node\/|container\/)?main\.ts$/,
   PLUGINS,
   PROTOCOLS,
   // Programs of threads and child processes, and hooks of Node's loader.

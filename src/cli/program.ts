@@ -1,4 +1,5 @@
 import { Command, CommanderError } from 'commander';
+import { NeedsContainer } from '../backends/needs-container.js';
 import { ownerOfError } from '../backends/stray-errors.js';
 import { AssayError } from '../core/kernel/errors.js';
 import { assayVersion } from '../run/record/versions.js';
@@ -32,7 +33,9 @@ export async function runCommandLine(args: readonly string[]): Promise<ExitCode>
     noteRepeatedFlags(program, session);
     await program.parseAsync(parsed, { from: 'user' });
   } catch (error) {
-    if (!(error instanceof CommanderError)) session.fail(error);
+    if (error instanceof NeedsContainer)
+      await (await import('./container/in-container.js')).runInContainer(args, error, session);
+    else if (!(error instanceof CommanderError)) session.fail(error);
     else if (error.exitCode !== 0) session.fail(asAssayError(error, commandOf(program, words)));
   }
   return session.exitCode;

@@ -6,6 +6,7 @@ import pc from 'picocolors';
 import { examineDocker } from '../../backends/docker/doctor.js';
 import type { Requirement } from '../../backends/requirement.js';
 import { messageOf } from '../../core/kernel/errors.js';
+import { describeContainer } from '../container/in-container.js';
 import { resultsFlag } from '../flags/results-flag.js';
 import { nodeShortcoming } from '../required-node.js';
 import type { Session } from '../session.js';
@@ -24,7 +25,7 @@ export function addDoctor(program: Command, session: Session): void {
       const { examineProcesses } = await import('../../backends/process/doctor.js');
       const { needed, optional } = await examineProcesses();
       const { examineSupervisor } = await import('../../backends/sim/guests/native/doctor.js');
-      const supervisor = await examineSupervisor();
+      const supervisor = await examineSupervisor(describeContainer);
       const docker = await examineDocker();
       const simulator = here.every(({ ok }) => ok);
       const containers = simulator && docker.every(({ ok }) => ok);

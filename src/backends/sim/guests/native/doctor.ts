@@ -1,13 +1,21 @@
 import { AssayError } from '../../../../core/kernel/errors.js';
+import { NeedsContainer } from '../../../needs-container.js';
 import type { Requirement } from '../../../requirement.js';
 import { workingSupervisor } from './supervisor.js';
 
-/** Builds the supervisor, and tries it. */
-export async function examineSupervisor(): Promise<Requirement> {
+/**
+ * Builds the supervisor, and tries it.
+ *
+ * @param inContainer tries a container if one may help, and says how it works there
+ */
+export async function examineSupervisor(inContainer?: (lack: NeedsContainer) => Promise<string>): Promise<Requirement> {
   const name = 'Linux programs in the simulator';
   try {
-    await workingSupervisor();
-    return { name, ok: true, detail: 'the supervisor is built; namespaces, ptrace and seccomp work' };
+    const detail = await workingSupervisor().then(
+      () => 'the supervisor is built; namespaces, ptrace and seccomp work',
+      (error) => (inContainer && error instanceof NeedsContainer ? inContainer(error) : Promise.reject(error)),
+    );
+    return { name, ok: true, detail };
   } catch (error) {
     if (!(error instanceof AssayError)) throw error;
     return { name, ok: false, detail: error.message, ...(error.wayOut !== undefined && { wayOut: error.wayOut }) };

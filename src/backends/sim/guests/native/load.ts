@@ -16,6 +16,8 @@ const X64 = 62;
 
 /** @throws AssayError `bad-file` if the program cannot start, `unsupported` if this machine cannot supervise it */
 export async function loadNative(program: Program): Promise<GuestProgram> {
+  // First, because a container would have other programs than this machine.
+  const build = await workingSupervisor();
   const isJavaScript = program.native && /\.[cm]?js$/.test(program.file);
   const script = isJavaScript ? [program.file] : [];
   const command = commandOf({
@@ -23,7 +25,6 @@ export async function loadNative(program: Program): Promise<GuestProgram> {
     args: [...script, ...program.args],
   });
   requireX64(command);
-  const build = await workingSupervisor();
   const sources = sourcesOf([command.file, ...command.args, ...filesNamedBy(command)]);
   const libraries = [command.binary, ...(await librariesOf(command.binary))];
   return {

@@ -1,11 +1,17 @@
 import { spawn } from 'node:child_process';
 import { closeSync, openSync } from 'node:fs';
 import { AssayError } from '../../../../core/kernel/errors.js';
+import { NeedsContainer } from '../../../needs-container.js';
 import { readNow, takePipes } from '../lock-step/pipes.js';
 import { type Build, buildSupervisor } from './build.js';
 import { joined, type Message, Wire } from './wire.js';
 
 const OTHER_WAYS = 'Or compile the program for WASI, or try --backend process.';
+
+const ALLOW_NAMESPACES =
+  'Allow user namespaces. On Ubuntu 24.04 and GitHub’s runners: sudo sysctl kernel.apparmor_restrict_unprivileged_userns=0. ' +
+  'In Docker: start the container with --security-opt seccomp=unconfined --security-opt apparmor=unconfined ' +
+  '--security-opt systempaths=unconfined.';
 
 /** The process that supervises one process of a node, with all its threads and children. */
 export class Supervisor {
@@ -39,23 +45,25 @@ export class Supervisor {
 /**
  * Builds the supervisor, and lets it run `true`.
  *
- * @throws AssayError `unsupported` that names what this machine lacks
+ * @throws AssayError `unsupported` that names what this machine lacks, as {@link NeedsContainer} if a container may help
  */
 export async function workingSupervisor(): Promise<Build> {
   const { platform, arch } = process;
-  if (platform !== 'linux' || arch !== 'x64') {
+  const only = 'the simulator runs executables only on Linux for x64, not on';
+  if (arch !== 'x64') {
     const here = arch.startsWith('arm') ? `Arm (${arch})` : `${platform} on ${arch}`;
-    const wayOut = `Run Assay on such a machine${arch === 'x64' ? ', in WSL 2 or in a virtual machine' : ''}. ${OTHER_WAYS}`;
-    throw new AssayError('unsupported', `the simulator runs executables only on Linux for x64, not on ${here}`, wayOut);
+    throw new AssayError('unsupported', `${only} ${here}`, `Run Assay on such a machine. ${OTHER_WAYS}`);
+  }
+  if (platform !== 'linux') {
+    const wayOut = `Start Docker, in which the command \`assay\` then runs, or use WSL 2 or a virtual machine. ${OTHER_WAYS}`;
+    throw new NeedsContainer(`${only} ${platform}`, wayOut);
   }
   const build = await buildSupervisor();
   const failure = tryOut(build);
   if (failure === undefined) return build;
-  const wayOut = failure.startsWith('user namespaces')
-    ? 'Allow user namespaces. On Ubuntu 24.04 and GitHub’s runners: sudo sysctl kernel.apparmor_restrict_unprivileged_userns=0. ' +
-      `In Docker: start the container with --privileged. ${OTHER_WAYS}`
-    : OTHER_WAYS;
-  throw new AssayError('unsupported', `the supervisor of Linux programs does not work here (${failure})`, wayOut);
+  const message = `the supervisor of Linux programs does not work here (${failure})`;
+  if (!failure.startsWith('user namespaces')) throw new AssayError('unsupported', message, OTHER_WAYS);
+  throw new NeedsContainer(message, `${ALLOW_NAMESPACES} ${OTHER_WAYS}`);
 }
 
 /** Why it fails, if it does. */

@@ -1,0 +1,59 @@
+import { type Dirent, readdirSync, readlinkSync } from 'node:fs';
+import { AssayError } from '../../../core/kernel/errors.js';
+import { BuildFailure, ensureBuilt, type ImageBuild } from '../containers/image-build.js';
+import { ensurePulled } from '../containers/image-pull.js';
+import { baseImage, wayToBase } from '../containers/images.js';
+import type { Engine } from '../engine/engine.js';
+
+/** Folders in `/` that a container has for itself. */
+const OWN_FOLDERS = ['dev', 'proc', 'run', 'sys', 'tmp'];
+
+const WITH_COMPILER = `ARG BASE_IMAGE
+FROM \${BASE_IMAGE}
+USER 0
+RUN apt-get update && apt-get install -y --no-install-recommends gcc libc6-dev python3 python-is-python3 \\
+    && rm -rf /var/lib/apt/lists/*
+`;
+
+/** What a container takes from the `/` of a Linux machine. */
+export function rootEntries(): Dirent[] {
+  return readdirSync('/', { withFileTypes: true }).filter(({ name }) => !OWN_FOLDERS.includes(name));
+}
+
+/** @throws AssayError if it cannot be built */
+export async function imageFor(
+  engine: Engine,
+  platform: NodeJS.Platform,
+  onProgress: (text: string) => void,
+): Promise<string> {
+  try {
+    return await ensureBuilt(engine, platform === 'linux' ? empty() : await debian(engine, onProgress), onProgress);
+  } catch (error) {
+    if (!(error instanceof BuildFailure)) throw error;
+    const { tag, message, lines } = error;
+    throw new AssayError('image-build', `the image ${tag} could not be built: ${message}\n${lines.join('\n')}`);
+  }
+}
+
+/** On Linux the container gets the machine's own programs, so its image has only the links in `/`, and needs no registry. */
+function empty(): ImageBuild {
+  const links = rootEntries()
+    .filter((entry) => entry.isSymbolicLink())
+    .map(({ name }) => ({ name: `root/${name}`, content: '', link: readlinkSync(`/${name}`) }));
+  const files = [
+    { name: 'Dockerfile', content: 'FROM scratch\nCOPY root/ /\n' },
+    ...['root/', 'root/tmp/'].map((name) => ({ name, content: '', mode: 0o755 })),
+    ...links,
+  ];
+  return { name: 'empty', basis: [], files, arguments: {} };
+}
+
+async function debian(engine: Engine, onProgress: (text: string) => void): Promise<ImageBuild> {
+  const { name, id } = await baseImage(engine);
+  return {
+    name: 'simulator',
+    basis: [id ?? (await ensurePulled(engine, { name, wayOut: wayToBase() }, onProgress))],
+    files: [{ name: 'Dockerfile', content: WITH_COMPILER }],
+    arguments: { BASE_IMAGE: name },
+  };
+}

@@ -1,0 +1,147 @@
+import { randomUUID } from 'node:crypto';
+import { once } from 'node:events';
+import { statSync } from 'node:fs';
+import { tmpdir } from 'node:os';
+import { PassThrough, type Writable } from 'node:stream';
+import { AssayError, messageOf } from '../../../core/kernel/errors.js';
+import { packageFolder } from '../../package-files.js';
+import { harnessContainer } from '../containers/harness-container.js';
+import { labelsOf, thisProcess } from '../containers/labels.js';
+import { removeRun } from '../containers/leftovers.js';
+import { Engine } from '../engine/engine.js';
+import { imageFor, rootEntries } from './image.js';
+import { type Rights, rightsToTry, type User } from './rights.js';
+import { type Invocation, viewOf } from './view.js';
+
+const SIGNALS = ['SIGINT', 'SIGTERM', 'SIGHUP'] as const;
+
+/** The first process. Each line of its stdin names a signal for the command. That stdin ends with Assay, also after `kill -9`. */
+const FIRST_PROCESS = `
+  exec 3<&0
+  "$@" </dev/null 3<&- &
+  command=$!
+  (while read -r signal; do kill -s "$signal" $command; done; kill -s KILL $command) <&3 &
+  wait $command`;
+
+interface Outputs {
+  readonly stdout: Writable;
+  readonly stderr: Writable;
+}
+
+/** Runs commands of Node in containers in which the supervisor of Linux programs works. */
+export class Relaunch {
+  constructor(
+    private readonly engine: Engine,
+    private readonly image: string,
+    readonly rights: Rights,
+    private readonly platform: NodeJS.Platform,
+  ) {}
+
+  /**
+   * Finds the least rights with which a trial succeeds.
+   *
+   * @param trial arguments of Node. If they fail, they print why.
+   * @throws AssayError if there is no engine on this machine, or no trial succeeds
+   */
+  static async find(
+    trial: readonly string[],
+    onProgress: (text: string) => void,
+    { platform = process.platform, rightsFor = rightsToTry } = {},
+  ): Promise<Relaunch> {
+    const engine = new Engine();
+    await engine.mustAnswer();
+    if (!/^(unix|npipe):/.test(engine.choice.address) || (await harnessContainer(engine))) {
+      throw new AssayError('no-engine', `the engine at ${engine.name} does not have the files that Assay sees`);
+    }
+    const image = await imageFor(engine, platform, onProgress);
+    let said = '';
+    for (const rights of rightsFor(await userIn(engine))) {
+      const relaunch = new Relaunch(engine, image, rights, platform);
+      const output = new PassThrough().on('data', (chunk) => {
+        said += chunk;
+      });
+      said = `${rights.description}, `;
+      if ((await relaunch.run(trial, { stdout: output, stderr: output })) === 0) return relaunch;
+    }
+    throw new AssayError('unsupported', said.trim());
+  }
+
+  /** Passes this process's signals on, and returns the exit code. */
+  async run(args: readonly string[], { stdout, stderr }: Outputs): Promise<number> {
+    const { engine } = this;
+    const name = `assay-simulator-${randomUUID().slice(0, 8)}`;
+    const container = await this.create(name, args);
+    let input: NodeJS.ReadWriteStream | undefined;
+    const pass = (signal: string) => input?.write(`${signal.slice('SIG'.length)}\n`);
+    try {
+      const streams = { hijack: true, stream: true, stdin: true, stdout: true, stderr: true };
+      input = await engine.ask(`attach to ${name}`, () => container.attach(streams));
+      engine.docker.modem.demuxStream(input, stdout, stderr);
+      const ends = Promise.all([container.wait({ condition: 'next-exit' }), once(input, 'end')]);
+      // If the start fails, nobody awaits it.
+      ends.catch(() => {});
+      await engine.ask(`start ${name}`, () => container.start());
+      for (const signal of SIGNALS) process.on(signal, pass);
+      const [{ StatusCode }] = await ends.catch((error) => {
+        throw new AssayError('engine-lost', `The Docker engine lost the container ${name}: ${messageOf(error)}`);
+      });
+      return StatusCode;
+    } finally {
+      for (const signal of SIGNALS) process.off(signal, pass);
+      input?.end();
+      await removeRun(engine, name);
+    }
+  }
+
+  private create(name: string, args: readonly string[]) {
+    const { user, prefix, hostConfig } = this.rights;
+    const { command, env, folder, mounts } = viewOf(invocationOf(args, this.platform));
+    return this.engine.ask(`create ${name}`, (docker) =>
+      docker.createContainer({
+        name,
+        Image: this.image,
+        Entrypoint: [...prefix, '/bin/sh', '-c', FIRST_PROCESS, 'sh', ...command],
+        Env: [...env],
+        WorkingDir: folder,
+        User: user,
+        Labels: labelsOf(name, thisProcess(), new Date()),
+        AttachStdin: true,
+        OpenStdin: true,
+        StdinOnce: true,
+        NetworkDisabled: true,
+        HostConfig: {
+          ...hostConfig,
+          Mounts: mounts,
+          ReadonlyRootfs: true,
+          NetworkMode: 'none',
+          AutoRemove: true,
+          LogConfig: { Type: 'none', Config: {} },
+        },
+      }),
+    );
+  }
+}
+
+function invocationOf(args: readonly string[], platform: NodeJS.Platform): Invocation {
+  const isFolder = (path: string) => statSync(path, { throwIfNoEntry: false })?.isDirectory() === true;
+  // An installed package finds its dependencies beside itself.
+  const code = /^.*?[\\/]node_modules(?=[\\/])/.exec(packageFolder())?.[0] ?? packageFolder();
+  const roots = platform === 'linux' ? rootEntries().filter((entry) => entry.isDirectory()) : [];
+  return {
+    platform,
+    node: process.execPath,
+    args,
+    env: process.env,
+    folder: process.cwd(),
+    readable: [...new Set([...roots.map(({ name }) => `/${name}`), code])],
+    temporary: tmpdir(),
+    isFolder,
+  };
+}
+
+/** The owner of the user's files, as a container sees them. */
+async function userIn(engine: Engine): Promise<User> {
+  const { SecurityOptions = [] } = await engine.ask('describe itself', (docker) => docker.info());
+  if (SecurityOptions.includes('name=rootless')) return { uid: 0, gid: 0, groups: [] };
+  return { uid: process.getuid?.() ?? 1000, gid: process.getgid?.() ?? 1000, groups: process.getgroups?.() ?? [] };
+}

@@ -1,0 +1,92 @@
+import { posix, win32 } from 'node:path';
+import type Docker from 'dockerode';
+
+/** A command of Node, and the machine on which it was given. */
+export interface Invocation {
+  readonly platform: NodeJS.Platform;
+  readonly node: string;
+  /** Node's arguments. */
+  readonly args: readonly string[];
+  readonly env: Readonly<Record<string, string | undefined>>;
+  readonly folder: string;
+  /** The folders that it reads: on Linux those in `/`, elsewhere that of Assay's code. */
+  readonly readable: readonly string[];
+  readonly temporary: string;
+  isFolder(path: string): boolean;
+}
+
+/** The same in a container. */
+export interface View {
+  readonly command: readonly string[];
+  readonly env: readonly string[];
+  readonly folder: string;
+  readonly mounts: Docker.MountSettings[];
+}
+
+/** Set in the container, so that it starts no further one. */
+export const IN_CONTAINER = 'ASSAY_IN_CONTAINER';
+
+/** Variables that leave a machine other than Linux. The others name its own programs and folders. */
+const PORTABLE = /^(ASSAY_.*|NO_COLOR|FORCE_COLOR|CI)$/;
+
+/** They belong to the container, or hold its programs. */
+const NEVER_NAMED = /^\/($|(bin|dev|etc|lib\w*|proc|run|sbin|sys|usr)(\/|$))/;
+
+/** It keeps the compiled supervisor from one command to the next. */
+const CACHE: Docker.MountSettings = { Type: 'volume', Source: 'assay-cache', Target: '/var/tmp' };
+
+/** Files keep their paths, but `C:\work` is `/c/work`. Only the working folder and those that the command names are writable. */
+export function viewOf(invocation: Invocation): View {
+  const { platform, node, args, env, folder, readable, temporary } = invocation;
+  const isLinux = platform === 'linux';
+  const inside = platform === 'win32' ? fromWindows : (word: string) => word;
+  const variables = Object.entries(env).filter(
+    (pair): pair is [string, string] => pair[1] !== undefined && (isLinux || PORTABLE.test(pair[0])),
+  );
+  const words = [...args.slice(1), ...variables.filter(([name]) => PORTABLE.test(name)).map(([, value]) => value)];
+  const named = words.flatMap((word) => folderNamedBy(word, invocation) ?? []);
+  const writable = outermost([folder, ...named, ...(isLinux ? [temporary] : [])], inside);
+  const hidden = (path: string) => writable.some((above) => contains(inside(above), inside(path)));
+  const mount = (path: string, ReadOnly: boolean): Docker.MountSettings => {
+    return { Type: 'bind', Source: path, Target: inside(path), ReadOnly };
+  };
+  return {
+    command: [isLinux ? node : 'node', ...args.map(inside)],
+    env: [
+      ...variables.map(([name, value]) => `${name}=${inside(value)}`),
+      ...(isLinux ? [] : [`TMPDIR=${CACHE.Target}`]),
+      `${IN_CONTAINER}=1`,
+    ],
+    folder: inside(folder),
+    mounts: [
+      ...readable.filter((path) => !hidden(path)).map((path) => mount(path, true)),
+      ...writable.map((path) => mount(path, false)),
+      ...(isLinux ? [] : [CACHE]),
+    ],
+  };
+}
+
+/** If the word is a path that may leave the working folder: the nearest folder that exists. */
+function folderNamedBy(word: string, { platform, folder, isFolder }: Invocation): string | undefined {
+  const paths = platform === 'win32' ? win32 : posix;
+  const value = word.replace(/^--[\w-]+=/, '');
+  if (!paths.isAbsolute(value) && !value.startsWith('..')) return undefined;
+  let path = paths.resolve(folder, value);
+  while (!isFolder(path) && path !== paths.dirname(path)) path = paths.dirname(path);
+  return NEVER_NAMED.test(path) || path === paths.dirname(path) ? undefined : path;
+}
+
+function fromWindows(word: string): string {
+  const [, flag = '', drive, rest] = /^(--[\w-]+=)?(?:([a-z]):(?=[\\/]))?([^"{]*)$/i.exec(word) ?? [];
+  if (rest === undefined) return word;
+  return `${flag}${drive === undefined ? '' : `/${drive.toLowerCase()}`}${rest.replaceAll('\\', '/')}`;
+}
+
+function outermost(folders: readonly string[], inside: (path: string) => string): string[] {
+  const all = [...new Set(folders)];
+  return all.filter((path) => !all.some((other) => other !== path && contains(inside(other), inside(path))));
+}
+
+function contains(folder: string, path: string): boolean {
+  return `${path}/`.startsWith(`${folder}/`);
+}

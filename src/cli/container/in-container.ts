@@ -1,0 +1,45 @@
+import { fileURLToPath } from 'node:url';
+import { Relaunch } from '../../backends/docker/relaunch/relaunch.js';
+import { IN_CONTAINER } from '../../backends/docker/relaunch/view.js';
+import type { NeedsContainer } from '../../backends/needs-container.js';
+import { runsFromSource } from '../../backends/package-files.js';
+import { AssayError } from '../../core/kernel/errors.js';
+import { EXIT } from '../exit-codes.js';
+import type { Session } from '../session.js';
+
+/** Executes the command line anew, in a container. Never throws. */
+export async function runInContainer(args: readonly string[], lack: NeedsContainer, session: Session): Promise<void> {
+  try {
+    const relaunch = await findContainer(lack, (text) => session.note(text));
+    session.note(`Starting again in a container, ${relaunch.rights.description}: ${lack.message}.`);
+    const code = await relaunch.run([...nodeArguments('../main'), ...args], process);
+    const known = Object.values(EXIT).find((each) => each === code);
+    if (known === undefined) {
+      throw new AssayError('harness', `the container ended with the code ${code}`, 'Give the engine more memory.');
+    }
+    session.exitCode = known;
+  } catch (error) {
+    session.fail(error);
+  }
+}
+
+/** @throws AssayError with the lack, and with the reason why no container helps */
+export async function describeContainer(lack: NeedsContainer): Promise<string> {
+  const { rights } = await findContainer(lack, () => {});
+  return `they run in a container, ${rights.description}, because ${lack.message}`;
+}
+
+async function findContainer(lack: NeedsContainer, onProgress: (text: string) => void): Promise<Relaunch> {
+  if (process.env[IN_CONTAINER]) throw lack;
+  try {
+    return await Relaunch.find(nodeArguments('./main'), onProgress);
+  } catch (error) {
+    if (!(error instanceof AssayError)) throw error;
+    throw new AssayError(lack.code, `${lack.message}. No container helps: ${error.message}`, lack.wayOut);
+  }
+}
+
+function nodeArguments(module: string): string[] {
+  const url = new URL(`${module}.${runsFromSource() ? 'ts' : 'js'}`, import.meta.url);
+  return [...(runsFromSource() ? ['--import', 'tsx'] : []), fileURLToPath(url)];
+}

@@ -1,0 +1,92 @@
+import { readFileSync } from 'node:fs';
+import { join } from 'node:path';
+import { PassThrough } from 'node:stream';
+import { execa } from 'execa';
+import { describe, expect, it, onTestFinished } from 'vitest';
+import { LABEL } from '../../src/backends/docker/containers/labels.js';
+import { Engine } from '../../src/backends/docker/engine/engine.js';
+import { Relaunch } from '../../src/backends/docker/relaunch/relaunch.js';
+import { rightsToTry, type User } from '../../src/backends/docker/relaunch/rights.js';
+import { lacksSupervisor } from '../support/native.js';
+import { nightly } from '../support/nightly.js';
+import { assay, PACKAGE_ROOT, temporaryFolder, untilOutput } from '../support/program.js';
+import { lacksDocker } from '../support/requirements.js';
+
+const [MAIN = '', TRIAL = ''] = ['main.js', 'container/main.js'].map((file) =>
+  join(PACKAGE_ROOT, 'dist/src/cli', file),
+);
+const ECHO = ['run', 'maelstrom', '--backend', 'sim', '--workload', 'echo', '--nemesis', 'none', '--seed', '1'];
+const NODE = ['--bin', join(PACKAGE_ROOT, 'test/nodes/python/echo.py'), '--nodes', '1'];
+
+/** In a user namespace of its own, which allows no further one. */
+function assayWithoutNamespaces(cwd: string, args: readonly string[], env: Readonly<Record<string, string>> = {}) {
+  const forbid = ['sh', '-c', 'echo 0 >/proc/sys/user/max_user_namespaces && exec "$@"', 'sh'];
+  const words = ['--map-current-user', '--keep-caps', ...forbid, process.execPath, MAIN, ...args];
+  const running = execa('unshare', words, {
+    cwd,
+    reject: false,
+    all: true,
+    env: { NO_COLOR: '1', CI: 'true', ASSAY_DEBUG: '0', ...env },
+  });
+  onTestFinished(() => void running.kill('SIGKILL'));
+  return running;
+}
+
+describe.skipIf((await lacksDocker()) || (await lacksSupervisor()))('where user namespaces are forbidden', () => {
+  it('a run of a Linux program starts again in a container, and has the same events', async () => {
+    const folder = temporaryFolder();
+    const hash = () => JSON.parse(readFileSync(join(folder, 'results/latest/run.json'), 'utf8')).streamHash;
+    const args = [...ECHO, ...NODE, '--time-limit', '1s'];
+    const { exitCode, stdout, stderr } = await assayWithoutNamespaces(folder, [...args, '--json']);
+    expect(stderr).toMatch(/Starting again in a container, as this user.*: .*user namespaces: unshare/);
+    expect([exitCode, JSON.parse(stdout).verdict]).toEqual([0, 'valid']);
+    const inside = hash();
+    await assay(folder, args);
+    expect(inside).toMatch(/^[0-9a-f]{64}$/);
+    expect(hash()).toBe(inside);
+  });
+
+  it('the container ends when Assay is killed', async () => {
+    const running = assayWithoutNamespaces(temporaryFolder(), [...ECHO, ...NODE, '--time-limit', '1h']);
+    const filters = { label: [`${LABEL.pid}=${running.pid}`] };
+    const containers = () => new Engine().docker.listContainers({ all: true, filters });
+    await untilOutput(running, /Running maelstrom/);
+    expect(await containers()).toHaveLength(1);
+    running.kill('SIGKILL');
+    await expect.poll(containers, { timeout: 120_000 }).toEqual([]);
+  });
+
+  it('without an engine, the doctor names both lacks and the way out', async () => {
+    const { stdout } = await assayWithoutNamespaces(temporaryFolder(), ['doctor'], {
+      DOCKER_HOST: 'unix:///no/engine',
+    });
+    expect(stdout).toMatch(/missing Linux programs.*user namespaces.*No container helps: no Docker engine.*\n.*sysctl/);
+  });
+
+  it('more rights are tried only if fewer fail, and the user stays the same', async () => {
+    const rightsFor = (user: User) => {
+      const [least, ...more] = rightsToTry(user);
+      return [
+        ...(least ? [{ ...least, hostConfig: { ...least.hostConfig, SecurityOpt: [] } }] : []),
+        ...more.slice(-1),
+      ];
+    };
+    const relaunch = await Relaunch.find([TRIAL], () => {}, { rightsFor });
+    expect(relaunch.rights.description).toMatch(/SYS_ADMIN/);
+    const script = 'process.exit(process.getuid() % 100)';
+    expect(await relaunch.run(['-e', script], process)).toBe((process.getuid?.() ?? 0) % 100);
+  });
+
+  nightly(it)(
+    'the container for macOS runs a Python node with the programs of its image',
+    async () => {
+      const relaunch = await Relaunch.find([TRIAL], () => {}, { platform: 'darwin' });
+      const results = temporaryFolder();
+      const [stdout, stderr] = [new PassThrough().resume(), process.stderr];
+      const args = [MAIN, ...ECHO, ...NODE, '--time-limit', '1s', '--results', results];
+      expect(await relaunch.run(args, { stdout, stderr })).toBe(0);
+      expect(JSON.parse(readFileSync(join(results, 'latest/run.json'), 'utf8')).verdict).toBe('valid');
+    },
+    600_000,
+  );
+});

@@ -1,0 +1,50 @@
+import { expect, it } from 'vitest';
+import { type Invocation, viewOf } from '../../../../../src/backends/docker/relaunch/view.js';
+
+function shown(folders: readonly string[], invocation: Omit<Invocation, 'isFolder' | 'node' | 'temporary'>) {
+  const isFolder = (path: string) => folders.includes(path);
+  const view = viewOf({ ...invocation, node: '/opt/node', temporary: '/tmp', isFolder });
+  const mounts = view.mounts.map(({ Source, Target, ReadOnly }) => `${Source} ${Target}${ReadOnly ? ' ro' : ''}`);
+  return { ...view, command: view.command.join(' '), mounts };
+}
+
+it('on Linux, only the working folder, the named folders and /tmp are writable', () => {
+  const { command, mounts, env } = shown(['/data', '/home/me/other', '/home/me/work/sub', '/usr/bin'], {
+    platform: 'linux',
+    args: ['/opt/main.js', '--results=/data/new/runs', '../other/x', '/home/me/work/sub', '/usr/bin/python3', '/no/x'],
+    env: { PATH: '/home/me/other' },
+    folder: '/home/me/work',
+    readable: ['/data', '/home', '/usr'],
+  });
+  expect(command).toMatch(/^\/opt\/node \/opt\/main.js --results=\/data\/new\/runs/);
+  expect(env).toEqual(['PATH=/home/me/other', 'ASSAY_IN_CONTAINER=1']);
+  expect(mounts).toEqual([
+    '/home /home ro',
+    '/usr /usr ro',
+    '/home/me/work /home/me/work',
+    '/data /data',
+    '/home/me/other /home/me/other',
+    '/tmp /tmp',
+  ]);
+});
+
+it('on Windows, paths become those of Linux, and the variables of the machine stay behind', () => {
+  const view = shown(['D:\\out'], {
+    platform: 'win32',
+    args: ['C:\\npm\\node_modules\\assay\\main.js', '--bin=.\\raft.py', '--args', '{"a":"\\n"}', 'kill:target=all'],
+    env: { Path: 'C:\\Windows', ASSAY_RESULTS: 'D:\\out\\runs' },
+    folder: 'C:\\work',
+    readable: ['C:\\npm\\node_modules'],
+  });
+  expect(view).toEqual({
+    command: 'node /c/npm/node_modules/assay/main.js --bin=./raft.py --args {"a":"\\n"} kill:target=all',
+    env: ['ASSAY_RESULTS=/d/out/runs', 'TMPDIR=/var/tmp', 'ASSAY_IN_CONTAINER=1'],
+    folder: '/c/work',
+    mounts: [
+      'C:\\npm\\node_modules /c/npm/node_modules ro',
+      'C:\\work /c/work',
+      'D:\\out /d/out',
+      'assay-cache /var/tmp',
+    ],
+  });
+});
