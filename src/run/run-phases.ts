@@ -260,7 +260,7 @@ export class RunPhases {
     });
     // A run from before changes were judged keeps its verdict when it is repeated.
     const electionMs = traits.virtualTime && options.judgesChanges !== false ? limits.atRestMs : undefined;
-    if (electionMs !== undefined && settled && !convergence.failure) {
+    if (electionMs !== undefined && reportsLeader(plan) && settled && !convergence.failure) {
       await examine(loneRequests, { ...common, electionMs, reads: this.finalReads, operations: this.firstOperations });
     }
     record({ kind: 'rested' });

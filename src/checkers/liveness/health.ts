@@ -49,12 +49,20 @@ export class Health {
     return [...this.lasting.values()].filter(({ phase }) => phase === 'inject');
   }
 
-  /** The same, and the removals after which the harness gave up adding the nodes again. */
+  /** Those in force, and the removals after which the harness gave up adding the nodes again. */
   unhealed(): FaultEvent[] {
     return [...this.lasting.values()];
   }
 
-  /** On a real machine a healed fault may go on for as long again: TCP has doubled its pauses meanwhile, and nodes must catch up. */
+  /** Whether every fault so far is healed. */
+  get isCalm(): boolean {
+    return this.lasting.size === 0;
+  }
+
+  /**
+   * When healed faults can have no more effect on a real machine. A fault may be felt for as long again as it lasted, because TCP has
+   * doubled its pauses meanwhile and nodes must catch up.
+   */
   get settledUs(): Micros {
     return this.unsettled.untilUs;
   }

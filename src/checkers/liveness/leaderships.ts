@@ -1,10 +1,19 @@
-import type { RunEvent, StatusEvent } from '../../core/history/events.js';
+import type { NodeStatus, RunEvent, StatusEvent } from '../../core/history/events.js';
 import type { NodeId } from '../../core/kernel/ids.js';
 import { type Micros, usFromMs } from '../../core/kernel/units.js';
+import { serviceOf } from './availability.js';
 import type { Health } from './health.js';
 
 /** Bounds on a measured election. A first leader may be appointed, and a partition may prevent any. */
 const MEASURED_US = { least: usFromMs(1000), most: usFromMs(10_000) } as const;
+
+/** A longer time between two successful updates is an outage. */
+const LONGEST_PAUSE_US = usFromMs(1000);
+
+/** Whether a node reports that it leads. A status without roles does so by naming the node itself. */
+export function leads(node: NodeId, { role, leader }: NodeStatus): boolean {
+  return role === undefined ? leader === node : role === 'leader';
+}
 
 /** Follows who leads under load, by the nodes' status, and measures elections for a system that declares no time for them. */
 export class Leaderships {
@@ -12,14 +21,24 @@ export class Leaderships {
   private setUpUs: Micros = 0;
   private firstUs: Micros = 0;
   private readonly failoversUs: Micros[] = [];
-  /** The longest time for which one node led in one term. */
-  longestUs: Micros = 0;
+  private updatedUs = Number.NEGATIVE_INFINITY;
+  /** While no fault was in force: for how long updates succeeded, and how often the leader changed meanwhile. */
+  private readonly calm = { servedUs: 0, changes: 0 };
 
   constructor(private readonly health: Health) {}
 
   observe(event: RunEvent): void {
     if (event.kind === 'phase' && event.phase === 'setup') this.setUpUs = event.timeUs;
-    if (event.kind === 'status' && event.status.role === 'leader') this.observeLeader(event);
+    if (event.kind === 'status' && leads(event.node, event.status)) this.observeLeader(event);
+    if (event.kind === 'ok' && serviceOf(event) === 'update') {
+      if (this.isServing(event.timeUs)) this.calm.servedUs += event.timeUs - this.updatedUs;
+      this.updatedUs = event.timeUs;
+    }
+  }
+
+  /** How long a leader stayed on average under load. Faults and outages do not count: they also hold up a rotation of leaders. */
+  get meanLeadUs(): Micros {
+    return this.calm.servedUs / (this.calm.changes + 1);
   }
 
   get hasSeenLeader(): boolean {
@@ -34,12 +53,14 @@ export class Leaderships {
 
   private observeLeader({ node, timeUs, status: { term = 0 } }: StatusEvent): void {
     const { latest, health } = this;
-    if (latest?.node === node && latest.term === term) {
-      this.longestUs = Math.max(this.longestUs, timeUs - latest.sinceUs);
-    } else if (latest === undefined || term >= latest.term) {
-      if (latest === undefined) this.firstUs = timeUs - this.setUpUs;
-      else if (health.changedUs > latest.sinceUs) this.failoversUs.push(timeUs - health.changedUs);
-      this.latest = { node, term, sinceUs: timeUs };
-    }
+    if (latest && (term < latest.term || (term === latest.term && node === latest.node))) return;
+    if (latest === undefined) this.firstUs = timeUs - this.setUpUs;
+    else if (health.changedUs > latest.sinceUs) this.failoversUs.push(timeUs - health.changedUs);
+    if (latest && this.isServing(timeUs)) this.calm.changes++;
+    this.latest = { node, term, sinceUs: timeUs };
+  }
+
+  private isServing(nowUs: Micros): boolean {
+    return this.health.isCalm && nowUs - this.updatedUs <= LONGEST_PAUSE_US;
   }
 }

@@ -176,7 +176,8 @@ export class Liveness {
                 ? 'promised'
                 : 'lasting',
         electionUs: limits.electionMs === undefined ? leaderships.electionUs : usFromMs(limits.electionMs),
-        longestLeadUs: leaderships.longestUs,
+        meanLeadUs: leaderships.meanLeadUs,
+        promisesEachAnswer: system.atRestMs !== undefined,
         spareNodes: nodes.length - this.quorum,
         wasSlow: this.wasSlow(),
         knowsOperations: !options.hasUsersWorkload,

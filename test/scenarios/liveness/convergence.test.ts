@@ -3,57 +3,19 @@ import { fileURLToPath } from 'node:url';
 import { defineSystem, httpClient, outcomes, z } from 'assay/plugin';
 import { pbft, raft } from 'assay/systems';
 import { describe, expect, it } from 'vitest';
-import { withoutTraceCheckers } from '../../../src/campaign/perform-request.js';
-import type { Effect, Protocol } from '../../../src/core/contracts/protocol.js';
-import type { HostedNode, System } from '../../../src/core/contracts/system.js';
+import type { System } from '../../../src/core/contracts/system.js';
 import type { NodeStatus } from '../../../src/core/history/events.js';
+import { onlyReads } from '../../../src/core/history/only-reads.js';
 import { run } from '../../../src/library.js';
 import { ResultsStore } from '../../../src/results/store/results.js';
-import type { RunOptions, RunRecord } from '../../../src/results/store/run-record.js';
+import type { RunOptions } from '../../../src/results/store/run-record.js';
 import { firstFailureOf } from '../../../src/results/verdict/failure.js';
-import { loadCatalogue } from '../../../src/run/catalogue/catalogue.js';
 import { checkFile } from '../../../src/run/recordings/check-history.js';
 import { withChange } from '../../support/changed-raft.js';
 import { temporaryFolder } from '../../support/program.js';
+import { checkOf, dropping, only, runOf, undeclared } from './runs.js';
 
-const all = await loadCatalogue(process.cwd());
 const beside = (name: string) => fileURLToPath(new URL(name, import.meta.url));
-const only = (system: System) => withoutTraceCheckers({ ...all, systems: new Map([[system.name, system]]) });
-const checkOf = ({ checks }: Pick<RunRecord, 'checks'>, name: string) => checks.find(({ checker }) => checker === name);
-
-function runOf(system: System, options: Partial<RunOptions> = {}, store?: ResultsStore): Promise<RunRecord> {
-  const given = { system: system.name, nodes: 3, nemeses: [], timeLimitMs: 2000, seed: 1, ...options };
-  return run(given, { catalogue: only(system), ...(store && { store }) });
-}
-
-/** As a user's adapter would be: it declares no time at all. */
-function undeclared(system: System): System {
-  const { steadiness: _a, catchUpMs: _b, membershipChangeMs: _c, atRestMs: _d, ...plain } = system;
-  return plain;
-}
-
-/** The system, whose nodes leave out the effects for which `drops` is true, once they have run for so long. */
-function dropping(system: System, afterUs: number, drops: (id: string, effect: Effect<unknown>) => boolean): System {
-  const create: HostedNode['create'] = (context) => {
-    const real = (system.node as HostedNode).create(context);
-    const kept = (effects: readonly Effect<unknown>[]): Effect<unknown>[] =>
-      effects
-        .filter((effect) => !drops(context.id, effect))
-        .map((effect) => (effect.kind === 'persist' ? { ...effect, then: kept(effect.then) } : effect));
-    let startUs: number | undefined;
-    const protocol: Protocol<unknown> = {
-      start(recovered, nowUs) {
-        startUs = nowUs;
-        return real.start(recovered, nowUs);
-      },
-      step: (input, nowUs) =>
-        nowUs - (startUs ?? 0) < afterUs ? real.step(input, nowUs) : kept(real.step(input, nowUs)),
-      status: () => real.status(),
-    };
-    return protocol;
-  };
-  return { ...system, node: { ...(system.node as HostedNode), create } };
-}
 
 describe('a Raft without idle heartbeats', () => {
   const line = '        else if (input.timer === HEARTBEAT_TIMER) this.replication.heartbeatTimerFired();';
@@ -105,7 +67,10 @@ describe('a system that declares nothing', () => {
 });
 
 describe('servers that never joined the cluster', () => {
-  const unjoined = (outsider: NodeStatus) =>
+  const unjoined = (
+    outsider: (node: string) => NodeStatus,
+    first: NodeStatus = { up: true, leader: 'n1', role: 'leader' },
+  ) =>
     defineSystem({
       name: 'unjoined',
       description: 'Three servers, of which two never join the first.',
@@ -127,21 +92,47 @@ describe('servers that never joined the cluster', () => {
       async status(requests, node) {
         const reply = await requests.request(node, { path: '/status', method: 'GET', timeoutMs: 1000 });
         if (reply.kind !== 'answered') return { up: false };
-        return node === 'n1' ? { up: true, leader: 'n1', role: 'leader' } : outsider;
+        return node === 'n1' ? first : outsider(node);
       },
     });
 
   it.for<NodeStatus>([{ up: true }, { up: true, role: 'follower' }, { up: true, role: 'candidate' }])(
     'are named if they report %j',
     async (status) => {
-      const record = await runOf(unjoined(status), { rate: 20 });
+      const record = await runOf(
+        unjoined(() => status),
+        { rate: 20 },
+      );
       expect(record.verdict).toBe('unknown');
       expect(record.narrative.join(' ')).toContain('n2 and n3 had shown no sign of having joined the cluster of n1');
     },
   );
 
+  it.for<readonly [string, Parameters<typeof unjoined>]>([
+    [
+      'have formed a cluster of their own',
+      [(node) => ({ up: true, leader: 'n2', role: node === 'n2' ? 'leader' : 'follower' })],
+    ],
+    [
+      'campaign for ever, and the status has only roles',
+      [() => ({ up: true, role: 'candidate' }), { up: true, role: 'leader' }],
+    ],
+    ['know no leader, and the status has no roles', [() => ({ up: true }), { up: true, leader: 'n1' }]],
+  ])('are named if they %s', async ([, statuses]) => {
+    const record = await runOf(unjoined(...statuses), { rate: 20 });
+    expect(record.verdict).toBe('unknown');
+    expect(record.narrative.join(' ')).toContain('n2 and n3 had shown no sign of having joined the cluster of n1');
+  });
+
   it('are not suspected if they name the leader', async () => {
-    expect((await runOf(unjoined({ up: true, leader: 'n1' }), { rate: 20 })).verdict).toBe('valid');
+    expect(
+      (
+        await runOf(
+          unjoined(() => ({ up: true, leader: 'n1' })),
+          { rate: 20 },
+        )
+      ).verdict,
+    ).toBe('valid');
   });
 });
 
@@ -189,6 +180,30 @@ describe('a kind of operation that never succeeds', () => {
     const options = { system: 'raft', nodes: 3, nemeses: [], timeLimitMs: 1000, seed: 1 };
     const { verdict } = await run(options, { catalogue, onLivenessEvent });
     expect(verdict).toBe('valid');
+  });
+});
+
+describe('a cluster that refuses transactions that write', () => {
+  const readOnly = (fromUs: number, untilUs: number): System => ({
+    ...raft,
+    client(context) {
+      const real = (raft as System).client(context);
+      const isRefused = () => context.clock.nowUs() > fromUs && context.clock.nowUs() < untilUs;
+      return {
+        invoke: async (each) =>
+          isRefused() && !onlyReads(each) ? { type: 'fail', error: 'read-only' } : real.invoke(each),
+      };
+    },
+  });
+
+  it('is stuck if it stays so, although it serves those that only read', async () => {
+    const record = await runOf(readOnly(2e6, Number.POSITIVE_INFINITY), { workload: 'list-append', rate: 50 });
+    expect(firstFailureOf(record)).toEqual({ checker: 'availability', rule: 'stuck' });
+    expect(record.narrative[0]).toMatch(/no transaction that writes succeeded .* \(read-only\)/);
+  });
+
+  it('is valid if it soon serves them again', async () => {
+    expect((await runOf(readOnly(2e6, 8e6), { workload: 'list-append', rate: 50 })).verdict).toBe('valid');
   });
 });
 

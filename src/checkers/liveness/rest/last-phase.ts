@@ -6,11 +6,11 @@ import { serviceOf } from '../availability.js';
 import type { CatchUp } from '../catch-up.js';
 import type { Health } from '../health.js';
 import { Convergence } from './convergence.js';
-import { LoneRequests } from './lone-requests.js';
+import { LoneRequests, type LoneRequestsOptions } from './lone-requests.js';
 import type { Members } from './members.js';
 import { added, caughtUp, caughtUpLate } from './node-goals.js';
 import type { Goal } from './pending.js';
-import { anyUpdate, everyKind, type Patience, repeated } from './service-goals.js';
+import { anyUpdate, everyKind, type Patience, repeated, writingTransaction } from './service-goals.js';
 import { Settled, type SettledOptions } from './settled.js';
 import { Statuses } from './statuses.js';
 import { UNCONDITIONAL, type Unserved } from './unserved.js';
@@ -27,7 +27,7 @@ const VIRTUAL = {
 const MOST_REAL_US = usFromMs(60_000);
 
 /** What the run has shown when its last phase begins. */
-export interface RunSoFar extends Pick<SettledOptions, 'leader' | 'electionUs' | 'longestLeadUs'> {
+export interface RunSoFar extends Pick<SettledOptions, 'leader' | 'electionUs' | 'meanLeadUs'>, LoneRequestsOptions {
   readonly nodes: readonly NodeId[];
   readonly words: NodeWords;
   readonly virtualTime: boolean;
@@ -36,7 +36,6 @@ export interface RunSoFar extends Pick<SettledOptions, 'leader' | 'electionUs' |
   readonly health: Health;
   readonly unserved: Unserved;
   readonly members: Members;
-  readonly spareNodes: number;
   /** Whether a rule about progress is violated already. The phase then only tells stuck from slow. */
   readonly wasSlow: boolean;
   /** False for a user's workload, which may ask for what a correct cluster never does, such as a write to a key that is read-only. */
@@ -69,7 +68,7 @@ export class LastPhase {
     readonly startUs: Micros,
   ) {
     this.statuses = new Statuses(run.nodes);
-    this.loneRequests = new LoneRequests(this.statuses, run.spareNodes);
+    this.loneRequests = new LoneRequests(this.statuses, run);
     const mustAgree = !run.wasSlow && run.excuse === undefined;
     this.settled = mustAgree ? new Settled(run.health, run.members, this.statuses, run) : undefined;
     this.convergence = new Convergence(run.wasSlow ? this.goalsIfSlow() : this.goals());
@@ -90,13 +89,16 @@ export class LastPhase {
 
   private goals(): Goal[] {
     const { unserved, virtualTime, knowsOperations, hasRecovered, catchUp, electionUs } = this.run;
-    const { settled, statuses, patience } = this;
+    const { settled, statuses, patience, mayStillRecover } = this;
     // A real server may refuse the copy of an operation, such as a row with a key that it has.
     const repeats = virtualTime && (knowsOperations || !hasRecovered);
     const operations = repeats ? unserved.operations().filter(({ f }) => UNCONDITIONAL.has(f)) : [];
     return [
       ...operations.map((operation) => repeated(operation, patience)),
       ...(hasRecovered ? everyKind(unserved.kinds, { patience, electionUs, knowsOperations }) : []),
+      ...(hasRecovered && knowsOperations && unserved.areWritesRefused
+        ? [writingTransaction((sinceUs, nowUs) => patience(sinceUs, nowUs) && !mayStillRecover(nowUs))]
+        : []),
       ...(settled && catchUp && !catchUp.waited ? [caughtUp(catchUp.rule, statuses)] : []),
       ...(settled ? [settled] : []),
     ];
@@ -116,15 +118,21 @@ export class LastPhase {
     ];
   }
 
+  private readonly mayStillRecover = (nowUs: Micros): boolean => {
+    const { health, unserved, recoveryMs } = this.run;
+    return health.usableUs(unserved.recoveryUs, nowUs) < usFromMs(recoveryMs);
+  };
+
   /** Virtual time is cheap. In real time, the cluster gets as much more as the machine has lost. */
   private readonly patience: Patience = (sinceUs, nowUs) => {
-    const { virtualTime, unserved, health, recoveryMs, operationTimeoutMs, wasSlow } = this.run;
+    const { nodes, virtualTime, unserved, health, recoveryMs, operationTimeoutMs, wasSlow } = this.run;
     if (virtualTime) {
       const drainedUs = this.startUs + Math.min(VIRTUAL.mostBacklogUs, unserved.backlogUs);
       return nowUs >= Math.max(sinceUs, drainedUs) + Math.max(VIRTUAL.leastUs, VIRTUAL.runs * this.startUs);
     }
     const isPastLimit = !wasSlow || health.usableUs(unserved.recoveryUs, this.unservedUs) > 1.1 * usFromMs(recoveryMs);
-    const hasAsked = health.usableUs(sinceUs, nowUs) >= 2 * usFromMs(operationTimeoutMs);
-    return (isPastLimit && hasAsked) || nowUs - sinceUs >= MOST_REAL_US + 2 * usFromMs(operationTimeoutMs);
+    // Each follower may keep the client waiting until its timeout.
+    const askingUs = (this.hadTimeouts && !wasSlow ? nodes.length + 1 : 2) * usFromMs(operationTimeoutMs);
+    return (isPastLimit && health.usableUs(sinceUs, nowUs) >= askingUs) || nowUs - sinceUs >= MOST_REAL_US + askingUs;
   };
 }

@@ -19,6 +19,13 @@ export interface Problem {
   readonly said: string;
 }
 
+export interface LoneRequestsOptions {
+  /** How many nodes the cluster can do without. */
+  readonly spareNodes: number;
+  /** Whether every node must answer every request and name the leader. Otherwise it is enough that the client is served. */
+  readonly promisesEachAnswer: boolean;
+}
+
 /** One try of an exam. It begins when all nodes agree. */
 interface Try {
   readonly exam: Exam;
@@ -46,10 +53,9 @@ export class LoneRequests {
   /** Nodes that did not answer, while enough others served the client. */
   private readonly silent = new Set<NodeId>();
 
-  /** @param spareNodes how many nodes the cluster can do without */
   constructor(
     private readonly statuses: Statuses,
-    private readonly spareNodes: number,
+    private readonly options: LoneRequestsOptions,
   ) {}
 
   observe(event: RestEvent): void {
@@ -73,13 +79,14 @@ export class LoneRequests {
 
   get warning(): string | undefined {
     if (this.silent.size === 0) return undefined;
-    return `${enumerated([...this.silent])} did not answer a lone client, which the other nodes served`;
+    return `${enumerated([...this.silent])} did not answer a lone client, but the other nodes served it`;
   }
 
   private observeLost({ node, request, isToMany }: Extract<RestEvent, { kind: 'lost' }>): void {
     const { current } = this;
-    if (isToMany) this.silent.add(node);
-    if (!current || (isToMany && current.silent.add(node).size <= this.spareNodes)) return;
+    const { spareNodes, promisesEachAnswer } = this.options;
+    if (isToMany || !promisesEachAnswer) this.silent.add(node);
+    if (!current || !promisesEachAnswer || (isToMany && current.silent.add(node).size <= spareNodes)) return;
     current.unanswered ??= { rule: 'unanswered-request', said: `${node} did not answer ${request}` };
   }
 
@@ -110,13 +117,15 @@ export class LoneRequests {
         said: `${leader} was deposed while one client asked for one thing after the other`,
       };
     }
-    const wrong = exam === 'leader' ? statuses.nodes.find((node) => statuses.of(node).leader !== leader) : undefined;
+    const isWrong = (named: NodeId | undefined) =>
+      named !== leader && (named !== undefined || this.options.promisesEachAnswer);
+    const wrong = exam === 'leader' ? statuses.nodes.find((node) => isWrong(statuses.of(node).leader)) : undefined;
     if (wrong === undefined) return undefined;
     const said = `${leader} led, but the status of ${wrong} named ${statuses.of(wrong).leader ?? 'nobody'}`;
     return { rule: 'wrong-leader-named', said };
   }
 
-  /** What held: "It passed 5 exams …". */
+  /** What held: "It answered lone requests at the first try …". */
   get held(): string {
     return `It answered lone requests at the first try (${count(this.passed.size, 'test')}: ${[...this.passed].join(', ')}).`;
   }

@@ -1,12 +1,14 @@
 import type { NodeStatus, RunEvent } from '../../../core/history/events.js';
 import type { NodeId } from '../../../core/kernel/ids.js';
+import { leads } from '../leaderships.js';
 
 interface Signs {
-  /** It named another node as its leader, or another named it. */
-  isLinked: boolean;
+  /** The node itself, and all that are linked to it because one has named another as its leader. They share this set. */
+  group: Set<NodeId>;
   hasServed: boolean;
-  /** It has reported the role `follower`, and the role `leader`. */
+  /** The roles that it has reported. */
   hasFollowed: boolean;
+  hasCampaigned: boolean;
   hasLed: boolean;
   term: number | undefined;
   commitIndex: number | undefined;
@@ -23,12 +25,14 @@ export class Members {
     else if (event.kind === 'ok' && event.node !== undefined) this.of(event.node).hasServed = true;
   }
 
-  observeStatus(node: NodeId, { role, leader, term, commitIndex }: NodeStatus): void {
+  observeStatus(node: NodeId, status: NodeStatus): void {
+    const { role, leader, term, commitIndex } = status;
     const signs = this.of(node);
     this.namesLeaders ||= leader !== undefined;
-    if (leader !== undefined && leader !== node) signs.isLinked = this.of(leader).isLinked = true;
+    if (leader !== undefined && !signs.group.has(leader)) this.merge(signs.group, this.of(leader).group);
     signs.hasFollowed ||= role === 'follower';
-    signs.hasLed ||= role === 'leader';
+    signs.hasCampaigned ||= role === 'candidate';
+    signs.hasLed ||= leads(node, status);
     if (term !== undefined) signs.term = Math.max(term, signs.term ?? term);
     if (commitIndex !== undefined) signs.commitIndex = Math.max(commitIndex, signs.commitIndex ?? 0);
   }
@@ -36,20 +40,33 @@ export class Members {
   /** Whether anything in the run shows that the node is in the cluster that `leader` leads. */
   hasJoined(node: NodeId, leader: NodeId): boolean {
     const [own, leaders] = [this.of(node), this.of(leader)];
-    if (node === leader || own.isLinked) return true;
+    if (own.group.has(leader)) return true;
+    // Its group is a cluster of its own, unless the status names leaders by something other than a node's name.
+    if (own.group.size > 1) return ![...own.group].some((other) => this.of(other).hasLed);
     // It has led from the start, so it may be a cluster of its own.
     if (own.hasLed && !own.hasFollowed) return !this.namesLeaders;
     if (own.commitIndex !== undefined && (leaders.commitIndex ?? 0) > 0) return own.commitIndex > 0;
     if (own.hasLed || own.hasServed) return true;
     if (leaders.term !== undefined && leaders.term > 0) return own.term === leaders.term && own.hasFollowed;
-    return !this.namesLeaders;
+    return !this.namesLeaders && (own.hasFollowed || !own.hasCampaigned);
+  }
+
+  private merge(group: Set<NodeId>, other: ReadonlySet<NodeId>): void {
+    for (const node of other) this.of(node).group = group.add(node);
   }
 
   private of(node: NodeId): Signs {
     let signs = this.signs.get(node);
     if (!signs) {
       const unknown = { term: undefined, commitIndex: undefined };
-      signs = { isLinked: false, hasServed: false, hasFollowed: false, hasLed: false, ...unknown };
+      signs = {
+        group: new Set([node]),
+        hasServed: false,
+        hasFollowed: false,
+        hasCampaigned: false,
+        hasLed: false,
+        ...unknown,
+      };
       this.signs.set(node, signs);
     }
     return signs;

@@ -4,7 +4,7 @@ import { count } from '../../../core/kernel/count.js';
 import { formatDuration, type Micros } from '../../../core/kernel/units.js';
 import { serviceOf } from '../availability.js';
 import type { Goal, Lack, Pending } from './pending.js';
-import { type Kind, nameOf, UNCONDITIONAL } from './unserved.js';
+import { isWritingTransaction, type Kind, nameOf, UNCONDITIONAL } from './unserved.js';
 
 /** The rule that a cluster breaks if it does not serve even without load. */
 export const STUCK = 'stuck';
@@ -17,7 +17,7 @@ export type Patience = (sinceUs: Micros, nowUs: Micros) => boolean;
 const REFUSED = { times: 60, elections: 3 } as const;
 
 /** A kind of operation that failed less often may have been unlucky. */
-const NOTABLE_TRIES = 20;
+export const NOTABLE_TRIES = 20;
 
 interface KindLimits {
   readonly patience: Patience;
@@ -82,13 +82,23 @@ export function repeated(operation: Operation, patience: Patience): Goal {
   });
 }
 
-/** A refusal looks like any other failure, so some update must succeed. */
+/** Some new update must succeed. A repeated one that is refused proves nothing, because a broken cluster refuses it too. */
 export function anyUpdate(patience: Patience): Goal {
   return new ServiceGoal({
     pending: { kind: 'update' },
     concerns: () => true,
     isServed: ({ operation, answer }) => answer.type === 'ok' && serviceOf(operation) === 'update',
     lack: stuckAfter(patience, 'update'),
+  });
+}
+
+/** The history counts every transaction as an update, so it passes a cluster that has become read-only. */
+export function writingTransaction(patience: Patience): Goal {
+  return new ServiceGoal({
+    pending: { kind: 'update' },
+    concerns: isWritingTransaction,
+    isServed: ({ answer }) => answer.type === 'ok',
+    lack: stuckAfter(patience, 'transaction that writes'),
   });
 }
 

@@ -5,6 +5,7 @@ import { count, enumerated } from '../../../core/kernel/count.js';
 import type { NodeId } from '../../../core/kernel/ids.js';
 import { formatDuration, type Micros } from '../../../core/kernel/units.js';
 import type { Health } from '../health.js';
+import { leads } from '../leaderships.js';
 import type { Members } from './members.js';
 import type { Goal, Lack, Pending } from './pending.js';
 import type { Statuses } from './statuses.js';
@@ -29,8 +30,8 @@ export interface SettledOptions {
   readonly electionUs: Micros;
   /** `none`: the nodes report no leader. `any`: leaders may come and go. `lasting`: one must stay. `promised`: the adapter says so. */
   readonly leader: 'none' | 'any' | 'lasting' | 'promised';
-  /** The longest time for which one node led under load. */
-  readonly longestLeadUs: Micros;
+  /** How long a leader stayed on average under load. */
+  readonly meanLeadUs: Micros;
 }
 
 /** Without load and faults, every node must answer and belong to the cluster, and one leader must stay. */
@@ -92,12 +93,12 @@ export class Settled implements Goal {
     return missing && { ...missing, said: `after ${formatDuration(polls.lastUs - polls.firstUs)}, ${missing.said}` };
   }
 
-  /** What held, once the goal is met: "all 3 nodes followed n1". */
+  /** What held, once the goal is met: "all 3 nodes were up, and n1 stayed the leader". */
   get held(): string {
     const { nodes, leader, words } = this.options;
-    const all = nodes.length === 1 ? 'the node' : `all ${nodes.length} nodes`;
-    if (leader === 'none' || !this.lead) return `${all} answered`;
-    return `${all} answered, and ${this.lead.node} ${leader === 'any' ? 'was' : 'stayed'} the ${words.leader}`;
+    const all = nodes.length === 1 ? 'the node was up' : `all ${nodes.length} nodes were up`;
+    if (leader === 'none' || !this.lead) return all;
+    return `${all}, and ${this.lead.node} ${leader === 'any' ? 'was' : 'stayed'} the ${words.leader}`;
   }
 
   private missing(): Lack | undefined {
@@ -112,8 +113,8 @@ export class Settled implements Goal {
     }
     const outside = nodes.filter((node) => !this.members.hasJoined(node, leader));
     if (outside.length > 0) {
-      const signs = `named another node as ${words.leader} or reported the cluster's progress`;
-      const said = `${enumerated(outside)} had shown no sign of having joined the cluster of ${leader}: no status ever ${signs}`;
+      const signs = `named that cluster's ${words.leader} or reported its progress`;
+      const said = `${enumerated(outside)} had shown no sign of having joined the cluster of ${leader}: ${outside.length > 1 ? 'they' : 'it'} never ${signs}`;
       return { rule: 'not-joined', weight: 'unknown', said };
     }
     const dissenters = rule === 'any' ? [] : this.dissenters(leader);
@@ -123,12 +124,11 @@ export class Settled implements Goal {
 
   /** Some protocols pass the leadership on by design. They do so under load too. */
   private restless(tookUs: Micros): Lack {
-    const { leader, words, longestLeadUs } = this.options;
+    const { leader, words, meanLeadUs } = this.options;
     const terms =
       this.firstTerm === undefined ? '' : `, and the ${words.term} rose from ${this.firstTerm} to ${this.lead?.term}`;
     const said = `the ${words.leader} was replaced ${count(this.replaced, 'time')} in ${formatDuration(tookUs)}${terms}`;
-    const isNeedless =
-      leader === 'promised' || (leader === 'lasting' && longestLeadUs > (1.5 * tookUs) / this.replaced);
+    const isNeedless = leader === 'promised' || (leader === 'lasting' && meanLeadUs > (2 * tookUs) / this.replaced);
     const { firstUs = 0, lastUs = 0 } = this.polls ?? {};
     const isMachineCalm = this.health.lostUs(firstUs, lastUs) < tookUs / 10;
     return { rule: 'needless-election', said, weight: isNeedless && isMachineCalm ? 'invalid' : 'warning' };
@@ -137,7 +137,7 @@ export class Settled implements Goal {
   /** The nodes that report that they lead, the highest term first. */
   private leaders(): NodeId[] {
     return [...this.answers]
-      .filter(([, { role }]) => role === 'leader')
+      .filter(([node, status]) => leads(node, status))
       .sort(([, left], [, right]) => (right.term ?? 0) - (left.term ?? 0))
       .map(([node]) => node);
   }

@@ -1,4 +1,5 @@
 import type { CompletionEvent, InvokeEvent, Operation, ProcessId, RunEvent } from '../../../core/history/events.js';
+import { onlyReads } from '../../../core/history/only-reads.js';
 import type { NodeId } from '../../../core/kernel/ids.js';
 import { type Micros, usFromMs } from '../../../core/kernel/units.js';
 import { serviceOf } from '../availability.js';
@@ -38,6 +39,9 @@ export class Unserved {
   /** From then on: the nodes that failed a client, whether each failure was a prompt refusal, and the latest invocation that failed. */
   readonly failures = { nodes: new Set<NodeId | undefined>(), areRefusals: true, lastUs: 0 };
 
+  /** Of the transactions that write: whether the latest failed, and whether one has succeeded since the faults were healed. */
+  private readonly writes = { hasFailed: false, hasRecovered: false };
+
   /** The node of each process, until one has been answered by two. */
   private nodeOf: Map<ProcessId, NodeId | undefined> | undefined = new Map();
 
@@ -56,6 +60,11 @@ export class Unserved {
   /** Whether each client has stayed with one node, and after the faults only refusals have failed it. */
   get areRefusedAtHome(): boolean {
     return this.nodeOf !== undefined && this.failures.nodes.size > 0 && this.failures.areRefusals;
+  }
+
+  /** Whether transactions that write were failing when the load ended. */
+  get areWritesRefused(): boolean {
+    return this.writes.hasFailed && !this.writes.hasRecovered;
   }
 
   get hadUpdates(): boolean {
@@ -77,6 +86,10 @@ export class Unserved {
     else if ((this.nodeOf?.get(event.process) ?? event.node) === event.node)
       this.nodeOf?.set(event.process, event.node);
     else this.nodeOf = undefined;
+    if (isWritingTransaction(invoke)) {
+      this.writes.hasFailed = type !== 'ok';
+      this.writes.hasRecovered ||= type === 'ok' && invoke.timeUs >= this.recoveryUs;
+    }
     const kind = this.kinds.get(f) ?? { tries: 0 };
     if (kind.tries++ === 0) this.kinds.set(f, kind);
     if (type === 'ok') {
@@ -100,7 +113,11 @@ export class Unserved {
   }
 }
 
-/** The same for operations that ask for the same. */
+export function isWritingTransaction(operation: Operation): boolean {
+  return operation.f === 'txn' && !onlyReads(operation);
+}
+
+/** Operations of one kind on one key have the same name. Without a key, the value takes its place. */
 export function nameOf({ f, key, value }: Operation): string {
   return `${f} ${key ?? JSON.stringify(value)}`;
 }
