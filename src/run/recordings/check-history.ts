@@ -17,6 +17,7 @@ import type { Source } from '../../results/store/sources/source.js';
 import { type CheckOptions, knownLevel, knownOptions, unusedByModel, unusedByRun } from './check-options.js';
 import { type CheckedHistory, noOperations } from './checked-history.js';
 import { checkerFor, DEPENDS_ON_INITIAL, isTransactional, MODELS, type ModelName } from './history-models.js';
+import { NeverSucceeded } from './never-succeeded.js';
 import { UnjudgedEvents } from './unjudged-events.js';
 
 /**
@@ -146,6 +147,7 @@ async function checkOperations(files: readonly Source[], options: ReadOptions, o
   });
   const requests = new RepeatedRequests(SUMS.includes(model));
   const unjudged = new UnjudgedEvents(model);
+  const neverSucceeded = new NeverSucceeded();
   let operations = 0;
   const observe = (events: readonly RunEvent[]) => {
     for (const event of events) {
@@ -153,6 +155,7 @@ async function checkOperations(files: readonly Source[], options: ReadOptions, o
       if (event.kind !== 'trace') checker.observe(event);
       requests.observe(event);
       unjudged.observe(event);
+      neverSucceeded.observe(event);
     }
   };
   for (const events of sample.splice(0)) observe(events);
@@ -170,9 +173,12 @@ async function checkOperations(files: readonly Source[], options: ReadOptions, o
     notes.push('only the totals were judged: the order of the transfers needs the balances from --initial');
   }
   const answers = requests.conclude();
-  notes.push(...answers.notes, ...unjudged.notes(), ...unusedByModel(options, model, history.format));
+  const service = next.done ? await neverSucceeded.conclude(options.model ? undefined : files[0]) : { notes: [] };
+  notes.push(...answers.notes, ...service.notes, ...unjudged.notes(), ...unusedByModel(options, model, history.format));
   const details = checker.details?.();
-  const checks = [concluded, ...(checker.further?.() ?? []), ...(answers.check ? [answers.check] : [])];
+  const checks = [concluded, ...(checker.further?.() ?? []), answers.check, service.check].filter(
+    (check) => check !== undefined,
+  );
   return {
     file,
     verdict: worstVerdict(checks.map(({ verdict }) => verdict)),

@@ -1,19 +1,12 @@
 import type { IsolationLevel } from '../../core/contracts/isolation.js';
 import type { Source } from '../../results/store/sources/source.js';
 import { ISOLATION } from '../../systems/maelstrom/workloads/consistency-models.js';
-
-/** A log prints the options of its test within so many characters. */
-const HEAD = 200_000;
+import { beginningOf } from './beginning.js';
 
 /** The level that a run of Maelstrom or Jepsen asked for with `--consistency-models`, if its log says so. */
 export async function statedIsolation(log: Source | undefined, notes: string[]): Promise<IsolationLevel | undefined> {
   if (log === undefined) return undefined;
-  const decoder = new TextDecoder();
-  let head = '';
-  for await (const piece of log.bytes()) {
-    head += decoder.decode(piece, { stream: true });
-    if (head.length >= HEAD) break;
-  }
+  const head = await beginningOf(log);
   const models = /^ :consistency-models\s+[([]([^)\]]+)/m.exec(head)?.[1]?.replaceAll(':', '').replace(/\s+/g, ' ');
   if (models === undefined) return undefined;
   const { data: level } = ISOLATION.safeParse(models);

@@ -49,15 +49,22 @@ export function runsAmong(files: readonly Candidate[]): StoredRun[] {
   const runs = (kind: StoredRun['kind'], found: Iterable<readonly [string, readonly Candidate[]]>) =>
     [...found].map(([folder, inside]): StoredRun => ({ folder, kind, files: inside }));
   const keyed = new Set([...forms.keys()].filter(isKey).map((folder) => folderOf(folderOf(folder))));
-  const withKeys = ([folder, inside]: readonly [string, Candidate[]]) =>
-    [folder, keyed.has(folder) ? inside.map((file) => ({ ...file, hasKeys: true })) : inside] as const;
+  const allResults = byFolder(
+    files.filter(({ path }) => nameOf(path) === 'results.edn'),
+    folderOfFile,
+  );
+  const withNeighbours = ([folder, inside]: readonly [string, Candidate[]]) => {
+    const [results] = allResults.get(folder) ?? [];
+    const beside = { ...(keyed.has(folder) && { hasKeys: true }), ...(results && { results }) };
+    return [folder, keyed.has(folder) || results ? inside.map((file) => ({ ...file, ...beside })) : inside] as const;
+  };
   const twoUp = (file: Candidate) => folderOf(folderOfFile(file));
   const ofKeys = keys.flatMap(([, inside]) => inside.slice(0, 1));
   const ofClients = files.filter((file) => nameOf(file.path) === OF_ONE_CLIENT && !whole.has(twoUp(file)));
   const reports = new Set(ofClients.map(twoUp));
   const watches = files.filter((file) => nameOf(file.path) === WATCHES && reports.has(twoUp(file)));
   return withoutCopies([
-    ...runs('forms', [...whole].map(withKeys)),
+    ...runs('forms', [...whole].map(withNeighbours)),
     ...runs('keys', byFolder(ofKeys, twoUp)),
     ...runs('clients', byFolder([...ofClients, ...watches], twoUp)),
   ]);

@@ -13,6 +13,8 @@ export interface Source {
   readonly hasKeys?: boolean;
   /** The `jepsen.log` of the same run, which tells its options. */
   readonly log?: Source;
+  /** The `results.edn` of the same run. */
+  readonly results?: Source;
   /** All bytes from the beginning, decompressed. */
   bytes(): AsyncIterable<Uint8Array>;
 }
