@@ -3,7 +3,9 @@ import { z } from 'zod';
 import type { RunKeys } from '../../consensus/node/keys/run-keys.js';
 import { nodeTraitsOf } from '../../core/contracts/node-traits.js';
 import type { OptionValues } from '../../core/contracts/upgrades.js';
+import { mergeCausally } from '../../core/history/causal-merge.js';
 import type { NodeStatus } from '../../core/history/events.js';
+import type { TraceEvent } from '../../core/history/trace.js';
 import { AssayError, messageOf } from '../../core/kernel/errors.js';
 import type { NodeId } from '../../core/kernel/ids.js';
 import type { Micros } from '../../core/kernel/units.js';
@@ -17,6 +19,7 @@ import { httpRequests } from '../http-requests.js';
 import { RunClock } from '../run-clock.js';
 import { saveDataFiles, saveLog } from '../saved-log.js';
 import { STATUS_TIMEOUT_MS, statusWithin } from '../status-within.js';
+import { stepsReader, stepsSink } from '../written-steps.js';
 import { abilitiesFor } from './abilities.js';
 import { DATA_DIR } from './containers/first-files.js';
 import { endedHelpers } from './containers/helpers.js';
@@ -160,6 +163,7 @@ export class DockerCluster implements Cluster {
       onExit: (name, exitCode) => this.onContainerExit(name, exitCode),
       onLost: (detail) => this.lose(engineLost(detail)),
     });
+    await Promise.all([...containers.values()].map((node) => node.steps?.follow(this.clock)));
     await Promise.all([...containers.values()].map((node) => node.createServer()));
     const { system, onProgress } = this.options;
     if (system.setUp) {
@@ -230,6 +234,7 @@ export class DockerCluster implements Cluster {
 
   private async removeAll(): Promise<void> {
     for (const requests of [this.requests, this.direct, this.control]) requests.close();
+    for (const node of this.parts.containers.values()) node.steps?.close();
     await removeRun(this.parts.engine, this.parts.run);
     await this.parts.publishedPorts.close();
   }
@@ -246,6 +251,23 @@ export class DockerCluster implements Cluster {
     if (nodeTraitsOf(this.options.system).hosted) {
       for (const node of nodes) await this.fetchTrace(node);
     }
+    await this.readSteps(nodes);
+  }
+
+  /** Reads what the servers wrote to their files of steps. Checking it earlier would take time from the clients. */
+  private async readSteps(nodes: readonly NodeContainer[]): Promise<void> {
+    const events: TraceEvent[] = [];
+    const reader = stepsReader(this.options, (event) => events.push(event));
+    if (reader === undefined) return;
+    await Promise.all(nodes.map(({ steps }) => steps?.finish()));
+    for (const { id, steps } of nodes) {
+      const sink = stepsSink(reader, id);
+      // Steps may be missing anywhere in such a file.
+      if (steps?.problem) reader.fail(id, 0, steps.problem);
+      for (const { bytes, timeUs } of steps?.pieces.splice(0) ?? []) sink(bytes, timeUs);
+    }
+    reader.flush();
+    for (const event of mergeCausally(events)) this.options.onTrace?.(event);
   }
 
   /** Remembers the first line of the log. If it differs at the end of the run, the engine has dropped the beginning. */

@@ -6,6 +6,7 @@ import type { NodeId } from '../../core/kernel/ids.js';
 import { FAULT_KINDS } from '../../core/ports/faults.js';
 import type { ClusterOptions } from '../cluster.js';
 import { versionsOf } from '../upgrades.js';
+import { stepsVariable, writesSteps } from '../written-steps.js';
 import { abilitiesFor, needsOwnDisk, OF_LIBRARIES } from './abilities.js';
 import type { NodeSpec } from './containers/container-spec.js';
 import { DATA_DIR } from './containers/first-files.js';
@@ -50,10 +51,11 @@ export function nodeSpec(
     case 'program':
       throw new AssayError('unsupported', `${system.name} does not run in containers`, 'Try --backend process.');
     case 'container': {
-      const { env = {}, ...what } = system.node.command({ id, nodes, options: systemOptions });
+      const { env: given, ...what } = system.node.command({ id, nodes, options: systemOptions });
+      const env = { ...given, ...stepsVariable(system) };
       const node = forNode(system.node, id);
       const { clientPort, ports: namedPorts = {}, dataFolder, hostNames = [] } = node;
-      const spec = { ...common, ...what, clientPort, namedPorts, ownDisk, hostNames };
+      const spec = { ...common, ...what, clientPort, namedPorts, ownDisk, hostNames, writesSteps: writesSteps(system) };
       const named = namedImageOf(node, versionsOf(options));
       if (!named) return { ...spec, env: { ...env, ...LIBRARIES } };
       const preloads = OF_LIBRARIES.some((kind) => kinds.includes(kind) && abilitiesFor(system)[kind].able);

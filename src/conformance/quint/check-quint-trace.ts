@@ -54,7 +54,7 @@ export async function checkQuintTrace(
 }
 
 /** What could not be converted is not checked, so such a trace is not valid. */
-function checkConverted(converted: Converted, options: QuintTraceOptions, notes: string[]): CheckResult {
+export function checkConverted(converted: Converted, options: QuintTraceOptions, notes: string[]): CheckResult {
   const { events, constants, read, used, end } = converted;
   let specification: QuintSpecification;
   try {

@@ -1,4 +1,5 @@
 import { z } from 'zod';
+import { parseExactly } from '../../core/history/exact-json.js';
 import { Ignored } from '../../core/history/ignored.js';
 import { AssayError, messageOf } from '../../core/kernel/errors.js';
 import { cutOffNote } from '../../core/kernel/notes.js';
@@ -56,7 +57,7 @@ export async function readRecords(file: string, notes: string[]): Promise<Record
     const place = `${file}, line ${number}`;
     checkNesting(text, file, number);
     try {
-      records.push({ json: parseJson(text), line: number, place });
+      records.push({ json: parseExactly(text), line: number, place });
     } catch (error) {
       const whole = records.length === 0 ? wholeJson(file, lines) : undefined;
       if (whole !== undefined) records.push({ json: whole, line: number, place });
@@ -140,17 +141,8 @@ function wholeJson(file: string, lines: readonly Line[]): unknown {
   const text = lines.map((line) => line.text).join('\n');
   checkNesting(text, file, 1);
   try {
-    return parseJson(text);
+    return parseExactly(text);
   } catch {
     return undefined;
   }
-}
-
-/** `JSON.parse` would round large integers, so they first get the form that ITF has for them. */
-function parseJson(text: string): unknown {
-  if (!/\d{16}/.test(text)) return JSON.parse(text);
-  const exact = text.replace(/"[^"\\]*(?:\\.[^"\\]*)*"|-?\d[\d.eE+-]*/g, (token) =>
-    /^-?\d{16,}$/.test(token) ? `{"#bigint":"${token}"}` : token,
-  );
-  return JSON.parse(exact);
 }

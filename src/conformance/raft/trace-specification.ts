@@ -36,7 +36,11 @@ class RaftTraceSurvey implements PartialTraceSurvey {
   }
 
   get hasAllSteps(): boolean {
-    return this.observations.complete && this.observations.hasWholeMessages;
+    return this.observations.network === undefined && this.lacking.length === 0;
+  }
+
+  get lacking(): readonly string[] {
+    return this.observations.lacking();
   }
 
   /**

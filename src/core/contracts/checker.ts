@@ -168,3 +168,6 @@ export function worstVerdict(verdicts: Iterable<Verdict>): Verdict {
 
 /** A fact of any check: sentences about what probably made the run fail. A run that is not valid says them with its verdict. */
 export const LIKELY_CAUSE = 'likelyCause';
+
+/** A fact of a check of the trace: one sentence on whether a user's specification was executed, and if not, what the trace lacks. */
+export const JUDGED_BY = 'judgedBy';

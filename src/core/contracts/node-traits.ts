@@ -47,7 +47,7 @@ export function nodeTraitsOf({ name, node }: WithNode): NodeTraits {
   }
 }
 
-/** Whether the nodes are guests: programs that the simulator runs, with its file system and without a trace. */
+/** Whether the nodes are guests: programs that the simulator runs, with its file system. */
 export function areGuests(system: WithNode, { virtualTime }: Pick<BackendTraits, 'virtualTime'>): boolean {
   const { program, guest, image } = nodeTraitsOf(system);
   return virtualTime && (program ?? guest ?? image) !== undefined;

@@ -279,6 +279,8 @@ export interface System<Schema extends OptionsSchema = OptionsSchema>
   readonly promises?: Promises<z.output<Schema>>['consistency'];
   /** Set by `defineSystem`. Gives undefined unless the adapter names a user's specification for these options. */
   ownSteps?(options: z.output<Schema>): OwnSteps | undefined;
+  /** Set by `defineSystem` if the adapter names a specification. Its nodes then get a file for their steps. */
+  readonly hasSpecification?: boolean;
 }
 
 /** A system as its adapter writes it. An optional field stands in its group, or where {@link System} has it. */

@@ -41,6 +41,8 @@ export interface PartialTraceSurvey {
   readonly nodes: readonly NodeId[];
   /** Whether the trace has every kind of step. {@link checkers} need that, and every field of each step. */
   readonly hasAllSteps: boolean;
+  /** The steps, and the fields of messages, without which it has not: `Durable`, `RequestVote.lastLogTerm`. */
+  readonly lacking: readonly string[];
   /** The checkers for a trace from which nothing is missing. */
   checkers(nodes: readonly NodeId[]): Checker[];
   partialChecker(nodes: readonly NodeId[]): PartialTraceChecker;

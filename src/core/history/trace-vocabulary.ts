@@ -105,13 +105,13 @@ export function isBuiltInStep(step: object): boolean {
     if (READ[field]?.(given[field]) === false && !(mayLack && given[field] === undefined)) return false;
   }
   const isKnown = (field: string): boolean => fields.includes(field) || OF_EVERY_EVENT.includes(field);
-  return Object.keys(step).every(isKnown) || lackingField(step) === undefined;
+  return Object.keys(step).every(isKnown) || lackingFields(step).length === 0;
 }
 
-/** The first field that the built-in step of this name has, and this one lacks. */
-export function lackingField(step: object): string | undefined {
+/** The fields that the built-in step of this name has, and this one lacks. */
+export function lackingFields(step: object): string[] {
   const given = step as Readonly<Record<string, unknown>>;
-  return FIELDS.get(given.name)?.find((field) => given[field] === undefined && !OPTIONAL.includes(field));
+  return FIELDS.get(given.name)?.filter((field) => given[field] === undefined && !OPTIONAL.includes(field)) ?? [];
 }
 
 /** The name of a step. For a step in a Raft group, it is the name of Raft's step. */

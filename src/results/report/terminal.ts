@@ -1,7 +1,7 @@
 import pc from 'picocolors';
 import { count } from '../../core/kernel/count.js';
 import type { RunRecord } from '../store/run-record.js';
-import { describeError, findingsOf } from '../verdict/findings.js';
+import { describeError, findingsOf, judgesOf } from '../verdict/findings.js';
 import { type Mark, markOf } from '../verdict/marks.js';
 import { describeBugEffects } from '../words/describe-bug-effects.js';
 import { openingOf } from '../words/describe-reproduced.js';
@@ -53,6 +53,7 @@ export function renderVerdict(run: RunRecord, style: TerminalStyle = {}): string
 
   const figures = headFigures(run).map(({ label, value }) => `${label} ${value}`);
   lines.push('', wrap(describeSetting(run), columns), colors.dim(wrap(figures.join(' · '), columns)));
+  for (const judge of judgesOf(run.checks)) lines.push(wrap(judge, columns));
   if (run.counts.treasons) lines.push(wrap(describeTraitors(run.counts.treasons), columns));
   if (run.counts.bugEffects) lines.push(wrap(describeBugEffects(run.counts.bugEffects), columns));
 

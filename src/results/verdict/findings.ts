@@ -1,4 +1,4 @@
-import { LIKELY_CAUSE } from '../../core/contracts/checker.js';
+import { JUDGED_BY, LIKELY_CAUSE } from '../../core/contracts/checker.js';
 import { STREAMS } from '../../core/contracts/program.js';
 import { count } from '../../core/kernel/count.js';
 import { withoutJson } from '../../core/kernel/log-lines.js';
@@ -171,4 +171,9 @@ export function describeComeback({ failed, runs }: { readonly failed: number; re
   return failed > 0
     ? often
     : `${often} That does not refute it: real time decides, and the first run keeps its history.`;
+}
+
+/** Whether a user's specification was executed, in one sentence. None for a system that has no specification of a user's choice. */
+export function judgesOf(checks: RunRecord['checks']): string[] {
+  return [...new Set(checks.flatMap(({ facts }) => facts[JUDGED_BY] ?? []).map(String))];
 }

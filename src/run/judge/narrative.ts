@@ -3,7 +3,7 @@ import { withoutJson } from '../../core/kernel/log-lines.js';
 import { formatDuration, type Micros, usFromMs } from '../../core/kernel/units.js';
 import { hasSequences, type RunOptions, type RunRecord } from '../../results/store/run-record.js';
 import { describePlugins } from '../../results/store/users-plugins.js';
-import { describeError, leadOf } from '../../results/verdict/findings.js';
+import { describeError, judgesOf, leadOf } from '../../results/verdict/findings.js';
 import { worstFirst } from '../../results/verdict/run-verdict.js';
 import { describeBugEffects } from '../../results/words/describe-bug-effects.js';
 import { faultSources } from '../../results/words/describe-run.js';
@@ -37,6 +37,7 @@ export function narrate(
   return [
     ...lead,
     describeRun(options, counts, servedUs),
+    ...judgesOf(checks),
     ...(namesakes.length > 0 ? [`The run used your ${describePlugins(namesakes)}.`] : []),
     ...(counts.treasons ? [describeTraitors(counts.treasons)] : []),
     ...(counts.bugEffects ? [describeBugEffects(counts.bugEffects)] : []),

@@ -1,17 +1,25 @@
 import type { z } from 'zod';
 import type { Checker } from '../../core/contracts/checker.js';
 import { defineSystem as checkedSystem } from '../../core/contracts/define-system.js';
+import { nodeTraitsOf } from '../../core/contracts/node-traits.js';
 import type { OptionsSchema } from '../../core/contracts/options.js';
 import type { SystemDefinition as Fields, System, TraceContext } from '../../core/contracts/system.js';
 import { AssayError } from '../../core/kernel/errors.js';
-import { checkersOf, type NamedSpecification, ownStepsOf, requireSpecification } from './named-specification.js';
+import {
+  checkersOf,
+  type NamedSpecification,
+  ownStepsOf,
+  requireSpecification,
+  specificationName,
+} from './named-specification.js';
+import { ofWrittenSteps } from './written-trace.js';
 
 /** A system as its adapter writes it. An optional field stands in its group, or where {@link System} has it. */
 export interface SystemDefinition<Schema extends OptionsSchema = OptionsSchema>
   extends Omit<Fields<Schema>, 'traceCheckers'> {
   /**
-   * The specification that judges the steps which the nodes record: `'raft'`, `{ name: 'raft', preVote: true }`, or your
-   * own. A function, if it depends on the options. Default: none.
+   * The specification that judges the steps which the nodes record: `'raft'`, `{ name: 'raft', preVote: true }`, your
+   * own, or a `.qnt` file. A function, if it depends on the options. Default: none.
    */
   readonly specification?: NamedSpecification | { of(options: z.output<Schema>): NamedSpecification }['of'];
   /** Checkers of your own for the nodes' trace, besides those of the specification. Default: none. */
@@ -48,15 +56,20 @@ export function withSpecification<Schema extends OptionsSchema>(flat: System<Sch
     typeof specification === 'function' ? specification(options) : specification;
   if (typeof specification !== 'function') requireSpecification(specification, flat.name);
   const given = GIVEN.has(flat.traceCheckers) ? GIVEN.get(flat.traceCheckers) : flat.traceCheckers;
-  const traceCheckers = (context: TraceContext<z.output<Schema>>): Checker[] => [
-    ...checkersOf(named(context.options), context, flat.name),
-    ...(given?.call(flat, context) ?? []),
-  ];
+  const traceCheckers = (context: TraceContext<z.output<Schema>>): Checker[] => {
+    const chosen = named(context.options);
+    const checkers = checkersOf(chosen, context, flat.name);
+    const judges = nodeTraitsOf(flat).hosted
+      ? checkers
+      : checkers.map((each) => ofWrittenSteps(each, specificationName(chosen)));
+    return [...judges, ...(given?.call(flat, context) ?? [])];
+  };
   GIVEN.set(traceCheckers, given as System['traceCheckers'] | undefined);
   const leastNodes = Math.max(flat.leastNodes ?? 1, Object(specification).leastNodes ?? 1);
   return {
     ...system,
     ...(leastNodes > 1 && { leastNodes }),
+    hasSpecification: true,
     traceCheckers,
     ownSteps: (options) => ownStepsOf(named(options)),
   };

@@ -12,6 +12,7 @@ import { RECORDED, type Recorded } from '../../core/history/raft/schema.js';
 import { count } from '../../core/kernel/count.js';
 import { AssayError } from '../../core/kernel/errors.js';
 import { usFromMs } from '../../core/kernel/units.js';
+import { isQuint, parseQuint, type QuintFile, quintChecker, quintSteps, titleOf } from './quint-specification.js';
 import { surveyedChecker } from './surveyed-checker.js';
 import { parallelRaftSurvey, pbftSurvey, raftSurvey } from './surveys.js';
 import { TakenSteps } from './taken-steps.js';
@@ -49,18 +50,29 @@ const builtInSchema = z.discriminatedUnion('name', [
 type BuiltIn = z.output<typeof builtInSchema>;
 type Settings<Name> = Omit<Extract<BuiltIn, { readonly name: Name }>, 'name'>;
 
-/** A built-in specification by its name, perhaps with settings; or a user's own, as `defineProtocol` of `assay/spec` gives it. */
-export type NamedSpecification = Exclude<BuiltIn['name'], 'multiraft'> | Readonly<BuiltIn> | AnyProtocol;
+/**
+ * A built-in specification by its name, perhaps with settings; or a user's own: as `defineProtocol` of `assay/spec` gives it, or
+ * a file in Quint.
+ */
+export type NamedSpecification = Exclude<BuiltIn['name'], 'multiraft'> | Readonly<BuiltIn> | AnyProtocol | QuintFile;
 
 type Context = Omit<TraceContext<unknown>, 'options'>;
 
 /** @throws AssayError `plugin` as {@link requireSpecification} does */
 export function checkersOf(named: NamedSpecification, context: Context, system: string): Checker[] {
+  if (isQuint(named)) return [quintChecker(parseQuint(named, system), context.inOrder)];
   return isOwn(named) ? [ownChecker(named, context)] : builtInCheckers(parseBuiltIn(named, system), context);
+}
+
+/** What results call it. */
+export function specificationName(named: NamedSpecification): string {
+  if (isQuint(named)) return titleOf(named);
+  return isOwn(named) ? nameOf(named) : typeof named === 'string' ? named : named.name;
 }
 
 /** Undefined for a built-in specification. */
 export function ownStepsOf(named: NamedSpecification): OwnSteps | undefined {
+  if (isQuint(named)) return quintSteps(named);
   if (!isOwn(named)) return undefined;
   return { specification: nameOf(named), teller: (nodes) => new TakenSteps(mappingOf(named, nodes), nodes) };
 }
@@ -71,7 +83,8 @@ export function ownStepsOf(named: NamedSpecification): OwnSteps | undefined {
  * @throws AssayError `plugin` if `named` is no specification, or has an unknown or wrong setting
  */
 export function requireSpecification(named: NamedSpecification, system: string): void {
-  if (!isOwn(named)) parseBuiltIn(named, system);
+  if (isQuint(named)) parseQuint(named, system);
+  else if (!isOwn(named)) parseBuiltIn(named, system);
 }
 
 function isOwn(named: NamedSpecification): named is AnyProtocol {
@@ -90,7 +103,7 @@ function parseBuiltIn(named: NamedSpecification, system: string): BuiltIn {
     throw new AssayError(
       'plugin',
       `\`specification\` of the system ${system} names ${what}`,
-      "Write 'raft', 'pbft' or 'parallel-raft', or give what `defineProtocol` of assay/spec returns.",
+      "Write 'raft', 'pbft', 'parallel-raft' or the path of a .qnt file, or give what `defineProtocol` of assay/spec returns.",
     );
   }
   const problems = error.issues.map(({ path, message }) => [...path, message].join(': '));

@@ -1,15 +1,18 @@
-import { type Checker, type CheckResult, worstVerdict } from '../../core/contracts/checker.js';
+import { type Checker, type CheckResult, JUDGED_BY, worstVerdict } from '../../core/contracts/checker.js';
 import type { FaultEvent } from '../../core/history/events.js';
 import { Ignored } from '../../core/history/ignored.js';
 import type { TraceEvent } from '../../core/history/trace.js';
 import { encodeTraceEvent } from '../../core/history/trace-codec.js';
 import { UnknownWords } from '../../core/history/trace-vocabulary.js';
+import { ETCD_FORMAT } from '../../core/history/written-steps.js';
 import { RecordedWords, type SurveyedProtocol } from './recorded-words.js';
 
 /** Finds out what a trace records, and chooses its judge. */
 export interface Survey {
   /** @param line the event's line in the run's trace */
   note(event: TraceEvent, line: number): void;
+  /** Called if the steps were read from the events of etcd-io/raft. */
+  noteEtcd?(): void;
   /** Called after the last event. The checkers for a complete trace, or what the trace lacks: "it has no event Execute". */
   finish(): Checker[] | string;
   /** Checks a trace that lacks something, as far as it goes. Absent if the protocol has no such check. */
@@ -21,7 +24,7 @@ export type NumberedEvent = readonly [event: TraceEvent, line: number];
 /** The file in which a run stores its trace. */
 export const RUN_TRACE = 'trace.ndjson';
 
-const EMPTY = 'The trace is empty, so no step was checked.';
+export const EMPTY = 'The trace is empty, so no step was checked.';
 
 /**
  * Checks the trace of a user's implementation of a built-in protocol. The checkers of complete traces would take a step that
@@ -42,8 +45,18 @@ export function surveyedChecker(protocol: SurveyedProtocol, survey: Survey): Che
   }
   function checkPartial(lack: string): CheckResult {
     const summary = `No step was checked, because ${protocol} needs a complete trace: ${lack}.`;
-    return survey.checkPartial?.(events()) ?? { checker: name, verdict: 'unknown', summary, anomalies: [], facts: {} };
+    const partial = survey.checkPartial?.(events());
+    const instead = partial ? `; ${partial.checker} judged the steps,` : ',';
+    const facts = {
+      ...partial?.facts,
+      [JUDGED_BY]: `The specification ${protocol} was not executed${instead} because ${lack}.`,
+    };
+    return { ...(partial ?? { checker: name, verdict: 'unknown', summary, anomalies: [] }), facts };
   }
+  const executed = (result: CheckResult): CheckResult => ({
+    ...result,
+    facts: { ...result.facts, [JUDGED_BY]: `The specification ${protocol} was executed.` },
+  });
   async function judge(budgetMs: number): Promise<CheckResult> {
     const checkers = survey.finish();
     if (typeof checkers === 'string') return checkPartial(checkers);
@@ -52,9 +65,9 @@ export function surveyedChecker(protocol: SurveyedProtocol, survey: Survey): Che
       if (words.missing(protocol, []).length === 0) throw error;
       return undefined;
     });
-    if (complete?.verdict === 'valid') return complete;
+    if (complete?.verdict === 'valid') return executed(complete);
     const missing = words.missing(protocol, complete?.anomalies ?? []);
-    if (complete !== undefined && missing.length === 0) return complete;
+    if (complete !== undefined && missing.length === 0) return executed(complete);
     const lack = `it never has ${missing.join(', ')}`;
     const partial = checkPartial(lack);
     const [refused] = complete?.anomalies ?? [];
@@ -70,6 +83,10 @@ export function surveyedChecker(protocol: SurveyedProtocol, survey: Survey): Che
     isSafety: true,
     observe(event) {
       if (event.kind !== 'trace') return;
+      if ((event.name as string) === ETCD_FORMAT) {
+        lines.push(undefined);
+        return survey.noteEtcd?.();
+      }
       const isKnown = unknown.hasStep(event.name);
       const text = isKnown ? encodeTraceEvent(event) : undefined;
       const line = lines.push(text);

@@ -13,7 +13,7 @@ import {
   TRACE_FORMAT,
 } from '../../core/history/raft/schema.js';
 import type { TraceEvent } from '../../core/history/trace.js';
-import { lackingField } from '../../core/history/trace-vocabulary.js';
+import { lackingFields } from '../../core/history/trace-vocabulary.js';
 import type { NodeId } from '../../core/kernel/ids.js';
 import { RUN_TRACE, type Survey } from './surveyed-checker.js';
 
@@ -31,14 +31,21 @@ export function raftSurvey(
   const steps = new Map<string, number>();
   const unreadable = new Ignored();
   const doubtful = new Set<NodeId>();
-  let isWhole = recorded === undefined;
+  const lacking = new Set<string>();
+  /** What the trace has, and a complete one has not. */
+  const surplus = new Set(recorded === undefined ? [] : ['the setting `recorded`']);
   let hidesMessages = false;
+  let isOfEtcd = false;
   return {
     note(event, line) {
       const step = partialStep(event, line);
       const isForeign = hasForeignMessage(event);
       hidesMessages ||= isForeign;
-      isWhole &&= typeof step === 'object' && !isForeign && isWholeEvent(event) && isAsInReference(event);
+      if (isForeign) surplus.add(`the message type ${Object(Object(event).message).type}`);
+      else if (typeof step === 'string') surplus.add('steps that cannot be read');
+      else if (step?.name === 'State') surplus.add('State');
+      else if (!isWholeEvent(event)) for (const what of lackedBy(event)) lacking.add(what);
+      else if (!isAsInReference(event)) lacking.add(ROUNDS);
       if (typeof step === 'string') {
         unreadable.add(step, RUN_TRACE, line);
         doubtful.add(event.node);
@@ -47,6 +54,10 @@ export function raftSurvey(
         const name = 'message' in step ? `${step.name} ${step.message.type}` : step.name;
         steps.set(name, (steps.get(name) ?? 0) + 1);
       }
+    },
+    noteEtcd() {
+      isOfEtcd = true;
+      hidesMessages = true;
     },
     finish() {
       const header = { kind: 'header', format: TRACE_FORMAT, nodes, recorded } as const;
@@ -57,7 +68,15 @@ export function raftSurvey(
         steps.has('Receive AppendEntries') &&
         !steps.has('Receive InstallSnapshot');
       survey.finish({ header, hidesMessages, doubtful: hidesSnapshots ? nodes : doubtful, inRunTime: true });
-      return isWhole && survey.hasAllSteps ? checkers(steps.has('BecomePreCandidate')) : 'it lacks steps or fields';
+      if (isOfEtcd) return 'the events of etcd-io/raft lack the terms and digests of entries, Durable and Apply';
+      const absent = [...survey.lacking, ...lacking];
+      const lacks = [
+        ...(absent.length > 0 ? [`lacks ${absent.join(', ')}`] : []),
+        ...(surplus.size > 0 ? [`has ${[...surplus].join(', ')}`] : []),
+      ];
+      if (lacks.length === 0) return checkers(steps.has('BecomePreCandidate'));
+      const isWhole = lacks.length === 1 && absent.join() === ROUNDS;
+      return `the trace ${lacks.join(', and ')}${isWhole ? '. For a Raft without rounds, set `complete: true` in `specification`' : ''}`;
     },
     checkPartial(events) {
       const checker = survey.partialChecker(nodes);
@@ -72,6 +91,14 @@ export function raftSurvey(
       return { ...result, coverage };
     },
   };
+}
+
+const ROUNDS = '`round` in AppendEntries and its answers';
+
+/** Of a step of Raft that is not whole. If it has all its fields, its entries lack some. */
+function lackedBy(event: TraceEvent): string[] {
+  const fields = lackingFields(event);
+  return fields.length > 0 ? fields.map((field) => `${event.name}.${field}`) : ['the term or digest of entries'];
 }
 
 /**
@@ -125,7 +152,7 @@ export function parallelRaftSurvey(checkers: () => Checker[]): Survey {
   return {
     note(event, line) {
       absent.delete(event.name);
-      const field = lackingField(event);
+      const [field] = lackingFields(event);
       if (field !== undefined) lack ??= `event ${line}, a ${event.name} of ${event.node}, has no ${field}`;
     },
     finish() {

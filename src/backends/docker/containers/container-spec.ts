@@ -28,6 +28,8 @@ export interface NodeSpec extends Omit<NodeCommand, 'env'> {
   readonly clientPort: number;
   /** Whether {@link NodeContainer.changeCommand} is needed. */
   readonly changeable?: boolean;
+  /** Whether the server gets a file for its steps. */
+  readonly writesSteps?: boolean;
   /** Further ports for clients, by name. */
   readonly namedPorts?: Readonly<Record<string, number>>;
 }

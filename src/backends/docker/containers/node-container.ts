@@ -20,6 +20,7 @@ import { EMPTY_DISK, OWN_DISK } from './own-disk.js';
 import { type Hold, type ProcessState, ServerProcess } from './server-process.js';
 import { startSidecar } from './sidecar-container.js';
 import { SERVER_UID } from './sidecar-contract.js';
+import { STEPS_FOLDER, StepsFile } from './steps-file.js';
 import { firstFileOfTar, packTar, type TarFile } from './tar.js';
 
 /** Size of /dev/shm. The engine's default of 64 MB is too small for some servers. */
@@ -34,6 +35,8 @@ export class NodeContainer {
   readonly sidecar: string;
   readonly server: string;
   readonly process: ServerProcess;
+  /** Present if the server gets a file for its steps. */
+  readonly steps: StepsFile | undefined;
   /** Whether a fault spoils the server's disk. The server may then end, or answer nobody. */
   isSpoilt = false;
   /** When the latest such fault began, by the harness's wall clock. */
@@ -41,6 +44,7 @@ export class NodeContainer {
   /** Why clock jumps and slow disks do not reach the server. See {@link examineLibraries}. */
   whyNoLibraries: string | undefined;
   private launch: Launch | undefined;
+  private stepsVolume: string | undefined;
   private ports:
     | { address: string; client: Address; control: Address; named: ReadonlyMap<string, Address> }
     | undefined;
@@ -53,6 +57,7 @@ export class NodeContainer {
     this.id = spec.id;
     this.server = `${spec.prefix}-${spec.id}`;
     this.sidecar = `${this.server}-sidecar`;
+    this.steps = spec.writesSteps ? new StepsFile(engine, this.sidecar) : undefined;
     this.process = new ServerProcess(engine, this.server, (end) => onUnexpectedExit(this, end));
   }
 
@@ -162,7 +167,7 @@ export class NodeContainer {
 
   async createSidecar(): Promise<void> {
     const { spec } = this;
-    const { settings, control, others } = await startSidecar(this.engine, {
+    const { settings, mounts, control, others } = await startSidecar(this.engine, {
       name: this.sidecar,
       image: spec.sidecarImage,
       publishedPorts: spec.publishedPorts,
@@ -170,11 +175,12 @@ export class NodeContainer {
       more: {
         Hostname: spec.hostNames?.[0] ?? spec.id,
         Labels: { ...spec.labels },
-        ...(borrowsTools(spec) && { Volumes: { [BORROWED]: {} } }),
+        Volumes: { ...(borrowsTools(spec) && { [BORROWED]: {} }), ...(this.steps && { [STEPS_FOLDER]: {} }) },
         HostConfig: { NetworkMode: spec.network },
         NetworkingConfig: { EndpointsConfig: { [spec.network]: { Aliases: [spec.id, ...(spec.hostNames ?? [])] } } },
       },
     });
+    this.stepsVolume = mounts.find(({ Destination }) => Destination === STEPS_FOLDER)?.Name;
     const address = settings.Networks[spec.network]?.IPAddress;
     const [client, ...further] = others;
     invariant(address && client, () => `${this.sidecar} has no address in ${spec.network}`);
@@ -198,6 +204,7 @@ export class NodeContainer {
         NetworkMode: `container:${this.sidecar}`,
         ...HostConfig,
         ...(borrowsTools(spec) && { VolumesFrom: [`${this.sidecar}:ro`] }),
+        ...(this.stepsVolume !== undefined && { Binds: [`${this.stepsVolume}:${STEPS_FOLDER}`] }),
         // Without this the server would be process 1, which must reap orphans and ignores signals that it does not
         // handle.
         Init: true,

@@ -16,6 +16,7 @@ interface SidecarOptions {
 
 interface SidecarContainer {
   readonly settings: Docker.ContainerInspectInfo['NetworkSettings'];
+  readonly mounts: Docker.ContainerInspectInfo['Mounts'];
   /** The address of the sidecar's control port. */
   readonly control: Address;
   /** The addresses of the other ports, in their order. */
@@ -56,7 +57,7 @@ export async function startSidecar(engine: Engine, options: SidecarOptions): Pro
     const reason = `The engine's machine has no address ${publishOn} on which to publish ports`;
     throw new AssayError('not-ready', reason, wayOut, { cause: error });
   }
-  const { NetworkSettings: settings } = await engine.ask(`inspect ${name}`, () => container.inspect());
+  const { NetworkSettings: settings, Mounts: mounts } = await engine.ask(`inspect ${name}`, () => container.inspect());
   const published = ports.map((port) => {
     const [binding] = settings.Ports[port] ?? [];
     invariant(binding, () => `${name}: port ${port} was not published`);
@@ -65,7 +66,7 @@ export async function startSidecar(engine: Engine, options: SidecarOptions): Pro
   const [control, ...others] = await publishedPorts.reach(published);
   invariant(control, () => `${name}: its ports ${published} have no address`);
   await waitUntilReachable(name, control, { wayOut, listens: () => listens(engine, name) });
-  return { settings, control, others };
+  return { settings, mounts, control, others };
 }
 
 async function listens(engine: Engine, name: string): Promise<boolean> {

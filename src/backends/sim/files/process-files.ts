@@ -18,10 +18,18 @@ const SLOW_AHEAD_US = 1_000_000;
 /** How long a call that changes a file or a name takes. A crash can fall between two of them. */
 const CHANGE_US = 10;
 
+const OUTLET_US = 2;
+
 const MAX_FILE_BYTES = 256 * 2 ** 20;
 
 /** What a process did to its disk. */
 export type DiskStep = NameStep | 'write' | 'truncate' | 'sync';
+
+/** A file that leads out of the machine: it stays empty, and no fault reaches what is written to it. */
+export interface Outlet {
+  readonly file: File;
+  readonly onWrite: (bytes: Buffer) => void;
+}
 
 interface Context {
   readonly disk: SimDisk;
@@ -29,6 +37,7 @@ interface Context {
   readonly wallUs: () => Micros;
   /** Called when the step has taken effect. */
   readonly onStep: (step: DiskStep, path: string) => void;
+  readonly outlet?: Outlet | undefined;
 }
 
 /** A machine's file system for one process. It sees its own changes at once; if it dies before their time, they are undone. */
@@ -155,6 +164,13 @@ export class Opened implements OpenFile {
   write(offset: number, bytes: Uint8Array): number {
     const { size } = this.file(offset).current;
     if (bytes.length === 0) return 0;
+    const { outlet, time } = this.context;
+    if (outlet?.file === this.inode) {
+      const copy = Buffer.from(bytes);
+      time.spend(OUTLET_US);
+      time.defer(() => outlet.onWrite(copy));
+      return bytes.length;
+    }
     const length = Math.min(bytes.length, this.mostBytes(size) - offset);
     if (length <= 0) throw this.noRoom();
     this.change('write', { offset, bytes: Uint8Array.prototype.slice.call(bytes, 0, length) });

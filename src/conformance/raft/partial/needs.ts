@@ -124,7 +124,7 @@ export const NEEDS = {
   sentAnswers: sent('sent acknowledgements', 'AppendEntriesResponse', 'success', 'matchIndex'),
   sameFields: {
     words: 'the same fields in sent and received messages',
-    isMet: (trace) => all('sends')(trace) && all('receives')(trace) && trace.fields.sendsWhatItReceives,
+    isMet: (trace) => all('sends')(trace) && all('receives')(trace) && trace.fields.unsent().length === 0,
   },
   // A process that ends may lose its last records.
   oneProcess: {

@@ -263,19 +263,24 @@ export class Observations {
     return !this.otherMessages && TYPES.every((type) => this.inMessages.has(type));
   }
 
-  /** Whether the trace has each node's start, the steps that all clusters take, and those of the features that it shows. */
-  get complete(): boolean {
-    return (
-      this.network === undefined &&
-      [...this.needed].every((name) => this.seen.has(name)) &&
-      this.everyNode((node) => node.beginsWithStart === true)
+  /**
+   * What a complete trace has and this one lacks: each node's start, the steps that all clusters take, those of the features
+   * that it shows, and the fields of messages.
+   */
+  lacking(): string[] {
+    const steps = [...this.needed].filter((name) => !this.seen.has(name));
+    const lacksStarts = this.seen.has('InitState') && !this.everyNode((node) => node.beginsWithStart === true);
+    const fields = IN_WHOLE_MESSAGES.flatMap(([part, all]) =>
+      all.filter((field) => this.fields.lacks(part, field)).map((field) => `${part.replace(/^\w+ /, '')}.${field}`),
     );
-  }
-
-  /** Whether its messages have the fields that the checkers of complete traces need. */
-  get hasWholeMessages(): boolean {
-    const has = ([part, fields]: [string, string[]]) => fields.every((field) => !this.fields.lacks(part, field));
-    return IN_WHOLE_MESSAGES.every(has) && this.fields.sendsWhatItReceives;
+    return [
+      ...new Set([
+        ...steps,
+        ...(lacksStarts ? ['InitState as the first step'] : []),
+        ...fields,
+        ...this.fields.unsent(),
+      ]),
+    ];
   }
 
   /** What the trace shows, but only the check of a complete trace judges. */

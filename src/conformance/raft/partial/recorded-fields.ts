@@ -44,11 +44,14 @@ export class RecordedFields {
     return shape !== undefined && (shape.fields.get(field) ?? 0) < shape.times;
   }
 
-  /** Whether every type and field of received messages also occurs in sent ones. */
-  get sendsWhatItReceives(): boolean {
-    return [...this.shapes].every(([part, { fields }]) => {
-      const sent = this.shapes.get(part.replace(/^Receive /, 'Send '));
-      return sent !== undefined && [...fields.keys()].every((field) => sent.fields.has(field));
+  /** The types and fields of received messages that occur in no sent one: `Send RequestVote`, `Send RequestVote.term`. */
+  unsent(): string[] {
+    return [...this.shapes].flatMap(([part, { fields }]) => {
+      const name = part.replace(/^Receive /, 'Send ');
+      const sent = this.shapes.get(name);
+      return sent
+        ? [...fields.keys()].filter((field) => !sent.fields.has(field)).map((field) => `${name}.${field}`)
+        : [name];
     });
   }
 

@@ -63,6 +63,8 @@ export function answerPreVote({ members }: Cluster, node: RaftNode, place: numbe
 
 /** Checks the node's next step after a message that demands a reaction. */
 export function checkDuty(cluster: Cluster, node: RaftNode, duty: Duty, event: TraceEvent): void {
+  // A sync is no reaction: a node may store the term before it votes.
+  if (event.name === 'Durable') return;
   const acts = event.name === 'UpdateTerm' || event.name === 'BecomeFollower' || event.name === 'Append';
   const enters = acts && event.term >= duty.term;
   // The node enters the term first and votes in a later step.

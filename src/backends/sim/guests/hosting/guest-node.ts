@@ -1,5 +1,6 @@
 import type { HostRequest, Respond } from '../../../../consensus/node/host.js';
 import type { OptionValues } from '../../../../core/contracts/upgrades.js';
+import { STEPS_FILE, type WrittenSteps } from '../../../../core/history/written-steps.js';
 import { AssayError } from '../../../../core/kernel/errors.js';
 import type { NodeId } from '../../../../core/kernel/ids.js';
 import type { Random } from '../../../../core/kernel/random.js';
@@ -7,7 +8,9 @@ import type { Micros } from '../../../../core/kernel/units.js';
 import type { PowerDamage } from '../../../../core/ports/faults.js';
 import type { ClusterOptions } from '../../../cluster.js';
 import { LineSplitter } from '../../../lines/line-splitter.js';
+import { stepsSink, stepsVariable } from '../../../written-steps.js';
 import type { FlippedBit } from '../../files/file.js';
+import type { Outlet } from '../../files/process-files.js';
 import { SimNode, type Stall } from '../../node.js';
 import type { Host, Tcp } from '../../streams/tcp.js';
 import type { World } from '../../world.js';
@@ -58,6 +61,8 @@ export interface GuestWorld {
   readonly world: World;
   readonly tcp: Tcp;
   readonly options: ClusterOptions;
+  /** Present if the nodes have a file for their steps. */
+  readonly steps?: WrittenSteps | undefined;
 }
 
 /** A machine whose process is a user's program. */
@@ -107,6 +112,8 @@ export class GuestNode extends SimNode {
     this.outputs = outputs;
     this.process = new GuestProcess({
       ...launch,
+      env: { ...launch.env, ...stepsVariable(options.system) },
+      outlet: this.stepsOutlet(),
       world,
       tcp,
       host,
@@ -202,6 +209,14 @@ export class GuestNode extends SimNode {
     this.process = undefined;
     this.outputs?.stderr.finish();
     this.role.ended?.(this.id);
+  }
+
+  private stepsOutlet(): Outlet | undefined {
+    const { steps, world } = this.cluster;
+    if (steps === undefined) return undefined;
+    const sink = stepsSink(steps, this.id);
+    const file = this.disk.system.putFile(STEPS_FILE, new Uint8Array(), this.wallUs());
+    return { file, onWrite: (bytes) => sink(bytes, world.nowUs) };
   }
 
   private ended(ending: Ending): void {

@@ -1,6 +1,6 @@
 import type { Random } from '../../../../core/kernel/random.js';
 import type { Micros } from '../../../../core/kernel/units.js';
-import { type DiskStep, ProcessFiles } from '../../files/process-files.js';
+import { type DiskStep, type Outlet, ProcessFiles } from '../../files/process-files.js';
 import type { SimNode } from '../../node.js';
 import { ProcessStreams } from '../../streams/process-streams.js';
 import type { Host, Tcp } from '../../streams/tcp.js';
@@ -41,6 +41,8 @@ export interface ProcessContext {
   readonly random: Random;
   readonly onOutput: (to: 'stdout' | 'stderr', bytes: Buffer) => void;
   readonly onDiskStep: (step: DiskStep, path: string) => void;
+  /** The file for its steps, if it has one. */
+  readonly outlet?: Outlet | undefined;
   readonly onCalls: Kernel['countCalls'];
   readonly onCall: ((timeUs: Micros, text: string) => void) | undefined;
   readonly onEnd: (ending: Ending) => void;
@@ -84,7 +86,13 @@ export class GuestProcess implements Machine {
     this.random = context.random;
     this.wallAheadUs = context.random.fork('wall clock').int(0, 999);
     this.time = time;
-    this.files = new ProcessFiles({ disk: node.disk, time, wallUs: () => this.wallUs(), onStep: onDiskStep });
+    this.files = new ProcessFiles({
+      disk: node.disk,
+      time,
+      wallUs: () => this.wallUs(),
+      onStep: onDiskStep,
+      outlet: context.outlet,
+    });
     this.streams = new ProcessStreams(tcp, host, time);
     this.kernel = {
       files: this.files,

@@ -6,6 +6,7 @@ import type { Random } from '../../../../core/kernel/random.js';
 import { sleep } from '../../../../core/ports/clock.js';
 import { lateClients } from '../../../network/late-clients.js';
 import { saveDataFiles, saveLog } from '../../../saved-log.js';
+import { stepsReader } from '../../../written-steps.js';
 import type { Population, Surroundings } from '../../population.js';
 import type { SimRequests } from '../../requests.js';
 import { Tcp } from '../../streams/tcp.js';
@@ -30,7 +31,8 @@ export class Guests implements Population {
     const tcp = new Tcp(world, network, options.nodes, options.random.fork('tcp'), (link, bytes) =>
       options.onSend?.(world.nowUs, link, { type: `bytes from ${bytes[0]}`, bytes }),
     );
-    const context = { ...surroundings, tcp, nodes: this.nodes };
+    const steps = stepsReader(options, (event) => options.onTrace?.(event));
+    const context = { ...surroundings, steps, tcp, nodes: this.nodes };
     this.cluster = context;
     this.role = roleIn(context);
   }
@@ -70,6 +72,7 @@ export class Guests implements Population {
   }
 
   handOverLogs(): void {
+    this.cluster.steps?.flush();
     const { folder, onLog, onDataFiles } = this.surroundings.options;
     for (const [id, { log }] of this.nodes) {
       onLog?.(id, log);

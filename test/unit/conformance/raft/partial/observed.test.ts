@@ -139,12 +139,16 @@ describe('what a trace records', () => {
   });
 
   it('every kind of step that all nodes take', () => {
-    expect(observed(ALL).complete).toBe(true);
+    const lacking = (...events: Parameters<typeof observed>) =>
+      observed(...events)
+        .lacking()
+        .filter((what) => !/[. ]/.test(what));
+    expect(lacking(ALL)).toEqual([]);
     const steps = ['InitState', 'Vote', 'Append', 'Durable', 'AdvanceCommit', 'Apply', 'Send', 'Receive'];
-    for (const name of steps) expect(observed(leavingOut(name)).complete, name).toBe(false);
+    for (const name of steps) expect(lacking(leavingOut(name))).toEqual([name]);
     // Other implementations may send TimeoutNow without recording the other steps of a transfer.
-    expect(observed([...ALL, receive('TimeoutNow')]).complete).toBe(false);
-    expect(observed([...ALL, receive('TimeoutNow'), { name: 'TransferLeadership' }]).complete).toBe(true);
+    expect(lacking([...ALL, receive('TimeoutNow')])).toEqual(['TransferLeadership']);
+    expect(lacking([...ALL, receive('TimeoutNow'), { name: 'TransferLeadership' }])).toEqual([]);
   });
 
   it('what is missing: nothing in a complete trace, everything in an empty one', () => {

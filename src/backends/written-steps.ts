@@ -1,0 +1,42 @@
+import { nodeTraitsOf } from '../core/contracts/node-traits.js';
+import type { ContainerNode, System } from '../core/contracts/system.js';
+import type { TraceEvent } from '../core/history/trace.js';
+import { STEPS_FILE, STEPS_VARIABLE, WrittenSteps } from '../core/history/written-steps.js';
+import type { NodeId } from '../core/kernel/ids.js';
+import type { Micros } from '../core/kernel/units.js';
+import { LineSplitter } from './lines/line-splitter.js';
+
+const MOST_LINE_BYTES = 32 * 2 ** 20;
+
+/** Whether the nodes get a file for their steps. Those in Assay's own host need none. */
+export function writesSteps(system: System): boolean {
+  return system.hasSpecification === true && !nodeTraitsOf(system).hosted;
+}
+
+/** What a node's environment gets for that. */
+export function stepsVariable(system: System): Record<string, string> {
+  return writesSteps(system) ? { [STEPS_VARIABLE]: STEPS_FILE } : {};
+}
+
+/** The reader of a run's files of steps. Undefined if the nodes have none. */
+export function stepsReader(
+  { system, nodes }: { readonly system: System; readonly nodes: readonly NodeId[] },
+  onStep: (event: TraceEvent) => void,
+): WrittenSteps | undefined {
+  if (!writesSteps(system)) return undefined;
+  const { perNode } = system.node as Partial<ContainerNode>;
+  return new WrittenSteps(new Map(nodes.map((node) => [node, perNode?.[node]?.hostNames ?? []])), onStep);
+}
+
+/** Takes what one node writes to its file. A line has the time of its end, and one without an end does not count. */
+export function stepsSink(steps: WrittenSteps, node: NodeId): (bytes: Buffer, timeUs: Micros) => void {
+  let nowUs = 0;
+  const lines = new LineSplitter(MOST_LINE_BYTES, (line) => steps.read(node, nowUs, line));
+  return (bytes, timeUs) => {
+    const { count } = lines.tooLong;
+    nowUs = timeUs;
+    lines.push(bytes, Number.POSITIVE_INFINITY);
+    if (lines.tooLong.count > count)
+      steps.fail(node, timeUs, `it wrote a line of more than ${MOST_LINE_BYTES / 2 ** 20} MiB`);
+  };
+}

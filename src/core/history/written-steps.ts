@@ -1,0 +1,119 @@
+import { messageOf } from '../kernel/errors.js';
+import type { NodeId } from '../kernel/ids.js';
+import type { Micros } from '../kernel/units.js';
+import { checkNesting } from '../reading/nesting-limit.js';
+import { parseExactly } from './exact-json.js';
+import { TraceFileReader } from './raft/reader.js';
+import type { TraceEvent } from './trace.js';
+
+/** The environment variable that tells a node where to write its steps, and its value. */
+export const STEPS_VARIABLE = 'ASSAY_TRACE';
+export const STEPS_FILE = '/assay/trace/steps.ndjson';
+
+/** The step in place of a line that is none. It has the field `problem`. */
+export const UNREADABLE = 'UnreadableLine';
+
+/** The first step of a node that writes the events of etcd-io/raft. */
+export const ETCD_FORMAT = 'EtcdFormat';
+
+const SHOWN_CHARACTERS = 120;
+const OF_ETCD = /"nid"\s*:/;
+
+type Step = Readonly<Record<string, unknown>>;
+
+/** What is known about one node's file. */
+interface Written {
+  lines: number;
+  /** Present once the node has written an event of etcd-io/raft. */
+  etcd?: TraceFileReader;
+}
+
+/** Turns the lines that the nodes of a run write to {@link STEPS_FILE} into its trace. */
+export class WrittenSteps {
+  private readonly files: ReadonlyMap<NodeId, Written>;
+  /** The ids of the nodes, by their other names. */
+  private readonly ids: Map<string, NodeId>;
+  /** Events of etcd-io/raft name nodes by numbers. They wait here until each node has told its own. */
+  private held: [NodeId, Micros, Step][] = [];
+  private readonly untold: Set<NodeId>;
+
+  /** @param hostNames for each node, what the others may call it besides its id */
+  constructor(
+    hostNames: ReadonlyMap<NodeId, readonly string[]>,
+    private readonly onStep: (event: TraceEvent) => void,
+  ) {
+    this.files = new Map([...hostNames.keys()].map((node) => [node, { lines: 0 }]));
+    this.ids = new Map([...hostNames].flatMap(([node, names]) => names.map((name) => [name, node] as const)));
+    this.untold = new Set(hostNames.keys());
+  }
+
+  read(node: NodeId, timeUs: Micros, text: string): void {
+    const file = this.files.get(node) as Written;
+    file.lines++;
+    if (text.trim() === '') return;
+    let steps: readonly Step[];
+    try {
+      checkNesting(text, STEPS_VARIABLE, file.lines);
+      steps = file.etcd || OF_ETCD.test(text) ? this.stepsOfEtcd(node, file, text) : stepsOf(text);
+    } catch (error) {
+      const shown = text.length > SHOWN_CHARACTERS ? `${text.slice(0, SHOWN_CHARACTERS)}…` : text;
+      steps = [{ name: UNREADABLE, problem: `its line ${file.lines} is no step (${messageOf(error)}): ${shown}` }];
+    }
+    for (const step of steps) this.held.push([node, timeUs, step]);
+    if (this.untold.size === 0 || ![...this.files.values()].some(({ etcd }) => etcd)) this.flush();
+  }
+
+  /** Says that the node has written something that cannot be read. */
+  fail(node: NodeId, timeUs: Micros, problem: string): void {
+    this.held.push([node, timeUs, { name: UNREADABLE, problem }]);
+  }
+
+  /** Hands over the steps that wait. Call it after the last line. */
+  flush(): void {
+    for (const [node, timeUs, step] of this.held.splice(0)) {
+      const { kind: _kind, timeUs: _time, node: _node, ...fields } = step;
+      // A specification in Quint has its own names for the nodes.
+      const named = this.ids.size === 0 || 'action' in fields ? fields : (this.renamed(fields) as Step);
+      this.onStep({ kind: 'trace', timeUs, node, ...named } as TraceEvent);
+    }
+  }
+
+  private stepsOfEtcd(node: NodeId, file: Written, text: string): readonly Step[] {
+    const reader = file.etcd ?? new TraceFileReader();
+    const { foreign } = reader;
+    const events = reader.read(text, STEPS_VARIABLE, file.lines);
+    // A step of another format may have a field of that name.
+    if (reader.format !== 'etcd') return stepsOf(text);
+    if (reader.foreign > foreign) throw new Error('etcd-io/raft has no such event');
+    const first = file.etcd ? [] : [{ name: ETCD_FORMAT }];
+    file.etcd = reader;
+    for (const event of events) {
+      this.ids.set(event.node, node);
+      this.untold.delete(node);
+    }
+    return [...first, ...events.map(({ file: _file, line: _line, ...step }) => step)];
+  }
+
+  private renamed(value: unknown): unknown {
+    if (typeof value === 'string') return this.ids.get(value) ?? value;
+    if (typeof value !== 'object' || value === null) return value;
+    if (Array.isArray(value)) return value.map((item) => this.renamed(item));
+    return Object.fromEntries(Object.entries(value).map(([field, part]) => [field, this.renamed(part)]));
+  }
+}
+
+/** @throws Error with what is wrong */
+function stepsOf(text: string): Step[] {
+  const json: Step = Object(JSON.parse(text));
+  if (json.kind === 'header') {
+    if (json.recorded === undefined) return [];
+    throw new Error("in a run, `recorded` belongs into the adapter's `specification`");
+  }
+  if (typeof json.action === 'string') return [{ name: json.action, ...(parseExactly(text) as Step) }];
+  if (typeof json.name !== 'string') throw new Error('it needs a "name"');
+  const peer = json.name === 'Send' ? 'to' : json.name === 'Receive' ? 'from' : undefined;
+  if (peer !== undefined && (typeof json[peer] !== 'string' || typeof json.message !== 'object')) {
+    throw new Error(`it needs a node's id in "${peer}", and a "message"`);
+  }
+  return [json];
+}

@@ -1,0 +1,44 @@
+import { type Checker, type CheckResult, JUDGED_BY } from '../../core/contracts/checker.js';
+import { STEPS_VARIABLE, UNREADABLE } from '../../core/history/written-steps.js';
+
+/**
+ * The checker for steps that nodes wrote to a file. What follows a line that is no step is not checked: that line may have
+ * explained it.
+ *
+ * @param title the specification's name
+ */
+export function ofWrittenSteps(checker: Checker, title: string): Checker {
+  let isEmpty = true;
+  let problem: string | undefined;
+  return {
+    ...{ name: checker.name, reads: checker.reads, isSafety: checker.isSafety },
+    hasViolation: checker.hasViolation?.bind(checker),
+    afterFault: (event) => checker.afterFault?.(event),
+    observe(event) {
+      isEmpty = false;
+      const { name, node, problem: found } = event as { name?: string; node?: string; problem?: string };
+      if (name === UNREADABLE) problem ??= `${node} wrote to ${STEPS_VARIABLE}, but ${found}`;
+      if (problem === undefined) checker.observe(event);
+    },
+    async conclude(budgetMs): Promise<CheckResult> {
+      const result = await checker.conclude(budgetMs);
+      const judged = (line: string) => ({ ...result.facts, [JUDGED_BY]: line });
+      if (problem !== undefined && result.verdict !== 'invalid') {
+        const summary = `The check ends where ${problem}`;
+        const facts = judged(`Only the steps before a line that cannot be read were held to ${title}.`);
+        return { checker: result.checker, verdict: 'unknown', summary, anomalies: [], facts };
+      }
+      if (isEmpty) {
+        return {
+          ...result,
+          facts: judged(
+            `The specification ${title} was not executed: no node wrote a line to the file that ${STEPS_VARIABLE} names.`,
+          ),
+        };
+      }
+      return JUDGED_BY in result.facts
+        ? result
+        : { ...result, facts: judged(`The specification ${title} was executed.`) };
+    },
+  };
+}
