@@ -1,6 +1,7 @@
 import { mkdirSync, mkdtempSync, rmSync, symlinkSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
+import type { Readable } from 'node:stream';
 import { fileURLToPath } from 'node:url';
 import { execa } from 'execa';
 import { onTestFinished } from 'vitest';
@@ -31,7 +32,7 @@ export function sendSignal({ pid }: ReturnType<typeof assay>, signal: NodeJS.Sig
 }
 
 /** Waits until a started program has printed something that matches, and returns what it printed so far. */
-export async function untilOutput(running: ReturnType<typeof assay>, pattern: RegExp): Promise<string> {
+export async function untilOutput(running: { readonly all: Readable }, pattern: RegExp): Promise<string> {
   let text = '';
   return await new Promise<string>((resolve, reject) => {
     running.all.on('data', (chunk: Buffer) => {

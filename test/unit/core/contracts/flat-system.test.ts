@@ -43,7 +43,7 @@ describe('the groups of an adapter', () => {
   });
 
   it.each([
-    [{ limits: { leastNode: 3 } }, 'has `leastNode` in `limits`', 'Its fields are leastNodes, unfit,'],
+    [{ limits: { leastNode: 3 } }, 'has `leastNode` in `limits`', 'Its fields are leastNodes, mostNodes, unfit,'],
     [{ limits: { leastNodes: 3, constructor: 3 } }, 'has `constructor` in `limits`', 'Its fields are'],
     [{ limits: { leaderless: true } }, 'has `leaderless` in `limits`', 'Move it to `observation`.'],
     [{ limit: { leastNodes: 3 } }, 'has a group `limit`', 'The groups are promises, limits,'],
