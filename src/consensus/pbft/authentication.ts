@@ -43,11 +43,11 @@ export function statementText(message: Unsigned<Statement>): string {
       return `${message.type}\n${message.sequence}\n${message.digest}\n${message.replica}`;
     case 'ViewChange': {
       const { view, stable, proof, prepared, prePrepared, replica } = message;
-      return longText(message, [view, stable, proof, prepared, prePrepared, replica]);
+      return `ViewChange\n${JSON.stringify([view, stable, proof, prepared, prePrepared, replica])}`;
     }
     case 'NewView': {
       const { view, viewChanges, prePrepares, replica } = message;
-      return longText(message, [view, viewChanges, prePrepares, replica]);
+      return `NewView\n${JSON.stringify([view, viewChanges, prePrepares, replica])}`;
     }
     case 'Status': {
       const { view, active, stable, executed, missing, replica } = message;
@@ -58,15 +58,6 @@ export function statementText(message: Unsigned<Statement>): string {
     case 'FetchState':
       return `FetchState\n${message.sequence}\n${message.offset}\n${message.replica}`;
   }
-}
-
-/** A VIEW-CHANGE is verified again in each NEW-VIEW that contains it, and in the simulator all replicas share the object. */
-const LONG_TEXTS = new WeakMap<object, string>();
-
-function longText(message: Unsigned<Statement>, fields: readonly unknown[]): string {
-  const text = LONG_TEXTS.get(message) ?? `${message.type}\n${JSON.stringify(fields)}`;
-  LONG_TEXTS.set(message, text);
-  return text;
 }
 
 /** How each type is authenticated. With `mode`, the option `authentication` decides. */

@@ -7,9 +7,6 @@ const DEFAULT_SLOTS = 1 << 14;
 /** Longer texts are stored as their digest. */
 const LONG_CHARACTERS = 1000;
 
-/** Number of long texts whose digests are kept. */
-const LONG_SLOTS = 61;
-
 /** Capacity of a {@link BoundedMap}. */
 const MAX_ENTRIES = 4096;
 
@@ -19,11 +16,6 @@ export class BoundedMap<Value> extends Map<string, Value> {
     if (this.size >= MAX_ENTRIES) this.clear();
     return super.set(key, value);
   }
-}
-
-interface Digested {
-  readonly text: string;
-  readonly digest: string;
 }
 
 /** The result of verifying a signature for a text and a signer. */
@@ -45,8 +37,7 @@ export class KeyCache {
   /** MAC keys, by the digest of secret and author. */
   readonly macKeys = new BoundedMap<MacKey>();
   private readonly judged: (Judged | undefined)[];
-  private readonly digests: (Digested | undefined)[];
-  private readonly longDigests = new Array<Digested | undefined>(LONG_SLOTS).fill(undefined);
+  private readonly digests: ({ readonly text: string; readonly digest: string } | undefined)[];
 
   /** @param slots number of slots, a power of two */
   constructor(private readonly slots = DEFAULT_SLOTS) {
@@ -56,12 +47,12 @@ export class KeyCache {
 
   /** SHA-256 of a text. */
   digest(text: string): string {
-    const digests = text.length > LONG_CHARACTERS ? this.longDigests : this.digests;
-    const slot = this.slotOf(text) % digests.length;
-    const known = digests[slot];
+    if (text.length > LONG_CHARACTERS) return sha256(text);
+    const slot = this.slotOf(text);
+    const known = this.digests[slot];
     if (known !== undefined && known.text === text) return known.digest;
     const digest = sha256(text);
-    digests[slot] = { text, digest };
+    this.digests[slot] = { text, digest };
     return digest;
   }
 
@@ -73,7 +64,7 @@ export class KeyCache {
       known.signature === signature &&
       known.publicKey === publicKey &&
       known.length === text.length &&
-      known.text === this.shortened(text);
+      known.text === shortened(text);
     return isKnown ? known.isGenuine : undefined;
   }
 
@@ -86,11 +77,7 @@ export class KeyCache {
     // A forgery with a genuine signature must not evict the genuine entry, or one traitor could slow down all other
     // nodes.
     if (!isGenuine && this.judged[slot]?.signature === signature) return;
-    this.judged[slot] = { signature, publicKey, length: text.length, text: this.shortened(text), isGenuine };
-  }
-
-  private shortened(text: string): string {
-    return text.length > LONG_CHARACTERS ? this.digest(text) : text;
+    this.judged[slot] = { signature, publicKey, length: text.length, text: shortened(text), isGenuine };
   }
 
   /** The slot of a text, computed from some of its characters. */
@@ -101,4 +88,8 @@ export class KeyCache {
     for (let index = length - 1; index >= 0; index -= step) hash = Math.imul(hash, 31) + text.charCodeAt(index);
     return (hash ^ (hash >>> 14)) & (this.slots - 1);
   }
+}
+
+function shortened(text: string): string {
+  return text.length > LONG_CHARACTERS ? sha256(text) : text;
 }
