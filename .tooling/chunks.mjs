@@ -27,6 +27,8 @@ export function joinedChunks({ inputs, outputs }, uses) {
   for (const [index, roots] of uses.entries()) {
     for (const file of closureOf(roots)) chunkOf.set(file, (chunkOf.get(file) ?? 0) | (1 << index));
   }
+  // A program runs when it is loaded, so it must not come along with another module of its chunk.
+  for (const file of chunkOf.keys()) if (/\/(main|worker)\.ts$/.test(file)) chunkOf.delete(file);
   const importsOfChunks = (files) =>
     [...new Set([...files].flatMap((file) => chunkOf.get(file) ?? []))].map((chunk) => `import 'chunk:${chunk}';`);
   const module = (lines) => ({ contents: lines.join('\n'), resolveDir: '.' });

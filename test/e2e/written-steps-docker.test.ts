@@ -1,11 +1,12 @@
-import { mkdirSync, writeFileSync } from 'node:fs';
+import { mkdirSync, mkdtempSync, rmSync, writeFileSync } from 'node:fs';
+import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { execa } from 'execa';
 import { afterAll, beforeAll, describe, expect, it } from 'vitest';
 import { Engine } from '../../src/backends/docker/engine/engine.js';
 import { removeImagesOf } from '../support/docker.js';
 import { IS_NIGHTLY } from '../support/nightly.js';
-import { assay, PACKAGE_ROOT, temporaryFolder } from '../support/program.js';
+import { assay, PACKAGE_ROOT } from '../support/program.js';
 import { repeatIfUnlucky, searchFor } from '../support/repeat-run.js';
 import { lacksDocker, lacksGo } from '../support/requirements.js';
 import { runInDocker } from '../support/run-in-docker.js';
@@ -13,7 +14,7 @@ import { runInDocker } from '../support/run-in-docker.js';
 const SOURCES = join(PACKAGE_ROOT, 'test/guests/go/raft');
 
 describe.skipIf((await lacksDocker()) || (await lacksGo()))('a Raft in Go that writes its steps in containers', () => {
-  const folder = temporaryFolder();
+  const folder = mkdtempSync(join(tmpdir(), 'assay-test-'));
   const system = ['go-raft', '--bin', join(folder, 'raft'), '--rate', '20'];
 
   beforeAll(async () => {
@@ -24,6 +25,7 @@ describe.skipIf((await lacksDocker()) || (await lacksGo()))('a Raft in Go that w
     );
     await execa('go', ['build', '-o', join(folder, 'raft'), '.'], { cwd: SOURCES, env: { CGO_ENABLED: '0' } });
   });
+  afterAll(() => rmSync(folder, { recursive: true, force: true }));
   afterAll(() => removeImagesOf(new Engine().docker, 'go-raft'));
 
   it('is judged by the executed specification, over a kill of its leader', async () => {

@@ -155,6 +155,7 @@ describe("etcd's client", () => {
       up: true,
       role: 'leader',
       term: 3,
+      leader: 'n1',
       commitIndex: 12,
     });
   });

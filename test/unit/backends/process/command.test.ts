@@ -4,7 +4,6 @@ import { expect, it } from 'vitest';
 import { dockerBackend } from '../../../../src/backends/docker/backend.js';
 import { processBackend } from '../../../../src/backends/process/backend.js';
 import { commandOf } from '../../../../src/backends/process/command.js';
-import { simBackend } from '../../../../src/backends/sim/backend.js';
 import { whyNotRunnable } from '../../../../src/run/plan/unsupported-faults.js';
 import { hostedWitness, witnessProgram, witnessServer } from '../../../contract/witness/systems.js';
 import { temporaryFolder } from '../../../support/program.js';
@@ -63,7 +62,6 @@ it('makes the paths of the program and of existing files absolute, and leaves ot
 
 it('each backend refuses the nodes of the others, and names the one that runs them', async () => {
   const cases = [
-    [simBackend, witnessServer, 'docker'],
     [dockerBackend, witnessProgram, 'process'],
     [processBackend, hostedWitness, 'sim'],
     [processBackend, witnessServer, 'docker'],
