@@ -1,9 +1,11 @@
 import { defineSystem, durationMs, flag, wholeNumber, z } from 'assay/plugin';
 import { administration } from './libraries/administration.js';
 import { libraryClient, OFFERS } from './libraries/client.js';
-import { libraryNode } from './libraries/node.js';
+import { libraryNode, sourceOption } from './libraries/node.js';
 import maelstrom from './maelstrom.js';
 import { electionTimeoutUnfit } from './shared/election-timeout.js';
+
+const RAW_NODE = 'func (rn *RawNode) BasicStatus()';
 
 export default defineSystem({
   name: 'etcd-raft',
@@ -22,6 +24,7 @@ export default defineSystem({
       trailingEntries: wholeNumber(20, { min: 0 }).describe('entries that a snapshot covers and the log keeps'),
       maxBytesPerMessage: wholeNumber(1000, { min: 1 }).describe('MaxSizePerMsg; an entry has about 70'),
       maxMessagesInFlight: wholeNumber(16, { min: 1 }).describe('MaxInflightMsgs'),
+      source: sourceOption('etcd-io/raft, or of etcd 3.4 or 3.5,'),
     })
     .refine(({ electionTimeoutMs, heartbeatMs }) => 2 * heartbeatMs <= electionTimeoutMs, {
       path: ['heartbeatMs'],
@@ -29,7 +32,15 @@ export default defineSystem({
     }),
   offers: OFFERS,
   defaultNodes: 3,
-  node: libraryNode('etcd'),
+  node: libraryNode('etcd', {
+    imported: 'go.etcd.io/etcd/raft',
+    layouts: [
+      { module: 'go.etcd.io/raft/v3', has: RAW_NODE },
+      { module: 'go.etcd.io/etcd', inner: 'raft', has: RAW_NODE },
+      { module: 'go.etcd.io/etcd/raft/v3', root: 'raft', has: RAW_NODE },
+    ],
+    variants: [{ has: 'Step(m *pb.Message)', tag: 'pointers', imports: 'assay/etcd-raft/values' }],
+  }),
   client: libraryClient,
   status: maelstrom.status,
   promises: { consistency: 'linearizable', catchUpMs: ({ electionTimeoutMs }) => 20 * electionTimeoutMs },

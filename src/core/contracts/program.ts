@@ -33,6 +33,25 @@ export interface Program {
   readonly native?: boolean | undefined;
   /** Whether it runs in the simulator unless the user names a backend. Default: if it is in lock-step, `native`, or a `.wasm` file. */
   readonly simulated?: boolean;
+  /** For a folder of Go in the simulator: other code for its library. */
+  readonly checkout?: Checkout | undefined;
+}
+
+/** A user's checkout of the library of a program in Go, and what the program knows of that library's versions. */
+export interface Checkout {
+  /** A path from the current folder. */
+  readonly folder: string;
+  /** The path by which the program imports the library. */
+  readonly imported: string;
+  /** Where versions have the library: in the `module` at the folder `root`, as its package `inner`, whose code `has` this text. */
+  readonly layouts: readonly {
+    readonly module: string;
+    readonly root?: string;
+    readonly inner?: string;
+    readonly has: string;
+  }[];
+  /** If the library's code `has` this text, the build has this `tag`, and the program `imports` this package in place of the library's. */
+  readonly variants: readonly { readonly has: string; readonly tag: string; readonly imports?: string }[];
 }
 
 export interface LineProtocol {

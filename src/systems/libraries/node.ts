@@ -1,4 +1,4 @@
-import type { CheckResult, NodeId, PartialStep, ProgramNode } from 'assay/plugin';
+import { type CheckResult, type NodeId, type PartialStep, type Program, type ProgramNode, z } from 'assay/plugin';
 import { MaelstromExchange } from '../maelstrom/exchange.js';
 import type { Envelope } from '../maelstrom/message.js';
 import { optionsSchema } from '../maelstrom/options.js';
@@ -8,13 +8,21 @@ import { raftObserver } from '../maelstrom/raft/observer.js';
 /** The messages have the names of Maelstrom's tutorial. */
 const MAPPING: Mapping = { entry: { command: ['command'] }, firstIndex: 1 };
 
+/** The option that names a user's checkout of the library. */
+export function sourceOption(library: string) {
+  return z.string().min(1).optional().describe(`a checkout of ${library} over which the node is built`);
+}
+
 /** The node in Go in this folder. It gets its options as JSON, and speaks Maelstrom's protocol. */
-export function libraryNode(folder: string): ProgramNode {
+export function libraryNode(folder: string, versions?: Omit<NonNullable<Program['checkout']>, 'folder'>): ProgramNode {
   const file = `${import.meta.dirname}/${folder}`;
   const speech = optionsSchema.parse({ status: true, durable: true });
   return {
     kind: 'program',
-    program: (options) => ({ file, args: [JSON.stringify(options)], simulated: true }),
+    program({ source, ...options }) {
+      const checkout = versions && typeof source === 'string' ? { ...versions, folder: source } : undefined;
+      return { file, args: [JSON.stringify(options)], simulated: true, checkout };
+    },
     protocol: () => ({
       connect(wires) {
         const { nodes, workload } = wires;

@@ -1,4 +1,4 @@
-import { mkdirSync, mkdtempSync, rmSync, writeFileSync } from 'node:fs';
+import { cpSync, mkdirSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { describe, expect, it, onTestFinished, vi } from 'vitest';
@@ -47,6 +47,32 @@ describe.skipIf(LACKS.libraries).each(['hashicorp-raft', 'etcd-raft'])('%s', (sy
   });
 });
 
+describe.skipIf(LACKS.libraries)('a checkout', () => {
+  const runOver = (system: string, source: string) =>
+    performTrial(
+      runOptions({ system, systemOptions: { source }, nodes: 3, nemeses: [], timeLimitMs: 3000, seed: 1 }),
+      environment,
+    );
+
+  it('takes the place of the library, so that a bug in it is found', async () => {
+    vi.stubEnv('GO111MODULE', 'off');
+    const source = mkdtempSync(join(tmpdir(), 'assay-test-checkout-'));
+    onTestFinished(() => rmSync(source, { recursive: true }));
+    cpSync('/usr/share/gocode/src/github.com/hashicorp/raft', source, { recursive: true });
+    const file = join(source, 'commitment.go');
+    writeFileSync(file, readFileSync(file, 'utf8').replace('matched[(len(matched)-1)/2]', 'matched[len(matched)-1]'));
+    const { checks } = await runOver('hashicorp-raft', source);
+    expect(checks.flatMap(({ anomalies }) => anomalies.map(({ kind }) => kind))).toContain('AdvanceCommitIndex');
+  });
+
+  it('must be of that library', async () => {
+    await expect(runOver('etcd-raft', '/usr/share/gocode/src/github.com/hashicorp/raft')).rejects.toMatchObject({
+      message: expect.stringContaining('has no version of the library'),
+      wayOut: expect.stringContaining('go.etcd.io/raft/v3'),
+    });
+  });
+});
+
 describe('a folder of Go', () => {
   function programWith(files: Readonly<Record<string, string>>): string {
     const root = mkdtempSync(join(tmpdir(), 'assay-test-go-'));
@@ -62,6 +88,29 @@ describe('a folder of Go', () => {
       message: expect.stringContaining('no command `go`'),
       wayOut: expect.stringContaining('go.dev/dl'),
     });
+  });
+
+  it.skipIf(LACKS.go)("is built over a later version of its library, with that one's dependencies", async () => {
+    vi.stubEnv('GOPROXY', 'off');
+    const library = programWith({
+      'go.mod':
+        'module example.com/lib/v2\n\ngo 1.21\n\nrequire dep v0.0.0\n\nreplace dep => ' +
+        programWith({ 'go.mod': 'module dep\n', 'dep.go': 'package dep\n\nconst Word = "of the checkout"\n' }),
+      'lib.go': 'package lib\n\nimport "dep"\n\nconst Later = dep.Word\n',
+    });
+    const folder = programWith({
+      'go.mod': 'module mine\n\ngo 1.21\n\nrequire example.com/lib v1.0.0\n',
+      'main.go': '//go:build later\n\npackage main\n\nimport "example.com/lib"\n\nfunc main() { println(lib.Later) }\n',
+    });
+    const layouts = [{ module: 'example.com/lib/v2', has: 'package lib' }];
+    const checkout = {
+      folder: library,
+      imported: 'example.com/lib',
+      layouts,
+      variants: [{ has: 'Later', tag: 'later' }],
+    };
+    const module = await compileGo(folder, { checkout, out: join(folder, 'out.wasm') });
+    expect(readFileSync(module).includes('of the checkout')).toBe(true);
   });
 
   it.skipIf(LACKS.go)("names Debian's package of a library that cannot be loaded", async () => {

@@ -27,8 +27,8 @@ const WAYS: readonly Way[] = [
   },
   {
     takes: ({ file }) => holdsGo(file),
-    async load({ file }) {
-      const module = await (await import('./go/compile.js')).compileGo(file);
+    async load({ file, checkout }) {
+      const module = await (await import('./go/compile.js')).compileGo(file, { checkout });
       return (await import('./wasi/load.js')).loadWasi(readFileSync(module), file);
     },
   },
@@ -49,7 +49,12 @@ export async function loadGuest(program: Program): Promise<GuestProgram> {
     );
   }
   const way = WAYS.find((each) => each.takes(program));
-  const key = JSON.stringify([resolve(file), lockStep || !way ? args : [], way === undefined]);
+  const key = JSON.stringify([
+    resolve(file),
+    lockStep || !way ? args : [],
+    way === undefined,
+    program.checkout?.folder,
+  ]);
   const stampOf = ({ sources = [] }: GuestProgram) => [file, ...sources].map(versionOf).join();
   const known = loaded.has(key) ? await loaded.get(key) : undefined;
   if (known && known.stamp === stampOf(known.guest)) return known.guest;

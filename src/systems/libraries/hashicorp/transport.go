@@ -195,12 +195,13 @@ func (t *transport) serve(from string, m node.Message) {
 	case *raft.InstallSnapshotResponse:
 		answer("term", r.Term, "success", r.Success)
 	default:
-		answer()
+		answer(preVoteAnswer(r)...)
 	}
 }
 
 func rpcOf(m node.Message) raft.RPC {
 	sender := []byte(m.Text("sender"))
+	header := headerOf(sender)
 	switch m.Type() {
 	case "append_entries":
 		request := &raft.AppendEntriesRequest{RPCHeader: header, Term: m.Number("term"), Leader: sender, PrevLogEntry: m.Number("prev_log_index"),
@@ -211,6 +212,9 @@ func rpcOf(m node.Message) raft.RPC {
 		}
 		return raft.RPC{Command: request}
 	case "request_vote":
+		if hasPreVote && m.Is("pre_vote") {
+			return raft.RPC{Command: preVoteOf(header, m)}
+		}
 		return raft.RPC{Command: &raft.RequestVoteRequest{RPCHeader: header, Term: m.Number("term"), Candidate: sender,
 			LastLogIndex: m.Number("last_log_index"), LastLogTerm: m.Number("last_log_term"), LeadershipTransfer: m.Is("transfer")}}
 	case "install_snapshot":

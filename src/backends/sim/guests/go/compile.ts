@@ -2,6 +2,8 @@ import { createHash, randomUUID } from 'node:crypto';
 import { existsSync, mkdirSync, mkdtempSync, readFileSync, renameSync, rmSync } from 'node:fs';
 import { homedir, tmpdir } from 'node:os';
 import { dirname, join, resolve } from 'node:path';
+import type { Checkout } from '../../../../core/contracts/program.js';
+import { stage } from './checkout.js';
 import { failureOf, notMain } from './failures.js';
 import { findLibraries } from './libraries.js';
 import { deriveOverlay, LIST_FILES, writeOverlay } from './overlay.js';
@@ -19,6 +21,7 @@ export interface CompileOptions {
   readonly flags?: readonly string[];
   /** The path of the module. Default: one in the cache. */
   readonly out?: string;
+  readonly checkout?: Checkout | undefined;
   readonly signal?: AbortSignal;
 }
 
@@ -29,16 +32,22 @@ export interface CompileOptions {
  * @returns the path of the module
  * @throws AssayError `unsupported` without a fitting Go, `bad-file` if a library is missing or the program does not compile
  */
-export async function compileGo(path: string, { flags = [], out, signal }: CompileOptions = {}): Promise<string> {
-  const folder = resolve(path);
+export async function compileGo(path: string, options: CompileOptions = {}): Promise<string> {
+  const { out, checkout, signal } = options;
   const scratch = mkdtempSync(join(tmpdir(), 'assay-go-'));
   try {
+    const staged = checkout && stage(resolve(path), checkout, scratch);
+    const folder = staged?.folder ?? resolve(path);
+    const flags = [...(options.flags ?? []), ...(staged?.flags ?? [])];
     const toolchain = await Toolchain.find(folder, scratch);
-    const lookup = await findLibraries(folder, scratch);
+    const lookup = staged?.workspace
+      ? { env: { GOWORK: staged.workspace, GO111MODULE: 'on' }, args: ['.'], missing: [] }
+      : await findLibraries(folder, scratch);
     const go = async (args: readonly string[]) => {
       const { failed, stdout, stderr } = await toolchain.run(args, { cwd: folder, env: lookup.env, signal });
       signal?.throwIfAborted();
-      if (failed) throw failureOf(folder, stderr, lookup, toolchain);
+      if (failed)
+        throw failureOf(checkout ? `the node over ${resolve(checkout.folder)}` : folder, stderr, lookup, toolchain);
       return stdout;
     };
     const program = [...FLAGS, ...flags, ...lookup.args];

@@ -14,6 +14,10 @@ const HINTS: readonly { readonly says: RegExp; readonly wayOut: string }[] = [
     wayOut: 'Make the program a module: `go mod init NAME` in its top folder.',
   },
   { says: /no required module provides|missing go\.sum entry/, wayOut: 'Run `go mod tidy` in its top folder.' },
+  {
+    says: /GOPROXY=off|dial tcp|reading https?:/,
+    wayOut: 'Go cannot load a module. Run `go mod download` where a proxy is reachable, or `replace` it in go.mod.',
+  },
   { says: /flag provided but not defined|is not supported on wasip1/, wayOut: 'Leave that flag out.' },
   {
     says: /undefined: \S*(mmap|munmap|madvise|msync)|\/(b?bolt|badger|mmap-go)\b.*undefined/i,
