@@ -33,7 +33,7 @@ export async function performCampaign(
   }: { readonly session: Session; readonly command: Command; readonly catalogue: Catalogue },
   perform: (environment: CampaignEnvironment) => Promise<Campaign>,
 ): Promise<Campaign> {
-  const { results, shard, budget, failFast, jobs, known } = command.opts<CampaignFlags>();
+  const { results, shard, budget, failFast, jobs, known, verbose } = command.opts<CampaignFlags>();
   const campaign = await withProgress(session, (signal, view) => {
     const tell = (...lines: string[]): void => {
       view.clear();
@@ -87,7 +87,7 @@ export async function performCampaign(
     });
   });
   const { record, folder } = campaign;
-  printCampaign(campaign, session, catalogue.systems.get(record.system));
+  printCampaign(campaign, session, { system: catalogue.systems.get(record.system), verbose });
   suggestSimulator(catalogue.systems.get(record.system), record.backends, session);
   if (command.getOptionValueSource('results') === 'cli' && dirname(folder) !== resolve(results)) {
     session.noteUnused('--results', 'the runs of a resumed campaign are stored next to it');
@@ -100,5 +100,5 @@ function describeSearch({ failures = [], tally = [], wallMs, hunt, known }: Camp
   const found =
     failures.length > 0 ? `${count(failures.length, 'violation')} found` : `no ${known?.runs ? 'new ' : ''}violation`;
   const time = formatDuration(usFromMs(Math.ceil(wallMs / 1000) * 1000));
-  return `${count(runsIn(tally), 'run')} in ${time} · ${found}${hunt ? ` · ${count(hunt.reached.length, 'situation')} reached` : ''}`;
+  return `${count(runsIn(tally), 'run')} in ${time} · ${found}${hunt ? ` · coverage ${grouped(hunt.reached.length)}` : ''}`;
 }

@@ -103,7 +103,7 @@ class GuaranteeChecker implements Checker {
     const excused = verdict === 'valid' ? found.reduce((sum, each) => sum + (each.excused ?? 0), 0) : 0;
     const warning =
       excused > 0
-        ? ` Excused: ${count(excused, 'acknowledged value')} never came out, but as many dequeues have an unknown outcome.`
+        ? ` Tolerated: ${count(excused, 'acknowledged value')} never came out, but as many dequeues have an unknown outcome.`
         : '';
     const result = this.undecided(`${where}${worst[0]?.summary.replace(/\.$/, '')}${others}.${skipped}${warning}`);
     return {

@@ -3,10 +3,17 @@ import type { Command } from 'commander';
 import { mergeShards } from '../../campaign/merge-shards.js';
 import { ResultsStore } from '../../results/store/results.js';
 import { exitCodeOfCampaign } from '../exit-codes.js';
+import { verboseFlag } from '../flags/campaign-flags.js';
 import { noteUnusedKey, signKeyFlag } from '../flags/key-flags.js';
 import { resultsFlag } from '../flags/results-flag.js';
 import { printCampaign } from '../output/print-campaign.js';
 import type { Session } from '../session.js';
+
+interface MergeFlags {
+  readonly results: string;
+  readonly signKey?: KeyObject;
+  readonly verbose?: boolean;
+}
 
 /** `assay merge <folder...>`: joins the shards of a campaign. */
 export function addMerge(program: Command, session: Session): void {
@@ -14,6 +21,7 @@ export function addMerge(program: Command, session: Session): void {
     .command('merge <folder...>')
     .addOption(signKeyFlag())
     .addOption(resultsFlag())
+    .addOption(verboseFlag())
     .option('--json', "print the whole campaign's record as JSON")
     .addHelpText(
       'after',
@@ -25,11 +33,11 @@ Example, after each of two machines ran its part:
   npx assay certify raft --backend sim --seed 7 --shard 2/2 --results part-2
   npx assay merge part-1 part-2`,
     )
-    .action(async (folders: readonly string[], flags: { readonly results: string; readonly signKey?: KeyObject }) => {
+    .action(async (folders: readonly string[], flags: MergeFlags) => {
       const store = new ResultsStore(flags.results);
       const merged = await mergeShards(folders, store, flags.signKey);
       const { record, missing } = merged;
-      printCampaign(merged, session);
+      printCampaign(merged, session, { verbose: flags.verbose });
       if (missing.length > 0) session.note(`These shards are missing: ${missing.join(', ')} of ${merged.shards}`);
       for (const folder of merged.withoutShards) session.noteUnused(folder, 'it has no shard of a campaign');
       noteUnusedKey(flags.signKey, merged, session);

@@ -16,6 +16,7 @@ export interface CampaignFlags {
   readonly seed?: number;
   readonly known?: KnownFailures;
   readonly results: string;
+  readonly verbose?: boolean;
 }
 
 /**
@@ -43,6 +44,7 @@ export function addCampaignFlags(command: Command, noun: string, ofBudget = ''):
     .optionsGroup('Results:')
     .addOption(seedFlag())
     .addOption(resultsFlag())
+    .addOption(verboseFlag())
     .option('--json', `print the ${noun}'s record as JSON`)
     .addHelpOption(new Option('-h, --help', 'show this help'));
 }
@@ -53,6 +55,11 @@ export function workloadFlag(): Option {
     '--workload <name>',
     'the workload of all runs, with options: register:keys=3 (default: all that the system can run; lin-kv for a Maelstrom node)',
   ).argParser((text) => parsePluginSpec('workload', text));
+}
+
+/** `--verbose` of a command that prints a campaign. */
+export function verboseFlag(): Option {
+  return new Option('--verbose', 'also print the coverage, what was not tested, and whole commands');
 }
 
 /** `--known` of a certification or a search. */
@@ -94,6 +101,7 @@ const WITH_RESUME: ReadonlySet<string> = new Set([
   'signKey',
   'results',
   'json',
+  'verbose',
 ]);
 
 /** @throws AssayError `bad-argument` for the command's argument, or for a flag that would change a resumed campaign */

@@ -26,7 +26,7 @@ import {
   byVerdict,
   describeOthers,
   describeStop,
-  describeTally,
+  describeUnknown,
   runsIn,
   tallyOf,
 } from '../../results/verdict/tally.js';
@@ -35,16 +35,29 @@ import type { Session } from '../session.js';
 import { shortPath, verdictWord } from './print-checks.js';
 
 /** The most of each that the terminal shows, so that all fits on about one screen. */
-const MOST = { causes: 4, failures: 6, leftOut: 3 } as const;
+const MOST = { causes: 4, failures: 6 } as const;
 
-/**
- * Prints the verdict of a campaign, how its runs ended, its causes with commands to copy, and where the report is.
- *
- * @param system its options may have the names of the command's flags
- */
-export function printCampaign({ record, folder }: Campaign, session: Session, system?: System): void {
-  const { shard, evidence, leftOut } = record;
+interface Style {
+  /** Its options may have the names of the command's flags. */
+  readonly system?: System | undefined;
+  /** Whether to print also what needs no action. The report has it either way. */
+  readonly verbose?: boolean | undefined;
+}
+
+/** Where the runs are stored, and how much to print. */
+interface Place {
+  readonly results: string;
+  readonly verbose: boolean;
+}
+
+type Line = string | false | undefined;
+
+/** Prints the verdict of a campaign, one count of its runs, what the user should act on, and where the report is. */
+export function printCampaign({ record, folder }: Campaign, session: Session, style: Style = {}): void {
+  const { system, verbose = false } = style;
+  const { shard, evidence } = record;
   const results = dirname(folder);
+  const place = { results, verbose };
   const tally = tallyOf(record);
   const verdict = decisiveVerdict(record);
   const offer = `${folder}/${KNOWN_FILE}`;
@@ -56,47 +69,75 @@ export function printCampaign({ record, folder }: Campaign, session: Session, sy
   const resume = resumeCommand(record, system);
   // A search continues in a new folder. `assay merge` must find that of a shard where the earlier one is.
   const keepsResults = record.search && shard ? ` --results ${pathWord(results)}` : '';
+  const untested = record.leftOut.filter((text) => verbose || namesWayToTest(text));
+  const unsaid = record.leftOut.length - untested.length;
   const lines = [
     `${pc.bold(verdict === record.verdict ? verdictWord(verdict) : `${verdictWord(verdict)} but for known failures`)}: ${headlineOf(record)} (${record.backends.join(', ')}; ${profile}, seed ${record.seed}${part}), in ${time}.`,
-    record.search ? byVerdict(tally).unknown > 0 && describeTally(tally) : describeOthers(tally),
+    record.search ? describeUnknown(tally) : describeOthers(tally),
     !record.finished && `Stopped ${describeStop(record)}. The results are kept.`,
     describeKnownRuns(record),
     describeReadings(record),
-    record.calibration && describeCalibration(record.calibration),
-    evidence?.summary,
+    verbose && record.calibration && describeCalibration(record.calibration),
+    (verbose || isEvidenceNews(record)) && evidence?.summary,
     evidence?.wayOut,
-    ...failureLines(record, results),
-    ...causeLines(record, results),
-    ...doubtLines(record, results),
+    ...failureLines(record, place),
+    ...causeLines(record, place),
+    ...doubtLines(record, place),
     changes && `\n${changes}`,
     record.verdict !== 'valid' && '',
     ...(record.known?.failures ?? []).map(
       (entry) => `known: ${describeKnown(entry, record)}${entry.runs > 0 ? `: ${entry.reason}` : ''}`,
     ),
     record.usersPlugins && `Your plugins: ${describePlugins(record.usersPlugins)}`,
-    ...caveatsOf(record.runs.filter((run) => !isInterrupted(run))).map(
-      ({ caveat, checker, share, summary }) =>
-        `${verdictWord(caveat)}: ${checker} ${share}${caveat === 'warning' ? `. The first: ${summary}` : ''}`,
-    ),
-    ...(record.search?.warnings ?? []).flatMap(({ checker, runs, summary, runId, replay }) => [
-      `${verdictWord('warning')}: ${checker} in ${count(runs, 'run')}. The first: ${summary}`,
-      runId ? reportLine(results, runId) : `  Replay: ${replay}`,
-    ]),
-    ...leftOut.slice(0, MOST.leftOut).map((text) => pc.dim(`Not tested: ${text}`)),
-    leftOut.length > MOST.leftOut &&
-      pc.dim(`Not tested: ${leftOut.length - MOST.leftOut} more, which the report lists`),
+    ...caveatLines(record, place),
+    ...untested.map((text) => `Not tested: ${text}`),
     `Report: ${shortPath(`${folder}/${CAMPAIGN_FILES.html}`)}`,
+    unsaid > 0 && pc.dim(`  It lists ${count(unsaid, 'thing')} that this campaign could not test.`),
     existsSync(certificate) && `Certificate: ${shortPath(certificate)}`,
     existsSync(offer) &&
       pc.dim(
         `To look past these: write reasons into a copy of ${shortPath(offer)}, and give it to --${ownFlagName('known', system)}`,
       ),
-    record.hunt && pc.dim(`Record: ${shortPath(`${folder}/${HUNT_FILE}`)}`),
+    verbose && record.hunt && `Record: ${shortPath(`${folder}/${HUNT_FILE}`)}`,
     // The folder, not the id: the command must also find a campaign that `--results` put elsewhere.
     resume && `Continue: ${resume} ${pathWord(folder)}${keepsResults}`,
-    pc.dim(`Repeat: ${record.command}`),
+    verbose && `Repeat: ${record.command}`,
   ];
   for (const line of lines) if (typeof line === 'string') session.print(line);
+}
+
+/** Whether the reason names a flag with which this backend would test it, such as `--durable`. */
+function namesWayToTest(leftOut: string): boolean {
+  return /--(?!backend)[a-z]/.test(leftOut);
+}
+
+/** Whether the summary of the evidence is more than figures: it is a result, it gives the reason, or it limits the verdict. */
+function isEvidenceNews({ evidence, proof, exploration, hunt, budget }: CampaignRecord): boolean {
+  const isLimited = hunt?.changedAfter !== undefined || (budget?.leftOut.length ?? 0) > 0;
+  return evidence?.verdict !== 'valid' || proof !== undefined || exploration !== undefined || isLimited;
+}
+
+/** Warnings, and the checks that judged no run at all. It is usual that some runs have nothing for a check. */
+function caveatLines({ runs, search }: CampaignRecord, { results, verbose }: Place): Line[] {
+  return [
+    ...caveatsOf(runs.filter((run) => !isInterrupted(run))).map(
+      ({ caveat, checker, share, isInAll, summary }) =>
+        (verbose || isInAll || caveat === 'warning') &&
+        `${verdictWord(caveat)}: ${checker} ${share}${caveat === 'warning' ? `. The first: ${summary}` : ''}`,
+    ),
+    ...(search?.warnings ?? []).flatMap(({ checker, runs: warned, summary, runId, replay }) => [
+      `${verdictWord('warning')}: ${checker} in ${count(warned, 'run')}. The first: ${summary}`,
+      runId ? reportLine(results, runId) : replayLine({ replay }, { results, verbose }),
+    ]),
+  ];
+}
+
+/** Names the stored run or its schedule. The whole command also works on other machines, but can fill several lines. */
+function replayLine(run: { readonly replay: string; readonly runId?: string | undefined }, place: Place): string {
+  const { replay, runId } = run;
+  if (place.verbose || replay.startsWith('npx assay replay ')) return `  Replay: ${replay}`;
+  if (runId === undefined) return "  This run was not stored. The campaign's report has the command that repeats it.";
+  return `  Replay: npx assay replay ${runWord(place.results, runId)}`;
 }
 
 export function reportLine(results: string, runId: string): string {
@@ -127,7 +168,8 @@ function headlineOf(record: CampaignRecord): string {
 }
 
 /** The failures of a search, the most frequent first. */
-function failureLines({ failures = [] }: CampaignRecord, results: string): (string | false | undefined)[] {
+function failureLines({ failures = [] }: CampaignRecord, place: Place): Line[] {
+  const { results } = place;
   const byRuns = failures.toSorted((left, right) => right.runs - left.runs);
   const others = byRuns.slice(MOST.failures);
   const linesOf = (failure: FoundFailure) => {
@@ -141,7 +183,7 @@ function failureLines({ failures = [] }: CampaignRecord, results: string): (stri
       divergence && `  ${divergence}`,
       cameBack && `  ${describeComeback(cameBack)}`,
       shown?.runId && reportLine(results, shown.runId),
-      shown && `  Replay: ${shown.replay}`,
+      shown && replayLine(shown, place),
       origin &&
         (shown?.runId === origin
           ? `  Shrink: npx assay shrink ${runWord(results, origin)}`
@@ -155,22 +197,23 @@ function failureLines({ failures = [] }: CampaignRecord, results: string): (stri
 }
 
 /** Why the listed runs were not valid. */
-function causeLines({ runs }: CampaignRecord, results: string): (string | false)[] {
+function causeLines({ runs }: CampaignRecord, place: Place): Line[] {
   const causes = causesOf(runs.filter((run) => !isInterrupted(run) && !run.isKnown));
   return [
-    ...causes.slice(0, MOST.causes).flatMap(({ name, verdict, runs: alike, shortest }, index) => [
-      `\n${verdictWord(verdict)}: ${name} in ${count(alike.length, 'run')}, first in ${alike[0]?.title}`,
-      `  ${shortest.headline}`,
-      reportLine(results, shortest.runId),
-      // The whole command also works on other machines, but takes several lines.
-      `  Replay: ${index === 0 ? shortest.replay : `npx assay replay ${runWord(results, shortest.runId)}`}`,
-    ]),
+    ...causes
+      .slice(0, MOST.causes)
+      .flatMap(({ name, verdict, runs: alike, shortest }) => [
+        `\n${verdictWord(verdict)}: ${name} in ${count(alike.length, 'run')}, first in ${alike[0]?.title}`,
+        `  ${shortest.headline}`,
+        reportLine(place.results, shortest.runId),
+        replayLine(shortest, place),
+      ]),
     causes.length > MOST.causes && `\nThe report shows ${count(causes.length - MOST.causes, 'more cause')}.`,
   ];
 }
 
 /** The inconclusive runs that are not listed. Bad luck is worth a replay only if it decides the verdict of a search. */
-function doubtLines(record: CampaignRecord, results: string): (string | undefined)[] {
+function doubtLines(record: CampaignRecord, place: Place): Line[] {
   const showsAll = record.search !== undefined && decisiveVerdict(record) === 'unknown';
   return tallyOf(record).flatMap((row) => {
     const { reason, first, runIds = [] } = row;
@@ -180,8 +223,8 @@ function doubtLines(record: CampaignRecord, results: string): (string | undefine
     return [
       `\n${describeUnknownRuns(row)}, first in ${first.title}`,
       `  ${withoutJson(first.summary)}`,
-      ...runIds.slice(0, MOST.failures).map((runId) => reportLine(results, runId)),
-      first.replay && `  Replay: ${first.replay}`,
+      ...runIds.slice(0, MOST.failures).map((runId) => reportLine(place.results, runId)),
+      first.replay && replayLine({ replay: first.replay, runId: runIds[0] }, place),
     ];
   });
 }

@@ -7,11 +7,12 @@ import { runsIn, tallyOf } from '../verdict/tally.js';
 import { describeReproduced } from '../words/describe-reproduced.js';
 import { campaignBanner, verdictWordOf } from './campaign/banner.js';
 import { failuresSection } from './campaign/failures-section.js';
+import { foldedCommand } from './campaign/folded-command.js';
 import { isCertification, kindOf } from './campaign/kind.js';
 import { knownSection } from './campaign/known-section.js';
 import { reportOf } from './campaign/report-link.js';
 import { tallySection } from './campaign/tally-section.js';
-import { commandWords } from './page/command-words.js';
+import { testedSection } from './campaign/tested-section.js';
 import { html, type Markup } from './page/markup.js';
 import { reachTables } from './page/reach-tables.js';
 import { renderPage } from './page/shell.js';
@@ -30,12 +31,12 @@ export function renderCampaignHtml(campaign: CampaignRecord): string {
 ${failuresSection(campaign)}
 ${causesSection(campaign)}
 ${knownSection(campaign)}
-${tallySection(campaign)}
+${testedSection(campaign)}
+${leftOutSection(campaign)}
 ${caveatsSection(campaign)}
-${matrixSection(campaign)}
+${tallySection(campaign)}
 ${reachSection(campaign)}
 ${runsSection(campaign)}
-${leftOutSection(campaign)}
 </main>
 <footer class="column">Written by Assay. This file loads nothing from the network. Its links open the reports in the folders next to its own.</footer>`,
   });
@@ -48,7 +49,7 @@ function causesSection({ runs, since }: CampaignRecord): Markup | undefined {
   if (causes.length === 0 && changes === undefined) return undefined;
   const rows = causes.map(
     ({ name, verdict, runs: alike, shortest }) => html`<tr><td class="nowrap">${verdictBadge(verdict)}</td>
-<th scope="row"><a href="${reportOf(shortest.runId)}">${name}</a><div class="checkfacts">${headlineOf(shortest)}</div><code class="pick">${commandWords(shortest.replay)}</code></th>
+<th scope="row"><a href="${reportOf(shortest.runId)}">${name}</a><div class="checkfacts">${headlineOf(shortest)}</div>${foldedCommand('repeat this run', shortest.replay)}</th>
 <td class="number" data-label="runs">${grouped(alike.length)}</td></tr>`,
   );
   return html`<section id="causes"><h2>Causes</h2>
@@ -62,13 +63,13 @@ function headlineOf(run: CampaignRun): string {
 
 /** Checks that warned or judged nothing: each once, with the first run in which it did. */
 function caveatsSection({ runs, search }: CampaignRecord): Markup | undefined {
-  const ofSearch = (search?.warnings ?? []).map(({ checker, runs: warned, summary, title, runId = '' }) => ({
+  const ofSearch = (search?.warnings ?? []).map(({ checker, runs: warned, summary, title, runId, replay }) => ({
     ...{ caveat: 'warning' as const, checker, summary },
-    ...{ share: `in ${count(warned, 'run')}`, first: { title, runId } },
+    ...{ share: `in ${count(warned, 'run')}`, first: { title, runId, replay } },
   }));
   const rows = [...caveatsOf(runs), ...ofSearch].map(
     ({ caveat, checker, share, first, summary }) => html`<tr><td class="nowrap">${verdictBadge(caveat)}</td>
-<th scope="row"><a href="${reportOf(first.runId)}">${checker}</a> ${share}<div class="checkfacts">${first.title}: ${summary}</div></th></tr>`,
+<th scope="row">${first.runId ? html`<a href="${reportOf(first.runId)}">${checker}</a>` : checker} ${share}<div class="checkfacts">${first.title}: ${summary}</div>${first.runId ? undefined : foldedCommand('repeat this run', first.replay)}</th></tr>`,
   );
   if (rows.length === 0) return undefined;
   return html`<section id="caveats"><h2>Warnings, and what was not judged</h2><p class="lede">These do not change a verdict.</p>
@@ -116,38 +117,15 @@ function reachSection(campaign: CampaignRecord): Markup | undefined {
 ${reachTables(rows, { open: true, where: 'Runs' })}</section>`;
 }
 
-/** A row for each nemesis, a column for each workload on each backend. */
-function matrixSection({ runs: all, plan }: CampaignRecord): Markup | undefined {
-  // Each varied run would need a row and a column of its own.
-  const varied = new Set(plan?.runs.filter((run) => run.varied).map(({ title }) => title));
-  const runs = all.filter(({ title }) => !varied.has(title));
-  const columns = [...new Set(runs.map(columnOf))];
-  const nemeses = [...new Set(runs.map(({ nemesis }) => nemesis))];
-  if (runs.length === 0) return undefined;
-  const rows = nemeses.map(
-    (nemesis) =>
-      html`<tr><th scope="row">${nemesis.replaceAll(',', ', ')}</th>${columns.map((column) => {
-        const cell = runs.filter((run) => run.nemesis === nemesis && columnOf(run) === column);
-        return html`<td>${cell.length === 0 ? html`<span class="muted">not run</span>` : cell.map((run) => html`<a class="cell" href="${reportOf(run.runId)}" title="${run.title}: ${run.headline}">${runBadges(run)}</a> `)}</td>`;
-      })}</tr>`,
-  );
-  return html`<section id="matrix"><h2>Runs by nemesis and workload</h2><p class="lede">Each verdict is one run. Click it to open the run’s report.</p>
-<div class="scroll"><table><thead><tr><th scope="col">Nemesis</th>${columns.map((column) => html`<th scope="col">${column}</th>`)}</tr></thead><tbody>${rows}</tbody></table></div></section>`;
-}
-
 function runsSection({ runs }: CampaignRecord): Markup | undefined {
   if (runs.length === 0) return undefined;
   const rows = runs.map(
     (run) => html`<tr><td>${runBadges(run)}</td>
-<th scope="row"><a href="${reportOf(run.runId)}">${run.title}</a><div class="checkfacts">${headlineOf(run)}</div>${unjudgedOf(run)}<details><summary class="checkfacts">repeat this run</summary><code class="pick">${run.replay}</code></details></th>
+<th scope="row"><a href="${reportOf(run.runId)}">${run.title}</a><div class="checkfacts">${headlineOf(run)}</div>${unjudgedOf(run)}${foldedCommand('repeat this run', run.replay)}</th>
 <td class="number" data-label="seed">${run.seed}</td>
 <td class="number" data-label="acknowledged">${grouped(run.counts.ok)}<div class="checkfacts">${grouped(run.counts.okDuringFaults)} under faults</div></td>
 <td class="number" data-label="duration">${formatDuration(run.durationUs)}<div class="checkfacts">${formatDuration(run.wallMs * 1000)} of real time</div></td></tr>`,
   );
   return html`<section id="runs"><h2>Runs with a report</h2>
 <table class="stack"><thead><tr><th scope="col">Verdict</th><th scope="col">Run</th><th scope="col" class="number">Seed</th><th scope="col" class="number">Acknowledged</th><th scope="col" class="number">Duration</th></tr></thead><tbody>${rows}</tbody></table></section>`;
-}
-
-function columnOf({ workload, backend }: CampaignRun): string {
-  return `${workload} (${backend})`;
 }

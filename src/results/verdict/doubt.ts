@@ -48,9 +48,9 @@ export function mayRepeat(
   return reason === 'thin-evidence' || reason === 'overloaded' || (reason === 'probe-failed' && !traits.virtualTime);
 }
 
-/** Each reason as it follows a number of runs: "3 with thin evidence". */
+/** Each reason as it follows a number of runs: "3 with too little evidence". */
 export const REASON_WORDS: Readonly<Record<Doubt['reason'], string>> = {
-  'thin-evidence': 'with thin evidence',
+  'thin-evidence': 'with too little evidence',
   undecided: 'undecided',
   'node-not-back': 'with a node that did not come back',
   'probe-failed': 'with a failed probe',
@@ -59,5 +59,5 @@ export const REASON_WORDS: Readonly<Record<Doubt['reason'], string>> = {
   'not-deterministic': 'not deterministic',
   spun: 'with a node that spins',
   'cut-off': 'cut off',
-  excused: 'with slow service, excused as overload',
+  excused: 'with slow service under a heavy load',
 };

@@ -38,6 +38,8 @@ export interface SharedCaveat<Run> {
   readonly caveat: Caveat;
   /** "in 3 of 40 runs": of those that had this checker. */
   readonly share: string;
+  /** Whether every run that had this checker had the caveat. */
+  readonly isInAll: boolean;
   readonly first: Run;
   /** The checker's summary in the first of these runs. */
   readonly summary: string;
@@ -56,7 +58,16 @@ export function caveatsOf<Run extends { readonly checks: readonly Check[] }>(
       const [first] = marked;
       if (first === undefined) return [];
       const share = `in ${grouped(marked.length)} of ${count(own.length, 'run')}`;
-      return [{ checker, caveat, share, first: first.run, summary: first.check.summary }];
+      return [
+        {
+          checker,
+          caveat,
+          share,
+          isInAll: marked.length === own.length,
+          first: first.run,
+          summary: first.check.summary,
+        },
+      ];
     }),
   );
 }

@@ -99,14 +99,14 @@ export function byReason(tally: Tally): { readonly reason: Doubt['reason']; read
     .sort((left, right) => right.runs - left.runs);
 }
 
-/** "3 with thin evidence, 1 with a failed probe" */
+/** "3 with too little evidence, 1 with a failed probe" */
 export function describeReasons(tally: Tally): string {
   return byReason(tally)
     .map(({ reason, runs }) => `${grouped(runs)} ${REASON_WORDS[reason]}`)
     .join(', ');
 }
 
-/** "149 runs were made: 120 valid, 0 invalid, 29 unknown (28 with thin evidence, 1 with a failed probe). 1 of the unknown runs was repeated." */
+/** "149 runs were made: 120 valid, 0 invalid, 29 unknown (28 with too little evidence, 1 with a failed probe). 1 of the unknown runs was repeated." */
 export function describeTally(tally: Tally): string {
   const { valid, invalid, unknown } = byVerdict(tally);
   const all = runsIn(tally);
@@ -117,12 +117,19 @@ export function describeTally(tally: Tally): string {
   );
 }
 
-/** What a headline with the number of valid runs leaves out: "The others: 1 invalid, 2 unknown (2 with thin evidence)." */
+/** What a headline with the number of valid runs leaves out: "The others: 1 invalid, 2 unknown (2 with too little evidence)." */
 export function describeOthers(tally: Tally): string | undefined {
   const { invalid, unknown } = byVerdict(tally);
   if (unknown === 0) return undefined;
   const others = `${invalid > 0 ? `${grouped(invalid)} invalid, ` : ''}${grouped(unknown)} unknown (${describeReasons(tally)})`;
   return `The ${invalid + unknown === 1 ? 'other' : 'others'}: ${others}.${describeRepeated(tally)}`;
+}
+
+/** What a headline with the number of all runs leaves out: "2 of them were unknown (2 with too little evidence)." */
+export function describeUnknown(tally: Tally): string | undefined {
+  const { unknown } = byVerdict(tally);
+  if (unknown === 0) return undefined;
+  return `${grouped(unknown)} of them ${unknown === 1 ? 'was' : 'were'} unknown (${describeReasons(tally)}).${describeRepeated(tally)}`;
 }
 
 function describeRepeated(tally: Tally): string {

@@ -106,7 +106,7 @@ export async function planCampaign(
       kinds:
         earlier?.faults.find((each) => older && each.backend === name)?.kinds ?? kindsIn(own, matrix.kinds, catalogue),
     });
-    // What a flag would add comes first: the terminal shows only a few.
+    // What a flag would add comes first.
     leftOut.unshift(...sparedFaults(able, wanted));
     leftOut.push(...matrixOf(options.profile, name, system, able, catalogue, chosen).leftOut);
   }

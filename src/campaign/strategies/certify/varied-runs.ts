@@ -109,7 +109,7 @@ function isHarder(run: RunOptions, drawn: RunOptions): boolean {
 export function describeVariedRuns(varied: readonly VariedRun[]): string {
   const valid = varied.filter(({ verdict }) => verdict === 'valid').map(({ options }) => options);
   const excused = varied.filter(({ doubt }) => doubt?.reason === 'excused').length;
-  const slow = excused > 0 ? ` but slow service in ${grouped(excused)}, which their load may excuse` : '';
+  const slow = excused > 0 ? ` but slow service in ${grouped(excused)}, which their load may explain` : '';
   const all = `${count(varied.length, 'short varied run')} found nothing${slow}`;
   if (valid.length === 0) return `${all}; none had enough evidence.`;
   const distinct = (of: (run: RunOptions) => number) => [...new Set(valid.map(of))].sort((a, b) => a - b);

@@ -110,7 +110,7 @@ export const RANDOM: Rules = {
   conclude({ finished, search, tally = [], hunt: state }) {
     const played = search?.laterSchedules ? `played ${count(runsIn(tally) + search.laterSchedules, 'schedule')}, ` : '';
     const load = `${count(search?.operations ?? 0, 'operation')} and ${count(search?.faults ?? 0, 'fault')}`;
-    const summary = `The runs ${played}had ${load}, and reached ${count(state?.reached.length ?? 0, 'situation')}.${describeTiming(state?.timing)}${describeGuests(search?.twice, state?.changedAfter)}`;
+    const summary = `The runs ${played}had ${load}, and reached ${count(state?.reached.length ?? 0, 'coverage point')}.${describeTiming(state?.timing)}${describeGuests(search?.twice, state?.changedAfter)}`;
     // In many runs of measured nodes in real time, elections never end. By design, few operations succeed then.
     const leastValid = state?.timing && state.programHash === undefined ? 0.3 : 0.5;
     return { finished, leastValid, evidence: { verdict: 'valid', summary } };

@@ -12,10 +12,10 @@ import { describeReadings } from '../../verdict/read-messages.js';
 import { byVerdict, describeReasons, describeStop, runsIn, tallyOf } from '../../verdict/tally.js';
 import { describeReproduced } from '../../words/describe-reproduced.js';
 import { withOptions } from '../../words/describe-run.js';
-import { commandWords } from '../page/command-words.js';
 import { html, type Markup } from '../page/markup.js';
 import { VERDICT_WORDS, verdictSign } from '../page/verdict-badge.js';
 import { readableTime } from '../page/verdict-banner.js';
+import { foldedCommand } from './folded-command.js';
 import { isCertification, kindOf } from './kind.js';
 import { sumCounts } from './sum-counts.js';
 
@@ -42,7 +42,7 @@ export function campaignBanner(campaign: CampaignRecord): Markup {
 <p class="subject"><b>${system}</b> on ${campaign.backends.join(' and ')}: ${setting.join(', ')}</p>
 <p class="lead">${narrative(campaign)}</p>
 ${readings && html`<p class="subject">${readings}</p>\n`}${calibration && html`<p class="subject">${describeCalibration(calibration)}</p>\n`}${usersPlugins && html`<p class="subject">Your plugins: ${describePlugins(usersPlugins)}</p>\n`}<dl class="figures">${figuresOf(campaign).map(([label, value]) => html`<div><dt>${label}</dt><dd>${value}</dd></div>`)}</dl>
-<div class="replay"><code tabindex="0" role="group" aria-label="Command that repeats the ${noun}">${commandWords(campaign.command)}</code></div>
+${foldedCommand(`repeat this ${noun}`, campaign.command)}
 </div></header>`;
 }
 

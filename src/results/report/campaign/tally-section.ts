@@ -2,8 +2,8 @@ import { count, grouped } from '../../../core/kernel/count.js';
 import type { CampaignRecord, Count } from '../../store/campaign-record.js';
 import { leavesOpen } from '../../verdict/judge.js';
 import { describeTally, runsIn, tallyOf } from '../../verdict/tally.js';
-import { commandWords } from '../page/command-words.js';
 import { html, type Markup } from '../page/markup.js';
+import { foldedCommand } from './folded-command.js';
 import { reportOf } from './report-link.js';
 import { describeUnknownRuns, effectOf, unknownRows } from './unknown-runs.js';
 
@@ -28,6 +28,6 @@ function rowOf(row: Count): Markup {
   return html`<tr><th scope="row">${describeUnknownRuns(row)}
 ${first && html`<div class="checkfacts">${first.title}: ${first.summary}</div>`}
 ${links.length === 0 ? undefined : html`<div class="checkfacts">Open${links}${more}</div>`}
-${first?.replay && html`<code class="pick">${commandWords(first.replay)}</code>`}</th>
+${first?.replay && foldedCommand('repeat this run', first.replay)}</th>
 <td class="nowrap${leavesOpen(row) ? ' odd' : ''}" data-label="effect">${effectOf(row)}</td></tr>`;
 }

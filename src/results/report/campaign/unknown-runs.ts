@@ -25,5 +25,5 @@ export function describeReason({ reason = 'undecided', checker = 'evidence' }: C
 export function effectOf(row: Count): string {
   if (leavesOpen(row)) return 'rules out a valid verdict';
   if (row.role === 'replaced') return 'repeated';
-  return row.reason === 'excused' ? 'excused' : 'tolerated in a sample';
+  return 'tolerated in a sample';
 }

@@ -1,0 +1,45 @@
+import { worstVerdict } from '../../../core/contracts/checker.js';
+import { count, grouped } from '../../../core/kernel/count.js';
+import type { CampaignRecord, CampaignRun } from '../../store/campaign-record.js';
+import { html, type Markup } from '../page/markup.js';
+import { VERDICT_WORDS, verdictBadge } from '../page/verdict-badge.js';
+import { reportOf } from './report-link.js';
+import { sumCounts } from './sum-counts.js';
+
+/** The column of the runs in which no fault took effect. */
+const NO_FAULT = 'no fault';
+
+/** A picture of what was tested: on each backend, a row for each workload and a column for each kind of fault. */
+export function testedSection({ runs }: CampaignRecord): Markup | undefined {
+  if (runs.length === 0) return undefined;
+  const kinds = [...new Set(runs.flatMap(kindsIn))].sort();
+  const bodies = distinct(runs, 'backend').map((backend) => {
+    const ofBackend = runs.filter((run) => run.backend === backend);
+    const workloads = distinct(ofBackend, 'workload');
+    const rows = workloads.map((workload, index) => {
+      const own = ofBackend.filter((run) => run.workload === workload);
+      return html`<tr>${index === 0 ? html`<th scope="rowgroup" rowspan="${workloads.length}">${backend}</th>` : undefined}<th scope="row">${workload}</th>${kinds.map((kind) => cellOf(own.filter((run) => kindsIn(run).includes(kind))))}</tr>`;
+    });
+    return html`<tbody>${rows}</tbody>`;
+  });
+  return html`<section id="matrix"><h2>What was tested</h2>
+<p class="lede">Each cell has the worst verdict and the number of the runs in which that fault took effect. Click it to open a report.</p>
+<div class="scroll"><table><thead><tr><th scope="col">Backend</th><th scope="col">Workload</th>${kinds.map((kind) => html`<th scope="col">${kind}</th>`)}</tr></thead>${bodies}</table></div></section>`;
+}
+
+function cellOf(runs: readonly CampaignRun[]): Markup {
+  const verdict = worstVerdict(runs.map((run) => run.verdict));
+  const shown = runs.find((run) => run.verdict === verdict);
+  if (shown === undefined) return html`<td class="muted" title="Not tested">–</td>`;
+  const title = `${VERDICT_WORDS[verdict]}, ${count(runs.length, 'run')}. Opens ${shown.title}`;
+  return html`<td class="${verdict}" style="background: var(--tint); padding-left: 10px"><a class="cell" href="${reportOf(shown.runId)}" title="${title}" aria-label="${title}">${verdictBadge(verdict, grouped(runs.length))}</a></td>`;
+}
+
+function kindsIn(run: CampaignRun): string[] {
+  const kinds = sumCounts([run]).faults.flatMap(({ kind, confirmed }) => (confirmed > 0 ? [kind] : []));
+  return kinds.length > 0 ? kinds : [NO_FAULT];
+}
+
+function distinct(runs: readonly CampaignRun[], field: 'backend' | 'workload'): string[] {
+  return [...new Set(runs.map((run) => run[field]))];
+}
