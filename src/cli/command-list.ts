@@ -1,11 +1,21 @@
 import type { Command } from 'commander';
 import type { Session } from './session.js';
 
+const GROUPS = {
+  test: 'Test a system:',
+  failure: 'Understand a failure:',
+  files: 'Check what is recorded:',
+  setUp: 'Set up:',
+} as const;
+
 /** What `assay --help` says about a command, and how to load the command itself. */
 export interface ListedCommand {
   readonly name: string;
-  /** What follows the name. */
-  readonly usage: string;
+  /** The heading under which the help lists it. */
+  readonly group: (typeof GROUPS)[keyof typeof GROUPS];
+  /** One short line for that list. */
+  readonly summary: string;
+  /** What the command's own help says. */
   readonly description: string;
   load(): Promise<(program: Command, session: Session) => void>;
 }
@@ -16,120 +26,139 @@ export interface ListedCommand {
  */
 export const COMMANDS: readonly ListedCommand[] = [
   {
-    name: 'run',
-    usage: '[options] <system>',
-    description: 'run a cluster under load and faults, and judge what happened',
-    load: async () => (await import('./commands/run.js')).addRun,
-  },
-  {
-    name: 'maelstrom',
-    usage: '',
-    description: "test a node in any language, with Maelstrom's own flags",
-    load: async () => (await import('./commands/maelstrom.js')).addMaelstrom,
+    name: 'hunt',
+    group: GROUPS.test,
+    summary: 'search for bugs with many short, random runs',
+    description: 'search for bugs: many short runs, each with other options, clients and faults',
+    load: async () => (await import('./commands/hunt.js')).addHunt,
   },
   {
     name: 'certify',
-    usage: '[options] [system]',
+    group: GROUPS.test,
+    summary: 'run every workload and fault, and give one verdict',
     description:
       'run a system many times with different workloads and faults, and give one verdict; writes JSON, HTML and JUnit',
     load: async () => (await import('./commands/certify.js')).addCertify,
   },
   {
-    name: 'merge',
-    usage: '[options] <folder...>',
-    description: 'join the parts of a campaign that ran with --shard, and give one verdict',
-    load: async () => (await import('./commands/merge.js')).addMerge,
-  },
-  {
-    name: 'hunt',
-    usage: '[options] <system>',
-    description: 'search for bugs: many short runs, each with other options, clients and faults',
-    load: async () => (await import('./commands/hunt.js')).addHunt,
+    name: 'run',
+    group: GROUPS.test,
+    summary: 'make one run, with the load and faults you choose',
+    description: 'run a cluster under load and faults, and judge what happened',
+    load: async () => (await import('./commands/run.js')).addRun,
   },
   {
     name: 'explore',
-    usage: '[options] <system>',
+    group: GROUPS.test,
+    summary: 'search for bugs that need exact timing',
     description: 'search for bugs that need exact timing: faults at single steps and messages of a small cluster',
     load: async () => (await import('./commands/explore.js')).addExplore,
   },
   {
+    name: 'maelstrom',
+    group: GROUPS.test,
+    summary: "test a Maelstrom node, with Maelstrom's flags",
+    description: "test a node in any language, with Maelstrom's own flags",
+    load: async () => (await import('./commands/maelstrom.js')).addMaelstrom,
+  },
+  {
+    name: 'replay',
+    group: GROUPS.failure,
+    summary: 'repeat a run, or play a schedule file',
+    description: 'repeat a run (its id, its folder or latest) with the same options and seed, or play a schedule file',
+    load: async () => (await import('./commands/replay.js')).addReplay,
+  },
+  {
     name: 'shrink',
-    usage: '[options] <run>',
+    group: GROUPS.failure,
+    summary: 'reduce a failed run to a story of a few steps',
     description:
       'reduce a failed run (its id, its folder or latest) to a few faults and operations, and tell its story',
     load: async () => (await import('./commands/shrink.js')).addShrink,
   },
   {
-    name: 'verify',
-    usage: '[options] <certificate>',
-    description: "check that a campaign's certificate and results were not changed, and judge the histories again",
-    load: async () => (await import('./commands/verify.js')).addVerify,
-  },
-  {
-    name: 'check',
-    usage: '[options] <history...>',
-    description:
-      'check a recorded history: that of a run (its id, its folder or latest), or one in files, a folder or an archive of another tool; - reads standard input',
-    load: async () => (await import('./commands/check.js')).addCheck,
-  },
-  {
     name: 'prove-fix',
-    usage: '[options] [failed]',
+    group: GROUPS.failure,
+    summary: 'after a fix, show that the failure is gone',
     description:
       'after a fix: repeat a failed run or campaign with new seeds, until the failure is gone with 99 % confidence',
     load: async () => (await import('./commands/prove-fix.js')).addProveFix,
   },
   {
-    name: 'replay',
-    usage: '[options] <run>',
-    description: 'repeat a run (its id, its folder or latest) with the same options and seed, or play a schedule file',
-    load: async () => (await import('./commands/replay.js')).addReplay,
-  },
-  {
     name: 'report',
-    usage: '[options] <run>',
+    group: GROUPS.failure,
+    summary: "print a run's verdict, and write its report again",
     description: 'print the verdict of a run (its id, its folder or latest) and write its report again',
     load: async () => (await import('./commands/report.js')).addReport,
   },
   {
     name: 'serve',
-    usage: '[options]',
+    group: GROUPS.failure,
+    summary: 'show results in the browser, at 127.0.0.1 only',
     description: 'show results in the browser, at 127.0.0.1 only',
     load: async () => (await import('./commands/serve.js')).addServe,
   },
   {
+    name: 'check',
+    group: GROUPS.files,
+    summary: 'check a history of Assay or of another tool',
+    description:
+      'check a recorded history: that of a run (its id, its folder or latest), or one in files, a folder or an archive of another tool; - reads standard input',
+    load: async () => (await import('./commands/check.js')).addCheck,
+  },
+  {
     name: 'spec',
-    usage: '',
+    group: GROUPS.files,
+    summary: 'explore a specification, or check traces against it',
     description: 'explore a formal specification, or check traces against it',
     load: async () => (await import('./commands/spec.js')).addSpec,
   },
   {
-    name: 'list',
-    usage: '[options]',
-    description: 'show systems, workloads and nemeses with their options, and what each backend supports',
-    load: async () => (await import('./commands/list.js')).addList,
+    name: 'verify',
+    group: GROUPS.files,
+    summary: 'check that a certificate and its results are unchanged',
+    description: "check that a campaign's certificate and results were not changed, and judge the histories again",
+    load: async () => (await import('./commands/verify.js')).addVerify,
+  },
+  {
+    name: 'merge',
+    group: GROUPS.files,
+    summary: 'join the shards of a campaign',
+    description: 'join the parts of a campaign that ran with --shard, and give one verdict',
+    load: async () => (await import('./commands/merge.js')).addMerge,
   },
   {
     name: 'new',
-    usage: '[options] <kind> <name>',
+    group: GROUPS.setUp,
+    summary: 'write an adapter, a plugin, a specification or a node',
     description: 'write a plugin, a specification or a node here, ready to run and to change',
     load: async () => (await import('./commands/new.js')).addNew,
   },
   {
     name: 'build',
-    usage: '',
+    group: GROUPS.setUp,
+    summary: 'compile a server for the simulator',
     description: 'compile a server so that it runs in the simulator',
     load: async () => (await import('./commands/build.js')).addBuild,
   },
   {
+    name: 'list',
+    group: GROUPS.setUp,
+    summary: 'show systems, workloads, nemeses and backends',
+    description: 'show systems, workloads and nemeses with their options, and what each backend supports',
+    load: async () => (await import('./commands/list.js')).addList,
+  },
+  {
     name: 'doctor',
-    usage: '[options]',
+    group: GROUPS.setUp,
+    summary: 'check that this machine has what Assay needs',
     description: 'check this machine: Node, disk space, child processes, Docker engine, kernel features, base image',
     load: async () => (await import('./commands/doctor.js')).addDoctor,
   },
   {
     name: 'clean',
-    usage: '[options]',
+    group: GROUPS.setUp,
+    summary: 'remove leftover containers, or old results',
     description: 'remove Docker containers, networks and volumes that killed runs left behind, or old results',
     load: async () => (await import('./commands/clean.js')).addClean,
   },

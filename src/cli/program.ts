@@ -12,6 +12,12 @@ import { Session } from './session.js';
 /** Commands that take the options of the chosen system as flags. */
 const TAKES_SYSTEM_FLAGS: ReadonlySet<string> = new Set(['run', 'certify', 'hunt', 'explore']);
 
+const EXAMPLES = `Examples:
+  assay run raft --reads follower      find a stale read in the reference Raft
+  assay hunt maelstrom --bin ./node.py --backend sim
+                                       search for bugs in your Maelstrom node
+  assay check history.edn              check a history that Jepsen recorded`;
+
 /** Executes one command line and returns its exit code. Never throws. */
 export async function runCommandLine(args: readonly string[]): Promise<ExitCode> {
   // What follows `--` is not for Assay.
@@ -48,24 +54,17 @@ async function buildProgram(words: readonly string[], session: Session): Promise
     .version(assayVersion(), '-v, --version', 'print the version')
     .helpOption('-h, --help', 'show this help')
     .helpCommand(false)
-    .addHelpText('after', `\nOptions of a command: assay COMMAND --help\n\n${exitCodesHelp()}`)
+    .addHelpText('after', `\n${EXAMPLES}\n\nOptions of a command: assay COMMAND --help\n\n${exitCodesHelp()}`)
     .exitOverride()
     .configureOutput({ outputError: () => {} });
   const named = words.find((word) => COMMANDS.some(({ name }) => name === word));
-  for (const { name, usage, description, load } of COMMANDS) {
+  for (const { name, group, summary, description, load } of COMMANDS) {
     if (name === named) (await load())(program, session);
-    else outline(program.command(name), usage);
-    program.commands.at(-1)?.description(description);
+    else program.command(name);
+    program.commands.at(-1)?.description(description).summary(summary).helpGroup(group);
   }
-  return program;
-}
-
-/** Gives a command that is never executed as much as the help needs to print this usage. */
-function outline(command: Command, usage: string): void {
-  for (const word of usage.match(/\S+/g) ?? []) {
-    if (word === '[options]') command.option('--any');
-    else command.argument(word);
-  }
+  // Set last, so that the commands do not inherit it.
+  return program.configureHelp({ subcommandTerm: (command) => command.name() });
 }
 
 /** Gives the command the flags of systems, if it takes them. Returns the words to parse. */

@@ -302,6 +302,13 @@ describe('commands over recorded runs', () => {
   });
 });
 
+it('the help lists the commands by task, with three examples', async () => {
+  const { stdout } = await quickAssay(temporaryFolder(), ['--help']);
+  expect(stdout).toMatch(/^Test a system:\n {2}hunt .*\n {2}certify /m);
+  expect(stdout).toMatch(/^Understand a failure:\n {2}replay /m);
+  expect(stdout.match(/^ {2}assay /gm)).toHaveLength(3);
+});
+
 describe('the help of run and certify', () => {
   it('shows only the options of the chosen system', async () => {
     for (const args of [
@@ -393,7 +400,7 @@ describe('other commands', () => {
 describe('assay certify', () => {
   nightly(it)('runs a matrix, gives one verdict, and writes JSON, HTML and JUnit XML', async () => {
     const folder = temporaryFolder();
-    const { exitCode, stdout } = await assay(folder, [...CERTIFY, '--rate', '25']);
+    const { exitCode, stdout } = await assay(folder, [...CERTIFY, '--rate', '25', '--verbose']);
     const [, valid, all] =
       /valid: (\d+) of (\d+) runs of raft were valid \(sim; profile quick, seed 7\)/.exec(stdout) ?? [];
     expect(stdout).toMatch(/^The runs reached \d+ of \d+ actions, outcomes and states/m);
@@ -438,7 +445,7 @@ describe('assay certify', () => {
       ...args,
       ...sized(['--fail-fast', '--jobs', '1'], []),
     ]);
-    expect(stdout).toMatch(/Replay: npx assay run raft .*--reads follower/);
+    expect(stdout).toMatch(/^ {2}Replay: npx assay replay \S+$/m);
     expect(exitCode).toBe(1);
   });
 });

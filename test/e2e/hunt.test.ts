@@ -57,11 +57,10 @@ it('a hunt in which most runs are inconclusive is unknown, says why, and how to 
     '3',
     '--nodes',
     '1',
+    '--verbose',
   ]);
-  expect(stdout).toContain(
-    '4 runs were made: 0 valid, 0 invalid, 4 unknown (3 with a failed probe, 1 with thin evidence).',
-  );
-  expect(stdout).toMatch(/with thin evidence .*, first in run \d\n.*\n {2}Replay: npx assay run raft /);
+  expect(stdout).toContain('4 of them were unknown (3 with a failed probe, 1 with too little evidence).');
+  expect(stdout).toMatch(/with too little evidence .*, first in run \d\n.*\n {2}Replay: npx assay run raft /);
   expect(exitCode).toBe(2);
 });
 

@@ -1,7 +1,7 @@
 import { worstVerdict } from '../../../core/contracts/checker.js';
 import { count, grouped } from '../../../core/kernel/count.js';
 import type { CampaignRecord, CampaignRun } from '../../store/campaign-record.js';
-import { html, type Markup } from '../page/markup.js';
+import { html, Markup } from '../page/markup.js';
 import { VERDICT_WORDS, verdictBadge } from '../page/verdict-badge.js';
 import { reportOf } from './report-link.js';
 import { sumCounts } from './sum-counts.js';
@@ -9,10 +9,25 @@ import { sumCounts } from './sum-counts.js';
 /** The column of the runs in which no fault took effect. */
 const NO_FAULT = 'no fault';
 
+/** Upright headings, so that twenty kinds of fault fit on one screen. */
+const STYLE = new Markup(`<style>
+#matrix table { width: auto; }
+#matrix th { white-space: nowrap; }
+#matrix thead th { vertical-align: bottom; }
+#matrix tbody > tr > *, #matrix .fault { padding: 4px 9px; }
+#matrix td, #matrix .fault { text-align: center; }
+#matrix td.muted { background: none; }
+#matrix td { background: var(--tint); border-left: 1px solid var(--paper); }
+#matrix .fault span { writing-mode: vertical-rl; rotate: 180deg; }
+#matrix tbody th { padding-left: 0; }
+</style>`);
+
 /** A picture of what was tested: on each backend, a row for each workload and a column for each kind of fault. */
 export function testedSection({ runs }: CampaignRecord): Markup | undefined {
   if (runs.length === 0) return undefined;
-  const kinds = [...new Set(runs.flatMap(kindsIn))].sort();
+  const kinds = [...new Set(runs.flatMap(kindsIn))].sort((left, right) =>
+    left === NO_FAULT ? 1 : right === NO_FAULT ? -1 : left.localeCompare(right),
+  );
   const bodies = distinct(runs, 'backend').map((backend) => {
     const ofBackend = runs.filter((run) => run.backend === backend);
     const workloads = distinct(ofBackend, 'workload');
@@ -22,9 +37,9 @@ export function testedSection({ runs }: CampaignRecord): Markup | undefined {
     });
     return html`<tbody>${rows}</tbody>`;
   });
-  return html`<section id="matrix"><h2>What was tested</h2>
+  return html`<section id="matrix">${STYLE}<h2>What was tested</h2>
 <p class="lede">Each cell has the worst verdict and the number of the runs in which that fault took effect. Click it to open a report.</p>
-<div class="scroll"><table><thead><tr><th scope="col">Backend</th><th scope="col">Workload</th>${kinds.map((kind) => html`<th scope="col">${kind}</th>`)}</tr></thead>${bodies}</table></div></section>`;
+<div class="scroll"><table><thead><tr><th scope="col">Backend</th><th scope="col">Workload</th>${kinds.map((kind) => html`<th scope="col" class="fault"><span>${kind}</span></th>`)}</tr></thead>${bodies}</table></div></section>`;
 }
 
 function cellOf(runs: readonly CampaignRun[]): Markup {
@@ -32,7 +47,7 @@ function cellOf(runs: readonly CampaignRun[]): Markup {
   const shown = runs.find((run) => run.verdict === verdict);
   if (shown === undefined) return html`<td class="muted" title="Not tested">–</td>`;
   const title = `${VERDICT_WORDS[verdict]}, ${count(runs.length, 'run')}. Opens ${shown.title}`;
-  return html`<td class="${verdict}" style="background: var(--tint); padding-left: 10px"><a class="cell" href="${reportOf(shown.runId)}" title="${title}" aria-label="${title}">${verdictBadge(verdict, grouped(runs.length))}</a></td>`;
+  return html`<td class="${verdict}"><a class="cell" href="${reportOf(shown.runId)}" title="${title}" aria-label="${title}">${verdictBadge(verdict, grouped(runs.length))}</a></td>`;
 }
 
 function kindsIn(run: CampaignRun): string[] {

@@ -68,8 +68,10 @@ describe('repeated, varied and excused runs', () => {
     const words = wordsOf(page);
     expect(words).toContain('No violation in 12 runs, of which 4 were inconclusive.');
     expect(words).toContain('runs 12 valid 8 invalid 0 unknown 4');
-    expect(words).toMatch(/3 runs with slow service, .* It had excused\. again-drawn-excused excused/);
-    expect(words).toMatch(/1 run with thin evidence .* again-replaced-thin-evidence repeated/);
+    expect(words).toMatch(
+      /3 runs with slow service under .* It had excused\. repeat this run again-drawn-excused tolerated in a sample/,
+    );
+    expect(words).toMatch(/1 run with too little evidence .* again-replaced-thin-evidence repeated/);
   });
 
   it('are counted in JUnit and in the list', async () => {
@@ -77,7 +79,7 @@ describe('repeated, varied and excused runs', () => {
     expect(xml).toContain('failures="0" errors="0"');
     expect(xml).toContain('<property name="runs" value="12"/>');
     expect(xml).toContain('<property name="unknown: excused" value="3"/>');
-    expect(xml).toContain('<skipped message="1 run with thin evidence. The first: the first replaced run');
+    expect(xml).toContain('<skipped message="1 run with too little evidence. The first: the first replaced run');
     const list = renderListPage('results', await listResults(stored(certification()).store), '');
     expect(list).toContain('12 runs: 8 valid, 4 unknown');
   });
@@ -92,7 +94,7 @@ describe('repeated, varied and excused runs', () => {
     for (const name of ['certificate.txt', 'certificate.html']) {
       const words = wordsOf(readFileSync(folder.file(name), 'utf8'));
       expect(words).toContain('8 valid, 0 invalid, 4 unknown');
-      expect(words).toContain('1 run with thin evidence: repeated');
+      expect(words).toContain('1 run with too little evidence: repeated');
       folder.remove(name);
     }
 

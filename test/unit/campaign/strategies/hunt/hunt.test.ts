@@ -173,7 +173,7 @@ describe('a hunt', () => {
       const pool = imaginaryPool(2, (_, { number = 0 }) => (number <= valid ? 'valid' : 'thin-evidence'));
       const { record } = await hunted({}, { pool, runs: 60 });
       expect(record.verdict).toBe(verdict);
-      expect(record.evidence?.summary.includes(`${60 - valid} with thin evidence`)).toBe(verdict === 'unknown');
+      expect(record.evidence?.summary.includes(`${60 - valid} with too little evidence`)).toBe(verdict === 'unknown');
       expect(record.tally?.[1]?.first).toMatchObject({
         title: `run ${valid + 1}`,
         replay: expect.stringContaining('npx assay run raft'),

@@ -1,0 +1,93 @@
+import { mkdtempSync, rmSync } from 'node:fs';
+import { tmpdir } from 'node:os';
+import { join, resolve } from 'node:path';
+import { stripVTControlCharacters } from 'node:util';
+import { afterAll, describe, expect, it } from 'vitest';
+import { printCampaign } from '../../../../src/cli/output/print-campaign.js';
+import type { Session } from '../../../../src/cli/session.js';
+import { renderCampaignHtml } from '../../../../src/results/report/campaign-html.js';
+import type { CampaignRecord, CampaignRun } from '../../../../src/results/store/campaign-record.js';
+import { sampleCampaign } from './sample-campaign.js';
+import { writeSampleRun } from './sample-run.js';
+
+const root = mkdtempSync(join(tmpdir(), 'assay-screen-'));
+afterAll(() => rmSync(root, { recursive: true, force: true }));
+
+const sample = sampleCampaign([writeSampleRun(root, { verdict: 'valid', seconds: 1, rate: 10 }).record]);
+const run = sample.runs[0] as CampaignRun;
+const idle = { checker: 'idle', verdict: 'valid', summary: 'Nothing to see.' } as const;
+const VALID: CampaignRecord = {
+  ...sample,
+  runs: [
+    { ...run, checks: [idle] },
+    { ...run, checks: [{ ...idle, caveat: 'not-judged' }] },
+  ],
+  evidence: { verdict: 'valid', summary: 'The runs reached everything.' },
+  leftOut: ['byzantine on sim (no traitors)', 'duplicate on docker (Try --backend sim)'],
+};
+
+function screenOf(record: CampaignRecord, verbose = false): string[] {
+  const lines: string[] = [];
+  const session = { print: (line = '') => void lines.push(stripVTControlCharacters(line)) } as Session;
+  printCampaign({ record, folder: resolve('results/campaign') }, session, { verbose });
+  return lines;
+}
+
+describe('the end of a campaign on the terminal', () => {
+  it('has only the verdict and the report if there is nothing to do', () => {
+    expect(screenOf(VALID)).toEqual([
+      'valid: 2 of 2 runs of raft were valid (sim; profile quick, seed 7), in 5.30 s.',
+      'Report: results/campaign/campaign.html',
+      '  It lists 2 things that this campaign could not test.',
+    ]);
+  });
+
+  it('has the rest with --verbose', () => {
+    expect(screenOf(VALID, true)).toEqual(
+      expect.arrayContaining([
+        'The runs reached everything.',
+        'not judged: idle in 1 of 2 runs',
+        'Not tested: byzantine on sim (no traitors)',
+        `Repeat: ${VALID.command}`,
+      ]),
+    );
+  });
+
+  it('names a check that judged no run, a flag that would test more, and evidence that is lacking', () => {
+    const evidence = { verdict: 'unknown', summary: 'No leader changed.' } as const;
+    expect(screenOf({ ...VALID, runs: VALID.runs.slice(1), leftOut: ['kill (give --durable)'], evidence })).toEqual(
+      expect.arrayContaining([
+        'No leader changed.',
+        'not judged: idle in 1 of 1 run',
+        'Not tested: kill (give --durable)',
+      ]),
+    );
+  });
+
+  it('replays a failure from its stored run', () => {
+    const failed: CampaignRecord = { ...VALID, verdict: 'invalid', runs: [{ ...run, verdict: 'invalid' }] };
+    expect(screenOf(failed)).toContain(`  Replay: npx assay replay ${run.runId}`);
+    expect(screenOf(failed, true)).toContain(`  Replay: ${run.replay}`);
+  });
+});
+
+describe('the page of a valid campaign', () => {
+  const under = (kind: string, confirmed: number, fields: Partial<CampaignRun> = {}): CampaignRun => ({
+    ...run,
+    counts: { ...run.counts, faults: { [kind]: { injected: 1, confirmed, ok: 0 } } },
+    ...fields,
+  });
+
+  it('opens with the faults that took effect, by backend and workload', () => {
+    const runs = [under('kill', 1), under('kill', 1), under('pause', 0), under('clock', 1, { backend: 'docker' })];
+    const [, first = ''] = /<section(.*?)<\/section>/s.exec(renderCampaignHtml({ ...VALID, runs })) ?? [];
+    const rows = [...first.matchAll(/<tr>(.*?)<\/tr>/g)].map(([, row = '']) => row.replace(/(<[^>]*>)+/g, '|'));
+    expect(rows).toEqual(['|Backend|Workload|clock|kill|no fault|', '|sim|register|–|2|1|', '|docker|register|1|–|–|']);
+  });
+
+  it('folds every command away', () => {
+    const page = renderCampaignHtml(VALID);
+    expect(page).toContain('<code class="pick">');
+    expect(page.replace(/<details>.*?<\/details>/gs, '')).not.toMatch(/<code/);
+  });
+});
