@@ -62,6 +62,21 @@ static void count_in_mapping(void) {
   for (printf("found %ld\n", *count);; printf("%ld\n", *count)) ++*count;
 }
 
+// Counts the bits that are set in a mapped file, and syncs a store into it.
+static void use_mapping(void) {
+  int file = open("mapped.wal", O_RDWR | O_CREAT, 0600);
+  if (lseek(file, 0, SEEK_END) == 0 && write(file, (char[4096]){0}, 4096) > 0) fsync(file);
+  unsigned char *bytes = mmap(NULL, 4096, PROT_READ | PROT_WRITE, MAP_SHARED, file, 0);
+  if (bytes == MAP_FAILED) return tell("mmap", -1);
+  int bits = 0;
+  for (int at = 0; at < 4096; at++) bits += __builtin_popcount(bytes[at]);
+  memset(bytes, 0, 4096);
+  long before = seconds(CLOCK_MONOTONIC);
+  msync(bytes, 4096, MS_SYNC);
+  printf("%d bits, msync: %ld s\n", bits, seconds(CLOCK_MONOTONIC) - before);
+  tell("grow", ftruncate(file, 8192) < 0 ? -1 : ftruncate(file, 4096) + fsync(file));
+}
+
 static void name_files(void) {
   struct stat status;
   if (stat("soft", &status) == 0) {
@@ -139,6 +154,7 @@ int main(int count, char **words) {
     puts("an hour later");
   } else if (!strcmp(act, "store")) store();
   else if (!strcmp(act, "count-in-mapping")) count_in_mapping();
+  else if (!strcmp(act, "mapping")) use_mapping();
   else if (!strcmp(act, "names")) name_files();
   else if (!strcmp(act, "disk")) use_disk();
   else if (!strcmp(act, "gossip")) gossip();

@@ -138,6 +138,22 @@ describe.skipIf(await lacksSupervisor())('a Linux program under the supervisor',
         expect(await under({ unreadable: 1 })).toEqual(['read: Input/output error']);
         expect(await under({ slowUs: 5e6 })).toEqual(['sync: 5 s']);
       }));
+
+    it('meets them in a shared mapping too, and a flipped bit until it stores over it', () =>
+      withGuests(1, async (guests) => {
+        const under = async (faults: Partial<typeof guests.n1.disk.faults>) => {
+          Object.assign(guests.n1.disk.faults, { full: 0, unreadable: 0, slowUs: 0 }, faults);
+          await guests.start(guests.n1, await act('mapping'), 20_000);
+          guests.n1.losePower();
+          return takeLog(guests.n1).join('; ');
+        };
+        expect(await under({})).toBe('0 bits, msync: 0 s; grow: done');
+        expect(guests.n1.flipBit()).toBeDefined();
+        expect(await under({})).toBe('1 bits, msync: 0 s; grow: done');
+        expect(await under({ full: 1 })).toBe('0 bits, msync: 0 s; grow: No space left on device');
+        expect(await under({ slowUs: 5e6 })).toBe('0 bits, msync: 5 s; grow: done');
+        expect(await under({ unreadable: 1 })).toBe('mmap: Input/output error');
+      }));
   });
 
   describe('at its limits', () => {
