@@ -1,13 +1,25 @@
-import { describe } from 'vitest';
+import { beforeAll, describe } from 'vitest';
 import { simBackend } from '../../src/backends/sim/backend.js';
-import { lacksSupervisor } from '../support/native.js';
-import { IS_NIGHTLY } from '../support/nightly.js';
+import type { Program } from '../../src/core/contracts/program.js';
+import { buildFolder, buildWith, lacksSupervisor, lacksTool, TOOLS } from '../support/native.js';
+import { sized } from '../support/nightly.js';
 import { describeClusterContract } from './cluster.js';
 import { describePromises } from './promises.js';
-import { syncingWitness } from './witness/systems.js';
+import { WITNESS_SCRIPT, witnessOf } from './witness/systems.js';
 
-// The witness of child processes, under the real `node` in the simulator.
 describe.skipIf(await lacksSupervisor())('a Linux program', () => {
-  if (IS_NIGHTLY) describeClusterContract(simBackend, syncingWitness, async () => []);
-  describePromises(simBackend, syncingWitness);
+  const folder = buildFolder();
+
+  // The witness in C costs least.
+  for (const tool of TOOLS.slice(0, sized(1, TOOLS.length))) {
+    describe.skipIf(lacksTool(tool))(`made with ${tool}`, () => {
+      let program: Program = { file: process.execPath, args: [WITNESS_SCRIPT, '--sync'] };
+      const witness = witnessOf('syncing-witness', () => program);
+      beforeAll(async () => {
+        if (tool !== 'node') program = await buildWith(tool, 'witness', folder);
+      });
+      describeClusterContract(simBackend, witness, async () => []);
+      describePromises(simBackend, witness);
+    });
+  }
 });

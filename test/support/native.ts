@@ -1,11 +1,13 @@
 import { mkdtempSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
-import { basename, join } from 'node:path';
+import { basename, join, resolve } from 'node:path';
 import { execa } from 'execa';
 import { afterAll } from 'vitest';
+import { findInPath } from '../../src/backends/process/command.js';
 import type { GuestProgram } from '../../src/backends/sim/guests/guest.js';
 import type { GuestNode } from '../../src/backends/sim/guests/hosting/guest-node.js';
 import { examineSupervisor } from '../../src/backends/sim/guests/native/doctor.js';
+import type { Program } from '../../src/core/contracts/program.js';
 import { NATIVE_GUESTS } from './native-systems.js';
 import { lack } from './requirements.js';
 import { ScriptedGuests } from './scripted-guests.js';
@@ -27,6 +29,40 @@ export async function compileC(source: string, folder: string): Promise<string> 
   const binary = join(folder, basename(source, '.c'));
   await execa('cc', ['-O1', '-Wall', '-Werror', '-pthread', '-o', binary, join(NATIVE_GUESTS, source), '-lrt']);
   return binary;
+}
+
+/** The languages of the programs in `workers` and `witness`, by the command that each needs. */
+export const TOOLS = ['cc', 'go', 'rustc', 'python3', 'node', 'javac'] as const;
+export type Tool = (typeof TOOLS)[number];
+
+export function lacksTool(tool: Tool): boolean {
+  return lack(tool, findInPath(tool) ? undefined : `there is no command \`${tool}\``);
+}
+
+/** Builds a program that exists in each language into the folder. */
+export async function buildWith(tool: Tool, name: 'workers' | 'witness', folder: string): Promise<Program> {
+  const cwd = resolve(NATIVE_GUESTS, name);
+  const file = join(folder, `${name}-${tool}`);
+  switch (tool) {
+    case 'cc':
+      return { file: await compileC(`${name}/${name}.c`, folder), args: [] };
+    case 'go':
+      await execa(tool, ['build', '-buildvcs=false', '-o', file], { cwd: join(cwd, 'go') });
+      return { file, args: [] };
+    case 'rustc':
+      await execa(tool, ['--edition=2021', '-Dwarnings', '-o', file, `${name}.rs`], { cwd });
+      return { file, args: [] };
+    case 'python3':
+      return { file: join(cwd, `${name}.py`), args: [] };
+    case 'node':
+      return { file: join(cwd, `${name}.mjs`), args: [], native: true };
+    case 'javac': {
+      const main = `W${name.slice(1)}`;
+      await execa(tool, ['-d', folder, `${main}.java`], { cwd });
+      await execa('jar', ['cfe', `${file}.jar`, main, `${main}.class`], { cwd: folder });
+      return { file: 'java', args: ['-jar', `${file}.jar`] };
+    }
+  }
 }
 
 /** Takes the lines that a node has logged since the last call. */

@@ -10,7 +10,7 @@ const ROUNDING_MS = 2;
 const heard = {};
 const highest = {};
 const wrong = [];
-const values = new Map();
+let value = null;
 let overtaken = 0;
 let ticks = 0;
 let peers = [];
@@ -34,21 +34,15 @@ function tick(dueMs) {
 }
 tick(0);
 
-/** A read without a key gets the testimony. */
-function perform({ f, key, value }) {
-  if (f === 'write') values.set(key, value);
-  return key === undefined ? { starts, synced, ticks, heard, overtaken, wrong } : values.get(key);
-}
-
 createInterface({ input: process.stdin }).on('line', (text) => {
-  const { from, number, asks, id, nodes, body } = JSON.parse(text);
-  if (from !== undefined) {
-    heard[from] = (heard[from] ?? 0) + 1;
-    if (number < highest[from]) overtaken++;
-    else highest[from] = number;
+  const [verb, node, number, written] = text.split(' ');
+  if (verb === 'hear') {
+    heard[node] = (heard[node] ?? 0) + 1;
+    if (Number(number) < highest[node]) overtaken++;
+    else highest[node] = Number(number);
     return;
   }
-  peers = nodes.filter((node) => node !== id);
-  const status = { up: true, role: id === 'n1' ? 'leader' : 'follower', leader: 'n1', term: 1 };
-  console.log(JSON.stringify({ answers: asks, body: body ? { type: 'ok', value: perform(body.operation) } : status }));
+  peers = ['n1', 'n2', 'n3'].filter((other) => other !== node);
+  if (verb === 'write') value = JSON.parse(written);
+  console.log(JSON.stringify({ answers: Number(number), value, starts, synced, ticks, heard, overtaken, wrong }));
 });

@@ -2,6 +2,7 @@ import { readFileSync } from 'node:fs';
 import { fileURLToPath } from 'node:url';
 import { z } from 'zod';
 import { defineSystem } from '../../../src/core/contracts/define-system.js';
+import type { Program } from '../../../src/core/contracts/program.js';
 import type { System } from '../../../src/core/contracts/system.js';
 import type { NodeStatus, Outcome } from '../../../src/core/history/events.js';
 import { witnessLines } from './lines.js';
@@ -52,14 +53,11 @@ export const witnessServer = witness('witness-server', {
   immune: {},
 });
 
-const PROGRAM = fileURLToPath(new URL('./program.mjs', import.meta.url));
+export const WITNESS_SCRIPT = fileURLToPath(new URL('./program.mjs', import.meta.url));
 
-function ofLines(name: string, ...args: string[]): System {
-  const program = () => ({ file: process.execPath, args: [PROGRAM, ...args] });
+/** A witness that speaks the lines of `lines.ts`. */
+export function witnessOf(name: string, program: () => Program): System {
   return witness(name, { kind: 'program', program, protocol: () => witnessLines });
 }
 
-export const witnessProgram = ofLines('witness-program');
-
-/** For a backend whose disks lose what is not synced. */
-export const syncingWitness = ofLines('syncing-witness', '--sync');
+export const witnessProgram = witnessOf('witness-program', () => ({ file: process.execPath, args: [WITNESS_SCRIPT] }));
