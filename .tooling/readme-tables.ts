@@ -3,7 +3,9 @@ import { pathToFileURL } from 'node:url';
 import { RAREST_REQUIRED } from '../src/campaign/strategies/certify/profile-requirements.js';
 import { PROFILES } from '../src/campaign/strategies/certify/profiles.js';
 import { FORMATS } from '../src/checkers/importers/formats.js';
+import { COMMANDS } from '../src/cli/command-list.js';
 import { describeOptions, formatOption, formatValue } from '../src/cli/describe-options.js';
+import { EXIT, MEANINGS } from '../src/cli/exit-codes.js';
 import { CLASSES } from '../src/conformance/raft/reach/classes.js';
 import type { CoverageClass } from '../src/core/contracts/coverage.js';
 import type { KillHint, Mutant, StepVerdict } from '../src/core/contracts/mutant.js';
@@ -30,6 +32,8 @@ export async function readmeTables(): Promise<ReadonlyMap<string, string>> {
     ['formats', listing('format', Object.entries(FORMATS))],
     ['models', listing('model', MODELS)],
     ['required', required()],
+    ['commands', commands()],
+    ['exit-codes', exitCodes()],
     ...[...catalogue.systems.values()].flatMap(({ name, mutants = [] }): [string, string][] =>
       mutants.length === 0 ? [] : [[`${name}-mutants`, mutantTable(name, mutants)]],
     ),
@@ -53,7 +57,7 @@ export function withTables(page: string, tables: ReadonlyMap<string, string>): s
   );
 }
 
-/** The manual's pages: all Markdown files but the changelog, by their paths from the top. */
+/** All Markdown files but the changelog, by their paths from the top. */
 export function manualPages(): string[] {
   const folders = ['src', 'spec', 'workloads', 'nemeses', 'test', 'docker'];
   const below = folders.flatMap((folder) =>
@@ -96,6 +100,16 @@ function listing(what: string, entries: Iterable<readonly [name: string, descrip
   return [`| --${what} | what |`, '| --- | --- |', ...rows].join('\n');
 }
 
+function commands(): string {
+  const rows = COMMANDS.map(({ name, description }) => `| \`${name}\` | ${description} |`);
+  return ['| command | purpose |', '| --- | --- |', ...rows].join('\n');
+}
+
+function exitCodes(): string {
+  const rows = (Object.keys(EXIT) as (keyof typeof EXIT)[]).map((name) => `| ${EXIT[name]} | ${MEANINGS[name]} |`);
+  return ['| code | meaning |', '| --- | --- |', ...rows].join('\n');
+}
+
 /** What each profile requires in addition to those before it. */
 function required(): string {
   const classes: readonly CoverageClass[] = Object.values(CLASSES);
@@ -103,7 +117,7 @@ function required(): string {
     const names = classes.filter(({ rarity }) => rarity === RAREST_REQUIRED[profile]).map(({ name }) => name);
     return `| \`${profile}\` | ${names.join('; ')} |`;
   });
-  return ['| --profile | requires these situations, and those of the rows above |', '| --- | --- |', ...rows].join(
+  return ['| --profile | requires these coverage points, and those of the rows above |', '| --- | --- |', ...rows].join(
     '\n',
   );
 }

@@ -1,4 +1,4 @@
-# Copy into .gitlab-ci.yml and replace NAME by your system. For runs in Docker, add the service that docker/README.md shows.
+# Copy into .gitlab-ci.yml and replace NAME by your system. For runs in Docker, add the service that `assay docs ci` shows.
 # Assay must be a dependency of your project: `npx --no` never fetches a package of that name from the registry.
 certify:
   image: node:24

@@ -128,6 +128,13 @@ export const COMMANDS: readonly ListedCommand[] = [
     load: async () => (await import('./commands/merge.js')).addMerge,
   },
   {
+    name: 'docs',
+    group: GROUPS.failure,
+    summary: 'print the manual, or explain a check, a rule or a word',
+    description: 'print a chapter of the manual, or explain a check, a rule or a word',
+    load: async () => (await import('./commands/docs.js')).addDocs,
+  },
+  {
     name: 'new',
     group: GROUPS.setUp,
     summary: 'write an adapter, a plugin, a specification or a node',

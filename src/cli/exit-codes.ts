@@ -14,7 +14,7 @@ export const EXIT = {
 
 export type ExitCode = (typeof EXIT)[keyof typeof EXIT];
 
-const MEANINGS: Readonly<Record<keyof typeof EXIT, string>> = {
+export const MEANINGS: Readonly<Record<keyof typeof EXIT, string>> = {
   valid: 'valid: no violation was found, and the evidence is sufficient',
   invalid: 'invalid: a violation was found',
   unknown: 'unknown: too little evidence, or a checker ran out of time',

@@ -2,6 +2,7 @@ import pc from 'picocolors';
 import { AssayError } from '../core/kernel/errors.js';
 import { notUsed } from '../core/kernel/notes.js';
 import { asPluginError, withPluginStack } from '../run/catalogue/plugin-stack.js';
+import { pointerOfError } from './docs/pointers.js';
 import { EXIT, type ExitCode, exitCodeOfError } from './exit-codes.js';
 
 /**
@@ -98,6 +99,8 @@ export class Session {
       this.printJson({ error: { code: error.code, message, wayOut: error.wayOut } });
       this.note(`${pc.red('error:')} ${message}`);
       if (error.wayOut !== undefined) this.note(error.wayOut);
+      const pointer = pointerOfError(error.code);
+      if (pointer !== undefined) this.note(pointer);
       if (process.env.ASSAY_DEBUG === '1') this.note(stackOf(error));
       return;
     }

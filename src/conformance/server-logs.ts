@@ -136,7 +136,7 @@ function eventOf(step: LogStep, log: ServerLog | undefined, system: string): Par
     throw new AssayError(
       'plugin',
       `logSteps of system ${system} returned a malformed step for line ${step.line} of ${step.node}: ${problem}`,
-      'spec/trace/README.md describes the steps.',
+      '`assay docs traces` describes the steps.',
     );
   }
   if (step.file !== undefined) return { ...step, file: savedDataFile(step.node, step.file) };

@@ -11,7 +11,7 @@ const AGREEMENT = ['Agreement', 'StateHash'];
 const CLIENTS = ['linearizability', 'ledgers'];
 
 /**
- * Shows the limit of PBFT: f traitors can do no harm, and f+1 that collude can. Prints a table for nemeses/README.md:
+ * Shows the limit of PBFT: f traitors can do no harm, and f+1 that collude can. Prints a table:
  * in how many runs of 30 s correct replicas disagreed or a client got a wrong answer, and the first seed that shows it.
  * Exits with 1 if f traitors did harm, or if f+1 colluding ones did none.
  *

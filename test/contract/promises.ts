@@ -11,9 +11,9 @@ import type { Testimony } from './witness/testimony.js';
 
 const SECOND_US = 1_000_000;
 
-/** What a correct node may rely on under each fault, from the table in nemeses/README.md. */
+/** What a correct node may rely on under each fault, from the table in src/manual/14-faults.md. */
 const PROMISES = new Map(
-  [...readFileSync('nemeses/README.md', 'utf8').matchAll(/^\| `([a-z-]+)` +\| (a node.*?) *\|$/gm)].map(
+  [...readFileSync('src/manual/14-faults.md', 'utf8').matchAll(/^\| `([a-z-]+)` +\| (a node.*?) *\|$/gm)].map(
     ([, kind, promise]) => [kind as FaultKind, promise],
   ),
 );

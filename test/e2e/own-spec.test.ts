@@ -11,10 +11,10 @@ import { quickAssay } from '../support/quick-assay.js';
 const FILE = 'specs/vote.mts';
 const TEST = 'test/vote-spec.test.mts';
 
-/** The code of spec/writing.md, in its order. */
-const [TOKEN = '', TRACE = '', MAPPING = '', IN_A_TEST = '', DRAIN = ''] = [
-  ...readFileSync(join(PACKAGE_ROOT, 'spec/writing.md'), 'utf8').matchAll(/```(?:ts|json)\n(.*?)```/gs),
-].map(([, code]) => code);
+const MANUAL = readFileSync(join(PACKAGE_ROOT, 'src/manual/21-models.md'), 'utf8');
+const [TOKEN = '', TRACE = ''] = [...MANUAL.matchAll(/```(?:ts|json)\n(.*?)```/gs)].map(([, code]) => code);
+const [MAPPING = '', IN_A_TEST = ''] = MANUAL.match(/^ {4}(?:mapping:|import ).*\n(?: {4}.*\n|\n)*/gm) ?? [];
+const DRAIN = readFileSync(join(PACKAGE_ROOT, 'src/manual/examples/raft-drain.ts'), 'utf8');
 const MAPPED = TOKEN.replace(/\}\);\n$/, `${MAPPING}});`);
 
 async function project() {

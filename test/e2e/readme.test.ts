@@ -6,7 +6,7 @@ import { PACKAGE_ROOT, temporaryFolder } from '../support/program.js';
 import { quickAssay } from '../support/quick-assay.js';
 
 const readme = readFileSync(join(PACKAGE_ROOT, 'README.md'), 'utf8');
-const commands = readFileSync(join(PACKAGE_ROOT, 'src/cli/README.md'), 'utf8');
+const commands = readFileSync(join(PACKAGE_ROOT, 'src/manual/10-commands.md'), 'utf8');
 const shellLines = [...readme.matchAll(/```sh\n([\s\S]*?)```/g)].flatMap(([, text = '']) => text.trim().split('\n'));
 const simulated = shellLines.filter((line) => line.startsWith('npx assay run') && !line.includes('docker'));
 
@@ -36,8 +36,8 @@ describe('the README', () => {
 
   it('refers to a page that lists exactly the existing commands', async () => {
     const { stdout } = await quickAssay(temporaryFolder(), ['--help']);
-    const existing = [...stdout.matchAll(/^ {2}([a-z-]+) /gm)].map(([, name]) => name);
-    const named = new Set([...commands.matchAll(/`(?:npx )?assay ([a-z-]+)/g)].map(([, name]) => name));
+    const existing = [...stdout.matchAll(/^ {2}(?!assay )([a-z-]+) /gm)].map(([, name]) => name);
+    const named = new Set([...commands.matchAll(/^\| `([a-z-]+)` \|/gm)].map(([, name]) => name));
     expect([...named].sort()).toEqual(existing.filter((name) => name !== undefined).sort());
   });
 });

@@ -4,8 +4,8 @@ import { describe, expect, it } from 'vitest';
 import { assay, PACKAGE_ROOT, temporaryFolder } from '../support/program.js';
 import { COMMIT } from '../unit/conformance/quint/support.js';
 
-const [, EXAMPLE = ''] =
-  /```json\n(.*?)```/s.exec(readFileSync(join(PACKAGE_ROOT, 'src/conformance/quint/README.md'), 'utf8')) ?? [];
+const MANUAL = readFileSync(join(PACKAGE_ROOT, 'src/manual/21-models.md'), 'utf8');
+const EXAMPLE = MANUAL.match(/(?<=^ {4}).*"action".*\n/gm)?.join('') ?? '';
 
 function check(log: string, ...args: string[]) {
   const folder = temporaryFolder();

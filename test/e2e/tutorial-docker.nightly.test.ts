@@ -7,15 +7,14 @@ import { PACKAGE_ROOT } from '../support/program.js';
 import { lacksDocker } from '../support/requirements.js';
 import { followTutorial } from '../support/tutorial.js';
 
-const PAGE = readFileSync(join(PACKAGE_ROOT, 'src/systems/tutorial.md'), 'utf8');
+const PAGE = readFileSync(join(PACKAGE_ROOT, 'src/manual/02-image.md'), 'utf8');
 
-describe.skipIf(await lacksDocker())('the tutorial of src/systems/tutorial.md', () => {
-  afterAll(() => removeImagesOf(new Engine().docker, 'tiny-store'));
+describe.skipIf(await lacksDocker())("the manual's path from an image", () => {
+  afterAll(() => removeImagesOf(new Engine().docker, 'my-redis'));
 
   it('leads from an empty folder to the verdicts that it announces', async () => {
-    const [, tutorial = ''] = /^# Certify your own system\n(.*?)^##/ms.exec(PAGE) ?? [];
-    const { folder, verdicts } = await followTutorial(tutorial);
-    expect(verdicts).toEqual(['invalid', 'valid']);
+    const { folder, verdicts } = await followTutorial(PAGE);
+    expect(verdicts).toEqual(['invalid', 'valid', 'valid']);
     expect(existsSync(join(folder, 'node_modules/assay/package.json'))).toBe(true);
-  }, 300_000);
+  }, 600_000);
 });

@@ -6,13 +6,14 @@ import { PACKAGE_ROOT } from '../support/program.js';
 import { lacksGo } from '../support/requirements.js';
 import { followTutorial, shell } from '../support/tutorial.js';
 
-const PAGE = readFileSync(join(PACKAGE_ROOT, 'src/backends/sim/guests/tutorial.md'), 'utf8');
+const PAGE = readFileSync(join(PACKAGE_ROOT, 'src/manual/01-binary.md'), 'utf8');
 
-describe.skipIf(await lacksGo())('the tutorial of src/backends/sim/guests/tutorial.md', () => {
+describe.skipIf(await lacksGo())("the manual's path from a binary", () => {
   it('builds a server from the installed package, whose run another process replays', async () => {
-    const { folder } = await followTutorial(PAGE.slice(0, PAGE.indexOf('**4. ')));
+    const withoutHunts = PAGE.replace(/^## 4\. .*(?=^## A library)/ms, '');
+    const { folder, verdicts } = await followTutorial(withoutHunts);
+    expect(verdicts).toEqual(['valid']);
     const run = 'npx assay run quorum-store --nemesis kill:interval=500ms --time-limit 2s --rate 30 --seed 1';
-    expect(await shell(folder, run)).toMatch(/^VALID /m);
     expect(await shell(folder, 'npx assay replay latest')).toMatch(/^The events are the same .* to the byte/m);
     if (!IS_NIGHTLY) return;
     expect(await shell(folder, 'npx assay certify quorum-store --budget 1s')).toMatch(/^Report: /m);
@@ -24,7 +25,7 @@ describe.skipIf(await lacksGo())('the tutorial of src/backends/sim/guests/tutori
   nightly(it)(
     'leads to a failure, and to a hunt that finds nothing after the fix',
     async () => {
-      expect((await followTutorial(PAGE)).verdicts).toEqual(['valid', 'invalid', 'valid']);
+      expect((await followTutorial(PAGE)).verdicts).toEqual(['valid', 'invalid', 'valid', 'valid']);
     },
     1_200_000,
   );

@@ -6,13 +6,13 @@ import { IS_NIGHTLY } from '../support/nightly.js';
 import { PACKAGE_ROOT } from '../support/program.js';
 import { followTutorial } from '../support/tutorial.js';
 
-const PAGE = readFileSync(join(PACKAGE_ROOT, 'spec/tutorial.md'), 'utf8');
+const PAGE = readFileSync(join(PACKAGE_ROOT, 'src/manual/05-specification.md'), 'utf8');
 
-describe('the tutorial of spec/tutorial.md', () => {
+describe("the manual's path from a specification", () => {
   it('leads from an empty folder to the verdicts and the story that it announces', async () => {
     const { folder, verdicts } = await followTutorial(PAGE);
     expect(verdicts).toEqual(['valid', 'invalid', 'invalid', 'invalid', 'valid', 'valid']);
-    expect(existsSync(join(folder, 'node_modules/assay/spec/tutorial.md'))).toBe(true);
+    expect(existsSync(join(folder, 'node_modules/assay/src/manual/README.md'))).toBe(true);
     const inFolder = (program: string, ...args: string[]) =>
       execa(program, args, { cwd: folder, reject: false, all: true });
     const assay = (...args: string[]) => inFolder('node_modules/.bin/assay', ...args);

@@ -8,7 +8,7 @@ import { PACKAGE_ROOT, temporaryFolder } from './program.js';
 
 /** What a tutorial tells its reader to do, and what it announces. */
 const STEPS =
-  /^```(?<language>\w+)\n(?<code>.*?)^```$|(?:Save this as|The bug is in) `(?<path>\S+)`|The verdict is _(?<verdict>\w+)_/gms;
+  /^```(?<language>\w+)\n(?<code>.*?)^```$|(?:Save\sthis\sas|The bug is in|Change)\s`(?<path>\S+)`|The verdict is _(?<verdict>\w+)_/gms;
 
 /**
  * Follows a tutorial in an empty folder, beside Assay's package: saves its files, applies its diffs to the last of them, runs
@@ -27,14 +27,14 @@ export async function followTutorial(page: string): Promise<{ folder: string; ve
     if (path) {
       file = join(folder, path);
       mkdirSync(dirname(file), { recursive: true });
-    } else if (language === 'ts') {
+    } else if (language === 'ts' || language === 'json' || language === 'yaml') {
       writeFileSync(file, code);
     } else if (language === 'diff') {
       writeFileSync(file, applyDiff(readFileSync(file, 'utf8'), code));
-    } else if (language === 'sh' && code.startsWith('npm install ') && !IS_NIGHTLY) {
+    } else if (language === 'sh' && /^npm install \S+$/.test(code.trim()) && !IS_NIGHTLY) {
       await unpack(folder, code.slice('npm install '.length).trim());
     } else if (language === 'sh') {
-      output = await shell(folder, code);
+      output = await commands(folder, code);
     } else if (language === 'text') {
       for (const part of code.split(/[\n…]/)) expect(withoutNumbers(output)).toContain(withoutNumbers(part));
     } else if (verdict) {
@@ -43,6 +43,18 @@ export async function followTutorial(page: string): Promise<{ folder: string; ve
     }
   }
   return { folder, verdicts };
+}
+
+/** Runs one command on each line. None may end without a verdict. Returns the output of the last. */
+async function commands(folder: string, lines: string): Promise<string> {
+  let output = '';
+  for (const line of lines.trim().split('\n')) {
+    output = await shell(folder, `${line}\necho "exit code $?"`);
+    expect(output, line).toMatch(
+      /^npx .*assay (?!docs|new|verify|clean)/.test(line) ? /exit code [01]$/ : /exit code 0$/,
+    );
+  }
+  return output;
 }
 
 /** Times, nodes and ballots depend on how far a run was shrunk. */

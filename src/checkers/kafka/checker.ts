@@ -14,7 +14,7 @@ const SHOWN_OF_A_KIND = 2;
 /** A kind of request that was tried so often and never succeeded was not just unlucky. */
 const ENOUGH_TRIES = 5;
 
-/** Checks append-only logs with offsets, as in Maelstrom's and Jepsen's kafka workloads. The README has the rules. */
+/** Checks append-only logs with offsets, as in Maelstrom's and Jepsen's kafka workloads. `assay docs kafka` has the rules. */
 export function kafkaLogs(): Checker {
   const pairing = new Pairing();
   const observations = new Observations();

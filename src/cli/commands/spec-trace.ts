@@ -24,7 +24,7 @@ export function addTrace(spec: Command, session: Session): void {
   const trace = spec
     .command('trace <trace...>')
     .description(
-      'check every step that nodes recorded against the specification: the steps of a run (its id, its folder or latest), or those in trace files (format: spec/trace/README.md)',
+      'check every step that nodes recorded against the specification: the steps of a run (its id, its folder or latest), or those in trace files (format: `assay docs traces`)',
     )
     .option(
       '--spec <protocol>',

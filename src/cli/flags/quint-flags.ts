@@ -10,7 +10,7 @@ interface QuintFlags
   readonly const?: Readonly<Record<string, string>>;
 }
 
-const GROUP = 'With --spec FILE.qnt (format of events: src/conformance/quint/README.md):';
+const GROUP = 'With --spec FILE.qnt (format of events: `assay docs quint`):';
 
 /** Adds the options of `assay spec trace` for a Quint specification. */
 export function addQuintFlags(command: Command): void {

@@ -31,6 +31,7 @@ import {
   tallyOf,
 } from '../../results/verdict/tally.js';
 import { ownFlagName, quote } from '../../run/record/replay-command.js';
+import { pointerOfCheckers } from '../docs/pointers.js';
 import type { Session } from '../session.js';
 import { shortPath, verdictWord } from './print-checks.js';
 
@@ -71,6 +72,7 @@ export function printCampaign({ record, folder }: Campaign, session: Session, st
   const keepsResults = record.search && shard ? ` --results ${pathWord(results)}` : '';
   const untested = record.leftOut.filter((text) => verbose || namesWayToTest(text));
   const unsaid = record.leftOut.length - untested.length;
+  const failures = [...(record.failures ?? []), ...record.runs.map(({ failure }) => failure)];
   const lines = [
     `${pc.bold(verdict === record.verdict ? verdictWord(verdict) : `${verdictWord(verdict)} but for known failures`)}: ${headlineOf(record)} (${record.backends.join(', ')}; ${profile}, seed ${record.seed}${part}), in ${time}.`,
     record.search ? describeUnknown(tally) : describeOthers(tally),
@@ -91,6 +93,7 @@ export function printCampaign({ record, folder }: Campaign, session: Session, st
     record.usersPlugins && `Your plugins: ${describePlugins(record.usersPlugins)}`,
     ...caveatLines(record, place),
     ...untested.map((text) => `Not tested: ${text}`),
+    pointerOfCheckers(failures.flatMap((failure) => failure?.checker ?? [])),
     `Report: ${shortPath(`${folder}/${CAMPAIGN_FILES.html}`)}`,
     unsaid > 0 && pc.dim(`  It lists ${count(unsaid, 'thing')} that this campaign could not test.`),
     existsSync(certificate) && `Certificate: ${shortPath(certificate)}`,

@@ -4,6 +4,7 @@ import type { CheckResult } from '../../core/contracts/checker.js';
 import { paintsOf } from '../../results/report/terminal.js';
 import { type Mark, markOf } from '../../results/verdict/marks.js';
 import { restsOnStatusAlone, STATUS_ALONE } from '../../results/verdict/status-alone.js';
+import { pointerOfChecks } from '../docs/pointers.js';
 import type { Session } from '../session.js';
 
 /** A verdict or a caveat as a word that stands out on a terminal. */
@@ -21,6 +22,8 @@ export function printChecks(checks: readonly CheckResult[], session: Session): v
     }
   }
   if (restsOnStatusAlone(checks)) session.print(STATUS_ALONE);
+  const pointer = pointerOfChecks(checks);
+  if (pointer !== undefined) session.print(pointer);
 }
 
 /** The path relative to the working directory if that is shorter, otherwise the path itself. */

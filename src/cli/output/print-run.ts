@@ -1,6 +1,7 @@
 import { renderVerdict } from '../../results/report/terminal.js';
 import { REPORT_FILE, type RunFolder } from '../../results/store/results.js';
 import type { RunRecord } from '../../results/store/run-record.js';
+import { pointerOfChecks } from '../docs/pointers.js';
 import type { Session } from '../session.js';
 import { shortPath } from './print-checks.js';
 
@@ -8,6 +9,8 @@ import { shortPath } from './print-checks.js';
 export function printRun(record: RunRecord, folder: RunFolder, session: Session): void {
   session.print(renderVerdict(record, { columns: Math.min(100, process.stdout.columns ?? 100) }));
   if (record.facts.notUsed !== undefined) session.print(`Not used: ${record.facts.notUsed}`);
+  const pointer = pointerOfChecks(record.checks);
+  if (pointer !== undefined) session.print(pointer);
   session.print(`Report: ${shortPath(folder.file(REPORT_FILE))}`);
   session.print(`Replay: ${record.replay}`);
   if (record.error?.wayOut !== undefined) session.note(record.error.wayOut);

@@ -19,7 +19,7 @@ interface Message {
   readonly term: number;
 }
 
-/** An election by majority. Replace it with your protocol: the manual is spec/writing.md in Assay's package. */
+/** An election by majority. Replace it with your protocol: the manual is "assay docs models". */
 export default defineProtocol({
   name: '${name}',
   // The size of the model: --nodes 2, --bound terms=2. Traces may exceed it.

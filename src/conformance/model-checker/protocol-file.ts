@@ -7,7 +7,7 @@ import { AssayError, messageOf } from '../../core/kernel/errors.js';
 import { importModule } from '../../core/modules/import-module.js';
 
 const SCRIPT = /\.m?[jt]s$/;
-const CORRECT_IT = 'Correct the file: see spec/writing.md.';
+const CORRECT_IT = 'Correct the file: see `assay docs models`.';
 
 const loaded = new Map<string, AnyProtocol>();
 
@@ -28,7 +28,7 @@ export function refuseTla(file: string): void {
   throw new AssayError(
     'bad-argument',
     `${file} is a file of TLA+, which Assay does not read`,
-    'Write the specification in Quint, which has the same logic: `assay spec trace TRACE --spec FILE.qnt` checks a trace against it (src/conformance/quint/README.md). Or write it in TypeScript: `assay new spec NAME`.',
+    'Write the specification in Quint, which has the same logic: `assay spec trace TRACE --spec FILE.qnt` checks a trace against it (`assay docs quint`). Or write it in TypeScript: `assay new spec NAME`.',
   );
 }
 

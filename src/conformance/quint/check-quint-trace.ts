@@ -74,7 +74,7 @@ export function checkConverted(converted: Converted, options: QuintTraceOptions,
     );
   }
   notes.push(
-    `converted ${grouped(used)} of ${count(read, 'event')} to ${count(events.length, 'step')} of plain Raft; the others change no term, vote or log, and were not checked (src/conformance/quint/README.md)`,
+    `converted ${grouped(used)} of ${count(read, 'event')} to ${count(events.length, 'step')} of plain Raft; the others change no term, vote or log, and were not checked (\`assay docs quint\`)`,
   );
   const check = checkEvents(specification, [events], options, notes);
   if (end === undefined || check.verdict !== 'valid') return check;

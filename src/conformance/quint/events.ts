@@ -40,8 +40,7 @@ export interface Recorded {
   readonly place: string;
 }
 
-const WAY_OUT =
-  'Write one event on each line, such as {"action": "vote", "args": ["n1"]}. See src/conformance/quint/README.md.';
+const WAY_OUT = 'Write one event on each line, such as {"action": "vote", "args": ["n1"]}. See `assay docs quint`.';
 
 /**
  * The JSON values of a file: one on each line, the elements of one array, or one object.

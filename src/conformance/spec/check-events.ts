@@ -3,7 +3,7 @@ import type { CheckResult } from '../../core/contracts/checker.js';
 import { inOrder, nodeIds } from '../../core/kernel/ids.js';
 import { WrittenEvents } from './written-events.js';
 
-/** What a node did. `spec/writing.md` lists the other fields. */
+/** What a node did. `assay docs models` lists the other fields. */
 export interface WrittenEvent {
   readonly node: string | number;
   readonly name: string;

@@ -1,5 +1,5 @@
 /**
- * `assay/spec`: write a specification, explore its states, and check traces against it. The manual is `spec/writing.md`.
+ * `assay/spec`: write a specification, explore its states, and check traces against it. The manual is `assay docs models`.
  */
 
 export {

@@ -8,7 +8,7 @@ import { stepsChecker } from '../engine/steps-checker.js';
 
 type Fields = Readonly<Record<string, unknown>>;
 
-export const HOW_TO_WRITE = 'An event looks like {"node":"a","name":"Vote","ballot":1}: see spec/writing.md.';
+export const HOW_TO_WRITE = 'An event looks like {"node":"a","name":"Vote","ballot":1}: see `assay docs models`.';
 
 /**
  * The check of a trace as people write it: events need only `node` and `name`, and the nodes may have any names. It reads
@@ -110,7 +110,7 @@ export class WrittenEvents {
         throw new AssayError(
           'bad-file',
           what,
-          'Correct the event, or the specification and its mapping: see spec/writing.md.',
+          'Correct the event, or the specification and its mapping: see `assay docs models`.',
         );
       },
     };

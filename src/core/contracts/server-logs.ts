@@ -2,7 +2,7 @@ import type { PartialStep, Recorded } from '../history/raft/schema.js';
 import type { NodeId } from '../kernel/ids.js';
 import type { Micros } from '../kernel/units.js';
 
-/** A step of Raft that a line of a server's log shows. `spec/trace/README.md` describes the steps. */
+/** A step of Raft that a line of a server's log shows. `assay docs traces` describes the steps. */
 export type LogStep = PartialStep & {
   /** The node that took the step. */
   readonly node: NodeId;

@@ -1,6 +1,6 @@
 import { AssayError } from '../kernel/errors.js';
 
-/** The limits of traces that are read from files. `spec/trace/README.md` states them. */
+/** The limits of traces that are read from files. `assay docs traces` states them. */
 export const TRACE_LIMITS = {
   /** Nodes of a partial trace, including those that it only mentions. */
   nodes: 1000,
@@ -14,5 +14,5 @@ export const TRACE_LIMITS = {
 
 /** @param what "a.ndjson mentions more than 99 nodes" */
 export function beyondLimit(what: string, wayOut: string): AssayError {
-  return new AssayError('bad-file', what, `${wayOut} spec/trace/README.md lists the limits.`);
+  return new AssayError('bad-file', what, `${wayOut} \`assay docs traces\` lists the limits.`);
 }

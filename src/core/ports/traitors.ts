@@ -1,6 +1,6 @@
 import type { NodeId } from '../kernel/ids.js';
 
-/** Names of the behaviours of traitors. `nemeses/README.md` describes them. */
+/** Names of the behaviours of traitors. `src/consensus/pbft/traitor/README.md` describes them. */
 export const BEHAVIOURS = [
   'equivocate',
   'silent',

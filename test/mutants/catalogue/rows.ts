@@ -127,6 +127,7 @@ export const ROWS: readonly Row[] = [
   row('storage-no-checksum', 'easy', 'direct', 'raft'),
   row('storage-fsync-error-swallowed', 'very-hard', 'direct', mutant('raft', 'persist-ignores-failed-write')),
   row('storage-write-error-acked', 'hard', 'direct', mutant('raft', 'persist-ignores-failed-write')),
+  // Unlike in the original, any overwritten tail returns, not only one near a snapshot.
   row('storage-wal-resurrects-truncated', 'very-hard', 'direct', 'raft'),
   row('storage-wiped-node-votes', 'easy', 'direct', 'raft'),
   row(
@@ -157,6 +158,7 @@ export const ROWS: readonly Row[] = [
   row('member-promote-lagging-learner', 'easy', 'direct', 'raft'),
   row('member-learner-campaigns', 'easy', 'direct', 'raft'),
   row('member-remove-deletes-raft-state', 'hard', 'direct', 'raft'),
+  // This only resembles the original, whose cause is not known.
   row('member-partition-kill-remove-combo', 'hard', 'direct', 'raft'),
   row('read-from-follower', 'easy', 'direct', { kind: 'simulated', system: 'raft', options: { reads: 'follower' } }),
   row('read-leader-local', 'easy', 'direct', 'raft'),
@@ -165,6 +167,7 @@ export const ROWS: readonly Row[] = [
   row('read-index-old-heartbeat-acks', 'very-hard', 'direct', 'raft'),
   row('lease-no-drift-bound', 'hard', 'direct', mutant('raft', 'lease-no-drift-margin')),
   row('lease-wall-clock', 'easy', 'direct', 'raft'),
+  // The pause falls between reading the clock and the request. A pause after a valid check would do no harm.
   row('lease-check-then-read-pause', 'very-hard', 'direct', mutant('raft', 'lease-checked-before-pause')),
   row('lease-without-vote-stickiness', 'hard', 'direct', 'raft'),
   row('lease-not-dropped-on-transfer', 'hard', 'direct', mutant('raft', 'transfer-keeps-lease')),
@@ -175,6 +178,7 @@ export const ROWS: readonly Row[] = [
   row('session-highest-seq-with-pipelining', 'hard', 'direct', impossible('a client has only one open request')),
   row('session-expiry-local-clock', 'hard', 'direct', 'raft'),
   row('session-forwarding-loop', 'easy', 'direct', impossible('followers redirect clients and forward nothing')),
+  // Sending cannot fail here, so a silent peer stands for the error.
   row('transport-broadcast-aborts-on-error', 'easy', 'direct', 'raft'),
   row('transport-response-correlation-by-peer', 'hard', 'direct', 'raft'),
   row('shard-ownership-not-checked-at-apply', 'hard', 'direct', mutant('multiraft', 'multi-ignores-map-version')),
@@ -224,6 +228,7 @@ export const ROWS: readonly Row[] = [
   row('pbft-signer-differs-from-body-id', 'easy', 'indirect', 'pbft'),
   row('pbft-vote-type-not-signed', 'hard', 'indirect', 'pbft'),
   row('pbft-certificate-duplicate-signers', 'easy', 'indirect', 'pbft'),
+  // Unlike in the original, faulty clients spoil their MACs for only f replicas.
   row('pbft-mac-attack', 'easy', 'direct', 'pbft'),
   row('pbft-type-confusion-crash', 'easy', 'direct', 'pbft'),
   row(

@@ -15,7 +15,7 @@ import {
 
 /** The trace formats that can be read, with their descriptions. */
 export const TRACE_FORMATS = {
-  assay: `${TRACE_FORMAT}: spec/trace/README.md`,
+  assay: `${TRACE_FORMAT}: \`assay docs traces\``,
   etcd: 'the state_trace of etcd-io/raft, as its logger writes it',
 } as const;
 export type TraceFormat = keyof typeof TRACE_FORMATS;
@@ -109,7 +109,7 @@ export class TraceFileReader {
     throw new AssayError(
       'bad-file',
       `${this.firstUnknown.message}. Unknown in the trace: ${this.unknownWords.inWords()}`,
-      'Remove these lines, or use the words of spec/trace/README.md. Other messages have the type "Other".',
+      'Remove these lines, or use the words of `assay docs traces`. Other messages have the type "Other".',
     );
   }
 
@@ -246,6 +246,6 @@ function malformed(file: string, line: number, what: string): AssayError {
   return new AssayError(
     'bad-file',
     `${file}, line ${line} ${what}`,
-    'spec/trace/README.md describes the format. Correct that line, then check again.',
+    '`assay docs traces` describes the format. Correct that line, then check again.',
   );
 }

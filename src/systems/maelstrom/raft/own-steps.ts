@@ -110,7 +110,7 @@ function malformedStep(timeUs: Micros, node: NodeId, problem: string, written: u
   return {
     kind: 'malformed-step',
     title: `${node} wrote ${shown} (${problem.slice(0, SHOWN_CHARACTERS)})`,
-    story: [`${node} wrote a step that is malformed: ${shown}`, 'spec/trace/README.md describes the steps.'],
+    story: [`${node} wrote a step that is malformed: ${shown}`, '`assay docs traces` describes the steps.'],
     operations: [],
     nodes: [node],
     fromUs: timeUs,

@@ -237,11 +237,11 @@ describe('a mistake', () => {
     [{ action: 'Agreement' }, 'has no action "Agreement"', 'Choose from'],
     [{ action: 'vote' }, 'vote takes 1 argument (self), but the event has 0', 'commit.qnt, line 19'],
     [{ action: 'vote', args: { me: 'a' } }, 'but the event has me', 'commit.qnt'],
-    [{ action: 'vote', args: [1] }, 'the argument self must be a string, but is 1', 'README'],
+    [{ action: 'vote', args: [1] }, 'the argument self must be a string, but is 1', 'assay docs quint'],
     [{ action: 'vote', args: 'a' }, '"args" must be an array', 'one event on each line'],
     [{ name: 'vote' }, 'log1, line 1: "action" must be the name of an action', 'one event on each line'],
     [{ ...decide, state: { decison: 'Working' } }, 'has no variable "decison"', 'Did you mean "decision"?'],
-    [{ ...decide, state: { decision: 'Done' } }, 'decision must be one of', 'README'],
+    [{ ...decide, state: { decision: 'Done' } }, 'decision must be one of', 'assay docs quint'],
     [{ ...decide, state: { 'sent[0]': 1 } }, 'sent has no part "0"', 'Only records'],
     [{ ...decide, picks: { yess: true } }, 'has no nondet "yess"', 'Did you mean "yes"?'],
   ])('in an event is an error: %j', (event, message, wayOut) => {

@@ -31,10 +31,9 @@ const lines = (events: readonly (TraceLine | TraceEvent)[]) =>
 const trace = await simulatedTrace({ nemesis: 'kill,partition', seed: 2, timeLimitMs: 3000, nodes: 3 });
 const withoutDurability = levels['without durability']?.(trace) ?? [];
 
-const description = readFileSync('spec/trace/README.md', 'utf8');
-const example = /```js\n([\s\S]*?)```/.exec(description)?.[1] ?? '';
+const example = readFileSync('src/manual/examples/traced-raft.mjs', 'utf8');
 
-/** Runs the description's example, with `from` replaced by `to`, and returns the file that it records. */
+/** Runs the manual's example, with `from` replaced by `to`, and returns the file that it records. */
 function recorded(from = '', to = ''): string {
   expect(example).toContain(from);
   const program = join(folder, 'example.mjs');
@@ -161,7 +160,7 @@ describe('checkTraceFiles', () => {
   });
 });
 
-describe('the example of the description', () => {
+describe('the example of the manual', () => {
   it('has at most 60 lines, runs, and records a valid trace', async () => {
     expect(example.trim().split('\n').length).toBeLessThanOrEqual(60);
     const { verdict, checks, nodes } = await check([recorded()]);

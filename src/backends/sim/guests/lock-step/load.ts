@@ -18,7 +18,7 @@ const CONTROL = /^\s*\{\s*"(idle|wake_us|store|sync|exited)"\s*:/;
 
 /** A plain node for Maelstrom fails on the first line, which is no message. */
 const NEVER_IDLE =
-  '\n(Assay: it ended in its first step. With --lock-step, it must read the lines of src/backends/sim/guests/lock-step/README.md.)\n';
+  '\n(Assay: it ended in its first step. With --lock-step, it must read the lines of `assay docs lock-step`.)\n';
 
 /** @throws AssayError `unsupported` on Windows */
 export function loadLockStep({ file, args }: Program): GuestProgram {

@@ -45,7 +45,7 @@ export class Watch {
       kind: 'unsupported',
       what: `has waited for ${mostMs / 1000} s of real time, and has not said that it is idle`,
       wayOut:
-        'With --lock-step, answer each input with the line {"idle":true}, and flush stdout (src/backends/sim/guests/lock-step/README.md). ' +
+        'With --lock-step, answer each input with the line {"idle":true}, and flush stdout (`assay docs lock-step`). ' +
         'A plain node for Maelstrom runs without --lock-step.',
     };
   }

@@ -1,0 +1,30 @@
+import type { CheckResult } from '../../core/contracts/checker.js';
+import type { ErrorCode } from '../../core/kernel/errors.js';
+import { findTopics, readManual } from './manual.js';
+
+/** The message of these errors already names the choices, or `--help`. */
+const SELF_EXPLAINING: readonly ErrorCode[] = ['bad-argument', 'bad-option', 'unknown-name', 'not-found'];
+
+/** The line that leads from an error to its entry in the manual. */
+export function pointerOfError(code: ErrorCode): string | undefined {
+  return SELF_EXPLAINING.includes(code) ? undefined : pointer([code]);
+}
+
+/** The line that leads from the checks that did not pass to their entries. */
+export function pointerOfChecks(checks: readonly Pick<CheckResult, 'checker' | 'verdict'>[]): string | undefined {
+  const invalid = checks.filter(({ verdict }) => verdict === 'invalid');
+  const failed = invalid.length > 0 ? invalid : checks.filter(({ verdict }) => verdict === 'unknown');
+  return pointerOfCheckers(failed.map(({ checker }) => checker));
+}
+
+/** The same for checks by their names. A user's own checkers have no entry. */
+export function pointerOfCheckers(checkers: readonly string[]): string | undefined {
+  if (checkers.length === 0) return undefined;
+  const manual = readManual();
+  const names = [...new Set(checkers)].filter((name) => findTopics(manual, name).length > 0);
+  return names.length > 0 ? pointer(names) : undefined;
+}
+
+function pointer(topics: readonly string[]): string {
+  return `Explain: npx assay docs ${topics.join(' ')}`;
+}

@@ -1,0 +1,39 @@
+import parallelRaft from '../../../spec/parallel-raft/protocol.js';
+import pbft from '../../../spec/pbft/protocol.js';
+import type { Protocol } from '../../../spec/protocol.js';
+import { tracedRaft } from '../../../spec/raft/traced.js';
+import type { Rule } from '../../../spec/specification.js';
+import { SAFETY_RULES as PARALLEL_RAFT_SAFETY } from '../../conformance/parallel-raft/safety/rules.js';
+import { SAFETY_RULES as PBFT_SAFETY } from '../../conformance/pbft/safety/rules.js';
+import { PARTIAL_RULES } from '../../conformance/raft/partial/rules.js';
+import { type Topic, topicName } from './manual.js';
+
+type Rules = Record<'actions' | 'handlers' | 'invariants' | 'stepInvariants', readonly Rule[]>;
+
+/** The rules of the built-in protocols, in the words of their code. */
+export function protocolRules(): Topic[] {
+  const ofParallelRaft = Object.entries(PARALLEL_RAFT_SAFETY).map(([name, statement]) => ({ name, statement }));
+  return [
+    ...topicsOf('Raft', [...rulesOf(tracedRaft({ servers: 3, preVote: true })), ...Object.values(PARTIAL_RULES)]),
+    ...topicsOf('PBFT', [...rulesOf(withAllFeatures(pbft)), ...Object.values(PBFT_SAFETY)]),
+    ...topicsOf('ParallelRaft', [...rulesOf(withAllFeatures(parallelRaft)), ...ofParallelRaft]),
+  ];
+}
+
+function withAllFeatures(protocol: Protocol): Rules {
+  return protocol.specification({ ...protocol.defaults, restarts: 1, features: Object.keys(protocol.features) });
+}
+
+function rulesOf({ actions, handlers, invariants, stepInvariants }: Rules): Rule[] {
+  return [...actions, ...handlers, ...invariants, ...stepInvariants];
+}
+
+function topicsOf(protocol: string, rules: readonly (Omit<Rule, 'section'> & { section?: string })[]): Topic[] {
+  const distinct = rules.filter((rule) => rule === rules.find(({ name }) => name === rule.name));
+  return distinct.map(({ name, section, statement }) => ({
+    names: [topicName(name)],
+    kind: 'entry',
+    source: 'spec/README.md',
+    text: `- \`${name}\` of ${protocol}${section ? ` (${section})` : ''}: ${statement}`,
+  }));
+}

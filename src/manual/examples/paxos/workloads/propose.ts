@@ -1,0 +1,33 @@
+import { defineWorkload, z } from 'assay/plugin';
+
+export default defineWorkload({
+  name: 'propose',
+  description: 'Proposes values. All clients must learn the same one.',
+  options: z.object({}),
+  needs: ['propose'],
+  create() {
+    let value = 0;
+    const next = () => ({ f: 'propose', key: 'decree', value: ++value });
+    const learned = new Set<unknown>();
+    return {
+      next,
+      finalReads: () => [next()],
+      checkers: () => [
+        {
+          name: 'agreement',
+          reads: 'history',
+          observe(event) {
+            if (event.kind === 'ok') learned.add(event.value);
+          },
+          conclude: () => ({
+            checker: 'agreement',
+            verdict: learned.size > 1 ? 'invalid' : 'valid',
+            summary: `Clients learned ${[...learned].join(' and ') || 'nothing'}.`,
+            anomalies: [],
+            facts: {},
+          }),
+        },
+      ],
+    };
+  },
+});

@@ -1,0 +1,58 @@
+import { readdirSync, readFileSync } from 'node:fs';
+import { join } from 'node:path';
+import { describe, expect, it } from 'vitest';
+import { nightly } from '../support/nightly.js';
+import { PACKAGE_ROOT, temporaryFolder } from '../support/program.js';
+import { quickAssay } from '../support/quick-assay.js';
+import { followTutorial } from '../support/tutorial.js';
+
+const FOLDER = join(PACKAGE_ROOT, 'src/manual');
+const chapter = (file: string) => readFileSync(join(FOLDER, file), 'utf8');
+/** `tutorial-*.test.ts` follow these. */
+const FOLLOWED_ELSEWHERE = ['01-binary.md', '02-image.md', '05-specification.md'];
+const HISTORY = '04-history.md';
+const INSTALL = '```sh\nnpm install ../assay/assay-*.tgz\n```\n';
+const others = readdirSync(FOLDER)
+  .filter((file) => file.endsWith('.md') && chapter(file).includes('```sh'))
+  .filter((file) => ![...FOLLOWED_ELSEWHERE, HISTORY].includes(file));
+
+describe('the manual, followed with the installed package', () => {
+  it('leads from a history to a failure, and past it', async () => {
+    expect((await followTutorial(chapter(HISTORY))).verdicts).toEqual(['invalid', 'valid']);
+  });
+
+  nightly(it.each(others))(
+    '%s has commands that give the verdicts that it announces',
+    async (file) => {
+      const page = chapter(file);
+      expect((await followTutorial(page.includes(INSTALL) ? page : INSTALL + page)).verdicts).not.toEqual([]);
+    },
+    900_000,
+  );
+});
+
+describe('assay docs', () => {
+  const docs = (...topics: string[]) => quickAssay(temporaryFolder(), ['docs', ...topics]);
+
+  it.each([
+    [[], /^# The manual.*A history \(assay docs history\)/s],
+    [['image'], /^# An image or a compose file/],
+    [['stale-read'], /^- `stale-read`: a read returned an old value/],
+    [['known', 'failures'], /^## Known failures/],
+    [['ElectionSafety'], /`ElectionSafety` of Raft \(§5\.2\): /],
+    [['paxos-steps', 'nemesis'], /NAME-steps.*injects faults/s],
+  ])('prints %j', async (topics, text) => {
+    expect(await docs(...topics)).toMatchObject({ exitCode: 0, stdout: expect.stringMatching(text) });
+  });
+
+  it('suggests a topic for a misspelt one', async () => {
+    expect(await docs('stale-raed')).toMatchObject({ exitCode: 254, stderr: expect.stringContaining('"stale-read"') });
+  });
+
+  it('is named by a failed check and by an error', async () => {
+    const check = (file: string) => quickAssay(temporaryFolder(), ['check', join(PACKAGE_ROOT, file)]);
+    const failed = await check('test/inputs/hard-cases/answer-of-other-steps.edn');
+    expect(failed.stdout).toMatch(/^Explain: npx assay docs transactions$/m);
+    expect((await check('LICENSE')).stderr).toMatch(/^Explain: npx assay docs bad-file$/m);
+  });
+});

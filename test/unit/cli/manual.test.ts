@@ -1,0 +1,73 @@
+import { readdirSync, readFileSync } from 'node:fs';
+import { join } from 'node:path';
+import { describe, expect, it } from 'vitest';
+import { GUARANTEES } from '../../../src/checkers/guarantees/catalogue.js';
+import { COMMANDS } from '../../../src/cli/command-list.js';
+import { findTopics, readManual, type Topic } from '../../../src/cli/docs/manual.js';
+import { protocolRules } from '../../../src/cli/docs/protocol-rules.js';
+import { RULES } from '../../../src/conformance/raft/safety/rules.js';
+import { DOUBT_REASONS } from '../../../src/core/contracts/checker.js';
+import { FAULT_KINDS } from '../../../src/core/ports/faults.js';
+import { PACKAGE_ROOT } from '../../support/program.js';
+
+const manual = readManual();
+const chapters = manual.filter(({ kind }) => kind === 'chapter');
+const sources = ['src', 'workloads'].flatMap((folder) =>
+  readdirSync(join(PACKAGE_ROOT, folder), { recursive: true, encoding: 'utf8' })
+    .filter((file) => file.endsWith('.ts') && !/^(manual|cli.templates)/.test(file))
+    .map((file) => readFileSync(join(PACKAGE_ROOT, folder, file), 'utf8')),
+);
+const code = sources.join('\n');
+const captured = (text: string, pattern: RegExp) => [...text.matchAll(pattern)].map(([, name = '']) => name);
+const without = (topics: readonly Topic[], names: Iterable<string>) =>
+  [...new Set(names)].filter((name) => findTopics(topics, name).length === 0);
+
+/** The names in `checker: NAME`, and in the `name` of everything that `reads` events, whether literals or constants. */
+function namesOfChecks(source: string): string[] {
+  const text = source.replace(/^ *\/?\*.*$/gm, '');
+  const named = [
+    /\bchecker: ('[a-z-]+'|[A-Z_]+\b)/g,
+    /\bname(?::| =) ('[a-z-]+'|[A-Z_]+)[,;]\s+(?:readonly )?reads\b/g,
+    /\bname: ('[a-z-]+-(?:steps|safety)')/g,
+  ].flatMap((pattern) => captured(text, pattern));
+  return named.map((name) => {
+    if (name.startsWith("'")) return name.slice(1, -1);
+    const constant = new RegExp(`const ${name} = '([a-z-]+)'`, 'g');
+    return captured(text, constant)[0] ?? captured(code, constant)[0] ?? name;
+  });
+}
+
+describe('the manual', () => {
+  it('has an entry for every check, and for no other', () => {
+    const checks = [...sources.flatMap(namesOfChecks), ...Object.keys(GUARANTEES)];
+    const page = chapters.find(({ names }) => names.includes('checks'))?.text ?? '';
+    const entries = captured(page, /^### (.+)/gm).flatMap((title) => title.split(', '));
+    expect(entries.sort()).toEqual([...new Set([...checks, 'NAME-steps'])].sort());
+  });
+
+  it('explains every error, fault, reason for an unknown run, and rule of raft-safety', () => {
+    const errors = captured(/type ErrorCode =[^;]+/.exec(code)?.[0] ?? '', /'([a-z-]+)'/g);
+    expect(errors).toContain('no-engine');
+    const names = [...errors, ...FAULT_KINDS, ...DOUBT_REASONS, ...RULES];
+    expect(without([...manual, ...protocolRules()], names)).toEqual([]);
+  });
+
+  it('has the topics that messages and links name', () => {
+    const text = chapters.map((chapter) => chapter.text).join('\n');
+    const named = captured(`${code}\n${text}`, /assay docs ([a-z][a-z-]+)/g);
+    const linked = captured(text, /\]\((?:\d+-[a-z-]+\.md|README\.md)?#([^)]+)\)/g);
+    expect(without(manual, [...named, ...linked])).toEqual([]);
+  });
+
+  it('names only commands that exist', () => {
+    const named = chapters.flatMap(({ text }) => captured(text, /(?:`|npx (?:--no )?)assay ([a-z-]+)/g));
+    expect([...new Set(named)].filter((name) => !COMMANDS.some((command) => command.name === name))).toEqual([]);
+  });
+
+  it('has at most 25,000 words beside its generated tables, and 25 in its glossary', () => {
+    const text = chapters.map((chapter) => chapter.text.replace(/<!-- table:.*?<!-- end -->/gs, '')).join('\n');
+    expect(text.split(/\s+/).length).toBeLessThanOrEqual(25_000);
+    const words = manual.filter(({ kind, source }) => kind === 'entry' && source.endsWith('glossary.md'));
+    expect(words.flatMap(({ names }) => names).length).toBeLessThanOrEqual(25);
+  });
+});
