@@ -14,7 +14,7 @@ export interface RunRequest {
    * `unless`: if it finds another failure than these. A run that no seed repeats has one while it goes on, and in a search until it is counted.
    */
   readonly keeps: 'always' | 'failed' | 'never' | { readonly unless: readonly Failure[] };
-  /** The run goes on after these, and counts for its other failures. */
+  /** Failures that do not end the run. Only its other failures count. */
   readonly known?: readonly KnownFailure[] | undefined;
   /** False: its load and limits may be too hard for a correct system, so slow service is excused. Default: true. */
   readonly judgesService?: boolean | undefined;

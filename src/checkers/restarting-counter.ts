@@ -35,7 +35,7 @@ interface Counter {
   /** Its latest change, and its latest one before the last report. */
   changed: Moment;
   changedBefore: Moment;
-  /** When the node's term may have begun at the earliest. The term may be reported later than its first entries. */
+  /** The earliest possible start of the node's term. A node may report a term's first entries before it reports the term. */
   began: Moment;
   /** Rises since the last new term or drop. */
   rises: number;

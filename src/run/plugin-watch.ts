@@ -59,7 +59,7 @@ export class PluginWatch {
     };
   }
 
-  /** The error that ended the run. If it is a plugin's exception, or follows from one, it names the plugin. */
+  /** Returns the error that ended the run, with the plugin's name added if a plugin's exception caused it. */
   blame(error: unknown): unknown {
     const cause = error instanceof AssayError ? error.cause : error;
     if (error instanceof AssayError && cause === undefined) return error;

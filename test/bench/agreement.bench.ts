@@ -49,6 +49,8 @@ import {
 } from '../unit/checkers/linearizability-checker/object-histories.js';
 import { streamed } from '../unit/checkers/linearizability-checker/streamed.js';
 
+// Goal: no mismatch.
+
 interface Family {
   readonly name: string;
   /**

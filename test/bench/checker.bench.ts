@@ -3,6 +3,8 @@ import { MeasuringProgram } from './checker/child.js';
 import { FOOTNOTE, formatCells, HEADER, type Line, lineOf } from './checker/line.js';
 import { rows } from './checker/rows.js';
 
+// Goal: limits of time and memory for each row.
+
 /** Rows of medium size from each family. */
 const QUICK =
   /^register [us]-H 10k c20(?!.*subtle)|^(kv|set|counter|mutex|append).* (20k|100k) c20(?!.*dead)|^(fifo|stack).* 10k|^etcd/;

@@ -11,6 +11,8 @@ import { readRecorded } from '../support/read-recorded.js';
 import { measureMemory } from './conformance/memory.js';
 import { NODES as COUNT, record } from './conformance/record.js';
 
+// Goal: 100,000 events in 0.6 s of processor time.
+
 /** Limit for parsing 100,000 events and checking their steps, in seconds of processor time. */
 const LIMIT_SECONDS = 0.6;
 /** With this many events or more, lines are streamed instead of kept, and memory is measured instead of time. */

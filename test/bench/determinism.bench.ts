@@ -1,5 +1,7 @@
 import { executeRun, loadCatalogue, runOptions } from 'assay';
 
+// Goal: always the same.
+
 /**
  * Runs one seed many times and prints the SHA-256 of its event stream. All runs must print the same, also under
  * different versions of Node. Exits with 1 if they do not.

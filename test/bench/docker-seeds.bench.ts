@@ -5,6 +5,8 @@ import { find } from '../../src/run/catalogue/catalogue.js';
 import { supportedKinds, unsupportedFaults } from '../../src/run/plan/unsupported-faults.js';
 import { campaign } from './seeds/campaign.js';
 
+// Goal: every verdict is valid.
+
 /** Workloads that find real bugs of the packaged server: see src/systems/finds.md. */
 const FINDS_BUGS: Readonly<Record<string, readonly string[]>> = { etcd: ['registry', 'watch'] };
 

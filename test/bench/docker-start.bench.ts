@@ -3,6 +3,8 @@ import { nodeIds } from '../../src/core/kernel/ids.js';
 import { Random } from '../../src/core/kernel/random.js';
 import raft from '../../src/systems/raft.js';
 
+// Goal: 5 s.
+
 const AT_MOST_MS = 5000;
 const ROUNDS = 5;
 

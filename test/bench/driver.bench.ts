@@ -110,6 +110,8 @@ async function overHttp(): Promise<number> {
 
 const IDLE_HTTP_SERVER = `
   import { createServer } from 'node:http';
+
+// Goal: 20,000/s in the simulator, 5,000/s over HTTP.
   const headers = { 'content-type': 'application/json', 'content-length': 23 };
   const server = createServer((request, response) => {
     request.resume().on('end', () => response.writeHead(200, headers).end('{"type":"ok","value":1}'));

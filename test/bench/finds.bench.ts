@@ -4,6 +4,8 @@ import { join } from 'node:path';
 import { certify, loadCatalogue, ResultsStore, RUN_DEFAULTS, type RunRecord } from 'assay';
 import { LOAD_OPTIONS } from '../../src/results/store/campaign-record.js';
 
+// Goal: 15 minutes for each.
+
 /** Servers whose packaged version has a known bug. */
 const SERVERS = 'nats,pysyncobj,redis';
 

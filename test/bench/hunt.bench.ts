@@ -1,6 +1,8 @@
 import { find, loadCatalogue } from '../../src/run/catalogue/catalogue.js';
 import { Hunter } from '../mutants/catalogue/hunter.js';
 
+// Goal: no violation in the correct system.
+
 /** The correct system, which must survive. */
 const NONE = 'none';
 

@@ -4,6 +4,8 @@ import { parseArgs } from 'node:util';
 import { measureMemory } from './limits/memory.js';
 import { PATHS, type Path } from './limits/paths.js';
 
+// Goal: at most 5 % or 3 ms late.
+
 const LIMITS_MS = [20, 50, 100, 500, 2000];
 /** A check may exceed its limit by this share or by this many milliseconds, whichever is more. */
 const SHARE = 0.05;

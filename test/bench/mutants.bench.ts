@@ -2,6 +2,8 @@ import { loadCatalogue, type RunRecord } from 'assay';
 import { RAFT_MUTANTS, type RaftMutant } from '../../src/consensus/mutants/raft.js';
 import { effectsOf, rulesBroken, runHint, violated } from '../support/mutants.js';
 
+// Goal: step conformance finds each, in every run in which it took effect.
+
 const STEPS = 'raft-steps';
 const SAFETY = 'raft-safety';
 const HISTORY = 'linearizability';

@@ -1,6 +1,8 @@
 import { runOptions } from 'assay';
 import { campaign } from './seeds/campaign.js';
 
+// Goal: every verdict is valid.
+
 /** All nemeses that ParallelRaft supports, which run at the same time. */
 const NEMESES = ['partition', 'kill', 'pause', 'clock', 'packet', 'power'];
 const SECONDS = 30;

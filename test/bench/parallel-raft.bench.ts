@@ -1,5 +1,7 @@
 import { executeRun, loadCatalogue, type RunOptions, type RunRecord, runOptions } from 'assay';
 
+// Goal: faster than Raft on every link with faults.
+
 const SECONDS = 5;
 const SYSTEMS = ['raft', 'parallel-raft'];
 

@@ -1,6 +1,8 @@
 import { executeRun, loadCatalogue, runOptions } from 'assay';
 import { rulesBroken, violated } from '../support/mutants.js';
 
+// Goal: none by f, some by f+1.
+
 const SIZES = [4, 5, 6, 7];
 /** Behaviours of the traitors: two with which f+1 traitors can break PBFT together, and `random`, which uses all. */
 const BEHAVIOURS = ['collude', 'equivocate', 'random'];

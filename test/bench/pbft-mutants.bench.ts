@@ -2,6 +2,8 @@ import { loadCatalogue, type RunRecord } from 'assay';
 import { PBFT_MUTANTS } from '../../src/consensus/mutants/pbft.js';
 import { checkerOf, effectsOf, rulesBroken, runHint, violated } from '../support/mutants.js';
 
+// Goal: the expected checker finds each.
+
 /**
  * Runs each known bug of PBFT with its hint and several seeds. Prints in how many runs the nodes report an effect of
  * the bug, how many runs each checker rejected, and which rules were violated. Exits with 1 if the checker that the

@@ -8,6 +8,8 @@ import { findChromium } from '../support/requirements.js';
 import { addMessages } from '../unit/results/report/sample-messages.js';
 import { writeSampleRun } from '../unit/results/report/sample-run.js';
 
+// Goal: 15 MB, 2 s until it answers, 50 ms a frame.
+
 const OPERATIONS = 150_000;
 const RATE = 2500;
 const AT_MOST = { megabytes: 15, readyMs: 2000, frameMs: 50 };

@@ -1,6 +1,8 @@
 import { runOptions } from 'assay';
 import { campaign } from './seeds/campaign.js';
 
+// Goal: every verdict is valid.
+
 /** All nemeses, which run at the same time, and the duration of a run in seconds of cluster time. */
 const NEMESES = ['partition', 'kill', 'pause', 'clock', 'packet', 'power', 'disk', 'transfer', 'membership', 'upgrade'];
 const SECONDS = { sim: 60, docker: 90 };

@@ -7,6 +7,8 @@ import { performTrial } from '../../src/run/trial.js';
 import { performHunted } from '../support/campaign-runs.js';
 import { cpuSeconds } from './cpu-seconds.js';
 
+// Goal: median of 12 events and 30 s; 100 equal replays; no false alarm.
+
 /** A bug that does not show in so many drawn runs is left out. */
 const SEARCH_RUNS = 100;
 const REPLAYS = 100;

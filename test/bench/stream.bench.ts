@@ -6,6 +6,8 @@ import { fileURLToPath } from 'node:url';
 import { registers } from '../support/history-families/cells.js';
 import { writeHistoryFile } from '../support/history-families/write-history.js';
 
+// Goal: 12 s and 400 MB.
+
 const PROGRAM = fileURLToPath(new URL('../../dist/src/cli/main.js', import.meta.url));
 const LIMIT_SECONDS = 12;
 const LIMIT_MEGABYTES = 400;

@@ -2,6 +2,8 @@ import { grouped } from '../../src/core/kernel/count.js';
 import { compare } from '../unit/checkers/transactions/agreement.js';
 import { tinyHistory } from '../unit/checkers/transactions/tiny-histories.js';
 
+// Goal: no mismatch.
+
 const FAMILIES = [
   ['list-append', 'unique'],
   ['list-append', 'few'],

@@ -19,7 +19,7 @@ export interface PoolEnvironment extends RequestEnvironment {
 
 /** Where the runs of a campaign are performed. */
 export interface Pool {
-  /** Number of runs that may be under way together with this one, itself included. For runs that mostly wait, it changes with time. */
+  /** How many runs may be in progress at once, including this one. For real-time runs, it follows the machine's load. */
   width(request: RunRequest): number;
   /** @throws AssayError if the run cannot start, or if its thread dies. A run of a search gets a summary that says so instead. */
   perform(request: RunRequest, environment: PoolEnvironment): Promise<RunSummary>;
@@ -32,20 +32,20 @@ const LONGEST_RUN_MS = 600_000;
 /** A run that has taken this long when its search ends, and does not heed that, was not merely cut off. It must not pass as one of many inconclusive runs. */
 const SUSPECT_RUN_MS = 60_000;
 
-/** Starting a thread costs as much as a run that mostly waits, so an idle one stays for the next. */
+/** Starting a thread costs as much CPU time as a real-time run, so idle threads are reused. */
 const IDLE_MS = 120_000;
 
 type Threads = Piscina<Job, RunSummary | undefined>;
 
 /**
- * Performs simulated runs on up to `threads` threads, which load the plugins from their files. A run that mostly waits gets a thread
+ * Performs simulated runs on up to `threads` threads, which load the plugins from their files. A real-time run gets a thread
  * of its own when there is headroom, so that the checkers of one run delay no messages of another. So does a run on servers whose
  * backend can share the machine. The calling thread performs the others, one at a time, such as a run whose plugins exist only in memory.
  */
 export class RunPool implements Pool {
   private computing: Threads | undefined;
   private waiting: Threads | undefined;
-  /** Number of the runs under way that mostly wait. */
+  /** How many real-time runs are in progress. */
   private admitted = 0;
   /** By backend, from its first run on. */
   private readonly shared = new Map<string, Sharing & { readonly headroom: Headroom }>();

@@ -101,7 +101,7 @@ export async function shrinkOptions(
 /**
  * A small schedule with the same failure, whose record has the story. It is shrunk in the simulator if the system runs there and
  * the failure shows there, otherwise on the run's own backend. Undefined if not even the run's schedule shows the failure again.
- * Runs that mostly wait then get simpler nemeses instead.
+ * Runs of child processes then get simpler nemeses instead.
  */
 export async function shrinkSchedule(
   found: FailingRun,

@@ -6,7 +6,7 @@ import type { Headroom } from '../../run/machine/headroom.js';
 import { type AttemptEnvironment, attempt, type FailingRun } from './attempt.js';
 
 export interface SideBySideEnvironment extends AttemptEnvironment {
-  /** Admits the runs that mostly wait. Default: they go one at a time. */
+  /** Admits the real-time runs. Default: they go one at a time. */
   readonly headroom?: Headroom | undefined;
   /** Asked before each run. Unlike the signal, it interrupts none. */
   readonly hasTime?: () => boolean;

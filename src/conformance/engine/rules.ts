@@ -47,7 +47,7 @@ export class Rules<Node, Message extends Addressed, Shared> {
     return found;
   }
 
-  /** The words of an action, a handler or an invariant. */
+  /** The name, section and statement of an action, a handler or an invariant. */
   words(name: string): Rule {
     const { invariants, stepInvariants } = this.specification;
     return [...invariants, ...stepInvariants].find((rule) => rule.name === name) ?? this.named(name).rule;

@@ -24,7 +24,7 @@ export interface CheckerOptions {
 
 export const DEFAULT_MAX_STATES = 10_000;
 const CHECKER = 'quint-steps';
-/** Dead ends that the search for an order of several files may meet, for each state that may be kept. */
+/** The search for an order of several files gives up after this many times `--max-states` dead ends. */
 const DEAD_ENDS_PER_STATE = 10;
 
 /**

@@ -83,7 +83,7 @@ export class GuestStory {
     const isRelevant = ({ timeUs, node }: Pick<Sign, 'timeUs' | 'node'>) =>
       timeUs <= endUs && (nodes.length === 0 || nodes.includes(node));
     const sent = broadcasts(this.messages.unusual()).filter(isRelevant);
-    // What a node has promised before a crash is what it may break afterwards.
+    // Tells what the node sent just before the crash, such as a vote: after a missing sync, it may contradict that.
     const crash = this.crashes.findLast(isRelevant);
     const promise = sent.filter(({ timeUs, node }) => node === crash?.node && timeUs <= crash.timeUs).slice(-1);
     return [

@@ -53,7 +53,7 @@ export function leadOf(record: Pick<RunRecord, 'verdict' | 'checks' | 'error' | 
 export const NOT_REPRODUCED =
   'This happened in only one of two runs with the same seed, so a replay may not show it. Nodes and clients must take time and chance from their context alone.';
 
-/** A fact of a check that had too little evidence, in a run that need not have any. */
+/** Marks a check that had too little evidence, in a run that may pass without it. */
 export const THIN_BUT_EXCUSED = 'thinEvidence';
 
 function reasonsOf({ verdict, checks, error }: Pick<RunRecord, 'verdict' | 'checks' | 'error'>): string[] {

@@ -82,7 +82,7 @@ export class FaultInjector {
     return this.away.has(node) || (this.held.has(node) && kinds.includes('remove-member'));
   }
 
-  /** Whether the fault would take a node away that another fault has yet to give back. */
+  /** Whether the fault would stop a node that another fault has stopped and not yet healed. */
   isBlocked(fault: Fault): boolean {
     return takenBy(fault).some((node) => this.isAway(node, [fault.kind]) && !this.gone.has(node));
   }

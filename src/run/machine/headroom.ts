@@ -25,7 +25,7 @@ export function usableBytes(): number {
   return Math.min(totalmem(), process.constrainedMemory() || Number.POSITIVE_INFINITY);
 }
 
-/** The most runs at a time that mostly wait, unless the user gives a number. */
+/** The most real-time runs at a time, unless the user gives a number. */
 export function mostWaitingRuns(): number {
   return Math.max(1, Math.min(MOST_PER_CORE * availableParallelism(), Math.floor(usableBytes() / BYTES_PER_RUN)));
 }
@@ -72,7 +72,7 @@ const THIS_MACHINE: Machine = {
   },
 };
 
-/** Admits runs that mostly wait, while the machine keeps up. It never ends one. */
+/** Admits real-time runs, while the machine keeps up. It never ends one. */
 export class Headroom {
   private running = 0;
   private waiting = 0;

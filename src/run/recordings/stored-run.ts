@@ -20,7 +20,7 @@ export interface StoredRun {
   readonly nodes: readonly NodeId[];
   readonly traits: BackendTraits;
   readonly traceCheckers: readonly Checker[];
-  /** Whether these rely on getting the faults of the history. */
+  /** Whether the trace checkers also need the faults from the history. */
   readonly needsFaults: boolean;
 }
 

@@ -1,13 +1,18 @@
 import { readdirSync, readFileSync } from 'node:fs';
 import { join } from 'node:path';
+import { Command } from 'commander';
 import { describe, expect, it } from 'vitest';
 import { GUARANTEES } from '../../../src/checkers/guarantees/catalogue.js';
 import { COMMANDS } from '../../../src/cli/command-list.js';
+import { describeOptions } from '../../../src/cli/describe-options.js';
 import { findTopics, readManual, type Topic } from '../../../src/cli/docs/manual.js';
 import { protocolRules } from '../../../src/cli/docs/protocol-rules.js';
+import type { Session } from '../../../src/cli/session.js';
 import { RULES } from '../../../src/conformance/raft/safety/rules.js';
 import { DOUBT_REASONS } from '../../../src/core/contracts/checker.js';
 import { FAULT_KINDS } from '../../../src/core/ports/faults.js';
+import { loadCatalogue } from '../../../src/run/catalogue/catalogue.js';
+import { flagName } from '../../../src/run/record/replay-command.js';
 import { PACKAGE_ROOT } from '../../support/program.js';
 
 const manual = readManual();
@@ -62,6 +67,24 @@ describe('the manual', () => {
   it('names only commands that exist', () => {
     const named = chapters.flatMap(({ text }) => captured(text, /(?:`|npx (?:--no )?)assay ([a-z-]+)/g));
     expect([...new Set(named)].filter((name) => !COMMANDS.some((command) => command.name === name))).toEqual([]);
+  });
+
+  it('names only flags that a command or a built-in system has', async () => {
+    const program = new Command();
+    for (const { load } of COMMANDS) (await load())(program, {} as Session);
+    const flagsOf = ({ options, commands }: Command): unknown[] => [
+      ...options.map(({ long }) => long),
+      ...commands.flatMap(flagsOf),
+    ];
+    const systems = [...(await loadCatalogue(PACKAGE_ROOT)).systems.values()];
+    const ofSystems = systems.flatMap(({ options }) =>
+      describeOptions(options).map(({ name }) => `--${flagName(name)}`),
+    );
+    const known = new Set([...flagsOf(program), ...ofSystems, '--help', '--assay-budget', '--no']);
+    const spans = chapters.flatMap(({ text }) => captured(text, /`((?:assay |--)[^`]+)`/g));
+    const named = spans.flatMap((span) => span.match(/--[a-z][a-z-]*/g) ?? []);
+    expect(named).toContain('--budget');
+    expect(named.filter((flag) => !known.has(flag))).toEqual([]);
   });
 
   it('has at most 25,000 words beside its generated tables, and 25 in its glossary', () => {

@@ -10,8 +10,8 @@ import { asFolder } from './file-system.js';
 import { Folder, type Inode, type Naming } from './names.js';
 
 /**
- * A process that is further ahead of the world finds its disk fast again. It cannot see the fault end, so one that syncs on a
- * timer would never finish its turn.
+ * Syncs are slow only until a process's clock is this far ahead of the simulator's. The fault cannot end during the process's turn,
+ * so without this limit a process that syncs on a timer would never finish its turn.
  */
 const SLOW_AHEAD_US = 1_000_000;
 

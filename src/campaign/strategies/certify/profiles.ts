@@ -13,7 +13,7 @@ export interface Effort {
   readonly workloads: 'all' | 'first';
 }
 
-/** A virtual second costs little computing time, and runs that mostly wait share theirs. */
+/** A virtual second costs little CPU time, and real-time runs can overlap. */
 export const EFFORTS: Readonly<Record<ProfileName, Readonly<Record<'virtual' | 'waiting', Effort>>>> = {
   quick: {
     virtual: { timeLimitMs: 60_000, seeds: 1, workloads: 'all' },
@@ -49,7 +49,7 @@ export const SERVER_EFFORTS: Readonly<Record<ProfileName, ServerEffort>> = {
 /** Number of short simulated runs with drawn options, clients and faults. */
 export const VARIED_RUNS: Readonly<Record<ProfileName, number>> = { quick: 100, standard: 600, thorough: 3000 };
 
-/** The same for runs that mostly wait. */
+/** The same for real-time runs. */
 const VARIED_WAITING_RUNS: Readonly<Record<ProfileName, number>> = { quick: 8, standard: 60, thorough: 400 };
 
 /** The backend that makes the varied runs: the simulator, or else one whose runs mostly wait. Undefined if there is neither. */

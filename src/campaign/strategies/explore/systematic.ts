@@ -62,7 +62,7 @@ function extensionsOf(run: ScheduledRun, moments: readonly Moment[], start: Star
   const choices = moments.flatMap((moment) =>
     start.moves.flatMap((move) => [true, false].map((heals) => ({ moment, move, heals }))),
   );
-  // A node takes several steps in the same microsecond, and often there is nothing to heal.
+  // Drops duplicates: two choices give the same schedule if their steps share a microsecond, or if there is nothing to heal.
   const children = choices.flatMap((choice) => extended(run, choice, start.horizonMs) ?? []);
   return [...new Map(children.map((child) => [JSON.stringify(child.schedule), child])).values()];
 }

@@ -15,8 +15,8 @@ import { type Executor, STOPS } from './executor.js';
 import { PostMortem } from './post-mortem.js';
 
 /**
- * A process that looks for input in a loop, and never waits, is correct on a real machine. After so many calls that found
- * nothing, each further one takes so long, or until there is input.
+ * Lets virtual time pass in a loop that polls for input, which is correct on a real machine. After `calls` polls without input,
+ * each further poll waits for `pauseUs` or until input arrives.
  */
 const POLLING = { calls: 2000, pauseUs: 2000 } as const;
 

@@ -55,7 +55,7 @@ export class Voter {
     this.dueUs = timeUs;
   }
 
-  /** The node votes or grants a pre-vote, or its process has ended. */
+  /** Forgets the answer that the node owes, because it has voted, granted a pre-vote or stopped. */
   settle(): void {
     this.owed = undefined;
     this.dueUs = NEVER;

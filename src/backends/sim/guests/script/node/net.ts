@@ -8,7 +8,7 @@ import { Failed, type System } from './system.js';
 
 type Listener = (...args: unknown[]) => void;
 
-/** What HTTP needs of it. */
+/** The part of `node:net` that the simulated `node:http` uses. */
 export interface Net {
   readonly Server: new (options: SocketOptions) => EventEmitter & { close(closed?: () => void): void };
   readonly connect: (...args: unknown[]) => SimulatedSocket;
