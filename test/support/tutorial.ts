@@ -38,7 +38,7 @@ export async function followTutorial(page: string): Promise<{ folder: string; ve
     } else if (language === 'text') {
       for (const part of code.split(/[\n…]/)) expect(withoutNumbers(output)).toContain(withoutNumbers(part));
     } else if (verdict) {
-      expect(output).toMatch(new RegExp(`^(${verdict.toUpperCase()} |${verdict}: )`, 'm'));
+      expect(output).toMatch(new RegExp(`^(${verdict.toUpperCase()} |${verdict}(: | but for known))`, 'm'));
       verdicts.push(verdict);
     }
   }
