@@ -54,13 +54,13 @@ export function topicName(words: string): string {
     .replace(/ +/g, '-');
 }
 
-/** The chapter of that name, or else everything that has it: `membership` is a nemesis and a check. */
+/** The chapter of that name, or else all its sections and then its entries: `membership` is a nemesis and a check. */
 export function findTopics(topics: readonly Topic[], words: string): Topic[] {
   const named = (name: string) => topics.filter(({ names }) => names.includes(name));
   const name = topicName(words);
   // The check of a user's specification is `paxos-steps`, and `G0-realtime` is a kind of `G0`.
   const general = name.endsWith('-steps') ? 'name-steps' : name.replace(/-(realtime|process)$/, '');
   const found = named(name).length > 0 ? named(name) : named(general);
-  const chapters = found.filter(({ kind }) => kind === 'chapter');
-  return chapters.length > 0 ? chapters : found;
+  const ofKind = (wanted: Topic['kind']) => found.filter(({ kind }) => kind === wanted);
+  return ofKind('chapter').length > 0 ? ofKind('chapter') : [...ofKind('section'), ...ofKind('entry')];
 }
