@@ -32,8 +32,6 @@ const USES = [
   // The simulator's side of that worker. It must not load the worker's program with the modules that they share.
   [/^src\/backends\/sim\/guests\/script\/load\.ts$/],
   [/^src\/backends\/sim\/guests\/clients\/main\.ts$/],
-  // The same for the process of the clients, whose program takes over stdin and stdout.
-  [/^src\/backends\/sim\/guests\/clients\/clients-process\.ts$/],
   [/^src\/cli\/program\.ts$/],
   [/^src\/cli\/commands\/check\.ts$/],
   [/^src\/checkers\/linearizability-checker\/index\.ts$/],
