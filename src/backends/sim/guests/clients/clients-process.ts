@@ -128,8 +128,10 @@ export class ClientsProcess {
     };
     const { NODE_OPTIONS: _, ...env } = process.env as Record<string, string>;
     const loader = runsFromSource() ? ['--import', fileURLToPath(import.meta.resolve('tsx'))] : [];
+    // Otherwise `Math.random` depends on how many objects Node has hashed before, and so on the place of every file.
+    const seed = `--random-seed=${options.random.fork('Math.random').int(1, 2 ** 31 - 1)}`;
     // The last argument only shows the adapter's folder to the process.
-    const args = ['--single-threaded', ...loader, `${packageFolder()}/${MAIN}`, file.path];
+    const args = ['--single-threaded', seed, ...loader, `${packageFolder()}/${MAIN}`, file.path];
     const command = { name: 'node', file: process.execPath, binary: process.execPath, args };
     this.machine = new ClientsMachine({
       ...{ world, clock, tcp, random: options.random.fork('clients process') },
