@@ -12,6 +12,9 @@ import * as schedules from './simpler-schedules.js';
 
 export const SHRINK_BUDGET_MS = { simulated: 30_000, real: 30 * 60_000, waiting: 10 * 60_000 } as const;
 
+/** Enough to halve a list of faults several times. */
+export const LEAST_SIMULATED_RUNS = 40;
+
 /** Time in which real nodes elect their first leader. */
 const LEAD_IN_MS = 5000;
 
@@ -37,6 +40,7 @@ const SIMULATED_SCHEDULE: Stage<ScheduledRun> = {
   tries: { given: 50, simpler: 1 },
   idlePasses: 12,
   budgetMs: SHRINK_BUDGET_MS.simulated,
+  leastRuns: LEAST_SIMULATED_RUNS,
   // A story of fewer nodes shows no majority.
   leastNodes: 3,
 };

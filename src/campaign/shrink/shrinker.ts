@@ -29,7 +29,9 @@ export interface Stage<Options extends RunOptions> {
   readonly idlePasses: number;
   /** Real time after which no further run begins. There is always time for the first. */
   readonly budgetMs: number;
-  /** The same as a number of runs, which gives the same result on every machine. */
+  /** So many runs are made although they take longer, as those of real servers do. The environment's budget outranks it. */
+  readonly leastRuns?: number;
+  /** The budget as a number of runs, which gives the same result on every machine. */
   readonly mostRuns?: number;
   /** Smallest cluster to try, unless the system needs more. */
   readonly leastNodes?: number;
@@ -65,6 +67,7 @@ export async function shrink<Options extends RunOptions>(
   const limits = { keptOptions, leastNodes: Math.max(needed, environment.leastNodes ?? stage.leastNodes ?? 1) };
   const untilMs = performance.now() + (environment.budgetMs ?? stage.budgetMs);
   const mostRuns = Math.min(stage.mostRuns ?? Infinity, environment.mostRuns ?? Infinity);
+  const leastRuns = (environment.budgetMs === undefined && stage.leastRuns) || 1;
   const width = widthOf(backend, environment);
   /** Number of simpler runs that are tried side by side. */
   const span = Math.max(1, Math.floor(width / stage.tries.simpler));
@@ -72,7 +75,7 @@ export async function shrink<Options extends RunOptions>(
   let failed = 0;
   let runsAtSuccess = 0;
 
-  const hasBudget = () => runs < mostRuns && (runs === 0 || performance.now() < untilMs);
+  const hasBudget = () => runs < mostRuns && (runs < leastRuns || performance.now() < untilMs);
   const mayContinue = () => !signal.aborted && hasBudget() && hasTime?.() !== false;
 
   /** Tries the candidates as they are, unless that was done before, and then varied. Of runs side by side, the smallest counts. */

@@ -1,6 +1,12 @@
 import type { Command } from 'commander';
 import { readFailingRun } from '../../campaign/shrink/attempt.js';
-import { SHRINK_BUDGET_MS, shrinkSchedule, stored, whyNotShrinkable } from '../../campaign/shrink/shrink-run.js';
+import {
+  LEAST_SIMULATED_RUNS,
+  SHRINK_BUDGET_MS,
+  shrinkSchedule,
+  stored,
+  whyNotShrinkable,
+} from '../../campaign/shrink/shrink-run.js';
 import type { ShrinkEnvironment } from '../../campaign/shrink/shrinker.js';
 import { attemptAll, MOST_AT_ONCE } from '../../campaign/shrink/side-by-side.js';
 import { TimeBudget } from '../../campaign/time-budget.js';
@@ -34,7 +40,7 @@ interface ShrinkFlags {
 /** `assay shrink <run>`: reduces a failed run to a small schedule, and tells its story. */
 export function addShrink(program: Command, session: Session): void {
   const { simulated, real, waiting } = SHRINK_BUDGET_MS;
-  const budgets = `${simulated / 1000}s in the simulator, ${real / 60_000}m in Docker, ${waiting / 60_000}m for processes`;
+  const budgets = `${simulated / 1000}s or ${LEAST_SIMULATED_RUNS} runs in the simulator, ${real / 60_000}m in Docker, ${waiting / 60_000}m for processes`;
   program
     .command('shrink <run>')
     .option('--rule <name>', 'the violation to keep, such as stale-read (default: the first of the run)')
