@@ -169,6 +169,9 @@ const REPLAYABLE: Pace = { ahead: 64, lanes: 8, varied: 0.5, mostErrors: Number.
 /** As many go on at a time as the machine allows. A few hundred runs explore more by differing. */
 const UNREPEATABLE: Pace = { ahead: Number.POSITIVE_INFINITY, isUnordered: true, lanes: 1, varied: 0.2, mostErrors: 3 };
 
+/** If the cluster comes up in none of so many first runs, it would not in further ones. */
+const MOST_FAILED_STARTS = 3;
+
 /** The first run measures the timing of the nodes, and then each so many, until one wrong result cannot decide it. */
 const MEASURING = { every: 8, times: 3 } as const;
 
@@ -200,6 +203,7 @@ class RandomStrategy implements Strategy {
   readonly ahead: number;
   readonly isUnordered: boolean;
   private errorsInARow = 0;
+  private hasComeUp = false;
   private proposed = 0;
   /** Runs on servers whose slow service an overloaded machine may explain. Alone, they have no such excuse. */
   private readonly excused: RunOptions[] = [];
@@ -227,7 +231,8 @@ class RandomStrategy implements Strategy {
   *turns(): Generator<Turn> {
     const { state, pace } = this;
     const { ends = [0] } = state;
-    for (let number = state.lastRun + 1; this.errorsInARow < pace.mostErrors; number++) {
+    const mayGoOn = () => this.errorsInARow < (this.hasComeUp ? pace.mostErrors : MOST_FAILED_STARTS);
+    for (let number = state.lastRun + 1; mayGoOn(); number++) {
       const share = pace.lanes > 1 ? this.laneOf(number) : number - 1;
       const isMade = number <= (ends[share % ends.length] ?? 0);
       yield {
@@ -303,6 +308,7 @@ class RandomStrategy implements Strategy {
     const { state, drawer } = this;
     const { options, verdict, stoppedBy, timing, situations = [] } = run;
     this.errorsInARow = stoppedBy === 'harness' ? this.errorsInARow + 1 : 0;
+    this.hasComeUp ||= stoppedBy !== 'harness' || run.counts.ok + run.counts.fail + run.counts.info > 0;
     if (this.servers && run.doubt?.reason === 'overloaded') this.excused.push(options);
     if (!stoppedBy && verdict !== 'invalid') this.guests?.sizes.learn(costOf(options, run.wallMs));
     if (run.calibration) this.servers?.calibrator.learn(run);

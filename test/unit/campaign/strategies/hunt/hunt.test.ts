@@ -2,6 +2,7 @@ import { describe, expect, it } from 'vitest';
 import { PATIENCE_MS } from '../../../../../src/backends/patience.js';
 import { simBackend } from '../../../../../src/backends/sim/backend.js';
 import { RunPool } from '../../../../../src/campaign/pool/run-pool.js';
+import { notPerformed } from '../../../../../src/campaign/run-summary.js';
 import type { SearchEnvironment, SearchOptions } from '../../../../../src/campaign/search.js';
 import { RunDrawer } from '../../../../../src/campaign/strategies/hunt/draw-run.js';
 import { hunt } from '../../../../../src/campaign/strategies/hunt/hunt.js';
@@ -11,6 +12,7 @@ import type { Checker } from '../../../../../src/core/contracts/checker.js';
 import { kindOfMessage } from '../../../../../src/core/history/signs.js';
 import { ResultsStore } from '../../../../../src/results/store/results.js';
 import type { RunOptions } from '../../../../../src/results/store/run-record.js';
+import { runsIn } from '../../../../../src/results/verdict/tally.js';
 import { find, loadCatalogue } from '../../../../../src/run/catalogue/catalogue.js';
 import { executeRun } from '../../../../../src/run/execute-run.js';
 import { runOptions } from '../../../../../src/run/plan/defaults.js';
@@ -36,6 +38,20 @@ describe('the runs of a hunt', () => {
     await again.draw(7);
     expect(await again.draw(8)).toEqual(await first.draw(8));
     expect(await again.draw(9)).not.toEqual({ ...(await first.draw(8)), seed: 9 });
+  });
+
+  it('end after the third if the cluster comes up in none, but go on once it has', async () => {
+    const made = async (good: number) => {
+      const pool = imaginaryPool(
+        1,
+        () => 'valid',
+        (_, request) => (request.number === good ? {} : notPerformed(request, 'It does not come up.', false)),
+      );
+      const { record } = await hunted({}, { pool, runs: 20 });
+      return [record.verdict, runsIn(record.tally ?? [])];
+    };
+    expect(await made(0)).toEqual(['unknown', 3]);
+    expect(await made(2)).toEqual(['unknown', 20]);
   });
 
   it('aim no fault at the leader of a system that has none', async () => {
