@@ -1,8 +1,11 @@
 import type { DoubtReason } from '../core/contracts/checker.js';
 import { STREAMS } from '../core/contracts/program.js';
+import type { NodeId } from '../core/kernel/ids.js';
+import type { Micros } from '../core/kernel/units.js';
 import type { Calibration } from '../results/store/calibration.js';
 import type { CampaignRun } from '../results/store/campaign-record.js';
 import { hasSequences, type RunOptions, type RunRecord } from '../results/store/run-record.js';
+import type { ScheduledRun } from '../results/store/schedule-file.js';
 import type { Timing } from '../results/store/strategy-states.js';
 import { doubtOf } from '../results/verdict/doubt.js';
 import { type Failure, firstFailureOf } from '../results/verdict/failure.js';
@@ -24,9 +27,19 @@ export interface RunSummary extends Omit<CampaignRun, 'runId'> {
   /** Only if the run has a folder, or if the request names nothing else to observe. */
   readonly record?: RunRecord;
   readonly situations?: readonly string[];
+  readonly warned?: Warned;
   readonly moments?: readonly Moment[];
   readonly timing?: Timing | undefined;
   readonly calibration?: Calibration;
+}
+
+/** A run of guests as a schedule, and the step in it at which a checker warned. */
+export interface Warned {
+  readonly run: ScheduledRun;
+  readonly nodes: readonly NodeId[];
+  /** Since the start of the load. */
+  readonly atUs: Micros;
+  readonly node?: NodeId | undefined;
 }
 
 /** What is known of a violation at once. */

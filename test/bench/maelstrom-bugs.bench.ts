@@ -28,7 +28,7 @@ interface Hunted {
  * Hunts each bug of the Raft in Python without a hint, and prints the real time and the run of the first find. Then hunts
  * the correct node. Exits with 1 if a bug is missed, or if the correct node raises an alarm or gets too few runs.
  *
- * `npm run bench -- maelstrom-bugs [--seed 1] [--budget 10m] [--runs 100] [--jobs N] [--args='--election-ms 300'] [bug|none …]`
+ * `npm run bench -- maelstrom-bugs [--seed 1] [--budget 10m] [--runs 100] [--jobs N] [--backend sim] [--args='--election-ms 300'] [bug|none …]`
  *
  * `--budget` is for each bug, `--runs` for the correct node, and `--args` goes to every node.
  */
@@ -41,6 +41,7 @@ export default async function maelstromBugs(args: readonly string[]): Promise<vo
       budget: { type: 'string', default: '10m' },
       runs: { type: 'string', default: '100' },
       jobs: { type: 'string' },
+      backend: { type: 'string', default: 'process' },
       args: { type: 'string', default: '' },
     },
   });
@@ -51,7 +52,7 @@ export default async function maelstromBugs(args: readonly string[]): Promise<vo
   if (budgetMs === undefined) throw new Error(`--budget ${values.budget} is no duration such as 90s or 10m`);
 
   const results = mkdtempSync(join(tmpdir(), 'assay-maelstrom-bugs-'));
-  const shared = ['--seed', values.seed, ...(values.jobs ? ['--jobs', values.jobs] : [])];
+  const shared = ['--seed', values.seed, '--backend', values.backend, ...(values.jobs ? ['--jobs', values.jobs] : [])];
   const missed: string[] = [];
   console.log(`Results: ${results}`);
   for (const name of positionals.length > 0 ? positionals : known) {

@@ -1,9 +1,11 @@
 import { kindOfLine } from '../../core/history/signs.js';
-import type { RunRecord } from '../../results/store/run-record.js';
+import { runNodes } from '../../core/kernel/ids.js';
+import type { RunOptions, RunRecord } from '../../results/store/run-record.js';
 import { type Catalogue, hasGuests } from '../../run/catalogue/catalogue.js';
 import { MessageOrders } from '../../run/faults/message-orders.js';
 import { joinListeners, type Listeners } from '../../run/record/listeners.js';
 import type { RunRequest } from '../run-request.js';
+import { ScheduleRecorder } from '../shrink/schedule-recorder.js';
 import { GuestSituations } from './guest-situations.js';
 import type { Observer } from './observer.js';
 
@@ -12,10 +14,12 @@ export function situationsObserver({ options, traces = true }: RunRequest, catal
   const orders = traces && catalogue.systems.get(options.system)?.traceSpecification ? undefined : sentOrders();
   if (hasGuests(options, catalogue)) {
     const guests = new GuestSituations();
+    const recorder = new ScheduleRecorder();
     return {
-      ...joinListeners(orders, guests),
+      ...joinListeners(orders, guests, { onEvent: recorder.observe }),
       conclude: (record) => ({
         situations: [...reachedBy(record), ...(orders?.reached ?? []), ...guests.reached, ...warningsOf(record)],
+        ...warnedIn(record, options, recorder),
       }),
     };
   }
@@ -35,6 +39,15 @@ function sentOrders(): Listeners & { readonly reached: ReadonlySet<string> } {
 /** A warning proves nothing, but variations of its run may make the harm show. */
 function warningsOf({ checks }: RunRecord): string[] {
   return checks.filter(({ caveat }) => caveat === 'warning').map(({ summary }) => `warning ${kindOfLine(summary)}`);
+}
+
+function warnedIn({ verdict, checks, options: planned }: RunRecord, options: RunOptions, recorder: ScheduleRecorder) {
+  const { checker = '', suspect } = checks.find((each) => each.suspect) ?? {};
+  if (verdict === 'invalid' || suspect === undefined) return {};
+  const run = recorder.scheduled(options, { rule: 'warning', checker });
+  return {
+    warned: { run, nodes: runNodes(planned), atUs: Math.max(0, suspect.timeUs - recorder.startUs), node: suspect.node },
+  };
 }
 
 function reachedBy({ checks, counts }: RunRecord): string[] {

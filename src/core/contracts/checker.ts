@@ -39,6 +39,8 @@ export interface CheckResult {
   readonly verdict: Verdict;
   /** Only with the verdict `valid`. It changes the check's mark, and neither the run's verdict nor the exit code. */
   readonly caveat?: Caveat;
+  /** With the caveat `warning`: the first suspicious step, at its time since the run's start. A hunt in the simulator goes on from there. */
+  readonly suspect?: { readonly timeUs: Micros; readonly node?: NodeId };
   /** Only with the verdict `unknown`. Default: `undecided`. A campaign may repeat a run whose evidence is thin. */
   readonly reason?: DoubtReason;
   /** One sentence, shown in the run's summary: "Not linearizable: process 3 read k2 = 10, but …". */

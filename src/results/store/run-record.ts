@@ -55,6 +55,8 @@ export const checkResultSchema = z.object({
   verdict: verdictSchema,
   /** Why a valid check has no tick: it had nothing to judge, or saw something suspicious. */
   caveat: z.enum(['not-judged', 'warning']).optional(),
+  /** The first step that it warns of. */
+  suspect: z.object({ timeUs: z.number(), node: z.string().optional() }).optional(),
   /** Why the verdict is unknown. Absent: the checker could not decide. */
   reason: z.enum(DOUBT_REASONS).optional(),
   summary: z.string(),

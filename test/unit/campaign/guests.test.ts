@@ -31,6 +31,11 @@ describe('a hunt of guests', () => {
     expect(names.filter((name) => ['kill', 'power', 'disk'].includes(name))).toEqual([]);
   });
 
+  it('pursues the leaders of nodes without disks', async () => {
+    const pursuits = (runs: RunOptions[]) => runs.filter((run) => run.nemeses.some(({ options }) => options.follow));
+    expect(pursuits(await drawn({})).length).toBeGreaterThan(7);
+  });
+
   it('aims damaging power failures at the disk steps of a durable node, in runs that suit its elections', async () => {
     const [fast, slow] = [await drawn({ durable: true }, 150), await drawn({ durable: true }, 4000)];
     const failures = fast.flatMap(({ nemeses }) => nemeses.filter(({ name }) => name === 'power'));

@@ -1,6 +1,6 @@
 import type { Random } from '../../../core/kernel/random.js';
 import type { RunOptions } from '../../../results/store/run-record.js';
-import { type DirectedSchedule, packet, partition, type Range } from './directed-nemesis.js';
+import { type DirectedSchedule, packet, partition, type Range, stall, transfer } from './directed-nemesis.js';
 import { DUPLICATES, THROUGHOUT } from './directed-schedules.js';
 import { between } from './option-space.js';
 
@@ -60,6 +60,14 @@ export const CONTESTED_SCHEDULES: readonly DirectedSchedule[] = [
     { ...pursuit([300, 900]), sparse: [12, 30], nodes: 5 },
     packet({ kind: 'reorder', links: 'all', delay: [180, 450], probability: [0.35, 0.6] }, THROUGHOUT),
   ],
+];
+
+const STALLS = stall({ target: 'one' }, { lastsMs: [50, 1500], pausesMs: [10, 150] });
+
+/** One thread of a node waits while its others take part in a later term, and then goes on with what it knew. */
+export const RACING_SCHEDULES: readonly DirectedSchedule[] = [
+  [{ ...pursuit([200, 900]), nodes: 3 }, STALLS],
+  [transfer({}, { lastsMs: [1, 20], pausesMs: [150, 600] }), STALLS],
 ];
 
 /** How long the clients of a sparse schedule wait: through several elections of up to a second. */

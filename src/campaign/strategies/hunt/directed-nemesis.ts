@@ -78,4 +78,5 @@ export const packet = named('packet');
 export const partition = named('partition');
 export const pause = named('pause');
 export const power = named('power');
+export const stall = named('stall');
 export const transfer = named('transfer');

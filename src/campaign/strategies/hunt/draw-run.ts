@@ -16,7 +16,7 @@ import { RUN_DEFAULTS, runOptions } from '../../../run/plan/defaults.js';
 import { isLeaderless, planRun, workloadsFor } from '../../../run/plan/plan-run.js';
 import { byDefault, sparedFaults } from '../../../run/plan/unsupported-faults.js';
 import { evenClients } from '../../even-clients.js';
-import { CONTESTED_SCHEDULES, PURSUITS, sparseLoad } from './contested-schedules.js';
+import { CONTESTED_SCHEDULES, PURSUITS, RACING_SCHEDULES, sparseLoad } from './contested-schedules.js';
 import { CRASH_SCHEDULES, forBlockingSyncs } from './crash-schedules.js';
 import { type DirectedNemesis, type DirectedSchedule, drawNemesis, type Range } from './directed-nemesis.js';
 import { BACKGROUNDS, DIRECTED_SCHEDULES, OUTAGE_SCHEDULES } from './directed-schedules.js';
@@ -81,6 +81,9 @@ const FAULT_DURATIONS: Spread = { shorter: 3, longer: 5 };
 
 /** Share of the directed schedules with traitors, if the system claims to tolerate them. */
 const TREASON = 0.7;
+
+/** Share of the runs of Linux programs in which threads race while leaders change. */
+const RACES = 0.12;
 
 /** Without traces: shares of the runs with a schedule that shows damage to clients, and with a workload that overwrites none. */
 const EXPOSING = { schedules: 0.3, treason: 0.4, lists: 0.25 } as const;
@@ -263,6 +266,13 @@ export class RunDrawer {
         nemeses: [...fresh.nemeses.filter((each) => !isNetwork(each)), ...network],
       };
     });
+  }
+
+  /** Whether the run has a leader that others can replace, and the user and the system allow partitions. */
+  async mayCutLeader(run: RunOptions): Promise<boolean> {
+    if (run.nodes < 3 || this.timing?.leaderless || this.hasNoLeader(run)) return false;
+    const nemeses = [{ name: 'partition', options: {}, ifPossible: true }];
+    return (await this.withoutIntolerable({ ...run, nemeses }))?.nemeses.length === 1;
   }
 
   /** Whether {@link aim} is possible. */
@@ -462,6 +472,9 @@ export class RunDrawer {
 
   /** The schedules from which a run draws in place of the usual ones. Mostly none. */
   private contestsFor(random: Random): readonly DirectedSchedule[] {
+    if (this.hasGuests && this.supports('stall') && random.fork('races').chance(RACES)) return RACING_SCHEDULES;
+    // Guests with disks need their runs for crashes.
+    if (this.hasGuests && this.supports('power')) return [];
     if (!this.exposure) return random.chance(this.scale.contests ?? 0) ? CONTESTED_SCHEDULES : [];
     if (this.supports('byzantine')) return random.chance(EXPOSING.treason) ? EXPOSING_TREASON : [];
     return random.chance(EXPOSING.schedules) ? EXPOSING_SCHEDULES : [];

@@ -19,10 +19,11 @@ import { Calibrator, withCalibration } from '../../calibration/calibrate.js';
 import { requireJobs, runCampaign } from '../../campaign.js';
 import { type Campaign, createCampaign } from '../../campaign-files.js';
 import type { RunRequest } from '../../run-request.js';
-import type { RunSummary } from '../../run-summary.js';
+import type { RunSummary, Warned } from '../../run-summary.js';
 import { type SearchEnvironment, type SearchOptions, searchFrame } from '../../search.js';
-import { oneRun, type Rules, type Strategy, type Turn } from '../../strategy.js';
+import type { Rules, Strategy, Turn } from '../../strategy.js';
 import { type TimeBudget, withBudget } from '../../time-budget.js';
+import { CONTINUATIONS, continuation } from './continuations.js';
 import { RunDrawer } from './draw-run.js';
 import { huntFileOf } from './hunt-file.js';
 import { requireFaultNames } from './left-out.js';
@@ -202,6 +203,7 @@ class RandomStrategy implements Strategy {
   readonly rules = RANDOM;
   readonly ahead: number;
   readonly isUnordered: boolean;
+  readonly runsPerTurn: number;
   private errorsInARow = 0;
   private hasComeUp = false;
   private proposed = 0;
@@ -221,6 +223,7 @@ class RandomStrategy implements Strategy {
   ) {
     this.ahead = pace.ahead;
     this.isUnordered = pace.isUnordered ?? false;
+    this.runsPerTurn = guests ? 1 + CONTINUATIONS : 1;
     if (state.timing && drawer.adapts) drawer.adapt(state.timing);
     this.lanes = Array.from(
       { length: pace.lanes },
@@ -237,13 +240,33 @@ class RandomStrategy implements Strategy {
       const isMade = number <= (ends[share % ends.length] ?? 0);
       yield {
         share,
-        propose: isMade ? () => undefined : oneRun(() => this.request(number)),
+        propose: isMade ? () => undefined : this.runsOf(number),
         learn: ([run]) => {
           state.lastRun = Math.max(state.lastRun, number);
           if (run) this.learn(number, run);
         },
       };
     }
+  }
+
+  /** The drawn run. If it has a warning, further ones go on from there, until one shows a violation. */
+  private runsOf(number: number): Turn['propose'] {
+    let first: RunRequest;
+    let warned: Warned | undefined;
+    let made = 0;
+    return async (before) => {
+      if (before === undefined) {
+        first = await this.request(number);
+        return first;
+      }
+      const { timing } = this.state;
+      if (made === 0 && before.warned && (await this.drawer.mayCutLeader(before.options))) warned = before.warned;
+      if (!warned || !timing || before.verdict === 'invalid' || made++ === CONTINUATIONS) return undefined;
+      if (!this.budget.hasTime()) return undefined;
+      const random = new Random(this.seed).fork(`continuation ${made} of run ${number}`);
+      const title = `${first.title}, continuation ${made}`;
+      return { ...first, title, options: continuation(warned, timing.electionMs, random) };
+    };
   }
 
   private async request(number: number): Promise<RunRequest> {

@@ -197,6 +197,7 @@ export function guestScale({ electionMs, answerMs, leaderless }: Timing, promise
     directed: 0.85,
     outages: promisesService ? 0.1 : 0,
     rare: 0,
+    contests: leaderless ? 0 : 0.6,
     crashes: 0.45,
     // Many faults are over in a moment, or leave no majority. Under a background, clients are served while one is in force.
     backgrounds: 0.6,

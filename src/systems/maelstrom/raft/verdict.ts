@@ -91,13 +91,22 @@ export function verdictOnMessages(evidence: Evidence): CheckResult | undefined {
     );
   }
   const facts = { ...base.facts, ...stories };
-  if (warnings.length > 0) return { ...base, facts, verdict: 'valid', caveat: 'warning', summary: say(...warnings) };
+  if (warnings.length > 0)
+    return { ...base, facts, verdict: 'valid', caveat: 'warning', summary: say(...warnings), ...firstStepOf(suspect) };
   const rules = Object.keys(facts).filter((fact) => /^(checked |in part: )/.test(fact)).length;
   const read = isAsked ? '' : ", read as those of Maelstrom's tutorial,";
   const summary = say(
     `${count(tally.judged, 'message')}${read} agree with Raft as far as messages show it (${count(rules, 'rule')}).`,
   );
   return { ...base, verdict: 'valid', ...(tally.unreadable + tally.late > 0 && { caveat: 'warning' }), summary };
+}
+
+function firstStepOf(anomalies: readonly Anomaly[]): Pick<CheckResult, 'suspect'> {
+  const steps = anomalies.flatMap(({ fromUs, nodes: [node] = [] }) =>
+    fromUs === undefined ? [] : [{ timeUs: fromUs, ...(node !== undefined && { node }) }],
+  );
+  const [suspect] = steps.sort((left, right) => left.timeUs - right.timeUs);
+  return suspect ? { suspect } : {};
 }
 
 /** Whether the finding makes the run invalid. */

@@ -1,0 +1,45 @@
+import type { Random } from '../../../core/kernel/random.js';
+import { msFromUs, usFromMs } from '../../../core/kernel/units.js';
+import { linksBetween } from '../../../core/ports/faults.js';
+import type { ScheduledFault } from '../../../results/store/schedule.js';
+import type { ScheduledRun } from '../../../results/store/schedule-file.js';
+import type { Warned } from '../../run-summary.js';
+import { between } from './option-space.js';
+
+/** How often a hunt goes on from one warning. */
+export const CONTINUATIONS = 3;
+
+/** An entry is lost only after two further leaders (Raft, figure 8), and a third shows that. */
+const CUTS = 3;
+
+/** How long a cut lasts, in elections. After a short one, the next leader has hardly begun. */
+const LASTS = { from: 0.9, to: 2 } as const;
+
+/**
+ * Repeats a run up to the step at which a checker warned, and then cuts off one leader after the other, so that none mends what the step
+ * did. Earlier faults end there; those that disturb messages may stay.
+ */
+export function continuation({ run, nodes, atUs, node }: Warned, electionMs: number, random: Random): ScheduledRun {
+  const cuts: ScheduledFault[] = [];
+  let fromUs = atUs + 1;
+  for (let number = 0; number < CUTS; number++) {
+    // The step may have made its node a leader that has not yet reported so.
+    const isOwn = number === 0 && node !== undefined && random.chance(0.4);
+    const victim = isOwn ? node : random.pick(nodes);
+    const others = random.shuffle(nodes.filter((each) => each !== victim));
+    const side = [victim, ...others.splice(0, random.int(0, Math.max(0, Math.ceil(nodes.length / 2) - 2)))];
+    const untilUs = fromUs + usFromMs(Math.round(electionMs * between(random, LASTS)));
+    const fault = { kind: 'cut', links: linksBetween(side, others) } as const;
+    cuts.push({ fromUs, untilUs, nemesis: 'partition', fault, ...(!isOwn && { leader: victim }) });
+    fromUs = untilUs;
+  }
+  const keepsNetwork = random.chance(0.5);
+  const earlier = run.schedule.faults
+    .filter((each) => each.fromUs <= atUs)
+    .map((each) => {
+      if (each.untilUs === null || each.untilUs <= atUs) return each;
+      return { ...each, untilUs: keepsNetwork && each.nemesis === 'packet' ? fromUs : atUs + 1 };
+    });
+  const timeLimitMs = Math.ceil(msFromUs(fromUs) + electionMs);
+  return { ...run, timeLimitMs, schedule: { faults: [...earlier, ...cuts] } };
+}
