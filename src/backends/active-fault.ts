@@ -7,7 +7,7 @@ export interface ActiveFault {
   undo(): Promise<ProbeResult>;
 }
 
-/** A fault after its first probe. It can be undone once. */
+/** Wraps an active fault with the result of its first probe. `undo` is idempotent. */
 export function injected(active: ActiveFault, probe: ProbeResult): InjectedFault {
   let undone: Promise<ProbeResult> | undefined;
   return {

@@ -18,9 +18,9 @@ export interface LeaderPorts extends PatiencePorts {
 }
 
 /**
- * Asks whoever leads, until a leader confirms. The leader may change or fail meanwhile, so the next one is asked too.
+ * Sends a request to the current leader, and retries until a leader confirms it: leaders may change or fail meanwhile.
  *
- * @param patienceMs how long to look for a leader that confirms, once other faults have ended
+ * @param patienceMs how long to keep retrying after other faults have ended
  * @param isHopeless whether to give up before that
  */
 export async function askLeader<Reply extends ProbeResult>(
@@ -39,7 +39,7 @@ export async function askLeader<Reply extends ProbeResult>(
   }
 }
 
-/** The leader of the latest term. A leader that is cut off may still report an earlier one. */
+/** The leader with the highest term. A partitioned leader may still claim to lead in an older term. */
 async function leaderOf({ system, nodes, requests, address }: LeaderPorts): Promise<NodeId | undefined> {
   const statuses = await Promise.all(
     nodes.map(async (node) => ({ node, ...(await system.status(requests, node, nodes, address)) })),

@@ -2,7 +2,7 @@ import { mkdirSync, statSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 
-/** A folder that only this user can write to, since what lies in it is executed. */
+/** The cache folder. Only this user can write to it, because its contents get executed. */
 export function cacheFolder(): string {
   const user = process.getuid?.();
   const folder = join(tmpdir(), `assay-cache-${user}`);

@@ -23,16 +23,19 @@ export interface ClusterOptions {
   readonly nodes: readonly NodeId[];
   /** The name of the run's workload. */
   readonly workload?: string;
-  /** Changes of the system's options with which nodes may restart during the run. Default: none. */
+  /** Overrides of the system's options that nodes may be restarted with during the run. Default: none. */
   readonly upgrades?: readonly OptionValues[];
   readonly random: Random;
   /** Kinds of fault that may be injected. Absent: all that the backend can inject. */
   readonly kinds?: readonly FaultKind[];
-  /** Time in which servers must start. Limits on their set-up and their restarts grow with it. Default: the backend's. */
+  /** Timeout for starting the servers. The set-up and restart timeouts grow with it. Default: the backend's. */
   readonly startTimeoutMs?: number | undefined;
-  /** From when on no fault is in the way, in the cluster's time. Time limits count from then on. Default: from the start. */
+  /**
+   * When the latest fault ended or will end, in cluster time. Timeouts count from that moment. Default: the start of
+   * the run.
+   */
   readonly calmFromUs?: () => Micros;
-  /** Whether to give up a change of the members that has been asked for since then, before its time limit. Default: never. */
+  /** Whether to give up on a membership change, first requested at `askedUs`, before it times out. Default: never. */
   readonly isChangeHopeless?: (askedUs: Micros) => boolean;
   /** The run's folder, where the backend saves the nodes' logs. Undefined if the run is not saved. */
   readonly folder?: string;
@@ -48,25 +51,28 @@ export interface ClusterOptions {
   readonly onDiskStep?: ((timeUs: Micros, node: NodeId, step: string, path: string) => void) | undefined;
   /** Called when a guest of the simulator has lost power. */
   readonly onDiskLoss?: ((timeUs: Micros, node: NodeId, losses: readonly DiskLoss[]) => void) | undefined;
-  /** Called for each system call of a Linux program in the simulator that is trapped. It costs time. */
+  /** Called for each trapped system call of a Linux program in the simulator. Setting it slows the run down. */
   readonly onCall?: ((timeUs: Micros, node: NodeId, text: string) => void) | undefined;
   /** Receives the log of each server in a container, while the cluster stops. */
   readonly onLog?: (node: NodeId, log: ServerLog) => void;
   /** Receives what a program writes to its stderr, in pieces, during the run. */
   readonly onStderr?: ((node: NodeId, bytes: Buffer) => void) | undefined;
-  /** Receives each line that a protocol of lines saves, during the run. */
+  /** Receives each line that a `LineProtocol` saves to a file, during the run. */
   readonly onSave?: ((file: string, line: string) => void) | undefined;
   /** Receives the data files that the system's adapter reads, while the cluster stops. */
   readonly onDataFiles?: (node: NodeId, files: readonly DataFile[]) => void;
   /**
-   * Called for each node that ended or panicked without a fault that ended it: at the latest while the cluster stops.
+   * Called for each node that exited or panicked when no fault had stopped it, at the latest while the cluster stops.
    */
   readonly onCrash?: (event: CrashEvent) => void;
   /** Called with remarks for the run's report: a node left no trace, a log has unreadable lines. */
   readonly onNote: (text: string) => void;
   /** Called with progress during the start: "building the image". */
   readonly onProgress: (text: string) => void;
-  /** Called every few events of a simulation, which leaves real timers no turn for long. It may abort the signal. */
+  /**
+   * Called every few simulation events, because a simulation blocks the event loop and starves real timers. It may
+   * abort `signal`.
+   */
   readonly onBusy?: (() => void) | undefined;
   readonly signal: AbortSignal;
 }
@@ -78,11 +84,17 @@ export interface Cluster extends AsyncDisposable {
   readonly clock: Clock;
   readonly requests: Requests;
   readonly address: AddressOf;
-  /** Asks one node for its status. A node that does not answer in time is not up, whatever the adapter waits for. */
+  /**
+   * Asks one node for its status. A node that does not answer in time counts as down, even if the adapter would wait
+   * longer.
+   */
   status(node: NodeId): Promise<NodeStatus>;
   /** Syncs a small file on the nodes' machine, if that is a real one. */
   syncDisk?(): Promise<void>;
-  /** In real time: how late the backend is with the nodes' messages, or the most that a node has waited for a core since the last call. */
+  /**
+   * Real-time backends only: how late the backend delivers the nodes' messages, or the longest wait of a node for a CPU
+   * core since the last call.
+   */
   lagUs?(): Micros;
   readonly faults: Faults;
   /** Creates keys for clients, if the system uses keys. */
@@ -115,17 +127,16 @@ export interface AdapterFile {
 
 export interface Backend {
   readonly name: string;
-  /** Read them with `traitsOf`. Default: those of Assay's own backend of this name, or else none of them. */
+  /** Read these with `traitsOf`. Default: the traits of the built-in backend with the same name, otherwise none. */
   readonly traits?: BackendTraits;
   /**
    * The faults that it can inject into this system. The runner rejects a run that asks for others.
    *
-   * @param wanted faults that will be injected: if some machines cannot inject one of them, the backend tries it on this
-   * one
+   * @param wanted faults that will be injected; the backend tests on this machine those that not every machine supports
    * @param systemOptions the system's parsed options, if they are known: a fault may not work on the program that they name
    */
   abilities(system: System, wanted?: readonly FaultKind[], systemOptions?: unknown): Promise<Abilities>;
-  /** Undefined if the backend is usable on this machine; otherwise why not, and the way out. */
+  /** Undefined if the backend is usable on this machine; otherwise the reason and how to fix it. */
   unavailable(): Promise<{ readonly reason: string; readonly wayOut: string } | undefined>;
   /**
    * Called before a run has a folder.
@@ -134,19 +145,22 @@ export interface Backend {
    */
   requireStartable?(system: System, systemOptions: unknown): void | Promise<void>;
   /**
-   * The system that a run shall use in the place of this one, if the adapter's code must run elsewhere.
+   * Returns a proxy for the system, for the run to use if the adapter's code must run elsewhere.
    *
-   * @param file undefined for a system that a program has made
+   * @param file undefined for a system that was created in code, not loaded from a file
    */
   standIn?(system: System, systemOptions: unknown, file: AdapterFile | undefined): Promise<System>;
-  /** Prepares for clusters on several threads, which compete for the machine. Absent: `sideBySide` of its traits decides. */
+  /**
+   * Prepares to run clusters concurrently on several threads, which compete for the machine. If absent, the trait
+   * `sideBySide` decides.
+   */
   share?(): Promise<Sharing>;
   start(options: ClusterOptions): Promise<Cluster>;
 }
 
 export interface Sharing {
-  /** The most clusters at a time. */
+  /** The maximum number of concurrent clusters. */
   readonly most: number;
-  /** Called when all of them are gone. */
+  /** Called once all the clusters have stopped. */
   close(): void;
 }

@@ -6,7 +6,7 @@ import { findPanics, type Panic, uncaughtInPython } from './find-panics.js';
 import { type LogLine, plainText } from './log-line.js';
 
 const LINES_SHOWN = 16;
-/** The reason of a panic stands in its first lines. */
+/** A panic gives its reason within this many lines of its start. */
 const REASON_LINES = 3;
 /** The most panics reported for one server: it may panic at each request, always for the same reason. */
 const MAX_PANICS = 10;
@@ -21,7 +21,7 @@ const OUT_OF_RESOURCES: readonly (readonly [CrashCause, RegExp])[] = [
   ['no-space', /\b(no space left on device|disk quota exceeded|ENOSPC)\b/i],
 ];
 
-/** The end of a process that neither a fault nor the run had ended. */
+/** A process exit that neither a fault nor the run's shutdown caused. */
 export interface UnexpectedExit {
   readonly exitCode: number;
   /** Whether the kernel killed a process of the container because memory ran out. */
@@ -46,8 +46,8 @@ interface Circumstances {
 /** Reports servers that ended or panicked by themselves, with excerpts of their logs. */
 export class CrashReports {
   /**
-   * Times whose panics need no report, by node, in the engine's time: lifetimes of the processes whose end was reported, and
-   * times of spoilt disks.
+   * By node, the intervals (in engine time) in which panics are not reported: the lifetimes of processes whose exit was
+   * already reported, and periods of disk faults.
    */
   private readonly explained = new Map<NodeId, { readonly fromMs: number; readonly toMs: number }[]>();
 
@@ -83,8 +83,8 @@ export class CrashReports {
   }
 
   /**
-   * Panics of a node between two times of the harness's wall clock are no crashes, because a fault had spoilt its disk. It
-   * is right to stop.
+   * Ignores a node's panics between two times of the harness's wall clock. A fault had damaged its disk, so stopping
+   * was correct.
    */
   expected(node: NodeId, fromMs: number, toMs: number): void {
     const { engineAheadMs } = this.options;
@@ -92,8 +92,8 @@ export class CrashReports {
   }
 
   /**
-   * Searches a server's whole log for panics that no exit was reported for: the server went on afterwards, or the run
-   * stopped it before it ended.
+   * Searches a server's whole log for panics without a reported exit: either the server survived the panic, or the run
+   * stopped it before it exited.
    *
    * @param stoppingUs time at which the run began to stop its servers
    */

@@ -5,8 +5,8 @@ export interface Panic {
   /** Its reason, in one line. */
   readonly reason: string;
   /**
-   * Whether the only sign is a log message of the level "fatal", after which a logger ends the process. A server that
-   * is being stopped may write one on its way out, which is harmless.
+   * Whether the only evidence is a log message of level "fatal", after which loggers exit the process. A server may log
+   * one during shutdown, which is harmless.
    */
   readonly isFatalLevel: boolean;
 }
@@ -30,7 +30,7 @@ const GOROUTINE = /^(goroutine \d+ (gp=\S+ )?.*\[.+\]:|runtime stack:)$/;
  * so that a key, a value or a message about a panic is not taken for one.
  */
 const PATTERNS: readonly Pattern[] = [
-  // Go: runtime/panic.go; handlers of net/http, after whose panic the server goes on.
+  // Go: runtime/panic.go, and net/http handlers, whose panics the server survives.
   { begins: /^panic: /, follows: GOROUTINE },
   { begins: /^fatal error: /, follows: GOROUTINE },
   { begins: /^(SIGSEGV|SIGBUS|SIGFPE|SIGILL|SIGABRT|SIGTRAP): /, follows: /^PC=0x/ },
@@ -58,12 +58,12 @@ const PATTERNS: readonly Pattern[] = [
   { begins: /^=== [A-Z]+ BUG REPORT START: /, why: /==> |crashed by signal/, isHeading: true },
 ];
 
-/** Node prints its version after an uncaught error. The error and its stack stand above. */
+/** Node prints its version after an uncaught error, below the error and its stack. */
 const NODE_VERSION = /^Node\.js v\d+\.\d+\.\d+$/;
 const NODE_FRAME = /^ {4}at /;
 
 /**
- * The last message of loggers that end the process after it: zap, zerolog and logrus (JSON; console; text), and glog.
+ * Messages after which a logger exits the process: zap, zerolog and logrus (JSON, console and text formats), and glog.
  */
 const LAST_MESSAGES: readonly RegExp[] = [
   /^\S+\t(?<level>PANIC|FATAL|panic|fatal)\t(?<reason>.*)$/,
@@ -90,8 +90,8 @@ export function findPanics(lines: readonly string[]): Panic[] {
 }
 
 /**
- * The exception whose traceback ends this log of a process that has exited. It is no panic, because programs also print the
- * tracebacks of exceptions that they handle.
+ * The uncaught Python exception whose traceback ends the log of an exited process. Tracebacks do not count as panics in
+ * general, because programs also print them for exceptions that they handle.
  */
 export function uncaughtInPython(lines: readonly string[]): string | undefined {
   const heading = lines.lastIndexOf('Traceback (most recent call last):');
@@ -129,7 +129,7 @@ function reasonOf(lines: readonly string[], line: number, { why, isHeading }: Pa
   return isHeading ? reason : `${first.replace(/:$/, '')}: ${reason}`;
 }
 
-/** Index of the error whose stack stands above this line. */
+/** Index of the line with the error whose stack is printed above `line`. */
 function uncaughtAbove(lines: readonly string[], line: number): number | undefined {
   for (let index = line - 1; index > 0 && line - index < FOLLOWS_WITHIN; index--) {
     if (NODE_FRAME.test(lines[index] ?? '') && !NODE_FRAME.test(lines[index - 1] ?? '')) return index - 1;

@@ -60,7 +60,7 @@ export function abilitiesFor(system: System, wanted: readonly FaultKind[] = []):
   }
   const { immune } = server;
   if (immune['clock-jump'] !== undefined && abilities['disk-slow'].able) {
-    // The probe measures another process, so it would confirm the fault although the server does not notice it.
+    // The probe measures a separate process, so it would confirm the fault even though the server is unaffected.
     abilities['disk-slow'] = unable(
       `the library that delays syncs is loaded like the one that changes clocks, to which ${system.name} is immune (${immune['clock-jump']})`,
     );
@@ -72,7 +72,7 @@ export function abilitiesFor(system: System, wanted: readonly FaultKind[] = []):
 /** Whether this system's servers need a disk of their own for faults of this kind. */
 export function needsOwnDisk(system: System, kind: FaultKind): boolean {
   if (kind === 'remove-member') {
-    // The engine can empty only Assay's own folder. Any other gets a new disk.
+    // The engine can empty only Assay's own data folder. Any other folder is emptied by giving it a new disk.
     const { dataFolder = DATA_DIR } = serverOf(system);
     return system.returnsEmpty === true && !`${dataFolder}/`.startsWith(`${DATA_DIR}/`);
   }

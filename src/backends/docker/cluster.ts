@@ -40,9 +40,15 @@ import { serverOf } from './server.js';
 import { setUpCluster } from './set-up.js';
 import { ClockOffset, readTrace } from './trace.js';
 
-/** Longest wait until all nodes answer and agree on a leader, unless the run has its own. A wait before the system's set-up has the same limit. */
+/**
+ * Default timeout for all nodes to answer and agree on a leader. It also applies to the wait before the system's
+ * set-up.
+ */
 const READY_TIMEOUT_MS = 30_000;
-/** Time in which a restarted node must answer, unless the run's limit on the start is longer. Later, its restart counts as failed. */
+/**
+ * A restarted node must answer within this time, or within the run's start timeout if that is longer. Otherwise the
+ * restart counts as failed.
+ */
 const SERVING_TIMEOUT_MS = 15_000;
 const STOP_GRACE_SECONDS = 2;
 
@@ -60,7 +66,7 @@ export interface ClusterParts {
   readonly publishedPorts: PublishedPorts;
   readonly facts: Readonly<Record<string, string>>;
   readonly keys: RunKeys | undefined;
-  /** What a node runs with other options of the system. */
+  /** The command that a node runs when the system's options change. */
   readonly commandOf: NodeOptionsPorts['commandOf'];
   /** How far the engine's wall clock is ahead of the harness's. */
   readonly engineAheadMs: number;
@@ -83,7 +89,7 @@ export class DockerCluster implements Cluster {
   readonly facts: Readonly<Record<string, string>>;
   /** Nodes that clients may reach. A request to a node that is known to be down would only get an unknown outcome. */
   private readonly serving = new Set<NodeId>();
-  /** Requests of the harness itself, which may also ask nodes that do not serve clients yet. */
+  /** The harness's own requests, which may also go to nodes that do not serve clients yet. */
   private readonly direct;
   private readonly sidecars: Sidecars;
   private readonly control;
@@ -178,7 +184,8 @@ export class DockerCluster implements Cluster {
     await Promise.all([...containers.values()].map((node) => node.examineLibraries(peerPorts)));
     for (const node of this.nodes) this.serving.add(node);
     await Promise.all(this.nodes.map((node) => this.readMachineClock(node)));
-    // Scripts that install a server rarely sync its configuration. A real machine has written it long before its power fails.
+    // Install scripts rarely fsync a server's configuration, but a real machine would have flushed it long before a
+    // power loss.
     await Promise.all([...containers.values()].map((node) => node.syncOwnDisk()));
     if (this.options.onLog) await Promise.all([...containers.values()].map((node) => this.noteFirstLine(node)));
   }
@@ -209,7 +216,7 @@ export class DockerCluster implements Cluster {
     return this.removal;
   }
 
-  /** Removes a cluster that did not come up, after looking through its logs for the reason. */
+  /** Removes a cluster that failed to start, after searching its logs for the reason. */
   async discard(): Promise<void> {
     this.stopWatching?.();
     const stoppingUs = this.clock.nowUs();
@@ -254,7 +261,10 @@ export class DockerCluster implements Cluster {
     await this.readSteps(nodes);
   }
 
-  /** Reads what the servers wrote to their files of steps. Checking it earlier would take time from the clients. */
+  /**
+   * Reads the servers' step files. This waits until the end, because checking steps during the run would slow the
+   * clients.
+   */
   private async readSteps(nodes: readonly NodeContainer[]): Promise<void> {
     const events: TraceEvent[] = [];
     const reader = stepsReader(this.options, (event) => events.push(event));
@@ -262,7 +272,7 @@ export class DockerCluster implements Cluster {
     await Promise.all(nodes.map(({ steps }) => steps?.finish()));
     for (const { id, steps } of nodes) {
       const sink = stepsSink(reader, id);
-      // Steps may be missing anywhere in such a file.
+      // A file with a problem may lack steps anywhere, so all of it counts as failed.
       if (steps?.problem) reader.fail(id, 0, steps.problem);
       for (const { bytes, timeUs } of steps?.pieces.splice(0) ?? []) sink(bytes, timeUs);
     }
@@ -337,7 +347,7 @@ export class DockerCluster implements Cluster {
     });
   }
 
-  /** Waits until all nodes answer and their statuses are as wanted. */
+  /** Waits until all nodes answer and their statuses satisfy `isReady`. */
   private async untilReady(isReady: (statuses: ReadonlyMap<NodeId, NodeStatus>) => boolean): Promise<void> {
     const { signal, startTimeoutMs = READY_TIMEOUT_MS } = this.options;
     const deadline = performance.now() + startTimeoutMs;
@@ -399,7 +409,8 @@ export class DockerCluster implements Cluster {
       if ((await this.container(id).processState()) === 'stopped') return false;
       await wait(30);
     }
-    // It runs and may answer later. If clients were kept from it, the system would be blamed for their failures.
+    // The node is running and may answer later, so let clients reach it. Otherwise the system would be blamed for their
+    // failed requests.
     if (!this.container(id).isHeld('down')) this.serving.add(id);
     return false;
   }
@@ -414,7 +425,7 @@ export class DockerCluster implements Cluster {
 
   private ask(requests: Requests, node: NodeId, timeoutMs: number): Promise<NodeStatus> {
     const bounded: Requests = { request: (id, request) => requests.request(id, { ...request, timeoutMs }) };
-    // An adapter may send several requests.
+    // Allow three timeouts, because an adapter may need several requests for one status.
     return this.statusWithin(3 * timeoutMs, bounded, node);
   }
 

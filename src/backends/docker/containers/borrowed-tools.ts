@@ -1,30 +1,30 @@
 import { quoted } from './helpers.js';
 
 /**
- * The folder with the programs and libraries that faults need in an image that Assay did not build (docker/lend-tools). It is
- * a volume of the node's sidecar, so it needs no file of the engine's machine and ends with the run.
+ * The folder with the programs and libraries that faults need in an image that Assay did not build (docker/lend-tools).
+ * It is a volume of the node's sidecar, so it needs no files on the Docker host and is removed with the run.
  */
 export const BORROWED = '/assay/borrowed';
 
-/** Makes the functions of docker/borrowed.bash known to a script. */
+/** The script line that sources the functions of docker/borrowed.bash. */
 export const FUNCTIONS = `. ${BORROWED}/borrowed.bash`;
 
 /**
- * The command that runs a script in the borrowed shell; further words are its arguments. It is bash, because other shells
- * drop variables with names such as `discovery.type`. With `-p` it ignores the image's `BASH_ENV`.
+ * The command that runs a script in the borrowed shell. Append the script's arguments to it. The shell is bash, because
+ * others drop variables with names such as `discovery.type`. `-p` makes it ignore the image's `BASH_ENV`.
  */
 export function inBorrowedShell(script: string): string[] {
   const bash = [`${BORROWED}/ld.so`, '--library-path', `${BORROWED}/lib`, `${BORROWED}/bin/bash`];
   return [...bash, '-p', '-c', script, 'assay'];
 }
 
-/** The same for a script whose commands are the borrowed ones. */
+/** Like {@link inBorrowedShell}, but the script also uses the borrowed commands. */
 export function withBorrowedCommands(script: string): string[] {
   return inBorrowedShell(`${FUNCTIONS}; borrow; ${script}`);
 }
 
 /**
- * The command that stands for docker/own-disk.
+ * The command that runs docker/own-disk with the borrowed tools.
  *
  * @param start only for the action `start`: the image's user, and whether the server's environment has a home
  */

@@ -7,15 +7,18 @@ import type { TarFile } from './tar.js';
 /** Largest build context. A larger folder is probably not meant to go into an image. */
 const CONTEXT_BYTES = 1_000_000_000;
 
-/** The files that a Dockerfile may copy: those of a folder, without what its own `.dockerignore` or the folder's excludes. */
+/**
+ * The build context: the files in `folder`, minus those excluded by the Dockerfile's own `.dockerignore` or else by the
+ * folder's.
+ */
 export function contextOf(dockerfile: string, folder = dirname(dockerfile)): TarFile[] {
   const file = [`${dockerfile}.dockerignore`, join(folder, '.dockerignore')].find((path) => existsSync(path));
   return filesBelow(folder, file === undefined ? undefined : new Dockerignore(file, readFileSync(file, 'utf8')));
 }
 
 /**
- * The content of a folder. Everybody may read it in the image, because the server's user owns none of it. A symbolic link
- * stays one, unless it leads to something outside the folder: the image would lack that.
+ * The contents of a folder, made world-readable because the server's user does not own them in the image. Symbolic
+ * links are kept, except that a link pointing outside the folder is followed: its target would be missing in the image.
  */
 export function filesBelow(root: string, ignored = new Dockerignore('', '')): TarFile[] {
   const realRoot = realpathSync(root) + sep;
@@ -50,7 +53,10 @@ export function filesBelow(root: string, ignored = new Dockerignore('', '')): Ta
   return entriesIn('');
 }
 
-/** A link to one of its own folders is never followed: that would not end. */
+/**
+ * Whether a link points outside the root. False for a link to one of its own ancestors, since following it would loop
+ * forever.
+ */
 function leadsOutside(link: string, realRoot: string): boolean {
   if (!existsSync(link)) return false;
   const target = join(realpathSync(link), sep);

@@ -1,19 +1,19 @@
 import { stripVTControlCharacters } from 'node:util';
 import type { ProgressMessage } from '../engine/progress.js';
 
-/** An instruction of a Dockerfile. Only the classic builder tells its index. */
+/** An instruction of a Dockerfile. Only the classic builder reports its index. */
 export interface BuildStep {
   readonly index?: number;
   readonly instruction: string;
 }
 
-/** What the engine has told of a build, with the classic builder or with BuildKit. */
+/** Collects the engine's progress messages for one build, from the classic builder or BuildKit. */
 export class BuildLog {
   /** The step that failed, if the build fails. Undefined if none has begun. */
   step: BuildStep | undefined;
   /** Images that BuildKit could not get. */
   readonly missing = new Set<string>();
-  /** BuildKit runs steps side by side, so each has its own output. The classic builder's has the empty key. */
+  /** Output by step, because BuildKit runs steps concurrently. The classic builder's output is under the empty key. */
   private readonly outputs = new Map<string, string>();
   private failed = '';
 
@@ -52,7 +52,10 @@ export class BuildLog {
   }
 }
 
-/** The texts and inner messages of a message in Protocol Buffers, each with its field's number. Numbers are left out. */
+/**
+ * The string and nested-message fields of a Protocol Buffers message, each with its field number. Numeric fields are
+ * skipped.
+ */
 function fieldsOf(message: Buffer): [number, Buffer][] {
   const fields: [number, Buffer][] = [];
   let at = 0;

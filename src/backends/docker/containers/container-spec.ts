@@ -4,7 +4,7 @@ import type { PublishedPorts } from './published-ports.js';
 
 export interface NodeSpec extends Omit<NodeCommand, 'env'> {
   readonly id: NodeId;
-  /** Besides the id. The first is the node's own host name. */
+  /** Names that resolve to the node, in addition to its id. The first is its own host name. */
   readonly hostNames?: readonly string[];
   /** Prefix of the container names, unique to the run. */
   readonly prefix: string;

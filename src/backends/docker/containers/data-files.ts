@@ -3,7 +3,7 @@ import type { Readable } from 'node:stream';
 import { extract } from 'tar-stream';
 import type { DataFile } from '../../../core/contracts/server-logs.js';
 
-/** Whether a file has the name in the pattern, in which `*` stands for any characters. */
+/** Whether a file name matches the pattern, in which `*` stands for any characters. */
 export function hasName(pattern: string, name: string): boolean {
   const parts = pattern.split('*').map((part) => part.replace(/[.*+?^${}()|[\]\\]/g, '\\$&'));
   return new RegExp(`^${parts.join('.*')}$`, 's').test(name);
@@ -44,7 +44,10 @@ export function dataFilesOf(archive: Readable, folder: string, pattern: string):
   });
 }
 
-/** A server may reserve 64 MB for its log. Testing each byte of it in JavaScript would take a second. */
+/**
+ * Whether the buffer is all zeros. A server may preallocate 64 MB for its log, and a JavaScript loop over that would
+ * take a second.
+ */
 function isBlank(piece: Buffer): boolean {
   return piece[0] === 0 && piece.subarray(1).equals(piece.subarray(0, -1));
 }

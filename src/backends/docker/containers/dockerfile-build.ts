@@ -6,10 +6,13 @@ import { contextOf } from './build-context.js';
 import { BuildFailure, buildOnEngine, ensureBuilt, IMAGE_LABEL, type ImageBuild } from './image-build.js';
 import { ensurePulled } from './image-pull.js';
 
-/** The name of a Dockerfile that its `.dockerignore` excludes. The engine needs it in the context all the same. */
+/** The name given to a Dockerfile that its own `.dockerignore` excludes. The engine still needs it in the context. */
 export const EXCLUDED_DOCKERFILE = '.assay-excluded-dockerfile';
 
-/** The line that asks for Docker's own parser from Docker Hub. The engine has one built in, which may be older. */
+/**
+ * The `# syntax=` line that fetches Docker's own parser from Docker Hub. The engine has a built-in parser, which may be
+ * older.
+ */
 const USUAL_SYNTAX = /^\uFEFF?#\s*syntax\s*=\s*(docker\.io\/)?docker\/dockerfile\b(?!-).*\r?\n/i;
 
 interface Build extends Pick<ImageBuild, 'name' | 'basis' | 'arguments' | 'target'> {
@@ -44,7 +47,7 @@ export async function ensureDockerfileBuilt(
   const written = readFileSync(path, 'utf8');
   const pulled = new Set<string>();
 
-  // Over the engine's API, BuildKit cannot ask its client for credentials or secrets. Its failure tells what it lacked.
+  // Over the engine's API, BuildKit cannot ask its client for credentials or secrets. Its error shows what was missing.
   const attempt = async (tag: string, text: string): Promise<void> => {
     try {
       await buildOnEngine(engine, withText(text), tag);
@@ -65,7 +68,7 @@ export async function ensureDockerfileBuilt(
   return { tag: await ensureBuilt(engine, withText(written), onProgress, make), isExcluded };
 }
 
-/** The command finds the same engine as Assay, by the same settings. */
+/** Builds with the `docker` command, which reads the same settings as Assay and so uses the same engine. */
 async function buildByCommand(path: string, build: Build, { tag, step }: BuildFailure): Promise<void> {
   const flags = [
     ...['--tag', tag, '--file', path, '--label', `${IMAGE_LABEL}=${build.name}`],

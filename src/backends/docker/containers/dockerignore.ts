@@ -31,8 +31,8 @@ export class Dockerignore {
   }
 
   /**
-   * The last rule decides that matches the path, or that took effect on one of its folders. So `!b` undoes `b`, but not
-   * `b/*`: `b` itself was never excluded.
+   * The last rule wins that either matches the path or took effect on one of its parent folders. So `!b` undoes `b`,
+   * but it does not undo `b/*`, because `b` itself was never excluded.
    */
   excludes(path: string): boolean {
     const names = path.split('/');
@@ -66,7 +66,7 @@ function expressionOf(pattern: string): RegExp | undefined {
   const source = pattern.replace(/\*\*\/?|\[(?:\\.|[^\]\\])+\]|\\.|./gsu, (part: string, at: number) => {
     const rest = pattern.slice(at + part.length);
     if (part.startsWith('**')) {
-      // Before plain text at the beginning, `**` also stands for a part of a name: `**.log`.
+      // A leading `**` followed by plain text also matches part of a name, as in `**.log`.
       const isAnything = rest === '' || (at === 0 && part === '**' && !/[*?[\]\\]/.test(rest));
       return isAnything ? '.*' : '(?:.*/)?';
     }

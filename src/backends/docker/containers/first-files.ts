@@ -37,7 +37,9 @@ export function firstFiles(files: Readonly<Record<string, string>>, isForeign: b
   return [...parents, ...entries];
 }
 
-/** The folders that a foreign image lacks: that of its clock's offset, and a data folder that is one of Assay's. */
+/**
+ * The folders that a foreign image lacks: the one for the clock offset, and the data folder if it lies under `/assay`.
+ */
 export function foreignFolders({
   preloads,
   dataFolder = '',

@@ -4,7 +4,10 @@ import type { LogLine } from '../../crashes/log-line.js';
 const ENDED = 'assay: ended by itself with exit code';
 const END_LINE = new RegExp(`^(.+?): ${ENDED} (\\d+)$`);
 
-/** If this file exists, the server starts with the command line and environment in it instead of its first ones. */
+/**
+ * If this file exists, the server starts with the command line and environment given in it instead of the original
+ * ones.
+ */
 export const COMMAND_FILE = 'assay-command';
 
 /** The text of {@link COMMAND_FILE}: a part of a shell script. */

@@ -27,7 +27,7 @@ export interface ImageBuild {
   readonly arguments: Readonly<Record<string, string>>;
 }
 
-/** A build that the engine gave up. */
+/** A build that failed on the engine. */
 export class BuildFailure extends Error {
   /** The last lines of the build's output. */
   readonly lines: readonly string[];
@@ -62,7 +62,7 @@ export function tagOf({ name, basis, files }: Pick<ImageBuild, 'name' | 'basis' 
 /**
  * Builds an image unless the engine has one with the same content.
  *
- * @param make builds it, if one request to the engine is not enough
+ * @param make builds the image, if one request to the engine is not enough
  * @returns its name and tag
  * @throws BuildFailure
  */
@@ -89,7 +89,7 @@ export async function buildOnEngine(engine: Engine, build: ImageBuild, tag: stri
       t: tag,
       ...(build.dockerfile !== undefined && { dockerfile: build.dockerfile }),
       ...(build.target !== undefined && { target: build.target }),
-      // As a number: for the text, dockerode would open a session, whose code is not bundled.
+      // Passed as a number: given the string '2', dockerode would open a session, and that code is not bundled.
       ...(build.withBuildKit && { version: 2 as unknown as '2' }),
       buildargs: { ...build.arguments },
       labels: { [IMAGE_LABEL]: build.name },

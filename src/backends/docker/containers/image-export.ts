@@ -2,14 +2,14 @@ import type { Readable } from 'node:stream';
 import type { Engine } from '../engine/engine.js';
 import { labelsOf, thisProcess } from './labels.js';
 
-/** Gives `take` the files of an image as one archive, without its layers. */
+/** Passes the image's files to `take` as one flattened archive, without layers. */
 export async function exportImage(
   engine: Engine,
   image: string,
   take: (archive: Readable) => Promise<void>,
 ): Promise<void> {
   const name = `assay-export-${crypto.randomUUID().slice(0, 8)}`;
-  // It never starts, but the engine wants a command.
+  // The container is never started, but the engine requires a command.
   const settings = { name, Image: image, Entrypoint: ['none'], Labels: labelsOf(name, thisProcess(), new Date()) };
   const container = await engine.ask(`create ${name}`, (docker) => docker.createContainer(settings));
   try {

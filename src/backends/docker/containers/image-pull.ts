@@ -14,8 +14,8 @@ export async function imageId(engine: Engine, name: string): Promise<string | un
 }
 
 /**
- * Pulls an image unless the engine has it. All images of registries come this way, also those that a build needs, so only
- * this sends credentials.
+ * Pulls an image unless the engine has it. Every pull goes through here, including those that a build needs, so this is
+ * the only place that sends credentials.
  *
  * @param wayOut how else the user can get the image
  * @returns its id

@@ -10,7 +10,10 @@ import type { TarFile } from './tar.js';
 /** Build argument with the image that contains Assay's tools. Every image that Assay builds for an adapter extends it. */
 export const TOOLS_ARGUMENT = 'ASSAY_TOOLS';
 
-/** The instruction that gives the server's user a name and a home, unless earlier ones did. It needs root. */
+/**
+ * The instruction that gives the server's user a name and a home folder, unless earlier instructions did. It needs
+ * root.
+ */
 const NAME_USER = 'RUN ["/assay/name-user"]';
 
 /** An image in the form that the engine builds. */
@@ -47,7 +50,7 @@ export function recipeBuild(
     if (!/^\/.*[^/]$/.test(path)) throw malformed(system, `the file "${path}" has no absolute path`);
     const name = `files/${context.length}`;
     for (const entry of entriesAs(name)) context.push(entry);
-    // Docker replaces variables in paths.
+    // Escaped, because Docker expands variables in paths.
     const paths = JSON.stringify([name, path.replace(/[\\$]/g, '\\$&')]);
     instructions.push([`COPY --chown=${SERVER_UID}:${SERVER_UID} ${paths}`, `write ${path}`]);
   };
@@ -66,7 +69,7 @@ export function recipeBuild(
   };
 }
 
-/** A Dockerfile that completes the image of an adapter's own Dockerfile, after some commands. */
+/** A Dockerfile that finishes the image built from an adapter's own Dockerfile. It runs the commands in `run` first. */
 export function lastSteps(run: readonly string[]): string {
   const from = [`ARG ${TOOLS_ARGUMENT}`, `FROM $${TOOLS_ARGUMENT}`, 'USER 0:0'];
   return [...from, ...run.map(shell), NAME_USER, `USER ${SERVER_UID}:${SERVER_UID}`, ''].join('\n');
@@ -90,7 +93,7 @@ export function requireCopies(system: string, { copy = {} }: ImageRecipe): void 
   );
 }
 
-/** A single file becomes executable, because a download loses that right. */
+/** A single file is made executable, because downloaded files lose that permission. */
 function copied(path: string, name: string): TarFile[] {
   if (!statSync(path).isDirectory()) return [{ name, content: readFileSync(path), mode: 0o755 }];
   const entries = filesBelow(path).map((entry) => ({ ...entry, name: `${name}/${entry.name}` }));
@@ -109,7 +112,7 @@ function install(packages: readonly string[]): string {
   ].join('\n');
 }
 
-/** In JSON, because a command may have several lines. */
+/** Uses the JSON form of RUN, because a command may span several lines. */
 function shell(command: string): string {
   return `RUN ${JSON.stringify(['/bin/sh', '-ec', command])}`;
 }

@@ -26,7 +26,7 @@ export interface Owner {
   readonly container?: string;
 }
 
-/** The start time of a process on a system that does not tell it, such as Windows. */
+/** Placeholder for a process's start time on systems that do not report it, such as Windows. */
 const UNKNOWN_START = 'unknown';
 
 export function thisProcess(): Owner {
@@ -64,8 +64,9 @@ export function ownerOf(labels: Readonly<Record<string, string>>): Owner | undef
 }
 
 /**
- * Whether the owner has surely ended. An owner on another machine or in another container cannot be checked from here
- * and counts as alive: machines can share an engine. Without both start times, any process with its id counts as the owner.
+ * Whether the owner has certainly exited. Machines can share an engine, and an owner on another machine or in another
+ * container cannot be checked from here, so it counts as alive. If either start time is unknown, any process with the
+ * owner's PID counts as the owner.
  */
 export function isDead(owner: Owner): boolean {
   if (!isOfThisMachine(owner)) return false;
@@ -76,7 +77,7 @@ export function isDead(owner: Owner): boolean {
 
 function exists(pid: number): boolean {
   try {
-    // Signal 0 is not sent. It only asks for the process, on Windows too.
+    // Signal 0 only tests whether the process exists. This also works on Windows.
     return process.kill(pid, 0);
   } catch (error) {
     // A process of another user gives EPERM.
@@ -84,17 +85,17 @@ function exists(pid: number): boolean {
   }
 }
 
-/** Whether the owner and this process share one space of process ids. */
+/** Whether the owner and this process share a PID namespace. */
 export function isOfThisMachine({ host, machine = thisMachine() }: Owner): boolean {
   return host === hostname() && machine === thisMachine();
 }
 
-/** Linux's initial namespace of process ids has this number on every machine. */
+/** Linux's initial PID namespace has this number on every machine. */
 const FIRST_NAMESPACE = 'pid:[4026531836]';
 
 /**
- * Identifies this machine or container. The value of a machine survives a restart, because the leftovers of its
- * processes survive it too. The value of a container changes then.
+ * Identifies this machine or container. A machine keeps its value across reboots, because what its processes left
+ * behind survives them too. A container's value changes on a restart.
  */
 function thisMachine(): string {
   const read = (path: string, how: (path: string) => string) => {
@@ -112,7 +113,7 @@ function thisMachine(): string {
   return createHash('sha256').update(parts.join('\0')).digest('hex').slice(0, 12);
 }
 
-/** Start time of a process, in the system's own format; undefined if the system does not tell it. */
+/** Start time of a process, in the system's own format; undefined if the system does not report it. */
 function startOf(pid: number): string | undefined {
   try {
     if (process.platform === 'linux') {
@@ -124,7 +125,7 @@ function startOf(pid: number): string | undefined {
     const text = execFileSync('ps', ['-o', 'lstart=', '-p', String(pid)], {
       encoding: 'utf8',
       stdio: ['ignore', 'pipe', 'ignore'],
-      // Otherwise two terminals with other settings would see two start times for one process.
+      // Otherwise terminals with different locales or time zones would see different start times for one process.
       env: { ...process.env, LC_ALL: 'C', TZ: 'UTC' },
     }).trim();
     return text === '' ? undefined : text;

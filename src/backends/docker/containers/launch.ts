@@ -28,7 +28,10 @@ export function borrowsTools(spec: Spec): boolean {
   return spec.foreign !== undefined && (spec.foreign.preloads || spec.ownDisk !== undefined || needsScript(spec));
 }
 
-/** How a server's container gets from its start to the server: it mounts the disk, drops its rights, and starts the helpers. */
+/**
+ * What a container does between its start and running the server: it mounts the disk, drops privileges, and starts the
+ * helpers.
+ */
 export class Launch {
   constructor(
     private readonly spec: Spec,
@@ -42,7 +45,8 @@ export class Launch {
   get settings(): Docker.ContainerCreateOptions {
     const { command, env, foreign, ownDisk } = this.spec;
     const [first, ...rest] = [...this.mounting(), ...this.script(), ...this.fullCommand(command)];
-    // The borrowed programs cannot load the image's libraries, so the last script sets the variable again.
+    // The borrowed programs cannot load the image's libraries, so LD_PRELOAD is cleared here and the last script
+    // restores it.
     const variables = borrowsTools(this.spec) && this.variable('LD_PRELOAD') ? { ...env, LD_PRELOAD: '' } : env;
     const { CapDrop, ...mayMount } = OWN_DISK_SETTINGS.HostConfig;
     return {
@@ -55,13 +59,13 @@ export class Launch {
         ...(!foreign && { CapDrop }),
         SecurityOpt: ['no-new-privileges'],
         ...(ownDisk !== undefined && mayMount),
-        // Without the right to trace, not even root can examine the process of another user.
+        // Without SYS_PTRACE, not even root can inspect another user's process.
         ...(foreign?.preloads && { CapAdd: [...(ownDisk === undefined ? [] : mayMount.CapAdd), 'SYS_PTRACE'] }),
       },
     };
   }
 
-  /** The text of the file that gives the server another command line and environment from its next start on. */
+  /** The contents of the file that changes the server's command line and environment from its next start. */
   changedTo({ command, env }: Pick<Spec, 'command' | 'env'>): string {
     const reloads = this.spec.foreign?.preloads && env.LD_PRELOAD !== undefined;
     return commandScript(this.fullCommand(command), env) + (reloads ? 'preload\n' : '');
@@ -86,14 +90,16 @@ export class Launch {
     return inBorrowedShell([...before, script].join('\n'));
   }
 
-  /** The command line with the image's entry point and, if it is empty, the image's own command. */
+  /**
+   * The full command line: the image's entry point, then `command`, or the image's own command if `command` is empty.
+   */
   private fullCommand(command: readonly string[]): string[] {
     const entrypoint = [this.image.Entrypoint ?? []].flat();
     const own = this.image.Cmd ?? [];
     const [program, ...words] = command;
     if (program === undefined) return [...entrypoint, ...own];
     if (!this.spec.foreign?.skipsEntrypoint) return [...entrypoint, ...command];
-    // An image with nothing but its server need not have it on the PATH.
+    // An image that contains only its server may not have it on the PATH.
     const path = [...entrypoint, ...own.slice(0, 1)].find((word) => posix.basename(word) === program);
     return [path ?? program, ...words];
   }

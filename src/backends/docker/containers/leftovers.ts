@@ -24,7 +24,7 @@ export async function removeLeftovers(engine = new Engine()): Promise<string[]> 
 
 export interface Leftovers {
   readonly removed: string[];
-  /** Runs of other machines by name. Whether their harnesses still run cannot be checked from here. */
+  /** Runs started from other machines, by name. We cannot check from here whether their harnesses are still alive. */
   readonly foreign: ReadonlyMap<string, Owner>;
 }
 

@@ -37,7 +37,7 @@ export class NodeContainer {
   readonly process: ServerProcess;
   /** Present if the server gets a file for its steps. */
   readonly steps: StepsFile | undefined;
-  /** Whether a fault spoils the server's disk. The server may then end, or answer nobody. */
+  /** Whether a fault is damaging the server's disk. The server is then allowed to exit or stop answering. */
   isSpoilt = false;
   /** When the latest such fault began, by the harness's wall clock. */
   spoiltSinceMs = 0;
@@ -84,7 +84,7 @@ export class NodeContainer {
     return this.startedPorts().control;
   }
 
-  // Faults act on the server's process through these.
+  // Faults kill, pause and resume the server's process through `hold` and `release`.
 
   hold(hold: Hold): Promise<symbol> {
     return this.process.hold(hold);
@@ -117,15 +117,15 @@ export class NodeContainer {
   }
 
   /**
-   * Cuts the power of the server's own disk, and holds the server down. What it did not sync is lost. No other fault kills or
-   * starts the server in between.
+   * Cuts the power to the server's own disk, so that unsynced writes are lost, and then holds the server down. No other
+   * fault can kill or start the server between the two steps.
    */
   async cutPower(): Promise<{ token: symbol; probe: ProbeResult }> {
     const { token, result } = await this.process.holdAfter('down', () => this.shutDiskDown());
     return { token, probe: result };
   }
 
-  /** The processes are frozen from then on, and must be killed. */
+  /** Shuts the disk down. This freezes the server's processes, so the caller must kill them. */
   private async shutDiskDown(): Promise<ProbeResult> {
     if ((await this.processState()) === 'stopped') {
       return { confirmed: true, detail: 'it was down, so that its disk had everything' };
@@ -147,20 +147,20 @@ export class NodeContainer {
   }
 
   /**
-   * Looks whether the running server of a foreign image has loaded the libraries. The probes of their faults measure another
-   * process, so they could not tell.
+   * Checks whether the running server of a foreign image has loaded the libraries for clock jumps and slow disks. The
+   * probes of those faults cannot show this, because they measure a separate process.
    */
   async examineLibraries(peerPorts: readonly number[]): Promise<void> {
     const { foreign, clientPort, namedPorts = {} } = this.spec;
     if (!foreign?.preloads) return;
     const ports = [clientPort, ...Object.values(namedPorts), ...peerPorts];
-    // As the image's user, because root has no capabilities in the container of another user.
+    // Runs as the image's user, because root has no capabilities in a container that runs as another user.
     const command = withBorrowedCommands(`examine ${ports.join(' ')}`);
     const { exitCode, output } = await this.executeBesideServer(command, 'server');
     if (exitCode !== 0) this.whyNoLibraries = output.trim() || `its examination ended with exit code ${exitCode}`;
   }
 
-  /** Makes all that is on the server's own disk durable. */
+  /** Flushes everything on the server's own disk. */
   async syncOwnDisk(): Promise<void> {
     if (this.spec.ownDisk !== undefined) await this.runScript('sync -f /assay/disk');
   }
@@ -221,7 +221,7 @@ export class NodeContainer {
     await this.process.start();
   }
 
-  /** An image need not have the folder at which its users mount a volume. */
+  /** Creates the data folder if it is missing: an image may expect its users to mount a volume there. */
   private async makeDataFolder(): Promise<void> {
     const folder = this.spec.foreign?.dataFolder;
     if (folder === undefined) return;
@@ -255,8 +255,8 @@ export class NodeContainer {
   }
 
   /**
-   * Runs a shell script of a fault beside the server, as root. Its commands load the server's libraries for clock jumps and slow
-   * disks, and must be among those of docker/lend-tools.
+   * Runs a fault's shell script in the server's container, as root. Its commands preload the server's libraries for
+   * clock jumps and slow disks. It may use only the commands that docker/lend-tools provides.
    */
   runScript(script: string): Promise<Executed> {
     return this.executeBesideServer(
@@ -277,14 +277,15 @@ export class NodeContainer {
     );
   }
 
-  /** Writes texts of files by absolute path. The server may rewrite them. */
+  /** Writes files, given as a map from absolute path to text. The server may overwrite them. */
   async writeFiles(files: Readonly<Record<string, string>>): Promise<void> {
     await this.extract(firstFiles(files, this.spec.foreign !== undefined));
   }
 
   /**
-   * Deletes the server's data and writes the files of its first start again. The process must not run. The engine replaces
-   * the folder by a file, and the file by an empty folder: it cannot run a command in a stopped container.
+   * Deletes the server's data and restores the files of its first start. The process must be stopped. The engine cannot
+   * run a command in a stopped container, so this replaces the folder with a file, and then that file with an empty
+   * folder.
    */
   async emptyDisk(): Promise<void> {
     const name = DATA_DIR.slice(1);

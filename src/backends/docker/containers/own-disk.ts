@@ -11,11 +11,14 @@ import { logLines } from './log-lines.js';
 /** docker/own-disk in the images that Assay builds. */
 export const OWN_DISK = '/assay/own-disk';
 
-/** Files in `/assay` in which docker/own-disk finds the faults at its next start, and reports what it has measured. */
+/**
+ * Two files in `/assay`. At its next start, docker/own-disk reads the faults from the first and writes its measurements
+ * to the second.
+ */
 export const DISK_FAULTS_FILE = 'disk-faults';
 export const DISK_REPORT_FILE = 'disk-report';
 
-/** In place of the old disk, it makes docker/own-disk begin with a new one. */
+/** Writing this empty file over the old disk image makes docker/own-disk create a new disk. */
 export const EMPTY_DISK = { name: 'assay/disk.img', content: '' };
 
 /**
@@ -26,7 +29,8 @@ export const OWN_DISK_SETTINGS = {
   User: '0:0',
   HostConfig: {
     CapDrop: ['ALL'],
-    // To mount, to copy files with their owners, to become the server's user and to stop the server's processes.
+    // Needed to mount, to copy files with their owners, to switch to the server's user and to stop the server's
+    // processes.
     CapAdd: ['SYS_ADMIN', 'MKNOD', 'CHOWN', 'FOWNER', 'DAC_OVERRIDE', 'SETUID', 'SETGID', 'SETPCAP', 'KILL'],
     Devices: [{ PathOnHost: '/dev/loop-control', PathInContainer: '/dev/loop-control', CgroupPermissions: 'rwm' }],
     // All loop devices: the kernel chooses one.

@@ -14,7 +14,7 @@ const DESKTOP_NAME = 'host.docker.internal';
 
 /** How the containers of one run publish their ports, and how the harness reaches them. */
 export interface PublishedPorts {
-  /** The address of the engine's machine on which ports are published: one, never all of them. */
+  /** The address on the Docker host that ports are published on. Always a single address, never all interfaces. */
   readonly publishOn: string;
   /** What to do if the published ports cannot be reached. */
   readonly wayOut: string;
@@ -24,8 +24,9 @@ export interface PublishedPorts {
 }
 
 /**
- * Ports are published on the engine's loopback if harness and engine share it, or SSH forwards to it; otherwise at the
- * address at which the engine is reached. A harness in a container of the same engine uses the gateway of its network.
+ * Ports are published on the Docker host's loopback if the harness shares it or reaches it through SSH. Otherwise they
+ * are published on the address at which the harness reaches the engine. A harness in a container of the same engine
+ * uses its network's gateway.
  */
 export async function publishedPortsOf(engine: Engine): Promise<PublishedPorts> {
   if (engine.ssh) return throughSsh(engine.ssh);
@@ -95,12 +96,12 @@ async function besideHarness(engine: Engine, own: Docker.ContainerInspectInfo): 
   throw new AssayError('not-ready', `The container ${name} cannot reach the machine of its engine`, wayOut);
 }
 
-/** Time for the program to start. Only after this time, the harness checks whether the program listens. */
+/** Grace period for the program to start, before the harness checks whether it is listening. */
 const STARTING_MS = 2000;
 const GIVE_UP_MS = 30_000;
-/** A slower answer means a busy machine, not an unreachable port. */
+/** Timeout of one attempt. It is generous, because a slow answer means a busy machine, not an unreachable port. */
 const ANSWER_MS = 2000;
-/** A single attempt may fail by chance. */
+/** A single attempt may fail spuriously. */
 const ATTEMPTS = 3;
 
 /**

@@ -3,7 +3,7 @@ import { join } from 'node:path';
 import { packageFolder } from '../../package-files.js';
 import type { Engine } from '../engine/engine.js';
 
-/** The longest time for which this may delay the end of the process. */
+/** The longest that the cleanup may delay the process's exit. */
 const TIMEOUT_MS = 20_000;
 
 /**
@@ -11,13 +11,13 @@ const TIMEOUT_MS = 20_000;
  * uncaught error). An exit handler cannot await anything, so another process does the work while this one waits. After a
  * SIGKILL, the next run removes them instead.
  *
- * @returns cancels this, once everything has been removed in the normal way
+ * @returns a function that cancels the handler; call it after the normal cleanup
  */
 export function removeAtExit(engine: Engine, labels: Readonly<Record<string, string>>): () => void {
   const filters = Object.entries(labels).map(([label, value]) => `${label}=${value}`);
   const remove = () => {
     spawnSync(process.execPath, [join(packageFolder(), 'docker', 'remove-run.mjs'), ...filters], {
-      // On standard input, because every user of this machine can read arguments, and this may contain a key.
+      // Passed on stdin, because it may contain a key and every user of this machine can read arguments.
       input: JSON.stringify({ ...engine.endpoint, apiVersion: engine.apiVersion }),
       timeout: TIMEOUT_MS,
       stdio: ['pipe', 'ignore', 'ignore'],

@@ -25,11 +25,11 @@ const KILLED_CODES: ReadonlySet<number> = new Set([137, 255]);
  */
 export class ServerProcess {
   /**
-   * Whether the server may end by itself, because it is no member of its cluster or a fault spoils its disk. It then stays
-   * down.
+   * Whether the server is allowed to exit by itself, because it was removed from the cluster or a fault is damaging its
+   * disk. It then stays down.
    */
   mayEnd = false;
-  /** Number of holds that have been released. Whoever sees it change knows that a restart may be on its way. */
+  /** How many holds have been released. If this count changes, a restart may be in progress. */
   releases = 0;
   /** Holds of the faults in force. The server runs again when the last one is released. */
   private readonly holds = new Map<symbol, Hold>();
@@ -93,7 +93,7 @@ export class ServerProcess {
     await this.reachWantedState();
   }
 
-  /** Starts a process that has ended because it was allowed to ({@link mayEnd}), unless a fault holds it down. */
+  /** Restarts a process that exited while {@link mayEnd} was set, unless a fault holds it down. */
   async ensureState(): Promise<void> {
     await this.reachWantedState();
   }
@@ -199,7 +199,7 @@ export class ServerProcess {
     const wasAlive = this.isAlive;
     this.isAlive = state !== 'stopped';
     if (this.isAlive || !wasAlive) return state;
-    // Another exit code than SIGKILL's means that the process ended before the signal arrived.
+    // Any exit code other than SIGKILL's means that the process exited before the signal arrived.
     const wasRequested = this.endRequest === 'stop' || (this.endRequest === 'kill' && KILLED_CODES.has(end.exitCode));
     if (!wasRequested && !this.mayEnd) {
       this.hasCrashed = true;

@@ -41,7 +41,7 @@ export async function startSidecar(engine: Engine, options: SidecarOptions): Pro
       ...more,
       ExposedPorts: Object.fromEntries(ports.map((port) => [port, {}])),
       HostConfig: {
-        // The engine chooses a free port of its machine for each.
+        // The engine picks a free host port for each.
         PortBindings: Object.fromEntries(ports.map((port) => [port, [{ HostIp: publishOn, HostPort: '' }]])),
         // The harness runs iptables here as root. The sidecar's own process has no such right.
         CapAdd: ['NET_ADMIN', 'NET_RAW'],

@@ -9,12 +9,14 @@ import type { Engine } from '../engine/engine.js';
 /** A volume that the server shares with its sidecar. No fault reaches it. */
 export const STEPS_FOLDER = posix.dirname(STEPS_FILE);
 
-/** The harness keeps so much of one node's file. */
+/** The maximum number of bytes that the harness keeps of one node's file. */
 const MOST_BYTES = 256 * 2 ** 20;
 const END = Buffer.from('\0assay: the end\0');
 const END_TIMEOUT_MS = 30_000;
 
-/** The file to which a server writes its steps. The sidecar follows it, so that each piece gets the time of the run. */
+/**
+ * The file to which a server writes its steps. The sidecar tails it, so that each chunk is stamped with the run's time.
+ */
 export class StepsFile {
   readonly pieces: { readonly bytes: Buffer; readonly timeUs: Micros }[] = [];
   /** Why the end of the file is missing, if it is. */
@@ -41,7 +43,7 @@ export class StepsFile {
       return started;
     });
     this.stream = stream;
-    // Lines that `tail` had not yet read are then lost.
+    // Truncating the file loses the lines that `tail` had not read yet.
     complaints.on('data', (text) => {
       if (String(text).includes('truncated')) this.problem ??= 'it emptied the file; open it for appending';
     });
@@ -62,7 +64,7 @@ export class StepsFile {
   async finish(): Promise<void> {
     const timer = setTimeout(() => this.close(), END_TIMEOUT_MS);
     try {
-      // It has no line break, so it is no line.
+      // The end marker has no newline, so it is never taken for a line.
       await this.shell(`printf '${END.toString().replaceAll('\0', '\\000')}' >> ${STEPS_FILE}`);
       if (!(await this.ended)) this.problem ??= 'the end of its file did not reach Assay; it must not replace the file';
     } finally {

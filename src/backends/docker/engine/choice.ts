@@ -44,7 +44,7 @@ const contextSchema = z.object({
  * @throws AssayError `no-engine` if a variable or a file names something that does not exist
  */
 export function chooseEngine(environment: NodeJS.ProcessEnv = process.env, home = homedir()): EngineChoice {
-  // An empty variable counts as unset. Files of variables may leave spaces and carriage returns at the end.
+  // An empty variable counts as unset. Env files may leave trailing spaces and carriage returns.
   const variable = (name: string) => environment[name]?.trim() || undefined;
   const folder = variable('DOCKER_CONFIG') ?? join(home, '.docker');
   const host = variable('DOCKER_HOST');
@@ -143,7 +143,7 @@ function readOrExplain(path: string): string {
   }
 }
 
-/** Docker Desktop may only have a socket in the user's folder. */
+/** Docker Desktop may have its only socket in the user's home folder. */
 function defaultAddress(home: string): string {
   if (process.platform === 'win32') return 'npipe:////./pipe/docker_engine';
   const usual = '/var/run/docker.sock';

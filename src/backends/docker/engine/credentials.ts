@@ -8,7 +8,7 @@ import { AssayError, messageOf } from '../../../core/kernel/errors.js';
 /** The name under which the `docker` command stores the credentials of Docker Hub. */
 const HUB_KEY = 'https://index.docker.io/v1/';
 const HUB_HOSTS: readonly string[] = ['docker.io', 'index.docker.io'];
-/** A helper may ask its user to unlock a key chain. */
+/** Long, because a credential helper may ask the user to unlock a keychain. */
 const HELPER_TIMEOUT_MS = 120_000;
 
 /** What the engine takes as `X-Registry-Auth`. */
@@ -25,7 +25,7 @@ export interface Credentials {
   readonly registry: string;
   /** Undefined if there are none. */
   readonly auth: RegistryAuth | undefined;
-  /** Where they come from, or why there are none: "the credentials in /home/me/.docker/config.json". */
+  /** Where the credentials come from, or why there are none: "the credentials in /home/me/.docker/config.json". */
   readonly source: string;
 }
 
@@ -41,8 +41,8 @@ const helperSchema = z.object({ Username: z.string(), Secret: z.string() });
 
 /**
  * The credentials with which the `docker` command would pull an image: those in `DOCKER_AUTH_CONFIG`, else those of the
- * registry's helper in `credHelpers`, else of `credsStore`, else those in `auths`. A helper that fails gives none, because
- * the image may be public.
+ * registry's helper in `credHelpers`, else of `credsStore`, else those in `auths`. If a helper fails, the pull uses no
+ * credentials, because the image may be public.
  *
  * @throws AssayError `image-build` if the configuration is malformed
  */
@@ -79,7 +79,10 @@ function keyOf(registry: string): string {
   return registry === 'docker.io' ? HUB_KEY : registry;
 }
 
-/** `docker login` keeps tokens for other services of Docker Hub under keys that begin with that of the registry. */
+/**
+ * Finds a registry's entry. `docker login` also stores tokens for other Docker Hub services, under keys that start with
+ * the registry's key.
+ */
 function entryOf<Entry>(entries: Record<string, Entry> | null | undefined, registry: string): Entry | undefined {
   const isOfRegistry = (key: string) => hostOf(key) === registry && !key.startsWith(HUB_KEY);
   return entries?.[keyOf(registry)] ?? Object.entries(entries ?? {}).find(([key]) => isOfRegistry(key))?.[1];
@@ -123,7 +126,7 @@ function parseConfig(where: string, content: string): Config {
   }
 }
 
-/** Undefined if it is no JSON. The parser's message is dropped, because it would quote secrets. */
+/** Parses JSON; undefined if it is invalid. The parser's message is dropped, because it could quote secrets. */
 function jsonIn(content: string): unknown {
   try {
     return JSON.parse(content.trim());

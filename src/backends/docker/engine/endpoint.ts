@@ -40,7 +40,7 @@ export function endpointOf({ address, chosenBy, tls }: EngineChoice): EngineEndp
   return { protocol: 'https:', host, port, ...files, rejectUnauthorized: verify };
 }
 
-/** Loads a package when it is needed. An import would load dockerode, a third of the start, for every command. */
+/** Loads a package lazily. A static import of dockerode would take a third of the start-up time of every command. */
 const load = createRequire(import.meta.url);
 
 export function clientAt(endpoint: EngineEndpoint): Docker {

@@ -43,12 +43,12 @@ export class Engine {
     return `${this.choice.address} (${this.choice.chosenBy})`;
   }
 
-  /** The beginning of the paths of requests, such as `v1.44`. Undefined until the engine has answered. */
+  /** The version prefix of request paths, such as `v1.44`. Undefined until the engine has answered. */
   get apiVersion(): string | undefined {
     return apiVersions.get(this.choice.address);
   }
 
-  /** Without a version in its path, a request means what the engine's newest API says. */
+  /** Pins the API version. The engine would interpret an unversioned request according to its newest API. */
   private async agreeOnVersion(): Promise<void> {
     if (this.apiVersion === undefined) apiVersions.set(this.choice.address, apiVersionFor(await this.docker.version()));
     Object.assign(this.docker.modem, { version: this.apiVersion });
@@ -116,7 +116,7 @@ export class Engine {
     }
   }
 
-  /** Only ssh itself reports what the other side of the connection rejected. */
+  /** Appends ssh's own error message, which is the only place that says what the remote side rejected. */
   private explain(message: string): string {
     const complaint = this.ssh?.complaint;
     return complaint === undefined || message.includes(complaint) ? message : `${message} (ssh: ${complaint})`;
@@ -173,8 +173,8 @@ export function hasStatus(error: unknown, status: number): boolean {
 const STATE_CHANGED: readonly number[] = [304, 409];
 
 /**
- * Texts with the same meaning under status 500: `exec` in a container that has just died, and the freezer while a
- * process is being created.
+ * Messages that mean the same but come with status 500: from `exec` in a container that has just died, and from the
+ * freezer while a process is being created.
  */
 const STATE_CHANGED_TEXTS = /is not running|unable to (freeze|thaw)/;
 

@@ -17,7 +17,7 @@ interface Watcher {
 /**
  * Follows the engine's events for one run. The end of the stream also shows at once that the engine is gone.
  *
- * @returns stops watching
+ * @returns a function that stops watching
  */
 export async function watchEvents(engine: Engine, run: string, { onExit, onLost }: Watcher): Promise<() => void> {
   const abort = new AbortController();

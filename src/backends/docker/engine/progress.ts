@@ -1,4 +1,4 @@
-/** One message of the stream with which the engine answers a pull or a build. */
+/** One message of the progress stream that the engine sends for a pull or a build. */
 export interface ProgressMessage {
   readonly id?: string;
   readonly stream?: string;
@@ -9,7 +9,8 @@ export interface ProgressMessage {
 }
 
 /**
- * Reads such a stream to its end. Its HTTP status says nothing: the engine sends it before it begins.
+ * Reads a progress stream to its end. The HTTP status cannot show a failure, because the engine sends it before the
+ * work begins.
  *
  * @throws Error with the engine's reason, or if the stream breaks off
  */
