@@ -1,7 +1,10 @@
 import type { CrashEvent } from '../core/history/events.js';
 import { kindOfLine } from '../core/history/signs.js';
 
-/** Lines that name a function or a file of a stack. Python prints the innermost last, all others first. */
+/**
+ * Patterns of stack frames, which capture a function or a file. Python prints the innermost frame last; all other
+ * languages print it first.
+ */
 const FRAMES: readonly { readonly line: RegExp; readonly isReversed?: boolean }[] = [
   { line: /^ {2}File ".*", line \d+, in (\S+)$/, isReversed: true },
   // Rust; `assert` of glibc and of musl.
@@ -13,15 +16,15 @@ const FRAMES: readonly { readonly line: RegExp; readonly isReversed?: boolean }[
   { line: /^\s+at (?:async |new )?([\w$.<>]+) ?\(/ },
 ];
 
-/** Functions that only end the process for their caller. */
+/** Functions such as `panic` and `abort`, which only end the process for their caller and so do not locate the bug. */
 const MESSENGERS = /^runtime\.|^zap(core)?\.|(^|\.)([Pp]anic|[Ff]atal|[Mm]ust|assert|abort)(f|ln|w)?$/;
 
 /**
- * Where a node crashed, in words that outlast an edit of its code: the innermost function of its stack, or else its reason
- * without numbers. It tells apart crashes that have different causes.
+ * Names where a node crashed, in a form that stays the same when its code is edited: the innermost function of the
+ * stack trace, or else the crash's reason with the numbers removed. Used to tell apart crashes with different causes.
  */
 export function placeOfCrash({ log, reason }: Pick<CrashEvent, 'log' | 'reason'>): string | undefined {
-  // Without a reason, the log has only the node's last lines, which may be of anything.
+  // Without a reason, the log is only the node's last lines, which may have nothing to do with the crash.
   if (reason === undefined) return undefined;
   for (const { line, isReversed } of FRAMES) {
     const names = log.flatMap((text) => line.exec(text)?.[1] ?? []);

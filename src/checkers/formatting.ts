@@ -10,7 +10,7 @@ export function showValue(value: Scalar | undefined): string {
     : JSON.stringify(value);
 }
 
-/** A list. Of a long one only the end, where appends show: "[…, 7, 8, 9, 10] (10 values)". */
+/** Formats a list. A long one shows only its end, where the latest appends are: "[…, 7, 8, 9, 10] (10 values)". */
 export function showList(values: readonly Scalar[]): string {
   if (values.length <= 6) return `[${values.map(showValue).join(', ')}]`;
   return `[…, ${values.slice(-4).map(showValue).join(', ')}] (${values.length} values)`;

@@ -4,8 +4,8 @@ import { nodesOf } from '../../core/ports/faults.js';
 import { LeaderChanges } from '../evidence/leader-changes.js';
 
 /**
- * Knows since when a cluster has been undisturbed: no fault is in force, and no node reported a new leader. Only then is
- * there a limit for the time that a server takes to notice the end of a lease.
+ * Tracks how long the cluster has been undisturbed: no fault is in force, and no node has reported a new leader. A
+ * server has a deadline for noticing an expired lease only while the cluster is undisturbed.
  */
 export class Calm {
   private readonly inForce = new Map<number, FaultEvent>();

@@ -17,8 +17,9 @@ const CLOCK_DRIFT = 0.001;
 const LEASE_END_GRACE_MS = 8000;
 
 /**
- * A time until which a lease surely lives, if a renewal succeeded that was sent at `sentUs`. The server counts from the
- * arrival of the request, which is later. So this also holds for an answer that a paused node delays.
+ * The time until which a lease is certain to live, given a successful renewal that was sent at `sentUs`. The server
+ * counts from the arrival of the request, which is later than `sentUs`. So the bound holds even if a paused node delays
+ * the answer.
  */
 export function livesUntil(sentUs: Micros, ttlMs: number): Micros {
   return sentUs + Math.floor(usFromMs(ttlMs) * (1 - CLOCK_DRIFT));

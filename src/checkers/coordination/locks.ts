@@ -9,7 +9,7 @@ import { isOperation, type Step, storyOf } from './story.js';
 
 const MAX_ANOMALIES = 3;
 
-/** Acquisitions of one lock that are remembered. Older ones have long ended. */
+/** How many acquisitions to remember for each lock. Older ones have long ended. */
 const REMEMBERED = 200;
 
 const acquiredSchema = z.object({ lease: z.string(), token: z.number(), ttlMs: z.number() });
@@ -44,7 +44,7 @@ interface Holding {
   readonly token: number;
   readonly ttlMs: number;
   readonly acquired: Step;
-  /** The acquisition, or the renewal with the latest end of the lease. */
+  /** The operation that extended the lease furthest: the acquisition itself or a renewal. */
   renewed: Step;
   untilUs: Micros;
   /** Time at which the holder began to release the lock. */
@@ -55,7 +55,7 @@ interface Holding {
 interface Lock {
   /** Sorted by token. */
   readonly holdings: Holding[];
-  /** The largest token whose acquisition has ended. */
+  /** The completed acquisition with the largest token. */
   latest: Holding | undefined;
 }
 
@@ -64,7 +64,7 @@ class LeasedLocksChecker implements Checker {
   readonly reads = 'history';
   private readonly pairing = new Pairing();
   private readonly locks = new Map<string, Lock>();
-  /** For each running acquisition, the acquisition with the largest token that ended before. */
+  /** For each acquisition in flight: the one with the largest token among those that had completed when it began. */
   private readonly before = new Map<InvokeEvent, Holding>();
   private readonly anomalies: Anomaly[] = [];
   private readonly counts = { acquired: 0, refused: 0, renewals: 0, violations: 0 };

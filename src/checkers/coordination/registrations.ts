@@ -41,15 +41,15 @@ interface Instance {
   failed: boolean;
   /** From this time on, it is certain that the instance was registered. */
   registeredUs?: Micros;
-  /** The acknowledged registration or renewal with the latest end of the lease. */
+  /** The acknowledged registration or renewal that extended the lease furthest. */
   lease?: { readonly step: Step; readonly untilUs: Micros };
-  /** Renewals and registrations that may still take effect. */
+  /** Number of renewals and registrations that may still take effect. */
   running: number;
   /** The latest time at which the lease may have been renewed. */
   renewedUs: Micros;
   unregisterUs?: Micros;
   unregistered?: Step;
-  /** The first discovery without the instance, although it was registered. */
+  /** The first discovery that did not return the instance although it was registered. */
   missing?: Step;
   /** Whether a violation of this instance was reported. Only the first one is. */
   isWrong?: boolean;

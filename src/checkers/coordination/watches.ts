@@ -41,12 +41,15 @@ export function watchedEvents(): Checker {
 interface Change {
   /** The values by item; null: deleted. */
   readonly items: Map<string, number | null>;
-  /** The write, if it was acknowledged, otherwise the first watch that delivered an event of it. */
+  /**
+   * How the change is known: from its write if that was acknowledged, otherwise from the first watch that delivered one
+   * of its events.
+   */
   source: Step;
   isAcknowledged: boolean;
 }
 
-/** A completed watch, whose gaps are looked for at the end. */
+/** A completed watch. At the end of the run it is checked for skipped events. */
 interface Watch {
   readonly from: number;
   readonly next: number;
@@ -68,7 +71,7 @@ class WatchedEventsChecker implements Checker {
   readonly reads = 'history';
   private readonly pairing = new Pairing();
   private readonly topics = new Map<string, Topic>();
-  /** The first request to delete the history before each revision. */
+  /** For each revision, the first request to compact the history up to that revision. */
   private readonly compactions = new Map<number, InvokeEvent>();
   private readonly anomalies: Anomaly[] = [];
   private readonly counts = { written: 0, watches: 0, events: 0, compactions: 0, compacted: 0, violations: 0 };
@@ -159,17 +162,17 @@ class WatchedEventsChecker implements Checker {
     if (compacted !== undefined) this.requireCompaction(compacted, from, step);
     const violation = disorderOf(events, from) ?? this.learn(topic, events, step);
     if (violation) {
-      // The gaps of a watch in disorder would be a second report of the same violation.
+      // Do not check this watch for gaps: they would only report the same violation again.
       this.report(violation.kind, violation.title, step, violation.source ? [violation.source] : []);
       return;
     }
-    // A compacted watch ends where its last event was: the events after that are gone.
+    // A watch that hit a compaction covers revisions only up to its last event: later events were compacted away.
     const covered = compacted === undefined ? next : (events.at(-1)?.revision ?? from - 1) + 1;
     topic.watches.push({ from, next: covered, events, step });
     if (this.phase === 'final') topic.reached = Math.max(topic.reached, next);
   }
 
-  /** A watch may only claim that a revision is compacted if a client has asked for that. */
+  /** A watch may report a revision as compacted only if a client requested that compaction. */
   private requireCompaction(compacted: number, from: number, step: Step): void {
     this.counts.compacted++;
     if (from < compacted && this.compactions.has(compacted)) return;
@@ -252,11 +255,11 @@ class WatchedEventsChecker implements Checker {
 interface Violation {
   readonly kind: string;
   readonly title: string;
-  /** Another operation that proves it. */
+  /** Another operation that proves the violation. */
   readonly source?: Step | undefined;
 }
 
-/** An event that came twice, too early or in the wrong order. */
+/** Finds an event that was delivered twice, out of order, or from before the revision `from`. */
 function disorderOf(events: readonly Event[], from: number): Violation | undefined {
   const seen = new Set<string>();
   let last = from;

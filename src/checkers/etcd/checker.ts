@@ -14,7 +14,10 @@ import { watchResult } from './watch-result.js';
 import { checkStream } from './watch-rules.js';
 
 const ALGORITHM = 'revision order';
-/** Share of the remaining time for the operations alone, once it is known that the report has a violation. */
+/**
+ * Once a violation is found, the operations are checked again without the watches, to learn which of the two is to
+ * blame. That second check gets this share of the remaining time.
+ */
 const BLAME_SHARE = 0.1;
 
 /**
@@ -61,7 +64,7 @@ class ReportChecker implements LinearizabilityChecker {
     const history: EtcdHistory = { operations, refusals, leases: new Leases(operations), partial };
     const broken = watches.map((watch) => contradictionOf(() => checkStream(watch)));
     const sound = watches.filter((_, index) => broken[index] === undefined);
-    // The watches tell most of what the search would have to guess, so they take part from the start.
+    // Watch events reveal most of what the search would otherwise have to guess, so the first check includes them.
     const together = decide(history, sound, deadline);
     const isBlameOpen = together.verdict === 'illegal' && sound.length > 0;
     const alone = isBlameOpen ? decide(history, [], deadline.part(BLAME_SHARE)) : together;

@@ -11,11 +11,11 @@ export interface Refusal {
 }
 
 /**
- * Judges compactions and the reads that they affect. The answer to a compaction has no revision, so these rules compare
- * times, and the revision that the request names.
+ * Checks compactions and the reads that they affect. The answer to a compaction has no usable revision, so these rules
+ * compare the operations' times and the revisions that they request.
  *
  * @param partial whether compactions may be missing from the history
- * @returns the unexplained refusals that prove no violation
+ * @returns refusals that have no cause but are not {@link Refusal.binding}, and so are only warnings
  * @throws Contradiction
  */
 export function checkCompactions(
@@ -69,7 +69,10 @@ function askedOf({ input }: EtcdOperation): number {
   return input.f === 'compact' ? input.revision : input.f === 'txn' ? input.asOf : 0;
 }
 
-/** Returns a function that finds the compaction with the highest revision among those whose time is early enough. */
+/**
+ * Returns a lookup function: of the compactions whose time satisfies `isEarly`, it finds the one with the highest
+ * revision.
+ */
 function furthestBy(compactions: readonly EtcdOperation[], timeOf: (operation: EtcdOperation) => number) {
   const records: EtcdOperation[] = [];
   for (const each of compactions.toSorted((left, right) => timeOf(left) - timeOf(right) || 0)) {

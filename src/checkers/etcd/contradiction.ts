@@ -35,7 +35,7 @@ export function who(witness: Witness): string {
 export class Contradiction extends Error {
   /**
    * @param title what is wrong, without a full stop
-   * @param details `key`: the key that it is about; `kind`: the guarantee of watches that is broken; `hint`: a last sentence
+   * @param details `key`: the affected key; `kind`: the watch guarantee that is violated; `hint`: a closing sentence
    */
   constructor(
     readonly title: string,
@@ -45,7 +45,7 @@ export class Contradiction extends Error {
     super(title);
   }
 
-  /** @param otherwise the anomaly's kind, unless a guarantee of watches is named */
+  /** @param otherwise the anomaly's kind, used if the contradiction's `details` name none */
   anomaly(otherwise: string): Anomaly {
     const { key, kind = otherwise, hint } = this.details;
     const timeOf = (witness: Witness) => (isDelivery(witness) ? witness.atUs : witness.call);

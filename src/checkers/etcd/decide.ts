@@ -32,7 +32,7 @@ export type Decision = { readonly tried: number } & (
   | { readonly verdict: 'unknown'; readonly reason: 'time' | 'memory' }
 );
 
-/** Decides whether one history of the store explains all answers and all events of these watches. */
+/** Decides whether a single execution of the store explains all answers and all events of the given watches. */
 export function decide(history: EtcdHistory, watches: readonly Watch[], { pulse }: Deadline): Decision {
   const { operations, refusals, leases, partial } = history;
   let search: GapSearch | undefined;

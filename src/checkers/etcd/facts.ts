@@ -21,7 +21,7 @@ export interface Change {
   readonly write?: Write;
   value?: { readonly is: StoredValue; readonly by: Witness };
   version?: { readonly is: number; readonly by: Witness };
-  /** The latest revision at which the key still had this change. */
+  /** The latest revision at which the key was seen still in the state that this change left. */
   seen: { readonly at: number; readonly by: Witness };
 }
 
@@ -39,14 +39,14 @@ export interface Keys {
   readonly end: string;
 }
 
-/** All of these keys that existed at a revision. */
+/** The result of a range read that lists every key of the range that existed at a revision. */
 interface Listing extends Keys {
   readonly revision: number;
   readonly found: readonly EtcdFound[];
   readonly by: Witness;
 }
 
-/** Revisions in which a watch has reported every change of these keys. */
+/** A span of revisions for which a watch has reported every change of these keys. */
 export interface Watched extends Keys {
   readonly from: number;
   to: number;
@@ -93,7 +93,7 @@ export class Facts {
     return facts;
   }
 
-  /** Notes that `by` shows a change. @throws Contradiction */
+  /** Records a change of a key, witnessed by `by`. @throws Contradiction */
   changed(key: string, revision: number, put: boolean, value: StoredValue | undefined, by: Witness): Change {
     const shown = () => `${saw(by)} ${changeText(key, put, value)} of revision ${revision}`;
     let change = this.of(key).byRevision.get(revision);
@@ -173,7 +173,7 @@ export class Facts {
     }
   }
 
-  /** The first list of a revision from `from` to `to` that lacks the key. */
+  /** Finds the first {@link Listing} with a revision from `from` to `to` that lacks the key. */
   missingFromList(key: string, from: number, to: number): Presence | undefined {
     const { listings } = this;
     for (let at = firstAt(listings, ({ revision }) => revision >= from); at < listings.length; at++) {
@@ -193,7 +193,7 @@ export class Facts {
     return changes[firstAt(changes, (each) => each.revision > revision) - 1];
   }
 
-  /** Whether a key surely has no other changes than the known ones from one revision to another. */
+  /** Whether all changes of the key from revision `from` to revision `to` are certain to be known. */
   isKnown(key: string, from: number, to: number): boolean {
     if ((this.lastChange(key, from)?.seen.at ?? 0) >= to) return true;
     for (const spans of this.watched.values()) {
@@ -221,7 +221,7 @@ export class Facts {
     }
   }
 
-  /** @param at the revision at which the request found the store */
+  /** @param at the store's revision just before the request executed */
   private addAnswer(by: EtcdOperation, at: number): void {
     const { input, output } = by;
     if (input.f !== 'txn') return;
@@ -258,7 +258,10 @@ export class Facts {
     }
   }
 
-  /** @param written keys that the same transaction has written before. They say nothing about the revision `at`. */
+  /**
+   * @param written keys that an earlier step of the same transaction wrote. Their results say nothing about revision
+   *   `at`.
+   */
   private addRange(range: EtcdRange, result: EtcdResult, at: number, by: Witness, written: ReadonlySet<string>): void {
     const { start, end, wants } = range;
     const { found, count } = result;

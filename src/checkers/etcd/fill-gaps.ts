@@ -7,7 +7,10 @@ import { Matching } from './matching.js';
 import type { Narrowed } from './narrow-gaps.js';
 import { type Mark, Replay } from './replay.js';
 
-/** Dead ends after which the search tries its last choices in another order. The number grows with each such restart. */
+/**
+ * Number of dead ends before the search restarts its latest choices in another order. The limit grows with each
+ * restart.
+ */
 const FIRST_PATIENCE = 30;
 const PATIENCE_GROWTH = 1.05;
 
@@ -17,15 +20,15 @@ interface Frame {
   readonly mark: Mark;
   /** Fillers that are left to try, the best last. */
   readonly untried: Filler[];
-  /** Earlier gaps whose fillers are the reason why the others failed. */
+  /** The conflict set: earlier gaps whose chosen fillers made the fillers tried here fail. */
   readonly culprits: Set<Gap>;
   taken?: Pool | undefined;
 }
 
 /**
- * Chooses a filler for each gap, so that the replay gives every answer: a depth-first search with conflict-directed
- * backjumping (Prosser 1993). A dead end returns to the last gap that can influence it, so choices for other keys and
- * earlier outages are not tried again.
+ * Chooses a filler for each gap so that the replay reproduces every answer. It is a depth-first search with
+ * conflict-directed backjumping (Prosser 1993): from a dead end it jumps back to the latest gap that can have caused
+ * it, so it does not retry the choices for other keys and earlier outages.
  */
 export class GapSearch {
   /** Number of fillers that were tried. */
@@ -93,7 +96,7 @@ export class GapSearch {
     return this.gaps[index]?.revision !== (this.gaps[index - 1] as Gap).revision + 1;
   }
 
-  /** Leaves the last gap, and all gaps after the last of its culprits. */
+  /** Backjumps from the current gap to the latest of its culprits, undoing the gaps in between. */
   private backjump(): void {
     const { gap, culprits } = this.frames.at(-1) as Frame;
     this.note(gap.revision - 0.5, () => unfilled(gap, this.known));
@@ -115,7 +118,7 @@ export class GapSearch {
     this.replay.backTo(frame.mark);
   }
 
-  /** Fills a gap with the next filler that works up to the next gap. */
+  /** Tries the gap's remaining fillers until one lets the replay reach the next gap. Returns false if none does. */
   private fill(frame: Frame): boolean {
     const { gap, untried, culprits } = frame;
     for (let filler = untried.pop(); filler !== undefined; filler = untried.pop()) {
@@ -153,7 +156,7 @@ export class GapSearch {
     return { gap, mark: this.replay.mark(), untried: fillers, culprits };
   }
 
-  /** Adds the gaps up to a revision that can influence the result of an operation. */
+  /** Adds to `culprits` the gaps up to `revision` that can influence the operation's result. */
   private blameOperation(operation: EtcdOperation, revision: number, culprits: Set<Gap>): void {
     const { courses } = this.narrowed;
     for (const key of this.replay.keysRead(operation, courses.keys())) {
@@ -164,7 +167,8 @@ export class GapSearch {
       if (step.kind === 'put')
         blame(this.revokes.get(step.lease)?.filter((gap) => gap.revision <= revision) ?? [], culprits);
     }
-    // An answer that shows no change is wrong only because its own request did not fill the gap.
+    // If the operation's own revision is a gap, its answer may be wrong only because another request was chosen to fill
+    // that gap.
     const own = this.frames.findLast(({ gap }) => gap.revision <= revision)?.gap;
     if (own?.revision === operation.output?.revision && own !== undefined) blame([own], culprits);
   }
@@ -190,7 +194,7 @@ export class GapSearch {
   }
 }
 
-/** Adds those of the gaps that leave a choice. */
+/** Adds the gaps that have more than one filler to `culprits`. The others offer no alternative to try. */
 function blame(gaps: readonly Gap[], culprits: Set<Gap>): void {
   for (const gap of gaps) if (gap.fillers.length > 1) culprits.add(gap);
 }

@@ -6,39 +6,45 @@ import type { Leases } from './leases.js';
 import type { RevisionOrder } from './revision-order.js';
 import { deletionOf, type Write, writesOf } from './writes.js';
 
-/** Requests that nobody can tell apart by their effect, in the order of their calls. They are used in this order. */
+/**
+ * Interchangeable requests: their observable effects are the same. They are sorted by call and fill gaps in that order.
+ */
 export interface Pool {
   readonly members: EtcdOperation[];
-  /** The gaps that the first members fill. */
+  /** The gaps filled so far: `members[i]` fills `used[i]`. */
   readonly used: Gap[];
 }
 
-/** A write of a {@link Filler}, with what it demands of the key. */
+/** A write of a {@link Filler}, with its preconditions on the key. */
 export interface HiddenWrite extends Write {
   /** Whether the key must exist before. */
   readonly exists?: true;
-  /** The condition of its transaction about the key. */
+  /** The transaction's condition on this key. */
   readonly condition?: EtcdCondition;
-  /** Whether the request may leave the key alone: a revoke deletes it only if it has the lease. */
+  /**
+   * Whether the request may leave the key unchanged: a revoke deletes a key only if the key is attached to the lease.
+   */
   readonly optional?: boolean;
 }
 
-/** One way to make a revision: a pool of requests, and for transactions one of their branches. */
+/**
+ * A candidate for the write that created a gap's revision: a pool of requests and, for transactions, the branch taken.
+ */
 export interface Filler {
   readonly pool: Pool;
   readonly failure: boolean;
-  /** The conditions that hold. */
+  /** The conditions that must hold for this branch to be taken. */
   readonly conditions: readonly EtcdCondition[];
   readonly writes: readonly HiddenWrite[];
 }
 
-/** A revision that no acknowledged write is known to have made. */
+/** A revision that no acknowledged write is known to have created. */
 export interface Gap {
   readonly index: number;
   readonly revision: number;
-  /** Its maker was called by this time. */
+  /** The request that created this revision must have been called by this time. */
   readonly deadline: number;
-  /** Changes that it is known to have. */
+  /** The changes that are known to have happened at this revision. */
   readonly changes: readonly Change[];
   fillers: readonly Filler[];
 }
@@ -52,9 +58,9 @@ export interface Known {
 }
 
 /**
- * Finds the gaps, each with the requests that no fact keeps from filling it.
+ * Finds the gaps, and for each gap the fillers that contradict no known fact.
  *
- * @throws Contradiction if a gap has none
+ * @throws Contradiction if a gap has no such filler
  */
 export function gapsOf(known: Known): Gap[] {
   const { order, facts, pulse } = known;
@@ -81,7 +87,7 @@ export function gapsOf(known: Known): Gap[] {
     gap.fillers = [...own, ...others].filter((filler) => fits(filler, gap, known));
     if (gap.fillers.length === 0) throw unfilled(gap, known);
     gaps.push(gap);
-    // The matching will refuse these gaps. Further ones may be billions.
+    // With more gaps than timed-out writes, the matching is bound to fail. Stop here: billions of gaps may follow.
     if (unclear.length === 0 && ++unanswered > order.timedOut.length) break;
   }
   return gaps;
@@ -111,7 +117,7 @@ export function unfilled({ revision, changes }: Gap, { order }: Known): Contradi
 function fillersOf(operations: readonly EtcdOperation[], { facts, leases }: Known): Filler[] {
   const pools = new Map<string, Pool>();
   const fillers: Filler[] = [];
-  // Values that nobody saw make no difference.
+  // Ignore values that no client saw, so that requests which differ only in such values share a pool.
   const visible = (write: Write) =>
     facts.of(write.key).changes.some((change) => !change.write && change.value?.is === write.value)
       ? write

@@ -5,19 +5,20 @@ import { type Change, type Presence, saw } from './facts.js';
 import type { Gap, HiddenWrite, Known } from './gaps.js';
 import { deletionOf, type Write } from './writes.js';
 
-// The state of a key is a number: its version, plus VERSIONS times its revision if a condition asks for that revision.
+// A key's state is packed into one number: its version, plus VERSIONS times its revision if some transaction's
+// condition compares against that revision.
 const VERSIONS = 2 ** 26;
 const ABSENT = 0;
 /** Stands for any version. */
 const PRESENT = VERSIONS - 1;
 
-/** How many writes in gaps the later facts about a key demand, and how many they allow. */
+/** The least and the most writes to a key that the coming gaps can contain, given the later facts about the key. */
 export interface Cost {
   readonly least: number;
   readonly most: number;
 }
 
-/** Has only the states from which the later facts can come true. */
+/** The cost of each state of a key. States that contradict the later facts are left out. */
 type Costs = ReadonlyMap<number, Cost>;
 
 /** A gap in which the key may change. */
@@ -43,24 +44,24 @@ interface Step {
   readonly presence?: Presence;
 }
 
-/** The first revisions whose gaps can influence the key after a step. */
+/** For the key after the step at `revision`: the earliest revisions whose gaps can still influence it. */
 interface Roots {
   readonly revision: number;
-  /** For its state. */
+  /** The earliest that can influence the key's packed state. */
   readonly state: number;
-  /** For its revision and its lease, too. */
+  /** The earliest that can influence anything about the key, including its revision and its lease. */
   readonly whole: number;
 }
 
 /**
- * Follows one key through its facts and gaps, whatever happens to other keys. This finds most violations, removes most
- * fillers, and tells the search which writes the key still needs.
+ * Tracks the possible states of one key through its facts and gaps, ignoring all other keys. This finds most
+ * violations, rules out most fillers, and tells the search which writes the key still needs.
  */
 export class KeyCourse {
   readonly openings: Opening[] = [];
   private roots: Roots[] = [];
   private readonly counted: boolean;
-  /** Revisions that the conditions of fillers ask for. */
+  /** Revisions that the fillers' conditions compare against. */
   private readonly expected = new Set<number>();
 
   constructor(
@@ -80,7 +81,7 @@ export class KeyCourse {
     return opening;
   }
 
-  /** Notes which revisions the conditions of these writes ask for. */
+  /** Records the revisions that the conditions of these writes compare against. */
   expect(writes: Opening['writes']): void {
     for (const write of writes) if (write?.condition) this.expected.add(write.condition.revision);
   }
@@ -93,7 +94,10 @@ export class KeyCourse {
     );
   }
 
-  /** The state after a write, or after none, in a gap; undefined if that contradicts what is known about the gap. */
+  /**
+   * The key's state after a gap that applies `write` (undefined: no write). Returns undefined if that contradicts what
+   * is known about the gap.
+   */
   next(state: number, write: HiddenWrite | undefined, { gap, change, still }: Opening): number | undefined {
     if ((write?.exists && state === ABSENT) || (write?.condition && !holds(write.condition, state))) return undefined;
     if (write === undefined || (state === ABSENT && !write.always)) return change ? undefined : state;
@@ -103,8 +107,8 @@ export class KeyCourse {
   /**
    * Computes the costs of all openings.
    *
-   * @param partial whether writes that the history lacks may have changed the key in any gap
-   * @throws Contradiction if no writes in the gaps make all facts about the key true
+   * @param partial whether writes that are missing from the history may have changed the key in any gap
+   * @throws Contradiction if no choice of writes in the gaps satisfies all facts about the key
    */
   follow(partial: boolean): void {
     const steps = this.steps();
@@ -125,7 +129,10 @@ export class KeyCourse {
     if (this.openings.length > 0) this.addCosts(steps, reached);
   }
 
-  /** The gaps up to a revision whose fillers can influence the key's state, or with `whole` anything about it. */
+  /**
+   * The gaps up to `revision` whose fillers can influence the key's state. With `whole`, also those that can influence
+   * its revision or its lease.
+   */
   influences(revision: number, whole: boolean): Gap[] {
     const { roots, openings } = this;
     const root = roots[firstAt(roots, (each) => each.revision > revision) - 1];

@@ -3,9 +3,9 @@ import type { EtcdOperation } from './contradiction.js';
 interface Lease {
   readonly grants: EtcdOperation[];
   readonly revokes: EtcdOperation[];
-  /** Keys that some request puts with it. */
+  /** Keys that some request puts with this lease. */
   readonly keys: Set<string>;
-  /** Those of them for which the answer to such a put does not show that it took effect. */
+  /** The subset of {@link keys} with such a put whose answer does not show that it took effect. */
   readonly hidden: Set<string>;
 }
 
@@ -40,8 +40,8 @@ export class Leases {
   }
 
   /**
-   * Whether the revisions do not tell when the lease exists. etcd's tests have no such leases: they learn a new id from the
-   * answer to each grant.
+   * Whether the lease is "loose": the revisions do not determine when it exists, for example because it was granted
+   * twice. etcd's tests have no such leases, because each grant returns a new id.
    */
   readonly isLoose = (id: string): boolean => {
     const { grants, revokes } = this.of(id);

@@ -4,9 +4,9 @@ import type { Filler, Gap, HiddenWrite, Known, Pool } from './gaps.js';
 import type { Cost, KeyCourse, Opening } from './key-course.js';
 import type { Narrowed } from './narrow-gaps.js';
 
-/** Number of gaps ahead for which the keys must still allow enough writes. */
+/** How many gaps to look ahead when checking that the keys allow enough writes to fill them. */
 const HORIZON = 100;
-/** With no more writes to spare than these, a choice must keep later writes possible. */
+/** With at most this many spare writes, the score strongly prefers fillers that keep later writes possible. */
 const TIGHT = 4;
 
 export interface Choices {
@@ -23,12 +23,12 @@ interface Need {
   readonly writes: number;
 }
 
-/** Tells the search which fillers of a gap leave the later facts possible, and which to try first. */
+/** Tells the search which fillers of a gap are consistent with the later facts, and which to try first. */
 export class Lookahead {
-  /** For each gap, the most keys that the gaps before it can write together. */
+  /** Prefix sums: for each gap, the maximum total number of key writes in the gaps before it. */
   private readonly capacity = [0];
 
-  /** @param store the state of the replay, which is always the one before the gap in question */
+  /** @param store the replay's state, which is always the state just before the gap being asked about */
   constructor(
     private readonly gaps: readonly Gap[],
     private readonly narrowed: Narrowed,
@@ -76,7 +76,10 @@ export class Lookahead {
     };
   }
 
-  /** Prefers the key that is due first, as many needed writes as the gaps must average, and no waste of later writes. */
+  /**
+   * Scores a filler. It scores higher if it writes the key that is due first, if the number of needed writes that it
+   * supplies is close to `pressure`, and if it keeps later writes possible.
+   */
   private score(
     writes: readonly HiddenWrite[],
     openings: ReadonlyMap<string, Opening>,
@@ -102,7 +105,10 @@ export class Lookahead {
     return thrift - Math.min(rank, 3) - 2 * harm - Math.abs(gain - pressure) - 0.01 * writes.length;
   }
 
-  /** The number of needed writes that each gap must make on average; or the keys that together need too many. */
+  /**
+   * How many needed writes each gap must supply on average. If the gaps cannot supply enough, returns the keys that
+   * together need too many.
+   */
   private pressure({ index }: Gap, needs: readonly Need[]): number | Set<KeyCourse> {
     let total = 0;
     let pressure = 0;
@@ -117,7 +123,10 @@ export class Lookahead {
     return pressure;
   }
 
-  /** How many more writes the keys allow than the next gaps take; or the keys that together allow too few. */
+  /**
+   * The slack: how many more writes the keys allow than the next gaps require. If it is negative, returns the keys that
+   * together allow too few.
+   */
   private spareWrites(gap: Gap): number | Set<KeyCourse> {
     const allowed = new Map<KeyCourse, { due: number; left: number }>();
     const consulted = new Set<KeyCourse>();

@@ -2,17 +2,17 @@ import type { EtcdOperation } from './contradiction.js';
 import type { Gap, Pool } from './gaps.js';
 
 /**
- * Keeps a request in reserve for each gap that is not filled yet: a bipartite matching, which is repaired along augmenting
- * paths. The search so notices at once if it uses a request that a much later gap needs.
+ * Reserves a request for each unfilled gap, as a bipartite matching that is repaired along augmenting paths. This lets
+ * the search notice at once when it uses a request that a much later gap needs.
  */
 export class Matching {
   private readonly gapOf = new Map<EtcdOperation, Gap>();
   private readonly requestOf = new Map<Gap, EtcdOperation>();
 
   /**
-   * Finds a request for a gap that has none.
+   * Reserves a request for a gap that has none.
    *
-   * @returns undefined, or if there is none, the pools that are too small for the gaps that depend on them
+   * @returns undefined on success; otherwise the pools that are too small for the gaps that depend on them
    */
   reserve(gap: Gap): ReadonlySet<Pool> | undefined {
     const wantedBy = new Map<EtcdOperation, Gap>();

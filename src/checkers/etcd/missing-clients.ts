@@ -3,17 +3,19 @@ import { mayChange } from '../models/etcd-store.js';
 import type { EtcdOperation } from './contradiction.js';
 import type { Watch } from './watch-records.js';
 
-/** Values that nobody wrote, from which missing files are more likely than a store that invents values. */
+/**
+ * With at least this many values that no request wrote, missing files are more likely than a store that invents values.
+ */
 const FOREIGN_VALUES = 3;
 
 /** Why a history seems to lack the operations of some clients. */
 export interface MissingClients {
-  /** False if a store that makes changes by itself would give the same history. */
+  /** False if a store that makes unrequested changes could produce the same history. */
   readonly certain: boolean;
   readonly text: string;
 }
 
-/** Tells a part of a report, such as the file of one client, from a whole one. */
+/** Detects a partial report, such as the file of a single client. Returns undefined if the report seems complete. */
 export function missingClients(
   operations: readonly EtcdOperation[],
   watches: readonly Watch[],
@@ -35,7 +37,8 @@ export function missingClients(
     }
   }
   const foreign = new Set<number>();
-  // If a request of this history may have made a revision without an answer, the store may have applied it twice.
+  // Set if a value of this history shows up at a revision that no answer accounts for. The store may then have applied
+  // a request twice.
   let isOwnSeen = false;
   const see = ({ value, revision }: { readonly value?: string; readonly revision: number }) => {
     if (value === undefined || answered.has(revision)) return;
@@ -45,7 +48,8 @@ export function missingClients(
   for (const { output } of operations) {
     for (const { found } of output?.past ? [output.past] : (output?.txn?.results ?? [])) found.forEach(see);
   }
-  // Watches without any operation are judged by themselves.
+  // If the report has watches but no operations, the watches are judged alone, and their values do not count as
+  // foreign.
   for (const { responses } of operations.length > 0 ? watches : [])
     for (const { events } of responses) events.forEach(see);
   const tooFew = last - 1 > changes;

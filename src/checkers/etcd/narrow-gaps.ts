@@ -1,7 +1,7 @@
 import { type Filler, type Gap, type HiddenWrite, type Known, type Pool, unfilled } from './gaps.js';
 import { KeyCourse, type Opening } from './key-course.js';
 
-/** Rounds after which the search takes over, even if a further one would remove more fillers. */
+/** Maximum number of narrowing rounds. Then the search takes over, even if another round would remove more fillers. */
 const ROUNDS = 6;
 
 /** The keys that may change in the gaps. */
@@ -12,9 +12,9 @@ export interface Narrowed {
 }
 
 /**
- * Removes fillers that contradict the course of one of their keys, or that another gap needs.
+ * Removes fillers that contradict the {@link KeyCourse} of one of their keys, or that another gap needs.
  *
- * @throws Contradiction if a gap has no filler left, or the facts about a key cannot come true
+ * @throws Contradiction if a gap has no filler left, or the facts about a key cannot all hold
  */
 export function narrow(gaps: readonly Gap[], known: Known): Narrowed {
   for (let round = 1; ; round++) {
@@ -33,7 +33,7 @@ export function narrow(gaps: readonly Gap[], known: Known): Narrowed {
   }
 }
 
-/** A request that is the only one for a gap cannot fill another. */
+/** If a request is the only candidate for one gap, removes it from all other gaps. */
 function reserveSoleFillers(gaps: readonly Gap[], known: Known): void {
   const reserved = new Map<Pool, Gap>();
   for (const gap of gaps) {
@@ -94,7 +94,7 @@ function possibleFillers(gap: Gap, openings: ReadonlyMap<string, Opening>): Fill
   return gap.fillers.filter(({ writes }) => {
     const isAllowed = (write: HiddenWrite) => allows(openings.get(write.key) as Opening, write);
     if (!needed.every(({ course }) => writes.some(({ key }) => key === course.key))) return false;
-    // A revoke must delete some key, and a key that it may leave alone is no obstacle.
+    // A revoke must delete at least one key, but it need not be able to delete all of them.
     if (writes[0]?.optional) return writes.some((write) => isAllowed({ ...write, exists: true }));
     return writes.every(isAllowed);
   });

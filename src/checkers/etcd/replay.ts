@@ -26,14 +26,17 @@ class UndoableMap<Item> extends Map<string, Item> {
   }
 }
 
-/** A point of a replay to which it can return. */
+/** A checkpoint to which a replay can roll back. */
 export interface Mark {
   readonly revision: number;
   readonly changes: number;
   readonly operations: number;
 }
 
-/** Executes the operations in the order of their revisions against the model of the store, and can go back. */
+/**
+ * Executes the operations in the order of their revisions against the model of the store. It can roll back to a {@link
+ * Mark}.
+ */
 export class Replay {
   /** The operations so far. */
   readonly executed: EtcdOperation[] = [];
@@ -80,10 +83,10 @@ export class Replay {
   }
 
   /**
-   * Executes the operations that found the current revision, and goes on up to the next gap or to the end.
+   * Executes the operations that saw the current revision, then continues up to the next gap or to the end.
    *
-   * @param filler the request that made the current revision
-   * @returns the first operation whose answer is wrong, and the revision at which it found the store
+   * @param filler the request that created the current revision
+   * @returns the first operation whose answer is wrong, and the store's revision when it executed
    */
   advance(filler?: EtcdOperation): { readonly operation: EtcdOperation; readonly revision: number } | undefined {
     const { state, known } = this;
@@ -108,7 +111,7 @@ export class Replay {
     }
   }
 
-  /** Those of these keys on which the result of an operation depends. */
+  /** The subset of `keys` on which the operation's result depends. */
   keysRead({ input }: EtcdOperation, keys: Iterable<string>): string[] {
     if (input.f === 'lease-revoke') return [...this.known.leases.of(input.lease).keys];
     if (input.f !== 'txn') return [];
@@ -127,7 +130,10 @@ export class Replay {
     return execute(this.state, operation.input, operation.output, this.known.leases.isLoose);
   }
 
-  /** Whether a put can have found its lease gone. A revoke of a lease without keys makes no revision, so it is no filler. */
+  /**
+   * Whether the lease may already have been revoked when the put executed. Revoking a lease without keys creates no
+   * revision, so such a revoke never appears as a filler.
+   */
   private mayBeGone(lease: string, put: EtcdOperation): boolean {
     const { state } = this;
     const { leases } = this.known;

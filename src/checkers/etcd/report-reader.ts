@@ -12,7 +12,7 @@ export class ReportReader {
   readonly operations: EtcdOperation[] = [];
   readonly refusals: Refusal[] = [];
   readonly watches: Watch[] = [];
-  /** Fields of ranges that make their results unclear. */
+  /** Unsupported fields of range requests. The results of such ranges cannot be checked. */
   readonly unsupported = new Set<string>();
   /** Fields of answers, and of watches, that no rule looks at. */
   readonly unused = new Set<string>();

@@ -4,26 +4,30 @@ import { mayChange } from '../models/etcd-store.js';
 import { Contradiction, type EtcdOperation, who } from './contradiction.js';
 import type { Leases } from './leases.js';
 
-/** The acknowledged operations that answered with one revision. */
+/** A revision, with the acknowledged operations whose answers carry it. */
 export interface Revision {
   readonly revision: number;
-  /** The write that made it, if its answer shows that. */
+  /** The write that created this revision, if that write's answer proves it. */
   maker?: EtcdOperation;
-  /** Writes whose answers do not show whether they changed anything. One of them may have made it. */
+  /** Writes whose answers do not show whether they changed anything. One of them may have created this revision. */
   readonly unclear: EtcdOperation[];
-  /** All but the maker, in the order of their calls. */
+  /** All operations except the {@link maker}, in the order of their calls. */
   readonly others: EtcdOperation[];
-  /** Acknowledged compactions up to it. */
+  /** Acknowledged requests to compact up to this revision. */
   readonly compactions: EtcdOperation[];
-  /** The first operation to return that shows the store at this revision or a later one. */
+  /** Of the operations that saw this revision or a later one, the one that returned first. */
   firstToReturn?: EtcdOperation;
-  /** The latest call of an operation that took effect before {@link others} did. */
+  /**
+   * The latest call time among the operations that took effect before {@link others}. Those cannot have taken effect
+   * earlier than this.
+   */
   notBefore: number;
 }
 
 /**
- * The order of the acknowledged operations. Each answer has the store's revision, and each write raises it by one, so
- * there is nothing to search: a revision's maker comes first, and then the operations that found this revision.
+ * The order of the acknowledged operations. Each answer carries the store's revision, and each write raises it by one,
+ * so no search is needed: the write that created a revision (its "maker") comes first, then the operations that saw
+ * that revision.
  */
 export class RevisionOrder {
   /** Ascending. Revisions that no answer names are missing. */
@@ -53,7 +57,7 @@ export class RevisionOrder {
     return this.byNumber.get(revision);
   }
 
-  /** The first operation to return that shows the store at this revision or a later one. */
+  /** Of the operations that saw this revision or a later one, the one that returned first. */
   reachedBy(revision: number): EtcdOperation | undefined {
     return this.revisions[firstAt(this.revisions, (each) => each.revision >= revision)]?.firstToReturn;
   }
@@ -116,7 +120,7 @@ function refuseIfAfter(earlier: EtcdOperation | undefined, operation: EtcdOperat
   );
 }
 
-/** The steps that a transaction executed, by its answer. */
+/** The steps that a transaction executed, according to its answer. */
 export function stepsTaken({ input, output }: EtcdOperation): readonly EtcdStep[] {
   if (input.f !== 'txn' || output?.txn === undefined) return [];
   return output.txn.failure ? input.otherwise : input.then;
@@ -136,7 +140,10 @@ function hasChanged(operation: EtcdOperation, leases: Leases): boolean | undefin
   );
 }
 
-/** The lease of a put that is a request by itself. In etcd's model, such a put does nothing if its lease is gone. */
+/**
+ * If the operation is a single unconditional put with a lease, returns that lease. In etcd's model, such a put does
+ * nothing if its lease is gone.
+ */
 export function leaseOfSolePut(operation: EtcdOperation): string | undefined {
   const [step, other] = stepsTaken(operation);
   const isPlain = operation.input.f === 'txn' && operation.input.conditions.length === 0 && other === undefined;

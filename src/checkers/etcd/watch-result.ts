@@ -9,9 +9,9 @@ const MAX_ANOMALIES = 3;
 
 export interface JudgedWatches {
   readonly report: ReportReader;
-  /** The first violation of each watch that is wrong by itself. */
+  /** The first violation of each watch that breaks a rule on its own, such as delivering events out of order. */
   readonly violations: readonly Contradiction[];
-  /** The decision about the operations and the other watches. */
+  /** The decision about the operations together with the watches that have no such violation. */
   readonly together: Decision;
   /** The decision about the operations alone. */
   readonly alone: Decision;

@@ -7,7 +7,7 @@ export interface Write {
   readonly deletes: boolean;
   /** Number of puts after the last delete. 0: the key does not exist afterwards. */
   readonly puts: number;
-  /** Whether it is a change even if the key did not exist. */
+  /** Whether the write changes the store even if the key did not exist. A plain delete does not. */
   readonly always: boolean;
   /** Value and lease of the last put. */
   readonly value: StoredValue;

@@ -9,17 +9,26 @@ import { UnderFaults } from './under-faults.js';
 
 export const EVIDENCE = 'evidence';
 
-/** In place of a nemesis: the harness has killed a node that did not come back under other faults, to start it without them. */
+/**
+ * A pseudo nemesis name. It marks a kill by the harness itself: a node did not come back while other faults were in
+ * force, so the harness restarts it without them.
+ */
 export const SECOND_START = 'second start';
 
 export interface EvidenceOptions {
-  /** The run's nemeses, with the kinds of faults that each may inject. A step of a sequence must play its round. */
+  /**
+   * The run's nemeses, with the kinds of faults that each may inject. `isStep` marks a step of a fault sequence: each
+   * step must inject a fault.
+   */
   readonly nemeses: readonly {
     readonly name: string;
     readonly kinds: readonly FaultKind[];
     readonly isStep?: boolean;
   }[];
-  /** Kinds of faults that the nemeses would inject too, but that the backend or the system does not support, or that it is spared. */
+  /**
+   * Kinds of faults that the nemeses would also inject, but that the backend or the system does not support, or that
+   * are left out by default (`isSpared`).
+   */
   readonly leftOut?: readonly {
     readonly nemesis: string;
     readonly kind: FaultKind;
@@ -43,17 +52,22 @@ export interface EvidenceOptions {
 /** The share of the intended operations that must be acknowledged. With fewer, the cluster was hardly tested. */
 const LEAST_SHARE = 0.05;
 
-/** A run gets a warning if so many operations were dropped, and so many times as many as were acknowledged. */
+/**
+ * A run gets a warning if at least `least` operations were dropped, and more than `times` times as many as were
+ * acknowledged.
+ */
 const MANY_DROPPED = { least: 100, times: 20 } as const;
 
 const LEAST_DURING_FAULTS = 10;
 
-/** Whether a run so far has had the operations under faults and the leader change that its evidence needs. */
+/** Whether the run already has enough operations acknowledged under faults, and a leader change if one is expected. */
 export function hasMetFaults({ okDuringFaults, leaders }: RunCounts, expectLeaderChange: boolean): boolean {
   return okDuringFaults >= LEAST_DURING_FAULTS && (leaders.changes > 0 || !expectLeaderChange);
 }
 
-/** Faults of nodes whose probes measure time. If such a probe fails, the machine was busy; it says nothing about the node. */
+/**
+ * Node faults whose probes measure time. If such a probe fails, the machine was busy; it says nothing about the node.
+ */
 const MEASURED_IN_TIME: readonly FaultKind[] = ['clock-jump', 'clock-rate', 'disk-slow'];
 
 /**
@@ -128,7 +142,7 @@ class EvidenceChecker implements Checker {
     return this.unconfirmed.length > 0 ? 'probe-failed' : 'thin-evidence';
   }
 
-  /** The faults after whose end a node was not in service. */
+  /** The heals after which a node did not return to service. */
   private notBack(): FaultEvent[] {
     return this.unconfirmed.filter(
       ({ phase, fault }) => phase === 'heal' && 'nodes' in fault && !MEASURED_IN_TIME.includes(fault.kind),
@@ -166,7 +180,7 @@ class EvidenceChecker implements Checker {
         `only ${count(okDuringFaults, 'operation')} succeeded while a fault was in force, at least ${minOkDuringFaults} are needed`,
       );
     }
-    // Without any fault, no leader should have been deposed.
+    // If no fault was injected, a missing leader change is not a further reason for doubt.
     const hadNoFault = nemeses.length > 0 && idle.length === nemeses.length;
     if (expectLeaderChange && leaders.changes === 0 && !(hadNoFault && leaders.known)) {
       doubts.push(
@@ -178,7 +192,10 @@ class EvidenceChecker implements Checker {
     return doubts;
   }
 
-  /** Enough succeeded for a verdict, but the cluster did far less than the run asked of it. */
+  /**
+   * Warnings for a run with enough successes for a verdict, but in which the cluster served far less than it was asked
+   * to.
+   */
   private hardlyServed(): string[] {
     const { ok } = this.counts;
     const dropped = this.options.dropped?.() ?? 0;

@@ -8,7 +8,7 @@ export class LeaderChanges {
   changes = 0;
   private leader: string | undefined;
   private term = -1;
-  /** Nodes that reported last that they lead. */
+  /** Nodes whose latest status says that they are the leader. */
   private readonly leading = new Set<string>();
 
   get known(): boolean {

@@ -4,7 +4,7 @@ import type { FaultKind } from '../../core/ports/faults.js';
 import { BugEffects } from './bug-effects.js';
 import { LeaderChanges } from './leader-changes.js';
 
-/** Counts operations, faults and leader changes while a run goes on, for its progress, its record and its verdict. */
+/** Counts operations, faults and leader changes during a run, for its progress line, its record and its verdict. */
 export class RunCounts {
   ok = 0;
   fail = 0;

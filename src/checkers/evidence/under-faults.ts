@@ -1,18 +1,20 @@
 import type { RunEvent } from '../../core/history/events.js';
 import type { Micros } from '../../core/kernel/units.js';
 
-/** Faults that last less in all tell nothing: a cluster may need that long for one election. */
+/**
+ * If the faults last less than this in total, an outage proves nothing: a cluster may need that long for one election.
+ */
 const LEAST_US = 3_000_000;
 
 /**
- * Tells whether any operation succeeded while a fault was wholly in force. The event of a heal comes only after its probe, and by
- * then a cluster that served nobody may have served many.
+ * Tracks whether any operation succeeded between the injection of a fault and the start of its heal. The heal event
+ * itself is too late a bound: it is recorded only after its probe, and by then the cluster may be serving again.
  */
 export class UnderFaults {
-  /** For each confirmed fault in force: since when, and when an operation first succeeded under it. */
+  /** For each confirmed fault in force: when it began, and when the first operation succeeded under it. */
   private readonly inForce = new Map<number, { readonly sinceUs: Micros; okUs?: Micros }>();
   private lastedUs: Micros = 0;
-  /** Overlapping faults count once. */
+  /** The end of the time already counted in `lastedUs`, so that overlapping faults count only once. */
   private countedUntilUs: Micros = 0;
   private hasServed = false;
 

@@ -2,8 +2,8 @@ import type { Checker, CheckResult } from '../../core/contracts/checker.js';
 import { stepsOf } from './steps.js';
 
 /**
- * Lets a checker find a violation only if the final read of every key succeeded. Otherwise, for example after a run was
- * interrupted, missing updates might still have appeared, so the verdict is `unknown`.
+ * Wraps a checker so that it reports a violation only if the final read of every key succeeded. Otherwise, for example
+ * after an interrupted run, the missing updates might still have appeared, so the verdict is `unknown`.
  */
 export function afterFinalReads(checker: Checker): Checker {
   const unread = new Set<string>();

@@ -14,9 +14,9 @@ export interface GuaranteeKind {
   readonly aliases?: readonly string[];
   /** Names of the operations that such objects have. */
   readonly operations: readonly string[];
-  /** Whether the object holds a sum, which can start at another number than 0. */
+  /** Whether the object holds a sum, whose initial value need not be 0. */
   readonly sums?: boolean;
-  /** If the object is a collection, the operation that adds an element. It can start with elements. */
+  /** For a collection, the name of the operation that adds an element. A collection can have initial elements. */
   readonly adds?: string;
   /** Whether only the end of a history shows what was lost. */
   readonly needsEnd?: boolean;

@@ -14,8 +14,8 @@ export interface GuaranteeOptions {
   /** Initial value of the objects: a sum, balances, or a list of elements. Default: empty, or 0. */
   readonly initial?: Value;
   /**
-   * Whether the guarantee is only assumed. Behaviour that another guarantee for the same operations allows is then no
-   * violation. Default: false.
+   * Whether the guarantee was guessed, not stated. Behaviour that another guarantee for the same operations allows is
+   * then not a violation. Default: false.
    */
   readonly assumed?: boolean;
   /**
@@ -23,11 +23,14 @@ export interface GuaranteeOptions {
    * to any later one (`real-time`), or whether the reads only have to fit one order (`any`). Default: `session`.
    */
   readonly order?: ReadOrder;
-  /** Only for `set-full`: whether each final read must return all that was acknowledged or read before them. Default: false. */
+  /**
+   * Only for `set-full`: whether each final read must return every element that was acknowledged or read before the
+   * final reads began. Default: false.
+   */
   readonly everyFinalRead?: boolean;
   /**
-   * Only for `total-queue`: whether a drained queue is valid, with a warning, if each missing value may have been removed by a
-   * dequeue with an unknown outcome. Default: false, so it is unknown.
+   * Only for `total-queue`. It applies if values are missing from a drained queue, but dequeues with an unknown outcome
+   * may have removed all of them. True: the verdict is `valid`, with a warning. False (the default): it is `unknown`.
    */
   readonly excusesRemovals?: boolean;
   /**

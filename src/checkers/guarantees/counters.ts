@@ -48,7 +48,9 @@ export const checkBoundedCounter: CheckGuarantee = (operations, context) => {
   };
 };
 
-/** Finds a read whose number is no possible sum of the additions that had begun by then, whichever took effect. */
+/**
+ * Finds a read whose result is out of range even if any subset of the additions begun by then may have taken effect.
+ */
 export function checkAnySums(operations: readonly Operation[], context: GuaranteeContext): KeyResult | undefined {
   const initial = initialSum(context);
   const possible = windowsOf(additionsOf(operations));
@@ -73,9 +75,9 @@ export function additionsOf(operations: readonly Operation[]): Addition[] {
 }
 
 /**
- * The successful reads. One that found nothing has read 0.
+ * The successful reads. A read that returned null counts as 0.
  *
- * @throws AssayError `bad-file` if a read returned something else than a number
+ * @throws AssayError `bad-file` if a read returned anything other than a number
  */
 export function sumsRead(operations: readonly Operation[]): Operation[] {
   return operations
@@ -122,7 +124,7 @@ function windowsOf(additions: readonly Addition[]) {
   };
 }
 
-/** Sums of the first 0, 1, 2, … numbers. */
+/** Prefix sums, starting with 0. */
 function sums(numbers: readonly number[]): number[] {
   const result = [0];
   for (const [index, number] of numbers.entries()) result.push((result[index] as number) + number);

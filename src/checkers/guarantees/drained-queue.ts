@@ -3,13 +3,14 @@ import type { InvokeEvent, ProcessId, RunEvent } from '../../core/history/events
 import { guarantee } from './checker.js';
 
 /**
- * Checks that a queue loses nothing (`total-queue`) in a run whose final operations dequeue until nothing is left. A final
- * dequeue that finds the queue empty counts as a drain. Faults leave dequeues with an unknown outcome in most runs, and no
- * repetition would change that. So a value that one of them may have removed is only a warning.
+ * Checks that a queue loses nothing (`total-queue`) in a run whose final operations dequeue until nothing is left. A
+ * final dequeue that finds the queue empty counts as a drain. In most runs, faults leave some dequeues with an unknown
+ * outcome, and repeating the run would not help. So a missing value that such a dequeue may have removed is only a
+ * warning.
  */
 export function drainedQueue(): Checker {
   const checker = guarantee('total-queue', { excusesRemovals: true });
-  /** Kept until the end, because only the completion of a dequeue shows whether it is a drain. */
+  /** Events of the final phase. They are buffered, because only its completion shows whether a dequeue is a drain. */
   const final: RunEvent[] = [];
   let isFinal = false;
   return {

@@ -64,8 +64,8 @@ export const checkLongFork: CheckGuarantee = (operations, { initial = null }) =>
 };
 
 /**
- * Records each pair of keys of which the transaction saw only one written. Returns an earlier transaction that saw only
- * the other one written, if any.
+ * Records each pair of keys where the transaction saw one key written and the other not. Returns an earlier transaction
+ * that saw the opposite, if any.
  */
 function forkOf(pairs: Map<string, Seen>, operation: Operation, states: ReadonlyMap<string, boolean>) {
   const there = [...states].filter(([, isWritten]) => isWritten).map(([key]) => key);

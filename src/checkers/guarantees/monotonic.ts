@@ -13,9 +13,10 @@ import {
 } from './operation.js';
 
 /**
- * Checks numbers that only grow: no client sees one shrink, and all reads agree on which of two grew first
- * (jepsen.tests.monotonic-cycle). A read returns one number, or a map of numbers. Each number puts the reads into an
- * order, and so does each client or, if `order` says so, real time. The check looks for a cycle in these orders.
+ * Checks numbers that only grow: no client sees a number shrink, and all reads agree on which of two numbers grew first
+ * (jepsen.tests.monotonic-cycle). A read returns one number or a map of numbers. The values of each number order the
+ * reads. So does each client's session or, depending on `order`, real time. The check looks for a cycle in these
+ * orders.
  */
 export const checkMonotonic: CheckGuarantee = (operations, { order = 'session' }) => {
   const reads = operations.filter(({ f, end, answer }) => f === 'read' && end === 'ok' && answer !== null);
@@ -40,8 +41,8 @@ export const checkMonotonic: CheckGuarantee = (operations, { order = 'session' }
 };
 
 /**
- * For each read, those that must come after it. Auxiliary nodes, from `reads.length` on, connect all reads of one number
- * with all reads of the next greater one, so that the graph stays small.
+ * Builds the graph: for each read, the reads that must come after it. To keep it small, an auxiliary node (index
+ * `reads.length` or higher) links all reads of one value to all reads of the next greater value.
  */
 function successorsOf(reads: readonly Operation[], order: ReadOrder): number[][] {
   const successors: number[][] = reads.map(() => []);

@@ -21,8 +21,8 @@ export interface Operation {
 }
 
 /**
- * Which orders of reads `monotonic` respects besides that of the numbers: none, that of each client, or that of all clients
- * in real time.
+ * The order of reads that `monotonic` enforces in addition to the order of the numbers read: none, each client's own
+ * order, or real-time order across clients.
  */
 export type ReadOrder = 'any' | 'session' | 'real-time';
 
@@ -31,11 +31,14 @@ export interface GuaranteeContext {
   readonly key: string;
   /** The object's initial value, if it is known. */
   readonly initial?: Value;
-  /** Whether the guarantee is only assumed. Behaviour that another guarantee allows is then no violation. */
+  /** Whether the guarantee was guessed, not stated. Behaviour that another guarantee allows is then not a violation. */
   readonly assumed: boolean;
   /** Only for `monotonic`. Default: `session`. */
   readonly order?: ReadOrder;
-  /** Only for `set-full`: whether each final read must return all that was acknowledged or read before them. Default: false. */
+  /**
+   * Only for `set-full`: whether each final read must return every element that was acknowledged or read before the
+   * final reads began. Default: false.
+   */
   readonly everyFinalRead?: boolean;
   readonly excusesRemovals?: boolean;
 }
@@ -46,10 +49,10 @@ export interface KeyResult {
   /** One sentence: what holds, what is wrong, or what is missing for a verdict. */
   readonly summary: string;
   readonly anomalies: readonly Anomaly[];
-  /** Set if the verdict is `unknown` only because nothing happened to the object that the guarantee is about. */
+  /** Set if the verdict is `unknown` only because the object had no operations that the guarantee applies to. */
   readonly idle?: true;
   readonly caveat?: 'not-judged';
-  /** Of a valid object: how many values are missing that operations with an unknown outcome may have removed. */
+  /** For a valid object: the number of missing values that operations with an unknown outcome may have removed. */
   readonly excused?: number;
 }
 
@@ -69,7 +72,10 @@ export const AT_FIRST = -1;
 /** Checks the operations of one object, which are sorted by call. */
 export type CheckGuarantee = (operations: readonly Operation[], context: GuaranteeContext) => KeyResult;
 
-/** @param sums whether the object is a number: an addition without a value then adds one, whatever it returns */
+/**
+ * @param sums whether the object is a counter. If so, an addition invoked without a value adds one, whatever it
+ *   returns.
+ */
 export function operationOf(pair: PairedOperation, sums = true): Operation {
   const { invoke, completion } = pair;
   const end = completion?.kind === 'ok' || completion?.kind === 'fail' ? completion.kind : 'unknown';

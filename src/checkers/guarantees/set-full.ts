@@ -9,7 +9,7 @@ interface Element {
   readonly add: Operation;
   /** Of the reads that returned the element, the one that ended last. */
   seen?: Operation;
-  /** The one that ended first. */
+  /** Of the reads that returned the element, the one that ended first. */
   firstSeen?: Operation;
 }
 
@@ -25,7 +25,7 @@ export const checkSetFull: CheckGuarantee = (operations, { key, everyFinalRead }
     if (add.f === 'read') continue;
     const text = canonicalJson(add.asked);
     const known = elements.get(text);
-    // If a value is added twice, only the second add may be acknowledged.
+    // If a value was added twice, prefer the add that was acknowledged, which may be the second.
     if (!known || (known.add.end !== 'ok' && add.end === 'ok')) elements.set(text, { value: add.asked, add });
   }
   const set = nameOf(key, 'set');
@@ -69,7 +69,7 @@ export const checkSetFull: CheckGuarantee = (operations, { key, everyFinalRead }
   };
 };
 
-/** A read that lacks elements, and an earlier one that returned the first of them. */
+/** A read that lacks the elements `lost`. `sighting` is an earlier read that returned the first lost element. */
 interface Loss {
   readonly read: Operation;
   readonly lost: readonly Element[];

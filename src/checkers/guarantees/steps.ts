@@ -2,11 +2,11 @@ import type { Operation as Invoked, Value } from '../../core/history/events.js';
 import type { PairedOperation } from '../../core/history/pairing.js';
 import { type Operation, operationOf } from './operation.js';
 
-/** One access to one key, with the names that single operations have: `read`, `write`, `append`. */
+/** One access to one key. `f` is named as for single operations: `read`, `write`, `append`. */
 export interface Step {
   readonly f: string;
   readonly key: string;
-  /** Of a read, the value that it returned: null before its completion. */
+  /** For a read: the value that it returned, or null in its invocation. */
   readonly value: Value;
 }
 
@@ -39,7 +39,7 @@ export function singleOperations(pair: PairedOperation, missing: Value): readonl
   });
 }
 
-/** A transaction that only reads, as one read that returned a map. No other operation gives one. */
+/** Converts a read-only transaction into one read that returned a map. Returns nothing for any other operation. */
 export function snapshotRead(pair: PairedOperation): readonly Keyed[] {
   const whole = operationOf(pair);
   if (whole.f !== 'txn' || stepsOf(pair.invoke).some(({ f }) => f !== 'read')) return [];

@@ -4,7 +4,10 @@ const MAX_RANGES = 10_000;
 /** Tolerance, because the sum of fractions depends slightly on their order. */
 export const SLACK = 1e-6;
 
-/** The possible sums of whole numbers of which some may be missing, as sorted ranges without gaps. */
+/**
+ * The possible sums of whole numbers when some of the numbers may be left out. Stored as sorted ranges of consecutive
+ * sums.
+ */
 export class SumRanges {
   private ranges: [from: number, to: number][];
 

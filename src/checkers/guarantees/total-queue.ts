@@ -13,7 +13,7 @@ import {
   showShort,
 } from './operation.js';
 
-/** The operations with one value. */
+/** The operations that enqueued or removed one value. */
 interface ValueOperations {
   readonly value: Value;
   /** Including failed ones, because a client that retried may have succeeded with the first attempt. */
