@@ -13,7 +13,7 @@ interface EtcdOperation {
   readonly callUs: number;
   /** Absent if the outcome is unknown. */
   readonly returnUs?: number;
-  /** Why it surely had no effect. */
+  /** Set if the request certainly had no effect: the reason why etcd refused it. */
   readonly refused?: string;
 }
 
@@ -62,7 +62,7 @@ export class EtcdOperations implements Importer {
 
   private add(form: Form): void {
     const record = fields(readValue(this.file, form, 'json'));
-    // The oldest watch.json has responses without their request.
+    // In the oldest format of watch.json, responses are recorded without their request.
     const isWatch = 'Responses' in record || 'Request' in record || 'Events' in record;
     const operation = isWatch ? watchOf(record, `${shortName(this.file)}:${form.line}`) : operationOf(record);
     if (typeof operation === 'string') throw malformedAt(this.file, form, `${operation}: ${excerpt(form.text)}`, FORMS);
@@ -79,8 +79,8 @@ const FORMS =
   'Each operation of an operations.json is {"ClientId":1,"Input":{…},"Call":1,"Output":{…},"Return":2}, and each watch of a watch.json is {"Request":{…},"Responses":[…]}.';
 
 /**
- * Why etcd refused the revision that a request names, if it did. `binding`: the response has it as `ClientError`, which
- * etcd's tests judge like any answer, and not as `Error`, which they ignore.
+ * The reason why etcd refused the requested revision, if it did. `binding` is true if the refusal is a `ClientError`,
+ * which etcd's tests judge like any answer, and false if it is an `Error`, which they ignore.
  */
 export function refusalIn(
   response: Value | undefined,
@@ -137,9 +137,9 @@ function microseconds(nanoseconds: Value | undefined): number | undefined {
 }
 
 /**
- * The operations as events in time order, with calls before returns at equal times. A process has one operation at a
- * time. A client that invokes a second one, as in joined files, or continues after an unknown outcome, gets a new number.
- * So does each watch.
+ * Converts the operations to events in time order, with calls before returns at equal times. A process can have only
+ * one operation in flight. So a client gets a new process number if its operations overlap, as in concatenated files,
+ * or if it continues after an unknown outcome. Each watch also gets its own number.
  */
 function inOrder(operations: EtcdOperation[]): OperationEvent[] {
   const events: OperationEvent[] = [];

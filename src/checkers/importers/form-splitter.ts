@@ -8,7 +8,7 @@ export interface Form extends Place {
 
 export type Syntax = 'edn' | 'json';
 
-/** The deepest nesting of a value. Thanks to this limit, later code may recurse. */
+/** Maximum nesting depth of a value. It lets later code recurse without overflowing the stack. */
 export const MAX_DEPTH = 200;
 
 const QUOTE = 0x22;
@@ -18,21 +18,21 @@ const BACKSLASH = 0x5c;
 type Inside = 'nothing' | 'text' | 'comment' | 'character';
 
 /**
- * Splits a text into records: maps one after another, with or without line ends between them, or the items of one vector,
- * list or array. It makes one pass and looks only at brackets, quotes and comments. A record may extend over any number
- * of pieces.
+ * Splits a text into records: consecutive maps, with or without newlines between them, or the items of one vector, list
+ * or array. It makes one pass and looks only at brackets, quotes and comments. The text arrives in chunks, and a record
+ * may span any number of them.
  */
 export class FormSplitter {
-  /** The part of the current record that was in earlier pieces. */
+  /** The part of the current record that came in earlier chunks. */
   private begun = '';
   private beginsAt: Place | undefined;
   private inside: Inside = 'nothing';
   private escaped = false;
   private depth = 0;
-  /** 1 inside a vector that holds all records, otherwise 0. */
+  /** The depth at which records begin: 1 inside a vector that wraps all records, otherwise 0. */
   private base = 0;
   private line = 1;
-  /** Number of characters of the current line in earlier pieces. */
+  /** Number of characters of the current line that came in earlier chunks. */
   private before = 0;
   private readonly filler: Filler;
 
@@ -43,12 +43,12 @@ export class FormSplitter {
     this.filler = new Filler(file);
   }
 
-  /** The number of the next line. Undefined inside a record or a line. */
+  /** The number of the next line. Undefined in the middle of a record or a line. */
   get nextLine(): number | undefined {
     return this.beginsAt === undefined && this.before === 0 && this.inside === 'nothing' ? this.line : undefined;
   }
 
-  /** Counts a line with a record that another reader has read. */
+  /** Accounts for a line whose record was parsed elsewhere, by the fast path. */
   skipLine(length: number): void {
     this.filler.keep(length);
     this.line++;
@@ -57,7 +57,7 @@ export class FormSplitter {
   push(text: string): Form[] {
     const forms: Form[] = [];
     const edn = this.syntax === 'edn';
-    /** Start of the current record in this piece. */
+    /** Start of the current record in this chunk. */
     let from = 0;
     let lineStart = -this.before;
     let blanks = 0;
@@ -148,10 +148,10 @@ export class FormSplitter {
   }
 
   /**
-   * Ends the text. `cutOff` is the place of an unfinished last record, `unclosed` says whether the vector around all
+   * Ends the text. `cutOff` is the place of an unfinished last record; `unclosed` is true if the vector around all
    * records is still open.
    *
-   * @throws AssayError `bad-file` if other records follow the unfinished one: then it lacks a bracket or a quote
+   * @throws AssayError `bad-file` if other records follow the unfinished one, which then must lack a bracket or a quote
    */
   finish(): { readonly cutOff?: Place; readonly unclosed: boolean } {
     const unclosed = this.base === 1;
@@ -171,7 +171,7 @@ export class FormSplitter {
     this.depth = 0;
   }
 
-  /** Whether there is nothing, or only a tag, before a vector that opens here: `#jepsen.history.History [`. */
+  /** Whether the vector that opens here is preceded by nothing, or only by a tag, as in `#jepsen.history.History [`. */
   private isTag(text: string): boolean {
     if (this.beginsAt === undefined) return true;
     return /^#[a-zA-Z][^\s"{}[\]()]*\s*$/.test(this.begun + text);

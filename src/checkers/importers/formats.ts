@@ -50,7 +50,7 @@ export function importer(format: ImportedFormat, file: string, options: ImportOp
 export function detectFormat(head: string, file: string): HistoryFormat {
   const start = head.replace(/^[\s\ufeff]+/, '');
   if (/^(\[\s*)?\{\s*"/.test(start)) return jsonFormat(start);
-  // A map, a list or vector of maps, either with a tag before it, or a comment.
+  // EDN starts with a map, a list or vector of maps (each possibly tagged), or a comment.
   if (/^([[(]\s*)?\{\s*[:}#]/.test(start) || /^([[(]\s*)?[#;]/.test(start) || /^[[(]\s*[;)\]]/.test(start)) {
     if (/^([[(]\s*)?(#[\w.:/-]*\s*[{([]|;|#_)/.test(start) || !start.startsWith('#')) return 'jepsen-edn';
   }

@@ -6,33 +6,33 @@ import type { Order } from './order.js';
 export interface ImportOptions extends DialectOptions {
   /** Default: `written`. */
   readonly order?: Order;
-  /** Whether the run's folder shows that it has independent keys. */
+  /** Whether the layout of the run's folder shows that it has independent keys (jepsen.independent). */
   readonly hasKeys?: boolean;
-  /** An operation to refuse, by the time of its invocation. The error names its place in the file. */
+  /** Makes the import fail at the operation invoked at `timeUs`, so that the error can name its place in the file. */
   readonly refused?: { readonly timeUs: number; readonly what: string; readonly wayOut: string };
 }
 
 /**
- * Reads a history of another tool: takes the text in pieces and returns events. It keeps only an unfinished record and
- * the operations that have not returned, never the whole text.
+ * A streaming parser for another tool's history: takes the text in chunks and returns events. It buffers only an
+ * unfinished record and the operations in flight, never the whole text.
  */
 export interface Importer {
   /**
-   * Returns the events that this piece completes, in the order of the history.
+   * Returns the events that this chunk completes, in the order of the history.
    *
    * @throws AssayError `bad-file`, naming file, line and column
-   * @throws OutOfOrder if the records are read as written and their times go backwards
+   * @throws OutOfOrder if the records are read in file order and their times go backwards
    */
   push(text: string): RunEvent[];
-  /** Like `push`, for UTF-8. A piece ends at the end of a line, or between two characters of a very long line. */
+  /** Like `push`, for UTF-8 bytes. A chunk ends at the end of a line, or between two characters of a very long line. */
   pushBytes?(bytes: Uint8Array): RunEvent[];
   /**
-   * Announces that the text of another file of the same run follows.
+   * Announces that the following text comes from another file of the same run.
    *
-   * @param key the key of all its operations, if the run has a file for each key
+   * @param key the key of all operations in that file, if the run has a file for each key
    */
   nextFile?(file: string, key?: string): void;
-  /** Returns the remaining events. Called once, after the last piece. */
+  /** Returns the remaining events. Called once, after the last chunk. */
   finish(): RunEvent[];
   /** Remarks for the reader, after `finish`: what was skipped, cut off or assumed. */
   notes(): string[];

@@ -20,18 +20,21 @@ import { isTransaction, plainMicroOperations } from './micro-operations.js';
 import { inTimeOrder, isJoined, type Order, OutOfOrder } from './order.js';
 import type { HistoryRecord } from './record-reader.js';
 
-/** Number of records that decide the dialect. */
+/** Number of leading records from which the dialect is detected. */
 const HEAD = 2000;
-/** Characters as which a record counts where those of the nemesis are limited. */
+/**
+ * The size, in characters, that each record counts as in {@link Filler}, which limits the records of non-clients such
+ * as the nemesis.
+ */
 const RECORD_SIZE = 512;
 /** First number for processes that continue after an operation with an unknown outcome. */
 const SUCCESSORS = 1_000_000_000;
-/** Added to a client's number for the dequeues within its drain. */
+/** Added to a client's number to get the process for the dequeues inside its drain. */
 const DRAINERS = 2 * SUCCESSORS;
 /** Added to the clients' numbers for each further file, if two files use the same numbers. */
 const PER_FILE = 10_000_000;
 
-/** Eleven days. Up to here, a number can distinguish times that differ by a nanosecond. */
+/** About eleven days. Up to this time, a double can still distinguish times that differ by a nanosecond. */
 const MAX_TIME_US = 1e12;
 /** Time from one record to the next if none has a time, so that "0.012 s" is record 12. */
 const UNTIMED_US = 1000;
@@ -45,11 +48,13 @@ interface OpenOperation {
 type Dated = HistoryRecord & { readonly at: number };
 
 /**
- * Turns the records of clients in a Jepsen-like history into events. The events keep the order of the file, unless its
- * times go backwards: then they are sorted by time.
+ * Converts the clients' records in a Jepsen-like history to events. The events keep the order of the file. If the
+ * file's times go backwards, they are sorted by time instead.
  */
 export class JepsenEvents {
-  /** The key of the records that follow, if each key has a file of its own. Such files are read by their times. */
+  /**
+   * The key of the records that follow, if each key has its own file. The records of such files are ordered by time.
+   */
   keyOfFile: string | undefined;
   private readonly order: Order;
   private readonly filler: Filler;
@@ -57,7 +62,7 @@ export class JepsenEvents {
   private dialect: Dialect | undefined;
   private readonly open = new Map<number, OpenOperation>();
   private readonly successors = new Map<number, number>();
-  /** The type of each key by its text, because 1 and "1" are two keys. */
+  /** The first type seen for each key's text, because 1 and "1" are different keys. */
   private readonly keys = new Map<string, string>();
   private originNs: number | undefined;
   private latestNs = Number.NEGATIVE_INFINITY;
@@ -67,7 +72,7 @@ export class JepsenEvents {
   private untimed = false;
   private bystanders = 0;
   private nilReads = 0;
-  /** What occurred that the dialect decides about. */
+  /** Which of the dialect's ambiguous cases have occurred. Used to report options that had no effect. */
   private readonly seen = { nilRead: false, failedCas: false, unkeyed: false };
   /** For each function, whether all its answers so far were pairs [key value]. */
   private readonly answersHaveKeys = new Map<string, boolean>();
@@ -152,7 +157,8 @@ export class JepsenEvents {
         return;
       }
       const asked = JSON.stringify(event.value);
-      // The first of two items is a key only if the rest repeats the request, or all such answers so far had their key.
+      // The first item of a pair counts as a key only if the second repeats the request, or if all earlier answers of
+      // this function began with their key.
       const repeats = isPair(value) && JSON.stringify(value[1]) === asked;
       if (first !== undefined && JSON.stringify(value) !== asked && (repeats || haveKeys.get(event.f))) {
         other = first;
@@ -176,7 +182,7 @@ export class JepsenEvents {
     return this.convert(this.order === 'times' ? this.inOrder(head) : head);
   }
 
-  /** Orders all records by their times, or leaves them as they are if their indexes confirm that order. */
+  /** Sorts the records by time, unless their `:index` fields confirm the order of the file. */
   private inOrder(records: readonly HistoryRecord[]): HistoryRecord[] {
     const dated: Dated[] = [];
     let late = 0;
@@ -190,7 +196,7 @@ export class JepsenEvents {
         continue;
       }
       if (record.timeNs === undefined && record.place.file !== undefined) throw this.timeless(record.place);
-      // A record without a time has that of the record before it.
+      // A record without a time inherits the time of the previous record.
       at = record.timeNs ?? at;
       if (at < latest) late++;
       latest = Math.max(latest, at);
@@ -218,7 +224,10 @@ export class JepsenEvents {
     return events;
   }
 
-  /** Jepsen's older queue clients record each dequeue of a drain while the drain is open. These get a process of their own. */
+  /**
+   * Jepsen's older queue clients record each dequeue of a drain while the drain is still in flight. Moves such a
+   * dequeue to a separate process.
+   */
   private apartFromDrain(record: HistoryRecord): HistoryRecord {
     const { f, process } = record;
     if (f !== 'dequeue' || process === undefined || this.open.get(process)?.event.f !== 'drain') return record;
@@ -272,7 +281,7 @@ export class JepsenEvents {
     const f = isTransaction(found) ? 'txn' : functionOf(record, () => this.nameless(record));
     const value = plainMicroOperations(found, key);
     const kind = 'invoke';
-    // Spreading would be slow: there are millions of these objects.
+    // Avoids object spread, which is slow: there are millions of these objects.
     if (key === undefined) return value === null ? { kind, timeUs, process, f } : { kind, timeUs, process, f, value };
     return value === null ? { kind, timeUs, process, f, key } : { kind, timeUs, process, f, key, value };
   }
@@ -335,7 +344,9 @@ export class JepsenEvents {
     return first === undefined || first === type ? text : `${text} (${type})`;
   }
 
-  /** The record's time in microseconds. If records keep their order, equal times are set apart by a nanosecond. */
+  /**
+   * The record's time in microseconds. If records keep their file order, equal times are spaced one nanosecond apart.
+   */
   private tick({ timeNs, place }: HistoryRecord): number {
     if (timeNs === undefined) this.untimed = true;
     else {
@@ -348,7 +359,10 @@ export class JepsenEvents {
     return this.lastUs;
   }
 
-  /** The time of a record without one: a millisecond after the last if no record has a time, otherwise right after it. */
+  /**
+   * The time for a record that has none: a millisecond after the previous record if no record has a time, otherwise a
+   * microsecond after it.
+   */
   private afterLastUs(): number {
     return this.originNs === undefined ? Math.max(0, this.lastUs) + UNTIMED_US : this.lastUs + 1;
   }
@@ -402,7 +416,7 @@ export class JepsenEvents {
   }
 }
 
-/** Gives clients their own numbers if clients of several files have the same number and overlapping operations. */
+/** Renumbers the clients of each file if several files use the same client number for overlapping operations. */
 function withOwnNumbers(records: readonly Dated[]): readonly Dated[] {
   const files = [...new Set(records.map(({ place }) => place.file))];
   if (files.length < 2) return records;
@@ -425,7 +439,7 @@ function withOwnNumbers(records: readonly Dated[]): readonly Dated[] {
 
 const isSameKey = (one: Value, other: Value): boolean => one === other || plainKey(one) === plainKey(other);
 
-/** A key as a text. An answer may have a number or a keyword as a text. */
+/** A key as a string, because an answer may write a number or a keyword as a string. */
 function plainKey(key: Value): string {
   return typeof key === 'string' ? key.replace(/^:/, '') : JSON.stringify(key);
 }

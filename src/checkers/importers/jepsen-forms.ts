@@ -12,7 +12,7 @@ const NEWLINE = 0x0a;
 
 /**
  * Reads histories of maps in EDN (Jepsen, Knossos, Maelstrom, Porcupine's key-value logs) or JSON (elle-cli). The maps
- * stand one after another, or in one vector, list or array.
+ * follow each other, or are wrapped in one vector, list or array.
  */
 export class JepsenForms implements Importer {
   private splitter: FormSplitter;
@@ -51,7 +51,8 @@ export class JepsenForms implements Importer {
         start = newline + 1;
         continue;
       }
-      // Line by line only while the next line may again be one for the scanner.
+      // Pass only this line to the general parser if the fast scanner may handle the next one; otherwise pass all the
+      // rest.
       const end = line === undefined ? bytes.length : newline + 1;
       this.read(this.decoder.decode(bytes.subarray(start, end)), records);
       start = end;

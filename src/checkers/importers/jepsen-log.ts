@@ -20,21 +20,28 @@ const RECORD = /[:"]type"?:?\s*"?:?(?:invoke|ok)\b/;
  * `INFO  jepsen.util - 0	:invoke	:read	nil`.
  */
 const LOG_LINE = /(?:^|\s)(-?\d+|:[\w-]+)\s*:(invoke|ok|fail|info)\s+:(\S+)(.*)$/;
-/** Matches the beginning of such a line. If the rest is missing, the line was cut off. */
+/** Matches the beginning of a {@link LOG_LINE}. If only this matches, the line was cut off. */
 const LOG_LINE_FRONT = /(?:^|\s)(?:-?\d+|:[\w-]+)\s+:(?:invoke|ok|fail|info)(?:\s|$)/;
-/** Matches a word that every line has which the expressions here match. */
+/**
+ * A cheap prefilter: every line that matches {@link LOG_LINE}, {@link LOG_LINE_FRONT} or {@link RUN_BEGINS} matches
+ * this too.
+ */
 const MAY_MATTER = /:(?:invoke|ok|fail|info)|jepsen\.core/;
 /** Each run logs this before its first operation. */
 const RUN_BEGINS = /\bjepsen\.core\b.*\b(?:Running test|Relative time begins)\b/;
-/** Matches what a line of Jepsen's logs of 2014 has before the operation. Later logs name the thread there. */
+/** Matches the text before the operation in Jepsen's logs of 2014. Later logs name the thread there. */
 const OF_2014 = /\bjepsen\.util -\s*$/;
 
-/** Whether a text begins like a log of Jepsen, which may have many lines before its first operation, or no operation. */
+/**
+ * Whether a text begins like a Jepsen log. Such a log may have many lines before its first operation, or no operation
+ * at all.
+ */
 export function isJepsenLog(head: string): boolean {
   const lines = head.split('\n');
   if (lines.some((line) => LOG_OPERATION.test(line))) return true;
   const logged = lines.filter((line) => LOGGER.test(line));
-  // A run prints its test over many lines, and the generator in it holds operations that nobody invoked.
+  // Jepsen prints the test's definition over many lines. Its generator contains operation maps that were never invoked,
+  // so those lines are ignored.
   const mayBeRecords = logged.some((line) => line.includes('Running test')) ? logged : lines;
   return logged.length > 0 && !mayBeRecords.some((line) => RECORD.test(line));
 }
@@ -133,7 +140,7 @@ export class JepsenLog implements Importer {
       type: type as HistoryRecord['type'],
       f,
       process,
-      // Other processes, such as the nemesis, log values that only people need.
+      // The values of non-clients, such as the nemesis, are only for human readers, so they are not parsed.
       ...(process === undefined ? { value: null } : this.columns(rest, type === 'invoke' || type === 'ok', place)),
       ...(timeNs !== undefined && { timeNs }),
       ...(OF_2014.test(front) && { of2014: true }),
@@ -141,8 +148,8 @@ export class JepsenLog implements Importer {
   }
 
   /**
-   * Reads the value, which is EDN, and the error, which is any text: it may have maps without quotes or brackets that do
-   * not match. A failed operation may have an error in place of its value.
+   * Parses the value, which is EDN, and the error, which is free text and may contain unquoted maps or unbalanced
+   * brackets. A failed operation may have an error in place of its value.
    */
   private columns(rest: string, valued: boolean, place: Place): { readonly value: Value; readonly error?: Value } {
     const text = rest.trim();

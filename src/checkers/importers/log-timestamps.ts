@@ -3,8 +3,8 @@ const UNDATED = /^.*\b(\d\d):(\d\d):(\d\d)[.,](\d{1,9})/;
 const DAY_MS = 24 * 60 * 60 * 1000;
 
 /**
- * Reads the time that a logger writes before each message, in nanoseconds. A log collector may add its own time before
- * that, so the last one counts.
+ * Parses the timestamp that a logger writes before each message, into nanoseconds. A log collector may prepend its own
+ * timestamp, so the last one is used.
  */
 export class Stamps {
   private days = 0;
@@ -21,7 +21,7 @@ export class Stamps {
     if (!undated) return undefined;
     const [, hour, minute, second, fraction] = undated;
     const timeMs = clock(hour, minute, second);
-    // The time of day jumps at midnight, and may jump back for a late line.
+    // The time of day wraps at midnight. A line that was logged late may then belong to the previous day again.
     if (timeMs < this.lastMs - DAY_MS / 2) this.days++;
     else if (timeMs > this.lastMs + DAY_MS / 2 && this.days > 0) this.days--;
     this.lastMs = timeMs;

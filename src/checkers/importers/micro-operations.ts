@@ -1,6 +1,6 @@
 import type { Value } from '../../core/history/events.js';
 
-/** The names of micro-operations in other tools, with their names here. */
+/** Maps other tools' names of micro-operations to Assay's. */
 const MICRO_OPERATIONS: ReadonlyMap<Value, string> = new Map([
   ['append', 'append'],
   [':append', 'append'],
@@ -24,9 +24,10 @@ export function isTransaction(value: Value): value is readonly (readonly Value[]
 }
 
 /**
- * Gives micro-operations the names that they have here. Other values stay as they are.
+ * Renames micro-operations to Assay's names. Other values are returned unchanged.
  *
- * @param within the independent key of the whole transaction, if any. Each has keys of its own: `3/x` is not `4/x`.
+ * @param within the independent key of the whole transaction, if any. It is prefixed to the transaction's keys, because
+ *   each independent key has its own key space: `3/x` is not `4/x`.
  */
 export function plainMicroOperations(value: Value, within?: string): Value {
   if (!isTransaction(value)) return value;

@@ -3,8 +3,8 @@ import { MAX_DEPTH } from './form-splitter.js';
 import { parseJson } from './read-form.js';
 
 /**
- * Reads a client's event from a line of NDJSON without the codec, whose schemas are slow to load and to apply. Returns
- * undefined for every other line, also for a malformed one: the codec reads those.
+ * A fast path that parses a client's event from a line of NDJSON. It bypasses the codec, whose schemas are slow to load
+ * and to apply. Returns undefined for any other line, including a malformed one, which the codec then handles.
  */
 export function operationLine(text: string): OperationEvent | undefined {
   let event: Partial<Record<string, Value>>;

@@ -7,14 +7,14 @@ import type { Place } from '../../core/reading/malformed.js';
  */
 export type Order = 'written' | 'times';
 
-/** Thrown if a history that is read as written goes backwards in time. */
+/** Thrown if the times go backwards in a history that is being read in file order (`written`). */
 export class OutOfOrder extends AssayError {
   constructor(place: Place) {
     super('bad-file', `line ${place.line} is older than a line before it`, 'The history must be read by its times.');
   }
 }
 
-/** A record as far as its order matters. */
+/** The fields of a record that determine its order. */
 export interface Moment {
   readonly process: number | undefined;
   readonly type: string;
@@ -23,7 +23,7 @@ export interface Moment {
 
 /**
  * Sorts by time. At equal times the true order is not known, so invocations come before completions. The operations
- * then count as concurrent, which cannot accuse a correct system. Each process keeps its own order.
+ * then count as concurrent, which cannot cause a false positive. Each process keeps its own order.
  */
 export function inTimeOrder<Item extends Moment>(items: readonly Item[]): Item[] {
   const sorted = [...items].sort((left, right) => left.at - right.at);
@@ -51,14 +51,14 @@ export function inTimeOrder<Item extends Moment>(items: readonly Item[]): Item[]
 }
 
 /**
- * Whether the text consists of several clients' files, one after another: at some place the time goes backwards, and no
- * process has records on both sides of it.
+ * Whether the text is a concatenation of several clients' files: at some point the time goes backwards, and no process
+ * has records on both sides of that point.
  */
 export function isJoined(items: readonly Moment[]): boolean {
   const last = new Map<number | undefined, number>();
   for (const [index, { process }] of items.entries()) last.set(process, index);
   let latest = Number.NEGATIVE_INFINITY;
-  /** The index of the last record of any process that has occurred so far. */
+  /** The largest index at which any process seen so far still has a record. */
   let busyUntil = -1;
   for (const [index, { process, at }] of items.entries()) {
     if (at < latest && busyUntil < index) return true;

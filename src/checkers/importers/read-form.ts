@@ -2,7 +2,7 @@ import type { Value } from '../../core/history/events.js';
 import { canonicalJson } from '../../core/kernel/canonical-json.js';
 import { MAX_DEPTH, type Syntax } from './form-splitter.js';
 
-/** An error in a form. `offset` is the character of the text where it is. */
+/** A syntax error in a form. `offset` is its position in the text, in characters. */
 export class FormError extends Error {
   override readonly name = 'FormError';
 
@@ -224,7 +224,7 @@ function number(text: string): Value {
     const value = Number(text.replace(/M$/, ''));
     return Number.isFinite(value) ? value : text;
   }
-  // A ratio or a number in another base stays a text.
+  // A ratio or a number in another base stays a string.
   return text;
 }
 

@@ -23,7 +23,7 @@ export interface HistoryRecord {
   readonly index?: number;
   /** Whether the line has the form of Jepsen's logs of 2014. */
   readonly of2014?: boolean;
-  /** The names of the record's fields, if none of them names the process. */
+  /** Set if no field identifies the process: the names of the record's fields, for the error message. */
   readonly anonymous?: string;
 }
 
@@ -42,7 +42,7 @@ const FIELDS = new Set([
   'index',
   ...TIME_FIELDS,
 ]);
-/** Most names of ignored fields that a note lists. */
+/** Maximum number of ignored fields that a note lists. */
 const MAX_IGNORED = 10;
 
 /** Reads the records of one history: the maps that Jepsen, Knossos, Elle, Porcupine and many others write. */
@@ -51,7 +51,7 @@ export class RecordReader {
   private readonly names = new Map<string, number>();
   private clientField: string | undefined;
   private anonymous = false;
-  /** Fields of clients' records that have no meaning here, or a value that cannot be read. */
+  /** Fields of clients' records that were ignored, because they are unknown or their value cannot be parsed. */
   private readonly ignored = new Set<string>();
 
   /**
@@ -126,13 +126,13 @@ export class RecordReader {
   }
 }
 
-/** The number of a client, also if it is written as text. Undefined for `:nemesis`. */
+/** Parses a client's number, which may be written as a string. Undefined for `:nemesis`. */
 export function processOf(value: Value): number | undefined {
   const number = typeof value === 'string' && /^\d+$/.test(value) ? Number(value) : value;
   return typeof number === 'number' && Number.isSafeInteger(number) ? number : undefined;
 }
 
-/** A number as it is, usually nanoseconds, or the nanoseconds of a date with a time. */
+/** Parses a time. A number (usually nanoseconds) is kept as it is; a date with a time is converted to nanoseconds. */
 function timeOf(value: Value | undefined): number | undefined {
   if (typeof value === 'number') return Number.isFinite(value) ? value : undefined;
   if (typeof value !== 'string' || value === '') return undefined;
@@ -140,7 +140,7 @@ function timeOf(value: Value | undefined): number | undefined {
   return Number.isFinite(number) ? number : new Stamps().read(value);
 }
 
-/** The name of a keyword, or a text. */
+/** A keyword without its colon, or a string as it is. */
 function nameOf(value: Value | undefined): string | undefined {
   return typeof value === 'string' ? value.replace(/^:/, '') : undefined;
 }

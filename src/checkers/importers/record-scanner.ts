@@ -23,7 +23,7 @@ for (const letter of 'abcdefghijklmnopqrstuvwxyzABCDEFGHIJKLMNOPQRSTUVWXYZ012345
   IN_KEYWORD[letter.charCodeAt(0)] = 1;
 }
 
-/** Stands for a value that the general reader must read. */
+/** Returned for a value that the scanner cannot handle, so that the general reader takes over. */
 const OTHER = Symbol('other');
 
 /**
@@ -35,7 +35,7 @@ export class RecordScanner {
   private bytes: Uint8Array = new Uint8Array(0);
   private at = 0;
   private readonly strings = new StringTable();
-  /** Names of functions by their keywords: "read" by ":read". */
+  /** Caches the function name of each keyword: ":read" gives "read". */
   private readonly names = new Map<string, string>();
 
   /** Reads the line from `start` up to `end`, without its newline. `line` is the line's number. */
@@ -191,7 +191,7 @@ export class RecordScanner {
     return at > start + 1 && this.endsHere() ? this.strings.text(bytes, start, at, hash) : OTHER;
   }
 
-  /** A text of printable ASCII without escapes. */
+  /** Reads a string of printable ASCII without escapes. */
   private text(end: number): string | typeof OTHER {
     const { bytes } = this;
     const start = this.at + 1;

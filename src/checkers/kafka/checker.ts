@@ -11,7 +11,7 @@ import { KINDS, type Violation, violationsIn } from './violations.js';
 
 const NAME = 'kafka';
 const SHOWN_OF_A_KIND = 2;
-/** A kind of request that was tried so often and never succeeded was not just unlucky. */
+/** If a kind of request was tried this often and never succeeded, bad luck does not explain it. */
 const ENOUGH_TRIES = 5;
 
 /** Checks append-only logs with offsets, as in Maelstrom's and Jepsen's kafka workloads. `assay docs kafka` has the rules. */

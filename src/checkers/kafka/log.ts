@@ -51,24 +51,30 @@ export interface Slot {
   polledFromUs: Micros;
 }
 
-/** Two offsets that one client got one after the other, in one step or in two. */
+/** Two offsets that one client got consecutively, within one step or across two. */
 export interface Succession<Of extends Send | Poll> {
   readonly before: number;
   readonly after: number;
   readonly steps: readonly [Of, Of];
 }
 
-/** What the clients learned about one log. Its size follows the number of messages, however often they are polled. */
+/**
+ * What the clients learned about one log. Its size grows with the number of messages, not with how often they are
+ * polled.
+ */
 export class Log {
   readonly slots = new Map<number, Slot>();
   /** By canonical JSON. */
   readonly messages = new Map<string, Message>();
-  /** The first poll of each pair of offsets that are not neighbours. Whether it skipped a message shows only at the end. */
+  /**
+   * For each pair of offsets that were polled consecutively but are not adjacent: the first poll that did so. Whether
+   * it skipped a message is only known at the end.
+   */
   readonly jumps = new Map<string, Succession<Poll>>();
   readonly backwardSends: Succession<Send>[] = [];
   readonly listings: Listing[] = [];
   highestPolled = Number.NEGATIVE_INFINITY;
-  /** The last final poll, unless a poll has come further since. */
+  /** The latest final poll. Cleared when a later poll reaches a higher offset. */
   stalledPoll: Poll | undefined;
 
   constructor(readonly key: string) {}

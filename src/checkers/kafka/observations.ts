@@ -18,7 +18,9 @@ import {
 
 interface Client {
   assigned: readonly string[];
-  /** Whether the server chooses its keys. Its polls may then begin anywhere. */
+  /**
+   * Whether the client used `subscribe`, so that the server chooses its keys. Its polls may then begin at any offset.
+   */
   subscribes: boolean;
   /** For each key, the last poll that returned messages. */
   readonly polls: Map<string, Poll>;
@@ -43,28 +45,33 @@ export class Tally {
   }
 }
 
-/** Follows each client through a history, and files what it saw under the logs. */
+/** Follows each client through a history, and records its observations in the {@link Log} of each key. */
 export class Observations {
   readonly logs = new Map<string, Log>();
   readonly sends = new Tally();
   readonly polls = new Tally();
   readonly assigns = new Tally();
   readonly commits = new Tally();
-  /** Whether lists of committed offsets showed commits that had been acknowledged before. */
+  /**
+   * Counts how often `list_committed_offsets` should have shown an earlier acknowledged commit, and how often it did.
+   */
   readonly shownCommits = new Tally();
   /** Successful operations whose result has no known shape. */
   readonly oddAnswers: PairedOperation[] = [];
-  /** Number of successful polls whose messages the history does not have. */
+  /** Number of successful polls whose messages are not recorded in the history. */
   unrecordedPolls = 0;
   /** Assay's final polls that have not succeeded. */
   readonly openFinalPolls = new Set<string>();
-  /** From when on a poll may have committed offsets that the history does not show. */
+  /** From this time on, a poll may have committed offsets that the history does not show. */
   unknownCommitsFromUs: Micros = Number.POSITIVE_INFINITY;
   private readonly clients = new Map<ProcessId, Client>();
   private readonly lowestCommits = new Map<string, { readonly offset: number; readonly timeUs: Micros }>();
   private lastSendUs: Micros = Number.NEGATIVE_INFINITY;
   private lastCrashUs: Micros = Number.NEGATIVE_INFINITY;
-  /** Jepsen's final polls follow the last send. Each client crashes, and its successor is assigned all keys. */
+  /**
+   * The clients that run Jepsen's final polls. After the last send, each client crashes, and its successor is assigned
+   * all keys.
+   */
   private readonly finalClients = new Set<Client>();
 
   /** @throws UnreadableOperation */
@@ -88,7 +95,10 @@ export class Observations {
     if (f === 'crash' || operation.completion?.kind === 'info') this.clients.delete(process);
   }
 
-  /** Whether final polls began. Those of Assay count only until all have succeeded. */
+  /**
+   * Whether the final polls have begun. For Assay's own histories, this becomes false again once all of them have
+   * succeeded.
+   */
   get isInFinalPolls(): boolean {
     return this.finalClients.size > 0 || this.openFinalPolls.size > 0;
   }
@@ -107,7 +117,8 @@ export class Observations {
     client.subscribes = invoke.f === 'subscribe';
     if (this.lastCrashUs > this.lastSendUs) this.finalClients.add(client);
     const assigned = new Set(client.assigned);
-    // Assay's histories say where a client goes on. Jepsen's clients keep their place in a key that stays assigned.
+    // Assay's histories record the offset at which a client resumes. Jepsen's clients keep their position in a key that
+    // stays assigned.
     const from = fieldOf(completion.value, 'from') === undefined ? undefined : offsetsIn(completion.value, 'from');
     for (const key of client.polls.keys()) if (!(from ? from.get(key) : assigned.has(key))) client.polls.delete(key);
     for (const key of client.sends.keys()) if (!assigned.has(key)) client.sends.delete(key);
@@ -140,7 +151,7 @@ export class Observations {
       this.commit(operation, polled);
     }
     if (returned !== undefined) return;
-    // Assay's client keeps its place after a failed poll. Jepsen's may have moved on.
+    // Assay's client keeps its position after a failed poll. Jepsen's client may have advanced.
     if (completion?.kind !== 'fail' || isSteps(invoke.value)) client.polls.clear();
     if (completion?.kind !== 'fail') this.unknownCommitsFromUs = Math.min(this.unknownCommitsFromUs, invoke.timeUs);
   }

@@ -2,10 +2,10 @@ import type { InvokeEvent, Value } from '../../core/history/events.js';
 import { showShort } from '../guarantees/operation.js';
 import { unreadable } from '../models/event-pairs.js';
 
-/** Polls its keys from their beginning until it has caught up or nothing more comes. */
+/** The `f` of an operation that polls its keys from the beginning until it has caught up or no more messages arrive. */
 export const FINAL_POLL = 'final-poll';
 
-/** An `assign` of Jepsen's with `:seek-to-beginning?`: the client forgets its place in every key. */
+/** The `f` of a Jepsen `assign` with `:seek-to-beginning?`: the client forgets its position in every key. */
 export const REWIND = 'assign-from-beginning';
 
 /** Every `f` of a history of logs: Assay's, and those of Jepsen's and Maelstrom's kafka workloads. */
@@ -40,7 +40,10 @@ const isOffset = (value: Value | undefined): value is number => Number.isSafeInt
 const isFields = (value: Value | undefined): value is Fields =>
   typeof value === 'object' && value !== null && !isList(value);
 
-/** Jepsen's keys are texts, numbers or keywords. As keys of a map, all have become texts without a colon. */
+/**
+ * Normalizes a key. Jepsen's keys are strings, numbers or keywords, but as keys of a map they are all parsed to strings
+ * without a colon.
+ */
 const nameOf = (key: Value = null): string => (typeof key === 'string' ? key.replace(/^:/, '') : JSON.stringify(key));
 
 /** Whether the value is a list of Jepsen's steps `[:send key message]` and `[:poll]`. */
@@ -61,10 +64,12 @@ export function sendsOf({ f, key, value, timeUs }: InvokeEvent): { key: string; 
     .map(([, key, message = null]) => ({ key: nameOf(key), message }));
 }
 
-/** A fact of the check: the number of results that {@link lacksMessages}. */
+/** The label under which the check reports the number of results for which {@link lacksMessages} is true. */
 export const UNRECORDED_POLLS = 'polls without a recorded answer';
 
-/** Whether a result only repeats the request `[[:poll]]`. Maelstrom's `history.edn` records each final poll so. */
+/**
+ * Whether a result only repeats the request `[[:poll]]`. Maelstrom's `history.edn` records every final poll this way.
+ */
 export function lacksMessages(result: Value | undefined): boolean {
   return isSteps(result) && result.some((step) => step.length === 1 && nameOf(step[0]) === 'poll');
 }
@@ -110,7 +115,7 @@ export const keysIn = (value: Value | undefined): string[] => (isList(value) ? v
 export const fieldOf = (value: Value | undefined, name: string): Value | undefined =>
   isFields(value) ? value[name] : undefined;
 
-/** Such a field that gives an offset for each key. */
+/** Reads a field (see {@link fieldOf}) that maps keys to offsets. */
 export function offsetsIn(value: Value | undefined, name: string): Map<string, number> {
   const offsets = new Map<string, number>();
   const field = fieldOf(value, name);

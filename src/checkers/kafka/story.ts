@@ -52,7 +52,10 @@ function deed(step: Step, { key, offset }: Violation): string {
   }
 }
 
-/** "message 7 at offset 3", or of several "[offset, message] = …, [3, 7], [4, 9], … (20 messages)". */
+/**
+ * Formats polled messages: "message 7 at offset 3" for one, "[offset, message] = …, [3, 7], [4, 9], … (20 messages)"
+ * for several.
+ */
 function showPairs(pairs: readonly Pair[], around: number): string {
   const [first] = pairs;
   if (first === undefined) return 'nothing';

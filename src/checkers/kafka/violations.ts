@@ -4,7 +4,7 @@ import { showShort } from '../guarantees/operation.js';
 import type { Log, Send, Slot, Step } from './log.js';
 import type { Observations } from './observations.js';
 
-/** The kinds of anomalies, worst first. Those that Jepsen knows have its names. */
+/** The kinds of anomalies, worst first. They use Jepsen's names where Jepsen has one. */
 export const KINDS = [
   'inconsistent-offsets',
   'duplicate',
@@ -24,7 +24,7 @@ export interface Violation {
   readonly title: string;
   /** The steps that prove it. The last one is the violation. */
   readonly steps: readonly Step[];
-  /** The offset that it is about. Of a long poll, the story shows the messages around it. */
+  /** The offset of the violation. For a long poll, the story shows only the messages around this offset. */
   readonly offset: number;
 }
 
@@ -41,7 +41,7 @@ export function* violationsIn(log: Log, observations: Observations): Found {
   yield* wrongMessages(log);
   yield* disorder(log, slots);
   yield* committedTooFar(log, slots, observations.unknownCommitsFromUs);
-  // An answer that cannot be read, or was not recorded, may hold what seems to be missing.
+  // Messages that seem to be missing may be in an answer that could not be parsed or was not recorded.
   if (observations.oddAnswers.length + observations.unrecordedPolls === 0) yield* missingMessages(log, observations);
 }
 
@@ -93,8 +93,9 @@ function* disorder({ key, jumps, backwardSends }: Log, slots: readonly Slot[]): 
 }
 
 /**
- * A committed offset may be too low: a consumer then gets messages again. It is wrong if a consumer that starts at it would
- * miss a message. Clients commit what they have polled, so no commit covers an offset that no poll has reached.
+ * A committed offset that is too low is allowed: a consumer then only gets messages again. It is a violation if a
+ * consumer that starts there would miss a message. Clients commit only what they have polled, so a commit must not
+ * cover an offset that no poll has reached.
  */
 function* committedTooFar({ key, listings }: Log, slots: readonly Slot[], unknownFromUs: Micros): Found {
   const reachedUs = slots.map(({ polledFromUs }) => polledFromUs);

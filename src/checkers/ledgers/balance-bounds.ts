@@ -8,7 +8,7 @@ export interface Transfer {
   readonly to: string;
   readonly amount: number;
   readonly call: Micros;
-  /** Absent while it runs, and if its outcome is unknown. */
+  /** Absent while the transfer is in flight, and if its outcome is unknown. */
   return?: Micros;
 }
 
@@ -64,7 +64,10 @@ export class BalanceBounds {
     } else if (!isSame(this.opening, balances)) this.known = 'dispute';
   }
 
-  /** Call it when an operation begins. {@link bounds} needs the result when it ends. */
+  /**
+   * Takes a snapshot of the acknowledged sums. Call it when an operation begins, and pass the result to {@link bounds}
+   * when the operation ends.
+   */
   certain(): Certain {
     return this.acknowledged.slice();
   }

@@ -115,7 +115,10 @@ function wrongTotal(
   };
 }
 
-/** Whether all balances would be correct with the other half of this transfer as well, or with neither half. */
+/**
+ * Whether the read looks like it saw only half of this transfer: all balances would be correct with both halves
+ * (withdrawal and deposit), or with neither.
+ */
 function explainsHalf(ledger: BalanceBounds, read: ReturnedBalances, { from, to, amount }: Transfer): boolean {
   const missing = totalOf(ledger.opening) - totalOf(read.balances);
   if (Math.abs(missing) !== amount) return false;

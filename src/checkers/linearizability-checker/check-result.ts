@@ -18,8 +18,8 @@ export interface CheckResult {
   /** `illegal` if any partition is; otherwise `unknown` if any partition is; otherwise `legal`. */
   readonly verdict: Verdict;
   /**
-   * One for each key, in the order of their first appearance. After the first illegal partition, hard ones stay
-   * `unknown`. If time ran out before all operations were read, only keys seen so far are present.
+   * One result for each key, in the order of first appearance. Once a partition is illegal, hard partitions are left
+   * `unknown`. If time ran out before all operations were read, only the keys seen so far are present.
    */
   readonly partitions: readonly PartitionResult[];
   readonly effort: Effort;
@@ -42,8 +42,8 @@ export interface PartitionResult {
   readonly algorithm: string;
   readonly states: number;
   /**
-   * If legal: a linearization, confirmed by replay. Operations that never returned and are missing from it did not take
-   * effect. Others that are missing change nothing and have an unknown result.
+   * If legal: a linearization, confirmed by replay. It omits operations that never returned and did not take effect,
+   * and returned operations that change nothing and whose result is unknown.
    */
   readonly order?: readonly number[];
   readonly violation?: Violation;
@@ -60,16 +60,18 @@ export interface Undecided {
 
 export interface Violation {
   /**
-   * Operations that contradict each other whatever the outcome of the others, in the order of their calls. At the
-   * return of {@link failedAt}, an operation outside this list counts as called with an unknown outcome. If it returned
-   * that it changed nothing, it counts as absent.
+   * Operations that contradict each other whatever the outcome of the others, in the order of their calls. The history
+   * is taken as of the return of {@link failedAt}. An operation outside this list counts as called with an unknown
+   * outcome, or as absent if its result shows that it changed nothing.
    */
   readonly operations: readonly number[];
-  /** Whether no smaller set of them is a contradiction. False if time ran out before this was proved. */
+  /**
+   * Whether no proper subset of {@link operations} is a contradiction. False if time ran out before this was proved.
+   */
   readonly minimal: boolean;
   /**
-   * If given, they contradict each other whatever the object held at this time, and operations that had returned before
-   * do not matter.
+   * If set, {@link operations} contradict each other whatever the object held at this time, and operations that
+   * returned earlier do not matter.
    */
   readonly since?: number;
   /**
@@ -83,6 +85,6 @@ export interface Violation {
   readonly prefix?: readonly number[];
   /** A linearization of that prefix. It may include operations that had not returned. */
   readonly prefixOrder?: readonly number[];
-  /** The model's state after it. */
+  /** The model's state after {@link prefixOrder}. */
   readonly prefixState?: unknown;
 }

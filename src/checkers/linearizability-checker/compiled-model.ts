@@ -12,15 +12,15 @@ const STATE_BYTES = 190;
 /** Number of entries after which a cache is cleared. A `Map` can have at most twice as many. */
 const MOST_ENTRIES = 1 << 23;
 
-/** The heap is looked at after every 32 new states, because a model's states may be far larger than they are counted. */
+/** Checks the heap after every 32 new states, because a model's states may be far larger than {@link STATE_BYTES}. */
 const HEAP_LOOK = 0x1f;
 
 /** Result of an impossible step. */
 export const IMPOSSIBLE = -1;
 
 /**
- * A model whose operations and states are small integers, for one partition. Operations with the same input and output
- * form one *class*, equal states have one number, and every step is computed once.
+ * A model compiled for one partition, so that operations and states are small integers. Operations with the same input
+ * and output form one *class*, equal states share one number, and steps are cached.
  */
 export class CompiledModel<State, Input, Output> {
   readonly classOf: Int32Array;
@@ -112,7 +112,7 @@ function textOf(value: unknown): string {
   return isPlain(value) ? JSON.stringify(value) : JSON.stringify(value, distinguishable);
 }
 
-/** Whether the JSON text of a value is unique, as far as a quick test can tell. */
+/** A quick test of whether plain JSON represents the value unambiguously. */
 function isPlain(value: unknown): boolean {
   if (typeof value !== 'object' || value === null) return isPlainScalar(value);
   if (Array.isArray(value)) return value.every(isPlainScalar);

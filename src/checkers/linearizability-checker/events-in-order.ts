@@ -16,8 +16,8 @@ export function eventsInOrder(
     count += returned === NEVER ? 1 : 2;
   }
   const events = new Int32Array(count);
-  // Ranks only have gaps if operations were removed. With many gaps, an array with a place for each rank would waste
-  // memory.
+  // Bucket sort by rank, unless the ranks are sparse (after operations were removed): one slot for each rank would then
+  // waste memory.
   const dense = lastRank < 4 * count + 1024;
   const byRank = dense ? new Int32Array(lastRank + 1).fill(-1) : undefined;
   let next = 0;

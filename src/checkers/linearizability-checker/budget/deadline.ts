@@ -1,7 +1,7 @@
 import { hostMemory } from './host-memory.js';
 import { OutOfBudget } from './out-of-budget.js';
 
-/** Checks the time limit. If time is up, it throws and so ends the work. */
+/** A callback that long computations call regularly. It aborts them by throwing once the time limit has passed. */
 export type Pulse = () => void;
 
 /** A pulse for work without a time limit. */
@@ -10,18 +10,18 @@ export const unhurried: Pulse = () => {};
 /** Makes a long loop check the time limit every 2048 steps: `if ((step & LOOK) === 0) pulse()`. */
 export const LOOK = 0x7ff;
 
-/** Milliseconds between two looks at the heap. */
+/** Milliseconds between two checks of the heap's usage. */
 const HEAP_LOOK_MS = 2;
 
 /**
- * The time limit of a check. It also passes once the host's heap is full. This is the only place in this folder that reads a clock, and it can only turn a verdict
- * into `unknown`. Pass `now` to use another clock.
+ * The time limit of a check. It also expires once the host's heap is full. This is the only place in this folder that
+ * reads a clock, and it can only turn a verdict into `unknown`. Pass `now` to use another clock.
  */
 export class Deadline {
   private readonly endMs: number;
   private readonly startMs: number;
   private heapLookMs: number;
-  /** Why it has passed. */
+  /** Why the deadline expired. */
   reason: 'time' | 'memory' = 'time';
 
   constructor(

@@ -1,4 +1,4 @@
-/** What the host knows about the memory of this thread. This folder has no API to find that out. */
+/** Information about this thread's heap. The host supplies it, because this folder uses no platform API. */
 export interface HostMemory {
   /** Size of the heap. */
   readonly limitBytes: number;
@@ -22,7 +22,7 @@ export function hostMemory(): HostMemory {
   return host;
 }
 
-/** The limit of a search that was given none. */
+/** The memory limit for a search if the caller sets none. */
 export function defaultSearchBytes(): number {
   return SEARCH_SHARE * host.limitBytes;
 }

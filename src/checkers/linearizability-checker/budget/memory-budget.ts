@@ -5,7 +5,7 @@ import { OutOfBudget } from './out-of-budget.js';
 export class MemoryBudget {
   private held = 0;
 
-  /** @param whole the budget of which this is a part. Everything reserved here counts there too. */
+  /** @param whole the parent budget. Every reservation here also counts against it. */
   constructor(
     private limitBytes = defaultSearchBytes(),
     private readonly whole?: MemoryBudget,
@@ -54,7 +54,7 @@ export class MemoryBudget {
     this.limitBytes -= bytes;
   }
 
-  /** Whether nothing is reserved. Waiting then frees no memory. */
+  /** Whether nothing is reserved. If so, waiting for other searches would free no memory. */
   get unused(): boolean {
     return this.held === 0 && (this.whole?.unused ?? true);
   }

@@ -29,8 +29,8 @@ export function explain<State, Input, Output>(
     return { ...smallContradiction(model, history, decision.core, deadline) };
   const { rank, before } = failure;
   const { history: failing, members } = part;
-  // At that return, the results of running operations are not known yet. So a core that uses the result of an operation
-  // which returned later does not explain this failure.
+  // At the failing return, the results of operations in flight are not known yet. So a core that relies on an operation
+  // that returned later does not explain this failure.
   const core = decision.core?.every((op) => endedBy(history, op, rank)) ? decision.core : undefined;
   const found = model.answersKept
     ? smallContradiction(model, history, decision.core, deadline)

@@ -37,8 +37,8 @@ export function firstFailure<State, Input, Output>(
     illegal = returns.indexOf(decision.failedAt);
     legal = illegal - 1;
   } else if (decision.core || decision.suspect !== undefined) {
-    // It is nearly always the last return in the core. The exception is a core that uses the result of an operation
-    // which was still running then.
+    // The failing return is nearly always the last return in the core. The exception is a core that relies on the
+    // result of an operation that was still in flight at the failing return.
     const last = returns.indexOf(
       decision.suspect ??
         (decision.core ?? []).reduce((latest, op) => Math.max(latest, history.returnRank[op] as number), -1),

@@ -31,11 +31,11 @@ const CONFIGURATIONS = 2000;
 const MOMENTS_TRIED = 40;
 
 /**
- * Finds an explanation that leaves out the beginning of the history. It is for objects for which no small set of
- * operations explains anything. With a lock, for example, each acquire depends on all earlier ones.
+ * Finds an explanation that leaves out the beginning of the history. It is meant for objects where no small set of
+ * operations is a contradiction by itself. With a lock, for example, each acquire depends on all earlier ones.
  *
  * @param history an illegal history of one key
- * @param most the most operations that the explanation may have
+ * @param most the maximum number of operations in the explanation
  */
 export function knownBeginning<State, Input, Output>(
   model: Model<State, Input, Output>,
@@ -68,14 +68,14 @@ export function knownBeginning<State, Input, Output>(
       .sort((left, right) => (history[left]?.call ?? 0) - (history[right]?.call ?? 0));
     if (operations.length > most) continue;
     const explanation = { time, state, before, operations };
-    // A single operation that contradicts the state explains less than several.
+    // Prefer an explanation with several operations: a single one that contradicts the state explains less.
     if (operations.length > 1) return explanation;
     shortest ??= explanation;
   }
   return shortest;
 }
 
-/** The operation as it was known at this time. */
+/** The operation as known at `time`: without its result if it had not returned by then. */
 function knownBy<Input, Output>(operation: Operation<Input, Output>, time: number): Operation<Input, Output> {
   const { input, call, return: returned } = operation;
   return returned !== undefined && returned <= time ? operation : { input, call };

@@ -35,11 +35,11 @@ export class RegisterContradictions {
   }
 
   /**
-   * Whether the operations contradict each other if each of the others was called and has an unknown outcome.
-   * `undefined` if the limit was reached.
+   * Whether the operations contradict each other when all others count as called with an unknown outcome. `undefined`
+   * if the limit was reached.
    *
-   * @param since a rank, if given. The register may hold anything at this time. Operations that returned earlier are
-   * left out, and those that were called earlier may have taken effect earlier.
+   * @param since an optional rank at which the register may hold any value. Operations that returned before it are left
+   *   out, and operations called before it may have taken effect before it.
    */
   contradict(operations: readonly number[], since: number | undefined, pulse: Pulse): boolean | undefined {
     const part = this.part(operations, since, pulse);
@@ -56,7 +56,7 @@ export class RegisterContradictions {
     return undefined;
   }
 
-  /** The update that wrote the value which this operation found. Of several, the one that returned last. */
+  /** The update that wrote the value which this operation found. If several qualify, the one that returned last. */
   origin(op: number): number | undefined {
     const { kinds, values, expected, callRank, returnRank } = this.history;
     if (kinds[op] !== READ && kinds[op] !== CAS) return undefined;
@@ -69,7 +69,9 @@ export class RegisterContradictions {
     return latest;
   }
 
-  /** The history of these operations and of those that may affect them. The latter count as never returned. */
+  /**
+   * Builds a history of these operations and of the others that may affect them. The others count as never returned.
+   */
   private part(operations: readonly number[], since: number | undefined, pulse: Pulse): RegisterHistory {
     const { kinds, values, expected, callRank, returnRank } = this.history;
     const others = this.othersThatMatter(operations, since, pulse);
@@ -121,7 +123,7 @@ export class RegisterContradictions {
     const others: number[] = [];
     for (const op of operations) {
       if (kinds[op] !== NOT) continue;
-      // Any update may have changed the value.
+      // A failed compare-and-set is among the operations, and any update may have caused its mismatch.
       for (let other = 0; other < size; other++) {
         if ((other & LOOK) === 0) pulse();
         if ((kinds[other] === WRITE || kinds[other] === CAS) && isPossible(other)) others.push(other);

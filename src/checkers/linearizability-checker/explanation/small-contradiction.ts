@@ -9,7 +9,10 @@ import { findStaleRead } from '../register/stale-read.js';
 import type { Explanation } from './explanation.js';
 import { RegisterContradictions } from './register-contradictions.js';
 
-/** The size up to which an explanation is readable. If a monitor's core is larger, a window may give a smaller one. */
+/**
+ * An explanation with up to this many operations is readable. If a monitor's core is larger, a {@link Window} may give
+ * a smaller explanation.
+ */
 const READABLE_SIZE = 12;
 /** If a monitor's core has this many operations, an explanation without the beginning of the history is better. */
 const LARGE_CORE = 50;
@@ -28,7 +31,7 @@ export function smallContradiction<State, Input, Output>(
 ): Contradiction {
   return (
     inBudget(() => reduced(model, history, core, deadline)) ?? {
-      // The core is known to be a contradiction. Without a core, only the set of all operations is.
+      // Fall back to the core, which is known to be a contradiction, or else to all returned operations.
       operations: core ?? returnedInCallOrder(history, unhurried),
       minimal: false,
       origins: [],
@@ -66,7 +69,8 @@ function reduced<State, Input, Output>(
   const named = new Set(found.operations);
   const origins = new Set<number>();
   for (const op of found.operations) {
-    // Finding a window takes long in a long history, and an unfinished reduction may leave very many operations.
+    // Time may be up by now: finding a window is slow in a long history, and an unfinished reduction may leave very
+    // many operations for this loop.
     if (deadline.passed()) break;
     const origin = questions.origin(op);
     if (origin !== undefined && !named.has(origin)) origins.add(origin);
@@ -93,7 +97,7 @@ function registerContradiction<Input, Output>(
   return windowContradiction(history, core, window, ask, pulse);
 }
 
-/** Tests for contradictions in the window, or in the whole history if there is no window. */
+/** Reduces the window's operations to a small contradiction. Without a window, reduces the whole history. */
 function windowContradiction<Input, Output>(
   history: PartitionHistory<Input, Output>,
   core: readonly number[] | undefined,
@@ -195,8 +199,8 @@ function returnedInCallOrder(
 }
 
 /**
- * Removes operations in smaller and smaller groups as long as the rest is a contradiction. The oldest go first, because
- * they matter least.
+ * Delta debugging: removes ever smaller groups of operations as long as the rest is still a contradiction. The oldest
+ * go first, because they matter least.
  */
 function reduce<Input, Output>(
   history: PartitionHistory<Input, Output>,
