@@ -1,10 +1,10 @@
 import { validateHeaderName, validateHeaderValue } from 'node:http';
 import type { Request } from '../core/ports/requests.js';
 
-/** A request as it goes over a connection. */
+/** A request in the form in which it is sent on the wire. */
 export interface EncodedRequest {
   readonly method: string;
-  /** By their names in lower case. */
+  /** Keyed by lower-case name. */
   readonly headers: Readonly<Record<string, string>>;
   readonly payload: Buffer | undefined;
 }

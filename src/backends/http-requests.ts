@@ -4,7 +4,7 @@ import type { NodeId } from '../core/kernel/ids.js';
 import { type Reply, type Request, type RequestOptions, type Requests, withDefaults } from '../core/ports/requests.js';
 import { decodeBody, encodeRequest } from './http-bodies.js';
 
-/** Longer answers are abandoned. No known client port sends one. */
+/** Longer responses are abandoned. No known server sends one on its client port. */
 const MAX_ANSWER_BYTES = 32 * 1024 * 1024;
 
 export interface HttpRequestsOptions {

@@ -17,8 +17,8 @@ export function transferAbility({ name, transferLeadership }: System): Ability {
 }
 
 /**
- * Asks whoever leads to hand its leadership over to `target`. Confirmed if a leader took the request, also if the transfer
- * then failed: the target may be down.
+ * Asks the current leader to transfer leadership to `target`. Confirmed once a leader accepts the request, even if the
+ * transfer then fails: the target may be down.
  */
 export function transferLeadership(ports: LeaderPorts, target: NodeId): Promise<ProbeResult> {
   const { system, requests, address } = ports;

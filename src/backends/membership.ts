@@ -10,7 +10,7 @@ import { PATIENCE_MS } from './patience.js';
 /** What a backend does to the server that leaves the cluster and returns. */
 export interface MemberServer {
   readonly id: NodeId;
-  /** From now on until {@link returns}, the server may end by itself: this is no crash. */
+  /** From now until {@link returns}, an exit of the server does not count as a crash. */
   leaves(): void;
   /** Keeps the server down until {@link returns} or {@link staysOutside}. */
   stop(): Promise<void>;
@@ -30,11 +30,11 @@ export function membershipAbility({ name, changeMembership }: System): Ability {
 }
 
 /**
- * One server that leaves its cluster and returns.
+ * Removes one server from its cluster and adds it back.
  *
- * Its disk is emptied only when a leader has committed both its removal and its addition, and it has not run in between. Without
- * the removal, the cluster could still count entries and votes that the server has forgotten. Without the addition, the server
- * would not know that it joins a running cluster.
+ * Its disk is emptied only after a leader has committed both the removal and the addition, and only if the server has
+ * not run in between. Without the removal, the cluster could still count entries and votes that the server has
+ * forgotten. Without the addition, the server would not know that it is joining a running cluster.
  */
 export class Removal {
   private isRemoved = false;
@@ -50,13 +50,13 @@ export class Removal {
     invariant(!staysAt || changeStages.includes(staysAt), () => `${name} has no stage ${staysAt} in \`changeStages\``);
   }
 
-  /** Has the leader remove the server, or take the change as far as its stage. */
+  /** Asks the leader to remove the server, or to stop at the stage in `staysAt`: learner or joint configuration. */
   confirm(): Promise<ProbeResult> {
     const { staysAt } = this.fault;
     return staysAt === 'learner' ? this.demote() : this.remove(staysAt === 'joint');
   }
 
-  /** Has the leader do the rest, and waits until the server runs and is a full member. */
+  /** Asks the leader to restore the membership, and waits until the server runs and is a full member. */
   undo(): Promise<ProbeResult> {
     if (this.isLearner) return this.ask('promote').then(({ confirmed, detail }) => ({ confirmed, detail }));
     if (this.fault.staysAt !== 'joint') return this.addAgain('voter');
@@ -85,7 +85,8 @@ export class Removal {
     const { wipe } = this.fault;
     const mustBeEmpty = this.ports.system.returnsEmpty === true;
     if (mustBeEmpty && !this.isRemoved) {
-      // The removal may have been committed all the same, and then the server could not return with its data.
+      // The unconfirmed removal may still have been committed, and then the server could not return with its data. So
+      // retry it.
       const removed = await this.remove();
       if (!removed.confirmed) return { confirmed: false, detail: `${removed.detail}; ${server.id} may be no member` };
     }

@@ -2,7 +2,7 @@ import { defaultBackendOf, nodeTraitsOf } from '../core/contracts/node-traits.js
 import type { Abilities, System } from '../core/contracts/system.js';
 import { FAULT_KINDS } from '../core/ports/faults.js';
 
-/** For a backend that cannot run the system: what its nodes are, and which backend can. */
+/** Explains why a backend cannot run the system: what kind of nodes it has, and which backend can run them. */
 export function runsElsewhere(system: System): { readonly what: string; readonly wayOut: string } {
   const { hosted, program, runsInContainer } = nodeTraitsOf(system);
   const server = runsInContainer ? 'a server in a container' : 'a server for the simulator';
@@ -13,7 +13,7 @@ export function runsElsewhere(system: System): { readonly what: string; readonly
   };
 }
 
-/** The same in one text. */
+/** {@link runsElsewhere} as a single message. */
 export function whyElsewhere(system: System): string {
   const { what, wayOut } = runsElsewhere(system);
   return `${what}. ${wayOut}`;

@@ -10,7 +10,7 @@ export function saveLog(folder: string, node: NodeId, lines: readonly Required<S
   writeFileSync(join(folder, 'nodes', `${node}.times`), lines.map(({ timeUs }) => `${timeUs}\n`).join(''));
 }
 
-/** The same for the data files that the system's adapter reads. */
+/** Writes the data files that the system's adapter reads into the run's folder. */
 export function saveDataFiles(folder: string, node: NodeId, files: readonly DataFile[]): void {
   for (const { path, bytes } of files) {
     const saved = join(folder, savedDataFile(node, path));

@@ -8,14 +8,14 @@ import { imagesOf } from './containers/images.js';
 import type { Engine } from './engine/engine.js';
 import { startCluster } from './start-cluster.js';
 
-/** Results of {@link whyNoLibraries} by engine, system and image. A campaign asks for each of its runs. */
+/** Caches {@link whyNoLibraries} by engine, system and image, because a campaign asks once for every run. */
 const answers = new Map<string, Promise<string | undefined>>();
 
 /**
  * Why the libraries for clock jumps and slow disks do not reach the server of a named image; undefined if they do. It
- * starts a cluster, because only the running server can tell.
+ * starts a cluster, because only a running server shows this.
  *
- * @throws AssayError `image-build` if the image cannot be had
+ * @throws AssayError `image-build` if the image cannot be built or pulled
  */
 export async function whyNoLibraries(
   engine: Engine,

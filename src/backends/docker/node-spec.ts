@@ -70,7 +70,7 @@ export function nodeSpec(
         clientPort: HOSTED_CLIENT_PORT,
         dataDir: DATA_DIR,
         traceFile: TRACE_FILE,
-        // All nodes get the same seed; each forks its own stream by its id.
+        // All nodes get the same seed; each derives its own random stream from the seed and its id.
         seed: random.fork('nodes').int(0, 0x7fff_ffff),
         options: systemOptions as Record<string, unknown>,
         allowFaults: true,

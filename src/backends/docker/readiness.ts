@@ -2,8 +2,8 @@ import type { NodeStatus } from '../../core/history/events.js';
 import type { NodeId } from '../../core/kernel/ids.js';
 
 /**
- * The leader on which a cluster agrees. Either all nodes name it, or it is the only one that reports to be leader and no
- * node names another: followers of some systems do not know their leader.
+ * The leader that a cluster agrees on. Either all nodes name it, or it alone claims to be leader and no node names
+ * another. The second case is for systems whose followers do not know their leader.
  */
 export function agreedLeader(statuses: ReadonlyMap<NodeId, NodeStatus>): NodeId | undefined {
   const answers = [...statuses.values()];

@@ -18,7 +18,7 @@ const NODE_PROGRAM: Server = {
   immune: {},
 };
 
-/** The program that runs a node of this system in a container; with `id`, that very node. */
+/** The program that runs this system's nodes in containers; with `id`, the program of that particular node. */
 export function serverOf({ node }: Pick<System, 'node'>, id?: NodeId): Server {
   switch (node.kind) {
     case 'hosted':

@@ -18,13 +18,13 @@ interface SetUpParts extends SetUpContext<unknown> {
 }
 
 /**
- * Has a system prepare its cluster.
+ * Runs the system's set-up code on its cluster.
  *
  * @throws AssayError `not-ready` if the system's code throws or takes too long
  */
 export async function setUpCluster(parts: SetUpParts): Promise<void> {
   const { system, signal, lost, lastLines, nodes, requests, address, execute } = parts;
-  // The log of the node that set-up used last explains most failures.
+  // The node that the set-up used last. Its log explains most failures.
   let [last] = nodes;
   const context: SetUpContext<never> = {
     options: parts.options as never,

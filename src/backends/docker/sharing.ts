@@ -9,7 +9,10 @@ const MOST = { all: 12, perCore: 4 } as const;
 /** Three servers on a JVM, with their sidecars. */
 const BYTES_PER_CLUSTER = 2 ** 31;
 
-/** How many clusters the engine takes at a time. The load of another machine cannot be seen from here, so it gets one. */
+/**
+ * How many clusters the engine may run concurrently. A remote engine gets one, because its load cannot be seen from
+ * here.
+ */
 export async function shareEngine(): Promise<Sharing> {
   const engine = new Engine();
   if (engine.ssh || !('socketPath' in engine.endpoint)) return { most: 1, close() {} };
@@ -21,7 +24,7 @@ export async function shareEngine(): Promise<Sharing> {
   const { host, pid, pidStart } = thisProcess();
   return {
     most: Math.max(1, Math.min(MOST.all, MOST.perCore * NCPU, Math.floor(MemTotal / BYTES_PER_CLUSTER))),
-    // When the process exits, its threads end without their own handlers.
+    // When the process exits, its worker threads end without running their own exit handlers.
     close: removeAtExit(engine, { [LABEL.host]: host, [LABEL.pid]: String(pid), [LABEL.pidStart]: pidStart }),
   };
 }

@@ -62,7 +62,7 @@ export async function startCluster(engine: Engine, options: ClusterOptions): Pro
     await cluster.start();
     return cluster;
   } catch (error) {
-    // The user needs the first error. The next run removes what cannot be removed now.
+    // Ignore cleanup errors, so that the user sees the original error. The next run removes any leftovers.
     await (cluster?.discard() ?? removeRun(engine, run)).catch(() => undefined);
     await publishedPorts.close();
     cancelRemovalAtExit();
@@ -103,7 +103,7 @@ async function aboutEngine(
   const engineMs = Date.parse(info.SystemTime);
   const { Id: imageDigest } = await engine.ask('describe an image', (docker) => docker.getImage(image.tag).inspect());
   return {
-    // Most engines run on this machine. If the times fit, the clocks are taken to be the same.
+    // Most engines run on this machine. If the engine's time lies between request and reply, assume the same clock.
     engineAheadMs: askedMs <= engineMs && engineMs <= answeredMs ? 0 : engineMs - (askedMs + answeredMs) / 2,
     facts: {
       engine: `Docker ${version.Version}, ${info.Driver}, ${info.NCPU} CPUs`,

@@ -11,8 +11,8 @@ export interface ClockReading {
 
 /**
  * Estimates how far the clock of the nodes' machine is ahead of the run's time. The machine read its clock somewhere
- * between question and answer, so the reading with the shortest round trip is the most precise, and its middle the best
- * estimate.
+ * between request and reply, so the reading with the shortest round trip is the most precise, and its midpoint is the
+ * best estimate.
  */
 export class ClockOffset {
   private best: ClockReading | undefined;
@@ -81,7 +81,8 @@ function parse(text: string): TraceEvent | undefined {
     const json: unknown = JSON.parse(text);
     if (typeof json !== 'object' || json === null) return undefined;
     if (!('kind' in json) || json.kind !== 'trace' || !('timeUs' in json) || typeof json.timeUs !== 'number') return;
-    // Our own node program wrote this line, in the same version: the image's tag is a digest of the program.
+    // No validation is needed: the same version of our own node program wrote this line, since the image's tag is a
+    // digest of the program.
     return json as TraceEvent;
   } catch {
     return undefined;

@@ -1,16 +1,19 @@
 import type { CheckResult } from '../../core/contracts/checker.js';
 import { STREAMS } from '../../core/contracts/program.js';
 
-/** A way in which a node strained the harness. It breaks no rule. */
+/** A way in which a node overloaded the harness, such as a flood of output. It is not a violation. */
 export interface Finding {
   readonly kind: 'flood' | 'long-line' | 'unread' | 'overflow' | 'under-way' | 'long-log' | 'long-file';
   /** Whether the run cannot be trusted because of it. If not, it is a warning. */
   readonly isDoubt: boolean;
-  /** A sentence without its full stop, which names the node. */
+  /** A sentence that names the node, without the final full stop. */
   readonly text: string;
 }
 
-/** The check `streams`, if anything was found. It tells the first finding of each kind, and counts the others. */
+/**
+ * The result of the check `streams`, if there are any findings. It quotes the first finding of each kind and counts the
+ * rest.
+ */
 export function checksOf(findings: readonly Finding[]): CheckResult[] {
   if (findings.length === 0) return [];
   const worstFirst = [...findings].sort((left, right) => Number(right.isDoubt) - Number(left.isDoubt));

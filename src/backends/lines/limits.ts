@@ -1,19 +1,24 @@
 const MB = 1_000_000;
 
-/** What bounds the harness's memory, its disk and its time for one cluster. Sizes are bytes, or characters of text. */
+/**
+ * Limits on the memory, disk and time that the harness spends on one cluster. Sizes are bytes, or characters of text.
+ */
 export const LIMITS = {
   /** One line of a node's output. */
   line: 16 * MB,
-  /** The messages on all links. Beyond it, the nodes' output is not read. */
+  /** Total size of the messages in flight on all links. Above it, the harness stops reading the nodes' output. */
   underWay: 64 * MB,
-  /** The lines that wait for all nodes. Beyond it, a node with more than its share loses further ones. */
+  /**
+   * Total size of the input queued for all nodes. Above it, further lines are dropped for any node that exceeds its
+   * share.
+   */
   input: 64 * MB,
-  /** The logs of all nodes, and the lines of one. A longer log loses its beginning. */
+  /** Total size of all nodes' logs, and the number of lines in one log. A longer log loses its beginning. */
   logs: 64 * MB,
   logLines: 200_000,
   /** The files that the protocol saves. */
   saved: 256 * MB,
-  /** One node's output in a second. It counts as a flood from a tenth of it on if the harness has no time to spare. */
+  /** Output of one node per second that counts as a flood. If the harness is fully busy, a tenth of this is enough. */
   floodLines: 50_000,
   floodBytes: 50 * MB,
   /** How long a running node may leave a line unread. */
@@ -22,7 +27,7 @@ export const LIMITS = {
 
 export type Limits = Readonly<typeof LIMITS>;
 
-/** What a line that waits costs besides its text. */
+/** Memory that a queued line takes in addition to its text. */
 export const LINE_OVERHEAD = 200;
 
 /** "1.5 MB" */

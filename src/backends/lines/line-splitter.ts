@@ -1,6 +1,6 @@
 const LF = 10;
 const CR = 13;
-/** So much of a line that is too long is kept, to show it. */
+/** How many bytes of an overlong line are kept for the report. */
 const SHOWN_BYTES = 60;
 
 /** Cuts a stream of UTF-8 into lines, which may end in LF or CRLF. */
@@ -16,7 +16,7 @@ export class LineSplitter {
     private readonly onLine: (line: string) => void,
   ) {}
 
-  /** Reads at most so many lines, and returns the rest of the bytes. */
+  /** Reads at most `mostLines` lines, and returns the remaining bytes. */
   push(bytes: Buffer, mostLines: number): Buffer {
     let start = 0;
     for (let lines = 0; lines < mostLines && start < bytes.length; lines++) {
@@ -35,7 +35,7 @@ export class LineSplitter {
     return bytes.subarray(start);
   }
 
-  /** The beginning of a line whose break has not come. */
+  /** The start of the current line, whose newline has not arrived yet. */
   unfinished(): string {
     return Buffer.concat(this.begun, Math.min(this.begun.length > 0 ? this.begunBytes : 0, SHOWN_BYTES)).toString();
   }

@@ -4,7 +4,7 @@ import { count } from '../../core/kernel/count.js';
 import type { Finding } from './findings.js';
 import { formatSize } from './limits.js';
 
-/** So much text of a file is written at once. */
+/** Text is buffered up to this size before it is written to a file. */
 const BATCH = 64 * 1024;
 
 /** The files that the protocol writes into the run's folder, line by line. */

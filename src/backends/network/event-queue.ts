@@ -5,7 +5,7 @@ export interface TimedEvent {
   happen(): void;
 }
 
-/** Makes events happen in the order of their times: virtual time in the simulator, real time for processes. */
+/** Fires events in time order: virtual time in the simulator, real time for processes. */
 export interface Scheduler {
   /** During an event, the time for which it was scheduled. */
   readonly nowUs: Micros;
@@ -37,7 +37,7 @@ export class EventQueue {
     while (at > 0) {
       const parent = (at - 1) >> 1;
       const parentTime = times[parent] as number;
-      // The new event has the highest sequence, so it stays below events of the same time.
+      // The new event has the highest sequence number, so it sorts after events with the same time.
       if (parentTime <= timeUs) break;
       times[at] = parentTime;
       sequences[at] = sequences[parent] as number;

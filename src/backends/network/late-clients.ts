@@ -4,8 +4,8 @@ import { type Reply, type Requests, withDefaults } from '../../core/ports/reques
 import type { LateRequests } from './late-requests.js';
 
 /**
- * The requests of clients, some of which a fault holds back. Such a request reaches its node even if its client has given up
- * by then.
+ * Wraps the clients' requests so that a fault can delay some of them. A delayed request still reaches its node, even if
+ * its client has timed out by then.
  */
 export function lateClients(requests: Requests, late: LateRequests, clock: Clock): Requests {
   return {

@@ -5,10 +5,10 @@ import type { Fault } from '../../core/ports/faults.js';
 import type { ProbeResult } from '../../core/ports/probe.js';
 import { type ActiveFault, addTo } from '../active-fault.js';
 
-/** Number of delays that a probe draws for each node. It sends no request. */
+/** How many delays a probe samples for each node. The probe sends no real request. */
 const PROBES = 200;
 
-/** If this many of them should be late on average, a probe finds none only once in 20,000 times. */
+/** If this many samples are expected to be late, the probability that none is late is only 1 in 20,000. */
 const SURELY_SOME = 10;
 
 interface Lateness {
@@ -23,7 +23,7 @@ export class LateRequests {
 
   constructor(private readonly random: Random) {}
 
-  /** How much longer than usual a client's next request to this node takes. */
+  /** Draws the extra delay of a client's next request to this node. */
   drawUs(id: NodeId): Micros {
     const { latenesses, random } = this;
     const held = latenesses.find(({ nodes, probability }) => nodes.includes(id) && random.chance(probability));

@@ -16,14 +16,15 @@ const DELAY_PACKETS = 15;
 
 export type LinkFault = Extract<Fault, { readonly links: unknown }>;
 
-/** Sends so many probe packets over each link. */
+/** Sends `packets` probe packets over each link. */
 type Measure = (links: readonly NetworkLink[], packets: number, isShown?: IsShown) => Promise<LinkMeasurement[]>;
 
 /**
  * Injects a fault into links of the network.
  *
- * @param clock shows the time of the network's scheduler, and fires its timers in order with the packets
- * @param isBrief whether a probe ends as soon as it has its proof. Otherwise it waits for its slowest packet, and so does the nemesis
+ * @param clock follows the time of the network's scheduler, and fires its timers in order with the packets
+ * @param isBrief whether a probe ends as soon as it is confirmed. Otherwise it waits for its slowest packet, and so
+ * does the nemesis
  */
 export function disturbLinks(
   clock: Clock,
@@ -87,8 +88,9 @@ async function delayLinks(
   const removals: (() => void)[] = [];
   for (const link of links) change(link, (faults) => removals.push(addTo(faults.delays, delay)));
   /**
-   * Confirmed if the delay rose (`sign` 1) or fell (-1) by at least half of the fault's mean. The jitter of other faults can
-   * hide a part of that. So can a link's own jitter, which is excused if the links together show the change.
+   * Confirmed if the delay rose (`sign` 1) or fell (-1) by at least half of the fault's mean. Jitter from other faults
+   * can hide part of that change. So can a link's own jitter, which is tolerated if the links taken together show the
+   * change.
    */
   const compare = async (sign: 1 | -1): Promise<ProbeResult> => {
     const after = await measure();
@@ -160,13 +162,13 @@ function reorderPackets(
 /** A fault that hits each packet with a probability. */
 interface Disturbance {
   readonly probability: number;
-  /** Adds this fault to a link's faults; returns its removal. */
+  /** Adds this fault to a link's faults, and returns a function that removes it. */
   add(faults: LinkFaults): () => void;
   /** Whether any fault of this kind is in force on a link. */
   isInForce(faults: LinkFaults): boolean;
   /** Number of probe packets that the fault hit. */
   count(measurement: LinkMeasurement): number;
-  /** Whether that number never falls as more packets arrive. */
+  /** Whether `count` can only grow as more packets arrive. */
   readonly isSeenOnArrival?: true;
   /** What happened to those packets, for the report. */
   readonly what: string;
@@ -176,7 +178,10 @@ function disturb(measure: Measure, links: readonly NetworkLink[], disturbance: D
   const { probability, count, what } = disturbance;
   const removals: (() => void)[] = [];
   for (const link of links) change(link, (faults) => removals.push(disturbance.add(faults)));
-  /** Packets for each of so many links, with which the chance that the fault hits none is 1 in 500 million. */
+  /**
+   * How many packets to send on each of `linkCount` links, so that the chance that the fault hits none is 1 in 500
+   * million.
+   */
   const packetsFor = (linkCount: number) =>
     2 + Math.min(20_000, Math.ceil(20 / Math.max(probability, 0.001) / Math.max(1, linkCount)));
   const report = (measurements: readonly LinkMeasurement[]) =>
@@ -194,7 +199,7 @@ function disturb(measure: Measure, links: readonly NetworkLink[], disturbance: D
         }
         const hasEffect = probability === 0 || total(open, count) > 0;
         if (hasEffect || open.length === measured.length) return summarize(open, () => hasEffect, report(open));
-        // The packets on silent links were wasted. The open links alone get more of them.
+        // Packets on silent links were wasted, so measure again with more packets on the open links only.
         measured = open.map(({ link }) => link);
       }
     },

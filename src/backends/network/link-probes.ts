@@ -21,10 +21,10 @@ export interface LinkMeasurement {
 /** Maximum number of attempts. A measurement is repeated if a fault changed a link during it. */
 const ATTEMPTS = 5;
 
-/** Time between two looks at a measurement that may end early. */
+/** Polling interval for a measurement that may end early. */
 const LOOK_US = 20_000;
 
-/** Whether the arrivals so far already prove what a probe is to show. */
+/** Whether the arrivals so far are enough to confirm the probe. */
 export type IsShown = (measurements: readonly LinkMeasurement[]) => boolean;
 
 /** Sends `packets` packets at once over each link, and reports the arrivals once no more packets can arrive, or once `isShown`. */
@@ -43,7 +43,7 @@ export async function measureLinks(
       await sleep(clock, Math.min(leftUs, stepUs));
       if (isShown?.(measurements())) return measurements();
     }
-    // A fault that changed a link during the measurement spoils it.
+    // The measurement is invalid if a fault changed a link while it ran.
     const changed = links.some((link, index) => link.revision !== revisions[index]);
     if (!changed || attempt === ATTEMPTS) return measurements();
   }

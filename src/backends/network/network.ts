@@ -38,7 +38,10 @@ export class NetworkLink {
   revision = 0;
   private readonly name: string;
   private readonly random: Random;
-  /** Arrival time of the last packet that no fault reordered. Such packets arrive in the order of sending. */
+  /**
+   * Arrival time of the last packet that was not reordered. Packets that no fault reorders arrive in the order in which
+   * they were sent.
+   */
   private horizonUs: Micros = 0;
   /** Whether any fault other than a cut is in force. Keeps the common case fast. */
   private disturbed = false;

@@ -3,7 +3,7 @@ import type { Ability } from '../../core/ports/faults.js';
 
 const ABLE: Ability = { able: true };
 
-/** @param whyNoClockJumps undefined if they work */
+/** @param whyNoClockJumps undefined if clock jumps work */
 export function abilitiesFor(whyNoClockJumps: string | undefined): Abilities {
   const noDisk = unable("a node's folder lies on this machine's own disk, which Assay does not damage");
   return {

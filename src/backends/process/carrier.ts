@@ -11,15 +11,15 @@ import { disturbLinks, type LinkFault } from '../network/link-faults.js';
 import { LinkNetwork, type NetworkLink, Packet } from '../network/network.js';
 import type { RealScheduler } from './scheduler.js';
 
-/** This share of the duplicates comes late. The others come right behind their original. */
+/** The fraction of duplicates that arrive late. The rest arrive right after the original. */
 const LATE_DUPLICATES = 0.5;
 
-/** Each order of magnitude is as likely: from within one exchange of messages to after a slow election. */
+/** Delay of a late duplicate. It is log-uniform, from within one message exchange to after a slow election. */
 const LATE_BY_US = { least: 10_000, most: 8_000_000 } as const;
 
-/** Carries the nodes' messages over the network that the simulator has too. Its links have no delay of their own. */
+/** Carries the nodes' messages over the same network model as the simulator's, but its links add no base delay. */
 export class Carrier {
-  /** Whether a message of another node is being handed over at this moment. */
+  /** Whether a message from another node is being delivered right now. */
   isDelivering = false;
   private readonly network: LinkNetwork;
   private readonly lateness: Random;
@@ -45,11 +45,11 @@ export class Carrier {
     this.sentSizes.set(from, (this.sentSizes.get(from) ?? 0) + parcel.size);
     this.options.onSend?.(scheduler.nowUs, link.link, parcel.content);
     const packet = new ParcelPacket(link, parcel, this);
-    // Also without latency the packet waits for its turn, so that it cannot overtake one whose latency is just over.
+    // Schedule the packet even at zero latency, so that it cannot overtake a packet whose latency has just expired.
     scheduler.at(scheduler.nowUs + parcel.latencyUs, { size: packet.size, happen: () => link.transmit(packet) });
   }
 
-  /** Puts off the arrival of some duplicates. Returns whether it has done so with this one. */
+  /** Randomly delays a duplicate. Returns whether it delayed this one. */
   holdsBack(link: NetworkLink, parcel: Parcel): boolean {
     const { scheduler, lateness } = this;
     if (!lateness.chance(LATE_DUPLICATES)) return false;
@@ -58,7 +58,7 @@ export class Carrier {
     return true;
   }
 
-  /** Lets a message outlast the cut of its link. No more can come than were under way when the cut began. */
+  /** Keeps a message until its cut link heals. The list is bounded by the messages in flight when the cut began. */
   strand(packet: ParcelPacket): void {
     this.stranded.push(packet);
   }

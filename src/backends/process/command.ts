@@ -47,8 +47,8 @@ export function commandOf({ file: name, args }: Program): Command {
 }
 
 /**
- * Makes the relative path of an existing file absolute, also in `--option=path`. A plain word such as `raft` may be meant as a
- * word, so it counts as a path only for a command from `PATH`, which most likely is an interpreter.
+ * Makes the relative path of an existing file absolute, also in `--option=path`. A bare word such as `raft` may not be
+ * meant as a path, so it is converted only for a command found on `PATH`, which is most likely an interpreter.
  */
 function fromAnywhere(arg: string, takesWords: boolean): string {
   const [, option = '', path = ''] = /^(--?[\w-]+=)?(.*)$/s.exec(arg) ?? [];
@@ -85,7 +85,7 @@ function binaryOf(name: string, file: string): string {
   if (basename(interpreter) !== 'env') return interpreter;
   const [first = '', second = ''] = words;
   const wanted = first === '-S' ? second : first;
-  // Other options and variables of `env` may change where it looks.
+  // Stop checking here: other options or variables given to `env` may change where it looks.
   if (!/^[\w.+][\w.+-]*$/.test(wanted)) return interpreter;
   const found = findInPath(wanted);
   if (found === undefined) throw missing(`${wanted}, which is not in PATH`);
@@ -103,7 +103,7 @@ function firstLineFor(name: string): string {
     : `Begin it with the line: #!/usr/bin/env ${interpreter}`;
 }
 
-/** The beginning of a file. Undefined if it cannot be read, which a binary need not be. */
+/** The first bytes of a file. Undefined if it is unreadable: a binary can be executable without being readable. */
 function headOf(file: string): string | undefined {
   try {
     const descriptor = openSync(file, 'r');

@@ -1,7 +1,7 @@
 import { readFileSync } from 'node:fs';
 import type { Micros } from '../../core/kernel/units.js';
 
-/** Measures how long processes that could run wait for a core. Only Linux tells that; elsewhere it is 0. */
+/** Measures how long runnable processes wait for a CPU core. Only Linux reports this; elsewhere the result is 0. */
 export class CoreWaits {
   private waitedUs = new Map<number, Micros>();
 

@@ -5,7 +5,9 @@ import { clockLibraryFor } from './faults/clock-library.js';
 import { processTable } from './tree/process-table.js';
 import { Workspace } from './workspace.js';
 
-/** Tries what runs of child processes need, and what only some faults need. */
+/**
+ * Checks the requirements of the `process` backend: those of every run, and optional ones that only some faults need.
+ */
 export async function examineProcesses(): Promise<{ needed: Requirement[]; optional: Requirement[] }> {
   const library = await clockLibraryFor(undefined);
   const name = 'clock jumps of child processes';

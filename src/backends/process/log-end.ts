@@ -8,8 +8,9 @@ const LINES_QUOTED = 2;
 const EXCEPTION = /^(Exception in thread "|[\w.$]*(Error|Exception|Interrupt|Exit)\b)/;
 
 /**
- * Sentences to add to one about a node that stopped reading: often its main thread died, while others keep the process alive and
- * may go on logging. They begin with a full stop, and end without one.
+ * Describes the end of the log, to append to a message about a node that stopped reading. Often its main thread has
+ * died while other threads keep the process alive and may still log. The text starts with a full stop and ends without
+ * one.
  */
 export function endOfLog(log: readonly TimedLine[]): string {
   const lines = log.slice(-LINES_READ).map(({ text }) => text);

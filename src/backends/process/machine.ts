@@ -18,7 +18,7 @@ export interface MachinePorts extends ProcessPorts {
   readonly onNote: (text: string) => void;
 }
 
-/** One node over all its processes. Faults overlap: it runs when none keeps it down or paused. */
+/** One node across its restarts. Faults may overlap: the node runs only when none keeps it down or paused. */
 export class Machine {
   readonly id: NodeId;
   readonly findings: Finding[] = [];
@@ -29,7 +29,7 @@ export class Machine {
   private process: NodeProcess | undefined;
   /** Resolves when the end of the last process has been dealt with. */
   private gone: Promise<void> = Promise.resolve();
-  /** Changes of the process happen one after the other. */
+  /** Serializes changes to the process. */
   private changes: Promise<unknown> = Promise.resolve();
   private readonly faults = { down: 0, paused: 0 };
   private wantsProcess = true;
@@ -60,7 +60,7 @@ export class Machine {
     return true;
   }
 
-  /** Starts a process if one is due and no fault is in the way, and waits until it is ready. */
+  /** Starts a process if the node needs one and no fault keeps it down or paused, and waits until it is ready. */
   async start(): Promise<ProbeResult> {
     const process = await this.inTurn(async () => {
       if (!this.wantsProcess || this.faults.down + this.faults.paused > 0) return undefined;
@@ -100,7 +100,7 @@ export class Machine {
     });
   }
 
-  /** Ends it for good. */
+  /** Stops the node permanently. */
   async stop(): Promise<void> {
     this.isStopped = true;
     await this.kill();
@@ -151,7 +151,7 @@ export class Machine {
     const { clock, crashes, log, onNote } = this.ports;
     this.lastEnd = end;
     this.hasWritten ||= process.output.lastLineUs !== undefined;
-    // Under faults, a correct node may be blocked for a while when a kill comes.
+    // Unread input at a kill does not put the run in doubt: under faults, a correct node may be blocked for a while.
     const mayBeBlocked = ({ kind }: Finding) => kind === 'unread' && !this.isStopped;
     for (const found of end.findings) {
       const logEnd = found.kind === 'unread' && this.wasReady ? endOfLog(log.lines(process.startedUs)) : '';

@@ -32,12 +32,12 @@ export interface ProcessPorts extends OutputPorts {
 
 export interface ProcessEnd {
   readonly timeUs: Micros;
-  /** As a shell reports it: 128 and the number of a signal. Undefined if the harness ended the process. */
+  /** As a shell reports it: 128 plus the signal number after a signal. Undefined if the harness ended the process. */
   readonly exitCode: number | undefined;
   /** The processes of its tree that could not be killed. */
   readonly survivors: readonly number[];
   readonly findings: readonly Finding[];
-  /** The beginning of a last line without a break. */
+  /** The start of a last line that lacks its newline. */
   readonly unfinished: string;
 }
 
@@ -56,7 +56,7 @@ export class NodeProcess {
   /** @throws AssayError `not-ready` if the machine cannot execute the program */
   static async start(ports: ProcessPorts): Promise<NodeProcess> {
     const { command, files, log } = ports;
-    // A node may have removed it.
+    // The node may have deleted its data folder.
     mkdirSync(files.data, { recursive: true });
     const fifo = new Fifo(files.stdin);
     const [stdin, stderr] = [fifo.open('read'), log.fifo.open('write')];
@@ -65,7 +65,7 @@ export class NodeProcess {
       env: { ...ports.env, PWD: files.data, TMPDIR: files.tmp, [DATA_DIR_VARIABLE]: files.data },
       // The types of execa know only the descriptors up to 9.
       stdio: [stdin, 'pipe', stderr] as NonNullable<Options['stdio']>,
-      // A group of its own, which one signal reaches as a whole, and Ctrl-C does not.
+      // Its own process group, so that one signal reaches all its processes and Ctrl-C reaches none.
       detached: true,
       buffer: false,
       reject: false,

@@ -2,7 +2,7 @@ import type { Micros } from '../../core/kernel/units.js';
 import type { Clock, TimerHandle } from '../../core/ports/clock.js';
 import { EventQueue, type Scheduler, type TimedEvent } from '../network/event-queue.js';
 
-/** Events before the harness's other work gets a turn. */
+/** The most events to handle before yielding to the event loop. */
 const EVENTS_PER_TURN = 5000;
 
 /** An event that holds memory while it waits. */
@@ -10,12 +10,12 @@ export interface SizedEvent extends TimedEvent {
   readonly size?: number;
 }
 
-/** Makes events happen in real time, never early. An event that is late still sees the time for which it was scheduled. */
+/** Fires events in real time, never early. A late event still sees its scheduled time as `nowUs`. */
 export class RealScheduler implements Scheduler {
   nowUs: Micros = 0;
-  /** The sizes of all events that wait. */
+  /** Total size of the queued events. */
   size = 0;
-  /** The scheduler's time as a clock, with which probes measure the same however busy the machine is. */
+  /** The scheduler's time as a `Clock`. Probes that use it get the same results however busy the machine is. */
   readonly clock: Clock;
   private readonly queue = new EventQueue();
   /** When the next turn is due. */
@@ -41,7 +41,7 @@ export class RealScheduler implements Scheduler {
     };
   }
 
-  /** Sets {@link nowUs} to the real time. Between events it stands still otherwise. */
+  /** Advances {@link nowUs} to the real time. Otherwise it stands still between events. */
   catchUp(): void {
     this.nowUs = this.real.nowUs();
   }
@@ -53,7 +53,7 @@ export class RealScheduler implements Scheduler {
     if (timeUs < this.dueUs) this.planTurn(timeUs);
   }
 
-  /** How long the next event has been due. */
+  /** How long the next event is overdue. */
   behindUs(): Micros {
     return this.queue.size === 0 ? 0 : Math.max(0, this.real.nowUs() - this.queue.nextTimeUs());
   }

@@ -27,7 +27,7 @@ export async function startCluster(
     await cluster.start();
     return cluster;
   } catch (error) {
-    // The user needs the first error.
+    // Ignore cleanup errors, so that the user sees the original error.
     await (cluster?.[Symbol.asyncDispose]() ?? workspace.remove()).catch(() => undefined);
     throw error;
   }

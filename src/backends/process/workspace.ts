@@ -9,7 +9,7 @@ import { Guard } from './tree/guard.js';
 
 /** The files of one node. */
 export interface NodeFiles {
-  /** Holds the others. */
+  /** The folder that contains the other paths. */
   readonly folder: string;
   /** The node's working directory. */
   readonly data: string;
@@ -19,7 +19,7 @@ export interface NodeFiles {
   readonly stderr: string;
 }
 
-/** The temporary folder of one cluster. It goes with the cluster, or with the harness if that dies first. */
+/** The temporary folder of one cluster. It is removed when the cluster stops, or when the harness dies. */
 export class Workspace {
   readonly guard: Guard;
 

@@ -76,7 +76,8 @@ export const simBackend: Backend = {
     return new SimCluster(options, await loadGuests(options));
   },
 };
-// A program's copy under another name may start any cluster, so it has only the traits that it declares itself.
+// Keeps `{ ...simBackend, name }` from copying the traits. Such a copy may start any kind of cluster, so it must
+// declare its own.
 Object.defineProperty(simBackend, 'traits', { enumerable: false });
 
 class SimCluster implements Cluster {
@@ -147,7 +148,7 @@ class SimCluster implements Cluster {
 
   status(node: NodeId): Promise<NodeStatus> {
     const machine = this.simNodes.get(node);
-    // A protocol of lines may answer for its node.
+    // A `LineProtocol` may answer in its node's place, so a paused node must be reported as down here.
     if (nodeTraitsOf(this.options.system).program && machine?.isPaused) return Promise.resolve({ up: false });
     return (
       this.population.status?.(node) ?? this.options.system.status(this.ownRequests, node, this.nodes, this.address)

@@ -53,7 +53,7 @@ class HarnessTimer implements TimedEvent {
 
 /** The machine that a node's timers belong to. It delays timers of a paused process and drops those of a dead one. */
 export interface TimerOwner {
-  /** Has the current process handle `event` as soon as it runs. */
+  /** Makes the current process handle `event` as soon as it is running. */
   deliver(event: { handle(): void }): void;
 }
 
@@ -117,9 +117,9 @@ export class NodeClock implements Clock {
     this.timers = [];
   }
 
-  /** Called when a timer is due by the rate at which it was scheduled. */
+  /** Called when a timer is due according to the clock rate at the time it was scheduled. */
   expire(timer: NodeTimer): void {
-    // A change of rate schedules timers again; only the latest schedule counts.
+    // A rate change reschedules the timers; only the latest schedule counts.
     if (timer.position < 0 || timer.happensUs !== this.world.nowUs) return;
     this.remove(timer);
     this.owner.deliver(timer);

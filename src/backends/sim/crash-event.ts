@@ -5,8 +5,8 @@ import { framesOf } from '../../core/kernel/thrown.js';
 import type { Micros } from '../../core/kernel/units.js';
 
 /**
- * The event for an error that a protocol threw. Its stack has no folders, so that a seed gives the same bytes on every
- * machine.
+ * The event for an error that a protocol threw. Folders are stripped from its stack, so that a seed gives the same
+ * bytes on every machine.
  */
 export function crashEvent(timeUs: Micros, node: NodeId, error: Error): CrashEvent {
   // The host also writes the trace. If the disk for the trace is full, that is not a bug of the protocol.

@@ -16,7 +16,7 @@ const SYNC_US: readonly [Micros, Micros] = [1000, 3000];
  */
 export class SimDisk {
   system = new FileSystem();
-  /** Numbers of faults in force that make the disk full or unreadable, and the time that they add to each sync. */
+  /** How many faults in force make the disk full or unreadable, and the time that faults add to each sync. */
   readonly faults = { full: 0, unreadable: 0, slowUs: 0 };
   /** Time at which the last queued operation completes. The disk executes one at a time. */
   private idleUs: Micros = 0;
@@ -31,7 +31,7 @@ export class SimDisk {
     return this.world.nowUs;
   }
 
-  /** Whether a fault makes a file unreadable or wrong. */
+  /** Whether a fault makes a file unreadable or corrupt. */
   get isDamaged(): boolean {
     return this.faults.unreadable + this.flippedBits > 0;
   }
@@ -41,7 +41,7 @@ export class SimDisk {
     return this.random.int(...SYNC_US) + this.faults.slowUs;
   }
 
-  /** Lets `completion` happen one sync after all that is queued. */
+  /** Queues a sync behind all earlier operations, and fires `completion` when it is done. */
   queue(completion: TimedEvent): void {
     this.idleUs = Math.max(this.idleUs, this.world.nowUs) + this.drawSyncUs();
     this.world.at(this.idleUs, completion);
@@ -58,7 +58,7 @@ export class SimDisk {
     this.queue({ happen: () => done(failure) });
   }
 
-  /** Counts as damaged until the bit is restored. */
+  /** Marks the disk as damaged until the flipped bit is restored. */
   damagedBy(flipped: FlippedBit | undefined): FlippedBit | undefined {
     if (!flipped) return undefined;
     this.flippedBits++;
@@ -76,7 +76,7 @@ export class SimDisk {
     this.system = new FileSystem();
   }
 
-  /** Call it when the process has died. */
+  /** Applies a power loss to the file system. Call it after the process has died. */
   losePower(damage: readonly PowerDamage[], random = this.random): Losses {
     this.dropQueue();
     return this.system.losePower(damage, random, this.nowUs);

@@ -10,18 +10,18 @@ const CONNECT_TIMEOUT_SECONDS = 10;
 const DEFAULT_ENGINE = '/var/run/docker.sock';
 /** The remote command prints this when the connection works. */
 const READY = 'assay-is-here';
-/** Attempts to forward ports: another process may take a free port before ssh uses it. */
+/** How often to try forwarding ports: another process may take a free port before ssh binds it. */
 const PORT_ATTEMPTS = 5;
 
 /**
- * Runs on the other machine. It prints the address of the engine that `docker` uses there, then keeps the connection
- * open while this process lives: `cat` ends with its input.
+ * Runs on the remote machine. It prints the address of the engine that `docker` uses there, then keeps the connection
+ * open while this process lives: `cat` exits when its stdin closes.
  */
 const REMOTE = `sh -c 'docker context inspect --format "{{.Endpoints.docker.Host}}" 2>/dev/null; echo ${READY}; exec cat >/dev/null'`;
 
 /**
- * One connection of OpenSSH's client, with the user's configuration, keys and known hosts, as `docker` itself uses it.
- * It carries the engine's API and the containers' ports, which are published on that machine's loopback.
+ * One OpenSSH connection. Like `docker` itself, it uses the user's configuration, keys and known hosts. It carries the
+ * engine's API and the containers' ports, which are published on the remote machine's loopback.
  */
 export class SshConnection {
   /** The local socket that leads to the engine's API. It exists once {@link open} has resolved. */
@@ -81,7 +81,7 @@ export class SshConnection {
     }
   }
 
-  /** Ends forwardings of {@link forward}. */
+  /** Cancels forwardings made by {@link forward}. */
   async unforward(here: readonly number[], ports: readonly number[]): Promise<void> {
     await this.order('cancel', forwardingsOf(here, ports));
   }

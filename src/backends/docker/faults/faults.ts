@@ -23,13 +23,13 @@ export interface DockerFaultsOptions extends LinkFaultsOptions, Omit<ProcessFaul
   readonly abilities: Abilities;
   readonly clocks: ReadonlyMap<NodeId, NodeClock>;
   readonly behaviours: ReadonlyMap<NodeId, NodeBehaviour>;
-  /** What a node runs with other options of the system. */
+  /** The command that a node runs when the system's options change. */
   readonly commandOf: NodeOptionsPorts['commandOf'];
   /** The system's options at the start of the run. */
   readonly options: OptionValues;
-  /** Called when a fault has spoilt the node's disk since `fromMs`, a time of the harness's wall clock. */
+  /** Reports that a fault has been damaging the node's disk since `fromMs` (harness wall clock). */
   readonly onSpoilt: NodeDiskPorts['onSpoilt'];
-  /** To ask whoever leads for a change of the leadership or the membership. */
+  /** Used to ask the current leader for a leadership transfer or a membership change. */
   readonly leader: LeaderPorts;
 }
 
@@ -41,7 +41,7 @@ export class DockerFaults implements Faults {
   private readonly processes: ProcessFaults;
   private readonly nodeOptions: ReadonlyMap<NodeId, NodeOptions>;
   private readonly disks: ReadonlyMap<NodeId, NodeDisk>;
-  /** Faults from the request to inject them until the request to undo them. */
+  /** The faults in force: each counts from the request to inject it until the request to undo it. */
   private readonly inForce = new Set<symbol>();
 
   constructor(private readonly options: DockerFaultsOptions) {

@@ -31,7 +31,7 @@ export interface LinkFaultsOptions {
 export class LinkFaults {
   /** The faults whose rules are installed, or are being installed. */
   private readonly rules = new LinkRules();
-  /** The end of the latest turn; see {@link takeTurn}. */
+  /** Resolves when the last queued work is done; see {@link takeTurn}. */
   private turns: Promise<unknown> = Promise.resolve();
   private changesBegun = 0;
 
@@ -47,8 +47,8 @@ export class LinkFaults {
   }
 
   /**
-   * Runs `work` when all earlier turns are over. Each node's rules follow from all faults in force, so changes of the
-   * rules take turns.
+   * Runs `work` after all work queued earlier. Rule changes are serialized, because each node's rules are computed from
+   * all faults in force.
    */
   private takeTurn<Result>(work: () => Promise<Result>): Promise<Result> {
     const turn = this.turns.then(work);
@@ -79,9 +79,9 @@ export class LinkFaults {
   }
 
   /**
-   * Measures several times, because a busy machine can spoil a measurement; each time only the links that have not been
-   * confirmed yet. If another fault changed the rules meanwhile, the attempt does not count, and the next one takes a
-   * turn, so that all changes wait for it.
+   * Measures the links, and retries those not yet confirmed, because a busy machine can distort a measurement. If
+   * another fault changed the rules meanwhile, the attempt does not count, and the next one runs in {@link takeTurn},
+   * so that rule changes wait for it.
    */
   private async probe(fault: LinkFault, isHealed: boolean): Promise<ProbeResult> {
     const probes = new Map<string, LinkProbe>();
@@ -109,7 +109,7 @@ export class LinkFaults {
   }
 
   private async countDatagrams(kind: 'cut' | 'loss', links: readonly Link[]): Promise<LinkProbe[]> {
-    // A few datagrams show a cut. A probability needs many.
+    // A few datagrams are enough to show a cut. Estimating a loss rate takes many.
     const count = kind === 'cut' ? 20 : 300;
     const arrived = await this.options.sidecars.countDatagrams(links, count);
     return links.map((link, index) => {

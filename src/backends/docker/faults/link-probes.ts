@@ -7,8 +7,8 @@ const STRAY_SHARE = 0.05;
 const WAKE_UP_MS = 40;
 
 /**
- * How much longer than expected a round trip may take after the undo of `fault`. Half of the smallest delay that the
- * fault had added separates a healed link from a delayed one, even on a busy machine.
+ * How much longer than expected a round trip may take after `fault` is undone. The threshold is half of the smallest
+ * delay that the fault added, which separates a healed link from a delayed one even on a busy machine.
  */
 export function healToleranceMs(fault: { meanMs: number; jitterMs: number }): number {
   return Math.max(WAKE_UP_MS, (fault.meanMs - fault.jitterMs) / 2 + WAKE_UP_MS / 2);

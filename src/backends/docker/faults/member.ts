@@ -5,7 +5,7 @@ import type { NodeContainer } from '../containers/node-container.js';
 
 /** A server in a container that leaves its cluster and returns. */
 export class ContainerMember implements MemberServer {
-  /** Keeps the server down until it has been added and its disk emptied. */
+  /** Keeps the server down until it has been added back to the cluster and its disk has been emptied. */
   private hold: symbol | undefined;
 
   constructor(

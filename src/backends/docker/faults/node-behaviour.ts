@@ -50,7 +50,8 @@ export class NodeBehaviour {
   private async attempt(): Promise<ProbeResult> {
     const state = await this.node.processState();
     if (state !== 'running' || this.node.isSpoilt) {
-      // A stopped node needs nothing now: it starts honest, and then `afterStart` turns it. A paused node keeps its behaviour.
+      // A stopped node needs no action now: it restarts honest, and `afterStart` then sends it the plan. A paused node
+      // keeps its old behaviour.
       return { confirmed: state !== 'paused', detail: `${this.id} is ${state}; it will ${this.intention}` };
     }
     const failure = await this.sendPlan();

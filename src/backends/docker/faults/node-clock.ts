@@ -7,7 +7,7 @@ import type { PatiencePorts } from '../../patience.js';
 import type { NodeContainer } from '../containers/node-container.js';
 import { retryProbe } from './retry-probe.js';
 
-/** docker/wall-clock.c reads the wall clock's offset from this file, at most 10 ms late. */
+/** docker/wall-clock.c reads the wall clock's offset from this file, and notices a change within 10 ms. */
 const OFFSET_FOLDER = '/assay/clock';
 const OFFSET_FILE = 'offset';
 
@@ -88,7 +88,7 @@ export class NodeClock {
       await this.node.putFile(OFFSET_FOLDER, OFFSET_FILE, `${text}\n`);
       return { confirmed: true, detail: `${this.id} does not run; its wall clock will be off by ${text} s afterwards` };
     }
-    // Written aside and renamed, so that the server never reads half a file.
+    // Write a temporary file and rename it, so that the server never reads half a file.
     const file = `${OFFSET_FOLDER}/${OFFSET_FILE}`;
     const { exitCode, output } = await this.node.runScript(`echo '${text}' >${file}.new && mv ${file}.new ${file}`);
     if (exitCode !== 0) return { confirmed: false, detail: `${this.id}: ${output.trim()}` };
@@ -102,8 +102,9 @@ export class NodeClock {
   }
 
   /**
-   * The offset of the server's wall clock from its machine's clock, which may differ from the harness's. The server's
-   * status reports the clock; otherwise `date` does, started in the server's container and environment.
+   * The offset of the server's wall clock from its machine's clock, which may differ from the harness's. The reading
+   * comes from the server's status if that reports the clock, otherwise from `date` run in the server's container and
+   * environment.
    */
   private async readWall(): Promise<{ offMs: number; errorMs: number; source: string } | undefined> {
     let beganMs = await this.readMachineWall();

@@ -19,7 +19,7 @@ for sync in 1 2 3; do began=$(now); sync -d /assay/${DELAY_FILE}; echo $(($(now)
 
 /** Time in which a starting server's disk must be mounted, also on a busy machine. */
 const REPORT_TIMEOUT_MS = 30_000;
-/** Time in which a server that restarts on a spoilt disk must react. */
+/** How long to wait for the reaction of a server that restarts on a damaged disk. */
 const REACTION_TIMEOUT_MS = 10_000;
 const LOOK_AGAIN_MS = 100;
 
@@ -36,14 +36,14 @@ export interface NodeDiskPorts extends PatiencePorts {
   readonly answers: (node: NodeId) => Promise<boolean>;
   /** Waits until the node answers, unless another fault holds it. */
   readonly probeServing: (node: NodeId) => Promise<ProbeResult>;
-  /** Called when a fault has spoilt the node's disk since `fromMs`, a time of the harness's wall clock. */
+  /** Reports that a fault has been damaging the node's disk since `fromMs` (harness wall clock). */
   readonly onSpoilt: (node: NodeId, fromMs: number) => void;
 }
 
 /** All disk faults in force on one node. */
 export class NodeDisk {
   private readonly delays = new Map<symbol, number>();
-  /** Lines of the file in which `docker/own-disk` finds the faults. */
+  /** The lines of the fault file that `docker/own-disk` reads. */
   private readonly spoilt = new Map<symbol, string>();
 
   constructor(
@@ -82,7 +82,7 @@ export class NodeDisk {
     return await this.applyDelay(byMs);
   }
 
-  /** @param lessMs by how much the delay has just become shorter; absent after it has become longer */
+  /** @param lessMs how much the delay has just decreased; absent if it has increased */
   private async applyDelay(lessMs?: number): Promise<ProbeResult> {
     const { whyNoLibraries } = this.node;
     if (whyNoLibraries !== undefined) return { confirmed: false, detail: `${this.id}: ${whyNoLibraries}` };
@@ -104,7 +104,7 @@ export class NodeDisk {
     });
   }
 
-  /** Takes the disk's free space while the server runs. */
+  /** Fills the disk while the server runs. */
   private async fill(token: symbol): Promise<ProbeResult> {
     await this.spoil(token, 'full');
     let hasBegun = false;
@@ -120,7 +120,7 @@ export class NodeDisk {
     });
   }
 
-  /** Restarts the server on a disk that `docker/own-disk` spoils before the start. */
+  /** Restarts the server, with `docker/own-disk` damaging its disk just before the start. */
   private async restartSpoilt(token: symbol, line: string, effect: RegExp): Promise<ProbeResult> {
     const hold = await this.node.hold('down');
     this.ports.onDown(this.id);
@@ -132,7 +132,7 @@ export class NodeDisk {
     return { confirmed: true, detail: `${this.id}: ${report}; ${await this.reaction()}` };
   }
 
-  /** Restarts the server on its disk as it was. A server may have ended when it could not write. */
+  /** Restores the disk and restarts the server, which may have exited when it could not write. */
   private async repair(token: symbol): Promise<ProbeResult> {
     const { node, id } = this;
     const hold = await node.hold('down');
@@ -175,7 +175,10 @@ export class NodeDisk {
     return 'its disk was not mounted in time';
   }
 
-  /** What the restarted server does with its spoilt disk. It may also serve, if it has not noticed the damage. */
+  /**
+   * Describes how the restarted server reacts to its damaged disk. It may even serve clients, if it has not noticed the
+   * damage.
+   */
   private async reaction(): Promise<string> {
     const untilMs = performance.now() + REACTION_TIMEOUT_MS;
     while (performance.now() < untilMs) {
@@ -193,7 +196,7 @@ export class NodeDisk {
   }
 }
 
-/** The reason for which one of Assay's own nodes refuses to serve. */
+/** The reason that one of Assay's own nodes gives for refusing to serve. */
 function reasonIn(body: unknown): string | undefined {
   if (typeof body !== 'object' || body === null || !('error' in body)) return undefined;
   const error = String(body.error);

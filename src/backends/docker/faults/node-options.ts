@@ -17,7 +17,7 @@ export interface NodeOptionsPorts extends PatiencePorts {
   readonly requests: Requests;
   /** The system's options at the start of the run. */
   readonly original: OptionValues;
-  /** What a node runs with these options. */
+  /** The command that a node runs with these options. */
   readonly commandOf: (node: NodeId, options: OptionValues) => Pick<NodeSpec, 'command' | 'env'>;
   /** Called when clients must stop sending requests to a node. */
   readonly onDown: (node: NodeId) => void;
@@ -25,7 +25,7 @@ export interface NodeOptionsPorts extends PatiencePorts {
   readonly probeServing: (node: NodeId) => Promise<ProbeResult>;
 }
 
-/** Restarts one node with other options of the system. If several faults change the same option, the latest counts. */
+/** Restarts one node with different system options. If several faults change the same option, the latest wins. */
 export class NodeOptions {
   private readonly changes = new Map<symbol, OptionValues>();
 

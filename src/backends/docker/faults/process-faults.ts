@@ -19,7 +19,7 @@ export interface ProcessFaultsOptions extends PatiencePorts {
   /** The nodes' data folder in their containers. */
   readonly dataDir: string;
   readonly random: Random;
-  /** Raises the limit on a restart under other faults. */
+  /** Extends the timeout for a restart while other faults are in force. */
   readonly startTimeoutMs?: number | undefined;
   /** Called when clients must stop sending requests to a node. */
   readonly onDown: (node: NodeId) => void;
@@ -69,7 +69,8 @@ export class ProcessFaults {
   private async probeHeld(kind: ProcessFault['kind'], id: NodeId): Promise<ProbeResult> {
     const node = this.node(id);
     if (kind === 'pause') {
-      // Another fault may be restarting the node. It is paused when that is done. The pause itself is not in the way.
+      // Another fault may be restarting the node, and the pause takes effect only after that. So the probe keeps
+      // retrying while the node is held down, but not because of the pause itself.
       const restarting = {
         get isHindered() {
           return node.isHeld('down');
@@ -111,7 +112,7 @@ export class ProcessFaults {
       if (isHeld(node)) {
         const state = await node.process.examine();
         const confirmed = state !== 'running';
-        // If it runs, the other fault has ended in the meantime, or the next one has only just begun.
+        // If the node is running, the other fault has ended meanwhile, or the next one has only just begun.
         if (isHeld(node) && (confirmed || patience.isOver())) {
           return { confirmed, detail: `${id} is ${state}: another fault still holds it` };
         }

@@ -8,7 +8,10 @@ import { isStateChange } from '../engine/engine.js';
 
 const BETWEEN_ATTEMPTS_MS = 300;
 
-/** Repeats a probe of a node until it confirms or the time is up. It outlasts other faults that keep the node from answering. */
+/**
+ * Retries a probe of a node until it confirms or times out. The timeout is extended while other faults keep the node
+ * from answering.
+ */
 export async function retryProbe(
   node: Pick<NodeContainer, 'isHindered'>,
   ports: PatiencePorts,

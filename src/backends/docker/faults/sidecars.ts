@@ -22,7 +22,7 @@ export interface RelayRoute {
   readonly back: Delay;
 }
 
-/** After a pause in which no datagram arrives, all of them have arrived. */
+/** If no datagram arrives for this long, none is still in flight. */
 const COUNT_PAUSE_MS = 30;
 const MAX_COUNT_READS = 50;
 

@@ -5,7 +5,7 @@ import { ensurePulled } from '../containers/image-pull.js';
 import { baseImage, wayToBase } from '../containers/images.js';
 import type { Engine } from '../engine/engine.js';
 
-/** Folders in `/` that a container has for itself. */
+/** Folders in `/` that a container does not take from the host. */
 const OWN_FOLDERS = ['dev', 'proc', 'run', 'sys', 'tmp'];
 
 const WITH_COMPILER = `ARG BASE_IMAGE
@@ -15,7 +15,7 @@ RUN apt-get update && apt-get install -y --no-install-recommends gcc libc6-dev p
     && rm -rf /var/lib/apt/lists/*
 `;
 
-/** What a container takes from the `/` of a Linux machine. */
+/** The entries in `/` that a container takes from a Linux host. */
 export function rootEntries(): Dirent[] {
   return readdirSync('/', { withFileTypes: true }).filter(({ name }) => !OWN_FOLDERS.includes(name));
 }
@@ -35,7 +35,10 @@ export async function imageFor(
   }
 }
 
-/** On Linux the container gets the machine's own programs, so its image has only the links in `/`, and needs no registry. */
+/**
+ * On Linux the container mounts the host's own programs, so its image holds only the symbolic links in `/` and needs no
+ * registry.
+ */
 function empty(): ImageBuild {
   const links = rootEntries()
     .filter((entry) => entry.isSymbolicLink())

@@ -15,7 +15,10 @@ import { type Invocation, viewOf } from './view.js';
 
 const SIGNALS = ['SIGINT', 'SIGTERM', 'SIGHUP'] as const;
 
-/** The first process. Each line of its stdin names a signal for the command. That stdin ends with Assay, also after `kill -9`. */
+/**
+ * The container's first process. Each line on its stdin names a signal to send to the command. Its stdin closes when
+ * Assay exits, even after `kill -9`.
+ */
 const FIRST_PROCESS = `
   exec 3<&0
   "$@" </dev/null 3<&- &
@@ -28,7 +31,7 @@ interface Outputs {
   readonly stderr: Writable;
 }
 
-/** Runs commands of Node in containers in which the supervisor of Linux programs works. */
+/** Runs Node commands in a container, for machines on which the supervisor of Linux programs cannot run directly. */
 export class Relaunch {
   constructor(
     private readonly engine: Engine,
@@ -38,9 +41,9 @@ export class Relaunch {
   ) {}
 
   /**
-   * Finds the least rights with which a trial succeeds.
+   * Finds the least privileges with which a trial command succeeds.
    *
-   * @param trial arguments of Node. If they fail, they print why.
+   * @param trial Node's arguments for the trial command, which prints the reason if it fails
    * @throws AssayError if there is no engine on this machine, or no trial succeeds
    */
   static async find(
@@ -66,7 +69,7 @@ export class Relaunch {
     throw new AssayError('unsupported', said.trim());
   }
 
-  /** Passes this process's signals on, and returns the exit code. */
+  /** Runs the command, forwards this process's signals to it, and returns its exit code. */
   async run(args: readonly string[], { stdout, stderr }: Outputs): Promise<number> {
     const { engine } = this;
     const name = `assay-simulator-${randomUUID().slice(0, 8)}`;
@@ -78,7 +81,7 @@ export class Relaunch {
       input = await engine.ask(`attach to ${name}`, () => container.attach(streams));
       engine.docker.modem.demuxStream(input, stdout, stderr);
       const ends = Promise.all([container.wait({ condition: 'next-exit' }), once(input, 'end')]);
-      // If the start fails, nobody awaits it.
+      // Avoids an unhandled rejection: if the start fails, nothing awaits this promise.
       ends.catch(() => {});
       await engine.ask(`start ${name}`, () => container.start());
       for (const signal of SIGNALS) process.on(signal, pass);
@@ -124,7 +127,7 @@ export class Relaunch {
 
 function invocationOf(args: readonly string[], platform: NodeJS.Platform): Invocation {
   const isFolder = (path: string) => statSync(path, { throwIfNoEntry: false })?.isDirectory() === true;
-  // An installed package finds its dependencies beside itself.
+  // An installed package needs the whole `node_modules` around it, which holds its dependencies.
   const code = /^.*?[\\/]node_modules(?=[\\/])/.exec(packageFolder())?.[0] ?? packageFolder();
   const roots = platform === 'linux' ? rootEntries().filter((entry) => entry.isDirectory()) : [];
   return {

@@ -10,30 +10,30 @@ export interface User {
 export interface Rights {
   readonly description: string;
   readonly user: string;
-  /** Words before the command. */
+  /** Prepended to the command line. */
   readonly prefix: readonly string[];
   readonly hostConfig: Docker.HostConfig;
 }
 
-/** The rights with which the supervisor may work, the least first. */
+/** The sets of privileges with which the supervisor might work, least privileged first. */
 export function rightsToTry({ uid, gid, groups }: User): Rights[] {
-  // Root reads the files of others, and only with SETFCAP may it enter a user namespace as itself.
+  // Root needs DAC_OVERRIDE to read other users' files, and SETFCAP to enter a user namespace as itself.
   const usual = uid === 0 ? ['DAC_OVERRIDE', 'SETFCAP'] : [];
   const least = {
     CapDrop: ['ALL'],
     CapAdd: usual,
     GroupAdd: groups.map(String),
-    // The engine's profiles refuse namespaces, mounts, `pidfd_getfd` and a fixed layout of memory.
+    // The engine's security profiles block namespaces, mounts, `pidfd_getfd` and turning off address randomization.
     SecurityOpt: ['no-new-privileges', 'seccomp=unconfined', 'apparmor=unconfined', 'label=disable'],
   };
-  // Most kernels mount a new /proc only where the old one hides nothing.
+  // Most kernels allow mounting a new /proc only if nothing in the existing one is masked.
   const unmasked = { ...least, MaskedPaths: [], ReadonlyPaths: [] };
   const asUser = { user: `${uid}:${gid}`, prefix: [] };
   const ids = [`--reuid=${uid}`, `--regid=${gid}`, '--keep-groups'];
   return [
     { description: 'as this user', ...asUser, hostConfig: least },
     { description: 'as this user, with all of /proc', ...asUser, hostConfig: unmasked },
-    // Ubuntu 24.04 gives user namespaces only to those who have this capability. The engine gives it only to root.
+    // Ubuntu 24.04 allows user namespaces only with this capability, and the engine grants it only to root.
     {
       description: 'as this user, with all of /proc and the capability SYS_ADMIN',
       user: '0:0',

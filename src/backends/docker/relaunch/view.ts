@@ -1,7 +1,7 @@
 import { posix, win32 } from 'node:path';
 import type Docker from 'dockerode';
 
-/** A command of Node, and the machine on which it was given. */
+/** A Node command, and the machine on which it was issued. */
 export interface Invocation {
   readonly platform: NodeJS.Platform;
   readonly node: string;
@@ -9,13 +9,13 @@ export interface Invocation {
   readonly args: readonly string[];
   readonly env: Readonly<Record<string, string | undefined>>;
   readonly folder: string;
-  /** The folders that it reads: on Linux those in `/`, elsewhere that of Assay's code. */
+  /** The folders that the command reads: on Linux those in `/`, elsewhere the folder with Assay's code. */
   readonly readable: readonly string[];
   readonly temporary: string;
   isFolder(path: string): boolean;
 }
 
-/** The same in a container. */
+/** An {@link Invocation} translated for a container. */
 export interface View {
   readonly command: readonly string[];
   readonly env: readonly string[];
@@ -23,19 +23,25 @@ export interface View {
   readonly mounts: Docker.MountSettings[];
 }
 
-/** Set in the container, so that it starts no further one. */
+/** Set inside the container, so that Assay does not start another container from there. */
 export const IN_CONTAINER = 'ASSAY_IN_CONTAINER';
 
-/** Variables that leave a machine other than Linux. The others name its own programs and folders. */
+/**
+ * The only variables that a non-Linux host passes to the container. The others refer to the host's own programs and
+ * folders.
+ */
 const PORTABLE = /^(ASSAY_.*|NO_COLOR|FORCE_COLOR|CI)$/;
 
-/** They belong to the container, or hold its programs. */
+/** Folders that are never mounted because an argument names them: they belong to the container or hold its programs. */
 const NEVER_NAMED = /^\/($|(bin|dev|etc|lib\w*|proc|run|sbin|sys|usr)(\/|$))/;
 
-/** It keeps the compiled supervisor from one command to the next. */
+/** A volume that caches the compiled supervisor between commands. */
 const CACHE: Docker.MountSettings = { Type: 'volume', Source: 'assay-cache', Target: '/var/tmp' };
 
-/** Files keep their paths, but `C:\work` is `/c/work`. Only the working folder and those that the command names are writable. */
+/**
+ * Translates an invocation for a container. Paths stay the same, except that `C:\work` becomes `/c/work`. Only the
+ * working folder and the folders that the command names are writable.
+ */
 export function viewOf(invocation: Invocation): View {
   const { platform, node, args, env, folder, readable, temporary } = invocation;
   const isLinux = platform === 'linux';
@@ -66,7 +72,10 @@ export function viewOf(invocation: Invocation): View {
   };
 }
 
-/** If the word is a path that may leave the working folder: the nearest folder that exists. */
+/**
+ * If the argument is a path that may point outside the working folder, returns the nearest existing folder on that
+ * path.
+ */
 function folderNamedBy(word: string, { platform, folder, isFolder }: Invocation): string | undefined {
   const paths = platform === 'win32' ? win32 : posix;
   const value = word.replace(/^--[\w-]+=/, '');

@@ -5,8 +5,8 @@ const INTERPRETER_SEGMENT = 3;
 const GO_SECTION = '.go.buildinfo';
 
 /**
- * Why a binary would ignore a preloaded library that changes the clock: "a Go binary, …". Undefined if nothing says so, also for
- * a script. See elf(5) for the offsets.
+ * Why a binary would ignore a preloaded library that changes the clock: "a Go binary, …". Undefined if there is no sign
+ * of that, or if the file is a script. See elf(5) for the offsets.
  */
 export function whyDeafToPreload(file: string): string | undefined {
   let descriptor: number | undefined;

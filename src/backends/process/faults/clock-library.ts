@@ -15,11 +15,14 @@ export type ClockLibrary = { readonly path: string } | { readonly reason: string
 const FLAGS = ['-shared', '-fPIC', '-O0', '-std=gnu11', '-fno-builtin', '-w', '-DFILES_FROM_ENVIRONMENT'];
 const TRIAL_SECONDS = 1_000_000;
 
-/** Shared by clusters that start together. Later ones look again, because temporary files may have been removed. */
+/**
+ * The lookup in progress, shared by clusters that start together. Later clusters look again, because temporary files
+ * may have been removed.
+ */
 let lookUp: Promise<ClockLibrary> | undefined;
 
 /**
- * Compiles the library when it is first wanted, and keeps it for later runs.
+ * Compiles the library on first use, and caches it for later runs.
  *
  * @param command the program that is to load it, if that is known
  */
@@ -46,7 +49,7 @@ async function compiled(): Promise<ClockLibrary> {
   if (compiler === undefined) {
     return { reason: 'there is no C compiler `cc` to build the library that changes clocks. Install gcc or clang' };
   }
-  // Built aside and renamed, because other runs may do the same at this moment.
+  // Build under a temporary name and rename, because other runs may be building it concurrently.
   const draft = `${path}.${randomUUID()}`;
   try {
     const built = await execa(compiler, [...FLAGS, '-o', draft, source, '-ldl'], { reject: false, cleanup: false });

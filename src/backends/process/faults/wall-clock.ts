@@ -27,7 +27,7 @@ export class WallClock {
     this.seenFile = join(folder, 'clock-seen');
     this.env = {
       LD_PRELOAD: [process.env.LD_PRELOAD, library].filter(Boolean).join(':'),
-      // AddressSanitizer refuses to start after another library.
+      // By default, AddressSanitizer refuses to start if another library was loaded before it.
       ASAN_OPTIONS: ['verify_asan_link_order=0', process.env.ASAN_OPTIONS].filter(Boolean).join(':'),
       ASSAY_CLOCK_OFFSET: this.offsetFile,
       ASSAY_CLOCK_SEEN: this.seenFile,
@@ -38,7 +38,7 @@ export class WallClock {
     this.offsetMs += byMs;
     const seconds = `${this.offsetMs < 0 ? '' : '+'}${(this.offsetMs / 1000).toFixed(3)}`;
     writeFileSync(this.seenFile, '');
-    // Written aside and renamed, so that the node never reads half a file.
+    // Write a temporary file and rename it, so that the node never reads half a file.
     writeFileSync(`${this.offsetFile}.new`, `${seconds}\n`);
     renameSync(`${this.offsetFile}.new`, this.offsetFile);
     const isSeen = () => readFileSync(this.seenFile, 'utf8').startsWith(`${seconds}\n`);
@@ -49,7 +49,7 @@ export class WallClock {
     if (!tree)
       return { confirmed: true, detail: `it does not run; its wall clock will be off by ${seconds} s afterwards` };
     const deaf = this.whyDeaf(tree);
-    // A clock that was never moved is right again.
+    // If the node ignores the library, its clock never moved. That confirms an undo, but not a jump.
     if (deaf !== undefined) return { confirmed: this.offsetMs === 0, detail: deaf };
     const detail = isSeen()
       ? `it has read its wall clock, which is off by ${seconds} s`
@@ -57,14 +57,14 @@ export class WallClock {
     return { confirmed: true, detail };
   }
 
-  /** A script may have started a binary that ignores the library. */
+  /** Why a process of the node ignores the library, if one does: a script may have started such a binary. */
   private whyDeaf(tree: TreeMarks): string | undefined {
     for (const { pid } of processesOf(tree)) {
       const binary = basename(procLink(pid, 'exe'));
       const why = whyDeafToPreload(`/proc/${pid}/exe`);
       if (why !== undefined) return `${binary} is ${why}`;
       const maps = procText(pid, 'maps');
-      // Preloaded libraries come before the C library. Without that, the process is still starting.
+      // Preloaded libraries are mapped before libc. If libc is not mapped yet, the process is still starting.
       if (/\/libc[.-]/.test(maps) && !maps.includes(basename(this.library))) {
         return `${binary} has not loaded the library that changes clocks`;
       }

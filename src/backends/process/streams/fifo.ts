@@ -1,13 +1,13 @@
 import { closeSync, constants, openSync, readSync, writeSync } from 'node:fs';
 
-/** What a pipe holds on Linux. */
+/** The capacity of a pipe on Linux. */
 export const PIPE_BYTES = 64 * 1024;
 
 const scratch = Buffer.allocUnsafeSlow(PIPE_BYTES);
 
 /**
- * A named pipe, of which the harness holds both ends and never waits for either. Node's own "pipes" to a child are sockets,
- * which a program cannot open as `/dev/stdin`, and of which nobody can tell how much is unread.
+ * A named pipe. The harness holds both ends open in non-blocking mode. Node's own "pipes" to a child are sockets: a
+ * program cannot open them as `/dev/stdin`, and there is no way to find out how much is unread.
  */
 export class Fifo {
   private readonly reader: number;
@@ -18,12 +18,12 @@ export class Fifo {
     this.writer = openSync(path, constants.O_WRONLY | constants.O_NONBLOCK);
   }
 
-  /** Opens an end that waits, for a child. The caller closes it. */
+  /** Opens one end in blocking mode, for a child process. The caller closes it. */
   open(end: 'read' | 'write'): number {
     return openSync(this.path, end === 'read' ? constants.O_RDONLY : constants.O_WRONLY);
   }
 
-  /** Takes what the pipe holds. The bytes are valid until any pipe is read again. */
+  /** Reads what is in the pipe. The buffer is shared, so it is valid only until the next read of any pipe. */
   read(): Buffer {
     const length = unlessItWouldWait(() => readSync(this.reader, scratch));
     return scratch.subarray(0, length);

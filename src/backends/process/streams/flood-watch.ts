@@ -6,18 +6,18 @@ import type { Clock } from '../../../core/ports/clock.js';
 import type { Finding } from '../../lines/findings.js';
 import { formatSize, type Limits } from '../../lines/limits.js';
 
-/** A burst that is shorter is no flood. */
+/** A burst shorter than this is not a flood. */
 const WINDOW_US = 2_000_000;
-/** The share of its time from which on the harness has none to spare. */
+/** The event loop utilization from which the harness counts as fully busy. */
 const BUSY = 0.95;
 
-/** Measures the share of its time in which this thread has work. */
+/** Returns a function that gives this thread's event loop utilization since now. */
 function busyFromNow(): () => number {
   const start = performance.eventLoopUtilization();
   return () => performance.eventLoopUtilization(start).utilization;
 }
 
-/** Notices a process that writes more than the harness can be relied on to carry. */
+/** Detects a process that writes more than the harness can reliably carry. */
 export class FloodWatch {
   private window;
   private found: Finding | undefined;

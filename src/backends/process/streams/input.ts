@@ -6,14 +6,14 @@ import type { Finding } from '../../lines/findings.js';
 import { formatSize, LINE_OVERHEAD, type Limits } from '../../lines/limits.js';
 import { type Fifo, PIPE_BYTES } from './fifo.js';
 
-/** The longest wait before the next try to write into a full pipe. */
+/** The longest backoff between attempts to write to a full pipe. */
 const MOST_RETRY_MS = 20;
-/** How exactly it is known when a byte was written. */
+/** The resolution with which write times are recorded. */
 const MARK_EVERY_US = 100_000;
-/** A node that still writes may only be slow. It gets so many times as long to read a line. */
+/** A node that still writes output may just be slow, so its timeout for reading a line is multiplied by this. */
 const PATIENCE_WITH_WRITERS = 3;
 
-/** The memory for the lines that wait for all nodes of a cluster. */
+/** The memory budget for queued input, shared by all nodes of a cluster. */
 export interface InputBudget {
   used: number;
   readonly nodes: number;
@@ -24,7 +24,7 @@ interface Line {
   readonly isRequest: boolean;
 }
 
-/** The lines on their way to one process. */
+/** The queue of lines for the stdin of one process. */
 export class Input {
   private lines: Line[] = [];
   private next = 0;
@@ -35,13 +35,13 @@ export class Input {
   private isWriteDue = false;
   private retry: NodeJS.Timeout | undefined;
   private written = 0;
-  /** The first `written` bytes were in the pipe about then. */
+  /** Each mark says that the first `written` bytes were in the pipe by about `timeUs`. */
   private readonly marks: { written: number; readonly timeUs: Micros }[] = [];
   /** The node cannot be blamed for not reading before this time: it was paused, or has read since. */
   private excusedUntilUs: Micros = 0;
   /** When the process ended; 0 if it was paused then. */
   private unreadUntilUs: Micros = 0;
-  /** Whether lines have waited ever since a pause. */
+  /** Whether the backlog from a pause has not been cleared yet. */
   private isBehindByPause = false;
   private readonly lost = { byPause: 0, bySlowness: 0 };
 
@@ -92,7 +92,7 @@ export class Input {
   }
 
   /**
-   * Closes the pipe once the process is gone, and tells what it left unread.
+   * Closes the pipe once the process is gone, and reports what it left unread.
    *
    * @param lastOutputUs when the process last wrote a line; undefined if it never did
    */
@@ -128,7 +128,7 @@ export class Input {
     this.budget.used += by;
   }
 
-  /** One write takes all lines of this turn. */
+  /** Batches all lines of this event loop turn into one write. */
   private writeSoon(): void {
     if (this.isWriteDue) return;
     this.isWriteDue = true;
@@ -183,5 +183,5 @@ export class Input {
   }
 }
 
-/** Takes the place of a line that was written, so that its memory is free. */
+/** Replaces a written line in the queue, so that its memory can be freed. */
 const TAKEN: Line = { text: '', isRequest: false };

@@ -5,7 +5,7 @@ import type { Finding } from '../../lines/findings.js';
 import { formatSize } from '../../lines/limits.js';
 import { type Fifo, PIPE_BYTES } from './fifo.js';
 
-/** The wait until the pipe is read again: if it was filling up, if it held something, and if it was empty. */
+/** The polling interval, by what the last read found: a pipe that was filling up, had some data, or was empty. */
 const POLL_MS = { filling: 1, used: 10, empty: 40 };
 /** A longer line is cut off. */
 const MOST_LINE_LENGTH = 16_000;
@@ -43,7 +43,7 @@ export class NodeLog {
     return this.droppedBytes > 0;
   }
 
-  /** Reads the last words of a process that has ended. The next process begins on a new line. */
+  /** Reads the remaining output of a process that has ended. The next process's output starts on a new line. */
   drain(): void {
     this.add(this.fifo.read());
     if ((this.pieces.at(-1)?.bytes.at(-1) ?? LF) !== LF) this.add(Buffer.of(LF));

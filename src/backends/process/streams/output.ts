@@ -8,10 +8,12 @@ import { formatSize, type Limits } from '../../lines/limits.js';
 import { LineSplitter } from '../../lines/line-splitter.js';
 import { FloodWatch } from './flood-watch.js';
 
-/** Lines of one node before the harness's other work gets a turn. */
+/** The most lines of one node to handle before yielding to the event loop. */
 const LINES_PER_TURN = 250;
 const ASK_FOR_ROOM_MS = 5;
-/** How long the rest of an ended process's output is read. A process that could not be killed may hold the stream open. */
+/**
+ * Timeout for draining the output of an ended process. A descendant that could not be killed may hold the stream open.
+ */
 const REST_MS = 2000;
 
 export interface OutputPorts {
@@ -30,7 +32,7 @@ export class Output {
   private readonly splitter: LineSplitter;
   private readonly flood: FloodWatch;
   private readonly closed: Promise<void>;
-  /** Reads a chunk that has more lines than fit in a turn. The stream is paused meanwhile. */
+  /** Pending while a chunk with more lines than fit in one turn is being read. The stream is paused meanwhile. */
   private reading: Promise<void> | undefined;
   private isAbandoned = false;
   private lines = 0;
@@ -54,7 +56,7 @@ export class Output {
     stream.on('data', (chunk: Buffer) => this.onChunk(chunk));
   }
 
-  /** The beginning of a line whose break has not come. */
+  /** The start of the current line, whose newline has not arrived yet. */
   unfinished(): string {
     return this.splitter.unfinished();
   }
@@ -62,7 +64,7 @@ export class Output {
   /**
    * Reads what the process wrote before its end.
    *
-   * @param endedByItself if not, a last line without a break was cut off, and is left out
+   * @param endedByItself if false, a last line without a newline was cut off by the kill, and is dropped
    */
   async close(endedByItself: boolean): Promise<Finding[]> {
     const timer = setTimeout(() => {

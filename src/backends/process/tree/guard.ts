@@ -2,12 +2,15 @@ import { fileURLToPath } from 'node:url';
 import { execa } from 'execa';
 import { packageFolder, runsFromSource } from '../../package-files.js';
 
-/** Remembers the last line of its input. When the input ends, it runs its arguments, with the words of that line. */
+/**
+ * Remembers the last line of its stdin. When stdin closes, it runs its arguments as a command, with that line's words
+ * appended.
+ */
 const SCRIPT = 'trap "" HUP INT TERM; while read -r line; do groups=$line; done; exec "$@" $groups';
 
 /**
- * A shell that outlives the harness, however that ends, and then starts the reaper. It notices the end because the pipe from
- * the harness closes.
+ * A shell that outlives the harness, however the harness ends, and then starts the reaper. It notices the end when the
+ * pipe from the harness closes.
  */
 export class Guard {
   private readonly groups = new Set<number>();
@@ -18,7 +21,7 @@ export class Guard {
     const reaper = runsFromSource() ? ['--import', 'tsx', here('reaper.ts')] : [here('reaper.js')];
     this.shell = execa('/bin/sh', ['-c', SCRIPT, 'assay-guard', process.execPath, ...reaper, folder], {
       cwd: packageFolder(),
-      // They may name files that only the harness's folder has, or wait for a debugger.
+      // Inherited options may name files relative to the harness's working folder, or wait for a debugger.
       env: { NODE_OPTIONS: '' },
       stdio: ['pipe', 'ignore', 'ignore'],
       detached: true,
@@ -31,7 +34,7 @@ export class Guard {
     this.tell();
   }
 
-  /** Call once the group is empty: another program may get its number. */
+  /** Call once the process group is empty: another program may reuse its id. */
   forget(group: number): void {
     this.groups.delete(group);
     this.tell();

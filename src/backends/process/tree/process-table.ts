@@ -6,7 +6,7 @@ export interface ProcessEntry {
   readonly pid: number;
   readonly parent: number;
   readonly group: number;
-  /** `blocked`: in a wait of the kernel that delays signals, such as that of `vfork` for the child. */
+  /** `blocked`: in an uninterruptible kernel wait that delays signals, as when `vfork` waits for the child. */
   readonly state: 'running' | 'blocked' | 'stopped';
   /** When it began, in ticks since the machine's start. Only on Linux. */
   readonly startTicks?: number;
@@ -29,7 +29,7 @@ export function entryOf(pid: number): ProcessEntry | undefined {
 
 function stateOf(letter: string): ProcessEntry['state'] {
   if (/^[Tt]/.test(letter)) return 'stopped';
-  // The letter of a zombie tells nothing about its other threads.
+  // The state letter of a zombie says nothing about its other threads.
   return /^[DUZ]/.test(letter) ? 'blocked' : 'running';
 }
 
@@ -51,7 +51,7 @@ export function procText(pid: number, file: string): string {
   }
 }
 
-/** Where a link in the folder of a process points. Empty in the same cases. */
+/** The target of a link in /proc/PID. Empty in the same cases as {@link procText}. */
 export function procLink(pid: number, link: string): string {
   try {
     return readlinkSync(`/proc/${pid}/${link}`);

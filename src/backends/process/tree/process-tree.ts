@@ -4,22 +4,22 @@ import { type ProcessEntry, processTable, procLink, procText } from './process-t
 /** The variable that names a node's folder. All its descendants inherit it. */
 export const DATA_DIR_VARIABLE = 'ASSAY_DATA_DIR';
 
-/** How long a signal may take. A process that waits for the disk gets it late. */
+/** How long a signal may need to take effect. A process that is waiting for the disk receives it late. */
 const SIGNAL_MS = 10_000;
 
-/** How the processes of a node, or of all nodes, can be told from others. */
+/** What identifies the processes of one node, or of all nodes. */
 export interface TreeMarks {
   /** The process groups that the harness started. */
   readonly groups: readonly number[];
   /** A folder that holds their data folders and the pipes of their logs. */
   readonly folder: string;
-  /** No process that began earlier is one of them. */
+  /** Processes that started before this time do not belong to the tree. */
   readonly sinceTicks?: number | undefined;
 }
 
 /**
- * The members of the groups and all their descendants. On Linux also those that have left both their group and their parent:
- * they still have the node's environment or its stderr.
+ * The members of the process groups and all their descendants. On Linux this includes daemons that left both their
+ * group and their parent, which are recognised by the node's environment or its stderr.
  */
 export function processesOf({ groups, folder, sinceTicks = 0 }: TreeMarks): ProcessEntry[] {
   const table = processTable().filter(({ startTicks = sinceTicks }) => startTicks >= sinceTicks);
@@ -32,7 +32,7 @@ export function processesOf({ groups, folder, sinceTicks = 0 }: TreeMarks): Proc
   return [...found];
 }
 
-/** How many processes a tree has, and the ids of those on which a signal has not had its effect. */
+/** The number of processes in a tree, and the PIDs of those on which a signal has not taken effect. */
 export interface Signalled {
   readonly total: number;
   readonly left: readonly number[];
@@ -40,7 +40,8 @@ export interface Signalled {
 
 export function stopTree(marks: TreeMarks): Promise<Signalled> {
   for (const group of marks.groups) send(-group, 'SIGSTOP');
-  // A blocked process stops before it runs again. It may be waiting for a child that has stopped.
+  // A blocked process counts as stopped, since it will stop before it runs again. It may be waiting for a stopped
+  // child.
   return signalUntil(marks, 'SIGSTOP', ({ state }, wasSent) => state === 'stopped' || (state === 'blocked' && wasSent));
 }
 
@@ -50,7 +51,8 @@ export function continueTree(marks: TreeMarks): Promise<Signalled> {
 }
 
 export function killTree(marks: TreeMarks): Promise<Signalled> {
-  // A child may be known only by its parent, so nothing dies before all are found. Stopped, none reacts to another's death.
+  // Stop first, then kill. A child may be findable only through its parent, so none may die before all are found.
+  // Stopped processes also cannot react to each other's deaths.
   for (const group of marks.groups) send(-group, 'SIGSTOP');
   return signalUntil(marks, 'SIGKILL', () => false);
 }
@@ -78,6 +80,6 @@ function send(pid: number, signal: NodeJS.Signals): void {
   try {
     process.kill(pid, signal);
   } catch {
-    // It has ended or is another user's. The next look at the table tells which.
+    // The process has ended or belongs to another user. The next read of the process table shows which.
   }
 }

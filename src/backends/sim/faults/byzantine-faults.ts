@@ -5,7 +5,7 @@ import { type ActiveFault, addTo } from '../../active-fault.js';
 import { checkBehaviour } from '../../byzantine.js';
 import { describeReply, type Machine, type Machines } from './machines.js';
 
-/** How often a running node is asked for its behaviour. */
+/** How many times a probe asks a running node for its behaviour. */
 const ATTEMPTS = 3;
 
 /** Makes nodes traitors; the undo makes them honest again, or returns them to the plan of an earlier fault. */
@@ -32,13 +32,13 @@ async function probeBehaviour(machines: Machines, { node, faults }: Machine): Pr
     if (status.kind === 'answered') {
       const result = checkBehaviour(status, wanted);
       if (result.confirmed || attempt === ATTEMPTS) return result;
-      // The answer may be older than the turn: at the end of a pause, requests can overtake it.
+      // The answer may predate the change of behaviour: at the end of a pause, requests can overtake that change.
       continue;
     }
     const will = wanted === undefined ? 'be honest' : `be a traitor (${wanted})`;
     if (node.isPaused) return { confirmed: true, detail: `is paused; will ${will} afterwards` };
     if (!node.alive) return { confirmed: true, detail: `is down; will ${will} after its restart` };
-    // The node was killed during the question and runs again.
+    // The node was killed during the request and has restarted.
     if (attempt === ATTEMPTS) return { confirmed: false, detail: describeReply(status) };
   }
 }

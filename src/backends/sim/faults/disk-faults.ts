@@ -7,14 +7,14 @@ import type { SimNode } from '../node.js';
 import { describeReply, type Machine, type Machines } from './machines.js';
 import { probeServing, release } from './process-faults.js';
 
-/** The pause between two looks at a disk or a node. */
+/** Polling interval for a disk or a node. */
 const LOOK_AGAIN_US = 1000;
 /** Time in which a node that restarts on a damaged disk must answer. */
 const ANSWER_WITHIN_US = 2_000_000;
 /** Number of writes with which a disk's speed is measured: some of them wait for writes of the node. */
 const TIMED_WRITES = 3;
 
-/** Takes the disks' free space. A node must stop when it cannot write, so the undo restarts all of them. */
+/** Fills the disks. A node must stop when it cannot write, so the undo restarts all these nodes. */
 export function fillDisks(machines: Machines, ids: readonly NodeId[]): ActiveFault {
   for (const { node } of machines.of(ids)) node.disk.faults.full++;
   return {

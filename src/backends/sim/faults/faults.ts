@@ -35,7 +35,7 @@ export class SimFaults implements Faults {
     private readonly network: LinkNetwork,
     private readonly requests: SimRequests,
     private readonly abilities: Abilities,
-    /** To ask whoever leads for a change of the leadership or the membership. */
+    /** Used to ask the current leader for a leadership transfer or a membership change. */
     private readonly leader: LeaderPorts,
   ) {
     this.machines = new Machines(world, clock, nodes, requests);
