@@ -13,7 +13,10 @@ import {
 
 const SEPARATOR = '+';
 
-/** The behaviours of `random`. One more would change the run of every seed, so later ones must be named. */
+/**
+ * The behaviours that `random` picks from. Adding one would change the run of every seed, so newer behaviours must be
+ * requested by name.
+ */
 const SCRIPTED = BEHAVIOURS.slice(0, BEHAVIOURS.indexOf('fuzz'));
 
 export default defineNemesis({
@@ -67,7 +70,10 @@ function known(name: string): name is Behaviour {
   return (BEHAVIOURS as readonly string[]).includes(name);
 }
 
-/** The run's traitors, the same in every round: for the verdict, a node that was a traitor once stays one. */
+/**
+ * The run's traitors. They are the same in every round, because the verdict treats a node that was ever a traitor as
+ * one for good.
+ */
 function traitorsOf({
   nodes,
   random,
@@ -79,15 +85,15 @@ function traitorsOf({
   const count = options.traitors === 'f' ? f : options.traitors === 'f+1' ? f + 1 : Number(options.traitors);
   const [first, ...others] = nodes;
   if (first === undefined) return [];
-  // A traitor that never leads can do little harm. The first node leads first, so in half of the runs it is a traitor; in
-  // the others, chance decides.
+  // A traitor that never leads can do little harm. The first node is the first leader, so half of the runs make it a
+  // traitor; the other half pick all traitors at random.
   const order = chance.chance(0.5) ? [first, ...chance.shuffle(others)] : chance.shuffle(nodes);
   return order.slice(0, count);
 }
 
 /**
- * The honest nodes that the traitors treat differently from the rest: at least one, and not all of them if there are
- * several. Mostly half, because then an equivocating traitor comes closest to two quorums.
+ * The honest nodes that the traitors treat differently from the rest: at least one, and never all if there are several.
+ * Usually half of them, because an equivocating traitor then comes closest to forming two quorums.
  */
 function otherSide({ random }: NemesisContext<unknown>, honest: readonly NodeId[]): readonly NodeId[] {
   const half = Math.max(1, Math.floor(honest.length / 2));

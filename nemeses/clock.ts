@@ -36,7 +36,7 @@ export default defineNemesis({
       const byMs = random.int(Math.ceil(options.jump / 10), options.jump) * (random.chance(0.5) ? 1 : -1);
       return { faults: [{ kind: 'clock-jump', nodes, byMs }] };
     }
-    // From 0.5 to 2, slow and fast equally often, but never too close to 1 for a probe to measure.
+    // A rate from 0.5 to 2, equally often slow and fast. It stays far enough from 1 that a probe can measure the drift.
     const drawn = 2 ** (random.chance(0.5) ? 0.3 + 0.7 * random.float() : -0.3 - 0.7 * random.float());
     const rate = options.rate > 0 ? options.rate : Math.round(drawn * 100) / 100;
     return { faults: [{ kind: 'clock-rate', nodes, rate }] };

@@ -9,9 +9,9 @@ import {
   z,
 } from 'assay/plugin';
 
-/** What happens to the cluster's members. */
+/** The kinds of membership change that `any` takes in turn. */
 const CHANGES = ['remove', 'replace', 'leader', 'two', 'deposed', 'shrink'] as const;
-/** Changes that stay unfinished for the round. Not every system can do that, so `any` leaves them out. */
+/** Changes that are left unfinished for the whole round. Not every system supports that, so `any` skips them. */
 const STAGES = ['learner', 'joint'] as const;
 type Change = (typeof CHANGES)[number] | (typeof STAGES)[number];
 
@@ -35,7 +35,7 @@ export default defineNemesis({
     const { nodes, options, random } = context;
     const available = random.shuffle(context.available());
     const change = options.change === 'any' ? inTurn(context, CHANGES) : options.change;
-    // The rest must be a majority, because other nemeses may have stopped nodes that are still members.
+    // The nodes left running must form a majority, because other nemeses may have stopped nodes that are still members.
     const room = available.length - majority(nodes.length);
     if (room <= 0) return undefined;
     const wipe = random.chance(0.5);
@@ -46,7 +46,7 @@ export default defineNemesis({
 interface Choice {
   /** Nodes that no fault has stopped or removed, in random order. */
   readonly available: readonly NodeId[];
-  /** The most nodes that may go while others are down. */
+  /** How many nodes can be removed so that the remaining available nodes still form a majority. */
   readonly room: number;
   readonly wipe: boolean;
 }
@@ -77,7 +77,8 @@ function episodeOf(
       return { faults: [{ kind: 'cut', links }, ...removal([other], wipe).faults] };
     }
     case 'shrink':
-      // With a stopped member, the smaller cluster would have no majority.
+      // Shrink to one node only if all nodes are available: with a stopped member, the smaller cluster would have no
+      // majority.
       return removal(available.slice(0, available.length === nodes.length ? nodes.length - 1 : room), wipe);
     case 'learner':
     case 'joint':

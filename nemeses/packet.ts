@@ -9,7 +9,7 @@ import {
   z,
 } from 'assay/plugin';
 
-/** Longest mean delay. With a longer one, nodes send messages again or give up, as if the link were cut. */
+/** Upper limit for the mean delay. With a longer delay, nodes retransmit or give up as if the link were cut. */
 const LONGEST_DELAY_MS = 10_000;
 
 const KINDS = ['delay', 'loss', 'duplicate', 'reorder'] as const;

@@ -12,7 +12,7 @@ import {
   z,
 } from 'assay/plugin';
 
-/** The shapes that `any` uses: after each of them, some node still hears another. */
+/** The shapes that `any` uses. Each leaves at least one link between nodes working. */
 const SHAPES = ['halves', 'majorities-ring', 'bridge', 'isolate-one', 'isolate-leader', 'one-way'] as const;
 const ALL_SHAPES = [
   ...SHAPES,
@@ -27,7 +27,9 @@ type Shape = (typeof ALL_SHAPES)[number] | 'third';
 
 const AT_LEADER: readonly Shape[] = ['isolate-leader', 'leader-minority'];
 
-/** What Jepsen and Maelstrom cut, each with the fewest nodes for which it is a shape of its own. */
+/**
+ * The shapes that Jepsen and Maelstrom use, each with the smallest cluster size at which it differs from the others.
+ */
 const JEPSEN: readonly [Shape, number][] = [
   ['isolate-one', 1],
   ['halves', 4],
@@ -75,7 +77,10 @@ export default defineNemesis({
   },
 });
 
-/** Cuts off each new leader at a random moment of its first `withinMs`, and lets the one before it back. */
+/**
+ * Moves the partition to each new leader, at a random moment within `withinMs` of its appearance. This reconnects the
+ * previous leader.
+ */
 function following(shape: Shape, context: NemesisContext<unknown>, withinMs: number): NonNullable<Episode['moves']> {
   let cutOff = context.leader();
   let dueMs: number | undefined;
@@ -105,7 +110,7 @@ function cutLinks(shape: Shape, context: NemesisContext<unknown>): Link[] | unde
     case 'majorities-ring':
       return ringCut(nodes);
     case 'bridge': {
-      // Two groups that only one node connects.
+      // Two groups that are connected only through one node.
       const [, ...rest] = nodes;
       const middle = Math.floor(rest.length / 2);
       return linksBetween(rest.slice(0, middle), rest.slice(middle));
@@ -118,7 +123,7 @@ function cutLinks(shape: Shape, context: NemesisContext<unknown>): Link[] | unde
       );
     }
     case 'tie': {
-      // Of an odd number, the last node is alone.
+      // With an odd number of nodes, the last node is isolated.
       const sideOf = (node: NodeId) => Math.floor(nodes.indexOf(node) / (half - 1));
       return allLinks(nodes).filter(({ from, to }) => sideOf(from) !== sideOf(to));
     }

@@ -11,7 +11,7 @@ import {
 
 const DAMAGES = ['none', 'usual', 'all-usual', 'any', 'all', ...POWER_DAMAGES] as const;
 
-/** All that POSIX allows. `names` includes `recent-names`. */
+/** Every kind of damage that POSIX allows. `recent-names` is left out because `names` includes it. */
 const POSIX_DAMAGES = POWER_DAMAGES.filter((each) => each !== 'recent-names');
 
 const KIND = `(${POWER_DAMAGES.join('|')})`;

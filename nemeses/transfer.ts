@@ -1,10 +1,12 @@
 import { defineNemesis, type Fault, type FaultKind, inTurn, linksBetween, majority, z } from 'assay/plugin';
 
-/** What the next leader is like: up, without the latest entries, cut off from all others, or killed. */
+/**
+ * The condition of the node that is to take over: up, missing the latest entries, cut off from all others, or killed.
+ */
 const SUCCESSORS = ['available', 'behind', 'isolated', 'down'] as const;
 type Successor = (typeof SUCCESSORS)[number];
 
-/** The fault that each successor needs in addition. */
+/** The extra fault that puts the successor into each condition. */
 const ALSO: Readonly<Record<Successor, FaultKind | undefined>> = {
   available: undefined,
   behind: 'delay',
@@ -12,7 +14,7 @@ const ALSO: Readonly<Record<Successor, FaultKind | undefined>> = {
   down: 'kill',
 };
 
-/** Delay of the messages to a node that is behind. It must be shorter than the leader waits for its successor. */
+/** Message delay that makes the successor lag behind. It must be shorter than the leader's timeout for the transfer. */
 const BEHIND_MS = 150;
 
 export default defineNemesis({
@@ -49,7 +51,7 @@ export default defineNemesis({
       case 'isolated':
         return { faults: [{ kind: 'cut', links: linksBetween([target], rest) }, transfer] };
       case 'down':
-        // Other nemeses may have stopped so many nodes that a majority needs this one.
+        // Skip the kill if other nemeses have stopped so many nodes that the target is needed for a majority.
         if (context.available().length <= majority(nodes.length)) return { faults: [transfer] };
         return { faults: [{ kind: 'kill', nodes: [target] }, transfer] };
     }

@@ -30,7 +30,7 @@ export default defineNemesis({
     ),
   next({ nodes, random, available, upgrade = {}, needsOldNode = false, isLast = false, victim }) {
     if (!isLast && nodes.length === 1 && needsOldNode) return undefined;
-    // With several nodes, one at least keeps its version.
+    // Except in the last round, at least one node keeps its version if there are several.
     const count = isLast ? nodes.length : random.int(1, Math.max(1, nodes.length - 1));
     const targets = victim ? [victim] : random.shuffle(isLast ? nodes : available()).slice(0, count);
     if (targets.length === 0) return undefined;

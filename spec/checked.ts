@@ -2,15 +2,15 @@ import type { AnySpecification } from './protocol.js';
 import type { Action, Addressed, Rule, Step, Transition } from './specification.js';
 import { SpecificationError } from './specification-error.js';
 
-// Turns mistakes in a user's specification into errors. Unnoticed, each would make states equal that are not, or the
-// other way round, and so give a wrong verdict.
+// Turns mistakes in a user's specification into errors. Left unnoticed, they would make different states compare equal
+// or equal states compare different, and so give a wrong verdict.
 
 type Values = Record<string, unknown>;
 
 /**
- * The same specification under this name, with frozen values.
+ * Validates a specification, and returns a copy with the given name whose values are frozen.
  *
- * @throws SpecificationError if it is malformed. Its rules throw one if they misbehave.
+ * @throws SpecificationError if it is malformed. The copy's rules also throw one if they misbehave.
  */
 export function checked(given: AnySpecification, name: string, size: number): AnySpecification {
   demand(
@@ -46,7 +46,10 @@ function demand(condition: boolean, otherwise: string): void {
   if (!condition) throw new SpecificationError(otherwise);
 }
 
-/** The file is loaded without a check of its types, and a list under a wrong name would never be consulted. */
+/**
+ * Rejects singular keys, such as `action` for `actions`. The file is loaded without type checking, so a list under the
+ * wrong key would be silently ignored.
+ */
 function demandPlurals(given: object, owner: string, singulars: readonly string[]): void {
   for (const name of singulars) demand(!(name in given), `${owner} has "${name}", but the field is called "${name}s"`);
 }
@@ -61,7 +64,7 @@ function demandRules(kind: string, rules: readonly Pick<Rule, 'name' | 'statemen
   });
 }
 
-/** Calls a function of the specification, and passes its result through `check`. */
+/** Wraps a function of the specification: its result passes through `check`, and errors are attributed to `part`. */
 function calling<Inputs extends unknown[], Result>(
   part: string,
   given: (...inputs: Inputs) => Result,
@@ -136,7 +139,10 @@ function isPlain(value: unknown): value is Values {
   return typeof value === 'object' && value !== null && [Object.prototype, null].includes(Object.getPrototypeOf(value));
 }
 
-/** A frozen copy, because the value may belong to the program whose trace is checked. Frozen parts are shared. */
+/**
+ * Returns a frozen copy. The original is left alone because it may belong to the program under test. Parts that are
+ * already frozen are reused.
+ */
 function frozen<Value>(value: Value, where: string): Value {
   const isObject = typeof value === 'object' && value !== null;
   if (Array.isArray(value) || isPlain(value)) {

@@ -8,7 +8,7 @@ import { SpecificationError } from './specification-error.js';
 type Optional<Whole, Name extends PropertyKey> = Omit<Whole, Name> & Partial<Pick<Whole, Name & keyof Whole>>;
 type Rules<Kind> = readonly Optional<Kind, 'section' | 'guards'>[];
 
-/** A specification as one writes it. A rule needs no `section`, and a step no `guards`. */
+/** A specification as its author writes it. A rule's `section` and a step's `guards` are optional. */
 export interface SpecificationDefinition<Node, Message extends Addressed, Shared>
   extends Partial<
     Omit<
@@ -26,7 +26,10 @@ export interface SpecificationDefinition<Node, Message extends Addressed, Shared
   readonly words?: Partial<Words<Node, Message, Shared>>;
 }
 
-/** Fills in what a specification leaves out. Without `renamed`, no two nodes are alike, so symmetry reduces nothing. */
+/**
+ * Fills in the defaults of a specification. Without `renamed`, no two nodes are interchangeable, so symmetry reduction
+ * has no effect.
+ */
 export function defineSpecification<Node, Message extends Addressed = never, Shared = null>(
   given: SpecificationDefinition<Node, Message, Shared>,
 ): Specification<Node, Message, Shared> {
@@ -47,7 +50,10 @@ export function defineSpecification<Node, Message extends Addressed = never, Sha
   };
 }
 
-/** A mapping whose specification is, by default, the protocol's for as many nodes as the trace has. */
+/**
+ * A mapping in which `specification` is optional. It defaults to the protocol's specification for the number of nodes
+ * in the trace.
+ */
 export type MappingDefinition<Node, Message extends Addressed, Shared> = Optional<
   TraceMapping<Node, Message, Shared>,
   'specification'
@@ -66,7 +72,10 @@ export interface ProtocolDefinition<
   readonly bounds: Size;
   /** The smallest number of nodes. Default: 1. */
   readonly leastNodes?: number;
-  /** Errors that the specification can have on purpose, each with a sentence, to test that its invariants notice them. */
+  /**
+   * Bugs that can be switched on in the specification, each with a one-sentence description, to test that the
+   * invariants catch them.
+   */
   readonly defects?: Readonly<Record<Defect, string | DefectOfProtocol>>;
   specification(bounds: Size, defect: NoInfer<Defect> | undefined): Specification<Node, Message, Shared>;
   /** Needed only if the events of a trace are not the specification's own actions and messages. */
@@ -76,8 +85,8 @@ export interface ProtocolDefinition<
 }
 
 /**
- * The default export of a file with a specification. `assay spec` takes the file, and an adapter this object. Its
- * specifications throw a {@link SpecificationError} if they are malformed, or if a step changes a value in place.
+ * Builds the default export of a specification file. `assay spec` takes the file; an adapter takes the returned object.
+ * The protocol's specifications throw a {@link SpecificationError} if they are malformed, or if a step mutates a value.
  */
 export function defineProtocol<
   Node,

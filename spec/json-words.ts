@@ -1,6 +1,6 @@
 import { type Addressed, nodeName, type Words } from './specification.js';
 
-/** Shows values as JSON, and those of `nodeFields` as the names of nodes. */
+/** Shows values as JSON, except that the fields in `nodeFields` are shown as node names. */
 export function jsonWords(nodeFields: readonly string[]): Words<unknown, Addressed, unknown> {
   const variables = (values: unknown): Record<string, string> =>
     Object.fromEntries(Object.entries(values ?? {}).map(([name, value]) => [name, inWords(name, value, nodeFields)]));

@@ -1,14 +1,17 @@
 /**
- * An immutable list of entries, with indexes from 1. A short log is a plain array. A long one shares its entries with
- * the logs from which it was made, so a step extends it without copying, and it can forget the entries that a snapshot
+ * An immutable list of entries, indexed from 1. A short log is a plain array. A long log shares its storage with the
+ * logs it was derived from, so a step can extend it without copying. It can also forget the entries that a snapshot
  * covers.
  */
 export type Log<Entry> = readonly Entry[] | LongLog<Entry>;
 
-/** The longest log that is copied. */
+/** Logs up to this length are plain arrays, which are copied on each change. */
 const SHORT = 16;
 
-/** The entries from index `first` to index `length`. Other logs may have added more to the same items. */
+/**
+ * A view of `items` with the entries from index `first` to index `length`. Other logs that share `items` may have
+ * appended further entries to it.
+ */
 class LongLog<Entry> {
   constructor(
     readonly items: Entry[],
@@ -73,12 +76,15 @@ export function forgetBefore<Entry>(log: Log<Entry>, index: number): Log<Entry> 
   return new LongLog(entriesOf(log, index), index, log.length);
 }
 
-/** For two lists of items, the index up to which their entries are known to be the same. Items are never replaced. */
+/**
+ * Cache: for two `items` arrays, the index up to which their entries are known to be equal. It stays valid because
+ * items are never replaced.
+ */
 const COMPARED = new WeakMap<object, WeakMap<object, number>>();
 
 /**
- * The first index up to `end` at which only one log has an entry, or at which they have different ones. Forgotten entries
- * differ from none. Each entry of long logs is compared only once, so use one `same` for each kind of entry.
+ * The first index up to `end` at which the entries differ, or only one log has an entry. A forgotten entry matches
+ * anything. Comparisons of long logs are cached, so always pass the same `same` for one kind of entry.
  */
 export function firstDifference<Entry>(
   left: Log<Entry>,

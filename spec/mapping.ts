@@ -1,60 +1,70 @@
 import type { Addressed, Specification } from './specification.js';
 
 /**
- * How the events of a trace are steps of a specification. All fields but the first are optional. Without them:
+ * Maps the events of a trace to steps of a specification. Only `specification` is required. By default:
  *
  * - `{ name: 'Receive', from, message }`: the node takes the handlers that are enabled for the message.
  * - `{ name: 'Send', to, message }`: a step of the node must have sent this message.
  * - `{ name: ACTION, …parameters }`: the node takes this action, which must be enabled.
  * - `{ name: HANDLER }`: this handler must have handled the last message.
  * - `{ name: 'State', state }`: no step.
- * - Each of these but `Send` may have `state`, with the values of some variables after the step. They are compared.
+ * - Each of these but `Send` may have `state`: the values of some variables after the step, which are compared with the
+ *   specification's.
  */
 export interface TraceMapping<Node, Message extends Addressed, Shared> {
-  /** With as many nodes as the trace has. Its bounds do not matter, because the trace supplies the parameters. */
+  /**
+   * The specification for the number of nodes in the trace. Its bounds do not matter, because the trace supplies each
+   * step's parameters.
+   */
   readonly specification: Specification<Node, Message, Shared>;
   /** What the node does in the specification when it records an event, by the event's name. */
   // biome-ignore lint/suspicious/noExplicitAny: each name has its own type of event
   readonly events?: Readonly<Record<string, (node: TracedNode<Node, Message>, event: any) => void>>;
   /**
-   * The specification's message for the one in a `Send` or `Receive`. Undefined if it cannot be read. If nodes forward
-   * signed messages, its `from` is the author, and {@link digest} must leave out the receiver.
+   * Converts the message of a `Send` or `Receive` to the specification's form. Undefined if it cannot be parsed. If
+   * nodes forward signed messages, `from` of the result is the author, and {@link digest} must ignore the receiver.
    */
   message?(content: unknown, from: number, to: number): Message | undefined;
-  /** Replaces {@link TracedNode.receive}, which it may call. */
+  /** Replaces {@link TracedNode.receive}. It may call that method. */
   receive?(node: TracedNode<Node, Message>, message: Message, event: TracedEvent): void;
-  /** Replaces {@link TracedNode.send}, which it may call: for example after the action that sends the message. */
+  /**
+   * Replaces {@link TracedNode.send}. It may call that method, for example after taking the action that sends the
+   * message.
+   */
   send?(node: TracedNode<Node, Message>, message: Message): void;
   /** Whether a recorded message is the one that a step sent. Default: their JSON is equal. */
   same?(specified: Message, recorded: Message): boolean;
-  /** A 32-bit hash of a message with its sender and receiver. Default: that of its JSON, which is slow. */
+  /** A 32-bit hash of a message, including its sender and receiver. Default: a hash of its JSON, which is slow. */
   digest?(message: Message): number;
   /** Whether a received message must have been sent by its `from`, unless that node is a traitor. Default: true. */
   isAuthentic?(message: Message): boolean;
-  /** Further messages of the sender inside this one. They count as sent with it. */
+  /** Other messages of the same sender that are embedded in this one. They count as sent along with it. */
   inside?(message: Message): readonly Message[] | undefined;
   /** Whether a node may send a message again that it has sent before. Default: true. */
   readonly resends?: boolean | ((message: Message) => boolean);
   /** Whether each node's trace begins with an event that calls {@link TracedNode.start}. Default: false. */
   readonly starts?: boolean;
   /**
-   * Actions and handlers after which the invariants judge the cluster, in addition to faults and the end. Default: every
-   * step, unless both the trace and the nodes' states are large.
+   * The actions and handlers after which the cluster's invariants are checked. They are also checked after faults and
+   * at the end. Default: after every step, unless both the trace and the nodes' states are large.
    */
   readonly cutsAfter?: readonly string[];
-  /** The kind of an anomaly, by the name of the guard, by `RULE.variable`, by variable or by rule. Default: the rule's name. */
+  /**
+   * Maps a refusal to the kind of anomaly that is reported. A key is a guard's name, `RULE.variable`, a variable or a
+   * rule. Default kind: the rule's name.
+   */
   readonly kinds?: Readonly<Record<string, string>>;
-  /** What a node did, without its subject: "voted for n2 in term 4". */
+  /** Describes an event, without naming the node: "voted for n2 in term 4". */
   describeEvent?(event: TracedEvent): string | undefined;
-  /** Completes "it was …": "follower in term 3". Default: all variables. */
+  /** Describes a state, to complete "it was …": "follower in term 3". Default: lists all variables. */
   describeState?(node: Node): string;
   /**
-   * What a node may do in place of a send that is refused: "accept the entries up to index 7".
+   * Describes what the node may do instead of a refused send: "accept the entries up to index 7".
    *
    * @param specified the most similar message that a step has sent, if there is one
    */
   describeSend?(specified: Message | undefined, recorded: Message): string;
-  /** What a node does when the variable gets the value that it has in this state: "enter term 4". */
+  /** Describes the change of `variable` from `former` to its value in `node`, as an action: "enter term 4". */
   describeChange?(variable: keyof Node & string, node: Node, former: unknown): string | undefined;
 }
 
@@ -63,48 +73,61 @@ export interface TracedEvent {
 }
 
 /**
- * One node of the specification, which follows one node's trace. A refused step is reported, and the node then goes on
- * with the state that the trace claims.
+ * A node of the specification that follows one real node's trace. A refused step is reported, and the node then
+ * continues from the state that the trace claims.
  */
 export interface TracedNode<Node, Message> {
   readonly self: number;
   readonly state: Node;
-  /** The last message that this process got through {@link receive}. */
+  /** The last message passed to {@link receive} since the process started. */
   readonly received: Message | undefined;
-  /** The number of the node that the trace calls so; -1 if the cluster has none. */
+  /** The specification's number for the node with this id in the trace; -1 if the cluster has no such node. */
   numberOf(id: unknown): number;
-  /** A process starts. What the one before it still had to record or send is forgotten. */
+  /** Marks a process start. Forgets the changes and messages that the previous process had yet to record or send. */
   start(): void;
   /** The node becomes a traitor. Its later events are not judged, and others may receive anything in its name. */
   turn(): void;
   /** Takes an action with its parameters, or a handler with its message. Refused if a guard fails. */
   take(rule: string, input?: unknown): void;
-  /** Like {@link take}, but before the changes that the trace has yet to show. These then override the step's own. */
+  /**
+   * Like {@link take}, but runs the step on the state without the changes that the trace has yet to show. Those changes
+   * are then reapplied, and override the step's.
+   */
   takeAsShown(rule: string, input?: unknown): void;
   /** Whether {@link take} would accept this step. */
   allows(rule: string, input?: unknown): boolean;
-  /** Takes each handler that is enabled for the message, in their order, until one consumes it. There may be none. */
+  /**
+   * Runs the handlers that are enabled for the message, in order, until one consumes it. It is no error if none is
+   * enabled.
+   */
   receive(message: Message): void;
-  /** Leaves a received message in the network, for a later {@link take}. Coverage counts the guard that fails for it now. */
+  /**
+   * Leaves a received message unhandled, for a later {@link take}. The guard that rejects it now is counted for
+   * coverage.
+   */
   defer(message: Message): void;
-  /** Like {@link send}, but returns false instead of a refusal. */
+  /** Like {@link send}, but returns false instead of reporting a refusal. */
   trySend(message: Message): boolean;
-  /** Whether a step may have sent this message, but so many waited that it was forgotten. {@link send} then excuses and counts it. */
+  /**
+   * Whether a step may have sent this message before it was dropped from the full outbox. {@link send} accepts such a
+   * message and counts it as uncompared.
+   */
   mayHaveSent(message: Message): boolean;
   /**
-   * Refused unless a step has sent this message.
+   * The trace shows that the node sent this message. Refused unless a step of the specification has sent it.
    *
    * @param rule the rule that a refusal names. Default: the one that sent the most similar message.
    */
   send(message: Message, rule?: string): void;
   /**
-   * The trace gives the value of a variable. Refused if the specification has another.
+   * The trace shows the value of a variable. Refused if the specification has a different value.
    *
    * @param rule the rule that a refusal names. Default: the last one that was taken or tried.
    */
   shows<Name extends keyof Node & string>(variable: Name, value: Node[Name], rule?: string): void;
   /**
-   * The trace must show the value of this variable before {@link settle}. Otherwise it goes back to `former`.
+   * Requires the trace to show this variable's new value before {@link settle}. Otherwise the step is refused, and the
+   * variable reverts to `former`.
    *
    * @param along the former values of variables that changed with it, and that the trace need not show
    */
@@ -114,20 +137,26 @@ export interface TracedNode<Node, Message> {
     rule: string,
     along?: Partial<Node>,
   ): void;
-  /** The node must answer the last message with one of this type before {@link settle}. */
+  /** Requires the node to answer the last message with a message of this type before {@link settle}. */
   expectAnswer(type: string, rule: string): void;
-  /** The former value of a variable that the trace has yet to show; otherwise its current one. */
+  /**
+   * A variable's value as far as the trace has shown it: the former value while a change is still expected, otherwise
+   * the current value.
+   */
   shown<Name extends keyof Node & string>(variable: Name): Node[Name];
-  /** The node has its next input, so it must have shown what was expected. Each `Receive` does this too. */
+  /**
+   * Marks the node's next input: by now, the trace must have shown all expected changes and answers. Each `Receive`
+   * calls this too.
+   */
   settle(): void;
-  /** Postpones a choice that only the node's next event shows. At the end of the trace, nothing is called. */
+  /** Defers a choice that depends on the node's next event. If the trace ends first, `choose` is never called. */
   beforeNext(choose: (next: TracedEvent) => void): void;
   /**
    * Reports that the event does not match the step that the specification took. The report has the guard of this rule
    * that failed for the last message, if there is one.
    *
    * @param allowed what the specification allows instead: "to append 2 entries at index 7"
-   * @param claimed the values with which the node goes on. The first is the variable for {@link TraceMapping.kinds}.
+   * @param claimed the values with which the node continues. The first key is looked up in {@link TraceMapping.kinds}.
    */
   refuse(rule: string, allowed: string, claimed?: Partial<Node>): void;
 }

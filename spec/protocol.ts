@@ -39,23 +39,24 @@ export interface Bounds {
   readonly window?: number;
 }
 
-/** An error that a specification can have on purpose, to test that its invariants notice it. */
+/** A bug that can be switched on in a specification, to test that its invariants catch it. */
 export interface DefectOfProtocol {
-  /** The error, in words. */
+  /** Describes the bug. */
   readonly statement: string;
   /** Features that the defect needs. Absent if it is in the protocol's core. */
   readonly of?: string;
   readonly with?: string;
 }
 
-/** What the bounds of every protocol have. */
+/** The one bound that every protocol has. */
 export interface Sized {
   readonly nodes: number;
 }
 
 /**
- * A specification for any bounds, and how traces are checked against it. It is the default export of a user's file, made by
- * `defineProtocol`, or of `spec/NAME/protocol.ts`, where the commands find it by its name.
+ * A protocol's specification for any bounds, and how traces are checked against it. A user's file builds one with
+ * `defineProtocol` and exports it as default. Built-in protocols do so in `spec/NAME/protocol.ts`, where commands find
+ * them by name.
  */
 export interface Protocol<Size extends Sized = Bounds> {
   /** Optional parts of the model, by name. */
@@ -65,18 +66,21 @@ export interface Protocol<Size extends Sized = Bounds> {
   readonly leastNodes: number;
   /** The bounds that a model has by default. */
   readonly defaults: Size;
-  /** Further bounds that can be set. By default they follow from the others. */
+  /** Further bounds that can be set. By default they are derived from the bounds in `defaults`. */
   readonly others: readonly (keyof Size & string)[];
   /** @param defect one of {@link defects} */
   specification(bounds: Size, defect?: string): AnySpecification;
-  /** How a trace of these nodes is checked. Default: the specification for as many nodes, without a mapping. */
+  /**
+   * How a trace of these nodes is checked. Default: against the specification for that number of nodes, with no custom
+   * mapping.
+   */
   mapping?(nodes: readonly string[]): AnyMapping;
 }
 
 // biome-ignore lint/suspicious/noExplicitAny: each protocol has its own bounds
 export type AnyProtocol = Protocol<any>;
 
-/** How a trace of these nodes is checked against a protocol. The name of its specification is the protocol's. */
+/** The mapping that checks a trace of these nodes against a protocol. Its specification takes the protocol's name. */
 export function mappingOf(protocol: AnyProtocol, nodes: readonly string[]): AnyMapping {
   return (
     protocol.mapping?.(nodes) ?? {

@@ -1,8 +1,8 @@
-/** A mistake in a specification or its mapping, as opposed to one in what it describes. */
+/** A mistake in a specification or its mapping, as opposed to a bug in the system that it describes. */
 export class SpecificationError extends Error {
   override readonly name = 'SpecificationError';
 
-  /** Whether this was thrown because of code that is not Assay's own. */
+  /** Whether the error came from a user's code and not from Assay's. */
   static isOfUser(thrown: unknown): boolean {
     return thrown instanceof SpecificationError || sourceOf(thrown) !== '';
   }
@@ -19,7 +19,7 @@ export class SpecificationError extends Error {
   }
 }
 
-/** What JavaScript says about a change to a frozen value. */
+/** Matches JavaScript's error messages for mutating a frozen value. */
 const FROZEN = /read only property|not extensible|Cannot delete property/;
 
 /** "the guard HasQuorum (paxos.ts:31) threw: …" */
@@ -27,7 +27,7 @@ export function thrownInWords(thrown: unknown): string {
   return SpecificationError.from('it', thrown).message;
 }
 
-/** The innermost line that is not Node's or Assay's own, such as " (paxos.ts:31)". */
+/** The innermost stack frame outside Node and Assay, such as " (paxos.ts:31)". */
 function sourceOf(thrown: unknown): string {
   const own = new URL('..', import.meta.url).pathname;
   const isOwn = (frame: string): boolean =>

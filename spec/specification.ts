@@ -3,7 +3,7 @@
  * its parameters or one message. So the same steps serve to explore the states of a whole cluster (`search/`) and to
  * check the trace of a single node (`mapping.ts`).
  *
- * All values are immutable and plain: numbers, texts, `null`, arrays, logs and objects of these. Two values are equal if
+ * All values are immutable and plain: numbers, strings, `null`, arrays, logs and objects of these. Two values are equal if
  * their JSON texts are. Nodes are numbered from 0, and shown as n1, n2, …
  *
  * @typeParam Node variables of one node
@@ -30,13 +30,13 @@ export interface Specification<Node, Message extends Addressed, Shared> {
   readonly renamed: Renaming<Node, Message, Shared>;
   readonly words: Words<Node, Message, Shared>;
   /**
-   * The variables, parameters and fields of messages whose values are nodes, or lists of nodes. A trace gives these by the
-   * names of its nodes.
+   * The names of the variables, parameters and message fields that hold a node or a list of nodes. A trace has node
+   * names in them instead of numbers.
    */
   readonly nodeFields?: readonly string[];
 }
 
-/** Describes values for people. */
+/** Formats values for display. */
 export interface Words<Node, Message, Shared> {
   /** A node's variables by name. */
   node(node: Node): Readonly<Record<string, string>>;
@@ -80,7 +80,10 @@ export interface Guard<Node, Input> {
   /** What must be true, in a sentence for people. */
   readonly statement: string;
   holds(node: Node, input: Input, self: number): boolean;
-  /** What the node may do instead, with the numbers: "to campaign in term 4". Called only if the guard fails. */
+  /**
+   * Describes what the node may do instead, with concrete values: "to campaign in term 4". Called only if the guard
+   * fails.
+   */
   allows?(node: Node, input: Input, self: number): string;
 }
 
@@ -100,12 +103,15 @@ export interface Step<Node, Message> {
 
 /** What actions and handlers have in common. The input is an action's parameters, or a handler's message. */
 export interface Transition<Node, Message, Input> extends Rule {
-  /** The step is enabled if all hold. Each may rely on those before it. */
+  /** The step is enabled if all guards hold. A guard may assume that the guards before it hold. */
   readonly guards: readonly Guard<Node, Input>[];
   effect(node: Draft<Node>, input: Input, step: Step<Node, Message>): void;
 }
 
-/** A step that a node takes by itself. A trace supplies its parameters; the model checker tries its choices. */
+/**
+ * A step that a node takes without a message. A trace supplies its parameters; the model checker tries all its
+ * `choices`.
+ */
 // biome-ignore lint/suspicious/noExplicitAny: a list of actions has many types of parameters
 export interface Action<Node, Message, Shared, Parameters = any> extends Transition<Node, Message, Parameters> {
   /** The parameters that are within the model's bounds. Default: one choice without parameters. */
@@ -119,11 +125,14 @@ export interface Action<Node, Message, Shared, Parameters = any> extends Transit
 /** A step by which a node handles a message. */
 // biome-ignore lint/suspicious/noExplicitAny: a list of handlers has many types of messages
 export interface Handler<Node, Message, Received = any> extends Transition<Node, Message, Received> {
-  /** The types of the messages. Default: all. */
+  /** The message types that it handles. Default: all. */
   readonly on?: readonly string[];
   /** Whether the message is delivered by this step. If not, another handler can still handle it. Default: true. */
   readonly consumes?: boolean;
-  /** The guards of a positive answer. The step is enabled without them; its effect reads {@link Step.unmet}. */
+  /**
+   * The conditions for a positive answer, such as granting a vote. Unlike guards, they do not disable the step: its
+   * effect reads {@link Step.unmet} to see whether one failed.
+   */
   readonly conditions?: readonly Guard<Node, Received>[];
 }
 

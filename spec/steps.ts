@@ -39,7 +39,7 @@ type AnyEffect = Transition<never, never, never>['effect'];
 
 const PARTS = new WeakMap<AnyEffect, readonly AnyEffect[]>();
 
-/** An effect that has these effects, one after the other. */
+/** Combines effects into one that runs them in order. */
 export function inTurn<Node, Message, Input>(
   ...effects: Transition<Node, Message, Input>['effect'][]
 ): Transition<Node, Message, Input>['effect'] {
@@ -51,7 +51,7 @@ export function inTurn<Node, Message, Input>(
   return all;
 }
 
-/** The effects of which {@link inTurn} has made this one, or else itself. */
+/** The effects that {@link inTurn} combined into this one. For any other effect, a list of just that effect. */
 export function partsOf<Effect extends AnyEffect>(effect: Effect): readonly Effect[] {
   return (PARTS.get(effect) as readonly Effect[] | undefined) ?? [effect];
 }

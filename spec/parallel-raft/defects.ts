@@ -1,4 +1,4 @@
-/** Errors that the specification can have on purpose, to test that its invariants notice them. */
+/** Bugs that can be switched on in the specification, to test that its invariants catch them. */
 export const DEFECTS = {
   'no-merge': { statement: 'a new leader keeps its own log, whatever its voters have (against §4.3)' },
   'merges-ghosts': {

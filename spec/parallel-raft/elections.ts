@@ -14,7 +14,7 @@ import {
 } from './node.js';
 import { entryName } from './words.js';
 
-/** The steps from an election to a leader that serves. */
+/** The steps from the start of an election until the new leader serves requests. */
 export function elections({ nodes, terms = 0, features = [], defect }: Setting) {
   const stepsDown = features.includes('step-downs');
 
@@ -33,7 +33,7 @@ export function elections({ nodes, terms = 0, features = [], defect }: Setting) 
     note: (shared) => ({ ...shared, elections: shared.elections + 1 }),
   };
 
-  /** What follows a candidate's first hole in its merged log, up to a number of entries. */
+  /** The entries of a candidate's merged log, from its own log's first hole onwards. Returns at most `atMost`. */
   function merged({ log, beyond, gathered, currentTerm: term }: Node, atMost = Number.POSITIVE_INFINITY): Entry[] {
     const known = defect === 'no-merge' ? beyond : union(beyond, gathered);
     const byIndex = new Map(known.map((entry) => [entry.index, entry]));
@@ -44,7 +44,10 @@ export function elections({ nodes, terms = 0, features = [], defect }: Setting) 
     });
   }
 
-  /** What the merged log must have where these entries first differ from it. */
+  /**
+   * Describes the entry that the merged log must have at the first index where `entries` differs from it. Undefined if
+   * they match.
+   */
   function mergeError(node: Node, { entries }: { readonly entries: readonly Entry[] }): string | undefined {
     const due = merged(node, entries.length + 1);
     const place = [...entries, undefined].findIndex((entry, at) => !sameEntry(entry, due[at]));

@@ -15,11 +15,14 @@ export interface Entry {
 export interface Entries {
   /** The entries before the first hole. */
   readonly log: Log<Entry>;
-  /** The others, in ascending order. */
+  /** The entries after the first hole, in ascending order. */
   readonly beyond: readonly Entry[];
 }
 
-/** A set of indexes: all up to `to`, and single ones after the first that is missing, in ascending order. */
+/**
+ * A set of indexes: every index up to `to`, plus the individual indexes in `beyond`, which follow the first gap in
+ * ascending order.
+ */
 export interface Indexes {
   readonly to: number;
   readonly beyond: readonly number[];
@@ -50,7 +53,7 @@ export function union(first: readonly Entry[], second: readonly Entry[]): Entry[
   return all.filter(({ index }, place) => place === 0 || all[place - 1]?.index !== index);
 }
 
-/** Adds the entries at whose indexes the log has none. */
+/** Adds the entries, except at indexes that the log has already filled. */
 export function withEntries({ log, beyond }: Entries, entries: readonly Entry[]): Entries {
   const isNext = ({ index }: Entry, place: number): boolean => index === log.length + 1 + place;
   if (beyond.length === 0 && entries.every(isNext)) return { log: appended(log, entries), beyond };
@@ -73,7 +76,7 @@ export function has({ to, beyond }: Indexes, index: number): boolean {
   return index <= to || beyond.includes(index);
 }
 
-/** The set with these indexes, and with all up to `allTo`. */
+/** Adds `indexes`, and all indexes up to `allTo`, to the set. */
 export function withIndexes(set: Indexes, indexes: readonly number[], allTo = 0): Indexes {
   let to = Math.max(set.to, allTo);
   if (set.beyond.length + indexes.length === 0) return upTo(to);

@@ -3,7 +3,10 @@ import { entryOf, firstMissing, has, held, type Indexes, upTo, withIndexes } fro
 import { type Acts, FOLLOWER, type Node, type Setting } from './node.js';
 import { indexesInWords } from './words.js';
 
-/** A restart may lose what no other node relies on: all that is later than the node's last vote and its last report. */
+/**
+ * A restart may lose only state that no other node relies on: whatever is newer than the node's last vote and last
+ * report.
+ */
 export interface Restart {
   readonly recovered: Pick<Node, 'currentTerm' | 'votedFor' | 'mergeTerm' | 'snapshotIndex' | 'log' | 'beyond'>;
   readonly vote: { readonly term: number; readonly votedFor: number | null };
@@ -74,7 +77,7 @@ export function execution({ window, restarts = 0, features = [], defect }: Setti
     name: 'Restart',
     section: 'Raft §5.2, §4.2',
     statement: 'A node starts as a follower with its durable state, and has executed only what its snapshot covers.',
-    // In the model, each step is durable at once.
+    // In the model, every step is durable immediately.
     choices({ currentTerm, votedFor, mergeTerm, snapshotIndex, log, beyond }, _self, shared) {
       const recovered = { currentTerm, votedFor, mergeTerm, snapshotIndex, log, beyond };
       const [vote, report] = [

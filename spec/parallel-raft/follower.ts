@@ -12,7 +12,9 @@ import {
   type Setting,
 } from './node.js';
 
-/** The steps by which a follower gets entries and commits from its leader. It handles each part of a message by itself. */
+/**
+ * The steps by which a follower gets entries and commits from its leader. Each part of a message has its own handler.
+ */
 export function follower({ nodes, window, restarts = 0, defect }: Setting) {
   const handleSendLog: Handles<SendLog> = {
     name: 'HandleSendLog',
@@ -39,7 +41,7 @@ export function follower({ nodes, window, restarts = 0, defect }: Setting) {
         node.executed = upTo(snapshot.length);
         node.committed = withIndexes(node.committed, [], snapshot.length);
       }
-      // In the same term, the message may be older than entries that the node has reported since.
+      // Within one term, keep the later entries: the node may have reported them since this message was sent.
       const beyond = term === before.mergeTerm ? entriesAfter(before, log.length) : [];
       Object.assign(node, FOLLOWER, { mergeTerm: term }, withEntries({ log, beyond }, entries));
       sends.push(report(node, self, from));

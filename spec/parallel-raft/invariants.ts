@@ -52,7 +52,7 @@ export const INVARIANTS: readonly Invariant<Node, Shared>[] = [
     section: '§4.3',
     statement: 'An elected node has every entry that was committed in earlier terms.',
     violation: ofPairs((leader, other, first, second) => {
-      // What a node has learned in a later term, an old leader need not have.
+      // An old leader need not have entries that another node learned in a later term.
       if (!isElected(leader) || other.currentTerm > leader.currentTerm) return undefined;
       const index = difference(other, leader, other.committed, held(other));
       if (index === undefined) return undefined;
@@ -68,7 +68,8 @@ export const STEP_INVARIANTS: readonly StepInvariant<Node, Message>[] = [
     statement: 'An entry that was left out of a merged log is in no later one, even if a node still has it.',
     violation({ state, log, mergeTerm }, after, self) {
       if (state !== 'Candidate' || !isElected(after)) return undefined;
-      // The candidate had all of the former merged log, so an older entry after it was left out of that.
+      // The candidate had the whole previous merged log. So an entry of an older term beyond its end had been left out
+      // of that merge.
       const ghost = entriesOf(after.log, log.length + 1).find(({ term }) => term < mergeTerm);
       return (
         ghost &&
@@ -96,7 +97,7 @@ export const STEP_INVARIANTS: readonly StepInvariant<Node, Message>[] = [
   },
 ];
 
-/** The first violation that any two nodes have, in either order. */
+/** Builds an invariant that tries `violation` on every ordered pair of nodes, and returns the first violation. */
 function ofPairs(
   violation: (one: Node, other: Node, oneName: string, otherName: string) => string | undefined,
 ): Invariant<Node, Shared>['violation'] {
@@ -111,7 +112,7 @@ function ofPairs(
   };
 }
 
-/** An index in both sets at which `other` lacks the entry of `one`. A forgotten entry differs from none. */
+/** An index in both sets at which `other` lacks the entry that `one` has. A forgotten entry matches anything. */
 function difference(one: Node, other: Node, some: Indexes, others: Indexes): number | undefined {
   const differs = (index: number): boolean => {
     const [entry, counterpart] = [entryOf(one, index), entryOf(other, index)];

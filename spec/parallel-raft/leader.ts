@@ -4,12 +4,12 @@ import { ALL, type ReportEntries, type SendEntries, type SendLog, send } from '.
 import { type Acts, type Handles, IN_TERM, IS_ELECTED, isMajority, type Node, type Setting } from './node.js';
 import { entryName, indexesInWords } from './words.js';
 
-/** The keys of the model's values: v1 is in conflict with v2 and v3, which have no conflict with each other. */
+/** The keys that the model's values touch: v1 conflicts with v2 and v3, which do not conflict with each other. */
 const KEYS = [['x', 'y'], ['x'], ['y']];
 
 /** The steps by which an elected node adds, sends and commits entries. */
 export function leader({ nodes, window, values = 0 }: Setting) {
-  /** The conflicts in the entry's window that it does not list. */
+  /** The indexes in the entry's look-behind window that conflict with it, but are missing from its `conflicts`. */
   function unlisted({ log }: Node, entry: Entry): number[] {
     const { conflicts } = entry;
     const found: number[] = [];
@@ -64,7 +64,8 @@ export function leader({ nodes, window, values = 0 }: Setting) {
     name: 'Replicate',
     section: '§4.2, §4.3',
     statement: 'An elected node sends its log or any of its entries, and tells which entries are committed.',
-    // The model sends one thing at a time, to all: the log, one entry, or the commits once it has committed a value.
+    // In the model, a leader broadcasts one thing per step: its log, a single entry, or (once it has committed a value)
+    // its committed indexes.
     choices({ state, currentTerm: term, log, snapshotIndex, mergedTo, committed }, self) {
       const nothing = { type: 'SendEntries', from: self, to: ALL, term, committed: upTo(0), entries: [] } as const;
       const snapshot = snapshotIndex > 0 ? prefix(log, snapshotIndex) : null;

@@ -17,13 +17,13 @@ export type SendLog = Of<
 /** The sender has adopted the merged log of this term, and has these entries. */
 export type ReportEntries = Of<'ReportEntries', { held: Indexes }>;
 
-/** `Rejection` is any negative answer. It only tells the sender's term. */
+/** `Rejection` is any negative answer. It carries only the sender's term. */
 export type Message = AskForVote | AnswerVote | SendEntries | SendLog | ReportEntries | Of<'Rejection'>;
 
-/** In place of a receiver: all other nodes. */
+/** Used as a receiver, means all other nodes. */
 export const ALL = -1;
 
-/** Adds the message to those of a step, once for each of its receivers. */
+/** Adds the message to a step's `sends`, once for each receiver. */
 export function send(sends: Message[], message: Message, nodes: number): void {
   if (message.to !== ALL) sends.push(message);
   else for (let to = 0; to < nodes; to++) if (to !== message.from) sends.push({ ...message, to });

@@ -9,20 +9,20 @@ export interface Node extends Entries {
   readonly state: 'Follower' | 'Candidate' | 'Merging' | 'Leader';
   readonly currentTerm: number;
   readonly votedFor: number | null;
-  /** Term whose merged log this node has adopted last. */
+  /** The term of the merged log that this node adopted last. */
   readonly mergeTerm: number;
   readonly snapshotIndex: number;
   readonly committed: Indexes;
   readonly executed: Indexes;
-  /** Of a candidate: its voters, and the entries that they have sent. */
+  /** Candidates: the nodes that voted for it, and the entries that they sent. */
   readonly votes: readonly number[];
   readonly gathered: readonly Entry[];
-  /** Of an elected node: the end of its merged log, and for each node the entries that it has reported. */
+  /** Elected nodes: the last index of the merged log, and the entries that each node has reported. */
   readonly mergedTo: number;
   readonly reported: readonly Indexes[];
 }
 
-/** How often something has happened in a bounded model. */
+/** Counters that keep a model within its bounds. */
 export interface Shared {
   readonly elections: number;
   readonly requests: number;
@@ -38,9 +38,9 @@ export interface Setting {
   readonly terms?: number;
   readonly values?: number;
   readonly restarts?: number;
-  /** Further steps that the model takes: `snapshots`, `step-downs`. */
+  /** Optional steps to include in the model: `snapshots`, `step-downs`. */
   readonly features?: readonly string[];
-  /** An error that the specification has on purpose. */
+  /** A bug to switch on in the specification. */
   readonly defect?: Defect | undefined;
 }
 

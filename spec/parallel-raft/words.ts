@@ -45,7 +45,7 @@ export const RENAMED: Renaming<Node, Message, Shared> = {
   shared: (shared) => shared,
 };
 
-/** Longer lists are cut off. */
+/** Joins the items with commas, and truncates a list of more than 8. */
 export function listed(items: readonly (string | number)[]): string {
   return items.length > 8 ? `${items.slice(0, 8).join(', ')} and ${items.length - 8} more` : items.join(', ');
 }

@@ -11,7 +11,8 @@ import {
   viewChangesProblem,
 } from './view-change.js';
 
-// How the replicas of a model, with its defect, verify VIEW-CHANGEs and compute the beginning of a view from them.
+// How a model's replicas verify VIEW-CHANGEs and compute from them how a view begins. The model's defect, if any,
+// applies.
 
 export interface SignedNewView extends NewView<Digest> {
   readonly viewChanges: readonly SignedViewChange[];
@@ -39,7 +40,7 @@ export function certificateProblem(setting: Setting, viewChange: SignedViewChang
   return `the certificate of sequence number ${unproved.sequence}, prepared in view ${unproved.view}, is not valid`;
 }
 
-/** What is wrong with V. */
+/** What is wrong with V, the set of VIEW-CHANGEs in a NEW-VIEW. */
 export function setProblem(setting: Setting, newView: SignedNewView): string | undefined {
   for (const viewChange of newView.viewChanges) {
     const problem = certificateProblem(setting, viewChange);
@@ -49,13 +50,13 @@ export function setProblem(setting: Setting, newView: SignedNewView): string | u
   return viewChangesProblem(newView, quorumForNewView(setting));
 }
 
-/** What is wrong with O, if V is valid. */
+/** What is wrong with O, the pre-prepares in a NEW-VIEW. Assumes that V is valid. */
 export function planProblem(setting: Setting, { viewChanges, prePrepares }: SignedNewView): string | undefined {
   if (setting.bounds.macs) return claimsProblem(setting.quorums, viewChanges, prePrepares);
   return prePreparesProblem(prePrepares, provedPlan(setting, viewChanges).prePrepares);
 }
 
-/** How a view begins after V. With MACs, V may leave that open. */
+/** How a view begins, given the VIEW-CHANGEs V. With MACs, undefined if V is not enough to decide. */
 export function planOf(setting: Setting, viewChanges: readonly SignedViewChange[]): NewViewPlan<Digest> | undefined {
   return setting.bounds.macs ? claimedPlan(setting.quorums, viewChanges) : provedPlan(setting, viewChanges);
 }

@@ -42,7 +42,7 @@ export function viewChangeHandler(setting: Setting): PbftHandler<ViewChangeMessa
   const { bounds, defect } = setting;
   const goesBack = (node: Replica, { view }: SignedViewChange): boolean =>
     defect === 'view-goes-back' && view < node.view;
-  /** The view that the replica joins at once. */
+  /** The view that the replica joins immediately on receiving this VIEW-CHANGE, if any. */
   const joined = (node: Replica, content: SignedViewChange): number | undefined => {
     if (bounds.stepwise || content.view <= node.view) return undefined;
     const later = [...node.viewChanges, content].filter(({ view }) => view > node.view);
@@ -84,7 +84,10 @@ export function viewChangeHandler(setting: Setting): PbftHandler<ViewChangeMessa
   };
 }
 
-/** Whether f+1 others, of which one must be honest, have left for this view or later ones. Traitors have left for all. */
+/**
+ * Whether f+1 other replicas, and so at least one honest one, have sent VIEW-CHANGEs for this view or later ones.
+ * Traitors count for every view.
+ */
 function isAskedFor({ bounds, quorums }: Setting, viewChanges: readonly SignedViewChange[], view: number): boolean {
   const others = new Set(viewChanges.flatMap((each) => (each.view >= view ? each.replica : [])));
   return viewChanges.some((each) => each.view === view) && others.size + bounds.traitors.length >= quorums.weak;
@@ -114,7 +117,7 @@ export function leave(setting: Setting, node: Draft<Replica>, view: number, step
 
 function lacks(setting: Setting, { viewChanges }: Replica, content: SignedViewChange): boolean {
   const same = viewChanges.filter(({ view }) => view === content.view);
-  // With MACs, or as a real replica, a primary may use more than a quorum.
+  // With MACs, or in a trace, a primary may use more VIEW-CHANGEs than a quorum.
   const isEnough = !setting.bounds.macs && !setting.isTraced && same.length >= quorumForNewView(setting);
   return !isEnough && !same.some(({ replica }) => replica === content.replica);
 }

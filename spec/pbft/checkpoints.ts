@@ -19,7 +19,10 @@ import type { Setting } from './setting.js';
 import { followWith, multicast, type PbftAction, type PbftHandler } from './step.js';
 import { historyInWords } from './words.js';
 
-/** Number of its own checkpoints that a replica remembers. Until a later one is on its disk, a restart takes it back to them. */
+/**
+ * How many of its own checkpoints a replica remembers. A restart takes it back to an old checkpoint if no later one has
+ * reached its disk.
+ */
 const REMEMBERED = 1024;
 
 /** Whether the CHECKPOINTs of these replicas make a checkpoint stable. Traitors have sent CHECKPOINTs for every digest. */
@@ -37,7 +40,10 @@ export function keep(node: Draft<Replica>, { sequence, history }: CheckpointOf):
     node.taken = [...node.taken.slice(1 - REMEMBERED), { sequence, history }];
 }
 
-/** The replica gets a new stable checkpoint. If it has not executed up to there, it gets the state from others. */
+/**
+ * Makes the checkpoint the replica's stable one. If the replica has not executed that far, it gets the state from
+ * others.
+ */
 export function stabilize(node: Draft<Replica>, checkpoint: CheckpointOf): void {
   const { sequence, history } = checkpoint;
   if (sequence <= node.low) return;
@@ -96,7 +102,7 @@ export function checkpointRules(setting: Setting): CheckpointRules {
   const signersOf = (node: Replica, checkpoint: CheckpointOf, self: number, hasSigned: boolean): readonly number[] =>
     hasSigned ? withMember(votersOf(node, checkpoint), self) : votersOf(node, checkpoint);
 
-  // A trace names the replicas whose CHECKPOINTs count.
+  // In a trace, `by` lists the replicas whose CHECKPOINTs count.
   const stabilizeCheckpoint: PbftAction<CheckpointOf & { readonly by?: readonly number[] }> = {
     name: 'StabilizeCheckpoint',
     section: '§4.3',
@@ -134,7 +140,7 @@ export function checkpointRules(setting: Setting): CheckpointRules {
   const count: PbftHandler<CheckpointOf & { readonly from: number }>['effect'] = (node, vote, step) => {
     const { sequence, history, from } = vote;
     node.checkpoints = withSigner(node.checkpoints, { sequence, history, replicas: [] }, from);
-    // Its own CHECKPOINT may complete the proof later, or may be from before a restart.
+    // Count the replica's own CHECKPOINT too: it may complete the proof later, or may have been sent before a restart.
     if (node.proved !== undefined && isStable(setting, signersOf(node, vote, step.self, true)))
       node.proved = Math.max(node.proved, sequence);
     followWith(setting, stabilizeCheckpoint, node, vote, step);

@@ -3,9 +3,9 @@ import type { Digest, SignedViewChange } from './replica.js';
 import { type Assignment, type NewViewPlan, newViewOf, prePreparesProblem } from './view-change.js';
 import { requestName } from './words.js';
 
-// Thesis §3.2.4: with MACs, no replica can prove what prepared. A VIEW-CHANGE only claims it.
+// Thesis §3.2.4: with MACs, a replica cannot prove which requests prepared. A VIEW-CHANGE only claims that they did.
 
-/** The digests that a new view may propose at a sequence number. None if V leaves it open. */
+/** The digests that a new view may propose at a sequence number. Empty if V is not enough to decide. */
 function justified(
   { quorum, weak }: Quorums,
   viewChanges: readonly SignedViewChange[],
@@ -27,7 +27,10 @@ function justified(
   return claims.filter((claim) => claim === undefined).length >= quorum ? [...digests, null] : digests;
 }
 
-/** A beginning that V justifies; undefined if it leaves a sequence number open. More VIEW-CHANGEs never make it so. */
+/**
+ * A plan for the new view that V justifies; undefined if V cannot decide some sequence number. Adding VIEW-CHANGEs
+ * never makes a decided sequence number undecided.
+ */
 export function claimedPlan(
   quorums: Quorums,
   viewChanges: readonly SignedViewChange[],
@@ -41,7 +44,7 @@ export function claimedPlan(
   return prePrepares.length === plan.prePrepares.length ? { ...plan, prePrepares } : undefined;
 }
 
-/** What is wrong with O. It has the same sequence numbers as with signatures. */
+/** What is wrong with O, the pre-prepares in a NEW-VIEW. It must cover the same sequence numbers as with signatures. */
 export function claimsProblem(
   quorums: Quorums,
   viewChanges: readonly SignedViewChange[],

@@ -13,7 +13,7 @@ export const PBFT_FEATURES = {
 
 type PbftFeature = keyof typeof PBFT_FEATURES;
 
-/** Errors that the specification can have on purpose, to test that its invariants notice them. */
+/** Bugs that can be switched on in the specification, to test that its invariants catch them. */
 export const DEFECTS = {
   'prepares-of-any-digest': { statement: 'a replica counts PREPAREs for other digests (against §4.2)' },
   'accepts-second-pre-prepare': {

@@ -16,7 +16,7 @@ import type { Assignment } from './view-change.js';
 import { decide } from './votes.js';
 import { assignmentLabel } from './words.js';
 
-/** In a trace it has the requests that had an effect, and those that were skipped. */
+/** In a trace, `requests` lists both the requests that took effect and those that were skipped. */
 interface Execution extends Assignment<Digest> {
   readonly requests?: readonly Request[];
 }
@@ -30,7 +30,10 @@ function batchOf({ batches }: Replica, digest: Digest | null): readonly Request[
   return digest === null ? [] : batches?.findLast((batch) => batch.digest === digest)?.requests;
 }
 
-/** What a replica has accepted, has to execute, or has executed above its stable checkpoint. It needs their batches. */
+/**
+ * The assignments whose batches a replica needs: those it has accepted, has yet to execute, or has executed above its
+ * stable checkpoint.
+ */
 export function assignmentsOf({ accepted = [], committed, executed, low }: Replica): Assignment<Digest>[] {
   return [...accepted, ...committed, ...entriesOf(executed, low + 1)];
 }
@@ -91,13 +94,15 @@ export function executeAction(setting: Setting, takeCheckpoint: PbftAction<Check
       if (digest !== null && (!node.service.includes(digest) || defect === 'executes-requests-twice'))
         node.service = [...node.service, digest];
       followWith(setting, takeCheckpoint, node, { sequence, history: historyOf(node, sequence) }, step);
-      // The model sends it at once, because others may ask for it at any time.
+      // The model broadcasts the decision immediately, because other replicas could ask for it at any time.
       if (bounds.decisions) multicast(setting, step, { type: 'Decided', sequence, digest });
     },
   };
 }
 
-/** Beyond the paper: a replica executes what others have executed, even if it does not take part in their view. */
+/**
+ * Not in the paper: a replica executes requests that others have executed, even if it does not take part in their view.
+ */
 export function learnDecisionAction(setting: Setting): PbftAction<ReportedDecision> {
   const { bounds, defect, quorums } = setting;
   const enough = defect === 'believes-f-decisions' ? quorums.faulty : quorums.weak;

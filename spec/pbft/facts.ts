@@ -10,7 +10,7 @@ export interface Facts {
   /** PRE-PREPAREs and PREPAREs. */
   readonly proposals: readonly SignedProposal[];
   readonly checkpoints: readonly CheckpointVotes[];
-  /** What replicas have told all others that they executed. */
+  /** The decisions that replicas have broadcast as executed. */
   readonly decisions: readonly ToldDecision[];
   /** VIEW-CHANGEs for views whose primary is a traitor. Those for other views go to honest replicas only. */
   readonly viewChanges: readonly SignedViewChange[];
@@ -28,7 +28,7 @@ export interface ToldDecision extends Assignment<Digest | null> {
 
 export const NO_FACTS: Facts = { proposals: [], checkpoints: [], decisions: [], viewChanges: [] };
 
-/** Adds what an honest replica signs with a message. */
+/** Adds the signatures that an honest replica creates by sending this message. */
 export function withMessage(facts: Facts, message: PbftMessage, treacherous: (view: number) => boolean): Facts {
   switch (message.type) {
     case 'PrePrepare':

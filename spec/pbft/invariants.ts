@@ -24,7 +24,7 @@ import { requestName } from './words.js';
 type PbftInvariant = Invariant<Node, Facts>;
 
 /**
- * Invariants of each state of the honest replicas. They use the right quorums, even if a defect gives replicas wrong
+ * State invariants over the honest replicas. They use the correct quorums, even if a defect gives the replicas wrong
  * ones.
  */
 export function pbftInvariants(setting: Setting): PbftInvariant[] {
@@ -34,7 +34,7 @@ export function pbftInvariants(setting: Setting): PbftInvariant[] {
 
   const invariant = (name: InvariantRuleName, violation: PbftInvariant['violation']): PbftInvariant => ({
     ...invariantRule(name),
-    // A trace with more than f traitors may violate anything, although each honest replica keeps the rules.
+    // With more than f traitors, a trace may violate any invariant even though each honest replica follows the rules.
     violation: (cluster) =>
       isTraced && honestOf(cluster.nodes).length < bounds.replicas - faulty ? undefined : violation(cluster),
   });
@@ -131,13 +131,13 @@ export function pbftInvariants(setting: Setting): PbftInvariant[] {
 
   const stableCheckpointCert = invariant('StableCheckpointCert', ({ nodes, shared: { checkpoints } }) => {
     for (const { self, node } of honestOf(nodes)) {
-      // A cut of an inexact trace may have a relayed proof without the steps of its signers.
+      // In an inexact trace, a cut may include a relayed proof but not the steps in which its signers signed it.
       if (node.low === 0 || bounds.trace === 'any') continue;
       const stable = { sequence: node.low, history: historyOf(node, node.low) };
       const signed = checkpoints.find(
         (each) => each.sequence === node.low && isSameHistory(each.history, stable.history),
       );
-      // A trace has no facts. Its replicas remember their latest checkpoints instead.
+      // For a trace, no `Facts` about signatures are kept. Each replica remembers its latest checkpoints instead.
       const mayHaveSigned = (other: Replica): boolean =>
         hasTaken(other, stable) || (other.taken?.[0]?.sequence ?? 0) > node.low;
       const count = isTraced

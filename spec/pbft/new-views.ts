@@ -9,10 +9,16 @@ import { multicast, type PbftAction, type PbftGuard, type PbftHandler, type Pbft
 import { combinations, traitorsViewChanges } from './traitors.js';
 import { minSOf } from './view-change.js';
 
-/** Number of views whose beginnings a replica remembers. A NEW-VIEW that waits for the disk may leave in a later view. */
+/**
+ * For how many views a replica remembers how they began. A NEW-VIEW that waits for the disk may be sent only after the
+ * replica has moved to a later view.
+ */
 export const REMEMBERED_VIEWS = 16;
 
-/** A real primary records its entry into a view before the NEW-VIEW that shows V. */
+/**
+ * Entry into a view. V is optional, because a real primary records its entry before it records the NEW-VIEW that
+ * contains V.
+ */
 export interface Entry extends Beginning {
   readonly viewChanges?: readonly SignedViewChange[];
 }
@@ -26,7 +32,7 @@ export function mayEnter({ defect }: Setting): PbftGuard<{ readonly view: number
   };
 }
 
-/** What makes a NEW-VIEW valid. They hold for an entry that does not show V. */
+/** The guards that make a NEW-VIEW valid. They all pass for an {@link Entry} without V. */
 export function newViewGuards(setting: Setting): PbftGuard<Omit<Entry, 'minS'>>[] {
   const verifying = (
     name: string,
@@ -93,13 +99,17 @@ export function newViewHandler(setting: Setting): PbftHandler<NewViewMessage> {
   };
 }
 
-/** A replica enters a view. Unless it is stepwise, it adopts the view's checkpoint and accepts its pre-prepares at once. */
+/**
+ * Makes a replica enter a view. Unless the model is stepwise, the replica also adopts the view's checkpoint and accepts
+ * its pre-prepares in the same step.
+ */
 export function enter(setting: Setting, node: Draft<Replica>, entry: Entry, step: PbftStep): void {
   const { viewChanges = [], ...beginning } = entry;
   const { view, minS, prePrepares } = beginning;
   const checkpoint = { sequence: minS, history: viewChanges.find(({ stable }) => stable === minS)?.history ?? [] };
   const { stepwise } = setting.bounds;
-  // A replica that has the checkpoint must not vote below it again. A real one records that as a step of its own.
+  // A replica that already has the checkpoint must not vote below it again. A real replica records this stabilization
+  // as a separate step.
   if (!stepwise || (!setting.isTraced && hasTaken(node, checkpoint))) stabilize(node, checkpoint);
   node.view = view;
   node.active = true;
@@ -120,7 +130,7 @@ export function begunWith(node: Replica, beginning: Beginning): Pick<Replica, 'b
   };
 }
 
-/** Keeps one of the sets V for each different plan that follows from them. Other differences have no effect. */
+/** Keeps one set V for each distinct resulting plan. Sets that lead to the same plan have the same effect. */
 export function distinctEntries(setting: Setting, view: number, sets: Iterable<readonly SignedViewChange[]>): Entry[] {
   const byPlan = new Map<string, Entry>();
   for (const viewChanges of sets) {

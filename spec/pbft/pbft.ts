@@ -25,7 +25,7 @@ export type PbftSpecification = Specification<Node, PbftMessage, Facts>;
  * PBFT as in Castro and Liskov's paper of 1999: requests, checkpoints and view changes. The network delays, reorders,
  * repeats and loses messages. Traitors can send each replica a different message, but cannot forge signatures.
  *
- * @param defect an error that the specification has on purpose
+ * @param defect a bug to switch on in the specification
  */
 export function pbft(given: PbftBounds, defect?: Defect): PbftSpecification {
   const setting = settingOf(given, defect);
@@ -61,7 +61,7 @@ export function pbft(given: PbftBounds, defect?: Defect): PbftSpecification {
       ),
       shared: NO_FACTS,
     },
-    // A traitor of a model takes no step, and gets no message.
+    // In a model, a traitor takes no steps and receives no messages.
     actions: actions.map(
       (action) =>
         ({
@@ -72,9 +72,9 @@ export function pbft(given: PbftBounds, defect?: Defect): PbftSpecification {
     // Each message may arrive again at any time.
     handlers: handlers.map((handler) => ({ ...handler, consumes: false }) as Handler<Node, PbftMessage>),
     sentOnce: () => false,
-    // The traitors of a trace say themselves what they send.
+    // In a trace, the traitors' messages are recorded, so there is no need to track what they could sign.
     ...(!isTraced && { overhear: (facts, message) => withMessage(facts, message, isTreacherous) }),
-    // Replica i is first the primary in view i.
+    // Replica i first becomes primary in view i, so only replicas beyond the last view are interchangeable.
     alike: (one, other) => Math.min(one, other) > bounds.views && isTraitor(setting, one) === isTraitor(setting, other),
     invariants: pbftInvariants(setting),
     stepInvariants: pbftStepInvariants(setting),

@@ -25,7 +25,7 @@ export function highWatermark({ bounds, defect }: Setting, node: Replica): numbe
   return defect === 'no-watermarks' ? bounds.sequences : Math.min(provedBy(node) + bounds.window, bounds.sequences);
 }
 
-/** The pre-prepare with which the replica's view began at this sequence number. */
+/** The pre-prepare for this sequence number in the NEW-VIEW that began the replica's current view. */
 export function carriedAt(node: Replica, sequence: number): Omit<Certificate, 'view'> | undefined {
   return itemAt(beginningOf(node)?.prePrepares ?? [], sequence);
 }
@@ -46,7 +46,7 @@ export function acceptGuards(setting: Setting): PbftGuard<Proposal>[] {
       statement: 'The replica has accepted no other pre-prepare for this view and sequence number.',
       holds({ slots }, { sequence, digest }) {
         const slot = itemAt(slots, sequence);
-        // A real replica may record the same one again.
+        // A real replica may record the same pre-prepare twice.
         return slot === undefined || (slot.digest === digest ? isTraced : defect === 'accepts-second-pre-prepare');
       },
       allows: ({ slots }, { sequence }) =>

@@ -1,7 +1,7 @@
 import { entriesOf, type Log } from '../log.js';
 import type { Assignment, PreparedCertificate, ViewChange } from './view-change.js';
 
-/** In a model the digest of a request is its number. In a trace it is a text, and stands for a batch of requests. */
+/** In a model, a request's digest is its number. In a trace, it is a string that stands for a batch of requests. */
 export type Digest = number | string;
 
 /** The digest of a state. In a model it is the requests that led to the state. */
@@ -10,31 +10,42 @@ export type History = readonly (Digest | null)[] | string;
 /** One honest replica's variables. A model has the optional ones only if its features need them. */
 export interface Replica {
   readonly view: number;
-  /** False between its VIEW-CHANGE for `view` and its entry into that view. Meanwhile it takes part in no view. */
+  /**
+   * False from the replica's VIEW-CHANGE for `view` until it enters that view. In between, it takes part in no view.
+   */
   readonly active: boolean;
   /** h, the low watermark: the sequence number of its last stable checkpoint. */
   readonly low: number;
   /** Accepted requests of the current view, by sequence number, with the votes for them. */
   readonly slots: readonly Slot[];
-  /** By sequence number above `low`: what prepared at this replica, in the latest view in which something prepared. */
+  /** For each sequence number above `low`: the request that prepared at this replica in the latest view. */
   readonly prepared: readonly Certificate[];
-  /** By sequence number: what is committed-local or was reported by f+1 others, and is not executed yet. */
+  /**
+   * Requests that are committed-local or were reported by f+1 others, and are not executed yet. Sorted by sequence
+   * number.
+   */
   readonly committed: readonly Decision[];
-  /** What was executed, in order. A model never discards it. */
+  /** The executed requests, in order. A model never discards them. */
   readonly executed: Log<Decision>;
-  /** The requests that had an effect, in order. The place of a request stands for its result. Empty in a trace. */
+  /** The requests that took effect, in order. A request's position stands for its result. Empty in a trace. */
   readonly service: readonly Digest[];
   /** CHECKPOINTs above `low`, including its own. */
   readonly checkpoints: readonly CheckpointVotes[];
-  /** VIEW-CHANGEs of honest replicas, including its own, for later views and for a view that it will lead as primary. */
+  /**
+   * VIEW-CHANGEs from honest replicas, including this one. Kept for later views, and for a view in which this replica
+   * will be primary.
+   */
   readonly viewChanges: readonly SignedViewChange[];
-  /** Q of the thesis. By sequence number above `low`: each digest that it accepted, with the latest view in which it did. */
+  /**
+   * Q in the thesis. For each sequence number above `low`: every digest that the replica accepted, with the latest view
+   * in which it did so.
+   */
   readonly accepted?: readonly Certificate[];
   /** The latest checkpoint that it can prove to be stable, even if it lacks the state. */
   readonly proved?: number;
-  /** The latest checkpoints that it took or installed, also before a restart. */
+  /** The latest checkpoints that it took or installed, including those from before a restart. */
   readonly taken?: readonly CheckpointOf[];
-  /** How the latest views that it entered began, also before a restart. */
+  /** How each of its latest views began, including views from before a restart. */
   readonly begun?: readonly Beginning[];
   /** As primary: the last sequence number that is in use. */
   readonly assigned?: number;
@@ -50,7 +61,10 @@ export type Certificate = PreparedCertificate<Digest>;
 
 export interface Slot extends Assignment<Digest> {
   readonly phase: 'pre-prepared' | 'prepared' | 'committed';
-  /** Other honest replicas whose PREPAREs it has, or whose COMMITs once it is prepared. Empty once there are enough. */
+  /**
+   * The other honest replicas whose PREPAREs it has received, or whose COMMITs once the request is prepared. Cleared
+   * when there are enough.
+   */
   readonly votes: readonly number[];
 }
 
@@ -73,7 +87,7 @@ export interface Beginning {
   /** min-s and O of the paper. */
   readonly minS: number;
   readonly prePrepares: readonly Assignment<Digest>[];
-  /** The primary's own VIEW-CHANGE, in the primary's variables. */
+  /** The primary's own VIEW-CHANGE. Set only in the primary's state. */
   readonly own?: SignedViewChange;
 }
 
@@ -87,19 +101,19 @@ export interface Batch extends Assignment<Digest> {
   readonly requests: readonly Request[];
 }
 
-/** The traitors of a model make only VIEW-CHANGEs that replicas accept. So only those of a trace show their signers. */
+/** In a model, traitors create only VIEW-CHANGEs that replicas accept. So `signers` is needed only in traces. */
 export interface SignedViewChange extends ViewChange<Digest> {
   /** The history of its stable checkpoint, which C proves. */
   readonly history: History;
-  /** Q, with MACs. */
+  /** Q in the thesis. Only with MACs. */
   readonly prePrepared?: readonly Certificate[];
-  /** The signers of C, and those of each element of P with the primary first. -1 signed something else. */
+  /** The signers of C, and of each element of P with the primary first. -1 stands for a signature on something else. */
   readonly signers?: { readonly checkpoint: readonly number[]; readonly prepared: readonly (readonly number[])[] };
-  /** A signature in it that is known to be forged, in words. */
+  /** Describes a signature in the message that is known to be forged. */
   readonly forged?: string | undefined;
 }
 
-/** A traitor of a model is `null`: it has no variables, because it can send every message at any time. */
+/** In a model, a traitor is `null`: it needs no variables, because it can send any message at any time. */
 export type Node = Replica | null;
 
 export const NEW_REPLICA: Replica = {
@@ -119,7 +133,7 @@ interface Numbered {
   readonly sequence: number;
 }
 
-/** In a list that is sorted by sequence number, the place of the first item with this or a higher one. */
+/** The position of the first item with this sequence number or a higher one. The list is sorted by sequence number. */
 function placeOf(list: readonly Numbered[], sequence: number): number {
   let from = 0;
   let to = list.length;
@@ -169,7 +183,7 @@ export function hasRestarted({ starts = 0 }: Replica): boolean {
   return starts > 1;
 }
 
-/** How its current view began. Undefined in the first view, and unless the model is stepwise. */
+/** How the replica's current view began. Undefined in the first view, and always in a model that is not stepwise. */
 export function beginningOf({ begun, view }: Replica): Beginning | undefined {
   return begun?.findLast((beginning) => beginning.view === view);
 }

@@ -16,18 +16,23 @@ import type { Setting } from './setting.js';
 import type { PbftAction, PbftGuard } from './step.js';
 import { requestName } from './words.js';
 
-/** What a replica has on its disk, or what it has told others. */
+/** A replica's votes: either those on its disk, or those that it has sent to others. */
 export interface Votes {
   readonly view: number;
   readonly stable: number;
-  /** Its pre-prepares and PREPAREs, and its COMMITs. A disk has them sorted by sequence number. */
+  /**
+   * `accepted` has its pre-prepares and PREPAREs, `prepared` its COMMITs. On disk they are sorted by sequence number.
+   */
   readonly accepted: readonly Certificate[];
   readonly prepared: readonly Certificate[];
 }
 
 export interface Recovery {
   readonly found: Votes & Pick<Replica, 'active'> & Pick<CheckpointOf, 'history'>;
-  /** What has left the replica. In a model that is everything; a real replica holds a message back until its disk has it. */
+  /**
+   * The votes that the replica has sent. In a model that is all of them; a real replica holds a message back until it
+   * is on disk.
+   */
   readonly told: Votes;
 }
 
@@ -37,7 +42,7 @@ export function recoverAction(setting: Setting): PbftAction<Recovery> {
 
   const keeps = (name: string, votes: 'accepted' | 'prepared', statement: string): PbftGuard<Recovery> => {
     const lost = (node: Replica, { found, told }: Recovery): Certificate | undefined =>
-      // The replica may have dropped what is far below a proven checkpoint.
+      // The replica may have dropped votes that lie a whole window or more below a proven checkpoint.
       above(told[votes], Math.max(found.stable, provedBy(node) - bounds.window)).find(
         ({ sequence, view, digest }) =>
           !itemAt(found[votes], sequence, (own) => own.view > view || (own.view === view && own.digest === digest)),

@@ -19,11 +19,12 @@ import type { PbftAction, PbftGuard } from './step.js';
 import { minSOf } from './view-change.js';
 import { historyInWords } from './words.js';
 
-// Only in traces. A model sends each message in the step that decides on it, and its network never loses one for good.
+// Rules for traces only. A model sends each message in the step that produces it, and its network never loses a message
+// permanently.
 
 /**
- * Whether a real replica's VIEW-CHANGE is the one that its step sent. It may name a later checkpoint, and leave out what that
- * covers. After a restart, Q may have more than the trace shows of the disk.
+ * Whether the VIEW-CHANGE that a real replica sent (`told`) matches the specification's (`own`). It may name a later
+ * checkpoint, and omit what that checkpoint covers. After a restart, its Q may hold more than the trace showed on disk.
  */
 export function isSameViewChange(own: SignedViewChange, told: SignedViewChange, isRestarted: boolean): boolean {
   const { view, stable, prepared, prePrepared = [] } = told;
@@ -103,7 +104,8 @@ function sending<Type extends PbftMessage['type']>(
     ...(guard as PbftGuard<PbftMessage>),
     holds(node, message, self) {
       if (message.type !== type || (message.from === self) !== (whose === 'own')) return true;
-      // A message that waits for the disk is sent even if a checkpoint has covered it in the meantime.
+      // A message that waited for the disk is still sent if a checkpoint has covered its sequence number in the
+      // meantime.
       const isCovered = 'sequence' in message && message.sequence < node.low + (type === 'Checkpoint' ? 0 : 1);
       return isCovered || guard.holds(node, message as Of<Type>, self);
     },

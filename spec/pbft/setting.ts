@@ -24,13 +24,13 @@ export interface PbftBounds {
   readonly stepwise?: boolean;
   readonly macs?: boolean;
   /**
-   * For the traces of real replicas: digests are opaque texts, and a replica may become a traitor at any time. An `exact` trace
-   * lacks no event, and its replicas write all their votes to disk. Default: `none`.
+   * Set for traces of real replicas: digests are then opaque strings, and a replica may become a traitor at any time.
+   * `exact` means that no event is missing and that replicas write all their votes to disk. Default: `none`.
    */
   readonly trace?: 'none' | 'any' | 'exact';
 }
 
-/** The bounds and the defect of a model, and what follows from them. */
+/** A model's bounds and defect, and values derived from them. */
 export interface Setting {
   readonly bounds: Required<PbftBounds>;
   readonly defect: Defect | undefined;

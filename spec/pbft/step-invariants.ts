@@ -86,7 +86,8 @@ function ofSteps(
     ...invariantRule(name),
     violation(before, after, self, sent) {
       if (before === null || after === null) return undefined;
-      // A restart may take a replica back to what it had told others. The guards of `Recover` say how far.
+      // A restart may roll a replica back to the votes that it had sent, so skip the comparison with `before`. The
+      // guards of `Recover` limit the rollback.
       const what = violation(after.starts === before.starts ? before : after, after, sent);
       return what && `${nodeName(self)} ${what}`;
     },

@@ -17,7 +17,7 @@ export function multicast({ honest }: Setting, { self, sends }: PbftStep, conten
   for (const to of honest) if (to !== self) sends.push({ from: self, to, ...content });
 }
 
-/** The same for a vote, which most messages are. */
+/** {@link multicast}, specialized for votes, which make up most messages. */
 export function multicastVote(
   { honest }: Setting,
   { self, sends }: PbftStep,
@@ -27,7 +27,10 @@ export function multicastVote(
   for (const to of honest) if (to !== self) sends.push({ from: self, to, type, view, sequence, digest });
 }
 
-/** Takes an action as a part of the current step, if it is enabled. In a stepwise model it is a step of its own instead. */
+/**
+ * Takes an action as part of the current step, if it is enabled. In a stepwise model, the action is left for a separate
+ * step.
+ */
 export function followWith<Parameters>(
   { bounds }: Setting,
   action: PbftAction<Parameters>,

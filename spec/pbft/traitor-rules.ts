@@ -14,7 +14,7 @@ import { assignmentLabel } from './words.js';
  * Steps of honest replicas that use messages of traitors. The model does not send these messages: it assumes that a
  * traitor has sent each replica every message that it can make.
  *
- * @param counting the actions that count votes, unless they are steps of their own
+ * @param counting the actions that count votes, which the traitors' votes can enable
  */
 export function traitorActions(setting: Setting, counting: readonly PbftAction[]): PbftAction[] {
   const { bounds, defect, requests } = setting;
@@ -71,7 +71,7 @@ export function traitorActions(setting: Setting, counting: readonly PbftAction[]
   return bounds.traitors.length === 0 ? [] : [prePrepare, ...(bounds.stepwise ? [] : [votes]), newView];
 }
 
-/** Only in traces. The traitors of a model are traitors from the start. */
+/** Only in traces. In a model, the traitors are fixed from the start. */
 export const TURN: PbftAction = {
   name: 'Turn',
   section: '§2',

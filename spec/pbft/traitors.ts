@@ -7,8 +7,8 @@ import { isTraitor, primaryIn, type Setting, upTo } from './setting.js';
 export type Lie = Omit<SignedViewChange, 'replica'>;
 
 /**
- * Every VIEW-CHANGE that a traitor can make for a view. It can contain any checkpoint and any certificates for which
- * enough honest replicas have signed, and can omit any of them.
+ * Every VIEW-CHANGE that a traitor can construct for a view. It may include any checkpoint and any certificates that
+ * enough honest replicas have signed, and may omit any of them.
  */
 export function traitorsViewChanges(setting: Setting, facts: Facts, view: number): Lie[] {
   const certificates = certificatesBefore(setting, facts, view);
@@ -32,8 +32,8 @@ export function traitorsViewChanges(setting: Setting, facts: Facts, view: number
 }
 
 /**
- * All ways in which each traitor can add one lie to a set of VIEW-CHANGEs. The lies come first, because
- * the first of two conflicting certificates counts.
+ * All ways in which each traitor can add one lie to a set of VIEW-CHANGEs. The lies are listed first, because of two
+ * conflicting certificates the first one wins.
  */
 export function combinations(
   lies: readonly Lie[],
@@ -45,7 +45,7 @@ export function combinations(
   return sets;
 }
 
-/** Certificates of earlier views: a pre-prepare of the primary with PREPAREs, together from a quorum. */
+/** The certificates of earlier views: a primary's pre-prepare plus PREPAREs, whose signers together form a quorum. */
 function certificatesBefore(setting: Setting, { proposals }: Facts, view: number): Certificate[] {
   const { bounds, defect, quorums } = setting;
   if (defect === 'unproved-certificates' || bounds.macs) return anyCertificates(setting, view);
@@ -59,7 +59,9 @@ function certificatesBefore(setting: Setting, { proposals }: Facts, view: number
     .map(({ view, sequence, digest }) => ({ view, sequence, digest }));
 }
 
-/** All certificates for the view before, even if nobody signed them. With MACs, a traitor can claim each. */
+/**
+ * All certificates for the previous view, even those that nobody signed. With MACs, a traitor can claim any of them.
+ */
 function anyCertificates({ bounds, requests }: Setting, view: number): Certificate[] {
   return upTo(bounds.sequences).flatMap((sequence) => requests.map((digest) => ({ view: view - 1, sequence, digest })));
 }

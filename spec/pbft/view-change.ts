@@ -21,7 +21,7 @@ export interface ViewChange<Digest = string> {
   readonly view: number;
   /** n: the sequence number of the sender's last stable checkpoint, which C proves. 0 if there is none yet. */
   readonly stable: number;
-  /** P: what prepared at the sender above that checkpoint, in any order. */
+  /** P: the requests that prepared at the sender above that checkpoint, in any order. */
   readonly prepared: readonly PreparedCertificate<Digest>[];
   /** i: the sender. */
   readonly replica: number;
@@ -48,8 +48,8 @@ export interface NewView<Digest = string> {
  * §4.4: what the primary of a new view must propose again. Backups compute the same to verify it. For each sequence
  * number, it is the request that prepared in the highest view, or the null request if none prepared.
  *
- * @param viewChanges V, at least one. If two certificates of one view differ, the first one counts. This takes more
- * than f traitors.
+ * @param viewChanges V, at least one. If two certificates of one view differ, the first one counts. That can only
+ * happen with more than f traitors.
  */
 export function newViewOf<Digest>(viewChanges: readonly ViewChange<Digest>[]): NewViewPlan<Digest> {
   const minS = minSOf(viewChanges);
@@ -122,7 +122,7 @@ export function viewChangesProblem({ view, viewChanges }: NewView<unknown>, quor
   return other && `one of its VIEW-CHANGEs is for view ${other.view}, not ${view}`;
 }
 
-/** How O, in any order, differs from the expected one. */
+/** How the pre-prepares O differ from the expected ones, ignoring order. */
 export function prePreparesProblem<Digest>(
   prePrepares: readonly Assignment<Digest>[],
   expected: readonly Assignment<Digest>[],

@@ -21,7 +21,10 @@ export function inItsView(setting: Setting): PbftGuard<{ readonly view: number }
   };
 }
 
-/** prepared(m, v, n, i): whether `votes` PREPAREs of others suffice. Its own counts if it is a backup, and so do all traitors'. */
+/**
+ * prepared(m, v, n, i): whether `votes` PREPAREs from other honest replicas suffice. The traitors' PREPAREs are added,
+ * and the replica's own if it is a backup.
+ */
 export function isPrepared(setting: Setting, self: number, view: number, votes: number): boolean {
   const { bounds, quorums } = setting;
   const primary = primaryIn(setting, view);
@@ -29,18 +32,21 @@ export function isPrepared(setting: Setting, self: number, view: number, votes: 
   return votes + 1 + bounds.traitors.length - (isPrimaryAmong ? 1 : 0) >= quorums.prepares;
 }
 
-/** committed-local(m, v, n, i) of a prepared request: `votes` COMMITs of others, its own and those of all traitors count. */
+/**
+ * committed-local(m, v, n, i) for a prepared request: whether `votes` COMMITs from other honest replicas suffice. The
+ * replica's own COMMIT and those of all traitors are added.
+ */
 export function isCommitted({ bounds, quorums }: Setting, votes: number): boolean {
   return votes + 1 + bounds.traitors.length >= quorums.quorum;
 }
 
-/** The parameters with which the requests of a replica's view could enter their next phase. */
+/** The action parameters for advancing each request of the replica's current view to its next phase. */
 export function slotsOf(setting: Setting, node: Replica): Certificate[] {
   const view = votingView(setting, node) ?? node.view;
   return node.slots.map(({ sequence, digest }) => ({ sequence, view, digest }));
 }
 
-/** Adds a request to those that must be executed. Only a stepwise replica notes a second decision for a sequence number. */
+/** Queues a request for execution. Only in a stepwise model is a second decision for the same sequence number kept. */
 export function decide({ bounds }: Setting, node: Draft<Replica>, decision: Decision): void {
   const { sequence, digest, view } = decision;
   const isSame = (other: Decision): boolean =>

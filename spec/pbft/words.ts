@@ -56,7 +56,10 @@ export function requestName(digest: Digest | null): string {
   return typeof digest === 'number' ? `r${digest + 1}` : shortened(digest ?? 'null');
 }
 
-/** Of a SHA-256 digest in base64url, the first characters. They distinguish those of a run, and can be searched for. */
+/**
+ * Shortens a base64url SHA-256 digest to its first characters. These are enough to tell a run's digests apart, and to
+ * search for one.
+ */
 export function shortened(digest: string): string {
   return digest.length === 43 ? digest.slice(0, 8) : digest;
 }

@@ -240,7 +240,7 @@ export function raftActions(bounds: RaftBounds, defect: Defect | undefined): Raf
   return [restart, requestVote, becomeLeader, clientRequest, advanceCommitIndex, appendEntries];
 }
 
-/** Neither a restart nor a sync takes back what is on disk. */
+/** Neither a restart nor a sync may roll back the term or the vote on disk. */
 export const KEEPS_TERM_AND_VOTE: RaftAction<Pick<Persistent, 'currentTerm' | 'votedFor'>>['guards'] = [
   {
     name: 'KeepsTerm',
@@ -263,7 +263,7 @@ export const KEEPS_TERM_AND_VOTE: RaftAction<Pick<Persistent, 'currentTerm' | 'v
 /**
  * A leader appends a client's value.
  *
- * @param isOffered whether the model tries a value, given whether it was acknowledged
+ * @param isOffered whether the model tries a value, given its entry in `acked` (null if no client has requested it yet)
  */
 export function appending(
   isOffered: (known: boolean | null) => boolean,
@@ -292,7 +292,7 @@ export function entriesFor(
   return { type: 'AppendEntriesRequest', from, to, term, prevLogIndex, prevLogTerm, entries, commitIndex };
 }
 
-/** The variables of a server that are not persistent, after a start. */
+/** A server's volatile variables after a start. */
 export function volatileState(
   servers: number,
 ): Pick<Server, 'state' | 'commitIndex' | 'votesGranted' | 'nextIndex' | 'matchIndex' | 'pendingResponse'> {

@@ -23,7 +23,7 @@ const PIECES = [
   { offset: 1, size: 1, done: true },
 ] as const;
 
-/** Snapshots as real servers have them: taken before the log is dropped, and sent in pieces (Figure 13). */
+/** Snapshots as real servers implement them: taken before the log is truncated, and sent in pieces (Figure 13). */
 export function chunks(base: RaftSpecification, { bounds }: Setting): RaftSpecification {
   const takeSnapshot: RaftAction<Covered> = {
     name: 'TakeSnapshot',
@@ -100,7 +100,7 @@ export function chunks(base: RaftSpecification, { bounds }: Setting): RaftSpecif
   });
 }
 
-/** How much of this snapshot has arrived before. */
+/** How much of this snapshot the server has already received. */
 function arrived({ incoming }: Server, { term, lastIncludedIndex, lastIncludedTerm }: InstallSnapshotRequest): number {
   const isSame =
     incoming?.term === term &&

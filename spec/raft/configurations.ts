@@ -10,13 +10,13 @@ import { committedInTerm, difference, type Entry, range, type Server, sameServer
 import { configurationInWords, names } from './words.js';
 
 /**
- * A configuration of the cluster. All lists of servers are in ascending order. A server's configuration follows from its
- * log, so it changes back when the entry with it is removed.
+ * A configuration of the cluster. All lists of servers are in ascending order. A server's configuration is derived from
+ * its log, so it reverts when the configuration entry is removed.
  */
 export interface Configuration {
   /** The servers that vote and whose copies of an entry count. */
   readonly configuration: readonly number[];
-  /** With the feature `joint-consensus`: the voters of the next configuration, while both decide. */
+  /** With the feature `joint-consensus`: the voters of the new configuration, during the joint phase. */
   readonly next?: readonly number[] | undefined;
   /** With the feature `learners`: servers that get entries, but do not vote yet. */
   readonly learners?: readonly number[] | undefined;
@@ -28,7 +28,7 @@ export interface ConfigurationVariables extends Configuration {
 }
 
 export interface ChangesBookkeeping {
-  /** Number of changes of the configuration so far. The end of joint consensus belongs to the change that it ends. */
+  /** Number of configuration changes so far. Entering and leaving joint consensus count as one change. */
   readonly changes: number;
 }
 
@@ -46,9 +46,10 @@ export const CHANGE_COMMITTED: RaftGuard = {
 };
 
 /**
- * Without this guard an earlier leader could still be elected by its own uncommitted configuration. The changes of both
- * leaders start from the same configuration, so their majorities need not overlap (Ongaro, "bug in single-server
- * membership changes", raft-dev, 2015-07-10). Whoever leads may end joint consensus: the result is the same in every term.
+ * Without this guard, an earlier leader could still win an election under its own uncommitted configuration. Both
+ * leaders' changes start from the same configuration, so their majorities need not overlap (Ongaro, "bug in
+ * single-server membership changes", raft-dev, 2015-07-10). Leaving joint consensus is exempt, because any leader would
+ * append the same configuration.
  */
 const COMMITTED_IN_TERM: RaftGuard<NewEntry> = {
   name: 'CommittedInTerm',
@@ -106,8 +107,8 @@ export function entryWith(
 }
 
 /**
- * Adds configurations and these actions to a specification. Servers outside their configuration also vote, follow and
- * campaign (thesis §4.2.2), but do not count.
+ * Adds configurations and the given actions to a specification. A server outside its own configuration still votes,
+ * follows and campaigns (thesis §4.2.2), but does not count towards a quorum.
  */
 export function withConfigurations(
   base: RaftSpecification,
@@ -155,7 +156,7 @@ export function withConfigurations(
     },
     words: { node: (node) => ({ configuration: configurationInWords(node) }) },
   });
-  // The initial configuration distinguishes its members from the other servers.
+  // For symmetry reduction, members of the initial configuration are not interchangeable with the other servers.
   return { ...extended, alike: (one, other) => first.includes(one) === first.includes(other) };
 }
 
@@ -170,7 +171,7 @@ export function membersOf({ configuration = [], next = [], learners = [] }: Part
   return [...new Set([...configuration, ...next, ...learners])];
 }
 
-/** The learners of a configuration after `server` became a voter or left; undefined if there are none. */
+/** The learners that remain after `server` became a voter or left; undefined if there are none. */
 export function learnersWithout({ learners = [] }: Server, server: number): readonly number[] | undefined {
   const others = learners.filter((learner) => learner !== server);
   return others.length === 0 ? undefined : others;
@@ -204,8 +205,8 @@ function configure(node: Draft<Server>, { bounds, defect }: Setting): void {
 }
 
 /**
- * Two sets without a common server, of which the first can decide before a change and the second after it. Majorities of
- * two lists contain a majority of each, so one pair of lists whose majorities always overlap is enough.
+ * Looks for two disjoint quorums, one from before the change and one from after it. A joint quorum contains a majority
+ * of each voter list, so there are none if the majorities of one old and one new list always overlap.
  */
 function disjointQuorums(node: Server, { configuration = [], next }: Entry): (readonly number[])[] | undefined {
   const after = next === undefined ? [configuration] : [configuration, next];
@@ -219,7 +220,7 @@ function disjointQuorums(node: Server, { configuration = [], next }: Entry): (re
   return pairs.includes(undefined) ? undefined : pairs[0];
 }
 
-/** The majority of the voters that has the fewest of the avoided servers. */
+/** Picks a majority of `voters` that includes as few of the `avoided` servers as possible. */
 function majorityAvoiding(voters: readonly number[], avoided: readonly number[]): number[] {
   const rank = (server: number) => Number(avoided.includes(server));
   return voters.toSorted((left, right) => rank(left) - rank(right)).slice(0, Math.floor(voters.length / 2) + 1);

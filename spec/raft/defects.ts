@@ -6,11 +6,14 @@ export interface DefectOfRaft {
   readonly of?: Feature;
   /** Another feature that the defect needs. */
   readonly with?: Feature;
-  /** The guard that the specification lacks, in all rules or as `RULE.GUARD` in one. Other defects change effects. */
+  /**
+   * The guard to remove: `GUARD` from all rules, or `RULE.GUARD` from one. A defect without this field changes an
+   * effect instead.
+   */
   readonly without?: string;
 }
 
-/** Defects that the specification can have on purpose, to test that its invariants notice them. */
+/** Bugs that can be switched on in the specification, to test that its invariants catch them. */
 export const DEFECTS = {
   'double-vote': {
     without: 'NotVotedYet',

@@ -12,13 +12,13 @@ import { logInWords, voteInWords } from './words.js';
 export interface Disk {
   /** The persistent state on disk, which survives a crash. */
   readonly disk: Persistent;
-  /** Index up to which the log in memory is the one on disk. */
+  /** Index up to which the log in memory matches the log on disk. */
   readonly durableIndex: number;
-  /** Messages that wait until what they promise is on disk. */
+  /** Messages that are held back until the state that they promise is on disk. */
   readonly held: Log<RaftMessage>;
 }
 
-/** What a sync makes durable. It may have begun before the latest changes. */
+/** The state that a sync makes durable. A sync that began before the latest changes does not include them. */
 interface Synced extends Omit<Persistent, 'log'> {
   readonly lastIndex: number;
 }
@@ -66,7 +66,10 @@ export function durability(base: RaftSpecification, { bounds, defect }: Setting)
     defect !== (isVote(message) ? 'votes-before-sync' : 'acknowledges-before-sync') &&
     unsynced(message, node, false) !== undefined;
 
-  /** Holds back the messages of a step if they promise state which is not on disk yet. They all promise the same. */
+  /**
+   * Holds back a step's messages if they promise state that is not on disk yet. All messages of a step promise the same
+   * state, so checking the first is enough.
+   */
   const hold = (node: Draft<Server>, _: unknown, step: RaftStep): void => {
     const { sends } = step;
     if (sends[0] === undefined || !waits(sends[0], node)) return;
@@ -77,7 +80,8 @@ export function durability(base: RaftSpecification, { bounds, defect }: Setting)
 
   const restart: Change<Persistent> = {
     effect(node, recovered, { before }) {
-      // A trace shows a snapshot on disk only now, and a server may fall back to an older one.
+      // A trace reveals which snapshot is on disk only at a restart, and a server may fall back to an older one. So
+      // keep the previous index.
       node.disk = { ...persistent(recovered), snapshotIndex: diskOf(before).snapshotIndex };
     },
   };
@@ -167,8 +171,9 @@ export function durability(base: RaftSpecification, { bounds, defect }: Setting)
 const NONE: readonly RaftMessage[] = [];
 
 /**
- * What a message promises that its sender could lose in a crash. A refusal promises nothing. Nor do a leader's messages,
- * because its own vote is durable, nor those about pre-votes, which change no state.
+ * Names the state that a message promises but that its sender could still lose in a crash; undefined if there is none.
+ * Rejections promise nothing. Neither do a leader's messages, because its own vote is durable, nor pre-vote messages,
+ * which change no state.
  *
  * @param hasWaited whether a sync has ended since the message was made. If a later leader or a snapshot has replaced the
  *   entries that it acknowledges, that sync wrote them first.
@@ -179,7 +184,8 @@ export function unsynced(message: RaftMessage, node: Server, hasWaited: boolean)
   const hasTerm = currentTerm === message.term;
   switch (message.type) {
     case 'RequestVoteRequest':
-      // After a crash it may campaign in this term again, and count votes that were given for a longer log.
+      // After a crash, the server could campaign in this term again and count votes that were granted for its longer
+      // log.
       return (hasTerm && votedFor === message.from) || message.lastLogIndex <= durableIndexOf(node)
         ? undefined
         : 'its log';
@@ -220,7 +226,7 @@ function isSynced(node: Server): boolean {
   );
 }
 
-/** The order of held messages does not matter. A model has fewer states if it is mostly the same. */
+/** Sorts held messages. Their order has no effect, and a mostly fixed order gives the model fewer states. */
 function inOrder(messages: RaftMessage[]): RaftMessage[] {
   return messages.sort((left, right) => left.to - right.to || left.term - right.term);
 }

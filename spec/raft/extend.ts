@@ -21,17 +21,20 @@ export interface Change<Input = AnyInput> {
   readonly conditions?: readonly RaftGuard<Input>[];
   /** Runs after the rule's effect. */
   readonly effect?: RaftAction<Input>['effect'];
-  /** Runs in its place. */
+  /** Runs instead of the rule's effect. */
   readonly instead?: RaftAction<Input>['effect'];
-  /** The model's choices, given those of the rule. */
+  /** Computes the model's choices from the rule's original `choices`. */
   choices?(choices: readonly Input[], node: Server, self: number): readonly Input[];
-  /** Replaces the label, which must tell the choices apart: a random walk is replayed by its labels. */
+  /** Replaces the label. Labels must distinguish the choices, because a random walk is replayed by its labels. */
   label?(input: Input): string;
 }
 
 /** A feature of Raft: what it adds to a specification, and which rules it changes. */
 export interface Extension {
-  /** The feature's variables after the first start, or after a restart of a server that has recovered this state. */
+  /**
+   * The initial values of the feature's variables: at the first start, or at a restart in which the server recovered
+   * `node`.
+   */
   restarted?(node: Server): Partial<Server>;
   readonly shared?: Partial<Bookkeeping>;
   readonly actions?: readonly RaftAction[];
@@ -98,7 +101,7 @@ function hasRule({ actions, handlers }: RaftSpecification, name: string): boolea
   return [...actions, ...handlers].some((rule) => rule.name === name);
 }
 
-/** The same change for those of these rules that exist: some come with other features. */
+/** Applies one change to each of the named rules that exists. Some rules exist only with other features. */
 export function each<Input>(
   base: RaftSpecification,
   names: readonly string[],
@@ -107,7 +110,7 @@ export function each<Input>(
   return Object.fromEntries(names.filter((name) => hasRule(base, name)).map((name) => [name, change]));
 }
 
-/** The specification without a guard or condition: in all rules, or as `RULE.GUARD` in one. */
+/** Removes a guard or condition from the specification: `GUARD` from all rules, or `RULE.GUARD` from one. */
 export function without(base: RaftSpecification, removed: string): RaftSpecification {
   const lacking = <Kind extends RaftHandler>(rule: Kind): Kind => {
     const stays = ({ name }: RaftGuard) => name !== removed && `${rule.name}.${name}` !== removed;
@@ -117,7 +120,7 @@ export function without(base: RaftSpecification, removed: string): RaftSpecifica
   return { ...base, actions: base.actions.map(lacking), handlers: base.handlers.map(lacking) };
 }
 
-/** The answer that a handler has just made, to which a feature adds fields. */
+/** The response that a handler has just produced, so that a feature can add fields to it. */
 export function answerOf<Answer extends RaftMessage>({ sends }: RaftStep): Draft<Answer> {
   return sends[0] as Answer;
 }

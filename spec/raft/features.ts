@@ -16,7 +16,7 @@ import { transfer } from './transfer.js';
 
 interface FeatureOfRaft {
   readonly statement: string;
-  /** Adds the feature to a specification that already has the wanted features before it in the list. */
+  /** Adds the feature to a specification. The selected features that precede it in the list have already been added. */
   readonly extend: (base: RaftSpecification, setting: Setting) => RaftSpecification;
 }
 

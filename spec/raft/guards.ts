@@ -3,7 +3,7 @@ import type { Envelope } from './messages.js';
 import { type Entry, endOf } from './server.js';
 import { roleOf } from './words.js';
 
-// Guards that several rules have.
+// Guards that several rules share.
 
 export const IS_LEADER: RaftGuard = {
   name: 'IsLeader',

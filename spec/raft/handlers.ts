@@ -150,7 +150,7 @@ export function cannotAccept(
   };
 }
 
-/** For features in which something depends on commitIndex: an old message does not decrease it (Figure 2). */
+/** Keeps an old message from decreasing commitIndex (Figure 2). For features that depend on commitIndex. */
 export const COMMIT_NEVER_FALLS: Change = {
   effect(node, _, { before }) {
     if (node.commitIndex < before.commitIndex) node.commitIndex = before.commitIndex;
@@ -165,7 +165,9 @@ function hasPrevious(node: Server, request: AppendEntriesRequest, defect: Defect
   return prevLogTerm === termAt(node.log, prevLogIndex) || defect === 'no-previous-term-check';
 }
 
-/** Number of entries at the beginning of the message that the log has. The next one conflicts, or is new (Figure 2). */
+/**
+ * How many of the message's leading entries the log already has. The entry after them conflicts or is new (Figure 2).
+ */
 export function knownEntries(node: Server, { prevLogIndex, entries }: AppendEntriesRequest, defect?: Defect): number {
   const { log } = node;
   const most = Math.min(entries.length, log.length - prevLogIndex);

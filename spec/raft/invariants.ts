@@ -5,7 +5,7 @@ import { isQuorumOf } from './quorums.js';
 import { type Bookkeeping, difference, diskOf, type Entry, type Server, sameEntry, termAt } from './server.js';
 import { valueName } from './words.js';
 
-/** Invariants of states: the properties of Figure 3, and some of the bounded model. */
+/** State invariants: the properties of Figure 3, and some that are specific to the bounded model. */
 export const RAFT_INVARIANTS: readonly Invariant<Server, Bookkeeping>[] = [
   {
     name: 'ElectionSafety',
@@ -64,7 +64,8 @@ export const RAFT_INVARIANTS: readonly Invariant<Server, Bookkeeping>[] = [
         for (const [server, other] of nodes.entries()) {
           // A server in a later term may have entries that were committed in that term.
           if (other.currentTerm > currentTerm) continue;
-          // A server may start from a snapshot, which a trace can show before the steps that made it.
+          // A server may start from a snapshot, and a trace may show that start before the steps that produced the
+          // snapshot.
           const last = entryAt(other.log, other.commitIndex);
           if (last?.covered && last.term >= currentTerm) continue;
           const differing = difference(log, other.log, other.commitIndex);
@@ -106,7 +107,10 @@ export const RAFT_INVARIANTS: readonly Invariant<Server, Bookkeeping>[] = [
   },
 ];
 
-/** Invariants of steps of a server. A crash may lose the term and the vote in memory, which no other server knows yet. */
+/**
+ * Step invariants of a server. A crash may lose a term and vote that were only in memory, which no other server knows
+ * of yet.
+ */
 export const RAFT_STEP_INVARIANTS: readonly StepInvariant<Server, RaftMessage>[] = [
   {
     name: 'TermMonotonic',
@@ -142,9 +146,9 @@ export const RAFT_STEP_INVARIANTS: readonly StepInvariant<Server, RaftMessage>[]
 ];
 
 /**
- * Whether a majority has the last entry that a leader has committed. If the configuration can change, this may be a
- * majority of the one before or after the leader's own one. Then every quorum of its own one still includes a server with
- * the entry.
+ * Whether a majority has the last entry that a leader has committed. If the configuration can change, the majority may
+ * be of the configuration before or after the leader's. The check is then that every quorum of the leader's
+ * configuration includes a server with the entry.
  */
 export function reachesMajority(
   leader: Server,
@@ -152,7 +156,7 @@ export function reachesMajority(
   logOf: (node: Server) => Log<Entry>,
 ): boolean {
   const { configuration, log, commitIndex: index } = leader;
-  // A server may start from a snapshot that the others never had: a backup.
+  // A server may start from a snapshot that the others never had, such as a backup.
   if (entryAt(log, index)?.covered) return true;
   const has = (server: number) => {
     const node = nodes[server];

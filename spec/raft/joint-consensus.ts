@@ -5,8 +5,8 @@ import { range, sameServers } from './server.js';
 import { serversInWords } from './words.js';
 
 /**
- * Changes to any other configuration (§6, thesis §4.3). In between, elections and commits need a majority of the old
- * configuration and one of the new one.
+ * Joint consensus allows a change to any configuration (§6, thesis §4.3). During the change, elections and commits need
+ * a majority of both the old and the new configuration.
  */
 export function jointConsensus(base: RaftSpecification, setting: Setting): RaftSpecification {
   const change = changing(setting, ({ configuration, learners }) =>

@@ -6,7 +6,10 @@ import type { RaftSpecification } from './raft.js';
 import { ascending, range } from './server.js';
 import { configurationInWords } from './words.js';
 
-/** A removed server may campaign: its log can be the only one from which the others learn of that (thesis §4.2.2). */
+/**
+ * Only learners are barred. A removed server may campaign, because its log may be the only one from which the others
+ * can learn of its removal (thesis §4.2.2).
+ */
 const IS_NO_LEARNER: RaftGuard = {
   name: 'IsNoLearner',
   statement: 'The server is not a learner, or the leader has told it to campaign.',

@@ -20,11 +20,14 @@ import { appliedIndex, type Server, termAt } from './server.js';
 import { byServer } from './words.js';
 
 export interface LeaseVariables {
-  /** The server's clock, in ticks. It continues during a restart. In a trace, the time of its latest message. */
+  /**
+   * The server's clock, in ticks. It keeps running across a restart. In a trace, it is the time of the server's latest
+   * message.
+   */
   readonly clock: number;
   /** Time at which the server last heard from a leader, by its own clock. */
   readonly heardAt: number;
-  /** Leaders: for each server, the time at which the newest message that it has answered was sent. */
+  /** Leaders: for each server, the send time of the newest message that the server has answered. */
   readonly echoedSentAt: readonly number[];
 }
 
@@ -47,9 +50,9 @@ const LEASE = ELECTION_TIMEOUT - 2 * DRIFT;
 export const LONG_AGO = Number.MIN_SAFE_INTEGER;
 
 /**
- * Leases (thesis §6.4.1): after a quorum has answered a leader, no other leader is elected for a while, so the leader
- * can answer reads alone. This relies on §4.2.3: a server that hears from a leader does not vote for an election
- * timeout.
+ * Leases (thesis §6.4.1): after a quorum has answered a leader, no other leader can be elected for a while, so the
+ * leader can answer reads locally. This relies on §4.2.3: after hearing from a leader, a server refuses to vote until
+ * an election timeout has passed.
  */
 export function leases(base: RaftSpecification, setting: Setting): RaftSpecification {
   const { bounds, defect } = setting;
@@ -61,7 +64,8 @@ export function leases(base: RaftSpecification, setting: Setting): RaftSpecifica
     section: 'thesis §6.4.1',
     statement:
       'A leader answers a read at once while its lease lasts. The lease begins when it sends messages of its term that a majority then answers, and is valid only after the leader has committed an entry of its term.',
-    // The model acknowledges a value when it is committed. A real server does so only when it is applied.
+    // Read only when all committed entries are applied: the model acknowledges a value on commit, whereas a real server
+    // waits until it is applied.
     choices: (node, _, { readsBegun = 0 }) =>
       readsBegun < mostReads && appliedIndex(node) >= node.commitIndex ? [{ index: appliedIndex(node) }] : [],
     guards: [
@@ -156,8 +160,8 @@ function withTicks(base: RaftSpecification, { bounds, defect }: Setting, lease: 
     holds: (node) => node.toldToCampaign === true || !hearsLeader(node),
   };
 
-  // The server may already be in the candidate's term: another message can have brought it there after it last heard
-  // from the leader. Then it must not vote either.
+  // This applies even if the server is already in the candidate's term: another message may have advanced its term
+  // since it last heard from the leader.
   const hearsNoLeader: RaftGuard<RaftMessage> = {
     name: 'HearsNoLeader',
     statement: 'A server that hears from a leader ignores candidates, unless that leader told them to campaign.',
@@ -171,7 +175,7 @@ function withTicks(base: RaftSpecification, { bounds, defect }: Setting, lease: 
     shared: { clocks: Array<number>(servers).fill(0) },
     actions: [tick],
     changes: {
-      // The server may have answered a leader just before it restarted, and does not remember.
+      // The server may have answered a leader just before the restart and forgotten it, so assume that it did.
       Restart: {
         effect(node) {
           if (defect !== 'restart-forgets-leader') node.heardAt = node.clock ?? 0;
@@ -209,8 +213,8 @@ function withTicks(base: RaftSpecification, { bounds, defect }: Setting, lease: 
 }
 
 /**
- * Whether a server followed the leader less than the duration of a lease ago. If that is not limited, as in traces whose
- * messages have no times, any echoed round shows it.
+ * Whether a server has acknowledged the leader within the lease duration. If the duration is unlimited, as in traces
+ * whose messages carry no times, any echoed round counts.
  */
 function hasRenewed(
   { clock = 0, echoedSentAt = [], echoedRound = [] }: Server,

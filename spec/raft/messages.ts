@@ -48,7 +48,7 @@ export interface AppendEntriesResponse extends Envelope, Stamp {
   readonly matchIndex: number;
   /** With `pipelining`, in a rejection: `prevLogIndex` of the request. */
   readonly prevLogIndex?: number | undefined;
-  /** The term of the sender's own entry there; 0 if its log is shorter (end of §5.3). */
+  /** The term of the sender's own entry at `prevLogIndex`; 0 if its log is shorter (end of §5.3). */
   readonly conflictTerm?: number | undefined;
   /** The first index with that term; if the log is shorter, the first index that it lacks. */
   readonly conflictIndex?: number | undefined;
@@ -56,7 +56,7 @@ export interface AppendEntriesResponse extends Envelope, Stamp {
 
 /** Fields that a follower copies from a leader's message to its response, with the features `reads` and `leases`. */
 export interface Stamp {
-  /** Number of the leader's round of confirmation (thesis §6.4). */
+  /** The number of the leader's confirmation round (thesis §6.4). */
   readonly round?: number | undefined;
   /** Time at which the leader sent the message, by its own clock (thesis §6.4.1). */
   readonly sentAt?: number | undefined;

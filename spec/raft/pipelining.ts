@@ -8,8 +8,8 @@ import { peersOf, range, type Server, snapshotIndexOf, termAt } from './server.j
 
 /**
  * Replication as real servers do it. A leader sends any part of its log at any time, without waiting for responses
- * (thesis §10.2.2), so it needs no `nextIndex`. Responses may then overtake each other, so neither `matchIndex` nor
- * `commitIndex` ever falls. A rejection says where the logs differ (end of §5.3).
+ * (thesis §10.2.2), so it needs no `nextIndex`. Responses may then arrive out of order, so `matchIndex` and
+ * `commitIndex` are never decreased. A rejection says where the logs differ (end of §5.3).
  */
 export function pipelining(base: RaftSpecification, { defect }: Setting): RaftSpecification {
   const sendAny: Change<AppendEntriesRequest> = {
@@ -59,7 +59,10 @@ export function pipelining(base: RaftSpecification, { defect }: Setting): RaftSp
   });
 }
 
-/** The first index after the snapshot with the term of the entry at `index`; in a shorter log, the first that it lacks. */
+/**
+ * The first index after the snapshot whose term is that of the entry at `index`. If the log ends before `index`, the
+ * first missing index.
+ */
 function conflictIndex(node: Server, index: number): number {
   const { log } = node;
   if (index > log.length) return log.length + 1;

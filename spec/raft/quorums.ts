@@ -5,8 +5,8 @@ import { names } from './words.js';
 type Has = (server: number) => boolean;
 
 /**
- * The servers that vote and whose copies of an entry count: one list, or in joint consensus two, of which each needs a
- * majority. If the configuration never changes, these are all servers.
+ * The servers that vote and whose copies of an entry count. Normally one list; in joint consensus two, and a quorum
+ * needs a majority of each. If the configuration never changes, the list has all servers.
  */
 export function electoratesOf({ configuration, next, matchIndex }: Server): readonly (readonly number[])[] {
   const voters = configuration ?? range(0, matchIndex.length - 1);
@@ -43,7 +43,7 @@ export function whoHad({ matchIndex }: Server, has: Has): string {
 /**
  * Like {@link isQuorumOf}, for elections and commits, which some defects count wrongly.
  *
- * @param leader a leader that counts copies of entries
+ * @param leader the leader that is counting copies of an entry; absent in an election
  */
 export function decides(node: Server, has: Has, defect: Defect | undefined, leader?: number): boolean {
   if (defect === undefined) return isQuorumOf(node, has);

@@ -15,8 +15,7 @@ export type RaftSpecification = Specification<Server, RaftMessage, Bookkeeping>;
 /**
  * Raft as a bounded model, with the features in `bounds`.
  *
- * @param defect defect that the specification has on purpose. The defect of a feature has no effect without the
- *   feature.
+ * @param defect a bug to switch on in the specification. A feature's defect has no effect without that feature.
  */
 export function raft(bounds: RaftBounds, defect?: Defect): RaftSpecification {
   const features = new Set(bounds.features);

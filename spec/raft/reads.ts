@@ -10,7 +10,7 @@ import { appliedIndex, ascending, type Bookkeeping, type Server, termAt } from '
 import { byServer, valueName } from './words.js';
 
 export interface ReadVariables {
-  /** Leaders: the newest round of confirmation of which a message was sent. */
+  /** Leaders: the newest confirmation round for which a message has been sent. */
   readonly round: number;
   /** Leaders: for each server, the newest round that it has echoed. */
   readonly echoedRound: readonly number[];
@@ -27,7 +27,7 @@ interface Read {
   readonly mustSee?: readonly number[];
 }
 
-/** A read is answered from the state after this index. */
+/** A read is answered from the state that results from applying the log up to `index`. */
 export interface Served {
   readonly index: number;
 }
@@ -39,7 +39,9 @@ export interface ReadsBookkeeping {
   readonly missed: readonly number[];
 }
 
-/** The rules that send, answer and handle the answers to a leader's messages. These have a {@link Stamp}. */
+/**
+ * The rules that send a leader's messages, answer them, and handle the answers. These messages carry a {@link Stamp}.
+ */
 export const STAMPING = ['AppendEntries', 'SendSnapshot'];
 export const ECHOING = [
   ...['RejectAppendEntriesRequest', 'AcceptAppendEntriesRequest'],
@@ -123,7 +125,10 @@ export function reads(base: RaftSpecification, { bounds, defect }: Setting): Raf
     },
   ];
 
-  /** A leader that has just committed its own removal is a follower, but may still answer what was confirmed. */
+  /**
+   * A leader that has just committed its own removal is a follower, but may still answer reads that were already
+   * confirmed.
+   */
   const readIndex: RaftAction<Served & { readonly id: number }> = {
     name: 'ReadIndex',
     section: 'thesis §6.4',
@@ -142,7 +147,7 @@ export function reads(base: RaftSpecification, { bounds, defect }: Setting): Raf
     name: 'FollowerRead',
     section: 'thesis §6.4',
     statement: 'A server answers from the state that it has applied, which may be old.',
-    // It changes no state and promises nothing, so a model need not try it.
+    // The step changes no state and promises nothing, so a model need not try it.
     choices: () => [],
     guards: [SERVES_APPLIED],
     effect() {},
@@ -159,8 +164,8 @@ export function reads(base: RaftSpecification, { bounds, defect }: Setting): Raf
   };
   const echo: Change<Envelope & Stamp> = {
     effect({ currentTerm }, { term, round }, step) {
-      // A server that rejects a message from an earlier term must not echo its round: the sender may be the leader of
-      // the current term too, in which its rounds start at 1 again.
+      // A server that rejects a message from an earlier term must not echo its round. The sender may also lead the
+      // current term, in which its rounds restart at 1.
       if (round !== undefined) answerOf<AppendEntriesResponse>(step).round = term === currentTerm ? round : 0;
     },
   };

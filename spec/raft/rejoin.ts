@@ -5,13 +5,16 @@ import type { RaftSpecification } from './raft.js';
 import { HEARING_ECHOES, STAMPING } from './reads.js';
 
 export interface RejoinVariables {
-  /** Index of the entry without which the server must not vote, because it has lost an earlier disk. 0 if there is none. */
+  /**
+   * After losing a disk, the server must not vote until it has the entry at this index. 0 if there is no such entry.
+   */
   readonly joinedIndex: number;
-  /** That index when it last lost a disk; 0 if it never did. */
+  /** The index of the entry that re-added the server after it last lost a disk; 0 if it never did. */
   readonly lostAt: number;
   /**
-   * Leaders: for each server, the time of the first message whose answer counts. An answer to an earlier one may come
-   * from a disk that is lost. Infinite from the change that adds the server until the leader sends it a message.
+   * Leaders: for each server, the send time of the first message whose answer counts. An answer to an earlier message
+   * may reflect a disk that has since been lost. Infinite from when the server is added until the leader first sends it
+   * a message.
    */
   readonly countsFrom: readonly number[];
 }

@@ -35,18 +35,21 @@ export interface Server
   readonly nextIndex: readonly number[];
   readonly matchIndex: readonly number[];
   /**
-   * Leaders: for each server, whether the leader waits for its response. It does so, as in Vanlightly/raft-tlaplus,
-   * unless it has the feature `pipelining`.
+   * Leaders: for each server, whether a response is outstanding. As in Vanlightly/raft-tlaplus, a leader waits for each
+   * response, except with the feature `pipelining`.
    */
   readonly pendingResponse: readonly boolean[];
 }
 
-/** With a feature that changes the configuration, an entry may have a new one. */
+/** A log entry. With a feature that changes the configuration, it may carry a new configuration. */
 export interface Entry extends Partial<Configuration> {
   readonly term: number;
   /** In a trace, the digest of the command. In a model, null if the entry contains a configuration. */
   readonly value: number | null;
-  /** Stands for the last entry that a snapshot covers. It has that entry's term, and the configuration up to it. */
+  /**
+   * Marks a placeholder for the last entry that a snapshot covers. The placeholder has that entry's term, and the
+   * configuration as of that entry.
+   */
   readonly covered?: true;
 }
 
@@ -109,7 +112,10 @@ export function difference(left: Log<Entry>, right: Log<Entry>, end: number): nu
   return firstDifference(left, right, end, sameEntry);
 }
 
-/** The first index from `from` on at which the log lacks its entry of this list. Forgotten entries cannot be compared. */
+/**
+ * The first index at which the log does not match `entries`, which start at index `from`. Forgotten entries cannot be
+ * compared, and are skipped.
+ */
 export function firstLacking(log: Log<Entry>, from: number, entries: readonly Entry[]): number | undefined {
   for (let index = Math.max(from, firstKnown(log)); index < from + entries.length; index++) {
     if (!sameEntry(entryAt(log, index), entries[index - from])) return index;
@@ -139,7 +145,7 @@ export function range(first: number, last: number): number[] {
   return Array.from({ length: Math.max(0, last - first + 1) }, (_, place) => first + place);
 }
 
-/** All servers but one, also those outside the configuration. */
+/** All servers except `self`, including those outside the configuration. */
 export function peersOf({ matchIndex }: Server, self: number): number[] {
   return [...matchIndex.keys()].filter((server) => server !== self);
 }

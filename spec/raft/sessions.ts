@@ -14,7 +14,10 @@ export interface StateMachineVariables {
   readonly executed: readonly number[];
   /** Sessions whose request was executed, in ascending order. Each value is the only request of its own session. */
   readonly sessions: readonly number[];
-  /** In a trace, in place of these two: a hash of the state. Undefined if the trace has given none since it changed. */
+  /**
+   * In a trace, a hash of the state replaces `executed` and `sessions`. Undefined if the trace has shown no hash since
+   * the state last changed.
+   */
   readonly stateHash: number | undefined;
 }
 

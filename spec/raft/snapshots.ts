@@ -46,13 +46,16 @@ export interface InstallSnapshotResponse extends Envelope, Stamp {
   readonly type: 'InstallSnapshotResponse';
   /** Index up to which the sender has the leader's state; 0 if it has not installed the snapshot. */
   readonly lastIncludedIndex: number;
-  /** With the feature `chunks`, if it has not: the last index of the snapshot, and where its next piece must begin. */
+  /**
+   * With the feature `chunks`, if the snapshot is not installed yet: its last index, and the offset of the next piece
+   * that the sender needs.
+   */
   readonly wanted?: { readonly index: number; readonly offset: number } | undefined;
-  /** In a trace, if it has: where the piece that it answers began and ended. No rule reads this. */
+  /** In a trace, if the snapshot is installed: the start and end of the piece being answered. No rule reads this. */
   readonly answered?: { readonly offset: number; readonly end: number } | undefined;
 }
 
-/** A snapshot is one of applied entries. */
+/** A snapshot may cover only applied entries. */
 export const COVERS_APPLIED: readonly RaftGuard<Covered>[] = [
   {
     name: 'CoversApplied',
@@ -63,7 +66,8 @@ export const COVERS_APPLIED: readonly RaftGuard<Covered>[] = [
   {
     name: 'HasLastTerm',
     statement: 'The snapshot has the term of the last entry that it covers.',
-    // The term is forgotten if a newer snapshot covers the index: a leader may still be sending an older one.
+    // The entry's term is no longer known if a newer snapshot covers the index. This happens when a leader is still
+    // sending an older snapshot.
     holds: ({ log }, { lastIncludedIndex: index, lastIncludedTerm }) =>
       index < firstKnown(log) || termAt(log, index) === lastIncludedTerm,
     allows: ({ log }, { lastIncludedIndex: index }) => `term ${termAt(log, index)} for the entry at index ${index}`,
@@ -98,7 +102,7 @@ export function snapshots(base: RaftSpecification, { bounds, defect }: Setting):
       const { log } = node;
       node.snapshotIndex = index;
       if (!bounds.stateHashes || isShort(log) || index > log.length) return;
-      // Forgetting copies the rest of the log, so it waits until it halves the log.
+      // Forgetting entries copies the rest of the log, so wait until at least half of the log can be dropped.
       if (index - firstKnown(log) < log.length - index) return;
       const last: Entry = { term: termAt(log, index), value: null, covered: true, ...configurationAt(log, index) };
       node.log = logFrom(index, [last, ...entriesOf(log, index + 1)]);
@@ -258,7 +262,7 @@ export function snapshots(base: RaftSpecification, { bounds, defect }: Setting):
   });
 }
 
-/** The configuration of a snapshot that has none. */
+/** The configuration to assume for a snapshot that carries none: all servers. */
 export function everyone({ matchIndex }: Server): Configuration {
   return { configuration: [...matchIndex.keys()] };
 }

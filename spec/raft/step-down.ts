@@ -12,7 +12,10 @@ const STEP_DOWN: RaftAction = {
   },
 };
 
-/** CheckQuorum. Neither a model nor a trace shows how long the others were silent, so it may happen at any time. */
+/**
+ * CheckQuorum. Neither a model nor a trace shows how long the other servers were silent, so a leader may step down at
+ * any time.
+ */
 export function stepDown(base: RaftSpecification): RaftSpecification {
   return extend(base, { actions: [STEP_DOWN] });
 }

@@ -28,7 +28,10 @@ export function tracedRaft(traced: TracedServers, defect?: Defect): RaftSpecific
   return preVote ? fresh : withoutPreVotes(fresh);
 }
 
-/** Servers without pre-votes may still ignore candidates, which is a part of that feature. */
+/**
+ * Disables pre-votes but keeps the feature, because it also lets servers ignore candidates, which servers without
+ * pre-votes may do too.
+ */
 function withoutPreVotes(base: RaftSpecification): RaftSpecification {
   const switchedOn = {
     name: 'PreVotesOn',

@@ -17,9 +17,9 @@ import { peersOf, type Server } from './server.js';
 import { configurationInWords } from './words.js';
 
 export interface TransferVariables {
-  /** Leaders: the server that shall lead next; null while the leader takes requests. */
+  /** Leaders: the target of the transfer in progress; null while the leader accepts requests. */
   readonly transferTo: number | null;
-  /** Leaders: whether the leader has told a server to campaign. In that term, it has no lease any more. */
+  /** Leaders: whether the leader has told a server to campaign. If so, it holds no lease for the rest of the term. */
   readonly leaseGivenUp: boolean;
   /** Whether the leader of the current term has told the server to campaign. */
   readonly toldToCampaign: boolean;
@@ -169,7 +169,7 @@ export function transfer(base: RaftSpecification, { bounds, defect }: Setting): 
       ...each(base, ['LeaseRead'], { guards: [noTransfer, keepsLease] }),
       ...each(base, ['IgnoreVoteRequest'], { guards: [notTold] }),
       ...(defect === 'votes-for-target-blindly' && { HandleRequestVoteRequest: blindly }),
-      // A leader can become a follower without entering a later term.
+      // Reset here too, because a leader can become a follower without entering a later term.
       BecomeLeader: { effect: (node) => Object.assign(node, { transferTo: null, leaseGivenUp: false }) },
       UpdateTerm: { effect: (node) => Object.assign(node, NONE) },
       RequestVote: {

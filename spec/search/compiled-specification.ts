@@ -3,7 +3,7 @@ import type { Addressed, Cluster, Specification } from '../specification.js';
 import { handled, successors } from '../steps.js';
 import { fingerprintOf, mix } from './fingerprints.js';
 
-/** A step of one node, with numbers for the node's new variables and for the messages. */
+/** A step of one node, in which the node's new variables and the messages are represented by their numbers. */
 export interface CompiledStep {
   /** Index in a list with the specification's actions first, then its handlers. */
   readonly rule: number;
@@ -27,12 +27,11 @@ export interface RuleViolation {
 }
 
 /**
- * A specification that numbers all values of nodes, messages and shared variables. Equal values have the same number.
- * So the steps of a node are computed only once for each of its states, and a state of the cluster is a few small
- * integers.
+ * A specification that interns all node states, messages and shared variables: equal values get the same number. So a
+ * node's steps are computed only once for each of its states, and a cluster state is a few small integers.
  *
- * The fingerprint of a state is the exclusive or of the fingerprints of its parts. There is one for each permutation of
- * the nodes that symmetry reduction considers.
+ * A state's fingerprint is the XOR of the fingerprints of its parts. A state has one fingerprint for each permutation
+ * of the nodes that symmetry reduction considers.
  */
 export class CompiledSpecification<Node, Message extends Addressed, Shared> {
   readonly nodes: Values<Node>;
@@ -40,13 +39,16 @@ export class CompiledSpecification<Node, Message extends Addressed, Shared> {
   readonly shareds: Values<Shared>;
   readonly rules: readonly string[];
   /**
-   * Steps without a message. The index is the number of the node's variables. The key of the map combines the node and the
-   * number of the shared variables.
+   * Cache of the steps without a message, indexed by the number of the node's state. Each map's key combines the node
+   * with the number of the shared variables.
    */
   private ownSteps: (Map<number, readonly CompiledStep[]> | undefined)[] = [];
   /** Receiver of each message, by number of the message. */
   private readonly receivers: number[] = [];
-  /** Steps with a message. The first index is the message's number, the second that of the receiver's variables. */
+  /**
+   * Cache of the steps that handle a message, indexed by the message's number and then by the number of the receiver's
+   * state.
+   */
   private messageSteps: (readonly CompiledStep[] | undefined)[][] = [];
   private rareSteps: (Map<number, readonly CompiledStep[]> | undefined)[] = [];
   /** Approximate size of the cached lists of steps, in array elements. */
@@ -140,7 +142,9 @@ export class CompiledSpecification<Node, Message extends Addressed, Shared> {
     return after;
   }
 
-  /** Empties the caches when they are too large. Random walks reach most states only once. */
+  /**
+   * Tracks the size of the caches, and clears them when they grow too large. Random walks reach most states only once.
+   */
   private countCached(places: number): void {
     this.cachedPlaces += places;
     if (this.cachedPlaces < MAX_CACHED_PLACES) return;
@@ -225,7 +229,7 @@ const MAX_CACHED_PLACES = 2 ** 25;
 /** Maximum number of nodes, because of the keys in {@link CompiledSpecification.stepsOfNode}. */
 const MAX_NODES = 2 ** 8;
 
-/** Numbers the values of one kind, and computes their fingerprints for each permutation of the nodes. */
+/** Interns the values of one kind, and computes their fingerprints for each permutation of the nodes. */
 export class Values<Value> {
   private readonly numbers = new Map<string, number>();
   private readonly values: Value[] = [];

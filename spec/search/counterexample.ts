@@ -48,7 +48,7 @@ export function pathThrough<Node, Message extends Addressed, Shared>(
     state = reached;
   }
   if (violation === undefined) throw new Error('the path leads to no violation');
-  // The violation was found again in this path, so that its text has the same names of nodes.
+  // Use the violation as found again on this path, so that its text and the path use the same node names.
   return { ...violation, path };
 }
 

@@ -1,7 +1,7 @@
 import { type Addressed, nodeName, type Specification } from '../specification.js';
 import type { PathStep } from './counterexample.js';
 
-/** A step of a counterexample, as texts for people. */
+/** A step of a counterexample, formatted for display. */
 export interface DescribedStep {
   readonly node: string;
   /** `HandleRequestVoteRequest` */

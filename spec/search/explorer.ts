@@ -18,7 +18,7 @@ export interface ViolatingStep extends RuleViolation {
 /** Initial capacity for states whose invariants were checked. */
 const FIRST_CAPACITY = 1 << 16;
 
-/** The breadth-first search of {@link explore}, in small pieces. */
+/** The breadth-first search behind {@link explore}, which the caller drives in small slices. */
 export class Explorer<Node, Message extends Addressed, Shared> {
   distinct = 0;
   generated = 0;

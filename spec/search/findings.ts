@@ -21,7 +21,7 @@ export interface Findings {
 
 export interface ActionCoverage {
   readonly name: string;
-  /** Number of steps by this action, and of those that led to a new state. */
+  /** How many steps this action took, and how many of them led to a new state. */
   readonly generated: number;
   readonly distinct: number;
 }

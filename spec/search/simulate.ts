@@ -156,7 +156,10 @@ class Walker<Node, Message extends Addressed, Shared> {
     return this.choose(state);
   }
 
-  /** Disconnects some nodes, or reconnects all. What a node misses makes its log differ from the others. */
+  /**
+   * Disconnects some nodes, or reconnects all. A disconnected node misses messages, so its log diverges from the
+   * others.
+   */
   private partition(): void {
     const { random } = this.options;
     const whole = random() < 1 / 3;
@@ -184,7 +187,7 @@ class Walker<Node, Message extends Addressed, Shared> {
     const { rule } = best.violation;
     for (let left = -1; left !== best.taken.length; ) {
       left = best.taken.length;
-      // From the end: once a step is gone, the steps that only prepared it are not needed either.
+      // Go backwards: once a step is removed, the earlier steps that only set it up can be removed too.
       for (let index = best.taken.length - 1; index >= 0; index--) {
         const shorter = this.replay(best.taken.toSpliced(index, 1));
         if (shorter?.violation.rule === rule && shorter.taken.length < best.taken.length) best = shorter;
@@ -194,7 +197,7 @@ class Walker<Node, Message extends Addressed, Shared> {
     return { ...best.violation, path: best.path };
   }
 
-  /** Takes those of the given steps that are enabled, until a violation. Undefined if there is none. */
+  /** Replays the given steps, skipping disabled ones, until a violation occurs. Undefined if none does. */
   private replay(keys: readonly StepKey[]): Replayed | undefined {
     const { system } = this;
     let state = system.initial();

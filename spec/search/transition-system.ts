@@ -4,7 +4,7 @@ import type { Fingerprint } from './fingerprints.js';
 import { Places, type PortableStates } from './portable-states.js';
 import type { StateQueue } from './state-queue.js';
 
-/** Bits of a message's entry for the number of undelivered copies: 0 once all were delivered. */
+/** The low bits of a message's entry count its undelivered copies. The count is 0 once all were delivered. */
 const COUNT_BITS = 6;
 const COUNT_MASK = (1 << COUNT_BITS) - 1;
 /** Used instead of a count for a message that was never sent. */
