@@ -2,18 +2,19 @@ import { AssayError } from '../core/kernel/errors.js';
 import { hash53 } from '../core/kernel/hash.js';
 
 /**
- * The first record of a node that joins a running cluster with an empty disk. `index` comes from the leader that added it.
- * Until the node has this entry, it knows neither what its predecessor had promised nor who belongs to the cluster.
+ * The first record of a node that joins a running cluster with an empty disk. `index` is a log index, given by the
+ * leader that added the node. Until its log reaches that index, the node knows neither what it promised before it lost
+ * its disk nor who the members are.
  */
 export interface JoinedRecord {
   readonly kind: 'joined';
   readonly index: number;
 }
 
-/** The file with this record on the node's disk. */
+/** Name of the file that stores the {@link JoinedRecord} on the node's disk. */
 export const JOINED_FILE = 'joined';
 
-/** The file's text: the number and its checksum. */
+/** Formats the file's content: the index and its checksum. */
 export function joinedText(index: number): string {
   return `${index} ${hash53(String(index))}\n`;
 }

@@ -5,7 +5,10 @@ import { changed, combine, EMPTY_HASH, hashOutcome, hashText, type StateHash } f
 /** The latest command of one client, and its outcome. */
 type Remembered = readonly [client: string, serial: number, outcome: Outcome];
 
-/** A number is the generation. It is left out while it is 0. */
+/**
+ * The sessions as a snapshot stores them. An element that is a number is the generation, which is omitted while it is
+ * 0.
+ */
 export type SessionsState = readonly (Remembered | number)[];
 
 interface Session {
@@ -61,10 +64,11 @@ export class Sessions {
   }
 
   /**
-   * Call it before each command whose first may be replayed at any time. Only a name of the current generation opens a session,
-   * and the generation ends when one of its sessions is dropped. So a dropped session is never opened again.
+   * Call this before each command if clients name their own sessions, because a session's first command may be replayed
+   * at any time. Only a client name of the current generation can open a session, and the generation ends when one of
+   * its sessions is dropped. So a replay never reopens a dropped session.
    *
-   * @returns the answer to a command that has no session, and opens none
+   * @returns the outcome if the client has no session and may not open one, otherwise undefined
    */
   admit(client: string, serial: number): Outcome | undefined {
     const { latest, generation } = this;
@@ -75,7 +79,10 @@ export class Sessions {
     return undefined;
   }
 
-  /** The answer to a client whose commands {@link admit} refuses from now on. Undefined for all others. */
+  /**
+   * The `session-expired` outcome if {@link admit} will refuse all further commands of this client, otherwise
+   * undefined.
+   */
   refusalOf(client: string): Outcome | undefined {
     const { generation } = this;
     const isExpired = generation > 0 && !this.latest.has(client) && generationOf(client) < generation;

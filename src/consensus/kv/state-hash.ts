@@ -20,7 +20,7 @@ export function changed(total: StateHash, removed: number, added: number): State
   return (total - removed + added) & 0x7fffffff;
 }
 
-/** One hash of two, which depends on their order. */
+/** Combines two hashes into one. The order of the arguments matters. */
 export function combine(left: number, right: number): number {
   return mix32((Math.imul(left, 0x9e3779b1) + right) | 0) | 0;
 }

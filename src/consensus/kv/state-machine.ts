@@ -8,7 +8,7 @@ export interface StateMachineOptions {
   readonly maxSessions: number;
 }
 
-/** A state as text, and the hash of the state machine that {@link StateMachine.decode} makes from the text. */
+/** A serialized state, and the hash of the state machine that {@link StateMachine.decode} restores from it. */
 export interface EncodedState {
   readonly data: string;
   readonly hash: StateHash;
@@ -70,8 +70,9 @@ export class StateMachine implements ReplicatedMachine {
   }
 
   /**
-   * RegisterClient (thesis §6.3): opens a session under a name that none has had, and counts as its command 1. A session that its
-   * client has named itself cannot tell a retry of its first command from a new one once it has been dropped.
+   * RegisterClient (thesis §6.3): opens a session under a name that was never used, and counts as that session's
+   * command 1. If clients chose the names, a retry of the first command of a dropped session would look like a new
+   * session, and be executed again.
    */
   private register(): Outcome {
     const outcome = this.store.execute({ f: 'generate', key: REGISTERED });

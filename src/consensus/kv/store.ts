@@ -155,7 +155,7 @@ export class KvStore {
         cell.items.reduce<number>((hash, item) => combine(hash, hashValue(item)), EMPTY_LIST_HASH),
       );
     } else {
-      // A snapshot has no empty lists, so a store has none either.
+      // Snapshots omit empty lists, so the store deletes them too.
       this.total = changed(this.total, cell.hash, 0);
       this.cells.delete(key);
     }
@@ -194,7 +194,7 @@ export class KvStore {
   private transaction(value: Value): Outcome {
     const steps = stepsOf(value);
     if (steps === undefined) return { type: 'fail', error: 'bad-operation' };
-    /** Whether each key that the earlier steps have written is a list. */
+    /** For each key that an earlier step writes: whether it then holds a list. */
     const lists = new Map<string, boolean>();
     for (const [f, key] of steps) {
       if (f === 'r') continue;

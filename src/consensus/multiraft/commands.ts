@@ -3,9 +3,9 @@ import type { Outcome } from '../../core/history/events.js';
 import type { GroupId } from '../../core/history/multiraft/steps.js';
 import type { Move } from './range-map.js';
 
-/** Commands of the node itself, for the logs of its groups. Clients cannot send them. */
+/** Internal commands that a node appends to the logs of its groups. Clients cannot send them. */
 export type MapCommand =
-  /** These two apply only to the map's version `version`, so that they never act on a range that has changed. */
+  /** A split or move is ignored unless the map is still at `version`, so it never acts on a range that has changed. */
   | { readonly type: 'split'; readonly version: number; readonly slot: number }
   | { readonly type: 'move'; readonly version: number; readonly from: number; readonly target: GroupId }
   | { readonly type: 'finish'; readonly move: number };
@@ -20,5 +20,7 @@ export function controlRequest(command: MapCommand | RangeCommand): ClientReques
 }
 
 export const DONE: Outcome = { type: 'ok' };
-/** The group did not execute a command, because it does not serve the key. The client never sees this outcome. */
+/**
+ * The outcome of a command whose key the group does not serve. It was not executed. The client gets a redirect instead.
+ */
 export const ELSEWHERE: Outcome = { type: 'fail', error: 'range-elsewhere' };

@@ -16,7 +16,7 @@ interface ServedRange extends SlotRange {
   readonly machine: StateMachine;
 }
 
-/** The state of the latest range that the group released, until it releases another one. */
+/** The state of the range that the group released last. It is kept until the group releases another range. */
 export interface Released extends SlotRange {
   readonly move: number;
   readonly state: string;
@@ -44,7 +44,7 @@ export interface GroupMachineContext {
 export class GroupMachine implements ReplicatedMachine {
   private served: ServedRange[];
   private latest: Released | undefined;
-  /** The latest move by which a range came. Moves are made one after another, so their numbers only grow. */
+  /** Id of the latest move that brought a range to this group. Moves never overlap, so their ids only grow. */
   private latestTaken: number;
 
   constructor(
@@ -101,7 +101,7 @@ export class GroupMachine implements ReplicatedMachine {
     return DONE;
   }
 
-  /** Stops serving the range and keeps its state for the target. Does nothing if the command is a repetition. */
+  /** Stops serving the range and keeps its state for the target group. A duplicate command does nothing. */
   private release({ id, from, to }: Move): void {
     const { group, trace } = this.context;
     if (this.latest !== undefined && this.latest.move >= id) return;
@@ -120,7 +120,9 @@ export class GroupMachine implements ReplicatedMachine {
     trace({ name: 'ReleaseRange', group, move: id, from, to });
   }
 
-  /** Begins to serve the range. Does nothing if the command is a repetition, because the range has changed since then. */
+  /**
+   * Starts serving the range. A duplicate command does nothing, because the range may have changed since the first one.
+   */
   private take({ id, from, to }: Move, state: string): void {
     const { group, trace, options } = this.context;
     if (this.latestTaken >= id) return;
@@ -158,7 +160,7 @@ export class GroupMachine implements ReplicatedMachine {
   }
 }
 
-/** What is left of a served range without a part of it: up to two ranges, which share the state `rest`. */
+/** Cuts the slots `from` to `to` out of a served range. Up to two ranges remain, and they share the state `rest`. */
 function remains(whole: ServedRange, { from, to }: SlotRange, rest: StateMachine | undefined): ServedRange[] {
   if (rest === undefined) return [];
   const isLeft = (key: string) => slotOf(key) < from;

@@ -32,7 +32,7 @@ export class Group<Machine extends ReplicatedMachine = ReplicatedMachine> {
     });
   }
 
-  /** Learns from the replica's own steps whether it leads. */
+  /** Tracks the leadership by watching the trace steps of this replica. */
   note(step: RaftStep, self: NodeId): void {
     switch (step.name) {
       case 'BecomeLeader':
@@ -54,8 +54,8 @@ export class Group<Machine extends ReplicatedMachine = ReplicatedMachine> {
 }
 
 /**
- * The source of a replica's election timeouts, which are all that Raft draws from it. The group's preferred node draws from
- * the lower half of the range and the others from the upper half, so that the leaders of the groups spread over the nodes.
+ * The random source of a replica, which Raft uses only for election timeouts. The group's preferred node draws from the
+ * lower half of the range and the other nodes from the upper half, so that the groups' leaders spread over the nodes.
  */
 export class ElectionRandom extends Random {
   private readonly source: Random;

@@ -25,7 +25,7 @@ export class MapMachine implements ReplicatedMachine {
     return DONE;
   }
 
-  /** The map after a command. Undefined if the command came too late. */
+  /** The map after a command. Undefined if the command is out of date. */
   private after(command: MapCommand): Omit<RangeMap, 'version'> | undefined {
     const { version, ranges, move } = this.current;
     if (command.type === 'finish') {

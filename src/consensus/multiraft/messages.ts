@@ -1,10 +1,10 @@
 import type { GroupId } from '../../core/history/multiraft/steps.js';
 import type { RaftMessage } from '../raft/index.js';
 
-/** Everything that one step of a node has to tell another node, for all groups. */
+/** The messages of all groups that a node sends to one peer in one step. */
 export interface Bundle {
   readonly type: 'Bundle';
-  /** Whether it has only heartbeats and answers to them. The receiver may then take its time to answer. */
+  /** Whether the bundle has only heartbeats and their responses. The receiver may then delay its response. */
   readonly isCalm: boolean;
   readonly messages: readonly (readonly [group: GroupId, message: RaftMessage])[];
 }

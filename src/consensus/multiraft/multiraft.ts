@@ -42,17 +42,17 @@ interface ClientRoute {
 const MAP = 'map';
 const HEARTBEATS_TIMER = 'heartbeats';
 const REBALANCE_TIMER = 'rebalance';
-/** Time without requests and news from other nodes after which the cluster counts as idle. */
+/** The cluster counts as idle after this long without client requests and with only heartbeats from other nodes. */
 const IDLE_AFTER_US = 1_000_000;
 
 /**
- * One node of a cluster with many Raft groups. The keys are divided into ranges, and each range belongs to one group. The
- * group `map` replicates which one. Every group is an instance of Raft of its own; the node gives them one write-ahead log,
- * one message for each peer and step, and one timer for all heartbeats.
+ * One node of a cluster with many Raft groups. The keys are divided into ranges, and each range belongs to one group.
+ * The group `map` replicates this assignment. Every group is a separate Raft instance. The groups of a node share one
+ * write-ahead log, one message per peer and step, and one heartbeat timer.
  *
- * A range moves in three steps, each of them a command in the log of one group: the old group releases the range, the new one
- * takes it, and the map sends the clients there. The leader of the group takes each step as soon as its own replicas of the
- * other groups show that the step before was taken. So any node can go on where another one crashed.
+ * A range moves in three steps, each a command in the log of one group: the old group releases the range, the new group
+ * takes it, and the map routes clients to the new group. A group's leader proposes its step as soon as the replicas on
+ * its own node show that the previous step is done. So if a node crashes, any other node can continue the move.
  */
 export class MultiRaft implements Protocol<Bundle> {
   private readonly groups = new Map<GroupId, Group<GroupMachine>>();
@@ -61,7 +61,7 @@ export class MultiRaft implements Protocol<Bundle> {
   private readonly outbox = new Outbox();
   /** Number of clients that wait for an answer. */
   private openRequests = 0;
-  /** The group whose log this node's last proposal is in, until that is applied or lost. */
+  /** The internal command that this node has in flight, and its group. Cleared when the command is applied or lost. */
   private proposal: { readonly id: number; readonly group: GroupId } | undefined;
   private proposals = 0;
   /** When the heartbeats of the groups that this node leads are due. Undefined if it leads none. */
@@ -70,7 +70,7 @@ export class MultiRaft implements Protocol<Bundle> {
   private isCalm = false;
   /** Whether the current step sends heartbeats. */
   private beats = false;
-  /** The latest step that did not result from heartbeats or timers. */
+  /** Time of the latest step that was not caused by a heartbeat or a timer. */
   private busyAtUs: Micros = 0;
 
   private nowUs: Micros = 0;
@@ -150,7 +150,8 @@ export class MultiRaft implements Protocol<Bundle> {
 
   private end(): Effect<Bundle>[] {
     this.log.flush(this.emit);
-    // Without heartbeats of its own, the node would never send the answers that wait for them.
+    // Responses to heartbeats are normally sent with this node's own heartbeats. If it has none to send, they leave
+    // now.
     const all = this.heartbeatsAtUs === undefined || this.beats;
     this.beats = false;
     this.outbox.flush(all, this.send);
@@ -185,7 +186,7 @@ export class MultiRaft implements Protocol<Bundle> {
     return id === MAP ? this.mapGroup : this.group(id);
   }
 
-  /** The node's replica of a group. It is made when the map or another node first names the group. */
+  /** Returns the node's replica of a group, and creates it when the map or another node first mentions the group. */
   private group(id: GroupId): Group<GroupMachine> {
     return this.groups.get(id) ?? this.createGroup(id, []);
   }
@@ -220,7 +221,7 @@ export class MultiRaft implements Protocol<Bundle> {
     for (const effect of effects) {
       switch (effect.kind) {
         case 'trace': {
-          // Every group is Raft, so all its steps are.
+          // Every group runs Raft, so this is a Raft step.
           const step = effect.step as Parameters<Group['note']>[0];
           group.note(step, this.context.id);
           this.trace({ name: 'GroupStep', group: id, step });
@@ -262,8 +263,8 @@ export class MultiRaft implements Protocol<Bundle> {
   // ---------------------------------------------------------------- heartbeats
 
   /**
-   * All groups beat at the same multiples of the interval, so that one message has the heartbeats of all. While the cluster is
-   * idle, the interval is twice as long, if two heartbeats still fit into an election timeout.
+   * All groups send heartbeats at the same multiples of the interval, so that one message carries them all. While the
+   * cluster is idle, the interval doubles, provided that two heartbeats still fit into an election timeout.
    */
   private scheduleHeartbeat(group: Group): void {
     const { electionTimeoutMs, heartbeatMs } = this.context.options.raft;

@@ -12,6 +12,6 @@ export interface MultiRaftOptions {
 export const DEFAULT_MULTI_RAFT_OPTIONS: MultiRaftOptions = {
   groups: 4,
   rebalanceMs: 1000,
-  // With few messages on their way, each has more entries. That saves work at a node that takes part in all groups.
+  // Fewer messages in flight mean more entries per message. That saves work, since each node takes part in all groups.
   raft: { ...DEFAULT_RAFT_OPTIONS, maxInflight: 2 },
 };

@@ -9,8 +9,9 @@ interface Parcel {
 }
 
 /**
- * The messages to each other node, for all groups. Those of one step leave together. Answers to heartbeats may wait for the
- * node's own next heartbeats, so that two nodes that lead groups exchange one message each in an interval.
+ * Buffers the outgoing messages of all groups, per peer. The messages of one step are sent as one bundle. Responses to
+ * heartbeats may wait for the node's own next heartbeats, so two nodes that both lead groups send each other only one
+ * message per interval.
  */
 export class Outbox {
   private readonly parcels = new Map<NodeId, Parcel>();
@@ -26,7 +27,7 @@ export class Outbox {
     if (!isCalm || carriesNews(message)) parcel.isCalm = false;
   }
 
-  /** @param all whether calm messages leave too */
+  /** @param all whether to also send the bundles that have only heartbeats and their responses */
   flush(all: boolean, send: (to: NodeId, message: Bundle) => void): void {
     for (const [to, { messages, isCalm }] of this.parcels) {
       if (isCalm && !all) continue;

@@ -2,7 +2,7 @@ import type { GroupId, SlotRange } from '../../core/history/multiraft/steps.js';
 import { invariant } from '../../core/kernel/errors.js';
 import { hash32 } from '../../core/kernel/hash.js';
 
-/** Number of slots. A key's slot is a hash of the key, so that any keys spread evenly over the ranges. */
+/** Number of slots. A key's slot is a hash of the key, so any set of keys spreads evenly over the ranges. */
 export const SLOTS = 65_536;
 
 export function slotOf(key: string): number {

@@ -5,12 +5,12 @@ import { groupName, type RangeMap, rangesOf } from './range-map.js';
 
 type Range = SlotRange & { readonly group: GroupId };
 
-/** Ranges for each group on average, beyond which no range is split. */
+/** Splitting stops when the groups have this many ranges on average. */
 const RANGES_PER_GROUP = 3;
 
 /**
- * Chooses the next split or move, at random, so that runs meet all of them. It prefers ranges with keys. The first move may go
- * to a group that no node has yet.
+ * Chooses the next split or move at random, so that runs cover all cases. It prefers ranges with keys. A move may go to
+ * one extra group, which no node has until the first such move.
  *
  * @param slotsIn the slots of a range's keys, sorted
  */

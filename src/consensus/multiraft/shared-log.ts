@@ -18,15 +18,16 @@ export interface Completed {
   readonly write: Write;
 }
 
-/** Outdated records that the file may have before it is rewritten, besides as many as there are valid ones. */
+/** The file is rewritten when its obsolete records outnumber the live ones by more than this. */
 const TOLERATED = 1000;
 
 /**
- * The one write-ahead log of a node. Groups that write while a sync is in progress wait for the next one, which serves all of
- * them. A group's snapshot outdates only the group's own records. The file is rewritten when more than half of it is outdated.
+ * The write-ahead log that all groups of a node share. Groups that write during a sync wait for the next sync, which
+ * covers them all (group commit). A group's snapshot makes only that group's records obsolete. The file is rewritten
+ * when more than half of it is obsolete.
  */
 export class SharedLog {
-  /** The valid records of each group, in the order of writing. */
+  /** The live records of each group, in the order of writing. */
   private readonly valid = new Map<GroupId, GroupRecord[]>();
   private validCount = 0;
   private outdated = 0;

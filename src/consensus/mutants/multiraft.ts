@@ -145,7 +145,8 @@ export const MULTI_RAFT_MUTANTS: readonly PatchedMutant[] = [
            this.log.write(id, effect);
 `,
     kill: {
-      // After a quiet second, a leader loses entries that its followers have. Only they could be elected.
+      // After a quiet second, the leader loses entries that its followers have. Only a follower can then win an
+      // election, and the bug has stopped the followers' timers.
       nemesis:
         'pause:target=all,duration=1200ms,interval=100ms,rounds=1,disk:kind=slow,target=all,delay=50ms,duration=10s,interval=1ms,power:target=one,duration=50ms,interval=3s',
       nodes: 3,

@@ -114,7 +114,7 @@ export const PARALLEL_RAFT_MUTANTS: readonly PatchedMutant[] = [
 --- src/consensus/parallel-raft/parallel-raft.ts
 @@ entryFor
        const preceding = this.log.at(other);
--      // What a dropped entry touched is unknown, and a follower may not have executed it yet.
+-      // A compacted entry counts as a conflict: its keys are unknown, and a follower may not have executed it yet.
 -      if (preceding === undefined || areInConflict(touches, preceding.touches)) conflicts.push(other);
 +      if (preceding === undefined) tookEffect();
 +      else if (areInConflict(touches, preceding.touches)) conflicts.push(other);

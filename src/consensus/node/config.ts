@@ -15,7 +15,7 @@ export const nodeConfigSchema = z
     system: z.string().min(1),
     /** Id of this process among `nodes`. */
     id: z.string().min(1),
-    /** All nodes of the cluster in the cluster's order, including this one, with the addresses for their peers. */
+    /** All nodes in the cluster's order, including this one, each with the address at which its peers reach it. */
     nodes: z
       .array(z.strictObject({ id: z.string().min(1), host: z.string().min(1), peerPort: port }))
       .min(1)
@@ -30,7 +30,7 @@ export const nodeConfigSchema = z
     dataDir: z.string().min(1),
     /** File to which protocol steps are appended as NDJSON. If absent, no trace is written. */
     traceFile: z.string().min(1).optional(),
-    /** The run's seed. Each node draws from a fork named by its id. */
+    /** The run's seed. Each node derives its own random stream from the seed and its id. */
     seed: z.number().int().nonnegative().default(0),
     /** The system's options, as its schema takes them. */
     options: z.record(z.string(), z.unknown()).default({}),

@@ -4,7 +4,9 @@ import { FORMER_HOOKS, hasFormerHooks } from '../patches/former-hooks.js';
 import { patched } from '../patches/load.js';
 import { Host, type HostPorts } from './host.js';
 
-/** The host for a protocol. If the protocol has a patch, the host has it too: a bug may be in either. */
+/**
+ * Creates the host for a protocol. The protocol's patch, if any, is applied to the host too: a bug may be in either.
+ */
 export function createHost(protocol: Protocol<unknown>, ports: HostPorts): Host {
   return new (patched({ Host }, 'src/consensus/node/host.ts', patchFor(protocol)).Host)(protocol, ports);
 }

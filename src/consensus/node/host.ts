@@ -23,18 +23,18 @@ import { prometheusText } from './metrics.js';
 import { NamedTimer } from './named-timer.js';
 import { WriteAheadLog } from './wal.js';
 
-/** Everything outside of a node that its host uses, real or simulated. */
+/** The host's interface to the outside world, real or simulated. */
 export interface HostPorts {
   readonly clock: Clock;
   readonly network: Network<unknown>;
   readonly disk: Disk;
-  /** The system's options, which the node reports to those who ask. */
+  /** The system's options, which the node reports on request. */
   readonly options?: unknown;
   /** Receives the protocol's steps in order. */
   readonly trace?: (step: TraceStep) => void;
   /** Called with remarks for an operator, for example that a torn tail was cut off the log. */
   readonly note?: (text: string) => void;
-  /** Called once if the log cannot be read. The process stays, to tell everybody why it serves nobody. */
+  /** Called once if the log cannot be read. The process keeps running, and answers every request with the reason. */
   readonly refuse: (error: Error) => void;
   /** Called once if the node cannot continue. The process must end; the host does nothing afterwards. */
   readonly fatal: (error: Error) => void;
@@ -77,7 +77,7 @@ export class Host {
    */
   private nextReplacement: DurableRecord[] | undefined;
   private state: 'new' | 'running' | 'stopping' | 'ended' = 'new';
-  /** Why the node serves nobody: its log cannot be read. */
+  /** Why the node refuses all requests. Set if its log cannot be read. */
   private refusal: string | undefined;
   private stopped: (() => void) | undefined;
 
@@ -175,7 +175,10 @@ export class Host {
     if (body !== undefined) respond(200, body);
   }
 
-  /** A protocol must not be async. If its promise is rejected at once, that error says more. */
+  /**
+   * Crashes the node, because a protocol must not be async. The crash waits one tick: if the promise is rejected at
+   * once, its error is the more useful one to report.
+   */
   private refusePromise(promise: PromiseLike<unknown>): void {
     promise.then(undefined, (error) => this.die(error));
     const message = 'the protocol returned a promise, but its functions must return their results at once';
@@ -208,7 +211,7 @@ export class Host {
     } else this.ask(respond, (id, nowUs) => this.protocol.changeMembership?.(id, change, nowUs));
   }
 
-  /** Has the protocol act on a request, which it answers with a `reply` effect. */
+  /** Passes a request to the protocol, which answers it with a `reply` effect. */
   private ask(respond: Respond, act: (id: number, nowUs: Micros) => readonly Effect<unknown>[] | undefined): void {
     if (this.state !== 'running') {
       respond(200, { type: 'fail', error: 'the node is stopping' });
@@ -241,7 +244,7 @@ export class Host {
     if (this.durable === this.covered) this.end();
   }
 
-  /** Does what `act` does, without a function for each input. */
+  /** Like `act`, but avoids allocating a closure for each input. */
   private input(input: Input<unknown>): void {
     if (this.state !== 'running') return;
     try {
@@ -327,7 +330,7 @@ export class Host {
 
   private replace(records: readonly DurableRecord[]): void {
     const upTo = this.asked;
-    // The disk keeps the order, so a durable replacement covers all earlier requests.
+    // The disk completes writes in order, so once the replacement is durable, all earlier persist effects are too.
     this.covered = upTo;
     this.replacing = true;
     this.nextReplacement = undefined;

@@ -2,8 +2,8 @@ import { writeSync } from 'node:fs';
 import type { NodeId } from '../../core/kernel/ids.js';
 
 /**
- * Level of a log line. The node serves nobody after `fatal` (a write failed, or the log is damaged) and after `panic`
- * (the node has a defect).
+ * Level of a log line. The node stops serving after `fatal` (a write failed, or the write-ahead log is damaged) and
+ * after `panic` (the node has a bug).
  */
 export type LogLevel = 'info' | 'warn' | 'error' | 'fatal' | 'panic';
 

@@ -1,7 +1,10 @@
 import type { Micros } from '../../core/kernel/units.js';
 import type { Clock, TimerHandle } from '../../core/ports/clock.js';
 
-/** In virtual time, a node that does this without end would keep the run from ending. */
+/**
+ * How often a timer may be set with no delay at one instant. An endless loop of such timers would stop virtual time,
+ * and the run would never end.
+ */
 const MOST_IMMEDIATE = 100_000;
 
 /**
@@ -11,7 +14,7 @@ const MOST_IMMEDIATE = 100_000;
 export class NamedTimer {
   private deadlineUs: Micros | undefined;
   private armed: { readonly handle: TimerHandle; readonly atUs: Micros } | undefined;
-  /** How often the timer was set at one moment to fire at once. */
+  /** How often the timer has been set with no delay at the instant `atUs`. */
   private immediate = { atUs: -1, times: 0 };
 
   constructor(

@@ -26,7 +26,7 @@ export interface RecoveredLog {
 
 /** A node's write-ahead log. Records are appended, made durable by `sync`, and replaced as a whole by a compaction. */
 export class WriteAheadLog {
-  /** Numbers of frames that this process has appended, and of those that it knows to be durable. */
+  /** How many frames this process has appended, and how many of them it knows to be durable. */
   private appended = 0;
   private synced = 0;
 
@@ -124,10 +124,11 @@ export function encodeRecord(record: DurableRecord): Buffer {
 
 /**
  * Decodes a log. A frame is torn if the file ends inside it, or if parts of it were never written, which read as zeros (as
- * in etcd's WAL; JSON contains no zero byte). No sync covered such a frame, or those after it. But if a later frame says
- * that all before it was synced, the zeros are damage, as is any other wrong checksum.
+ * in etcd's WAL; JSON contains no zero byte). A torn frame was never synced, and neither were the frames after it. But
+ * if a later frame's header says that all earlier frames were synced, the zeros are corruption. So is any other wrong
+ * checksum.
  *
- * @throws AssayError `bad-file` for such damage, naming file, offset and record
+ * @throws AssayError `bad-file` for corruption, naming file, offset and record
  */
 export function decodeRecords(bytes: Uint8Array, file: string): RecoveredLog {
   const buffer = Buffer.from(bytes.buffer, bytes.byteOffset, bytes.byteLength);
@@ -164,7 +165,10 @@ function headerAt(buffer: Buffer, offset: number): 'after-synced' | 'after-unsyn
   return difference === ~0 ? 'after-unsynced' : 'wrong';
 }
 
-/** Whether a power failure explains these wrong bytes. The last one is a bracket of the JSON, which no flipped bit makes zero. */
+/**
+ * Whether a torn write explains the bad checksum of these bytes. A zero in the last byte counts as unwritten: that byte
+ * is the JSON's closing bracket, which no single bit flip turns into zero.
+ */
 function isUnwritten(buffer: Buffer, from: number, to: number): boolean {
   if (buffer[to - 1] !== 0 && !hasZeroSector(buffer, from, to)) return false;
   for (let offset = to - 1; offset + HEADER_BYTES < buffer.length; offset++) {

@@ -2,8 +2,8 @@ import type { ClientRequest } from '../../core/contracts/protocol.js';
 import type { Value } from '../../core/history/events.js';
 
 /**
- * What a command reads or writes. PolarFS compares ranges of blocks; here it is keys, and the client's session, because
- * the replicated state also holds the latest outcome of each session.
+ * The keys that a command reads or writes, plus the client's session. PolarFS compares block ranges instead. The
+ * session counts because the replicated state also holds the latest outcome of each session.
  */
 export function touchedBy({ operation, session }: ClientRequest): string[] {
   const { f, key = '', value } = operation;

@@ -1,4 +1,4 @@
-/** A set of log indexes: all up to {@link to}, and some single ones after it. */
+/** A set of log indexes: a complete prefix up to {@link to}, and individual indexes after it. */
 export class IndexSet {
   private readonly single = new Set<number>();
 
@@ -26,7 +26,7 @@ export class IndexSet {
     this.extend();
   }
 
-  /** The indexes after the first that is missing, in the order in which they were added. */
+  /** The indexes after the first gap, in insertion order. */
   get beyond(): readonly number[] {
     return this.single.size === 0 ? NONE : [...this.single];
   }

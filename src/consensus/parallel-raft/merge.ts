@@ -6,10 +6,10 @@ function noOp(index: number, term: number): PlacedEntry {
 }
 
 /**
- * The merge stage of a new leader: one log without holes from the logs of a majority, from index `from` on. All of these
- * logs continue the same merged log, so they never have different entries at one index. A committed entry is in at least
- * one of them. Nobody has committed an entry that is in none of them, so a no-op of the new term fills its place. The last
- * entry is a no-op as well: once it is committed, the whole log is.
+ * A new leader's merge stage: combines the logs of a majority, from index `from` on, into one log without holes. All
+ * these logs extend the same earlier merged log, so they never disagree at an index. Every committed entry is in at
+ * least one of them. So an index that all of them lack was never committed, and gets a no-op of the new term. The last
+ * entry is a no-op too: once it is committed, the whole log is.
  */
 export function mergedLog(from: number, term: number, logs: readonly (readonly PlacedEntry[])[]): PlacedEntry[] {
   const found = new Map<number, PlacedEntry>();

@@ -25,9 +25,9 @@ export type ParallelRaftMessage =
 export interface AskForVote {
   readonly type: 'AskForVote';
   readonly term: number;
-  /** Term whose merged log the candidate adopted last. */
+  /** Term of the last merged log that the candidate adopted. */
   readonly mergeTerm: number;
-  /** The candidate needs the voters' entries after this index: it has all entries up to there. */
+  /** The candidate has all entries up to this index, and needs the voters' entries after it. */
   readonly completeTo: number;
 }
 
@@ -42,11 +42,11 @@ export interface AnswerVote {
   readonly placed: readonly PlacedEntry[];
 }
 
-/** What a leader tells every follower in every message. */
+/** The fields that every message from a leader to a follower carries. */
 export interface LeaderNews extends LeaderStamp {
   readonly term: number;
   readonly committedTo: number;
-  /** Indexes of committed entries after the first that is not committed. */
+  /** Indexes of the committed entries that follow the first uncommitted entry. */
   readonly committedBeyond: readonly number[];
 }
 
@@ -65,7 +65,10 @@ export interface SendLog extends LeaderNews {
   readonly placed: readonly PlacedEntry[];
 }
 
-/** A follower's answer to its leader. It says everything that the follower has, so a lost answer needs no repetition. */
+/**
+ * A follower's response to its leader. It lists all entries that the follower has, so a lost response need not be
+ * resent.
+ */
 export interface ReportEntries extends LeaderStamp {
   readonly type: 'ReportEntries';
   readonly term: number;

@@ -3,13 +3,13 @@ import { DEFAULT_RAFT_OPTIONS, type RaftOptions } from '../raft/index.js';
 export interface ParallelRaftOptions
   extends Pick<RaftOptions, 'electionTimeoutMs' | 'heartbeatMs' | 'snapshotEntries' | 'trailingEntries'> {
   /**
-   * Number of preceding entries that an entry is compared with. An entry can overtake only these, so this is also the
-   * longest distance from a hole in a log to an entry after it.
+   * Number of preceding entries that an entry is checked against for conflicts. An entry can overtake only those
+   * entries, so a log never has an entry further than this beyond a hole.
    */
   readonly lookBehind: number;
   /**
-   * An entry is sent again when a follower lacks it, but answers a message that was sent this much later. On links that
-   * reorder messages by more than this, entries are sent twice.
+   * The leader resends an entry if the follower still lacks it when it responds to a message sent this much later. On
+   * links that reorder messages by more than this, entries are sent twice.
    */
   readonly resendMs: number;
 }

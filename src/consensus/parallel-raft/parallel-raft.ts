@@ -71,7 +71,7 @@ export class ParallelRaft implements Protocol<ParallelRaftMessage> {
   // Persistent state.
   private currentTerm = 0;
   private votedFor: NodeId | null = null;
-  /** Term whose merged log this node has adopted last. */
+  /** Term of the last merged log that this node adopted. */
   private mergeTerm = 0;
   private readonly log = new SparseLog();
   private snapshot: ParallelSnapshot = NO_SNAPSHOT;
@@ -87,7 +87,10 @@ export class ParallelRaft implements Protocol<ParallelRaftMessage> {
 
   // Volatile state on candidates and leaders.
   private readonly votes = new Map<NodeId, AnswerVote | undefined>();
-  /** The write with the candidate's own vote. The vote counts once it is durable, or a restart could repeat the term. */
+  /**
+   * Token of the write that holds the candidate's own vote. The vote counts only once it is durable, or the node could
+   * reuse the term after a restart.
+   */
   private ownVoteToken = 0;
   private readonly followers = new Map<NodeId, Follower>();
   /** Last index of the log that this node merged. */
@@ -118,7 +121,8 @@ export class ParallelRaft implements Protocol<ParallelRaftMessage> {
   private readonly heartbeatUs: Micros;
   private readonly resendUs: Micros;
   private readonly machineOptions: StateMachineOptions = {
-    // A full table would drop the session whose command was executed first, which may differ from node to node.
+    // Unlimited: a full table would drop the least recently used session, and nodes execute commands in different
+    // orders.
     maxSessions: Number.POSITIVE_INFINITY,
   };
   private readonly counters = {
@@ -285,7 +289,7 @@ export class ParallelRaft implements Protocol<ParallelRaftMessage> {
     this.persistence.write({ kind: 'vote', term, votedFor });
   }
 
-  /** Clients learn that the outcome is unknown, because the next leader may commit their commands. */
+  /** Waiting clients get an unknown outcome, because the next leader may still commit their commands. */
   private stopLeading(): void {
     this.emit({ kind: 'clear-timer', timer: HEARTBEAT_TIMER });
     this.followers.clear();
@@ -339,15 +343,17 @@ export class ParallelRaft implements Protocol<ParallelRaftMessage> {
     });
   }
 
-  /** Raft thesis §4.2.3: a node that hears from a leader does not vote, so a node without contact deposes nobody. */
+  /**
+   * Raft thesis §4.2.3: a node that hears from a leader does not vote, so an isolated node cannot depose that leader.
+   */
   private hearsFromLeader(): boolean {
     return this.isElected || this.nowUs - this.heardFromLeaderUs < this.minElectionTimeoutUs;
   }
 
   /**
-   * The counterpart of Raft's comparison of logs (§5.4.1). A later merged log has all committed entries of earlier ones. A
-   * candidate that continues the same merged log gets the entries that it lacks from its voters, so it only must not lack
-   * any that this voter has dropped.
+   * The counterpart of Raft's log comparison (§5.4.1). A later merged log has all committed entries of earlier ones. If
+   * candidate and voter extend the same merged log, the voters send the candidate its missing entries. So it is enough
+   * that the candidate has every entry that this voter has compacted.
    */
   private mayLead({ mergeTerm, completeTo }: AskForVote): boolean {
     if (mergeTerm > this.mergeTerm) return true;
@@ -404,7 +410,7 @@ export class ParallelRaft implements Protocol<ParallelRaftMessage> {
     this.trace({ name: 'BecomeLeader', term: this.currentTerm, voters: [...this.votes.keys()] });
   }
 
-  /** Sends the whole log after the entries that the follower has executed, which never change. */
+  /** Sends the log from after `executedTo` to its end. Entries that the follower has executed never change. */
   private sendLog(follower: Follower, executedTo: number): void {
     follower.logSentAtUs = this.nowUs;
     const snapshot = executedTo < this.log.snapshotIndex ? this.snapshot : null;
@@ -416,7 +422,7 @@ export class ParallelRaft implements Protocol<ParallelRaftMessage> {
     if (!this.follow(from, message.term)) return;
     const { snapshot } = message;
     const newer = snapshot !== null && snapshot.index > this.executed.to ? snapshot : null;
-    // A restart may have taken the node back to a state before the one that it reported.
+    // After a restart, this node may have executed fewer entries than it reported, so the message may leave a gap.
     const fits = newer !== null || message.from <= this.executed.to + 1;
     if (newer !== null || (this.mergeTerm !== message.term && fits)) this.adoptLog(message, newer);
     this.learnCommits(message);
@@ -424,7 +430,8 @@ export class ParallelRaft implements Protocol<ParallelRaftMessage> {
   }
 
   private adoptLog({ term, placed }: SendLog, snapshot: ParallelSnapshot | null): void {
-    // In the same term, the message may be older than entries that this node has acknowledged since.
+    // Within one term the message may be a late one: keep the entries that this node has acknowledged since it was
+    // sent.
     const own = this.mergeTerm === term ? this.log.after(snapshot?.index ?? 0) : NOTHING;
     this.mergeTerm = term;
     if (snapshot) {
@@ -464,7 +471,7 @@ export class ParallelRaft implements Protocol<ParallelRaftMessage> {
     const conflicts: number[] = [];
     for (let other = Math.max(1, index - this.options.lookBehind); other < index; other++) {
       const preceding = this.log.at(other);
-      // What a dropped entry touched is unknown, and a follower may not have executed it yet.
+      // A compacted entry counts as a conflict: its keys are unknown, and a follower may not have executed it yet.
       if (preceding === undefined || areInConflict(touches, preceding.touches)) conflicts.push(other);
     }
     return { index, term: this.currentTerm, digest: commandDigest(command), touches, conflicts, command };
@@ -495,7 +502,7 @@ export class ParallelRaft implements Protocol<ParallelRaftMessage> {
     if (placed.length > 0) this.sendNews(follower, { type: 'SendEntries', ...this.news(), placed });
   }
 
-  /** The last index that may be accepted or executed while the first missing index is the one after `index`. */
+  /** The last index that may be accepted or executed while `index + 1` is the first missing index. */
   private windowAfter(index: number): number {
     return index + 1 + this.options.lookBehind;
   }
@@ -651,15 +658,16 @@ export class ParallelRaft implements Protocol<ParallelRaftMessage> {
   }
 
   /**
-   * Executes committed entries. An entry may overtake entries within its look-behind window that it has no conflict with,
-   * even if they have not arrived. When a snapshot is due, entries are executed in order until nothing is overtaken, so
-   * that a snapshot is always the state after one index.
+   * Executes committed entries. An entry may overtake non-conflicting entries within its look-behind window, even if
+   * they have not arrived. When a snapshot is due, entries are executed in order until no gap is left, so that a
+   * snapshot always covers an exact prefix of the log.
    */
   private execute(): void {
     const { executed } = this;
     const isSnapshotDue = executed.to - this.snapshot.index >= this.options.snapshotEntries;
     const indexes: number[] = [];
-    // The trace has the step before the replies. Its hash is set after the loop, before the host sees the step.
+    // The step must precede the replies in the trace. Its hash is filled in after the loop, before the host sees the
+    // step.
     const step = { name: 'ExecuteEntries' as const, indexes, stateHash: 0 };
     for (let index = executed.to + 1; index <= Math.min(this.log.lastIndex, this.windowAfter(executed.to)); index++) {
       const entry = this.log.at(index);

@@ -6,7 +6,7 @@ import { AssayError, invariant } from '../../core/kernel/errors.js';
 import { hash53 } from '../../core/kernel/hash.js';
 import { applyPatch } from './apply.js';
 
-/** A build can load these modules with a patch, and whatever they import. */
+/** The modules that a patch may change in a built package, together with everything they import. */
 const ENTRIES: readonly string[] = [
   'src/consensus/raft/index.ts',
   'src/consensus/pbft/index.ts',
@@ -16,14 +16,14 @@ const ENTRIES: readonly string[] = [
   'src/systems/pbft/client.ts',
 ];
 
-/** Returns a module as CommonJS, by the path of its source from the root of the package. */
+/** Returns a module's code as CommonJS, given its source path relative to the package root. */
 export type CodeOf = (file: string) => string;
 
-/** What the build stores, because a package and a container have neither the sources nor a compiler. */
+/** The compiled code that the build stores, because a package or container has neither the sources nor a compiler. */
 export interface Precompiled {
   /** The code of the correct modules. */
   readonly correct: Readonly<Record<string, string>>;
-  /** The changes of that code, by the hash of a patch and then by file. */
+  /** How each patch changes that code, keyed by the patch's hash and then by file. */
   readonly changes: Readonly<Record<string, Readonly<Record<string, Change>>>>;
 }
 
@@ -37,7 +37,10 @@ let precompiled: Precompiled | undefined;
 /** Compiled code by source text. Patches share the files that they do not change. */
 const compiled = new Map<string, string>();
 
-/** The modules with this patch: compiled now if Assay runs from its sources, and otherwise as the build stored them. */
+/**
+ * Returns the modules with this patch applied. They are compiled now if Assay runs from its sources, and otherwise
+ * taken from the build.
+ */
 export function compiledModules(patch: string): CodeOf {
   const here = new URL(import.meta.url);
   if (here.pathname.endsWith('.ts')) return fromSources(new URL('../../../', here), patch);
@@ -73,7 +76,7 @@ export function fromPrecompiled({ correct, changes }: Precompiled, patch: string
   };
 }
 
-/** Compiles {@link ENTRIES} and their imports: the correct ones, and with each of these patches. */
+/** Compiles {@link ENTRIES} and their imports, once unpatched and once with each of `patches`. */
 export function precompile(root: URL, patches: readonly string[]): Precompiled {
   const correctCode = fromSources(root);
   const correct: Record<string, string> = {};
@@ -99,7 +102,7 @@ export function precompile(root: URL, patches: readonly string[]): Precompiled {
   return { correct, changes: Object.fromEntries(changes) };
 }
 
-/** The source that a relative import in `file` names. */
+/** Resolves a relative import in `file` to the path of a source file. */
 export function importedFile(file: string, specifier: string): string {
   return posix.join(posix.dirname(file), specifier).replace(/\.js$/, '.ts');
 }
@@ -107,7 +110,7 @@ export function importedFile(file: string, specifier: string): string {
 function compile(source: string, file: string): string {
   let code = compiled.get(source);
   if (code === undefined) {
-    // Only a checkout gets here, and it has the development dependencies.
+    // This code runs only in a checkout, which has the development dependencies.
     const esbuild = createRequire(import.meta.url)('esbuild') as {
       transformSync(source: string, options: object): { readonly code: string };
     };

@@ -1,13 +1,16 @@
 import type { Protocol } from '../../core/contracts/protocol.js';
 
-/** The bug of one process. */
+/** The injected bug of one node process. */
 interface Bug {
   readonly patch: string;
   /** How often it took effect. */
   effects: number;
 }
 
-/** A property, because the simulator wraps some protocols in a proxy. */
+/**
+ * The bug is stored as a property of the protocol, so that it is still found when the simulator wraps the protocol in a
+ * proxy.
+ */
 const BUG = Symbol('bug');
 type Marked = { [BUG]?: Bug };
 
@@ -17,7 +20,7 @@ const INPUTS = ['start', 'step', 'transferLeadership', 'changeMembership'] as co
 let running: Bug | undefined;
 
 /**
- * Counts that the bug takes effect: the node does what the correct protocol would not do in the same state. A patch calls
+ * Counts one effect of the bug: the node does what the correct protocol would not do in the same state. A patch calls
  * this without an import. It returns true, so that it can stand in a condition.
  *
  * @param protocol the node's protocol; needed only in a patch of the host, once the protocol has started
@@ -32,7 +35,7 @@ export function tookEffect(protocol?: object): true {
 export function withBug<Message>(protocol: Protocol<Message>, patch: string | undefined): Protocol<Message> {
   if (patch === undefined) return protocol;
   const bug: Bug = { patch, effects: 0 };
-  // The host reads this node's disk next.
+  // The host reads this node's disk next, and a patched host may call `tookEffect` while it does.
   running = bug;
   for (const name of INPUTS) {
     const handle = protocol[name];

@@ -5,7 +5,7 @@ export function hasFormerHooks({ hasDiskBug, surviveFailedWrite, readsWallClock 
   return hasDiskBug !== undefined || surviveFailedWrite !== undefined || readsWallClock !== undefined;
 }
 
-/** Makes the host ask those hooks. */
+/** The patch that makes the host call the deprecated hooks. */
 export const FORMER_HOOKS = `
 --- src/consensus/node/host.ts
 @@ recover

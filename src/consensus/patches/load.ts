@@ -37,7 +37,8 @@ function loaderOf(codeOf: CodeOf): (file: string) => object {
     const filename = `/patched/${file.replace(/\.ts$/, '.js')}`;
     const run = compileFunction(`'use strict';${codeOf(file)}`, ['module', 'require', 'tookEffect'], { filename });
     run(module, importOf, tookEffect);
-    // The compiler exports getters, and plain properties are faster. A copy is complete, because imports have no circles.
+    // The compiler exports getters, but plain properties are faster. The copy is complete, because no imports are
+    // circular.
     const exported = { ...module.exports };
     modules.set(file, exported);
     return exported;

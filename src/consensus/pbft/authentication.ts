@@ -5,7 +5,7 @@ import type { Keyring, Principal } from '../../core/ports/keys.js';
 import type { Authentication, Digest, PbftMessage, PrePrepare, Proposal, Request } from './messages.js';
 import type { AuthenticationMode } from './options.js';
 
-/** A message that names the replica that made it. The same replica authenticates it. */
+/** A message that names its author in `replica`, and is authenticated by that replica. */
 export type Statement = Exclude<Extract<PbftMessage, { readonly replica: NodeId }>, Proposal> | PrePrepare;
 /** A message without its authentication. */
 export type Unsigned<S extends { readonly auth: Authentication }> = S extends unknown ? Omit<S, 'auth'> : never;
@@ -29,7 +29,9 @@ export function batchText(requests: readonly Digest[]): string {
   return `Batch\n${requests.join('\n')}`;
 }
 
-/** The text that a replica authenticates: the type and every field, so that no message passes for another. */
+/**
+ * The text that a replica authenticates. It has the type and every field, so no message can be mistaken for another.
+ */
 export function statementText(message: Unsigned<Statement>): string {
   switch (message.type) {
     case 'PrePrepare':
@@ -60,7 +62,7 @@ export function statementText(message: Unsigned<Statement>): string {
   }
 }
 
-/** How each type is authenticated. With `mode`, the option `authentication` decides. */
+/** How each message type is authenticated. `mode` means that the option `authentication` decides. */
 const KINDS: Readonly<Record<Statement['type'], 'mode' | 'signature' | 'macs'>> = {
   PrePrepare: 'mode',
   Prepare: 'mode',
@@ -151,7 +153,7 @@ export class Authenticator {
   }
 }
 
-/** A client's request with a proof that every replica can verify. */
+/** Builds a client's request, authenticated so that every replica can verify it. */
 export function authenticRequest(
   keys: Keyring,
   nodes: readonly NodeId[],

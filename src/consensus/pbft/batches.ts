@@ -80,7 +80,7 @@ export function clientExtra(extra: unknown): ClientExtra | undefined {
   if (extra.kind === 'await') return { kind: 'await' };
   if (extra.kind !== 'request' || !('readOnly' in extra) || !('auth' in extra)) return undefined;
   const { readOnly, auth } = extra;
-  // `wellFormed` later checks the number of MACs. It knows the replicas.
+  // `wellFormed` checks the number of MACs later, because it knows how many replicas there are.
   const isOne = typeof readOnly === 'boolean' && isAuthentication(auth, Number.POSITIVE_INFINITY);
   return isOne ? { kind: 'request', readOnly, auth } : undefined;
 }

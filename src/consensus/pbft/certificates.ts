@@ -78,7 +78,10 @@ export class Certificates {
     );
   }
 
-  /** Derives the new view from valid VIEW-CHANGEs of a quorum or more. Undefined if these do not determine it yet. */
+  /**
+   * Derives the new view's contents from at least a quorum of valid VIEW-CHANGEs. Undefined if more are needed to
+   * decide.
+   */
   select(viewChanges: readonly ViewChange[]): Selection | undefined {
     let base: ViewChange | undefined;
     let last = 0;

@@ -52,7 +52,10 @@ export class Checkpointing {
     node.normalCase.propose();
   }
 
-  /** Takes the proof as one unit. Counted one by one, a traitor's CHECKPOINT would lose against its earlier, false one. */
+  /**
+   * Takes the proof as a whole. If its CHECKPOINTs were counted one by one, a traitor's would be ignored whenever that
+   * traitor had sent a false one first.
+   */
   handleStableProof({ sequence, digest, proof }: StableProof): void {
     this.learnStable({ sequence, digest, proof });
     this.node.normalCase.propose();
@@ -75,7 +78,8 @@ export class Checkpointing {
     } else if (sequence > this.provenCheckpoint.sequence) {
       node.target = proved;
       node.persistence.write({ kind: 'target', target: proved });
-      // Batches just below the checkpoint may still be executed in order. Earlier ones can only come with the state.
+      // Batches just below the checkpoint may still be executed in order. Only a state transfer can supply earlier
+      // ones.
       const end = sequence - node.options.logWindow;
       for (const slot of node.slots.values()) if (slot.sequence <= end) node.slots.delete(slot.sequence);
     }

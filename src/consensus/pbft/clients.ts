@@ -39,7 +39,8 @@ export class Clients {
       return;
     }
     this.awaitReply(client, timestamp, id);
-    // Relay a retry again: the first relay may be lost, or may have gone to an earlier primary.
+    // Relay the request again when the client retries: the first relay may be lost, or may have gone to an earlier
+    // primary.
     if (node.requests.has(request) && node.active && node.primary !== node.id) node.send(node.primary, request);
     this.handleRequest(request);
   }
@@ -75,8 +76,9 @@ export class Clients {
   }
 
   /**
-   * Call it when the state has changed. No replica waits for the request of an expired name: none could tell whether it has been
-   * ordered already, and a timer for it would depose a correct primary.
+   * Refuses the pending requests of clients whose session has expired. Call it after each change of the state machine.
+   * A replica must not wait for such a request: it cannot know whether the request was already ordered, so the
+   * view-change timer could depose a correct primary.
    */
   refuseExpired(): void {
     const { machine, requests } = this.node;

@@ -7,7 +7,7 @@ export function requestDigest(keys: Keyring, request: Unsigned<Request>): Digest
   return keys.digest(requestText(request));
 }
 
-/** The digest that replicas vote on: of these requests in this order. */
+/** The digest that replicas vote on. It covers the requests and their order. */
 export function batchDigest(keys: Keyring, requests: readonly Unsigned<Request>[]): Digest {
   return digestOfDigests(
     keys,

@@ -82,8 +82,8 @@ export interface Checkpoint extends Statement {
 }
 
 /**
- * The CHECKPOINTs of a quorum, relayed to a replica that stays below this checkpoint. The papers have no such message. If a
- * traitor is part of the quorum, the replica may never get enough CHECKPOINTs from their authors.
+ * The CHECKPOINTs of a quorum, relayed to a replica that is stuck below this checkpoint. The papers have no such
+ * message. If a traitor is part of the quorum, the replica may never get enough CHECKPOINTs from their authors.
  */
 export interface StableProof {
   readonly type: 'StableProof';
@@ -154,9 +154,9 @@ export interface Status extends Statement {
 
 /**
  * ⟨DECIDED, n, d, i⟩: the sender executed the batch with this digest at this sequence number. If f+1 replicas say so,
- * one of them is honest, so a quorum committed the batch in some view. The papers have no such message. A replica that
- * waits in a later view than the others needs it, because it cannot use their COMMITs. So does one from which a
- * traitor keeps the pre-prepare or the last vote of a quorum.
+ * one of them is honest, so a quorum committed the batch in some view. The papers have no such message. A replica needs
+ * it if it waits in a later view than the others and so cannot use their COMMITs, or if a traitor withholds from it the
+ * pre-prepare or the last vote of a quorum.
  */
 export interface Decided extends Statement {
   readonly type: 'Decided';

@@ -96,7 +96,10 @@ export class NormalCase {
     this.executeIfAwaited(header.digest);
   }
 
-  /** A new primary may propose the same requests again, and so deliver the batch for which an earlier sequence number waits. */
+  /**
+   * Executes the next sequence number if it was waiting for this batch. A new primary may propose the same requests
+   * again at a later sequence number, and so supply the missing batch.
+   */
   private executeIfAwaited(digest: Digest): void {
     const { node } = this;
     const next = node.slots.get(node.executed + 1);
@@ -161,7 +164,7 @@ export class NormalCase {
     if (this.node.participatesIn(commit.view)) this.advance(slot);
   }
 
-  /** The slot that keeps a vote for the current or a later view. Undefined for votes that no longer matter. */
+  /** The slot in which to store a vote for the current or a later view. Undefined if the vote no longer matters. */
   private slotForVote({ view, sequence }: Prepare | Commit): Slot | undefined {
     const { node } = this;
     if (view < node.view || !node.checkpointing.isInWindow(sequence)) return undefined;
@@ -186,7 +189,10 @@ export class NormalCase {
     this.executeCommitted();
   }
 
-  /** A cheap test before {@link preparesFor} lists the votes. It may count a PREPARE of the primary, which is void. */
+  /**
+   * A cheap test before {@link preparesFor} lists the votes. It may include a PREPARE from the primary, which does not
+   * count.
+   */
   private mayBePrepared({ prepares }: Slot, { view, digest }: PrePrepare): boolean {
     return prepares.count(view, digest) >= this.node.quorums.quorum - 1;
   }
@@ -239,7 +245,7 @@ export class NormalCase {
     node.viewChanging.updateViewChangeTimer();
   }
 
-  /** Persists that the batch was executed, because no vote of this replica shows it after a restart. */
+  /** Persists that the batch was executed. This replica has no vote on disk that would show it after a restart. */
   private persistExecuted(): void {
     const { node } = this;
     node.executedBeforeRestart = Math.max(node.executedBeforeRestart, node.executed);
@@ -261,7 +267,7 @@ export class NormalCase {
       const isNew = latest === undefined || latest.serial < timestamp;
       const refusal = node.machine.admit(client, timestamp);
       const outcome = refusal ?? node.machine.apply({ operation, session: { client, serial: timestamp } });
-      // The state machine rejects a client if it has dropped its session, or if its first timestamp is not 1.
+      // The state machine rejects a request if the client's session was dropped, or if its first timestamp is not 1.
       const isRemembered = node.machine.latestOf(client)?.serial === timestamp;
       (isNew && isRemembered ? executed : skipped).push(node.batches.refOf(request));
       node.requests.markExecuted(client, timestamp);

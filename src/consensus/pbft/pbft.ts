@@ -48,7 +48,7 @@ export class Pbft implements Protocol<PbftMessage> {
   view = 0;
   /** False during a view change: after sending a VIEW-CHANGE, until a valid NEW-VIEW arrives (§4.4). */
   active = true;
-  /** The view that a restart would recover, and the later ones with the tokens of the writes that contain them. */
+  /** The view that a restart would recover. `viewsByToken` has the later views, by the token of their pending write. */
   private durableView = 0;
   readonly viewsByToken = new Map<number, number>();
   /** NEW-VIEW that started the latest active view. Undefined for view 0. */
@@ -121,7 +121,8 @@ export class Pbft implements Protocol<PbftMessage> {
     this.certificates = new Certificates(nodes, this.quorums, options, this.authenticator);
     this.timeoutUs = usFromMs(options.viewChangeTimeoutMs);
     this.batches = new Batches(keys);
-    // However few sessions are kept, the requests of abandoned ones must not crowd out the others.
+    // Keep room for many requests even if `maxSessions` is small, so that abandoned sessions cannot crowd out live
+    // ones.
     this.requests = new Requests(Math.max(options.maxSessions, DEFAULT_PBFT_OPTIONS.maxSessions));
     this.clients = new Clients(this);
     this.normalCase = new NormalCase(this);
@@ -244,7 +245,8 @@ export class Pbft implements Protocol<PbftMessage> {
         this.viewChanging.handleNewView(message);
         break;
       case 'Status':
-        // A traitor that replayed an old STATUS between two new ones would keep their author from ever seeming stuck.
+        // Ignore a relayed STATUS. Otherwise a traitor could replay an old one between two new ones, and their author
+        // would never appear stuck.
         if (from === message.replica) this.retransmission.handleStatus(message);
         break;
       case 'Decided':
@@ -268,8 +270,8 @@ export class Pbft implements Protocol<PbftMessage> {
   }
 
   /**
-   * Whether the message comes from the replica or client that it names. Batches and states are proved by their digests,
-   * and the proof of a checkpoint is authentic only as a whole.
+   * Whether the message really comes from the replica or client that it names. Batches and state chunks are verified
+   * later by their digests. A checkpoint's proof is verified as a whole.
    */
   private isAuthentic(message: PbftMessage): boolean {
     if (message.type === 'StableProof')
@@ -342,7 +344,7 @@ export class Pbft implements Protocol<PbftMessage> {
     this.emit({ kind: 'trace', step });
   }
 
-  /** Reports a view only once it is durable, because a reported view must not fall in a restart. */
+  /** Reports a view only once it is durable, because the reported view must not decrease after a restart. */
   status(): ProtocolStatus {
     const { counters, durableView: view, primary } = this;
     const active = this.active && view === this.view;

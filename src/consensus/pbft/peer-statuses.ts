@@ -2,8 +2,9 @@ import type { NodeId } from '../../core/kernel/ids.js';
 import type { Status } from './messages.js';
 
 /**
- * Number of STATUS messages in a row that show that resending does not help. The second brings the votes, from which the
- * replica learns which pre-prepares it lacks. The third brings those.
+ * After this many consecutive STATUS messages without progress, resending has failed. The second STATUS makes the peers
+ * resend their votes, from which the replica learns which pre-prepares it lacks. The third makes them resend those
+ * pre-prepares.
  */
 const STATUSES_IN_VAIN = 4;
 
@@ -11,13 +12,16 @@ const STATUSES_IN_VAIN = 4;
 export interface Lag {
   /** Its STATUS before the latest one. */
   readonly before: Status | undefined;
-  /** Whether resent CHECKPOINTs have not moved its stable checkpoint. */
+  /** Whether its stable checkpoint is still stuck after CHECKPOINTs were resent. */
   readonly needsProof: boolean;
-  /** Whether resent votes have not let it execute its next batch. */
+  /** Whether it still cannot execute its next batch after votes were resent. */
   readonly needsDecisions: boolean;
 }
 
-/** The last STATUS of a replica, and in how many in a row it was behind with the same two numbers. */
+/**
+ * A replica's last STATUS, and for how many consecutive STATUS messages it has lagged with the same `stable`, and with
+ * the same `executed`.
+ */
 interface Heard {
   readonly status: Status;
   readonly sameStable: number;
@@ -25,8 +29,8 @@ interface Heard {
 }
 
 /**
- * Tells from STATUS messages who stays behind although the others resend their own messages. Those are too few if the
- * quorum included a traitor, which resends nothing.
+ * Uses STATUS messages to detect replicas that stay behind even though their peers resend their own messages. That
+ * happens if the quorum included a traitor: it resends nothing, so the resent messages fall short of a quorum.
  */
 export class PeerStatuses {
   private readonly heard = new Map<NodeId, Heard>();

@@ -4,7 +4,7 @@ import type { Pbft } from './pbft.js';
 import type { PbftRecord } from './records.js';
 import type { Slot } from './slot.js';
 
-/** What a replica keeps on disk, and how it goes on after a restart. The paper has no restarts. */
+/** What a replica stores on disk, and how it resumes after a restart. The paper does not cover restarts. */
 export class Recovery {
   constructor(private readonly node: Pbft) {}
 

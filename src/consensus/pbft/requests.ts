@@ -90,7 +90,9 @@ export class Requests {
     this.proposed.clear();
   }
 
-  /** Adds a connection that waits for a reply. Returns those that no longer wait, because there were too many. */
+  /**
+   * Adds a connection that waits for a reply. Returns the connections that were evicted because too many were waiting.
+   */
   addWaiting(client: Principal, timestamp: number, id: number): readonly number[] {
     const known = this.waiting.get(client);
     if (known !== undefined && known.timestamp === timestamp) {

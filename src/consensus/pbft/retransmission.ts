@@ -40,14 +40,14 @@ export class Retransmission {
       const accepted = node.slots.get(sequence)?.accepted;
       if (accepted?.view !== node.view || this.wantsBatch(accepted.digest)) missing.push(sequence);
     }
-    // A pending request may be in a later batch of which all messages were lost.
+    // A pending request may be in a later batch whose messages were all lost.
     return missing.length === 0 && node.requests.size > 0 ? [last + 1] : missing;
   }
 
   /**
-   * Resends what a replica lacks, if it lacked the same in its last STATUS. After only one STATUS, the messages may
-   * still be in flight. If that does not help, a traitor may withhold its part of a quorum. Then the replica gets what
-   * needs no traitor: the proof of the stable checkpoint, and the decisions after it.
+   * Resends what a replica lacks, if its previous STATUS showed the same gap. After only one STATUS, the messages may
+   * still be in flight. If resending does not help, a traitor may be withholding its part of a quorum. The replica then
+   * gets messages that do not depend on the traitor: the proof of the stable checkpoint, and the decisions after it.
    */
   handleStatus(status: Status): void {
     const { node } = this;
@@ -106,8 +106,8 @@ export class Retransmission {
 
   /**
    * Reports executed batches to a replica that cannot use votes: it is not active in this view, has accepted another
-   * batch, or gets too few of them. While it lags, a client that needs replies from a quorum may wait for it (Berger et
-   * al., "Making Reads in BFT State Machine Replication Fast, Linearizable, and Live", 2021).
+   * batch, or receives too few votes. While the replica lags, it may block a client that needs replies from a quorum
+   * (Berger et al., "Making Reads in BFT State Machine Replication Fast, Linearizable, and Live", 2021).
    */
   private sendDecisions({ replica: to, executed }: Status): void {
     const { node } = this;

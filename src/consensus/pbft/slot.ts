@@ -2,8 +2,8 @@ import type { NodeId } from '../../core/kernel/ids.js';
 import type { Commit, Digest, PrePrepare, Prepare, PreparedClaim, Proposal } from './messages.js';
 
 /**
- * Votes of one phase for one sequence number. Keeps one vote of each replica: the first one of the latest view. So
- * traitors cannot fill the memory. The view may be later than the replica's own, because messages overtake each other.
+ * The votes of one phase for one sequence number. Only one vote per replica is kept, its first in its latest view, so
+ * traitors cannot exhaust memory. That view may be ahead of this replica's own, because messages are reordered.
  */
 export class Votes<Vote extends Prepare | Commit> {
   private readonly byReplica = new Map<NodeId, Vote>();
@@ -18,7 +18,7 @@ export class Votes<Vote extends Prepare | Commit> {
     return this.byReplica.get(replica);
   }
 
-  /** Length of the list that {@link for} would return. Cheaper, because it is needed for every vote. */
+  /** Length of the list that {@link for} would return, without building the list: this runs for every vote. */
   count(view: number, digest: Digest): number {
     let count = 0;
     for (const vote of this.byReplica.values()) if (vote.view === view && vote.digest === digest) count++;

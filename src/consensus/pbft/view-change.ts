@@ -92,7 +92,10 @@ export class ViewChanging {
     this.considerViewChanges();
   }
 
-  /** Joins a later view change, starts the new view as its primary, or starts the timeout of the new primary. */
+  /**
+   * Acts on the VIEW-CHANGEs received so far: joins a later view change, starts the new view as its primary, or starts
+   * the timer that waits for the new primary.
+   */
   private considerViewChanges(): void {
     const { node } = this;
     const ahead = [...node.viewChanges.values()].filter(({ view }) => view > node.view).map(({ view }) => view);
@@ -113,7 +116,7 @@ export class ViewChanging {
     node.setTimer(VIEW_CHANGE_TIMER, this.currentTimeoutUs());
   }
 
-  /** Starts the view as its primary. False if these VIEW-CHANGEs do not determine yet what to propose. */
+  /** Starts the view as its primary. False if more VIEW-CHANGEs are needed to decide what to propose. */
   private beginView(viewChanges: readonly ViewChange[]): boolean {
     const { node } = this;
     const selection = node.certificates.select(viewChanges);

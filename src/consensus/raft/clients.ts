@@ -3,7 +3,7 @@ import type { Operation, Outcome } from '../../core/history/events.js';
 import { commandDigest } from '../kv/command-digest.js';
 import type { Raft } from './raft.js';
 
-/** Client interaction (§8): commands go through the log, and reads may go around it. */
+/** Client interaction (§8): commands go through the log, and reads may bypass it. */
 export class Clients {
   /** Clients that wait for their command to be applied, by the index of its log entry. */
   readonly waiting = new Map<number, { readonly id: number; readonly term: number }>();
@@ -51,8 +51,8 @@ export class Clients {
   }
 
   /**
-   * Answers a read without a log entry (thesis §6.4). Except with `follower`, the read sees every write that was
-   * acknowledged before the read arrived.
+   * Answers a read without a log entry (thesis §6.4). In every read mode but `follower`, the read sees all writes that
+   * were acknowledged before it arrived.
    */
   private read(id: number, operation: Operation): void {
     const { node } = this;

@@ -30,10 +30,11 @@ export class Compaction {
   }
 
   /**
-   * How far a leader compacts its log, if it would like to compact up to `wanted`. If it dropped the entries that it appends
-   * while it sends a snapshot, the follower would need one snapshot after the other as long as clients write, and a learner
-   * would never be promoted. So from a follower's second snapshot in a row on, the leader keeps the entries that it will need.
-   * It gives them up if they take more round trips than a new snapshot, which also bounds the log if the follower has died.
+   * The index up to which a leader compacts its log: `wanted`, or less for the sake of a lagging follower. If the
+   * leader dropped the entries that it appends while it sends a snapshot, the follower would need snapshot after
+   * snapshot as long as clients write, and a learner would never be promoted. So from a follower's second consecutive
+   * snapshot on, the leader keeps the entries that the follower will need. It drops them if sending them would take
+   * more round trips than a new snapshot, which also bounds the log if the follower has died.
    */
   private spareFollowers(wanted: number): number {
     const { log, options, progress: followers, snapshot } = this.node;

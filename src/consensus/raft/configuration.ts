@@ -39,8 +39,8 @@ export function membersOf(configuration: Configuration): readonly NodeId[] {
 }
 
 /**
- * Whether the change has been made. In joint consensus it has not: the next configuration must follow first,
- * unless the change is to stop there.
+ * Whether the configuration reflects the change. A joint configuration does not, unless the change asks to stay in
+ * joint consensus (`staysJoint`).
  */
 export function hasMade(configuration: Configuration, { change, node, staysJoint }: MembershipChange): boolean {
   if (configuration.next !== undefined)
@@ -71,7 +71,7 @@ export function changed({ voters, learners = [] }: Configuration, { change, node
   }
 }
 
-/** The configuration between two that have different voters (thesis §4.3). */
+/** The joint configuration for the transition between two sets of voters (thesis §4.3). */
 export function joint(
   { voters }: Configuration,
   { voters: next, learners }: Configuration,

@@ -77,8 +77,8 @@ export class Election {
   }
 
   /**
-   * A voter may campaign, a learner may not. A server whose removal is not committed may: its log can be the only one from
-   * which the others learn of the removal (thesis §4.2.2).
+   * A voter may campaign, a learner may not. A server whose removal is not yet committed may campaign too: its log can
+   * be the only one from which the others learn of the removal (thesis §4.2.2).
    */
   private mayCampaign(): boolean {
     const { node } = this;
@@ -89,7 +89,7 @@ export class Election {
     return node.log.configurationIndex > node.commitIndex;
   }
 
-  /** False while a node that lost its disk lacks the entry that added it again. */
+  /** False if the node lost its disk and has not yet received the entry that added it back to the cluster. */
   private hasJoined(): boolean {
     const { node } = this;
     return node.log.lastIndex >= node.joinedIndex;

@@ -48,7 +48,8 @@ export class Follower {
   }
 
   /**
-   * Follows the sender, a leader in `term`. Returns false if `term` is over, so that the sender is no longer leader.
+   * Follows the sender, which leads `term`. Returns false if that term is over, in which case the sender is no longer
+   * the leader.
    */
   followIfLeader(from: NodeId, term: number): boolean {
     const { node } = this;

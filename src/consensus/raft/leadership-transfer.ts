@@ -47,11 +47,11 @@ export class LeadershipTransfer {
   }
 
   /**
-   * Tells the target to campaign, if it has the whole log. Called after each of its acknowledgements, so that the next
-   * heartbeat makes up for a lost message.
+   * Tells the target to campaign, if it has the whole log. Called after each of its acknowledgements, so a lost
+   * TimeoutNow is resent after the next heartbeat.
    *
-   * The lease ends here (thesis §6.4.1), for the rest of the term: the message may arrive late, when this leader has long
-   * resumed, and voters then elect the target although they hear from this leader.
+   * The leader also gives up its lease for the rest of the term (thesis §6.4.1). The message may arrive long after the
+   * leader has resumed serving, and voters would then elect the target even though they still hear from this leader.
    */
   sendTimeoutNow(progress: Progress): void {
     const { node } = this;

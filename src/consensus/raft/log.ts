@@ -19,7 +19,7 @@ export class RaftLog {
   private compactedConfiguration: Configuration | undefined;
   /** Entries after that snapshot that change the configuration, in order. */
   private changes: { readonly index: number; readonly configuration: Configuration }[] = [];
-  /** The last slice. It is often needed again, because each follower gets the same entries. */
+  /** Cache of the last slice. It is often needed again, because each follower gets the same entries. */
   private cached: readonly Entry[] = NONE;
   private cachedFrom = 0;
 
@@ -107,7 +107,7 @@ export class RaftLog {
     this.forget();
   }
 
-  /** A snapshot up to `index` has this configuration. */
+  /** Records the configuration of a new snapshot that ends at `index`. */
   snapshotTaken(index: number, configuration: Configuration | undefined): void {
     this.compactedConfiguration = configuration;
     if (this.changes.length > 0) this.changes = this.changes.filter((change) => change.index > index);

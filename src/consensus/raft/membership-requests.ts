@@ -8,9 +8,9 @@ import type { Progress } from './progress.js';
 interface MembershipRequest {
   readonly id: number;
   readonly change: MembershipChange;
-  /** The entry that confirms the change once it is committed; undefined while the change waits. */
+  /** Index of the entry whose commit confirms the change. Undefined until that entry is appended. */
   index?: number;
-  /** Of a promotion: the current round of replication (thesis §4.2.1). */
+  /** For a promotion: the learner's current round of catching up (thesis §4.2.1). */
   round?: { readonly end: number; readonly startUs: Micros };
 }
 
@@ -21,7 +21,7 @@ interface Leader {
   progressOf(node: NodeId): Progress | undefined;
 }
 
-/** Changes of the membership that clients have asked this leader for. They are made in order. */
+/** The membership changes that clients have requested from this leader. They are carried out in order. */
 export class MembershipRequests {
   private requests: MembershipRequest[] = [];
 
@@ -29,19 +29,19 @@ export class MembershipRequests {
     return this.requests.length === 0;
   }
 
-  /** Whether a request needs another configuration. */
+  /** Whether some request still waits for its configuration to be appended. */
   get isWaiting(): boolean {
     return this.requests.some(({ index }) => index === undefined);
   }
 
-  /** Whether such a request is to stop at its joint configuration. */
+  /** Whether a waiting request asks to stay in joint consensus. */
   get holdsJoint(): boolean {
     return this.requests.some(({ index, change }) => index === undefined && change.staysJoint === true);
   }
 
   /**
-   * @param index the entry that confirms the change, if there is nothing to change
-   * @returns the number of an unanswered request about the same node, which this one replaces
+   * @param index if the configuration already reflects the change: index of the entry whose commit confirms that
+   * @returns the id of an unanswered request about the same node, which this one replaces
    */
   add(id: number, change: MembershipChange, index: number | undefined): number | undefined {
     const replaced = this.requests.find((request) => request.change.node === change.node);
@@ -63,7 +63,7 @@ export class MembershipRequests {
     return isJoint && !hasSameVoters ? joint(current, next, this.holdsJoint) : next;
   }
 
-  /** A configuration was appended at `index`: it confirms the requests that it meets. */
+  /** Called when a configuration is appended at `index`. That entry will confirm each request that it satisfies. */
   appended(index: number, configuration: Configuration): void {
     for (const request of this.requests) {
       if (request.index === undefined && hasMade(configuration, request.change)) request.index = index;
@@ -79,7 +79,7 @@ export class MembershipRequests {
     return done;
   }
 
-  /** Removes all requests and returns their numbers. */
+  /** Removes all requests and returns their ids. */
   takeAll(): readonly number[] {
     const all = this.requests.map(({ id }) => id);
     this.requests = [];
@@ -93,7 +93,7 @@ export class MembershipRequests {
       case 'add':
         return true;
       case 'remove':
-        // A cluster needs a voter.
+        // The last voter cannot be removed.
         return configuration.voters.some((voter) => voter !== node);
       case 'promote':
         return membersOf(configuration).includes(node) && hasCaughtUp(request, leader);
@@ -102,8 +102,8 @@ export class MembershipRequests {
 }
 
 /**
- * Whether a learner has caught up: it gets the entries in rounds, each up to the end of the log at its start, until a round
- * is shorter than an election timeout (thesis §4.2.1).
+ * Whether a learner has caught up (thesis §4.2.1). Each round sends it the log as it was when the round began. It has
+ * caught up when a round takes less than an election timeout.
  */
 function hasCaughtUp(request: MembershipRequest, leader: Leader): boolean {
   const { lastIndex, nowUs, electionTimeoutUs } = leader;

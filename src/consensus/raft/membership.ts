@@ -15,7 +15,7 @@ export class Membership {
     this.traced = node.configuration;
   }
 
-  /** Has the leader append a configuration with this change, as soon as it may. */
+  /** Asks the leader to append a configuration with this change, as soon as that is safe. */
   requestChange(id: number, change: MembershipChange): void {
     const { node } = this;
     if (node.role !== 'leader') node.reply(id, { type: 'redirect', leader: node.leader });
@@ -69,9 +69,10 @@ export class Membership {
   }
 
   /**
-   * Appends the next configuration, if one is due. The last one must be committed before. So must an entry of this term:
-   * otherwise an earlier leader could still be elected by its own uncommitted configuration, whose majorities need not
-   * overlap with those of the new one (Ongaro, "bug in single-server membership changes", raft-dev, 2015-07-10).
+   * Appends the next configuration, if one is due. The previous configuration must be committed first, and so must an
+   * entry of this term. Otherwise an earlier leader could still be elected under its own uncommitted configuration,
+   * whose majorities need not overlap with those of the new one (Ongaro, "bug in single-server membership changes",
+   * raft-dev, 2015-07-10).
    */
   changeConfiguration(): void {
     const { node } = this;
@@ -103,7 +104,7 @@ export class Membership {
       command: null,
       configuration: next,
     });
-    // The majority may be smaller now.
+    // The majority may be smaller now, which can confirm waiting reads.
     node.reads.confirm();
   }
 

@@ -44,9 +44,9 @@ export interface TimeoutNow {
 }
 
 /**
- * Round in the response to a leader's message from an earlier term. It confirms no read. An echo of the real round
- * would be dangerous: the sender may have restarted and lead a new term, in which it counts rounds from 1 again. The
- * old round could be higher, and would then confirm any read.
+ * The round in a response to a leader's message from an earlier term. It confirms no read. Echoing the real round would
+ * be unsafe: the sender may have restarted and now lead a new term, in which it counts rounds from 1 again. The old
+ * round could be higher, and would then confirm any read.
  */
 export const NO_ROUND = 0;
 
@@ -56,8 +56,8 @@ export const NO_ROUND = 0;
  */
 export interface LeaderStamp {
   /**
-   * Number of the leader's round of confirmation, from 1. A read waits until a majority has echoed its round (thesis
-   * §6.4). A node that rejects a message from an earlier term echoes {@link NO_ROUND}.
+   * The leader's current round of leadership confirmation, counted from 1. A read waits until a majority has echoed its
+   * round (thesis §6.4). A node that rejects a message from an earlier term echoes {@link NO_ROUND}.
    */
   readonly round: number;
   /** Time at which the leader sent its message, by its own clock. A lease begins here (thesis §6.4.1). */

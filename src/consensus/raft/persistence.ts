@@ -130,7 +130,7 @@ export class Persistence {
     const from = this.replaceAll ? snapshot.index + 1 : this.unwrittenFrom;
     const entries: RaftRecord | undefined =
       from <= log.lastIndex ? { kind: 'entries', from, entries: log.slice(from, log.lastIndex) } : undefined;
-    // By far the most frequent case. The array stays in memory for long, so it has room for only one element.
+    // By far the most frequent case. The array is long-lived, so use a literal, which has no spare capacity.
     if (entries && !this.hardStateUnwritten && !this.replaceAll) return [entries];
     const records: RaftRecord[] = [];
     if (this.hardStateUnwritten || this.replaceAll) {

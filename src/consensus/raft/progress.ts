@@ -25,7 +25,7 @@ export class Progress {
   /** Last index of each unanswered AppendEntries with entries, oldest first. */
   readonly inflight: number[] = [];
   transfer: SnapshotTransfer | undefined;
-  /** Snapshots that the leader has begun to send since the follower last kept up with its compaction. */
+  /** Number of snapshot transfers started since the follower last kept up with the leader's compaction. */
   snapshotsInARow = 0;
   /** Whether a message was sent since the last heartbeat timeout, so that the next heartbeat is unnecessary. */
   sentSinceHeartbeat = false;
@@ -40,8 +40,8 @@ export class Progress {
     readonly id: NodeId,
     public nextIndex: number,
     /**
-     * Time since which the leader has counted this follower. A response to an earlier message may come from a server that
-     * was removed and has lost its disk since.
+     * When the leader began to track this follower. A response to an older message may come from a server that has
+     * since been removed and has lost its disk.
      */
     readonly sinceUs: Micros,
   ) {

@@ -3,10 +3,13 @@ import type { NodeId } from '../../core/kernel/ids.js';
 import { type Electorate, electoratesOf } from './configuration.js';
 import type { Progress } from './progress.js';
 
-/** What a majority of the current voters has granted or reached; in joint consensus, a majority of both lists. */
+/** Computes majorities among the current voters. Joint consensus needs a majority of both voter lists. */
 export class Quorum {
   private electorates: readonly Electorate[] = [];
-  /** One number per node: a buffer of {@link reachedBy}, reused because every response of a follower needs it. */
+  /**
+   * Scratch buffer for {@link reachedBy}, with one number per node. Reused, because every response from a follower
+   * needs it.
+   */
   private readonly scratch: number[] = [];
 
   constructor(private readonly self: NodeId) {}
@@ -48,7 +51,10 @@ export class Quorum {
   }
 }
 
-/** The largest value that at least `count` of `values` reach. Sorts `values` in place, by insertion: they are few. */
+/**
+ * The largest value that at least `count` of `values` reach. Sorts `values` in place, with insertion sort because they
+ * are few.
+ */
 export function reachedBy(count: number, values: number[]): number {
   for (let index = 1; index < values.length; index++) {
     const value = values[index] as number;

@@ -69,7 +69,7 @@ export class Raft implements Protocol<RaftMessage> {
   lastApplied = 0;
   machine: ReplicatedMachine;
   readonly restore: (snapshot: string) => ReplicatedMachine;
-  /** The latest configuration in the log, committed or not (thesis §4.1), and what follows from it. */
+  /** The latest configuration in the log, committed or not (thesis §4.1). The next fields are derived from it. */
   configuration: Configuration;
   readonly quorum: Quorum;
   /** The voters other than this node. */

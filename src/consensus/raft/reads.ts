@@ -14,7 +14,7 @@ interface PendingRead {
   readonly round: number;
 }
 
-/** What reads need of their node. */
+/** The part of a node that {@link Reads} uses. */
 export interface ReadingNode {
   term(): number;
   lastApplied(): number;
@@ -58,7 +58,7 @@ export class Reads {
     this.leaseGivenUp = false;
   }
 
-  /** Returns the requests that this node will not serve any more. */
+  /** Drops the pending reads, and returns their request ids. */
   endLeadership(): readonly number[] {
     return this.pending.splice(0).map(({ id }) => id);
   }
@@ -99,7 +99,7 @@ export class Reads {
     this.broadcast();
   }
 
-  /** Step 3. Reads that arrive during a round are confirmed together by the next one. */
+  /** Step 3 of thesis §6.4. Reads that arrive during a round are confirmed together by the next round. */
   private broadcast(): void {
     const newest = this.pending.at(-1)?.round ?? 0;
     if (newest <= this.broadcastRound || this.broadcastRound > this.confirmedRound) return;
@@ -130,8 +130,9 @@ export class Reads {
   }
 
   /**
-   * A majority followed this leader at `start`. By the clocks of these nodes, they elect no other leader for a minimum
-   * election timeout after that. By the leader's clock, this time is at least the timeout divided by `clockDriftBound`.
+   * A majority followed this leader at `start`. Those nodes elect no other leader for a minimum election timeout after
+   * that, measured by their own clocks. On the leader's clock, that is at least the timeout divided by
+   * `clockDriftBound`.
    */
   holdsLease(nowUs: Micros): boolean {
     const start = this.quorum.agreed(nowUs, echoedSentAtUsOf);

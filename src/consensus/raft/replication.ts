@@ -15,7 +15,7 @@ import { HEARTBEAT_TIMER } from './timers.js';
 
 const NOTHING: readonly Entry[] = [];
 
-/** Log replication (§5.3), the leader's side: it sends AppendEntries and follows how far each log matches its own. */
+/** Log replication (§5.3), the leader's side: it sends AppendEntries and tracks how far each log matches its own. */
 export class Replication {
   constructor(private readonly node: Raft) {}
 
@@ -88,8 +88,8 @@ export class Replication {
   }
 
   /**
-   * Sends AppendEntries without entries. Its `prevLogIndex` is `nextIndex` - 1, so it also repairs losses: a follower
-   * that lacks lost entries rejects it, and a follower whose response was lost acknowledges its entries again.
+   * Sends AppendEntries without entries. Its `prevLogIndex` is `nextIndex` - 1, so it also recovers from message loss:
+   * a follower that missed entries rejects it, and a follower whose response was lost acknowledges its entries again.
    */
   sendHeartbeat(progress: Progress): void {
     const { node } = this;
@@ -127,7 +127,7 @@ export class Replication {
         progress.sentSinceHeartbeat = false;
         continue;
       }
-      // Nothing was sent for a whole heartbeat interval: the message before that, or its response, may be lost.
+      // Nothing was sent for a whole heartbeat interval, so the last message or its response may have been lost.
       if (progress.state === 'probe') {
         progress.paused = false;
         this.replicate(progress);
@@ -164,8 +164,8 @@ export class Replication {
   }
 
   /**
-   * The sender's progress. Undefined if this node does not lead in `term`, or if the response is not from the member that
-   * the leader counts now. The node steps down if `term` is a later one.
+   * The sender's progress. Undefined if this node does not lead in `term`, or if the response is to a message sent
+   * before the leader began to track this member. The node steps down if `term` is later than its own.
    */
   progressOf(from: NodeId, { term, sentAtUs }: AppendEntriesResponse | InstallSnapshotResponse): Progress | undefined {
     const { node } = this;
@@ -204,7 +204,7 @@ export class Replication {
     }
     if (advanced) node.commitment.advanceLeaderCommit();
     node.membership.changeConfiguration();
-    // The commit of its own removal ends the leadership.
+    // Committing its own removal may have ended this node's leadership.
     if (node.role !== 'leader') return;
     this.replicate(progress);
     node.leadershipTransfer.sendTimeoutNow(progress);

@@ -48,7 +48,8 @@ export const CHECKPOINTS: readonly PatchedMutant[] = [
      for (const taken of node.checkpoints.keys()) if (taken <= sequence) node.checkpoints.delete(taken);
 `,
     kill: {
-      // The first VIEW-CHANGE still has the batches. So the next view must fail too, or the replica must restart.
+      // The replica's first VIEW-CHANGE still lists the batches. So the bug shows only if the next view fails too, or
+      // if the replica restarts.
       nemesis:
         'partition:shape=isolate-leader,duration=310ms,interval=70ms,power:target=one,cue=message,duration=1ms,interval=25ms,packet:kind=loss,links=all,probability=0.2,duration=5s,interval=1ms',
       options: { ...HASTY, authentication: 'macs', checkpointInterval: 1, batchesInFlight: 4, batchRequests: 1 },

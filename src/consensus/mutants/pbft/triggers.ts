@@ -1,6 +1,6 @@
 /** Long enough for several rounds of faults. */
 export const SHORT = { timeLimitMs: 12_000 } as const;
-/** The same with more concurrent operations. */
+/** Like {@link SHORT}, with more concurrent operations. */
 export const BUSY = { timeLimitMs: 12_000, rate: 400, concurrency: 20 } as const;
 /** For faults that begin at once. */
 export const BRIEF = { timeLimitMs: 2000, rate: 50, recoveryMs: 5000 } as const;
@@ -8,7 +8,7 @@ export const BRIEF = { timeLimitMs: 2000, rate: 50, recoveryMs: 5000 } as const;
 /** Timeouts that allow many view changes in a brief run. */
 export const HASTY = { viewChangeTimeoutMs: 100, retryMs: 50, statusMs: 30 } as const;
 
-/** The primary dies while another replica is cut off, so the view change needs one that has fallen behind. */
+/** The primary dies while another replica is partitioned away, so the view change needs that lagging replica. */
 export const LAGGARD_NEEDED = {
   nemesis: 'partition:shape=isolate-one,duration=500ms,interval=100ms,kill:target=leader,duration=600ms,interval=300ms',
   options: { authentication: 'macs', viewChangeTimeoutMs: 150, retryMs: 50, statusMs: 30, checkpointInterval: 5 },
@@ -16,7 +16,7 @@ export const LAGGARD_NEEDED = {
   noticedBy: 'steps',
 } as const;
 
-/** A batch prepares at a traitor alone, and a later view orders another one in its place. */
+/** A batch prepares only at a traitor, and a later view orders a different batch at its sequence number. */
 export const STALE_CERTIFICATE = {
   nemesis:
     'byzantine:behaviour=stale-certificate,nodes=n4,duration=20s,interval=10ms,partition:shape=isolate-one,duration=300ms,interval=150ms',

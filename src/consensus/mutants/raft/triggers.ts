@@ -1,4 +1,4 @@
-/** Short timeouts, with which three seconds hold many elections. */
+/** Short timeouts, so that many elections fit into three seconds. */
 export const FAST = { electionTimeoutMs: 100, heartbeatMs: 30 } as const;
 export const BRIEF = { nodes: 3, options: FAST, load: { timeLimitMs: 3000, rate: 60, recoveryMs: 3000 } } as const;
 

@@ -29,9 +29,10 @@ interface Judged {
 }
 
 /**
- * Cached results of keyrings. Each result depends only on its cache key, which includes the cryptographic keys, so the
- * keyrings of one process can share a cache without changing their answers. In the simulator this makes verifying a
- * look-up, because the signer shares the cache. Each entry has one slot, and stays until another entry needs it.
+ * Caches the results of keyring operations. Each result depends only on its cache key, which includes the cryptographic
+ * keys, so the keyrings of one process can share a cache without changing their answers. In the simulator, signer and
+ * verifier share the cache, so verifying is a look-up. The cache is direct-mapped: an entry stays until another entry
+ * needs its slot.
  */
 export class KeyCache {
   /** MAC keys, by the digest of secret and author. */
@@ -69,13 +70,13 @@ export class KeyCache {
   }
 
   /**
-   * Stores whether a signature is valid. The signer stores its new signatures as valid without a check, because
-   * whatever was signed is accepted.
+   * Stores whether a signature is valid. A signer stores its new signatures as valid without verifying them, because
+   * they always are.
    */
   judge(publicKey: string, text: string, signature: string, isGenuine: boolean): void {
     const slot = this.slotOf(signature);
-    // A forgery with a genuine signature must not evict the genuine entry, or one traitor could slow down all other
-    // nodes.
+    // A forged message that reuses a genuine signature must not evict the genuine entry, or one traitor could slow down
+    // all other nodes.
     if (!isGenuine && this.judged[slot]?.signature === signature) return;
     this.judged[slot] = { signature, publicKey, length: text.length, text: shortened(text), isGenuine };
   }

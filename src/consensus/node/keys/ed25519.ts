@@ -20,7 +20,10 @@ export function keyPairOf(seed: string): KeyPair {
   return { privateKey, publicKey: createPublicKey(privateKey).export({ format: 'jwk' }).x as string };
 }
 
-/** OpenSSL takes many times longer to decode PKCS #8 than a JWK, and a run makes keys for every session of a client. */
+/**
+ * Imports the key as a JWK: OpenSSL decodes PKCS #8 many times more slowly, and a run creates keys for every client
+ * session.
+ */
 function privateKeyOf(seed: string): KeyObject {
   try {
     return createPrivateKey({ key: { kty: 'OKP', crv: 'Ed25519', d: seed, x: '' }, format: 'jwk' });
@@ -42,15 +45,15 @@ export function signText(key: KeyObject, text: string): string {
   return sign(null, bytesOfText(text), key).toString('base64url');
 }
 
-/** Also false for malformed signatures and for other encodings than that of {@link signText}. */
+/** Returns false also if the signature is malformed, or is not encoded as {@link signText} encodes it. */
 export function verifyText(key: KeyObject, text: string, signature: string): boolean {
   const bytes = bytesOf(signature, SIGNATURE_BYTES);
   return bytes !== undefined && verify(null, bytesOfText(text), key, bytes);
 }
 
 /**
- * Decodes base64url. Rejects the other spellings of a value that Node accepts, because a replayed signature could look
- * new with another spelling.
+ * Decodes base64url. Rejects the non-canonical encodings that Node accepts, because re-encoding could make a replayed
+ * signature look new.
  */
 function bytesOf(text: string, length: number): Buffer | undefined {
   const bytes = Buffer.from(text, 'base64url');

@@ -70,7 +70,7 @@ interface Channel {
   readonly incoming: MacKey;
 }
 
-/** A keyring with SHA-256 and the codes of {@link MacKey}, based on Node's crypto module. */
+/** A keyring that uses SHA-256 and the MACs of {@link MacKey}, based on Node's crypto module. */
 class OwnKeyring implements Keyring {
   readonly owner: Principal;
   private readonly channels = new BoundedMap<Channel>();

@@ -17,7 +17,10 @@ export class RunKeys implements Identities {
   private readonly signatures: Signatures;
   private readonly publicKeys: ReadonlyMap<NodeId, string>;
 
-  /** @param signing `simulated` if all keyrings are made here: no other process can check such signatures */
+  /**
+   * @param signing use `simulated` only if this object creates all keyrings: other processes cannot verify such
+   * signatures
+   */
   constructor(
     random: Random,
     private readonly nodes: readonly NodeId[],

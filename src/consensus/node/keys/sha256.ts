@@ -9,8 +9,9 @@ export function sha256(text: string): string {
 }
 
 /**
- * Encodes different texts as different bytes: UTF-8 if the text is well-formed. UTF-8 would encode all lone surrogates
- * as U+FFFD, so texts with them become their UTF-16 units after a byte that UTF-8 never uses.
+ * Encodes a text so that different texts never give the same bytes. A well-formed text becomes UTF-8. UTF-8 would turn
+ * every lone surrogate into U+FFFD, so a text with one becomes UTF-16 instead, prefixed by a byte that UTF-8 never
+ * uses.
  */
 export function bytesOfText(text: string): Buffer {
   return text.isWellFormed() ? Buffer.from(text) : Buffer.concat([NOT_UTF8, Buffer.from(text, 'utf16le')]);

@@ -3,7 +3,7 @@ import { BoundedMap } from './cache.js';
 import { type KeyPair, publicKeyOf, signText, verifyText } from './ed25519.js';
 import { bytesOfText } from './sha256.js';
 
-/** A way to sign. The same key and text give the same signature, of 86 base64url characters. */
+/** A signature scheme. It is deterministic, and a signature has 86 base64url characters. */
 export interface Signatures {
   sign(pair: KeyPair, text: string): string;
   /** False for malformed keys and signatures as well. */

@@ -10,10 +10,10 @@ export type Resolve = (
 const resolveBySystem: Resolve = (host, done) => lookup(host, { all: true }, done);
 
 /**
- * A lookup for connections to one host. It never waits for the resolver once it knows an address, and has at most one
- * query open. The name of a stopped container does not resolve, and such a query can take many seconds. Node runs few
- * queries at a time, so queries for stopped nodes would delay those for running ones. A changed address is learnt in
- * the background and used by the next attempt.
+ * A caching DNS lookup for connections to one host. Once it knows an address it never waits for the resolver, and it
+ * has at most one query in flight. The name of a stopped container does not resolve, and that query can take many
+ * seconds. Node runs only a few queries concurrently, so queries for stopped nodes would delay those for running nodes.
+ * The address is refreshed in the background, and the next connection attempt uses the new one.
  */
 export function cachedLookup(resolve: Resolve = resolveBySystem): LookupFunction {
   let known: LookupAddress[] = [];
@@ -25,7 +25,7 @@ export function cachedLookup(resolve: Resolve = resolveBySystem): LookupFunction
       else callback(error, known[0]?.address ?? '', known[0]?.family ?? 4);
     };
     if (known.length > 0) process.nextTick(answer, null);
-    // A lookup that still waits belongs to an attempt that has been given up.
+    // This drops an earlier waiting callback, if any: its connection attempt has already been abandoned.
     else waiting = answer;
     if (isAsking) return;
     isAsking = true;

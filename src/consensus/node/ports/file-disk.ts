@@ -45,9 +45,11 @@ export class FileDisk implements Disk {
     applyPowerLoss(folder, options.log);
   }
 
-  /** The result is durable: a node that acts on a recovered vote must not lose it in the next power failure. */
+  /**
+   * Returns only durable data: a node that acts on a recovered vote must not lose the vote in the next power failure.
+   */
   read(file: string): Uint8Array | undefined {
-    // Unlike `existsSync`, this throws if the folder cannot be read: a node must not take its log for missing then.
+    // Unlike `existsSync`, this throws if the folder cannot be read, so the node does not mistake its log for missing.
     if (fs.statSync(join(this.folder, file), { throwIfNoEntry: false }) === undefined) return undefined;
     return this.file(file).readAll();
   }
@@ -89,7 +91,7 @@ type Job =
   | { readonly kind: 'sync'; readonly done: (error?: Error) => void }
   | { readonly kind: 'replace'; readonly bytes: Uint8Array; readonly done: (error?: Error) => void };
 
-/** One file, its companion with the synced length, and its queued jobs. */
+/** One file, its queued jobs, and its companion file, which records the synced length. */
 class StoredFile {
   private readonly path: string;
   private readonly companion: number;
@@ -160,7 +162,7 @@ class StoredFile {
         this.failure ??= diskFailure(this.path, error);
       }
       for (const job of batch) {
-        // Called in a turn of its own, because an error thrown by the caller is not an I/O error.
+        // The callback runs in its own microtask, so that an error that it throws is not mistaken for an I/O error.
         if (job.kind !== 'append') queueMicrotask(() => job.done(this.failure));
       }
     }
@@ -197,8 +199,8 @@ class StoredFile {
     } finally {
       await temporary.close();
     }
-    // Until the new length is recorded, both the old and the new file are complete, and neither may be cut to the
-    // other's length.
+    // Until the new length is recorded, a crash may leave the old file or the new one. Both are complete, so a
+    // simulated power failure must not truncate either.
     this.recordSynced(WHOLE_FILE);
     await rename(temporaryPath, this.path);
     await this.syncFolder();
@@ -230,7 +232,7 @@ class StoredFile {
 }
 
 function diskFailure(path: string, error: unknown): AssayError {
-  // This error comes from the trace, which is written before the file.
+  // An AssayError comes from writing the trace, which is flushed before the file is written.
   if (error instanceof AssayError) return error;
   const code = error instanceof Error && 'code' in error ? error.code : undefined;
   const isFull = code === 'ENOSPC' || code === 'EDQUOT' || code === 'EFBIG';

@@ -8,7 +8,10 @@ import { monotonicUs } from './clock.js';
 export const MAX_LINE_LENGTH = 32 * 1024 * 1024;
 /** Number of messages kept while the peer is unreachable or slow. Beyond it, the oldest are dropped. */
 const MAX_QUEUED = 256;
-/** Unsent bytes in the socket above which messages stay in the queue, where old ones can still be dropped. */
+/**
+ * While the socket buffers more unsent bytes than this, messages stay in the queue, where old ones can still be
+ * dropped.
+ */
 const MAX_UNSENT_BYTES = 4 * 1024 * 1024;
 
 /**
@@ -23,9 +26,9 @@ export interface LinkTiming {
    */
   readonly connectTimeoutMs: number;
   readonly pingIntervalMs: number;
-  /** Silence of the peer after which the connection is closed. */
+  /** The connection is closed when the peer has been silent for this long. */
   readonly silenceTimeoutMs: number;
-  /** Pause between attempts. It starts at the first value and doubles up to the longest. */
+  /** Pause between connection attempts. It starts at `firstBackOffMs` and doubles up to `longestBackOffMs`. */
   readonly firstBackOffMs: number;
   readonly longestBackOffMs: number;
 }
@@ -86,7 +89,7 @@ export class PeerLink {
       socket.write(`H${JSON.stringify({ from: self, to: peer })}\n`);
     });
     socket.on('data', () => {
-      // The peer only sends W and A here, and both show that it is alive.
+      // On this connection the peer sends only W (welcome) and A (answer to a ping). Both show that it is alive.
       heardUs = monotonicUs();
       if (this.isUp) return;
       clearTimeout(attemptTimer);

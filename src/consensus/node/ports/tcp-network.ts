@@ -95,8 +95,8 @@ export class TcpNetwork implements Network<unknown> {
     const lines = new LineSplitter(MAX_LINE_LENGTH);
     let from: NodeId | undefined;
     socket.setEncoding('utf8');
-    // Peers ping several times a second. This limit is far above their timeout, so that after a pause a node still
-    // receives what its sockets hold: late messages are the purpose of a pause.
+    // Peers ping several times a second. This idle timeout is far above theirs, so that a node that was paused still
+    // receives the messages buffered in its sockets: the pause fault is meant to produce late messages.
     socket.setTimeout(60_000, () => socket.destroy());
     socket.on('error', () => undefined); // 'close' follows, and the peer reconnects.
     socket.on('close', () => this.incoming.delete(socket));
@@ -159,7 +159,7 @@ function excerpt(text: string): string {
 /**
  * Resolves when the server listens.
  *
- * @param what the clients of this port, for the error
+ * @param what who connects to this port, such as `peers`, for the error message
  * @throws AssayError `port-taken` if the port is not available
  */
 export function listenOn(server: Server, host: string, port: number, what: string): Promise<void> {

@@ -19,7 +19,9 @@ export class TraceFile {
   constructor(
     private readonly path: string,
     private readonly node: NodeId,
-    /** Whether the steps are those of a user's specification, from which nothing is left out. */
+    /**
+     * Whether the steps belong to a user's specification. They are then written as plain JSON, with no field omitted.
+     */
     private readonly hasOwnSteps = false,
   ) {
     this.descriptor = openSync(path, 'a+');

@@ -69,7 +69,7 @@ function falseNewView(tools: TraitorTools, message: NewView): NewView {
   return tools.alter(message, tools.random.pick(candidates));
 }
 
-/** O with an additional batch at the end that never prepared. */
+/** The NEW-VIEW's pre-prepares (O), plus one at the end for a batch that never prepared. */
 function withOneMore(tools: TraitorTools, { view, viewChanges, prePrepares }: NewView): readonly PrePrepare[] {
   const last = prePrepares.at(-1)?.sequence ?? Math.max(0, ...viewChanges.map(({ stable }) => stable));
   const sequence = last + 1;

@@ -5,15 +5,18 @@ import type { Mender } from './mender.js';
 import { contentFields, type Fields, isFields, type MessageParts } from './message-parts.js';
 import type { TraitorTools } from './tools.js';
 
-/** The least count, and numbers that are none. */
+/** The smallest valid count, and two invalid ones. */
 const LOW = [0, -1, 0.5];
-/** Where integers of 32 bits and exact doubles end. */
+/** Values at the limits of 32-bit integers and of safe integers. */
 const HIGH = [2 ** 31 - 1, 2 ** 31, 2 ** 32, Number.MAX_SAFE_INTEGER, Number.MAX_SAFE_INTEGER + 1];
-/** Share of the turns with views as high as that. Receivers keep only a replica's highest view, so one hides all later lies. */
+/**
+ * Fraction of the turns as a traitor in which views may take {@link HIGH} values. Receivers keep only a replica's
+ * highest view, so one huge view masks all later lies.
+ */
 const HIGH_VIEWS = 0.3;
-/** Share of the lies that use a limit of the protocol, not of numbers. */
+/** Fraction of the lies that use a protocol limit, such as a watermark, instead of a numeric limit. */
 const OF_PROTOCOL = 0.6;
-/** Share of the replies that name a false view. */
+/** Fraction of the replies that name a false view. */
 const FALSE_REPLIES = 0.1;
 
 /** Lies at the same moments as `fuzz`, but each lie sets one number to a limit, or to one step beyond it. */
@@ -69,7 +72,10 @@ class BoundaryValues implements Lies {
     return random.pick(others.length > 0 ? others : [...LOW, ...(this.mayBeHigh(field, within) ? HIGH : [])]);
   }
 
-  /** The current view and its neighbours, or the watermarks and the last executed batch of some replica. */
+  /**
+   * The protocol's limits for a field: for `view`, the current view ± 1; otherwise some replica's watermarks and last
+   * executed batch.
+   */
   private limitsOf(field: string): number[] {
     const { random, options } = this.tools;
     const view = this.tools.view();
@@ -77,19 +83,22 @@ class BoundaryValues implements Lies {
     const statuses = this.parts.all('Status');
     if (field === 'timestamp' || field === 'offset' || statuses.length === 0) return [];
     const { stable, executed } = random.pick(statuses);
-    // Another traitor may have sent this STATUS.
+    // The STATUS may be another traitor's lie, with huge numbers.
     if (Math.max(stable, executed) >= Math.min(...HIGH)) return [];
     return [stable, executed, stable + options.logWindow].flatMap((limit) => [limit, limit + 1]);
   }
 
-  /** A new view has a proposal for each sequence number up to the highest that was claimed. A replica that tried that would never end. */
+  /**
+   * Whether the field may take a {@link HIGH} value. A claimed sequence number must not: a new view has a proposal for
+   * every sequence number up to the highest claim, so building it would never finish.
+   */
   private mayBeHigh(field: string, { type }: Fields): boolean {
     if (field === 'view') return this.hasHighViews;
     return field !== 'sequence' || (type !== undefined && type !== 'PrePrepare');
   }
 }
 
-/** The operation of a request is the client's. */
+/** Whether the value contains a number to change. A request's operation belongs to the client, and is left alone. */
 function hasNumber(value: unknown, field: string): boolean {
   if (Array.isArray(value)) return value.length > 0 && hasNumber(value[0], field);
   if (!isFields(value)) return typeof value === 'number';

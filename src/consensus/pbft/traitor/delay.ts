@@ -2,12 +2,14 @@ import { usFromMs } from '../../../core/kernel/units.js';
 import type { Effects, Hooks } from './hooks.js';
 import type { TraitorTools } from './tools.js';
 
-/** Delay as a share of the view-change timeout. A primary that is a little faster than the timeout is not replaced. */
+/**
+ * Delay as a fraction of the view-change timeout. A primary that is a little faster than the timeout is not replaced.
+ */
 const SHARE = 0.8;
 
 /**
- * Sends everything late, but just before the others change the view. Each message has its own timer, which starts when
- * an honest replica would send the message, thus after its records are durable.
+ * Delays every message until just before the others would change the view. Each message has its own timer, which starts
+ * when an honest replica would send it, that is, once its records are durable.
  */
 export function delay(tools: TraitorTools): Hooks {
   const afterUs = Math.round(usFromMs(tools.options.viewChangeTimeoutMs) * SHARE);

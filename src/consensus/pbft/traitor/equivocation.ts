@@ -18,7 +18,9 @@ interface Place {
 
 /** The two proposals for one sequence number in one view, and the replicas' votes for them. */
 interface Slot {
-  /** Proposals for the two sides, if this traitor is the primary: that of the honest replica inside, and another. */
+  /**
+   * If this traitor is the primary, the proposals for the two sides: the inner honest replica's, and a conflicting one.
+   */
   own: Proposal | undefined;
   other: Proposal | undefined;
   readonly digests: Set<Digest>;
@@ -26,7 +28,7 @@ interface Slot {
   readonly votes: Map<NodeId, Digest>;
   /** Replicas to which this traitor has already sent votes for the digest that they support. */
   readonly supported: Set<NodeId>;
-  /** Votes to replicas whose own vote is not known yet. They wait, because a replica counts only the first vote. */
+  /** Votes held back until the receiver's own vote is known, because a replica counts only a sender's first vote. */
   readonly waiting: Map<NodeId, (Prepare | Commit)[]>;
   /** This traitor's votes, so that each is signed only once. */
   readonly ownVotes: Map<string, Prepare | Commit>;
@@ -39,7 +41,10 @@ interface Slot {
  */
 export class Equivocation {
   private readonly slots = new BoundedMap<string, Slot>(MAX_SLOTS);
-  /** The latest request of each client. Other proposals consist of these, because replicas reject invented requests. */
+  /**
+   * The latest request of each client. Conflicting proposals are built from these, because replicas reject invented
+   * requests.
+   */
   private readonly requests = new BoundedMap<string, Request>(MAX_REQUESTS);
 
   constructor(private readonly tools: TraitorTools) {}
@@ -111,7 +116,7 @@ export class Equivocation {
     return this.tools.sendFalse(to, this.ownVote(vote.type, vote, digest));
   }
 
-  /** Notes which digest a replica supports, sends it the votes that waited for this, and supports both proposals. */
+  /** Records which digest a replica supports, sends it the votes that were held back, and supports both proposals. */
   private noteVote(message: Proposal | Prepare | Commit): Effects {
     const slot = this.slot(message);
     const { replica, digest } = message;
@@ -146,7 +151,7 @@ export class Equivocation {
   }
 
   /**
-   * Another batch for the same sequence number, of requests that clients really made: the same ones in another order,
+   * A conflicting batch for the same sequence number, built from real client requests: the same ones in another order,
    * or those of another client. Undefined if no such batch is possible.
    */
   private otherProposal(proposal: Proposal): Proposal | undefined {

@@ -2,7 +2,9 @@ import type { PrePrepare, Prepare, PreparedClaim, ViewChange } from '../messages
 import { primaryOf, quorumsOf } from '../quorums.js';
 import type { TraitorTools } from './tools.js';
 
-/** The VIEW-CHANGE with a forged certificate. `heard` are real pre-prepares, which make it look better. */
+/**
+ * Adds a forged certificate to the VIEW-CHANGE. `heard` are real pre-prepares, which make the forgery more plausible.
+ */
 export function withFalseClaim(tools: TraitorTools, message: ViewChange, heard: readonly PrePrepare[]): ViewChange {
   const claim = falseClaim(tools, message, heard);
   const { sequence, view, digest } = claim;

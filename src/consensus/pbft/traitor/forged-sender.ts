@@ -10,9 +10,9 @@ type Vote = Prepare | Commit | Checkpoint | Decided;
 
 const VOTES: ReadonlySet<string> = new Set<Vote['type']>(['Prepare', 'Commit', 'Checkpoint', 'Decided']);
 
-/** Share of votes that are followed by a forged VIEW-CHANGE. */
+/** Fraction of votes that are followed by a forged VIEW-CHANGE. */
 const VIEW_CHANGES = 0.1;
-/** Share of votes that are followed by a malformed message: the type of one kind with the fields of another. */
+/** Fraction of votes that are followed by a malformed message: the type of one kind with the fields of another. */
 const MISTYPED = 0.1;
 const MAX_HEARD = 100;
 

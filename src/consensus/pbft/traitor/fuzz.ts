@@ -12,38 +12,47 @@ import type { TraitorTools } from './tools.js';
 import { UntimelyMessages } from './untimely-messages.js';
 
 const TICK = 'fuzz';
-/** Ticks in one view-change timeout. At each, the traitor says something unasked, and sends what it has held back. */
+/**
+ * Ticks per view-change timeout. On each tick the traitor sends unsolicited messages, and those that it has held back.
+ */
 const TICKS = 8;
-/** Shares of the messages of a type that the traitor lies about. Each turn draws one for each type. */
+/** Possible fractions of a type's messages to lie about. Each turn as a traitor draws one fraction per message type. */
 const LIE_SHARES = [0, 0.05, 0.2, 1];
-/** Number of lies about one message of a view change. A rejected lie changes nothing, so the next can follow at once. */
+/**
+ * Number of false versions of one VIEW-CHANGE or NEW-VIEW that are sent in a row. A rejected lie changes nothing, so
+ * the next can follow at once.
+ */
 const VOLLEY = 16;
-/** A volley has at most about this many claims, because each lie is signed and verified as a whole. */
+/** Approximate limit on the claims in all messages of a volley, because each lie is signed and verified as a whole. */
 const VOLLEY_CLAIMS = 150;
-/** Share of the lies after which the true message is not sent. */
+/** Fraction of the lies after which the true message is not sent. */
 const WITHHELD = 0.25;
-/** Share of the false proposals that are for a later sequence number. The others soon get the traitor deposed. */
+/**
+ * Fraction of the false proposals that are for a later sequence number. A false proposal for the current one soon gets
+ * the traitor deposed.
+ */
 const AHEAD = 0.85;
-/** Share of the turns in which the traitor asks for one view after the other. */
+/** Fraction of the turns as a traitor in which it keeps sending VIEW-CHANGEs for ever higher views. */
 const RESTLESS = 0.3;
 const MAX_HELD = 1000;
 
 /** Makes the lies that take the place of a true message. */
 export interface Lies {
   of(message: PbftMessage): PbftMessage;
-  /** A lie about the evidence for a view, which leaves the view as it is. */
+  /** Falsifies the evidence in the message, but keeps its view number. */
   ofEvidence(message: ViewChange | NewView): PbftMessage;
 }
 
 /**
- * Follows no script. It sends messages with one small change before the true ones or in their place, and messages out of
- * role or ahead of time. It lies about every VIEW-CHANGE and NEW-VIEW, because these are rare and have most to check.
+ * A behaviour without a script. It sends slightly mutated messages before the true ones or instead of them, and
+ * messages that are premature or do not fit its role. It lies about every VIEW-CHANGE and NEW-VIEW, because these are
+ * rare and need the most validation.
  */
 export function fuzz(tools: TraitorTools): Hooks {
   return fuzzWith(tools, (parts, mender) => new SmallChanges(tools, parts, mender));
 }
 
-/** The same with other lies than small changes. */
+/** Like {@link fuzz}, but `liesOf` supplies the lies. */
 export function fuzzWith(
   tools: TraitorTools,
   liesOf: (parts: MessageParts, mender: Mender) => Lies,
@@ -74,13 +83,16 @@ export function fuzzWith(
     return lies.map((lie) => tools.sendFalse(to, lie));
   }
 
-  /** A false proposal gets further with the traitor's votes. */
+  /** Adds the traitor's votes to a false proposal, which makes it more likely to prepare and commit. */
   function withVotes(message: PbftMessage | undefined): PbftMessage[] {
     if (message === undefined) return [];
     return message.type === 'PrePrepare' ? [message, ...untimely.votesFor(message)] : [message];
   }
 
-  /** The first lie that is valid ends the effect of the volley, so those that are seldom valid come first. */
+  /**
+   * Several false versions of a message. The receiver ignores all after the first valid one, so the kinds that are
+   * rarely valid come first.
+   */
   function volley(message: ViewChange | NewView): PbftMessage[] {
     const claims = (message.type === 'NewView' ? message.prePrepares : message.prepared).length;
     const length = Math.min(VOLLEY, Math.ceil(VOLLEY_CLAIMS / (claims + 1)));
@@ -89,7 +101,7 @@ export function fuzzWith(
   }
 
   function lieShareOf({ type }: PbftMessage): number {
-    // A primary's chance to lie is too rare to pass.
+    // The traitor is rarely the primary, so it lies about pre-prepares at one of the higher rates.
     const share = lieShares.get(type) ?? random.pick(LIE_SHARES.slice(type === 'PrePrepare' ? 2 : 0));
     lieShares.set(type, share);
     return share;
@@ -108,7 +120,7 @@ export function fuzzWith(
         if (told.has(to)) return truth(to);
         told.add(to);
         hold(truth(to));
-        // Only the primary uses the content.
+        // Only the new primary uses a VIEW-CHANGE's content, so the others get just one lie.
         return tell(to, to === primary ? lies : lies.slice(0, 1));
       };
     }
@@ -123,7 +135,10 @@ export function fuzzWith(
       isForAll || tools.isAgainst(to) ? [...tell(to, lies), ...truth(to)] : [{ kind: 'send', to, message }];
   }
 
-  /** A false proposal overtakes the NEW-VIEW. Each backup gets lies of its own, because the first valid one ends them. */
+  /**
+   * Sends a false proposal ahead of the NEW-VIEW. Each backup gets a different volley, because it ignores all lies
+   * after the first valid one.
+   */
   function plotForNewView(message: NewView, isWithheld: boolean): (to: NodeId) => Effects {
     const proposal = untimely.proposalBefore(message);
     const early = withVotes(proposal && changes.of(proposal));

@@ -6,9 +6,9 @@ import type { PbftMessage } from '../messages.js';
 export type Effects = readonly Effect<PbftMessage>[];
 
 /**
- * Changes that one behaviour makes to the inputs and effects of the honest replica inside a traitor. Without a hook,
- * the traitor does what the honest replica does. Hooks must not change messages in place, because nodes of the
- * simulator share them: a false message is a new object. Each turn into a traitor creates new hooks.
+ * How one behaviour changes the inputs and effects of the honest replica inside a traitor. Where a hook is absent, the
+ * traitor acts like the honest replica. Hooks must not mutate messages, because simulated nodes share them: a false
+ * message is a new object. New hooks are created each time the replica turns into a traitor.
  */
 export interface Hooks {
   /** Effects when the replica turns into a traitor. */

@@ -4,13 +4,13 @@ import { Memo } from './memo.js';
 import type { TraitorTools } from './tools.js';
 
 /**
- * Share of the false CHECKPOINTs that follow the true one. Without the traitor's vote, no checkpoint would become stable
- * while a replica is away, and so nobody would ever ask for a state.
+ * Fraction of the false CHECKPOINTs that are sent after the true one, not instead of it. Without the traitor's true
+ * vote, no checkpoint would become stable while a replica is down, so no replica would ever need a state transfer.
  */
 const AFTER_TRUE = 0.75;
-/** Share of CHECKPOINTs that claim a sequence number that no replica has reached. */
+/** Fraction of CHECKPOINTs that claim a sequence number that no replica has reached. */
 const FAR_AHEAD = 0.25;
-/** Share of proposals with a sequence number far above the high watermark. */
+/** Fraction of proposals with a sequence number far above the high watermark. */
 const ABOVE_WINDOW = 0.1;
 
 /**
@@ -35,7 +35,7 @@ export function lyingCheckpoint(tools: TraitorTools): Hooks {
     return tools.random.chance(AFTER_TRUE) ? [checkpoint, lie] : [lie];
   }
 
-  /** Changed data, with the true digest or with that of the changed data. */
+  /** Corrupts the chunk's data. Its digest either stays the true one or is recomputed to match. */
   function falseChunk(chunk: StateChunk): StateChunk {
     const data = chunk.data.replace(/\d/g, (digit) => String((Number(digit) + 1) % 10));
     return tools.random.chance(0.5) ? { ...chunk, data } : { ...chunk, data, digest: tools.keys.digest(data) };

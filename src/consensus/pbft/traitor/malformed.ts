@@ -5,20 +5,23 @@ import { Memo } from './memo.js';
 import { type Fields, isFields } from './message-parts.js';
 import type { TraitorTools } from './tools.js';
 
-/** What takes the place of any value: each other type of JSON, and a text that is longer than any name or key. */
+/** Replacements for any value: one of each JSON type, and a string that is longer than any name or key. */
 const STRANGE: readonly unknown[] = [null, true, 'text', 0.5, [], [null], {}, 'long'.repeat(300)];
 
-/** Copies of each of the first messages of a type. Most types are rare, and the frequent ones get one copy in {@link LATER}. */
+/**
+ * The first 4 messages of a type get 16 malformed copies each, because most types are rare. Later messages get one copy
+ * with probability {@link LATER}.
+ */
 const FIRST = { messages: 4, copies: 16 } as const;
 const LATER = 0.3;
 
-/** Share of the changes to a list or an object that concern its own shape, not a part inside. */
+/** Fraction of the changes to a list or object that alter its own shape instead of a part inside it. */
 const WHOLE = 0.3;
 
 /**
- * Sends copies of its own messages, before these, and of those that it receives. In each, one part at any depth is missing, is
- * one too many, or has the wrong type or size. Its own statements are authenticated again, so that only a check of their shape
- * rejects them.
+ * Sends malformed copies of the messages that it receives, and of its own messages just before the originals. In each
+ * copy one part, at any depth, is missing, is extra, or has the wrong type or size. The traitor re-authenticates its
+ * own statements, so only the shape check can reject them.
  */
 export function malformed(tools: TraitorTools): Hooks {
   const { random, authenticator, id, peers } = tools;
@@ -43,9 +46,9 @@ export function malformed(tools: TraitorTools): Hooks {
   }
 
   function inFields(part: Fields): Fields {
-    // Any value of an operation is well-formed.
+    // Skip an operation's `value`, which may be anything.
     const fields = Object.keys(part).filter((each) => each !== 'value');
-    // Authentication ignores a field too many, so replicas may store and relay it.
+    // Authentication does not cover an extra field, so replicas might store and relay it.
     if (fields.length === 0 || random.chance(WHOLE)) return { ...part, surplus: random.pick(STRANGE) };
     const field = random.pick(fields);
     const { [field]: before, ...rest } = part;

@@ -1,4 +1,4 @@
-/** Remembers the false version of each message, so that it is made and signed once, and all receivers get the same. */
+/** Caches the false version of each message, so that it is built and signed once and all receivers get the same one. */
 export class Memo<Original extends object, False> {
   private readonly made = new WeakMap<Original, { readonly value: False }>();
 

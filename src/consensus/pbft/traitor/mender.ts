@@ -7,13 +7,13 @@ import { BoundedMap } from './bounded-map.js';
 import type { Fields } from './message-parts.js';
 import type { TraitorTools } from './tools.js';
 
-/** Share of the changed batches that keep the digest of the original. */
+/** Fraction of the changed batches that keep the digest of the original. */
 const STALE_DIGESTS = 0.3;
 
 /** Makes a part of a message consistent again after one of its fields has changed. */
 export class Mender {
   private readonly certificates: Certificates;
-  /** Signed elements of O, because the lies about one NEW-VIEW share most of them. */
+  /** Cache of signed pre-prepares (elements of O), because the false versions of one NEW-VIEW share most of them. */
   private readonly headers: BoundedMap<string, PrePrepare>;
 
   constructor(private readonly tools: TraitorTools) {
@@ -23,7 +23,9 @@ export class Mender {
     this.headers = new BoundedMap(2 * options.logWindow);
   }
 
-  /** If the part is a statement of the traitor, computes what follows from `field` and authenticates it again. */
+  /**
+   * If the traitor is the part's author, recomputes the fields that depend on `field` and re-authenticates the part.
+   */
   mend<Part extends Fields | PbftMessage>(part: Part, field: string): Part {
     const { id, authenticator } = this.tools;
     if (!('replica' in part) || part.replica !== id) return part;
@@ -41,7 +43,7 @@ export class Mender {
     return { ...statement, digest: batchDigest(keys, statement.requests) };
   }
 
-  /** The set O that follows from V, whether V is valid or not. The old one if none follows. */
+  /** Derives the pre-prepares (O) from the VIEW-CHANGEs (V), valid or not. Keeps the old O if none can be derived. */
   private prePreparesOf({ view, viewChanges, prePrepares }: NewView): readonly PrePrepare[] {
     const { id, authenticator, options } = this.tools;
     const proposals = this.certificates.select(viewChanges)?.proposals;

@@ -6,14 +6,14 @@ export type Fields = Readonly<Record<string, unknown>>;
 
 /** Number of messages of each type that are remembered. */
 const REMEMBERED = 16;
-/** Number of random paths into remembered messages on which a part is looked for. */
+/** Number of random descents into remembered messages when searching for a replacement part. */
 const SEARCHES = 24;
 
 export function isFields(value: unknown): value is Fields {
   return typeof value === 'object' && value !== null && !Array.isArray(value);
 }
 
-/** The fields that say something: all but the type and the authentication. */
+/** All fields except the type and the authentication. */
 export function contentFields(part: Fields): string[] {
   return Object.keys(part).filter((field) => field !== 'type' && field !== 'auth');
 }
@@ -41,8 +41,8 @@ export class MessageParts {
   }
 
   /**
-   * Another part that could stand where `part` stands, in `field` of a message of type `within`. Prefers one of the same
-   * author, because a certificate with two statements of one author is wrong for a second reason.
+   * Finds a replacement for `part`, which is in `field` of a message of type `within`. Prefers one by the same author:
+   * otherwise a certificate could get two statements by one author, and be rejected for that reason instead.
    */
   like(part: unknown, field: string, within: PbftMessage['type']): unknown {
     const kind = kindOf(part, field);

@@ -13,12 +13,12 @@ import type { Mender } from './mender.js';
 import type { Quotes } from './quotes.js';
 import type { TraitorTools } from './tools.js';
 
-/** Share of the lies in a VIEW-CHANGE that are about its checkpoint, if they can be about a batch too. */
+/** Fraction of the lies in a VIEW-CHANGE that concern its checkpoint, when a lie about a batch is also possible. */
 const ABOUT_CHECKPOINTS = 0.25;
-/** Share of the false proofs of a checkpoint in which the traitor quotes only itself. */
+/** Fraction of the false proofs of a checkpoint in which the traitor quotes only itself. */
 const SELF_QUOTES = 0.25;
 
-/** Lies that consist of what other replicas have really said, in another view or for another sequence number. */
+/** Builds lies from genuine statements that other replicas made in another view or for another sequence number. */
 export class Misquotations implements Lies {
   private readonly quorum: number;
 
@@ -58,7 +58,10 @@ export class Misquotations implements Lies {
     return this.mender.mend({ ...message, prepared }, 'prepared');
   }
 
-  /** Another replica's message: as it was, or with another view or sequence number under the same authentication. */
+  /**
+   * Replays another replica's message, either unchanged or with a new view or sequence number and the old
+   * authentication.
+   */
   replayed(): PbftMessage | undefined {
     const { random, context, options } = this.tools;
     const quote = this.quotes.any();
@@ -80,7 +83,7 @@ export class Misquotations implements Lies {
     return this.mender.mend(empty, 'viewChanges');
   }
 
-  /** Proves a later checkpoint with the CHECKPOINTs for an earlier one. */
+  /** A false proof of a later checkpoint, made from the CHECKPOINTs for an earlier one. */
   checkpoint(): StableProof | undefined {
     const { id, peers, random, options } = this.tools;
     const latest = this.quotes.by('Checkpoint', id).at(-1);
@@ -93,7 +96,10 @@ export class Misquotations implements Lies {
     return { type: 'StableProof', ...place, proof };
   }
 
-  /** A prepared certificate that is moved to the next free sequence number or to a later view, or has the PREPAREs of another. */
+  /**
+   * A prepared certificate that is moved to the next free sequence number or to a later view, or that has another
+   * certificate's PREPAREs.
+   */
   private claim({ view: next, stable, prepared }: ViewChange): PreparedClaim | undefined {
     const { random, context, options } = this.tools;
     const free = (prepared.at(-1)?.sequence ?? stable) + 1;

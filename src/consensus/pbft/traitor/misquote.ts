@@ -7,14 +7,17 @@ import { Misquotations } from './misquotations.js';
 import { Quotes } from './quotes.js';
 import type { TraitorTools } from './tools.js';
 
-/** Share of its proposals in whose place `against` gets the batch before, with the votes for that one. */
+/**
+ * Fraction of the traitor's proposals for which the nodes in `against` get the previous batch instead, with that
+ * batch's votes.
+ */
 const REPEATED = 0.15;
-/** Share of its ticks at which it proves a checkpoint or begins a view unasked. */
+/** Fraction of the ticks on which the traitor sends an unsolicited checkpoint proof or NEW-VIEW. */
 const CERTIFIED = 0.25;
 
 /**
- * Replays what other replicas have authenticated, in other views and for other sequence numbers: alone, and as the evidence in its
- * certificates. It lies at the same moments as `fuzz`.
+ * Replays other replicas' authenticated statements in other views and for other sequence numbers, both on their own and
+ * as evidence in its certificates. It lies at the same moments as `fuzz`.
  */
 export function misquote(tools: TraitorTools): Hooks {
   const { id, peers, random } = tools;
@@ -24,7 +27,10 @@ export function misquote(tools: TraitorTools): Hooks {
   const proposals = new Memo<Proposal, readonly PbftMessage[]>();
   let former: Proposal | undefined;
 
-  /** What `against` gets for a proposal. A replica that believes it executes another batch than the rest. */
+  /**
+   * The messages that the nodes in `against` get instead of a proposal. A replica that believes them executes a
+   * different batch from the rest.
+   */
   function inPlaceOf(proposal: Proposal): readonly PbftMessage[] {
     const { requests, digest } = former ?? proposal;
     former = proposal;

@@ -3,8 +3,8 @@ import { selectivelySilent } from './selectively-silent.js';
 import type { TraitorTools } from './tools.js';
 
 /**
- * Sends nothing to the nodes in `against`, and answers no client. So the rest make progress with the traitor's votes, and
- * clients need the replies of the nodes that it leaves behind.
+ * Sends nothing to the nodes in `against`, and answers no client. The other nodes make progress with the traitor's
+ * votes, but clients need replies from the nodes that were left behind.
  */
 export function mute(tools: TraitorTools): Hooks {
   return { ...selectivelySilent(tools), reply: () => tools.withhold() };

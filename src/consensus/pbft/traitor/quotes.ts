@@ -3,7 +3,7 @@ import type { Statement } from '../authentication.js';
 import type { Digest, PbftMessage } from '../messages.js';
 import type { TraitorTools } from './tools.js';
 
-/** What a statement is about. A type has some of these fields. */
+/** What a statement is about. Each message type has only some of these fields. */
 export interface Place {
   readonly view?: number;
   readonly sequence?: number;
@@ -15,7 +15,9 @@ type Quote<Type extends Statement['type']> = Extract<Statement, { readonly type:
 /** Number of statements that are kept of each type and author. */
 const KEPT = 48;
 
-/** The statements of all replicas that a traitor has seen, also inside certificates, with their authors' authentication. */
+/**
+ * Collects the authenticated statements that a traitor has seen from any replica, including those inside certificates.
+ */
 export class Quotes {
   private readonly kept = new Map<string, Statement[]>();
   private readonly seen = new WeakSet<object>();
@@ -45,9 +47,9 @@ export class Quotes {
   }
 
   /**
-   * Votes of `authors` for a place for which they did not vote. Each is the author's vote that differs least, so mostly a single check
-   * rejects it. Either all are as their authors made them, or all name the place under the authentication of the real vote. The
-   * traitor's own vote is valid.
+   * Fakes the votes of `authors` for a `place` that they did not vote for. Each fake is the author's closest real vote,
+   * so usually only one check can reject it. Either all votes are left unchanged, or all are rewritten to name `place`
+   * and keep their old authentication. The traitor's own vote is valid.
    */
   votesFor<Type extends Statement['type']>(type: Type, place: Place, authors: readonly NodeId[]): Quote<Type>[] {
     const { random, id, authenticator } = this.tools;
@@ -64,7 +66,7 @@ export class Quotes {
   }
 }
 
-/** In how many fields the statement is about something else. */
+/** Number of fields in which the statement differs from `place`. */
 function distance(statement: Statement, place: Place): number {
   const { view, sequence, digest } = statement as Place;
   return Number(view !== place.view) + Number(sequence !== place.sequence) + Number(digest !== place.digest);

@@ -7,7 +7,7 @@ import { Memo } from './memo.js';
 import type { TraitorTools } from './tools.js';
 
 const MAX_RECORDED = 400;
-/** Share of messages that are followed by an old one, and of proposals that contain an old request. */
+/** Fraction of messages that are followed by an old one, and of proposals that contain an old request. */
 const REPLAYED = 0.25;
 const MAX_PROPOSED = 100;
 
@@ -27,7 +27,8 @@ export function replayOldView(tools: TraitorTools): Hooks {
 
   function record(message: PbftMessage): void {
     if (!('view' in message) && message.type !== 'Checkpoint') return;
-    // Half of the places are for view changes. They are rare and do most harm, and votes would soon overwrite them.
+    // Half of the buffer is reserved for view-change messages. They are rare and do the most harm, and votes would soon
+    // overwrite them.
     const rare = message.type === 'ViewChange' || message.type === 'NewView';
     const place = (recordings++ % (MAX_RECORDED / 2)) + (rare ? MAX_RECORDED / 2 : 0);
     recorded[place] = message;

@@ -5,27 +5,27 @@ import { contentFields, type Fields, isFields, type MessageParts } from './messa
 import { tamperedOperation } from './tamper-request.js';
 import type { TraitorTools } from './tools.js';
 
-/** How much more often a change goes into a list or an object than into a plain field beside it. */
+/** How many times more likely a list or object is to be picked for a change than a scalar field beside it. */
 const DEPTH_WEIGHT = 2;
-/** Share of the changes to a list or an object that concern all of it, not a part inside. */
+/** Fraction of the changes to a list or object that affect it as a whole instead of a part inside it. */
 const WHOLE = 0.35;
-/** Share of the changes to a plain field that are repeated wherever the parts beside it have the same value. */
+/** Fraction of the changes to a scalar field that are also made wherever the neighbouring parts have the same value. */
 const THROUGHOUT = 0.3;
-/** Share of the changes inside a list that go into the traitor's own statement, which it can sign again. */
+/** Fraction of the changes inside a list that pick the traitor's own statement, which it can sign again. */
 const OWN = 0.7;
 
 /** What one change may do. */
 interface Scope {
   /** The type of the message. */
   readonly type: PbftMessage['type'];
-  /** Share of the changes to a list or an object that concern all of it. */
+  /** Fraction of the changes to a list or object that affect it as a whole. */
   readonly wholes: number;
 }
 
 /**
  * Makes one small change to a message, at any depth: the small-scope mutations of ByzzFuzz (Winter et al., "Randomized
- * Testing of Byzantine Fault Tolerant Algorithms", OOPSLA 2023). The parts around the change are mended, so that mostly
- * a single check of the receiver stands between the lie and its acceptance.
+ * Testing of Byzantine Fault Tolerant Algorithms", OOPSLA 2023). The enclosing parts are made consistent again, so that
+ * usually only one of the receiver's checks can reject the lie.
  */
 export class SmallChanges {
   constructor(
@@ -34,15 +34,18 @@ export class SmallChanges {
     private readonly mender: Mender,
   ) {}
 
-  /** A new message. It may be as valid as the original, because some changes break no rule. */
+  /** Returns a mutated copy. It may still be valid, because some changes break no rule. */
   of(message: PbftMessage): PbftMessage {
     const fields = message as unknown as Fields;
-    // A false sender is for `forged-sender`.
+    // Forging the sender is left to the behaviour `forged-sender`.
     const changeable = contentFields(fields).filter((field) => field !== 'replica');
     return this.inFields(fields, changeable, { type: message.type, wholes: WHOLE }) as unknown as PbftMessage;
   }
 
-  /** Changes one plain field of the evidence for a view. That seldom leaves it valid, whereas leaving something out often does. */
+  /**
+   * Changes one scalar field in the message's evidence. That rarely leaves the message valid, whereas omitting
+   * something often does.
+   */
   ofEvidence(message: ViewChange | NewView): PbftMessage {
     const fields = message as unknown as Fields;
     const evidence = contentFields(fields).filter((field) => field === 'stable' || hasParts(fields[field]));
@@ -75,7 +78,10 @@ export class SmallChanges {
     return other ?? this.inFields(value, contentFields(value), scope);
   }
 
-  /** Mostly one more or less. Otherwise the next view of the same primary, or the other end of the log. */
+  /**
+   * Usually `value` ± 1. Otherwise it moves a view by one full rotation of primaries, and another number by a
+   * checkpoint interval or a log window.
+   */
   private nearby(value: number, field: string): number {
     const { random, context, options } = this.tools;
     const far = field === 'view' ? context.nodes.length : random.pick([options.checkpointInterval, options.logWindow]);
@@ -87,7 +93,7 @@ export class SmallChanges {
     const { random } = this.tools;
     const other = random.chance(0.7) ? this.parts.like(text, field, scope.type) : undefined;
     if (other !== undefined) return other;
-    // A state with another digit can still be decoded.
+    // Change only one digit of a state, so that it can still be decoded.
     return field === 'data'
       ? text.replace(/\d(?=\D*$)/, (digit) => (digit === '1' ? '2' : '1'))
       : this.tools.falseDigest(text);
@@ -116,7 +122,7 @@ export class SmallChanges {
     ])();
   }
 
-  /** Replaces a value in all parts inside `part`, so that only signatures of others contradict the new one. */
+  /** Replaces a value everywhere inside `part`, so that only other replicas' signatures contradict the new value. */
   private replacedInside(part: Fields, meaning: string, before: unknown, after: unknown): Fields {
     const replaced = (value: unknown): unknown => {
       if (Array.isArray(value)) return value.map(replaced);
@@ -135,7 +141,7 @@ function hasParts(value: unknown): boolean {
   return Array.isArray(value) ? value.length > 0 : isFields(value);
 }
 
-/** The CHECKPOINTs that prove `stable` call the same number `sequence`. */
+/** A VIEW-CHANGE's `stable` is the same number as `sequence` in the CHECKPOINTs that prove it. */
 function meaningOf(field: string): string {
   return field === 'stable' ? 'sequence' : field;
 }

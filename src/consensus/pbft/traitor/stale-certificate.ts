@@ -5,9 +5,9 @@ import { Memo } from './memo.js';
 import type { TraitorTools } from './tools.js';
 
 /**
- * Withholds its PREPAREs, so that a batch may prepare at the traitor alone. Its VIEW-CHANGEs hide each certificate until
- * others have prepared another batch in its place, and then show the old one. Nothing is forged: only its view tells that the
- * certificate is out of date.
+ * Withholds its PREPAREs, so that a batch may prepare only at the traitor. Its VIEW-CHANGEs hide each certificate until
+ * other replicas have prepared a different batch at that sequence number, and then reveal the old one. Nothing is
+ * forged: only the certificate's view shows that it is out of date.
  */
 export function staleCertificate(tools: TraitorTools): Hooks {
   const falseMessages = new Memo<ViewChange, ViewChange>();

@@ -8,7 +8,7 @@ import type { Hooks } from './hooks.js';
 import { Memo } from './memo.js';
 import type { TraitorTools } from './tools.js';
 
-/** Share of proposals with an additional request that no client made. */
+/** Fraction of proposals with an additional request that no client made. */
 const INVENTED = 0.25;
 const MAX_TAMPERED = 1000;
 

@@ -26,7 +26,7 @@ export interface TraitorContext {
 /** Prefix of the traitor's own timers. The honest replica inside does not get them. */
 const OWN_TIMERS = 'traitor-';
 
-/** Tools of every behaviour. They have the keys of the traitor's own replica only, and count its misdeeds. */
+/** Helpers that all behaviours share. They hold only the traitor's own keys, and count its misdeeds. */
 export class TraitorTools {
   /** Number of actions and omissions that no honest replica would commit. */
   misdeeds = 0;

@@ -3,7 +3,7 @@ import type { Mender } from './mender.js';
 import type { MessageParts } from './message-parts.js';
 import type { TraitorTools } from './tools.js';
 
-/** Well-formed messages in the traitor's name that are not its to send, or not yet. */
+/** Builds well-formed messages in the traitor's name that are premature or do not fit its role. */
 export class UntimelyMessages {
   /** The latest view that {@link nextViewChange} has asked for. */
   private askedView = 0;
@@ -14,14 +14,17 @@ export class UntimelyMessages {
     private readonly mender: Mender,
   ) {}
 
-  /** Says what anybody has said, in the same view, in the next one, or in the next one that the traitor leads. */
+  /**
+   * Repeats any replica's message in the traitor's name: in the same view, the next view, or the next view that the
+   * traitor leads.
+   */
   echo(): PbftMessage | undefined {
     const { id, random } = this.tools;
     const message = this.parts.any();
     if (message === undefined || !('replica' in message)) return message;
     if (!('view' in message)) return this.mender.mend({ ...message, replica: id }, 'replica');
     const current = this.tools.view();
-    // Receivers keep only the latest VIEW-CHANGE of a replica. One far ahead would hide all lies in those before it.
+    // Receivers keep only a replica's highest VIEW-CHANGE, so one that is far ahead would mask all lies in lower ones.
     const later = message.type === 'ViewChange' ? [] : [this.tools.nextOwnView()];
     const view = random.pick([message.view, current, current + 1, ...later]);
     return this.mender.mend({ ...message, view, replica: id }, 'view');
@@ -35,7 +38,10 @@ export class UntimelyMessages {
     return authenticator.sign<ViewChange>({ type: 'ViewChange', view: this.askedView, ...nothing, replica: id });
   }
 
-  /** A proposal for a view that has not begun: mostly the first after those of its NEW-VIEW, otherwise one below them. */
+  /**
+   * A proposal for a view that has not begun. Its sequence number is usually the first after the NEW-VIEW's
+   * pre-prepares, and otherwise one that is already taken.
+   */
   proposalBefore({ view, viewChanges, prePrepares }: NewView): Proposal | undefined {
     const { id, random } = this.tools;
     const latest = this.parts.all('PrePrepare').at(-1);
@@ -46,7 +52,7 @@ export class UntimelyMessages {
     return this.mender.mend({ ...latest, view, sequence, replica: id }, 'sequence');
   }
 
-  /** The same proposal for a sequence number that is still free, and mostly between the watermarks. */
+  /** Moves the proposal to a later sequence number that is still free, usually between the watermarks. */
   proposalAhead(proposal: Proposal): Proposal {
     const { random, options } = this.tools;
     const sequence = proposal.sequence + random.int(1, Math.ceil(options.logWindow / 2));

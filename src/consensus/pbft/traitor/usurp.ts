@@ -6,13 +6,13 @@ import { withFalseClaim } from './false-claims.js';
 import type { Effects, Hooks } from './hooks.js';
 import type { TraitorTools } from './tools.js';
 
-/** Share of the proposals that the traitor answers with a view change of its own making. */
+/** Fraction of the proposals that the traitor answers with a forged view change. */
 const COUPS = 0.2;
 
 /**
- * Does what only a primary or a quorum may do, and waits for no view change. It proposes as a backup, asks for the next view
- * with a forged certificate, and announces views that nobody else asked for. When others do ask for a view, it begins that
- * view in place of its primary.
+ * Does what only a primary or a quorum may do, without waiting for a view change. It proposes as a backup, asks for the
+ * next view with a forged certificate, and announces views that nobody else asked for. When others do ask for a view,
+ * it sends the NEW-VIEW in place of that view's primary.
  */
 export function usurp(tools: TraitorTools): Hooks {
   const { id, random, authenticator, options } = tools;
@@ -34,7 +34,10 @@ export function usurp(tools: TraitorTools): Hooks {
     });
   }
 
-  /** Starts the traitor's next view with its own VIEW-CHANGE: alone, repeated, or under the names of others. */
+  /**
+   * Forges a NEW-VIEW for the traitor's next view from its own VIEW-CHANGE: alone, repeated, or under other replicas'
+   * names.
+   */
   function newView(current: number): NewView {
     const view = tools.nextOwnView(current);
     const quorum = nodes.slice(0, quorums.quorum);

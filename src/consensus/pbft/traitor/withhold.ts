@@ -3,7 +3,7 @@ import type { PbftMessage } from '../messages.js';
 import type { Hooks } from './hooks.js';
 import type { TraitorTools } from './tools.js';
 
-/** What a traitor may keep to itself. Each topic includes the messages that could replace the others. */
+/** Groups of message types that a traitor may withhold. Types that can substitute for each other form one topic. */
 const TOPICS: readonly (readonly PbftMessage['type'][])[] = [
   ['Request'],
   ['PrePrepare'],
@@ -15,14 +15,14 @@ const TOPICS: readonly (readonly PbftMessage['type'][])[] = [
   ['Batch', 'StateChunk'],
 ];
 
-/** Share of the turns in which the traitor keeps only one topic from the nodes in `against`. */
+/** Fraction of the turns as a traitor in which only one topic is withheld from the nodes in `against`. */
 const ONE_TOPIC = 0.3;
-/** Share of the turns in which it keeps one topic from the rest, too. */
+/** Fraction of the turns as a traitor in which one topic is also withheld from the other nodes. */
 const FROM_THE_REST = 0.3;
 
 /**
- * Withholds some types of messages, and tells no lie. Each turn draws the types for each node in `against`, those for the
- * rest, and whether clients get replies.
+ * Withholds some types of messages, but never lies. Each turn as a traitor draws the withheld types for each node in
+ * `against`, the types for the other nodes, and whether clients get replies.
  */
 export function withhold(tools: TraitorTools): Hooks {
   const { random, peers } = tools;

@@ -4,7 +4,7 @@ import type { Hooks } from './hooks.js';
 import { Memo } from './memo.js';
 import type { TraitorTools } from './tools.js';
 
-/** Share of proposals with the true digest and another batch. The others have a false digest. */
+/** Fraction of proposals with the true digest and another batch. The others have a false digest. */
 const OTHER_BATCH = 0.5;
 
 /**
