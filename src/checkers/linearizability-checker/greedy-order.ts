@@ -5,19 +5,19 @@ import { isLinearizationOfRecorded } from './replay.js';
 
 export const GREEDY = 'greedy order';
 
-/** Moves that may be taken back: this many, and one more for each operation of the order so far. */
+/** The backtracking budget: this many undone moves, plus one for each operation linearized so far. */
 const PATIENCE = 500;
-/** With more operations to choose from, other algorithms are faster. */
+/** Maximum number of candidates for the next operation. With more, other algorithms are faster. */
 const WIDEST = 16;
-/** In a longer history, a guess that fails late would waste more time and memory than a right one saves. */
+/** Maximum history length. Beyond it, a guess that fails late wastes more time and memory than a right guess saves. */
 const LONGEST = 200_000;
-/** The most operations that never returned. Each use of one looks through all. */
+/** Maximum number of crashed operations (those that never returned), because each use of one scans them all. */
 const MOST_CRASHED = 200;
-/** A dead end is blamed on an operation that never returned when the path has been taken back this far from it. */
+/** After backtracking this many moves from a dead end, assumes that the dead end needs a crashed operation. */
 const RETREAT = 10;
 /**
- * The most operations that {@link Path.advance} takes at once; a power of two. V8 compiles a function a second time if one call
- * of it runs long, or if a long loop calls it for each operation.
+ * Maximum number of operations that one call of {@link Path.advance} linearizes; a power of two. It is a compromise: V8
+ * compiles a function a second time if one call runs long, and also if a long loop calls it once per operation.
  */
 const STRIDE = 64;
 
@@ -25,12 +25,12 @@ type Timed = Operation<unknown, unknown>;
 type Returned<Input, Output> = Operation<Input, Output> & { readonly return: number };
 
 /**
- * Guesses a linearization of a history with little overlap, in linear time. It takes an operation that changes nothing as soon as
- * that is possible, and otherwise the update that returns first. At a dead end, it takes moves back. `undefined` proves nothing.
- * An operation that never returned is taken only right before one that found no place without it.
+ * Guesses a linearization of a history with little overlap, in linear time. It takes a read-only operation as soon as
+ * possible, and otherwise the update that returns first. At a dead end, it backtracks. A result of `undefined` proves
+ * nothing. An operation that never returned is used only right before an operation that could not be placed without it.
  *
- * It reads the operations as they were recorded, needs no ranks and no tables, and is little code. In a fresh process, the other
- * algorithms take longer to compile and to set up for each key than this takes to finish.
+ * It works on the operations as recorded, needs no ranks or tables, and is little code. In a fresh process, it finishes
+ * before the other algorithms would be compiled and set up for each key.
  *
  * @param members the indices of one key's operations, in ascending order
  * @returns indices into `members`
@@ -72,7 +72,8 @@ function candidatesOf<State, Input, Output>(
   operations: readonly Operation<Input, Output>[],
   pulse: Pulse,
 ): Candidates | undefined {
-  // The operations of one key lie far apart in memory. In a pass as short as this one, the processor fetches several at once.
+  // A separate pass, for speed: one key's operations are scattered in memory, and in a loop this tight the processor
+  // fetches several of them at once.
   const isSorted = operations.every(({ call }, op) => {
     if ((op & LOOK) === 0) pulse();
     return op === 0 || call >= (operations[op - 1] as Timed).call;
@@ -105,14 +106,20 @@ class Path<State, Input, Output> {
   private isTooWide = false;
   /** The operations that never returned, in the order of their calls. */
   private readonly crashed: readonly number[];
-  /** For each length: the state, a bit for each candidate that was tried, and the place that the chosen one came from. */
+  /**
+   * For each length of the path: the state, a bitmask of the candidates tried, and the index in {@link order} that the
+   * chosen candidate came from.
+   */
   private readonly states: State[];
   private readonly tried: Int32Array;
   private readonly places: Int32Array;
   /** The furthest dead end, and the operation that had to come next there. */
   private furthest = -1;
   private blocked = -1;
-  /** Operations that may follow a crashed one, and the one that each follows now. */
+  /**
+   * `needy`: operations that may be preceded by a crashed operation. `helpers`: for each, the crashed operation that
+   * precedes it now.
+   */
   private readonly needy = new Set<number>();
   private readonly helpers = new Map<number, number>();
 
@@ -141,7 +148,7 @@ class Path<State, Input, Output> {
     return this.withCrashed();
   }
 
-  /** Linearizes some more operations. False if it came to a point at which all that could come next were tried. */
+  /** Linearizes up to {@link STRIDE} more operations. False at a dead end, where all candidates have been tried. */
   private advance(): boolean {
     const { model, order, operations } = this;
     const size = order.length;
@@ -175,7 +182,7 @@ class Path<State, Input, Output> {
     return true;
   }
 
-  /** At a dead end: linearizes a crashed operation and a needy one that it makes possible. */
+  /** At a dead end: linearizes a crashed operation, followed by a {@link needy} operation that it enables. */
   private advanceWithCrashed(): boolean {
     const { model, order, operations, length } = this;
     const tried = this.tried[length] as number;
@@ -223,7 +230,10 @@ class Path<State, Input, Output> {
     return first;
   }
 
-  /** If other orders have not led past the furthest dead end, allows them again, now with a crashed operation. */
+  /**
+   * If backtracking has not got past the furthest dead end, retries the same orders, but now lets a crashed operation
+   * precede the blocked one.
+   */
   private retryWithCrashed(): boolean {
     const { blocked, length } = this;
     if (blocked < 0 || length > Math.max(0, this.furthest - RETREAT) || this.needy.has(blocked)) return false;

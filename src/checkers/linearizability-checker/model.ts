@@ -25,8 +25,8 @@ export interface Model<State, Input, Output> {
   readonly name: string;
   readonly init: State;
   /**
-   * The state after `input` returned `output`, or `undefined` if it cannot have returned that in this state. `output`
-   * is `undefined` if the result is unknown: the operation then does whatever it does in this state.
+   * The state after `input` returned `output`, or `undefined` if that result is impossible in this state. `output` is
+   * `undefined` if the result is unknown: the operation then has its normal effect, and any result is accepted.
    */
   step(state: State, input: Input, output: Output | undefined): State | undefined;
   /**
@@ -41,21 +41,22 @@ export interface Model<State, Input, Output> {
    */
   partition?(input: Input): string;
   /**
-   * True only if this operation never changes a state in which it is possible. The search then linearizes it at once.
+   * True only if this operation leaves the state unchanged whenever it is possible. The search then linearizes it as
+   * early as it can.
    */
   readOnly?(input: Input, output: Output | undefined): boolean;
-  /** True only if this operation is possible in every state and always leads to the same one, as a write does. */
+  /** True only if this operation is possible in every state and always leads to the same state, as a write does. */
   blind?(input: Input, output: Output | undefined): boolean;
   /**
-   * True if a given set of operations can reach only a limited number of states, however often each is repeated. This
-   * holds for a register, but not for a list. The search can then try operations that never returned without counting
-   * them at first.
+   * True if a given set of operations can reach only finitely many states, however often each is repeated. This holds
+   * for a register, but not for a list. The search can then first try operations that never returned without counting
+   * how often it uses them.
    */
   readonly finite?: boolean;
   /**
    * True if {@link monitor} uses the `output` of operations that have no `return`: such an operation either had this
-   * output or did not happen. The operations of a contradiction then contradict each other even if each of the others
-   * happened with its output or not at all.
+   * output or did not happen. A contradiction then assumes the same of all operations outside it: each had its recorded
+   * output or did not happen.
    */
   readonly answersKept?: boolean;
   /**

@@ -1,10 +1,12 @@
 import { type Deadline, LOOK } from './budget/deadline.js';
 import type { Model, Operation } from './model.js';
 
-/** Time is checked more often than elsewhere, because the model may need long to find the key of an operation. */
+/** Like {@link LOOK}, but checks the time twice as often, because the model's `partition` may be slow. */
 const SMALL = LOOK >> 1;
 
-/** A power of two, and small: V8 compiles a function a second time if one call of it runs long. */
+/**
+ * Operations per slice. A power of two, and small: V8 compiles a function a second time if one call of it runs long.
+ */
 const SLICE = 128;
 
 interface Partitioned {
@@ -54,8 +56,9 @@ export function partitioned<State, Input, Output>(
 }
 
 /**
- * False if time ran out. Each loop has a small function of its own: in a fresh process, compiling one function with all loops
- * again for each of them takes longer than the loops do.
+ * Calls `work` for consecutive slices of `length` items. Returns false if time ran out. Each loop is a small function
+ * of its own because, in a fresh process, recompiling one big function for each of its loops takes longer than the
+ * loops do.
  */
 function inSlices(length: number, look: number, deadline: Deadline, work: (from: number, to: number) => void): boolean {
   for (let from = 0; from < length; from += SLICE) {

@@ -56,7 +56,10 @@ export function bank(initial: Balances | null = null): Model<Balances | null, Ba
   };
 }
 
-/** A state has only the balances that are known. An output must not contradict them and may add others. */
+/**
+ * The bank with unknown initial balances. A state holds only the balances known so far. An output must agree with them,
+ * and may reveal further ones.
+ */
 const anyBeginning: Model<unknown, BankInput, BankOutput> = {
   name: 'bank of any beginning',
   init: {},

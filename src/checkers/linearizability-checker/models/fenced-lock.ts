@@ -3,11 +3,14 @@ import { fencedLockMonitor } from '../monitors/fenced-lock.js';
 import type { FencedLockInput, FencedLockOutput, Scalar } from './operations.js';
 
 export interface FencedLockOptions {
-  /** How often an owner may hold the lock at the same time. It gets the same token each time. Default: 1. */
+  /**
+   * The reentrancy limit: how many times an owner may hold the lock at once. It gets the same token each time. Default:
+   * 1.
+   */
   readonly reentrant?: number;
 }
 
-/** Who holds the lock, how often, and the token of the latest holder. */
+/** The lock's owner, its hold count, and the token of the latest holder. */
 export interface FencedHolding {
   readonly owner: Scalar;
   readonly count: number;
@@ -23,17 +26,17 @@ export interface FencedHolding {
  * One lock with fencing tokens for each key, free at first. Each new holder gets a token greater than all earlier ones,
  * so that late requests of a former holder can be rejected (Kleppmann, "How to do distributed locking", 2016).
  *
- * An acquire without an output may have taken an unknown token, which is any integer greater than the previous one. Its
- * lowest possible value is enough to decide everything: a later token must be greater than it, and a token used by a
- * release must not be less. If the token becomes known later, it replaces this value. Values that a refused release
- * excludes are kept until then.
+ * An acquire without an output may have taken an unknown token: any integer greater than the previous token. It is
+ * enough to track that token's lower bound. A later token must be greater than the bound, and a release's token must be
+ * at least the bound. If the token becomes known later, it replaces the bound. Until then, the state also keeps the
+ * values that refused releases have ruled out.
  */
 export function fencedLock(options: FencedLockOptions = {}): Model<FencedHolding, FencedLockInput, FencedLockOutput> {
   const limit = options.reentrant ?? 1;
   return {
     name: 'fenced-lock',
     init: { owner: null, count: 0, token: Number.NEGATIVE_INFINITY, seen: true, not: [] },
-    // Each acquire with an unknown token raises the lowest value, so the number of states has no limit.
+    // Each acquire with an unknown token raises the token's lower bound, so the number of states has no limit.
     finite: false,
     step(state, input, output) {
       return input.f === 'acquire'

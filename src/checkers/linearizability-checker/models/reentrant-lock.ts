@@ -2,7 +2,7 @@ import type { Model } from '../model.js';
 import { reentrantLockMonitor } from '../monitors/reentrant-lock.js';
 import type { LockInput, LockOutput, Scalar } from './operations.js';
 
-/** The owner of a lock, and how often it holds the lock. If the lock is free, the count is 0. */
+/** The owner of a lock and its hold count. If the lock is free, the count is 0. */
 export interface Holding {
   readonly owner: Scalar;
   readonly count: number;
@@ -11,10 +11,9 @@ export interface Holding {
 const FREE: Holding = { owner: null, count: 0 };
 
 /**
- * One lock for each key, free at first. Its owner may acquire it again, and must release it as often.
+ * One lock for each key, free at first. Its owner may acquire it again, and must release it once for each acquire.
  *
- * @param limit how often an owner may hold the lock at the same time. With 1, the lock has an owner but is not
- * reentrant. Default: no limit.
+ * @param limit the maximum hold count. With 1, the lock has an owner but is not reentrant. Default: no limit.
  */
 export function reentrantLock(limit = Number.POSITIVE_INFINITY): Model<Holding, LockInput, LockOutput> {
   return {

@@ -7,7 +7,9 @@ import type { Scalar, SetInput, SetOutput } from './operations.js';
 export function set(): Model<NumberSet, SetInput, SetOutput> {
   // Values are numbered in the order of their first use, which keeps states small.
   const numbers = new Map<Scalar, number>();
-  /** For each value's number: the latest list that contained the value. */
+  /**
+   * For each value's number: the serial number of the latest list that contained the value. Used to detect duplicates.
+   */
   const met: number[] = [];
   let lists = 0;
   const numberOf = (value: Scalar) => {

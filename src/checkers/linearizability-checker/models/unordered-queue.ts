@@ -11,8 +11,8 @@ import type { QueueInput, QueueOutput, Scalar } from './operations.js';
  * crashed, and come back later.
  */
 export function unorderedQueue(): Model<NumberSet, QueueInput, QueueOutput> {
-  // Copies of equal values are numbered in the order of their first use, which keeps states small. A queue holds the
-  // lowest numbers of each value.
+  // Each copy of a value gets its own number, in the order of first use, which keeps states small. A state with n
+  // copies of a value holds that value's n lowest numbers.
   const copies = new Map<Scalar, number[]>();
   let numbered = 0;
   const heldOf = (state: NumberSet, value: Scalar) => {

@@ -4,7 +4,10 @@ import { type MonitoredHistory, type MonitorResult, NEVER } from '../model.js';
 import type { Scalar } from '../models/operations.js';
 import { ValueIndex } from './value-index.js';
 
-/** An insertion, or a removal that returns a value, or `null` if the container was empty. */
+/**
+ * The history of a queue or stack. Each operation is an insertion or a removal. A removal returns a value, or `null` if
+ * the container was empty.
+ */
 export type ContainerHistory = MonitoredHistory<{ readonly f: string; readonly value?: Scalar }, Scalar>;
 
 /** Kinds of operations on a container. */
@@ -93,8 +96,8 @@ export function containerOf(
   possible.sort((left, right) => (callRank[left] as number) - (callRank[right] as number));
   for (const op of possible) {
     const source = insertions.get(outputs[op] as Scalar);
-    // If the value was surely inserted, it is safe to assume that the removal took effect. If several removals name the
-    // value, the one called first can replace the others.
+    // If the value was certainly inserted, it is safe to assume that the removal took effect. If several removals name
+    // the value, the one called first can stand in for the others.
     if (kinds[source] !== Kind.insertion || (partner[source] as number) >= 0) continue;
     partner[source] = op;
     partner[op] = source;
@@ -147,8 +150,8 @@ export function withoutValues(container: Container, values: readonly number[]): 
 }
 
 /**
- * The container, assuming that the removal which names this value did not take effect. A removal without a result may
- * have removed the value instead.
+ * A copy of the container in which the removal that names this value did not take effect. A removal without a result
+ * may have removed the value instead.
  */
 export function withLost({ returnRank }: ContainerHistory, container: Container, value: number): Container {
   const kinds = container.kinds.slice();

@@ -25,14 +25,15 @@ export function counterMonitor(history: CounterHistory, initial: number): Monito
 }
 
 /**
- * Counts adds as steps: after the k-th add, the sum is k steps. A read of k steps must come after the k-th add and
+ * Measures the sum in steps: after the k-th add, the sum is k steps. A read of k steps must come after the k-th add and
  * before the next one. So the k-th add must take effect in a window: from the latest call of an operation that saw
- * fewer steps, to the earliest return of one that saw as many or more. Both ends of the window only grow with k.
+ * fewer than k steps, to the earliest return of one that saw at least k. Neither end of the window decreases as k
+ * grows.
  *
- * An add that returned the sum has a known number. The others are assigned to the remaining numbers: each number gets,
- * among the adds whose interval overlaps its window, the one that returns first. This is a matching in a convex graph,
- * for which this choice is exact (Glover 1967). Because the windows grow, the adds in the order of their numbers are a
- * linearization.
+ * An add that returned the sum has a known position k. The other adds are assigned to the remaining positions: of the
+ * adds whose interval overlaps a position's window, the one that returns first gets that position. This is a matching
+ * in a convex graph, for which the greedy choice is exact (Glover 1967). Because the windows only move forward, the
+ * adds in the order of their positions are a linearization.
  */
 function equalSteps(history: CounterHistory, initial: number, step: number): MonitorResult {
   const { size, inputs, outputs, callRank, returnRank, pulse } = history;
@@ -58,13 +59,13 @@ function equalSteps(history: CounterHistory, initial: number, step: number): Mon
 
   const count = (op: number) => ((outputs[op] as number) - initial) / step;
   const ends = adds.length + 2;
-  /** For each step, from 1: the add that returned this number; −1 if none did. */
+  /** For each step k, from 1: the add that returned a sum of k steps; −1 if none did. */
   const answeredStep = new Int32Array(ends).fill(-1);
   /** For each number of steps: the reads that returned it. */
   const readers: (number[] | undefined)[] = [];
   /**
-   * The window of each step: the latest call of an operation that saw fewer steps, and the earliest return of one that
-   * saw as many or more. The witnesses are these operations.
+   * The window of each step k: from the latest call of an operation that saw fewer than k steps, to the earliest return
+   * of one that saw at least k. The witness arrays hold those operations.
    */
   const windowStart = new Int32Array(ends).fill(-1);
   const startWitness = new Int32Array(ends);
@@ -106,8 +107,8 @@ function equalSteps(history: CounterHistory, initial: number, step: number): Mon
     answeredStep[seen] = op;
     narrowWindows(op, seen - 1, seen);
   }
-  // The end of a step's window also limits all earlier steps, so ends are propagated. Starts need not be propagated to
-  // later steps: the loop below finds an add that is too early at the first step for which it is.
+  // The end of a step's window also bounds all earlier steps, so ends are propagated backwards. Starts need not be
+  // propagated forwards: the loop below catches an add that returns too early at the first step whose window it misses.
   for (let k = adds.length; k > 0; k--) {
     if ((k & LOOK) === 0) pulse();
     if ((windowEnd[k + 1] as number) >= (windowEnd[k] as number)) continue;
@@ -164,8 +165,8 @@ function equalSteps(history: CounterHistory, initial: number, step: number): Mon
   return { verdict: 'legal', algorithm: ALGORITHM, order };
 
   /**
-   * An operation saw k or more steps before enough adds had been called. The adds that returned later steps are part of
-   * the contradiction.
+   * The contradiction if an operation saw k or more steps before enough adds had been called. It includes the adds that
+   * returned later steps.
    */
   function tooFew(k: number): number[] {
     const later: number[] = [];
@@ -177,8 +178,8 @@ function equalSteps(history: CounterHistory, initial: number, step: number): Mon
   }
 
   /**
-   * An operation saw fewer than k steps although more adds had returned. The contradiction consists of the adds
-   * assigned to the steps before k, back to a step for which none of these adds had been called yet.
+   * The contradiction if an operation saw fewer than k steps although more adds had returned. It consists of the adds
+   * assigned to the steps before k, going back to a step at which none of these adds had been called yet.
    */
   function tooMany(k: number, extra: number): number[] {
     const urgent = [extra];
@@ -227,7 +228,8 @@ function outOfReach(history: CounterHistory, initial: number): MonitorResult | u
     const least = initial + (surelyMore[op] as number) + called[0] + (sign === 1 ? own : 0);
     const greatest = initial + (surelyLess[op] as number) + called[1] + (sign === 0 ? own : 0);
     if (answer >= least && answer <= greatest) continue;
-    // The contradiction needs only the largest adds that had surely taken effect, until their sum suffices.
+    // Keep the contradiction small: of the adds that had certainly taken effect, take the largest until their sum
+    // proves the violation.
     let gap =
       answer < least ? least - (surelyMore[op] as number) - answer : answer - greatest + (surelyLess[op] as number);
     const wanted = answer < least ? 1 : -1;

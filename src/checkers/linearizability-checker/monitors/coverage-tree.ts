@@ -1,15 +1,17 @@
 /**
- * Counts how many intervals cover each place of an array, while intervals are removed. Removing one and finding the
- * first uncovered place take O(log n). Each node stores how much more its places are covered than those of its sibling.
- * So a place is uncovered if the node and all its ancestors are zero.
+ * A segment tree that counts how many intervals cover each position of an array, as intervals are removed. Removing an
+ * interval and finding the first uncovered position take O(log n). Each node stores by how much the minimum count of
+ * its range exceeds that of its parent's. So a position is uncovered if its leaf and all ancestors are zero.
  */
 export class CoverageTree {
   private readonly first: number;
   private readonly counts: Int32Array;
 
-  /** @param counts for each place. The last place must be uncovered, so that there always is one. */
+  /**
+   * @param counts the initial count of each position. The last must be 0, so that an uncovered position always exists.
+   */
   constructor(counts: Int32Array) {
-    // An extra place at each end gives every range two neighbours.
+    // A sentinel position at each end gives every range two neighbours.
     let width = 2;
     while (width < counts.length + 2) width *= 2;
     this.first = width + 1;
@@ -18,7 +20,7 @@ export class CoverageTree {
     for (let node = width - 1; node >= 1; node--) this.level(2 * node, node);
   }
 
-  /** Removes an interval that covers the places from `from` up to, but not including, `to`. */
+  /** Removes an interval that covers the positions from `from` up to, but not including, `to`. */
   lower(from: number, to: number): void {
     if (from >= to) return;
     const { counts, first } = this;
@@ -35,7 +37,7 @@ export class CoverageTree {
     for (; left > 1; left >>= 1) this.level(left & ~1, left >> 1);
   }
 
-  /** The first uncovered place at or after `from`. */
+  /** The first uncovered position at or after `from`. */
   firstUncovered(from: number): number {
     const { counts, first } = this;
     let node = first + from;
@@ -48,7 +50,7 @@ export class CoverageTree {
     return found - first;
   }
 
-  /** Moves the part that two siblings have in common to their parent. */
+  /** Subtracts the minimum of two siblings from both, and adds it to their parent. */
   private level(left: number, parent: number): void {
     const { counts } = this;
     const one = counts[left] as number;

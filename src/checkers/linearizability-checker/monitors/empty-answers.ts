@@ -55,7 +55,7 @@ export function placeEmptyAnswers(
 }
 
 /**
- * A small set of insertions whose values, one after another, were surely inside during this operation's whole interval.
+ * A small set of insertions whose values together kept the container non-empty during the whole interval of `answer`.
  */
 function filling(history: ContainerHistory, container: Container, answer: number): number[] {
   const { callRank, returnRank } = history;
@@ -71,8 +71,8 @@ function filling(history: ContainerHistory, container: Container, answer: number
     const op = event >> 1;
     if ((event & 1) === 0 || kinds[op] !== Kind.insertion) continue;
     if ((returnRank[op] as number) > reached) {
-      // Choose the value that stayed longest among those already inside. There always is one, because the interval has
-      // no gap.
+      // Of the values already inside, choose the one that stays longest. One always exists, because the container is
+      // never empty during the interval.
       chosen.push(best);
       reached = bestEnd;
       if (reached >= until) return chosen;

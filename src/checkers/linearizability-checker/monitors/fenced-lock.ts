@@ -83,7 +83,7 @@ export function fencedLockMonitor(history: FencedHistory, limit: number): Monito
         continue;
       }
       if (!returned) {
-        // With another token, the release had no effect.
+        // If the release names another token than the session's, it had no effect.
         if (count === 1 && (input.token ?? session.token) === session.token) session.release = op;
         continue;
       }
@@ -127,7 +127,10 @@ export function fencedLockMonitor(history: FencedHistory, limit: number): Monito
   return { verdict: 'legal', algorithm: ALGORITHM, order };
 }
 
-/** Delays each change as long as possible. Returns `undefined` if one was not called in time. */
+/**
+ * Delays each change of the lock as long as possible. Returns `undefined` if a change is needed before its operation
+ * was called.
+ */
 function postponeChanges(
   { callRank, returnRank, pulse }: FencedHistory,
   events: Int32Array,

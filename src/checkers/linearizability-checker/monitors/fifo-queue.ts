@@ -38,8 +38,8 @@ function decided(history: QueueHistory, container: Container): MonitorResult | u
   const illegal = (core: readonly number[]): MonitorResult => ({ verdict: 'illegal', algorithm: ALGORITHM, core });
 
   const { lost, crashedRemovals, partner } = container;
-  // This function may run again with another container. That container never has fewer lost values, so each crashed
-  // dequeue that had a partner gets a new one.
+  // Reset the previous matching, because this function may run again with another container. That container never has
+  // fewer lost values, so each crashed dequeue that had a partner gets a new one.
   for (const op of lost) partner[op] = -1;
   for (let index = 0; index < Math.min(lost.length, crashedRemovals.length); index++) {
     partner[lost[index] as number] = crashedRemovals[index] as number;
@@ -62,8 +62,8 @@ function decided(history: QueueHistory, container: Container): MonitorResult | u
 }
 
 /**
- * The enqueues in an order of their values that respects both the order of enqueues and the order of dequeues; or two
- * values for which these orders contradict each other.
+ * Sorts the values, given by their enqueues, so that both the order of enqueues and the order of dequeues are
+ * respected. If that is impossible, returns two values on which these orders disagree.
  */
 function valueOrder(history: QueueHistory, container: Container): Int32Array | { earlier: number; later: number } {
   const { callRank, returnRank } = history;
@@ -72,11 +72,13 @@ function valueOrder(history: QueueHistory, container: Container): Int32Array | {
     const removal = partner[op] as number;
     return removal < 0 ? NEVER : (returnRank[removal] as number);
   };
-  // A value is in the queue no later than it was dequeued, and it can be dequeued no earlier than it was enqueued.
+  // A value's enqueue takes effect no later than its dequeue returns, and its dequeue no earlier than its enqueue is
+  // called.
   const enqueuedBy = (op: number) => Math.min(returnRank[op] as number, removalReturn(op));
   const dequeuedFrom = (op: number) => Math.max(callRank[op] as number, removalCall(history, container, op));
 
-  // The values sorted by each of their four times. Values without a time come last.
+  // Sorts the values four ways: by the call and the return of their enqueue and of their dequeue. Values that lack the
+  // time come last.
   let count = 0;
   for (const kind of kinds) if (kind === Kind.insertion) count++;
   const byEnqueueCall = new Int32Array(count);
@@ -226,6 +228,6 @@ function emptyCore(container: Container, answer: number, inside: readonly number
     if (kinds[removal] === Kind.removal) core.push(removal);
     else latest = op;
   }
-  // All these values are needed: dequeues that never returned could have removed a smaller number of them.
+  // The core needs all these lost values: with fewer, the dequeues that never returned could have removed them all.
   return [...new Set([...core, ...lost.slice(0, lost.indexOf(latest) + 1)])];
 }

@@ -3,7 +3,7 @@ import type { Scalar, SetInput, SetOutput } from '../models/operations.js';
 
 const ALGORITHM = 'growing-set monitor';
 
-/** One value, with all adds of it. */
+/** One value, with all operations that add it. */
 interface Element {
   /** The add that was called first. It can replace any other add of the value as the one that takes effect. */
   first: number;
@@ -96,13 +96,17 @@ export function growingSetMonitor(history: MonitoredHistory<SetInput, SetOutput>
   }
   const unseen = [...elements.values()].filter(({ seen }) => !seen);
 
-  // The latest call so far, and a read which proves that it comes before all that follow.
+  // The latest call among the operations ordered so far, and a read that proves that this operation precedes all
+  // remaining ones.
   let latestCall = -1;
   let proof: number[] = [];
   const order: number[] = [];
-  /** The earliest time of each place in the order. It never decreases. */
+  /** For each position in the order, the earliest time at which it can take effect. It never decreases. */
   const times: number[] = [];
-  /** Operations without an effect, such as repeated adds. Each comes after its place, but not before its call. */
+  /**
+   * Operations without an effect, such as repeated adds. Each is inserted later, after position `place` but not before
+   * its call.
+   */
   const repeated: { readonly place: number; readonly op: number }[] = [];
   const append = (op: number) => {
     order.push(op);
@@ -138,7 +142,7 @@ export function growingSetMonitor(history: MonitoredHistory<SetInput, SetOutput>
   return { verdict: 'legal', algorithm: ALGORITHM, order: inserted(order, times, repeated, called) };
 }
 
-/** Inserts each operation after its place, at the first position that is not before its call. */
+/** Inserts each operation into the order: after position `place`, at the first position that is not before its call. */
 function inserted(
   order: readonly number[],
   times: readonly number[],

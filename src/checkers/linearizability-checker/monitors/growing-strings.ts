@@ -6,12 +6,12 @@ import { type Chain, contradiction, VersionChains } from './version-chains.js';
 type History = MonitoredHistory<KeyValueInput, KeyValueOutput>;
 
 /**
- * Decides keys whose strings grow by appends, in time linear in the length of all reads. It needs pieces (the strings
- * put or appended) of which none begins with another, so that each string can be split into pieces in only one way.
+ * Decides keys whose strings grow by appends, in time linear in the length of all reads. The pieces (the strings put or
+ * appended) must be prefix-free, so that each string splits into pieces in only one way.
  *
- * If a piece was appended more than once, the times usually show which append was read. If they do not, one is guessed,
- * and then a contradiction proves nothing. Returns `undefined` in that case, if there are no appends, and if the pieces
- * cannot be told apart.
+ * If a piece was appended more than once, the times usually show which append was read. If they do not, the monitor
+ * guesses, and a contradiction then proves nothing. Returns `undefined` for such a contradiction, if there are no
+ * appends, or if the pieces cannot be told apart.
  */
 export function growingStringsMonitor(history: History, initial: Scalar): MonitorResult | undefined {
   const { size, inputs, outputs, returnRank, pulse } = history;
@@ -79,8 +79,8 @@ class GrowingTexts {
   readonly appends: number[] = [];
   readonly chains: VersionChains;
   /**
-   * Whether times were needed to tell which operation wrote a piece, and whether one was guessed because they did not
-   * suffice.
+   * `usedClocks`: times were needed to decide which operation wrote a piece. `guessed`: even the times did not decide
+   * it.
    */
   private usedClocks = false;
   private guessed = false;
@@ -139,7 +139,7 @@ class GrowingTexts {
     }
     const sorted = [...pieces].sort();
     this.lengths = [...new Set(sorted.map((piece) => piece.length))];
-    // In sorted order, a string that begins with a piece comes right after it.
+    // If a piece is a prefix of another, it is also a prefix of its successor in sorted order.
     return sorted.every((piece, index) => piece !== '' && !sorted[index + 1]?.startsWith(piece));
   }
 
@@ -167,8 +167,8 @@ class GrowingTexts {
   }
 
   /**
-   * The version with this value. A new version if no operation can have made the value; `undefined` if that is not
-   * certain.
+   * The version that has this value. If no operation can have produced the value, returns a fresh version that is never
+   * reached. `undefined` if neither is certain.
    */
   versionOf(value: Scalar): number | undefined {
     if (value === this.initial) return this.first.chain.versions[0];
@@ -209,8 +209,8 @@ class GrowingTexts {
   }
 
   /**
-   * The number of appends in this text, which begins like the chain. If the text is longer than the chain, the chain
-   * grows.
+   * Returns the number of appends in `text`, which starts with the chain's first version. If the text is longer than
+   * the chain, extends the chain.
    */
   private grow(growing: GrowingText, text: string, witness: number): number | Contradiction {
     const { chain, ends } = growing;
@@ -268,7 +268,7 @@ class GrowingTexts {
     return undefined;
   }
 
-  /** Whether appends in any order can turn the beginning of the chain into this text. */
+  /** Whether some sequence of appends can turn the chain's first version into this text. */
   private isMadeOfPieces({ text: grown, ends }: GrowingText, text: string): boolean {
     const start = ends[0] as number;
     if (!text.startsWith(grown.slice(0, start))) return false;

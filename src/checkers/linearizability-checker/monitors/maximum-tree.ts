@@ -1,4 +1,4 @@
-/** An array of numbers, zero at first, that finds the greatest number of a range in O(log n). */
+/** A segment tree over an array of numbers, all zero at first. It finds the maximum of a range in O(log n). */
 export class MaximumTree {
   private readonly width: number;
   private readonly maxima: Int32Array;
@@ -27,7 +27,7 @@ export class MaximumTree {
     return this.maxima[this.width + place] as number;
   }
 
-  /** The place of the greatest number from `from` up to, but not including, `to`; −1 if all are zero. */
+  /** The index of the greatest number from `from` up to, but not including, `to`; −1 if all are zero. */
   greatest(from: number, to: number): number {
     const { maxima, width } = this;
     let best = 0;

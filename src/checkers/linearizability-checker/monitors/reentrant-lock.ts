@@ -7,13 +7,12 @@ import { FLIPS, IDLE, MAY_SET, REFUSED } from './two-state-kinds.js';
 const ALGORITHM = 'reentrant-lock monitor';
 
 /**
- * Decides reentrant locks if no owner has two operations at the same time. How often an owner holds the lock is then
- * known at each of its operations. Only its first acquire and its last release matter to the others: they acquire and
- * release a mutex.
+ * Decides reentrant locks if no owner has two operations at the same time. An owner's hold count is then known at each
+ * of its operations. Only its outermost acquire and release matter to other owners, and these act like a plain mutex.
  *
- * The mutex need not know its owner. Suppose that acquires and releases alternate, both overall and for each owner, and
- * that B is the first to release after an acquire by another owner. B had acquired the lock earlier, and everything was
- * correct until then, so B had already released it: a contradiction.
+ * That mutex need not track its owner. Suppose that acquires and releases alternate, both overall and for each owner,
+ * and that B is the first to release after an acquire by another owner. B had acquired the lock earlier, and everything
+ * was correct until then, so B had already released it: a contradiction.
  *
  * Returns `undefined` if operations of one owner overlap, or if one that never returned is not its owner's last.
  */
@@ -48,8 +47,8 @@ export function reentrantLockMonitor(
   }
   const decision = decideTwoState({ ...history, kinds, objects: new Int32Array(size), objectCount: 1 });
   if (decision === undefined || decision.verdict === 'legal') return decision && { ...decision, algorithm: ALGORITHM };
-  // All operations of these owners are part of the contradiction: without one of them, it would be unknown how often
-  // its owner holds the lock.
+  // The contradiction includes every operation called before the failure: if one were left out, its owner's hold count
+  // would be unknown.
   const core: number[] = [];
   for (let op = 0; op < size; op++) {
     if ((callRank[op] as number) < decision.rank && returnRank[op] !== NEVER) core.push(op);

@@ -12,9 +12,9 @@ const OBSERVATIONS = 1 << 24;
 /**
  * Decides sets. Without reads of the whole set, the elements are independent, and each is an object with two states.
  *
- * With such reads, {@link growingSetMonitor} decides sets that only grow. For other sets, each element is checked by
- * itself, and every read is an observation of it. If that is illegal, the whole history is. If not, nothing is proved,
- * and the result is `undefined`.
+ * With such reads, {@link growingSetMonitor} decides sets that only grow. For other sets, each element is checked
+ * separately, and every read counts as an observation of that element. If one element's history is illegal, so is the
+ * whole history. Otherwise nothing is proved, and the result is `undefined`.
  */
 export function setMonitor(history: MonitoredHistory<SetInput, SetOutput>): MonitorResult | undefined {
   const { size, inputs, outputs, returnRank } = history;

@@ -13,10 +13,10 @@ export interface Deadline {
 }
 
 /**
- * The deadlines of a stack's lost values, in the order of the returns of their pushes, in O(n log n). A value is gone
- * at the return of a pop whose value was surely pushed before the lost one and surely popped after the lost one's push.
- * It is also gone at the return of a pop that found the stack empty and was called after the push. The earliest such
- * return is the deadline.
+ * Computes the deadlines of a stack's lost values, in the order in which their pushes returned, in O(n log n). A lost
+ * value V must be gone when a pop returns a value that was below it: one certainly pushed before V and certainly popped
+ * after V's push. V must also be gone when a pop that was called after V's push returns with the stack empty. The
+ * earliest such return is V's deadline.
  */
 export function deadlinesOf(history: ContainerHistory, container: Container): Deadline[] {
   const { callRank, returnRank } = history;
@@ -33,8 +33,8 @@ export function deadlinesOf(history: ContainerHistory, container: Container): De
     if ((event & 1) === 0) startedBefore[op] = places;
     else if ((partner[op] as number) >= 0) placeOf[op] = ++places;
   }
-  // Goes backwards in time, so that at the return of a lost value's push the tree has the values whose pops are called
-  // later.
+  // Scans backwards in time. At the return of a lost value's push, the Fenwick tree `earliest` then holds the values
+  // whose pops are called later.
   const earliest = new Int32Array(places + 1).fill(-1);
   const removalReturn = (op: number) => (op < 0 ? NEVER : (returnRank[partner[op] as number] as number));
   const deadlines: Deadline[] = [];

@@ -11,18 +11,18 @@ const AT_THE_END = NEVER - 1;
 /** The intervals during which a stack's values are surely inside. */
 interface Intervals {
   /**
-   * Their insertions in the order of their returns, which are the starts of the intervals. Other arrays refer to
-   * positions in this one.
+   * The values' insertions, sorted by return, which is where each interval starts. Other arrays refer to positions in
+   * this one.
    */
   readonly values: Int32Array;
   readonly byCall: Int32Array;
   /**
-   * The ends of the intervals, which are the calls of the removals: their ranks, and how many intervals had started
-   * before each. There is one more at the end.
+   * The intervals end at the calls of the removals. For each end: its rank, and how many intervals started before it.
+   * Both arrays have a final sentinel entry.
    */
   readonly endTimes: Int32Array;
   readonly startedBefore: Int32Array;
-  /** Number of intervals that continue right after each end. */
+  /** For each end: the number of intervals still open right after it. */
   readonly covered: Int32Array;
   /** For each value: the first end after its start, and its own end. */
   readonly firstEnd: Int32Array;
@@ -32,20 +32,20 @@ interface Intervals {
 }
 
 /**
- * A linearization of a stack's operations, or insertions whose values cannot be nested in one another. O(n log n),
- * after Lee & Mathur (arXiv 2410.04581).
+ * Returns a linearization of a stack's operations, or insertions whose values cannot be nested in one another. O(n log
+ * n), after Lee & Mathur (arXiv 2410.04581).
  *
  * A value is surely inside from the return of its push to the call of its pop. A value without such an interval can be
  * pushed and popped at one moment and does not affect the others. At a moment when no value is surely inside, the stack
- * can be assumed to be empty (see {@link placeEmptyAnswers}), so the history splits into two independent parts.
+ * can be assumed to be empty (see {@link placeEmptyAnswers}), so the history splits there into two independent parts.
  *
- * Between two such moments, one value must be at the bottom all the time: it was pushed before any other push had to
- * return, and popped after all other pops were called. If several values qualify, any of them will do, because in every
- * linearization it can be extended to enclose the rest. If there is none, there is no linearization. Otherwise this
- * value is removed, and the rest splits at the moments that only it covered.
+ * Throughout a part, one value must stay at the bottom: it was pushed before any other push had to return, and popped
+ * after all other pops were called. If several values qualify, any of them will do, because in every linearization its
+ * stay can be extended to enclose the rest. If none does, there is no linearization. Otherwise the bottom value is
+ * removed, and the rest of the part splits at the moments that only this value covered.
  *
- * The earliest part is always handled first. So the values whose push is early enough for the bottom are always those
- * whose push was pending when the first remaining value was surely inside.
+ * The earliest part is always handled first. So the candidates for the bottom are always the values whose push was in
+ * flight when the interval of the first remaining value began.
  */
 export function nest(
   history: ContainerHistory,
@@ -188,7 +188,7 @@ function intervalsOf(history: ContainerHistory, container: Container): Intervals
   };
 }
 
-/** A small set of the remaining values whose intervals, one after another, cover the part that starts with `first`. */
+/** A small set of the remaining values whose intervals together cover the part that starts with `first`. */
 function chainOf(
   { returnRank }: ContainerHistory,
   { values, endTimes, startedBefore, ownEnd }: Intervals,

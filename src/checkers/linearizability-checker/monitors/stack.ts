@@ -25,7 +25,8 @@ export function stackMonitor(history: StackHistory): MonitorResult | undefined {
   const container = containerOf(history, 'push', ALGORITHM);
   if (container === undefined || 'verdict' in container) return container;
   if (container.crashedRemovals.length === 0) return judge(history, container);
-  // If the removal that names a value came too late, a removal with an unknown result must have taken it.
+  // If the removal that names a value was called after the value's deadline, a removal with an unknown result must have
+  // taken the value.
   let matched: Container = container;
   for (const { value, rank } of deadlinesOf(history, container)) {
     const removal = container.partner[value] as number;
@@ -63,7 +64,7 @@ function illegal({ kinds, partner }: Container, values: readonly number[], answe
 
 /**
  * Matches the lost values with the pops that never returned: the earliest deadline gets the earliest call. If this
- * fails, returns values that cannot all meet their deadlines: one more than there are pops in time.
+ * fails, returns values that cannot all meet their deadlines: they outnumber the pops called in time by one.
  */
 function match(
   history: StackHistory,

@@ -1,6 +1,6 @@
 /*
- * What an operation does to an object with two states, 0 and 1. Its kind is one of these constants plus the state that
- * it refers to.
+ * What an operation does to an object with two states, 0 and 1. An operation's kind is one of these constants plus a
+ * state, which is called "this state" below. For example, a successful acquire of a mutex is FLIPS + 1.
  */
 /** Possible only in this state. Changes nothing. */
 export const SEES = 0;

@@ -4,7 +4,7 @@ import { FLIPS, IDLE, MAY_SET, SETS } from './two-state-kinds.js';
 /** One possible past of an object: its state, and which operations have changed it. */
 export class Configuration {
   state = 0;
-  /** Rank of the return just before which the state last changed; −1 if it never changed. */
+  /** The state last changed just before the return with this rank; −1 if it never changed. */
   since = -1;
   /** The last change, as an entry of the {@link Trail}. */
   trail = -1;
@@ -71,7 +71,10 @@ export class ObjectSweep {
     this.configurations = after.length > 1 ? this.undominated(after) : after;
   }
 
-  /** Whether the operation needs no change, and cannot make one either. The configuration then stays as it is. */
+  /**
+   * Whether the returning operation neither needs a state change nor can still make one. The configuration then stays
+   * as it is.
+   */
   private isSatisfied(configuration: Configuration, op: number): boolean {
     const kind = this.kinds[op] as number;
     const role = kind & ~1;
@@ -87,7 +90,10 @@ export class ObjectSweep {
     return configuration.state === state || configuration.since > (this.callRank[op] as number);
   }
 
-  /** Adds all configurations that may result from changes just before this return. Modifies the given configuration. */
+  /**
+   * Adds to `after` all configurations that state changes just before the return of `op` can lead to. Modifies
+   * `configuration`.
+   */
   private satisfy(configuration: Configuration, op: number, after: Configuration[]): void {
     const kind = this.kinds[op] as number;
     const role = kind & ~1;
@@ -133,7 +139,10 @@ export class ObjectSweep {
     }
   }
 
-  /** Operations that can change the object to this state. −1 stands for one that never returned. */
+  /**
+   * The "sources" of a state: operations that can change the object to it. −1 stands for an operation that never
+   * returned.
+   */
   private sources(configuration: Configuration, state: State): number[] {
     const sets = configuration.sets[state][0];
     const flips = configuration.flips[state][0];
@@ -158,7 +167,7 @@ export class ObjectSweep {
     return this.pending.some((op) => ((this.kinds[op] as number) & 1) !== state && !this.hasSeen(configuration, op));
   }
 
-  /** Removes configurations that another one can replace. */
+  /** Removes configurations that another one dominates. */
   private undominated(configurations: readonly Configuration[]): Configuration[] {
     // The time of the last change matters only to operations that were called before it.
     const oldest = this.pending.length > 0 ? (this.callRank[this.pending[0] as number] as number) : NEVER;
@@ -175,9 +184,9 @@ export class ObjectSweep {
   }
 
   /**
-   * Whether `left` can replace `right`. It must be in the same state and have changed to it no earlier, so that no
-   * operation waits in `left` that does not wait in `right`. It must have no pending flip that `right` does not have.
-   * And for each unused source of `right`, it must have one that returns no earlier.
+   * Whether `left` makes `right` redundant. `left` must be in the same state and have entered it no earlier, so that
+   * every operation that waits in `left` also waits in `right`. Every pending flip of `left` must be pending in `right`
+   * too. And for each unused source of `right`, `left` must have one that returns no earlier.
    */
   private dominates(left: Configuration, right: Configuration): boolean {
     if (left.state !== right.state || left.since < right.since) return false;
@@ -189,11 +198,11 @@ export class ObjectSweep {
     const mine = left.sets[state];
     const theirs = right.sets[state];
     const theirFlips = right.flips[state];
-    // Number of further operations without a return that `left` can still use.
+    // How many more never-returned operations are still available to `left` than to `right`.
     let free = right.used[state] - left.used[state];
     if (free < 0) return false;
     for (const flip of left.flips[state]) if (!theirFlips.includes(flip)) return false;
-    // Compares the sources of both in the order of their returns, the last one first.
+    // Compares the sources of both configurations, latest return first.
     let index = mine.length - 1;
     let set = theirs.length - 1;
     let flip = theirFlips.length - 1;
@@ -257,7 +266,7 @@ export class Trail {
     return entry;
   }
 
-  /** All changes up to this one, the first one first. */
+  /** All changes up to the entry `last`, oldest first. */
   read(last: number): Changes {
     const ranks: number[] = [];
     const ops: number[] = [];

@@ -24,11 +24,11 @@ export type TwoStateDecision =
       readonly core: readonly number[];
       /** Rank of the first return that no order of the operations allows. */
       readonly rank: number;
-      /** The same rank, if the history up to this return is already illegal without knowledge of later results. */
+      /** Equals `rank`. Set only if the history up to that return is illegal even without knowing later results. */
       readonly failedAt?: number;
     };
 
-/** With more configurations of one object, the general search is faster. */
+/** Maximum number of configurations of one object. With more, the general search is faster. */
 const CONFIGURATIONS = 1024;
 
 /**
@@ -69,8 +69,8 @@ export function decideTwoState(history: TwoStateHistory): TwoStateDecision | und
       objects[member] === object && ((event & 1 ? history.returnRank : history.callRank)[member] as number) <= rank
     );
   });
-  // If the pass used a refusal that returned after `rank`, the history up to `rank` does not contain it yet and may
-  // still be legal.
+  // If the pass relied on a refusal that returned after `rank`, the prefix up to `rank` does not know that result yet
+  // and may still be legal.
   let exact = true;
   for (const event of past) {
     const member = event >> 1;
@@ -82,8 +82,8 @@ export function decideTwoState(history: TwoStateHistory): TwoStateDecision | und
 
 /**
  * A subset of the operations that is illegal whatever the outcome of the others. It contains all operations that could
- * set the state which `failed` needs, but only the latest of the others. Their number grows by a factor of four until
- * the subset is illegal.
+ * set the state which `failed` needs, plus the most recently returned operations. The number of those grows fourfold
+ * until the subset is illegal.
  */
 function contradiction(history: TwoStateHistory, events: Int32Array, failed: number): number[] {
   const { kinds, returnRank } = history;
@@ -177,7 +177,10 @@ export function linearization(
   const isChange = new Uint8Array(kinds.length);
   for (const { ops } of changes) for (const op of ops) isChange[op] = 1;
   const next = new Int32Array(changes.length);
-  /** For each object: operations that were called in the wrong state. They take effect right after the next change. */
+  /**
+   * For each object: operations that were called while it was not in their state. They take effect right after its next
+   * change.
+   */
   const waiting: number[][] = changes.map(() => []);
   for (let at = 0; at < events.length; at++) {
     if ((at & LOOK) === 0) pulse();

@@ -1,8 +1,8 @@
 import type { Scalar } from '../models/operations.js';
 
 /**
- * Finds the operation of a value. It is a map, but small non-negative integers are kept in an array, where lookups are
- * several times as fast. Most generators of unique values produce such integers.
+ * Maps each value to its operation. Small non-negative integers are kept in an array, where lookups are several times
+ * as fast as in a `Map`. Most generators of unique values produce such integers.
  */
 export class ValueIndex {
   /** The operation plus one; 0 if there is none. */

@@ -4,9 +4,12 @@ import { uniqueWritesMonitor } from '../register/unique-writes.js';
 
 const ALGORITHM = 'append-chain monitor';
 
-/** A version that a write made, or the initial one, and the versions that appends made from it. */
+/**
+ * A base version, which is the initial one or comes from a write, followed by the versions that appends derived from
+ * it.
+ */
 export interface Chain {
-  /** −1 for the initial version. */
+  /** The write that created the base version; −1 for the initial version. */
   readonly writer: number;
   /** The versions, indexed by the number of appends. */
   readonly versions: number[];
@@ -46,7 +49,10 @@ export class VersionChains {
     return chain;
   }
 
-  /** A compare-and-set also writes a new chain, but only if it finds this version. */
+  /**
+   * Marks an operation as a compare-and-set, which takes effect only if it finds this version. The new version that it
+   * writes is recorded by {@link write}.
+   */
   replace(op: number, version: number): void {
     this.kinds[op] = CAS;
     this.replaced[op] = version;
@@ -57,7 +63,7 @@ export class VersionChains {
     this.versions[op] = chain.versions[length] as number;
   }
 
-  /** Records an operation that found another value than this version. */
+  /** Records an operation that found a value other than this version. */
   other(op: number, version: number): void {
     this.kinds[op] = NOT;
     this.versions[op] = version;
